@@ -9,6 +9,7 @@
 //! - `numbering`: which scenario has the run with an index.
 //! - `runs`: the generated runs of a promise; `check`: those and its searches.
 //! - [`table`]: how an exercise lists its promises; `test`: their runs in a world; `values`: those for plain functions.
+//! - `triggered`: the runs of a promise that begin with the schedules of all.
 //! - `whole`: the exercise; `assemble`: how it is made of its table.
 //! - `examine`: runs a check, or what a token stands for.
 
@@ -22,6 +23,7 @@ pub mod table;
 mod test;
 #[cfg(test)]
 mod tests;
+mod triggered;
 mod values;
 mod whole;
 mod world;
@@ -29,6 +31,7 @@ mod world;
 pub use check::Check;
 pub use examine::Ask;
 pub use numbering::Generated;
+pub(crate) use scenario::Sources;
 pub use scenario::{Draw, Scenario, Usual};
 pub use table::Spec;
 pub(crate) use test::Test;

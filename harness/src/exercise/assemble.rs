@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use super::check::Check;
+use super::runs::Generator;
 use super::table::Spec;
 use super::test::Test;
+use super::triggered::WithTriggered;
 use super::whole::Exercise;
 use super::world::{Promise, World};
 use crate::play::Playable;
@@ -68,16 +70,28 @@ impl Exercise {
     }
 }
 
-/// Each promise in its world, and as a check.
+/// Each promise in its world, and as a check. The runs with triggered faults have a test of their own, which comes
+/// before that of their promise.
 fn bound<W: World>(world: W, promises: Vec<Spec<W>>) -> (Vec<Arc<Test<W>>>, Vec<Check>) {
     let (mut left, world) = (world.scenarios(), Arc::new(world));
+    let invariants: Vec<_> = promises.iter().filter_map(|promise| Some((promise.name, promise.played?))).collect();
     let bind = |mut promise: Spec<W>| {
         promise.extremes.extend(left.extract_if(.., |scenario| scenario.promise == promise.name));
-        let searches = std::mem::take(&mut promise.searches);
-        let test = Arc::new(Test::new(world.clone(), promise));
-        (test.clone(), Check::of(test.name, test, searches))
+        let later = (promise.triggered.take(), std::mem::take(&mut promise.searches));
+        (Arc::new(Test::new(world.clone(), promise)), later)
     };
-    let (tests, checks): (Vec<_>, Vec<Check>) = promises.into_iter().map(bind).unzip();
+    let (usual, later): (Vec<_>, Vec<_>) = promises.into_iter().map(bind).unzip();
     assert!(left.is_empty(), "a scenario names `{}`, which is no promise of its exercise", left[0].promise);
+    let (mut tests, mut checks) = (Vec::new(), Vec::new());
+    for (test, (pending, searches)) in usual.iter().zip(later) {
+        let mut runs: Arc<dyn Generator> = test.clone();
+        if let Some(pending) = pending {
+            let both = WithTriggered::new(test, pending, &usual, &invariants);
+            tests.push(both.triggered.clone());
+            runs = Arc::new(both);
+        }
+        tests.push(test.clone());
+        checks.push(Check::of(test.name, runs, searches));
+    }
     (tests, checks)
 }

@@ -4,6 +4,7 @@
 //! runs therefore come as a scenario, which has indices of its own.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use explore::Plan;
 use sim::Random;
@@ -14,6 +15,17 @@ const INDICES: u64 = 1_000_000;
 
 /// Draws any one of the schedules of the promise's own generator.
 pub type Usual<'a, S, E> = &'a dyn Fn(&mut Random) -> Plan<S, E>;
+
+/// Draws any one of the schedules of some promises.
+pub(crate) type Source<S, E> = Arc<dyn Fn(&mut Random) -> Plan<S, E> + Send + Sync>;
+
+/// The schedules that a scenario may begin with.
+pub(crate) struct Sources<S, E> {
+    /// Those of its own promise.
+    pub own: Source<S, E>,
+    /// Those of any promise of the exercise.
+    pub any: Source<S, E>,
+}
 
 type Generator<S, E> = dyn Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send + Sync;
 

@@ -19,9 +19,10 @@ use explore::{Plan, SearchEngine};
 
 use super::check::Search;
 use super::numbering::{Depth, Row};
-use super::scenario::{Draw, Scenario, Usual};
+use super::scenario::{Draw, Scenario, Sources, Usual};
 use super::world::{Judge, Promise, World};
 use crate::processes::extremes::{Allowed, Counts};
+use crate::processes::triggered::{self, Drawer, Schedules};
 use crate::processes::{Clients, Workload};
 
 pub use super::numbering::{Runs, runs, when};
@@ -37,6 +38,7 @@ pub struct Spec<W: World> {
     /// The generator of each row.
     pub(super) draws: Vec<Box<Generator<W>>>,
     pub(super) extremes: Vec<Scenario<W::Setup, W::Entry>>,
+    pub(super) triggered: Option<Pending<W>>,
     pub(super) searches: Vec<Search>,
     pub(super) played: Option<Judge<W::Seen>>,
     pub(super) holds_in_any_run: bool,
@@ -44,12 +46,24 @@ pub struct Spec<W: World> {
     last: Added,
 }
 
+/// Scenarios that can be made only when all promises of the exercise are known.
+pub(super) struct Pending<W: World> {
+    /// The check that they count for.
+    pub under: &'static str,
+    pub make: Box<MakeScenarios<W::Setup, W::Entry>>,
+    /// Whether a schedule with this entry is beyond the rules that hold whatever a player does.
+    pub is_beyond_a_play: fn(&W::Entry) -> bool,
+}
+
+type MakeScenarios<S, E> = dyn FnOnce(Sources<S, E>) -> Vec<Scenario<S, E>>;
+
 /// What [`Spec::under`] applies to.
 enum Added {
     Nothing,
     Row,
     Search,
     Extremes { from: usize },
+    Triggered,
 }
 
 /// A promise without any runs yet. `rule` judges each of them. Each of `needs` must have happened in a run that counts
@@ -64,6 +78,7 @@ pub fn promise<W: World>(name: &'static str, rule: Judge<W::Seen>, needs: &'stat
         rows,
         draws: Vec::new(),
         extremes,
+        triggered: None,
         searches,
         played: None,
         holds_in_any_run: false,
@@ -150,6 +165,7 @@ impl<W: World> Spec<W> {
             Added::Row => self.rows.last_mut().into_iter().for_each(|row| row.under = check),
             Added::Search => self.searches.last_mut().into_iter().for_each(|search| search.under = check),
             Added::Extremes { from } => self.extremes[from..].iter_mut().for_each(|extreme| extreme.under = check),
+            Added::Triggered => self.triggered.iter_mut().for_each(|pending| pending.under = check),
         }
         self
     }
@@ -160,6 +176,21 @@ impl<X: Workload> Spec<Clients<X>> {
     pub fn extremes(self, allowed: &Allowed<X>, counts: Counts) -> Self {
         let scenarios = allowed.scenarios(self.name, counts);
         self.with_extremes(scenarios)
+    }
+
+    /// Adds the shared scenarios with [triggered faults](crate::processes::triggered), about this many runs in all. They
+    /// belong to a promise whose rule says that the nodes recover in time. Their runs must also keep every rule that is
+    /// [played](Spec::played).
+    ///
+    /// # Panics
+    ///
+    /// If the promise has them already.
+    pub fn triggered(self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
+        assert!(self.triggered.is_none(), "`{}` gets its triggered faults once", self.name);
+        let (promise, allowed) = (self.name, Allowed { ..*allowed });
+        let make = Box::new(move |sources| triggered::scenarios(Drawer { promise, allowed, schedules, sources }, runs));
+        let pending = Pending { under: promise, make, is_beyond_a_play: triggered::is_inside_a_handler };
+        Spec { triggered: Some(pending), last: Added::Triggered, ..self }
     }
 
     /// Says that the rule holds whatever a player does, so that it also judges [plays](crate::processes::Playground).

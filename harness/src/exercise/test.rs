@@ -3,25 +3,27 @@
 use std::sync::Arc;
 
 use explore::{
-    Detail, Evidence, Experiment, Finding, Lowered, Options, Plan, Quantity, RunProgress, Token, TokenError, Trial,
+    Detail, Evidence, Experiment, Finding, Lowered, Options, Plan, Quantity, Resolved, RunProgress, Token, TokenError,
+    Trial, Verdict,
 };
 use rand::{RngExt, SeedableRng};
 use sim::crash_point::CrashPoint;
-use sim::{Choice, Random};
+use sim::{Choice, Random, Trace};
 
 use super::numbering::{Generated, Numbering};
 use super::runs::{Generator, Probed};
 use super::scenario::{Draw, Scenario};
 use super::table::{self, Spec};
 use super::world::{Judge, World};
+use crate::panics;
 
 type Extreme<W> = Scenario<<W as World>::Setup, <W as World>::Entry>;
 
 /// A promise in its world.
 pub(crate) struct Test<W: World> {
-    world: Arc<W>,
+    pub(super) world: Arc<W>,
     pub name: &'static str,
-    pub rule: Judge<W::Seen>,
+    pub(super) rule: Judge<W::Seen>,
     needs: &'static [&'static str],
     numbering: Numbering,
     /// The generator of each row.
@@ -29,6 +31,15 @@ pub(crate) struct Test<W: World> {
     extremes: Vec<Extreme<W>>,
     /// Whether right code keeps the rule at any times, and not only in the schedules that were written for it.
     holds_in_any_run: bool,
+    pub(super) invariants: Option<Invariants<W>>,
+}
+
+/// The rules of other promises that judge the runs of a test too.
+pub(super) struct Invariants<W: World> {
+    /// Each with the name of its promise.
+    pub rules: Vec<(&'static str, Judge<W::Seen>)>,
+    /// Whether they don't apply to a schedule with this entry.
+    pub is_exempt: fn(&W::Entry) -> bool,
 }
 
 impl<W: World> Test<W> {
@@ -49,6 +60,7 @@ impl<W: World> Test<W> {
             draws,
             extremes,
             holds_in_any_run,
+            invariants: None,
         }
     }
 
@@ -64,7 +76,7 @@ impl<W: World> Test<W> {
         }
     }
 
-    fn has(&self, index: u64) -> bool {
+    pub fn has(&self, index: u64) -> bool {
         self.extreme_at(index).is_some() || self.numbering.row_at(index).is_some()
     }
 
@@ -73,11 +85,21 @@ impl<W: World> Test<W> {
         self.numbering.usual()
     }
 
-    fn draw_usual(&self, random: &mut Random) -> Plan<W::Setup, W::Entry> {
+    pub fn draw_usual(&self, random: &mut Random) -> Plan<W::Setup, W::Entry> {
         let usual = self.usual();
         let index = usual[random.random_range(0..usual.len() as u64) as usize];
         let (place, index) = self.numbering.row_at(index).expect("a usual run has a row");
         self.draws[place](&mut Draw { index, random: Random::seed_from_u64(random.random()) })
+    }
+
+    /// Applies the promise's rule, and then its invariants.
+    pub fn judge(&self, entries: &[W::Entry], seen: &W::Seen, evidence: &mut Evidence) -> Verdict {
+        (self.rule)(seen, evidence)?;
+        let invariants = self.invariants.iter().filter(|it| !entries.iter().any(it.is_exempt));
+        let mut rules = invariants.flat_map(|it| &it.rules);
+        // As in a play, a checker may give up on many pending requests. Then its rule has no verdict.
+        let mut verdict = |rule: Judge<W::Seen>| panics::watch(|| rule(seen, evidence)).0.unwrap_or(Ok(()));
+        rules.try_for_each(|(name, rule)| verdict(*rule).map_err(|breach| breach.of_promise(name)))
     }
 
     fn extremes_under<'a>(&'a self, check: &'a str) -> impl Iterator<Item = &'a Extreme<W>> {
@@ -103,7 +125,7 @@ impl<W: World> Experiment for Test<W> {
             Detail::Verdict => self.world.play_quietly(choice, plan),
             Detail::Story => self.world.play(choice, plan),
         };
-        played.judge(self.rule)
+        played.judge(|seen, evidence| self.judge(&plan.entries, seen, evidence))
     }
 
     fn schedules(&self) -> u64 {
@@ -125,6 +147,10 @@ impl<W: World> Experiment for Test<W> {
 
     fn start_ms(&self, entry: &W::Entry) -> Option<u64> {
         self.world.start_ms(entry)
+    }
+
+    fn resolved(&self, entry: &W::Entry, trace: &Trace) -> Option<Resolved> {
+        self.world.resolved(entry, trace)
     }
 
     fn digest(&self, plan: &Plan<W::Setup, W::Entry>) -> u32 {

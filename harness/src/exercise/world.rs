@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use explore::{Evidence, Lowered, Plan, Verdict};
-use sim::Choice;
+use explore::{Evidence, Lowered, Plan, Resolved, Verdict};
 use sim::crash_point::CrashPoint;
+use sim::{Choice, Trace};
 
 use super::scenario::{Draw, Scenario};
 use crate::stage::Played;
@@ -44,6 +44,11 @@ pub trait World: Send + Sync + 'static {
 
     /// When an entry begins, in milliseconds, if it says so. A story lists its steps in that order.
     fn start_ms(&self, _entry: &Self::Entry) -> Option<u64> {
+        None
+    }
+
+    /// What has become of an entry in this run, if it waits for something that the code under test does.
+    fn resolved(&self, _entry: &Self::Entry, _trace: &Trace) -> Option<Resolved> {
         None
     }
 

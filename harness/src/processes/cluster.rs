@@ -7,11 +7,11 @@
 
 use std::fmt;
 
-use explore::{Breach, Evidence, Lowered, Plan};
+use explore::{Breach, Evidence, Lowered, Plan, Resolved};
 use sim::crash_point::CrashPoint;
 use sim::host::Host;
 use sim::remote::NodeServer;
-use sim::{Choice, Counts, Local, Process, Protocol, Remote, Stop, World};
+use sim::{Choice, Counts, Local, Process, Protocol, Remote, Stop, Trace, World};
 
 use super::evidence;
 use crate::exercise::{self, Scenario};
@@ -77,6 +77,11 @@ pub trait Cluster: Send + Sync + 'static {
         None
     }
 
+    /// What has become of an entry in this run, if it waits for something that the code under test does.
+    fn resolved(&self, _entry: &Self::Entry, _trace: &Trace) -> Option<Resolved> {
+        None
+    }
+
     /// Identifies a schedule in a token. By default that is done by its words; [`Plan::digest`] outlives a rewording.
     fn digest(&self, plan: &Plan<Self::Setup, Self::Entry>) -> u32 {
         explore::token::digest(plan)
@@ -111,6 +116,10 @@ impl<C: Cluster> exercise::World for C {
 
     fn start_ms(&self, entry: &C::Entry) -> Option<u64> {
         Cluster::start_ms(self, entry)
+    }
+
+    fn resolved(&self, entry: &C::Entry, trace: &Trace) -> Option<Resolved> {
+        Cluster::resolved(self, entry, trace)
     }
 
     fn digest(&self, plan: &Plan<C::Setup, C::Entry>) -> u32 {

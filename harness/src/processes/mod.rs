@@ -6,6 +6,7 @@
 //! - `script`: builds a schedule within the [`Limits`] of a contract ([`Script`]).
 //! - [`variety`]: networks and wall clocks that every random schedule should draw.
 //! - [`extremes`]: faults that are repeated, as long as allowed, or of any length.
+//! - [`triggered`]: faults that wait for a message, and runs that go on until the nodes must have recovered.
 //! - `smaller`: the numbers of a schedule that shrinking may lower.
 //! - `witness`: the earlier fact that a breach contradicts.
 //! - `aimed`: entries whose target, such as the leader, is chosen during the run ([`Aimed`]).
@@ -31,6 +32,7 @@ mod smaller;
 mod steered;
 #[cfg(test)]
 mod tests;
+pub mod triggered;
 pub mod variety;
 mod witness;
 

@@ -25,8 +25,9 @@ pub(crate) struct Steerable<X: Workload> {
 }
 
 impl<X: Workload> Steerable<X> {
-    fn test(&self, promise: &str) -> Option<&Test<Clients<X>>> {
-        self.tests.iter().find(|test| test.name == promise).map(Arc::as_ref)
+    /// The tests of a promise. The last has its usual runs.
+    fn tests_of(&self, promise: &str) -> Vec<&Test<Clients<X>>> {
+        self.tests.iter().filter(|test| test.name == promise).map(Arc::as_ref).collect()
     }
 }
 
@@ -36,8 +37,9 @@ impl<X: Workload> Playable for Steerable<X> {
             let (choice, schedule) = (Choice::new(report::USUAL_SEED), (self.playground.start)());
             return Ok(Box::new(Begun { of: self, choice, schedule, promise: None }));
         };
-        let test = self.test(&token.check).ok_or(TokenError::NoNodes)?;
-        test.knows(token)?;
+        let tests = self.tests_of(&token.check);
+        let unknown = if tests.is_empty() { TokenError::NoNodes } else { TokenError::OtherVersion };
+        let test = tests.into_iter().find(|test| test.knows(token).is_ok()).ok_or(unknown)?;
         let (choice, schedule) = explore::plan_of(test, token)?;
         Ok(Box::new(Begun { of: self, choice, schedule, promise: Some(test) }))
     }
@@ -47,7 +49,7 @@ impl<X: Workload> Playable for Steerable<X> {
     }
 
     fn drawn(&self, promise: &str, seed: u64, index: u64) -> (explore::RunId, usize) {
-        let test = self.test(promise).expect("it is one of the promises");
+        let test = self.tests_of(promise).pop().expect("it is one of the promises");
         explore::name_of(test, promise, seed, test.usual()[index as usize])
     }
 
@@ -171,7 +173,8 @@ impl<X: Workload> Start for Begun<'_, X> {
     fn check(&self) -> (Trial, Vec<Cuts>) {
         let mut world = self.world();
         let played = cluster::play_in(&self.of.clients, &self.schedule, &mut world);
-        (played.judge(self.promise.expect("a check has drawn it").rule), world.cuts().to_vec())
+        let promise = self.promise.expect("a check has drawn it");
+        (played.judge(|seen, evidence| promise.judge(&self.schedule.entries, seen, evidence)), world.cuts().to_vec())
     }
 
     fn run(&self, moves: &mut [Move], until_us: u64, aim: Option<Aim<'_>>, judging: &mut dyn FnMut()) -> Steered {

@@ -11,7 +11,7 @@ use crate::follow_up::{FollowUp, FollowUps};
 use crate::least::{Part, least};
 use crate::plan::Plan;
 use crate::token::{RunId, Token, TokenError, digest};
-use crate::trial::{Breach, Detail, Evidence, Experiment, Outcome, RunProgress, Trial};
+use crate::trial::{Breach, Detail, Evidence, Experiment, Outcome, Resolved, RunProgress, Trial};
 
 /// How thoroughly to test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -310,9 +310,15 @@ impl<'a, X: Experiment> Case<'a, X> {
     }
 
     fn failure(&self, trace: Trace) -> Failure {
-        let mut entries: Vec<&X::Entry> = self.plan.entries.iter().collect();
-        entries.sort_by_key(|entry| self.experiment.start_ms(entry).unwrap_or(u64::MAX));
-        let entries = entries.into_iter().map(ToString::to_string).collect();
+        let step = |entry: &X::Entry| match self.experiment.resolved(entry, &trace) {
+            Some(Resolved::Fired { at_ms, text, .. }) => (at_ms, text),
+            Some(Resolved::NeverFired) | None => {
+                (self.experiment.start_ms(entry).unwrap_or(u64::MAX), entry.to_string())
+            }
+        };
+        let mut steps: Vec<(u64, String)> = self.plan.entries.iter().map(step).collect();
+        steps.sort_by_key(|(start_ms, _)| *start_ms);
+        let entries = steps.into_iter().map(|(_, text)| text).collect();
         Failure { entries, schedule: self.name.clone(), entries_before: self.entries_before, trace }
     }
 }

@@ -8,7 +8,7 @@ use sim::Choice;
 
 use crate::plan::Plan;
 use crate::shrink::shrink;
-use crate::trial::{Detail, Experiment, Outcome, RunProgress, Trial};
+use crate::trial::{Detail, Experiment, Outcome, Resolved, RunProgress, Trial};
 
 /// The total cost allowed for the runs of one shrinking. It matters when runs are very long, or endless. The reported
 /// schedule may then not be minimal.
@@ -71,6 +71,7 @@ pub(crate) fn least<X: Experiment>(
 ) -> Part {
     let (part, events) = (Part::all(whole.entries.len()), events_to_the_breach(failed));
     let mut search = Search { experiment, choice, whole, outcome: &failed.outcome, at, spent: 0, part, events };
+    search.remove_idle_entries(failed);
     search.remove_entries();
     search.spent = search.spent.min(SHRINKING_COST - NUMBERS_COST);
     let has_few_entries = search.part.kept.len() <= FEW_ENTRIES;
@@ -107,6 +108,24 @@ impl<X: Experiment> Search<'_, X> {
         self.spent += trial.cost;
         (self.at)(RunProgress::Aside);
         trial.outcome.same_kind(self.outcome).then(|| events_to_the_breach(&trial))
+    }
+
+    /// A schedule may have hundreds of entries that wait for something. Those that did nothing in the failed run go at
+    /// once, and with them, if it still fails, those that the code seems to have ignored.
+    fn remove_idle_entries(&mut self, failed: &Trial) {
+        let resolved = Vec::from_iter(self.whole.entries.iter().map(|it| self.experiment.resolved(it, &failed.trace)));
+        for keeps_ignored in [false, true] {
+            let is_kept = |place: &usize| match resolved[*place] {
+                Some(Resolved::NeverFired) => false,
+                Some(Resolved::Fired { is_ignored, .. }) => keeps_ignored || !is_ignored,
+                None => true,
+            };
+            let part = Part { kept: (0..resolved.len()).filter(is_kept).collect(), lowered: Vec::new() };
+            if let Some(events) = (part != self.part).then(|| self.fails(&part)).flatten() {
+                (self.part, self.events) = (part, events);
+                return;
+            }
+        }
     }
 
     fn remove_entries(&mut self) {
@@ -202,6 +221,39 @@ mod tests {
             number.set(plan.entries.get_mut(number.place).filter(|_| number.what == Quantity::Count)?, 1)?;
             Some(plan)
         }
+    }
+
+    /// Entry 7 breaks the promise. The others wait for something, and a run is too costly to try many.
+    struct Waiting;
+
+    impl Experiment for Waiting {
+        type Entry = u64;
+        type Setup = ();
+        fn draw(&self, _: Choice, _: u64) -> Plan<(), u64> {
+            Plan { setup: (), entries: (0..200).collect() }
+        }
+        fn run(&self, choice: Choice, plan: &Plan<(), u64>, detail: Detail) -> Trial {
+            let calls = Plan { setup: (), entries: vec![if plan.entries.contains(&7) { 8 } else { 0 }] };
+            Trial { cost: SHRINKING_COST + 1, ..Calls.run(choice, &calls, detail) }
+        }
+        fn schedules(&self) -> u64 {
+            1
+        }
+        fn needs(&self) -> &[&'static str] {
+            &[]
+        }
+        fn resolved(&self, entry: &u64, _: &Trace) -> Option<Resolved> {
+            let fired = Resolved::Fired { at_ms: 0, text: format!("{entry} has fired"), is_ignored: *entry != 7 };
+            Some(if *entry < 100 { fired } else { Resolved::NeverFired })
+        }
+    }
+
+    #[test]
+    fn entries_that_did_nothing_go_in_one_step_and_the_others_say_what_they_did() {
+        let (Finding::Broken(_, failure), _) = examine(&Waiting, "b", Options::default(), |_| {}) else {
+            panic!("kept")
+        };
+        assert_eq!(failure.entries, ["7 has fired"]);
     }
 
     fn replayed(token: &str) -> Result<Vec<String>, TokenError> {

@@ -25,7 +25,9 @@ pub use examine::{
 pub use plan::Plan;
 pub use report::token::{Lowered, Quantity};
 pub use token::{RunId, Token, TokenError};
-pub use trial::{Breach, Detail, Evidence, Experiment, Intervals, Outcome, Remark, RunProgress, Trial, Verdict};
+pub use trial::{
+    Breach, Detail, Evidence, Experiment, Intervals, Outcome, Remark, Resolved, RunProgress, Trial, Verdict,
+};
 
 // The names of version 0.2.0.
 #[doc(hidden)]

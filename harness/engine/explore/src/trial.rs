@@ -55,10 +55,31 @@ pub trait Experiment {
         None
     }
 
+    /// What has become of an entry in this run, if it waits for something that the code under test does.
+    fn resolved(&self, _entry: &Self::Entry, _trace: &Trace) -> Option<Resolved> {
+        None
+    }
+
     /// Identifies a schedule in a token. By default that is done by its words; [`Plan::digest`] outlives a rewording.
     fn digest(&self, plan: &Plan<Self::Setup, Self::Entry>) -> u32 {
         token::digest(plan)
     }
+}
+
+/// What has become of an entry that waits for something.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Resolved {
+    /// The run would be the same without it.
+    NeverFired,
+    /// What it waited for has happened.
+    Fired {
+        /// When, in milliseconds.
+        at_ms: u64,
+        /// What it did, as a step of a story.
+        text: String,
+        /// Whether the code under test seems to have ignored that.
+        is_ignored: bool,
+    },
 }
 
 /// How much detail of a run is wanted.

@@ -119,6 +119,11 @@ pub trait RawHost {
     /// The size of a message on the wire.
     fn size_bytes(&self, message: Handle) -> usize;
 
+    /// A message as it is on the wire. Without it, [triggers](crate::trigger) can't tell messages apart.
+    fn message_bytes(&self, _message: Handle) -> Vec<u8> {
+        Vec::new()
+    }
+
     /// A hash of a node's state: equal states have equal hashes. Zero while the node is down.
     fn fingerprint(&self, node: NodeId) -> u64;
 

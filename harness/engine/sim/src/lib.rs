@@ -12,7 +12,7 @@
 //! - [`digest`]: hashes that tell values apart.
 //! - [`trace`]: what happened, event by event, for diagrams and for telling two runs apart.
 //! - [`inspect`]: what nodes held meanwhile: state, disk, timers, prints.
-//! - [`fault`]: what can go wrong; [`swarm`] generates random faults.
+//! - [`fault`]: what can go wrong; [`swarm`] generates random faults; a [`trigger`] waits for a message.
 //! - [`disk`]: what survives a crash; [`crash_point`]: where a crash is worth trying.
 //! - [`host`]: the interface between the world and the processes in it; [`local`] and [`pair`] are on the side of the
 //!   processes.
@@ -48,6 +48,7 @@ pub mod testing;
 #[cfg(test)]
 mod tests;
 pub mod trace;
+pub mod trigger;
 pub mod world;
 
 pub use choice::{Choice, Pick, Random};

@@ -216,13 +216,16 @@ where
         postcard::experimental::serialized_size(self.messages.get(message)).unwrap_or_default()
     }
 
+    fn message_bytes(&self, message: Handle) -> Vec<u8> {
+        postcard::to_allocvec(self.messages.get(message)).unwrap_or_default()
+    }
+
     fn fingerprint(&self, node: NodeId) -> u64 {
         self.nodes[node.index()].memory.process.as_ref().map_or(0, fingerprint)
     }
 
     fn message_fingerprint(&self, message: Handle) -> u64 {
-        let bytes = postcard::to_allocvec(self.messages.get(message)).unwrap_or_default();
-        fingerprint(&bytes)
+        fingerprint(&self.message_bytes(message))
     }
 
     fn memory_fingerprint(&self, node: NodeId, timers: &[TimerId]) -> u64 {

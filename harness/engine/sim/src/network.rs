@@ -204,6 +204,10 @@ impl Network {
         (nth, Verdict::Arrives { after_us, again_us: again_us.map(|later_us| after_us + later_us) })
     }
 
+    pub fn min_latency_us(&self) -> u64 {
+        self.latency_us.0
+    }
+
     /// How many messages were sent on this link so far, including lost ones.
     pub fn sent(&self, from: NodeId, to: NodeId) -> u32 {
         self.links[from.index() * self.nodes + to.index()].sent

@@ -254,6 +254,10 @@ impl<X: Protocol> RawHost for Remote<X> {
         self.messages.get(message).bytes.len()
     }
 
+    fn message_bytes(&self, message: Handle) -> Vec<u8> {
+        self.messages.get(message).bytes.clone()
+    }
+
     fn fingerprint(&self, node: NodeId) -> u64 {
         let mut node = self.nodes[node.index()].borrow_mut();
         if node.line.is_none() { 0 } else { node.compare(self.spawner).state }

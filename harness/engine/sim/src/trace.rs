@@ -7,6 +7,7 @@
 use crate::choice::Fnv;
 use crate::crash_point::Passed;
 use crate::inspect::Inspection;
+use crate::trigger::Fired;
 
 pub use crate::event::{Event, EventId, Kind, Lane, Life, MessageId, Tone};
 
@@ -21,6 +22,8 @@ pub struct Trace {
     pub inspection: Inspection,
     /// Where one more crash is worth trying. It is not part of the fingerprint.
     pub crash_points: Vec<Passed>,
+    /// What triggers have done. It is not part of the fingerprint.
+    pub fired: Vec<Fired>,
     messages: u32,
     /// How many events there were. A quiet trace counts more events than it keeps.
     count: u32,
@@ -51,6 +54,11 @@ impl Trace {
     /// How many events there were so far.
     pub fn len(&self) -> u32 {
         self.count
+    }
+
+    /// How many messages were sent so far. The next one gets this id.
+    pub(crate) fn messages_sent(&self) -> u32 {
+        self.messages
     }
 
     /// Whether nothing has happened yet.

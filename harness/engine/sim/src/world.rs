@@ -156,6 +156,11 @@ impl<X: Protocol> World<X> {
         self.engine.inject(fault);
     }
 
+    /// The faults that [triggers](crate::trigger) have become since the last call.
+    pub fn take_triggered(&mut self) -> Vec<Fault> {
+        self.engine.take_triggered()
+    }
+
     /// At that time all faults end permanently, and every node that is down restarts, except those that are permanently
     /// down.
     pub fn heal_at_ms(&mut self, at_ms: u64) {

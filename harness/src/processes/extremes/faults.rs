@@ -21,7 +21,7 @@ const SHORT_DELAY_MS: u64 = 700;
 const JITTER: usize = 0;
 
 /// What may go wrong in one run, as in [`Allowed`](super::Allowed).
-pub(super) struct Bounds {
+pub(in crate::processes) struct Bounds {
     pub nodes: usize,
     pub from_ms: u64,
     /// Up to this time there are requests that faults should meet.
@@ -40,7 +40,7 @@ pub(super) struct Bounds {
 
 /// The faults of a run.
 #[derive(Default)]
-pub(super) struct Faults {
+pub(in crate::processes) struct Faults {
     pub all: Vec<Fault>,
     /// When the last has ended, and its messages have arrived.
     pub over_ms: u64,

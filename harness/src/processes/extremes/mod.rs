@@ -14,7 +14,7 @@ use sim::{NodeId, Random};
 use super::aimed::{Act, Aimed};
 use super::history::{Entry, Run, Scenarios, Schedule, Workload};
 use crate::exercise::{Draw, Scenario, Usual};
-use faults::{Bounds, Faults};
+pub(super) use faults::{Bounds, Faults};
 
 pub use faults::any_length;
 
@@ -26,7 +26,7 @@ const MOST_REQUESTS: u64 = 150;
 const LEAST_BUSY_MS: u64 = 50;
 
 /// How many of a promise's schedules are drawn to find one that fits.
-const TRIES: usize = 2_000;
+pub(super) const TRIES: usize = 2_000;
 
 type Generator = fn(&Bounds, &mut Draw) -> Faults;
 
@@ -119,20 +119,22 @@ impl<X: Workload> Allowed<X> {
 
     /// One of the promise's own schedules, without its faults.
     fn calm(&self, usual: Usual<'_, Run<X::Extra>, Entry<X::Ask>>, random: &mut Random) -> Option<Schedule<X>> {
-        let fits = |schedule: &Schedule<X>| {
-            let Run { nodes, heal_ms, end_ms, .. } = schedule.setup;
-            (2..=MOST_NODES).contains(&nodes)
-                && (self.from_ms + LEAST_BUSY_MS..=self.until_ms).contains(&heal_ms)
-                && (heal_ms..=self.run_ms).contains(&end_ms)
-                && schedule.entries.iter().map(requests).sum::<u64>() <= MOST_REQUESTS
-                && (self.fits)(schedule)
-        };
-        let mut schedule = (0..TRIES).map(|_| usual(random)).find(fits)?;
+        let mut schedule = (0..TRIES).map(|_| usual(random)).find(|schedule| self.admits(schedule))?;
         schedule.entries.retain(|entry| requests(entry) > 0);
         Some(schedule)
     }
 
-    fn bounds(&self, run: &Run<X::Extra>) -> Bounds {
+    /// Whether a schedule is small, and has time for faults.
+    pub(super) fn admits(&self, schedule: &Schedule<X>) -> bool {
+        let Run { nodes, heal_ms, end_ms, .. } = schedule.setup;
+        (2..=MOST_NODES).contains(&nodes)
+            && (self.from_ms + LEAST_BUSY_MS..=self.until_ms).contains(&heal_ms)
+            && (heal_ms..=self.run_ms).contains(&end_ms)
+            && schedule.entries.iter().map(requests).sum::<u64>() <= MOST_REQUESTS
+            && (self.fits)(schedule)
+    }
+
+    pub(super) fn bounds(&self, run: &Run<X::Extra>) -> Bounds {
         // A duplicate comes up to two latencies after its original.
         let longer_us = run.longer_us.iter().map(|(.., by_us)| *by_us).max().unwrap_or(0);
         let way_ms = (3 * run.latency_us.1.max(1_000) + longer_us).div_ceil(1_000);
@@ -152,7 +154,7 @@ impl<X: Workload> Allowed<X> {
     }
 
     /// The schedule with these faults. If they need more time than it has, all that follows the faults is put off.
-    fn with(&self, mut schedule: Schedule<X>, faults: Faults) -> Schedule<X> {
+    pub(super) fn with(&self, mut schedule: Schedule<X>, faults: Faults) -> Schedule<X> {
         let run = &mut schedule.setup;
         let more_ms = faults.over_ms.saturating_sub(run.heal_ms);
         for entry in &mut schedule.entries {
@@ -177,7 +179,7 @@ pub fn asks_within<X: Workload>(schedule: &Schedule<X>, within_ms: u64) -> bool 
     !schedule.entries.iter().any(is_late)
 }
 
-fn requests<A>(entry: &Entry<A>) -> u64 {
+pub(super) fn requests<A>(entry: &Entry<A>) -> u64 {
     match entry {
         Entry::Ask { .. } => 1,
         Entry::Aimed(Aimed { act: Act::Ask { times, .. }, .. }) => *times,

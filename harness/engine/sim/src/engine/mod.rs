@@ -6,7 +6,10 @@
 mod account;
 mod faults;
 mod moves;
+mod old_messages;
+mod stale;
 mod steps;
+mod triggers;
 
 use std::collections::VecDeque;
 
@@ -149,6 +152,8 @@ pub(crate) struct Engine {
     healed: bool,
     crash_points: CrashPoints,
     player: moves::Player,
+    /// Most runs have none.
+    triggers: Option<Box<triggers::Triggers>>,
 }
 
 impl Engine {
@@ -193,6 +198,7 @@ impl Engine {
             healed: false,
             crash_points: CrashPoints::new(scripted.len()),
             player: moves::Player::default(),
+            triggers: None,
         }
     }
 
@@ -235,6 +241,7 @@ impl Engine {
                 }
             }
             Fault::Crash { node, when, .. } => self.nodes[node.index()].traps.push((*when, place)),
+            Fault::Triggered(trigger) => self.arm((**trigger).clone()),
             Fault::Offset { node, by_ms } => self.nodes[node.index()].clock.shift(*by_ms),
             Fault::Drift { node, ppm } => self.nodes[node.index()].clock.drift(*ppm),
             _ => {

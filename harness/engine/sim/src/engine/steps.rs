@@ -49,6 +49,12 @@ impl Engine {
                     host.release(message);
                     return;
                 }
+                if self.triggers.is_some() && from != to && self.loses_late(host, from, id, message) {
+                    return;
+                }
+                if let Some(triggers) = &mut self.triggers {
+                    triggers.note_delivery(from, to, message);
+                }
                 let overtaken = self.network.arrive(from, to, nth);
                 self.counts.overtaken += u64::from(overtaken && !again);
                 self.counts.duplicated += u64::from(again);
@@ -60,8 +66,12 @@ impl Engine {
                 }
                 let moment = self.nodes[to.index()].clock.moment(self.now_us);
                 let mut effects = std::mem::take(&mut self.effects);
+                let probe = if again { self.probe(host, to, id) } else { None };
                 self.trace.begin_step(self.now_us, to);
                 host.message(to, from, message, moment, &mut effects);
+                if let Some(probe) = probe {
+                    self.after_probe(host, probe, &effects);
+                }
                 (to, shown, effects)
             }
             Event::Timer { node, timer, .. } => {
@@ -205,6 +215,9 @@ impl Engine {
                 slot.timers[timer.0 as usize] = true;
                 let (boot, after_us) = (slot.boots, slot.clock.true_us(after_us));
                 self.trace.mark(after_us);
+                if let Some(triggers) = &mut self.triggers {
+                    triggers.note_timer(after_us);
+                }
                 self.trace.timer_set(host, node, timer, self.now_us.saturating_add(after_us));
                 self.push(self.now_us.saturating_add(after_us), Event::Timer { node, boot, timer });
             }
@@ -236,6 +249,7 @@ impl Engine {
     }
 
     pub fn send(&mut self, host: &mut dyn RawHost, from: NodeId, to: NodeId, message: Handle) {
+        let outgoing = if self.triggers.is_some() { self.before_send(host, (from, to), message) } else { None };
         let size_bytes = if self.network.weighs(from, to) { host.size_bytes(message) } else { 0 };
         let (nth, verdict) = self.network.send(self.now_us, from, to, size_bytes);
         let words = self.words(|| host.describe_message(message));
@@ -263,6 +277,8 @@ impl Engine {
                     self.push(self.now_us + again_us, deliver(true));
                     self.trace.due(from, id, self.now_us + again_us);
                     self.under_way(from);
+                } else if let Some(outgoing) = outgoing {
+                    self.keep_old(host, outgoing, (nth, message, id), self.now_us + after_us);
                 }
             }
         }

@@ -1,0 +1,170 @@
+//! Faults that wait for a message.
+//!
+//! A schedule can't know when a design sends its grant or its acknowledgement, nor how long its timeouts are. A
+//! [`Trigger`] waits until a node sends a message of some kind, and then becomes an ordinary [fault](crate::Fault). It
+//! may take its length from a timer that the nodes have set, and it may deliver copies of old messages that resemble the
+//! expected one.
+//!
+//! The world knows nothing of a design's messages. It reads their first bytes as numbers: for an `enum`, the first is the
+//! variant, and the next ones are usually a term, a view or the id of a request.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use crate::fault::{Fault, Nodes, Span};
+use crate::node_id::NodeId;
+
+/// How many variants of a message triggers tell apart. Higher ones count modulo this.
+pub const MESSAGE_VARIANTS: u8 = 12;
+
+/// A fault that begins when a node sends a certain message. It fires at most once. Without
+/// [stale](Trigger::stale) messages, it waits while the fault of another such trigger lasts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Trigger {
+    /// When it may fire. Its fault is cut short at the end of this span.
+    pub span: Span,
+    /// The variant of the message that it waits for, below [`MESSAGE_VARIANTS`].
+    pub variant: u8,
+    /// The nodes that it may hit.
+    pub targets: Vec<NodeId>,
+    /// Which end of the message it hits.
+    pub end: End,
+    /// What happens to that node.
+    pub action: Action,
+    /// For how long.
+    pub length: Length,
+    /// With these, it waits for a message that has such a predecessor, and its fault begins only if the first copy
+    /// changes the node that gets it. The action must then lose what the sender sends, or be [`Action::Nothing`].
+    pub stale: Option<Stale>,
+}
+
+/// One end of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum End {
+    /// The node that sends it.
+    Sender,
+    /// The node that it is sent to.
+    Receiver,
+}
+
+/// What happens to the node that a trigger hits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Action {
+    /// Nothing, apart from the [stale](Trigger::stale) messages.
+    Nothing,
+    /// It is partitioned from all others. The message is lost.
+    Partition,
+    /// Both ends together are partitioned from all others. The message arrives.
+    PartitionBoth,
+    /// Its links are down in the direction of the message, which is lost.
+    OneWay,
+    /// The message is delayed by the trigger's length. At the sender, so are those that it sends to the others at once.
+    Delay,
+    /// The message arrives again after the trigger's length.
+    Duplicate,
+    /// It is paused. A sender has sent the message by then.
+    Pause,
+    /// It crashes, and restarts. A sender has sent the message by then.
+    Crash,
+}
+
+/// How long the fault of a trigger lasts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Length {
+    /// This many milliseconds.
+    Ms(u64),
+    /// About as long as one of the timers that nodes have set so far. Without such a timer the trigger waits.
+    NearTimer {
+        /// Which of the different lengths of timers, modulo their number.
+        nth: u8,
+        /// The share of the timer's length.
+        percent: u16,
+        /// What is added to that, in milliseconds.
+        offset_ms: i16,
+        /// The longest fault, in milliseconds. Longer timers don't count.
+        max_ms: u64,
+    },
+}
+
+/// Copies of old messages, which arrive in place of new ones. No message arrives more than twice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Stale {
+    /// Who gets them. The sender gets the replies to its earlier messages; the receiver gets those earlier messages.
+    pub to: End,
+    /// How the earlier message differs from the new one.
+    pub difference: Difference,
+    /// The longest time from the sending of a message to the arrival of its copy, in milliseconds.
+    pub max_age_ms: u64,
+}
+
+/// How two messages of one variant differ.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Difference {
+    /// This field, counted from 1, is the first that differs.
+    Field(u8),
+    /// The sender or the receiver has restarted in between.
+    Restart,
+}
+
+/// What a trigger has done in a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Fired {
+    /// The trigger.
+    pub trigger: Trigger,
+    /// When it fired, in milliseconds.
+    pub at_ms: u64,
+    /// The faults that it became. Only a delay of several links is more than one.
+    pub faults: Vec<Fault>,
+    /// The node that got copies of old messages, for each copy.
+    pub copies: Vec<NodeId>,
+    /// Whether it has only delivered copies that changed nothing at their receivers.
+    pub is_ignored: bool,
+}
+
+impl fmt::Display for Trigger {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "at a certain message from {} ms on", self.span.from_ms)?;
+        let node = if self.end == End::Sender { "its sender" } else { "its receiver" };
+        let length = match self.length {
+            Length::Ms(ms) => format!("{ms} ms"),
+            Length::NearTimer { percent, .. } => format!("about {percent} % of a timeout"),
+        };
+        match self.action {
+            Action::Nothing => Ok(()),
+            Action::Partition => write!(out, ", {node} is partitioned from the others for {length}"),
+            Action::PartitionBoth => write!(out, ", its two ends are partitioned from the others for {length}"),
+            Action::Duplicate => write!(out, ", that message arrives again after {length}"),
+            Action::OneWay => write!(out, ", the links of {node} are down in that direction for {length}"),
+            Action::Delay => write!(out, ", that message is delayed by {length}"),
+            Action::Pause => write!(out, ", {node} is paused for {length}"),
+            Action::Crash => write!(out, ", {node} crashes and is down for {length}"),
+        }?;
+        self.stale.map_or(Ok(()), |_| out.write_str(", and old messages arrive again"))
+    }
+}
+
+impl fmt::Display for Fired {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut nodes = self.copies.clone();
+        nodes.sort_unstable();
+        nodes.dedup();
+        let copies = match self.copies.len() {
+            1 => "a copy of an old message reaches".to_owned(),
+            count => format!("copies of {count} old messages reach"),
+        };
+        let nodes = Nodes(&nodes);
+        match &self.faults[..] {
+            [] if self.copies.is_empty() => return self.trigger.fmt(out),
+            [] => return write!(out, "from {} ms on, {copies} {nodes}", self.at_ms),
+            [Fault::SlowLink { from, by_ms, .. }, _, ..] => {
+                write!(out, "the messages that {from} sends at {} ms are delayed by {by_ms} ms", self.at_ms)?;
+            }
+            [fault, ..] => fault.fmt(out)?,
+        }
+        if self.copies.is_empty() { Ok(()) } else { write!(out, "; instead, {copies} {nodes}") }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,145 @@
+//! What triggers do to a client that calls a server.
+
+use super::*;
+use crate::{Choice, Context, Local, Process, Protocol, Setup, What, World};
+
+const TIMEOUT_MS: u64 = 400;
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+enum Message {
+    Call { round: u64, id: u64 },
+    Reply { round: u64, id: u64 },
+}
+
+/// `n1` calls `n2` for each request, which is `10 * round + id`. It outputs each reply that it gets in the same form.
+#[derive(Clone, Hash)]
+struct Caller;
+
+impl Protocol for Caller {
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+    type View = ();
+    type Wire = ();
+}
+
+impl Process for Caller {
+    type Message = Message;
+    type Timer = ();
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        context.set_timer((), TIMEOUT_MS);
+        Caller
+    }
+
+    fn on_input(&mut self, number: u64, context: &mut Context<'_, Self>) {
+        context.send(server(), Message::Call { round: number / 10, id: number % 10 });
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        match message {
+            Message::Call { round, id } => context.send(from, Message::Reply { round, id }),
+            Message::Reply { round, id } => context.output(10 * round + id),
+        }
+    }
+
+    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
+}
+
+fn client() -> NodeId {
+    NodeId::new(0)
+}
+
+fn server() -> NodeId {
+    NodeId::new(1)
+}
+
+/// Waits for a call, and loses it.
+fn at_a_call() -> Trigger {
+    let (span, targets) = (Span::new(1, 2_000), vec![client(), server()]);
+    Trigger { span, variant: 0, targets, end: End::Sender, action: Action::OneWay, length: Length::Ms(20), stale: None }
+}
+
+fn with_stale(to: End, difference: Difference, max_age_ms: u64) -> Trigger {
+    Trigger { stale: Some(Stale { to, difference, max_age_ms }), ..at_a_call() }
+}
+
+/// Makes a request every 100 ms from 100 ms on. Each message takes 5 ms. Returns the outputs and what has fired.
+fn run(requests: &[u64], triggers: &[Trigger], faults: &[Fault]) -> (Vec<u64>, Vec<String>) {
+    let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Choice::new(1), 2) };
+    let mut world = World::new(setup, Box::new(Local::<Caller, Caller>::new(vec![(); 2], |_| ())));
+    triggers.iter().for_each(|trigger| world.inject(Fault::Triggered(Box::new(trigger.clone()))));
+    faults.iter().for_each(|fault| world.inject(fault.clone()));
+    (1..).zip(requests).for_each(|(nth, number)| world.input_at_ms(100 * nth, client(), *number, None));
+    let output = |happening: crate::Happening<Caller>| match happening.what {
+        What::Output(number) => Some(number),
+        _ => None,
+    };
+    let outputs = std::iter::from_fn(|| world.next(3_000)).filter_map(output).collect();
+    (outputs, world.take_trace().fired.iter().map(ToString::to_string).collect())
+}
+
+#[test]
+fn a_trigger_hits_the_first_message_of_its_variant_in_its_span() {
+    let at_a_reply = Trigger { variant: 1, span: Span::new(150, 2_000), ..at_a_call() };
+    let (outputs, fired) = run(&[11, 12, 13], &[at_a_reply], &[]);
+    assert_eq!(outputs, [11, 13]);
+    assert_eq!(fired, ["everything that n2 sends to n1 from 205 ms to 225 ms is lost"]);
+}
+
+#[test]
+fn a_trigger_spares_the_nodes_that_are_not_its_targets() {
+    assert_eq!(run(&[11], &[Trigger { targets: vec![server()], ..at_a_call() }], &[]), (vec![11], vec![]));
+}
+
+#[test]
+fn a_fault_lasts_about_as_long_as_a_timer_and_ends_with_the_span() {
+    let near = |max_ms| Length::NearTimer { nth: 7, percent: 100, offset_ms: -3, max_ms };
+    let pause = |length| Trigger { action: Action::Pause, end: End::Receiver, length, ..at_a_call() };
+    assert_eq!(run(&[11], &[pause(near(1_000))], &[]).1, ["n2 is paused from 100 ms to 497 ms"]);
+    assert_eq!(run(&[11], &[pause(near(300))], &[]).1, [""; 0]);
+    assert_eq!(run(&[11], &[pause(Length::Ms(9_000))], &[]).1, ["n2 is paused from 100 ms to 2000 ms"]);
+}
+
+#[test]
+fn a_trigger_waits_while_the_fault_of_another_lasts() {
+    let delay = Trigger { action: Action::Delay, length: Length::Ms(150), ..at_a_call() };
+    let (outputs, fired) = run(&[11, 12, 13], &[delay, at_a_call()], &[]);
+    assert_eq!((outputs, fired.len()), (vec![12, 11], 2));
+}
+
+#[test]
+fn the_most_similar_old_reply_arrives_in_place_of_the_new_one() {
+    let (outputs, fired) = run(&[11, 12, 13, 22], &[with_stale(End::Sender, Difference::Field(1), u64::MAX)], &[]);
+    assert_eq!(outputs, [11, 12, 13, 12]);
+    let lost = "everything that n1 sends to n2 from 400 ms to 420 ms is lost";
+    assert_eq!(fired, [format!("{lost}; instead, a copy of an old message reaches n1")]);
+}
+
+#[test]
+fn nothing_is_lost_if_the_copy_does_not_change_its_receiver() {
+    let (outputs, fired) = run(&[11, 12], &[with_stale(End::Receiver, Difference::Field(2), u64::MAX)], &[]);
+    assert_eq!(outputs, [11, 11, 12]);
+    assert_eq!(fired, ["from 200 ms on, a copy of an old message reaches n2"]);
+}
+
+#[test]
+fn an_equal_message_is_stale_only_after_a_restart() {
+    let trigger = [with_stale(End::Sender, Difference::Restart, u64::MAX)];
+    let keep = crate::disk::Keep::Nothing;
+    let restart = Fault::Crash { node: client(), when: crate::When::At(150), back_after_ms: Some(1), keep };
+    assert_eq!(run(&[11, 11], &trigger, &[]).1.len(), 0);
+    assert_eq!(run(&[11, 11], &trigger, &[restart]).1.len(), 1);
+}
+
+#[test]
+fn no_copy_is_older_than_allowed_or_a_third_arrival() {
+    let stale = |max_age_ms| with_stale(End::Sender, Difference::Field(2), max_age_ms);
+    assert_eq!(run(&[11, 12], &[stale(100)], &[]).0, [11, 12]);
+    assert_eq!(run(&[11, 12, 13], &[stale(u64::MAX), stale(u64::MAX)], &[]).0, [11, 11, 13]);
+    let twice = Fault::Duplicate { from: server(), to: client(), nth: 1, after_ms: 1 };
+    assert_eq!(run(&[11, 12], &[stale(u64::MAX)], &[twice]).0, [11, 11, 12]);
+}

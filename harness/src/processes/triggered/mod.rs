@@ -1,0 +1,172 @@
+//! Scenarios for every exercise with nodes, against bugs that need one fault at just the right moment.
+//!
+//! - `near_timeouts`: a fault begins with a certain message, and lasts about as long as one of the nodes' timeouts.
+//! - `recovery`: a schedule of any promise, with its own faults.
+//! - `stale_messages`: a message is lost, and an old one that resembles it or its reply arrives instead.
+//!
+//! The first and the last use [triggers](sim::trigger). All three go on until the contract's deadline for recovery has
+//! passed, so a node that is stuck fails even if the schedule was written to test safety.
+
+#[cfg(test)]
+mod tests;
+mod triggers;
+
+use std::sync::Arc;
+
+use rand::RngExt;
+use sim::{Fault, Pick, Random, When};
+
+use super::aimed::{Act, Aimed, Loss};
+use super::extremes::{Allowed, Bounds, TRIES, requests};
+use super::history::{Entry, Run, Scenarios, Schedule, Workload};
+use crate::exercise::{Draw, Scenario, Sources};
+
+use triggers::Base;
+
+pub use triggers::rising_lengths;
+
+/// The schedules that the runs with triggered faults begin with.
+pub enum Schedules<X: Workload> {
+    /// Those of the promise itself. That suits a rule that needs certain requests after the last fault.
+    Own,
+    /// Those of any promise. Each is made to go on for this many milliseconds after its last fault and its last request,
+    /// so that every deadline of the rule has passed.
+    Any(fn(&Run<X::Extra>) -> u64),
+}
+
+type Generator<X> = fn(&Drawer<X>, &mut Draw) -> Schedule<X>;
+
+/// The scenarios that the allowed faults make possible. Together they have about this many runs.
+pub(crate) fn scenarios<X: Workload>(drawer: Drawer<X>, runs: u64) -> Scenarios<X> {
+    let all: [(_, _, Generator<X>); 3] = [
+        ("near_timeouts", 2, Drawer::near_timeouts),
+        ("recovery", u64::from(matches!(drawer.schedules, Schedules::Any(_))), Drawer::recovery),
+        ("stale_messages", 2 * u64::from(drawer.allowed.duplication), Drawer::stale_messages),
+    ];
+    let (drawer, shares) = (Arc::new(drawer), all.iter().map(|(_, share, _)| share).sum::<u64>());
+    let scenario = |(name, share, generate): (_, u64, Generator<X>)| {
+        let (drawer, runs) = (drawer.clone(), (runs * share).div_ceil(shares));
+        Scenario::new(drawer.promise, name, runs, move |draw, _| generate(&drawer, draw))
+    };
+    all.into_iter().filter(|(_, share, _)| *share > 0).map(scenario).collect()
+}
+
+/// Draws the runs of one promise.
+pub(crate) struct Drawer<X: Workload> {
+    pub promise: &'static str,
+    pub allowed: Allowed<X>,
+    pub schedules: Schedules<X>,
+    pub sources: Sources<Run<X::Extra>, Entry<X::Ask>>,
+}
+
+impl<X: Workload> Drawer<X> {
+    /// Every other run keeps the faults of its schedule, which cause new terms and views. The others have
+    /// restarts.
+    fn stale_messages(&self, draw: &mut Draw) -> Schedule<X> {
+        let (mut schedule, keeps_faults) = (self.any_schedule(&mut draw.random), draw.index.is_multiple_of(2));
+        schedule.entries.retain(|entry| keeps_faults && !is_inside_a_handler(entry) || requests(entry) > 0);
+        let base = self.base(&mut schedule, draw.index.is_multiple_of(3), &mut draw.random);
+        self.allowed.with(schedule, triggers::stale(&base, keeps_faults, &mut draw.random))
+    }
+
+    fn near_timeouts(&self, draw: &mut Draw) -> Schedule<X> {
+        let mut schedule = self.any_schedule(&mut draw.random);
+        schedule.entries.retain(|entry| requests(entry) > 0);
+        let base = self.base(&mut schedule, draw.index.is_multiple_of(2), &mut draw.random);
+        self.allowed.with(schedule, triggers::near_timeouts(&base, &mut draw.random))
+    }
+
+    /// What triggers aim at in a schedule. A later request often repairs what a fault has left behind. So with
+    /// `falls_quiet` they aim at one request, and none follows it until the faults are over.
+    fn base(&self, schedule: &mut Schedule<X>, falls_quiet: bool, random: &mut Random) -> Base {
+        let heal_ms = schedule.setup.heal_ms;
+        let busy_ms = |entry: &Entry<_>| request_times_ms(entry).map(|times| times.0).filter(|ms| *ms < heal_ms);
+        let mut requests_ms: Vec<u64> = schedule.entries.iter().filter_map(busy_ms).collect();
+        if falls_quiet && !requests_ms.is_empty() {
+            let last_ms = random.pick(&requests_ms);
+            schedule.entries.retain(|entry| busy_ms(entry).is_none_or(|at_ms| at_ms <= last_ms));
+            requests_ms = vec![last_ms];
+        }
+        Base { bounds: self.allowed.bounds(&schedule.setup), requests_ms }
+    }
+
+    fn recovery(&self, draw: &mut Draw) -> Schedule<X> {
+        self.find(&mut draw.random, |random| self.of_any_promise(random))
+    }
+
+    /// A schedule of the promise itself or, as often, of any promise. Most have few nodes: they cost less, and no third
+    /// node repairs what two have got wrong.
+    fn any_schedule(&self, random: &mut Random) -> Schedule<X> {
+        let is_own = matches!(self.schedules, Schedules::Own) || random.random_bool(0.5);
+        let draw =
+            |random: &mut Random| if is_own { Some((self.sources.own)(random)) } else { self.of_any_promise(random) };
+        let candidates = (0..random.pick(&[1, 3, 5])).map(|_| self.find(random, draw));
+        candidates.min_by_key(|schedule| schedule.setup.nodes).expect("there is at least one")
+    }
+
+    fn find(&self, random: &mut Random, draw: impl Fn(&mut Random) -> Option<Schedule<X>>) -> Schedule<X> {
+        let mut drawn = (0..TRIES).filter_map(|_| draw(random)).map(|schedule| self.extended(schedule));
+        let found = drawn.find(|schedule| self.allowed.admits(schedule));
+        found.unwrap_or_else(|| panic!("no schedule for `{}` is small, and has time for faults", self.promise))
+    }
+
+    /// A schedule of any promise. It keeps those of its faults that are sure to be over by `heal_ms`.
+    fn of_any_promise(&self, random: &mut Random) -> Option<Schedule<X>> {
+        let mut schedule = Some((self.sources.any)(random)).filter(|schedule| self.allowed.admits(schedule))?;
+        let bounds = self.allowed.bounds(&schedule.setup);
+        schedule.entries.retain(|entry| is_over_in_time(entry, &bounds));
+        Some(schedule)
+    }
+
+    /// The schedule, going on until the nodes must have recovered.
+    fn extended(&self, mut schedule: Schedule<X>) -> Schedule<X> {
+        if let Schedules::Any(recovery_ms) = self.schedules {
+            let requests_ms = schedule.entries.iter().filter_map(request_times_ms).map(|(_, last_ms)| last_ms);
+            let last_ms = requests_ms.fold(schedule.setup.heal_ms, u64::max);
+            schedule.setup.end_ms = schedule.setup.end_ms.max(last_ms + recovery_ms(&schedule.setup));
+        }
+        schedule
+    }
+}
+
+/// When the first and the last request of an entry are due.
+fn request_times_ms<A>(entry: &Entry<A>) -> Option<(u64, u64)> {
+    match *entry {
+        Entry::Ask { at_ms, .. } => Some((at_ms, at_ms)),
+        Entry::Aimed(Aimed { at_ms, act: Act::Ask { times, every_ms, .. }, .. }) => {
+            Some((at_ms, at_ms + times.saturating_sub(1) * every_ms))
+        }
+        Entry::Aimed(_) | Entry::Fault(_) => None,
+    }
+}
+
+/// Whether an entry crashes a node between two effects of a handler. No player can do that, so a rule that is
+/// [played](crate::exercise::Spec::played) need not hold then.
+pub(crate) fn is_inside_a_handler<A>(entry: &Entry<A>) -> bool {
+    matches!(entry, Entry::Fault(Fault::Crash { when, .. }) if !matches!(when, When::At(_) | When::Every(..)))
+}
+
+/// Whether nothing is left of an entry when the faults end: no open request, delayed message, dead node or wrong clock.
+fn is_over_in_time<A>(entry: &Entry<A>, bounds: &Bounds) -> bool {
+    let fault = match entry {
+        // An aimed request is given up when the faults end.
+        Entry::Aimed(Aimed { act: Act::Lose { loss: Loss::Behind(_), .. } | Act::Ask { .. }, .. }) => return false,
+        Entry::Ask { .. } | Entry::Aimed(_) => return true,
+        Entry::Fault(fault) => fault,
+    };
+    match fault {
+        Fault::Lose { .. }
+        | Fault::Lossy { .. }
+        | Fault::Duplicating { .. }
+        | Fault::Partition { .. }
+        | Fault::OneWay { .. }
+        | Fault::Flapping { .. }
+        | Fault::Pause { .. }
+        | Fault::Stutter { .. } => true,
+        Fault::Crash { back_after_ms, .. } => back_after_ms.is_some(),
+        Fault::SlowLink { by_ms, span, .. } | Fault::Jittery { up_to_ms: by_ms, span } => {
+            span.until_ms + by_ms + bounds.way_ms <= bounds.busy_until_ms
+        }
+        _ => false,
+    }
+}

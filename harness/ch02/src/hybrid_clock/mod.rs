@@ -16,6 +16,7 @@ use harness::exercise::table::{gathered, promise, runs, when};
 use harness::exercise::{Exercise, Judge, Spec};
 use harness::processes::evidence::{CLOCK, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, History, Nodes};
 use harness::serve::Service;
 use sim::Local;
@@ -198,5 +199,6 @@ fn restarts() -> Spec<World> {
         .random("mixed", when(|at| at == 9 || at >= MIXED), |it| mixed(it, Crashes::Anywhere)).under(HARD)
         .random("random_crashes", 0.., scenarios::crashes_with_any_limit)
         .extremes(&world::allowed(), Counts::USUAL).under(HARD)
+        .triggered(&world::allowed(), 20, Schedules::Own).under(HARD)
         .played_by(rules::not_back)
 }

@@ -17,6 +17,7 @@ use harness::exercise::table::{gathered, promise, runs, when};
 use harness::exercise::{Exercise, Spec};
 use harness::processes::evidence::{DELIVERED, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -166,6 +167,7 @@ fn restarts(nodes: Nodes<Lamport>) -> Spec<World> {
         .random("random_crashes", 0.., crashes::random_crashes)
         .search("crashes", look(nodes, small::crashes, || Stamps::judged_by(rules::goes_on_in_later_lives)))
         .extremes(&world::allowed(), Counts::USUAL).under(HARD)
+        .triggered(&world::allowed(), 20, Schedules::Own).under(HARD)
         .played_by(rules::goes_on_after_crashes)
 }
 

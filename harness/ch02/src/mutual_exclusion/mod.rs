@@ -16,6 +16,7 @@ use harness::exercise::table::{Runs, gathered, promise, runs, when};
 use harness::exercise::{Exercise, Spec};
 use harness::processes::evidence::{DUPLICATED, HELD_UP, OVERTAKEN};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -122,6 +123,7 @@ fn recovery(nodes: Nodes<Locking>) -> Spec<World> {
         .random("any_faults", 0.., any_faults)
         .search("calm_at_last", look(nodes, small::recovery, rules::Progress::default))
         .extremes(&world::allowed(), Counts::USUAL).under(HARD)
+        .triggered(&world::allowed(), 50, Schedules::Any(|_| 1_000)).under(HARD)
 }
 
 #[rustfmt::skip]

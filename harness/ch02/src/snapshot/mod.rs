@@ -15,6 +15,7 @@ mod world;
 use harness::exercise::table::{gathered, promise, runs, when};
 use harness::exercise::{Draw, Exercise, Spec};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -161,6 +162,8 @@ fn deadline() -> Spec<World> {
     with_every_shape(spec, 48, PerRun::Either)
         .scripted("nothing_to_pay", runs(1), |_| scenarios::nothing_to_pay())
         .extremes(&world::allowed(), Counts::USUAL)
+        .triggered(&world::allowed(), 24, Schedules::Own)
+        .under(HARD)
         .under(HARD)
         .played()
         .timed()

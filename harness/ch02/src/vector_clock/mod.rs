@@ -16,6 +16,7 @@ use harness::exercise::table::{gathered, promise, runs, when};
 use harness::exercise::{Draw, Exercise, Judge, Spec};
 use harness::processes::evidence::{DUPLICATED, LOST, OVERTAKEN, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, History, Nodes};
 use harness::serve::Service;
 use search::{Runs, look};
@@ -209,5 +210,6 @@ fn restarts(crashes: &Search) -> Spec<World> {
         .random("random_crashes", 0.., scenarios::random_crashes)
         .search("crashes", crashes.about(|| Stamps::judged_by(rules::goes_on_after_crashes)))
         .extremes(&world::allowed(), Counts::USUAL).under(HARD)
+        .triggered(&world::allowed(), 20, Schedules::Own).under(HARD)
         .played_by(|seen, found| rules::not_forgotten(&Traffic::of(seen), found))
 }

@@ -16,6 +16,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs};
 use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, OVERTAKEN};
 use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::{Runs, look};
@@ -142,7 +143,8 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .scripted("unheard", runs(7), scenarios::unheard)
             .scripted("steady_talk", runs(1), scenarios::steady_talk)
             .random("bad_links", runs(4), scenarios::bad_links)
-            .extremes(&allowed, Counts::USUAL).under(LIMITS),
+            .extremes(&allowed, Counts::USUAL).under(LIMITS)
+            .triggered(&allowed, 120, Schedules::Any(|_| contract::REPAIR_MS + 100)).under(LIMITS),
 
         promise("all_survivors_deliver_or_none", rules::all_or_none, &[ORPHAN, CRASHED])
             .in_turns(90, Turns {

@@ -17,6 +17,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs};
 use harness::processes::evidence::{self, DUPLICATED, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::{Either, NodeId, Process};
@@ -103,7 +104,8 @@ fn table(nodes: Nodes<Bank>) -> Vec<Spec<Clients<Bank>>> {
             .scripted("many_outages", 18.., scenarios::many_outages).under(LIMITS)
             .random("troubles", 0.., scenarios::troubles).under(CRASHES)
             .search("anything", look(nodes, small::calm, Books::about::<0>)).under(CRASHES)
-            .extremes(&allowed, Counts::USUAL).under(LIMITS),
+            .extremes(&allowed, Counts::USUAL).under(LIMITS)
+            .triggered(&allowed, 200, Schedules::Any(|_| contract::PATIENCE_MS + 100)).under(LIMITS),
 
         promise("a_repeated_message_takes_effect_once", fits::<TWICE>, &[ANSWERED, DUPLICATED])
             .numbered(10)

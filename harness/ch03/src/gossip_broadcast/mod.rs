@@ -15,6 +15,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::{About, look};
@@ -153,7 +154,8 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
             .random("any_faults", 0.., random::any_faults).under(LIMITS)
             .random("short_crashes", runs(8), random::short_crashes)
             .search("two_nodes", everywhere(small::crashes))
-            .extremes(&allowed, Counts::USUAL).under(LIMITS),
+            .extremes(&allowed, Counts::USUAL).under(LIMITS)
+            .triggered(&allowed, 70, Schedules::Own).under(LIMITS),
 
         promise("there_is_silence_when_all_is_said", falls_silent, &[REACHED])
             .numbered(40)
@@ -171,7 +173,8 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
             .scripted("longest_fault", 32..35, idle::lingering).under(LIMITS)
             .scripted("gone_late", [36], |draw| gone::bereft(draw, 15_500, false, QUIET_MS))
             .scripted("gone_early", 35..40, |draw| gone::bereft(draw, 4_500, draw.index >= 38, QUIET_MS))
-            .random("any_faults", 0.., random::idle_after_any_faults),
+            .random("any_faults", 0.., random::idle_after_any_faults)
+            .triggered(&allowed, 12, Schedules::Own).under(LIMITS),
 
         promise("fast_and_not_too_many_messages", keeps_bounds, &[REACHED])
             .numbered(1)

@@ -15,6 +15,7 @@ use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::exercise::{Draw, Exercise};
 use harness::processes::evidence::{DUPLICATED, HELD_UP, OVERTAKEN};
 use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -143,7 +144,8 @@ fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
             .cases(AIMED, faulty, NOT_STUCK)
             .cases(SHAPES, faulty, NOT_STUCK)
             .search("recovery", look(nodes, small::recovery, Everywhere::default))
-            .extremes(&allowed, Counts::USUAL).under(LIMITS),
+            .extremes(&allowed, Counts::USUAL).under(LIMITS)
+            .triggered(&allowed, 80, Schedules::Any(|_| 2 * LATE_MS)).under(LIMITS),
 
         promise("only_participants_exchange_messages", rules::only_participants, &[COMPLETE])
             .numbered(24)

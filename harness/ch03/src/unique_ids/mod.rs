@@ -17,6 +17,7 @@ mod world;
 use harness::exercise::table::{promise, runs, when};
 use harness::exercise::{Draw, Exercise, Spec};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Limited, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -116,7 +117,8 @@ fn stresses(nodes: Nodes<Generating>) -> [Spec<World>; 5] {
             .scripted("large_blocks", 0..2 * EACH_SIZE, restarts).under(BURSTS)
             .random("crashes", 0.., |it| mixed(it, some_nodes, scenarios::CRASHES))
             .search("three_crashes", look(nodes, small::three_crashes, rules::Rising::default))
-            .extremes(&Generating::LIMITS.allowed(), Counts::USUAL).under(LONG_LIVES),
+            .extremes(&Generating::LIMITS.allowed(), Counts::USUAL).under(LONG_LIVES)
+            .triggered(&Generating::LIMITS.allowed(), 8, Schedules::Own).under(LONG_LIVES),
         promise(CRASHES_AND_CLOCKS, &[RESTART_EARLIER])
             .numbered(250 + EACH_LANDMARK)
             .scripted("full_blocks", 0..EACH_SIZE, |it| edges(it, Twist::Rewind))

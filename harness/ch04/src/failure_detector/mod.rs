@@ -15,6 +15,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Runs, Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CLOCK, CUT_OFF, DELIVERED, HELD_UP, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use sim::Local;
@@ -135,7 +136,8 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
             .random("in_a_row", nth([3], 7), pauses::in_a_row)
             .random("longest_at_boot", nth([4], 7), |draw| pauses::at_boot(draw, HALF_A_MINUTE))
             .random("any_at_boot", nth([5], 7), |draw| pauses::at_boot(draw, VARIOUS))
-            .random("after_a_restart", nth([6], 7), pauses::after_a_restart).under(HARD),
+            .random("after_a_restart", nth([6], 7), pauses::after_a_restart).under(HARD)
+            .random("ever_longer", runs(4), pauses::ever_longer),
 
         promise(AFTER_A_CRASH, every_promise, &[RETURNED, RESTARTED])
             .random("one_restart", runs(2), restarts::one)
@@ -179,7 +181,8 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
             .random("fault_in_the_wait", nth([28], 29), |draw| {
                 trouble::during_the_wait(draw, PASSING, &[Restart, Partition])
             })
-            .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD),
+            .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD)
+            .triggered(&scenarios::allowed(), 12, Schedules::Own).under(HARD),
 
         promise(NOT_ITSELF, never_itself, &[SUSPECTED_ALIVE])
             .numbered(3)

@@ -17,6 +17,7 @@ use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::exercise::{Draw, Exercise};
 use harness::processes::evidence::{CLOCK, CUT_OFF, DUPLICATED, HELD_UP, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use sim::{Local, Pair, Process};
@@ -211,7 +212,8 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("dead_in_the_queue", [6, 14, 22], progress::dead_in_the_queue)
             .random("early_death", [0, 2], progress::deaths)
             .scripted("death_after_70_s", [4, 9, 19], progress::deaths).under(LIMITS)
-            .random("death_among_faults", 0.., progress::deaths).under(MIXED),
+            .random("death_among_faults", 0.., progress::deaths).under(MIXED)
+            .triggered(&extremes::among_clients(), 90, Schedules::Any(extremes::recovery_ms)).under(LIMITS),
 
         promise("a_released_lock_is_handed_over", all![handed_over, one_holder, kept, tokens_grow, true_answers],
             &[PASSED_ON, RELEASED])

@@ -15,6 +15,7 @@ use harness::exercise::table::{gathered, promise, runs, when};
 use harness::exercise::{Exercise, Spec};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, HELD_UP, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -142,6 +143,7 @@ fn settling(nodes: Nodes<Listing>) -> Spec<World> {
         .random("trouble_with_traps", 0.., trouble::with_traps)
         .search("three", look(nodes, small::three, rules::Complete::default))
         .extremes(&world::allowed(), Counts::USUAL).under(HARD)
+        .triggered(&world::allowed(), 48, Schedules::Own).under(HARD)
 }
 
 #[rustfmt::skip]

@@ -15,6 +15,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CUT_OFF, DELIVERED, DUPLICATED, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -97,7 +98,8 @@ fn table(nodes: Nodes<Storing>) -> Vec<Spec<Clients<Storing>>> {
             .random("any_faults", 0.., any).under(CRASHES)
             .search("partitions", look(nodes, small::partitions, Kept::default))
             .search("crashes", look(nodes, small::crashes, Kept::default)).under(CRASHES)
-            .extremes(&extreme_faults(), Counts::USUAL).under(LIMITS),
+            .extremes(&extreme_faults(), Counts::USUAL).under(LIMITS)
+            .triggered(&extreme_faults(), 48, Schedules::Own).under(LIMITS),
 
         promise("a_put_outlives_any_one_node", kept, &[COVERED, GONE])
             .numbered(300)
@@ -108,18 +110,21 @@ fn table(nodes: Nodes<Storing>) -> Vec<Spec<Clients<Storing>>> {
             .scripted("two_stand_ins", runs(3), short::stand_ins)
             .random("no_crashes", runs(24), |draw| without_crashes(probed(draw)))
             .numbered(200)
-            .random("any_faults", 0.., probed).under(CRASHES),
+            .random("any_faults", 0.., probed).under(CRASHES)
+            .triggered(&extreme_faults(), 32, Schedules::Own).under(LIMITS),
 
         promise("any_two_nodes_are_enough", prompt, &[AWAY])
             .scripted("two_stand_ins", runs(2), short::stand_ins)
             .random("no_crashes", runs(16), |draw| without_crashes(pairs(draw)))
             .scripted("backlog", runs(2), short::backlog)
             .numbered(80)
-            .random("any_faults", 0.., pairs).under(CRASHES),
+            .random("any_faults", 0.., pairs).under(CRASHES)
+            .triggered(&extreme_faults(), 32, Schedules::Any(|_| contract::REPAIR_MS)).under(LIMITS),
 
         promise("other_nodes_hand_everything_over", handed_over, &[HANDED])
             .numbered(50)
-            .random("any_faults", 0.., handover),
+            .random("any_faults", 0.., handover)
+            .triggered(&extreme_faults(), 16, Schedules::Own).under(LIMITS),
 
         promise("contexts_stay_small", small_contexts, &[SETTLED, REPLACING])
             .numbered(24)

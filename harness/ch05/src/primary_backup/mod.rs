@@ -15,6 +15,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, OVERTAKEN, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::{About, look};
@@ -128,7 +129,8 @@ fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
 
         promise("a_request_does_not_cost_the_whole_store", serves, &[TAKEN_OVER, PAIRED])
             .numbered(28)
-            .random("narrow_links", 0.., narrow::narrow),
+            .random("narrow_links", 0.., narrow::narrow)
+            .random("after_losses", runs(6), narrow::after_losses),
 
         promise("it_serves_again_after_the_last_fault", serves, &[TAKEN_OVER, PAIRED, CUT_OFF])
             .numbered(120)
@@ -136,7 +138,8 @@ fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
             .random("losses_in_a_long_round", when(|index| index % 5 == 1), outages(Long))
             .random("losses_while_busy", when(|index| index % 5 == 4), outages(Busy))
             .random("losses", 0.., outages(Any))
-            .extremes(&limits::extreme_faults(), Counts::USUAL).under(LIMITS),
+            .extremes(&limits::extreme_faults(), Counts::USUAL).under(LIMITS)
+            .triggered(&limits::extreme_faults(), 100, Schedules::Any(|_| 0)).under(LIMITS),
 
         gathered(OLD_NEWS, &[TAKEN_OVER, PAIRED]),
         gathered(LIMITS, &[TAKEN_OVER, PAIRED]),

@@ -17,6 +17,7 @@ use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{AT_THE_DEAD, CUT_OFF, DELIVERED, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::linearizable::Linearizable;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -207,7 +208,8 @@ fn table(nodes: Nodes<Registering>) -> Vec<Spec<Clients<Registering>>> {
             .scripted("most_requests", [40], |draw| outages::most_requests(draw, 60_000)).under(LIMITS)
             .random("any_faults", 16.., |draw| anything(draw, usize::MAX)).under(LIMITS)
             .search("calm", look(nodes, small::calm, Answered::default)).under(CRASHES)
-            .extremes(&extreme_faults(), Counts::USUAL).under(LIMITS),
+            .extremes(&extreme_faults(), Counts::USUAL).under(LIMITS)
+            .triggered(&scenarios::faults_among_few_writes(), 130, Schedules::Any(|_| contract::PROMPT_MS + 100)).under(LIMITS),
 
         promise("the_number_of_messages_stays_small", cheap, &[READ])
             .numbered(14)

@@ -16,6 +16,7 @@ use harness::exercise::table::{Spec, gathered, promise, property, runs, when};
 use harness::exercise::{Check, Exercise};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -179,7 +180,8 @@ fn table([growing, both]: [Play; 2], nodes: Nodes<Counting>) -> (Vec<Check>, Vec
             .search("crashes", values::<_, Kept>(nodes, small::crashes))
             .search("taken_back", values::<_, Kept>(nodes, small::taken_back))
             .search("long_life", values::<_, Kept>(nodes, small::long_life))
-            .extremes(&allowed, Counts::USUAL).under(LIMITS),
+            .extremes(&allowed, Counts::USUAL).under(LIMITS)
+            .triggered(&allowed, 12, Schedules::Own).under(LIMITS),
 
         promise("there_is_silence_when_there_is_nothing_to_say", rests, &[IDLE])
             .numbered(8)
@@ -190,7 +192,8 @@ fn table([growing, both]: [Play; 2], nodes: Nodes<Counting>) -> (Vec<Check>, Vec
             .scripted("slow_restarts", [4], idle::after_slow_restarts).under(LIMITS)
             .scripted("most_restarts", [5], idle::after_most_restarts).under(LIMITS)
             .scripted("burst", [7], idle::after_a_burst).under(LIMITS)
-            .random("any_faults", 0.., idle::after_any_faults),
+            .random("any_faults", 0.., idle::after_any_faults)
+            .triggered(&allowed, 4, Schedules::Own).under(LIMITS),
 
         gathered(LIMITS, &[AGREED, RESTARTED]),
     ];

@@ -15,6 +15,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -93,6 +94,7 @@ fn table(nodes: Nodes<Syncing>) -> Vec<Spec<Clients<Syncing>>> {
             .random("any_crashes", 0.., of(scenarios::any_crashes))
             .search("crashes", look(nodes, small::crashes, small::rule))
             .extremes(&allowed, Counts::USUAL).under(LIMITS)
+            .triggered(&allowed, 100, Schedules::Own).under(LIMITS)
             .played_by(rules::safe_after_a_crash),
 
         promise(rules::AGREE, rules::agree, &[REPAIRED, CUT_OFF])

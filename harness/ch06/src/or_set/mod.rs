@@ -16,6 +16,7 @@ use harness::exercise::table::{Spec, gathered, promise, property, runs};
 use harness::exercise::{Check, Exercise};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED, SYNCED};
 use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::{RandomWalks, look};
@@ -178,6 +179,7 @@ fn table(play: Play, nodes: Nodes<Listing>) -> (Vec<Check>, Vec<Spec<Clients<Lis
             // A wrong set fails this check even if it needs no crash. No other check sees these walks' sets.
             .search("walks", disks.about(&[CRASH, AGREE, OLD]))
             .extremes(&allowed, Counts::USUAL).under(LIMITS)
+            .triggered(&allowed, 100, Schedules::Own).under(LIMITS)
             .played_by(rules::nothing_is_lost_in_a_play),
 
         Cases::of(promise(DISK, rules::leaves_nothing_behind, &[MANY, SYNCED]), 40)
@@ -210,7 +212,8 @@ fn table(play: Play, nodes: Nodes<Listing>) -> (Vec<Check>, Vec<Spec<Clients<Lis
                 .under(LIMITS)
             .scripted("most_restarts", ONCE, |_| pairs::idle_after_many_lives(Ask::Next(VISIT, visit))).under(LIMITS)
             .random("large_states", 0..4, limits::silence).under(LIMITS)
-            .end(),
+            .end()
+            .triggered(&allowed, 20, Schedules::Own).under(LIMITS),
 
         gathered(LIMITS, &[AGREED, RESTARTED]),
     ];

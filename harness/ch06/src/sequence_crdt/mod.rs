@@ -15,6 +15,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -117,7 +118,8 @@ fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
             .scripted("long_silence", 0.., silence).under(LIMITS)
             .random("no_crashes", runs(12), |draw| without_crashes(anything(draw)))
             .search("late", look(nodes, small::late, small::rule::<ORDER, 2>))
-            .extremes(&extreme_faults(), Counts::USUAL).under(LIMITS),
+            .extremes(&extreme_faults(), Counts::USUAL).under(LIMITS)
+            .triggered(&extreme_faults(), 64, Schedules::Own).under(LIMITS),
 
         promise("an_edit_costs_little", is_cheap, &[MERGED])
             .numbered(24)

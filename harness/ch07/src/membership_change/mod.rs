@@ -18,6 +18,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CUT_OFF, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use sim::Local;
@@ -239,7 +240,8 @@ fn comings_and_goings(_: &Searches) -> Vec<Spec<World>> {
         .random("last_to_know", when(|index| index % 8 == 1), going::last_to_know)
         .scripted("newly_needed", when(|index| index % 4 == 2), coming::newly_needed)
         .random("any_faults", 0.., scenarios::swarms)
-        .extremes(&scenarios::any_faults(), Counts::USUAL),
+        .extremes(&scenarios::any_faults(), Counts::USUAL)
+        .triggered(&scenarios::any_faults(), 64, Schedules::Own),
         promise::<World>(NEWCOMER, rules::changes_in_time, &[ADDED])
             .random("slow_addition", runs(2), coming::slow_addition),
         gathered(HARD_RUNS, &[ELECTED]),

@@ -16,6 +16,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::{About, contest, look};
@@ -177,7 +178,8 @@ fn table(nodes: Nodes<Deciding>) -> Vec<Spec<Clients<Deciding>>> {
             .scripted("left_behind", when(|index| index >= 32 && index % 8 < 4), outages::left_behind)
             .scripted("left_behind_by_restarts", 32.., outages::left_behind).under(CRASHES)
             .random("any_faults", 0.., |draw| anything(draw, false)).under(LIMITS)
-            .extremes(&Allowed::within(LONGEST_RUN_MS), Counts::USUAL).under(LIMITS),
+            .extremes(&Allowed::within(LONGEST_RUN_MS), Counts::USUAL).under(LIMITS)
+            .triggered(&Allowed::within(LONGEST_RUN_MS), 250, Schedules::Any(|_| contract::DECISION_MS + 100)).under(LIMITS),
 
         promise(MAJORITY, answered, &[DECIDED, CRASHED])
             .random("minority_dies", runs(12), outages::minority_dies)

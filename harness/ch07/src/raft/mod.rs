@@ -26,6 +26,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs};
 use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, OVERTAKEN, RESTARTED, WRITE_LOST};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use sim::Local;
@@ -323,6 +324,7 @@ fn recovery(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
             .random("long_repair", 17.., mixed::long_repair)
             .search("directed", plots.go_on())
             .extremes(&any_faults(), Counts { bad_network: 0, ..Counts::USUAL })
-            .extremes(&small_runs(), Counts { bad_network: 60, ..Counts::NONE }),
+            .extremes(&small_runs(), Counts { bad_network: 60, ..Counts::NONE })
+            .triggered(&any_faults(), 60, Schedules::Own),
     ]
 }

@@ -21,6 +21,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Runs, Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{DUPLICATED, OVERTAKEN, RESTARTED, WRITE_LOST};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use shared_log::{Config, Node};
@@ -253,7 +254,8 @@ fn transfer(_: &Searches) -> Vec<Spec<World>> {
         .random("late_refusal", cycle(42, 22..26), transfers::late_refusals)
         .random("fault_in_a_transfer", cycle(42, 26..40), transfers::troubled_states)
         .scripted("snapshots_in_vain", 0.., transfers::vain_states)
-        .extremes(&scenarios::any_faults(), Counts::USUAL),
+        .extremes(&scenarios::any_faults(), Counts::USUAL)
+        .triggered(&scenarios::any_faults(), 52, Schedules::Own),
         gathered(WITH_SNAPSHOTS, &[CUT]),
         gathered(LONG_RUNS, &[ELECTED]),
     ]

@@ -19,6 +19,7 @@ use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::RESTARTED;
 use harness::processes::extremes::Counts;
 use harness::processes::linearizable::Linearizable;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::{About, look};
@@ -165,7 +166,8 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .numbered(30)
             .random("lost_leaders", when(is_even), |draw| lost_leaders(draw, Played, 60))
             .random("faults", 0.., |draw| trouble(draw, Played, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))
-            .search("partitions", look(nodes, small::calm, Answered::default)),
+            .search("partitions", look(nodes, small::calm, Answered::default))
+            .triggered(&scenarios::few_requests(), 50, Schedules::Any(scenarios::recovery_ms)).under(ANY_FAULTS),
 
         gathered(LATE_COPIES, &[READ, REPEATED]),
     ]

@@ -16,6 +16,7 @@ use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::linearizable::Linearizable;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::{About, look};
@@ -162,7 +163,8 @@ fn table(nodes: Nodes<Moving>) -> Vec<Spec<Clients<Moving>>> {
             .scripted("down_for_30_s", [9], faults::long_gone).under(LIMITS)
             .random("any_faults", 0.., |draw| trouble(draw, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))
             .search("recovery", recovery(|| small::calm(About::Anything, 2)))
-            .extremes(&scenarios::allowed(), Counts::USUAL).under(LIMITS),
+            .extremes(&scenarios::allowed(), Counts::USUAL).under(LIMITS)
+            .triggered(&scenarios::allowed(), 60, Schedules::Any(|_| contract::LATE_MS + 2 * contract::PATIENCE_MS)).under(LIMITS),
 
         gathered(NETWORK, &[READ, MOVED, LOST]),
         gathered(CRASHES, &[READ, MOVED, RESTARTED]),

@@ -16,6 +16,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, promise, runs, when};
 use harness::processes::evidence::{DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::{Either, Process, serve};
 use search::Runs;
@@ -145,7 +146,8 @@ fn table(nodes: Nodes<Agency>) -> Vec<Row> {
         searched(with_any_faults(ends, ANY_CRASH), || Ledger::new(&[Property::End])).played().timed(),
         disks,
         searched(with_any_faults(everything, EVERYTHING), || Ledger::new(ALL))
-            .extremes(&scenarios::allowed(), Counts::USUAL),
+            .extremes(&scenarios::allowed(), Counts::USUAL)
+            .triggered(&scenarios::allowed(), 200, Schedules::Own),
 
         promise("a_trip_is_booked_leg_by_leg", rules::leg_by_leg, &[PROMPT])
             .scripted("one_trip", runs(3), first_steps::one_trip)

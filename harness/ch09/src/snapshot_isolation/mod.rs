@@ -17,6 +17,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{DUPLICATED, RESTARTED};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::{About, look};
@@ -173,6 +174,7 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
             .numbered(60)
             .random("any_faults", 0.., |draw| trouble(draw, &MORTAL, any_faults))
             .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD)
+            .triggered(&scenarios::allowed(), 52, Schedules::Own).under(HARD)
             .played_by(rules::all_of_it),
 
         gathered(DEATHS, &[READ]),

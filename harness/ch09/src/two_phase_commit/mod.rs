@@ -16,6 +16,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{AT_THE_DEAD, DUPLICATED, LOST, RESTARTED, SYNCED, WRITE_LOST};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::{Either, Process};
@@ -208,7 +209,8 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
             .random("new_lives", [32], at_a_branch(|draw, _| restarts::new_lives(draw)))
             .scripted("replayed", [34], at_a_branch(|draw, _| network::replayed(draw)))
             .random("short_contacts", 37.., at_a_branch(|draw, _| leftovers::short_contacts(draw)))
-            .random("any_faults", 0.., at_a_branch(|draw, _| anything(draw))).under(LIMITS),
+            .random("any_faults", 0.., at_a_branch(|draw, _| anything(draw))).under(LIMITS)
+            .triggered(&scenarios::allowed(), 60, Schedules::Any(|_| contract::ANSWER_MS + contract::SETTLE_MS)),
 
         promise("a_transfer_after_a_restart_is_a_new_one", rules::later_ones_commit, &[AFTER_CRASH])
             .numbered(12)
@@ -234,6 +236,7 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
             .random("short_contacts", 27..39, with_extremes(leftovers::short_contacts))
             .scripted("overtaken", 39.., leftovers::overtaken)
             .extremes(&scenarios::allowed(), Counts::USUAL)
+            .triggered(&scenarios::allowed(), 180, Schedules::Any(|_| contract::ANSWER_MS + contract::SETTLE_MS))
             .search("one_transfer", look(nodes, small::one_transfer, atomicity))
             .played_by(|seen, counts| in_play(seen, counts, Property::Atomicity)),
 

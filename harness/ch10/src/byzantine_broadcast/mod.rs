@@ -18,6 +18,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::{DUPLICATED, HELD_UP, OVERTAKEN};
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -120,6 +121,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .scripted("largest_flood", [66], |draw| outsider(draw, true, 1_290)).under(LIMITS)
             .lying()
             .extremes(&scenarios::allowed(), Counts::USUAL).under(LIMITS)
+            .triggered(&scenarios::allowed(), 80, Schedules::Own).under(LIMITS)
             .search("half_truths", look(nodes, small::half_truths, delivery))
             .search("two_faces", look(nodes, small::two_faces, delivery)),
 

@@ -19,6 +19,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, gathered, promise, runs, when};
 use harness::processes::evidence::RESTARTED;
 use harness::processes::extremes::Counts;
+use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use search::look;
@@ -166,7 +167,8 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
                 to_the_end(leaders::successors(draw, draw.index as usize % 2, 5))
             })
             .random("any_faults", 0.., |draw| to_the_end(run(draw, true, &Mix { count: 10, ..WIDE }, 4, &Kind::ANY)))
-            .played_by(|seen, _| rules::exclusive(seen)),
+            .played_by(|seen, _| rules::exclusive(seen))
+            .triggered(&scenarios::allowed(), 10, Schedules::Own).under(HARD),
 
         promise("it_lives_for_years", rules::kept, &[READ])
             .numbered(11)
@@ -207,7 +209,8 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             })
             .random("replicas_stay_down", 0.., |draw| leaders::with_losses(draw, &WIDE, 2, &Kind::ANY)).under(MOVES)
             .search("recovery", look(nodes, small::calm, Answered::default)).under(HARD)
-            .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD),
+            .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD)
+            .triggered(&scenarios::allowed(), 28, Schedules::Own).under(HARD),
 
         promise("it_works_on_real_logs", rules::whole, &[READ, REPEATED])
             .numbered(4)

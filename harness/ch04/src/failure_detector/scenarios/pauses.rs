@@ -3,6 +3,7 @@
 use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::Run;
+use harness::processes::triggered::rising_lengths;
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Span};
@@ -53,6 +54,18 @@ pub fn at_boot(draw: &mut Draw, first: Lengths) -> Schedule {
 pub fn in_a_row(draw: &mut Draw) -> Schedule {
     let parts = [Part(4, &[Pause], Main, NOTICED), Part(4, &[Pause], Main, VARIOUS)];
     run(&mut draw.random, 3..=4, Close(1, 150), &parts)
+}
+
+/// One node is paused again and again, each time a little longer, so that some pause ends just before its timeout.
+pub fn ever_longer(draw: &mut Draw) -> Schedule {
+    let random = &mut draw.random;
+    let mut setup = Run::<Extra>::of(3, NEVER, random.random_range(2_000..3_000));
+    let (node, mut faults) = (NodeId::new(random.random_range(0..3)), Vec::new());
+    for for_ms in rising_lengths(random, 300, DETECT_MS) {
+        faults.push(Fault::Pause { node, span: Span::new(setup.end_ms, setup.end_ms + for_ms) });
+        setup.end_ms += for_ms + random.random_range(200..700);
+    }
+    Schedule { setup, entries: faults.into_iter().map(Into::into).collect() }
 }
 
 /// The longest pause, right after a restart.

@@ -13,6 +13,20 @@ pub fn allowed() -> Allowed<Locks> {
     }
 }
 
+/// The same faults, in schedules that are about the lock: the storage gets no inputs.
+pub fn among_clients() -> Allowed<Locks> {
+    let fits = |schedule: &Schedule| {
+        let is_input = |entry: &Entry<_>| matches!(entry, Entry::Ask { ask: Second(Second(_)), .. });
+        (allowed().fits)(schedule) && !schedule.entries.iter().any(is_input)
+    };
+    Allowed::<Locks> { fits, ..allowed() }
+}
+
+/// Time for the last lease to end, and for a waiting client to get the lock after that.
+pub fn recovery_ms(run: &Run<Lease>) -> u64 {
+    3 * run.extra.lease_ms + 1_100
+}
+
 /// The service crashes again and again, which may cost a holder the lock. Its next hold must not suffer from that.
 pub fn repeated_crashes(run: Run<Lease>, draw: &mut Draw) -> Schedule {
     let lease_ms = run.extra.lease_ms.min(5_000);

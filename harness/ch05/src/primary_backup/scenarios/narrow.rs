@@ -8,17 +8,13 @@ use super::super::contract::{ANSWER_MS, CLIENTS, NARROW_BYTES_PER_S, READY_MS, R
 use super::builder::{Builder, KEYS, Schedule, TURN_MS};
 use super::rounds::{echoes, jumps};
 
-/// Clients fill the store. Then there may be a new view, a partition, and any number of requests. Returns a time by
-/// which the view has been stable for long enough, and all clients have their answers.
-fn before_narrow(plan: &mut Builder<'_>, earlier: usize) -> u64 {
-    let (mut at_ms, keys) = (READY_MS + 10, &KEYS[..CLIENTS.into()]);
-    (plan.habits.clients, plan.habits.keys) = (CLIENTS, keys.to_vec());
-    (plan.habits.astray, plan.habits.bytes) = (0.0, 1_100);
-    for (client, key) in (1..).zip(keys) {
-        let operation = Operation::Put { key: (*key).to_owned(), value: plan.fresh() };
-        plan.ask(client, operation, at_ms);
-    }
-    (plan.habits.bytes, at_ms) = (0, at_ms + TURN_MS);
+/// What may go wrong before the links narrow. It begins at the given time, when clients fill the store. It returns a
+/// time by which the view has been stable for long enough.
+type Trouble = fn(&mut Builder<'_>, u64) -> u64;
+
+/// After the large writes there may be a new view, and a partition.
+fn after_the_writes(plan: &mut Builder<'_>, filled_ms: u64) -> u64 {
+    let mut at_ms = filled_ms + TURN_MS;
     if plan.maybe(0.5) {
         let takeover = plan.maybe(0.6);
         let backup = plan.other(plan.servers[usize::from(takeover)]);
@@ -31,6 +27,29 @@ fn before_narrow(plan: &mut Builder<'_>, earlier: usize) -> u64 {
         plan.burst(3, at_ms);
         at_ms = span.until_ms + READY_MS + 100 + TURN_MS;
     }
+    at_ms
+}
+
+/// Messages about the large writes themselves are lost, in one direction. No new view cleans up after that.
+fn during_the_writes(plan: &mut Builder<'_>, filled_ms: u64) -> u64 {
+    let from = plan.random.pick(&[0, 1, 1]);
+    let span = Span::new(filled_ms, filled_ms + plan.random.pick(&[15, 60, 200]));
+    plan.fault(Fault::OneWay { from: vec![plan.servers[from]], to: vec![plan.servers[1 - from]], span });
+    span.until_ms + READY_MS + 100 + TURN_MS
+}
+
+/// Clients fill the store. Then there is trouble, and any number of requests. Returns a time by which the view has been
+/// stable for long enough, and all clients have their answers.
+fn before_narrow(plan: &mut Builder<'_>, trouble: Trouble, earlier: usize) -> u64 {
+    let (mut at_ms, keys) = (READY_MS + 10, &KEYS[..CLIENTS.into()]);
+    (plan.habits.clients, plan.habits.keys) = (CLIENTS, keys.to_vec());
+    (plan.habits.astray, plan.habits.bytes) = (0.0, 1_100);
+    for (client, key) in (1..).zip(keys) {
+        let operation = Operation::Put { key: (*key).to_owned(), value: plan.fresh() };
+        plan.ask(client, operation, at_ms);
+    }
+    plan.habits.bytes = 0;
+    at_ms = trouble(plan, at_ms);
     // Gets and appends keep the store full. What servers remember of the long answers must not travel later.
     for nth in 0..earlier {
         let (client, key) = (nth % keys.len(), keys[nth % keys.len()].to_owned());
@@ -49,8 +68,17 @@ fn before_narrow(plan: &mut Builder<'_>, earlier: usize) -> u64 {
 /// A full store serves small requests over narrow links, while old messages, views and requests arrive. In some runs
 /// clients are silent for a long time.
 pub fn narrow(draw: &mut Draw) -> Schedule {
+    narrow_after(after_the_writes, draw)
+}
+
+/// The same, after losses while the store was filled.
+pub fn after_losses(draw: &mut Draw) -> Schedule {
+    narrow_after(during_the_writes, draw)
+}
+
+fn narrow_after(trouble: Trouble, draw: &mut Draw) -> Schedule {
     let mut plan = Builder::new(&mut draw.random, 2 + draw.index as usize % 2, true);
-    let from_ms = before_narrow(&mut plan, [0, 8, 24, 40, 56, 72, 80][draw.index as usize % 7]);
+    let from_ms = before_narrow(&mut plan, trouble, [0, 8, 24, 40, 56, 72, 80][draw.index as usize % 7]);
     let (span, last_ms, first) = (Span::new(from_ms, RUN_MS), RUN_MS - ANSWER_MS - 1, plan.asked.len());
     for from in plan.servers.clone() {
         plan.fault(Fault::Narrow { node: from, bytes_per_s: NARROW_BYTES_PER_S, span });

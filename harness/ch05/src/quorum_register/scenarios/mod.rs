@@ -116,6 +116,12 @@ pub fn extreme_faults() -> Allowed<Registering> {
     }
 }
 
+/// The faults of the extreme scenarios, in schedules whose deadlines and linearizability can both be judged.
+pub fn faults_among_few_writes() -> Allowed<Registering> {
+    let fits = |schedule: &Schedule| (extreme_faults().fits)(schedule) && has_few_writes(schedule);
+    Allowed { fits, ..extreme_faults() }
+}
+
 /// In a long fault all writes are pending at once, and many of them have too many orders to check.
 pub fn has_few_writes(schedule: &Schedule) -> bool {
     let is_write =

@@ -37,6 +37,23 @@ pub fn any_faults() -> Allowed<Serving> {
     Allowed { victims: |run| run.extra.replicas(run.nodes), ..Allowed::within(10_000) }
 }
 
+/// The same faults, in schedules whose requests are single ones, to a given replica.
+pub fn few_requests() -> Allowed<Serving> {
+    let fits = |schedule: &Schedule| {
+        schedule.entries.iter().all(|entry| match entry {
+            Entry::Ask { ask, .. } => !matches!(ask, Wish::Series(..) | Wish::Tour(..)),
+            Entry::Aimed(Aimed { act, .. }) => !matches!(act, Act::Ask { ask: Wish::Ask(_), .. }),
+            Entry::Fault(_) => true,
+        })
+    };
+    Allowed { fits, run_ms: 16_000, ..any_faults() }
+}
+
+/// A client makes one request at a time, so those that waited behind the first need more time than [`PATIENCE_MS`].
+pub fn recovery_ms<E>(_: &Run<E>) -> u64 {
+    4 * PATIENCE_MS
+}
+
 /// How many replicas there are.
 fn size(draw: &mut Draw) -> usize {
     if draw.random.random_bool(0.7) { 3 } else { 5 }

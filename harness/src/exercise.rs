@@ -9,7 +9,7 @@
 //! - `numbering`: which scenario has the run with an index.
 //! - `runs`: the generated runs of a promise; `check`: those and its searches.
 //! - [`table`]: how an exercise lists its promises; `test`: their runs in a world; `values`: those for plain functions.
-//! - `triggered`: the runs of a promise that begin with the schedules of all.
+//! - `triggering`: a world with triggers; `triggered`: the runs of a promise that begin with the schedules of all.
 //! - `whole`: the exercise; `assemble`: how it is made of its table.
 //! - `examine`: runs a check, or what a token stands for.
 
@@ -24,6 +24,7 @@ mod test;
 #[cfg(test)]
 mod tests;
 mod triggered;
+pub(crate) mod triggering;
 mod values;
 mod whole;
 mod world;

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use super::check::Check;
-use super::runs::Generator;
 use super::table::Spec;
 use super::test::Test;
-use super::triggered::WithTriggered;
+use super::triggered::Known;
+use super::triggering::Triggering;
 use super::whole::Exercise;
 use super::world::{Promise, World};
 use crate::play::Playable;
@@ -54,8 +54,9 @@ impl Exercise {
         );
         let timed = promises.iter().filter(|promise| promise.is_timed).map(|promise| promise.name).collect();
         let real = RealRunSpec { timed, ..RealRunSpec::of(&playground) };
-        let (tests, checks) = bound(Clients { nodes }, promises);
-        let playable: Box<dyn Playable> = Box::new(Steerable { clients: Clients { nodes }, tests, playground });
+        let Bound { tests, triggered, checks } = bound(Clients { nodes }, promises);
+        let playable: Box<dyn Playable> =
+            Box::new(Steerable { clients: Clients { nodes }, tests, triggered, playground });
         Exercise { playable: Some(playable), real, ..Exercise::new(chapter, id, checks) }
     }
 
@@ -65,14 +66,19 @@ impl Exercise {
     ///
     /// As [`new`](Exercise::new) does.
     pub fn from_table<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Spec<W>>) -> Self {
-        let (_, checks) = bound(world, promises);
-        Exercise::new(chapter, id, checks)
+        Exercise::new(chapter, id, bound(world, promises).checks)
     }
 }
 
-/// Each promise in its world, and as a check. The runs with triggered faults have a test of their own, which comes
-/// before that of their promise.
-fn bound<W: World>(world: W, promises: Vec<Spec<W>>) -> (Vec<Arc<Test<W>>>, Vec<Check>) {
+/// The promises of an exercise in its world.
+struct Bound<W: World> {
+    tests: Vec<Arc<Test<W>>>,
+    /// The runs with triggered faults that some of them have.
+    triggered: Vec<Arc<Test<Triggering<W>>>>,
+    checks: Vec<Check>,
+}
+
+fn bound<W: World>(world: W, promises: Vec<Spec<W>>) -> Bound<W> {
     let (mut left, world) = (world.scenarios(), Arc::new(world));
     let invariants: Vec<_> = promises.iter().filter_map(|promise| Some((promise.name, promise.played?))).collect();
     let bind = |mut promise: Spec<W>| {
@@ -80,18 +86,14 @@ fn bound<W: World>(world: W, promises: Vec<Spec<W>>) -> (Vec<Arc<Test<W>>>, Vec<
         let later = (promise.triggered.take(), std::mem::take(&mut promise.searches));
         (Arc::new(Test::new(world.clone(), promise)), later)
     };
-    let (usual, later): (Vec<_>, Vec<_>) = promises.into_iter().map(bind).unzip();
+    let (tests, later): (Vec<_>, Vec<_>) = promises.into_iter().map(bind).unzip();
     assert!(left.is_empty(), "a scenario names `{}`, which is no promise of its exercise", left[0].promise);
-    let (mut tests, mut checks) = (Vec::new(), Vec::new());
-    for (test, (pending, searches)) in usual.iter().zip(later) {
-        let mut runs: Arc<dyn Generator> = test.clone();
-        if let Some(pending) = pending {
-            let both = WithTriggered::new(test, pending, &usual, &invariants);
-            tests.push(both.triggered.clone());
-            runs = Arc::new(both);
-        }
-        tests.push(test.clone());
-        checks.push(Check::of(test.name, runs, searches));
+    let (mut triggered, mut checks) = (Vec::new(), Vec::new());
+    for (test, (pending, searches)) in tests.iter().zip(later) {
+        let made = pending.map(|pending| pending.make(Known { usual: test, all: &tests, invariants: &invariants }));
+        let (with_triggers, runs) = made.unzip();
+        triggered.extend(with_triggers);
+        checks.push(Check::of(test.name, runs.unwrap_or_else(|| test.clone()), searches));
     }
-    (tests, checks)
+    Bound { tests, triggered, checks }
 }

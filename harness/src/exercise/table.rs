@@ -19,11 +19,13 @@ use explore::{Plan, SearchEngine};
 
 use super::check::Search;
 use super::numbering::{Depth, Row};
-use super::scenario::{Draw, Scenario, Sources, Usual};
+use super::scenario::{Draw, Scenario, Usual};
+use super::triggered::Pending;
+use super::triggering::Item;
 use super::world::{Judge, Promise, World};
 use crate::processes::extremes::{Allowed, Counts};
 use crate::processes::triggered::{self, Drawer, Schedules};
-use crate::processes::{Clients, Workload};
+use crate::processes::{self, Clients, Workload};
 
 pub use super::numbering::{Runs, runs, when};
 pub use super::values::{ValueSpec, property};
@@ -45,17 +47,6 @@ pub struct Spec<W: World> {
     pub(super) is_timed: bool,
     last: Added,
 }
-
-/// Scenarios that can be made only when all promises of the exercise are known.
-pub(super) struct Pending<W: World> {
-    /// The check that they count for.
-    pub under: &'static str,
-    pub make: Box<MakeScenarios<W::Setup, W::Entry>>,
-    /// Whether a schedule with this entry is beyond the rules that hold whatever a player does.
-    pub is_beyond_a_play: fn(&W::Entry) -> bool,
-}
-
-type MakeScenarios<S, E> = dyn FnOnce(Sources<S, E>) -> Vec<Scenario<S, E>>;
 
 /// What [`Spec::under`] applies to.
 enum Added {
@@ -188,8 +179,9 @@ impl<X: Workload> Spec<Clients<X>> {
     pub fn triggered(self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
         assert!(self.triggered.is_none(), "`{}` gets its triggered faults once", self.name);
         let (promise, allowed) = (self.name, Allowed { ..*allowed });
-        let make = Box::new(move |sources| triggered::scenarios(Drawer { promise, allowed, schedules, sources }, runs));
-        let pending = Pending { under: promise, make, is_beyond_a_play: triggered::is_inside_a_handler };
+        let scenarios = move |sources| triggered::scenarios(Drawer { promise, allowed, schedules, sources }, runs);
+        let is_exempt = |item: &_| matches!(item, Item::Usual(entry) if triggered::is_inside_a_handler(entry));
+        let pending = Pending::new(promise, scenarios, processes::play, is_exempt);
         Spec { triggered: Some(pending), last: Added::Triggered, ..self }
     }
 

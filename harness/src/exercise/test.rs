@@ -23,7 +23,7 @@ type Extreme<W> = Scenario<<W as World>::Setup, <W as World>::Entry>;
 pub(crate) struct Test<W: World> {
     pub(super) world: Arc<W>,
     pub name: &'static str,
-    pub(super) rule: Judge<W::Seen>,
+    pub rule: Judge<W::Seen>,
     needs: &'static [&'static str],
     numbering: Numbering,
     /// The generator of each row.
@@ -74,6 +74,11 @@ impl<W: World> Test<W> {
             explore::RunId::Drawn { index, .. } if !self.has(index) => Err(TokenError::OtherVersion),
             _ => Ok(()),
         }
+    }
+
+    /// Whether some scenario draws the run that a token names.
+    pub fn has_run_of(&self, token: &Token) -> bool {
+        matches!(token.schedule, explore::RunId::Drawn { index, .. } if self.has(index))
     }
 
     pub fn has(&self, index: u64) -> bool {

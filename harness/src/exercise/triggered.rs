@@ -1,49 +1,89 @@
 //! The runs of a promise together with those that have [triggered faults](crate::processes::triggered).
 //!
-//! The latter are a [`Test`] of their own, under the same name, because more rules judge them.
+//! The latter are a [`Test`] of their own, under the same name, because they have other entries, and more rules
+//! judge them.
 
 use std::sync::Arc;
 
-use explore::{Evidence, Experiment, Finding, Options, RunId, RunProgress, Token, TokenError};
+use explore::{Evidence, Experiment, Finding, Options, RunProgress, Token, TokenError};
 use sim::Pick;
 
 use super::numbering::Generated;
 use super::runs::{Generator, Probed};
-use super::scenario::Sources;
-use super::table::{Pending, promise};
+use super::scenario::{Scenario, Sources};
+use super::table::promise;
 use super::test::{Invariants, Test};
+use super::triggering::{Item, Play, Triggering};
 use super::world::{Judge, World};
 
+/// A rule that holds whatever a player does, with the name of its promise.
+pub(super) type Invariant<W> = (&'static str, Judge<<W as World>::Seen>);
+
+/// The test with the triggered faults of a promise, and all runs of that promise.
+type Made<W> = (Arc<Test<Triggering<W>>>, Arc<dyn Generator>);
+
+/// What the runs are made of once all promises of the exercise are known.
+pub(super) struct Known<'a, W: World> {
+    /// The promise's usual runs.
+    pub usual: &'a Arc<Test<W>>,
+    /// Those of all promises.
+    pub all: &'a [Arc<Test<W>>],
+    pub invariants: &'a [Invariant<W>],
+}
+
+/// The runs with triggered faults of a promise, while the table is written.
+pub(super) struct Pending<W: World> {
+    /// The check that they count for.
+    pub under: &'static str,
+    /// A closure, so that an exercise without these runs does not compile them.
+    make: Box<Make<W>>,
+}
+
+type Make<W> = dyn FnOnce(&'static str, Known<'_, W>) -> Made<W>;
+
+impl<W: World> Pending<W> {
+    /// `is_exempt` says whether the invariants don't apply to a schedule with this entry.
+    pub fn new(
+        under: &'static str,
+        scenarios: impl FnOnce(Sources<W::Setup, W::Entry>) -> Vec<Scenario<W::Setup, Item<W::Entry>>> + 'static,
+        play: Play<W>,
+        is_exempt: fn(&Item<W::Entry>) -> bool,
+    ) -> Self {
+        let make = move |under, Known { usual, all, invariants }: Known<'_, W>| -> Made<W> {
+            let mut spec = promise(usual.name, usual.rule, &[]);
+            spec.extremes = scenarios(sources(usual, all));
+            spec.extremes.iter_mut().for_each(|scenario| scenario.under = under);
+            let mut triggered = Test::new(Arc::new(Triggering { world: usual.world.clone(), play }), spec);
+            triggered.invariants = Some(Invariants { rules: invariants.to_vec(), is_exempt });
+            let is_taken = |runs: &Generated| runs.scenario.is_some() && triggered.has(runs.indices.start);
+            assert!(
+                !usual.generated().iter().any(is_taken),
+                "a scenario of `{}` has taken indices: rename it",
+                usual.name
+            );
+            let triggered = Arc::new(triggered);
+            (triggered.clone(), Arc::new(WithTriggered { usual: usual.clone(), triggered }))
+        };
+        Pending { under, make: Box::new(make) }
+    }
+
+    /// # Panics
+    ///
+    /// If another scenario of the promise has the same indices.
+    pub fn make(self, known: Known<'_, W>) -> Made<W> {
+        (self.make)(self.under, known)
+    }
+}
+
 /// The two tests of a promise.
-pub(super) struct WithTriggered<W: World> {
+struct WithTriggered<W: World> {
     usual: Arc<Test<W>>,
-    pub triggered: Arc<Test<W>>,
+    triggered: Arc<Test<Triggering<W>>>,
 }
 
 impl<W: World> WithTriggered<W> {
-    /// Makes the pending scenarios of `usual`, which is one of `all` promises of its exercise.
-    pub fn new(
-        usual: &Arc<Test<W>>,
-        pending: Pending<W>,
-        all: &[Arc<Test<W>>],
-        invariants: &[(&'static str, Judge<W::Seen>)],
-    ) -> Self {
-        let mut spec = promise(usual.name, usual.rule, &[]);
-        spec.extremes = (pending.make)(sources(usual, all));
-        spec.extremes.iter_mut().for_each(|scenario| scenario.under = pending.under);
-        let mut triggered = Test::new(usual.world.clone(), spec);
-        triggered.invariants = Some(Invariants { rules: invariants.to_vec(), is_exempt: pending.is_beyond_a_play });
-        let is_taken = |runs: &Generated| runs.scenario.is_some() && triggered.has(runs.indices.start);
-        assert!(!usual.generated().iter().any(is_taken), "a scenario of `{}` has taken indices: rename it", usual.name);
-        WithTriggered { usual: usual.clone(), triggered: Arc::new(triggered) }
-    }
-
-    fn with_index(&self, index: u64) -> &Test<W> {
-        if self.triggered.has(index) { &self.triggered } else { &self.usual }
-    }
-
-    fn of_token(&self, token: &Token) -> &Test<W> {
-        if let RunId::Drawn { index, .. } = token.schedule { self.with_index(index) } else { &self.usual }
+    fn of_token(&self, token: &Token) -> &dyn Generator {
+        if self.triggered.has_run_of(token) { &*self.triggered } else { &*self.usual }
     }
 }
 
@@ -87,7 +127,7 @@ impl<W: World> Generator for WithTriggered<W> {
     }
 
     fn probe(&self, check: &str, seed: u64, at: &mut dyn FnMut(RunProgress)) -> Vec<Probed> {
-        [&self.usual, &self.triggered].into_iter().flat_map(|test| test.probe(check, seed, at)).collect()
+        self.usual.probe(check, seed, at).into_iter().chain(self.triggered.probe(check, seed, at)).collect()
     }
 
     fn replay(&self, token: &Token, at: &mut dyn FnMut(RunProgress)) -> Result<Finding, TokenError> {
@@ -103,6 +143,7 @@ impl<W: World> Generator for WithTriggered<W> {
     }
 
     fn digest(&self, seed: u64, index: u64) -> u32 {
-        Generator::digest(self.with_index(index), seed, index)
+        let test: &dyn Generator = if self.triggered.has(index) { &*self.triggered } else { &*self.usual };
+        test.digest(seed, index)
     }
 }

@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
-use explore::{Lowered, Resolved};
+use explore::Lowered;
 use rand::{RngExt, SeedableRng};
 use sim::crash_point::CrashPoint;
 use sim::host::Host;
-use sim::{Choice, EventId, Fault, NodeId, Protocol, Random, Span, Tone, Trace, What, World};
+use sim::{Choice, EventId, NodeId, Protocol, Random, Span, Tone, What, World};
 
 use super::aimed::{Act, Aimed, Who};
 use super::cluster::{Cluster, Nodes};
@@ -72,16 +72,6 @@ impl<X: Workload> Cluster for Clients<X> {
         super::smaller::start_ms(entry)
     }
 
-    fn resolved(&self, entry: &Entry<X::Ask>, trace: &Trace) -> Option<Resolved> {
-        let Entry::Fault(Fault::Triggered(trigger)) = entry else { return None };
-        Some(match trace.fired.iter().find(|fired| fired.trigger == **trigger) {
-            Some(fired) => {
-                Resolved::Fired { at_ms: fired.at_ms, text: fired.to_string(), is_ignored: fired.is_ignored }
-            }
-            None => Resolved::NeverFired,
-        })
-    }
-
     fn digest(&self, schedule: &Schedule<X>) -> u32 {
         super::data::digest::<X>(schedule)
     }
@@ -131,8 +121,6 @@ impl<X: Workload> Recorder<X> {
             }
         }
         faults.iter().for_each(|fault| world.inject(fault.clone()));
-        // A rule sees only what a trigger becomes.
-        faults.retain(|fault| !matches!(fault, Fault::Triggered(_)));
         // A request at the moment of healing comes after the last fault.
         world.heal_at_ms(schedule.setup.heal_ms);
         let history = History { faults, is_told: !world.is_quiet(), ..History::new(schedule.setup.clone()) };

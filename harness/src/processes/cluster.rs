@@ -7,11 +7,12 @@
 
 use std::fmt;
 
-use explore::{Breach, Evidence, Lowered, Plan, Resolved};
+use explore::{Breach, Detail, Evidence, Lowered, Plan};
 use sim::crash_point::CrashPoint;
 use sim::host::Host;
 use sim::remote::NodeServer;
-use sim::{Choice, Counts, Local, Process, Protocol, Remote, Stop, Trace, World};
+use sim::trigger::Trigger;
+use sim::{Choice, Counts, Local, Process, Protocol, Remote, Stop, World};
 
 use super::evidence;
 use crate::exercise::{self, Scenario};
@@ -77,11 +78,6 @@ pub trait Cluster: Send + Sync + 'static {
         None
     }
 
-    /// What has become of an entry in this run, if it waits for something that the code under test does.
-    fn resolved(&self, _entry: &Self::Entry, _trace: &Trace) -> Option<Resolved> {
-        None
-    }
-
     /// Identifies a schedule in a token. By default that is done by its words; [`Plan::digest`] outlives a rewording.
     fn digest(&self, plan: &Plan<Self::Setup, Self::Entry>) -> u32 {
         explore::token::digest(plan)
@@ -99,11 +95,11 @@ impl<C: Cluster> exercise::World for C {
     type Seen = C::Seen;
 
     fn play(&self, choice: Choice, plan: &Plan<C::Setup, C::Entry>) -> Played<C::Seen> {
-        play(self, choice, plan, false)
+        play(self, choice, plan, Vec::new(), Detail::Story)
     }
 
     fn play_quietly(&self, choice: Choice, plan: &Plan<C::Setup, C::Entry>) -> Played<C::Seen> {
-        play(self, choice, plan, true)
+        play(self, choice, plan, Vec::new(), Detail::Verdict)
     }
 
     fn crash(&self, promise: &str, plan: &Plan<C::Setup, C::Entry>, point: CrashPoint) -> Option<C::Entry> {
@@ -118,10 +114,6 @@ impl<C: Cluster> exercise::World for C {
         Cluster::start_ms(self, entry)
     }
 
-    fn resolved(&self, entry: &C::Entry, trace: &Trace) -> Option<Resolved> {
-        Cluster::resolved(self, entry, trace)
-    }
-
     fn digest(&self, plan: &Plan<C::Setup, C::Entry>) -> u32 {
         Cluster::digest(self, plan)
     }
@@ -131,9 +123,18 @@ impl<C: Cluster> exercise::World for C {
     }
 }
 
-fn play<C: Cluster>(cluster: &C, choice: Choice, plan: &Plan<C::Setup, C::Entry>, quiet: bool) -> Played<C::Seen> {
-    let setup = sim::Setup { quiet, ..cluster.setup(plan, choice) };
-    play_in(cluster, plan, &mut World::new(setup, cluster.host(plan)))
+/// Plays a schedule, with these triggers.
+pub(crate) fn play<C: Cluster>(
+    cluster: &C,
+    choice: Choice,
+    plan: &Plan<C::Setup, C::Entry>,
+    triggers: Vec<Trigger>,
+    detail: Detail,
+) -> Played<C::Seen> {
+    let setup = sim::Setup { quiet: detail == Detail::Verdict, ..cluster.setup(plan, choice) };
+    let mut world = World::new(setup, cluster.host(plan));
+    triggers.into_iter().for_each(|trigger| world.arm(trigger));
+    play_in(cluster, plan, &mut world)
 }
 
 /// Plays a schedule in a world that was made for it.

@@ -38,6 +38,7 @@ mod witness;
 
 pub use aimed::{Act, Aimed, Loss, Who};
 pub use clients::Clients;
+pub(crate) use cluster::play;
 pub use cluster::{Cluster, Nodes, remote, serve};
 pub use explore::data::Data;
 pub use fact::{Fact, Rule, Seen};

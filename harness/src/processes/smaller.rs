@@ -64,11 +64,7 @@ fn times<A>(entry: &mut Entry<A>) -> Times<'_> {
         | Fault::SlowNode { span, .. }
         | Fault::Freeze { span, .. } => Times::During(span),
         Fault::Offset { .. } | Fault::Drift { .. } => Times::Always,
-        Fault::Lose { .. }
-        | Fault::Duplicate { .. }
-        | Fault::Delay { .. }
-        | Fault::Crash { .. }
-        | Fault::Triggered(_) => Times::Unknown,
+        Fault::Lose { .. } | Fault::Duplicate { .. } | Fault::Delay { .. } | Fault::Crash { .. } => Times::Unknown,
     }
 }
 
@@ -169,7 +165,6 @@ fn named<A>(entry: &mut Entry<A>) -> Vec<&mut NodeId> {
         | Fault::Delay { from, to, .. }
         | Fault::SlowLink { from, to, .. }
         | Fault::Flapping { a: from, b: to, .. } => vec![from, to],
-        Fault::Triggered(trigger) => trigger.targets.iter_mut().collect(),
         Fault::Partition { side, .. } => side.iter_mut().collect(),
         Fault::OneWay { from, to, .. } => from.iter_mut().chain(to).collect(),
         Fault::Narrow { node, .. }

@@ -5,8 +5,9 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use explore::data::{self, AsData};
-use explore::{Token, TokenError, Trial};
+use explore::{Evidence, Token, TokenError, Trial, Verdict};
 use report::play::{Act, Cuts, Move};
+use sim::trigger::Trigger;
 use sim::{Choice, NodeId, World};
 
 use super::clients::{Clients, Recorder};
@@ -14,6 +15,7 @@ use super::cluster::{self, Cluster};
 use super::history::{Entry, History, Schedule, Workload};
 use super::playground::{Allow, Menu, Playground, verdict_of};
 use crate::exercise::Test;
+use crate::exercise::triggering::{self, Triggering};
 use crate::panics;
 use crate::play::{Aim, Playable, Start, Steered};
 
@@ -21,13 +23,14 @@ use crate::play::{Aim, Playable, Start, Steered};
 pub(crate) struct Steerable<X: Workload> {
     pub clients: Clients<X>,
     pub tests: Vec<Arc<Test<Clients<X>>>>,
+    /// The runs with triggered faults of some of those promises.
+    pub triggered: Vec<Arc<Test<Triggering<Clients<X>>>>>,
     pub playground: Playground<X>,
 }
 
 impl<X: Workload> Steerable<X> {
-    /// The tests of a promise. The last has its usual runs.
-    fn tests_of(&self, promise: &str) -> Vec<&Test<Clients<X>>> {
-        self.tests.iter().filter(|test| test.name == promise).map(Arc::as_ref).collect()
+    fn test(&self, promise: &str) -> Option<&Test<Clients<X>>> {
+        self.tests.iter().find(|test| test.name == promise).map(Arc::as_ref)
     }
 }
 
@@ -35,13 +38,18 @@ impl<X: Workload> Playable for Steerable<X> {
     fn start(&self, token: Option<&Token>) -> Result<Box<dyn Start + '_>, TokenError> {
         let Some(token) = token else {
             let (choice, schedule) = (Choice::new(report::USUAL_SEED), (self.playground.start)());
-            return Ok(Box::new(Begun { of: self, choice, schedule, promise: None }));
+            return Ok(Box::new(Begun { of: self, choice, schedule, triggers: Vec::new(), rule: None }));
         };
-        let tests = self.tests_of(&token.check);
-        let unknown = if tests.is_empty() { TokenError::NoNodes } else { TokenError::OtherVersion };
-        let test = tests.into_iter().find(|test| test.knows(token).is_ok()).ok_or(unknown)?;
+        if let Some(test) = self.triggered.iter().find(|test| test.name == token.check && test.has_run_of(token)) {
+            let (choice, plan) = explore::plan_of(&**test, token)?;
+            let (schedule, triggers) = triggering::split(&plan);
+            let rule: Rule<'_, X> = Box::new(move |seen, evidence| test.judge(&plan.entries, seen, evidence));
+            return Ok(Box::new(Begun { of: self, choice, schedule, triggers, rule: Some(rule) }));
+        }
+        let test = self.test(&token.check).ok_or(TokenError::NoNodes)?;
+        test.knows(token)?;
         let (choice, schedule) = explore::plan_of(test, token)?;
-        Ok(Box::new(Begun { of: self, choice, schedule, promise: Some(test) }))
+        Ok(Box::new(Begun { of: self, choice, schedule, triggers: Vec::new(), rule: Some(Box::new(test.rule)) }))
     }
 
     fn promises(&self) -> Vec<(&'static str, u64)> {
@@ -49,7 +57,7 @@ impl<X: Workload> Playable for Steerable<X> {
     }
 
     fn drawn(&self, promise: &str, seed: u64, index: u64) -> (explore::RunId, usize) {
-        let test = self.tests_of(promise).pop().expect("it is one of the promises");
+        let test = self.test(promise).expect("it is one of the promises");
         explore::name_of(test, promise, seed, test.usual()[index as usize])
     }
 
@@ -67,15 +75,19 @@ struct Begun<'a, X: Workload> {
     of: &'a Steerable<X>,
     choice: Choice,
     schedule: Schedule<X>,
-    /// The promise that generated the schedule.
-    promise: Option<&'a Test<Clients<X>>>,
+    triggers: Vec<Trigger>,
+    /// What judges the schedule in the check that has generated it.
+    rule: Option<Rule<'a, X>>,
 }
+
+type Rule<'a, X> = Box<dyn Fn(&History<X>, &mut Evidence) -> Verdict + 'a>;
 
 impl<X: Workload> Begun<'_, X> {
     /// Nodes get the configuration that they would get without moves, so no move changes the beginning.
     fn world(&self) -> World<X> {
         let clients = &self.of.clients;
         let mut world = World::new(clients.setup(&self.schedule, self.choice), clients.host(&self.schedule));
+        self.triggers.iter().for_each(|trigger| world.arm(trigger.clone()));
         world.cuts();
         world
     }
@@ -144,7 +156,8 @@ impl<X: Workload> Begun<'_, X> {
 
 impl<X: Workload> Start for Begun<'_, X> {
     fn entries(&self) -> Vec<String> {
-        self.schedule.entries.iter().map(ToString::to_string).collect()
+        let triggers = self.triggers.iter().map(ToString::to_string);
+        self.schedule.entries.iter().map(ToString::to_string).chain(triggers).collect()
     }
 
     fn digest(&self) -> u32 {
@@ -173,8 +186,7 @@ impl<X: Workload> Start for Begun<'_, X> {
     fn check(&self) -> (Trial, Vec<Cuts>) {
         let mut world = self.world();
         let played = cluster::play_in(&self.of.clients, &self.schedule, &mut world);
-        let promise = self.promise.expect("a check has drawn it");
-        (played.judge(|seen, evidence| promise.judge(&self.schedule.entries, seen, evidence)), world.cuts().to_vec())
+        (played.judge(self.rule.as_ref().expect("a check has drawn it")), world.cuts().to_vec())
     }
 
     fn run(&self, moves: &mut [Move], until_us: u64, aim: Option<Aim<'_>>, judging: &mut dyn FnMut()) -> Steered {

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::disk::Keep;
 use crate::node_id::NodeId;
-use crate::trigger::Trigger;
 
 /// A time interval, in milliseconds since the run began. The end is not included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -227,8 +226,6 @@ pub enum Fault {
         /// The drift in parts per million; positive means fast.
         ppm: i32,
     },
-    /// A fault that waits for a message. It becomes one of the others, and a rule sees only that one.
-    Triggered(Box<Trigger>),
 }
 
 impl Fault {
@@ -320,7 +317,6 @@ impl fmt::Display for Fault {
                 let percent = f64::from(ppm.unsigned_abs()) / 10_000.0;
                 write!(out, "the clocks of {node} run {percent} % {way}")
             }
-            Fault::Triggered(trigger) => trigger.fmt(out),
         }
     }
 }

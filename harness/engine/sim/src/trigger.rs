@@ -10,8 +10,6 @@
 
 use std::fmt;
 
-use serde::{Deserialize, Serialize};
-
 use crate::fault::{Fault, Nodes, Span};
 use crate::node_id::NodeId;
 
@@ -20,7 +18,7 @@ pub const MESSAGE_VARIANTS: u8 = 12;
 
 /// A fault that begins when a node sends a certain message. It fires at most once. Without
 /// [stale](Trigger::stale) messages, it waits while the fault of another such trigger lasts.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trigger {
     /// When it may fire. Its fault is cut short at the end of this span.
     pub span: Span,
@@ -40,7 +38,7 @@ pub struct Trigger {
 }
 
 /// One end of a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
     /// The node that sends it.
     Sender,
@@ -49,7 +47,7 @@ pub enum End {
 }
 
 /// What happens to the node that a trigger hits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     /// Nothing, apart from the [stale](Trigger::stale) messages.
     Nothing,
@@ -70,7 +68,7 @@ pub enum Action {
 }
 
 /// How long the fault of a trigger lasts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Length {
     /// This many milliseconds.
     Ms(u64),
@@ -88,7 +86,7 @@ pub enum Length {
 }
 
 /// Copies of old messages, which arrive in place of new ones. No message arrives more than twice.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stale {
     /// Who gets them. The sender gets the replies to its earlier messages; the receiver gets those earlier messages.
     pub to: End,
@@ -99,7 +97,7 @@ pub struct Stale {
 }
 
 /// How two messages of one variant differ.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Difference {
     /// This field, counted from 1, is the first that differs.
     Field(u8),

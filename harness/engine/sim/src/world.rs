@@ -15,6 +15,7 @@ use crate::fault::Fault;
 use crate::host::{Host, Protocol};
 use crate::node_id::NodeId;
 use crate::trace::{EventId, Lane, Tone, Trace};
+use crate::trigger::Trigger;
 
 /// A node of a world, before the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -154,6 +155,11 @@ impl<X: Protocol> World<X> {
     /// Injects a fault into the run. The fault must not lie in the past.
     pub fn inject(&mut self, fault: Fault) {
         self.engine.inject(fault);
+    }
+
+    /// Adds a fault that waits for a message.
+    pub fn arm(&mut self, trigger: Trigger) {
+        self.engine.arm(trigger);
     }
 
     /// The faults that [triggers](crate::trigger) have become since the last call.

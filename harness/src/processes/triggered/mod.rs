@@ -13,15 +13,17 @@ mod triggers;
 
 use std::sync::Arc;
 
+use explore::Plan;
 use rand::RngExt;
 use sim::{Fault, Pick, Random, When};
 
 use super::aimed::{Act, Aimed, Loss};
-use super::extremes::{Allowed, Bounds, TRIES, requests};
-use super::history::{Entry, Run, Scenarios, Schedule, Workload};
+use super::extremes::{Allowed, Bounds, Faults, TRIES, requests};
+use super::history::{Entry, Run, Schedule, Workload};
+use crate::exercise::triggering::{Item, join};
 use crate::exercise::{Draw, Scenario, Sources};
 
-use triggers::Base;
+use triggers::{Base, Triggers};
 
 pub use triggers::rising_lengths;
 
@@ -34,10 +36,15 @@ pub enum Schedules<X: Workload> {
     Any(fn(&Run<X::Extra>) -> u64),
 }
 
-type Generator<X> = fn(&Drawer<X>, &mut Draw) -> Schedule<X>;
+/// A schedule with triggers.
+type Armed<X> = Plan<Run<<X as Workload>::Extra>, Item<Entry<<X as Workload>::Ask>>>;
+
+type ArmedScenario<X> = Scenario<Run<<X as Workload>::Extra>, Item<Entry<<X as Workload>::Ask>>>;
+
+type Generator<X> = fn(&Drawer<X>, &mut Draw) -> Armed<X>;
 
 /// The scenarios that the allowed faults make possible. Together they have about this many runs.
-pub(crate) fn scenarios<X: Workload>(drawer: Drawer<X>, runs: u64) -> Scenarios<X> {
+pub(crate) fn scenarios<X: Workload>(drawer: Drawer<X>, runs: u64) -> Vec<ArmedScenario<X>> {
     let all: [(_, _, Generator<X>); 3] = [
         ("near_timeouts", 2, Drawer::near_timeouts),
         ("recovery", u64::from(matches!(drawer.schedules, Schedules::Any(_))), Drawer::recovery),
@@ -62,18 +69,18 @@ pub(crate) struct Drawer<X: Workload> {
 impl<X: Workload> Drawer<X> {
     /// Every other run keeps the faults of its schedule, which cause new terms and views. The others have
     /// restarts.
-    fn stale_messages(&self, draw: &mut Draw) -> Schedule<X> {
+    fn stale_messages(&self, draw: &mut Draw) -> Armed<X> {
         let (mut schedule, keeps_faults) = (self.any_schedule(&mut draw.random), draw.index.is_multiple_of(2));
         schedule.entries.retain(|entry| keeps_faults && !is_inside_a_handler(entry) || requests(entry) > 0);
         let base = self.base(&mut schedule, draw.index.is_multiple_of(3), &mut draw.random);
-        self.allowed.with(schedule, triggers::stale(&base, keeps_faults, &mut draw.random))
+        self.with(schedule, triggers::stale(&base, keeps_faults, &mut draw.random))
     }
 
-    fn near_timeouts(&self, draw: &mut Draw) -> Schedule<X> {
+    fn near_timeouts(&self, draw: &mut Draw) -> Armed<X> {
         let mut schedule = self.any_schedule(&mut draw.random);
         schedule.entries.retain(|entry| requests(entry) > 0);
         let base = self.base(&mut schedule, draw.index.is_multiple_of(2), &mut draw.random);
-        self.allowed.with(schedule, triggers::near_timeouts(&base, &mut draw.random))
+        self.with(schedule, triggers::near_timeouts(&base, &mut draw.random))
     }
 
     /// What triggers aim at in a schedule. A later request often repairs what a fault has left behind. So with
@@ -90,8 +97,13 @@ impl<X: Workload> Drawer<X> {
         Base { bounds: self.allowed.bounds(&schedule.setup), requests_ms }
     }
 
-    fn recovery(&self, draw: &mut Draw) -> Schedule<X> {
-        self.find(&mut draw.random, |random| self.of_any_promise(random))
+    fn recovery(&self, draw: &mut Draw) -> Armed<X> {
+        join(self.find(&mut draw.random, |random| self.of_any_promise(random)), Vec::new())
+    }
+
+    /// The schedule with these triggers, and with time for them.
+    fn with(&self, schedule: Schedule<X>, Triggers { all, over_ms }: Triggers) -> Armed<X> {
+        join(self.allowed.with(schedule, Faults { all: Vec::new(), over_ms }), all)
     }
 
     /// A schedule of the promise itself or, as often, of any promise. Most have few nodes: they cost less, and no third

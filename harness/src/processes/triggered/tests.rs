@@ -2,15 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use explore::{Breach, Evidence, Options, Verdict};
+use explore::{Breach, Detail, Evidence, Options, Verdict};
 use report::{CheckResult, CheckStatus};
 use serde::{Deserialize, Serialize};
 use sim::{Choice, Context, Local, NodeId, Process, Protocol, Span};
 
 use super::*;
 use crate::exercise::table::{promise, runs};
-use crate::exercise::{Ask, Exercise, World};
-use crate::processes::{Allow, Clients, Fact, History, Nodes, Playground, Step};
+use crate::exercise::triggering::split;
+use crate::exercise::{Ask, Exercise};
+use crate::processes::{Allow, Clients, Fact, History, Nodes, Playground, Step, play};
 
 const RETRY_MS: u64 = 50;
 const TIMEOUT_MS: u64 = 370;
@@ -202,6 +203,14 @@ fn a_stale_acknowledgement_breaks_the_rule_of_another_promise_and_the_story_says
 }
 
 #[test]
+fn a_play_that_begins_with_such_a_run_has_its_triggers_and_its_verdict() {
+    let wrong = of!(Design::AnyAck, Schedules::Own);
+    let token = examined(&wrong).replay.unwrap().parse().unwrap();
+    let (trial, _) = wrong.playable.as_ref().unwrap().start(Some(&token)).unwrap().check();
+    assert!(!trial.trace.fired.is_empty() && matches!(trial.outcome, explore::Outcome::Broken(_)));
+}
+
+#[test]
 fn a_fault_that_ends_at_a_timeout_is_found() {
     assert!(caught_by(&of!(Design::StuckByALateAck, Schedules::Own)).contains(&"near_timeouts".to_owned()));
 }
@@ -222,7 +231,8 @@ fn histories(allowed: Allowed<Node>) -> Vec<History<Node>> {
         let (choice, is_stale) = (Choice::new(index), index.is_multiple_of(5) && drawer.allowed.duplication);
         let draw = &mut Draw { index, random: choice.stream("triggered") };
         let schedule = if is_stale { drawer.stale_messages(draw) } else { drawer.near_timeouts(draw) };
-        clients.play_quietly(choice, &schedule).into_seen().unwrap()
+        let (schedule, triggers) = split(&schedule);
+        play(&clients, choice, &schedule, triggers, Detail::Verdict).into_seen().unwrap()
     };
     (0..500).map(history).collect()
 }

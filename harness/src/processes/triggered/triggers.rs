@@ -4,9 +4,9 @@
 
 use rand::RngExt;
 use sim::trigger::{Action, Difference, End, Length, MESSAGE_VARIANTS, Stale, Trigger};
-use sim::{Fault, NodeId, Pick, Random, Span};
+use sim::{NodeId, Pick, Random, Span};
 
-use crate::processes::extremes::{Bounds, Faults, any_length};
+use crate::processes::extremes::{Bounds, any_length};
 
 /// How many triggers of a run wait for the same message and have the same stale messages, for the usual variants.
 const STALE_REPETITIONS: usize = 4;
@@ -30,6 +30,13 @@ pub(super) struct Base {
     pub requests_ms: Vec<u64>,
 }
 
+/// The triggers of a run.
+pub(super) struct Triggers {
+    pub all: Vec<Trigger>,
+    /// When their faults have ended, and the messages have arrived, in milliseconds.
+    pub over_ms: u64,
+}
+
 /// The triggers of a run while they are drawn.
 struct Draft<'a> {
     bounds: &'a Bounds,
@@ -41,7 +48,7 @@ struct Draft<'a> {
     until_ms: u64,
     /// How many triggers crash a node.
     crashes: u64,
-    faults: Vec<Fault>,
+    triggers: Vec<Trigger>,
 }
 
 impl<'a> Draft<'a> {
@@ -50,11 +57,11 @@ impl<'a> Draft<'a> {
         let longest_ms = any_length(random, LONGEST_MS.0, LONGEST_MS.1);
         let heal_ms = bounds.busy_until_ms + if may_postpone { longest_ms } else { 0 };
         let until_ms = heal_ms.min(bounds.until_ms).saturating_sub(bounds.way_ms);
-        Draft { bounds, requests_ms, random, longest_ms, until_ms, crashes: 0, faults: Vec::new() }
+        Draft { bounds, requests_ms, random, longest_ms, until_ms, crashes: 0, triggers: Vec::new() }
     }
 
-    fn finish(self) -> Faults {
-        Faults { all: self.faults, over_ms: (self.until_ms + self.bounds.way_ms).min(self.bounds.until_ms) }
+    fn finish(self) -> Triggers {
+        Triggers { all: self.triggers, over_ms: (self.until_ms + self.bounds.way_ms).min(self.bounds.until_ms) }
     }
 
     /// A trigger that hits the sender of some message, or its receiver. Most designs have few variants of messages.
@@ -124,7 +131,7 @@ impl<'a> Draft<'a> {
         let end = self.random.pick(&[End::Sender, End::Receiver]);
         let trigger = self.trigger(action, end, length);
         self.crashes += u64::from(action == Action::Crash);
-        self.faults.push(Fault::Triggered(Box::new(trigger)));
+        self.triggers.push(trigger);
     }
 
     /// Short crashes, after which a node may use its ids again.
@@ -144,12 +151,12 @@ impl<'a> Draft<'a> {
         let (short_ms, any_ms) = (any_length(self.random, 8, 128), any_length(self.random, 128, self.longest_ms));
         let length = Length::Ms(self.random.pick(&[short_ms, short_ms, any_ms, self.longest_ms]));
         let trigger = Trigger { variant, stale: Some(stale), ..self.trigger(action, End::Sender, length) };
-        self.faults.push(Fault::Triggered(Box::new(trigger)));
+        self.triggers.push(trigger);
     }
 }
 
 /// Faults that begin with a message, and often end near a timeout.
-pub(super) fn near_timeouts(base: &Base, random: &mut Random) -> Faults {
+pub(super) fn near_timeouts(base: &Base, random: &mut Random) -> Triggers {
     let mut draft = Draft::new(base, true, random);
     let count = any_length(draft.random, 4, MAX_TRIGGERS);
     draft.add_faults(count);
@@ -158,7 +165,7 @@ pub(super) fn near_timeouts(base: &Base, random: &mut Random) -> Faults {
 
 /// Old messages that arrive in place of new ones. If the run `has_faults` of its own, nothing is added that could go
 /// beyond a limit together with them: no delay, pause or crash.
-pub(super) fn stale(base: &Base, has_faults: bool, random: &mut Random) -> Faults {
+pub(super) fn stale(base: &Base, has_faults: bool, random: &mut Random) -> Triggers {
     let mut draft = Draft::new(base, !has_faults, random);
     if !has_faults {
         draft.add_restarts();

@@ -241,7 +241,6 @@ impl Engine {
                 }
             }
             Fault::Crash { node, when, .. } => self.nodes[node.index()].traps.push((*when, place)),
-            Fault::Triggered(trigger) => self.arm((**trigger).clone()),
             Fault::Offset { node, by_ms } => self.nodes[node.index()].clock.shift(*by_ms),
             Fault::Drift { node, ppm } => self.nodes[node.index()].clock.drift(*ppm),
             _ => {

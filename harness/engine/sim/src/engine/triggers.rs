@@ -57,7 +57,7 @@ impl Triggers {
 }
 
 impl Engine {
-    pub(super) fn arm(&mut self, trigger: Trigger) {
+    pub fn arm(&mut self, trigger: Trigger) {
         let triggers = self.triggers.get_or_insert_default();
         if trigger.stale.is_some() {
             triggers.stale.get_or_insert_with(|| StaleState::new(self.nodes.len()));

@@ -1,5 +1,7 @@
 //! What triggers do to a client that calls a server.
 
+use serde::{Deserialize, Serialize};
+
 use super::*;
 use crate::{Choice, Context, Local, Process, Protocol, Setup, What, World};
 
@@ -71,7 +73,7 @@ fn with_stale(to: End, difference: Difference, max_age_ms: u64) -> Trigger {
 fn run(requests: &[u64], triggers: &[Trigger], faults: &[Fault]) -> (Vec<u64>, Vec<String>) {
     let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Choice::new(1), 2) };
     let mut world = World::new(setup, Box::new(Local::<Caller, Caller>::new(vec![(); 2], |_| ())));
-    triggers.iter().for_each(|trigger| world.inject(Fault::Triggered(Box::new(trigger.clone()))));
+    triggers.iter().for_each(|trigger| world.arm(trigger.clone()));
     faults.iter().for_each(|fault| world.inject(fault.clone()));
     (1..).zip(requests).for_each(|(nth, number)| world.input_at_ms(100 * nth, client(), *number, None));
     let output = |happening: crate::Happening<Caller>| match happening.what {

@@ -14,11 +14,12 @@ const STALE_REPETITIONS: usize = 4;
 /// Few designs have more variants of messages than this.
 const USUAL_VARIANTS: u8 = 8;
 
-/// How many other triggers a run has, at most.
+/// How many triggers a run of `near_timeouts` has, at most.
 const MAX_TRIGGERS: u64 = 16;
 
-/// The range of the longest fault of a run, in milliseconds.
-const LONGEST_MS: (u64, u64) = (1_000, 6_000);
+/// Each run draws a limit for the lengths of its faults, from the first of these to the second, in milliseconds.
+const MIN_LIMIT_MS: u64 = 1_000;
+const MAX_LIMIT_MS: u64 = 6_000;
 
 /// The round numbers that timeouts tend to be, in milliseconds.
 const ROUND_MS: [u64; 14] = [100, 150, 200, 250, 300, 400, 500, 750, 1_000, 1_500, 2_000, 3_000, 4_000, 5_000];
@@ -54,7 +55,7 @@ struct Draft<'a> {
 impl<'a> Draft<'a> {
     /// With `may_postpone`, the faults may go on after the requests, for as long as the longest of them takes.
     fn new(Base { bounds, requests_ms }: &'a Base, may_postpone: bool, random: &'a mut Random) -> Self {
-        let longest_ms = any_length(random, LONGEST_MS.0, LONGEST_MS.1);
+        let longest_ms = any_length(random, MIN_LIMIT_MS, MAX_LIMIT_MS);
         let heal_ms = bounds.busy_until_ms + if may_postpone { longest_ms } else { 0 };
         let until_ms = heal_ms.min(bounds.until_ms).saturating_sub(bounds.way_ms);
         Draft { bounds, requests_ms, random, longest_ms, until_ms, crashes: 0, triggers: Vec::new() }

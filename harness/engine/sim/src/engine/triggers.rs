@@ -103,10 +103,14 @@ impl Engine {
 
     fn fire_one(&mut self, triggers: &mut Triggers, new: &Outgoing) {
         let now_ms = self.now_us / 1_000;
-        let is_free = triggers.busy_until_ms <= now_ms;
+        if now_ms < triggers.busy_until_ms {
+            return;
+        }
         let ready = |(place, trigger): (usize, &Trigger)| {
-            let length_ms = (is_free && trigger.stale.is_none() && self.is_awaited(trigger, new))
-                .then(|| triggers.length_ms(trigger.length))??;
+            if trigger.stale.is_some() || !self.is_awaited(trigger, new) {
+                return None;
+            }
+            let length_ms = triggers.length_ms(trigger.length)?;
             Some((place, Span::new(now_ms, trigger.span.until_ms.min(now_ms + length_ms))))
         };
         let Some((place, span)) = triggers.armed.iter().enumerate().find_map(ready) else { return };

@@ -11,6 +11,10 @@ use super::whole::Exercise;
 use crate::tell::{self, CheckReport, Ran};
 use crate::{memory, play, remote, stories};
 
+/// How often a check makes as many runs again, while it lacks evidence. With an unlucky seed, the usual runs may have no
+/// fault of a kind that it needs. That is not the learner's mistake.
+const MAX_SPARE_ROUNDS: usize = 3;
+
 /// What to do with a check.
 #[derive(Clone, Debug)]
 pub enum Ask {
@@ -45,13 +49,24 @@ impl Check {
         let (sources, mut evidence, mut schedules) = (self.sources(exercise), Evidence::default(), 0);
         let found =
             |source: &Check, finding, schedules| Ran { promise: Some(source.name), ..Ran::of((finding, schedules)) };
-        for source in &sources {
-            let mut on = |step| {
-                at(if let RunProgress::Schedule(nth) = step { RunProgress::Schedule(schedules + nth) } else { step })
-            };
-            match source.runs.examine(self.name, options, &mut evidence, &mut on) {
-                (Finding::Holds, more) => schedules += more,
-                (finding, more) => return found(source, finding, schedules + more),
+        for round in 0..=if options.deep { 0 } else { MAX_SPARE_ROUNDS } {
+            for source in &sources {
+                let numbering = source.runs.numbering();
+                let indices = match round.checked_sub(1) {
+                    None => numbering.under(self.name, options),
+                    Some(spare) => numbering.spare(self.name, spare),
+                };
+                let mut on = |step| match step {
+                    RunProgress::Schedule(nth) => at(RunProgress::Schedule(schedules + nth)),
+                    step => at(step),
+                };
+                match source.runs.examine(options.seed, &indices, &mut evidence, &mut on) {
+                    (Finding::Holds, more) => schedules += more,
+                    (finding, more) => return found(source, finding, schedules + more),
+                }
+            }
+            if matches!(Finding::given(&evidence, self.runs.needs()), Finding::Holds) {
+                break;
             }
         }
         if let lacking @ Finding::NoEvidence(_) = Finding::given(&evidence, self.runs.needs()) {

@@ -186,8 +186,24 @@ impl Numbering {
         let mut indices: Vec<u64> =
             counted(true).chain(numbered.map(|(index, _)| index)).chain(counted(false)).collect();
         let further = options.schedules(indices.len() as u64) - indices.len() as u64;
-        let mut rows: Vec<&Row> =
-            places().filter(|place| !self.indices(*place).is_empty()).map(|place| &self.rows[place]).collect();
+        indices.extend(self.further(check).take(further as usize));
+        indices
+    }
+
+    /// The runs that a normal check adds when its own have lacked some evidence: as many again for each `round`, from 0.
+    /// Only random scenarios have any, because another run of a scripted one would be the same.
+    pub fn spare(&self, check: &str, round: usize) -> Vec<u64> {
+        if !self.rows.iter().any(|row| row.under == check && row.depth == Depth::Random) {
+            return Vec::new();
+        }
+        let count = self.under(check, Options::default()).len();
+        self.further(check).skip(round * count).take(count).collect()
+    }
+
+    /// The runs beyond those of a normal check. Its random scenarios take turns, or all if it has no random one.
+    fn further(&self, check: &str) -> impl Iterator<Item = u64> {
+        let has_runs = |(place, row): &(usize, &Row)| row.under == check && !self.indices(*place).is_empty();
+        let mut rows: Vec<&Row> = self.rows.iter().enumerate().filter(has_runs).map(|(_, row)| row).collect();
         if rows.iter().any(|row| row.depth == Depth::Random) {
             rows.retain(|row| row.depth == Depth::Random);
         }
@@ -195,9 +211,8 @@ impl Numbering {
             Depth::Whole => self.numbered.len() as u64,
             _ => row.block().start + row.count().unwrap_or(0),
         };
-        let share = rows.len() as u64;
-        indices.extend((0..further).map(|nth| first(rows[(nth % share) as usize]) + nth / share));
-        indices
+        let firsts: Vec<u64> = rows.into_iter().map(first).collect();
+        (0..).map_while(move |nth: usize| Some(firsts[nth.checked_rem(firsts.len())?] + (nth / firsts.len()) as u64))
     }
 
     /// The checks that the rows count for.

@@ -2,7 +2,7 @@
 
 use explore::{Evidence, Finding, Options, RunProgress, Token, TokenError};
 
-use super::numbering::Generated;
+use super::numbering::{Generated, Numbering};
 
 /// What one scenario finds by itself.
 pub(super) struct Probed {
@@ -15,11 +15,14 @@ pub(super) struct Probed {
 /// What a promise can do with its generated runs. `check` picks those that count for the check of this name. A number
 /// beside a finding says how many runs were made.
 pub(super) trait Generator: Send + Sync {
-    /// Makes the usual runs, and adds to the evidence.
+    /// Which scenario draws which run.
+    fn numbering(&self) -> &Numbering;
+
+    /// Makes the usual runs with these indices, and adds to the evidence.
     fn examine(
         &self,
-        check: &str,
-        options: Options,
+        seed: u64,
+        indices: &[u64],
         evidence: &mut Evidence,
         at: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64);

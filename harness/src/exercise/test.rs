@@ -164,14 +164,18 @@ impl<W: World> Experiment for Test<W> {
 }
 
 impl<W: World> Generator for Test<W> {
+    fn numbering(&self) -> &Numbering {
+        &self.numbering
+    }
+
     fn examine(
         &self,
-        check: &str,
-        options: Options,
+        seed: u64,
+        indices: &[u64],
         evidence: &mut Evidence,
         at: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64) {
-        explore::examine_these(self, self.name, options.seed, &self.numbering.under(check, options), evidence, at)
+        explore::examine_these(self, self.name, seed, indices, evidence, at)
     }
 
     fn examine_extremes(&self, check: &str, options: Options, at: &mut dyn FnMut(RunProgress)) -> (Finding, u64) {

@@ -209,6 +209,26 @@ fn a_deep_check_repeats_scripted_scenarios_if_no_random_one_has_runs() {
 }
 
 #[test]
+fn a_check_that_lacks_evidence_makes_further_random_runs_up_to_a_limit() {
+    let examined_with = |is_random: bool, code| {
+        let rule: Judge<bool> = |is_rare, evidence| {
+            evidence.count_many("a rare fault", (*is_rare).into());
+            Ok(())
+        };
+        let promise = table::promise("survives", rule, &["a rare fault"]);
+        let draw = |draw: &mut Draw| ten_losses(10 * draw.index);
+        let add = if is_random { table::Spec::random } else { table::Spec::scripted };
+        let table = vec![add(promise, "some", table::runs(5), draw)];
+        let result = examined(&Exercise::from_table("ch01", "toy", Toy::<false>(code), table), 0, false);
+        (result.status, result.schedules)
+    };
+    assert_eq!(examined_with(true, |lost| lost[0] == 40), (CheckStatus::Holds, 5 + 2));
+    assert_eq!(examined_with(true, |lost| lost[0] == 120), (CheckStatus::Holds, 15 + 2));
+    assert_eq!(examined_with(true, |lost| lost[0] == 200), (CheckStatus::Undecided, 20));
+    assert_eq!(examined_with(false, |lost| lost[0] == 50), (CheckStatus::Undecided, 5));
+}
+
+#[test]
 fn each_scenario_is_probed_by_itself() {
     let exercise = tabled(|lost| !lost.contains(&40_000) && !lost.contains(&777));
     let probes = exercise.checks[1].probe(&exercise, 1, &mut |_| {});

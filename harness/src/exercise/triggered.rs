@@ -8,7 +8,7 @@ use std::sync::Arc;
 use explore::{Evidence, Experiment, Finding, Options, RunProgress, Token, TokenError};
 use sim::Pick;
 
-use super::numbering::Generated;
+use super::numbering::{Generated, Numbering};
 use super::runs::{Generator, Probed};
 use super::scenario::{Scenario, Sources};
 use super::table::promise;
@@ -99,14 +99,18 @@ fn sources<W: World>(own: &Arc<Test<W>>, all: &[Arc<Test<W>>]) -> Sources<W::Set
 }
 
 impl<W: World> Generator for WithTriggered<W> {
+    fn numbering(&self) -> &Numbering {
+        self.usual.numbering()
+    }
+
     fn examine(
         &self,
-        check: &str,
-        options: Options,
+        seed: u64,
+        indices: &[u64],
         evidence: &mut Evidence,
         at: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64) {
-        self.usual.examine(check, options, evidence, at)
+        self.usual.examine(seed, indices, evidence, at)
     }
 
     fn examine_extremes(&self, check: &str, options: Options, at: &mut dyn FnMut(RunProgress)) -> (Finding, u64) {

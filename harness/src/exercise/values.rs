@@ -12,7 +12,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use explore::property::{self, Property, PropertyRun};
-use explore::{Evidence, Finding, Options, RunId, RunProgress, Token, TokenError, Verdict};
+use explore::{Evidence, Finding, RunId, RunProgress, Token, TokenError, Verdict};
 use proptest::strategy::{BoxedStrategy, Strategy};
 
 use super::check::Check;
@@ -207,15 +207,18 @@ impl<P: Property + Send + Sync + 'static> Values<P> {
 }
 
 impl<P: Property + Send + Sync + 'static> Generator for Values<P> {
+    fn numbering(&self) -> &Numbering {
+        &self.numbering
+    }
+
     fn examine(
         &self,
-        check: &str,
-        options: Options,
+        seed: u64,
+        indices: &[u64],
         evidence: &mut Evidence,
         at: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64) {
-        let indices = self.numbering.under(check, options);
-        property::examine_these(&self.watched(), self.name, options.seed, &indices, evidence, at)
+        property::examine_these(&self.watched(), self.name, seed, indices, evidence, at)
     }
 
     fn needs(&self) -> &[&'static str] {

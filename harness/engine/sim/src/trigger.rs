@@ -10,7 +10,7 @@
 
 use std::fmt;
 
-use crate::fault::{Fault, Nodes, Span};
+use crate::fault::{Fault, Ordinal, Span};
 use crate::node_id::NodeId;
 
 /// How many variants of a message triggers tell apart. Higher ones count modulo this.
@@ -105,6 +105,25 @@ pub enum Difference {
     Restart,
 }
 
+/// An old message that a trigger has delivered again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct StaleCopy {
+    /// Its sender.
+    pub from: NodeId,
+    /// Its receiver.
+    pub to: NodeId,
+    /// Its number on that link, from 1.
+    pub nth: u32,
+    /// When it was sent, in milliseconds.
+    pub sent_ms: u64,
+}
+
+impl fmt::Display for StaleCopy {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "the {} message from {} to {} (sent at {} ms)", Ordinal(self.nth), self.from, self.to, self.sent_ms)
+    }
+}
+
 /// What a trigger has done in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fired {
@@ -114,8 +133,8 @@ pub struct Fired {
     pub at_ms: u64,
     /// The faults that it became. Only a delay of several links is more than one.
     pub faults: Vec<Fault>,
-    /// The node that got copies of old messages, for each copy.
-    pub copies: Vec<NodeId>,
+    /// The old messages that have arrived again.
+    pub copies: Vec<StaleCopy>,
     /// Whether it has only delivered copies that changed nothing at their receivers.
     pub is_ignored: bool,
 }
@@ -144,23 +163,20 @@ impl fmt::Display for Trigger {
 
 impl fmt::Display for Fired {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut nodes = self.copies.clone();
-        nodes.sort_unstable();
-        nodes.dedup();
-        let copies = match self.copies.len() {
-            1 => "a copy of an old message reaches".to_owned(),
-            count => format!("copies of {count} old messages reach"),
+        let copies = match &self.copies[..] {
+            [] => String::new(),
+            [only] => format!("{only} arrives again"),
+            [first, others @ ..] => format!("{first} arrives again, and {} more after it", others.len()),
         };
-        let nodes = Nodes(&nodes);
         match &self.faults[..] {
             [] if self.copies.is_empty() => return self.trigger.fmt(out),
-            [] => return write!(out, "from {} ms on, {copies} {nodes}", self.at_ms),
+            [] => return write!(out, "at {} ms {copies}", self.at_ms),
             [Fault::SlowLink { from, by_ms, .. }, _, ..] => {
                 write!(out, "the messages that {from} sends at {} ms are delayed by {by_ms} ms", self.at_ms)?;
             }
             [fault, ..] => fault.fmt(out)?,
         }
-        if self.copies.is_empty() { Ok(()) } else { write!(out, "; instead, {copies} {nodes}") }
+        if self.copies.is_empty() { Ok(()) } else { write!(out, "; instead, {copies}") }
     }
 }
 

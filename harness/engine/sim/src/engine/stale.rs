@@ -11,7 +11,7 @@ use crate::fault::{Fault, Span};
 use crate::host::{Effect, Handle, RawHost};
 use crate::node_id::NodeId;
 use crate::trace::MessageId;
-use crate::trigger::{Fired, Stale, Trigger};
+use crate::trigger::{Fired, Stale, StaleCopy, Trigger};
 
 /// How many copies of old messages one trigger delivers.
 const MAX_COPIES: usize = 12;
@@ -68,10 +68,12 @@ impl Engine {
             };
             let is_probe = strike.until_us == strike.new.sent_us;
             let old = (copies.len() < MAX_COPIES).then(|| state.old.take(new, stale, arrival_us, is_probe)).flatten();
-            let Some(Old { sent: Outgoing { from, to, .. }, nth, message, id, arrival_us: first_us, .. }) = old else {
+            let Some(Old { sent: Outgoing { from, to, sent_us, .. }, nth, message, id, arrival_us: first_us, .. }) =
+                old
+            else {
                 continue;
             };
-            copies.push(to);
+            copies.push(StaleCopy { from, to, nth, sent_ms: sent_us / 1_000 });
             strike.probes.extend(is_probe.then_some(id));
             faults.push(Fault::Duplicate { from, to, nth, after_ms: (arrival_us - first_us) / 1_000 });
             self.push(arrival_us, Event::Deliver { from, to, nth, message, id, again: true });

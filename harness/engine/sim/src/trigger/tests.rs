@@ -118,14 +118,14 @@ fn the_most_similar_old_reply_arrives_in_place_of_the_new_one() {
     let (outputs, fired) = run(&[11, 12, 13, 22], &[with_stale(End::Sender, Difference::Field(1), u64::MAX)], &[]);
     assert_eq!(outputs, [11, 12, 13, 12]);
     let lost = "everything that n1 sends to n2 from 400 ms to 420 ms is lost";
-    assert_eq!(fired, [format!("{lost}; instead, a copy of an old message reaches n1")]);
+    assert_eq!(fired, [format!("{lost}; instead, the 2nd message from n2 to n1 (sent at 201 ms) arrives again")]);
 }
 
 #[test]
 fn nothing_is_lost_if_the_copy_does_not_change_its_receiver() {
     let (outputs, fired) = run(&[11, 12], &[with_stale(End::Receiver, Difference::Field(2), u64::MAX)], &[]);
     assert_eq!(outputs, [11, 11, 12]);
-    assert_eq!(fired, ["from 200 ms on, a copy of an old message reaches n2"]);
+    assert_eq!(fired, ["at 200 ms the 1st message from n1 to n2 (sent at 100 ms) arrives again"]);
 }
 
 #[test]

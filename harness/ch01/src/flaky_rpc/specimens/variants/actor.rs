@@ -16,7 +16,25 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 enum Ask {
     Key(oneshot::Sender<IdempotencyKey>),
     Backoff { retry: u32, wait: oneshot::Sender<Duration> },
-    Permit(oneshot::Sender<Result<(), Instant>>),
+    Permit { actor: mpsc::UnboundedSender<Ask>, to: oneshot::Sender<Result<Permit, Instant>> },
+    Refund,
+}
+
+/// The right to one retry. If its call is dropped while it is on its way, it goes back to the budget.
+struct Permit(Option<mpsc::UnboundedSender<Ask>>);
+
+impl Permit {
+    fn spend(mut self) {
+        self.0 = None;
+    }
+}
+
+impl Drop for Permit {
+    fn drop(&mut self) {
+        if let Some(actor) = &self.0 {
+            let _ = actor.send(Ask::Refund);
+        }
+    }
 }
 
 pub struct Client {
@@ -45,9 +63,10 @@ impl Actor {
                 Ask::Backoff { retry, wait } => {
                     let _ = wait.send(self.backoff(retry));
                 }
-                Ask::Permit(to) => {
-                    let _ = to.send(self.permit());
+                Ask::Permit { actor, to } => {
+                    let _ = to.send(self.permit().map(|()| Permit(Some(actor))));
                 }
+                Ask::Refund => self.due -= self.interval(),
             }
         }
     }
@@ -57,9 +76,13 @@ impl Actor {
         Duration::from_millis(self.random.random_range(longest_ms / 2..=longest_ms))
     }
 
+    fn interval(&self) -> Duration {
+        Duration::from_secs(1) / self.policy.retries_per_s
+    }
+
     /// Grants a retry now, or says when to ask again.
     fn permit(&mut self) -> Result<(), Instant> {
-        let interval = Duration::from_secs(1) / self.policy.retries_per_s;
+        let interval = self.interval();
         let ahead = interval * (self.policy.retry_burst - 1);
         let now = Instant::now();
         if self.due > now + ahead {
@@ -115,7 +138,7 @@ impl RpcClient for Client {
                     return Err(CallError::DeadlineExceeded { last });
                 }
                 sleep_until(at).await;
-                permit = self.ask(Ask::Permit).await;
+                permit = self.ask(|to| Ask::Permit { actor: self.actor.clone(), to }).await.map(Permit::spend);
             }
         }
     }

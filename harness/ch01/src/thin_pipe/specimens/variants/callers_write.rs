@@ -4,6 +4,7 @@
 
 use std::io::{Cursor, Read};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -25,6 +26,7 @@ struct Desk {
     filling: Arc<Mutex<Filling>>,
     writing: Mutex<Writing>,
     started: Notify,
+    broken: Arc<AtomicBool>,
 }
 
 #[derive(Default)]
@@ -38,7 +40,7 @@ struct Writing {
     link: Arc<dyn LinkWriter>,
     codec: Compress,
     number: u32,
-    broken: bool,
+    broken: Arc<AtomicBool>,
 }
 
 impl Desk {
@@ -89,7 +91,7 @@ impl Writing {
     }
 
     async fn put(&mut self, kind: FrameKind, body: &[u8]) -> Result<(), SendError> {
-        if self.broken {
+        if self.broken.load(Ordering::Relaxed) {
             return Err(SendError::Broken);
         }
         let mut header = [0; HEADER_BYTES];
@@ -103,7 +105,7 @@ impl Writing {
         self.number += 1;
         for bytes in [header.to_vec(), body.to_vec()] {
             if self.link.write(bytes).await.is_err() {
-                self.broken = true;
+                self.broken.store(true, Ordering::Relaxed);
                 return Err(SendError::Broken);
             }
         }
@@ -115,11 +117,13 @@ impl Writing {
 impl TelemetrySender for Sender {
     fn new(link: Arc<dyn LinkWriter>, policy: Policy) -> Self {
         let codec = Compress::new(Compression::default(), false);
+        let broken = Arc::<AtomicBool>::default();
         let desk = Arc::new(Desk {
             policy,
             filling: Arc::default(),
-            writing: Mutex::new(Writing { link, codec, number: 0, broken: false }),
+            writing: Mutex::new(Writing { link, codec, number: 0, broken: broken.clone() }),
             started: Notify::new(),
+            broken,
         });
         tokio::spawn(desk.clone().watch());
         Sender { desk }
@@ -130,14 +134,14 @@ impl TelemetrySender for Sender {
         if size > self.desk.policy.frame_bytes {
             return Err(SendError::TooLarge);
         }
-        // If the lock is taken, the writer has not found the link broken yet.
-        if self.desk.writing.try_lock().is_ok_and(|writing| writing.broken) {
-            return Err(SendError::Broken);
-        }
         let mut filling = self.desk.filling.clone().lock_owned().await;
         if filling.content.len() + size > self.desk.policy.frame_bytes {
             self.desk.flush(filling).await?;
             filling = self.desk.filling.clone().lock_owned().await;
+        }
+        // The link may have broken while this call waited.
+        if self.desk.broken.load(Ordering::Relaxed) {
+            return Err(SendError::Broken);
         }
         filling.content.extend(u32::try_from(record.len()).unwrap().to_be_bytes());
         filling.content.extend(record);

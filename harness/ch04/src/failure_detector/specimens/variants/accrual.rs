@@ -1,4 +1,5 @@
-//! Gossips round-robin from a random start. The timeout comes from statistics alone: a running estimate of the mean gap
+//! Gossips to two nodes in each round: round-robin from a random start, and at a distance that doubles, so that no luck
+//! is needed to spread news. The timeout comes from statistics alone: a running estimate of the mean gap
 //! between news, plus four times the deviation (Jacobson 1988). It is kept between two bounds, and the upper bound is
 //! low until a node was suspected by mistake. Nothing is on the disk: a random number identifies a boot. After hearing
 //! of a new boot, a node believes in an older one only if it hears from that boot directly. There is one timer for each
@@ -13,7 +14,6 @@ use rand::RngExt;
 use serde::{Deserialize, Serialize};
 
 const GOSSIP_MS: u64 = 260;
-const FANOUT: usize = 2;
 const LEAST_MS: u64 = 1_900;
 const MOST_MS: u64 = 6_500;
 const MOST_AT_FIRST_MS: u64 = 2_000;
@@ -43,6 +43,7 @@ pub struct Node {
     known: BTreeMap<NodeId, Known>,
     over: BTreeSet<(NodeId, u64)>,
     turn: usize,
+    distance: usize,
 }
 
 impl Known {
@@ -77,7 +78,7 @@ impl Process for Node {
         let nodes = context.node_count();
         let turn = context.random().random_range(0..nodes);
         let known = context.peers().map(|peer| (peer, Known::default())).collect();
-        Node { boot, known, over: BTreeSet::new(), turn }
+        Node { boot, known, over: BTreeSet::new(), turn, distance: 1 }
     }
 
     fn on_message(&mut self, from: NodeId, lives: Vec<(NodeId, Life)>, context: &mut Context<'_, Self>) {
@@ -115,10 +116,11 @@ impl Process for Node {
                     self.known.iter().filter_map(|(node, known)| Some((*node, known.life?))).collect();
                 lives.push((context.me(), (self.boot, context.elapsed_ms() + 1)));
                 let peers: Vec<NodeId> = context.peers().collect();
-                for _ in 0..FANOUT.min(peers.len()) {
-                    self.turn += 1;
-                    context.send(peers[self.turn % peers.len()], lives.clone());
-                }
+                self.turn += 1;
+                context.send(peers[self.turn % peers.len()], lives.clone());
+                let nodes = context.node_count();
+                context.send(NodeId::new((context.me().index() + self.distance) % nodes), lives);
+                self.distance = if 2 * self.distance < nodes { 2 * self.distance } else { 1 };
                 context.set_timer(Timer::Gossip, GOSSIP_MS);
             }
         }

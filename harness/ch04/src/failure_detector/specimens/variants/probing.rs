@@ -154,8 +154,11 @@ impl Process for Node {
         let peers: Vec<NodeId> = context.peers().collect();
         match timer {
             Timer::Probe => {
-                // The next node, beginning with the neighbour, so that no node is probed by all at once.
-                let offset = 1 + self.turn % peers.len();
+                // All nodes use the same distance in a round, so that no node is probed by all at once. The powers of 3
+                // modulo 31 are all distances in a scattered order, which spreads news faster than counting up.
+                let powers = std::iter::successors(Some(1), |power| Some(power * 3 % 31));
+                let mut distances = powers.filter(|distance| *distance <= peers.len());
+                let offset = distances.nth(self.turn % peers.len()).expect("the powers go on for ever");
                 self.turn += 1;
                 let target = NodeId::new((context.me().index() + offset) % context.node_count());
                 self.round += 1;

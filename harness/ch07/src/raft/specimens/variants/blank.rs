@@ -49,6 +49,8 @@ pub struct Node {
     commit: Index,
     applied: Index,
     heard_leader_ms: Option<u64>,
+    /// Whether a command waits for the next beat. Further ones must not put that off, or the leader would stay silent.
+    is_batching: bool,
 }
 
 type Ctx<'a, 'b> = &'a mut Context<'b, Node>;
@@ -62,7 +64,8 @@ impl Process for Node {
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let saved = context.disk().read("raft").unwrap_or_default();
-        let node = Node { saved, state: State::Following(None), commit: 0, applied: 0, heard_leader_ms: None };
+        let state = State::Following(None);
+        let node = Node { saved, state, commit: 0, applied: 0, heard_leader_ms: None, is_batching: false };
         node.wait(context);
         node
     }
@@ -93,7 +96,9 @@ impl Process for Node {
                 self.saved.log.push(Entry { term: self.saved.term, command: Some(command) });
                 self.save(context);
                 // Commands that come soon after this one are sent together with it.
-                context.set_timer(Timer::Beat, 2);
+                if !std::mem::replace(&mut self.is_batching, true) {
+                    context.set_timer(Timer::Beat, 2);
+                }
             }
             State::Following(leader) => context.output(Output::NotLeader { command, leader: *leader }),
             State::Asking(..) => context.output(Output::NotLeader { command, leader: None }),
@@ -238,6 +243,7 @@ impl Node {
     }
 
     fn beat(&mut self, context: Ctx<'_, '_>) {
+        self.is_batching = false;
         let State::Leading { matched, guess, .. } = &self.state else { return };
         context.set_timer(Timer::Beat, context.config().heartbeat_ms);
         for peer in context.peers() {

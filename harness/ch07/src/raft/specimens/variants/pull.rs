@@ -301,7 +301,10 @@ impl Process for Node {
             }
             Timer::Lead => self.lead_on(here),
             Timer::Pull => {
-                if self.role == Role::Follower && self.leader.is_some() && self.agreed < self.leader_last {
+                // A pull is also the acknowledgement, so the last one is repeated until its entries are committed.
+                let is_uncommitted = self.commit < self.agreed && self.term_at(self.agreed) == Some(self.term);
+                let is_behind = self.agreed < self.leader_last;
+                if self.role == Role::Follower && self.leader.is_some() && (is_behind || is_uncommitted) {
                     self.pull(here);
                 } else {
                     here.set_timer(Timer::Pull, 60);

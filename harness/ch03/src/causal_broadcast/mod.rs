@@ -156,7 +156,8 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
         promise(BUDGET, rules::within_budget, &[REPAIRED])
             .in_turns(34, mostly(&[FAULT_FREE, ALONE], &[LONG_DEBT, BLACKOUT, HALVES]))
             .scripted("unheard", runs(4), scenarios::unheard)
-            .random("bad_links", runs(2), scenarios::bad_links),
+            .random("bad_links", runs(2), scenarios::bad_links)
+            .scripted("long_silence", runs(1), scenarios::long_silence).under(LIMITS),
 
         gathered(CRASHES, &[REACHED, CRASHED]),
         gathered(LIMITS, &[REACHED]),
@@ -173,6 +174,7 @@ fn every_schedule_keeps_the_limits_that_the_contract_names() {
         Kind::scripted("unheard", scenarios::unheard),
         Kind::scripted("steady_talk", scenarios::steady_talk),
         Kind::scripted("left_out", scenarios::left_out),
+        Kind::scripted("long_silence", scenarios::long_silence),
     ];
     CHEAP.iter().copied().chain(expensive).chain(counted).for_each(Kind::assert_within_limits);
 }

@@ -96,7 +96,8 @@ fn table() -> Vec<Spec<Clients<Service>>> {
         promise("a_greedy_client_starves_nobody", rates::fairness, &[PREFERRED])
             .numbered(15)
             .random("worst_trouble", worst(), scenarios::greedy).under(LIMITS)
-            .random("greedy", 0.., scenarios::greedy),
+            .random("greedy", 0.., scenarios::greedy)
+            .scripted("swapped_roles", runs(1), scenarios::swapped_roles),
 
         promise("a_single_failure_is_hidden", rules::hidden_failures, &[HIDDEN])
             .numbered(40)

@@ -51,6 +51,15 @@ pub fn bad_links(draw: &mut Draw) -> Schedule {
     any_faults(draw, 0.0)
 }
 
+/// Two nodes broadcast once each, and all packets are lost for a minute. That uses up what the requests add to the budget.
+pub fn long_silence(draw: &mut Draw) -> Schedule {
+    let mut draft = Draft::new(draw, 2..=2);
+    draft.nodes.clone().into_iter().for_each(|node| draft.ask(node));
+    draft.wait(60_000..=61_000);
+    draft.fault(Fault::Lossy { percent: 100, span: Span::new(0, draft.now_ms) });
+    draft.finish()
+}
+
 /// `crashing` is the share of the runs in which nodes crash.
 fn any_faults(draw: &mut Draw, crashing: f64) -> Schedule {
     let mut draft = Draft::new(draw, 2..=6);

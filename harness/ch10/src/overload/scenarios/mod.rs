@@ -148,6 +148,15 @@ pub fn greedy(draw: &mut Draw) -> Schedule {
     script.steady(&groups.map(|(nth, count, per_s)| ((first + nth, count), per_s, important)), 100)
 }
 
+/// One client has the whole machine to itself. Then it asks for little, and another one for too much.
+pub fn swapped_roles(draw: &mut Draw) -> Schedule {
+    let mut script = Script::new(draw, Part::Gate, Part::Rude { retries: 0 }, 2);
+    script.phase_of_the_victim(CAPACITY_PER_S, 4_000);
+    let streams =
+        [((script.victim, 1), CAPACITY_PER_S / 4, false), ((script.victim + 1, 1), 2 * CAPACITY_PER_S, false)];
+    script.steady_for(3_000, &streams, 100)
+}
+
 /// Single calls fail, as often as the contract allows, and as soon after trouble.
 pub fn hiccups(draw: &mut Draw) -> Schedule {
     let mut script = of_client(draw, 1);

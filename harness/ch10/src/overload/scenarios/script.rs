@@ -81,6 +81,12 @@ impl<'a> Script<'a> {
         self.now_ms += for_ms;
     }
 
+    /// A whole phase in which only the victim has requests.
+    pub fn phase_of_the_victim(&mut self, per_s: u64, for_ms: u64) {
+        self.stream(0, self.victim, Stream::even(1, per_s, for_ms, false));
+        self.now_ms += for_ms;
+    }
+
     /// Gives the machine or the gate some trouble, this long after the current phase begins.
     pub fn tell(&mut self, after_ms: u64, input: Input) {
         let node = if matches!(input, Input::Slow { .. }) { machine() } else { gate() };
@@ -165,6 +171,11 @@ impl<'a> Script<'a> {
             self.trouble(for_ms, per_s * for_ms / 1_000);
             self.pause(for_ms);
         }
+        self.steady_for(for_ms, streams, percent)
+    }
+
+    /// Ends with steady load that begins at once.
+    pub fn steady_for(mut self, for_ms: u64, streams: &[((usize, usize), u64, bool)], percent: u64) -> Schedule {
         for &((first, clients), per_s, important) in streams.iter().filter(|stream| stream.1 > 0) {
             let after_ms = self.random.random_range(0..(1_000 / per_s).min(100));
             self.stream(after_ms, first, Stream::even(clients, per_s, for_ms, important));

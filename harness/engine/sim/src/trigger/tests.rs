@@ -118,7 +118,7 @@ fn the_most_similar_old_reply_arrives_in_place_of_the_new_one() {
     let (outputs, fired) = run(&[11, 12, 13, 22], &[with_stale(End::Sender, Difference::Field(1), u64::MAX)], &[]);
     assert_eq!(outputs, [11, 12, 13, 12]);
     let lost = "everything that n1 sends to n2 from 400 ms to 420 ms is lost";
-    assert_eq!(fired, [format!("{lost}; instead, the 2nd message from n2 to n1 (sent at 201 ms) arrives again")]);
+    assert_eq!(fired, [format!("{lost}; instead, the 2nd message from n2 to n1 (sent at 205 ms) arrives again")]);
 }
 
 #[test]

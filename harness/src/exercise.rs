@@ -6,9 +6,10 @@
 //! From the bottom up:
 //!
 //! - `scenario`: runs at the limits of a contract, which come last; `world`: where runs are played.
-//! - `numbering`: which scenario has the run with an index.
+//! - `released`: the indices that runs were released with; `numbering`: which scenario has the run with an index.
 //! - `runs`: the generated runs of a promise; `check`: those and its searches.
-//! - [`table`]: how an exercise lists its promises; `test`: their runs in a world; `values`: those for plain functions.
+//! - [`table`]: how an exercise lists its checks; `test`: their runs in a world.
+//! - [`value_table`]: the same for plain functions; `values`: their runs.
 //! - `triggering`: a world with triggers; `triggered`: the runs of a promise that begin with the schedules of all.
 //! - `whole`: the exercise; `assemble`: how it is made of its table.
 //! - `examine`: runs a check, or what a token stands for.
@@ -16,7 +17,8 @@
 mod assemble;
 mod check;
 mod examine;
-mod numbering;
+pub(crate) mod numbering;
+pub(crate) mod released;
 mod runs;
 mod scenario;
 pub mod table;
@@ -25,7 +27,8 @@ mod test;
 mod tests;
 mod triggered;
 pub(crate) mod triggering;
-mod values;
+pub mod value_table;
+pub(crate) mod values;
 mod whole;
 mod world;
 

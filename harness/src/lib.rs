@@ -26,6 +26,7 @@
 
 mod built;
 mod chapter;
+mod compat;
 pub mod exercise;
 mod figure;
 pub mod grade;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::check::Check;
-use super::table::Spec;
+use super::table::{self, Spec};
 use super::test::Test;
 use super::triggered::Known;
 use super::triggering::Triggering;
@@ -82,11 +82,11 @@ fn bound<W: World>(world: W, promises: Vec<Spec<W>>) -> Bound<W> {
     let (mut left, world) = (world.scenarios(), Arc::new(world));
     let invariants: Vec<_> = promises.iter().filter_map(|promise| Some((promise.name, promise.played?))).collect();
     let bind = |mut promise: Spec<W>| {
-        promise.extremes.extend(left.extract_if(.., |scenario| scenario.promise == promise.name));
-        let later = (promise.triggered.take(), std::mem::take(&mut promise.searches));
+        promise.own.extremes.extend(left.extract_if(.., |scenario| scenario.promise == promise.name));
+        let later = (promise.own.triggered.take(), std::mem::take(&mut promise.own.searches));
         (Arc::new(Test::new(world.clone(), promise)), later)
     };
-    let (tests, later): (Vec<_>, Vec<_>) = promises.into_iter().map(bind).unzip();
+    let (tests, later): (Vec<_>, Vec<_>) = table::by_promise(promises).into_iter().map(bind).unzip();
     assert!(left.is_empty(), "a scenario names `{}`, which is no promise of its exercise", left[0].promise);
     let (mut triggered, mut checks) = (Vec::new(), Vec::new());
     for (test, (pending, searches)) in tests.iter().zip(later) {

@@ -16,9 +16,10 @@ pub struct Check {
 }
 
 /// A search of a promise.
-pub(super) struct Search {
+pub(crate) struct Search {
     pub name: &'static str,
-    pub under: &'static str,
+    /// The check that lists it.
+    pub check: &'static str,
     pub look: Box<dyn SearchEngine>,
 }
 
@@ -38,6 +39,11 @@ impl Check {
         self.runs.generated()
     }
 
+    /// The names of the searches that test the promise. A token names a search by its position here.
+    pub fn searches(&self) -> impl Iterator<Item = &'static str> {
+        self.searches.iter().map(|search| search.name)
+    }
+
     /// Identifies what the check draws for a seed and an index. Nothing is run.
     pub fn digest(&self, seed: u64, index: u64) -> u32 {
         self.runs.digest(seed, index)
@@ -45,7 +51,7 @@ impl Check {
 
     /// The checks that the scenarios and searches of this promise count for.
     pub(super) fn counts_for(&self) -> Vec<&'static str> {
-        self.runs.checks().into_iter().chain(self.searches.iter().map(|search| search.under)).collect()
+        self.runs.checks().into_iter().chain(self.searches.iter().map(|search| search.check)).collect()
     }
 
     pub(super) fn searched(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {

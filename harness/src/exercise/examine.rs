@@ -53,7 +53,7 @@ impl Check {
             for source in &sources {
                 let numbering = source.runs.numbering();
                 let indices = match round.checked_sub(1) {
-                    None => numbering.under(self.name, options),
+                    None => numbering.runs_of(self.name, options),
                     Some(spare) => numbering.spare(self.name, spare),
                 };
                 let mut on = |step| match step {
@@ -74,7 +74,7 @@ impl Check {
         }
         let mut searched = Vec::new();
         for source in sources.iter().filter(|_| !options.drawn) {
-            for (place, search) in source.searches.iter().enumerate().filter(|(_, search)| search.under == self.name) {
+            for (place, search) in source.searches.iter().enumerate().filter(|(_, search)| search.check == self.name) {
                 match search.look.examine(options.deep, at) {
                     SearchResult { finding: Finding::Holds, at } if at.is_empty() || searched.contains(&at) => {}
                     SearchResult { finding: Finding::Holds, at } => searched.push(at),
@@ -111,7 +111,7 @@ impl Check {
             for Probed { scenario, runs, fails, evidence } in source.runs.probe(self.name, seed, at) {
                 probes.push(probe(scenario, Some(runs), fails, &evidence));
             }
-            for (place, search) in source.searches.iter().enumerate().filter(|(_, search)| search.under == self.name) {
+            for (place, search) in source.searches.iter().enumerate().filter(|(_, search)| search.check == self.name) {
                 let fails = !matches!(search.look.examine(false, at).finding, Finding::Holds);
                 probes.push(probe(&format!("{}{}", mark(place), search.name), None, fails, &Evidence::default()));
             }

@@ -1,11 +1,14 @@
-//! Which scenario of a promise draws the run with an index, and which indices count for a check.
+//! Which scenario of a promise draws the run with an index, and which indices a check has.
 //!
 //! It is the same for schedules and for generated values.
 
-use std::ops::{Range, RangeFrom, RangeInclusive};
+use std::ops::Range;
 
 use explore::Options;
 use sim::choice::Fnv;
+
+use super::released::{Released, RunAt};
+use crate::compat::table::Claim;
 
 /// How many indices the name of a scenario gives it. No `--deep` run needs as many.
 const INDICES: u64 = 100_000;
@@ -13,51 +16,23 @@ const INDICES: u64 = 100_000;
 /// The runs that one generator of a check makes without `--deep`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Generated {
-    /// The name of the scenario; `None` for the numbered runs of the promise.
+    /// The name of the scenario; `None` for the runs of the promise that `released_runs.txt` lists.
     pub scenario: Option<&'static str>,
     /// The indices of the runs, as tokens have them.
     pub indices: Range<u64>,
 }
 
-/// Which runs a scenario has in a normal check: [`runs`], or some of the [numbered](super::Spec::numbered) ones.
-pub struct Runs(Which);
+/// How many [`runs`] a scenario has in a normal check.
+pub struct Runs(pub(crate) Result<u64, Claim>);
 
-enum Which {
-    Counted(u64),
-    Numbered(Box<dyn Fn(u64) -> bool + Send + Sync>),
-}
-
-/// This many runs. Their indices follow from the scenario's name, so a released name stays. Its generator is
-/// given numbers that count from zero, and go on in a deep check.
+/// This many runs in a normal check. The scenario's generator gets a different [number](super::Draw::index) for each.
 pub fn runs(count: u64) -> Runs {
-    Runs(Which::Counted(count))
-}
-
-/// The [numbered](super::Spec::numbered) runs whose index is like this. A range or a list of indices converts to the same.
-pub fn when(is_meant: impl Fn(u64) -> bool + Send + Sync + 'static) -> Runs {
-    Runs(Which::Numbered(Box::new(is_meant)))
-}
-
-macro_rules! runs_from {
-    ($($indices:ty),+) => {$(
-        impl From<$indices> for Runs {
-            fn from(indices: $indices) -> Runs {
-                when(move |index| indices.contains(&index))
-            }
-        }
-    )+};
-}
-runs_from!(Range<u64>, RangeFrom<u64>, RangeInclusive<u64>);
-
-impl<const N: usize> From<[u64; N]> for Runs {
-    fn from(indices: [u64; N]) -> Runs {
-        when(move |index| indices.contains(&index))
-    }
+    Runs(Ok(count))
 }
 
 /// What a deep check does with a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Depth {
+pub(crate) enum Depth {
     /// Its runs are much alike, whatever the seed.
     Scripted,
     /// It gets a share of the further runs.
@@ -67,12 +42,13 @@ pub(super) enum Depth {
 }
 
 /// A scenario of a promise, without its generator.
-pub(super) struct Row {
+pub(crate) struct Row {
     pub name: &'static str,
     pub depth: Depth,
-    /// The check that it counts for.
-    pub under: &'static str,
-    pub runs: Runs,
+    /// The check that lists it.
+    pub check: &'static str,
+    /// How many runs it has; `None` for as many as it was released with.
+    pub runs: Option<u64>,
 }
 
 impl Row {
@@ -83,108 +59,116 @@ impl Row {
         let first = (1_000 + hash.finish() % 9_000) * INDICES;
         first..first + INDICES
     }
+}
 
-    /// How many runs it has, unless they are numbered.
-    fn count(&self) -> Option<u64> {
-        if let Runs(Which::Counted(count)) = self.runs { Some(count) } else { None }
+/// A scenario with its indices.
+struct Numbered {
+    row: Row,
+    /// The indices that it was released with.
+    released: Vec<u64>,
+}
+
+impl Numbered {
+    /// The released runs that a normal check still has.
+    fn released_runs(&self) -> impl Iterator<Item = u64> {
+        self.released.iter().copied().take(self.row.runs.map_or(usize::MAX, |runs| runs as usize))
     }
 
-    /// Whether it asks for the numbered run with this index.
-    fn claims(&self, index: u64) -> bool {
-        matches!(&self.runs, Runs(Which::Numbered(is_meant)) if is_meant(index))
+    /// The other runs of a normal check.
+    fn new_runs(&self) -> Range<u64> {
+        let first = self.row.block().start;
+        first..first + self.row.runs.unwrap_or(0).saturating_sub(self.released.len() as u64)
+    }
+
+    fn runs(&self) -> impl Iterator<Item = u64> {
+        self.released_runs().chain(self.new_runs())
     }
 }
 
 /// The scenarios of one promise, and their indices.
-pub(super) struct Numbering {
-    /// For each numbered run, the place of the row that draws it.
-    numbered: Vec<usize>,
-    rows: Vec<Row>,
+pub(crate) struct Numbering {
+    scenarios: Vec<Numbered>,
+    released_count: u64,
+    released_at: RunAt,
 }
 
 impl Numbering {
-    /// The rows of a promise that has `numbered` runs. `others` are the names and the first indices of its extreme
-    /// scenarios.
+    /// `extremes` are the names and the first indices of the promise's extreme scenarios.
     ///
     /// # Panics
     ///
-    /// If two scenarios have the same indices, or the numbered runs have no scenario.
-    pub fn new(promise: &str, numbered: u64, rows: Vec<Row>, others: &[(&str, u64)]) -> Self {
+    /// If two scenarios have the same indices.
+    pub fn new(promise: &str, rows: Vec<Row>, released: Released, extremes: &[(&str, u64)]) -> Self {
         let blocks: Vec<_> =
-            rows.iter().map(|row| (row.name, row.block().start)).chain(others.iter().copied()).collect();
-        for (place, (one, first)) in blocks.iter().enumerate() {
-            let clashes = |(other, its_first): &(&str, u64)| other == one || its_first == first;
+            rows.iter().map(|row| (row.name, row.block().start)).chain(extremes.iter().copied()).collect();
+        for (position, (name, first)) in blocks.iter().enumerate() {
+            let clashes = |(other, its_first): &(&str, u64)| other == name || its_first == first;
             assert!(
-                !blocks[..place].iter().any(clashes),
-                "`{one}` of `{promise}` has the indices of another scenario: rename it"
+                !blocks[..position].iter().any(clashes),
+                "`{name}` of `{promise}` has the indices of another scenario: rename it"
             );
         }
-        assert!(
-            numbered > 0 || rows.iter().all(|row| row.count().is_some()),
-            "the scenarios of `{promise}` give indices, so it needs `numbered`"
-        );
-        let rows = Numbering { numbered: Vec::new(), rows };
-        let place =
-            |index| rows.numbered_row(index).unwrap_or_else(|| panic!("no scenario of `{promise}` has run {index}"));
-        Numbering { numbered: (0..numbered).map(place).collect(), ..rows }
+        let mut scenarios: Vec<Numbered> = rows.into_iter().map(|row| Numbered { row, released: Vec::new() }).collect();
+        for index in 0..released.runs {
+            let name = (released.run_at)(index).map(|(name, _)| name);
+            if let Some(scenario) = scenarios.iter_mut().find(|scenario| Some(scenario.row.name) == name) {
+                scenario.released.push(index);
+            }
+        }
+        Numbering { scenarios, released_count: released.runs, released_at: released.run_at }
     }
 
     /// A promise with one generator for all its runs.
     pub fn whole(promise: &'static str, count: u64) -> Self {
-        let row = Row { name: "own", depth: Depth::Whole, under: promise, runs: (0..).into() };
-        Numbering { numbered: vec![0; count as usize], rows: vec![row] }
+        let row = Row { name: "own", depth: Depth::Whole, check: promise, runs: None };
+        let released = Released { runs: count, run_at: Box::new(|index| Some(("own", index))), searches: Vec::new() };
+        Numbering::new(promise, vec![row], released, &[])
     }
 
-    /// How many numbered runs there are.
-    pub fn numbered(&self) -> u64 {
-        self.numbered.len() as u64
+    /// How many runs `released_runs.txt` gives the promise.
+    pub fn released_count(&self) -> u64 {
+        self.released_count
     }
 
-    fn numbered_row(&self, index: u64) -> Option<usize> {
-        let last = || self.rows.iter().rposition(|row| row.count().is_none());
-        self.rows.iter().position(|row| row.claims(index)).or_else(last)
-    }
-
-    /// The indices of a row's runs in a normal check.
-    fn indices(&self, place: usize) -> Vec<u64> {
-        match self.rows[place].count() {
-            Some(count) => self.rows[place].block().take(count as usize).collect(),
-            None => (0..).zip(&self.numbered).filter(|(_, row)| **row == place).map(|(index, _)| index).collect(),
-        }
-    }
-
-    /// The place of the row that draws the run with this index, and the number that its generator is given. A further
-    /// run of a numbered row is one of its usual runs with other random numbers, so it has no faults that those can't have.
-    pub fn row_at(&self, index: u64) -> Option<(usize, u64)> {
-        let Some(place) = self.rows.iter().position(|row| row.depth != Depth::Whole && row.block().contains(&index))
-        else {
-            return Some((self.numbered_row(index)?, index));
+    /// The position of the scenario that draws the run with this index, and the number that its generator gets. A
+    /// further run of a released scenario is one of its usual runs with other random numbers, so it has no faults that
+    /// those can't have.
+    pub fn scenario_at(&self, index: u64) -> Option<(usize, u64)> {
+        let has_it = |Numbered { row, .. }: &Numbered| row.depth != Depth::Whole && row.block().contains(&index);
+        let Some(position) = self.scenarios.iter().position(has_it) else {
+            let (name, number) = (self.released_at)(index)?;
+            return Some((self.scenarios.iter().position(|scenario| scenario.row.name == name)?, number));
         };
-        let (row, usual) = (&self.rows[place], self.indices(place));
+        let Numbered { row, released } = &self.scenarios[position];
         let nth = index - row.block().start;
-        Some((place, if row.count().is_some() { nth } else { usual[(nth as usize).checked_rem(usual.len())?] }))
-    }
-
-    /// The runs that plays and extreme scenarios begin with: the numbered ones, or else all.
-    pub fn usual(&self) -> Vec<u64> {
-        match self.numbered.len() {
-            0 => (0..self.rows.len()).flat_map(|place| self.indices(place)).collect(),
-            count => (0..count as u64).collect(),
+        match (nth as usize).checked_rem(released.len()) {
+            Some(usual) => self.scenario_at(released[usual]),
+            None => Some((position, nth)),
         }
     }
 
-    /// The indices of the runs that count for a check, in the order in which they are made.
-    pub fn under(&self, check: &str, options: Options) -> Vec<u64> {
-        let places = || (0..self.rows.len()).filter(|place| self.rows[*place].under == check);
-        let first_numbered = self.rows.iter().position(|row| row.count().is_none()).unwrap_or(self.rows.len());
-        let counted = |is_early: bool| {
-            let is_meant =
-                move |place: &usize| self.rows[*place].count().is_some() && (*place < first_numbered) == is_early;
-            places().filter(is_meant).flat_map(|place| self.indices(place))
-        };
-        let numbered = (0..).zip(&self.numbered).filter(|(_, place)| self.rows[**place].under == check);
-        let mut indices: Vec<u64> =
-            counted(true).chain(numbered.map(|(index, _)| index)).chain(counted(false)).collect();
+    /// The runs that plays and extreme scenarios begin with: the released ones, or else all.
+    pub fn usual(&self) -> Vec<u64> {
+        let mut released: Vec<u64> = self.scenarios.iter().flat_map(|scenario| scenario.released.clone()).collect();
+        released.sort_unstable();
+        if released.is_empty() { self.scenarios.iter().flat_map(Numbered::runs).collect() } else { released }
+    }
+
+    fn listed_by(&self, check: &str) -> impl Iterator<Item = &Numbered> {
+        self.scenarios.iter().filter(move |scenario| scenario.row.check == check)
+    }
+
+    /// The indices of a check's runs, in the order in which they are made. That is the order of the table, except that
+    /// the released runs take turns, by their indices, where the first of their scenarios stands.
+    pub fn runs_of(&self, check: &str, options: Options) -> Vec<u64> {
+        let scenarios: Vec<&Numbered> = self.listed_by(check).collect();
+        let first_released = scenarios.iter().position(|it| !it.released.is_empty()).unwrap_or(scenarios.len());
+        let (before, after) = scenarios.split_at(first_released);
+        let mut released: Vec<u64> = after.iter().flat_map(|scenario| scenario.released_runs()).collect();
+        released.sort_unstable();
+        let mut indices: Vec<u64> = before.iter().flat_map(|scenario| scenario.new_runs()).collect();
+        indices.extend(released);
+        indices.extend(after.iter().flat_map(|scenario| scenario.new_runs()));
         let further = options.schedules(indices.len() as u64) - indices.len() as u64;
         indices.extend(self.further(check).take(further as usize));
         indices
@@ -193,46 +177,41 @@ impl Numbering {
     /// The runs that a normal check adds when its own have lacked some evidence: as many again for each `round`, from 0.
     /// Only random scenarios have any, because another run of a scripted one would be the same.
     pub fn spare(&self, check: &str, round: usize) -> Vec<u64> {
-        if !self.rows.iter().any(|row| row.under == check && row.depth == Depth::Random) {
+        if !self.listed_by(check).any(|scenario| scenario.row.depth == Depth::Random) {
             return Vec::new();
         }
-        let count = self.under(check, Options::default()).len();
+        let count = self.runs_of(check, Options::default()).len();
         self.further(check).skip(round * count).take(count).collect()
     }
 
     /// The runs beyond those of a normal check. Its random scenarios take turns, or all if it has no random one.
     fn further(&self, check: &str) -> impl Iterator<Item = u64> {
-        let has_runs = |(place, row): &(usize, &Row)| row.under == check && !self.indices(*place).is_empty();
-        let mut rows: Vec<&Row> = self.rows.iter().enumerate().filter(has_runs).map(|(_, row)| row).collect();
-        if rows.iter().any(|row| row.depth == Depth::Random) {
-            rows.retain(|row| row.depth == Depth::Random);
+        let mut scenarios: Vec<&Numbered> = self.listed_by(check).filter(|it| it.runs().next().is_some()).collect();
+        if scenarios.iter().any(|scenario| scenario.row.depth == Depth::Random) {
+            scenarios.retain(|scenario| scenario.row.depth == Depth::Random);
         }
-        let first = |row: &Row| match row.depth {
-            Depth::Whole => self.numbered.len() as u64,
-            _ => row.block().start + row.count().unwrap_or(0),
+        let first = |scenario: &Numbered| match scenario.row.depth {
+            Depth::Whole => self.released_count,
+            _ => scenario.new_runs().end,
         };
-        let firsts: Vec<u64> = rows.into_iter().map(first).collect();
+        let firsts: Vec<u64> = scenarios.into_iter().map(first).collect();
         (0..).map_while(move |nth: usize| Some(firsts[nth.checked_rem(firsts.len())?] + (nth / firsts.len()) as u64))
     }
 
-    /// The checks that the rows count for.
+    /// The checks that list the scenarios.
     pub fn checks(&self) -> impl Iterator<Item = &'static str> {
-        self.rows.iter().map(|row| row.under)
+        self.scenarios.iter().map(|scenario| scenario.row.check)
     }
 
-    /// The name of each scenario that counts for a check, and its indices in a normal check.
-    pub fn scenarios_under(&self, check: &str) -> Vec<(&'static str, Vec<u64>)> {
-        let rows = self.rows.iter().enumerate().filter(|(_, row)| row.under == check);
-        rows.map(|(place, row)| (row.name, self.indices(place))).collect()
+    /// The name of each scenario that a check lists, and its indices in a normal check.
+    pub fn scenarios_of(&self, check: &str) -> Vec<(&'static str, Vec<u64>)> {
+        self.listed_by(check).map(|scenario| (scenario.row.name, scenario.runs().collect())).collect()
     }
 
-    /// The numbered runs, and those of each other scenario.
+    /// The released runs, and the new runs of each scenario.
     pub fn generated(&self) -> Vec<Generated> {
-        let numbered = Generated { scenario: None, indices: 0..self.numbered() };
-        let counted = self.rows.iter().filter_map(|row| {
-            let first = row.block().start;
-            Some(Generated { scenario: Some(row.name), indices: first..first + row.count()? })
-        });
-        [numbered].into_iter().filter(|it| !it.indices.is_empty()).chain(counted).collect()
+        let released = Generated { scenario: None, indices: 0..self.released_count };
+        let new = self.scenarios.iter().map(|it| Generated { scenario: Some(it.row.name), indices: it.new_runs() });
+        [released].into_iter().chain(new).filter(|runs| !runs.indices.is_empty()).collect()
     }
 }

@@ -33,8 +33,8 @@ type Generator<S, E> = dyn Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send +
 /// stories are longer. They give no evidence, and have no follow-ups.
 pub struct Scenario<S, E> {
     pub(super) promise: &'static str,
-    /// The check that it counts for.
-    pub(super) under: &'static str,
+    /// The check that lists it.
+    pub(crate) check: &'static str,
     pub(super) name: &'static str,
     pub(super) runs: u64,
     pub(super) draw: Box<Generator<S, E>>,
@@ -49,7 +49,7 @@ impl<S, E> Scenario<S, E> {
         runs: u64,
         draw: impl Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send + Sync + 'static,
     ) -> Self {
-        Scenario { promise, under: promise, name, runs, draw: Box::new(draw) }
+        Scenario { promise, check: promise, name, runs, draw: Box::new(draw) }
     }
 
     /// The index of the scenario's first run, among those of its check.
@@ -72,7 +72,8 @@ impl<S, E> Scenario<S, E> {
 
 /// The inputs for generating a schedule: its number and a random stream.
 pub struct Draw {
-    /// The number of the schedule, from zero. The first schedules of a promise are often scripted.
+    /// A number that differs among the runs of a scenario, so that cases can take turns: `CASES[index % CASES.len()]`. It
+    /// counts from zero, unless the exercise's `released_runs.txt` has other numbers for the scenario.
     pub index: u64,
     /// Where everything random about a schedule comes from.
     pub random: Random,

@@ -1,97 +1,146 @@
-//! The table of an exercise: for each promise its rule, its evidence, and its named scenarios and searches.
+//! The table of an exercise: its checks, each with its evidence, its scenarios and its searches.
 //!
 //! ```text
-//! promise("a_cause_comes_before_its_effect", causes_come_first, &[REMOTE, LOST])
-//!     .random("troubled", runs(20), troubled)
-//!     .scripted("always_ahead", runs(1), always_ahead)
-//!     .random("restarts", runs(10), restarts).under("a_crash_breaks_no_promise")
-//!     .search("late", look(nodes, small::late, Stamps::default))
+//! promise(CAUSE_FIRST, causes_come_first, &[REMOTE, LOST])
 //!     .played()
+//!     .scripted("always_ahead", runs(1), always_ahead)
+//!     .random("bad_network", runs(20), bad_network)
+//!     .search("late", look(nodes, small::late, Stamps::default)),
+//!
+//! check("the_earlier_promises_hold_through_crashes", &[RESTARTED])
+//!     .testing(CAUSE_FIRST)
+//!         .random("restarts", runs(10), restarts),
 //! ```
 //!
-//! A run is named by its promise, its seed and its index, and that name never changes. So a scenario that has the
-//! faults of a later stage stays in the row of its promise, whose rule judges it, and only counts [under](Spec::under)
-//! a check of that stage.
+//! A [`promise`] has a rule, and is tested by the check of the same name. A later stage brings new faults, and its checks
+//! [test](Spec::testing) the earlier promises under them. A [`check`] has no rule of its own, and does only that.
 //!
-//! A promise about plain functions begins with [`property`], and has scenarios of values.
+//! A check makes the runs of its own promise first, and then those of other promises, in the order in which the table
+//! has these. Then come its searches, and last its extreme scenarios. The first failure ends it.
+//!
+//! Promises about plain functions have a [table of values](super::value_table).
 
 use explore::{Plan, SearchEngine};
 
 use super::check::Search;
 use super::numbering::{Depth, Row};
+use super::released::Released;
 use super::scenario::{Draw, Scenario, Usual};
 use super::triggered::Pending;
 use super::triggering::Item;
-use super::world::{Judge, Promise, World};
+use super::world::{Judge, World};
+use crate::compat::table::Claims;
 use crate::processes::extremes::{Allowed, Counts};
 use crate::processes::triggered::{self, Drawer, Schedules};
 use crate::processes::{self, Clients, Workload};
 
-pub use super::numbering::{Runs, runs, when};
-pub use super::values::{ValueSpec, property};
+pub use super::numbering::{Runs, runs};
+#[doc(hidden)]
+pub use crate::compat::table::{ValueSpec, gathered, property, when};
 
-/// One promise in the table of an exercise. It begins with [`promise`].
+/// One check in the table of an exercise. It begins with [`promise`] or [`check`].
 pub struct Spec<W: World> {
     pub(crate) name: &'static str,
-    pub(crate) rule: Judge<W::Seen>,
+    pub(crate) rule: Option<Judge<W::Seen>>,
     pub(super) needs: &'static [&'static str],
-    pub(super) numbered: u64,
-    pub(super) rows: Vec<Row>,
-    /// The generator of each row.
-    pub(super) draws: Vec<Box<Generator<W>>>,
-    pub(super) extremes: Vec<Scenario<W::Setup, W::Entry>>,
-    pub(super) triggered: Option<Pending<W>>,
-    pub(super) searches: Vec<Search>,
+    /// What tests its own promise.
+    pub(crate) own: Tests<W>,
+    /// What tests other promises, by their names.
+    others: Vec<(&'static str, Tests<W>)>,
+    pub(super) released: Released,
+    pub(crate) claims: Claims,
     pub(super) played: Option<Judge<W::Seen>>,
     pub(super) holds_in_any_run: bool,
     pub(super) is_timed: bool,
-    last: Added,
 }
 
-/// What [`Spec::under`] applies to.
-enum Added {
-    Nothing,
-    Row,
-    Search,
-    Extremes { from: usize },
-    Triggered,
+/// The scenarios and searches that test one promise.
+pub(crate) struct Tests<W: World> {
+    pub scenarios: Vec<(Row, Box<Generator<W>>)>,
+    pub extremes: Vec<Scenario<W::Setup, W::Entry>>,
+    pub triggered: Option<Pending<W>>,
+    pub searches: Vec<Search>,
 }
 
-/// A promise without any runs yet. `rule` judges each of them. Each of `needs` must have happened in a run that counts
-/// for this promise, or there is no verdict.
-pub fn promise<W: World>(name: &'static str, rule: Judge<W::Seen>, needs: &'static [&'static str]) -> Spec<W> {
-    let (rows, extremes, searches) = (Vec::new(), Vec::new(), Vec::new());
-    Spec {
-        name,
-        rule,
-        needs,
-        numbered: 0,
-        rows,
-        draws: Vec::new(),
-        extremes,
-        triggered: None,
-        searches,
-        played: None,
-        holds_in_any_run: false,
-        is_timed: false,
-        last: Added::Nothing,
+impl<W: World> Tests<W> {
+    fn new() -> Self {
+        Tests { scenarios: Vec::new(), extremes: Vec::new(), triggered: None, searches: Vec::new() }
+    }
+
+    fn add_triggered(&mut self, promise: &str, triggered: Pending<W>) {
+        assert!(self.triggered.replace(triggered).is_none(), "`{promise}` gets its triggered faults once");
     }
 }
 
-/// A check that consists of what other promises put [under](Spec::under) it, each judged by the rule of its own row.
-pub fn gathered<W: World>(name: &'static str, needs: &'static [&'static str]) -> Spec<W> {
-    promise(name, |_, _| unreachable!("a gathered check has no runs of its own"), needs)
+pub(crate) type Generator<W> = dyn Fn(&mut Draw) -> Plan<<W as World>::Setup, <W as World>::Entry> + Send + Sync;
+
+/// A promise and its check, without any runs yet. `rule` judges each run that tests the promise. Each of `needs` must
+/// have happened in a run of the check, or there is no verdict.
+pub fn promise<W: World>(name: &'static str, rule: Judge<W::Seen>, needs: &'static [&'static str]) -> Spec<W> {
+    Spec { rule: Some(rule), ..check(name, needs) }
 }
 
-pub(super) type Generator<W> = dyn Fn(&mut Draw) -> Plan<<W as World>::Setup, <W as World>::Entry> + Send + Sync;
+/// A check that only [tests](Spec::testing) other promises. Its name should be true of whatever fails in it.
+pub fn check<W: World>(name: &'static str, needs: &'static [&'static str]) -> Spec<W> {
+    Spec {
+        name,
+        rule: None,
+        needs,
+        own: Tests::new(),
+        others: Vec::new(),
+        released: Released::default(),
+        claims: Claims::default(),
+        played: None,
+        holds_in_any_run: false,
+        is_timed: false,
+    }
+}
+
+/// The table, with its runs numbered as in earlier releases. `file` is the text of the exercise's `released_runs.txt`. An
+/// exercise that has no such file does not need this.
+pub fn with_released_runs<W: World>(mut table: Vec<Spec<W>>, file: &'static str) -> Vec<Spec<W>> {
+    for spec in &mut table {
+        spec.released = Released::read(file, spec.name);
+    }
+    table
+}
+
+/// Hands every scenario and search to the promise that it tests.
+///
+/// # Panics
+///
+/// If there is no such promise.
+pub(super) fn by_promise<W: World>(mut table: Vec<Spec<W>>) -> Vec<Spec<W>> {
+    let others: Vec<_> = table.iter_mut().flat_map(|spec| std::mem::take(&mut spec.others)).collect();
+    for (promise, Tests { scenarios, extremes, triggered, searches }) in others {
+        let spec = table.iter_mut().find(|spec| spec.name == promise && spec.rule.is_some());
+        let own = &mut spec.unwrap_or_else(|| panic!("a check is testing `{promise}`, which is no promise")).own;
+        own.scenarios.extend(scenarios);
+        own.extremes.extend(extremes);
+        own.searches.extend(searches);
+        triggered.into_iter().for_each(|triggered| own.add_triggered(promise, triggered));
+    }
+    for Spec { own, released, .. } in &mut table {
+        let position = |search: &Search| released.searches.iter().position(|name| *name == search.name);
+        own.searches.sort_by_key(|search| position(search).unwrap_or(usize::MAX));
+    }
+    table
+}
 
 impl<W: World> Spec<W> {
-    /// Says that the promise was released with the runs from 0 to below `count`. Scenarios that give indices share
-    /// them like the arms of a `match`: the first that fits draws the run, and the last one takes all others.
-    /// [`Draw::index`] is that index. They run in the order of their indices, where the first of these scenarios
-    /// stands.
-    pub fn numbered(self, count: u64) -> Self {
-        Spec { numbered: count, ..self }
+    /// Says that the scenarios and searches that follow test another promise. Its rule judges them, and their tokens name
+    /// it. Their evidence and their failures count for this check.
+    pub fn testing(mut self, promise: &'static str) -> Self {
+        self.others.push((promise, Tests::new()));
+        self
+    }
+
+    /// The promise that the next scenario tests, and what the check has for it so far.
+    fn current(&mut self) -> (&'static str, &mut Tests<W>) {
+        match self.others.last_mut() {
+            Some((promise, tests)) => (promise, tests),
+            None => (self.name, &mut self.own),
+        }
     }
 
     /// Adds a scenario whose runs differ much. A deep check shares its further runs among these.
@@ -101,7 +150,7 @@ impl<W: World> Spec<W> {
         runs: impl Into<Runs>,
         draw: impl Fn(&mut Draw) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
     ) -> Self {
-        self.row(name, Depth::Random, runs.into(), Box::new(draw))
+        self.scenario(name, Depth::Random, runs.into(), Box::new(draw))
     }
 
     /// Adds a scenario that is written out, or has little that is random.
@@ -111,13 +160,15 @@ impl<W: World> Spec<W> {
         runs: impl Into<Runs>,
         draw: impl Fn(&mut Draw) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
     ) -> Self {
-        self.row(name, Depth::Scripted, runs.into(), Box::new(draw))
+        self.scenario(name, Depth::Scripted, runs.into(), Box::new(draw))
     }
 
-    fn row(mut self, name: &'static str, depth: Depth, runs: Runs, draw: Box<Generator<W>>) -> Self {
-        self.rows.push(Row { name, depth, under: self.name, runs });
-        self.draws.push(draw);
-        Spec { last: Added::Row, ..self }
+    pub(crate) fn scenario(mut self, name: &'static str, depth: Depth, runs: Runs, draw: Box<Generator<W>>) -> Self {
+        let has_rule = self.rule.is_some() || !self.others.is_empty();
+        assert!(has_rule, "`{}` has no rule, so `testing` must name a promise before its scenarios", self.name);
+        let row = Row { name, depth, check: self.name, runs: self.claims.count(name, runs) };
+        self.current().1.scenarios.push((row, draw));
+        self
     }
 
     /// Adds a [`Scenario`] at the limits of the contract. It runs last, and gives no evidence.
@@ -127,68 +178,56 @@ impl<W: World> Spec<W> {
         runs: u64,
         draw: impl Fn(&mut Draw, Usual<'_, W::Setup, W::Entry>) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
     ) -> Self {
-        let scenario = Scenario::new(self.name, name, runs, draw);
-        self.with_extremes(vec![scenario])
+        self.with_extremes(|promise| vec![Scenario::new(promise, name, runs, draw)])
     }
 
-    fn with_extremes(mut self, scenarios: Vec<Scenario<W::Setup, W::Entry>>) -> Self {
-        let from = self.extremes.len();
-        self.extremes.extend(scenarios);
-        Spec { last: Added::Extremes { from }, ..self }
+    fn with_extremes(mut self, scenarios: impl FnOnce(&'static str) -> Vec<Scenario<W::Setup, W::Entry>>) -> Self {
+        let check = self.name;
+        let (promise, tests) = self.current();
+        let first = tests.extremes.len();
+        tests.extremes.extend(scenarios(promise).into_iter().map(|scenario| Scenario { check, ..scenario }));
+        self.claims.added_extremes(first);
+        self
     }
 
-    /// Adds a search. It runs after the scenarios have found nothing. A token names it by its place among the
-    /// promise's searches, so a new one comes last.
+    /// Adds a search. It runs after the scenarios have found nothing. A token names it by its position among all
+    /// searches that test its promise, so a new one comes last.
     pub fn search(mut self, name: &'static str, look: impl SearchEngine) -> Self {
-        self.searches.push(Search { name, under: self.name, look: Box::new(look) });
-        Spec { last: Added::Search, ..self }
-    }
-
-    /// Lets what was added last count for another check: one of a later stage, which deals with its faults. It keeps
-    /// its draws, its rule and its tokens, and its evidence goes to that check.
-    ///
-    /// # Panics
-    ///
-    /// If nothing was added yet.
-    pub fn under(mut self, check: &'static str) -> Self {
-        match self.last {
-            Added::Nothing => panic!("`under` follows a scenario or a search of `{}`", self.name),
-            Added::Row => self.rows.last_mut().into_iter().for_each(|row| row.under = check),
-            Added::Search => self.searches.last_mut().into_iter().for_each(|search| search.under = check),
-            Added::Extremes { from } => self.extremes[from..].iter_mut().for_each(|extreme| extreme.under = check),
-            Added::Triggered => self.triggered.iter_mut().for_each(|pending| pending.under = check),
-        }
+        let search = Search { name, check: self.name, look: Box::new(look) };
+        self.current().1.searches.push(search);
+        self.claims.added_search();
         self
     }
 }
 
 impl<X: Workload> Spec<Clients<X>> {
-    /// Adds the shared [extreme](Spec::extreme) scenarios: the promise's own requests, with other faults.
+    /// Adds the shared [extreme](Spec::extreme) scenarios: the promise's usual requests, with other faults.
     pub fn extremes(self, allowed: &Allowed<X>, counts: Counts) -> Self {
-        let scenarios = allowed.scenarios(self.name, counts);
-        self.with_extremes(scenarios)
+        self.with_extremes(|promise| allowed.scenarios(promise, counts))
     }
 
     /// Adds the shared scenarios with [triggered faults](crate::processes::triggered), about this many runs in all. They
-    /// belong to a promise whose rule says that the nodes recover in time. Their runs must also keep every rule that is
+    /// test a promise whose rule says that the nodes recover in time. Their runs must also keep every rule that is
     /// [played](Spec::played).
     ///
     /// # Panics
     ///
     /// If the promise has them already.
-    pub fn triggered(self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
-        assert!(self.triggered.is_none(), "`{}` gets its triggered faults once", self.name);
-        let (promise, allowed) = (self.name, Allowed { ..*allowed });
+    pub fn triggered(mut self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
+        let check = self.name;
+        let allowed = Allowed { ..*allowed };
+        let (promise, tests) = self.current();
         let scenarios = move |sources| triggered::scenarios(Drawer { promise, allowed, schedules, sources }, runs);
         let is_exempt = |item: &_| matches!(item, Item::Usual(entry) if triggered::is_inside_a_handler(entry));
-        let pending = Pending::new(promise, scenarios, processes::play, is_exempt);
-        Spec { triggered: Some(pending), last: Added::Triggered, ..self }
+        tests.add_triggered(promise, Pending::new(check, scenarios, processes::play, is_exempt));
+        self.claims.added_triggered();
+        self
     }
 
-    /// Says that the rule holds whatever a player does, so that it also judges [plays](crate::processes::Playground).
-    /// A run that breaks it is also shrunk to fewer nodes and shorter times.
+    /// Says that the promise's rule holds whatever a player does, so that it also judges
+    /// [plays](crate::processes::Playground). A run that breaks it is also shrunk to fewer nodes and shorter times.
     pub fn played(self) -> Self {
-        Spec { played: Some(self.rule), holds_in_any_run: true, ..self }
+        Spec { played: self.rule, holds_in_any_run: true, ..self }
     }
 
     /// Gives the part of the rule that holds whatever a player does.
@@ -199,11 +238,5 @@ impl<X: Workload> Spec<Clients<X>> {
     /// Says that the rule depends on exact times, as a lease does. It does not judge a real run.
     pub fn timed(self) -> Self {
         Spec { is_timed: true, ..self }
-    }
-}
-
-impl<W: World> From<Promise<W>> for Spec<W> {
-    fn from(Promise { name, schedules, needs, draw, judge }: Promise<W>) -> Self {
-        promise(name, judge, needs).numbered(schedules).row("own", Depth::Whole, (0..).into(), Box::new(draw))
     }
 }

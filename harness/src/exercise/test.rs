@@ -47,16 +47,19 @@ impl<W: World> Test<W> {
     ///
     /// # Panics
     ///
-    /// If two scenarios have the same indices, or the numbered runs have no scenario.
+    /// If two scenarios have the same indices.
     pub fn new(world: Arc<W>, spec: Spec<W>) -> Self {
-        let Spec { name, rule, needs, numbered, rows, draws, extremes, holds_in_any_run, .. } = spec;
+        let Spec { name, rule, needs, own, released, claims, holds_in_any_run, .. } = spec;
+        let rule = rule.unwrap_or(|_, _| unreachable!("a check without a rule has no runs of its own"));
+        let (rows, draws) = own.scenarios.into_iter().unzip();
+        let extremes = own.extremes;
         let others: Vec<_> = extremes.iter().map(|it| (it.name, it.first_index())).collect();
         Test {
             world,
             name,
             rule,
             needs,
-            numbering: Numbering::new(name, numbered, rows, &others),
+            numbering: Numbering::new(name, rows, claims.or(name, released), &others),
             draws,
             extremes,
             holds_in_any_run,
@@ -82,7 +85,7 @@ impl<W: World> Test<W> {
     }
 
     pub fn has(&self, index: u64) -> bool {
-        self.extreme_at(index).is_some() || self.numbering.row_at(index).is_some()
+        self.extreme_at(index).is_some() || self.numbering.scenario_at(index).is_some()
     }
 
     /// The runs that plays and extreme scenarios begin with.
@@ -93,7 +96,7 @@ impl<W: World> Test<W> {
     pub fn draw_usual(&self, random: &mut Random) -> Plan<W::Setup, W::Entry> {
         let usual = self.usual();
         let index = usual[random.random_range(0..usual.len() as u64) as usize];
-        let (place, index) = self.numbering.row_at(index).expect("a usual run has a row");
+        let (place, index) = self.numbering.scenario_at(index).expect("a usual run has a row");
         self.draws[place](&mut Draw { index, random: Random::seed_from_u64(random.random()) })
     }
 
@@ -107,8 +110,8 @@ impl<W: World> Test<W> {
         rules.try_for_each(|(name, rule)| verdict(*rule).map_err(|breach| breach.of_promise(name)))
     }
 
-    fn extremes_under<'a>(&'a self, check: &'a str) -> impl Iterator<Item = &'a Extreme<W>> {
-        self.extremes.iter().filter(move |extreme| extreme.under == check)
+    fn extremes_of<'a>(&'a self, check: &'a str) -> impl Iterator<Item = &'a Extreme<W>> {
+        self.extremes.iter().filter(move |extreme| extreme.check == check)
     }
 }
 
@@ -121,7 +124,7 @@ impl<W: World> Experiment for Test<W> {
         if let Some((extreme, index)) = self.extreme_at(index) {
             return (extreme.draw)(&mut Draw { index, random }, &|random| self.draw_usual(random));
         }
-        let (place, index) = self.numbering.row_at(index).expect("only runs that the promise knows are asked for");
+        let (place, index) = self.numbering.scenario_at(index).expect("only runs that the promise knows are asked for");
         self.draws[place](&mut Draw { index, random })
     }
 
@@ -134,7 +137,7 @@ impl<W: World> Experiment for Test<W> {
     }
 
     fn schedules(&self) -> u64 {
-        self.numbering.numbered()
+        self.numbering.released_count()
     }
 
     fn needs(&self) -> &[&'static str] {
@@ -179,7 +182,7 @@ impl<W: World> Generator for Test<W> {
     }
 
     fn examine_extremes(&self, check: &str, options: Options, at: &mut dyn FnMut(RunProgress)) -> (Finding, u64) {
-        let indices = self.extremes_under(check).flat_map(|it| it.indices(options.schedules(it.runs)));
+        let indices = self.extremes_of(check).flat_map(|it| it.indices(options.schedules(it.runs)));
         explore::examine_each(self, self.name, options.seed, indices, at)
     }
 
@@ -188,12 +191,12 @@ impl<W: World> Generator for Test<W> {
     }
 
     fn checks(&self) -> Vec<&'static str> {
-        self.numbering.checks().chain(self.extremes.iter().map(|extreme| extreme.under)).collect()
+        self.numbering.checks().chain(self.extremes.iter().map(|extreme| extreme.check)).collect()
     }
 
     fn probe(&self, check: &str, seed: u64, at: &mut dyn FnMut(RunProgress)) -> Vec<Probed> {
-        let rows = self.numbering.scenarios_under(check).into_iter().map(|(name, indices)| (name, indices, true));
-        let extremes = self.extremes_under(check).map(|it| (it.name, it.indices(it.runs).collect(), false));
+        let rows = self.numbering.scenarios_of(check).into_iter().map(|(name, indices)| (name, indices, true));
+        let extremes = self.extremes_of(check).map(|it| (it.name, it.indices(it.runs).collect(), false));
         let probed = |(scenario, indices, is_usual): (_, Vec<u64>, bool)| {
             let (fails, evidence) = explore::probe(self, self.name, seed, &indices, is_usual, at);
             Probed {

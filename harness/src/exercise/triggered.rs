@@ -32,9 +32,9 @@ pub(super) struct Known<'a, W: World> {
 }
 
 /// The runs with triggered faults of a promise, while the table is written.
-pub(super) struct Pending<W: World> {
-    /// The check that they count for.
-    pub under: &'static str,
+pub(crate) struct Pending<W: World> {
+    /// The check that lists them.
+    pub check: &'static str,
     /// A closure, so that an exercise without these runs does not compile them.
     make: Box<Make<W>>,
 }
@@ -43,16 +43,16 @@ type Make<W> = dyn FnOnce(&'static str, Known<'_, W>) -> Made<W>;
 
 impl<W: World> Pending<W> {
     /// `is_exempt` says whether the invariants don't apply to a schedule with this entry.
-    pub fn new(
-        under: &'static str,
+    pub(super) fn new(
+        check: &'static str,
         scenarios: impl FnOnce(Sources<W::Setup, W::Entry>) -> Vec<Scenario<W::Setup, Item<W::Entry>>> + 'static,
         play: Play<W>,
         is_exempt: fn(&Item<W::Entry>) -> bool,
     ) -> Self {
-        let make = move |under, Known { usual, all, invariants }: Known<'_, W>| -> Made<W> {
+        let make = move |check, Known { usual, all, invariants }: Known<'_, W>| -> Made<W> {
             let mut spec = promise(usual.name, usual.rule, &[]);
-            spec.extremes = scenarios(sources(usual, all));
-            spec.extremes.iter_mut().for_each(|scenario| scenario.under = under);
+            spec.own.extremes = scenarios(sources(usual, all));
+            spec.own.extremes.iter_mut().for_each(|scenario| scenario.check = check);
             let mut triggered = Test::new(Arc::new(Triggering { world: usual.world.clone(), play }), spec);
             triggered.invariants = Some(Invariants { rules: invariants.to_vec(), is_exempt });
             let is_taken = |runs: &Generated| runs.scenario.is_some() && triggered.has(runs.indices.start);
@@ -64,14 +64,14 @@ impl<W: World> Pending<W> {
             let triggered = Arc::new(triggered);
             (triggered.clone(), Arc::new(WithTriggered { usual: usual.clone(), triggered }))
         };
-        Pending { under, make: Box::new(make) }
+        Pending { check, make: Box::new(make) }
     }
 
     /// # Panics
     ///
     /// If another scenario of the promise has the same indices.
-    pub fn make(self, known: Known<'_, W>) -> Made<W> {
-        (self.make)(self.under, known)
+    pub(super) fn make(self, known: Known<'_, W>) -> Made<W> {
+        (self.make)(self.check, known)
     }
 }
 
@@ -87,10 +87,10 @@ impl<W: World> WithTriggered<W> {
     }
 }
 
-/// Where promises have numbered runs, only those count. So a later promise or scenario changes no draw.
+/// Where promises have released runs, only those count. So a later promise or scenario changes no draw.
 fn sources<W: World>(own: &Arc<Test<W>>, all: &[Arc<Test<W>>]) -> Sources<W::Setup, W::Entry> {
-    let has_numbered = all.iter().any(|test| test.schedules() > 0);
-    let counts = |test: &&Arc<Test<W>>| if has_numbered { test.schedules() > 0 } else { !test.usual().is_empty() };
+    let has_released = all.iter().any(|test| test.schedules() > 0);
+    let counts = |test: &&Arc<Test<W>>| if has_released { test.schedules() > 0 } else { !test.usual().is_empty() };
     let (own, all): (_, Vec<_>) = (own.clone(), all.iter().filter(counts).cloned().collect());
     Sources {
         own: Arc::new(move |random| own.draw_usual(random)),

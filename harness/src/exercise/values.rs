@@ -1,113 +1,40 @@
-//! Promises about plain functions, and their scenarios of generated values.
-//!
-//! ```text
-//! property("a_join_moves_few_keys", make, few_move, &[MOVED])
-//!     .scripted("third_member", runs(1), |_| Just(third_member()))
-//!     .random("small_fleets", runs(20), |_| small_fleets())
-//!     .random("largest_fleets", runs(4), |_| largest_fleets()).under("every_promise_holds_at_the_limits")
-//!     .check()
-//! ```
+//! The runs of a promise about plain functions.
 
 use std::fmt;
 use std::sync::Arc;
 
 use explore::property::{self, Property, PropertyRun};
 use explore::{Evidence, Finding, RunId, RunProgress, Token, TokenError, Verdict};
-use proptest::strategy::{BoxedStrategy, Strategy};
+use proptest::strategy::BoxedStrategy;
 
 use super::check::Check;
-use super::numbering::{Depth, Generated, Numbering, Row, Runs};
+use super::numbering::{Generated, Numbering};
 use super::runs::{Generator, Probed};
 use crate::panics;
 
 /// Tests the code `S` with one value, and may count evidence.
-type Rule<S, V> = fn(&S, &V, &mut Evidence) -> Verdict;
+pub(crate) type Rule<S, V> = fn(&S, &V, &mut Evidence) -> Verdict;
 
-type Draw<V> = Box<dyn Fn(u64) -> BoxedStrategy<V> + Send + Sync>;
+pub(super) type Draw<V> = Box<dyn Fn(u64) -> BoxedStrategy<V> + Send + Sync>;
 
-/// One promise about plain functions in the table of an exercise. It begins with [`property`].
-pub struct ValueSpec<S, V> {
+/// The check of a promise whose scenarios have this numbering and these generators.
+pub(super) fn check<S, V>(
     name: &'static str,
     subject: S,
     rule: Rule<S, V>,
     needs: &'static [&'static str],
-    numbered: u64,
-    rows: Vec<Row>,
-    /// The generator of each row.
+    numbering: Numbering,
     draws: Vec<Draw<V>>,
+) -> Check
+where
+    S: Send + Sync + 'static,
+    V: fmt::Debug + fmt::Display + 'static,
+{
+    Values::check(name, numbering, |numbering| Scenarios { subject, rule, needs, numbering, draws })
 }
 
-/// A promise without any values yet. `rule` tests `subject` with each of them: that is the learner's code, mostly as a
-/// function that makes it. Each of `needs` must have happened with a value that counts for this promise, or there is no
-/// verdict.
-///
-/// A learner reads the `Display` of a value that breaks the promise, so that shows the whole value.
-pub fn property<S, V>(
-    name: &'static str,
-    subject: S,
-    rule: Rule<S, V>,
-    needs: &'static [&'static str],
-) -> ValueSpec<S, V> {
-    ValueSpec { name, subject, rule, needs, numbered: 0, rows: Vec::new(), draws: Vec::new() }
-}
-
-impl<S: Send + Sync + 'static, V: fmt::Debug + fmt::Display + 'static> ValueSpec<S, V> {
-    /// As [`Spec::numbered`](super::Spec::numbered).
-    pub fn numbered(self, count: u64) -> Self {
-        ValueSpec { numbered: count, ..self }
-    }
-
-    /// Adds a scenario whose values differ much. A deep check shares its further runs among these. `draw` is given the
-    /// number of the run.
-    pub fn random<T: Strategy<Value = V> + 'static>(
-        self,
-        name: &'static str,
-        runs: impl Into<Runs>,
-        draw: impl Fn(u64) -> T + Send + Sync + 'static,
-    ) -> Self {
-        self.row(name, Depth::Random, runs.into(), Box::new(move |index| draw(index).boxed()))
-    }
-
-    /// Adds a scenario whose values are written out, or have little that is random.
-    pub fn scripted<T: Strategy<Value = V> + 'static>(
-        self,
-        name: &'static str,
-        runs: impl Into<Runs>,
-        draw: impl Fn(u64) -> T + Send + Sync + 'static,
-    ) -> Self {
-        self.row(name, Depth::Scripted, runs.into(), Box::new(move |index| draw(index).boxed()))
-    }
-
-    fn row(mut self, name: &'static str, depth: Depth, runs: Runs, draw: Draw<V>) -> Self {
-        self.rows.push(Row { name, depth, under: self.name, runs });
-        self.draws.push(draw);
-        self
-    }
-
-    /// As [`Spec::under`](super::Spec::under). See also [`Check::gathered`].
-    ///
-    /// # Panics
-    ///
-    /// If no scenario was added yet.
-    pub fn under(mut self, check: &'static str) -> Self {
-        self.rows.last_mut().unwrap_or_else(|| panic!("`under` follows a scenario of `{}`", self.name)).under = check;
-        self
-    }
-
-    /// Ends the promise.
-    ///
-    /// # Panics
-    ///
-    /// If two scenarios have the same indices, or the numbered runs have no scenario.
-    pub fn check(self) -> Check {
-        let numbering = Numbering::new(self.name, self.numbered, self.rows, &[]);
-        let ValueSpec { name, subject, rule, needs, draws, .. } = self;
-        Values::check(name, numbering, |numbering| Scenarios { subject, rule, needs, numbering, draws })
-    }
-}
-
-/// A promise about plain functions: it must hold for every value. It has one generator for all of them; with
-/// [`property`], each kind of value has a name.
+/// A promise about plain functions: it must hold for every value. It has one generator for all of them; in a
+/// [table](super::value_table), each kind of value has a name.
 ///
 /// `S` is the code under test, as a value that makes or calls it (mostly a function pointer). `V` is the test input. A
 /// learner reads its `Display` when the law is broken, so that shows the whole value.
@@ -137,20 +64,7 @@ impl Check {
         V: fmt::Debug + fmt::Display + 'static,
     {
         let PropertyTest { name, cases, needs, draw, judge: rule } = law;
-        let draws: Vec<Draw<V>> = vec![Box::new(draw)];
-        Values::check(name, Numbering::whole(name, cases), |numbering| Scenarios {
-            subject,
-            rule,
-            needs,
-            numbering,
-            draws,
-        })
-    }
-
-    /// A check that consists of the values that other promises put [under](ValueSpec::under) it, each judged by the rule
-    /// of its own promise.
-    pub fn gathered(name: &'static str, needs: &'static [&'static str]) -> Self {
-        property(name, (), |(), _: &u8, _| unreachable!("a gathered check has no values of its own"), needs).check()
+        check(name, subject, rule, needs, Numbering::whole(name, cases), vec![Box::new(draw)])
     }
 }
 
@@ -167,7 +81,7 @@ impl<S, V: fmt::Debug + fmt::Display> Property for Scenarios<S, V> {
     type Strategy = BoxedStrategy<V>;
 
     fn strategy(&self, index: u64) -> BoxedStrategy<V> {
-        let (place, index) = self.numbering.row_at(index).expect("only runs that the promise knows are asked for");
+        let (place, index) = self.numbering.scenario_at(index).expect("only runs that the promise knows are asked for");
         self.draws[place](index)
     }
 
@@ -180,7 +94,7 @@ impl<S, V: fmt::Debug + fmt::Display> Property for Scenarios<S, V> {
     }
 
     fn cases(&self) -> u64 {
-        self.numbering.numbered()
+        self.numbering.released_count()
     }
 
     fn needs(&self) -> &[&'static str] {
@@ -235,12 +149,12 @@ impl<P: Property + Send + Sync + 'static> Generator for Values<P> {
             let (finding, _) = property::examine_these(&self.watched(), self.name, seed, &indices, &mut evidence, at);
             Probed { scenario, runs: indices.len() as u64, fails: !matches!(finding, Finding::Holds), evidence }
         };
-        self.numbering.scenarios_under(check).into_iter().map(probed).collect()
+        self.numbering.scenarios_of(check).into_iter().map(probed).collect()
     }
 
     fn replay(&self, token: &Token, at: &mut dyn FnMut(RunProgress)) -> Result<Finding, TokenError> {
         match token.schedule {
-            RunId::Drawn { index, .. } if self.numbering.row_at(index).is_none() => Err(TokenError::OtherVersion),
+            RunId::Drawn { index, .. } if self.numbering.scenario_at(index).is_none() => Err(TokenError::OtherVersion),
             _ => property::replay(&self.watched(), token, at),
         }
     }
@@ -250,6 +164,6 @@ impl<P: Property + Send + Sync + 'static> Generator for Values<P> {
     }
 
     fn digest(&self, seed: u64, index: u64) -> u32 {
-        self.numbering.row_at(index).map_or(0, |_| property::digest_of(&self.property, self.name, seed, index))
+        self.numbering.scenario_at(index).map_or(0, |_| property::digest_of(&self.property, self.name, seed, index))
     }
 }

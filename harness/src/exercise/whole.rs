@@ -41,12 +41,14 @@ impl Exercise {
         Exercise { chapter, id, checks, figure: None, playable: None, real: RealRunSpec::default() }
     }
 
-    /// Puts checks of plain functions before those of the world.
+    /// Puts checks of plain functions before those of the world. A check that tests promises of both kinds stands in both
+    /// tables. It keeps its position and its evidence from the table of the world.
     ///
     /// # Panics
     ///
     /// As [`new`](Exercise::new) does.
-    pub fn beginning_with(mut self, checks: Vec<Check>) -> Self {
+    pub fn beginning_with(mut self, mut checks: Vec<Check>) -> Self {
+        checks.retain(|check| self.check(check.name).is_none() || !check.counts_for().is_empty());
         self.checks.splice(0..0, checks);
         assert_all_count(&self.checks);
         self
@@ -69,7 +71,7 @@ impl Exercise {
     /// If there is no such check.
     pub fn also(mut self, check: &str, look: impl SearchEngine) -> Self {
         let check = self.checks.iter_mut().find(|one| one.name == check).expect("a check is named as its promise is");
-        check.searches.push(Search { name: "search", under: check.name, look: Box::new(look) });
+        check.searches.push(Search { name: "search", check: check.name, look: Box::new(look) });
         self
     }
 

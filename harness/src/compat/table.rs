@@ -1,0 +1,208 @@
+//! Tables as versions 0.2.0 and 0.3.0 write them. A scenario claims the indices of its runs in the code, and stands in the
+//! row of its promise even if another check has its runs.
+
+use std::fmt;
+use std::marker::PhantomData;
+use std::ops::{Range, RangeFrom, RangeInclusive};
+
+use proptest::strategy::Strategy;
+
+use crate::exercise::numbering::Depth;
+use crate::exercise::released::Released;
+use crate::exercise::table::{self, Runs, Spec};
+use crate::exercise::value_table::{self, ValueCheck};
+use crate::exercise::values::Rule;
+use crate::exercise::{Check, Promise, World};
+
+/// Whether a scenario draws the run with an index.
+pub(crate) type Claim = Box<dyn Fn(u64) -> bool + Send + Sync>;
+
+/// What the methods of this module remember of a promise.
+#[derive(Default)]
+pub(crate) struct Claims {
+    numbered: u64,
+    scenarios: Vec<(&'static str, Claim)>,
+    last: Option<Added>,
+}
+
+/// What [`Spec::under`] applies to.
+#[derive(Clone, Copy)]
+enum Added {
+    Scenario,
+    Search,
+    Extremes { first: usize },
+    Triggered,
+}
+
+impl Claims {
+    /// The number of runs of a scenario that is being added; `None` if it claims indices.
+    pub fn count(&mut self, scenario: &'static str, runs: Runs) -> Option<u64> {
+        self.last = Some(Added::Scenario);
+        runs.0.map_err(|claim| self.scenarios.push((scenario, claim))).ok()
+    }
+
+    pub fn added_search(&mut self) {
+        self.last = Some(Added::Search);
+    }
+
+    pub fn added_extremes(&mut self, first: usize) {
+        self.last = Some(Added::Extremes { first });
+    }
+
+    pub fn added_triggered(&mut self) {
+        self.last = Some(Added::Triggered);
+    }
+
+    /// The runs that were claimed, or else those from the file. Scenarios share the indices like the arms of a `match`:
+    /// the first that fits draws the run, and the last one takes all others.
+    ///
+    /// # Panics
+    ///
+    /// If there are claims without numbered runs, or the other way round.
+    pub fn or(self, promise: &str, released: Released) -> Released {
+        let Claims { numbered, scenarios, .. } = self;
+        assert!(
+            numbered > 0 || scenarios.is_empty(),
+            "the scenarios of `{promise}` give indices, so it needs `numbered`"
+        );
+        assert!(numbered == 0 || !scenarios.is_empty(), "no scenario of `{promise}` has run 0");
+        if numbered == 0 {
+            return released;
+        }
+        let run_at = move |index| {
+            let (name, _) = scenarios.iter().find(|(_, claims)| claims(index)).or(scenarios.last())?;
+            Some((*name, index))
+        };
+        Released { runs: numbered, run_at: Box::new(run_at), ..released }
+    }
+}
+
+/// The numbered runs whose index is like this. A range or a list of indices converts to the same.
+pub fn when(is_meant: impl Fn(u64) -> bool + Send + Sync + 'static) -> Runs {
+    Runs(Err(Box::new(is_meant)))
+}
+
+macro_rules! runs_from {
+    ($($indices:ty),+) => {$(
+        #[doc(hidden)]
+        impl From<$indices> for Runs {
+            fn from(indices: $indices) -> Runs {
+                when(move |index| indices.contains(&index))
+            }
+        }
+    )+};
+}
+runs_from!(Range<u64>, RangeFrom<u64>, RangeInclusive<u64>);
+
+#[doc(hidden)]
+impl<const N: usize> From<[u64; N]> for Runs {
+    fn from(indices: [u64; N]) -> Runs {
+        when(move |index| indices.contains(&index))
+    }
+}
+
+/// As [`table::check`].
+pub fn gathered<W: World>(name: &'static str, needs: &'static [&'static str]) -> Spec<W> {
+    table::check(name, needs)
+}
+
+#[doc(hidden)]
+impl<W: World> Spec<W> {
+    /// Says that the promise has the runs from 0 to below `count`, which its scenarios claim.
+    pub fn numbered(mut self, count: u64) -> Self {
+        self.claims.numbered = count;
+        self
+    }
+
+    /// Gives what was added last to another check.
+    ///
+    /// # Panics
+    ///
+    /// If nothing was added yet.
+    pub fn under(mut self, check: &'static str) -> Self {
+        let own = &mut self.own;
+        match self.claims.last {
+            None => panic!("`under` follows a scenario or a search of `{}`", self.name),
+            Some(Added::Scenario) => own.scenarios.last_mut().into_iter().for_each(|(row, _)| row.check = check),
+            Some(Added::Search) => own.searches.last_mut().into_iter().for_each(|search| search.check = check),
+            Some(Added::Extremes { first }) => own.extremes[first..].iter_mut().for_each(|it| it.check = check),
+            Some(Added::Triggered) => own.triggered.iter_mut().for_each(|pending| pending.check = check),
+        }
+        self
+    }
+}
+
+impl<W: World> From<Promise<W>> for Spec<W> {
+    fn from(Promise { name, schedules, needs, draw, judge }: Promise<W>) -> Self {
+        let promise = table::promise(name, judge, needs).numbered(schedules);
+        promise.scenario("own", Depth::Whole, (0..).into(), Box::new(draw))
+    }
+}
+
+/// As a [`ValueCheck`].
+pub struct ValueSpec<S, V>(ValueCheck, PhantomData<fn(S, V)>);
+
+/// As [`value_table::promise`].
+pub fn property<S, V>(
+    name: &'static str,
+    subject: S,
+    rule: Rule<S, V>,
+    needs: &'static [&'static str],
+) -> ValueSpec<S, V>
+where
+    S: Send + Sync + 'static,
+    V: fmt::Debug + fmt::Display + 'static,
+{
+    ValueSpec(value_table::promise(name, subject, rule, needs), PhantomData)
+}
+
+impl<S, V> ValueSpec<S, V> {
+    /// As [`Spec::numbered`].
+    pub fn numbered(mut self, count: u64) -> Self {
+        self.0.claims.numbered = count;
+        self
+    }
+
+    /// As [`ValueCheck::random`].
+    pub fn random<T: Strategy<Value = V> + 'static>(
+        self,
+        name: &'static str,
+        runs: impl Into<Runs>,
+        draw: impl Fn(u64) -> T + Send + Sync + 'static,
+    ) -> Self {
+        ValueSpec(self.0.random(name, runs.into(), draw), PhantomData)
+    }
+
+    /// As [`ValueCheck::scripted`].
+    pub fn scripted<T: Strategy<Value = V> + 'static>(
+        self,
+        name: &'static str,
+        runs: impl Into<Runs>,
+        draw: impl Fn(u64) -> T + Send + Sync + 'static,
+    ) -> Self {
+        ValueSpec(self.0.scripted(name, runs.into(), draw), PhantomData)
+    }
+
+    /// As [`Spec::under`].
+    ///
+    /// # Panics
+    ///
+    /// If no scenario was added yet.
+    pub fn under(mut self, check: &'static str) -> Self {
+        self.0.scenarios.last_mut().expect("`under` follows a scenario").row.check = check;
+        self
+    }
+
+    /// Ends the promise.
+    pub fn check(self) -> Check {
+        value_table::checks(vec![self.0]).remove(0)
+    }
+}
+
+#[doc(hidden)]
+impl Check {
+    /// As [`value_table::check`].
+    pub fn gathered(name: &'static str, needs: &'static [&'static str]) -> Self {
+        value_table::checks(vec![value_table::check(name, needs)]).remove(0)
+    }
+}

@@ -61,16 +61,36 @@ pub fn torrent(draw: &mut Draw, retry_burst: u32) -> Schedule {
     one_client(policy, vec![calls(1, 0, 55, 1, 100), calls(1, 0, 55, 1, 200), first])
 }
 
-/// Calls come faster than the budget earns retries, and each ends without a receipt during its first retry: by its
-/// caller, by its deadline or by the bank. That retry was sent, so it still counts.
-pub fn wasted(draw: &mut Draw) -> Schedule {
+/// How a call ends without a receipt.
+#[derive(Clone, Copy)]
+pub enum Ending {
+    /// Its caller drops it.
+    Dropped,
+    /// Its deadline passes.
+    Deadline,
+    /// The bank rejects it.
+    Rejected,
+    /// The bank tells it to wait for ever.
+    SentAway,
+}
+
+/// [`wasted`] retries, with each of the ordinary endings in turn.
+pub fn wasted_in_turn(draw: &mut Draw) -> Schedule {
+    let endings = [Ending::Deadline, Ending::Rejected, Ending::Dropped];
+    wasted(draw, endings[draw.index as usize % endings.len()])
+}
+
+/// Calls come faster than the budget earns retries, and each ends without a receipt during its first retry. That retry
+/// was sent, so it still counts.
+pub fn wasted(draw: &mut Draw, ending: Ending) -> Schedule {
     let (count, every_ms, cents) = (12, draw.random.random_range(50..=150), 100);
     let patient = calls(1, 0, count, every_ms, cents);
-    let (workload, deadline_ms, end) = match draw.index % 4 {
-        0 => (Entry::Dropped { client: 1, from_ms: 0, count, every_ms, after_ms: 40, cents }, 500, Fate::RequestLost),
-        1 => (patient, 40, Fate::RequestLost),
-        2 => (patient, 500, Fate::Rejected),
-        _ => (patient, 500, Fate::Overloaded { retry_after_ms: u64::MAX }),
+    let dropped = Entry::Dropped { client: 1, from_ms: 0, count, every_ms, after_ms: 40, cents };
+    let (workload, deadline_ms, end) = match ending {
+        Ending::Dropped => (dropped, 500, Fate::RequestLost),
+        Ending::Deadline => (patient, 40, Fate::RequestLost),
+        Ending::Rejected => (patient, 500, Fate::Rejected),
+        Ending::SentAway => (patient, 500, Fate::Overloaded { retry_after_ms: u64::MAX }),
     };
     let policy = Policy { deadline_ms, retry_burst: 3, retries_per_s: 2, backoff_cap_ms: 4, ..PATIENT };
     one_client(policy, vec![workload, Entry::First { client: 1, fate: Fate::Unreachable }, for_good(0, end)])

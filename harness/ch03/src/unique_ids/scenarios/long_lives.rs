@@ -1,19 +1,13 @@
 //! Schedules that go to the limits of the contract. Their crashes meet steps that a node takes rarely, or only late.
 
-use std::ops::Range;
-
 use harness::NodeId;
 use harness::exercise::Draw;
-use harness::exercise::table::{Runs, when};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Pick, When};
 
 use super::super::contract::{Generate, LONGEST_RUN_MS, MOST_CRASHES, MOST_IDS, MOST_NODES, MOST_REQUESTS};
 use super::{AskForIds, FAR_MS, ONE, Schedule, Script, trap};
-
-/// How many schedules there are of long lives.
-pub const SCHEDULES: u64 = 37;
 
 /// The first time after its start that a node syncs one of several writes.
 const HALFWAY: When = When::Halfway(10);
@@ -33,14 +27,9 @@ const FULL_COUNTERS: [&[u64]; 5] = [&[16_383, 16_384, 16_385], &[32_768, 32_769]
 /// For each of some runs: how many steps a node takes, and how many ids and milliseconds of its wall clock each has.
 const CARRIES: [(i64, u64, i64); 3] = [(7, 9_990, 0), (100, 690, 0), (10, 1, 3_000_000_000)];
 
-/// The runs at these places among the [`SCHEDULES`]. Greater indices begin again with the first.
-pub fn at(places: Range<u64>) -> Runs {
-    when(move |index| places.contains(&(index % SCHEDULES)))
-}
-
-/// One of these values. Runs in a row get each of them in turn, and the run at the place `first` gets the first.
-fn in_turn<T: Copy>(draw: &Draw, first: u64, values: &[T]) -> T {
-    values[(draw.index % SCHEDULES).abs_diff(first) as usize % values.len()]
+/// One of these values. The runs of a scenario get each of them in turn.
+fn in_turn<T: Copy>(draw: &Draw, values: &[T]) -> T {
+    values[draw.index as usize % values.len()]
 }
 
 /// A run in which one of these nodes has this life, and then a crash.
@@ -55,7 +44,7 @@ fn long_life(draw: &mut Draw, nodes: usize, life: impl FnOnce(&mut Script<'_>, N
 
 /// A node restarts as often as it may. In all kinds but 0, its wall clock stands at the latest time.
 pub fn many_boots(draw: &mut Draw) -> Schedule {
-    let kind = in_turn(draw, 0, &[0, 1, 2]);
+    let kind = in_turn(draw, &[0, 1, 2]);
     long_life(draw, if kind == 1 { MOST_NODES } else { 2 }, |script, node| {
         script.loses_all = kind < 2;
         if kind > 0 {
@@ -105,7 +94,7 @@ pub fn rare_boot(draw: &mut Draw) -> Schedule {
 
 /// A node nears the limits of requests, of ids and of time together, while one of the [`RARE_STEPS`] waits for it.
 pub fn rare_request(draw: &mut Draw) -> Schedule {
-    let (when, keep) = in_turn(draw, 7, &RARE_STEPS);
+    let (when, keep) = in_turn(draw, &RARE_STEPS);
     long_life(draw, 2, |script, node| {
         script.crash_keeping(node, when, Some(0), keep);
         let ask = Generate { count: MOST_IDS / MOST_REQUESTS };
@@ -116,7 +105,7 @@ pub fn rare_request(draw: &mut Draw) -> Schedule {
 /// A node advances in the steps of [`CARRIES`]. It crashes in each step that has several writes, and keeps only the
 /// first. So a crash meets the carry from one stored field into another.
 pub fn carries(draw: &mut Draw) -> Schedule {
-    let (steps, count, ahead_ms) = in_turn(draw, 12, &CARRIES);
+    let (steps, count, ahead_ms) = in_turn(draw, &CARRIES);
     long_life(draw, 2, |script, node| {
         for step in 1..=steps {
             script.ask_for(node, 1);
@@ -133,7 +122,7 @@ pub fn carries(draw: &mut Draw) -> Schedule {
 
 /// A node restarts each time that it has handed out one of the [`FULL_COUNTERS`].
 pub fn full_counters(draw: &mut Draw) -> Schedule {
-    let lives = in_turn(draw, 15, &FULL_COUNTERS);
+    let lives = in_turn(draw, &FULL_COUNTERS);
     long_life(draw, 2, |script, node| {
         for ids in lives {
             script.ask_for(node, *ids);

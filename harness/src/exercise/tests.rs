@@ -228,6 +228,73 @@ fn a_check_that_lacks_evidence_makes_further_random_runs_up_to_a_limit() {
     assert_eq!(examined_with(false, |lost| lost[0] == 50), (CheckStatus::Undecided, 5));
 }
 
+/// [`tabled`], as a table is written today.
+fn listed_by_check(code: fn(&[u64]) -> bool, later_runs: u64) -> Exercise {
+    const RELEASED: &str = "promise survives runs 6 cycle 4..5
+  scenario first step 0 indices 0
+  scenario even step 0 indices 2
+  scenario odd step 0 indices 1 3
+  scenario later step 1 indices 4";
+    let rule: Judge<bool> = |survives, evidence| {
+        evidence.count("a loss");
+        if *survives { Ok(()) } else { Err(Breach::new("it fails", "", "")) }
+    };
+    let table = vec![
+        table::promise("survives", rule, &["a loss"])
+            .scripted("first", table::runs(1), |_| ten_losses(0))
+            .random("even", table::runs(1), |draw| ten_losses(100 * draw.index))
+            .random("odd", table::runs(2), |draw| ten_losses(1_000 * draw.index))
+            .scripted("new", table::runs(1), |_| ten_losses(50)),
+        table::check("survives_more", &["a loss"])
+            .testing("survives")
+            .random("later", table::runs(later_runs), |draw| ten_losses(10_000 * draw.index))
+            .extreme("longest", 1, |_, _| ten_losses(777)),
+    ];
+    Exercise::from_table("ch01", "toy", Toy::<false>(code), table::with_released_runs(table, RELEASED))
+}
+
+#[test]
+fn a_table_with_released_runs_gives_the_results_and_tokens_of_one_that_claims_indices() {
+    let codes: [fn(&[u64]) -> bool; 4] =
+        [|_| true, |lost| !lost.contains(&3_001), |lost| !lost.contains(&50_003), |lost| !lost.contains(&777)];
+    for (code, check) in codes.into_iter().flat_map(|code| [(code, 0), (code, 1)]) {
+        assert_eq!(examined(&listed_by_check(code, 2), check, false), examined(&tabled(code), check, false));
+    }
+}
+
+#[test]
+fn a_released_scenario_may_get_more_or_fewer_runs_and_keeps_its_tokens() {
+    for runs in [0, 1, 5] {
+        let exercise = listed_by_check(|lost| lost[0] % 10 == 0 || lost[0] == 777, runs);
+        assert_eq!(exercise.checks[1].probe(&exercise, 1, &mut |_| {})[0].runs, Some(runs));
+        assert_eq!(exercise.checks[0].digest(1, 5), ten_losses::<false>(50_000).digest());
+    }
+}
+
+#[test]
+#[should_panic(expected = "a check is testing `survive`, which is no promise")]
+fn a_check_that_tests_an_unknown_promise_is_refused() {
+    let check = table::check("more", &[]).testing("survive").scripted("one", table::runs(1), |_| ten_losses(0));
+    Exercise::from_table("ch01", "toy", Toy::<false>(|_| true), vec![check]);
+}
+
+#[test]
+fn a_check_of_values_tests_promises_of_different_types() {
+    use value_table::{check, checks, promise, runs};
+    let is_small =
+        |(): &(), value: &u64, _: &mut Evidence| if *value < 9 { Ok(()) } else { Err(Breach::new("big", "", "")) };
+    let table = vec![
+        promise("is_small", (), is_small, &[]).scripted("one", runs(1), |_| Just(1_u64)),
+        promise("is_a_letter", (), |(), _: &char, _| Ok(()), &[]).scripted("a", runs(1), |_| Just('a')),
+        (check("limits", &[]).testing("is_small").scripted("nine", runs(1), |_| Just(9_u64)))
+            .testing("is_a_letter")
+            .scripted("z", runs(1), |_| Just('z')),
+    ];
+    let exercise = Exercise::new("ch01", "toy", checks(table));
+    assert!(examined(&exercise, 0, false).holds());
+    assert!(examined(&exercise, 2, false).replay.unwrap().starts_with("toy/is_small@"));
+}
+
 #[test]
 fn each_scenario_is_probed_by_itself() {
     let exercise = tabled(|lost| !lost.contains(&40_000) && !lost.contains(&777));

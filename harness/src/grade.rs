@@ -27,7 +27,7 @@ use crate::play::Kept;
 use crate::remote;
 use crate::stories::Stories;
 use crate::tell::{CheckReport, Medium};
-use crate::{built, figure, memory, play};
+use crate::{built, figure, memory, play, simulation};
 
 /// The stack size of the thread that runs the checks. It is fixed so that an endless recursion ends at the same depth
 /// everywhere.
@@ -81,6 +81,8 @@ struct Request {
     witnesses: Vec<String>,
     /// The name under which the figure of the exercise is requested, as if it were a check.
     figure: Option<String>,
+    /// The learner's types, if the run that is replayed is also wanted as the source of a test.
+    as_test: Option<String>,
     /// Moves to play, in addition to the checks.
     play: Option<report::play::Request>,
     /// How many plays of random moves to make, in addition to the checks.
@@ -115,6 +117,7 @@ impl Request {
             "--stories" => self.stories = Some(Stories::new(value)),
             "--width" => self.width = Some(value.parse().expect("--width is a number")),
             "--figure-as" => self.figure = Some(value),
+            "--as-test" => self.as_test = Some(value),
             "--witness" => self.witnesses.push(value),
             "--play" => self.play = Some(report::play::Request::from_json(&value)),
             "--random-plays" => self.random_plays = value.parse().expect("--random-plays is a number"),
@@ -243,6 +246,9 @@ fn one(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, requ
         reporter.send(&Frame::Fault(why));
         std::process::exit(1)
     });
+    if let (Some(types), Some(token)) = (&request.as_test, &request.replay) {
+        reporter.send(&Frame::Test(simulation::export::as_test(exercise, token, types)));
+    }
     remote::hear(false);
     reporter.pass_on(&remote::heard());
     if let Some(note) = told.note {

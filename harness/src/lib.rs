@@ -4,7 +4,8 @@
 //! For learners: [`Random`] is the generator that an exercise hands you when you need randomness. From chapter 2 on,
 //! [`Process`] is a node's code, and [`Context`] is what that code may know and ask for. [`Replayed`] is for a node
 //! that is made of somebody else's types. What you implement is in the chapter's crate, one module for each exercise.
-//! The module's first page is the contract. [`testing`] lets a unit test call a node's handlers by hand.
+//! The module's first page is the contract. [`simulation`] is for your own tests with faults, and
+//! [`testing`] lets a unit test call a node's handlers by hand.
 //!
 //! For authors, from the bottom up:
 //!
@@ -39,6 +40,7 @@ pub mod real;
 pub mod remote;
 pub mod remote_runtime;
 pub mod serve;
+pub mod simulation;
 pub mod stage;
 pub mod stories;
 pub mod tell;

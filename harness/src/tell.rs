@@ -218,6 +218,26 @@ fn keep(
     stories.keep(&result.name, &story).map(|page| page.display().to_string())
 }
 
+/// A result as the failure of a `#[test]` shows it. `printed` is what the learner's code has printed in that run.
+pub(crate) fn as_plain_text(result: &CheckResult, printed: &str) -> String {
+    let mut text = format!("{}: {}\n", result.status.as_str(), result.message);
+    if let Some(story) = &result.counterexample {
+        text += &format!("\nexpected: {}\nactual:   {}\n", story.expected, story.actual);
+        if !story.schedule.is_empty() {
+            text += &format!("\nWhat it takes:\n  {}\n", story.schedule.join("\n").replace('\n', "\n  "));
+        }
+        let drawn = story.intervals.iter().chain([&story.diagram]);
+        drawn.for_each(|drawing| text += &format!("\n{}\n", drawing.to_plain()));
+    }
+    if !printed.is_empty() {
+        text += &format!("\nyour code printed, in this run:\n{printed}");
+    }
+    if let Some(token) = &result.replay {
+        text += &format!("\nagain: cargo xtask replay {token}\n");
+    }
+    text
+}
+
 // Its name in version 0.2.0.
 #[doc(hidden)]
 pub use self::CheckReport as Told;

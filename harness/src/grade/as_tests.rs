@@ -16,8 +16,8 @@ use report::{CheckResult, CheckStatus};
 use sim::inspect;
 
 use super::Named;
-use crate::built;
 use crate::exercise::{Ask, Check, Exercise};
+use crate::{built, tell};
 
 /// How many lines are shown of the beginning of a run's prints, and as many of the end.
 const SHOWN_LINES: usize = 20;
@@ -56,7 +56,7 @@ fn test(exercise: &Exercise, check: &Check, prints_all: bool) -> Result<Completi
     match result.status {
         CheckStatus::Holds => Ok(Completion::Completed),
         CheckStatus::NotImplemented => Ok(Completion::ignored_with("not written yet")),
-        _ => Err(told(&result, &printed_in(exercise, &result).unwrap_or_default()).into()),
+        _ => Err(tell::as_plain_text(&result, &printed_in(exercise, &result).unwrap_or_default()).into()),
     }
 }
 
@@ -82,25 +82,6 @@ fn printed_in(exercise: &Exercise, result: &CheckResult) -> Option<String> {
 #[inline(never)]
 fn reported_run_begins() {
     drop(black_box(PRINTED.take()));
-}
-
-fn told(result: &CheckResult, printed: &str) -> String {
-    let mut told = format!("{}: {}\n", result.status.as_str(), result.message);
-    if let Some(story) = &result.counterexample {
-        told += &format!("\nexpected: {}\nactual:   {}\n", story.expected, story.actual);
-        if !story.schedule.is_empty() {
-            told += &format!("\nWhat it takes:\n  {}\n", story.schedule.join("\n").replace('\n', "\n  "));
-        }
-        let drawn = story.intervals.iter().chain([&story.diagram]);
-        drawn.for_each(|drawing| told += &format!("\n{}\n", drawing.to_plain()));
-    }
-    if !printed.is_empty() {
-        told += &format!("\nyour code printed, in this run:\n{printed}");
-    }
-    if let Some(token) = &result.replay {
-        told += &format!("\nagain: cargo xtask replay {token}\n");
-    }
-    told
 }
 
 /// The first and the last lines of what a run prints.

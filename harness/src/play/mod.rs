@@ -62,7 +62,7 @@ fn allows(allow: Allow, act: &str) -> bool {
 }
 
 /// Why an act is not allowed among these nodes, if it is not.
-fn refusal(act: &Act, nodes: &[(&[Allow], Vec<&str>)]) -> Option<String> {
+pub(crate) fn refusal(act: &Act, nodes: &[(&[Allow], Vec<&str>)]) -> Option<String> {
     let all = || (0..nodes.len() as u16).collect();
     let (named, concerned): (Vec<u16>, Vec<u16>) = match *act {
         Act::Crash { node } | Act::Restart { node } | Act::Pause { node } | Act::Resume { node } => {
@@ -179,6 +179,21 @@ pub(crate) fn replay(
     let failure =
         Failure { schedule: token.schedule.clone(), entries: Vec::new(), entries_before: 0, trace: again.trace };
     Ok(Finding::NotDeterministic(failure))
+}
+
+/// A play, for a printed test.
+pub(crate) struct Printable {
+    /// The generated schedule that it begins with.
+    pub start: Option<Token>,
+    pub moves: Vec<Move>,
+    pub until_us: u64,
+}
+
+/// The play that a token stands for; `None` if it is no play of this version.
+pub(crate) fn printable(exercise: &Exercise, token: &Token) -> Option<Printable> {
+    let play = token::read(exercise, Some(token).filter(|token| is_play(token))?).ok()?;
+    let Play { start, moves, until_ms } = Ready::new(exercise, play).ok()?.play;
+    Some(Printable { start, moves, until_us: until_ms * 1_000 + 999 })
 }
 
 /// Whether plays are judged by this promise.

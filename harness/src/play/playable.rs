@@ -1,14 +1,17 @@
 //! What an exercise with nodes offers for a play, without the types of its protocol.
 
+use std::any::Any;
+
 use explore::{Token, TokenError, Trial, Verdict};
 use report::play::{Act, Cuts, Move};
 use sim::Trace;
 
 use crate::panics::Panic;
 use crate::processes::Allow;
+use crate::simulation::export::Printed;
 
 /// An exercise with nodes, without the types of its protocol.
-pub trait Playable: Send + Sync {
+pub trait Playable: Any + Send + Sync {
     /// The fault-free schedule, or the schedule that a token names. The token must belong to a promise about nodes.
     ///
     /// # Errors
@@ -50,6 +53,11 @@ pub trait Start {
 
     /// For each node: what may go wrong there, and what it can be asked for.
     fn nodes(&self) -> Vec<(&'static [Allow], Vec<&'static str>)>;
+
+    /// The schedule, and the requests among these moves, for a printed test; `None` if its verbs can't say them.
+    fn printed(&self, _moves: &[Move]) -> Option<Printed> {
+        None
+    }
 
     /// Runs the schedule as its check does. Also returns the links that were down.
     fn check(&self) -> (Trial, Vec<Cuts>);

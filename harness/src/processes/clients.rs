@@ -82,7 +82,7 @@ impl<X: Workload> Cluster for Clients<X> {
 }
 
 /// Records a run while it lasts.
-pub(super) struct Recorder<X: Workload> {
+pub(crate) struct Recorder<X: Workload> {
     history: History<X>,
     /// For each node, the index of the fact that holds its current view; `None` if it has produced an output or crashed
     /// since.
@@ -133,6 +133,18 @@ impl<X: Workload> Recorder<X> {
     /// Records what happens up to that time. With `may_end`, the run of a check ends sooner if it is over or has too
     /// many messages.
     pub fn go_on(&mut self, schedule: &Schedule<X>, until_us: u64, may_end: bool, world: &mut World<X>) {
+        self.go_on_until(schedule, until_us, may_end, world, |_| false);
+    }
+
+    /// As [`go_on`](Recorder::go_on), but only until `is_done` says so after a handler or a crash.
+    pub fn go_on_until(
+        &mut self,
+        schedule: &Schedule<X>,
+        until_us: u64,
+        may_end: bool,
+        world: &mut World<X>,
+        mut is_done: impl FnMut(&World<X>) -> bool,
+    ) {
         let (mut is_over, most_messages) = (false, X::most_messages(&schedule.setup));
         while let Some(happening) = world.next_by_us(until_us) {
             self.history.faults.extend(world.take_triggered());
@@ -175,6 +187,9 @@ impl<X: Workload> Recorder<X> {
                 self.history.run.end_ms = world.now_ms();
                 break;
             }
+            if !is_within && is_done(world) {
+                break;
+            }
         }
     }
 
@@ -203,6 +218,19 @@ impl<X: Workload> Recorder<X> {
         }
         self.ask(place as u64, (*node, ask), EventId(world.events()), world);
         Ok(())
+    }
+
+    /// Hands a request to a node now.
+    pub fn input(&mut self, node: NodeId, request: X::Input, event: EventId, world: &mut World<X>) {
+        self.asked.push(self.history.facts.len());
+        self.note(node, event, Fact::Asked(request.clone()), world);
+        let client = X::client(&request);
+        world.input_at_ms(world.now_ms(), node, request, client);
+    }
+
+    /// What was seen so far.
+    pub fn history(&self) -> &History<X> {
+        &self.history
     }
 
     /// Everything that was seen.
@@ -272,10 +300,7 @@ impl<X: Workload> Recorder<X> {
             Step::Wait => return self.waiting.push(place),
             Step::Skip => return,
         };
-        self.asked.push(self.history.facts.len());
-        self.note(node, event, Fact::Asked(request.clone()), world);
-        let client = X::client(&request);
-        world.input_at_ms(world.now_ms(), node, request, client);
+        self.input(node, request, event, world);
         if again {
             // If the node is down, wait a little: some node may be up by then.
             let wait_ms = if world.is_up(node) { 0 } else { WAIT_MS };

@@ -174,7 +174,7 @@ fn evidence(counts: Counts) -> Evidence {
     evidence
 }
 
-pub(super) fn stopped(stop: Stop) -> Breach {
+pub(crate) fn stopped(stop: Stop) -> Breach {
     match stop {
         Stop::Flood(node, messages) => Breach::new(
             format!("more than {messages} messages were in flight at once, most of them from {node}"),

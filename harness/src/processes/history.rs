@@ -16,6 +16,7 @@ use super::aimed::{Act, Aimed, Loss, Who};
 use super::fact::{Fact, Rule, Seen};
 use super::witness::witness;
 use crate::exercise::Scenario;
+use crate::simulation::Source;
 
 /// What is fixed for a run.
 #[derive(Clone, Debug)]
@@ -120,6 +121,10 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
 
     /// What identifies a request in a token. With `Debug::fmt`, the token outlives a rewording of the request.
     const ASK_DATA: Data<Self::Ask> = fmt::Display::fmt;
+
+    /// How requests and settings are written in the test that `replay --as-test` prints: `Source::BY_SERDE`. Without it, that
+    /// test replays a token.
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = None;
 
     /// The runs that promises get beside those of their own generators.
     const SCENARIOS: fn() -> Scenarios<Self> = Vec::new;

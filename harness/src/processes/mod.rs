@@ -38,8 +38,9 @@ mod witness;
 
 pub use aimed::{Act, Aimed, Loss, Who};
 pub use clients::Clients;
-pub(crate) use cluster::play;
+pub(crate) use clients::Recorder;
 pub use cluster::{Cluster, Nodes, remote, serve};
+pub(crate) use cluster::{play, stopped};
 pub use explore::data::Data;
 pub use fact::{Fact, Rule, Seen};
 pub use history::{Entry, History, Run, Scenarios, Schedule, Sends, Step, Tally, TimedFact, Workload};

@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use explore::data::{self, AsData};
-use explore::{Evidence, Token, TokenError, Trial, Verdict};
+use explore::{Detail, Evidence, Token, TokenError, Trial, Verdict};
 use report::play::{Act, Cuts, Move};
 use sim::trigger::Trigger;
 use sim::{Choice, NodeId, World};
@@ -18,6 +18,7 @@ use crate::exercise::Test;
 use crate::exercise::triggering::{self, Triggering};
 use crate::panics;
 use crate::play::{Aim, Playable, Start, Steered};
+use crate::simulation::export::{self, Printed};
 
 /// An exercise with nodes.
 pub(crate) struct Steerable<X: Workload> {
@@ -38,18 +39,39 @@ impl<X: Workload> Playable for Steerable<X> {
     fn start(&self, token: Option<&Token>) -> Result<Box<dyn Start + '_>, TokenError> {
         let Some(token) = token else {
             let (choice, schedule) = (Choice::new(report::USUAL_SEED), (self.playground.start)());
-            return Ok(Box::new(Begun { of: self, choice, schedule, triggers: Vec::new(), rule: None }));
+            return Ok(Box::new(Begun {
+                of: self,
+                choice,
+                schedule,
+                triggers: Vec::new(),
+                has_triggered_rules: false,
+                rule: None,
+            }));
         };
         if let Some(test) = self.triggered.iter().find(|test| test.name == token.check && test.has_run_of(token)) {
             let (choice, plan) = explore::plan_of(&**test, token)?;
             let (schedule, triggers) = triggering::split(&plan);
             let rule: Rule<'_, X> = Box::new(move |seen, evidence| test.judge(&plan.entries, seen, evidence));
-            return Ok(Box::new(Begun { of: self, choice, schedule, triggers, rule: Some(rule) }));
+            return Ok(Box::new(Begun {
+                of: self,
+                choice,
+                schedule,
+                triggers,
+                has_triggered_rules: true,
+                rule: Some(rule),
+            }));
         }
         let test = self.test(&token.check).ok_or(TokenError::NoNodes)?;
         test.knows(token)?;
         let (choice, schedule) = explore::plan_of(test, token)?;
-        Ok(Box::new(Begun { of: self, choice, schedule, triggers: Vec::new(), rule: Some(Box::new(test.rule)) }))
+        Ok(Box::new(Begun {
+            of: self,
+            choice,
+            schedule,
+            triggers: Vec::new(),
+            has_triggered_rules: false,
+            rule: Some(Box::new(test.rule)),
+        }))
     }
 
     fn promises(&self) -> Vec<(&'static str, u64)> {
@@ -76,6 +98,8 @@ struct Begun<'a, X: Workload> {
     choice: Choice,
     schedule: Schedule<X>,
     triggers: Vec<Trigger>,
+    /// Whether it is one of the runs with triggered faults, which more rules judge.
+    has_triggered_rules: bool,
     /// What judges the schedule in the check that has generated it.
     rule: Option<Rule<'a, X>>,
 }
@@ -181,6 +205,24 @@ impl<X: Workload> Start for Begun<'_, X> {
             ((self.of.playground.allows)(&self.schedule, node), menu)
         };
         (0..self.schedule.setup.nodes).map(NodeId::new).map(node).collect()
+    }
+
+    fn printed(&self, moves: &[Move]) -> Option<Printed> {
+        if self.has_triggered_rules {
+            return None;
+        }
+        let asks: Vec<X::Ask> = self.with_requests(moves).entries[self.schedule.entries.len()..]
+            .iter()
+            .filter_map(|entry| if let Entry::Ask { ask, .. } = entry { Some(ask.clone()) } else { None })
+            .collect();
+        let mut sorted = self.schedule.clone();
+        sorted.entries.sort_by_key(export::planned_ms);
+        // The order of the entries decides which of two events at the same instant comes first.
+        let run = |schedule| cluster::play(&self.of.clients, self.choice, schedule, Vec::new(), Detail::Story);
+        let fingerprint = |schedule| run(schedule).judge(|_, _| Ok(())).trace.fingerprint();
+        let is_the_same = fingerprint(&sorted) == fingerprint(&self.schedule);
+        let schedule = if is_the_same { &sorted } else { &self.schedule };
+        Printed::of::<X>(self.choice.seed(), schedule, &(self.of.playground.start)(), &asks)
     }
 
     fn check(&self) -> (Trial, Vec<Cuts>) {

@@ -55,6 +55,8 @@ pub enum Frame {
     Played(Result<Box<Answer>, String>),
     /// What one scenario of the current check has found by itself.
     Probed(Probe),
+    /// The run that is replayed, as the source of a `#[test]`.
+    Test(String),
     /// A check ends.
     Finished(Box<CheckResult>),
     /// All requested work is done, so the exit that follows is expected.

@@ -6,6 +6,8 @@
 //! generics, so it is compiled once and not in every learner's crate. It needs no serialization while both sides share
 //! a process, and little when they don't.
 
+use std::any::Any;
+
 use serde::{Deserialize, Serialize};
 
 use crate::codec::Codec;
@@ -105,6 +107,14 @@ pub trait RawHost {
     /// Describes the state of a node that is up, if a description is available.
     fn describe_memory(&self, _node: NodeId) -> Memory {
         Memory::Unrecorded
+    }
+
+    /// Shows the parts of a node's state, if it is up and runs in this process.
+    fn show_state(&self, _node: NodeId, _show: &mut dyn FnMut(&dyn Any)) {}
+
+    /// A message as its own type, if the nodes run in this process.
+    fn message_value(&self, _message: Handle) -> Option<&dyn Any> {
+        None
     }
 
     /// Describes a request.

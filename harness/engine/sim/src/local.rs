@@ -1,5 +1,7 @@
 //! Processes that run inside this operating system process: the learner's code behind the [`host`](crate::host).
 
+use std::any::Any;
+
 use rand::SeedableRng;
 
 use crate::choice::Random;
@@ -198,6 +200,14 @@ where
     fn describe_memory(&self, node: NodeId) -> inspect::Memory {
         let process = self.nodes[node.index()].memory.process.as_ref().expect("only a node that is up has a memory");
         inspect::describe_memory(&|show| process.show_state_parts(show))
+    }
+
+    fn show_state(&self, node: NodeId, show: &mut dyn FnMut(&dyn Any)) {
+        self.nodes[node.index()].memory.process.iter().for_each(|process| process.show_state_parts(show));
+    }
+
+    fn message_value(&self, message: Handle) -> Option<&dyn Any> {
+        Some(self.messages.get(message))
     }
 
     fn describe_input(&self, input: Handle) -> String {

@@ -4,6 +4,7 @@
 //! [next](World::next), one happening at a time. After each one it can look at the nodes as they are at that instant.
 //! There are no callbacks, so the script of an exercise reads from top to bottom, like the clients it plays.
 
+use std::any::Any;
 use std::collections::BTreeMap;
 
 use report::play::{Act, Cuts};
@@ -12,7 +13,7 @@ use crate::choice::Choice;
 use crate::disk::{Image, Keep};
 use crate::engine::{Counts, Engine, Limits, Raw, Stop};
 use crate::fault::Fault;
-use crate::host::{Host, Protocol};
+use crate::host::{Host, Protocol, TimerId};
 use crate::node_id::NodeId;
 use crate::trace::{EventId, Lane, Tone, Trace};
 use crate::trigger::Trigger;
@@ -225,6 +226,25 @@ impl<X: Protocol> World<X> {
     /// What can be observed of a node; `None` while it is down.
     pub fn view(&self, node: NodeId) -> Option<X::View> {
         self.host.view(node)
+    }
+
+    /// Shows the parts of a node's state, if it is up and runs in this process.
+    pub fn show_state(&self, node: NodeId, show: &mut dyn FnMut(&dyn Any)) {
+        self.host.show_state(node, show);
+    }
+
+    /// The messages in flight, in the order of their arrival: sender, receiver, number on that link, and the message itself.
+    /// Those that are held, or that wait for a paused node, are left out.
+    pub fn in_flight(&self) -> Vec<(NodeId, NodeId, u32, &dyn Any)> {
+        let messages = self.engine.messages_in_flight().into_iter();
+        messages
+            .filter_map(|(from, to, nth, message)| Some((from, to, nth, self.host.message_value(message)?)))
+            .collect()
+    }
+
+    /// The running timer of a node that is due first.
+    pub fn next_timer(&self, node: NodeId) -> Option<TimerId> {
+        self.engine.next_timer(node)
     }
 
     /// What the node's wall clock shows now, right or wrong, in milliseconds.

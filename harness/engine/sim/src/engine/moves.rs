@@ -9,7 +9,7 @@ use report::play::{Act, Cuts};
 use super::{Engine, Event, lane};
 use crate::disk::Keep;
 use crate::fault::{Nodes, Ordinal, is_or_are};
-use crate::host::{RawHost, TimerId};
+use crate::host::{Handle, RawHost, TimerId};
 use crate::node_id::NodeId;
 use crate::trace::{Kind, Life, MessageId, Tone};
 
@@ -248,6 +248,28 @@ impl Engine {
             _ => None,
         });
         lives.chain(acts).collect()
+    }
+
+    /// The messages in the queue, in the order of their arrival.
+    pub fn messages_in_flight(&self) -> Vec<(NodeId, NodeId, u32, Handle)> {
+        let message = |(due_us, event)| match event {
+            Event::Deliver { from, to, nth, message, .. } => Some((due_us, (from, to, nth, message))),
+            _ => None,
+        };
+        let mut messages: Vec<_> = self.queue.iter().filter_map(message).collect();
+        messages.sort_by_key(|(due_us, (from, to, nth, _))| (*due_us, *from, *to, *nth));
+        messages.into_iter().map(|(_, message)| message).collect()
+    }
+
+    /// The running timer of a node that is due first.
+    pub fn next_timer(&self, of: NodeId) -> Option<TimerId> {
+        let running = self.queue.iter().filter_map(|(due_us, event)| match event {
+            Event::Timer { node, timer, .. } if node == of && !self.nodes[of.index()].no_longer_wanted(&event) => {
+                Some((due_us, timer.0))
+            }
+            _ => None,
+        });
+        running.min().map(|(_, timer)| TimerId(timer))
     }
 
     /// Whether all nodes run, no link is down, and no message is held back.

@@ -1,0 +1,254 @@
+//! The simulated cluster of a test: how it is set up, and how it is judged.
+
+use std::any::Any;
+use std::rc::Rc;
+
+use explore::{Detail, Failure, Finding, Outcome, RunId, Trial};
+use rand::SeedableRng;
+use report::text::sentence;
+use sim::{Choice, NodeId, Random};
+
+use super::execution::{self, Execution, Judged, Nodes, Script, watched};
+use super::timeline::{At, NEVER_MS};
+use crate::exercise::Exercise;
+use crate::processes::{self, Steerable, Workload};
+use crate::tell::{self, Medium, Ran};
+
+/// Nodes of your own in a simulated world. Time is virtual, and passes only when the test says so. The same test with the
+/// same seed always makes the same run.
+///
+/// `N` is the type of the nodes that the test looks at. Where an exercise has several kinds, it is the first.
+pub struct Sim<X: Workload, N> {
+    chapter: &'static str,
+    id: &'static str,
+    pub(super) exercise: Rc<Steerable<X>>,
+    pub(super) script: Script<X, N>,
+    /// The run so far; `None` if it has to be made again, because the script has changed in a way that it can't follow.
+    pub(super) execution: Option<Execution<X>>,
+    pub(super) random: Option<Random>,
+    /// Whether a failure is shrunk before it is reported.
+    pub(super) shrinks: bool,
+    has_whole_story: bool,
+}
+
+impl<X: Workload, N: Any + Clone> Sim<X, N> {
+    /// This many nodes of an exercise, set up as `cargo xtask play` has them. A test calls the exercise's `sim` instead.
+    ///
+    /// # Panics
+    ///
+    /// If the exercise has no nodes with the workload `X`, or `nodes` is 0.
+    #[track_caller]
+    pub fn new(exercise: Exercise, nodes: usize) -> Self {
+        assert!(nodes > 0, "a cluster needs at least one node");
+        let Exercise { chapter, id, playable, .. } = exercise;
+        let playable = playable.and_then(|playable| (playable as Box<dyn Any>).downcast::<Steerable<X>>().ok());
+        let exercise: Rc<Steerable<X>> = playable.expect("the exercise has nodes with this workload").into();
+        let mut schedule = (exercise.playground.start)();
+        schedule.setup.nodes = nodes;
+        let choice = Choice::new(report::USUAL_SEED);
+        let script = Script { choice, schedule, moves: Vec::new(), invariants: Vec::new(), until_us: 0 };
+        Sim { chapter, id, exercise, script, execution: None, random: None, shrinks: false, has_whole_story: false }
+    }
+
+    /// Another seed. It decides the latency of each message, the nodes' random numbers, and [`random`](Sim::random).
+    #[must_use]
+    pub fn with_seed(mut self, seed: u64) -> Self {
+        self.edit().choice = Choice::new(seed);
+        Sim { random: None, ..self }
+    }
+
+    /// How long a message takes at least and at most. It is 1 to 10 ms in most exercises.
+    #[must_use]
+    pub fn with_latency_us(mut self, min_us: u64, max_us: u64) -> Self {
+        assert!(min_us <= max_us, "the least latency comes first");
+        self.edit().schedule.setup.latency_us = (min_us, max_us);
+        self
+    }
+
+    /// Every message on this link takes longer, as if the nodes were far apart.
+    #[must_use]
+    pub fn with_extra_latency_us(mut self, from: NodeId, to: NodeId, extra_us: u64) -> Self {
+        self.edit().schedule.setup.longer_us.push((from, to, extra_us));
+        self
+    }
+
+    /// What else the exercise fixes for a run, such as the first view. The exercise's module `schedule` has the type.
+    #[must_use]
+    pub fn with_settings(mut self, settings: X::Extra) -> Self {
+        self.edit().schedule.setup.extra = settings;
+        self
+    }
+
+    /// The story of a failure shows every event, as `cargo xtask replay` does.
+    #[must_use]
+    pub fn with_whole_story(self) -> Self {
+        Sim { has_whole_story: true, ..self }
+    }
+
+    /// The same test, for a fresh start with this seed.
+    pub(super) fn copy_with_seed(&self, seed: u64) -> Self {
+        let script = Script { choice: Choice::new(seed), ..self.script.clone() };
+        Sim { exercise: self.exercise.clone(), script, execution: None, random: None, ..*self }
+    }
+
+    /// The script, for a change that the run so far can't follow.
+    pub(super) fn edit(&mut self) -> &mut Script<X, N> {
+        self.execution = None;
+        &mut self.script
+    }
+
+    /// Plans a fault or a request for this time: `sim.at_ms(800).pause_for(n(1), 500)`. These verbs cover every fault that
+    /// a check has. Keep to what the contract allows: nothing tests that here, and correct code may fail beyond it.
+    ///
+    /// # Panics
+    ///
+    /// If that time has passed.
+    #[track_caller]
+    pub fn at_ms(&mut self, at_ms: u64) -> At<'_, X> {
+        let now_ms = self.now_ms();
+        assert!(self.script.until_us == 0 || at_ms > now_ms, "{at_ms} ms is not in the future: it is {now_ms} ms now");
+        let schedule = &mut self.edit().schedule;
+        // The playground's faults are over from the start, because it has none.
+        if schedule.setup.heal_ms == 0 && schedule.entries.is_empty() {
+            schedule.setup.heal_ms = NEVER_MS;
+        }
+        At::new(schedule, at_ms)
+    }
+
+    /// As [`at_ms`](Sim::at_ms), for the next millisecond.
+    pub fn soon(&mut self) -> At<'_, X> {
+        self.at_ms(self.now_ms() + 1)
+    }
+
+    /// The virtual time, in milliseconds since the start.
+    pub fn now_ms(&self) -> u64 {
+        self.script.until_us / 1_000
+    }
+
+    /// Random numbers for the test itself. They follow from the seed.
+    pub fn random(&mut self) -> &mut Random {
+        self.random.get_or_insert_with(|| Random::seed_from_u64(self.script.choice.part("test", 0).seed()))
+    }
+
+    /// Adds an invariant. It gets the nodes that are up after every handler of the whole run, and the test fails with a
+    /// story as soon as it is false.
+    pub fn always(&mut self, name: &'static str, holds: impl Fn(&Nodes<N>) -> bool + 'static) {
+        self.edit().invariants.push((name, Rc::new(holds)));
+    }
+
+    /// Asserts that the run so far has kept the promises that hold under any faults: those that `cargo xtask play` judges.
+    /// They are about safety. For progress, use [`run_until`](Sim::run_until).
+    ///
+    /// # Panics
+    ///
+    /// With the story of the first promise that is broken.
+    #[track_caller]
+    pub fn assert_promises(&mut self) {
+        let Judged { trial, undecided, .. } = execution::judge(&self.exercise, &self.script, true);
+        if trial.outcome != Outcome::Kept {
+            self.fail(true);
+        }
+        for name in undecided {
+            eprintln!("note: \"{}\" can't be judged in this run.", sentence(name));
+        }
+    }
+
+    /// Runs what is [planned](Sim::at_ms) up to its [end](At::end_run), and judges it exactly as the check of this name
+    /// would, deadlines included. The rule may rely on the requests and faults that its own scenarios have, so this is for
+    /// the tests that `cargo xtask replay --as-test` prints.
+    ///
+    /// # Panics
+    ///
+    /// With the story, if the promise is broken. Also if there is no such promise, or if the test has made a move.
+    #[track_caller]
+    pub fn assert_as_in_check(&mut self, promise: &str) {
+        let Script { choice, schedule, moves, .. } = &self.script;
+        assert!(moves.is_empty(), "a check has only planned faults and requests: use `at_ms`, or `assert_promises`");
+        let promises = self.exercise.tests.iter().filter(|test| !test.usual().is_empty());
+        let Some(test) = promises.clone().find(|test| test.name == promise) else {
+            let names: Vec<&str> = promises.map(|test| test.name).collect();
+            panic!("`{}` has no promise `{promise}` about nodes. It has:\n{}", self.id, names.join("\n"))
+        };
+        self.assert_settings_fit();
+        let trial =
+            processes::play(&self.exercise.clients, *choice, schedule, Vec::new(), Detail::Story).judge(test.rule);
+        if trial.outcome != Outcome::Kept {
+            panic!("{}", self.story(promise, trial, schedule.entries.iter().map(ToString::to_string).collect()));
+        }
+    }
+
+    #[track_caller]
+    fn assert_settings_fit(&self) {
+        let nodes = self.script.schedule.setup.nodes;
+        let configured = watched(|| X::configs(&self.script.schedule).len());
+        let usual = (self.exercise.playground.start)().setup.nodes;
+        assert!(
+            configured == Ok(nodes),
+            "the settings of `{}` are not for {nodes} nodes. Use {usual} nodes, or `with_settings`",
+            self.id
+        );
+    }
+
+    /// Brings the run up to date with the script, and then lets `work` go on with it.
+    ///
+    /// # Panics
+    ///
+    /// With a story, if a node panics, an invariant is violated, or the run does not end.
+    #[track_caller]
+    pub(super) fn execute<T>(&mut self, work: impl FnOnce(&mut Execution<X>, &Script<X, N>) -> T) -> T {
+        let is_repeated = self.execution.is_none();
+        if is_repeated {
+            self.assert_settings_fit();
+        }
+        let script = &self.script;
+        let execution = self.execution.get_or_insert_with(|| Execution::new(&self.exercise, script));
+        let result = watched(|| {
+            // What the nodes have printed once is not printed again.
+            if is_repeated && script.until_us > 0 {
+                sim::inspect::redirected(|_| {}, || execution.catch_up(script));
+            }
+            execution.catch_up(script);
+            work(execution, script)
+        });
+        let has_failed = execution.has_failed();
+        self.script.until_us = self.script.until_us.max(execution.world.now_us());
+        match result {
+            Ok(result) if !has_failed => result,
+            Err(panic) if execution::judge(&self.exercise, &self.script, false).trial.outcome == Outcome::Kept => {
+                panic!("the test's own code has panicked: {}", panic.told())
+            }
+            _ => self.fail(false),
+        }
+    }
+
+    /// Ends the test with the story of its failure.
+    #[track_caller]
+    fn fail(&self, by_promises: bool) -> ! {
+        let script = if self.shrinks { self.shrunk(by_promises) } else { self.script.clone() };
+        let Judged { trial, steps, .. } = execution::judge(&self.exercise, &script, by_promises);
+        panic!("{}", self.story("your_code_runs_to_the_end", trial, steps))
+    }
+
+    /// The text of a failed run. `promise` is its title, unless the rule names another.
+    pub(super) fn story(&self, promise: &str, trial: Trial, steps: Vec<String>) -> String {
+        let Trial { outcome, trace, .. } = trial;
+        let promise = if let Outcome::Broken(breach) = &outcome { breach.promise.unwrap_or(promise) } else { promise };
+        let schedule = RunId::Spelled(String::new());
+        let failure = Failure { schedule, entries_before: steps.len(), entries: steps, trace };
+        let finding = match outcome {
+            Outcome::Kept => Finding::NotDeterministic(failure),
+            outcome => Finding::of(outcome, failure),
+        };
+        let context = tell::Context {
+            chapter: self.chapter,
+            exercise: self.id,
+            whole: self.has_whole_story,
+            medium: Medium::default(),
+        };
+        let mut result = tell::result(promise, &context, Ran::of((finding, 1))).result;
+        result.replay = None;
+        let replay =
+            if self.has_whole_story { "" } else { "For a replay with all events, add `.with_whole_story()`.\n" };
+        format!("{}\n{}{replay}", sentence(promise), tell::as_plain_text(&result, ""))
+    }
+}

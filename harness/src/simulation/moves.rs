@@ -1,0 +1,166 @@
+//! What a test does at once. These are the moves of `cargo xtask play`: a fault lasts until another move ends it.
+
+use std::any::Any;
+use std::panic::Location;
+use std::rc::Rc;
+
+use report::play::Act;
+use sim::NodeId;
+
+use super::execution::Move;
+use super::{MessageId, Sim};
+use crate::play;
+use crate::processes::Workload;
+
+pub(super) fn number(node: NodeId) -> u16 {
+    node.index() as u16
+}
+
+/// A move that the contract does not allow ends the test with a panic. One that has no effect, such as the restart of a
+/// node that is running, is skipped with a note: with another seed, or once a bug is fixed, that is bound to happen.
+impl<X: Workload, N: Any + Clone> Sim<X, N> {
+    /// This input reaches the node now, once. Nobody retries it. Keep to what the contract says of clients.
+    #[track_caller]
+    pub fn request(&mut self, node: NodeId, input: X::Input) {
+        self.assert_exists(node);
+        self.make(Move::Request(node, input));
+    }
+
+    /// As [`At::ask`](super::At::ask), now.
+    #[track_caller]
+    pub fn ask(&mut self, node: NodeId, ask: X::Ask) {
+        self.assert_exists(node);
+        // The clients' schedule is fixed when a run begins.
+        self.edit();
+        self.make(Move::Ask(node, ask));
+    }
+
+    /// The node loses its memory and its unsynced writes, and stays down until it is restarted.
+    #[track_caller]
+    pub fn crash(&mut self, node: NodeId) {
+        self.act(Act::Crash { node: number(node) });
+    }
+
+    /// A node that is down boots again, from its disk.
+    #[track_caller]
+    pub fn restart(&mut self, node: NodeId) {
+        self.act(Act::Restart { node: number(node) });
+    }
+
+    /// The node stops until it is resumed. Its messages and timers wait.
+    #[track_caller]
+    pub fn pause(&mut self, node: NodeId) {
+        self.act(Act::Pause { node: number(node) });
+    }
+
+    /// A paused node goes on.
+    #[track_caller]
+    pub fn resume(&mut self, node: NodeId) {
+        self.act(Act::Resume { node: number(node) });
+    }
+
+    /// What the node and the others send each other from now on is lost. Messages in flight still arrive.
+    #[track_caller]
+    pub fn isolate(&mut self, node: NodeId) {
+        self.partition(&[node]);
+    }
+
+    /// As [`isolate`](Sim::isolate), for several nodes, which still reach each other.
+    #[track_caller]
+    pub fn partition(&mut self, side: &[NodeId]) {
+        self.act(Act::Partition { side: side.iter().copied().map(number).collect() });
+    }
+
+    /// What these two nodes send each other from now on is lost.
+    #[track_caller]
+    pub fn cut_link(&mut self, a: NodeId, b: NodeId) {
+        self.act(Act::Cut { a: number(a), b: number(b) });
+    }
+
+    /// The link between these two nodes works again.
+    #[track_caller]
+    pub fn repair_link(&mut self, a: NodeId, b: NodeId) {
+        self.act(Act::Mend { a: number(a), b: number(b) });
+    }
+
+    /// All links work again.
+    #[track_caller]
+    pub fn heal(&mut self) {
+        self.act(Act::Heal);
+    }
+
+    /// A message [in flight](Sim::run_until_in_flight) does not arrive until it is released. Of two copies, the later one
+    /// is held.
+    #[track_caller]
+    pub fn hold(&mut self, MessageId { from, to, nth }: MessageId) {
+        self.act(Act::Hold { from: number(from), to: number(to), nth });
+    }
+
+    /// A message that is held arrives now.
+    #[track_caller]
+    pub fn release(&mut self, MessageId { from, to, nth }: MessageId) {
+        self.act(Act::Release { from: number(from), to: number(to), nth });
+    }
+
+    /// A message that is in flight or held gets a copy, which arrives a millisecond later.
+    #[track_caller]
+    pub fn duplicate(&mut self, MessageId { from, to, nth }: MessageId) {
+        self.act(Act::Duplicate { from: number(from), to: number(to), nth });
+    }
+
+    /// A message that is in flight or held is lost.
+    #[track_caller]
+    pub fn lose(&mut self, MessageId { from, to, nth }: MessageId) {
+        self.act(Act::Lose { from: number(from), to: number(to), nth });
+    }
+
+    /// The node's next timer fires now. Its clocks jump ahead to that deadline.
+    #[track_caller]
+    pub fn fire_timer(&mut self, node: NodeId) {
+        self.assert_exists(node);
+        let timer = self.execute(|execution, _| execution.world.next_timer(node));
+        self.fire_timer_with_id(node, timer.map_or(u32::MAX, |timer| timer.0));
+    }
+
+    /// As [`fire_timer`](Sim::fire_timer), for the timer that a play has named by this id.
+    #[track_caller]
+    pub fn fire_timer_with_id(&mut self, node: NodeId, id: u32) {
+        self.act(Act::Timer { node: number(node), id });
+    }
+
+    #[track_caller]
+    pub(super) fn assert_exists(&self, node: NodeId) {
+        let nodes = self.script.schedule.setup.nodes;
+        assert!(node.index() < nodes, "{node} is not one of the {nodes} nodes");
+    }
+
+    /// Why the contract does not allow an act, if it does not.
+    pub(super) fn refusal(&self, act: &Act) -> Option<String> {
+        let schedule = &self.script.schedule;
+        let allowed = |node| ((self.exercise.playground.allows)(schedule, NodeId::new(node)), Vec::new());
+        play::refusal(act, &(0..schedule.setup.nodes).map(allowed).collect::<Vec<_>>())
+    }
+
+    #[track_caller]
+    fn act(&mut self, act: Act) {
+        if let Some(why) = self.refusal(&act) {
+            panic!("\"{}\" is refused: {why}. {}", sim::in_words(&act), self.exercise.playground.limits);
+        }
+        self.make(Move::Act(act));
+    }
+
+    #[track_caller]
+    fn make(&mut self, made: Move<X>) {
+        let text = made.text();
+        if let Err(why) = self.try_to_make(made) {
+            eprintln!("note: \"{text}\" ({}) has no effect at {} ms: {why}.", Location::caller(), self.now_ms());
+        }
+    }
+
+    /// Makes a move. An error says why it has no effect.
+    #[track_caller]
+    pub(super) fn try_to_make(&mut self, made: Move<X>) -> Result<(), String> {
+        self.script.moves.push((self.script.until_us, Rc::new(made)));
+        self.execute(|execution, _| execution.effects.last().cloned().unwrap_or(Ok(())))
+    }
+}

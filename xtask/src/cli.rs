@@ -197,6 +197,9 @@ pub struct ReplayArgs {
     /// The failure was found on your own log
     #[arg(long, value_name = "WHOSE")]
     pub log: Option<Whose>,
+    /// Print the run as a #[test] for your own file, instead of its story
+    #[arg(long, conflicts_with = "log")]
+    pub as_test: bool,
 }
 
 /// For a command that is a program of its own: only that program knows what can be asked. See [`crate::handover`].

@@ -26,6 +26,7 @@ use crate::{Context, Exit, Failure};
 pub mod judge;
 mod kills;
 mod luck;
+mod printed;
 mod reach;
 pub mod released;
 mod single;
@@ -215,7 +216,11 @@ pub fn prove(
         proven.problems.extend(reached(context, collection, &fates, meter)?);
         Ok(proven)
     };
-    Ok(Proof { schema: SCHEMA, exercises: collections.iter().map(judged).collect::<Result<_, Failure>>()? })
+    let mut exercises: Vec<Proven> = collections.iter().map(judged).collect::<Result<_, Failure>>()?;
+    if let Some(program) = &settled.program {
+        printed::check(context, &collections, &mut exercises, program, meter)?;
+    }
+    Ok(Proof { schema: SCHEMA, exercises })
 }
 
 /// The specimens of each exercise, and those of earlier releases if they are wanted. The latter stay outside the

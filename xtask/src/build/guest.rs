@@ -85,11 +85,22 @@ pub fn build_cluster(
     build_program(context, meter, Program::Cluster, "cluster", vec![guest], options)
 }
 
-/// The two programs of the package.
+/// Compiles the `#[test]`s of guests into one program. See [`build`].
+///
+/// # Errors
+/// If the list can't be written, or the course itself does not compile.
+pub fn build_tests(context: &Context, meter: &Meter, _turn: &Turn, guests: Vec<Guest>) -> Result<Settled, Failure> {
+    let options = compile::for_packages(compile::GUESTS, &["incremental=false"]);
+    build_program(context, meter, Program::Tests, "tests", guests, &options)
+}
+
+/// The programs of the package.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Program {
     Grader,
     Cluster,
+    /// The unit tests of the first crate of guests.
+    Tests,
 }
 
 fn build_program(
@@ -115,14 +126,19 @@ fn build_program(
         let logs = invited.iter().filter(|guest| guest.log.is_some()).flat_map(|_| world("ch07", "raft_snapshot"));
         let worlds = invited.iter().flat_map(|guest| world(&guest.chapter, &guest.exercise));
         let mut worlds: BTreeSet<String> = worlds.chain(logs).collect();
-        if program == Program::Grader && std::env::var_os(WHOLE_CHAPTERS_ENV).is_some() {
+        if program != Program::Cluster && std::env::var_os(WHOLE_CHAPTERS_ENV).is_some() {
             worlds.extend(neighbours(&context.course.chapters, &worlds));
         }
         worlds.extend(whole(&context.course.chapters, &worlds));
         worlds.extend((program == Program::Cluster).then(|| "real".to_owned()));
-        let name = if program == Program::Cluster { "cluster" } else { "guest" };
+        let (name, what): (_, &[&str]) = match program {
+            Program::Grader => ("guest", &["build", "--bin", "guest"]),
+            Program::Cluster => ("cluster", &["build", "--bin", "cluster"]),
+            Program::Tests => ("guests_even", &["test", "--no-run", "--lib", "-p", compile::GUESTS[0]]),
+        };
         let worlds = Vec::from_iter(worlds).join(",");
-        let args = ["build", "-p", "guest", "--bin", name, "--features", &worlds].map(str::to_owned);
+        let args: Vec<String> =
+            what.iter().chain(&["-p", "guest", "--features", &worlds]).map(ToString::to_string).collect();
         let odd = invited.iter().any(|guest| guest.is_optimised).then_some(compile::GUESTS[1]);
         let args = [&args[..], options, &compile::for_packages(odd, &["opt-level=2", "codegen-units=4"])].concat();
         compile::cargo(context, meter, name, &args, &env)
@@ -166,7 +182,7 @@ fn whole(chapters: &[Chapter], worlds: &BTreeSet<String>) -> Vec<String> {
 
 /// The list of guests. Each line begins with the crate that compiles the guest.
 fn lines(guests: &[&Guest], program: Program) -> String {
-    let by_turns = guests.iter().all(|guest| !guest.is_optimised);
+    let by_turns = program != Program::Tests && guests.iter().all(|guest| !guest.is_optimised);
     let line = |(place, guest): (usize, &&Guest)| {
         let is_odd = if by_turns { place % 2 == 1 } else { guest.is_optimised };
         format!("{}\t{}", compile::GUESTS[usize::from(is_odd)], guest.line(program))

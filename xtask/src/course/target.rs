@@ -168,6 +168,11 @@ pub(crate) fn of_token(token: &str) -> Option<&str> {
     token.split_once('@').map(|(target, _)| target)
 }
 
+/// Whether a token spells out its run, as those of a search or a play do, instead of naming a generated one.
+pub(crate) fn is_spelled_out(token: &str) -> bool {
+    token.contains("@=")
+}
+
 /// What to say about a text that [`of_token`] refuses.
 pub(crate) fn no_token(token: &str) -> Failure {
     let token = intake::excerpt(token);

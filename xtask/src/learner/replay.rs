@@ -1,9 +1,9 @@
 //! `cargo xtask replay`: a failing schedule once more, with its whole diagram.
 
-use report::CheckStatus;
+use report::{CheckStatus, ExerciseResult};
 
 use crate::cli::ReplayArgs;
-use crate::grade::{self, Request};
+use crate::grade::{self, Request, Work};
 use crate::meter::Meter;
 use crate::source::Source;
 use crate::target;
@@ -15,7 +15,7 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     let target = target::of_token(token).ok_or_else(|| target::no_token(token))?;
     let selection = target::select(&context.course, &[target.to_owned()])?;
     let source = Source::asked(args.root.as_deref(), args.solutions)?;
-    let stories = stories::folder(context, &source, None);
+    let stories = stories::folder(context, &source, None).filter(|_| !args.as_test);
     let (own_log, replay) = (args.log.is_some(), Some(token.to_owned()));
     // A whole run does not fit a screen anyway.
     let width = Some(context.paint.columns().map_or(report::DRAWING_WIDTH, |_| grade::drawing_width(context)));
@@ -26,6 +26,9 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     let exercise = summary.exercises().next().expect("a check was selected, so there is a result");
     if let Some(reason) = exercise.checks.first().and_then(refused) {
         return Err(Failure::new(format!("`{}` can't be replayed: {reason}", intake::excerpt(token))));
+    }
+    if args.as_test && !exercise.checks.is_empty() {
+        return print_test(context, &request, exercise, &meter);
     }
     let old_token = exercise.notes.iter().find(|note| note.starts_with(report::OLD_TOKEN));
     if let Some(note) = old_token {
@@ -41,6 +44,37 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     };
     stdout::print(&text);
     Ok(Exit::passed(exercise.checks.first().is_some_and(report::CheckResult::holds)))
+}
+
+/// Prints the test, and says where it goes. Only the test is on the standard output, so that it can be appended to a file.
+fn print_test(
+    context: &Context,
+    request: &Request<'_>,
+    result: &ExerciseResult,
+    meter: &Meter,
+) -> Result<Exit, Failure> {
+    if result.notes.iter().any(|note| note.starts_with(report::OLD_TOKEN)) {
+        return Err(Failure::new(
+            "This token is from an earlier version of the course, so its run can't be printed for sure.\n\n\
+             Replay it without --as-test, and use the token that is printed then.",
+        ));
+    }
+    let test = Work::read(context, request).into_test(context, meter)?;
+    meter.clear();
+    let test = test.ok_or_else(|| {
+        Failure::new(
+            "This run can't be printed as a test, because your code hangs in it or ends its process.\n\n\
+             Replay it without --as-test to see where.",
+        )
+    })?;
+    stdout::print(&format!("\n{test}"));
+    let (chapter, _) = context.course.exercise(&result.id).expect("the result is of an exercise of the course");
+    let promise = result.checks.first().map_or("", |check| &check.name);
+    eprintln!(
+        "\nPut this at the end of exercises/{}/src/{}.rs, and run it with\n  cargo test -p {}-exercises --lib {promise}",
+        chapter.dir, result.id, chapter.id
+    );
+    Ok(Exit::Ok)
 }
 
 /// Why the grading program refused the token. That is not a verdict on anybody's code.

@@ -70,6 +70,23 @@ impl<'c> Work<'c> {
         self.grade_and_keep(context, meter).map(|(summary, _)| summary)
     }
 
+    /// Compiles the one exercise whose token is replayed, and returns that run as the source of a test. `None` if the code
+    /// does not compile, or the run does not end.
+    ///
+    /// # Errors
+    /// If the course itself does not compile.
+    pub fn into_test(mut self, context: &Context, meter: &Meter) -> Result<Option<String>, Failure> {
+        let programs = Programs::new(context);
+        build::compile(context, self.request, &mut self.chapters, &programs, meter)?;
+        let job = |entry: &Entry<'_>| {
+            let mut job = run::job(context, self.request, entry)?;
+            job.options.extend(["--as-test".to_owned(), entry.wanted.exercise.types.join(", ")]);
+            Some(job)
+        };
+        let jobs: Vec<_> = self.chapters.iter().flat_map(|(_, entries)| entries).map(job).collect();
+        Ok(run_all(&jobs, meter)?.into_iter().flatten().find_map(|outcome| outcome.test))
+    }
+
     /// As [`Work::grade`]. If one exercise was asked for and passes, its program is kept for a deep check.
     ///
     /// # Errors

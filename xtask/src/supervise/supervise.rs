@@ -76,6 +76,8 @@ pub struct Outcome {
     pub played: Option<Result<Answer, String>>,
     /// What each scenario has found by itself, if the job asked for that.
     pub probes: Vec<Probe>,
+    /// The source of a test that makes the same run, if the job replayed a token and asked for that.
+    pub test: Option<String>,
     /// What is left of [`Job::time`]. If that is zero, checks may be undecided for this reason alone.
     pub time_left: Option<Duration>,
 }

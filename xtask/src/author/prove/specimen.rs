@@ -121,7 +121,7 @@ impl Specimen {
                 let checks = outcome.map_or(&[][..], |outcome| &outcome.checks);
                 let token =
                     checks.iter().find(|check| check.name == mutant.caught_by).and_then(|it| it.replay.as_ref());
-                !token.is_some_and(|token| token.contains("@="))
+                !token.is_some_and(|token| crate::target::is_spelled_out(token))
             }
         }
     }

@@ -280,6 +280,7 @@ impl Run {
             Frame::Drawing => self.allowed += Duration::from_millis(DRAWING_MS),
             Frame::Note(note) => drop(state.outcome.notes.insert(note)),
             Frame::Played(answer) => state.outcome.played = Some(answer.map(|answer| *answer)),
+            Frame::Test(source) => state.outcome.test = Some(source),
             Frame::Probed(probe) => state.outcome.probes.push(probe),
             Frame::Fault(why) => self.fault = Some(why),
             Frame::Finished(result) => {

@@ -23,6 +23,8 @@ export const row = (title, buttons) => buttons.length > 0 && make("div.row", { "
 
 const command = (session, name, token) => make("code.command", `cargo xtask ${name} ${token}${session.status.options}`);
 
+const folded = (name, title, content) => make("details.soft", { "data-key": name }, make("summary", title), content);
+
 const timeOf = ({ run }, event) => ms(run.event(event)?.at_us ?? 0);
 
 export function header({ status }, commands) {
@@ -107,6 +109,7 @@ export function breach(session, scene, commands) {
       make("p", prose(broken.happened)),
       make("dl", [["expected", broken.expected], ["actual", broken.actual]].flatMap(([title, text]) => (text ? [make("dt", title), make("dd", prose(text))] : []))),
       commands.keep && make("div.row", button("keep-breach", "Keep as a test", commands.keep, { key: "k" }), command(session, "replay", broken.token)),
+      commands.keep && folded(`as-test-${name}`, "These moves as Rust code", command(session, "replay", `${broken.token} --as-test`)),
     );
   const { end } = session.answer;
   const isShown = end && (session.hasPanicked ? session.event === session.stops.at(-1) : session.isAtEnd);
@@ -190,7 +193,6 @@ export function moves(session, scene, commands) {
       button("move", [made.words, made.no_effect && make("div.fault", `No effect: ${made.no_effect}`)], () => commands.goToMove(made), { class: "plain" }),
       button("remove", "✕", () => commands.remove(place), { class: "plain", "aria-label": `Remove: ${made.words}`, title: "Remove this move" }),
     );
-  const folded = (name, title, content) => make("details.soft", { "data-key": name }, make("summary", title), content);
   const isEmpty = answer.moves.length === 0;
   return [
     make("h2", "Your moves"),

@@ -238,11 +238,21 @@ pub fn hours_later(draw: &mut Draw) -> Schedule {
     plan(policy, [reads(0, 1, 3)].into_iter().chain(again).collect())
 }
 
-/// The longest series of failed fetches, of whole calls or of one key. Then the store recovers.
-pub fn outage<const WHOLE: bool>(draw: &mut Draw) -> Schedule {
-    let (key, from_ms, to_ms) = (1, 0, 4_400);
-    let fault = if WHOLE { Entry::Down { from_ms, to_ms } } else { Entry::Damaged { key, from_ms, to_ms } };
-    plan(roomy(draw), vec![fault, Entry::Repeat { from_ms, key, count: 42, every_ms: 110 }])
+/// When the longest series of failed fetches ends.
+const RECOVERY_MS: u64 = 4_400;
+
+/// The longest series of fetches that fail for one key. Then the store recovers.
+pub fn long_damage(draw: &mut Draw) -> Schedule {
+    failed_fetches(draw, Entry::Damaged { key: 1, from_ms: 0, to_ms: RECOVERY_MS })
+}
+
+/// The longest series of fetches that fail as a whole. Then the store recovers.
+pub fn long_outage(draw: &mut Draw) -> Schedule {
+    failed_fetches(draw, Entry::Down { from_ms: 0, to_ms: RECOVERY_MS })
+}
+
+fn failed_fetches(draw: &mut Draw, fault: Entry) -> Schedule {
+    plan(roomy(draw), vec![fault, Entry::Repeat { from_ms: 0, key: 1, count: 42, every_ms: 110 }])
 }
 
 /// Answers that arrive or expire late in the longest run, and are read just before or just after they expire.

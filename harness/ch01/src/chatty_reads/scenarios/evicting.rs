@@ -148,14 +148,13 @@ pub fn one_too_many(draw: &mut Draw) -> Schedule {
 /// come first.
 pub fn many_reads(draw: &mut Draw) -> Schedule {
     let policy = Policy { ttl_ms: 60_000, capacity: 2, ..roomy(draw) };
-    let (one, few, other, many, other_ms) = match draw.index {
-        3 => (1, 5, 2, 256, 1_000),
-        12 => (2, 330, 1, 350, 1_000),
-        _ => (1, 330, 2, 350, 0),
+    let (one, few, other, many, other_ms, count) = match draw.index % 4 {
+        0 => (2, 330, 1, 350, 1_000, 300),
+        1 | 2 => (1, 330, 2, 350, 0, 300),
+        _ => (1, 5, 2, 256, 1_000, 1),
     };
     let often = Entry::Repeat { from_ms: 2_000, key: other, count: many, every_ms: 1 };
     let some = Entry::Repeat { from_ms: 150, key: one, count: few, every_ms: 750 / u64::from(few) };
-    let count = if draw.index == 3 { 1 } else { 300 };
     let third = Entry::Repeat { from_ms: 3_000, key: 3, count, every_ms: 1 };
     plan(policy, vec![some, read(other_ms, other), often, third, read(4_000, other)])
 }
@@ -163,7 +162,7 @@ pub fn many_reads(draw: &mut Draw) -> Schedule {
 /// One key is read more often than another, and also more recently. But most of its reads were long ago, which tests
 /// readers that let counts decay. Then a new key is read until it has earned a place in the cache.
 pub fn old_favourite(draw: &mut Draw) -> Schedule {
-    let (one, other) = if draw.index == 8 { (1, 2) } else { (2, 1) };
+    let (one, other) = if draw.index.is_multiple_of(2) { (1, 2) } else { (2, 1) };
     let policy = Policy { ttl_ms: 60_000, capacity: 2, ..roomy(draw) };
     let count = draw.random.random_range(100..=300);
     let often = |from_ms, key| Entry::Repeat { from_ms, key, count, every_ms: 2 };

@@ -24,12 +24,18 @@ pub enum Focus {
     Writes,
 }
 
-/// A mixed schedule. If a second focus is given, every third schedule has that focus.
-pub fn mixed(draw: &mut Draw, focuses: &[Focus]) -> Schedule {
-    let focus = focuses[usize::from(draw.index % 3 == 1) % focuses.len()];
-    let random = &mut draw.random;
-    // One schedule takes minutes for what the others do in a fraction of a second.
-    let scale = if draw.index == 27 { 1_000 } else { 1 };
+/// Mixed schedules. If a second focus is given, every third schedule has that focus.
+pub fn mixed(focuses: &'static [Focus]) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        let focus = focuses[usize::from(draw.index % 3 == 1) % focuses.len()];
+        // One schedule in fifteen takes minutes for what the others do in a fraction of a second.
+        let scale = if draw.index % 15 == 12 { 1_000 } else { 1 };
+        schedule(&mut draw.random, focus, scale)
+    }
+}
+
+/// A mixed schedule whose pauses and delays are `scale` times as long as usual.
+fn schedule(random: &mut Random, focus: Focus, scale: u64) -> Schedule {
     let count = random.random_range(match focus {
         Focus::Batches | Focus::Leavers => 3..=7,
         Focus::Hits => 2..=3,
@@ -117,16 +123,13 @@ fn call_faults(random: &mut Random, key: u32, nth: u32, scale: u64) -> Vec<Entry
     faults
 }
 
-/// An index at which [`mixed`] has a window of at most 100 ms, and delays a call by at most 580 ms.
-const QUICK_INDEX: u64 = 15;
-
-/// At this factor, that window and that delay are at the limits of the contract.
+/// At the usual scale, a window has at most 100 ms, and a call is delayed by at most 580 ms. At this factor, both are
+/// at the limits of the contract.
 const MOST_TIMES: u64 = 1_000;
 
 /// A mixed schedule that is slowed down by any factor.
 pub fn any_lengths(draw: &mut Draw) -> Schedule {
-    draw.index = QUICK_INDEX;
-    let mut plan = mixed(draw, &[Focus::Writes]);
+    let mut plan = schedule(&mut draw.random, Focus::Writes, 1);
     let (times, policy) = (any_length(&mut draw.random, 2, MOST_TIMES), &mut plan.setup.policy);
     for ms in plan.entries.iter_mut().flat_map(times_ms).chain([&mut policy.window_ms, &mut policy.ttl_ms]) {
         *ms = ms.saturating_mul(times);

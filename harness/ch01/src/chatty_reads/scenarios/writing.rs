@@ -9,6 +9,15 @@ use super::super::world::ONE_WAY_MS;
 use super::super::world::plan::{Entry, Op};
 use super::{Schedule, plan, read, reads, roomy};
 
+/// Whether calls to the store can fail.
+#[derive(Clone, Copy, PartialEq)]
+pub enum StoreHealth {
+    /// Every call succeeds, although it may be slow.
+    Reliable,
+    /// Calls may be answered with an error.
+    Failing,
+}
+
 /// Writes, sometimes two that overlap, with reads well before and after them. Another key may be written with its
 /// initial value, which it may still have, and a write of another value may overtake that write.
 pub fn writes(draw: &mut Draw) -> Schedule {
@@ -109,14 +118,26 @@ pub fn races(draw: &mut Draw) -> Schedule {
     plan(policy, (1..=rounds).flat_map(|key| race(draw, u64::from(key - 1) * 2_000, key)).collect())
 }
 
+/// How many other keys are written during a [`long_race`].
+#[derive(Clone, Copy)]
+pub enum OtherKeys {
+    /// From 10 to 40.
+    Dozens,
+    /// So many that a counter of one byte wraps around.
+    Hundreds,
+}
+
 /// A write returns long before the answer to an older fetch arrives. By then the written value has been evicted or has
 /// expired, and many other keys were written. Only then is the key read.
-pub fn long_race(draw: &mut Draw) -> Schedule {
+pub fn long_race(draw: &mut Draw, others: OtherKeys) -> Schedule {
     let ttl_ms = if draw.random.random_bool(0.5) { 20_000 } else { draw.random.random_range(20..=100) };
     let policy = Policy { ttl_ms, capacity: draw.random.random_range(1..=2), ..roomy(draw) };
     let (key, back_ms) = (1, draw.random.random_range(1_000..=1_300));
     let again_ms = if draw.random.random_bool(0.5) { draw.random.random_range(400..=600) } else { back_ms };
-    let count = if draw.index == 14 { 255 } else { draw.random.random_range(10..=40) };
+    let count = match others {
+        OtherKeys::Dozens => draw.random.random_range(10..=40),
+        OtherKeys::Hundreds => 255,
+    };
     let entries = vec![
         read(0, key),
         Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms },
@@ -159,8 +180,10 @@ pub fn failed_writes(draw: &mut Draw) -> Schedule {
 
 /// Keys whose answers have expired and which another client has changed. A slow fetch of each key is overtaken by a
 /// write, often of the expired value, and a newer fetch begins. The callers of either fetch may give up while both are
-/// in flight. Some keys were written with the same value before. If `failing`, the older fetch and the write may fail.
-pub fn two_fetches(draw: &mut Draw, failing: bool) -> Schedule {
+/// in flight. Some keys were written with the same value before. A failing store may fail the older fetch and the
+/// write.
+pub fn two_fetches(draw: &mut Draw, health: StoreHealth) -> Schedule {
+    let failing = health == StoreHealth::Failing;
     let (policy, random, mut entries) = (Policy { ttl_ms: 400, ..roomy(draw) }, &mut draw.random, Vec::new());
     for key in 1..=6 {
         let from_ms = u64::from(key - 1) * 2_000 + 600;
@@ -185,8 +208,9 @@ pub fn two_fetches(draw: &mut Draw, failing: bool) -> Schedule {
 
 /// Keys that are read at random while up to three writes of each are in progress. Any call may be slow, and the caller
 /// of a write may give up. The early readers of the last key all give up, so its writes meet fetches that no caller
-/// waits for. If `failing`, fetches and writes may fail as well.
-pub fn overlapping(draw: &mut Draw, failing: bool) -> Schedule {
+/// waits for. A failing store may fail both fetches and writes.
+pub fn overlapping(draw: &mut Draw, health: StoreHealth) -> Schedule {
+    let failing = health == StoreHealth::Failing;
     let (policy, random, mut entries) = (roomy(draw), &mut draw.random, Vec::new());
     for key in 1..=5 {
         let from_ms = u64::from(key - 1) * random.pick(&[0, 500, 700]);
@@ -250,9 +274,10 @@ pub fn every_write(draw: &mut Draw) -> Schedule {
     plan(Policy { max_batch: 1, ..roomy(draw) }, entries)
 }
 
-/// A slow fetch is overtaken by this many writes of its key, which overlap or follow each other. If `failing`, they are
-/// all applied but fail. The key is read before and after the old answer arrives.
-pub fn many_writes(draw: &mut Draw, count: u32, every_ms: u64, failing: bool) -> Schedule {
+/// A slow fetch is overtaken by this many writes of its key, which overlap or follow each other. A failing store
+/// applies them all, but answers with errors. The key is read before and after the old answer arrives.
+pub fn many_writes(draw: &mut Draw, count: u32, every_ms: u64, health: StoreHealth) -> Schedule {
+    let failing = health == StoreHealth::Failing;
     let (key, back_ms) = (1, u64::from(count) * every_ms + 200);
     let mut entries = vec![read(0, key), Entry::Slow { op: Op::Fetch, key, nth: 1, there_ms: 0, back_ms }];
     for nth in 1..=count {

@@ -6,7 +6,7 @@
 //! - `scenarios`: the schedules.
 //! - `rules`: what is checked.
 //!
-//! The table in this file gives each promise its rule, its evidence and its scenarios.
+//! The table in this file gives each check its rule, its evidence and its scenarios.
 
 pub mod contract;
 mod rules;
@@ -15,7 +15,7 @@ mod world;
 
 use std::sync::Arc;
 
-use harness::exercise::table::{gathered, promise, runs, when};
+use harness::exercise::table::{check, promise, runs, with_released_runs};
 use harness::exercise::{Exercise, Spec};
 use harness::serve::Service;
 
@@ -26,14 +26,20 @@ pub use contract::{
     SEND_TIMEOUT_MS, Status,
 };
 use rules::{calls, health, load, news};
-use scenarios::failures::{self, Loss, endless, interrupted, last_one, restless};
-use scenarios::{attempts, far_apart, leaving, mixed, registry, shares};
+use scenarios::failures::{
+    self, FirstInstance, Limit, Loss, OlderAttempt, endless, failing_crowd, interrupted, last_one, restless,
+};
+use scenarios::leaving::{self, Departure, Others, departures, drains};
+use scenarios::registry::{self, OldNews, old_departures};
+use scenarios::shares::{self, Arrival, GivenUp, arrival, given_up};
+use scenarios::{attempts, far_apart, mixed};
 use world::{Fleet, proxy};
 
 /// The exercise, with `B` as the load balancer.
 pub fn exercise<B: LoadBalancer>() -> Exercise {
     let make: world::Make = |registry, network, policy, random| Arc::new(B::new(registry, network, policy, random));
-    Exercise::from_table("ch01", "moving_targets", Fleet { make }, table())
+    let table = with_released_runs(table(), include_str!("released_runs.txt"));
+    Exercise::from_table("ch01", "moving_targets", Fleet { make }, table)
 }
 
 /// The exercise, with the load balancer in a process of its own.
@@ -46,139 +52,199 @@ pub fn serve<B: LoadBalancer>() -> Box<dyn Service> {
     proxy::serve::<B>()
 }
 
-// The checks that runs of other promises count for. Each belongs to the stage that deals with the faults of those runs.
-const FAILURE: &str = "a_failed_attempt_breaks_no_earlier_promise";
-const EJECTION: &str = "an_ejection_breaks_no_earlier_promise";
-const PROBE: &str = "a_probe_breaks_no_earlier_promise";
-const EXTREMES: &str = "every_promise_holds_in_mixed_and_extreme_runs";
+// The promises that are named in more than one place.
+const AT_ONCE: &str = "a_call_goes_out_at_once";
+const SECOND_ATTEMPT: &str = "a_failed_call_is_tried_once_more_elsewhere";
+const DEPARTED: &str = "a_departed_instance_gets_no_calls";
+const DRAINING: &str = "a_draining_instance_gets_no_new_calls";
+const FINISHES: &str = "a_draining_instance_finishes_what_it_has";
+const NEW_SHARE: &str = "a_new_instance_gets_its_share_soon";
+const EQUAL_LOAD: &str = "equal_instances_get_equal_load";
+const SLOW_GETS_LESS: &str = "a_slow_instance_gets_less";
+const NO_TRACE: &str = "calls_given_up_leave_no_trace";
+const EJECTION: &str = "a_failing_instance_is_ejected";
+const NO_EARLY_EJECTION: &str = "a_few_failures_eject_nobody";
+const PROBING: &str = "an_ejected_instance_is_probed";
+const ONE_PROBE: &str = "probes_go_one_at_a_time";
+const FAILED_PROBE: &str = "a_failed_probe_ejects_again";
+const LAST_RESORT: &str = "with_everybody_ejected_calls_still_go_out";
+const STAYS_DEPARTED: &str = "old_news_does_not_bring_back_the_dead";
+const LAST_KNOWN_SET: &str = "the_last_known_set_serves_while_the_registry_is_down";
+const FOLLOWS_AGAIN: &str = "news_is_followed_again_once_the_registry_is_back";
+const NOT_HAMMERED: &str = "a_registry_that_is_down_is_not_hammered";
 
-/// Every promise of the contract.
+/// Every check, with its rule, the evidence that it needs, and its scenarios.
 #[rustfmt::skip]
 fn table() -> Vec<Spec<Fleet>> {
     let promise = promise::<Fleet>;
     vec![
-        promise("a_call_goes_out_at_once", calls::at_once, &[calls::TOGETHER]).numbered(16)
+        promise(AT_ONCE, calls::at_once, &[calls::TOGETHER])
             .scripted("two_calls", runs(1), attempts::two_calls)
             .random("depart_in_turn", runs(2), |draw| leaving::in_turn(draw, Departed))
-            .random("crowds", 0..4, far_apart(attempts::crowds))
-            .scripted("crowd_at_one_instance", [4], far_apart(attempts::crowds)).under(EXTREMES)
-            .random("mixed", 5.., mixed::safety).under(EXTREMES),
-        promise(
-            "a_failed_call_is_tried_once_more_elsewhere",
-            calls::tried_once_more,
-            &[calls::TRIED_TWICE, calls::NOWHERE_ELSE],
-        ).numbered(23)
-            .scripted("ejected_one_by_one", runs(2), attempts::ejected_one_by_one).under(EJECTION)
-            .random("single_failures", [0, 2, 5, 8], far_apart(attempts::single_failures))
-            .scripted("late_second_answer", [3], far_apart(attempts::late_second_answer))
-            .scripted("two_kinds_of_failure", [9], far_apart(attempts::two_kinds_of_failure))
-            .scripted("probed_one_by_one", [1, 4, 7], far_apart(attempts::probed_one_by_one)).under(PROBE)
-            .scripted("restless", [21], |draw| restless(draw, true)).under(PROBE)
-            .scripted("last_one_is_ejected", [22], |draw| last_one(draw, Loss::Ejected)).under(PROBE)
-            .scripted("failing_crowd", [6], far_apart(|draw| failures::failing_crowd(draw, MOST_INSTANCES - 1)))
-                .under(EXTREMES)
-            .random("mixed", 10.., mixed::safety).under(EXTREMES),
-        promise("a_departed_instance_gets_no_calls", news::departed, &[news::GONE]).numbered(16)
-            .random("depart_in_turn", runs(3), |draw| leaving::in_turn(draw, Departed))
-            .random("between_attempts", runs(2), |draw| leaving::between_attempts(draw, Departed)).under(FAILURE)
-            .scripted("during_an_ejection", runs(1), |draw| leaving::during_an_ejection(draw, Departed))
-                .under(EJECTION)
-            .random("highest_version", [3, 7], far_apart(leaving::departures)).under(EXTREMES)
-            .random("much_news", [8], far_apart(leaving::departures)).under(EXTREMES)
-            .random("departures", 0..10, far_apart(leaving::departures)).under(EJECTION)
-            .scripted("nobody_left", [10], failures::nobody_left).under(EXTREMES)
-            .random("mixed", 11.., mixed::safety).under(EXTREMES),
-        promise("a_draining_instance_gets_no_new_calls", news::draining, &[news::DRAINING]).numbered(11)
+            .random("crowds", runs(4), far_apart(attempts::crowds)),
+
+        promise(SECOND_ATTEMPT, calls::tried_once_more, &[calls::TRIED_TWICE, calls::NOWHERE_ELSE])
+            .random("single_failures", runs(4), far_apart(attempts::single_failures))
+            .scripted("late_second_answer", runs(1), far_apart(attempts::late_second_answer))
+            .scripted("two_kinds_of_failure", runs(1), far_apart(attempts::two_kinds_of_failure)),
+
+        promise(DEPARTED, news::departed, &[news::GONE])
+            .random("depart_in_turn", runs(3), |draw| leaving::in_turn(draw, Departed)),
+
+        promise(DRAINING, news::draining, &[news::DRAINING])
             .random("drain_in_turn", runs(3), |draw| leaving::in_turn(draw, Draining))
-            .random("between_attempts", runs(2), |draw| leaving::between_attempts(draw, Draining)).under(FAILURE)
-            .scripted("during_an_ejection", runs(1), |draw| leaving::during_an_ejection(draw, Draining))
-                .under(EJECTION)
-            .random("drains", 0..4, far_apart(leaving::drains))
-            .random("all_others_fail", [4], far_apart(leaving::drains)).under(EJECTION)
-            .random("mixed", 5.., mixed::safety).under(EXTREMES),
-        promise("a_draining_instance_finishes_what_it_has", news::finishes, &[news::FINISHES]).numbered(5)
+            .random("drains", runs(4), far_apart(|draw| drains(draw, Others::Answer))),
+
+        promise(FINISHES, news::finishes, &[news::FINISHES])
             .random("drain_in_turn", runs(2), |draw| leaving::in_turn(draw, Draining))
-            .random("drains", 0..2, far_apart(leaving::drains))
-            .random("mixed", 2.., mixed::safety).under(EXTREMES),
-        promise("a_new_instance_gets_its_share_soon", load::new_share, &[load::NEW]).numbered(4)
+            .random("drains", runs(2), far_apart(|draw| drains(draw, Others::Answer))),
+
+        promise(NEW_SHARE, load::new_share, &[load::NEW])
             .random("joins_under_load", runs(1), shares::joins_under_load)
-            .random("joins_or_returns", when(|i| i % 2 == 1), shares::arrivals)
-            .random("soon_back", when(|i| i % 4 == 2), shares::arrivals).under(EJECTION)
-            .scripted("joins_before_a_burst", 0.., shares::arrivals).under(EXTREMES),
-        promise("equal_instances_get_equal_load", load::equal, &[load::EQUAL]).numbered(7)
-            .random("even", [0, 2, 3], far_apart(shares::even))
-            .scripted("restless", [6], |draw| restless(draw, false))
-            .scripted("all_replaced", [1], far_apart(shares::even)).under(EXTREMES)
-            .random("mixed", 4.., mixed::shares).under(EXTREMES),
-        promise("a_slow_instance_gets_less", load::slow, &[load::SLOW]).numbered(5)
-            .random("slow", 0..3, shares::slow)
-            .scripted("each_is_slow", runs(3), shares::each_is_slow)
-            .random("slow_later", 3.., mixed::slow_later).under(EXTREMES),
-        promise("calls_given_up_leave_no_trace", load::no_trace, &[load::GIVEN_UP]).numbered(4)
-            .random("slow_answers", when(|i| i % 4 == 2), shares::given_up)
-            .random("second_attempts", when(|i| i % 4 == 0), shares::given_up).under(FAILURE)
-            .random("probes", when(|i| i % 4 == 1), shares::given_up).under(PROBE)
-            .scripted("probes_after_a_burst", 0.., shares::given_up).under(EXTREMES),
-        promise("a_failing_instance_is_ejected", health::ejected, &[health::EJECTED]).numbered(19)
-            .random("failing", 0..7, far_apart(failures::failing))
-            .scripted("failing_crowd", [7], |draw| failures::failing_crowd(draw, 1)).under(EXTREMES)
-            .scripted("most_failures", [8], |draw| endless(draw, false)).under(EXTREMES)
-            .scripted("nobody_left", [9], failures::nobody_left).under(EXTREMES)
-            .scripted("interrupted", [18], |draw| interrupted(draw, false)).under(EXTREMES)
-            .random("mixed", 10.., mixed::safety).under(EXTREMES),
-        promise("a_few_failures_eject_nobody", health::forgiven, &[health::FORGIVEN]).numbered(12)
-            .random("few_failures", [0, 4], far_apart(failures::few_failures))
-            .random("after_a_probe", [1, 5], far_apart(failures::few_failures)).under(PROBE)
-            .scripted("after_a_second_attempt", [11], |draw| last_one(draw, Loss::Retried { recovered: true }))
-                .under(PROBE)
-            .scripted("interrupted", [2, 3, 6, 7], far_apart(|draw| interrupted(draw, true))).under(EXTREMES)
-            .scripted("most_failures", [8], |draw| endless(draw, false)).under(EXTREMES)
-            .random("mixed", 9.., mixed::progress).under(EXTREMES),
-        promise("an_ejected_instance_is_probed", health::probed, &[health::PROBED]).numbered(12)
-            .random("failing", 0..3, far_apart(failures::failing))
-            .scripted("restless", [10], |draw| restless(draw, true))
-            .scripted("probe_given_up", [11], |draw| last_one(draw, Loss::TimesOut))
-            .scripted("most_ejections", [3], |draw| endless(draw, true)).under(EXTREMES)
-            .scripted("probed_together", [8], failures::probed_together).under(EXTREMES)
-            .random("mixed", 4.., mixed::progress).under(EXTREMES)
-            .extreme("any_lengths", 4, |draw, _| failures::any_lengths(draw)).under(EXTREMES),
-        promise("probes_go_one_at_a_time", health::one_at_a_time, &[health::PROBED]).numbered(14)
-            .random("mending", 0..6, far_apart(failures::mending))
-            .scripted("restless", [13], |draw| restless(draw, true))
-            .random("mixed", 6.., mixed::safety).under(EXTREMES),
-        promise("a_failed_probe_ejects_again", health::ejected_again, &[health::EJECTED_AGAIN]).numbered(12)
-            .random("failing", 0..3, far_apart(failures::failing))
-            .scripted("second_attempt", [11], |draw| last_one(draw, Loss::Retried { recovered: false }))
-            .scripted("most_ejections", [3], |draw| endless(draw, true)).under(EXTREMES)
-            .random("mixed", 4.., mixed::safety).under(EXTREMES),
-        promise("a_recovered_instance_gets_its_share_again", load::recovered, &[load::RECOVERED]).numbered(4)
-            .random("recovering", 0.., failures::recovering),
-        promise("with_everybody_ejected_calls_still_go_out", health::still_tries, &[health::EVERYBODY, health::BACK])
-            .numbered(10)
-            .scripted("last_one_drains", [8], |draw| last_one(draw, Loss::Leaves(Draining)))
-            .scripted("last_one_departs", [9], |draw| last_one(draw, Loss::Leaves(Departed)))
-            .random("everybody_fails", when(|i| i % 4 < 2), failures::everybody)
-            .random("everybody_is_probed", 0.., failures::everybody).under(PROBE),
-        promise("old_news_does_not_bring_back_the_dead", news::dead, &[news::DEAD]).numbered(11)
+            .random("joins_or_returns", runs(2), shares::joins_or_returns),
+
+        promise(EQUAL_LOAD, load::equal, &[load::EQUAL])
+            .random("even", runs(3), far_apart(shares::even))
+            .scripted("restless", runs(1), |draw| restless(draw, FirstInstance::Answers)),
+
+        promise(SLOW_GETS_LESS, load::slow, &[load::SLOW])
+            .random("slow", runs(3), shares::slow)
+            .scripted("each_is_slow", runs(3), shares::each_is_slow),
+
+        promise(NO_TRACE, load::no_trace, &[load::GIVEN_UP])
+            .random("slow_answers", runs(1), |draw| given_up(draw, GivenUp::SlowAnswers)),
+
+        promise(EJECTION, health::ejected, &[health::EJECTED])
+            .random("failing", runs(7), far_apart(failures::failing)),
+
+        promise(NO_EARLY_EJECTION, health::forgiven, &[health::FORGIVEN])
+            .random("few_failures", runs(2), far_apart(failures::few_failures)),
+
+        promise(PROBING, health::probed, &[health::PROBED])
+            .random("failing", runs(3), far_apart(failures::failing))
+            .scripted("restless", runs(1), |draw| restless(draw, FirstInstance::Hangs))
+            .scripted("probe_given_up", runs(1), |draw| last_one(draw, Loss::TimesOut)),
+
+        promise(ONE_PROBE, health::one_at_a_time, &[health::PROBED])
+            .random("mending", runs(6), far_apart(failures::mending))
+            .scripted("restless", runs(1), |draw| restless(draw, FirstInstance::Hangs)),
+
+        promise(FAILED_PROBE, health::ejected_again, &[health::EJECTED_AGAIN])
+            .random("failing", runs(3), far_apart(failures::failing))
+            .scripted("second_attempt", runs(1), |draw| last_one(draw, Loss::Retried { recovered: false })),
+
+        promise("a_recovered_instance_gets_its_share_again", load::recovered, &[load::RECOVERED])
+            .random("recovering", runs(4), failures::recovering),
+
+        promise(LAST_RESORT, health::still_tries, &[health::EVERYBODY, health::BACK])
+            .scripted("last_one_drains", runs(1), |draw| last_one(draw, Loss::Leaves(Draining)))
+            .scripted("last_one_departs", runs(1), |draw| last_one(draw, Loss::Leaves(Departed)))
+            .random("everybody_fails", runs(4), failures::everybody_fails),
+
+        promise(STAYS_DEPARTED, news::dead, &[news::DEAD])
             .scripted("overtaken", runs(2), registry::overtaken)
-            .scripted("busy_departures", when(|i| i % 11 == 10), registry::busy_departures).under(FAILURE)
-            .random("old_departures", when(|i| i % 2 == 0), registry::old_departures)
-            .random("after_many_others", when(|i| i % 4 == 1), registry::old_departures).under(EXTREMES)
-            .random("long_ago", 0.., registry::old_departures).under(EXTREMES),
-        promise("old_news_does_not_remove_the_living", news::living, &[news::LIVING]).numbered(4)
-            .random("old_returns", 0.., registry::old_returns),
-        promise("the_last_known_set_serves_while_the_registry_is_down", news::last_known, &[news::BLIND]).numbered(3)
-            .random("registry_down", when(|i| i % 3 < 2), registry::registry_down)
-            .random("registry_long_down", 0.., registry::registry_long_down).under(EXTREMES),
-        promise("news_is_followed_again_once_the_registry_is_back", news::followed_again, &[news::BACK]).numbered(3)
-            .random("registry_down", when(|i| i % 3 < 2), registry::registry_down)
-            .random("registry_long_down", 0.., registry::registry_long_down).under(EXTREMES),
-        promise("a_registry_that_is_down_is_not_hammered", news::not_hammered, &[news::ASKED]).numbered(11)
-            .random("registry_down", [0], far_apart(registry::registry_down))
-            .random("mixed", 1.., mixed::safety).under(EXTREMES),
-        gathered(FAILURE, &[calls::TRIED_TWICE]),
-        gathered(EJECTION, &[health::EJECTED]),
-        gathered(PROBE, &[health::PROBED]),
-        gathered(EXTREMES, &[calls::TRIED_TWICE, health::EJECTED, health::PROBED]),
+            .random("old_departures", runs(5), |draw| old_departures(draw, OldNews::Soon)),
+
+        promise("old_news_does_not_remove_the_living", news::living, &[news::LIVING])
+            .random("old_returns", runs(4), registry::old_returns),
+
+        promise(LAST_KNOWN_SET, news::last_known, &[news::BLIND])
+            .random("registry_down", runs(2), registry::registry_down),
+
+        promise(FOLLOWS_AGAIN, news::followed_again, &[news::BACK])
+            .random("registry_down", runs(2), registry::registry_down),
+
+        promise(NOT_HAMMERED, news::not_hammered, &[news::ASKED])
+            .random("registry_down", runs(1), far_apart(registry::registry_down)),
+
+        check("a_failed_attempt_breaks_no_earlier_promise", &[calls::TRIED_TWICE])
+            .testing(DEPARTED)
+                .random("between_attempts", runs(2), |draw| leaving::between_attempts(draw, Departed))
+            .testing(DRAINING)
+                .random("between_attempts", runs(2), |draw| leaving::between_attempts(draw, Draining))
+            .testing(NO_TRACE)
+                .random("second_attempts", runs(1), |draw| given_up(draw, GivenUp::SecondAttempts))
+            .testing(STAYS_DEPARTED)
+                .scripted("busy_departures", runs(1), registry::busy_departures),
+
+        check("an_ejection_breaks_no_earlier_promise", &[health::EJECTED])
+            .testing(SECOND_ATTEMPT)
+                .scripted("ejected_one_by_one", runs(2), attempts::ejected_one_by_one)
+            .testing(DEPARTED)
+                .scripted("during_an_ejection", runs(1), |draw| leaving::during_an_ejection(draw, Departed))
+                .random("departures", runs(7), far_apart(|draw| departures(draw, Departure::Plain)))
+            .testing(DRAINING)
+                .scripted("during_an_ejection", runs(1), |draw| leaving::during_an_ejection(draw, Draining))
+                .random("all_others_fail", runs(1), far_apart(|draw| drains(draw, Others::Refuse)))
+            .testing(NEW_SHARE)
+                .random("soon_back", runs(1), |draw| arrival(draw, Arrival::SoonBack)),
+
+        check("a_probe_breaks_no_earlier_promise", &[health::PROBED])
+            .testing(SECOND_ATTEMPT)
+                .scripted("probed_one_by_one", runs(3), far_apart(attempts::probed_one_by_one))
+                .scripted("restless", runs(1), |draw| restless(draw, FirstInstance::Hangs))
+                .scripted("last_one_is_ejected", runs(1), |draw| last_one(draw, Loss::Ejected))
+            .testing(NO_TRACE)
+                .random("probes", runs(1), |draw| given_up(draw, GivenUp::Probes))
+            .testing(NO_EARLY_EJECTION)
+                .random("after_a_probe", runs(2), far_apart(failures::few_failures_after_a_probe))
+                .scripted("after_a_second_attempt", runs(1), |draw| last_one(draw, Loss::Retried { recovered: true }))
+            .testing(LAST_RESORT)
+                .random("everybody_is_probed", runs(4), failures::everybody_is_probed),
+
+        check("every_promise_holds_in_mixed_and_extreme_runs", &[calls::TRIED_TWICE, health::EJECTED, health::PROBED])
+            .testing(AT_ONCE)
+                .scripted("crowd_at_one_instance", runs(1), far_apart(attempts::crowd_at_one_instance))
+                .random("mixed", runs(11), mixed::safety)
+            .testing(SECOND_ATTEMPT)
+                .scripted("failing_crowd", runs(1), far_apart(|draw| failing_crowd(draw, MOST_INSTANCES - 1)))
+                .random("mixed", runs(11), mixed::safety)
+            .testing(DEPARTED)
+                .random("highest_version", runs(2), far_apart(|draw| departures(draw, Departure::HighestVersion)))
+                .random("much_news", runs(1), far_apart(|draw| departures(draw, Departure::AfterMuchNews)))
+                .scripted("nobody_left", runs(1), failures::nobody_left)
+                .random("mixed", runs(5), mixed::safety)
+            .testing(DRAINING)
+                .random("mixed", runs(6), mixed::safety)
+            .testing(FINISHES)
+                .random("mixed", runs(3), mixed::safety)
+            .testing(NEW_SHARE)
+                .scripted("joins_before_a_burst", runs(1), |draw| arrival(draw, Arrival::BeforeABurst))
+            .testing(EQUAL_LOAD)
+                .scripted("all_replaced", runs(1), far_apart(shares::all_replaced))
+                .random("mixed", runs(2), mixed::shares)
+            .testing(SLOW_GETS_LESS)
+                .random("slow_later", runs(2), mixed::slow_later)
+            .testing(NO_TRACE)
+                .scripted("probes_after_a_burst", runs(1), |draw| given_up(draw, GivenUp::ProbesAfterABurst))
+            .testing(EJECTION)
+                .scripted("failing_crowd", runs(1), |draw| failing_crowd(draw, 1))
+                .scripted("most_failures", runs(1), |draw| endless(draw, Limit::Failures))
+                .scripted("nobody_left", runs(1), failures::nobody_left)
+                .scripted("interrupted", runs(1), |draw| interrupted(draw, OlderAttempt::GivenUp))
+                .random("mixed", runs(8), mixed::safety)
+            .testing(NO_EARLY_EJECTION)
+                .scripted("interrupted", runs(4), far_apart(|draw| interrupted(draw, OlderAttempt::Answered)))
+                .scripted("most_failures", runs(1), |draw| endless(draw, Limit::Failures))
+                .random("mixed", runs(2), mixed::progress)
+            .testing(PROBING)
+                .scripted("most_ejections", runs(1), |draw| endless(draw, Limit::Ejections))
+                .scripted("probed_together", runs(1), failures::probed_together)
+                .random("mixed", runs(5), mixed::progress)
+                .extreme("any_lengths", 4, |draw, _| failures::any_lengths(draw))
+            .testing(ONE_PROBE)
+                .random("mixed", runs(7), mixed::safety)
+            .testing(FAILED_PROBE)
+                .scripted("most_ejections", runs(1), |draw| endless(draw, Limit::Ejections))
+                .random("mixed", runs(7), mixed::safety)
+            .testing(STAYS_DEPARTED)
+                .random("after_many_others", runs(3), |draw| old_departures(draw, OldNews::AfterManyOthers))
+                .random("long_ago", runs(2), |draw| old_departures(draw, OldNews::MinutesLater))
+            .testing(LAST_KNOWN_SET)
+                .random("registry_long_down", runs(1), registry::registry_long_down)
+            .testing(FOLLOWS_AGAIN)
+                .random("registry_long_down", runs(1), registry::registry_long_down)
+            .testing(NOT_HAMMERED)
+                .random("mixed", runs(10), mixed::safety),
     ]
 }

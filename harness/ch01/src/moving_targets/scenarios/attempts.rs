@@ -9,9 +9,17 @@ pub fn two_calls(draw: &mut Draw) -> Schedule {
 
 /// Many calls at once, and calls while one instance is slow.
 pub fn crowds(draw: &mut Draw) -> Schedule {
-    // Sometimes one instance has more calls than a byte can count.
-    let (instances, together) =
-        if draw.index % 5 == 4 { (1, 300) } else { (some_instances(draw), draw.random.random_range(5..=20)) };
+    let instances = some_instances(draw);
+    let together = draw.random.random_range(5..=20);
+    crowd(draw, instances, together)
+}
+
+/// One instance has more calls than a byte can count.
+pub fn crowd_at_one_instance(draw: &mut Draw) -> Schedule {
+    crowd(draw, 1, 300)
+}
+
+fn crowd(draw: &mut Draw, instances: u32, together: u64) -> Schedule {
     let mut entries = vec![calls(START_MS, together, 0), calls(150, 30, 3)];
     let (instance, answers_after_ms) = (any_of(draw, instances), draw.random.random_range(100..SEND_TIMEOUT_MS));
     entries.push(Entry::Slow { instance, from_ms: 0, to_ms: FOR_EVER_MS, answers_after_ms });

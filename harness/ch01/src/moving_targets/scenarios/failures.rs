@@ -5,9 +5,18 @@ use sim::Pick;
 
 use super::*;
 
-/// One of two instances always fails: until the highest `eject_after` is reached, or through nearly 100 ejections. On
-/// the way to the highest `eject_after`, some timeouts come between the refusals.
-pub fn endless(draw: &mut Draw, many_ejections: bool) -> Schedule {
+/// A limit of the contract that a failing instance reaches.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Limit {
+    /// The highest `eject_after`. On the way to it, some timeouts come between the refusals.
+    Failures,
+    /// Nearly the most ejections.
+    Ejections,
+}
+
+/// One of two instances always fails, until it has reached this limit.
+pub fn endless(draw: &mut Draw, limit: Limit) -> Schedule {
+    let many_ejections = limit == Limit::Ejections;
     let mut setup = setup(draw, 2);
     let (eject_after, eject_ms, every_ms) =
         if many_ejections { (2, 301, 310) } else { (MOST_FAILURES, LONGEST_EJECTION_MS, 30) };
@@ -85,10 +94,18 @@ pub fn nobody_left(draw: &mut Draw) -> Schedule {
     Plan { setup, entries }
 }
 
+/// How the attempt ends that was in flight during the first failures.
+#[derive(Clone, Copy, PartialEq)]
+pub enum OlderAttempt {
+    /// It is answered, perhaps at the last moment. So the earlier and the later failures are not in a row.
+    Answered,
+    /// Its caller gives up. So the failures add up.
+    GivenUp,
+}
+
 /// Too few failures to eject the only instance, while an older attempt is in flight. Then come old news, an instance
 /// that joins and leaves, a registry outage and a long pause. Finally a second instance joins and the failures go on.
-/// They add up unless that attempt is `answered`, which may happen at the last moment.
-pub fn interrupted(draw: &mut Draw, answered: bool) -> Schedule {
+pub fn interrupted(draw: &mut Draw, older: OlderAttempt) -> Schedule {
     let answers_after_ms = if draw.index.is_multiple_of(2) { 100 } else { SEND_TIMEOUT_MS - 1 };
     let mut setup = Setup { answers_after_ms, ..setup(draw, 1) };
     setup.policy.eject_ms = LONGEST_EJECTION_MS;
@@ -98,7 +115,7 @@ pub fn interrupted(draw: &mut Draw, answered: bool) -> Schedule {
             from_ms: START_MS,
             count: 1 + too_few,
             every_ms: 15,
-            give_up_after_ms: (!answered).then_some(80),
+            give_up_after_ms: (older == OlderAttempt::GivenUp).then_some(80),
         },
         Entry::FailsAttempts { instance, first: 2, last: 1 + 2 * too_few },
         Entry::RegistryDown { from_ms: 1_000, to_ms: 2_000 },
@@ -112,9 +129,19 @@ pub fn interrupted(draw: &mut Draw, answered: bool) -> Schedule {
     Plan { setup, entries }
 }
 
+/// What the first of two instances does during the waves of [`restless`].
+#[derive(Clone, Copy, PartialEq)]
+pub enum FirstInstance {
+    /// It answers like the other one.
+    Answers,
+    /// Every attempt there times out.
+    Hangs,
+}
+
 /// Waves of calls to two instances. News comes in the middle of each wave, in every combination: about either instance,
-/// which stays or is back early or late, while callers wait or give up. The first instance may hang during all waves.
-pub fn restless(draw: &mut Draw, hangs: bool) -> Schedule {
+/// which stays or is back early or late, while callers wait or give up.
+pub fn restless(draw: &mut Draw, first: FirstInstance) -> Schedule {
+    let hangs = first == FirstInstance::Hangs;
     let mut setup = Setup { answers_after_ms: 100, ..setup(draw, 2) };
     setup.policy = Policy { eject_after: 2, eject_ms: 301, ..setup.policy };
     let hang = Entry::Fails { instance: InstanceId(1), from_ms: 0, to_ms: 16_000, how: NetworkError::TimedOut };
@@ -192,8 +219,28 @@ pub fn probed_together(draw: &mut Draw) -> Schedule {
     Plan { setup, entries }
 }
 
-/// Too few failures in a row to eject, once or repeatedly. Sometimes they come after an ejection.
+/// How series of failures come that are each too short to eject.
+#[derive(Clone, Copy, PartialEq)]
+enum Series {
+    /// Calls overlap, and the next failures come so late that the overlapping attempts have ended.
+    FarApart,
+    /// Calls come one at a time, and a single answer comes between two series.
+    OneAnswerApart,
+    /// Far apart, and the first of them follows an ejection and its probe.
+    AfterAProbe,
+}
+
+/// Too few failures in a row to eject, repeatedly. In every second schedule, calls come one at a time.
 pub fn few_failures(draw: &mut Draw) -> Schedule {
+    short_series(draw, if draw.index.is_multiple_of(2) { Series::FarApart } else { Series::OneAnswerApart })
+}
+
+/// An instance is ejected and probed. Then it has too few failures in a row to be ejected again.
+pub fn few_failures_after_a_probe(draw: &mut Draw) -> Schedule {
+    short_series(draw, Series::AfterAProbe)
+}
+
+fn short_series(draw: &mut Draw, series: Series) -> Schedule {
     let instances = some_instances(draw);
     let mut setup = setup(draw, instances);
     // A short ejection would look the same as no ejection.
@@ -203,16 +250,14 @@ pub fn few_failures(draw: &mut Draw) -> Schedule {
     let in_a_row = eject_after - 1;
     let mut entries = vec![calls(START_MS, 240, 10)];
     let mut first = draw.random.random_range(1..=4);
-    if draw.index % 4 == 1 {
+    if series == Series::AfterAProbe {
         entries.push(Entry::FailsAttempts { instance, first: 1, last: eject_after });
         let probed_ms = START_MS + 1_000 + setup.policy.eject_ms;
         entries.push(calls(probed_ms, 240, 10));
         // Right after the probe, before another answer can reset the balancer's count.
         first = eject_after + 2;
     }
-    // One call at a time, so that a single answer comes between failures. Or the next failures come so late that the
-    // overlapping attempts have ended.
-    let one_by_one = draw.index % 8 == 4;
+    let one_by_one = series == Series::OneAnswerApart;
     if one_by_one {
         entries = vec![calls(START_MS, 240, 60)];
     }
@@ -268,8 +313,23 @@ pub fn recovering(draw: &mut Draw) -> Schedule {
     Plan { setup, entries }
 }
 
-/// All instances fail, and later all answer again. Calls may come meanwhile, or only afterwards.
-pub fn everybody(draw: &mut Draw) -> Schedule {
+/// All instances fail, and later all answer again. Calls keep coming.
+pub fn everybody_fails(draw: &mut Draw) -> Schedule {
+    total_outage(draw).0
+}
+
+/// All instances fail, and later all answer again. Then no calls come until all ejections are over, and then more calls
+/// come at once than there can be probes.
+pub fn everybody_is_probed(draw: &mut Draw) -> Schedule {
+    let (Plan { setup, mut entries }, to_ms) = total_outage(draw);
+    entries[0] = calls(START_MS, (to_ms - START_MS) / 20, 20);
+    let over_ms = to_ms + 2 * SEND_TIMEOUT_MS + setup.policy.eject_ms;
+    entries.push(calls(over_ms, 2 * u64::from(setup.instances), 1));
+    Plan { setup, entries }
+}
+
+/// A schedule in which all instances fail, and the time at which they answer again. Its first entry has the calls.
+fn total_outage(draw: &mut Draw) -> (Schedule, u64) {
     let instances = draw.random.random_range(1..=4);
     let setup = setup(draw, instances);
     let from_ms = START_MS + draw.random.random_range(0..=100);
@@ -283,13 +343,7 @@ pub fn everybody(draw: &mut Draw) -> Schedule {
         entries.push(news(START_MS - 20, InstanceId(1), 2, Status::Departed));
     }
     entries.extend((1 + u32::from(gone)..=instances).map(fails));
-    if draw.index % 4 >= 2 {
-        // No calls come until all ejections are over. Then more calls come at once than there can be probes.
-        entries[0] = calls(START_MS, (to_ms - START_MS) / 20, 20);
-        let over_ms = to_ms + 2 * SEND_TIMEOUT_MS + setup.policy.eject_ms;
-        entries.push(calls(over_ms, 2 * u64::from(instances), 1));
-    }
-    Plan { setup, entries }
+    (Plan { setup, entries }, to_ms)
 }
 
 /// An instance fails and the registry is down. These faults, an ejection and a wait for the registry have any lengths.

@@ -38,10 +38,18 @@ pub fn during_an_ejection(draw: &mut Draw, status: Status) -> Schedule {
     Plan { setup, entries }
 }
 
-/// Sometimes all instances that stay refuse every call from `from_ms` on. Even then, the leaving instances must not be
-/// used.
-fn all_others_fail(draw: &Draw, instances: u32, leaving: u32, from_ms: u64) -> impl Iterator<Item = Entry> {
-    let well = if draw.index % 5 == 4 { leaving } else { instances };
+/// What the instances that stay do, once the others have left.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Others {
+    /// They go on answering.
+    Answer,
+    /// They all refuse every call. Even then, the leaving instances must not be used.
+    Refuse,
+}
+
+/// The faults of the instances that stay, from `from_ms` on.
+fn faults_of_others(others: Others, instances: u32, leaving: u32, from_ms: u64) -> impl Iterator<Item = Entry> {
+    let well = if others == Others::Refuse { leaving } else { instances };
     let how = NetworkError::Refused;
     (well + 1..=instances).map(move |other| Entry::Fails {
         instance: InstanceId(other),
@@ -51,22 +59,33 @@ fn all_others_fail(draw: &Draw, instances: u32, leaving: u32, from_ms: u64) -> i
     })
 }
 
+/// How the news of a departure comes.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Departure {
+    /// With the next version.
+    Plain,
+    /// With the highest possible version.
+    HighestVersion,
+    /// After more changes of another instance than a byte can count.
+    AfterMuchNews,
+}
+
 /// Instances depart under load, while attempts at others fail. Another instance has a higher version than they have.
-pub fn departures(draw: &mut Draw) -> Schedule {
+pub fn departures(draw: &mut Draw, departure: Departure) -> Schedule {
     let instances = some_instances(draw);
     let leaving = draw.random.random_range(1..=2);
     let mut entries = vec![calls(START_MS, 80, 5)];
-    entries.extend(all_others_fail(draw, instances, leaving, 360));
+    let others = if draw.index % 5 == 4 { Others::Refuse } else { Others::Answer };
+    entries.extend(faults_of_others(others, instances, leaving, 360));
     for instance in (1..=leaving).map(InstanceId) {
         let at_ms = draw.random.random_range(150..=350);
         // Sometimes the departure comes after a lot of old news.
         let old = if draw.random.random_bool(0.3) { 30 } else { 0 };
         entries.extend((0..old).map(|_| news(at_ms, InstanceId(3), 1, Status::Up)));
-        if (draw.index, instance.0) == (8, 1) {
-            // Or it comes after more changes than a byte can count.
+        if departure == Departure::AfterMuchNews && instance.0 == 1 {
             entries.extend((10..270).map(|version| news(at_ms, InstanceId(3), version, Status::Up)));
         }
-        let version = if draw.index % 4 == 3 { u64::MAX } else { 2 };
+        let version = if departure == Departure::HighestVersion { u64::MAX } else { 2 };
         entries.push(news(at_ms, instance, version, Status::Departed));
     }
     entries.push(news(START_MS - 50, InstanceId(3), draw.random.random_range(3..=9), Status::Up));
@@ -84,13 +103,13 @@ pub fn departures(draw: &mut Draw) -> Schedule {
 }
 
 /// Instances drain while they have slow calls, and some depart later.
-pub fn drains(draw: &mut Draw) -> Schedule {
+pub fn drains(draw: &mut Draw, others: Others) -> Schedule {
     let instances = some_instances(draw);
     let mut setup = setup(draw, instances);
     setup.answers_after_ms = draw.random.random_range(40..=150);
     let leaving = draw.random.random_range(1..=2);
     let mut entries = vec![calls(START_MS, 80, 5)];
-    entries.extend(all_others_fail(draw, instances, leaving, 260));
+    entries.extend(faults_of_others(others, instances, leaving, 260));
     for instance in (1..=leaving).map(InstanceId) {
         let at_ms = draw.random.random_range(150..=250);
         entries.push(news(at_ms, instance, 2, Status::Draining));

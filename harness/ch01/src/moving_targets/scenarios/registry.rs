@@ -20,22 +20,31 @@ fn late_version(draw: &mut Draw) -> u64 {
     [changes, (changes << 32) + changes, u64::MAX - changes][draw.random.random_range(0..3)]
 }
 
+/// When the older news follows the news of a departure.
+#[derive(Clone, Copy, PartialEq)]
+pub enum OldNews {
+    /// Within a fraction of a second.
+    Soon,
+    /// After many other instances have come and gone.
+    AfterManyOthers,
+    /// At the end of the longest run.
+    MinutesLater,
+}
+
 /// News of a departure, and then older news about the same instance. Sometimes the instance was unknown before.
-pub fn old_departures(draw: &mut Draw) -> Schedule {
+pub fn old_departures(draw: &mut Draw, old_news: OldNews) -> Schedule {
     let instances = some_instances(draw);
     let instance = any_of(draw, instances + 1);
     let departed_ms = draw.random.random_range(150..=250);
     let version = late_version(draw);
-    // Many other instances may have come and gone in the meantime.
-    let others = if draw.index % 4 == 1 { 20 } else { 0 };
-    // Sometimes the departure was long ago.
-    let ago_ms = if draw.index % 4 == 3 { 295_000 } else { 0 };
+    let others = if old_news == OldNews::AfterManyOthers { 20 } else { 0 };
+    let ago_ms = if old_news == OldNews::MinutesLater { 295_000 } else { 0 };
     let departs = others > 0 || ago_ms > 0 || draw.random.random_bool(0.8);
     let status = if departs { Status::Departed } else { Status::Draining };
     let mut entries = vec![calls(START_MS + ago_ms, 80, 6), news(departed_ms, instance, version, status)];
-    if draw.index.is_multiple_of(2) && instance.0 <= instances {
+    if old_news == OldNews::Soon && instance.0 <= instances {
         // The instance had left before, and the news of its return in between is delayed.
-        let left = if draw.index.is_multiple_of(4) { Status::Departed } else { Status::Draining };
+        let left = if draw.index.is_multiple_of(2) { Status::Departed } else { Status::Draining };
         entries.extend([news(START_MS, instance, 2, left), news(departed_ms + 60, instance, version - 1, Status::Up)]);
     }
     // The attempts in flight at its departure have ended by then, so only the instance's version is left.

@@ -9,42 +9,58 @@ pub fn joins_under_load(draw: &mut Draw) -> Schedule {
     Plan { setup: setup(draw, 2), entries: vec![calls(START_MS, before + 310, every_ms), joins] }
 }
 
-/// An instance joins, or leaves and comes back while it still has calls. This happens under light or heavy load, or
-/// just before a burst of calls. The instance may have failed before it left, or may never have departed. The others
-/// have usually been up for minutes, and may be announced again in the middle of a call.
-pub fn arrivals(draw: &mut Draw) -> Schedule {
+/// How an instance comes to be up.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Arrival {
+    /// It joins just before a burst of calls.
+    BeforeABurst,
+    /// It joins under light load. The others are announced again in the middle of a call.
+    Joins,
+    /// It departs under heavy load, and is back while it still has calls. It may have failed before it left.
+    SoonBack,
+    /// It drains, and is away for so long that it must not catch up on the calls that it missed.
+    LateBack,
+}
+
+/// In turn, an instance joins, or comes back after a long time.
+pub fn joins_or_returns(draw: &mut Draw) -> Schedule {
+    arrival(draw, if draw.index.is_multiple_of(2) { Arrival::Joins } else { Arrival::LateBack })
+}
+
+/// An instance joins, or leaves and comes back. The others have usually been up for minutes.
+pub fn arrival(draw: &mut Draw, kind: Arrival) -> Schedule {
     let instances = 2;
-    let start_ms = START_MS + if draw.index.is_multiple_of(4) { 0 } else { 200_000 };
+    let is_burst = kind == Arrival::BeforeABurst;
+    let start_ms = START_MS + if is_burst { 0 } else { 200_000 };
     let mut setup = setup(draw, instances);
-    let every_ms = match draw.index % 4 {
-        0 | 2 => 4,
-        1 => {
+    let every_ms = match kind {
+        Arrival::BeforeABurst | Arrival::SoonBack => 4,
+        Arrival::Joins => {
             // So fast that all calls by which a new instance is judged come within two seconds.
             setup.answers_after_ms = 3;
             5
         }
-        _ => 30,
+        Arrival::LateBack => 30,
     };
     // Long enough to tell the calls in flight apart from all calls that an instance ever had.
     let before = draw.random.random_range(220..=260);
     let joined_ms = start_ms + before * every_ms;
     let mut entries = vec![calls(start_ms, before + 330, every_ms)];
-    if draw.index.is_multiple_of(4) {
+    if is_burst {
         // A burst of calls, before anything can be known about the new instance.
         entries = vec![calls(start_ms, before, every_ms), calls(joined_ms + 20, MOST_TOGETHER, 0)];
     }
-    if draw.index % 4 < 2 {
-        let version = if draw.index.is_multiple_of(4) { 0 } else { draw.random.random_range(0..=3) };
+    if matches!(kind, Arrival::BeforeABurst | Arrival::Joins) {
+        let version = if is_burst { 0 } else { draw.random.random_range(0..=3) };
         entries.push(news(joined_ms, InstanceId(3), version, Status::Up));
-        if !draw.index.is_multiple_of(4) {
+        if !is_burst {
             // One of the instances has a call in flight that began just before this.
             let anew_ms = joined_ms - every_ms + 1;
             entries.extend((1..=instances).map(|instance| news(anew_ms, InstanceId(instance), 2, Status::Up)));
         }
     } else {
         let instance = any_of(draw, instances);
-        // The instance is away for a moment, or for so long that it must not catch up on the calls that it missed.
-        let is_soon_back = draw.index.is_multiple_of(2);
+        let is_soon_back = kind == Arrival::SoonBack;
         let left_ms = joined_ms - if is_soon_back { 8 } else { 200 * every_ms };
         if is_soon_back && draw.random.random_bool(0.3) {
             let how = NetworkError::Refused;
@@ -57,20 +73,50 @@ pub fn arrivals(draw: &mut Draw) -> Schedule {
     Plan { setup, entries }
 }
 
-/// Only calls, one at a time or many at once. Sometimes two instances that were announced one after the other have
-/// departed earlier, or all instances have been replaced.
+/// The kinds of schedule in which no instance is slow or fails.
+#[derive(Clone, Copy, PartialEq)]
+enum Even {
+    /// Answers come at the last moment, and calls come one at a time.
+    OneAtATime,
+    /// Many calls are in flight at once.
+    ManyAtOnce,
+    /// Two instances that were announced one after the other have departed earlier.
+    AfterDepartures,
+    /// The most instances are up, and all of them have replaced others.
+    AllReplaced,
+}
+
+/// Only calls, one at a time or many at once. Sometimes two instances have departed earlier.
 pub fn even(draw: &mut Draw) -> Schedule {
-    let gone = if draw.index == 2 { 2 } else { 0 };
-    let instances = if draw.index == 1 { MOST_INSTANCES } else { draw.random.random_range(2..=4) + 2 * gone };
-    let every_ms = [SEND_TIMEOUT_MS + 20, 2, 30, 2][draw.index as usize % 4];
+    let kind = match draw.index % 4 {
+        0 => Even::OneAtATime,
+        2 => Even::AfterDepartures,
+        _ => Even::ManyAtOnce,
+    };
+    only_calls(draw, kind)
+}
+
+/// Only calls, after all instances have been replaced.
+pub fn all_replaced(draw: &mut Draw) -> Schedule {
+    only_calls(draw, Even::AllReplaced)
+}
+
+fn only_calls(draw: &mut Draw, kind: Even) -> Schedule {
+    let gone = if kind == Even::AfterDepartures { 2 } else { 0 };
+    let instances = if kind == Even::AllReplaced { MOST_INSTANCES } else { draw.random.random_range(2..=4) + 2 * gone };
+    let every_ms = match kind {
+        Even::OneAtATime => SEND_TIMEOUT_MS + 20,
+        Even::AfterDepartures => 30,
+        Even::ManyAtOnce | Even::AllReplaced => 2,
+    };
     let count = u64::from(instances - gone) * 100 + 1;
     let first = draw.random.random_range(1..instances);
     let departs = |instance| news(START_MS - 50, InstanceId(instance), 2, Status::Departed);
     let mut entries: Vec<Entry> = (first..first + gone).map(departs).collect();
     let mut setup = setup(draw, instances);
-    if draw.index == 0 {
+    if kind == Even::OneAtATime {
         setup.answers_after_ms = SEND_TIMEOUT_MS - 1;
-    } else if draw.index == 1 {
+    } else if kind == Even::AllReplaced {
         for old in 1..=MOST_ANNOUNCED - instances {
             let version = if old > 2 { [0, u64::MAX][old as usize % 2] } else { 1 };
             entries.extend([departs(old), news(START_MS - 50, InstanceId(old + instances), version, Status::Up)]);
@@ -103,21 +149,33 @@ pub fn each_is_slow(draw: &mut Draw) -> Schedule {
     Plan { setup: Setup { answers_after_ms: 29, ..setup(draw, 3) }, entries: vec![calls(START_MS, 361, 1), slow] }
 }
 
+/// What callers give up on.
+#[derive(Clone, Copy, PartialEq)]
+pub enum GivenUp {
+    /// Attempts at a slow instance, just before their answers arrive.
+    SlowAnswers,
+    /// First and second attempts at a slow instance, while another instance refuses.
+    SecondAttempts,
+    /// The probes of an ejected instance.
+    Probes,
+    /// A burst of calls during an ejection, and then the probes.
+    ProbesAfterABurst,
+}
+
 /// Callers give up on a slow instance, or on the probes of an instance that does not answer. Then the faults end.
-pub fn given_up(draw: &mut Draw) -> Schedule {
+pub fn given_up(draw: &mut Draw, kind: GivenUp) -> Schedule {
     let instances = 3;
     let mut setup = setup(draw, instances);
     setup.policy.eject_after = 2;
     let instance = any_of(draw, instances);
-    // Callers give up early, or just before a slow answer arrives.
-    let patience_ms = if draw.index % 4 == 2 { 250 } else { 60 };
+    let patience_ms = if kind == GivenUp::SlowAnswers { 250 } else { 60 };
     let give_up = |from_ms, count| Entry::Calls { from_ms, count, every_ms: 4, give_up_after_ms: Some(patience_ms) };
     let mut entries = Vec::new();
     let mut well_ms = 10_000;
-    if draw.index.is_multiple_of(2) {
+    if matches!(kind, GivenUp::SlowAnswers | GivenUp::SecondAttempts) {
         entries.push(give_up(START_MS, 100));
         entries.push(Entry::Slow { instance, from_ms: 0, to_ms: 600, answers_after_ms: patience_ms + 30 });
-        if draw.index % 4 == 2 {
+        if kind == GivenUp::SlowAnswers {
             // If a balancer ejects the instance for that, it is still ejected at the end.
             setup.policy.eject_ms = 60_000;
         } else {
@@ -137,7 +195,7 @@ pub fn given_up(draw: &mut Draw) -> Schedule {
         let to_ms = probed_ms + 300;
         entries.push(Entry::Fails { instance, from_ms: 0, to_ms, how: NetworkError::TimedOut });
         well_ms = to_ms + 100;
-        if draw.index % 4 == 3 {
+        if kind == GivenUp::ProbesAfterABurst {
             // During the ejection, so that a trace of these calls burdens only the other instances.
             entries.push(Entry::Calls {
                 from_ms: 5_000,

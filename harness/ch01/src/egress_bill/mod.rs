@@ -6,7 +6,7 @@
 //! - `scenarios`: the schedules.
 //! - `rules`: what is checked.
 //!
-//! The table in this file gives each promise its rule, its evidence and its scenarios.
+//! The table in this file gives each check its rule, its evidence and its scenarios.
 
 pub mod contract;
 mod rules;
@@ -15,7 +15,7 @@ mod world;
 
 use std::sync::Arc;
 
-use harness::exercise::table::{gathered, promise, runs, when};
+use harness::exercise::table::{check, promise, runs, with_released_runs};
 use harness::exercise::{Exercise, Spec};
 use harness::serve::Service;
 
@@ -33,7 +33,8 @@ use world::{Cloud, proxy};
 /// The exercise, with `P` as the planner.
 pub fn exercise<P: QueryPlanner>() -> Exercise {
     let make: world::Make = |regions, catalog| Arc::new(P::new(regions, catalog));
-    Exercise::from_table("ch01", "egress_bill", Cloud { make }, table())
+    let table = with_released_runs(table(), include_str!("released_runs.txt"));
+    Exercise::from_table("ch01", "egress_bill", Cloud { make }, table)
 }
 
 /// The exercise, with the planner in a process of its own.
@@ -46,90 +47,119 @@ pub fn serve<P: QueryPlanner>() -> Box<dyn Service> {
     proxy::serve::<P>()
 }
 
-// The promises whose rules also judge the runs of other promises.
+// The promises that are named in more than one place.
 const AT_HOME: &str = "a_replica_at_home_is_read_at_home";
 const BILL: &str = "the_bill_is_at_most_twice_the_optimum";
+const ANSWER: &str = "the_answer_is_that_of_a_single_machine";
+const AVERAGE: &str = "an_average_is_that_of_all_rows";
+const EACH_ROW_ONCE: &str = "every_row_counts_once";
+const ROUTED_AROUND: &str = "a_dead_region_is_routed_around";
 const DETOUR_AT_ONCE: &str = "the_detour_begins_at_once";
 const DETOUR_BILL: &str = "the_detour_is_cheap_too";
 const DEADLINE: &str = "the_deadline_holds_to_the_millisecond";
+const NO_PARTIAL_ANSWER: &str = "no_answer_is_better_than_part_of_one";
 
-// The checks that runs of other promises count for. Each belongs to the stage that deals with what those runs contain.
-const ANSWER: &str = "the_answer_is_that_of_a_single_machine";
-const TROUBLE: &str = "deadlines_and_failures_break_no_earlier_promise";
-const EXTREMES: &str = "every_promise_holds_in_mixed_and_extreme_runs";
-
-/// Every promise of the contract.
+/// Every check, with its rule, the evidence that it needs, and its scenarios.
 #[rustfmt::skip]
 fn table() -> Vec<Spec<Cloud>> {
     let promise = promise::<Cloud>;
     vec![
-        promise(AT_HOME, at_home, &[READ_AT_HOME]).numbered(12)
-            .random("calm", runs(10), calm(replicas_at_home))
-            .scripted("crowd", [11], replicas_at_home).under(EXTREMES)
-            .random("after_outages", 0.., replicas_at_home).under(TROUBLE),
-        promise("filters_run_where_the_data_is", results_only, &[CROSSED]).numbered(6)
-            .random("rows_from_afar", 0.., rows_from_afar),
-        promise("aggregates_run_where_the_data_is", results_only, &[CROSSED]).numbered(6)
-            .random("groups_from_afar", 0.., groups_from_afar),
-        promise(BILL, bill, &[CROSSED]).numbered(44)
-            .random("calm", runs(7), calm(cheap_and_dear))
-            .scripted("many_partitions", [7], cheap_and_dear).under(EXTREMES)
-            .scripted("crowd", [13], cheap_and_dear).under(EXTREMES)
-            .random("tight_deadlines", 0..14, cheap_and_dear).under(TROUBLE)
-            .scripted("lopsided", 34..40, |draw| lopsided(draw, draw.index as usize - 34, false))
-            .scripted("close_prices", 40..44, |draw| close_prices(draw, FACTOR, false))
-            .random("shopping", 0.., shopping),
-        promise(ANSWER, merged, &[CAME]).numbered(26)
+        promise(AT_HOME, at_home, &[READ_AT_HOME])
+            .random("calm", runs(10), calm(replicas_at_home_of_any_size)),
+
+        promise("filters_run_where_the_data_is", results_only, &[CROSSED])
+            .random("rows_from_afar", runs(6), rows_from_afar),
+
+        promise("aggregates_run_where_the_data_is", results_only, &[CROSSED])
+            .random("groups_from_afar", runs(6), groups_from_afar),
+
+        promise(BILL, bill, &[CROSSED])
+            .random("calm", runs(7), calm(cheap_and_dear_of_any_size))
+            .scripted("lopsided", runs(6), |draw| lopsided(draw, Home::Up))
+            .scripted("close_prices", runs(4), |draw| close_prices(draw, FACTOR, Home::Up))
+            .random("shopping", runs(20), shopping),
+
+        promise(ANSWER, merged, &[CAME])
             .random("calm", runs(26), calm(scattered))
-            .random("scattered", 0.., scattered).under(TROUBLE),
-        promise("an_average_is_that_of_all_rows", values, &[CAME, ANSWERED]).numbered(16)
-            .random("calm", runs(12), calm(averages))
-            .random("averages", 0.., averages).under(TROUBLE),
-        promise("what_is_missing_somewhere_spoils_no_answer", answer, &[CAME]).numbered(32)
-            .scripted("no_rows", 20..32, no_rows)
-            .random("gaps", 0.., gaps),
-        promise("a_sum_may_outgrow_64_bits", values, &[CAME, ANSWERED]).numbered(20)
-            .random("large_sums", 0.., large_sums),
-        promise("every_row_counts_once", once, &[CAME, ANSWERED]).numbered(20)
-            .random("replicated_rows", runs(8), replicated_rows)
-            .random("replicated", when(|i| i % 2 == 0), replicated).under(ANSWER)
-            .random("home_is_down", 0.., replicated).under(TROUBLE),
-        promise("regions_are_asked_at_the_same_time", at_once, &[CROSSED]).numbered(14)
-            .random("everywhere", 0.., everywhere),
-        promise("a_region_too_slow_for_the_deadline_is_avoided", in_time, &[HURRIED, CAME]).numbered(16)
-            .random("in_a_hurry", 0.., in_a_hurry),
-        promise("a_dead_region_is_routed_around", routed, &[DOWN, SILENT, CAME]).numbered(180)
-            .random("one_down", runs(16), one_down)
-            .scripted("other_luck", when(|i| i % 180 >= 172), corners::other_luck).under(EXTREMES)
-            .scripted("sieve", when(|i| i % 180 >= 170), corners::sieve).under(EXTREMES)
-            .scripted("other_deadline", when(|i| i % 180 >= 162), corners::other_deadline).under(EXTREMES)
-            .random("blip", when(|i| i % 18 == 4), corners::blip).under(EXTREMES)
-            .random("last_resort", when(|i| matches!(i % 18, 8 | 10)), corners::last_resort).under(EXTREMES)
-            .scripted("twins", when(|i| i % 36 == 14), corners::twins).under(EXTREMES)
-            .scripted("stranded", when(|i| i % 18 == 17), corners::stranded).under(EXTREMES)
-            .scripted("costly_detour", when(|i| i % 54 == 33), corners::costly_detour).under(EXTREMES)
-            .scripted("outage", when(|i| i % 43 == 20 && i % 180 != 63), corners::outage).under(EXTREMES)
-            .random("two_failures", when(|i| i % 18 == 16), corners::two_failures).under(EXTREMES)
-            .scripted("old_news", when(|i| i % 36 == 31), corners::old_news).under(EXTREMES)
-            .scripted("burst", when(|i| i % 180 == 93), corners::burst).under(EXTREMES)
-            .random("anything", 0.., anything).under(EXTREMES)
-            .extreme("any_lengths", 4, |draw, _| corners::any_lengths(draw)).under(EXTREMES),
-        promise(DETOUR_AT_ONCE, detours, &[DETOUR]).numbered(18)
-            .random("early_failure", 0.., early_failure),
-        promise(DETOUR_BILL, detour_bill, &[DETOUR]).numbered(20)
+            .testing(EACH_ROW_ONCE)
+                .random("replicated", runs(10), |draw| replicated(draw, Home::Up)),
+
+        promise(AVERAGE, values, &[CAME, ANSWERED])
+            .random("calm", runs(12), calm(averages)),
+
+        promise("what_is_missing_somewhere_spoils_no_answer", answer, &[CAME])
+            .scripted("no_rows", runs(12), no_rows)
+            .random("gaps", runs(20), gaps),
+
+        promise("a_sum_may_outgrow_64_bits", values, &[CAME, ANSWERED])
+            .random("large_sums", runs(20), large_sums),
+
+        promise(EACH_ROW_ONCE, once, &[CAME, ANSWERED])
+            .random("replicated_rows", runs(8), replicated_rows),
+
+        promise("regions_are_asked_at_the_same_time", at_once, &[CROSSED])
+            .random("everywhere", runs(14), everywhere),
+
+        promise("a_region_too_slow_for_the_deadline_is_avoided", in_time, &[HURRIED, CAME])
+            .random("in_a_hurry", runs(16), in_a_hurry),
+
+        promise(ROUTED_AROUND, routed, &[DOWN, SILENT, CAME])
+            .random("one_down", runs(16), one_down),
+
+        promise(DETOUR_AT_ONCE, detours, &[DETOUR])
+            .random("early_failure", runs(18), early_failure),
+
+        promise(DETOUR_BILL, detour_bill, &[DETOUR])
             .random("patient", runs(12), patient(alone))
-            .scripted("close_prices", 16..20, |draw| close_prices(draw, FACTOR_AFTER_FAILURE, true))
-            .scripted("lopsided", when(|i| i % 3 == 2 || i == 15), |draw| lopsided(draw, draw.index as usize / 3, true))
-            .random("any_faults", 0.., alone).under(EXTREMES),
-        promise(DEADLINE, deadline, &[SILENT]).numbered(16)
-            .random("short_of_time", 0.., short_of_time),
-        promise("no_answer_is_better_than_part_of_one", refused, &[REFUSED, CAME]).numbered(36)
+            .scripted("close_prices", runs(4), |draw| close_prices(draw, FACTOR_AFTER_FAILURE, Home::Down))
+            .scripted("lopsided", runs(6), |draw| lopsided(draw, Home::Down)),
+
+        promise(DEADLINE, deadline, &[SILENT])
+            .random("short_of_time", runs(16), short_of_time),
+
+        promise(NO_PARTIAL_ANSWER, refused, &[REFUSED, CAME])
             .random("last_replica_down", runs(8), last_replica_down)
-            .random("patient", runs(12), patient(alone))
-            .random("any_faults", 0.., alone).under(EXTREMES),
+            .random("patient", runs(12), patient(alone)),
+
         promise("a_query_without_enough_time_is_refused", refused_in_time, &[REFUSED])
             .random("too_slow", runs(8), too_slow),
-        gathered(TROUBLE, &[DOWN, SILENT, CAME]),
-        gathered(EXTREMES, &[DOWN, SILENT, CAME]),
+
+        check("deadlines_and_failures_break_no_earlier_promise", &[DOWN, SILENT, CAME])
+            .testing(AT_HOME)
+                .random("after_outages", runs(11), |draw| replicas_at_home(draw, Callers::One))
+            .testing(BILL)
+                .random("tight_deadlines", runs(12), |draw| cheap_and_dear(draw, Size::Usual))
+            .testing(ANSWER)
+                .random("scattered", runs(26), scattered)
+            .testing(AVERAGE)
+                .random("averages", runs(16), averages)
+            .testing(EACH_ROW_ONCE)
+                .random("home_is_down", runs(10), |draw| replicated(draw, Home::Down)),
+
+        check("every_promise_holds_in_mixed_and_extreme_runs", &[DOWN, SILENT, CAME])
+            .testing(AT_HOME)
+                .scripted("crowd", runs(1), |draw| replicas_at_home(draw, Callers::Crowd))
+            .testing(BILL)
+                .scripted("many_partitions", runs(1), |draw| cheap_and_dear(draw, Size::ManyPartitions))
+                .scripted("crowd", runs(1), |draw| cheap_and_dear(draw, Size::Crowd))
+            .testing(ROUTED_AROUND)
+                .scripted("other_luck", runs(8), corners::other_luck)
+                .scripted("sieve", runs(2), corners::sieve)
+                .scripted("other_deadline", runs(8), corners::other_deadline)
+                .random("blip", runs(9), corners::blip)
+                .random("last_resort", runs(18), corners::last_resort)
+                .scripted("twins", runs(5), corners::twins)
+                .scripted("stranded", runs(9), corners::stranded)
+                .scripted("costly_detour", runs(3), corners::costly_detour)
+                .scripted("outage", runs(3), corners::outage)
+                .random("two_failures", runs(8), corners::two_failures)
+                .scripted("old_news", runs(4), corners::old_news)
+                .scripted("burst", runs(1), corners::burst)
+                .random("anything", runs(102), anything)
+                .extreme("any_lengths", 4, |draw, _| corners::any_lengths(draw))
+            .testing(DETOUR_BILL)
+                .random("any_faults", runs(10), alone)
+            .testing(NO_PARTIAL_ANSWER)
+                .random("any_faults", runs(36), alone),
     ]
 }

@@ -9,13 +9,14 @@ use super::super::contract::{Aggregate::*, Column::*, Comparison::*, *};
 use super::super::world::cloud::QUICK_MS;
 use super::super::world::plan::{Entry, Fault, due_ms};
 use super::Schedule;
-use super::general::{AGES_MS, alone, query, regions, similar, table};
+use super::general::{AGES_MS, alone, query, regions_with_first_price, similar, table};
 use super::regions::{COLUMNS, World, full};
 
 /// A region is down for as many queries as possible: earlier ones that differ, or equal ones at the same time.
 /// Sometimes no other region can replace it, so that all earlier queries fail.
 pub fn outage(draw: &mut Draw) -> Schedule {
-    let (round, mut world) = (draw.index / 43, World::new(draw));
+    let round = draw.index;
+    let mut world = World::new(draw);
     let region = if round % 4 == 0 { world.home } else { world.cheap };
     world.partitions(3..=4, &[region, world.dear]);
     world.partition(&[world.dear], |_, _| Vec::new());
@@ -38,7 +39,8 @@ pub fn outage(draw: &mut Draw) -> Schedule {
 
 /// Home fails, and the other replica is just too slow. Its region may fail later, while the third region is still busy.
 pub fn stranded(draw: &mut Draw) -> Schedule {
-    let (round, mut world) = (draw.index as usize / 18, regions(draw));
+    let round = draw.index as usize;
+    let mut world = regions_with_first_price(draw, 5);
     let (home, slow, busy) = (world.home, world.cheap, world.dear);
     let slow_ms = world.within_ms(home).max(20);
     world.setup.answers_within_ms.extend([(slow, slow_ms), (busy, slow_ms)]);
@@ -66,7 +68,9 @@ pub fn costly_detour(draw: &mut Draw) -> Schedule {
 /// Home fails, then the cheap region. The last region has just enough time or just too little, or all regions are as
 /// slow as they may be. Sometimes the last region fails too, exactly at the deadline.
 pub fn last_resort(draw: &mut Draw) -> Schedule {
-    let (round, doomed, mut world) = (draw.index / 9, draw.index / 9 % 12 == 2, regions(draw));
+    let round = draw.index;
+    let doomed = round % 12 == 2;
+    let mut world = regions_with_first_price(draw, [2, 4][round as usize % 2]);
     let (slow, large, all) = (round % 3 == 0, round % 9 == 1, [world.home, world.cheap, world.dear]);
     world.setup.answers_within_ms.values_mut().filter(|_| slow).for_each(|ms| *ms = 60_000);
     table(&mut world, &[&all], large);
@@ -88,7 +92,8 @@ pub fn last_resort(draw: &mut Draw) -> Schedule {
 /// Home and another region fail at most 2 ms apart, and each owes partitions. They may have failed in earlier queries
 /// too, in either order, so that the same failures left other partitions to ask for.
 pub fn two_failures(draw: &mut Draw) -> Schedule {
-    let (round, mut world) = (draw.index as usize / 18, World::new(draw));
+    let round = draw.index as usize;
+    let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let pair = if round % 2 == 0 { [home, cheap] } else { [cheap, home] };
     let (first_ms, gap_ms) = (world.random.random_range(30..=200), [1, 0, 1, 1, 2][round % 5]);
@@ -113,7 +118,8 @@ pub fn two_failures(draw: &mut Draw) -> Schedule {
 /// The cheap region owes two subqueries, and the second fails while the detour for both is under way. By then it is
 /// often too late to ask again. Otherwise a needless subquery may overtake the detour.
 pub fn old_news(draw: &mut Draw) -> Schedule {
-    let (round, mut world) = (draw.index as usize / 36, World::new(draw));
+    let round = draw.index;
+    let mut world = World::new(draw);
     let all = [world.home, world.cheap, world.dear];
     let [home_ms, cheap_ms, dear_ms] = [world.random.random_range(6..=20), world.random.random_range(30..=60), 100];
     world.setup.answers_within_ms.extend(all.into_iter().zip([home_ms, cheap_ms, dear_ms]));
@@ -143,7 +149,8 @@ pub fn burst(draw: &mut Draw) -> Schedule {
 
 /// Queries that differ from the main query in a single detail, before it or at the same time.
 pub fn twins(draw: &mut Draw) -> Schedule {
-    let (at_once, mut world) = (draw.index / 36 % 2 == 1, regions(draw));
+    let at_once = draw.index % 2 == 1;
+    let mut world = regions_with_first_price(draw, 2);
     world.partitions(1..=2, &[world.cheap]);
     let ask = |(column, is, value), by, of: [Aggregate; 2]| Query {
         filter: vec![Condition { column: Cents, is: AtLeast, value: 0 }, Condition { column, is, value }],
@@ -229,7 +236,7 @@ pub fn sieve(draw: &mut Draw) -> Schedule {
 
 /// A region fails in one query, and is up for the queries that begin during it. They need it when home fails, too.
 pub fn blip(draw: &mut Draw) -> Schedule {
-    let mut world = regions(draw);
+    let mut world = regions_with_first_price(draw, 4);
     let (home, region) = (world.home, world.random.pick(&[world.cheap, world.dear]));
     let within_ms = world.within_ms(region);
     world.setup.answers_within_ms.insert(home, world.random.pick(&[within_ms, (2 * within_ms).min(60_000)]));

@@ -7,8 +7,8 @@ use sim::{Pick, Random};
 use super::super::contract::{Aggregate::*, Column::*, Comparison::*, *};
 use super::super::world::plan::{Entry, Fault};
 use super::super::world::table::Stored;
-use super::Schedule;
 use super::regions::{COLUMNS, World};
+use super::{Home, Schedule};
 
 /// Ages of a planner at which a 32-bit clock of microseconds or milliseconds is about to overflow, or has long done so.
 pub(super) const AGES_MS: [u64; 5] =
@@ -59,7 +59,8 @@ pub fn anything(draw: &mut Draw) -> Schedule {
 }
 
 /// The faster region costs just over `factor` times as much as the other, at the lowest or the highest prices.
-pub fn close_prices(draw: &mut Draw, factor: u64, detour: bool) -> Schedule {
+pub fn close_prices(draw: &mut Draw, factor: u64, home: Home) -> Schedule {
+    let detour = home == Home::Down;
     let low = if draw.index & 1 == 0 { 1 } else { 10_000_000_000 / factor - 1 };
     let (swapped, mut world) = (draw.index & 2 == 0, World::new(draw));
     // A planner that sees a tie may take the first region or the last.
@@ -96,8 +97,13 @@ pub fn shopping(draw: &mut Draw) -> Schedule {
 }
 
 /// Regions with any prices and times. Any price may come first in the catalog.
-pub(super) fn regions(draw: &mut Draw) -> World<'_> {
-    let (first, mut world) = (draw.index as usize % 6, World::new(draw));
+fn regions(draw: &mut Draw) -> World<'_> {
+    regions_with_first_price(draw, draw.index as usize % 6)
+}
+
+/// Regions with any prices and times. The catalog begins with the price at position `first` among the six.
+pub(super) fn regions_with_first_price(draw: &mut Draw, first: usize) -> World<'_> {
+    let mut world = World::new(draw);
     let unit = world.random.pick(&[1, 1, 1, 50, 13_108, 1 << 30]);
     for price in &mut world.setup.prices {
         price.picodollars = world.random.pick(&[1, unit, 2 * unit, 3 * unit, 5 * unit, 9 * unit, 10_000_000_000]);

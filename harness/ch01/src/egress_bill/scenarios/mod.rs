@@ -42,10 +42,32 @@ pub fn calm(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedu
     }
 }
 
-/// Partitions with a replica at home, among others. Sometimes the home region was down in earlier queries, or
-/// many callers ask at the same time.
-pub fn replicas_at_home(draw: &mut Draw) -> Schedule {
-    let (crowded, mut world) = (draw.index == 11, World::new(draw));
+/// Whether the home region fails in the main query.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Home {
+    /// It answers.
+    Up,
+    /// It fails, so its partitions need a detour.
+    Down,
+}
+
+/// Who asks the query of [`replicas_at_home`].
+#[derive(Clone, Copy, PartialEq)]
+pub enum Callers {
+    /// A single caller. The home region was often down in earlier queries.
+    One,
+    /// The most callers, at the same time.
+    Crowd,
+}
+
+/// Like [`replicas_at_home`]. One run of a deep check has the query of a crowd.
+pub fn replicas_at_home_of_any_size(draw: &mut Draw) -> Schedule {
+    replicas_at_home(draw, if draw.index == 11 { Callers::Crowd } else { Callers::One })
+}
+
+/// Partitions with a replica at home, among others.
+pub fn replicas_at_home(draw: &mut Draw, callers: Callers) -> Schedule {
+    let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     for _ in 0..world.random.random_range(2..=4) {
         let places: [&[Region]; 4] = [&[home, cheap], &[home, dear], &[home, cheap, dear], &[cheap]];
@@ -53,7 +75,7 @@ pub fn replicas_at_home(draw: &mut Draw) -> Schedule {
         world.partition(held, full);
     }
     world.partition(&[home, cheap], full);
-    if crowded {
+    if callers == Callers::Crowd {
         world.entries.push(Entry::Crowd { others: 79 });
     } else if world.random.random_bool(0.6) {
         world.earlier.push((PATIENT_MS, Some(home)));
@@ -82,13 +104,35 @@ fn afar(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
     world.ask(filter, select, PATIENT_MS)
 }
 
-/// Partitions with replicas in both the cheap region and the expensive region. Sometimes many other partitions have
-/// only one replica, many callers ask, or an earlier query had a tight deadline.
-pub fn cheap_and_dear(draw: &mut Draw) -> Schedule {
-    let (many, crowded, mut world) = (draw.index == 7, draw.index == 13, World::new(draw));
+/// What is large in a schedule of [`cheap_and_dear`].
+#[derive(Clone, Copy, PartialEq)]
+pub enum Size {
+    /// Nothing is. The deadline is often tight.
+    Usual,
+    /// Hundreds of other partitions have only one replica.
+    ManyPartitions,
+    /// The most callers ask at the same time.
+    Crowd,
+}
+
+/// Like [`cheap_and_dear`]. Two runs of a deep check have the large sizes.
+pub fn cheap_and_dear_of_any_size(draw: &mut Draw) -> Schedule {
+    let size = match draw.index {
+        7 => Size::ManyPartitions,
+        13 => Size::Crowd,
+        _ => Size::Usual,
+    };
+    cheap_and_dear(draw, size)
+}
+
+/// Partitions with replicas in both the cheap region and the expensive region. Sometimes an earlier query had a tight
+/// deadline.
+pub fn cheap_and_dear(draw: &mut Draw, size: Size) -> Schedule {
+    let many = size == Size::ManyPartitions;
+    let mut world = World::new(draw);
     let (cheap, dear) = (world.cheap, world.dear);
     world.partitions(4..=6, &[cheap, dear]);
-    if crowded {
+    if size == Size::Crowd {
         world.entries.push(Entry::Crowd { others: 79 });
         return world.ask_anything(PATIENT_MS);
     }
@@ -278,13 +322,12 @@ pub fn large_sums(draw: &mut Draw) -> Schedule {
     world.ask(Vec::new(), Select::Groups { by, of: vec![amount(Column::Cents), Aggregate::Count] }, PATIENT_MS)
 }
 
-/// Every partition has two or three replicas. Some queries leave out the order number, so that rows are equal. In every
-/// second schedule home is down. Its partitions then go to a region that may have answered before and may fail now.
-pub fn replicated(draw: &mut Draw) -> Schedule {
-    let home_dead = draw.index % 2 == 1;
+/// Every partition has two or three replicas. Some queries leave out the order number, so that rows are equal. If home
+/// is down, its partitions go to a region that may have answered before and may fail now.
+pub fn replicated(draw: &mut Draw, home: Home) -> Schedule {
     let mut world = World::new(draw);
     let all = [world.home, world.cheap, world.dear];
-    if home_dead {
+    if home == Home::Down {
         world.partition(&all[1..], full);
         world.partition(&all, full);
         world.down(all[0]);
@@ -385,9 +428,11 @@ pub fn early_failure(draw: &mut Draw) -> Schedule {
 }
 
 /// The expensive region is needed for a small reply, and the cheap region could send much more. No two rows share a
-/// value, so no group comes along for free. Six rounds ask for groups by each column, and for rows. For a detour, home
+/// value, so no group comes along for free. Six rounds ask for groups by each column, and for rows. If home is down, it
 /// fails before or after the small reply, and the expensive region may be needed again.
-pub fn lopsided(draw: &mut Draw, round: usize, detour: bool) -> Schedule {
+pub fn lopsided(draw: &mut Draw, home: Home) -> Schedule {
+    let round = draw.index as usize;
+    let detour = home == Home::Down;
     let mut world = World::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let rows = |count: i64| move |_: &mut Random, from: i64| (from..from + count).map(|value| [value; 5]).collect();

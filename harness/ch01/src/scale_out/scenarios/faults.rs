@@ -10,10 +10,18 @@ use super::super::world::plan::{Detail, Entry, Setup, USUAL_MS};
 use super::mixed::{End, mixed, stretched};
 use super::{Schedule, dies, fails, job, outage, policy, some_workers};
 
-/// Workers die permanently, but at least one survives. Sometimes there are many workers, and most of them die and are
-/// retried again and again.
-pub fn deaths(draw: &mut Draw) -> Schedule {
-    let most = draw.index % 4 == 3;
+/// How many workers die in [`deaths`].
+#[derive(Clone, Copy, PartialEq)]
+pub enum Dying {
+    /// One to three workers of a small cluster.
+    Few,
+    /// All but one of many workers. They are silent, and are retried again and again.
+    Most,
+}
+
+/// Workers die permanently, but at least one survives.
+pub fn deaths(draw: &mut Draw, dying: Dying) -> Schedule {
+    let most = dying == Dying::Most;
     let workers = if most { draw.random.random_range(5..=8) } else { draw.random.random_range(2..=4) };
     let count = if most { workers - 1 } else { draw.random.random_range(1..workers) };
     let chosen = some_workers(draw, workers, count);
@@ -157,7 +165,7 @@ pub fn few_far_apart(draw: &mut Draw) -> Schedule {
 /// Only two workers exist or are left, and one task fails on both. That is too few to call it poisoned. One worker is
 /// slow, so the last result is often a duplicate.
 pub fn stuck(draw: &mut Draw) -> Schedule {
-    let workers = if draw.index % 16 == 14 { 2 } else { draw.random.random_range(3..=4) };
+    let workers = if draw.index % 4 == 3 { 2 } else { draw.random.random_range(3..=4) };
     let mut chosen = some_workers(draw, workers, workers - 1);
     let slow = Entry::Slow { worker: chosen.remove(0), times: draw.random.random_range(4..=10) };
     let mut faults = vec![slow];

@@ -81,7 +81,7 @@ pub fn many_slow(draw: &mut Draw) -> Schedule {
 /// All workers are slow, and executions end with an error while others of the same task may still return a result.
 pub fn copies_end_with_errors(draw: &mut Draw) -> Schedule {
     let mut faults: Vec<Entry> = (0..8).map(|worker| Entry::Slow { worker, times: 8 }).collect();
-    let is_poisoned = draw.index < 18;
+    let is_poisoned = draw.index < 3;
     faults.extend(is_poisoned.then_some(Entry::Poison { task: draw.random.random_range(0..2) }));
     for worker in some_workers(draw, 8, if is_poisoned { 0 } else { 7 }) {
         let at_ms = draw.random.random_range(300..=600);
@@ -92,41 +92,42 @@ pub fn copies_end_with_errors(draw: &mut Draw) -> Schedule {
     plan
 }
 
-/// Faults that cause a task to be executed twice, and its result to arrive twice. Ids may be any numbers.
-pub fn trouble(draw: &mut Draw) -> Schedule {
-    let mut plan = executed_twice(draw);
-    if draw.random.random_bool(0.5) {
-        plan.entries.push(Entry::LargeIds { mask: draw.random.random() });
-    }
+/// Slow workers return results of tasks that were copied, so these results arrive twice. Ids may be any numbers.
+pub fn slow_originals(draw: &mut Draw) -> Schedule {
+    let plan = if draw.index % 3 == 2 { late_originals(draw) } else { many_originals(draw) };
+    with_any_ids(plan, draw)
+}
+
+/// Copies may be made at any time of a long job. So a slow worker's results arrive long after the first results: when
+/// dozens of other tasks are done, and in later schedules also when nobody needs to wait for them any more.
+fn late_originals(draw: &mut Draw) -> Schedule {
+    let workers = draw.random.random_range(6..=8);
+    let times = if draw.index < 3 { 7..=11 } else { 30..=40 };
+    let slow = Entry::Slow { worker: draw.random.random_range(0..workers), times: draw.random.random_range(times) };
+    let mut plan = job(workers, u64::from(workers) * 45, vec![slow]);
+    plan.setup.policy.hedge_percent = 100;
     plan
 }
 
-fn executed_twice(draw: &mut Draw) -> Schedule {
-    if draw.index % 6 == 5 {
-        // Copies may be made at any time of a long job. So a slow worker's results arrive long after the first results:
-        // when dozens of other tasks are done, and also when nobody needs to wait for them any more.
-        let workers = draw.random.random_range(6..=8);
-        let times = if draw.index == 5 { 7..=11 } else { 30..=40 };
-        let slow = Entry::Slow { worker: draw.random.random_range(0..workers), times: draw.random.random_range(times) };
-        let mut plan = job(workers, u64::from(workers) * 45, vec![slow]);
-        plan.setup.policy.hedge_percent = 100;
-        return plan;
-    }
+/// Copies of many tasks are in flight at the same time, and many of the originals return in the end.
+fn many_originals(draw: &mut Draw) -> Schedule {
+    let workers = draw.random.random_range(3..=4);
+    let chosen = some_workers(draw, workers, workers - 1);
+    let slow = |worker| Entry::Slow { worker, times: draw.random.random_range(2..=5) };
+    let faults = chosen.into_iter().map(slow).collect();
+    job(workers, u64::from(workers) * draw.random.random_range(2..=4), faults)
+}
+
+/// A worker is silent, or slower than the timeout, so other workers do its tasks. A second worker may have any fault.
+/// Ids may be any numbers.
+pub fn lost_and_failed(draw: &mut Draw) -> Schedule {
     let workers = draw.random.random_range(3..=4);
     let mut chosen = some_workers(draw, workers, workers - 1);
-    let mut faults = Vec::new();
-    match draw.index % 3 {
-        // Copies of many tasks are in flight at the same time, and many of the originals return in the end.
-        0 => {
-            for worker in chosen {
-                faults.push(Entry::Slow { worker, times: draw.random.random_range(2..=5) });
-            }
-            return job(workers, u64::from(workers) * draw.random.random_range(2..=4), faults);
-        }
-        // Slower than the timeout: other workers do its tasks meanwhile.
-        1 => faults.push(Entry::Slow { worker: chosen.remove(0), times: draw.random.random_range(20..=40) }),
-        _ => faults.push(dies(chosen.remove(0), draw.random.random_range(10..=900), true)),
-    }
+    let mut faults = vec![if draw.index % 3 == 1 {
+        dies(chosen.remove(0), draw.random.random_range(10..=900), true)
+    } else {
+        Entry::Slow { worker: chosen.remove(0), times: draw.random.random_range(20..=40) }
+    }];
     if draw.random.random_bool(0.5) {
         let worker = chosen[0];
         faults.push(match draw.random.random_range(0..3) {
@@ -135,7 +136,16 @@ fn executed_twice(draw: &mut Draw) -> Schedule {
             _ => Entry::Slow { worker, times: draw.random.random_range(2..=15) },
         });
     }
-    job(workers, draw.random.random_range(10..=60), faults)
+    let plan = job(workers, draw.random.random_range(10..=60), faults);
+    with_any_ids(plan, draw)
+}
+
+/// Gives half of the jobs large task ids.
+fn with_any_ids(mut plan: Schedule, draw: &mut Draw) -> Schedule {
+    if draw.random.random_bool(0.5) {
+        plan.entries.push(Entry::LargeIds { mask: draw.random.random() });
+    }
+    plan
 }
 
 /// Nobody answers, so each execution that is taken for lost before the longest timeout causes an extra one.

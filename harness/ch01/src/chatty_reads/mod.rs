@@ -76,7 +76,7 @@ fn table() -> Vec<Spec<Callers>> {
         promise(WINDOW, window_holds, &[LEFT_EARLY])
             .random("one_by_one", runs(6), before_writes(batching::trickle)),
 
-        promise(FULL_BATCH, full_leaves, &[FILLED])
+        promise(FULL_BATCH, full_batch_leaves, &[FILLED])
             .random("full", runs(15), batching::full),
 
         promise(TRAVEL_ONCE, travel_once, &[JOINED])
@@ -106,15 +106,15 @@ fn table() -> Vec<Spec<Callers>> {
         promise(MISSING, absence_expires, &[ABSENT_SERVED, ABSENT_OUTLIVED])
             .random("missing_at_first", runs(8), before_eviction(caching::missing_or_empty)),
 
-        promise(CAPACITY, bounded, &[OVERFULL, ANSWERED])
+        promise(CAPACITY, within_capacity, &[OVERFULL, ANSWERED])
             .random("too_many_keys", runs(8), before_sharing(evicting::bursts)),
 
-        promise(FAVOURITES, useful_stays, &[STAYED])
+        promise(FAVOURITES, useful_answers_stay, &[STAYED])
             .random("favourites", runs(10), before_sharing(evicting::hot_and_cold))
             .random("one_cold_key", runs(4), evicting::one_cold_key)
             .random("any_order", runs(6), before_sharing(evicting::random_reads)),
 
-        promise(READ_AFTER_WRITE, sent_and_seen, &[READ_AFTER])
+        promise(READ_AFTER_WRITE, write_is_sent_once, &[READ_AFTER])
             .random("writes", runs(13), writing::writes)
             .scripted("read_back", runs(1), writing::written_values),
 
@@ -124,7 +124,7 @@ fn table() -> Vec<Spec<Callers>> {
             .random("long_race", runs(1), |draw| writing::long_race(draw, OtherKeys::Dozens))
             .random("races", runs(11), writing::races),
 
-        promise(FAILED_WRITE, sent_and_seen, &[READ_AFTER_FAILURE])
+        promise(FAILED_WRITE, write_is_sent_once, &[READ_AFTER_FAILURE])
             .scripted("every_write", runs(1), writing::every_write)
             .random("two_fetches", runs(2), |draw| writing::two_fetches(draw, Failing))
             .random("overlapping", runs(7), |draw| writing::overlapping(draw, Failing))

@@ -24,7 +24,9 @@ pub use contract::{
     RegionError, Regions, Row, Select, Subquery, Value,
 };
 use contract::{FACTOR, FACTOR_AFTER_FAILURE};
-use rules::{ANSWERED, DETOUR, HURRIED, READ_AT_HOME, REFUSED, answers::*, bills::*, times::*, together::routed};
+use rules::{
+    ANSWERED, DETOUR, HURRIED, READ_AT_HOME, REFUSED, answers::*, bills::*, times::*, together::every_promise_holds,
+};
 use scenarios::general::{alone, anything, close_prices, shopping};
 use scenarios::*;
 use world::plan::evidence::*;
@@ -79,22 +81,22 @@ fn table() -> Vec<Spec<Cloud>> {
             .scripted("close_prices", runs(4), |draw| close_prices(draw, FACTOR, Home::Up))
             .random("shopping", runs(20), shopping),
 
-        promise(ANSWER, merged, &[CAME])
+        promise(ANSWER, answer_unless_a_region_failed, &[CAME])
             .random("calm", runs(26), calm(scattered))
             .testing(EACH_ROW_ONCE)
                 .random("replicated", runs(10), |draw| replicated(draw, Home::Up)),
 
-        promise(AVERAGE, values, &[CAME, ANSWERED])
+        promise(AVERAGE, values_are_right, &[CAME, ANSWERED])
             .random("calm", runs(12), calm(averages)),
 
         promise("what_is_missing_somewhere_spoils_no_answer", answer, &[CAME])
             .scripted("no_rows", runs(12), no_rows)
             .random("gaps", runs(20), gaps),
 
-        promise("a_sum_may_outgrow_64_bits", values, &[CAME, ANSWERED])
+        promise("a_sum_may_outgrow_64_bits", values_are_right, &[CAME, ANSWERED])
             .random("large_sums", runs(20), large_sums),
 
-        promise(EACH_ROW_ONCE, once, &[CAME, ANSWERED])
+        promise(EACH_ROW_ONCE, rows_count_once, &[CAME, ANSWERED])
             .random("replicated_rows", runs(8), replicated_rows),
 
         promise("regions_are_asked_at_the_same_time", at_once, &[CROSSED])
@@ -103,7 +105,7 @@ fn table() -> Vec<Spec<Cloud>> {
         promise("a_region_too_slow_for_the_deadline_is_avoided", in_time, &[HURRIED, CAME])
             .random("in_a_hurry", runs(16), in_a_hurry),
 
-        promise(ROUTED_AROUND, routed, &[DOWN, SILENT, CAME])
+        promise(ROUTED_AROUND, every_promise_holds, &[DOWN, SILENT, CAME])
             .random("one_down", runs(16), one_down),
 
         promise(DETOUR_AT_ONCE, detours, &[DETOUR])

@@ -117,7 +117,7 @@ fn table() -> Vec<Spec<Fleet>> {
         promise(EJECTION, health::ejected, &[health::EJECTED])
             .random("failing", runs(7), far_apart(failures::failing)),
 
-        promise(NO_EARLY_EJECTION, health::forgiven, &[health::FORGIVEN])
+        promise(NO_EARLY_EJECTION, health::not_ejected_early, &[health::FORGIVEN])
             .random("few_failures", runs(2), far_apart(failures::few_failures)),
 
         promise(PROBING, health::probed, &[health::PROBED])
@@ -141,11 +141,11 @@ fn table() -> Vec<Spec<Fleet>> {
             .scripted("last_one_departs", runs(1), |draw| last_one(draw, Loss::Leaves(Departed)))
             .random("everybody_fails", runs(4), failures::everybody_fails),
 
-        promise(STAYS_DEPARTED, news::dead, &[news::DEAD])
+        promise(STAYS_DEPARTED, news::stays_departed, &[news::DEAD])
             .scripted("overtaken", runs(2), registry::overtaken)
             .random("old_departures", runs(5), |draw| old_departures(draw, OldNews::Soon)),
 
-        promise("old_news_does_not_remove_the_living", news::living, &[news::LIVING])
+        promise("old_news_does_not_remove_the_living", news::stays_in_use, &[news::LIVING])
             .random("old_returns", runs(4), registry::old_returns),
 
         promise(LAST_KNOWN_SET, news::last_known, &[news::BLIND])

@@ -25,14 +25,14 @@ use scenarios::faults::Dying;
 use scenarios::mixed::{End, mixed, scattered_failures};
 use scenarios::{faults, figure, speeds};
 use world::plan::evidence::*;
-use world::{Yard, proxy};
+use world::{Datacenter, proxy};
 
 /// The exercise, with `C` as the coordinator.
 pub fn exercise<C: Coordinator>() -> Exercise {
     let make: world::Make = |source, cluster, policy| Arc::new(C::new(source, cluster, policy));
-    let figure = move || figure::draw(&Yard { make });
+    let figure = move || figure::draw(&Datacenter { make });
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
-    Exercise::from_table("ch01", "scale_out", Yard { make }, table).with_figure(figure)
+    Exercise::from_table("ch01", "scale_out", Datacenter { make }, table).with_figure(figure)
 }
 
 /// The exercise, with the coordinator in a process of its own.
@@ -57,17 +57,17 @@ const PATIENCE: &str = "a_job_without_workers_ends_when_patience_does";
 const FEW_OPEN: &str = "open_tasks_stay_within_their_bound";
 const SUM: &str = "the_result_is_the_sum_of_all_tallies";
 
-/// Adds the rules of [`always`] to a rule. The first promises do without them, so that a learner can keep those first.
+/// Adds the [`invariants`] to a rule. The first promises do without them, so that a learner can keep those first.
 macro_rules! strict {
     ($rule:ident) => {
-        |seen, counts| $rule(seen, counts).and_then(|()| always(seen))
+        |seen, counts| $rule(seen, counts).and_then(|()| invariants(seen))
     };
 }
 
 /// Every check, with its rule, the evidence that it needs, and its scenarios.
 #[rustfmt::skip]
-fn table() -> Vec<Spec<Yard>> {
-    let promise = promise::<Yard>;
+fn table() -> Vec<Spec<Datacenter>> {
+    let promise = promise::<Datacenter>;
     vec![
         promise("an_empty_job_is_done_at_once", empty_job, &[DRY])
             .random("nothing", runs(4), speeds::nothing),
@@ -84,14 +84,14 @@ fn table() -> Vec<Spec<Yard>> {
         promise(COUNTED_ONCE, counted_once, &[TWICE])
             .random("slow_originals", runs(8), speeds::slow_originals),
 
-        promise("one_slow_worker_does_not_set_the_pace", pace, &[SLOW_USED])
+        promise("one_slow_worker_does_not_set_the_pace", slow_worker_sets_no_pace, &[SLOW_USED])
             .random("one_slow", runs(20), speeds::one_slow),
 
         promise(FEW_EXTRA, few_extra, &[EXTRA])
             .random("many_slow", runs(11), speeds::many_slow)
             .random("one_slow", runs(8), speeds::one_slow),
 
-        promise(NOT_FED, not_fed, &[FED_IN_VAIN])
+        promise(NOT_FED, dead_workers_get_few_tasks, &[FED_IN_VAIN])
             .random("gone_for_good", runs(8), faults::gone_for_good)
             .random("come_back", runs(1), faults::come_back),
 
@@ -107,7 +107,7 @@ fn table() -> Vec<Spec<Yard>> {
             .scripted("all_broken", runs(2), faults::all_broken)
             .random("poison", runs(10), faults::poison),
 
-        promise(PATIENCE, strict!(patience), &[WITHOUT_WORKERS])
+        promise(PATIENCE, strict!(gives_up_in_time), &[WITHOUT_WORKERS])
             .random("stuck", runs(4), faults::stuck)
             .random("blackout", runs(12), faults::blackout),
 

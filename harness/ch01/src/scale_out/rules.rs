@@ -8,8 +8,8 @@ use render::explain::plural;
 use sim::Lane;
 
 use super::contract::{GROWTH_BYTES, JobError, Policy, Tally, Task};
-use super::world::books::extra_allowed;
 use super::world::plan::{Entry, Outcome, Seen, id};
+use super::world::records::extra_allowed;
 use super::{FEW_EXTRA, FEW_OPEN, NOT_FED, PATIENCE, POISON, SUM};
 
 /// tokio rounds every wait up to whole milliseconds.
@@ -28,21 +28,21 @@ pub const DROPPED: &str = "the caller goes away while tasks are executed";
 pub const POISONED: &str = "a task has failed on enough workers to count as poisoned";
 
 /// The rules that hold in every schedule, whatever its faults are.
-pub fn always(seen: &Seen) -> Verdict {
+pub fn invariants(seen: &Seen) -> Verdict {
     counted_once(seen, &mut Evidence::default()).map_err(|breach| breach.of_promise(SUM))?;
-    let rules: [Judge<Seen>; 5] = [few_extra, not_fed, few_open, patience, poison_ends_it];
+    let rules: [Judge<Seen>; 5] = [few_extra, dead_workers_get_few_tasks, few_open, gives_up_in_time, poison_ends_it];
     rules.into_iter().try_for_each(|rule| rule(seen, &mut Evidence::default()))
 }
 
-fn done(seen: &Seen, counts: &mut Evidence) {
-    if seen.books.done == seen.tasks {
+fn count_if_done(seen: &Seen, counts: &mut Evidence) {
+    if seen.records.done == seen.tasks {
         counts.count(DONE);
     }
 }
 
 /// The outcome of the job, in words.
-fn ended(seen: &Seen) -> String {
-    let when = format!("at {} ms, with {} of {} tasks done", seen.ended_ms, seen.books.done, seen.tasks);
+fn describe_outcome(seen: &Seen) -> String {
+    let when = format!("at {} ms, with {} of {} tasks done", seen.ended_ms, seen.records.done, seen.tasks);
     match &seen.outcome {
         Outcome::Returned(Ok(_)) => format!("a result {when}"),
         Outcome::Returned(Err(error)) => format!("Err({error:?}) {when}"),
@@ -52,12 +52,12 @@ fn ended(seen: &Seen) -> String {
 }
 
 /// The latest executions of a task, in words.
-fn given(seen: &Seen, task: u64) -> String {
+fn describe_executions(seen: &Seen, task: u64) -> String {
     const SHOWN: usize = 3;
-    let mine = seen.books.executions.iter().filter(|it| it.task == task);
+    let mine = seen.records.executions.iter().filter(|it| it.task == task);
     let each = Vec::from_iter(mine.map(|it| format!("worker {} at {} ms", it.worker, it.at_ms)));
     match each.len() {
-        0 if seen.books.executions.is_empty() => format!("task {task} was taken"),
+        0 if seen.records.executions.is_empty() => format!("task {task} was taken"),
         0 => format!("task {task} was given to no worker"),
         1..=SHOWN => format!("task {task} was given to {}", each.join(", ")),
         all => format!("task {task} was given out {all} times, last to {}", each[all - SHOWN..].join(", ")),
@@ -71,8 +71,8 @@ pub fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
     if actual == expected {
         return Ok(());
     }
-    if actual.chunks > expected.chunks && !seen.books.repeated.is_empty() {
-        let tasks: Vec<String> = seen.books.repeated.iter().map(|repeated| repeated.task.to_string()).collect();
+    if actual.chunks > expected.chunks && !seen.records.repeated.is_empty() {
+        let tasks: Vec<String> = seen.records.repeated.iter().map(|repeated| repeated.task.to_string()).collect();
         let happened = format!(
             "{} chunks were counted instead of {}; a second result arrived for task {}",
             actual.chunks,
@@ -80,7 +80,7 @@ pub fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
             tasks.join(", ")
         );
         return Err(
-            Breach::new(happened, format!("{expected:?}"), format!("{actual:?}")).at(seen.books.repeated[0].event)
+            Breach::new(happened, format!("{expected:?}"), format!("{actual:?}")).at(seen.records.repeated[0].event)
         );
     }
     let missing = seen.tallies.iter().position(|tally| {
@@ -89,7 +89,7 @@ pub fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
         whole == expected
     });
     let happened = match missing {
-        Some(nth) => format!("{}, and was never counted", given(seen, id(&seen.entries, nth as u64))),
+        Some(nth) => format!("{}, and was never counted", describe_executions(seen, id(&seen.entries, nth as u64))),
         None if actual.chunks == expected.chunks => "the number of chunks is right, but the sum is wrong".to_owned(),
         None => format!("{} chunks were counted instead of {}", actual.chunks, expected.chunks),
     };
@@ -100,44 +100,44 @@ pub fn counted_once(seen: &Seen, _: &mut Evidence) -> Verdict {
 const COORDINATOR: Lane = Lane(0);
 
 pub fn empty_job(seen: &Seen, _: &mut Evidence) -> Verdict {
-    let executions = seen.books.executions.len();
+    let executions = seen.records.executions.len();
     if seen.outcome == Outcome::Returned(Ok(Tally::default())) && seen.ended_ms <= GRAIN_MS && executions == 0 {
         return Ok(());
     }
     Err(Breach::new(
         "a job without tasks did not end at once",
         format!("Ok({:?}) at 0 ms, and nothing sent to a worker", Tally::default()),
-        format!("{}; {executions} executions", ended(seen)),
+        format!("{}; {executions} executions", describe_outcome(seen)),
     )
     .at(seen.ended))
 }
 
 /// How a job failed, in a sentence.
-fn failure(seen: &Seen) -> String {
+fn describe_failure(seen: &Seen) -> String {
     let (what, task) = match &seen.outcome {
         Outcome::Returned(Err(JobError::Poisoned { task, .. })) => ("failed", Some(task.id)),
-        Outcome::Returned(Err(_)) => ("failed", seen.books.left_open),
-        _ => ("never ended", seen.books.left_open),
+        Outcome::Returned(Err(_)) => ("failed", seen.records.left_open),
+        _ => ("never ended", seen.records.left_open),
     };
-    let open = task.map_or("no task was open".to_owned(), |task| given(seen, task));
+    let open = task.map_or("no task was open".to_owned(), |task| describe_executions(seen, task));
     format!("the job {what}, although healthy workers were left; {open}")
 }
 
 /// Reports a breach if the job has failed, or has taken longer than allowed.
-fn within(seen: &Seen, limit_ms: u64, happened: impl FnOnce() -> String, why: &str) -> Verdict {
+fn ends_within(seen: &Seen, limit_ms: u64, happened: impl FnOnce() -> String, why: &str) -> Verdict {
     let succeeded = matches!(seen.outcome, Outcome::Returned(Ok(_)));
     if succeeded && seen.ended_ms <= limit_ms + GRAIN_MS {
         return Ok(());
     }
-    let happened = if succeeded { happened() } else { failure(seen) };
-    Err(Breach::new(happened, format!("a result within {limit_ms} ms: {why}"), ended(seen)).at(seen.ended))
+    let happened = if succeeded { happened() } else { describe_failure(seen) };
+    Err(Breach::new(happened, format!("a result within {limit_ms} ms: {why}"), describe_outcome(seen)).at(seen.ended))
 }
 
 pub fn small_job(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    done(seen, counts);
+    count_if_done(seen, counts);
     let limit_ms = seen.policy.usual_ms + 3 * seen.tasks;
     let happened = || format!("{} tasks on {} workers took {} ms", seen.tasks, seen.policy.workers, seen.ended_ms);
-    within(
+    ends_within(
         seen,
         limit_ms,
         happened,
@@ -146,7 +146,7 @@ pub fn small_job(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 pub fn throughput(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    done(seen, counts);
+    count_if_done(seen, counts);
     let workers = u64::from(seen.policy.workers);
     let ideal_ms = seen.work_ms / workers;
     let happened = || {
@@ -160,7 +160,7 @@ pub fn throughput(seen: &Seen, counts: &mut Evidence) -> Verdict {
         )
     };
     let why = format!("1.25 times the {ideal_ms} ms that {} tasks take on {workers} workers at best", seen.tasks);
-    within(seen, ideal_ms * HEALTHY_PERCENT / 100, happened, &why).map_err(|breach| Breach {
+    ends_within(seen, ideal_ms * HEALTHY_PERCENT / 100, happened, &why).map_err(|breach| Breach {
         actual: format!(
             "{}\nsee it drawn: cargo test -q -p ch01-exercises --test grade -- --figure scale_out",
             breach.actual
@@ -169,28 +169,29 @@ pub fn throughput(seen: &Seen, counts: &mut Evidence) -> Verdict {
     })
 }
 
-pub fn pace(seen: &Seen, _: &mut Evidence) -> Verdict {
+pub fn slow_worker_sets_no_pace(seen: &Seen, _: &mut Evidence) -> Verdict {
     let others = u64::from(seen.policy.workers) - 1;
     let ideal_ms = seen.work_ms / others;
     let limit_ms = ideal_ms * SLOW_PERCENT / 100 + 3 * seen.policy.usual_ms;
     let happened = || {
         let is_slow =
             |worker| seen.entries.iter().any(|it| matches!(*it, Entry::Slow { worker: slow, .. } if slow == worker));
-        let last = seen.books.executions.iter().rfind(|it| is_slow(it.worker));
-        let last = last.map_or(String::new(), |it| format!("; the slow worker's last {}", given(seen, it.task)));
+        let last = seen.records.executions.iter().rfind(|it| is_slow(it.worker));
+        let last =
+            last.map_or(String::new(), |it| format!("; the slow worker's last {}", describe_executions(seen, it.task)));
         format!("the job took {} ms{last}", seen.ended_ms)
     };
     let why = format!(
         "1.15 times the {ideal_ms} ms that the {others} other workers need, plus 3 × {} ms (`usual_ms`)",
         seen.policy.usual_ms
     );
-    within(seen, limit_ms, happened, &why)
+    ends_within(seen, limit_ms, happened, &why)
 }
 
 pub fn few_extra(seen: &Seen, _: &mut Evidence) -> Verdict {
     let allowed = extra_allowed(&seen.policy, seen.tasks);
-    let Some(event) = seen.books.extra_at else { return Ok(()) };
-    let (extra, percent) = (seen.books.extra, seen.policy.hedge_percent);
+    let Some(event) = seen.records.extra_at else { return Ok(()) };
+    let (extra, percent) = (seen.records.extra, seen.policy.hedge_percent);
     Err(Breach::new(
         format!(
             "{extra} executions of {} tasks were extra: an earlier execution could still return the result",
@@ -200,7 +201,7 @@ pub fn few_extra(seen: &Seen, _: &mut Evidence) -> Verdict {
             "at most {allowed}: one for each of {} workers, plus {percent} % of {} tasks",
             seen.policy.workers, seen.tasks
         ),
-        format!("{extra} extra executions; {}", ended(seen)),
+        format!("{extra} extra executions; {}", describe_outcome(seen)),
     )
     .by_fine_print("Extra executions")
     .of_promise(FEW_EXTRA)
@@ -235,24 +236,24 @@ pub fn done_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
          plus 3 × {} ms",
         seen.policy.timeout_ms, seen.policy.usual_ms
     );
-    within(seen, limit_ms, happened, &why)
+    ends_within(seen, limit_ms, happened, &why)
 }
 
-pub fn not_fed(seen: &Seen, _: &mut Evidence) -> Verdict {
-    let Some(overfed) = seen.books.overfed else { return Ok(()) };
-    let (worker, given, took_ms) = (overfed.worker, overfed.given, overfed.to_ms - overfed.from_ms);
-    let window = overfed.from_ms..=overfed.to_ms;
-    let mine = seen.books.executions.iter().filter(|execution| execution.worker == worker);
+pub fn dead_workers_get_few_tasks(seen: &Seen, _: &mut Evidence) -> Verdict {
+    let Some(excess) = seen.records.too_many_tasks else { return Ok(()) };
+    let (worker, given, took_ms) = (excess.worker, excess.given, excess.to_ms - excess.from_ms);
+    let window = excess.from_ms..=excess.to_ms;
+    let mine = seen.records.executions.iter().filter(|execution| execution.worker == worker);
     let mine = mine.filter(|execution| execution.outage_ms.is_some());
     let times = mine.map(|execution| execution.at_ms).filter(|at_ms| window.contains(at_ms));
     let times: Vec<String> = times.take(12).map(|at_ms| at_ms.to_string()).collect();
     Err(Breach::new(
         format!("worker {worker}, which returns no results, was given {given} tasks within {took_ms} ms"),
-        format!("at most {} tasks: 3, and one more every {} ms (`rest_ms`)", overfed.allowed, seen.policy.rest_ms),
+        format!("at most {} tasks: 3, and one more every {} ms (`rest_ms`)", excess.allowed, seen.policy.rest_ms),
         format!("{given} tasks, at {}{} ms", times.join(", "), if given > 12 { ", …" } else { "" }),
     )
     .of_promise(NOT_FED)
-    .at(overfed.event))
+    .at(excess.event))
 }
 
 /// How many executions each other worker must have been given before their number shows what a fair share is.
@@ -270,7 +271,7 @@ pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let due_ms = from_ms + seen.policy.usual_ms;
         let outages = seen.entries.iter().filter_map(Entry::outage).filter(|it| it.0 == worker && it.1 >= back_ms);
         let until_ms = outages.map(|(_, at_ms, _)| at_ms).min().unwrap_or(u64::MAX);
-        let later = seen.books.executions.iter().filter(|execution| execution.at_ms >= from_ms);
+        let later = seen.records.executions.iter().filter(|execution| execution.at_ms >= from_ms);
         let each = |executions: usize| (executions / healthy.len().max(1)) as u64;
         let others_work = each(later.clone().filter(|it| healthy.contains(&it.worker)).count()) >= MIN_SAMPLE;
         let work_is_left = others_work || (seen.policy.workers == 1 && seen.ended_ms > due_ms);
@@ -282,11 +283,11 @@ pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let (all, last_ms) = (later.clone().count() as u64, later.clone().last().map_or(from_ms, |last| last.at_ms));
         let others = each(later.filter(|it| healthy.contains(&it.worker)).count());
         counts.count(USED_AGAIN);
-        if !seen.books.executions.iter().any(|it| it.worker == worker && (back_ms..=due_ms).contains(&it.at_ms)) {
+        if !seen.records.executions.iter().any(|it| it.worker == worker && (back_ms..=due_ms).contains(&it.at_ms)) {
             let happened = format!("worker {worker} was back at {back_ms} ms, but it was left alone for too long");
             let Policy { timeout_ms, rest_ms, usual_ms, .. } = seen.policy;
             let sum = format!("{timeout_ms} ms timeout + 2 × {rest_ms} ms rest + {usual_ms} ms");
-            let before = seen.books.executions.iter().filter(|it| it.worker == worker && it.at_ms < back_ms);
+            let before = seen.records.executions.iter().filter(|it| it.worker == worker && it.at_ms < back_ms);
             let times = Vec::from_iter(before.rev().take(4).map(|it| format!("{} ms", it.at_ms)));
             let actual = if times.is_empty() {
                 "no task so far".to_owned()
@@ -305,7 +306,7 @@ pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
                      from {from_ms} ms on"
                 ),
                 format!("about as many as the healthy workers, which were given {others} each"),
-                format!("{mine} tasks; {}", ended(seen)),
+                format!("{mine} tasks; {}", describe_outcome(seen)),
             )
             .by_fine_print("Coming back")
             .noted(last_ms, COORDINATOR, format!("worker {worker} got {mine} of {all} executions")));
@@ -315,7 +316,7 @@ pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 pub fn summed(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    done(seen, counts);
+    count_if_done(seen, counts);
     succeeds(seen, counts)
 }
 
@@ -324,15 +325,15 @@ fn succeeds(seen: &Seen, counts: &mut Evidence) -> Verdict {
         return counted_once(seen, counts);
     }
     Err(Breach::new(
-        failure(seen),
+        describe_failure(seen),
         format!("a result: no task failed on {} or more workers", seen.policy.poison_after),
-        ended(seen),
+        describe_outcome(seen),
     )
     .at(seen.ended))
 }
 
 pub fn poison_named(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    if seen.books.poisoned.is_empty() {
+    if seen.records.poisoned.is_empty() {
         let gone = seen.entries.iter().filter(|entry| matches!(entry.outage(), Some((_, _, None)))).count();
         let enough_stay = seen.policy.workers as usize >= gone + seen.policy.poison_after as usize;
         let mut ids = (0..seen.tasks).map(|nth| id(&seen.entries, nth));
@@ -345,11 +346,11 @@ pub fn poison_named(seen: &Seen, counts: &mut Evidence) -> Verdict {
 
 /// The first poisoned task ends the job. If others become poisoned before it has ended, any of them may be named.
 fn poison_ends_it(seen: &Seen, _: &mut Evidence) -> Verdict {
-    let Some(first) = seen.books.poisoned.first() else { return Ok(()) };
+    let Some(first) = seen.records.poisoned.first() else { return Ok(()) };
     let limit_ms = first.at_ms + seen.policy.usual_ms;
     let poisoned = match &seen.outcome {
         Outcome::Returned(Err(JobError::Poisoned { task, .. })) => {
-            seen.books.poisoned.iter().find(|it| it.task == task.id).unwrap_or(first)
+            seen.records.poisoned.iter().find(|it| it.task == task.id).unwrap_or(first)
         }
         // The job had another reason to end at that time. `patience` judges whether it could give up.
         Outcome::Dropped | Outcome::Returned(Err(JobError::NoWorkers)) if seen.ended_ms <= limit_ms => return Ok(()),
@@ -359,7 +360,7 @@ fn poison_ends_it(seen: &Seen, _: &mut Evidence) -> Verdict {
     let named = |reason: &String| Outcome::Returned(Err(JobError::Poisoned { task, reason: reason.clone() }));
     let expected = poisoned.reasons.iter().map(named).find(|right| *right == seen.outcome);
     let expected = expected.unwrap_or_else(|| named(&poisoned.reasons[0]));
-    let more = seen.books.executions.iter().filter(|it| it.task == task.id && it.at_ms > poisoned.at_ms).count();
+    let more = seen.records.executions.iter().filter(|it| it.task == task.id && it.at_ms > poisoned.at_ms).count();
     if seen.outcome == expected && seen.ended_ms <= limit_ms && more == 0 {
         return Ok(());
     }
@@ -374,14 +375,14 @@ fn poison_ends_it(seen: &Seen, _: &mut Evidence) -> Verdict {
     let breach = Breach::new(
         format!("task {} had failed on {workers} at {} ms, and {flaw}", task.id, poisoned.at_ms),
         format!("Poisoned by {limit_ms} ms, with the reason {:?}", poisoned.reasons[0]),
-        ended(seen),
+        describe_outcome(seen),
     );
     Err(if is_named { breach } else { breach.of_promise(POISON) }.at(seen.ended))
 }
 
 /// The breach for a job that has ended, or hangs, without detecting a poisoned task.
 fn too_few_tries(seen: &Seen, task: u64) -> Breach {
-    let tries = seen.books.executions.iter().filter(|execution| execution.task == task);
+    let tries = seen.records.executions.iter().filter(|execution| execution.task == task);
     let mut workers: Vec<u32> = tries.clone().map(|execution| execution.worker).collect();
     workers.sort_unstable();
     workers.dedup();
@@ -392,7 +393,7 @@ fn too_few_tries(seen: &Seen, task: u64) -> Breach {
             workers.len()
         ),
         format!("an execution on {} different workers, then the error that names it", seen.policy.poison_after),
-        ended(seen),
+        describe_outcome(seen),
     )
     .at(seen.ended)
 }
@@ -408,16 +409,16 @@ fn all_are_back_in_time(seen: &Seen) -> bool {
     has_room(seen) && seen.entries.iter().all(harmless)
 }
 
-pub fn patience(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    let (books, policy) = (&seen.books, &seen.policy);
+pub fn gives_up_in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    let (records, policy) = (&seen.records, &seen.policy);
     let window = |since_ms: u64| since_ms + policy.give_up_ms..=since_ms + policy.give_up_ms + policy.usual_ms;
-    let mut silences = books.silences_ms.iter().copied().chain([(books.last_result_ms, seen.ended_ms)]);
+    let mut silences = records.silences_ms.iter().copied().chain([(records.last_result_ms, seen.ended_ms)]);
     let overdue = silences.clone().find(|(since_ms, until_ms)| until_ms > window(*since_ms).end());
     let happened = match &seen.outcome {
-        Outcome::Returned(Err(JobError::Poisoned { task, .. })) if books.poisoned.is_empty() => {
-            let happened = format!("{}, and was reported as poisoned too soon", given(seen, task.id));
+        Outcome::Returned(Err(JobError::Poisoned { task, .. })) if records.poisoned.is_empty() => {
+            let happened = format!("{}, and was reported as poisoned too soon", describe_executions(seen, task.id));
             let expected = format!("Poisoned only after failures on {} different workers", policy.poison_after);
-            return Err(Breach::new(happened, expected, ended(seen)).at(seen.ended));
+            return Err(Breach::new(happened, expected, describe_outcome(seen)).at(seen.ended));
         }
         _ if overdue.is_some() => "no worker returned a result for too long, and the job went on waiting",
         Outcome::Returned(Err(JobError::NoWorkers)) => {
@@ -429,34 +430,34 @@ pub fn patience(seen: &Seen, counts: &mut Evidence) -> Verdict {
         }
         _ => return Ok(()),
     };
-    let since_ms = overdue.map_or(books.last_result_ms, |(since_ms, _)| since_ms);
+    let since_ms = overdue.map_or(records.last_result_ms, |(since_ms, _)| since_ms);
     let (due_ms, latest_ms) = window(since_ms).into_inner();
     let happened = format!("{happened}: the wait began at {since_ms} ms, and `give_up_ms` is {} ms", policy.give_up_ms);
     let expected = format!("Err(NoWorkers) between {due_ms} ms and {latest_ms} ms, if no result comes");
-    let breach = Breach::new(happened, expected, ended(seen)).at(seen.ended);
+    let breach = Breach::new(happened, expected, describe_outcome(seen)).at(seen.ended);
     // A job that gives up too early may have had workers.
     Err(if overdue.is_some() { breach.of_promise(PATIENCE) } else { breach })
 }
 
 pub fn few_open(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    done(seen, counts);
-    let Some(event) = seen.books.most_open_at else { return Ok(()) };
+    count_if_done(seen, counts);
+    let Some(event) = seen.records.most_open_at else { return Ok(()) };
     Err(Breach::new(
-        format!("{} tasks were open at the same time", seen.books.most_open),
+        format!("{} tasks were open at the same time", seen.records.most_open),
         format!("at most {} (`max_open`): a task is taken only when there is room for it", seen.policy.max_open),
-        format!("{} of {} tasks", seen.books.most_open, seen.tasks),
+        format!("{} of {} tasks", seen.records.most_open, seen.tasks),
     )
     .of_promise(FEW_OPEN)
     .at(event))
 }
 
 pub fn memory_bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    done(seen, counts);
+    count_if_done(seen, counts);
     // Unfinished tasks still take memory in our own records.
-    if seen.books.done < seen.tasks {
+    if seen.records.done < seen.tasks {
         return Ok(());
     }
-    let [first, second] = seen.books.peak_bytes;
+    let [first, second] = seen.records.peak_bytes;
     let growth = second.saturating_sub(first);
     if growth <= GROWTH_BYTES {
         // No other job is long enough to show a count that overflows, or a coordinator that slows down.
@@ -477,14 +478,14 @@ pub fn memory_bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
 
 pub fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(dropped_ms) = seen.dropped_ms else { return Ok(()) };
-    if seen.books.unfinished {
+    if seen.records.unfinished {
         counts.count(DROPPED);
     }
-    let Some(event) = seen.books.late_at else { return Ok(()) };
+    let Some(event) = seen.records.late_at else { return Ok(()) };
     Err(Breach::new(
         format!("the caller went away at {dropped_ms} ms, and the work went on"),
         "no task is taken and nothing is sent any more",
-        format!("{} to the source or the workers", plural(seen.books.late_calls, "more call")),
+        format!("{} to the source or the workers", plural(seen.records.late_calls, "more call")),
     )
     .at(event))
 }

@@ -3,13 +3,17 @@
 use explore::{Breach, Evidence, Verdict};
 
 use super::super::NOT_CACHED;
-use super::super::world::seen::{After, Answered, CallSeen, GRAIN_MS, ReadOutcome, ReadSeen, Seen, shown};
+use super::super::world::seen::{After, Answered, CallSeen, GRAIN_MS, ReadOutcome, ReadSeen, Seen, describe_value};
 
 /// Checks [`own_answers`], and that every read returns.
 pub fn every_read_answered(seen: &Seen, _: &mut Evidence) -> Verdict {
     own_answers(seen)?;
     let Some(read) = seen.reads.iter().find(|read| read.outcome == ReadOutcome::Never) else { return Ok(()) };
-    let breach = Breach::new(format!("{} never returned", read.name()), "the store's answer for this key", read.told());
+    let breach = Breach::new(
+        format!("{} never returned", read.name()),
+        "the store's answer for this key",
+        read.describe_outcome(),
+    );
     Err(breach.at(read.event))
 }
 
@@ -19,12 +23,18 @@ pub fn own_answers(seen: &Seen) -> Verdict {
     for read in &seen.reads {
         let ReadOutcome::Returned(result) = &read.outcome else { continue };
         let breach = |why: &str, expected: String| {
-            Err(Breach::new(format!("{} returned {}, {why}", read.name(), read.told()), expected, read.told())
-                .at(read.event))
+            Err(Breach::new(
+                format!("{} returned {}, {why}", read.name(), read.describe_outcome()),
+                expected,
+                read.describe_outcome(),
+            )
+            .at(read.event))
         };
-        if let Some((at_ms, said)) = awaited(seen, read).filter(|it| it.1 != *result || read.ended_ms > it.0 + GRAIN_MS)
+        if let Some((at_ms, said)) =
+            awaited_answer(seen, read).filter(|it| it.1 != *result || read.ended_ms > it.0 + GRAIN_MS)
         {
-            let said = ReadSeen { outcome: ReadOutcome::Returned(said), ended_ms: at_ms, ..read.clone() }.told();
+            let said =
+                ReadSeen { outcome: ReadOutcome::Returned(said), ended_ms: at_ms, ..read.clone() }.describe_outcome();
             return breach(
                 &format!("but the store's answer was {said}"),
                 format!("{said}: unchanged, without a retry"),
@@ -55,7 +65,7 @@ pub fn own_answers(seen: &Seen) -> Verdict {
 }
 
 /// The first answer that arrives while a read waits, if no write of the key gives a reason to wait for another one.
-fn awaited(seen: &Seen, read: &ReadSeen) -> Option<Answered> {
+fn awaited_answer(seen: &Seen, read: &ReadSeen) -> Option<Answered> {
     let awaited = |call: &CallSeen| {
         let (at_ms, answer) = call.answer(read.key).filter(|it| read.began_ms < it.0 && it.0 <= read.ended_ms)?;
         let mut over_ms = seen.writes_during(read.key, 0, at_ms).map(|write| seen.over_ms(write));
@@ -76,11 +86,11 @@ pub fn no_answer_withheld(seen: &Seen) -> Verdict {
             .filter_map(|call| call.answer(read.key))
             .find(|(at_ms, _)| (read.began_ms + 1..read.ended_ms).contains(at_ms));
         if let Some((at_ms, answer)) = came {
-            let answer = answer.map_or_else(|error| format!("{error:?}"), |value| shown(&value));
+            let answer = answer.map_or_else(|error| format!("{error:?}"), |value| describe_value(&value));
             let breach = Breach::new(
                 format!("{} never returned, although its answer came back at {at_ms} ms", read.name()),
                 format!("{answer} at {at_ms} ms"),
-                read.told(),
+                read.describe_outcome(),
             );
             return Err(seen.with_answer(read.key, at_ms, breach).at(read.event));
         }

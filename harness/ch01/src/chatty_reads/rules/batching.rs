@@ -8,7 +8,7 @@ use render::explain::plural;
 use super::super::RETURNS;
 use super::super::contract::Key;
 use super::super::world::ONE_WAY_MS;
-use super::super::world::seen::{Ask, CallSeen, GRAIN_MS, READER, ReadOutcome, ReadSeen, Seen};
+use super::super::world::seen::{CallSeen, GRAIN_MS, READER, ReadOutcome, ReadSeen, Request, Seen};
 use super::answers::{no_answer_withheld, own_answers};
 
 pub const TOGETHER: &str = "several reads that begin together are all answered";
@@ -18,7 +18,7 @@ pub const JOINED: &str = "a read joins another read that is in progress";
 pub const MIXED: &str = "a good key is in the same batch as a bad one";
 
 /// Formats times for a message: 0, 5 and 5 become `0 ms, 5 ms (twice)`.
-fn times(at_ms: &[u64]) -> String {
+fn describe_times(at_ms: &[u64]) -> String {
     let same = at_ms.chunk_by(|one, other| one == other).map(|same| match same.len() {
         1 => format!("{} ms", same[0]),
         2 => format!("{} ms (twice)", same[0]),
@@ -29,13 +29,13 @@ fn times(at_ms: &[u64]) -> String {
 
 /// Every fetch is a batch that is full, or that was open for a whole window.
 pub fn share_round_trips(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    if !seen.hangs() && seen.reads.iter().all(|read| seen.has_answered(read)) {
+    if !seen.has_hanging_read() && seen.reads.iter().all(|read| seen.has_answered(read)) {
         counts.count(TOGETHER);
     }
     let (window_ms, max_batch) = (seen.policy.window_ms, seen.policy.max_batch);
     let (mut last_ms, mut last_small_ms) = (None, None);
     for call in &seen.calls {
-        let (Ask::Fetch(asked), sent_ms) = (&call.ask, call.sent_ms) else { continue };
+        let (Request::Fetch(asked), sent_ms) = (&call.request, call.sent_ms) else { continue };
         let keys = BTreeSet::from_iter(asked);
         // The keys of callers that gave up may have opened or filled the batch, and may have been taken out of it.
         let gone: Vec<&ReadSeen> = seen.given_up(sent_ms, sent_ms).collect();
@@ -75,7 +75,7 @@ pub fn share_round_trips(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 /// The reads that wait for a batch: they miss the cache, can't join a fetch, and no caller gives up near them.
-fn batched(seen: &Seen) -> Vec<&ReadSeen> {
+fn batched_reads(seen: &Seen) -> Vec<&ReadSeen> {
     let joins = |read: &ReadSeen, call: &CallSeen| {
         let in_flight = call.sent_ms <= read.began_ms && call.answered.as_ref().is_some_and(|it| read.began_ms <= it.0);
         in_flight && !seen.writes.iter().any(|write| read.follows(write) && call.sent_ms < write.ended_ms)
@@ -91,7 +91,7 @@ fn batched(seen: &Seen) -> Vec<&ReadSeen> {
 /// No read waits longer than a window for its key to be sent.
 pub fn window_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let window_ms = seen.policy.window_ms;
-    for read in batched(seen) {
+    for read in batched_reads(seen) {
         let (sent_ms, due_ms) = (seen.sent_ms(read), read.began_ms + window_ms + GRAIN_MS);
         if read.ended_ms > due_ms && sent_ms.is_none_or(|sent_ms| sent_ms > due_ms) {
             let when = sent_ms.map_or("never asked for".to_owned(), |sent_ms| {
@@ -100,25 +100,25 @@ pub fn window_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let breach = Breach::new(
                 format!("key {} was read at {} ms and {when}", read.key, read.began_ms),
                 format!("asked for at {} ms at the latest: the window is {window_ms} ms", read.began_ms + window_ms),
-                format!("not asked for by then; the read got {}", read.told()),
+                format!("not asked for by then; the read got {}", read.describe_outcome()),
             );
             return Err(breach.noted(due_ms, READER, format!("key {} has not been asked for", read.key)));
         }
     }
-    let small = |call: &&_| matches!(call, Ask::Fetch(keys) if keys.len() < seen.policy.max_batch);
-    seen.calls.iter().map(|call| &call.ask).filter(small).for_each(|_| counts.count(LEFT_EARLY));
+    let small = |call: &&_| matches!(call, Request::Fetch(keys) if keys.len() < seen.policy.max_batch);
+    seen.calls.iter().map(|call| &call.request).filter(small).for_each(|_| counts.count(LEFT_EARLY));
     Ok(())
 }
 
-pub fn full_leaves(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn full_batch_leaves(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let max_batch = seen.policy.max_batch;
     for call in &seen.calls {
         // A reader that does no batching also fills batches of one key.
-        if matches!(&call.ask, Ask::Fetch(keys) if keys.len() == max_batch && max_batch > 1) {
+        if matches!(&call.request, Request::Fetch(keys) if keys.len() == max_batch && max_batch > 1) {
             counts.count(FILLED);
         }
     }
-    let batched: Vec<_> = batched(seen).into_iter().map(|read| (read, seen.sent_ms(read))).collect();
+    let batched: Vec<_> = batched_reads(seen).into_iter().map(|read| (read, seen.sent_ms(read))).collect();
     for now_ms in batched.iter().map(|(read, _)| read.began_ms) {
         let held = batched.iter().filter(|(read, sent_ms)| {
             read.began_ms <= now_ms && sent_ms.unwrap_or(u64::MAX).min(read.ended_ms) > now_ms + GRAIN_MS
@@ -155,7 +155,7 @@ pub fn travel_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
         }
         let mut travels: Vec<&CallSeen> = Vec::new();
         for call in seen.calls.iter().filter(travelled) {
-            let Ask::Fetch(keys) = &call.ask else { continue };
+            let Request::Fetch(keys) = &call.request else { continue };
             travels.extend(keys.iter().filter(|asked| **asked == key).map(|_| call));
         }
         if let Some(pair) = travels.windows(2).find(|pair| !may_fetch_again(seen, key, pair[0], pair[1].sent_ms)) {
@@ -166,7 +166,7 @@ pub fn travel_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
             return Err(Breach::new(
                 format!("key {key} was fetched at {first_ms} ms and again at {again_ms} ms, for reads that overlap"),
                 "once: a read joins an earlier read that is waiting or in flight, unless a write returned in between",
-                format!("read at {}; the first fetch {answered}", times(&began_ms)),
+                format!("read at {}; the first fetch {answered}", describe_times(&began_ms)),
             )
             .noted(again_ms, READER, format!("fetches key {key} once too often")));
         }
@@ -202,7 +202,7 @@ pub fn others_served(seen: &Seen, _: &mut Evidence) -> Verdict {
             let breach = Breach::new(
                 format!("another caller gave up, and {} did not get its answer", read.name()),
                 format!("the store's answer by {latest_ms} ms, whatever other callers do"),
-                read.told(),
+                read.describe_outcome(),
             );
             let gone = seen.given_up(0, read.ended_ms).max_by_key(|gone| (gone.key == read.key, gone.ended_ms));
             let breach = gone.into_iter().fold(breach, |breach, gone| breach.because(gone.event));

@@ -6,7 +6,7 @@ use explore::{Breach, Evidence, Verdict};
 use render::explain::plural;
 
 use super::super::contract::{Key, Value};
-use super::super::world::seen::{CallSeen, GRAIN_MS, READER, ReadSeen, Seen, shown};
+use super::super::world::seen::{CallSeen, GRAIN_MS, READER, ReadSeen, Seen, describe_value};
 use super::answers::own_answers;
 
 pub const RECOVERED: &str = "a read succeeds after a read of the same key has failed";
@@ -73,21 +73,25 @@ fn kept_write(seen: &Seen, read: &ReadSeen) -> Option<Kept> {
 
 /// A read is served from this [`kept_answer`].
 fn costs_nothing(seen: &Seen, read: &ReadSeen, kept: &Kept) -> Verdict {
-    let (value, at_ms, until_ms) = (shown(&kept.value), kept.arrived_ms, seen.until_ms(kept.arrived_ms));
+    let (value, at_ms, until_ms) = (describe_value(&kept.value), kept.arrived_ms, seen.until_ms(kept.arrived_ms));
     // A fetch that is sent after the next read of the key may belong to that read.
     let next = || seen.reads.iter().find(|other| other.key == read.key && other.began_ms > read.began_ms);
     let latest_ms = read.began_ms + seen.policy.window_ms + GRAIN_MS;
     let sent_ms = seen.sent_ms(read).filter(|ms| *ms <= latest_ms && next().is_none_or(|next| *ms < next.began_ms));
     let cost = match sent_ms.filter(|ms| !seen.is_resent(read.key, *ms)) {
         Some(sent_ms) => format!("the store was asked again at {sent_ms} ms"),
-        None if !read.at_once() => read.told(),
+        None if !read.at_once() => read.describe_outcome(),
         None => return Ok(()),
     };
     let ttl_ms = seen.policy.ttl_ms;
     let breach = Breach::new(
         format!("{} was not served from the cache: {cost}", read.name()),
         format!("{value} at once, and no call: that answer arrived at {at_ms} ms and is valid until {until_ms} ms"),
-        format!("{}; the answer was {} ms old, and the ttl is {ttl_ms} ms", read.told(), read.began_ms - at_ms),
+        format!(
+            "{}; the answer was {} ms old, and the ttl is {ttl_ms} ms",
+            read.describe_outcome(),
+            read.began_ms - at_ms
+        ),
     );
     let breach = if kept.is_written { breach.by_fine_print("Written values") } else { breach };
     Err(seen.with_answer(read.key, at_ms, breach).at(read.event))
@@ -116,9 +120,9 @@ fn not_too_old(seen: &Seen, read: &ReadSeen) -> Verdict {
         format!("an answer that had arrived at {at_ms} ms, {} ms earlier", read.began_ms - at_ms)
     });
     let breach = Breach::new(
-        format!("{} returned \"{}\", {source}", read.name(), shown(value)),
+        format!("{} returned \"{}\", {source}", read.name(), describe_value(value)),
         format!("a new answer: an answer is valid for {ttl_ms} ms from its arrival, however often it is read"),
-        format!("\"{}\" at {} ms", shown(value), read.ended_ms),
+        format!("\"{}\" at {} ms", describe_value(value), read.ended_ms),
     );
     let Some(at_ms) = source_ms else { return Err(breach.at(read.event)) };
     let actual = format!("{}, although it had expired at {} ms", breach.actual, seen.until_ms(at_ms));
@@ -158,14 +162,14 @@ pub fn absence_expires(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 /// When answers were certainly cached: a read that is served from the cache shows that its answer was kept ever since
-/// it arrived. Each stay is a key, the time of that arrival, and the time of that read.
-struct Stays(Vec<(Key, u64, u64)>);
+/// it arrived. Each is a key, the time of that arrival, and the time of that read.
+struct CachedIntervals(Vec<(Key, u64, u64)>);
 
-impl Stays {
+impl CachedIntervals {
     fn new(seen: &Seen, arrivals: &[(u64, Key)]) -> Self {
         let since_ms = |read: &ReadSeen| arrivals.iter().filter(|it| it.1 == read.key && it.0 <= read.ended_ms).max();
         let hits = seen.reads.iter().filter(|read| read.at_once());
-        Stays(hits.map(|read| (read.key, since_ms(read).map_or(0, |it| it.0), read.began_ms)).collect())
+        CachedIntervals(hits.map(|read| (read.key, since_ms(read).map_or(0, |it| it.0), read.began_ms)).collect())
     }
 
     /// The keys that were certainly cached when that millisecond began.
@@ -175,16 +179,16 @@ impl Stays {
 }
 
 /// No more answers than the capacity are kept at the same time.
-pub fn bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn within_capacity(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let (capacity, arrivals) = (seen.policy.capacity, arrivals(seen));
-    let stays = Stays::new(seen, &arrivals);
+    let intervals = CachedIntervals::new(seen, &arrivals);
     for burst in seen.reads.chunk_by(|one, other| one.began_ms == other.began_ms) {
         let now_ms = burst[0].began_ms;
         let again = burst.iter().filter(|read| arrivals.iter().any(|it| it.1 == read.key && it.0 < now_ms));
         if BTreeSet::from_iter(again.map(|read| read.key)).len() > capacity {
             counts.count(OVERFULL);
         }
-        let held: BTreeSet<u32> = stays.held(now_ms).iter().map(|key| key.0).collect();
+        let held: BTreeSet<u32> = intervals.held(now_ms).iter().map(|key| key.0).collect();
         if held.len() > capacity {
             return Err(Breach::new(
                 format!("at {now_ms} ms, the cache held answers for {} keys", held.len()),
@@ -250,11 +254,17 @@ fn missed_after(seen: &Seen, arrivals: &[(u64, Key)], at_ms: u64) -> BTreeSet<Ke
 
 /// Whether the cache may have held nothing but these [`rivals`] after `at_ms`, if answers that can't be served keep
 /// their room. No read shows such an answer. But it is gone once the cache was full of others.
-fn may_fill(seen: &Seen, arrivals: &[(u64, Key)], stays: &Stays, rivals: &BTreeSet<Key>, at_ms: u64) -> bool {
+fn may_fill(
+    seen: &Seen,
+    arrivals: &[(u64, Key)],
+    intervals: &CachedIntervals,
+    rivals: &BTreeSet<Key>,
+    at_ms: u64,
+) -> bool {
     let rivals = &(rivals - &missed_after(seen, arrivals, at_ms));
     let mut moments = BTreeSet::from_iter(arrivals.iter().map(|it| it.0).filter(|ms| *ms <= at_ms)).into_iter();
     let leaves_room = |ms: u64| {
-        let held = stays.held(ms + 1);
+        let held = intervals.held(ms + 1);
         let later = arrivals.iter().filter(|it| ms < it.0 && it.0 <= at_ms).map(|it| it.1);
         let newcomers = BTreeSet::from_iter(later.filter(|key| rivals.contains(key) && !held.contains(key)));
         // Each other key that was cached then must have been replaced by a rival that arrived later.
@@ -274,14 +284,14 @@ fn outlasts_writes(seen: &Seen, key: Key, at_ms: u64, fresh: impl Fn(u64) -> boo
         || seen.known(key).iter().any(|(ms, value)| fresh(*ms) && value.as_ref().is_some_and(written))
 }
 
-pub fn useful_stays(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    if seen.hangs() {
+pub fn useful_answers_stay(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    if seen.has_hanging_read() {
         return Ok(());
     }
     let capacity = seen.policy.capacity;
     let keys: BTreeSet<Key> = seen.reads.iter().map(|read| read.key).collect();
     let arrivals = arrivals(seen);
-    let stays = Stays::new(seen, &arrivals);
+    let intervals = CachedIntervals::new(seen, &arrivals);
     let mut stayed = false;
     for read in &seen.reads {
         let Some(kept) = kept_answer(seen, read) else { continue };
@@ -301,16 +311,16 @@ pub fn useful_stays(seen: &Seen, counts: &mut Evidence) -> Verdict {
             stayed = true;
         }
         if let Err(breach) = verdict
-            && !contests.iter().any(|(at_ms, rivals)| may_fill(seen, &arrivals, &stays, rivals, *at_ms))
+            && !contests.iter().any(|(at_ms, rivals)| may_fill(seen, &arrivals, &intervals, rivals, *at_ms))
         {
-            return Err(evicted(seen, &arrivals, read, kept.arrived_ms, breach));
+            return Err(describe_eviction(seen, &arrivals, read, kept.arrived_ms, breach));
         }
     }
     Ok(())
 }
 
 /// Words the breach of a read whose answer, which arrived at `arrived_ms`, was evicted without a reason.
-fn evicted(seen: &Seen, arrivals: &[(u64, Key)], read: &ReadSeen, arrived_ms: u64, breach: Breach) -> Breach {
+fn describe_eviction(seen: &Seen, arrivals: &[(u64, Key)], read: &ReadSeen, arrived_ms: u64, breach: Breach) -> Breach {
     let (key, capacity, since_ms) = (read.key, seen.policy.capacity, arrived_ms..read.began_ms);
     let hits = Vec::from_iter(seen.reads.iter().filter(|hit| hit.key == key && since_ms.contains(&hit.began_ms)));
     let last = hits.last().map_or(String::new(), |hit| format!(", the last at {} ms", hit.began_ms));

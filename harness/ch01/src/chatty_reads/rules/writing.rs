@@ -3,38 +3,40 @@
 use explore::{Breach, Evidence, Verdict};
 
 use super::super::contract::{Key, Value};
-use super::super::world::seen::{Answered, Ask, GRAIN_MS, READER, ReadOutcome, ReadSeen, Seen, WriteSeen, shown};
+use super::super::world::seen::{
+    Answered, GRAIN_MS, READER, ReadOutcome, ReadSeen, Request, Seen, WriteSeen, describe_value,
+};
 
 pub const READ_AFTER: &str = "a key is read after it was written";
 pub const READ_AFTER_FAILURE: &str = "a key is read after a write of it that failed but was applied";
 pub const OVERTAKEN: &str = "a fetch reaches the store before a write does, and returns after the write";
 
 /// A write is sent once, without delay, and returns the store's answer. Then checks [`nothing_older`].
-pub fn sent_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn write_is_sent_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for write in &seen.writes {
         let sent_ms = seen.put(write).map(|put| put.sent_ms);
         if sent_ms.is_none_or(|sent_ms| sent_ms > write.began_ms + GRAIN_MS) {
             let sent = sent_ms.map_or("never sent".to_owned(), |sent_ms| format!("sent at {sent_ms} ms"));
             let why = sent_ms.map_or("other clients write to the store, too", |_| "a write does not wait for anything");
             let breach = Breach::new(
-                format!("the write of {} to key {} was {sent}", write.shown(), write.key),
+                format!("the write of {} to key {} was {sent}", write.describe_value(), write.key),
                 format!("a put at {} ms: {why}", write.began_ms),
                 sent,
             );
             return Err(breach.at(write.event));
         }
     }
-    let puts = seen.calls.iter().filter(|call| matches!(call.ask, Ask::Put(..)));
+    let puts = seen.calls.iter().filter(|call| matches!(call.request, Request::Put(..)));
     if let Some(put) = puts.clone().nth(seen.writes.len()) {
         let actual = format!("{} puts for {} writes", puts.count(), seen.writes.len());
         let breach = Breach::new("a write was sent more than once", "one put for each write", actual);
         return Err(breach.noted(put.sent_ms, READER, "one put too many"));
     }
-    told_and_seen(seen, counts)
+    write_returns_its_answer(seen, counts)
 }
 
 /// A write returns the store's answer when that answer arrives. Then checks [`nothing_older`].
-fn told_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
+fn write_returns_its_answer(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for write in seen.writes.iter().filter(|write| !write.given_up) {
         let said = seen.put(write).and_then(|put| put.answered.as_ref());
         let by_then = said.filter(|(at_ms, _)| *at_ms <= write.ended_ms);
@@ -51,7 +53,7 @@ fn told_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
             };
             let actual = format!("{told} at {} ms, when the store had {had}", write.ended_ms);
             let breach = Breach::new(
-                format!("the caller that wrote {} to key {} got {actual}", write.shown(), write.key),
+                format!("the caller that wrote {} to key {} got {actual}", write.describe_value(), write.key),
                 expected,
                 actual,
             );
@@ -65,8 +67,8 @@ fn told_and_seen(seen: &Seen, counts: &mut Evidence) -> Verdict {
 /// schedules contain.
 pub fn nothing_older(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for write in &seen.writes {
-        if place(seen, write.key, |value| value.as_ref() == Some(&write.value)).is_none() {
-            never_held(seen, write)?;
+        if index_in_history(seen, write.key, |value| value.as_ref() == Some(&write.value)).is_none() {
+            refused_value_is_not_read(seen, write)?;
         }
         // The same value may be written more than once, so the time tells which write this is.
         let served_ms = seen.put(write).and_then(|put| put.served_ms);
@@ -79,7 +81,7 @@ pub fn nothing_older(seen: &Seen, counts: &mut Evidence) -> Verdict {
             counts.count(OVERTAKEN);
         }
         for read in seen.reads.iter().filter(|read| read.follows(write)) {
-            sees(seen, write, applied, read)?;
+            read_sees_write(seen, write, applied, read)?;
             if read.value().is_some() {
                 counts.count(if result.is_ok() { READ_AFTER } else { READ_AFTER_FAILURE });
             }
@@ -89,19 +91,24 @@ pub fn nothing_older(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 /// No read returns a value whose write was refused.
-fn never_held(seen: &Seen, write: &WriteSeen) -> Verdict {
+fn refused_value_is_not_read(seen: &Seen, write: &WriteSeen) -> Verdict {
     let gets = |read: &&ReadSeen| read.key == write.key && read.value() == Some(&Some(write.value.clone()));
     let Some(read) = seen.reads.iter().find(gets) else { return Ok(()) };
     let breach = Breach::new(
-        format!("the write of {} was not applied, but {} still got {}", write.shown(), read.name(), write.shown()),
+        format!(
+            "the write of {} was not applied, but {} still got {}",
+            write.describe_value(),
+            read.name(),
+            write.describe_value()
+        ),
         "the value in the store: a write that returned an error may or may not have been applied",
-        read.told(),
+        read.describe_outcome(),
     );
     Err(breach.at(read.event))
 }
 
 /// The index of the latest matching value in the history of the key.
-fn place(seen: &Seen, key: Key, is: impl Fn(&Option<Value>) -> bool) -> Option<usize> {
+fn index_in_history(seen: &Seen, key: Key, is: impl Fn(&Option<Value>) -> bool) -> Option<usize> {
     seen.history.of(key).iter().rposition(|(_, value)| is(value))
 }
 
@@ -122,26 +129,32 @@ fn no_older_error(seen: &Seen, write: &WriteSeen, read: &ReadSeen) -> Verdict {
         return Ok(());
     }
     let happened = format!("{} got an error that did not come from a fetch sent after the write", read.name());
-    let expected = format!("a newer answer: the write of {} returned at {} ms", write.shown(), write.ended_ms);
-    Err(Breach::new(happened, expected, read.told()).because(write.event).at(read.event))
+    let expected = format!("a newer answer: the write of {} returned at {} ms", write.describe_value(), write.ended_ms);
+    Err(Breach::new(happened, expected, read.describe_outcome()).because(write.event).at(read.event))
 }
 
 /// A read that follows a write gets the value at index `applied` in the history of its key, or a newer one.
-fn sees(seen: &Seen, write: &WriteSeen, applied: usize, read: &ReadSeen) -> Verdict {
+fn read_sees_write(seen: &Seen, write: &WriteSeen, applied: usize, read: &ReadSeen) -> Verdict {
     let Some(value) = read.value() else { return no_older_error(seen, write, read) };
-    if place(seen, read.key, |held| held == value).is_some_and(|place| place >= applied) {
+    if index_in_history(seen, read.key, |held| held == value).is_some_and(|place| place >= applied) {
         return Ok(());
     }
     let held = seen.history.of(read.key);
-    let held: Vec<String> = held.iter().map(|(at_ms, value)| format!("{} from {at_ms} ms", shown(value))).collect();
+    let held: Vec<String> =
+        held.iter().map(|(at_ms, value)| format!("{} from {at_ms} ms", describe_value(value))).collect();
     let ended = match &write.result {
         Some(Err(_)) => format!("failed at {} ms, though it had been applied", write.ended_ms),
         _ => format!("returned at {} ms", write.ended_ms),
     };
     let breach = Breach::new(
-        format!("the write of {} {ended}, and {} still got {}", write.shown(), read.name(), shown(value)),
-        format!("{} or newer; the store held {}", write.shown(), held.join(", then ")),
-        format!("{} at {} ms", shown(value), read.ended_ms),
+        format!(
+            "the write of {} {ended}, and {} still got {}",
+            write.describe_value(),
+            read.name(),
+            describe_value(value)
+        ),
+        format!("{} or newer; the store held {}", write.describe_value(), held.join(", then ")),
+        format!("{} at {} ms", describe_value(value), read.ended_ms),
     );
     let breach = breach.because(write.event).at(read.event);
     let source = seen.known(read.key).into_iter().rfind(|(at_ms, known)| *at_ms <= read.ended_ms && known == value);

@@ -6,7 +6,7 @@ use rand::RngExt;
 use super::super::contract::{MOST_CALLS, MOST_KEYS, Policy};
 use super::super::world::ONE_WAY_MS;
 use super::super::world::plan::{Entry, Op};
-use super::{HUGE, Schedule, plan, read, reads, roomy};
+use super::{HUGE, Schedule, plan, read, reads, roomy_policy};
 
 /// Groups of reads of different keys, each group within one window. Some groups follow a full batch, and continue past
 /// the end of that batch's window. In some, a key is already waiting when a write of it returns or fails, and is then
@@ -16,7 +16,7 @@ pub fn together(draw: &mut Draw) -> Schedule {
     let again = draw.index % 3 == 1;
     let window_ms = if again { draw.random.random_range(100..=300) } else { draw.random.random_range(8..=24) };
     let max_batch = draw.random.random_range(2..=4u32);
-    let roomy = roomy(draw);
+    let roomy = roomy_policy(draw);
     let ttl_ms = if again { 1 } else { roomy.ttl_ms };
     let policy = Policy { window_ms, max_batch: max_batch as usize, ttl_ms, ..roomy };
     let mut entries = Vec::new();
@@ -61,7 +61,7 @@ fn after_a_full_one(from_ms: u64, window_ms: u64, first: u32, max_batch: u32, se
 /// Reads of different keys that come one by one, too few to fill a batch.
 pub fn trickle(draw: &mut Draw) -> Schedule {
     let window_ms = draw.random.random_range(6..=30);
-    let policy = Policy { window_ms, max_batch: draw.random.random_range(10..=20), ..roomy(draw) };
+    let policy = Policy { window_ms, max_batch: draw.random.random_range(10..=20), ..roomy_policy(draw) };
     let mut entries = vec![read(0, 1)];
     for nth in 1..=draw.random.random_range(1..=3u32) {
         let count = draw.random.random_range(1..=9);
@@ -84,7 +84,7 @@ pub fn trickle(draw: &mut Draw) -> Schedule {
 pub fn full(draw: &mut Draw) -> Schedule {
     let max_batch = draw.random.random_range(1..=6u32);
     let window_ms = draw.random.random_range(40..=120);
-    let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy(draw) };
+    let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy_policy(draw) };
     let mut entries = Vec::new();
     for nth in 0..draw.random.random_range(1..=3u32) {
         let count = max_batch * draw.random.random_range(1..=3) + draw.random.random_range(0..max_batch);
@@ -96,7 +96,7 @@ pub fn full(draw: &mut Draw) -> Schedule {
 
 /// Batches in which some keys can't be read, and some that fail as a whole. Any call may take long.
 pub fn bad_key(draw: &mut Draw) -> Schedule {
-    let policy = Policy { max_batch: draw.random.random_range(3..=8), ..roomy(draw) };
+    let policy = Policy { max_batch: draw.random.random_range(3..=8), ..roomy_policy(draw) };
     let mut entries = Vec::new();
     for nth in 0..draw.random.random_range(1..=3u32) {
         let count = draw.random.random_range(2..=8);
@@ -125,37 +125,37 @@ pub fn bad_key(draw: &mut Draw) -> Schedule {
 
 /// A few reads, and a limit for batches that they never reach.
 pub fn huge_limit(draw: &mut Draw) -> Schedule {
-    plan(Policy { max_batch: HUGE, ..roomy(draw) }, vec![reads(0, 1, 5)])
+    plan(Policy { max_batch: HUGE, ..roomy_policy(draw) }, vec![reads(0, 1, 5)])
 }
 
 /// A window that never ends, and enough reads to fill every batch.
 pub fn endless_window(draw: &mut Draw, window_ms: u64) -> Schedule {
     let max_batch = draw.random.random_range(2..=5u32);
-    let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy(draw) };
+    let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy_policy(draw) };
     let count = max_batch * draw.random.random_range(1..=3);
     plan(policy, vec![Entry::Reads { from_ms: 0, first: 1, count, every_ms: 20 }])
 }
 
 /// The most keys at once, which is one more than a batch holds.
 pub fn most_keys(draw: &mut Draw) -> Schedule {
-    plan(Policy { max_batch: MOST_KEYS as usize - 1, ..roomy(draw) }, vec![reads(0, 1, MOST_KEYS)])
+    plan(Policy { max_batch: MOST_KEYS as usize - 1, ..roomy_policy(draw) }, vec![reads(0, 1, MOST_KEYS)])
 }
 
 /// So many reads at once that a reader that limits its concurrent calls holds some of them back.
 pub fn most_calls(draw: &mut Draw) -> Schedule {
     let window_ms = draw.random.random_range(6..=30);
-    plan(Policy { window_ms, max_batch: 1, ..roomy(draw) }, vec![reads(0, 1, MOST_CALLS)])
+    plan(Policy { window_ms, max_batch: 1, ..roomy_policy(draw) }, vec![reads(0, 1, MOST_CALLS)])
 }
 
 /// Hundreds of reads that fill one batch exactly.
 pub fn full_and_large(draw: &mut Draw) -> Schedule {
-    plan(Policy { max_batch: 300, ..roomy(draw) }, vec![reads(0, 1, 300)])
+    plan(Policy { max_batch: 300, ..roomy_policy(draw) }, vec![reads(0, 1, 300)])
 }
 
 /// Batches that bring hundreds of answers or errors.
 pub fn many_errors(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(150..=300u32);
-    let policy = Policy { max_batch: count as usize, ..roomy(draw) };
+    let policy = Policy { max_batch: count as usize, ..roomy_policy(draw) };
     let bad = Entry::Damaged { key: draw.random.random_range(1..=count), from_ms: 0, to_ms: 60_000 };
     let down = Entry::Down { from_ms: 500, to_ms: 600 };
     let crowd = Entry::Repeat { from_ms: 500, key: 500, count: 260, every_ms: 0 };
@@ -167,10 +167,10 @@ pub fn large_batch(draw: &mut Draw) -> Schedule {
     let mut entries = vec![reads(0, 1, 260), Entry::Slow { op: Op::Fetch, key: 1, nth: 1, there_ms: 0, back_ms: 200 }];
     entries.extend([2, 200, 400, 800].map(|at_ms| reads(at_ms, 257, 4)));
     entries.push(Entry::Writes { at_ms: 60, first: 258, count: 2 });
-    plan(Policy { max_batch: 300, ttl_ms: 500, capacity: 260, ..roomy(draw) }, entries)
+    plan(Policy { max_batch: 300, ttl_ms: 500, capacity: 260, ..roomy_policy(draw) }, entries)
 }
 
 /// So many batches fill up within one window that a counter of one byte wraps around. The last batch stays open.
 pub fn many_batches(draw: &mut Draw) -> Schedule {
-    plan(Policy { window_ms: 500, max_batch: 2, ..roomy(draw) }, vec![reads(0, 1, 6), reads(200, 10, 509)])
+    plan(Policy { window_ms: 500, max_batch: 2, ..roomy_policy(draw) }, vec![reads(0, 1, 6), reads(200, 10, 509)])
 }

@@ -8,7 +8,7 @@ use sim::Pick;
 use super::super::contract::{LIFE_HOURS, MOST_KEYS, Policy};
 use super::super::world::ONE_WAY_MS;
 use super::super::world::plan::{Entry, Op};
-use super::{HUGE, Schedule, plan, read, reads, roomy};
+use super::{HUGE, Schedule, plan, read, reads, roomy_policy};
 
 /// Keys that are read once, one after another. Each has a value of its own, or is missing, or can't be read.
 pub fn first_reads(draw: &mut Draw) -> Schedule {
@@ -24,7 +24,7 @@ pub fn first_reads(draw: &mut Draw) -> Schedule {
             _ => Entry::Damaged { key, from_ms, to_ms },
         });
     }
-    plan(Policy { max_batch: 1, ..roomy(draw) }, entries)
+    plan(Policy { max_batch: 1, ..roomy_policy(draw) }, entries)
 }
 
 /// A key whose first fetches fail, as a whole or for this key. Its reads don't overlap.
@@ -32,12 +32,12 @@ pub fn recovery(draw: &mut Draw) -> Schedule {
     let (key, from_ms, to_ms) = (1, 0, draw.random.random_range(100..=400));
     let faults = [Entry::Down { from_ms, to_ms }, Entry::Damaged { key, from_ms, to_ms }];
     let again = Entry::Repeat { from_ms, key, count: 6, every_ms: draw.random.random_range(110..=200) };
-    plan(Policy { max_batch: 1, ..roomy(draw) }, vec![faults[draw.index as usize % 2].clone(), again])
+    plan(Policy { max_batch: 1, ..roomy_policy(draw) }, vec![faults[draw.index as usize % 2].clone(), again])
 }
 
 /// Fetches that fail, as a whole or for one key, and would soon succeed. Some fail after their only caller gave up.
 pub fn failures(draw: &mut Draw) -> Schedule {
-    let policy = roomy(draw);
+    let policy = roomy_policy(draw);
     let to_ms = draw.random.random_range(100..=400);
     let fault = match draw.index % 2 {
         0 => Entry::Down { from_ms: 0, to_ms },
@@ -82,7 +82,7 @@ pub fn repeated(draw: &mut Draw) -> Schedule {
     // Another key can't be read for a while. That must not affect these keys.
     let bad = draw.random.random_bool(0.5);
     capacity += usize::from(bad);
-    let policy = Policy { ttl_ms, capacity, ..roomy(draw) };
+    let policy = Policy { ttl_ms, capacity, ..roomy_policy(draw) };
     let entry = |key: u32| {
         let every_ms = draw.random.random_range(110..=300);
         let least = if written { 5 } else { 2 };
@@ -121,13 +121,13 @@ pub fn last_moment(draw: &mut Draw) -> Schedule {
     let expired_ms = 2 * ONE_WAY_MS + ttl_ms;
     let mut entries = vec![read(0, 1), read(expired_ms - 3, 1), read(expired_ms + 3, 1)];
     entries.extend((draw.index % 2 == 1).then_some(Entry::Down { from_ms: expired_ms, to_ms: expired_ms + 200 }));
-    plan(Policy { max_batch: 1, ttl_ms, ..roomy(draw) }, entries)
+    plan(Policy { max_batch: 1, ttl_ms, ..roomy_policy(draw) }, entries)
 }
 
 /// Keys that another client changes while they are read again and again.
 fn changed_elsewhere(draw: &mut Draw) -> Schedule {
     let ttl_ms = draw.random.random_range(300..=900);
-    let policy = Policy { ttl_ms, ..roomy(draw) };
+    let policy = Policy { ttl_ms, ..roomy_policy(draw) };
     let mut entries = Vec::new();
     // Keys may differ in some of their bits only.
     let apart = if draw.random.random_bool(0.5) { 1 } else { 1 << 16 };
@@ -208,13 +208,13 @@ pub fn huge_limits(draw: &mut Draw) -> Schedule {
 pub fn similar_keys(draw: &mut Draw) -> Schedule {
     let (count, apart) = (64, 1u32 << draw.random.random_range(4..=26));
     let twice = |nth| Entry::Repeat { from_ms: 0, key: nth * apart, count: 2, every_ms: 500 };
-    plan(Policy { capacity: count as usize, ..roomy(draw) }, (0..count).map(twice).collect())
+    plan(Policy { capacity: count as usize, ..roomy_policy(draw) }, (0..count).map(twice).collect())
 }
 
 /// A cache that holds an answer for every key of the largest run.
 pub fn most_answers(draw: &mut Draw) -> Schedule {
     let count = MOST_KEYS;
-    let policy = Policy { max_batch: usize::MAX, capacity: count as usize, ..roomy(draw) };
+    let policy = Policy { max_batch: usize::MAX, capacity: count as usize, ..roomy_policy(draw) };
     plan(policy, vec![reads(0, 1, count), reads(500, 1, 250), reads(500, count - 249, 250)])
 }
 
@@ -223,7 +223,7 @@ pub fn valid_for_weeks(draw: &mut Draw) -> Schedule {
     // Just too large for 32 bits. The window is long, so a reader that checks the clock in every window has little to
     // do.
     let ttl_ms = (1 << 32) + draw.random.random_range(0..=100);
-    let policy = Policy { window_ms: 60_000, max_batch: 1, ttl_ms, ..roomy(draw) };
+    let policy = Policy { window_ms: 60_000, max_batch: 1, ttl_ms, ..roomy_policy(draw) };
     let times_ms = [0, 1_000, LIFE_HOURS * 60 * 60 * 1_000 - 2_000];
     plan(policy, times_ms.map(|at_ms| reads(at_ms, 1, 2)).into_iter().chain([Entry::Missing { key: 2 }]).collect())
 }
@@ -231,7 +231,7 @@ pub fn valid_for_weeks(draw: &mut Draw) -> Schedule {
 /// Answers that expired hours ago, read when a clock with too few bits has wrapped around to their arrival time. Hours
 /// and not weeks: a correct reader may look for expired answers every second, and would look millions of times.
 pub fn hours_later(draw: &mut Draw) -> Schedule {
-    let policy = Policy { window_ms: 60_000, max_batch: 1, ttl_ms: 1_000, ..roomy(draw) };
+    let policy = Policy { window_ms: 60_000, max_batch: 1, ttl_ms: 1_000, ..roomy_policy(draw) };
     // 31 and 32 bits of microseconds, 16 bits of seconds.
     let later_ms = [(1 << 31) / 1_000, (1 << 32) / 1_000, (1 << 16) * 1_000];
     let again = (1..).zip(later_ms).map(|(key, ms)| read(ms + draw.random.random_range(100..=900), key));
@@ -252,7 +252,7 @@ pub fn long_outage(draw: &mut Draw) -> Schedule {
 }
 
 fn failed_fetches(draw: &mut Draw, fault: Entry) -> Schedule {
-    plan(roomy(draw), vec![fault, Entry::Repeat { from_ms: 0, key: 1, count: 42, every_ms: 110 }])
+    plan(roomy_policy(draw), vec![fault, Entry::Repeat { from_ms: 0, key: 1, count: 42, every_ms: 110 }])
 }
 
 /// Answers that arrive or expire late in the longest run, and are read just before or just after they expire.
@@ -262,5 +262,5 @@ pub fn old_age<const BATCH: usize>(draw: &mut Draw) -> Schedule {
     let some = |after_ms, first| Entry::Reads { from_ms: from_ms + after_ms, first, count: 8, every_ms: 1 };
     let mut entries = vec![read(0, 30), some(0, 1), some(0, 11), some(ttl_ms + 77, 1), some(ttl_ms + 83, 11)];
     entries.extend((0..8).map(|nth| read(from_ms + ttl_ms + u64::from(nth + 1) * 100_001, 20 + nth)));
-    plan(Policy { window_ms: 60_000, max_batch: BATCH, ttl_ms, ..roomy(draw) }, entries)
+    plan(Policy { window_ms: 60_000, max_batch: BATCH, ttl_ms, ..roomy_policy(draw) }, entries)
 }

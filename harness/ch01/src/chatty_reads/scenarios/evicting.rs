@@ -6,13 +6,13 @@ use sim::Pick;
 
 use super::super::contract::{MOST_CAPACITY, Policy};
 use super::super::world::plan::{Entry, Op};
-use super::{Schedule, plan, read, reads, roomy};
+use super::{Schedule, plan, read, reads, roomy_policy};
 
 /// Reads more keys than the cache may hold, and then all of them at the same moment. In some schedules all keys are
 /// missing, or every second key is. Some caches are large enough that exceeding the capacity by a tenth shows.
 pub fn bursts(draw: &mut Draw) -> Schedule {
     let capacity = draw.random.random_range(if draw.index % 7 == 3 { 20..=60u32 } else { 1..=8 });
-    let policy = Policy { capacity: capacity as usize, ..roomy(draw) };
+    let policy = Policy { capacity: capacity as usize, ..roomy_policy(draw) };
     let count = capacity + draw.random.random_range(1..=2 * capacity);
     let every_ms = [0, 1, 130][draw.random.random_range(0..3)];
     let filled_ms = u64::from(count) * every_ms + 400;
@@ -32,7 +32,7 @@ pub fn bursts(draw: &mut Draw) -> Schedule {
 pub fn hot_and_cold(draw: &mut Draw) -> Schedule {
     let hot = draw.random.random_range(1..=3u32);
     let spare = draw.random.random_range(if draw.index >= 6 { 3 } else { 2 }..=4u32);
-    let policy = Policy { ttl_ms: 60_000, capacity: (hot + spare) as usize, ..roomy(draw) };
+    let policy = Policy { ttl_ms: 60_000, capacity: (hot + spare) as usize, ..roomy_policy(draw) };
     let mut entries: Vec<Entry> =
         (1..=hot).filter(|_| draw.random.random_bool(0.3)).map(|key| Entry::Missing { key }).collect();
     let mut at_ms = 0;
@@ -66,14 +66,14 @@ pub fn one_cold_key(draw: &mut Draw) -> Schedule {
     let cold = draw.random.random_range(1..count - 1);
     let hot = |at_ms| [reads(at_ms, 0, cold), reads(at_ms, cold + 1, count - cold - 1)];
     let entries = [[reads(0, 0, count), read(400, 100)], hot(200), hot(600)].concat();
-    plan(Policy { max_batch: 1, capacity: count as usize, ..roomy(draw) }, entries)
+    plan(Policy { max_batch: 1, capacity: count as usize, ..roomy_policy(draw) }, entries)
 }
 
 /// A few keys are read at random, so some answers expire while others are fresh.
 pub fn random_reads(draw: &mut Draw) -> Schedule {
     let capacity = draw.random.random_range(2..=4u32);
     let ttl_ms = draw.random.random_range(400..=800);
-    let policy = Policy { ttl_ms, capacity: capacity as usize, ..roomy(draw) };
+    let policy = Policy { ttl_ms, capacity: capacity as usize, ..roomy_policy(draw) };
     let keys = capacity + draw.random.random_range(0..=2);
     let mut entries = Vec::new();
     // Each round uses new keys, after all answers of the last round have expired.
@@ -115,7 +115,7 @@ pub fn crowded(draw: &mut Draw) -> Schedule {
         entries.extend([read(at_ms, key), all(300, count), all(520, count), read(at_ms + 600, first + count)]);
         entries.extend([all(652, 1), all(653, 1), all(710, count + 1), all(900, count + 1)]);
     }
-    plan(Policy { ttl_ms: 1_500, capacity: count as usize, ..roomy(draw) }, entries)
+    plan(Policy { ttl_ms: 1_500, capacity: count as usize, ..roomy_policy(draw) }, entries)
 }
 
 /// The answers that were read most often and most recently expire in a full cache. Then as many new keys are read or
@@ -123,7 +123,7 @@ pub fn crowded(draw: &mut Draw) -> Schedule {
 pub fn expired_favourites(draw: &mut Draw) -> Schedule {
     let (count, others) =
         (draw.random.random_range(1..=4), [2, 5, 3, 40, 140, 2, 5, 3, 20, 4][draw.index as usize % 10]);
-    let policy = Policy { max_batch: 200, ttl_ms: 1_000, capacity: (count + others) as usize, ..roomy(draw) };
+    let policy = Policy { max_batch: 200, ttl_ms: 1_000, capacity: (count + others) as usize, ..roomy_policy(draw) };
     let (old, first) = (draw.random.pick(&[1, 500]), 1_000);
     let new =
         [reads(1_150, first, count), Entry::Writes { at_ms: 1_150, first, count }][draw.index as usize % 2].clone();
@@ -141,13 +141,13 @@ pub fn expired_favourites(draw: &mut Draw) -> Schedule {
 /// The largest cache that has to evict, and one key more.
 pub fn one_too_many(draw: &mut Draw) -> Schedule {
     let entries = [0, 400].map(|at_ms| reads(at_ms, 1, MOST_CAPACITY + 1));
-    plan(Policy { capacity: MOST_CAPACITY as usize, ..roomy(draw) }, entries.into())
+    plan(Policy { capacity: MOST_CAPACITY as usize, ..roomy_policy(draw) }, entries.into())
 }
 
 /// One or both of two keys are read more often than a byte can count, and then a third key is read. Either may have
 /// come first.
 pub fn many_reads(draw: &mut Draw) -> Schedule {
-    let policy = Policy { ttl_ms: 60_000, capacity: 2, ..roomy(draw) };
+    let policy = Policy { ttl_ms: 60_000, capacity: 2, ..roomy_policy(draw) };
     let (one, few, other, many, other_ms, count) = match draw.index % 4 {
         0 => (2, 330, 1, 350, 1_000, 300),
         1 | 2 => (1, 330, 2, 350, 0, 300),
@@ -163,7 +163,7 @@ pub fn many_reads(draw: &mut Draw) -> Schedule {
 /// readers that let counts decay. Then a new key is read until it has earned a place in the cache.
 pub fn old_favourite(draw: &mut Draw) -> Schedule {
     let (one, other) = if draw.index.is_multiple_of(2) { (1, 2) } else { (2, 1) };
-    let policy = Policy { ttl_ms: 60_000, capacity: 2, ..roomy(draw) };
+    let policy = Policy { ttl_ms: 60_000, capacity: 2, ..roomy_policy(draw) };
     let count = draw.random.random_range(100..=300);
     let often = |from_ms, key| Entry::Repeat { from_ms, key, count, every_ms: 2 };
     let entries =
@@ -177,5 +177,5 @@ pub fn large_cache(draw: &mut Draw) -> Schedule {
     let cold = draw.random.random_range(130..=145);
     let hot = |at_ms| [reads(at_ms, 0, cold), reads(at_ms, cold + 3, 147 - cold)];
     let entries = [[reads(0, 0, 150), reads(400, 200, 3)], hot(200), hot(600)].concat();
-    plan(Policy { max_batch: 150, capacity: 150, ..roomy(draw) }, entries)
+    plan(Policy { max_batch: 150, capacity: 150, ..roomy_policy(draw) }, entries)
 }

@@ -28,7 +28,7 @@ fn plan(policy: Policy, entries: Vec<Entry>) -> Schedule {
 }
 
 /// A policy with plenty of capacity and time to live. Every third schedule has batches of one.
-fn roomy(draw: &mut Draw) -> Policy {
+fn roomy_policy(draw: &mut Draw) -> Policy {
     let max_batch = if draw.index.is_multiple_of(3) { 1 } else { draw.random.random_range(2..=8) };
     Policy { window_ms: draw.random.random_range(4..=12), max_batch, ttl_ms: 20_000, capacity: ROOMY }
 }

@@ -6,14 +6,14 @@ use rand::RngExt;
 use super::super::contract::{MOST_WAITING, Policy};
 use super::super::world::ONE_WAY_MS;
 use super::super::world::plan::Entry;
-use super::{Schedule, plan, read, reads, roomy};
+use super::{Schedule, plan, read, reads, roomy_policy};
 
 /// Reads of the same keys, all before the first answer can arrive, and some while the key is being written. Or the only
 /// caller for a key gives up, and then another caller comes. Some caches hold a single answer, so a read that joins
 /// can't find its answer there.
 pub fn identical(draw: &mut Draw) -> Schedule {
     let capacity = if draw.random.random_bool(0.7) { 1 } else { 64 };
-    let policy = Policy { capacity, ..roomy(draw) };
+    let policy = Policy { capacity, ..roomy_policy(draw) };
     let mut entries = Vec::new();
     for key in 1..=draw.random.random_range(1..=3u32) {
         let count = draw.random.random_range(2..=6u32);
@@ -39,7 +39,7 @@ pub fn identical(draw: &mut Draw) -> Schedule {
 pub fn given_up(draw: &mut Draw) -> Schedule {
     let window_ms = draw.random.random_range(10..=40);
     let max_batch = draw.random.random_range(4..=8u32);
-    let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy(draw) };
+    let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy_policy(draw) };
     let mut entries = Vec::new();
     for nth in 0..draw.random.random_range(1..=3u64) {
         let at_ms = nth * 1_000;
@@ -79,14 +79,14 @@ pub fn given_up(draw: &mut Draw) -> Schedule {
 
 /// The most reads of one key at once.
 pub fn crowd(draw: &mut Draw) -> Schedule {
-    plan(roomy(draw), vec![Entry::Repeat { from_ms: 0, key: 1, count: MOST_WAITING, every_ms: 0 }])
+    plan(roomy_policy(draw), vec![Entry::Repeat { from_ms: 0, key: 1, count: MOST_WAITING, every_ms: 0 }])
 }
 
 /// Hundreds of callers give up at the same instant. One more caller waits for their key.
 pub fn crowd_gives_up(draw: &mut Draw) -> Schedule {
     let window_ms = draw.random.random_range(10..=40);
     let max_batch = draw.random.random_range(4..=8u32);
-    let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy(draw) };
+    let policy = Policy { window_ms, max_batch: max_batch as usize, ..roomy_policy(draw) };
     let crowd = (0..260).map(|_| Entry::GivenUp { at_ms: 0, key: 1, after_ms: window_ms + 30 });
     plan(policy, crowd.chain([read(1, 1), reads(500, 1, 2)]).collect())
 }
@@ -94,5 +94,5 @@ pub fn crowd_gives_up(draw: &mut Draw) -> Schedule {
 /// A large batch whose callers all give up while it is in flight, except for the last one.
 pub fn many_leavers(draw: &mut Draw) -> Schedule {
     let leavers = (1..130).map(|key| Entry::GivenUp { at_ms: 0, key, after_ms: 50 });
-    plan(Policy { max_batch: 130, ..roomy(draw) }, leavers.chain([read(1, 130)]).collect())
+    plan(Policy { max_batch: 130, ..roomy_policy(draw) }, leavers.chain([read(1, 130)]).collect())
 }

@@ -7,7 +7,7 @@ use sim::Pick;
 use super::super::contract::{MOST_CALLS, Policy};
 use super::super::world::ONE_WAY_MS;
 use super::super::world::plan::{Entry, Op};
-use super::{Schedule, plan, read, reads, roomy};
+use super::{Schedule, plan, read, reads, roomy_policy};
 
 /// Whether calls to the store can fail.
 #[derive(Clone, Copy, PartialEq)]
@@ -21,7 +21,7 @@ pub enum StoreHealth {
 /// Writes, sometimes two that overlap, with reads well before and after them. Another key may be written with its
 /// initial value, which it may still have, and a write of another value may overtake that write.
 pub fn writes(draw: &mut Draw) -> Schedule {
-    let policy = roomy(draw);
+    let policy = roomy_policy(draw);
     let mut entries = vec![read(0, 1)];
     entries.extend(draw.random.random_bool(0.3).then_some(Entry::Missing { key: 1 }));
     if draw.random.random_bool(0.4) {
@@ -113,7 +113,7 @@ fn race(draw: &mut Draw, from_ms: u64, key: u32) -> Vec<Entry> {
 
 /// Fetches and writes of one key at the same time, some of them slow.
 pub fn races(draw: &mut Draw) -> Schedule {
-    let policy = roomy(draw);
+    let policy = roomy_policy(draw);
     let rounds = draw.random.random_range(1..=2u32);
     plan(policy, (1..=rounds).flat_map(|key| race(draw, u64::from(key - 1) * 2_000, key)).collect())
 }
@@ -131,7 +131,7 @@ pub enum OtherKeys {
 /// expired, and many other keys were written. Only then is the key read.
 pub fn long_race(draw: &mut Draw, others: OtherKeys) -> Schedule {
     let ttl_ms = if draw.random.random_bool(0.5) { 20_000 } else { draw.random.random_range(20..=100) };
-    let policy = Policy { ttl_ms, capacity: draw.random.random_range(1..=2), ..roomy(draw) };
+    let policy = Policy { ttl_ms, capacity: draw.random.random_range(1..=2), ..roomy_policy(draw) };
     let (key, back_ms) = (1, draw.random.random_range(1_000..=1_300));
     let again_ms = if draw.random.random_bool(0.5) { draw.random.random_range(400..=600) } else { back_ms };
     let count = match others {
@@ -152,7 +152,7 @@ pub fn long_race(draw: &mut Draw, others: OtherKeys) -> Schedule {
 
 /// Writes that fail, although most of them are applied. Some race with a fetch, some overlap another write.
 pub fn failed_writes(draw: &mut Draw) -> Schedule {
-    let policy = roomy(draw);
+    let policy = roomy_policy(draw);
     let mut entries = Vec::new();
     for key in 1..=draw.random.random_range(1..=3u32) {
         let at_ms = u64::from(key - 1) * 2_000 + 200;
@@ -184,7 +184,7 @@ pub fn failed_writes(draw: &mut Draw) -> Schedule {
 /// write.
 pub fn two_fetches(draw: &mut Draw, health: StoreHealth) -> Schedule {
     let failing = health == StoreHealth::Failing;
-    let (policy, random, mut entries) = (Policy { ttl_ms: 400, ..roomy(draw) }, &mut draw.random, Vec::new());
+    let (policy, random, mut entries) = (Policy { ttl_ms: 400, ..roomy_policy(draw) }, &mut draw.random, Vec::new());
     for key in 1..=6 {
         let from_ms = u64::from(key - 1) * 2_000 + 600;
         entries.extend([read(from_ms - 600, key), Entry::Elsewhere { at_ms: from_ms - 400, key }]);
@@ -211,7 +211,7 @@ pub fn two_fetches(draw: &mut Draw, health: StoreHealth) -> Schedule {
 /// waits for. A failing store may fail both fetches and writes.
 pub fn overlapping(draw: &mut Draw, health: StoreHealth) -> Schedule {
     let failing = health == StoreHealth::Failing;
-    let (policy, random, mut entries) = (roomy(draw), &mut draw.random, Vec::new());
+    let (policy, random, mut entries) = (roomy_policy(draw), &mut draw.random, Vec::new());
     for key in 1..=5 {
         let from_ms = u64::from(key - 1) * random.pick(&[0, 500, 700]);
         let leaves = |ms| (key == 5 && ms < 200).then_some(Entry::GivenUp { at_ms: from_ms + ms, key, after_ms: 15 });
@@ -253,7 +253,7 @@ pub fn written_values(draw: &mut Draw) -> Schedule {
         let again = Entry::Repeat { from_ms: 150 + 2 * ONE_WAY_MS + back_ms + ttl_ms - 3, key, count: 2, every_ms: 6 };
         entries.extend([Entry::ReadBack { at_ms: 150, key }, again]);
     }
-    plan(Policy { max_batch: 1, ttl_ms, ..roomy(draw) }, entries)
+    plan(Policy { max_batch: 1, ttl_ms, ..roomy_policy(draw) }, entries)
 }
 
 /// Every outcome of a write meets every kind of answer: cached, in flight, or in flight without a caller.
@@ -271,7 +271,7 @@ pub fn every_write(draw: &mut Draw) -> Schedule {
         entries.extend((key >= 12).then_some(Entry::Slow { op: Op::Fetch, key, nth, there_ms: 0, back_ms: 300 }));
     }
     entries.extend([Entry::Writes { at_ms: 150, first: 0, count: 36 }, reads(450, 0, 36), reads(600, 0, 36)]);
-    plan(Policy { max_batch: 1, ..roomy(draw) }, entries)
+    plan(Policy { max_batch: 1, ..roomy_policy(draw) }, entries)
 }
 
 /// A slow fetch is overtaken by this many writes of its key, which overlap or follow each other. A failing store
@@ -285,12 +285,12 @@ pub fn many_writes(draw: &mut Draw, count: u32, every_ms: u64, health: StoreHeal
         entries.extend(failing.then(|| Entry::Unsure { key, nth, damaged: draw.random.random_bool(0.3) }));
     }
     entries.extend([read(back_ms - 50, key), read(back_ms + 200, key)]);
-    plan(roomy(draw), entries)
+    plan(roomy_policy(draw), entries)
 }
 
 /// Hundreds of keys are written at once.
 pub fn most_puts(draw: &mut Draw) -> Schedule {
-    plan(roomy(draw), vec![Entry::Writes { at_ms: 0, first: 1, count: MOST_CALLS }, reads(300, 1, 5)])
+    plan(roomy_policy(draw), vec![Entry::Writes { at_ms: 0, first: 1, count: MOST_CALLS }, reads(300, 1, 5)])
 }
 
 /// Slow fetches are overtaken by writes. Their keys are fetched again 254 to 257 calls later, when a counter of one
@@ -302,7 +302,7 @@ pub fn many_calls(draw: &mut Draw) -> Schedule {
         entries.extend([slow(1), slow(2), read(300, key), read(300, 10 + key), read(500, key)]);
     }
     // Written values have expired before their keys are read again.
-    plan(Policy { max_batch: 1, ttl_ms: 50, capacity: 300, ..roomy(draw) }, entries)
+    plan(Policy { max_batch: 1, ttl_ms: 50, capacity: 300, ..roomy_policy(draw) }, entries)
 }
 
 /// Calls that take almost as long as the contract allows: a fetch that a second read joins, a write, and a fetch that a
@@ -313,5 +313,5 @@ pub fn long_wait(draw: &mut Draw) -> Schedule {
     let mut entries = vec![read(0, 1), slow(Op::Fetch, 1), read(back_ms, 1)];
     entries.extend([reads(0, 2, 2), slow(Op::Fetch, 2), Entry::Writes { at_ms: 20, first: 2, count: 2 }]);
     entries.extend([slow(Op::Write, 3), reads(back_ms + 500, 1, 3)]);
-    plan(Policy { window_ms: 60_000, max_batch: 1, ..roomy(draw) }, entries)
+    plan(Policy { window_ms: 60_000, max_batch: 1, ..roomy_policy(draw) }, entries)
 }

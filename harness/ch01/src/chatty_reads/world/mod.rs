@@ -21,9 +21,9 @@ use sim::{Choice, Lane, Tone, Trace};
 use tokio::task::JoinSet;
 
 use self::plan::{Entry, Setup, evidence};
-use self::seen::{After, ReadOutcome, ReadSeen, Seen, WriteSeen, shown};
+use self::seen::{After, ReadOutcome, ReadSeen, Seen, WriteSeen, describe_value};
 pub use self::store::ONE_WAY_MS;
-use self::store::{Link, Remote};
+use self::store::{Link, RemoteStore};
 use super::contract::*;
 
 /// Creates the reader under test.
@@ -140,7 +140,7 @@ async fn script(make: Make, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
     let policy_text =
         format!("window {window_ms} ms, batches of {max_batch}, ttl {ttl_ms} ms, {capacity} answers kept");
     stage.note(lane, Tone::Plain, policy_text);
-    let remote = Arc::new(Remote::new(stage.clone(), plan.clone()));
+    let remote = Arc::new(RemoteStore::new(stage.clone(), plan.clone()));
     let reader = make(Arc::new(Link(remote.clone())), policy);
     let mut tasks = Vec::new();
     let patience_ms = patience_ms(&plan);
@@ -181,7 +181,7 @@ struct Caller {
 
 impl Caller {
     /// Takes a step at its time. `initial` is the initial value of its key.
-    async fn take(self, step: Step, initial: &str, remote: Arc<Remote>) -> (Vec<ReadSeen>, Option<WriteSeen>) {
+    async fn take(self, step: Step, initial: &str, remote: Arc<RemoteStore>) -> (Vec<ReadSeen>, Option<WriteSeen>) {
         let value = Value(format!("w{}", self.at_ms));
         if let Step::Elsewhere { key } = step {
             remote.written_elsewhere(self.at_ms, key).await;
@@ -232,7 +232,7 @@ impl Caller {
         let (outcome, tone, text) = match result {
             Ok(result) => {
                 let (tone, text) = match &result {
-                    Ok(value) => (Tone::Good, shown(value)),
+                    Ok(value) => (Tone::Good, describe_value(value)),
                     Err(error) => (Tone::Plain, format!("error: {error}")),
                 };
                 (ReadOutcome::Returned(result), tone, text)

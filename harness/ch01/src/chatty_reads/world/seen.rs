@@ -76,7 +76,7 @@ pub struct WriteSeen {
 
 /// What a call asks of the store.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Ask {
+pub enum Request {
     /// `get` or `multi_get`.
     Fetch(Vec<Key>),
     /// `put`.
@@ -86,7 +86,7 @@ pub enum Ask {
 /// One call, as the wire saw it.
 #[derive(Clone, Debug)]
 pub struct CallSeen {
-    pub ask: Ask,
+    pub request: Request,
     pub sent_ms: u64,
     /// How much longer than usual the round trip takes.
     pub slow_ms: u64,
@@ -104,7 +104,7 @@ pub type Answered = (u64, Result<Option<Value>, StoreError>);
 impl CallSeen {
     /// Whether the call asks for this key.
     pub fn fetches(&self, key: Key) -> bool {
-        matches!(&self.ask, Ask::Fetch(keys) if keys.contains(&key))
+        matches!(&self.request, Request::Fetch(keys) if keys.contains(&key))
     }
 
     /// When an answer about this key came back, and what it said.
@@ -161,14 +161,15 @@ impl Seen {
 
     /// Keeps the answer about this key that arrived at `at_ms` in the story of a breach.
     pub fn with_answer(&self, key: Key, at_ms: u64, breach: Breach) -> Breach {
-        let is_about = |call: &&CallSeen| call.fetches(key) || matches!(call.ask, Ask::Put(put, _) if put == key);
+        let is_about =
+            |call: &&CallSeen| call.fetches(key) || matches!(call.request, Request::Put(put, _) if put == key);
         let call =
             self.calls.iter().filter(is_about).find(|call| matches!(call.answered, Some((ms, _)) if ms == at_ms));
         call.and_then(|call| call.arrival).into_iter().fold(breach, Breach::because)
     }
 
     /// Whether some read never returned. For promises about other things, such a play leaves nothing to judge.
-    pub fn hangs(&self) -> bool {
+    pub fn has_hanging_read(&self) -> bool {
         self.reads.iter().any(|read| read.outcome == ReadOutcome::Never)
     }
 
@@ -180,9 +181,9 @@ impl Seen {
 
     /// The call that carried a write to the store.
     pub fn put(&self, write: &WriteSeen) -> Option<&CallSeen> {
-        let ask = Ask::Put(write.key, write.value.clone());
+        let request = Request::Put(write.key, write.value.clone());
         // The same value may have been written before.
-        self.calls.iter().find(|call| call.ask == ask && call.sent_ms >= write.began_ms)
+        self.calls.iter().find(|call| call.request == request && call.sent_ms >= write.began_ms)
     }
 
     /// When a write is completely over: neither its caller nor the reader waits for it any more.
@@ -245,8 +246,8 @@ impl Seen {
 
 impl WriteSeen {
     /// The written value, as messages show it.
-    pub fn shown(&self) -> String {
-        shown(&Some(self.value.clone()))
+    pub fn describe_value(&self) -> String {
+        describe_value(&Some(self.value.clone()))
     }
 }
 
@@ -276,9 +277,9 @@ impl ReadSeen {
     }
 
     /// The read's outcome, as messages show it.
-    pub fn told(&self) -> String {
+    pub fn describe_outcome(&self) -> String {
         match &self.outcome {
-            ReadOutcome::Returned(Ok(value)) => format!("{} at {} ms", shown(value), self.ended_ms),
+            ReadOutcome::Returned(Ok(value)) => format!("{} at {} ms", describe_value(value), self.ended_ms),
             ReadOutcome::Returned(Err(error)) => format!("{error:?} at {} ms", self.ended_ms),
             ReadOutcome::GivenUp => format!("given up at {} ms", self.ended_ms),
             ReadOutcome::Never => format!("nothing by {} ms", self.ended_ms),
@@ -287,7 +288,7 @@ impl ReadSeen {
 }
 
 /// A value as callers and messages show it.
-pub fn shown(value: &Option<Value>) -> String {
+pub fn describe_value(value: &Option<Value>) -> String {
     match value {
         None => "no such key".to_owned(),
         Some(Value(text)) if text.is_empty() => "an empty value".to_owned(),

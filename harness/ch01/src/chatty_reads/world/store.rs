@@ -14,36 +14,36 @@ use tokio::sync::oneshot;
 
 use super::super::contract::*;
 use super::plan::{Entry, Op, Setup, evidence};
-use super::seen::{Ask, CallSeen, History, shown};
+use super::seen::{CallSeen, History, Request, describe_value};
 
 /// The one-way delay to or from the store, in milliseconds.
 pub const ONE_WAY_MS: u64 = 40;
 
-impl Ask {
+impl Request {
     fn op(&self) -> Op {
         match self {
-            Ask::Fetch(_) => Op::Fetch,
-            Ask::Put(..) => Op::Write,
+            Request::Fetch(_) => Op::Fetch,
+            Request::Put(..) => Op::Write,
         }
     }
 
     fn keys(&self) -> &[Key] {
         match self {
-            Ask::Fetch(keys) => keys,
-            Ask::Put(key, _) => std::slice::from_ref(key),
+            Request::Fetch(keys) => keys,
+            Request::Put(key, _) => std::slice::from_ref(key),
         }
     }
 
     fn label(&self) -> String {
         match self {
-            Ask::Fetch(keys) => format!("fetch {}", few(keys.iter().map(ToString::to_string))),
-            Ask::Put(key, value) => format!("put {key} = {value}"),
+            Request::Fetch(keys) => format!("fetch {}", list_first_few(keys.iter().map(ToString::to_string))),
+            Request::Put(key, value) => format!("put {key} = {value}"),
         }
     }
 }
 
 /// Lists the first few items, and says how many more there are.
-fn few(items: impl ExactSizeIterator<Item = String>) -> String {
+fn list_first_few(items: impl ExactSizeIterator<Item = String>) -> String {
     const SHOWN: usize = 6;
     let more = items.len().saturating_sub(SHOWN);
     let shown = items.take(SHOWN).collect::<Vec<_>>().join(", ");
@@ -51,7 +51,7 @@ fn few(items: impl ExactSizeIterator<Item = String>) -> String {
 }
 
 /// The store, and the wire to it.
-pub struct Remote {
+pub struct RemoteStore {
     stage: Stage,
     reader: Lane,
     lane: Lane,
@@ -69,7 +69,7 @@ struct State {
 
 type Answer = Result<Answers, StoreError>;
 
-impl Remote {
+impl RemoteStore {
     /// Creates a store in which every key has the value `v0`, except for keys that the plan makes missing or empty.
     pub fn new(stage: Stage, plan: Plan<Setup, Entry>) -> Self {
         let mut history = History::default();
@@ -81,7 +81,7 @@ impl Remote {
             }
         }
         let state = Mutex::new(State { history, ..State::default() });
-        Remote { reader: stage.lane("reader"), lane: stage.lane("store"), stage, plan, state }
+        RemoteStore { reader: stage.lane("reader"), lane: stage.lane("store"), stage, plan, state }
     }
 
     /// Every call, and what the store held.
@@ -108,18 +108,18 @@ impl Remote {
     }
 
     /// Records that a call is sent. Returns its index in the list of calls, and the faults planned for it.
-    fn record(&self, ask: &Ask) -> (usize, Faults) {
+    fn record(&self, request: &Request) -> (usize, Faults) {
         let sent_ms = self.stage.now_ms();
         let mut state = self.state();
         let mut faults = Faults::default();
-        for key in ask.keys() {
-            let count = state.counts.entry((ask.op(), *key)).or_default();
+        for key in request.keys() {
+            let count = state.counts.entry((request.op(), *key)).or_default();
             *count += 1;
-            faults.add(&self.plan.entries, ask.op(), *key, *count);
+            faults.add(&self.plan.entries, request.op(), *key, *count);
         }
         let slow_ms = faults.there_ms + faults.back_ms;
         state.calls.push(CallSeen {
-            ask: ask.clone(),
+            request: request.clone(),
             sent_ms,
             slow_ms,
             served_ms: None,
@@ -129,15 +129,15 @@ impl Remote {
         (state.calls.len() - 1, faults)
     }
 
-    async fn call(self: &Arc<Self>, ask: Ask) -> Answer {
+    async fn call(self: &Arc<Self>, request: Request) -> Answer {
         self.stage.enter().await;
-        let (index, faults) = self.record(&ask);
-        if ask.keys().len() > 1 {
+        let (index, faults) = self.record(&request);
+        if request.keys().len() > 1 {
             self.stage.count(evidence::BATCHED);
         }
-        let message = self.stage.send(self.reader, self.lane, ask.label());
+        let message = self.stage.send(self.reader, self.lane, request.label());
         let (sender, receiver) = oneshot::channel();
-        tokio::spawn(self.clone().carry(index, faults, ask, message, sender));
+        tokio::spawn(self.clone().carry(index, faults, request, message, sender));
         receiver.await.expect("the wire keeps the sender until it has an answer")
     }
 
@@ -146,7 +146,7 @@ impl Remote {
         self: Arc<Self>,
         index: usize,
         faults: Faults,
-        ask: Ask,
+        request: Request,
         message: MessageId,
         reply: oneshot::Sender<Answer>,
     ) {
@@ -155,8 +155,8 @@ impl Remote {
         sleep_unheard(there, there + back).await;
         self.stage.receive(self.lane, message);
         self.state().calls[index].served_ms = Some(self.stage.now_ms());
-        let answer = self.serve(&ask, &faults);
-        let message = self.stage.send(self.lane, self.reader, told(&ask, &answer));
+        let answer = self.serve(&request, &faults);
+        let message = self.stage.send(self.lane, self.reader, describe_answer(&request, &answer));
         sleep(back).await;
         if reply.is_closed() {
             self.stage.lost(self.lane, message, "nobody waits for it");
@@ -171,15 +171,15 @@ impl Remote {
     }
 
     /// Executes a call at the store.
-    fn serve(&self, ask: &Ask, faults: &Faults) -> Answer {
+    fn serve(&self, request: &Request, faults: &Faults) -> Answer {
         let now_ms = self.stage.now_ms();
         let down =
             |entry: &Entry| matches!(entry, Entry::Down { from_ms, to_ms } if (*from_ms..*to_ms).contains(&now_ms));
         if self.plan.entries.iter().any(down) {
             return Err(StoreError::Unavailable);
         }
-        match ask {
-            Ask::Fetch(keys) => {
+        match request {
+            Request::Fetch(keys) => {
                 let most = self.plan.setup.policy.max_batch;
                 if keys.len() > most {
                     let count = |len: usize| u32::try_from(len).unwrap_or(u32::MAX);
@@ -187,7 +187,7 @@ impl Remote {
                 }
                 Ok(keys.iter().map(|key| (*key, self.look_up(*key, now_ms))).collect())
             }
-            Ask::Put(key, value) => {
+            Request::Put(key, value) => {
                 if !faults.refused {
                     self.apply(*key, value.clone());
                 }
@@ -213,12 +213,12 @@ impl Remote {
 }
 
 /// Formats an answer for a message.
-fn told(ask: &Ask, answer: &Answer) -> String {
-    match (ask, answer) {
+fn describe_answer(request: &Request, answer: &Answer) -> String {
+    match (request, answer) {
         (_, Err(error)) => error.to_string(),
-        (Ask::Put(key, _), Ok(_)) => format!("{key} is written"),
-        (Ask::Fetch(_), Ok(answers)) => few(answers.iter().map(|(key, answer)| match answer {
-            Ok(value) => format!("{key} = {}", shown(value)),
+        (Request::Put(key, _), Ok(_)) => format!("{key} is written"),
+        (Request::Fetch(_), Ok(answers)) => list_first_few(answers.iter().map(|(key, answer)| match answer {
+            Ok(value) => format!("{key} = {}", describe_value(value)),
             Err(_) => format!("{key} is damaged"),
         })),
     }
@@ -258,20 +258,20 @@ impl Faults {
 }
 
 /// The reader's end of the wire.
-pub struct Link(pub Arc<Remote>);
+pub struct Link(pub Arc<RemoteStore>);
 
 #[async_trait]
 impl Store for Link {
     async fn get(&self, key: Key) -> Result<Option<Value>, StoreError> {
-        let mut answers = self.0.call(Ask::Fetch(vec![key])).await?;
+        let mut answers = self.0.call(Request::Fetch(vec![key])).await?;
         answers.remove(&key).expect("the store answers for every key")
     }
 
     async fn multi_get(&self, keys: Vec<Key>) -> Result<Answers, StoreError> {
-        self.0.call(Ask::Fetch(keys)).await
+        self.0.call(Request::Fetch(keys)).await
     }
 
     async fn put(&self, key: Key, value: Value) -> Result<(), StoreError> {
-        self.0.call(Ask::Put(key, value)).await.map(|_| ())
+        self.0.call(Request::Put(key, value)).await.map(|_| ())
     }
 }

@@ -6,7 +6,7 @@ use render::explain::plural;
 use super::super::contract::*;
 use super::super::world::plan::{Outcome, QuerySeen, Seen};
 use super::super::world::table;
-use super::{ANSWERED, GRAIN_MS, REFUSED, asked, came, failed_ms, in_reach, query};
+use super::{ANSWERED, GRAIN_MS, REFUSED, arrival, describe_query, failed_ms, in_reach, query};
 
 fn expected(seen: &Seen, query: &QuerySeen) -> Vec<Row> {
     table::answer(seen.table.values().flatten(), &query.query.filter, &query.query.select)
@@ -25,20 +25,20 @@ pub fn answered(seen: &Seen, query: &QuerySeen) -> Verdict {
     }
     let happened = match got {
         Outcome::Returned(Ok(rows)) => {
-            let (should, actual) = contrast(&expected, rows);
-            let breach = Breach::new(format!("{} got a wrong answer", asked(&query.query)), should, actual);
+            let (should, actual) = describe_difference(&expected, rows);
+            let breach = Breach::new(format!("{} got a wrong answer", describe_query(&query.query)), should, actual);
             return Err(breach.at(query.ended));
         }
         Outcome::Returned(Err(error)) => {
-            format!("{} failed with {error:?}, although it could have been answered", asked(&query.query))
+            format!("{} failed with {error:?}, although it could have been answered", describe_query(&query.query))
         }
-        Outcome::Never => format!("{} got no answer", asked(&query.query)),
+        Outcome::Never => format!("{} got no answer", describe_query(&query.query)),
     };
     Err(Breach::new(happened, table::brief(&expected), got.to_string()).at(query.ended))
 }
 
 /// Two answers in words. Of long ones, only the rows at which they begin to differ are shown.
-fn contrast(expected: &[Row], actual: &[Row]) -> (String, String) {
+fn describe_difference(expected: &[Row], actual: &[Row]) -> (String, String) {
     const SHOWN: usize = 3;
     let (expected, actual) = (table::sorted(expected), table::sorted(actual));
     let equal = expected.chunks(1).zip(actual.chunks(1)).take_while(|(one, other)| table::same(one, other)).count();
@@ -53,7 +53,7 @@ fn contrast(expected: &[Row], actual: &[Row]) -> (String, String) {
 }
 
 /// Like [`answer`], but does not judge a query that failed when a region had failed.
-pub fn merged(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn answer_unless_a_region_failed(seen: &Seen, counts: &mut Evidence) -> Verdict {
     match &seen.query {
         Some(query) if failed_with_a_region(seen, query) => Ok(()),
         _ => answer(seen, counts),
@@ -64,8 +64,8 @@ fn failed_with_a_region(seen: &Seen, query: &QuerySeen) -> bool {
     !seen.dead.is_empty() && matches!(query.outcome, Outcome::Returned(Err(_)) | Outcome::Never)
 }
 
-/// Like [`merged`], but also does not judge an answer with the wrong number of rows.
-pub fn values(seen: &Seen, counts: &mut Evidence) -> Verdict {
+/// Like [`answer_unless_a_region_failed`], but also does not judge an answer with the wrong number of rows.
+pub fn values_are_right(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
     match &query.outcome {
         Outcome::Returned(Ok(rows)) if rows.len() != expected(seen, query).len() => Ok(()),
@@ -83,7 +83,7 @@ fn rows_covered(select: &Select, rows: &[Row]) -> i128 {
     if matches!(select, Select::Rows(_)) { rows.len() as i128 } else { rows.iter().map(count).sum() }
 }
 
-pub fn once(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn rows_count_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(query) = query(seen) else { return Ok(()) };
     let Outcome::Returned(Ok(rows)) = &query.outcome else { return Ok(()) };
     let expected = expected(seen, query);
@@ -92,15 +92,17 @@ pub fn once(seen: &Seen, counts: &mut Evidence) -> Verdict {
         counts.count(ANSWERED);
         return Ok(());
     }
-    let happened = format!("{} reported {got} rows, but {should} pass the filter", asked(&query.query));
-    let (expected, actual) = contrast(&expected, rows);
+    let happened = format!("{} reported {got} rows, but {should} pass the filter", describe_query(&query.query));
+    let (expected, actual) = describe_difference(&expected, rows);
     Err(Breach::new(happened, expected, actual).at(query.ended))
 }
 
 /// Whether a partition has arrived in full. A planner may ask for it in several subqueries at the same time.
 fn delivered(seen: &Seen, id: PartitionId) -> bool {
     let subs = || seen.subqueries.iter().filter(|sub| sub.subquery.partitions.contains(&id));
-    subs().filter(|sub| came(sub).is_some()).any(|one| subs().all(|sub| sub.at_ms != one.at_ms || came(sub).is_some()))
+    subs()
+        .filter(|sub| arrival(sub).is_some())
+        .any(|one| subs().all(|sub| sub.at_ms != one.at_ms || arrival(sub).is_some()))
 }
 
 /// Whether the query ended with an error that was true at that time.
@@ -136,27 +138,28 @@ pub fn refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
     if query.took_ms > query.query.deadline_ms {
         return Ok(());
     }
-    let arrived = |id| seen.subqueries.iter().any(|sub| came(sub).is_some() && sub.subquery.partitions.contains(&id));
+    let arrived =
+        |id| seen.subqueries.iter().any(|sub| arrival(sub).is_some() && sub.subquery.partitions.contains(&id));
     let missing = seen.catalog.replicas.keys().copied().find(|id| !arrived(*id));
     let (id, happened) = match (&query.outcome, missing) {
         (Outcome::Returned(Err(error)), _) => {
             let (QueryError::Unavailable(id) | QueryError::TooLate(id)) = error;
-            (*id, format!("{} ended with {error:?}, which is not true", asked(&query.query)))
+            (*id, format!("{} ended with {error:?}, which is not true", describe_query(&query.query)))
         }
         // A planner need not ask for what it can know, for example that no row can pass the filter.
         (Outcome::Returned(Ok(rows)), _) if table::same(rows, &expected(seen, query)) => return Ok(()),
-        (_, Some(id)) => (id, format!("{} was answered without partition {}", asked(&query.query), id.0)),
+        (_, Some(id)) => (id, format!("{} was answered without partition {}", describe_query(&query.query), id.0)),
         // Another promise checks answers that are wrong although all partitions arrived.
         _ => return Ok(()),
     };
     let held = seen.catalog.replicas.get(&id).into_iter().flatten();
-    let states: Vec<String> = held.map(|region| state(seen, query, *region)).collect();
+    let states: Vec<String> = held.map(|region| describe_region(seen, query, *region)).collect();
     let should = format!("a complete answer, or an error that is true: for partition {}, {}", id.0, states.join(", "));
     Err(Breach::new(happened, should, query.outcome.to_string()).at(query.ended))
 }
 
 /// What was known about a region when the query ended.
-fn state(seen: &Seen, query: &QuerySeen, region: Region) -> String {
+fn describe_region(seen: &Seen, query: &QuerySeen, region: Region) -> String {
     let within_ms = seen.catalog.answers_within_ms[&region];
     match failed_ms(seen, region).filter(|ms| *ms <= query.took_ms) {
         Some(ms) => format!("{region} had failed at {ms} ms"),

@@ -8,10 +8,10 @@ use render::explain::plural;
 use super::super::contract::*;
 use super::super::world::cloud::show;
 use super::super::world::plan::{Seen, SubquerySeen};
-use super::super::world::table::{self, Words};
+use super::super::world::table::{self, QueryText};
 use super::super::{AT_HOME, BILL, DETOUR_BILL};
 use super::optimum::{self, Best};
-use super::{GRAIN_MS, READ_AT_HOME, asked, came, count_detours, failed_ms, in_reach, query};
+use super::{GRAIN_MS, READ_AT_HOME, arrival, count_detours, describe_query, failed_ms, in_reach, query};
 
 /// Checks that a partition is read at home, unless home has failed or is too slow.
 pub fn at_home(seen: &Seen, counts: &mut Evidence) -> Verdict {
@@ -35,7 +35,7 @@ pub fn at_home(seen: &Seen, counts: &mut Evidence) -> Verdict {
             format!("{home} is asked for partition {}, at no cost, and no other region is", partition.0),
             format!("{} was asked for {}, at {price} p$ per byte", sub.region, show(&sub.subquery.partitions)),
         );
-        return Err(breach.of_promise(AT_HOME).at(came(sub).unwrap_or(query.ended)));
+        return Err(breach.of_promise(AT_HOME).at(arrival(sub).unwrap_or(query.ended)));
     }
     Ok(())
 }
@@ -56,14 +56,14 @@ pub fn results_only(seen: &Seen, _: &mut Evidence) -> Verdict {
                 Select::Rows(_) => "because no more pass the filter",
                 Select::Groups { .. } => "one for each group",
             };
-            let words = Words(&sub.subquery.select, &sub.subquery.filter);
+            let words = QueryText(&sub.subquery.select, &sub.subquery.filter);
             let sent = format!("{} with {} in all", plural(reply.rows, "row"), plural(reply.values, "value"));
             let breach = Breach::new(
-                format!("{} sent {sent} across the border for {}", sub.region, asked(&query.query)),
+                format!("{} sent {sent} across the border for {}", sub.region, describe_query(&query.query)),
                 format!("at most {}, {why}, with {} each", plural(allowed_rows, "row"), plural(width, "value")),
                 format!("{sent}: it was asked for {words}"),
             );
-            return Err(breach.at(came(sub).unwrap_or(query.ended)));
+            return Err(breach.at(arrival(sub).unwrap_or(query.ended)));
         }
     }
     Ok(())
@@ -110,7 +110,11 @@ fn within_budget(seen: &Seen, best: &Best, factor: u64) -> Verdict {
         (count > 0).then(|| format!("{region} sent {bytes} bytes for {paid} p$ ({})", plural(count, "answer")))
     });
     let breach = Breach::new(
-        format!("{} cost {cost} p${each}, but {} p$ would have been enough", asked(&query.query), best.picodollars),
+        format!(
+            "{} cost {cost} p${each}, but {} p$ would have been enough",
+            describe_query(&query.query),
+            best.picodollars
+        ),
         format!(
             "at most {factor} times {} p$, the cost of asking {}; a byte to {home} costs {}",
             best.picodollars,
@@ -124,9 +128,9 @@ fn within_budget(seen: &Seen, best: &Best, factor: u64) -> Verdict {
     } else {
         breach.by_fine_print("The best detour").of_promise(DETOUR_BILL)
     };
-    let dearest = seen.subqueries.iter().filter(|sub| came(sub).is_some());
+    let dearest = seen.subqueries.iter().filter(|sub| arrival(sub).is_some());
     let dearest = dearest.max_by_key(|sub| sub.reply.map_or(0, |reply| reply.picodollars));
-    Err(breach.at(dearest.and_then(came).unwrap_or(query.ended)))
+    Err(breach.at(dearest.and_then(arrival).unwrap_or(query.ended)))
 }
 
 /// Checks that the bill of a query in which no region failed is within its bound.

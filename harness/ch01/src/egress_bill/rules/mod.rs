@@ -10,7 +10,7 @@ use explore::Evidence;
 
 use super::contract::*;
 use super::world::plan::{QuerySeen, Seen, SubquerySeen};
-use super::world::table::Words;
+use super::world::table::QueryText;
 
 /// tokio rounds every wait up to whole milliseconds.
 const GRAIN_MS: u64 = 1;
@@ -22,8 +22,8 @@ pub const ANSWERED: &str = "a query's answer has the right number of rows";
 pub const READ_AT_HOME: &str = "a partition is read at home";
 
 /// What was asked, in words.
-fn asked(query: &Query) -> String {
-    format!("the query for {}", Words(&query.select, &query.filter))
+fn describe_query(query: &Query) -> String {
+    format!("the query for {}", QueryText(&query.select, &query.filter))
 }
 
 /// The query, unless shrinking has removed the query or the table.
@@ -31,8 +31,8 @@ fn query(seen: &Seen) -> Option<&QuerySeen> {
     seen.query.as_ref().filter(|_| !seen.table.is_empty())
 }
 
-fn came(sub: &SubquerySeen) -> Option<sim::EventId> {
-    sub.reply.and_then(|reply| reply.came)
+fn arrival(sub: &SubquerySeen) -> Option<sim::EventId> {
+    sub.reply.and_then(|reply| reply.arrival)
 }
 
 fn in_reach(seen: &Seen, region: Region, deadline_ms: u64) -> bool {

@@ -6,7 +6,7 @@ use super::super::contract::*;
 use super::super::world::plan::{Outcome, QuerySeen, Seen, SubquerySeen, due_ms};
 use super::super::{DEADLINE, DETOUR_AT_ONCE};
 use super::answers::{error_fits, refused};
-use super::{GRAIN_MS, HURRIED, asked, came, count_detours, failed_ms, query};
+use super::{GRAIN_MS, HURRIED, arrival, count_detours, describe_query, failed_ms, query};
 
 /// Checks that every subquery is sent when a query begins or when a region fails.
 pub fn at_once(seen: &Seen, _: &mut Evidence) -> Verdict {
@@ -26,7 +26,7 @@ pub fn at_once(seen: &Seen, _: &mut Evidence) -> Verdict {
         "all regions are asked when the query begins, and later only when a region fails",
         format!("{} was asked at {} ms{before}", late.region, late.at_ms),
     );
-    Err(breach.at(came(late).unwrap_or(query.ended)))
+    Err(breach.at(arrival(late).unwrap_or(query.ended)))
 }
 
 pub fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
@@ -44,7 +44,7 @@ pub fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
         return Ok(());
     }
     let breach = Breach::new(
-        format!("{} had no answer after {deadline_ms} ms; {}", asked(&query.query), slow.join(", ")),
+        format!("{} had no answer after {deadline_ms} ms; {}", describe_query(&query.query), slow.join(", ")),
         format!("an answer within {deadline_ms} ms, from regions that are fast enough"),
         format!("{} after {} ms", query.outcome, query.took_ms),
     );
@@ -96,11 +96,11 @@ fn detour(seen: &Seen, query: &QuerySeen, sub: &SubquerySeen, failed_ms: u64, id
         ),
         format!("asked for elsewhere {when}; the query ended at {} ms", query.took_ms),
     );
-    Err(breach.of_promise(DETOUR_AT_ONCE).at(again.and_then(came).unwrap_or(query.ended)))
+    Err(breach.of_promise(DETOUR_AT_ONCE).at(again.and_then(arrival).unwrap_or(query.ended)))
 }
 
 pub fn deadline(seen: &Seen, _: &mut Evidence) -> Verdict {
-    query(seen).map_or(Ok(()), punctual)
+    query(seen).map_or(Ok(()), ends_by_its_deadline)
 }
 
 /// Checks that a query has a complete answer or a true error by its deadline.
@@ -110,13 +110,13 @@ pub fn refused_in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 /// Checks that a query ended by its deadline.
-pub fn punctual(query: &QuerySeen) -> Verdict {
+pub fn ends_by_its_deadline(query: &QuerySeen) -> Verdict {
     let deadline_ms = due_ms(&query.query);
     if query.took_ms <= deadline_ms {
         return Ok(());
     }
     let breach = Breach::new(
-        format!("{} was not over at its deadline", asked(&query.query)),
+        format!("{} was not over at its deadline", describe_query(&query.query)),
         format!("an answer or an error after at most {deadline_ms} ms"),
         format!("{} after {} ms", query.outcome, query.took_ms),
     );

@@ -8,17 +8,17 @@ use super::super::ANSWER;
 use super::super::contract::*;
 use super::super::world::cloud::show;
 use super::super::world::plan::{Outcome, QuerySeen, Seen};
-use super::{GRAIN_MS, answers::*, bills::*, came, optimum, times::*};
+use super::{GRAIN_MS, answers::*, arrival, bills::*, optimum, times::*};
 
 /// Checks that a planner keeps every promise, whichever regions are down.
-pub fn routed(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn every_promise_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for (query, dead) in &seen.others {
-        from_outside(seen, query, dead)?;
+        outcome_is_right(seen, query, dead)?;
     }
-    seen.earlier.iter().try_for_each(|earlier| routed(earlier, counts))?;
+    seen.earlier.iter().try_for_each(|earlier| every_promise_holds(earlier, counts))?;
     let Some(query) = &seen.query else { return Ok(()) };
-    from_outside(seen, query, &seen.dead)?;
-    [at_once, eligible, results_only].iter().try_for_each(|rule| rule(seen, counts))?;
+    outcome_is_right(seen, query, &seen.dead)?;
+    [at_once, regions_are_eligible, results_only].iter().try_for_each(|rule| rule(seen, counts))?;
     let bill = if seen.subqueries.iter().any(|sub| sub.failed_ms.is_some()) { detour_bill } else { bill };
     // With several callers, a subquery could belong to any of them, and they may learn of a failure at different times.
     if seen.callers > 1 || seen.starts_ms.len() > 1 {
@@ -55,7 +55,7 @@ fn shared_bill(seen: &Seen, main: &QuerySeen) -> Verdict {
 }
 
 /// Checks what a caller can see: the time, the answer, and an error that the regions in `dead` cannot explain.
-fn from_outside(seen: &Seen, query: &QuerySeen, dead: &BTreeSet<Region>) -> Verdict {
+fn outcome_is_right(seen: &Seen, query: &QuerySeen, dead: &BTreeSet<Region>) -> Verdict {
     let explained = |error| {
         let (QueryError::Unavailable(id) | QueryError::TooLate(id)) = error;
         let Some(held) = seen.catalog.replicas.get(&id) else { return false };
@@ -73,11 +73,11 @@ fn from_outside(seen: &Seen, query: &QuerySeen, dead: &BTreeSet<Region>) -> Verd
         let has_rows = matches!(query.outcome, Outcome::Returned(Ok(_)));
         answered(seen, query).map_err(|breach| if has_rows { breach.of_promise(ANSWER) } else { breach })?;
     }
-    punctual(query)
+    ends_by_its_deadline(query)
 }
 
 /// Checks that each subquery goes to a region that holds the partitions, has not failed, and answers in time.
-fn eligible(seen: &Seen, _: &mut Evidence) -> Verdict {
+fn regions_are_eligible(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Some(query) = &seen.query else { return Ok(()) };
     let alone = seen.callers == 1 && seen.starts_ms.len() == 1;
     let last_start_ms = seen.starts_ms.iter().copied().max().unwrap_or(0);
@@ -106,7 +106,7 @@ fn eligible(seen: &Seen, _: &mut Evidence) -> Verdict {
             "a region that holds a replica, has not failed in this query and answers within the time that is left",
             format!("{region} was asked for {}; the deadline was at {deadline_ms} ms", show(ids)),
         );
-        return Err(breach.at(came(sub).unwrap_or(query.ended)));
+        return Err(breach.at(arrival(sub).unwrap_or(query.ended)));
     }
     Ok(())
 }

@@ -10,13 +10,13 @@ use super::super::world::cloud::QUICK_MS;
 use super::super::world::plan::{Entry, Fault, due_ms};
 use super::Schedule;
 use super::general::{AGES_MS, alone, query, regions_with_first_price, similar, table};
-use super::regions::{COLUMNS, World, full};
+use super::regions::{Builder, COLUMNS, typical_rows};
 
 /// A region is down for as many queries as possible: earlier ones that differ, or equal ones at the same time.
 /// Sometimes no other region can replace it, so that all earlier queries fail.
 pub fn outage(draw: &mut Draw) -> Schedule {
     let round = draw.index;
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let region = if round % 4 == 0 { world.home } else { world.cheap };
     world.partitions(3..=4, &[region, world.dear]);
     world.partition(&[world.dear], |_, _| Vec::new());
@@ -44,7 +44,7 @@ pub fn stranded(draw: &mut Draw) -> Schedule {
     let (home, slow, busy) = (world.home, world.cheap, world.dear);
     let slow_ms = world.within_ms(home).max(20);
     world.setup.answers_within_ms.extend([(slow, slow_ms), (busy, slow_ms)]);
-    [&[home, slow][..], &[slow], &[busy]].into_iter().for_each(|held| world.partition(held, full));
+    [&[home, slow][..], &[slow], &[busy]].into_iter().for_each(|held| world.partition(held, typical_rows));
     world.entries.push(Entry::Faulty(home, Fault::RefusesAfter(QUICK_MS)));
     world.entries.extend((round % 3 != 2).then_some(Entry::Faulty(slow, Fault::RefusesAfter(slow_ms / 2))));
     world.entries.push(Entry::Idle { until_ms: AGES_MS[round % AGES_MS.len()] });
@@ -54,11 +54,11 @@ pub fn stranded(draw: &mut Draw) -> Schedule {
 /// The worst case for the bill. Two regions with almost the same price may each reply before and after home fails,
 /// although one reply would have been enough. A fifth reply is too much.
 pub fn costly_detour(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     world.setup.prices.iter_mut().for_each(|price| price.picodollars = 100 + u64::from(price.from == dear));
     for held in [&[cheap, dear][..], &[dear], &[home, dear]] {
-        world.partition(held, |random, from| full(random, from)[..1].to_vec());
+        world.partition(held, |random, from| typical_rows(random, from)[..1].to_vec());
     }
     table(&mut world, &[&[home, cheap, dear]], true);
     world.down(home);
@@ -93,7 +93,7 @@ pub fn last_resort(draw: &mut Draw) -> Schedule {
 /// too, in either order, so that the same failures left other partitions to ask for.
 pub fn two_failures(draw: &mut Draw) -> Schedule {
     let round = draw.index as usize;
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let pair = if round % 2 == 0 { [home, cheap] } else { [cheap, home] };
     let (first_ms, gap_ms) = (world.random.random_range(30..=200), [1, 0, 1, 1, 2][round % 5]);
@@ -103,7 +103,7 @@ pub fn two_failures(draw: &mut Draw) -> Schedule {
         world.entries.push(Entry::Faulty(region, fault));
     }
     for held in [&[home, dear][..], &[cheap, dear], &[home, cheap, dear]] {
-        world.partition(held, |random, from| full(random, from)[..2].to_vec());
+        world.partition(held, |random, from| typical_rows(random, from)[..2].to_vec());
     }
     let query = Query { filter: Vec::new(), select: Select::Rows(vec![Order]), deadline_ms: 200_000 };
     if round % 3 == 1 {
@@ -119,7 +119,7 @@ pub fn two_failures(draw: &mut Draw) -> Schedule {
 /// often too late to ask again. Otherwise a needless subquery may overtake the detour.
 pub fn old_news(draw: &mut Draw) -> Schedule {
     let round = draw.index;
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let all = [world.home, world.cheap, world.dear];
     let [home_ms, cheap_ms, dear_ms] = [world.random.random_range(6..=20), world.random.random_range(30..=60), 100];
     world.setup.answers_within_ms.extend(all.into_iter().zip([home_ms, cheap_ms, dear_ms]));
@@ -140,7 +140,7 @@ pub fn old_news(draw: &mut Draw) -> Schedule {
 /// Home has the largest table, and is so quick that all its replies arrive in the same millisecond. They are free, so
 /// a planner may have asked for each partition by itself.
 pub fn burst(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let home = world.home;
     world.setup.answers_within_ms.insert(home, 5);
     table(&mut world, &[&[home]], true);
@@ -171,7 +171,7 @@ pub fn twins(draw: &mut Draw) -> Schedule {
 
 /// A hurried and a patient query need different regions, at the start or for a detour. They run in turn or together.
 pub fn other_deadline(draw: &mut Draw) -> Schedule {
-    let ([hurried, at_once, detour], mut world) = ([1, 2, 4].map(|bit| draw.index & bit != 0), World::new(draw));
+    let ([hurried, at_once, detour], mut world) = ([1, 2, 4].map(|bit| draw.index & bit != 0), Builder::new(draw));
     let all = [world.home, world.cheap, world.dear];
     world.partitions(4..=5, &all[usize::from(!detour)..]);
     let down = detour.then(|| (world.home, world.random.random_bool(0.5)));
@@ -191,7 +191,7 @@ pub fn other_deadline(draw: &mut Draw) -> Schedule {
 
 /// Two queries have the same deadline, but a region fails in only one of them, or fails later in one of them.
 pub fn other_luck(draw: &mut Draw) -> Schedule {
-    let (kind, silent, mut world) = (draw.index / 2 % 4, draw.index % 2 == 1, World::new(draw));
+    let (kind, silent, mut world) = (draw.index / 2 % 4, draw.index % 2 == 1, Builder::new(draw));
     let all = [world.home, world.cheap, world.dear];
     let held = [&all[..], &all, &all[1..], &all[1..2]][kind as usize];
     world.partitions(4..=5, held);
@@ -213,7 +213,7 @@ pub fn other_luck(draw: &mut Draw) -> Schedule {
 
 /// Every comparison with every extreme value, alone and in pairs. Then ten conditions, none of which can be left out.
 pub fn sieve(draw: &mut Draw) -> Schedule {
-    let (grouped, mut world) = (draw.index % 2 == 1, World::new(draw));
+    let (grouped, mut world) = (draw.index % 2 == 1, Builder::new(draw));
     let (edges, column) = ([i64::MIN, i64::MIN + 1, -1, 0, i64::MAX - 1, i64::MAX], world.random.pick(&COLUMNS));
     let bounds = |column| [(AtLeast, -99), (AtMost, 99)].map(|(is, value)| Condition { column, is, value });
     let mut filter = COLUMNS.map(bounds).concat();

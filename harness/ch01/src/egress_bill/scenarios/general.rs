@@ -7,7 +7,7 @@ use sim::{Pick, Random};
 use super::super::contract::{Aggregate::*, Column::*, Comparison::*, *};
 use super::super::world::plan::{Entry, Fault};
 use super::super::world::table::Stored;
-use super::regions::{COLUMNS, World};
+use super::regions::{Builder, COLUMNS};
 use super::{Home, Schedule};
 
 /// Ages of a planner at which a 32-bit clock of microseconds or milliseconds is about to overflow, or has long done so.
@@ -62,7 +62,7 @@ pub fn anything(draw: &mut Draw) -> Schedule {
 pub fn close_prices(draw: &mut Draw, factor: u64, home: Home) -> Schedule {
     let detour = home == Home::Down;
     let low = if draw.index & 1 == 0 { 1 } else { 10_000_000_000 / factor - 1 };
-    let (swapped, mut world) = (draw.index & 2 == 0, World::new(draw));
+    let (swapped, mut world) = (draw.index & 2 == 0, Builder::new(draw));
     // A planner that sees a tie may take the first region or the last.
     let (a, b) = (world.cheap, world.dear);
     let (cheap, dear) = if swapped == (a < b) { (b, a) } else { (a, b) };
@@ -97,13 +97,13 @@ pub fn shopping(draw: &mut Draw) -> Schedule {
 }
 
 /// Regions with any prices and times. Any price may come first in the catalog.
-fn regions(draw: &mut Draw) -> World<'_> {
+fn regions(draw: &mut Draw) -> Builder<'_> {
     regions_with_first_price(draw, draw.index as usize % 6)
 }
 
 /// Regions with any prices and times. The catalog begins with the price at position `first` among the six.
-pub(super) fn regions_with_first_price(draw: &mut Draw, first: usize) -> World<'_> {
-    let mut world = World::new(draw);
+pub(super) fn regions_with_first_price(draw: &mut Draw, first: usize) -> Builder<'_> {
+    let mut world = Builder::new(draw);
     let unit = world.random.pick(&[1, 1, 1, 50, 13_108, 1 << 30]);
     for price in &mut world.setup.prices {
         price.picodollars = world.random.pick(&[1, unit, 2 * unit, 3 * unit, 5 * unit, 9 * unit, 10_000_000_000]);
@@ -121,7 +121,7 @@ pub(super) fn regions_with_first_price(draw: &mut Draw, first: usize) -> World<'
 }
 
 /// Regions, a table and faults. In most tables every partition has several replicas, so that detours are possible.
-fn single(draw: &mut Draw, large: bool) -> World<'_> {
+fn single(draw: &mut Draw, large: bool) -> Builder<'_> {
     let (cascade, stalls) = (draw.index % 6 == 1, draw.index.is_multiple_of(3));
     // Home fades only for a planner that sends it several subqueries.
     let (home_fades, mut world) = (draw.index % 18 == 11, regions(draw));
@@ -150,7 +150,7 @@ fn single(draw: &mut Draw, large: bool) -> World<'_> {
 }
 
 /// Partitions of different sizes, each with one of the sets of replicas in `places`.
-pub(super) fn table(world: &mut World<'_>, places: &[&[Region]], large: bool) {
+pub(super) fn table(world: &mut Builder<'_>, places: &[&[Region]], large: bool) {
     let first_order = world.random.pick(&[0, i64::MIN, i64::MAX - 1_000_000]);
     let values = COLUMNS.map(|_| match world.random.random_range(0..6) {
         0 => vec![world.random.pick(&[0, -1, 7, i64::MIN, i64::MAX])],
@@ -185,7 +185,7 @@ pub(super) fn table(world: &mut World<'_>, places: &[&[Region]], large: bool) {
 }
 
 /// Any query. Its deadline is often just enough, or not quite enough, for one, two or three regions in a row.
-pub(super) fn query(world: &mut World<'_>) -> Query {
+pub(super) fn query(world: &mut Builder<'_>) -> Query {
     let [home, one, other] = [world.home, world.cheap, world.dear].map(|region| world.within_ms(region));
     let (rows, random) = (world.rows(), &mut *world.random);
     let all = home + one + other;
@@ -213,7 +213,7 @@ pub(super) fn query(world: &mut World<'_>) -> Query {
 }
 
 /// A query that shares some parts with `asked`, so that a planner could confuse the two.
-pub(super) fn similar(world: &mut World<'_>, asked: &Query) -> Query {
+pub(super) fn similar(world: &mut Builder<'_>, asked: &Query) -> Query {
     let other = query(world);
     Query {
         filter: world.random.pick(&[&asked.filter, &other.filter]).clone(),

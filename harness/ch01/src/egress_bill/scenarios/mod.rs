@@ -67,14 +67,14 @@ pub fn replicas_at_home_of_any_size(draw: &mut Draw) -> Schedule {
 
 /// Partitions with a replica at home, among others.
 pub fn replicas_at_home(draw: &mut Draw, callers: Callers) -> Schedule {
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     for _ in 0..world.random.random_range(2..=4) {
         let places: [&[Region]; 4] = [&[home, cheap], &[home, dear], &[home, cheap, dear], &[cheap]];
         let held = world.random.pick(&places);
-        world.partition(held, full);
+        world.partition(held, typical_rows);
     }
-    world.partition(&[home, cheap], full);
+    world.partition(&[home, cheap], typical_rows);
     if callers == Callers::Crowd {
         world.entries.push(Entry::Crowd { others: 79 });
     } else if world.random.random_bool(0.6) {
@@ -85,20 +85,20 @@ pub fn replicas_at_home(draw: &mut Draw, callers: Callers) -> Schedule {
 
 /// Rows from other regions, of which a filter leaves a few.
 pub fn rows_from_afar(draw: &mut Draw) -> Schedule {
-    afar(draw, columns)
+    remote_partitions(draw, columns)
 }
 
 /// Groups from other regions, including averages.
 pub fn groups_from_afar(draw: &mut Draw) -> Schedule {
-    afar(draw, |random| groups(random, &[&PLAIN[..], &[Aggregate::Average(Column::Cents)]].concat()))
+    remote_partitions(draw, |random| groups(random, &[&PLAIN[..], &[Aggregate::Average(Column::Cents)]].concat()))
 }
 
 /// Partitions with a single replica, which is not at home.
-fn afar(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
-    let mut world = World::new(draw);
+fn remote_partitions(draw: &mut Draw, select: fn(&mut Random) -> Select) -> Schedule {
+    let mut world = Builder::new(draw);
     for _ in 0..world.random.random_range(2..=4) {
         let held = if world.random.random_bool(0.5) { world.cheap } else { world.dear };
-        world.partition(&[held], full);
+        world.partition(&[held], typical_rows);
     }
     let (select, filter) = (select(world.random), filter(world.random));
     world.ask(filter, select, PATIENT_MS)
@@ -129,7 +129,7 @@ pub fn cheap_and_dear_of_any_size(draw: &mut Draw) -> Schedule {
 /// deadline.
 pub fn cheap_and_dear(draw: &mut Draw, size: Size) -> Schedule {
     let many = size == Size::ManyPartitions;
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let (cheap, dear) = (world.cheap, world.dear);
     world.partitions(4..=6, &[cheap, dear]);
     if size == Size::Crowd {
@@ -138,14 +138,14 @@ pub fn cheap_and_dear(draw: &mut Draw, size: Size) -> Schedule {
     }
     if world.random.random_bool(0.5) && !many {
         let held = if world.random.random_bool(0.3) { cheap } else { dear };
-        world.partition(&[held], full);
+        world.partition(&[held], typical_rows);
     }
     let within_ms = world.within_ms(cheap);
     if world.random.random_bool(0.3) {
         world.earlier.push((within_ms - 1, None));
     }
     if many {
-        let (first, rows) = (PartitionId(world.first + 10), full(world.random, 100_000));
+        let (first, rows) = (PartitionId(world.first + 10), typical_rows(world.random, 100_000));
         let replicas = vec![world.replica(cheap)];
         world.entries.push(Entry::Alike { first, count: 290, rows: rows[..1].to_vec(), replicas });
         let select = groups(world.random, &PLAIN);
@@ -163,11 +163,11 @@ pub fn cheap_and_dear(draw: &mut Draw, size: Size) -> Schedule {
 pub fn scattered(draw: &mut Draw) -> Schedule {
     let (customers, who, bare) = (draw.index % 4 == 1, draw.index % 8 == 1, draw.index % 8 == 3);
     let home_dead = draw.index.is_multiple_of(5);
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     for nth in 0..world.random.random_range(2..=5) {
         let held = if home_dead { vec![world.home, [world.cheap, world.dear][nth % 2]] } else { vec![world.any()] };
         world.partition(&held, |random, from| {
-            let mut rows = full(random, from);
+            let mut rows = typical_rows(random, from);
             let customer =
                 |row: &mut Stored| row[Column::Customer as usize] = (1 << 60) + row[Column::Customer as usize] % 3;
             rows.iter_mut().filter(|_| customers).for_each(customer);
@@ -195,21 +195,21 @@ pub fn scattered(draw: &mut Draw) -> Schedule {
         _ => columns(world.random),
     };
     let rows = world.rows();
-    let filter = if world.random.random_bool(0.7) { pinpoint(world.random, &rows) } else { filter(world.random) };
+    let filter = if world.random.random_bool(0.7) { narrow_filter(world.random, &rows) } else { filter(world.random) };
     world.ask(filter, select, deadline_ms)
 }
 
 /// Averages over partitions of different sizes and price levels. Sometimes home has all partitions and is down, so that
 /// two regions share what one region was asked for.
 pub fn averages(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let home_dead = world.random.random_bool(0.3);
     for nth in 0..world.random.random_range(2..=4) {
         let held = if home_dead { vec![home, [cheap, dear][nth % 2]] } else { vec![[home, cheap, dear][nth % 3]] };
         let level = world.random.random_range(1..=50);
         world.partition(&held, |random, from| {
-            let mut rows = full(random, from);
+            let mut rows = typical_rows(random, from);
             let kept = random.random_range(3..=rows.len());
             rows.truncate(kept);
             rows.iter_mut().for_each(|row| row[Column::Cents as usize] *= level);
@@ -235,7 +235,7 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
     let partitions = if draw.index % 8 == 4 { 0 } else { draw.random.random_range(2..=4) };
     let extreme = draw.index % 4 == 2;
     let (kind, equalities) = (draw.index % 8, (draw.index / 8 % 3) as usize);
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let amount: fn(i64) -> i64 = match kind {
         1 | 5 => |_| 0,
         2 => |_| i64::MAX,
@@ -247,7 +247,7 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
         let held = [world.cheap, world.home, world.dear][nth % 3];
         let empty = all_empty || nth % 2 == 0;
         world.partition(&[held], |random, from| {
-            let mut rows = full(random, from);
+            let mut rows = typical_rows(random, from);
             let missing = random.pick(&COUNTRIES);
             for row in &mut rows {
                 row[Column::Cents as usize] = amount(row[Column::Cents as usize]);
@@ -286,7 +286,7 @@ pub fn gaps(draw: &mut Draw) -> Schedule {
 /// answer has a row.
 pub fn no_rows(draw: &mut Draw) -> Schedule {
     let (shape, [bare, stored]) = (draw.index % 3, [1, 2].map(|bit| draw.index & bit != 0));
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     if stored {
         let held = world.any();
         world.partition(&[held], |_, _| Vec::new());
@@ -303,14 +303,14 @@ pub fn no_rows(draw: &mut Draw) -> Schedule {
 
 /// Amounts so large that the sum of two does not fit into 64 bits. Sometimes refunds cancel nearly all of the sum.
 pub fn large_sums(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let refunds = world.random.random_bool(0.4);
     let partitions = if refunds { 2 } else { world.random.random_range(2..=3) };
     for nth in 0..partitions {
         let held = [world.home, world.cheap, world.dear][nth % 3];
         let sign = if refunds && nth == 1 { -1 } else { 1 };
         world.partition(&[held], |random, from| {
-            let mut rows = full(random, from);
+            let mut rows = typical_rows(random, from);
             rows.truncate(9);
             rows.iter_mut()
                 .for_each(|row| row[Column::Cents as usize] = (row[Column::Cents as usize] + i64::MAX / 4 * 3) * sign);
@@ -325,11 +325,11 @@ pub fn large_sums(draw: &mut Draw) -> Schedule {
 /// Every partition has two or three replicas. Some queries leave out the order number, so that rows are equal. If home
 /// is down, its partitions go to a region that may have answered before and may fail now.
 pub fn replicated(draw: &mut Draw, home: Home) -> Schedule {
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let all = [world.home, world.cheap, world.dear];
     if home == Home::Down {
-        world.partition(&all[1..], full);
-        world.partition(&all, full);
+        world.partition(&all[1..], typical_rows);
+        world.partition(&all, typical_rows);
         world.down(all[0]);
         if world.random.random_bool(0.6) {
             world.entries.push(Entry::Faulty(all[1], Fault::Fades { silent: true }));
@@ -338,7 +338,7 @@ pub fn replicated(draw: &mut Draw, home: Home) -> Schedule {
         for _ in 0..world.random.random_range(2..=4) {
             let spared = world.random.random_range(0..4);
             let held: Vec<Region> = (0..3).filter(|place| *place != spared).map(|place| all[place]).collect();
-            world.partition(&held, full);
+            world.partition(&held, typical_rows);
         }
     }
     let select = match world.random.random_range(0..4) {
@@ -354,11 +354,11 @@ pub fn replicated(draw: &mut Draw, home: Home) -> Schedule {
 /// Rows of partitions that have one to three replicas. Every second query leaves out the order number, so that rows are
 /// equal.
 pub fn replicated_rows(draw: &mut Draw) -> Schedule {
-    let (equal_rows, mut world) = (draw.index % 2 == 1, World::new(draw));
+    let (equal_rows, mut world) = (draw.index % 2 == 1, Builder::new(draw));
     let all = [world.home, world.cheap, world.dear];
     for _ in 0..world.random.random_range(2..=4) {
         let held = world.random.pick(&[&all[..], &all[..2], &all[1..], &all[2..]]);
-        world.partition(held, full);
+        world.partition(held, typical_rows);
     }
     let select = if equal_rows { Select::Rows(vec![Column::Country, Column::Items]) } else { columns(world.random) };
     let filter = filter(world.random);
@@ -367,13 +367,13 @@ pub fn replicated_rows(draw: &mut Draw) -> Schedule {
 
 /// Home or the cheap region is down, with an error or silently. Every partition has another replica.
 pub fn one_down(draw: &mut Draw) -> Schedule {
-    let (at_home, silent, mut world) = (draw.index % 4 < 2, draw.index % 2 == 1, World::new(draw));
+    let (at_home, silent, mut world) = (draw.index % 4 < 2, draw.index % 2 == 1, Builder::new(draw));
     let all = [world.home, world.cheap, world.dear];
     let region = if at_home { world.home } else { world.cheap };
-    world.partition(&[region, world.dear], full);
+    world.partition(&[region, world.dear], typical_rows);
     for _ in 0..world.random.random_range(0..=3) {
         let held = world.random.pick(&[&all[..], &all[..2], &all[1..]]);
-        world.partition(held, full);
+        world.partition(held, typical_rows);
     }
     world.dead(region, silent);
     world.ask_anything(PATIENT_MS)
@@ -381,20 +381,20 @@ pub fn one_down(draw: &mut Draw) -> Schedule {
 
 /// One partition is at home. All replicas of another are down.
 pub fn last_replica_down(draw: &mut Draw) -> Schedule {
-    let (replicas, mut world) = (1 + draw.index as usize % 2, World::new(draw));
+    let (replicas, mut world) = (1 + draw.index as usize % 2, Builder::new(draw));
     let held = &[world.cheap, world.dear][..replicas];
-    world.partition(&[world.home], full);
-    world.partition(held, full);
+    world.partition(&[world.home], typical_rows);
+    world.partition(held, typical_rows);
     held.iter().for_each(|region| world.down(*region));
     world.ask_anything(PATIENT_MS)
 }
 
 /// No region fails, but all replicas of one partition are too slow for the deadline, sometimes only just.
 pub fn too_slow(draw: &mut Draw) -> Schedule {
-    let (replicas, mut world) = (1 + draw.index as usize % 2, World::new(draw));
+    let (replicas, mut world) = (1 + draw.index as usize % 2, Builder::new(draw));
     let held = &[world.cheap, world.dear][..replicas];
-    world.partition(&[world.home], full);
-    world.partition(held, full);
+    world.partition(&[world.home], typical_rows);
+    world.partition(held, typical_rows);
     let deadline_ms = world.within_ms(held[replicas - 1]) - world.random.pick(&[1, 30]);
     world.ask_anything(deadline_ms)
 }
@@ -403,25 +403,25 @@ pub fn too_slow(draw: &mut Draw) -> Schedule {
 /// partitions that another region could not deliver. The second subquery may end before the first.
 pub fn early_failure(draw: &mut Draw) -> Schedule {
     let (stalls, refuses) = (draw.index % 4 == 3, draw.index % 8 == 3);
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let silent = world.random.random_bool(0.5);
     let kind = world.random.random_range(0..10);
     if kind < 3 || stalls {
-        world.partition(&[cheap, dear], full);
-        world.partition(&[home, cheap, dear], full);
+        world.partition(&[cheap, dear], typical_rows);
+        world.partition(&[home, cheap, dear], typical_rows);
         world.dead(home, silent);
         let silent = world.random.random_bool(0.7);
         world.entries.push(Entry::Faulty(cheap, if stalls { Fault::Stalls { refuses } } else { Fault::down(silent) }));
     } else if kind < 8 {
         // The home region fails within milliseconds; the cheap one is slow.
-        world.partition(&[cheap], full);
+        world.partition(&[cheap], typical_rows);
         let elsewhere = if world.random.random_bool(0.5) { cheap } else { dear };
-        world.partition(&[home, elsewhere], full);
+        world.partition(&[home, elsewhere], typical_rows);
         world.dead(home, silent);
     } else {
-        world.partition(&[cheap, dear], full);
-        world.partition(&[home], full);
+        world.partition(&[cheap, dear], typical_rows);
+        world.partition(&[home], typical_rows);
         world.dead(cheap, silent);
     }
     world.ask_anything(PATIENT_MS)
@@ -433,7 +433,7 @@ pub fn early_failure(draw: &mut Draw) -> Schedule {
 pub fn lopsided(draw: &mut Draw, home: Home) -> Schedule {
     let round = draw.index as usize;
     let detour = home == Home::Down;
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let rows = |count: i64| move |_: &mut Random, from: i64| (from..from + count).map(|value| [value; 5]).collect();
     world.setup.answers_within_ms.insert(home, if round % 3 == 1 { 8 } else { 300 });
@@ -457,7 +457,7 @@ pub fn lopsided(draw: &mut Draw, home: Home) -> Schedule {
 
 /// Every region holds a partition that no other region has. Some queries are asked by many callers at the same time.
 pub fn everywhere(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     for held in [world.home, world.cheap, world.dear] {
         world.partitions(1..=2, &[held]);
     }
@@ -470,7 +470,7 @@ pub fn everywhere(draw: &mut Draw) -> Schedule {
 /// The cheap region can't answer within the deadline. The expensive region can, sometimes only just. In some schedules
 /// the slow region is home.
 pub fn in_a_hurry(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     let slow = if world.random.random_bool(0.3) { home } else { cheap };
     world.setup.answers_within_ms.insert(slow, world.within_ms(cheap));
@@ -483,13 +483,13 @@ pub fn in_a_hurry(draw: &mut Draw) -> Schedule {
 /// Regions are silent, and the deadline leaves time for one or two of them to time out. Some queries are asked by many
 /// callers at the same time.
 pub fn short_of_time(draw: &mut Draw) -> Schedule {
-    let mut world = World::new(draw);
+    let mut world = Builder::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
     for _ in 0..world.random.random_range(1..=3) {
         let held: &[Region] = if world.random.random_bool(0.5) { &[cheap, dear] } else { &[home, cheap] };
-        world.partition(held, full);
+        world.partition(held, typical_rows);
     }
-    world.partition(&[cheap, dear], full);
+    world.partition(&[cheap, dear], typical_rows);
     world.dead(cheap, true);
     if world.random.random_bool(0.5) {
         world.dead(dear, true);

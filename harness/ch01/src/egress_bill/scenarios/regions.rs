@@ -23,8 +23,8 @@ pub(super) const COUNTRIES: [i64; 3] = [33, 49, 61];
 pub(super) const COLUMNS: [Column; 5] =
     [Column::Order, Column::Customer, Column::Country, Column::Items, Column::Cents];
 
-/// A world that is being built: the regions and their roles.
-pub(super) struct World<'a> {
+/// A schedule that is being built: the regions and their roles.
+pub(super) struct Builder<'a> {
     pub random: &'a mut Random,
     pub home: Region,
     pub cheap: Region,
@@ -39,7 +39,7 @@ pub(super) struct World<'a> {
     pub earlier: Vec<(u64, Option<Region>)>,
 }
 
-impl<'a> World<'a> {
+impl<'a> Builder<'a> {
     pub fn new(draw: &'a mut Draw) -> Self {
         let random = &mut draw.random;
         let first = random.random_range(0..3);
@@ -66,7 +66,7 @@ impl<'a> World<'a> {
         ]);
         let setup = Setup { home, prices, answers_within_ms };
         let first = if random.random_bool(0.1) { u32::MAX - 300 } else { 0 };
-        World { random, home, cheap, dear, setup, entries: Vec::new(), first, step: 1, earlier: Vec::new() }
+        Builder { random, home, cheap, dear, setup, entries: Vec::new(), first, step: 1, earlier: Vec::new() }
     }
 
     pub fn within_ms(&self, region: Region) -> u64 {
@@ -88,7 +88,7 @@ impl<'a> World<'a> {
 
     /// Adds a random number of partitions, all with these replicas.
     pub fn partitions(&mut self, counts: RangeInclusive<u32>, held: &[Region]) {
-        (0..self.random.random_range(counts)).for_each(|_| self.partition(held, full));
+        (0..self.random.random_range(counts)).for_each(|_| self.partition(held, typical_rows));
     }
 
     pub fn replica(&self, region: Region) -> Replica {
@@ -117,7 +117,7 @@ impl<'a> World<'a> {
     }
 
     pub fn ask(self, filter: Vec<Condition>, select: Select, deadline_ms: u64) -> Schedule {
-        let World { random, home, setup, mut entries, earlier, .. } = self;
+        let Builder { random, home, setup, mut entries, earlier, .. } = self;
         let query = Query { filter, select, deadline_ms };
         for (deadline_ms, down) in earlier {
             let filter = if random.random_bool(0.5) { query.filter.clone() } else { Vec::new() };
@@ -139,7 +139,7 @@ impl<'a> World<'a> {
 }
 
 /// Rows of every country, some of them large orders, so that nothing that the queries look for is missing.
-pub(super) fn full(random: &mut Random, from: i64) -> Vec<Stored> {
+pub(super) fn typical_rows(random: &mut Random, from: i64) -> Vec<Stored> {
     let count = random.random_range(9..=18);
     let row = |nth: i64| {
         let items = if nth < 3 { 9 } else { random.random_range(1..=9) };
@@ -169,7 +169,7 @@ pub(super) fn filter(random: &mut Random) -> Vec<Condition> {
 }
 
 /// Conditions on one column, at and next to a value that the column has. Sometimes no row can meet all of them.
-pub(super) fn pinpoint(random: &mut Random, rows: &[Stored]) -> Vec<Condition> {
+pub(super) fn narrow_filter(random: &mut Random, rows: &[Stored]) -> Vec<Condition> {
     let column = random.pick(&[Column::Items, Column::Country, Column::Cents]);
     let value = rows.choose(random).map_or(0, |row| row[column as usize]);
     let any = [Comparison::AtLeast, Comparison::AtMost, Comparison::Equal];

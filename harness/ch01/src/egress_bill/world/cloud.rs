@@ -16,7 +16,7 @@ use tokio::sync::oneshot;
 
 use super::super::contract::*;
 use super::plan::{Fault, ReplySeen, SubquerySeen, evidence};
-use super::table::{self, Stored, Words};
+use super::table::{self, QueryText, Stored};
 
 /// The shortest time that a region takes, there and back.
 pub const QUICK_MS: u64 = 2;
@@ -35,7 +35,7 @@ struct Shared {
     catalog: Catalog,
     table: BTreeMap<PartitionId, Vec<Stored>>,
     faults: Mutex<BTreeMap<Region, Fault>>,
-    books: Mutex<Vec<SubquerySeen>>,
+    records: Mutex<Vec<SubquerySeen>>,
 }
 
 struct Arrived {
@@ -52,8 +52,8 @@ impl Machines {
         catalog: Catalog,
         table: BTreeMap<PartitionId, Vec<Stored>>,
     ) -> Self {
-        let (faults, books) = Default::default();
-        Machines { shared: Arc::new(Shared { stage, choice, uneven, catalog, table, faults, books }) }
+        let (faults, records) = Default::default();
+        Machines { shared: Arc::new(Shared { stage, choice, uneven, catalog, table, faults, records }) }
     }
 
     /// From now on these regions have faults, and no others.
@@ -62,24 +62,24 @@ impl Machines {
     }
 
     /// How many subqueries have been sent.
-    pub fn asked(&self) -> usize {
-        self.shared.books().len()
+    pub fn sent_count(&self) -> usize {
+        self.shared.records().len()
     }
 
     /// All subqueries except the first `before`, with times counted from `began_ms`.
-    pub fn books(&self, before: usize, began_ms: u64) -> Vec<SubquerySeen> {
+    pub fn records(&self, before: usize, began_ms: u64) -> Vec<SubquerySeen> {
         let since = |sub: &SubquerySeen| SubquerySeen {
             at_ms: sub.at_ms - began_ms,
             failed_ms: sub.failed_ms.map(|ms| ms - began_ms),
             ..sub.clone()
         };
-        self.shared.books()[before..].iter().map(since).collect()
+        self.shared.records()[before..].iter().map(since).collect()
     }
 }
 
 impl Shared {
-    fn books(&self) -> MutexGuard<'_, Vec<SubquerySeen>> {
-        self.books.lock().unwrap_or_else(PoisonError::into_inner)
+    fn records(&self) -> MutexGuard<'_, Vec<SubquerySeen>> {
+        self.records.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn faults(&self) -> MutexGuard<'_, BTreeMap<Region, Fault>> {
@@ -141,7 +141,7 @@ impl Shared {
             stage.count(evidence::SILENT);
             let within_ms = self.catalog.answers_within_ms[&region];
             sleep(Duration::from_millis(within_ms)).await;
-            self.books()[nth].failed_ms = Some(stage.now_ms());
+            self.records()[nth].failed_ms = Some(stage.now_ms());
             stage.note(lane, Tone::Fault, format!("{region}, silent for {within_ms} ms, has failed"));
             // Keeps the sender alive, so that the caller keeps waiting.
             std::future::pending::<()>().await;
@@ -150,7 +150,7 @@ impl Shared {
         if matches!(fault, Some(Fault::Refuses | Fault::RefusesAfter(_))) {
             stage.lost(lane, message, "down");
             sleep(Duration::from_millis(back_ms)).await;
-            self.books()[nth].failed_ms = Some(stage.now_ms());
+            self.records()[nth].failed_ms = Some(stage.now_ms());
             stage.count(evidence::DOWN);
             let _ = to.send(Arrived { message: None, result: Err(RegionError::Down) });
             return;
@@ -161,7 +161,7 @@ impl Shared {
         let message = match &result {
             Ok(rows) => {
                 let reply = self.bill(region, rows);
-                self.books()[nth].reply = Some(reply);
+                self.records()[nth].reply = Some(reply);
                 let rows = table::brief(rows);
                 stage.send(there, lane, format!("{rows}; {} bytes, {} p$", reply.bytes, reply.picodollars))
             }
@@ -179,7 +179,7 @@ impl Shared {
             self.stage.count(evidence::CROSSED);
         }
         let picodollars = bytes * self.catalog.price(region, self.catalog.home);
-        ReplySeen { rows: rows.len() as u64, values, bytes, picodollars, came: None }
+        ReplySeen { rows: rows.len() as u64, values, bytes, picodollars, arrival: None }
     }
 }
 
@@ -198,25 +198,25 @@ impl Regions for Machines {
         let (shared, stage) = (&self.shared, &self.shared.stage);
         stage.enter().await;
         let lane = stage.lane("planner");
-        let label = format!("{}: {}", show(&subquery.partitions), Words(&subquery.select, &subquery.filter));
+        let label = format!("{}: {}", show(&subquery.partitions), QueryText(&subquery.select, &subquery.filter));
         let message = stage.send(lane, stage.lane(&region.to_string()), label);
         let (at_ms, fault) = (stage.now_ms(), shared.fault(region));
         let nth = {
-            let mut books = shared.books();
-            books.push(SubquerySeen { region, subquery: subquery.clone(), at_ms, failed_ms: None, reply: None });
-            books.len() - 1
+            let mut records = shared.records();
+            records.push(SubquerySeen { region, subquery: subquery.clone(), at_ms, failed_ms: None, reply: None });
+            records.len() - 1
         };
         let (sender, receiver) = oneshot::channel();
         tokio::spawn(shared.clone().carry(Flight { nth, lane, message, region, subquery, fault }, sender));
-        let mut attended = Attended { stage, lane, region, over: false };
+        let mut guard = DropGuard { stage, lane, region, over: false };
         let arrived = receiver.await.expect("the way back keeps the sender until there is a reply");
-        attended.over = true;
+        guard.over = true;
         match arrived.message {
             Some(message) => {
-                let came = stage.receive(lane, message);
-                if let Some(reply) = &mut shared.books()[nth].reply {
+                let arrival = stage.receive(lane, message);
+                if let Some(reply) = &mut shared.records()[nth].reply {
                     stage.count(evidence::CAME);
-                    reply.came = Some(came);
+                    reply.arrival = Some(arrival);
                 }
             }
             None => {
@@ -238,14 +238,14 @@ pub fn show(partitions: &[PartitionId]) -> String {
 }
 
 /// Notices when the planner gives up on a subquery.
-struct Attended<'a> {
+struct DropGuard<'a> {
     stage: &'a Stage,
     lane: Lane,
     region: Region,
     over: bool,
 }
 
-impl Drop for Attended<'_> {
+impl Drop for DropGuard<'_> {
     fn drop(&mut self) {
         if !self.over {
             self.stage.note(self.lane, Tone::Plain, format!("gives up on {}", self.region));

@@ -24,7 +24,7 @@ use tokio::task::JoinSet;
 
 use self::cloud::Machines;
 use self::plan::{Entry, Fault, Outcome, PATIENCE_MS, QuerySeen, Seen, Setup, due_ms};
-use self::table::{Stored, Words};
+use self::table::{QueryText, Stored};
 use super::contract::*;
 
 /// Creates the planner under test.
@@ -84,12 +84,13 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
                 machines
                     .set_faults(up.chain(down.iter().map(|&(region, silent)| (region, Fault::down(silent)))).collect());
                 for _ in 0..times {
-                    let (before, began_ms) = (machines.asked(), stage.now_ms());
+                    let (before, began_ms) = (machines.sent_count(), stage.now_ms());
                     let seen = ask(stage.clone(), planner.clone(), query.clone(), 0).await;
-                    spans.push((before..machines.asked(), began_ms));
+                    spans.push((before..machines.sent_count(), began_ms));
                     others.push((seen, down.iter().map(|(region, _)| *region).collect()));
                 }
-                let is_open = || machines.books(0, 0).iter().any(|sub| sub.reply.is_none() && sub.failed_ms.is_none());
+                let is_open =
+                    || machines.records(0, 0).iter().any(|sub| sub.reply.is_none() && sub.failed_ms.is_none());
                 // A task of a failed query may be about to send a subquery, which must not count for the next query.
                 if !is_open()
                     && others.last().is_some_and(|(seen, _)| matches!(seen.outcome, Outcome::Returned(Err(_))))
@@ -108,7 +109,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let mut still_dead = dead.clone();
     still_dead.retain(|region| !matches!(faults[region], Fault::DownUntil { .. }));
     machines.set_faults(faults);
-    let (before, began_ms) = (machines.asked(), stage.now_ms());
+    let (before, began_ms) = (machines.sent_count(), stage.now_ms());
     let starts_ms = std::iter::once(0).chain(beside.iter().map(|(_, after_ms)| *after_ms)).collect();
     let call = |(query, after_ms)| ask(stage.clone(), planner.clone(), query, after_ms);
     let main: JoinSet<QuerySeen> = (0..callers).filter_map(|_| Some(call((main?.clone(), 0)))).collect();
@@ -118,7 +119,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let query = calls.pop();
     others.extend(calls.into_iter().chain(beside.join_all().await).map(|seen| (seen, still_dead.clone())));
     sleep(aftermath).await;
-    let subqueries = machines.books(before, began_ms);
+    let subqueries = machines.records(before, began_ms);
     let seen = Seen { catalog, table, dead, query, callers, others, starts_ms, subqueries, earlier: Vec::new() };
     Seen { earlier: earlier(&seen, &machines, &spans), ..seen }
 }
@@ -129,7 +130,7 @@ fn earlier(seen: &Seen, machines: &Machines, spans: &[(Range<usize>, u64)]) -> V
     let answered = |nth: usize| matches!(seen.others[nth].0.outcome, Outcome::Returned(Ok(_)));
     let run = |nth: usize| {
         let ((query, dead), (sent, began_ms)) = (seen.others[nth].clone(), &spans[nth]);
-        let mut subqueries = machines.books(sent.start, *began_ms);
+        let mut subqueries = machines.records(sent.start, *began_ms);
         subqueries.truncate(sent.len());
         let (catalog, table, query) = (seen.catalog.clone(), seen.table.clone(), Some(query));
         let (others, earlier) = Default::default();
@@ -163,7 +164,7 @@ async fn ask(stage: Stage, planner: Arc<dyn QueryPlanner>, query: Query, after_m
         sleep(Duration::from_millis(after_ms)).await;
     }
     let (lane, began_ms) = (stage.lane("planner"), stage.now_ms());
-    let words = Words(&query.select, &query.filter).to_string();
+    let words = QueryText(&query.select, &query.filter).to_string();
     stage.note(lane, Tone::Plain, format!("query: {words}"));
     let wait = stage.waiting(format!("the query for {words}"));
     let overdue = Arc::new(Mutex::new(None));

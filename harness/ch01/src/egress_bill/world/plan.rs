@@ -11,7 +11,7 @@ use render::explain::plural;
 use sim::EventId;
 
 use super::super::contract::*;
-use super::table::{self, Stored, Words};
+use super::table::{self, QueryText, Stored};
 
 /// The fixed settings of a schedule.
 #[derive(Clone, Debug)]
@@ -105,7 +105,12 @@ impl fmt::Display for Entry {
                 write!(out, "{count} partitions, from {} on, have {rows} each in {}", first.0, replicas.join(" and "))
             }
             Entry::Ask { home, query } => {
-                write!(out, "{home} asks for {}, {}", Words(&query.select, &query.filter), within(query.deadline_ms))
+                write!(
+                    out,
+                    "{home} asks for {}, {}",
+                    QueryText(&query.select, &query.filter),
+                    within(query.deadline_ms)
+                )
             }
             Entry::Faulty(region, fault) => match fault {
                 Fault::Silent => write!(out, "{region} is down and does not answer at all"),
@@ -118,11 +123,11 @@ impl fmt::Display for Entry {
             },
             Entry::Uneven => out.write_str("regions sometimes answer much sooner than the catalog says"),
             Entry::Beside { query, after_ms } => {
-                let words = Words(&query.select, &query.filter);
+                let words = QueryText(&query.select, &query.filter);
                 write!(out, "at {after_ms} ms, another caller asks for {words}, {}", within(query.deadline_ms))
             }
             Entry::Earlier { query, times, down, quick } => {
-                let (words, times) = (Words(&query.select, &query.filter), plural(u64::from(*times), "time"));
+                let (words, times) = (QueryText(&query.select, &query.filter), plural(u64::from(*times), "time"));
                 write!(out, "before that, the planner was asked for {words}, {times}, {}", within(query.deadline_ms))?;
                 out.write_str(if *quick { ", with quick replies" } else { "" })?;
                 let down: Vec<String> =
@@ -225,7 +230,7 @@ pub struct ReplySeen {
     pub bytes: u64,
     pub picodollars: u64,
     /// The event at which the reply arrived, if the planner was waiting for it.
-    pub came: Option<EventId>,
+    pub arrival: Option<EventId>,
 }
 
 /// Evidence counted by the world.

@@ -30,7 +30,7 @@ impl QueryPlanner for Proxy {
 /// The worker's end of the connection.
 pub fn serve<P: QueryPlanner>() -> Box<dyn Service> {
     remote_runtime::serve(|from, caller| {
-        let planner = Arc::new(P::new(Arc::new(Abroad(caller)), order(from)));
+        let planner = Arc::new(P::new(Arc::new(RemoteRegions(caller)), order(from)));
         Made::object(move |query: Query| {
             let planner = planner.clone();
             running(async move { planner.run(query).await })
@@ -38,10 +38,10 @@ pub fn serve<P: QueryPlanner>() -> Box<dyn Service> {
     })
 }
 
-struct Abroad(Caller);
+struct RemoteRegions(Caller);
 
 #[async_trait]
-impl Regions for Abroad {
+impl Regions for RemoteRegions {
     async fn execute(&self, region: Region, subquery: Subquery) -> Result<Vec<Row>, RegionError> {
         self.0.ask(&(region, subquery)).await
     }

@@ -139,9 +139,9 @@ fn name(column: Column) -> String {
 }
 
 /// A query or a subquery in words: `sum(cents) by country where items >= 3`.
-pub struct Words<'a>(pub &'a Select, pub &'a [Condition]);
+pub struct QueryText<'a>(pub &'a Select, pub &'a [Condition]);
 
-impl fmt::Display for Words<'_> {
+impl fmt::Display for QueryText<'_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let list = |words: Vec<String>| if words.is_empty() { "nothing".to_owned() } else { words.join(", ") };
         match self.0 {

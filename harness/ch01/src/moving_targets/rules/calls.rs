@@ -5,7 +5,7 @@ use explore::{Breach, Evidence, Verdict};
 use super::ejections::{Histories, Standing};
 use crate::moving_targets::contract::*;
 use crate::moving_targets::world::seen::{
-    AttemptEnd, AttemptSeen, BALANCER, CallOutcome, CallSeen, Seen, names, several,
+    AttemptEnd, AttemptSeen, BALANCER, CallOutcome, CallSeen, Seen, count_with_noun, list_instances,
 };
 
 pub const TOGETHER: &str = "a call begins while others are in flight";
@@ -20,7 +20,7 @@ pub fn at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let mut up = seen.instances();
         up.retain(|instance| seen.stays_up(*instance, call.began_ms) == Some(true));
         let is_due = !up.is_empty() && !call.is_dropped_by(latest_ms);
-        let expected = format!("its first attempt by {latest_ms} ms (up, ejected or not: {})", names(&up));
+        let expected = format!("its first attempt by {latest_ms} ms (up, ejected or not: {})", list_instances(&up));
         let actual = format!("{} at {} ms", call.outcome, call.ended_ms);
         let (Some(first), Some(last)) = (attempts.first(), attempts.last()) else {
             let happened = format!("call {} at {} ms was not sent to any instance", call.id, call.began_ms);
@@ -88,7 +88,7 @@ fn returns_at_once(seen: &Seen, call: &CallSeen, last: &AttemptSeen) -> Verdict 
 }
 
 /// Whether an instance is up and idle when an attempt has failed, and any ejection of that instance is over by then.
-fn is_rested(seen: &Seen, instance: InstanceId, failed: &AttemptSeen) -> bool {
+fn is_up_and_idle(seen: &Seen, instance: InstanceId, failed: &AttemptSeen) -> bool {
     let (at_ms, slack_ms) = (failed.ended_ms(), 2 * AT_ONCE_MS);
     let is_in_the_way = |other: &AttemptSeen| {
         let has_failed = matches!(other.ended, Some((_, AttemptEnd::Failed(_))));
@@ -101,7 +101,7 @@ fn is_rested(seen: &Seen, instance: InstanceId, failed: &AttemptSeen) -> bool {
 }
 
 /// Whether another instance may get calls when an attempt has just failed. `None` if that is up to the balancer.
-fn elsewhere(seen: &Seen, histories: &Histories, failed: &AttemptSeen) -> Option<bool> {
+fn has_other_instance(seen: &Seen, histories: &Histories, failed: &AttemptSeen) -> Option<bool> {
     let (tried, failed_ms) = (failed.instance, failed.ended_ms());
     let state = |instance, from_ms| {
         let standing = histories.get(&instance).map(|history| history.standing(from_ms, failed_ms + AT_ONCE_MS));
@@ -118,12 +118,12 @@ fn elsewhere(seen: &Seen, histories: &Histories, failed: &AttemptSeen) -> Option
         (Some(true), Standing::Free) if others.iter().all(|other| other.1 == Standing::Ejected) => Some(false),
         // Either another instance may get calls, or no instance is left, and then all that are up may get calls.
         (Some(false), _) | (_, Standing::Ejected) => others.iter().any(|other| other.0 == Some(true)).then_some(true),
-        _ => histories.keys().any(|other| *other != tried && is_rested(seen, *other, failed)).then_some(true),
+        _ => histories.keys().any(|other| *other != tried && is_up_and_idle(seen, *other, failed)).then_some(true),
     }
 }
 
 /// The other instances that were up when an attempt failed, in words.
-fn others(seen: &Seen, histories: &Histories, failed: &AttemptSeen) -> String {
+fn describe_others(seen: &Seen, histories: &Histories, failed: &AttemptSeen) -> String {
     let at_ms = failed.ended_ms();
     let told = |other: InstanceId| match histories.get(&other).map(|history| history.standing(at_ms, at_ms)) {
         Some(Standing::Ejected) => format!("{other} (ejected)"),
@@ -155,7 +155,7 @@ pub fn tried_once_more(seen: &Seen, counts: &mut Evidence) -> Verdict {
             continue;
         }
         let latest_ms = failed_ms + AT_ONCE_MS;
-        let elsewhere = elsewhere(seen, &histories, first);
+        let elsewhere = has_other_instance(seen, &histories, first);
         let expected = if elsewhere == Some(false) {
             format!("no other attempt: no instance except {} may get calls", first.instance)
         } else {
@@ -173,13 +173,14 @@ pub fn tried_once_more(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let last = attempts.last().unwrap_or(first);
             let then = match more {
                 [second] if second.instance == first.instance => "was sent there again".to_owned(),
-                _ => format!("made {}", several(more.len(), "more attempt")),
+                _ => format!("made {}", count_with_noun(more.len(), "more attempt")),
             };
             let happened = format!("call {} failed at {} at {failed_ms} ms and then {then}", call.id, first.instance);
             let actual = format!("its attempts: {}", all.join(", "));
             if more.is_empty() {
                 let words = format!("call {} is not retried", call.id);
-                let breach = Breach::new(happened, expected, format!("{actual}; {}", others(seen, &histories, first)));
+                let breach =
+                    Breach::new(happened, expected, format!("{actual}; {}", describe_others(seen, &histories, first)));
                 return Err(breach.noted(call.ended_ms.min(latest_ms), BALANCER, words));
             }
             return Err(last.breach(happened, expected, actual));

@@ -3,10 +3,12 @@
 use explore::{Breach, Evidence, Verdict};
 
 use super::ejections::{Ejection, Ended, Standing};
-use super::{calls, count_remedies};
+use super::{calls, count_fault_handling};
 use crate::moving_targets::contract::*;
 use crate::moving_targets::world::plan::Entry;
-use crate::moving_targets::world::seen::{AttemptEnd, AttemptSeen, CallOutcome, Seen, several, starved};
+use crate::moving_targets::world::seen::{
+    AttemptEnd, AttemptSeen, CallOutcome, Seen, count_with_noun, mark_missing_attempt,
+};
 
 pub const EJECTED: &str = "calls go out while an instance is ejected";
 pub const FORGIVEN: &str = "an instance gets calls after a few failures";
@@ -21,7 +23,7 @@ fn ejections(seen: &Seen) -> Vec<Ejection> {
 
 /// The time by which the instance must get an attempt that is due at `due_ms`, and whether it got one from `since_ms`
 /// on. `None` if too few calls follow, if the instance is not up, or if the set changes meanwhile.
-fn patience(seen: &Seen, instance: InstanceId, since_ms: u64, due_ms: u64) -> Option<(u64, bool)> {
+fn due_attempt(seen: &Seen, instance: InstanceId, since_ms: u64, due_ms: u64) -> Option<(u64, bool)> {
     // An instance that is still busy with earlier attempts may be passed over.
     let earlier = seen.attempts_at(instance).filter(|attempt| attempt.at_ms < since_ms);
     let from_ms = earlier.map(AttemptSeen::ended_ms).fold(due_ms, u64::max).checked_add(AT_ONCE_MS)?;
@@ -35,12 +37,12 @@ fn patience(seen: &Seen, instance: InstanceId, since_ms: u64, due_ms: u64) -> Op
 }
 
 /// What became of the attempts at an instance that had ended by `by_ms`, in words.
-fn record(seen: &Seen, instance: InstanceId, by_ms: u64) -> String {
+fn describe_attempts(seen: &Seen, instance: InstanceId, by_ms: u64) -> String {
     let ends = Vec::from_iter(seen.attempts_at(instance).filter_map(|it| it.ended.as_ref()).filter(|it| it.0 <= by_ms));
     let failed = ends.iter().filter(|(_, end)| matches!(end, AttemptEnd::Failed(_))).count();
     let last =
         ends.iter().max_by_key(|it| it.0).map_or(String::new(), |(ms, end)| format!("; the last: {end} at {ms} ms"));
-    format!("of {} there, {failed} had failed{last}", several(ends.len(), "attempt"))
+    format!("of {} there, {failed} had failed{last}", count_with_noun(ends.len(), "attempt"))
 }
 
 pub fn ejected(seen: &Seen, counts: &mut Evidence) -> Verdict {
@@ -79,23 +81,23 @@ fn nothing_while_ejected(
 }
 
 /// After each run of failures that is too short to eject, the instance gets calls.
-pub fn forgiven(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    count_remedies(seen, counts);
+pub fn not_ejected_early(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    count_fault_handling(seen, counts);
     for (instance, history) in seen.histories() {
         for &(at_ms, failures) in &history.forgiven {
-            let Some((to_ms, got)) = patience(seen, instance, at_ms, at_ms) else { continue };
+            let Some((to_ms, got)) = due_attempt(seen, instance, at_ms, at_ms) else { continue };
             if got {
                 counts.count(FORGIVEN);
             } else if history.standing(at_ms, to_ms + AT_ONCE_MS) == Standing::Free {
-                let (times, enough) = (several(failures as usize, "time"), seen.setup.policy.eject_after);
+                let (times, enough) = (count_with_noun(failures as usize, "time"), seen.setup.policy.eject_after);
                 let breach = Breach::new(
                     format!(
                         "{instance} got no more calls after {at_ms} ms, when it had failed at most {times} in a row"
                     ),
                     format!("calls as before: fewer than {enough} failures in a row eject no instance"),
-                    format!("no attempt there by {to_ms} ms; {}", record(seen, instance, at_ms)),
+                    format!("no attempt there by {to_ms} ms; {}", describe_attempts(seen, instance, at_ms)),
                 );
-                return Err(starved(seen.with_attempt(instance, at_ms, breach), instance, at_ms, to_ms));
+                return Err(mark_missing_attempt(seen.with_attempt(instance, at_ms, breach), instance, at_ms, to_ms));
             }
         }
     }
@@ -140,7 +142,9 @@ pub fn probed(seen: &Seen, counts: &mut Evidence) -> Verdict {
             }
         }
         for since_ms in due_ms {
-            let Some((to_ms, got)) = patience(seen, instance, since_ms, since_ms.max(probe_due_ms)) else { continue };
+            let Some((to_ms, got)) = due_attempt(seen, instance, since_ms, since_ms.max(probe_due_ms)) else {
+                continue;
+            };
             if !got {
                 let breach = Breach::new(
                     format!(
@@ -149,9 +153,14 @@ pub fn probed(seen: &Seen, counts: &mut Evidence) -> Verdict {
                         ejection.began_ms, seen.setup.policy.eject_ms
                     ),
                     format!("an attempt there within the next {PATIENCE_CALLS} calls per instance"),
-                    format!("none by {to_ms} ms; {}", record(seen, instance, since_ms)),
+                    format!("none by {to_ms} ms; {}", describe_attempts(seen, instance, since_ms)),
                 );
-                return Err(starved(seen.with_attempt(instance, since_ms, breach), instance, since_ms, to_ms));
+                return Err(mark_missing_attempt(
+                    seen.with_attempt(instance, since_ms, breach),
+                    instance,
+                    since_ms,
+                    to_ms,
+                ));
             }
             counts.count(PROBED);
         }
@@ -212,7 +221,7 @@ pub fn still_tries(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 return Err(call.ends(Breach::new(
                     format!("call {} failed at {} ms, though all instances answer again", call.id, call.ended_ms),
                     format!("success from {to_ms} ms on"),
-                    format!("{}, after {}", call.outcome, several(attempts, "attempt")),
+                    format!("{}, after {}", call.outcome, count_with_noun(attempts, "attempt")),
                 )));
             }
         }

@@ -18,7 +18,7 @@ use super::world::seen::Seen;
 
 /// Counts second attempts, ejections that were respected, and probes. They are the evidence of the checks that ask
 /// whether these break an earlier promise: a balancer without them would pass those checks trivially.
-fn count_remedies(seen: &Seen, counts: &mut Evidence) {
+fn count_fault_handling(seen: &Seen, counts: &mut Evidence) {
     if seen.calls.iter().any(|call| seen.attempts_of(call.id).len() > 1) {
         counts.count(calls::TRIED_TWICE);
     }

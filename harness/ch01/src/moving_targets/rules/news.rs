@@ -2,11 +2,12 @@
 
 use explore::{Breach, Evidence, Verdict};
 
-use super::count_remedies;
+use super::count_fault_handling;
 use crate::moving_targets::contract::*;
-use crate::moving_targets::world::plan::told;
+use crate::moving_targets::world::plan::describe_news;
 use crate::moving_targets::world::seen::{
-    AttemptEnd, AttemptSeen, BALANCER, CallOutcome, NewsSeen, Seen, names, several, starved,
+    AttemptEnd, AttemptSeen, BALANCER, CallOutcome, NewsSeen, Seen, count_with_noun, list_instances,
+    mark_missing_attempt,
 };
 
 pub const GONE: &str = "a call is sent after an instance has departed";
@@ -28,7 +29,7 @@ pub fn draining(seen: &Seen, counts: &mut Evidence) -> Verdict {
 
 /// No attempt goes to an instance that is known to have that status.
 fn none_while(seen: &Seen, status: Status, counts: &mut Evidence, evidence: &'static str) -> Verdict {
-    count_remedies(seen, counts);
+    count_fault_handling(seen, counts);
     for instance in seen.instances() {
         for attempt in &seen.attempts {
             if seen.status(instance, attempt.at_ms) != Some(status) {
@@ -42,7 +43,7 @@ fn none_while(seen: &Seen, status: Status, counts: &mut Evidence, evidence: &'st
                 };
                 let breach = attempt.breach(
                     format!("call {} was sent to {instance} at {} ms", attempt.call, attempt.at_ms),
-                    format!("no attempt from {} ms on: {}", news.settled_ms + 1, told(&news.event)),
+                    format!("no attempt from {} ms on: {}", news.settled_ms + 1, describe_news(&news.event)),
                     format!("{}; the balancer {read}", seen.nth_try(attempt)),
                 );
                 return Err(seen.with_news(&news, attempt.at_ms, breach));
@@ -118,7 +119,7 @@ fn old_news(seen: &Seen) -> impl Iterator<Item = &NewsSeen> {
     })
 }
 
-pub fn dead(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn stays_departed(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for old in old_news(seen) {
         let instance = old.event.instance;
         let gone = |at_ms| seen.status(instance, at_ms).is_some_and(|status| status != Status::Up);
@@ -132,8 +133,12 @@ pub fn dead(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 let news = newest(seen, instance, attempt.at_ms);
                 let breach = attempt.breach(
                     format!("old news at {} ms brought {instance} back: it got call {}", old.readable_ms, attempt.call),
-                    format!("no attempt, because {}", told(&news.event)),
-                    format!("an attempt at {} ms, after the old news that {}", attempt.at_ms, told(&old.event)),
+                    format!("no attempt, because {}", describe_news(&news.event)),
+                    format!(
+                        "an attempt at {} ms, after the old news that {}",
+                        attempt.at_ms,
+                        describe_news(&old.event)
+                    ),
                 );
                 return Err(seen.with_news(old, attempt.at_ms, seen.with_news(&news, attempt.at_ms, breach)));
             }
@@ -143,7 +148,7 @@ pub fn dead(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-pub fn living(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn stays_in_use(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for old in old_news(seen) {
         let instance = old.event.instance;
         if seen.status(instance, old.readable_ms) != Some(Status::Up) {
@@ -161,14 +166,19 @@ pub fn living(seen: &Seen, counts: &mut Evidence) -> Verdict {
         if got(old.settled_ms, to_ms) == 0 {
             let breach = Breach::new(
                 format!("{instance} got no more calls after old news came at {} ms", old.readable_ms),
-                format!("its share as before, because {}", told(&news.event)),
+                format!("its share as before, because {}", describe_news(&news.event)),
                 format!(
                     "no attempt from {} ms to {to_ms} ms, after the news that {}",
                     old.settled_ms,
-                    told(&old.event)
+                    describe_news(&old.event)
                 ),
             );
-            return Err(starved(seen.with_news(old, old.settled_ms, breach), instance, old.settled_ms, to_ms));
+            return Err(mark_missing_attempt(
+                seen.with_news(old, old.settled_ms, breach),
+                instance,
+                old.settled_ms,
+                to_ms,
+            ));
         }
         counts.count(LIVING);
     }
@@ -186,7 +196,7 @@ pub fn last_known(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let up = seen.up(call.began_ms);
         return Err(call.ends(Breach::new(
             format!("call {} failed at {} ms, while the registry was down", call.id, call.ended_ms),
-            format!("a reply: the instances known at {from_ms} ms are still used ({})", names(&up)),
+            format!("a reply: the instances known at {from_ms} ms are still used ({})", list_instances(&up)),
             call.outcome.to_string(),
         )));
     }
@@ -210,12 +220,17 @@ pub fn followed_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
         }
         let happened = format!(
             "the registry was back at {back_ms} ms, and the news that {} had no effect by {to_ms} ms",
-            told(&news.event)
+            describe_news(&news.event)
         );
         let expected = format!("{instance} gets {} from {from_ms} ms on", if wanted { "calls" } else { "no calls" });
         return Err(match got {
             Some(attempt) => attempt.breach(happened, expected, format!("an attempt at {} ms", attempt.at_ms)),
-            None => starved(Breach::new(happened, expected, "no attempt there"), instance, news.settled_ms, to_ms),
+            None => mark_missing_attempt(
+                Breach::new(happened, expected, "no attempt there"),
+                instance,
+                news.settled_ms,
+                to_ms,
+            ),
         });
     }
     // Instances that this news does not mention keep their status.
@@ -223,7 +238,7 @@ pub fn followed_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(to_ms) = seen.after_calls(settled_ms, PATIENCE_CALLS * seen.instances().len()) else { return Ok(()) };
     for instance in seen.up(settled_ms) {
         if !seen.attempts_at(instance).any(|attempt| (settled_ms..to_ms).contains(&attempt.at_ms)) {
-            return Err(starved(
+            return Err(mark_missing_attempt(
                 Breach::new(
                     format!("the registry was back at {back_ms} ms, and {instance} got no more calls"),
                     format!("its share as before: since then no news has said that {instance} is no longer up"),
@@ -249,22 +264,22 @@ fn is_quiet(seen: &Seen, at_ms: u64) -> bool {
 pub fn not_hammered(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let retry_ms = seen.setup.policy.registry_retry_ms;
     let over_ms = seen.calls.iter().map(|call| call.ended_ms).max().unwrap_or(0);
-    for (nth, ask) in seen.asks.iter().enumerate() {
-        let Some(failed_ms) = ask.failed_ms else { continue };
+    for (nth, call) in seen.registry_calls.iter().enumerate() {
+        let Some(failed_ms) = call.failed_ms else { continue };
         let (from_ms, to_ms) = (failed_ms + retry_ms.div_ceil(2), failed_ms + retry_ms);
         let expected =
             format!("it is asked again between {from_ms} ms and {to_ms} ms: `registry_retry_ms` is {retry_ms}");
         let happened = format!("`next_event` returned an error at {failed_ms} ms");
-        // A balancer that asks in the same millisecond may have dropped its request just before the error came, if
+        // A balancer that asks in the same millisecond may have dropped its call just before the error came, if
         // something else happened then.
-        match seen.asks[nth + 1..].iter().find(|next| next.at_ms >= failed_ms) {
+        match seen.registry_calls[nth + 1..].iter().find(|next| next.at_ms >= failed_ms) {
             Some(next) if next.at_ms == failed_ms && !is_quiet(seen, failed_ms) => {}
             Some(next) if next.at_ms < from_ms => {
-                let errors = seen.asks.iter().filter(|ask| ask.failed_ms.is_some()).count();
+                let errors = seen.registry_calls.iter().filter(|call| call.failed_ms.is_some()).count();
                 return Err(Breach::new(
                     format!("{happened}, and the registry was asked again {} ms later", next.at_ms - failed_ms),
                     expected,
-                    format!("asked at {} ms; {}", next.at_ms, several(errors, "error")),
+                    format!("asked at {} ms; {}", next.at_ms, count_with_noun(errors, "error")),
                 )
                 .noted(next.at_ms, BALANCER, "asks the registry again too early"));
             }

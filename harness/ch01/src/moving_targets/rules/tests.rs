@@ -24,7 +24,7 @@ fn changes(first: Status, second: Status) -> Seen {
         outages: Vec::new(),
         calls: Vec::new(),
         attempts: Vec::new(),
-        asks: Vec::new(),
+        registry_calls: Vec::new(),
     }
 }
 

@@ -169,8 +169,10 @@ pub fn failing(draw: &mut Draw) -> Schedule {
     let from_ms = START_MS + draw.random.random_range(0..=100);
     let count = 200 + setup.policy.eject_ms / 5;
     let instance = any_of(draw, instances);
-    let mut entries =
-        vec![calls(START_MS, count, 10), Entry::Fails { instance, from_ms, to_ms: FOR_EVER_MS, how: how(draw) }];
+    let mut entries = vec![
+        calls(START_MS, count, 10),
+        Entry::Fails { instance, from_ms, to_ms: FOR_EVER_MS, how: kind_of_failure(draw) },
+    ];
     if draw.index % 4 == 1 {
         // Sometimes an attempt also fails at another instance, when only the other instances are left.
         let others = (1..=instances).map(InstanceId).filter(|other| *other != instance);
@@ -181,7 +183,7 @@ pub fn failing(draw: &mut Draw) -> Schedule {
         // All instances but one fail.
         2 => {
             let others = (1..=instances).map(InstanceId).filter(|other| *other != instance).skip(1);
-            let how = how(draw);
+            let how = kind_of_failure(draw);
             entries.extend(others.map(|instance| Entry::Fails { instance, from_ms, to_ms: FOR_EVER_MS, how }));
         }
         // Some callers give up, which says nothing about the instance.
@@ -284,7 +286,7 @@ pub fn mending(draw: &mut Draw) -> Schedule {
             last: nth,
         }));
     }
-    entries.push(Entry::Fails { instance, from_ms: START_MS, to_ms: fails_to_ms, how: how(draw) });
+    entries.push(Entry::Fails { instance, from_ms: START_MS, to_ms: fails_to_ms, how: kind_of_failure(draw) });
     let answers_after_ms = draw.random.random_range(100..=250);
     entries.push(Entry::Slow { instance, from_ms: fails_to_ms, to_ms: FOR_EVER_MS, answers_after_ms });
     Plan { setup, entries }
@@ -305,7 +307,7 @@ pub fn recovering(draw: &mut Draw) -> Schedule {
     let mut entries = vec![
         calls(START_MS, 50, 4),
         calls(probed_ms, 20 * u64::from(instances) + 20 + 100 * u64::from(instances), every_ms),
-        Entry::Fails { instance, from_ms: 0, to_ms: fails_to_ms, how: how(draw) },
+        Entry::Fails { instance, from_ms: 0, to_ms: fails_to_ms, how: kind_of_failure(draw) },
     ];
     if missed > 0 {
         entries.push(calls(fails_to_ms + SEND_TIMEOUT_MS, missed, every_ms));
@@ -334,7 +336,7 @@ fn total_outage(draw: &mut Draw) -> (Schedule, u64) {
     let setup = setup(draw, instances);
     let from_ms = START_MS + draw.random.random_range(0..=100);
     let to_ms = from_ms + draw.random.random_range(8..=14) * 100;
-    let how = how(draw);
+    let how = kind_of_failure(draw);
     let mut entries = vec![calls(START_MS, 100, 20)];
     let fails = |instance| Entry::Fails { instance: InstanceId(instance), from_ms, to_ms, how };
     // An instance that has left is not one of the failing instances.
@@ -348,7 +350,7 @@ fn total_outage(draw: &mut Draw) -> (Schedule, u64) {
 
 /// An instance fails and the registry is down. These faults, an ejection and a wait for the registry have any lengths.
 pub fn any_lengths(draw: &mut Draw) -> Schedule {
-    let (mut setup, instance, how) = (setup(draw, 2), any_of(draw, 2), how(draw));
+    let (mut setup, instance, how) = (setup(draw, 2), any_of(draw, 2), kind_of_failure(draw));
     let (policy, random) = (&mut setup.policy, &mut draw.random);
     policy.eject_ms = any_length(random, SEND_TIMEOUT_MS + 1, LONGEST_EJECTION_MS);
     policy.registry_retry_ms = 2 * any_length(random, 10, 30_000);

@@ -66,6 +66,6 @@ fn news(at_ms: u64, instance: InstanceId, version: u64, status: Status) -> Entry
     Entry::News { at_ms, event: Event { instance, version, status } }
 }
 
-fn how(draw: &Draw) -> NetworkError {
+fn kind_of_failure(draw: &Draw) -> NetworkError {
     if draw.index.is_multiple_of(2) { NetworkError::Refused } else { NetworkError::TimedOut }
 }

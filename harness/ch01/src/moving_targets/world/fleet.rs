@@ -10,8 +10,8 @@ use explore::Plan;
 use harness::stage::{Stage, sleep, sleep_unheard};
 use sim::{EventId, Lane, Tone};
 
-use super::plan::{Entry, Setup, told};
-use super::seen::{AskSeen, AttemptEnd, AttemptSeen, CallSeen, NewsSeen, Seen};
+use super::plan::{Entry, Setup, describe_news};
+use super::seen::{AttemptEnd, AttemptSeen, CallSeen, NewsSeen, RegistryCallSeen, Seen};
 use crate::moving_targets::contract::*;
 
 /// How long a request takes to reach an instance.
@@ -21,7 +21,7 @@ const TRAVEL_MS: u64 = 1;
 const REFUSED_MS: u64 = 2;
 
 /// Everything that a balancer can reach.
-pub struct Site {
+pub struct Environment {
     stage: Stage,
     registry: Lane,
     balancer: Lane,
@@ -39,13 +39,13 @@ struct State {
     read: usize,
     /// When the registry's next error arrives, if one is on its way.
     refusal_ms: Option<u64>,
-    asks: Vec<AskSeen>,
+    registry_calls: Vec<RegistryCallSeen>,
     attempts: Vec<AttemptSeen>,
     attempts_at: BTreeMap<InstanceId, u64>,
 }
 
-impl Site {
-    /// The site of a schedule.
+impl Environment {
+    /// The registry and the instances of a schedule.
     pub fn new(stage: Stage, plan: &Plan<Setup, Entry>) -> Self {
         let instance = |number| plan.setup.instance(number);
         let first = |number| (0, Event { instance: instance(number), version: 1, status: Status::Up });
@@ -63,7 +63,17 @@ impl Site {
         let (registry, balancer) = (stage.lane("registry"), stage.lane("balancer"));
         let (outages, entries) = (outages.collect(), plan.entries.clone());
         let answers_after_ms = plan.setup.answers_after_ms;
-        Site { stage, registry, balancer, lanes, answers_after_ms, entries, news, outages, state: Mutex::default() }
+        Environment {
+            stage,
+            registry,
+            balancer,
+            lanes,
+            answers_after_ms,
+            entries,
+            news,
+            outages,
+            state: Mutex::default(),
+        }
     }
 
     /// What was seen.
@@ -86,7 +96,7 @@ impl Site {
             outages: self.outages.clone(),
             calls,
             attempts: std::mem::take(&mut state.attempts),
-            asks: std::mem::take(&mut state.asks),
+            registry_calls: std::mem::take(&mut state.registry_calls),
             entries: self.entries.clone(),
             setup,
         }
@@ -176,11 +186,11 @@ impl Site {
     }
 
     /// Records a request to the registry. Returns its index in the records.
-    fn asked(&self) -> usize {
+    fn record_registry_call(&self) -> usize {
         let at_ms = self.stage.now_ms();
         let mut state = self.state();
-        state.asks.push(AskSeen { at_ms, failed_ms: None, got: None });
-        state.asks.len() - 1
+        state.registry_calls.push(RegistryCallSeen { at_ms, failed_ms: None, got: None });
+        state.registry_calls.len() - 1
     }
 
     /// Waits for the registry's error, in the outage that began at `from_ms`. A dropped call loses nothing, so the next
@@ -193,10 +203,10 @@ impl Site {
         self.state().refusal_ms = None;
     }
 
-    fn ask_failed(&self, ask: usize) {
+    fn registry_call_failed(&self, call: usize) {
         let now_ms = self.stage.now_ms();
-        if let Some(ask) = self.state().asks.get_mut(ask) {
-            ask.failed_ms = Some(now_ms);
+        if let Some(call) = self.state().registry_calls.get_mut(call) {
+            call.failed_ms = Some(now_ms);
         }
     }
 
@@ -216,24 +226,24 @@ fn takes_ms(how: NetworkError) -> u64 {
 }
 
 #[async_trait]
-impl Registry for Site {
+impl Registry for Environment {
     async fn next_event(&self) -> Result<Event, RegistryError> {
         self.stage.enter_read().await;
-        let ask = self.asked();
+        let call = self.record_registry_call();
         loop {
             if let Some((from_ms, _)) = self.outage(self.stage.now_ms()) {
                 self.refusal(from_ms).await;
                 // Record the error only now: a caller that has dropped the request by now never sees it.
-                self.ask_failed(ask);
+                self.registry_call_failed(call);
                 self.stage.note(self.balancer, Tone::Fault, "the registry is down");
                 return Err(RegistryError);
             }
             match self.poll() {
                 Ok(event) => {
-                    let message = self.stage.send(self.registry, self.balancer, told(&event));
+                    let message = self.stage.send(self.registry, self.balancer, describe_news(&event));
                     let arrival = self.stage.receive(self.balancer, message);
-                    if let Some(ask) = self.state().asks.get_mut(ask) {
-                        ask.got = Some((event, self.stage.now_ms(), arrival));
+                    if let Some(call) = self.state().registry_calls.get_mut(call) {
+                        call.got = Some((event, self.stage.now_ms(), arrival));
                     }
                     return Ok(event);
                 }
@@ -245,7 +255,7 @@ impl Registry for Site {
 }
 
 #[async_trait]
-impl Network for Site {
+impl Network for Environment {
     async fn send(&self, instance: InstanceId, request: Request) -> Result<Reply, NetworkError> {
         let stage = &self.stage;
         stage.enter().await;
@@ -253,7 +263,7 @@ impl Network for Site {
         let (index, nth) = self.record(instance, call);
         let lane = self.lane(instance);
         let message = stage.send(self.balancer, lane, format!("call {call}"));
-        let mut guard = DropGuard { site: self, index, over: false };
+        let mut guard = DropGuard { environment: self, index, over: false };
         let failure = self.failure(instance, nth);
         let latency_ms = self.latency_ms(instance);
         let ends_after_ms = failure.map_or(latency_ms, takes_ms);
@@ -280,7 +290,7 @@ impl Network for Site {
 
 /// Notices when the balancer gives up on an attempt.
 struct DropGuard<'a> {
-    site: &'a Site,
+    environment: &'a Environment,
     index: usize,
     over: bool,
 }
@@ -288,7 +298,7 @@ struct DropGuard<'a> {
 impl Drop for DropGuard<'_> {
     fn drop(&mut self) {
         if !self.over {
-            self.site.end(self.index, AttemptEnd::GivenUp);
+            self.environment.end(self.index, AttemptEnd::GivenUp);
         }
     }
 }

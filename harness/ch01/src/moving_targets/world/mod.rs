@@ -18,7 +18,7 @@ use harness::exercise::World;
 use harness::stage::{Played, Stage, play, timeout};
 use sim::{Choice, Random, Tone, Trace};
 
-use self::fleet::Site;
+use self::fleet::Environment;
 use self::plan::{Entry, Setup};
 use self::seen::{CallOutcome, CallSeen, Seen};
 use super::contract::*;
@@ -87,9 +87,9 @@ fn limit_ms(plan: &Plan<Setup, Entry>) -> u64 {
 }
 
 async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
-    let site = Arc::new(Site::new(stage.clone(), &plan));
+    let environment = Arc::new(Environment::new(stage.clone(), &plan));
     let random = choice.stream("random");
-    let balancer = make(site.clone(), site.clone(), plan.setup.policy, random);
+    let balancer = make(environment.clone(), environment.clone(), plan.setup.policy, random);
     let mut tasks = Vec::new();
     for (at_ms, id, give_up_after_ms) in workload(&plan) {
         stage.until_ms(at_ms).await;
@@ -101,7 +101,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         // The stage reports a task that panicked.
         calls.extend(task.await.ok());
     }
-    site.seen(plan.setup, calls)
+    environment.seen(plan.setup, calls)
 }
 
 /// The calls in order of time: start time, id, and how long after the start the caller gives up.

@@ -54,7 +54,7 @@ impl fmt::Display for Entry {
                     None => Ok(()),
                 }
             }
-            Entry::News { at_ms, event } => write!(out, "news at {at_ms} ms: {}", told(event)),
+            Entry::News { at_ms, event } => write!(out, "news at {at_ms} ms: {}", describe_news(event)),
             Entry::Fails { instance, from_ms, to_ms, how: NetworkError::Refused } => {
                 write!(out, "{instance} refuses every attempt {}", span(*from_ms, *to_ms))
             }
@@ -85,7 +85,7 @@ fn span(from_ms: u64, to_ms: u64) -> String {
 }
 
 /// News in a few words.
-pub fn told(event: &Event) -> String {
+pub fn describe_news(event: &Event) -> String {
     let what = match event.status {
         Status::Up => "is up",
         Status::Draining => "is draining",

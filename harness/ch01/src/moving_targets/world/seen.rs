@@ -30,12 +30,12 @@ pub struct Seen {
     /// The attempts, in the order in which they began.
     pub attempts: Vec<AttemptSeen>,
     /// Every request to the registry, in order.
-    pub asks: Vec<AskSeen>,
+    pub registry_calls: Vec<RegistryCallSeen>,
 }
 
 /// One call of `next_event`.
 #[derive(Clone, Copy, Debug)]
-pub struct AskSeen {
+pub struct RegistryCallSeen {
     pub at_ms: u64,
     /// When the call returned an error. `None` if it returned news, is still waiting, or was dropped before it could
     /// return the error.
@@ -93,7 +93,7 @@ impl CallSeen {
 }
 
 /// Ends the story of a breach at `to_ms`: the instance has had no attempt since `from_ms`.
-pub fn starved(breach: Breach, instance: InstanceId, from_ms: u64, to_ms: u64) -> Breach {
+pub fn mark_missing_attempt(breach: Breach, instance: InstanceId, from_ms: u64, to_ms: u64) -> Breach {
     // The calls that begin at `to_ms` no longer count.
     breach.noted(to_ms.saturating_sub(1), BALANCER, format!("no attempt at {instance} since {from_ms} ms"))
 }
@@ -169,13 +169,13 @@ impl fmt::Display for AttemptEnd {
 }
 
 /// The names of the instances, separated by commas.
-pub fn names(instances: &[InstanceId]) -> String {
+pub fn list_instances(instances: &[InstanceId]) -> String {
     let names: Vec<String> = instances.iter().map(InstanceId::to_string).collect();
     names.join(", ")
 }
 
 /// A count with its noun, in the singular or the plural.
-pub fn several(count: usize, what: &str) -> String {
+pub fn count_with_noun(count: usize, what: &str) -> String {
     if count == 1 { format!("1 {what}") } else { format!("{count} {what}s") }
 }
 
@@ -231,7 +231,8 @@ impl Seen {
 
     /// When the balancer last read this news, up to `by_ms`, and the event of its arrival.
     pub fn read(&self, news: &NewsSeen, by_ms: u64) -> Option<(u64, EventId)> {
-        let got = self.asks.iter().filter_map(|ask| ask.got).rfind(|got| got.0 == news.event && got.1 <= by_ms);
+        let got =
+            self.registry_calls.iter().filter_map(|call| call.got).rfind(|got| got.0 == news.event && got.1 <= by_ms);
         got.map(|(_, at_ms, arrival)| (at_ms, arrival))
     }
 
@@ -320,7 +321,7 @@ impl Shares {
     }
 
     /// All shares, in words.
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         let each: Vec<String> = self.counts.iter().map(|(instance, count)| format!("{instance}: {count}")).collect();
         format!("attempts from {} ms to {} ms: {}", self.from_ms, self.until_ms, each.join(", "))
     }

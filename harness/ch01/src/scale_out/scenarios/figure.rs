@@ -9,7 +9,7 @@ use harness::exercise::World;
 use render::chart::{Chart, Series};
 use sim::Choice;
 
-use super::super::world::Yard;
+use super::super::world::Datacenter;
 use super::super::world::plan::{Detail, Entry, Outcome, Seen};
 use super::{TASKS_PER_WORKER, job};
 
@@ -27,34 +27,34 @@ const SLOW_TIMES: u64 = 10;
 /// # Errors
 ///
 /// If a job does not succeed, the error describes its outcome.
-pub fn draw(yard: &Yard) -> Result<Chart, String> {
+pub fn draw(datacenter: &Datacenter) -> Result<Chart, String> {
     let mut ideal = Vec::new();
     let mut healthy = Vec::new();
-    let mut limping = Vec::new();
+    let mut some_slow = Vec::new();
     for workers in SIZES {
         let x = f64::from(workers);
-        let seen = play(yard, workers, 0)?;
+        let seen = play(datacenter, workers, 0)?;
         ideal.push((x, x * seen.tasks as f64 * 1000.0 / seen.work_ms as f64));
         healthy.push((x, per_s(&seen)));
         let slow = workers / SLOW_ONE_IN;
         if slow > 0 {
-            limping.push((x, per_s(&play(yard, workers, slow)?)));
+            some_slow.push((x, per_s(&play(datacenter, workers, slow)?)));
         }
     }
     Ok(Chart {
         title: "Throughput against workers".to_owned(),
-        description: describe(&ideal, &healthy, &limping),
+        description: describe(&ideal, &healthy, &some_slow),
         x_title: "workers".to_owned(),
         y_title: "tasks per second".to_owned(),
         series: vec![
             Series::ideal("ideal", ideal),
             Series::measured("all healthy", healthy),
-            Series::measured("one in eight slow", limping),
+            Series::measured("one in eight slow", some_slow),
         ],
     })
 }
 
-fn describe(ideal: &[(f64, f64)], healthy: &[(f64, f64)], limping: &[(f64, f64)]) -> String {
+fn describe(ideal: &[(f64, f64)], healthy: &[(f64, f64)], some_slow: &[(f64, f64)]) -> String {
     let share = |points: &[(f64, f64)], workers: f64| {
         let at = |points: &[(f64, f64)]| points.iter().find(|(x, _)| *x == workers).map_or(f64::NAN, |(_, y)| *y);
         100.0 * at(points) / at(ideal)
@@ -66,8 +66,8 @@ fn describe(ideal: &[(f64, f64)], healthy: &[(f64, f64)], limping: &[(f64, f64)]
         share(healthy, 8.0),
         share(healthy, 32.0),
         share(healthy, 64.0),
-        share(limping, 8.0),
-        share(limping, 32.0),
+        share(some_slow, 8.0),
+        share(some_slow, 32.0),
     )
 }
 
@@ -75,11 +75,11 @@ fn per_s(seen: &Seen) -> f64 {
     seen.tasks as f64 * 1000.0 / seen.ended_ms.max(1) as f64
 }
 
-fn play(yard: &Yard, workers: u32, slow: u32) -> Result<Seen, String> {
+fn play(datacenter: &Datacenter, workers: u32, slow: u32) -> Result<Seen, String> {
     let faults = (0..slow).map(|nth| Entry::Slow { worker: nth * SLOW_ONE_IN, times: SLOW_TIMES }).collect();
     let mut plan: Plan<_, _> = job(workers, u64::from(workers) * TASKS_PER_WORKER, faults);
     plan.setup.detail = Detail::Numbers;
-    let seen = yard.play(Choice::new(1).part("figure", 0), &plan).into_seen()?;
+    let seen = datacenter.play(Choice::new(1).part("figure", 0), &plan).into_seen()?;
     match &seen.outcome {
         Outcome::Returned(Ok(_)) => Ok(seen),
         other => Err(format!("with {workers} workers the job did not succeed: {other:?}")),

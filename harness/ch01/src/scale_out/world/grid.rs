@@ -16,8 +16,10 @@ use rand::RngExt;
 use sim::{Choice, Lane, MessageId, Random, Tone};
 
 use super::super::contract::*;
-use super::books::{Books, Execution, Kind, Open, Overfed, Poisoned, Repeated, extra_allowed, overfed};
 use super::plan::{Detail, Entry, Setup, USUAL_MS, evidence, id, tasks, worker_name};
+use super::records::{
+    Execution, ExecutionKind, Open, Poisoned, Records, Repeated, TooManyTasks, extra_allowed, too_many_tasks,
+};
 
 /// One-way delays, in milliseconds.
 const LATENCY_MS: std::ops::RangeInclusive<u64> = 2..=4;
@@ -77,7 +79,7 @@ struct State {
     over: bool,
     /// Memory use since the current half of the job began.
     memory: MemoryWatch,
-    books: Books,
+    records: Records,
 }
 
 /// The most bytes in use since the watch began.
@@ -86,7 +88,7 @@ fn most_bytes(watch: &MemoryWatch) -> usize {
 }
 
 /// What will happen to an execution.
-struct Course {
+struct PlannedExecution {
     arrives_ms: u64,
     /// When the worker answers, when the answer arrives, and the answer itself. `None` if the worker never answers.
     answer: Option<(u64, u64, Result<Tally, WorkerError>)>,
@@ -109,7 +111,7 @@ impl Grid {
             free_ms: BTreeMap::new(),
             over: false,
             memory: MemoryWatch::begin(),
-            books: Books::default(),
+            records: Records::default(),
         };
         Grid { stage, plan, tasks, chunks, large_ids, state: Mutex::new(state), reading: tokio::sync::Mutex::default() }
     }
@@ -119,40 +121,40 @@ impl Grid {
     }
 
     /// Called when the job has ended, or its caller has gone away. Returns the records up to now.
-    pub fn close(&self) -> Books {
+    pub fn close(&self) -> Records {
         let now_ms = self.stage.now_ms();
         let mut state = self.state();
-        if state.books.taken * 2 > self.tasks {
-            state.books.peak_bytes[1] = most_bytes(&state.memory);
+        if state.records.taken * 2 > self.tasks {
+            state.records.peak_bytes[1] = most_bytes(&state.memory);
         }
         state.over = true;
-        state.books.left_open = state.open.keys().next().copied();
-        state.books.unfinished = state.open.values().any(|open| open.hopeful_until_ms > now_ms);
-        state.books.clone()
+        state.records.left_open = state.open.keys().next().copied();
+        state.records.unfinished = state.open.values().any(|open| open.may_answer_until_ms > now_ms);
+        state.records.clone()
     }
 
     /// The records up to now, including what happened after the grid was closed.
-    pub fn books(&self) -> Books {
-        self.state().books.clone()
+    pub fn records(&self) -> Records {
+        self.state().records.clone()
     }
 
     /// The job begins, and so does its first wait for a result.
     pub fn begin(&self) {
-        self.state().books.last_result_ms = self.stage.now_ms();
+        self.state().records.last_result_ms = self.stage.now_ms();
     }
 
     /// Records a call to the source or the workers if the job is already over.
     fn note_if_late(&self, what: impl Fn() -> String) {
         let mut state = self.state();
         if state.over {
-            self.late(&mut state.books, what);
+            self.late(&mut state.records, what);
         }
     }
 
-    fn late(&self, books: &mut Books, what: impl Fn() -> String) {
-        books.late_calls += 1;
+    fn late(&self, records: &mut Records, what: impl Fn() -> String) {
+        records.late_calls += 1;
         let note = || self.stage.note(self.stage.lane("coordinator"), Tone::Bad, format!("still {}", what()));
-        books.late_at.get_or_insert_with(note);
+        records.late_at.get_or_insert_with(note);
     }
 
     /// How long all tasks take on one healthy worker.
@@ -255,7 +257,7 @@ impl Grid {
     }
 
     /// Decides what happens to an execution that is sent now, and keeps its worker busy for it.
-    fn course(&self, free_ms: &mut u64, latency: &mut Random, worker: u32, task: u64) -> Course {
+    fn plan_execution(&self, free_ms: &mut u64, latency: &mut Random, worker: u32, task: u64) -> PlannedExecution {
         let mut one_way_ms = || latency.random_range(LATENCY_MS);
         let arrives_ms = self.stage.now_ms() + one_way_ms();
         let broken = |at_ms: u64, back_ms: u64, silent: bool| {
@@ -279,23 +281,25 @@ impl Grid {
             }
         };
         let answer = spoken.map(|(at_ms, result)| (at_ms, at_ms + one_way_ms(), result));
-        Course { arrives_ms, answer, in_vain, dies_busy }
+        PlannedExecution { arrives_ms, answer, in_vain, dies_busy }
     }
 
     /// Sends an execution: decides what will happen to it, and records it.
-    fn send(&self, worker: u32, task: u64) -> (Course, Option<MessageId>) {
+    fn send(&self, worker: u32, task: u64) -> (PlannedExecution, Option<MessageId>) {
         let now_ms = self.stage.now_ms();
         let mut guard = self.state();
         let state = &mut *guard;
-        let course = self.course(state.free_ms.entry(worker).or_default(), &mut state.latency, worker, task);
+        let planned = self.plan_execution(state.free_ms.entry(worker).or_default(), &mut state.latency, worker, task);
         let limit_ms = now_ms + self.plan.setup.policy.timeout_ms;
-        let until_ms = course.answer.as_ref().map_or(limit_ms, |(_, heard_ms, _)| limit_ms.min(*heard_ms));
-        let kind =
-            state.open.get_mut(&task).map_or(Kind::AFTER_THE_RESULT, |open| open.begin(worker, now_ms, until_ms));
+        let until_ms = planned.answer.as_ref().map_or(limit_ms, |(_, heard_ms, _)| limit_ms.min(*heard_ms));
+        let kind = state
+            .open
+            .get_mut(&task)
+            .map_or(ExecutionKind::AFTER_THE_RESULT, |open| open.begin(worker, now_ms, until_ms));
         let message = self.events().then(|| {
             let how = match kind {
-                Kind { extra: true, .. } => ", a second copy",
-                Kind { again: true, .. } => " again",
+                ExecutionKind { extra: true, .. } => ", a second copy",
+                ExecutionKind { again: true, .. } => " again",
                 _ => "",
             };
             self.stage.send(self.stage.lane("coordinator"), self.lane(worker), format!("task {task}{how}"))
@@ -303,56 +307,56 @@ impl Grid {
         let happened = [
             (kind.elsewhere, evidence::TWICE),
             (kind.extra, evidence::EXTRA),
-            (course.in_vain, evidence::FED_IN_VAIN),
-            (course.dies_busy, evidence::DIED_BUSY),
+            (planned.in_vain, evidence::FED_IN_VAIN),
+            (planned.dies_busy, evidence::DIED_BUSY),
             (self.times(worker) > 1, evidence::SLOW_USED),
         ];
         happened.into_iter().filter(|(happened, _)| *happened).for_each(|(_, what)| self.stage.count(what));
         if self.plan.setup.detail != Detail::Numbers {
             // The contract counts a task when it is given. One that an outage meets on its way was given before it.
-            let outage_ms = self.outage_began_ms(worker, now_ms).filter(|_| course.in_vain);
-            state.books.executions.push(Execution { worker, task, at_ms: now_ms, outage_ms });
+            let outage_ms = self.outage_began_ms(worker, now_ms).filter(|_| planned.in_vain);
+            state.records.executions.push(Execution { worker, task, at_ms: now_ms, outage_ms });
         }
-        self.watch_bounds(&mut state.books, worker, task, kind.extra, course.in_vain);
-        (course, message)
+        self.watch_bounds(&mut state.records, worker, task, kind.extra, planned.in_vain);
+        (planned, message)
     }
 
     /// Marks the event at which there were too many extra executions, or too many executions for a dead or broken
     /// worker.
-    fn watch_bounds(&self, books: &mut Books, worker: u32, task: u64, extra: bool, in_vain: bool) {
+    fn watch_bounds(&self, records: &mut Records, worker: u32, task: u64, extra: bool, in_vain: bool) {
         let bad = |text: String| self.stage.note(self.stage.lane("coordinator"), Tone::Bad, text);
         let policy = &self.plan.setup.policy;
         if extra {
-            books.extra += 1;
-            if books.extra == extra_allowed(policy, self.tasks) + 1 {
-                books.extra_at = Some(bad(format!("one copy too many: task {task}")));
+            records.extra += 1;
+            if records.extra == extra_allowed(policy, self.tasks) + 1 {
+                records.extra_at = Some(bad(format!("one copy too many: task {task}")));
             }
         }
-        if in_vain && books.overfed.is_none() {
-            books.overfed = overfed(&books.executions, worker, policy).map(|overfed| Overfed {
+        if in_vain && records.too_many_tasks.is_none() {
+            records.too_many_tasks = too_many_tasks(&records.executions, worker, policy).map(|excess| TooManyTasks {
                 event: bad(format!("one too many for worker {worker}: task {task}")),
-                ..overfed
+                ..excess
             });
         }
     }
 
     /// Records that the coordinator has received an answer.
-    fn heard(&self, worker: u32, task: u64, result: &Result<Tally, WorkerError>) {
+    fn record_answer(&self, worker: u32, task: u64, result: &Result<Tally, WorkerError>) {
         let now_ms = self.stage.now_ms();
         let mut guard = self.state();
         let state = &mut *guard;
         match result {
             Ok(_) => {
-                let since_ms = std::mem::replace(&mut state.books.last_result_ms, now_ms);
+                let since_ms = std::mem::replace(&mut state.records.last_result_ms, now_ms);
                 if now_ms + SLACK_MS >= since_ms + self.plan.setup.policy.give_up_ms {
-                    state.books.silences_ms.push((since_ms, now_ms));
+                    state.records.silences_ms.push((since_ms, now_ms));
                 }
                 if state.open.remove(&task).is_some() {
-                    state.books.done += 1;
+                    state.records.done += 1;
                 } else if self.plan.setup.detail != Detail::Numbers {
                     let text = format!("the second result of task {task}");
                     let event = self.stage.note(self.stage.lane("coordinator"), Tone::Plain, text);
-                    state.books.repeated.push(Repeated { task, event });
+                    state.records.repeated.push(Repeated { task, event });
                 }
             }
             Err(WorkerError::Failed { reason }) => {
@@ -361,15 +365,15 @@ impl Grid {
                 if !open.failed_on.contains(&worker) {
                     open.failed_on.push(worker);
                 }
-                if open.said.0 < now_ms {
-                    open.said = (now_ms, Vec::new());
+                if open.last_failure.0 < now_ms {
+                    open.last_failure = (now_ms, Vec::new());
                 }
-                open.said.1.push(reason.clone());
+                open.last_failure.1.push(reason.clone());
                 let to_blame = open.failed_on.len() >= self.plan.setup.policy.poison_after as usize;
-                match state.books.poisoned.iter_mut().find(|poisoned| poisoned.task == task) {
+                match state.records.poisoned.iter_mut().find(|poisoned| poisoned.task == task) {
                     None if to_blame => {
-                        let reasons = open.said.1.clone();
-                        state.books.poisoned.push(Poisoned { task, reasons, at_ms: now_ms });
+                        let reasons = open.last_failure.1.clone();
+                        state.records.poisoned.push(Poisoned { task, reasons, at_ms: now_ms });
                     }
                     Some(poisoned) => poisoned.reasons.push(reason.clone()),
                     None => {}
@@ -380,9 +384,9 @@ impl Grid {
     }
 
     /// Waits for the outcome of an execution, and shows its steps in the trace.
-    async fn attend(&self, worker: u32, task: u64) -> Result<Tally, WorkerError> {
-        let (course, message) = self.send(worker, task);
-        let Course { arrives_ms, answer, in_vain, .. } = course;
+    async fn await_outcome(&self, worker: u32, task: u64) -> Result<Tally, WorkerError> {
+        let (planned, message) = self.send(worker, task);
+        let PlannedExecution { arrives_ms, answer, in_vain, .. } = planned;
         let stage = &self.stage;
         let _wait = self.events().then(|| stage.waiting(format!("worker {worker} to answer about task {task}")));
         if let Some(message) = message {
@@ -410,7 +414,7 @@ impl Grid {
             let text = format!("worker {worker} can't be reached (task {task})");
             stage.note(stage.lane("coordinator"), Tone::Fault, text);
         }
-        self.heard(worker, task, &result);
+        self.record_answer(worker, task, &result);
         result
     }
 
@@ -419,26 +423,26 @@ impl Grid {
         let now_ms = self.stage.now_ms();
         let mut guard = self.state();
         let state = &mut *guard;
-        let nth = state.books.taken;
+        let nth = state.records.taken;
         if nth == self.tasks {
             return None;
         }
         if nth * 2 == self.tasks {
-            state.books.peak_bytes[0] = most_bytes(&state.memory);
+            state.records.peak_bytes[0] = most_bytes(&state.memory);
             state.memory = MemoryWatch::begin();
         }
-        state.books.taken += 1;
-        state.books.last_taken_ms = now_ms;
+        state.records.taken += 1;
+        state.records.last_taken_ms = now_ms;
         let id = id(&self.plan.entries, nth);
         if state.over {
-            self.late(&mut state.books, || format!("takes task {id}"));
+            self.late(&mut state.records, || format!("takes task {id}"));
         }
         state.open.insert(id, Open::default());
         let open = state.open.len() as u64;
-        state.books.most_open = state.books.most_open.max(open);
-        if open == u64::from(self.plan.setup.policy.max_open) + 1 && state.books.most_open_at.is_none() {
+        state.records.most_open = state.records.most_open.max(open);
+        if open == u64::from(self.plan.setup.policy.max_open) + 1 && state.records.most_open_at.is_none() {
             let lane = self.stage.lane("coordinator");
-            state.books.most_open_at =
+            state.records.most_open_at =
                 Some(self.stage.note(lane, Tone::Bad, format!("takes task {id}: {open} tasks are open")));
         }
         Some(Task { id })
@@ -451,7 +455,7 @@ impl Source for Grid {
         self.note_if_late(|| "takes a task".to_owned());
         self.stage.enter_read().await;
         let mut reading = self.reading.lock().await;
-        if self.state().books.taken == self.tasks {
+        if self.state().records.taken == self.tasks {
             self.stage.count(evidence::DRY);
             return None;
         }
@@ -469,6 +473,6 @@ impl Cluster for Grid {
         self.note_if_late(|| format!("sends task {} to worker {}", task.id, worker.0));
         let workers = self.plan.setup.policy.workers;
         assert!(worker.0 < workers, "there is no worker {}: they are 0 to {}", worker.0, workers - 1);
-        self.attend(worker.0, task.id).await
+        self.await_outcome(worker.0, task.id).await
     }
 }

@@ -2,13 +2,13 @@
 //!
 //! - `plan`: schedules, and what is seen when they are played.
 //! - `grid`: the source and the workers, with their faults.
-//! - `books`: what is recorded during a play.
+//! - `records`: what is recorded during a play.
 //! - `proxy`: the coordinator in another process.
 
-pub mod books;
 mod grid;
 pub mod plan;
 pub mod proxy;
+pub mod records;
 #[cfg(test)]
 mod tests;
 
@@ -20,16 +20,16 @@ use harness::exercise::World;
 use harness::stage::{Played, Stage, play, sleep, timeout};
 use sim::{Choice, Tone, Trace};
 
-use self::books::Books;
 use self::grid::Grid;
 use self::plan::{Detail, Entry, Outcome, Seen, Setup, tasks, worker_name};
+use self::records::Records;
 use super::contract::*;
 
 /// Creates the coordinator under test.
 pub type Make = fn(Arc<dyn Source>, Arc<dyn Cluster>, Policy) -> Arc<dyn Coordinator>;
 
 /// The world of this exercise.
-pub struct Yard {
+pub struct Datacenter {
     /// The code under test.
     pub make: Make,
 }
@@ -40,7 +40,7 @@ const AFTERMATH_MS: u64 = 5_000;
 /// How long the checker still waits for a job, beyond the most that it could ever need.
 const PATIENCE_MS: u64 = 60_000;
 
-impl World for Yard {
+impl World for Datacenter {
     type Setup = Setup;
     type Entry = Entry;
     type Seen = Seen;
@@ -88,7 +88,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let limit = Duration::from_millis(dropped_ms.unwrap_or(limit_ms(&plan)));
     let result = timeout(limit, coordinator.run()).await;
     drop(wait);
-    let books = grid.close();
+    let records = grid.close();
     let (outcome, tone, text) = match result {
         Ok(Ok(tally)) => {
             let text = format!("result: {} chunks, {} lines, {} errors", tally.chunks, tally.lines, tally.errors);
@@ -103,7 +103,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let dropped_ms = dropped_ms.filter(|_| outcome == Outcome::Dropped);
     // The coordinator lives on, so its `Drop` can't do what dropping the job should have done.
     sleep(Duration::from_millis(aftermath_ms(&plan.setup.policy))).await;
-    let Books { late_calls, late_at, executions, .. } = grid.books();
+    let Records { late_calls, late_at, executions, .. } = grid.records();
     let tasks = tasks(&plan.entries);
     Seen {
         policy: plan.setup.policy,
@@ -114,7 +114,7 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         dropped_ms,
         work_ms: grid.work_ms(),
         tallies: grid.tallies(),
-        books: Books { late_calls, late_at, executions, ..books },
+        records: Records { late_calls, late_at, executions, ..records },
         entries: plan.entries,
     }
 }

@@ -8,7 +8,7 @@ use std::fmt;
 use sim::EventId;
 
 use super::super::contract::*;
-use super::books::Books;
+use super::records::Records;
 
 /// The `usual_ms` of a schedule that is not stretched.
 pub const USUAL_MS: u64 = 130;
@@ -120,7 +120,7 @@ pub struct Seen {
     pub work_ms: u64,
     /// The tally of every task, by its id.
     pub tallies: Vec<Tally>,
-    pub books: Books,
+    pub records: Records,
 }
 
 /// How a job ended.

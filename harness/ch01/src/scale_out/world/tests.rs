@@ -23,7 +23,7 @@ fn too_many(outages: &[Entry], times_ms: &[u64]) -> Option<u64> {
             tokio::spawn(async move { grid.execute(WorkerId(0), Task { id: 0 }).await });
         }
         stage.until_ms(5_000).await;
-        grid.books().overfed.map(|overfed| overfed.given)
+        grid.records().too_many_tasks.map(|excess| excess.given)
     });
     *played.seen().expect("it comes to its end")
 }

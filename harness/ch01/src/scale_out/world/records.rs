@@ -9,7 +9,7 @@ use super::super::contract::Policy;
 
 /// What was recorded while a schedule was played.
 #[derive(Clone, Default)]
-pub struct Books {
+pub struct Records {
     /// Whether tasks were still being executed when the job ended or its caller went away.
     pub unfinished: bool,
     /// A task that was still open then.
@@ -35,7 +35,7 @@ pub struct Books {
     /// Executions, unless only numbers are recorded.
     pub executions: Vec<Execution>,
     /// The first time that a dead or broken worker got more tasks than allowed.
-    pub overfed: Option<Overfed>,
+    pub too_many_tasks: Option<TooManyTasks>,
     /// Results of tasks that already had a result, unless only numbers are recorded.
     pub repeated: Vec<Repeated>,
     /// When the latest result arrived; the start of the job if there is no result yet.
@@ -53,29 +53,29 @@ pub struct Books {
 pub struct Open {
     first_on: Option<u32>,
     /// Until when an execution of this task may still return a result.
-    pub hopeful_until_ms: u64,
+    pub may_answer_until_ms: u64,
     pub failed_on: Vec<u32>,
     /// When the latest failure happened, and the reasons given at that time.
-    pub said: (u64, Vec<String>),
+    pub last_failure: (u64, Vec<String>),
 }
 
 impl Open {
     /// Records that the task is sent to a worker, and may return a result until `until_ms`.
-    pub fn begin(&mut self, worker: u32, now_ms: u64, until_ms: u64) -> Kind {
-        let kind = Kind {
+    pub fn begin(&mut self, worker: u32, now_ms: u64, until_ms: u64) -> ExecutionKind {
+        let kind = ExecutionKind {
             again: self.first_on.is_some(),
             elsewhere: self.first_on.is_some_and(|first| first != worker),
-            extra: self.hopeful_until_ms > now_ms,
+            extra: self.may_answer_until_ms > now_ms,
         };
         self.first_on.get_or_insert(worker);
-        self.hopeful_until_ms = self.hopeful_until_ms.max(until_ms);
+        self.may_answer_until_ms = self.may_answer_until_ms.max(until_ms);
         kind
     }
 }
 
 /// How an execution relates to earlier executions of the same task.
 #[derive(Clone, Copy)]
-pub struct Kind {
+pub struct ExecutionKind {
     /// There are earlier executions.
     pub again: bool,
     /// The first execution was given to another worker.
@@ -84,8 +84,8 @@ pub struct Kind {
     pub extra: bool,
 }
 
-impl Kind {
-    pub const AFTER_THE_RESULT: Kind = Kind { again: true, elsewhere: true, extra: true };
+impl ExecutionKind {
+    pub const AFTER_THE_RESULT: ExecutionKind = ExecutionKind { again: true, elsewhere: true, extra: true };
 }
 
 /// One execution, recorded when it was sent.
@@ -107,7 +107,7 @@ pub struct Repeated {
 
 /// A dead or broken worker that got more tasks than allowed.
 #[derive(Clone, Copy, Debug)]
-pub struct Overfed {
+pub struct TooManyTasks {
     pub worker: u32,
     pub given: u64,
     pub allowed: u64,
@@ -136,13 +136,13 @@ const IN_VAIN_AT_ONCE: u64 = 3;
 
 /// The worst interval, ending at the latest execution, in which a dead or broken worker was given more tasks than
 /// allowed. Earlier outages of the worker do not count.
-pub fn overfed(executions: &[Execution], worker: u32, policy: &Policy) -> Option<Overfed> {
+pub fn too_many_tasks(executions: &[Execution], worker: u32, policy: &Policy) -> Option<TooManyTasks> {
     let mine = executions.iter().rev().filter(|it| it.worker == worker);
     let latest = mine.clone().next()?;
     let (to_ms, outage_ms) = (latest.at_ms, latest.outage_ms?);
     let windows = mine.take_while(|it| it.outage_ms == Some(outage_ms)).zip(1..).map(|(execution, given)| {
         let allowed = IN_VAIN_AT_ONCE + (to_ms - execution.at_ms) / policy.rest_ms;
-        Overfed { worker, given, allowed, from_ms: execution.at_ms, to_ms, event: EventId(0) }
+        TooManyTasks { worker, given, allowed, from_ms: execution.at_ms, to_ms, event: EventId(0) }
     });
     windows.filter(|window| window.given > window.allowed).max_by_key(|window| window.given - window.allowed)
 }
@@ -159,13 +159,13 @@ mod tests {
     #[test]
     fn three_tasks_at_once_and_one_more_after_each_rest_are_allowed() {
         let rest_ms = policy(2).rest_ms;
-        assert!(overfed(&in_vain(&[0, 0, 0, rest_ms, 2 * rest_ms]), 1, &policy(2)).is_none());
+        assert!(too_many_tasks(&in_vain(&[0, 0, 0, rest_ms, 2 * rest_ms]), 1, &policy(2)).is_none());
     }
 
     #[test]
     fn a_fourth_task_before_the_rest_is_over_is_one_too_many() {
         let rest_ms = policy(2).rest_ms;
-        let found = overfed(&in_vain(&[0, 10, 20, rest_ms - 1]), 1, &policy(2)).expect("one too many");
+        let found = too_many_tasks(&in_vain(&[0, 10, 20, rest_ms - 1]), 1, &policy(2)).expect("one too many");
         assert_eq!((found.given, found.allowed, found.from_ms, found.to_ms), (4, 3, 0, rest_ms - 1));
     }
 
@@ -174,7 +174,7 @@ mod tests {
         let mut executions = in_vain(&[0, 1, 2, 3, 4]);
         executions[0].worker = 0;
         executions[1].outage_ms = None;
-        assert!(overfed(&executions, 1, &policy(2)).is_none());
+        assert!(too_many_tasks(&executions, 1, &policy(2)).is_none());
     }
 
     #[test]

@@ -5,7 +5,7 @@ use harness::exercise::Draw;
 use rand::RngExt;
 use sim::Pick;
 
-use super::super::contract::{LIFE_HOURS, MOST_KEYS, Policy};
+use super::super::contract::{LIFE_HOURS, MOST_KEYS, MOST_READS, Policy};
 use super::super::world::ONE_WAY_MS;
 use super::super::world::plan::{Entry, Op};
 use super::{HUGE, Schedule, plan, read, reads, roomy_policy};
@@ -211,11 +211,12 @@ pub fn similar_keys(draw: &mut Draw) -> Schedule {
     plan(Policy { capacity: count as usize, ..roomy_policy(draw) }, (0..count).map(twice).collect())
 }
 
-/// A cache that holds an answer for every key of the largest run.
+/// A cache that holds an answer for every key of the largest run. The remaining reads go to its first and last keys.
 pub fn most_answers(draw: &mut Draw) -> Schedule {
     let count = MOST_KEYS;
     let policy = Policy { max_batch: usize::MAX, capacity: count as usize, ..roomy_policy(draw) };
-    plan(policy, vec![reads(0, 1, count), reads(500, 1, 250), reads(500, count - 249, 250)])
+    let at_each_end = (MOST_READS - count) / 2;
+    plan(policy, vec![reads(0, 1, count), reads(500, 1, at_each_end), reads(500, count - at_each_end + 1, at_each_end)])
 }
 
 /// Answers that are valid for weeks.

@@ -24,7 +24,9 @@ pub fn endless(draw: &mut Draw, limit: Limit) -> Schedule {
     let instance = any_of(draw, 2);
     let hangs = Entry::Fails { instance, from_ms: 3_000, to_ms: 3_200, how: NetworkError::TimedOut };
     let fails = Entry::Fails { instance, from_ms: 0, to_ms: FOR_EVER_MS, how: NetworkError::Refused };
-    let (early, late) = if many_ejections { (99, calls(40_000, 45, 3)) } else { (460, calls(70_000, 20, 300)) };
+    // With the short ejections, each early call can cause one, and the late calls cause one more.
+    let early = if many_ejections { u64::from(MOST_EJECTIONS) - 1 } else { 460 };
+    let late = if many_ejections { calls(40_000, 45, 3) } else { calls(70_000, 20, 300) };
     let faults = (!many_ejections).then_some(hangs).into_iter().chain([fails]);
     Plan { setup, entries: [calls(START_MS, early, every_ms), late].into_iter().chain(faults).collect() }
 }

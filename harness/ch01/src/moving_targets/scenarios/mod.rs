@@ -6,6 +6,8 @@ pub mod leaving;
 pub mod mixed;
 pub mod registry;
 pub mod shares;
+#[cfg(test)]
+mod tests;
 
 use explore::Plan;
 use harness::exercise::Draw;

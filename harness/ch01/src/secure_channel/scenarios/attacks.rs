@@ -138,8 +138,11 @@ pub fn half_a_hello(draw: &mut Draw) -> Schedule {
     Plan { setup: setup(draw, Cast::Only(from.other())), entries }
 }
 
+/// A handshake timeout of more than a day. It is not a round number, so that any rounding shows.
+const LONG_TIMEOUT_MS: u64 = SILENCE_MS - 3;
+
 /// Ends that never complete the handshake.
-pub fn slow_handshakes(draw: &mut Draw) -> Schedule {
+fn stalling(draw: &mut Draw) -> Schedule {
     let stalls = Pose::Stalls { tenths: draw.random.random_range(3..=9) };
     let poses = [
         (Side::Server, stalls),
@@ -149,13 +152,26 @@ pub fn slow_handshakes(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::Silent),
         (Side::Server, stalls),
     ];
-    let mut plan = posing(draw, &poses);
-    match draw.index {
-        4 => plan.setup.limits.handshake_timeout_ms = draw.random.random_range(1..=9),
-        6 => plan.setup.limits.handshake_timeout_ms = 0,
-        // Not a round number, so that any rounding shows.
-        7.. => plan.setup.limits.handshake_timeout_ms = SILENCE_MS - 3,
-        _ => {}
+    posing(draw, &poses)
+}
+
+/// The handshake is never completed, and its timeout is a few milliseconds, zero, or more than a day.
+pub fn odd_timeouts(draw: &mut Draw) -> Schedule {
+    let mut plan = stalling(draw);
+    plan.setup.limits.handshake_timeout_ms = match draw.index % 4 {
+        0 => draw.random.random_range(1..=9),
+        2 => 0,
+        _ => LONG_TIMEOUT_MS,
+    };
+    plan
+}
+
+/// Ends that never complete the handshake, or only just in time.
+pub fn slow_handshakes(draw: &mut Draw) -> Schedule {
+    let mut plan = stalling(draw);
+    // Only old tokens of deep checks name these runs.
+    if draw.index >= 8 {
+        plan.setup.limits.handshake_timeout_ms = LONG_TIMEOUT_MS;
     }
     if !is_attacked(draw) {
         // An honest end that is slow but in time, even if a server asks for another hello.
@@ -255,21 +271,25 @@ pub fn recording(draw: &mut Draw) -> Schedule {
     Plan { setup: setup(draw, cast), entries }
 }
 
-/// The stream ends without a goodbye after good messages: with an alert, or while hundreds of them wait to be received.
-pub fn ends_late(draw: &mut Draw, with_an_alert: bool) -> Schedule {
+/// The stream ends with an alert instead of a goodbye, after good messages.
+pub fn late_alert(draw: &mut Draw) -> Schedule {
     let from = any_side(draw);
     let who = from.other();
-    let entries = if with_an_alert {
-        let flip = Entry::Tampers { from: who, place: Place::Message(1), tamper: Tamper::Flip { per_mille: 1000 } };
-        vec![says(from, BEGIN_MS, 2, 50), says(who, BEGIN_MS + 30, 2, 300), flip]
-    } else {
-        vec![
-            Entry::Gathers { who: from, at_ms: BEGIN_MS, count: 260, long: false },
-            Entry::Hurries { who: from },
-            Entry::Tampers { from, place: Place::Goodbye, tamper: Tamper::Cut { per_mille: 0 } },
-            Entry::Busy { who, after: 1, until_ms: BEGIN_MS + 50 },
-        ]
-    };
+    let flip = Entry::Tampers { from: who, place: Place::Message(1), tamper: Tamper::Flip { per_mille: 1000 } };
+    let entries = vec![says(from, BEGIN_MS, 2, 50), says(who, BEGIN_MS + 30, 2, 300), flip];
+    Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
+}
+
+/// The stream ends without a goodbye while hundreds of good messages wait to be received.
+pub fn cut_behind_a_backlog(draw: &mut Draw) -> Schedule {
+    let from = any_side(draw);
+    let who = from.other();
+    let entries = vec![
+        Entry::Gathers { who: from, at_ms: BEGIN_MS, count: 260, long: false },
+        Entry::Hurries { who: from },
+        Entry::Tampers { from, place: Place::Goodbye, tamper: Tamper::Cut { per_mille: 0 } },
+        Entry::Busy { who, after: 1, until_ms: BEGIN_MS + 50 },
+    ];
     Plan { setup: Setup { at_once: true, ..closed_by(from, setup(draw, Cast::Only(who))) }, entries }
 }
 

@@ -36,17 +36,16 @@ pub fn most_messages(draw: &mut Draw) -> Schedule {
     Plan { setup: closed_by(who, setup(draw, Cast::Only(who))), entries }
 }
 
+/// From empty to the limit.
+const SIZES_BYTES: [usize; 7] = [0, 1, 40, 4_000, 20_000, 70_000, MAX_MESSAGE_BYTES];
+
 /// Messages of all sizes, on a wire that splits and joins them in all ways.
 pub fn sizes(draw: &mut Draw) -> Schedule {
-    const BYTES: [usize; 7] = [0, 1, 40, 4_000, 20_000, 70_000, MAX_MESSAGE_BYTES];
     let cast = any_cast(draw);
     let mut setup = setup(draw, cast);
-    // Data that arrives with the client's proof of identity reaches a server that is not open yet.
+    // Data that arrives with the client's proof of identity reaches a server that is not open yet. Nothing more arrives
+    // for a while, so the server has to find that data without new input.
     let with_the_proof = draw.index % 6 == 4;
-    // Nothing more arrives for a while, so the server has to find that data without new input.
-    let all_with_it = draw.index % 12 == 4;
-    // Nothing more arrives at all: the client has already said goodbye when its data reaches the server.
-    let goodbye_with_it = draw.index % 12 == 10;
     // A length prefix that arrives in pieces.
     let in_bits = draw.index % 6 == 1;
     if with_the_proof || in_bits {
@@ -54,25 +53,16 @@ pub fn sizes(draw: &mut Draw) -> Schedule {
     }
     let who = setup.closer;
     let mut entries = Vec::new();
-    if with_the_proof || draw.random.random_bool(0.3) && draw.index != 1 {
-        let from_ms = if with_the_proof { 1 } else { BEGIN_MS };
-        let at_least_ms = if all_with_it { 20 } else { 5 };
-        let mut to_ms = BEGIN_MS + draw.random.random_range(at_least_ms..=50);
-        if goodbye_with_it {
-            // The data arrives minutes later, with hardly any time left: just enough for one more round trip, since a
-            // server may ask for another hello.
-            to_ms += 200_000;
-            setup.limits.handshake_timeout_ms = to_ms + 20 + 3 * setup.latency_ms;
-        }
-        entries.push(Entry::Held { from: who, from_ms, to_ms });
+    if with_the_proof {
+        entries.push(Entry::Held { from: who, from_ms: 1, to_ms: BEGIN_MS + draw.random.random_range(20..=50) });
+    } else if draw.random.random_bool(0.3) && draw.index != 1 {
+        entries.push(held_briefly(draw, who));
     }
     if !setup.is_ours(who) && (in_bits || draw.random.random_bool(0.3)) {
-        entries.push(Entry::SealsApart { from: who, bytes: draw.random.random_range(1..=3) });
+        entries.push(split_records(draw, who));
     }
-    if draw.index % 6 < 3 {
-        // The authority that matters is not always the first or always the last.
-        let vouches = if draw.index % 3 == 2 { 1 } else { 2 };
-        entries.extend(Side::ALL.map(|who| Entry::TrustsTwo { who, vouches }));
+    if draw.index % 6 < 2 {
+        entries.extend(two_authorities(2));
     }
     if draw.index % 6 == 5 {
         // Practically no limit.
@@ -80,51 +70,122 @@ pub fn sizes(draw: &mut Draw) -> Schedule {
         // A configuration that was prepared for one end must not be reused for the next.
         entries.push(Entry::Another { who: Side::ALL[draw.index as usize / 6 % 2] });
     }
-    // Nothing follows a huge message, so no later message can flush it.
-    let count = if draw.index == 2 { 1 } else { draw.random.random_range(1..=4u64) };
-    for nth in 0..count {
-        let sizes = if all_with_it { 3 } else { BYTES.len() };
-        let bytes = match (draw.index, nth) {
-            (0 | 1, 0) => MAX_MESSAGE_BYTES,
-            // Half of this message is more than one TLS record.
-            (8, 0) => 40_000,
-            (2, 0) => {
-                setup.limits.max_message_bytes = HUGE_MESSAGE_BYTES;
-                entries.push(Entry::Slow { from: who });
-                HUGE_MESSAGE_BYTES
-            }
-            _ => BYTES[draw.random.random_range(0..sizes)],
-        };
-        let count = if all_with_it || bytes > 20_000 { 1 } else { draw.random.random_range(1..=4) };
-        entries.push(says(who, BEGIN_MS + nth * if all_with_it { 1 } else { 10 }, count, bytes));
+    for nth in 0..draw.random.random_range(1..=4u64) {
+        entries.push(if with_the_proof {
+            says(who, BEGIN_MS + nth, 1, SIZES_BYTES[draw.random.random_range(0..3usize)])
+        } else if draw.index < 2 && nth == 0 {
+            says(who, BEGIN_MS, 1, MAX_MESSAGE_BYTES)
+        } else {
+            of_any_size(draw, who, BEGIN_MS + nth * 10)
+        });
     }
-    if draw.index % 3 == 2 && draw.index > 2 {
-        // A last message that is tiny or empty, with nothing after it for a while that could flush it. It may come
-        // after a day of silence, and the second half of the first message may come after hours.
-        let mut silence_ms = 0;
-        if draw.index == 8 {
-            silence_ms = SILENCE_MS;
-            let tamper = Tamper::Halt { for_ms: SILENCE_MS / 10 };
-            entries.push(Entry::Tampers { from: who, place: Place::Message(1), tamper });
-        }
-        entries.push(says(who, BEGIN_MS + 80 + silence_ms, 1, draw.index as usize / 3 % 2));
+    if draw.index % 3 == 2 {
+        // A last message that is tiny or empty, with nothing after it for a while that could flush it.
+        entries.push(says(who, BEGIN_MS + 80, 1, draw.index as usize / 3 % 2));
     }
+    if in_bits {
+        let piece_bytes = |from| if draw.index == 1 && from == who { 1 } else { 7 };
+        entries.extend(Side::ALL.map(|from| Entry::Pieces { from, bytes: piece_bytes(from), every_ms: 0 }));
+    } else {
+        entries.extend(any_pieces(draw));
+    }
+    Plan { setup, entries }
+}
+
+/// One huge message on a slow network. Nothing follows it, so no later message can flush it.
+pub fn huge_message(draw: &mut Draw) -> Schedule {
+    let mut setup = setup(draw, Cast::Both);
+    setup.limits.max_message_bytes = HUGE_MESSAGE_BYTES;
+    let who = setup.closer;
+    let mut entries = Vec::from_iter(draw.random.random_bool(0.3).then(|| held_briefly(draw, who)));
+    entries.extend(two_authorities(1));
+    entries.extend([Entry::Slow { from: who }, says(who, BEGIN_MS, 1, HUGE_MESSAGE_BYTES)]);
+    entries.extend(any_pieces(draw));
+    Plan { setup, entries }
+}
+
+/// The second half of the first message comes after hours. The last message is empty, and comes after a day of silence.
+pub fn day_of_silence(draw: &mut Draw) -> Schedule {
+    let setup = setup(draw, Cast::Both);
+    let who = setup.closer;
+    let mut entries = Vec::from_iter(draw.random.random_bool(0.3).then(|| held_briefly(draw, who)));
+    entries.extend(two_authorities(1));
+    // Half of this message is more than one TLS record.
+    entries.push(says(who, BEGIN_MS, 1, 40_000));
+    for nth in 1..draw.random.random_range(1..=4u64) {
+        entries.push(of_any_size(draw, who, BEGIN_MS + nth * 10));
+    }
+    let tamper = Tamper::Halt { for_ms: SILENCE_MS / 10 };
+    entries.push(Entry::Tampers { from: who, place: Place::Message(1), tamper });
+    entries.push(says(who, BEGIN_MS + 80 + SILENCE_MS, 1, 0));
+    entries.extend(any_pieces(draw));
+    Plan { setup, entries }
+}
+
+/// The client's proof of identity reaches the server minutes late, together with all its messages and its goodbye.
+pub fn late_proof(draw: &mut Draw) -> Schedule {
+    let who = Side::Client;
+    let mut setup = closed_by(who, setup(draw, Cast::Only(Side::Server)));
+    let to_ms = BEGIN_MS + 200_000 + draw.random.random_range(5..=50);
+    // Hardly any time is left: just enough for one more round trip, since a server may ask for another hello.
+    setup.limits.handshake_timeout_ms = to_ms + 20 + 3 * setup.latency_ms;
+    let mut entries = vec![Entry::Held { from: who, from_ms: 1, to_ms }];
+    entries.extend(draw.random.random_bool(0.3).then(|| split_records(draw, who)));
+    for nth in 0..draw.random.random_range(1..=4u64) {
+        entries.push(of_any_size(draw, who, BEGIN_MS + nth * 10));
+    }
+    entries.extend(any_pieces(draw));
+    Plan { setup, entries }
+}
+
+/// One long message, or a few shorter ones.
+fn of_any_size(draw: &mut Draw, who: Side, at_ms: u64) -> Entry {
+    let bytes = SIZES_BYTES[draw.random.random_range(0..SIZES_BYTES.len())];
+    let count = if bytes > 20_000 { 1 } else { draw.random.random_range(1..=4) };
+    says(who, at_ms, count, bytes)
+}
+
+/// The wire holds back the first messages of an end, so that they arrive in one piece.
+fn held_briefly(draw: &mut Draw, from: Side) -> Entry {
+    Entry::Held { from, from_ms: BEGIN_MS, to_ms: BEGIN_MS + draw.random.random_range(5..=50) }
+}
+
+/// A harness end starts a new TLS record after the first few bytes of each length and message.
+fn split_records(draw: &mut Draw, from: Side) -> Entry {
+    Entry::SealsApart { from, bytes: draw.random.random_range(1..=3) }
+}
+
+/// Both ends trust two authorities. The one that matters is not always the first or always the last.
+fn two_authorities(vouches: usize) -> [Entry; 2] {
+    Side::ALL.map(|who| Entry::TrustsTwo { who, vouches })
+}
+
+/// The wire may split the bytes of either end into pieces.
+fn any_pieces(draw: &mut Draw) -> Vec<Entry> {
+    let mut entries = Vec::new();
     for from in Side::ALL {
-        if in_bits || draw.random.random_bool(0.6) {
-            let bytes = if in_bits {
-                if draw.index == 1 && from == who { 1 } else { 7 }
-            } else {
-                [30, 100, 1_400, 5_000][draw.random.random_range(0..4usize)]
-            };
+        if draw.random.random_bool(0.6) {
+            let bytes = [30, 100, 1_400, 5_000][draw.random.random_range(0..4usize)];
             entries.push(Entry::Pieces { from, bytes, every_ms: 0 });
         }
     }
-    Plan { setup, entries }
+    entries
 }
 
 /// Messages in both directions, while each end waits for the other's messages.
 pub fn both_ways(draw: &mut Draw) -> Schedule {
     let cast = any_cast(draw);
+    let entries = short_exchange(draw);
+    let setup = Setup { at_once: true, ..setup(draw, cast) };
+    match cast {
+        Cast::Both => Plan { setup, entries },
+        Cast::Only(who) if draw.index % 6 >= 3 => long_and_short(draw, who, setup),
+        Cast::Only(who) => while_tasks_send(draw, who, setup),
+    }
+}
+
+/// One or two short messages of each end.
+fn short_exchange(draw: &mut Draw) -> Vec<Entry> {
     let mut entries = Vec::new();
     for who in Side::ALL {
         for nth in 0..draw.random.random_range(1..=2u64) {
@@ -132,35 +193,43 @@ pub fn both_ways(draw: &mut Draw) -> Schedule {
             entries.push(says(who, at_ms, 1, draw.random.random_range(50..=300)));
         }
     }
-    let setup = Setup { at_once: true, ..setup(draw, cast) };
-    if let Cast::Only(who) = cast {
-        if draw.index % 6 >= 3 {
-            return long_and_short(draw, who, setup);
-        }
-        // The other end's messages arrive while the network is still accepting the messages of many tasks.
-        let (count, at_ms) = (draw.random.random_range(10..=20), BEGIN_MS + setup.latency_ms);
-        entries = vec![
-            Entry::SayTogether { who, at_ms, count, bytes: draw.random.random_range(50..=300) },
-            Entry::Slow { from: who },
-        ];
-        if draw.index == 0 {
-            // Thousands of messages, which wait for a while before the first `receive`.
-            entries.extend([
-                Entry::Gathers { who: who.other(), at_ms: BEGIN_MS, count: MANY_MESSAGES, long: false },
-                says(who, at_ms + 100, 1, 50),
-                Entry::SayTogether { who, at_ms: at_ms + 200, count, bytes: 50 },
-                Entry::Busy { who, after: 0, until_ms: at_ms + 201 },
-                Entry::Impatient { who, every_ms: 50, rests_ms: 0 },
-            ]);
-        } else {
-            // One message every millisecond, so that a `receive` is called at every moment of that time.
-            let bytes = draw.random.random_range(50..=300);
-            entries.extend((0..6).map(|nth| says(who.other(), BEGIN_MS + nth, 1, bytes)));
-            entries.extend(overlapping(who, at_ms + 1, 20));
-            // The goodbye, too, arrives while the tasks are still sending.
-            entries.push(Entry::Hurries { who: who.other() });
-        }
-    }
+    entries
+}
+
+/// The other end's messages arrive while the network is still accepting the messages of many tasks.
+fn while_tasks_send(draw: &mut Draw, who: Side, setup: Setup) -> Schedule {
+    let count = draw.random.random_range(10..=20);
+    let at_ms = BEGIN_MS + setup.latency_ms;
+    let mut entries = vec![
+        Entry::SayTogether { who, at_ms, count, bytes: draw.random.random_range(50..=300) },
+        Entry::Slow { from: who },
+    ];
+    // One message every millisecond, so that a `receive` is called at every moment of that time.
+    let bytes = draw.random.random_range(50..=300);
+    entries.extend((0..6).map(|nth| says(who.other(), BEGIN_MS + nth, 1, bytes)));
+    entries.extend(overlapping(who, at_ms + 1, 20));
+    // The goodbye, too, arrives while the tasks are still sending.
+    entries.push(Entry::Hurries { who: who.other() });
+    Plan { setup, entries }
+}
+
+/// Thousands of messages arrive while many tasks of the client send. They wait for a while before the first `receive`.
+pub fn most_messages_both_ways(draw: &mut Draw) -> Schedule {
+    // The released runs draw these numbers first.
+    short_exchange(draw);
+    let who = Side::Client;
+    let setup = Setup { at_once: true, ..setup(draw, Cast::Only(who)) };
+    let count = draw.random.random_range(10..=20);
+    let at_ms = BEGIN_MS + setup.latency_ms;
+    let entries = vec![
+        Entry::SayTogether { who, at_ms, count, bytes: draw.random.random_range(50..=300) },
+        Entry::Slow { from: who },
+        Entry::Gathers { who: who.other(), at_ms: BEGIN_MS, count: MANY_MESSAGES, long: false },
+        says(who, at_ms + 100, 1, 50),
+        Entry::SayTogether { who, at_ms: at_ms + 200, count, bytes: 50 },
+        Entry::Busy { who, after: 0, until_ms: at_ms + 201 },
+        Entry::Impatient { who, every_ms: 50, rests_ms: 0 },
+    ];
     Plan { setup, entries }
 }
 
@@ -189,13 +258,9 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
     let who = Side::ALL[draw.index as usize % 2];
     // The longer messages don't fit into one TLS record.
     let most_bytes = [2_000, 60_000, MAX_MESSAGE_BYTES - 100][draw.index as usize / 2 % 3];
-    // Sometimes hundreds of messages. But only a few long ones, because they may be thousands of tiny records, received
-    // all at once.
-    let (count, bytes) = match draw.index % 6 {
-        1 => (399, draw.random.random_range(2_800..=2_900)),
-        4 | 5 => (draw.random.random_range(2..=3), draw.random.random_range(most_bytes / 2..=most_bytes)),
-        _ => (draw.random.random_range(2..=5), draw.random.random_range(most_bytes / 2..=most_bytes)),
-    };
+    // Only a few long messages, because they may be thousands of tiny records, received all at once.
+    let count = draw.random.random_range(2..=if draw.index % 6 >= 4 { 3 } else { 5 });
+    let bytes = draw.random.random_range(most_bytes / 2..=most_bytes);
     let together = Entry::SayTogether { who, at_ms: BEGIN_MS, count, bytes };
     let mut plan = Plan { setup: setup(draw, Cast::Only(who)), entries: vec![together, Entry::Slow { from: who }] };
     if draw.index % 2 == 1 {
@@ -203,12 +268,23 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
         plan.entries[0] = Entry::SayTogether { who, at_ms: BEGIN_MS + 1, count, bytes };
         plan.entries.extend(overlapping(who, BEGIN_MS, 1));
     }
-    if matches!(draw.index, 0 | 1 | 3 | 4) {
+    if matches!(draw.index, 0 | 3 | 4) {
         // An end that queues messages for later still has some queued when it is dropped.
         plan.setup.closer = who.other();
         plan.entries.push(Entry::Leaves { who });
     }
     plan
+}
+
+/// Hundreds of the server's tasks send while the network is busy with one message. Then the channel is dropped.
+pub fn most_tasks(draw: &mut Draw) -> Schedule {
+    let who = Side::Server;
+    let bytes = draw.random.random_range(2_800..=2_900);
+    let mut entries =
+        vec![Entry::SayTogether { who, at_ms: BEGIN_MS + 1, count: 399, bytes }, Entry::Slow { from: who }];
+    entries.extend(overlapping(who, BEGIN_MS, 1));
+    entries.push(Entry::Leaves { who });
+    Plan { setup: closed_by(who.other(), setup(draw, Cast::Only(who))), entries }
 }
 
 /// Receives that are given up while a long message trickles in; half of the time the same end sends meanwhile.
@@ -265,6 +341,15 @@ pub fn close_calls(draw: &mut Draw) -> Schedule {
 
 /// Sessions that end cleanly. The end that closes second has more to send after the first close.
 pub fn closes(draw: &mut Draw) -> Schedule {
+    closes_with_silence(draw, 0)
+}
+
+/// As [`closes`], but the late message comes after a day of silence.
+pub fn closes_a_day_apart(draw: &mut Draw) -> Schedule {
+    closes_with_silence(draw, SILENCE_MS)
+}
+
+fn closes_with_silence(draw: &mut Draw, silence_ms: u64) -> Schedule {
     let cast = any_cast(draw);
     let mut entries = some_talk(draw);
     let mut setup = Setup { in_a_hurry: !draw.index.is_multiple_of(2), ..setup(draw, cast) };
@@ -273,8 +358,6 @@ pub fn closes(draw: &mut Draw) -> Schedule {
         // goodbye, and keeps sending.
         (setup.at_once, setup.closer) = (true, if draw.index < 3 { who.other() } else { who });
     }
-    // In one schedule, the late message comes after a day of silence.
-    let silence_ms = if draw.index == 5 { SILENCE_MS } else { 0 };
     let late_ms = BEGIN_MS + 200 + 5 * setup.latency_ms + silence_ms;
     entries.push(says(setup.closer.other(), late_ms, 1, draw.random.random_range(50..=300)));
     if setup.in_a_hurry {

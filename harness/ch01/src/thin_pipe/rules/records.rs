@@ -6,7 +6,7 @@ use render::explain::plural;
 use super::super::contract::LENGTH_BYTES;
 use super::super::world::plan::Under;
 use super::super::world::seen::{SENDER, Seen, Sent, WriteSeen, nth_of, outcome, received, taken, told, written_ms};
-use super::super::{EXACT, READ};
+use super::super::{EXACT_RECORDS, RETURNS_RECORDS};
 use super::sending::ALL_SENT;
 
 /// Checks that the actual records are exactly the records that were taken.
@@ -81,7 +81,7 @@ pub fn all_written(seen: &Seen) -> Verdict {
         let nth = sent.iter().zip(&wire).take_while(|(sent, written)| sent == written).count();
         let byte = seen.wire.records().nth(nth).map_or(usize::MAX, |(frame, _)| frame.to - 1);
         let breach = taken(seen).nth(nth).and_then(|(_, sent)| sent.event).into_iter().fold(breach, Breach::because);
-        breach.of_promise(EXACT).noted(
+        breach.of_promise(EXACT_RECORDS).noted(
             written_ms(seen, byte),
             SENDER,
             format!("record {nth} on the wire is wrong or missing"),
@@ -99,7 +99,8 @@ pub fn all_returned(seen: &Seen) -> Verdict {
         let wrong = seen.got.get(nth).or(seen.got.last());
         let ended = seen.got.iter().find(|got| !matches!(got.outcome, Some(Ok(Some(_)))));
         let ended = ended.map_or(String::new(), |got| format!(", and then {}", told(got)));
-        Breach { actual: breach.actual + &ended, focus: wrong.map(|got| got.event), ..breach }.of_promise(READ)
+        Breach { actual: breach.actual + &ended, focus: wrong.map(|got| got.event), ..breach }
+            .of_promise(RETURNS_RECORDS)
     })?;
     if let Some((nth, wrong)) =
         seen.got.iter().enumerate().skip(records.len()).find(|it| it.1.outcome != Some(Ok(None)))
@@ -107,12 +108,14 @@ pub fn all_returned(seen: &Seen) -> Verdict {
         let mut early = seen.got.iter().enumerate().take(records.len());
         if let Some((nth, got)) = early.find(|it| !matches!(it.1.outcome, Some(Ok(Some(_))))) {
             let happened = format!("call {nth} of next returned no record, although one was left");
-            return Err(Breach::new(happened, format!("record {nth}"), told(got)).at(got.event).of_promise(READ));
+            return Err(Breach::new(happened, format!("record {nth}"), told(got))
+                .at(got.event)
+                .of_promise(RETURNS_RECORDS));
         }
         let happened = format!("call {nth} of next did not return None, although no record was left");
         let expected =
             format!("None, every time: the stream is intact, and has {}", plural(records.len() as u64, "record"));
-        return Err(Breach::new(happened, expected, told(wrong)).at(wrong.event).of_promise(READ));
+        return Err(Breach::new(happened, expected, told(wrong)).at(wrong.event).of_promise(RETURNS_RECORDS));
     }
     Ok(())
 }

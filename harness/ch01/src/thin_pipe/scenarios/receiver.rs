@@ -77,7 +77,7 @@ pub fn slow_reader(draw: &mut Draw) -> Schedule {
 pub fn unusual(draw: &mut Draw) -> Schedule {
     let frame_bytes = frame_bytes(draw);
     let offsets = [0..1, 1..HEADER_BYTES, HEADER_BYTES + 1..100, 100..3 * frame_bytes];
-    let offset = draw.random.random_range(offsets[draw.index as usize / 7 % 4].clone());
+    let offset = draw.random.random_range(offsets[draw.index as usize % offsets.len()].clone());
     let bytes = frame_bytes / draw.random.random_range(1..=2) - LENGTH_BYTES;
     let entries = vec![records(8, bytes, Make::Telemetry), Entry::Padded, Entry::Pause { offset, until_ms: 4_000_000 }];
     Plan { setup: receiver(frame_bytes, usize::MAX), entries }
@@ -116,10 +116,19 @@ pub fn flip(draw: &mut Draw) -> Schedule {
     plan
 }
 
-/// This byte of the end frame changes.
-pub fn flip_in_the_end_frame(draw: &mut Draw, byte: u64) -> Schedule {
+/// The bytes of the end frame change in turn.
+pub fn flip_in_the_end_frame(draw: &mut Draw) -> Schedule {
+    flip_end_frame_byte(draw, draw.index as usize % HEADER_BYTES)
+}
+
+/// The first byte of the end frame's length changes.
+pub fn flip_in_the_last_length(draw: &mut Draw) -> Schedule {
+    flip_end_frame_byte(draw, 5)
+}
+
+fn flip_end_frame_byte(draw: &mut Draw, byte: usize) -> Schedule {
     let mut plan = known_frames(draw, 1);
-    plan.entries.push(Entry::Flip { offset: KNOWN_BYTES + byte as usize, mask: 1 << draw.random.random_range(0..8) });
+    plan.entries.push(Entry::Flip { offset: KNOWN_BYTES + byte, mask: 1 << draw.random.random_range(0..8) });
     plan
 }
 
@@ -183,7 +192,7 @@ pub fn cut_between_frames(draw: &mut Draw) -> Schedule {
 /// The link ends in the end frame: after its kind, its number or its length, or before its last byte.
 pub fn cut_in_the_end_frame(draw: &mut Draw) -> Schedule {
     let mut plan = known_frames(draw, 4);
-    let byte = [HEADER_BYTES - 1, 1, 5, 9][(draw.index as usize + 2) % 4];
+    let byte = [1, 5, 9, HEADER_BYTES - 1][draw.index as usize % 4];
     plan.entries.push(Entry::Cut { offset: 4 * KNOWN_BYTES + byte });
     plan
 }

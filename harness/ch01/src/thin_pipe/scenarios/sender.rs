@@ -1,5 +1,7 @@
 //! Schedules for the sender alone.
 
+use std::ops::RangeInclusive;
+
 use explore::Plan;
 use harness::exercise::Draw;
 use rand::RngExt;
@@ -182,18 +184,31 @@ pub fn patient_trickle(draw: &mut Draw) -> Schedule {
     }
 }
 
-/// Many records at once: as many as are allowed, in half of the longest frame, or records of which two, three or four
-/// fill a frame.
+/// Many records at once, of which three or four fill a frame, or two.
 pub fn crowd(draw: &mut Draw) -> Schedule {
-    let usual = POLICY.frame_bytes;
-    let (frame_bytes, count, bytes) = match draw.index % 8 {
-        2 => (1 << 19, MOST_RECORDS, 20..=22),
-        4 => (usual, 60, usual / 5..=usual / 3),
+    let frame_bytes = POLICY.frame_bytes;
+    if draw.index.is_multiple_of(2) {
+        all_at_once(draw, frame_bytes, 60, frame_bytes / 5..=frame_bytes / 3, Make::Telemetry)
+    } else {
         // A sender that writes these one by one needs a few more frames than are allowed.
-        _ => (usual, 100, usual * 2 / 5..=usual * 9 / 20),
-    };
+        all_at_once(draw, frame_bytes, 100, frame_bytes * 2 / 5..=frame_bytes * 9 / 20, Make::Telemetry)
+    }
+}
+
+/// As many records at once as are allowed, in half of the longest frame.
+pub fn most_records(draw: &mut Draw) -> Schedule {
+    all_at_once(draw, 1 << 19, MOST_RECORDS, 20..=22, Make::Letters)
+}
+
+/// Records of one length, for a fast link.
+fn all_at_once(
+    draw: &mut Draw,
+    frame_bytes: usize,
+    count: usize,
+    bytes: RangeInclusive<usize>,
+    make: Make,
+) -> Schedule {
     let policy = Policy { frame_bytes, window_bytes: (4 * frame_bytes).min(1 << 20), ..POLICY };
-    let make = if frame_bytes > usual { Make::Letters } else { Make::Telemetry };
     let setup = Setup { policy, bytes_per_ms: 1 << 12, buffer_bytes: 1 << 16, ..SENDER };
     Plan { setup, entries: vec![records(count, draw.random.random_range(bytes), make)] }
 }
@@ -298,17 +313,21 @@ pub fn jams(draw: &mut Draw) -> Schedule {
     plan
 }
 
-/// A frame is stuck. Then come records that, together with it, fill one frame to the last byte: one or a few large
-/// ones, hundreds of tiny ones, or nearly 10,000.
+/// Hundreds of tiny records wait behind a stuck frame, or one or a few large ones.
 pub fn behind_a_stuck_frame(draw: &mut Draw) -> Schedule {
-    let (frames, sizes) = match draw.index {
-        5 => (1..=4, 0..=4),
-        11 => (38..=39, 0..=0),
-        _ => (1..=1, 200..=900),
-    };
-    let frame_bytes = draw.random.random_range(frames) * 1_024;
+    if draw.index.is_multiple_of(2) { stuck_frame(draw, 1..=4, 0..=4) } else { stuck_frame(draw, 1..=1, 200..=900) }
+}
+
+/// Nearly 10,000 empty records wait behind a stuck frame.
+pub fn most_behind_a_stuck_frame(draw: &mut Draw) -> Schedule {
+    stuck_frame(draw, 38..=39, 0..=0)
+}
+
+/// A frame is stuck. Then come records that, together with it, fill one frame to the last byte.
+fn stuck_frame(draw: &mut Draw, frame_kib: RangeInclusive<usize>, record_bytes: RangeInclusive<usize>) -> Schedule {
+    let frame_bytes = draw.random.random_range(frame_kib) * 1_024;
     let policy = Policy { frame_bytes, window_bytes: 2 * frame_bytes, ..POLICY };
-    let (least_stuck, bytes) = (draw.random.random_range(20..=60), draw.random.random_range(sizes));
+    let (least_stuck, bytes) = (draw.random.random_range(20..=60), draw.random.random_range(record_bytes));
     let most = (frame_bytes - LENGTH_BYTES - least_stuck) / (LENGTH_BYTES + bytes);
     let stuck = frame_bytes - LENGTH_BYTES - most * (LENGTH_BYTES + bytes);
     let entries = vec![

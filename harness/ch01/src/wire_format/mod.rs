@@ -12,8 +12,8 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{property, runs, when};
-use harness::exercise::{Check, Exercise};
+use harness::exercise::Exercise;
+use harness::exercise::value_table::{self, ValueCheck, check, promise, runs, with_released_runs};
 use harness::serve::Service;
 use proptest::prelude::Just;
 
@@ -24,7 +24,7 @@ use rules::readings::{
 };
 use scenarios::faults::{self, among_others, each};
 use scenarios::inputs::{self, of_prost};
-use scenarios::streams::{self, is_long};
+use scenarios::streams::{self, Length};
 use scenarios::{hostile, listed, readings};
 use world::{end, remote};
 
@@ -49,152 +49,175 @@ pub fn serve<C: WireFormat>() -> Box<dyn Service> {
 }
 
 fn made_by(make: end::Make, hold: end::Hold) -> Exercise {
-    Exercise::new("ch01", "wire_format", table(make, hold))
+    let table = with_released_runs(table(make, hold), include_str!("released_runs.txt"));
+    Exercise::new("ch01", "wire_format", value_table::checks(table))
 }
 
-const LIMITS: &str = "every_promise_holds_at_the_limits";
+// The promises that are named in more than one place.
+const ROUND_TRIP: &str = "every_value_survives_the_round_trip";
+const PEER_READS: &str = "another_implementation_reads_what_you_write";
+const ONE_ENCODING: &str = "every_value_has_one_encoding";
+const PEER_WRITES: &str = "you_read_what_another_implementation_writes";
+const TRUNCATED_INPUT: &str = "truncated_input_is_refused";
+const ANY_PIECES: &str = "bytes_may_arrive_one_by_one";
+const BAD_CHECKSUM: &str = "a_bad_checksum_is_an_error";
+const STAYS_BROKEN: &str = "nothing_comes_out_after_a_broken_frame";
+const BAD_PAYLOAD: &str = "a_payload_that_is_no_reading_costs_only_itself";
+const LENGTH_LIMIT: &str = "a_length_beyond_the_limit_is_refused_at_once";
+const CUT_STREAM: &str = "a_cut_stream_is_not_a_clean_end";
 
-/// For each promise its rule and its evidence, and which values it is tested with.
+/// Every check, with its rule, the evidence that it needs, and its scenarios.
 #[rustfmt::skip]
-fn table(make: end::Make, hold: end::Hold) -> Vec<Check> {
-    let reads = |name| property(name, make, is_read_too, &[READ_TOO]).numbered(24);
-    let refuses = |name, count| property(name, make, is_refused, &[REFUSED]).numbered(count);
+fn table(make: end::Make, hold: end::Hold) -> Vec<ValueCheck> {
+    let reads = |name| promise(name, make, is_read_too, &[READ_TOO]);
+    let refuses = |name| promise(name, make, is_refused, &[REFUSED]);
     vec![
-        property("every_value_survives_the_round_trip", make, survives, &[READ]).numbered(36)
-            .scripted("edges", 0..17, listed(0, readings::edges))
-            .scripted("largest", 17..22, listed(17, readings::largest)).under(LIMITS)
-            .random("extreme", 22.., readings::extreme)
-            .check(),
-        property("another_implementation_reads_what_you_write", make, peer_reads, &[WRITTEN]).numbered(48)
-            .random("everyday", 0..8, readings::everyday)
-            .scripted("edges", 8..25, listed(8, readings::edges))
-            .scripted("largest", 25..30, listed(25, readings::largest)).under(LIMITS)
-            .random("extreme", 30.., readings::extreme).under(LIMITS)
-            .check(),
-        property("every_value_has_one_encoding", make, is_canonical, &[WRITTEN]).numbered(36)
-            .scripted("edges", 0..17, listed(0, readings::edges))
-            .scripted("largest", 17..22, listed(17, readings::largest)).under(LIMITS)
-            .random("extreme", 22.., readings::extreme)
-            .check(),
-        property("you_read_what_another_implementation_writes", make, is_read, &[READ]).numbered(48)
-            .scripted("one_field", runs(14), of_prost(listed(0, readings::one_field)))
-            .scripted("every_field", [0], |_| Just(inputs::sample()))
-            .random("everyday", 1..8, of_prost(readings::everyday))
-            .scripted("edges", 8..25, of_prost(listed(8, readings::edges)))
-            .scripted("largest", 25..30, of_prost(listed(25, readings::largest))).under(LIMITS)
-            .random("extreme", 30.., of_prost(readings::extreme)).under(LIMITS)
-            .check(),
+        promise(ROUND_TRIP, make, survives, &[READ])
+            .scripted("edges", runs(17), listed(readings::edges))
+            .random("extreme", runs(14), readings::extreme),
+
+        promise(PEER_READS, make, peer_reads, &[WRITTEN])
+            .random("everyday", runs(8), readings::everyday)
+            .scripted("edges", runs(17), listed(readings::edges)),
+
+        promise(ONE_ENCODING, make, is_canonical, &[WRITTEN])
+            .scripted("edges", runs(17), listed(readings::edges))
+            .random("extreme", runs(14), readings::extreme),
+
+        promise(PEER_WRITES, make, is_read, &[READ])
+            .scripted("one_field", runs(14), of_prost(listed(readings::one_field)))
+            .scripted("every_field", runs(1), |_| Just(inputs::sample()))
+            .random("everyday", runs(7), of_prost(readings::everyday))
+            .scripted("edges", runs(17), of_prost(listed(readings::edges))),
+
         reads("fields_may_come_in_any_order")
-            .random("shuffled", 0.., inputs::any_order)
-            .check(),
+            .random("shuffled", runs(24), inputs::any_order),
+
         reads("the_last_one_of_a_field_wins")
-            .scripted("zero_wins", 0..11, listed(0, inputs::zero_wins))
-            .random("twice", 11.., inputs::twice)
-            .check(),
+            .scripted("zero_wins", runs(11), listed(inputs::zero_wins))
+            .random("twice", runs(13), inputs::twice),
+
         reads("nested_readings_are_merged")
             .scripted("two_fields", runs(1), inputs::two_fields_merged)
-            .scripted("often", 0..2, listed(0, inputs::merged_often))
-            .scripted("zero_wins", 2..13, listed(2, inputs::zero_wins_inside))
-            .random("two_parts", 13.., inputs::merged)
-            .check(),
+            .scripted("often", runs(2), listed(inputs::merged_often))
+            .scripted("zero_wins", runs(11), listed(inputs::zero_wins_inside))
+            .random("two_parts", runs(11), inputs::merged),
+
         reads("numbers_of_a_list_may_be_packed_or_not")
-            .scripted("few_gusts", 0..3, listed(0, inputs::few_gusts))
-            .random("mixed", 3.., inputs::packed_or_not)
-            .check(),
+            .scripted("few_gusts", runs(3), listed(inputs::few_gusts))
+            .random("mixed", runs(21), inputs::packed_or_not),
+
         reads("unknown_fields_are_skipped")
-            .scripted("alone", 0..11, listed(0, inputs::unknown_alone))
-            .random("among_others", 11.., inputs::unknown)
-            .check(),
+            .scripted("alone", runs(11), listed(inputs::unknown_alone))
+            .random("among_others", runs(13), inputs::unknown),
+
         reads("varints_may_be_longer_than_they_have_to_be")
-            .scripted("one_varint", 0..12, listed(0, inputs::one_long_varint))
-            .random("any_length", 12.., inputs::long_varints)
-            .scripted("padded_inside", runs(6), listed(0, inputs::padded_inside))
-            .check(),
-        refuses("varints_that_are_too_long_are_refused", 50)
-            .scripted("each", 0..45, each(faults::long_varint))
-            .random("among_others", 45.., among_others(faults::long_varint))
-            .check(),
-        refuses("field_numbers_that_do_not_exist_are_refused", 24)
-            .scripted("each", 0..21, each(faults::invalid_tag))
-            .random("among_others", 21.., among_others(faults::invalid_tag))
-            .check(),
-        refuses("groups_and_unknown_wire_types_are_refused", 36)
-            .scripted("each", 0..32, each(faults::unsupported))
-            .random("among_others", 32.., among_others(faults::unsupported))
-            .check(),
-        refuses("a_field_of_another_type_is_refused", 45)
-            .scripted("each", 0..41, each(faults::wrong_type))
-            .random("among_others", 41.., among_others(faults::wrong_type))
-            .check(),
-        refuses("text_that_is_not_utf8_is_refused", 25)
-            .scripted("each", 0..21, each(faults::not_utf8))
-            .random("among_others", 21.., among_others(faults::not_utf8))
-            .check(),
-        refuses("truncated_input_is_refused", 40)
-            .scripted("early_ends", [0, 1, 2, 3, 5], listed(0, faults::early_ends))
-            .scripted("end_of_the_largest", [4], listed(0, faults::early_ends)).under(LIMITS)
-            .random("unknown_fields", when(|index| index % 4 == 3), |index| faults::cut_unknown(index / 4))
-            .random("known_fields", 6.., faults::cut_known)
-            .check(),
-        refuses("nesting_that_is_too_deep_is_refused", 8)
-            .scripted("ever_deeper", 0..5, faults::too_deep)
-            .random("one_too_deep", 5.., faults::one_too_deep)
-            .check(),
-        property("hostile_bytes_cost_no_panic_and_no_memory", make, is_harmless, &[READ, REFUSED]).numbered(202)
-            .scripted("claims", 0..42, hostile::claim)
-            .scripted("costly", 42..52, hostile::costly)
-            .random("every_fault", when(|index| index.is_multiple_of(3)), |index| faults::any_fault(index / 3))
-            .random("random_bytes", 52.., hostile::random_bytes)
-            .check(),
-        property("an_error_says_where_it_is", make, is_located, &[REFUSED]).numbered(48)
-            .scripted("nested", [0], |_| Just(faults::sample()))
-            .random("every_fault", 1.., faults::any_fault)
-            .check(),
-        property("frames_have_length_payload_and_checksum", make, is_framed, &[FRAMED]).numbered(20)
-            .scripted("sized", 0..6, listed(0, readings::sized))
-            .random("extreme", 6.., readings::fitting)
-            .check(),
-        property("bytes_may_arrive_one_by_one", make, arrives, &[RECEIVED]).numbered(24)
-            .scripted("two_frames", runs(2), listed(0, streams::two_frames))
+            .scripted("one_varint", runs(12), listed(inputs::one_long_varint))
+            .random("any_length", runs(12), inputs::long_varints)
+            .scripted("padded_inside", runs(6), listed(inputs::padded_inside)),
+
+        refuses("varints_that_are_too_long_are_refused")
+            .scripted("each", runs(45), each(faults::long_varint))
+            .random("among_others", runs(5), among_others(faults::long_varint)),
+
+        refuses("field_numbers_that_do_not_exist_are_refused")
+            .scripted("each", runs(21), each(faults::invalid_tag))
+            .random("among_others", runs(3), among_others(faults::invalid_tag)),
+
+        refuses("groups_and_unknown_wire_types_are_refused")
+            .scripted("each", runs(32), each(faults::unsupported))
+            .random("among_others", runs(4), among_others(faults::unsupported)),
+
+        refuses("a_field_of_another_type_is_refused")
+            .scripted("each", runs(41), each(faults::wrong_type))
+            .random("among_others", runs(4), among_others(faults::wrong_type)),
+
+        refuses("text_that_is_not_utf8_is_refused")
+            .scripted("each", runs(21), each(faults::not_utf8))
+            .random("among_others", runs(4), among_others(faults::not_utf8)),
+
+        refuses(TRUNCATED_INPUT)
+            .scripted("early_ends", runs(5), listed(faults::early_ends))
+            .random("unknown_fields", runs(9), faults::cut_unknown)
+            .random("known_fields", runs(25), faults::cut_known),
+
+        refuses("nesting_that_is_too_deep_is_refused")
+            .scripted("ever_deeper", runs(5), faults::too_deep)
+            .random("one_too_deep", runs(3), faults::one_too_deep),
+
+        promise("hostile_bytes_cost_no_panic_and_no_memory", make, is_harmless, &[READ, REFUSED])
+            .scripted("claims", runs(42), hostile::claim)
+            .scripted("costly", runs(10), hostile::costly)
+            .random("every_fault", runs(50), faults::any_fault)
+            .random("random_bytes", runs(100), hostile::random_bytes),
+
+        promise("an_error_says_where_it_is", make, is_located, &[REFUSED])
+            .scripted("nested", runs(1), |_| Just(faults::sample()))
+            .random("every_fault", runs(47), faults::any_fault),
+
+        promise("frames_have_length_payload_and_checksum", make, is_framed, &[FRAMED])
+            .scripted("sized", runs(6), listed(readings::sized))
+            .random("extreme", runs(14), readings::fitting),
+
+        promise(ANY_PIECES, make, arrives, &[RECEIVED])
+            .scripted("two_frames", runs(2), listed(streams::two_frames))
             .scripted("never_idle", runs(1), streams::never_idle)
-            .scripted("longest_frame", [0], streams::longest_frame)
-            .scripted("fullest", 1..3, listed(1, streams::fullest)).under(LIMITS)
-            .random("long", when(is_long), streams::calm).under(LIMITS)
-            .random("short", 3.., streams::calm)
-            .check(),
-        property("a_bad_checksum_is_an_error", make, notices, &[BAD]).numbered(24)
-            .random("long", when(is_long), streams::damaged).under(LIMITS)
-            .random("short", 0.., streams::damaged)
-            .check(),
-        property("nothing_comes_out_after_a_broken_frame", make, stays_broken, &[BAD]).numbered(24)
-            .random("long_checksum", when(|index| index % 12 == 10), |index| streams::damaged(index / 2)).under(LIMITS)
-            .random("long_length", when(|index| index % 12 == 11), |index| streams::too_long(index / 2)).under(LIMITS)
-            .random("bad_checksum", when(|index| index.is_multiple_of(2)), |index| streams::damaged(index / 2))
-            .random("bad_length", 0.., |index| streams::too_long(index / 2))
-            .check(),
-        property("a_payload_that_is_no_reading_costs_only_itself", make, goes_on, &[BAD, RECEIVED]).numbered(24)
-            .scripted("nearly_all", [0], streams::nearly_all_unreadable).under(LIMITS)
-            .random("long", when(is_long), streams::unreadable).under(LIMITS)
-            .random("short", 1.., streams::unreadable)
-            .check(),
-        property("a_length_beyond_the_limit_is_refused_at_once", make, notices, &[BAD]).numbered(24)
-            .random("long", when(is_long), streams::too_long).under(LIMITS)
-            .random("short", 0.., streams::too_long)
-            .check(),
-        property("a_cut_stream_is_not_a_clean_end", make, notices_the_end, &[BAD, CLEAN]).numbered(24)
-            .scripted("empty_frame", 0..2, streams::cut_empty)
-            .random("long", when(is_long), streams::cut).under(LIMITS)
-            .random("short", 2.., streams::cut)
-            .check(),
-        property("a_receiver_holds_little_more_than_one_frame", hold, holds_little, &[RECEIVED]).numbered(10)
-            .scripted("growing_pieces", when(|index| index % 10 < 3), |index| streams::growing_pieces(index % 10))
-            .scripted("bursts", when(|index| index % 10 < 6), |index| streams::bursts(index % 10 - 3))
-            .scripted("costly", 6.., |index| streams::costly(index % 10 - 6))
-            .check(),
-        property("whole_numbers_are_written_as_varints", make, is_exact, &[WRITTEN])
-            .scripted("chosen", runs(9), listed(0, readings::chosen_varints))
-            .random("any_bits", runs(12), readings::varints)
-            .check(),
-        Check::gathered(LIMITS, &[READ, WRITTEN, RECEIVED]),
+            .scripted("longest_frame", runs(1), streams::longest_frame)
+            .random("short", runs(17), |index| streams::calm(index, Length::Short)),
+
+        promise(BAD_CHECKSUM, make, notices, &[BAD])
+            .random("short", runs(20), |index| streams::damaged(index, Length::Short)),
+
+        promise(STAYS_BROKEN, make, stays_broken, &[BAD])
+            .random("bad_checksum", runs(10), |index| streams::damaged(index, Length::Short))
+            .random("bad_length", runs(10), |index| streams::too_long(index, Length::Short)),
+
+        promise(BAD_PAYLOAD, make, goes_on, &[BAD, RECEIVED])
+            .random("short", runs(19), |index| streams::unreadable(index, Length::Short)),
+
+        promise(LENGTH_LIMIT, make, notices, &[BAD])
+            .random("short", runs(20), |index| streams::too_long(index, Length::Short)),
+
+        promise(CUT_STREAM, make, notices_the_end, &[BAD, CLEAN])
+            .scripted("empty_frame", runs(2), streams::cut_empty)
+            .random("short", runs(18), |index| streams::cut(index, Length::Short)),
+
+        promise("a_receiver_holds_little_more_than_one_frame", hold, holds_little, &[RECEIVED])
+            .scripted("growing_pieces", runs(3), streams::growing_pieces)
+            .scripted("bursts", runs(3), streams::bursts)
+            .scripted("costly", runs(4), streams::costly),
+
+        promise("whole_numbers_are_written_as_varints", make, is_exact, &[WRITTEN])
+            .scripted("chosen", runs(9), listed(readings::chosen_varints))
+            .random("any_bits", runs(12), readings::varints),
+
+        check("every_promise_holds_at_the_limits", &[READ, WRITTEN, RECEIVED])
+            .testing(ROUND_TRIP)
+                .scripted("largest", runs(5), listed(readings::largest))
+            .testing(PEER_READS)
+                .scripted("largest", runs(5), listed(readings::largest))
+                .random("extreme", runs(18), readings::extreme)
+            .testing(ONE_ENCODING)
+                .scripted("largest", runs(5), listed(readings::largest))
+            .testing(PEER_WRITES)
+                .scripted("largest", runs(5), of_prost(listed(readings::largest)))
+                .random("extreme", runs(18), of_prost(readings::extreme))
+            .testing(TRUNCATED_INPUT)
+                .scripted("end_of_the_largest", runs(1), |_| Just(faults::end_of_the_largest()))
+            .testing(ANY_PIECES)
+                .scripted("fullest", runs(2), listed(streams::fullest))
+                .random("long", runs(4), |index| streams::calm(index, Length::Long))
+            .testing(BAD_CHECKSUM)
+                .random("long", runs(4), |index| streams::damaged(index, Length::Long))
+            .testing(STAYS_BROKEN)
+                .random("long_checksum", runs(2), |index| streams::damaged(index, Length::Long))
+                .random("long_length", runs(2), |index| streams::too_long(index, Length::Long))
+            .testing(BAD_PAYLOAD)
+                .scripted("nearly_all", runs(1), streams::nearly_all_unreadable)
+                .random("long", runs(4), |index| streams::unreadable(index, Length::Long))
+            .testing(LENGTH_LIMIT)
+                .random("long", runs(4), |index| streams::too_long(index, Length::Long))
+            .testing(CUT_STREAM)
+                .random("long", runs(4), |index| streams::cut(index, Length::Long)),
     ]
 }

@@ -203,17 +203,21 @@ pub fn early_ends() -> Vec<Input> {
         mark: Some(end),
         ..odd(0, what, bytes.clone(), &truncated).at((bytes, 0))
     };
-    let last = |what: &str, bytes: &[u8], len| odd(0, what, bytes.to_vec(), &truncated).after(len);
+    let last = |what: &str, bytes: &[u8]| odd(0, what, bytes.to_vec(), &truncated).after(20);
     let overlong = [tag(16, wire::LEN), vec![4], field(9, wire::LEN, b"\x0a\x00\x08\x01")].concat();
     let straddling = [tag(16, wire::LEN), vec![2], tag(5, wire::I32), vec![0x0d], vec![8, 1, 8, 1, 8, 1]].concat();
     vec![
         past("a text that reaches past the end of the `corrects` it is in", overlong, 7),
         past("a fixed32 that reaches past the end of the `corrects` it is in", straddling, 5),
-        last("a packed varint that reaches past the end of field 11", &[0x5a, 1, 0x80, 8, 1], 20),
-        last("half of a tag", &[0x82], 20),
-        last("half of a length", &[0x4a, 0x80], MOST_BYTES - 6),
+        last("a packed varint that reaches past the end of field 11", &[0x5a, 1, 0x80, 8, 1]),
+        last("half of a tag", &[0x82]),
         past("a `corrects` that lacks its last field", vec![0x82, 1, 4, 8, 1], 5),
     ]
+}
+
+/// The largest input, which ends inside a length.
+pub fn end_of_the_largest() -> Input {
+    odd(0, "half of a length", vec![0x4a, 0x80], &[DecodeFault::Truncated]).after(MOST_BYTES - 6)
 }
 
 /// An ordinary reading that ends inside one of its fields.
@@ -287,7 +291,8 @@ mod tests {
 
     #[test]
     fn prost_refuses_what_has_to_be_refused() {
-        let mut inputs = vec![vec![sample()], early_ends(), bytes_of(too_deep, 5), bytes_of(one_too_deep, 95)];
+        let mut inputs =
+            vec![vec![sample(), end_of_the_largest()], early_ends(), bytes_of(too_deep, 5), bytes_of(one_too_deep, 95)];
         inputs.extend([bytes_of(cut_known, 70), bytes_of(cut_unknown, 24), bytes_of(any_fault, 100)]);
         let kinds: [Kind; 5] = [long_varint, invalid_tag, unsupported, wrong_type, not_utf8];
         for kind in kinds {

@@ -1,4 +1,4 @@
-//! The readings, bytes and streams that the table names. A generator gets the index of its run.
+//! The readings, bytes and streams that the table names. A generator gets the number of its run.
 
 pub mod faults;
 pub mod hostile;
@@ -11,10 +11,10 @@ use std::fmt::Debug;
 
 use proptest::prelude::Just;
 
-/// The values of a list in turn, one for each run. The first value has the index `first`.
-pub fn listed<V: Clone + Debug>(first: u64, list: fn() -> Vec<V>) -> impl Fn(u64) -> Just<V> {
+/// The values of a list in turn, one for each run.
+pub fn listed<V: Clone + Debug>(list: fn() -> Vec<V>) -> impl Fn(u64) -> Just<V> {
     move |index| {
         let mut values = list();
-        Just(values.swap_remove((index - first) as usize % values.len()))
+        Just(values.swap_remove(index as usize % values.len()))
     }
 }

@@ -33,18 +33,22 @@ fn any_frame(fault: Option<u64>) -> BoxedStrategy<Frame> {
     (fits, mixed::padding()).prop_map(|(frame, least)| Frame { least, ..frame }).boxed()
 }
 
-/// Whether the frames of this run are repeated up to a limit: in turn that of the frames and that of the bytes.
-pub fn is_long(index: u64) -> bool {
-    index % 6 == 5
+/// How many correct frames a stream has.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Length {
+    /// Up to four.
+    Short,
+    /// The frames are repeated up to a limit: in turn that of the frames and that of the bytes.
+    Long,
 }
 
 /// Correct frames, with any pieces and any calls of `next`. There is room for a few more frames.
-fn any_stream(index: u64, what: &'static str, faulty: bool) -> BoxedStrategy<Stream> {
-    let long = prop_oneof![1 => Just(false), 99 => Just(is_long(index))];
+fn any_stream(index: u64, length: Length, what: &'static str, faulty: bool) -> BoxedStrategy<Stream> {
+    let long = prop_oneof![1 => Just(false), 99 => Just(length == Length::Long)];
     let size = prop_oneof![3 => Just(1), 3 => 1usize..60, 1 => 60usize..40_000, 2 => Just(MOST_BYTES)];
     let calls = prop_oneof![Just(vec![ALL]), vec(select(&[0, 1, 2, ALL][..]), 1..4)];
     let build = move |(long, mut frames, mut pieces, empty, calls): (bool, Vec<Frame>, Vec<usize>, bool, _)| {
-        if long && index % 12 == 5 {
+        if long && index % 12 < 6 {
             frames.retain(|frame| frame.payload.len() < 80);
             frames.push(Frame::of(vec![8, 3]));
         } else if long {
@@ -62,8 +66,8 @@ fn any_stream(index: u64, what: &'static str, faulty: bool) -> BoxedStrategy<Str
 }
 
 /// Correct frames that come before a fault. In some cases, payloads are not valid readings.
-fn before(index: u64, what: &'static str) -> BoxedStrategy<Stream> {
-    any_stream(index, what, index % 5 == 4)
+fn before(index: u64, length: Length, what: &'static str) -> BoxedStrategy<Stream> {
+    any_stream(index, length, what, index % 5 == 4)
 }
 
 /// Two small frames: at once, and byte by byte.
@@ -93,12 +97,12 @@ pub fn fullest() -> Vec<Stream> {
 }
 
 /// A fault-free stream.
-pub fn calm(index: u64) -> BoxedStrategy<Stream> {
-    any_stream(index, "with nothing wrong", false)
+pub fn calm(index: u64, length: Length) -> BoxedStrategy<Stream> {
+    any_stream(index, length, "with nothing wrong", false)
 }
 
 /// A stream with a frame that has one flipped bit, or a checksum that was computed in another way.
-pub fn damaged(index: u64) -> BoxedStrategy<Stream> {
+pub fn damaged(index: u64, length: Length) -> BoxedStrategy<Stream> {
     let build = move |(stream, frame, at, bit, more): (Stream, Frame, Index, u8, bool)| {
         let right = frame.bytes();
         let (mut bad, checksum) = (right.clone(), right.len() - CHECKSUM_BYTES);
@@ -116,21 +120,22 @@ pub fn damaged(index: u64) -> BoxedStrategy<Stream> {
         stream.broken_by(FrameError::BadChecksum, &bad, mark, more)
     };
     let frame = any_frame(index.is_multiple_of(4).then_some(index / 4));
-    (before(index, "with a wrong checksum"), frame, any::<Index>(), 0u8..8, any::<bool>()).prop_map(build).boxed()
+    let stream = before(index, length, "with a wrong checksum");
+    (stream, frame, any::<Index>(), 0u8..8, any::<bool>()).prop_map(build).boxed()
 }
 
 /// A stream that ends in the middle of a frame without a payload. Run 0 pads its length.
 pub fn cut_empty(index: u64) -> BoxedStrategy<Stream> {
-    cut_inside(index, Just(Frame { least: 2 - index as usize, ..Frame::of(vec![]) }).boxed())
+    cut_inside(index, Length::Short, Just(Frame { least: 2 - index as usize, ..Frame::of(vec![]) }).boxed())
 }
 
 /// A stream that ends in the middle of any frame.
-pub fn cut(index: u64) -> BoxedStrategy<Stream> {
-    cut_inside(index, any_frame(None))
+pub fn cut(index: u64, length: Length) -> BoxedStrategy<Stream> {
+    cut_inside(index, length, any_frame(None))
 }
 
 /// A stream that ends in the middle of this frame, often where a part of the frame begins or ends.
-fn cut_inside(index: u64, frame: BoxedStrategy<Frame>) -> BoxedStrategy<Stream> {
+fn cut_inside(index: u64, length: Length, frame: BoxedStrategy<Frame>) -> BoxedStrategy<Stream> {
     let build = move |(mut stream, frame, at): (Stream, Frame, Index)| {
         let bytes = frame.bytes();
         let checksum = bytes.len() - CHECKSUM_BYTES;
@@ -138,31 +143,31 @@ fn cut_inside(index: u64, frame: BoxedStrategy<Frame>) -> BoxedStrategy<Stream> 
         stream.bytes.extend(&bytes[..ends[index as usize % ends.len()]]);
         Stream { mark: Some(stream.bytes.len()), ..stream }
     };
-    (before(index, "that is cut off"), frame, any::<Index>()).prop_map(build).boxed()
+    (before(index, length, "that is cut off"), frame, any::<Index>()).prop_map(build).boxed()
 }
 
 /// A stream with a length that no frame may have, and without the bytes that the length claims. Some chosen lengths
 /// come in turn before the random ones.
-pub fn too_long(index: u64) -> BoxedStrategy<Stream> {
+pub fn too_long(index: u64, length: Length) -> BoxedStrategy<Stream> {
     let limit = MAX_PAYLOAD_BYTES as u64;
     // Without the excess bytes or bits, most of these lengths are small.
     let mut lengths = [limit + 1, 1 << 16, 1 << 21, 1 << 32, 1 << 63, u64::MAX].map(varint).to_vec();
     lengths.extend([0x80, 0x02, 0x40].map(|last| [&[0x80; 9][..], &[last]].concat()));
     lengths.push(padded(limit + 1, 10));
     let drawn = || (bits(), mixed::padding()).prop_map(move |(claim, len)| padded(claim.max(limit + 1), len)).boxed();
-    let build = move |(stream, length): (Stream, Vec<u8>)| {
-        stream.broken_by(FrameError::BadLength, &length, 0, index > 10 && index.is_multiple_of(2))
+    let build = move |(stream, claim): (Stream, Vec<u8>)| {
+        stream.broken_by(FrameError::BadLength, &claim, 0, index > 10 && index.is_multiple_of(2))
     };
-    let stream = before(index, "with a length that is too large or is not a valid varint");
-    let length = lengths.get(index as usize).map_or_else(drawn, |length| Just(length.clone()).boxed());
-    (stream, length).prop_map(build).boxed()
+    let stream = before(index, length, "with a length that is too large or is not a valid varint");
+    let claim = lengths.get(index as usize).map_or_else(drawn, |claim| Just(claim.clone()).boxed());
+    (stream, claim).prop_map(build).boxed()
 }
 
 const UNREADABLE: &str = "in which some payloads are not valid readings";
 
 /// A stream of correct frames in which some payloads are not valid readings.
-pub fn unreadable(index: u64) -> BoxedStrategy<Stream> {
-    any_stream(index, UNREADABLE, true)
+pub fn unreadable(index: u64, length: Length) -> BoxedStrategy<Stream> {
+    any_stream(index, length, UNREADABLE, true)
 }
 
 /// The most frames there may be, of which only the last has a valid reading.

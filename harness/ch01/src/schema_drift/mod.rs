@@ -16,17 +16,17 @@ mod world;
 
 use std::fmt::{Debug, Display};
 
-use harness::exercise::table::{ValueSpec, property, runs};
-use harness::exercise::{Check, Exercise};
+use harness::exercise::Exercise;
+use harness::exercise::value_table::{self, ValueCheck, check, runs, with_released_runs};
 use harness::serve::Service;
 
 use rules::evidence::{AGREED, APART, CHANGED, READ, REFUSED, SURVIVED, WRITTEN};
 use rules::{Rule, meeting, reading, rewriting};
 use scenarios::batch::Oddity::{NamesThatDiffer, Numbers, OneName, States, Texts, UnknownFields};
-use scenarios::batch::{Draw, SINGLES, many, mixed, mixed_from, one, plain};
+use scenarios::batch::{Draw, many, mixed, mixed_from, one, plain, with_the_largest};
 use scenarios::ordinary::{ChangeKind, from_the_future};
 use scenarios::{faults, meetings, mixing};
-use world::values::{Batch, Both};
+use world::values::Both;
 use world::{Make, remote};
 
 pub use contract::{
@@ -41,7 +41,8 @@ pub mod document {
 
 /// The exercise, with `S` as the programs of every version.
 pub fn exercise<S: OrderSchema>() -> Exercise {
-    Exercise::new("ch01", "schema_drift", table(|| Box::new(S::new())))
+    let table = with_released_runs(table(|| Box::new(S::new())), include_str!("released_runs.txt"));
+    Exercise::new("ch01", "schema_drift", value_table::checks(table))
 }
 
 /// The exercise for the grader: the programs run in a process of their own for every test case.
@@ -54,21 +55,26 @@ pub fn serve<S: OrderSchema>() -> Box<dyn Service> {
     Box::new(remote::Served::<S>::new())
 }
 
-const LIMITS: &str = "every_promise_holds_at_the_limits";
+// The promises that are named in more than one place.
+const OLD_READERS: &str = "old_readers_take_new_data";
+const WRONG_TYPE: &str = "a_value_of_another_type_is_located";
 
-/// A promise that was released with single values, and four batches after them.
+/// A promise whose rule judges each value of a batch.
 fn promise<V: Debug + Display + 'static>(
     name: &'static str,
     make: Make,
     rule: Rule<V>,
     needs: &'static [&'static str],
-) -> ValueSpec<(Make, Rule<V>), Batch<V>> {
-    property(name, (make, rule), rules::for_each, needs).numbered(SINGLES + 4)
+) -> ValueCheck {
+    value_table::promise(name, (make, rule), rules::for_each, needs)
 }
 
-/// For each promise its rule and its evidence, and which values it is tested with.
+/// Every check, with its rule, the evidence that it needs, and its scenarios.
+///
+/// The largest document is expensive. `OLD_READERS` and `WRONG_TYPE` meet it only in the last check, because the numbers
+/// of their `mixed` runs leave out its batch.
 #[rustfmt::skip]
-fn table(make: Make) -> Vec<Check> {
+fn table(make: Make) -> Vec<ValueCheck> {
     const EVERY_WAY: &[&str] = &[READ, WRITTEN, CHANGED];
     let buyer_or_item: Draw<Both> = |source| mixing::both(source, [ChangeKind::Buyer, ChangeKind::AddItem]);
     let note_or_buyer: Draw<Both> = |source| mixing::both(source, [ChangeKind::Note, ChangeKind::Buyer]);
@@ -76,93 +82,95 @@ fn table(make: Make) -> Vec<Check> {
     let quantity_or_item: Draw<Both> = |source| mixing::both(source, [ChangeKind::Quantity, ChangeKind::AddItem]);
     vec![
         promise("new_readers_take_old_data", make, reading::is_old_seen, &[READ])
-            .random("one", 0..SINGLES, one(&[], mixing::old_data))
-            .random("many", SINGLES.., many(&[], mixing::old_data))
-            .check(),
-        promise("old_readers_take_new_data", make, reading::is_seen, &[READ])
-            .random("one", 0..SINGLES, one(&[UnknownFields], mixing::read))
-            .random("with_the_largest", [13], mixed(128, mixing::read)).under(LIMITS)
-            .random("mixed", SINGLES.., mixed(128, mixing::read))
-            .random("more_mixed", runs(1), mixed_from(&[128], 120, mixing::read))
-            .check(),
+            .random("one", runs(12), one(&[], mixing::old_data))
+            .random("many", runs(4), many(&[], mixing::old_data)),
+
+        promise(OLD_READERS, make, reading::is_seen, &[READ])
+            .random("one", runs(12), one(&[UnknownFields], mixing::read))
+            .random("mixed", runs(3), mixed(128, mixing::read))
+            .random("more_mixed", runs(1), mixed_from(&[128], 120, mixing::read)),
+
         promise("every_field_of_the_version_is_written", make, reading::is_written, &[WRITTEN])
-            .random("plain", 0..SINGLES, plain(mixing::written))
-            .random("mixed", SINGLES.., mixed(96, mixing::written))
-            .check(),
+            .random("plain", runs(12), plain(mixing::written))
+            .random("mixed", runs(4), mixed(96, mixing::written)),
+
         promise("an_absent_currency_means_what_it_always_meant", make, reading::sees_currency, &[READ])
-            .random("one", 0..SINGLES, one(&[], mixing::no_currency))
-            .random("many", SINGLES.., many(&[], mixing::no_currency))
-            .check(),
+            .random("one", runs(12), one(&[], mixing::no_currency))
+            .random("many", runs(4), many(&[], mixing::no_currency)),
+
         promise("a_rename_keeps_reading_the_old_name", make, reading::sees_renamed, &[READ])
-            .random("one", 0..SINGLES, one(&[OneName, Texts], mixing::read))
-            .random("many", SINGLES.., many(&[OneName, Texts], mixing::read))
-            .check(),
+            .random("one", runs(12), one(&[OneName, Texts], mixing::read))
+            .random("many", runs(4), many(&[OneName, Texts], mixing::read)),
+
         promise("a_renamed_field_is_written_under_both_names", make, rewriting::has_both, &[WRITTEN, CHANGED])
-            .random("one", 0..SINGLES, one(&[OneName], buyer_or_item))
-            .random("many", SINGLES.., many(&[OneName], buyer_or_item))
-            .check(),
+            .random("one", runs(12), one(&[OneName], buyer_or_item))
+            .random("many", runs(4), many(&[OneName], buyer_or_item)),
+
         promise("a_change_under_the_old_name_counts", make, reading::sees_renamed, &[READ])
-            .random("one", 0..SINGLES, one(&[NamesThatDiffer, Texts], mixing::read))
-            .random("many", SINGLES.., many(&[NamesThatDiffer, Texts], mixing::read))
-            .check(),
+            .random("one", runs(12), one(&[NamesThatDiffer, Texts], mixing::read))
+            .random("many", runs(4), many(&[NamesThatDiffer, Texts], mixing::read)),
+
         promise("an_unknown_state_does_not_fail_the_message", make, reading::sees_state, &[READ])
-            .random("one", 0..SINGLES, one(&[States], mixing::read))
-            .random("many", SINGLES.., many(&[States], mixing::read))
-            .check(),
+            .random("one", runs(12), one(&[States], mixing::read))
+            .random("many", runs(4), many(&[States], mixing::read)),
+
         promise("an_unknown_state_survives_rewriting", make, rewriting::keeps_state, EVERY_WAY)
-            .random("one", 0..SINGLES, one(&[States], note_or_buyer))
-            .random("many", SINGLES.., many(&[States], note_or_buyer))
-            .check(),
+            .random("one", runs(12), one(&[States], note_or_buyer))
+            .random("many", runs(4), many(&[States], note_or_buyer)),
+
         promise("a_change_takes_effect", make, rewriting::takes_effect, &[CHANGED])
-            .random("plain", 0..SINGLES, plain(mixing::rewrite))
-            .random("mixed", SINGLES.., mixed(108, mixing::rewrite))
-            .check(),
+            .random("plain", runs(12), plain(mixing::rewrite))
+            .random("mixed", runs(4), mixed(108, mixing::rewrite)),
+
         promise("a_change_touches_nothing_else", make, rewriting::is_narrow, &[CHANGED])
-            .random("plain", 0..SINGLES, plain(mixing::rewrite))
-            .random("mixed", SINGLES.., mixed(108, mixing::rewrite))
-            .check(),
+            .random("plain", runs(12), plain(mixing::rewrite))
+            .random("mixed", runs(4), mixed(108, mixing::rewrite)),
+
         promise("unknown_fields_survive_a_change", make, rewriting::keeps_unknown, &[SURVIVED])
-            .random("from_the_future", 0..SINGLES, from_the_future)
-            .random("mixed", SINGLES.., mixed(72, mixing::rewrite))
-            .check(),
+            .random("from_the_future", runs(12), from_the_future)
+            .random("mixed", runs(4), mixed(72, mixing::rewrite)),
+
         promise("unknown_fields_survive_deep_inside", make, rewriting::keeps_inside, &[SURVIVED])
-            .random("from_the_future", 0..SINGLES, from_the_future)
-            .random("mixed", SINGLES.., mixed(72, mixing::rewrite))
-            .check(),
+            .random("from_the_future", runs(12), from_the_future)
+            .random("mixed", runs(4), mixed(72, mixing::rewrite)),
+
         promise("a_missing_required_field_is_named", make, reading::is_seen, &[REFUSED])
-            .random("plain", 0..SINGLES, plain(faults::missing))
-            .random("mixed", SINGLES.., mixed(56, faults::missing))
-            .check(),
-        promise("a_value_of_another_type_is_located", make, reading::is_seen, &[REFUSED])
-            .random("plain", 0..SINGLES, plain(faults::wrong_type))
-            .random("with_the_largest", [14], mixed(100, faults::wrong_type)).under(LIMITS)
-            .random("mixed", SINGLES.., mixed(100, faults::wrong_type))
-            .random("around_the_largest", runs(2), mixed_from(&[200, 251], 50, faults::wrong_type))
-            .check(),
+            .random("plain", runs(12), plain(faults::missing))
+            .random("mixed", runs(4), mixed(56, faults::missing)),
+
+        promise(WRONG_TYPE, make, reading::is_seen, &[REFUSED])
+            .random("plain", runs(12), plain(faults::wrong_type))
+            .random("mixed", runs(3), mixed(100, faults::wrong_type))
+            .random("around_the_largest", runs(2), mixed_from(&[200, 251], 50, faults::wrong_type)),
+
         promise("what_cannot_be_read_is_not_rewritten", make, rewriting::is_refused, &[REFUSED, CHANGED])
-            .random("plain", 0..SINGLES, plain(faults::unreadable))
-            .random("mixed", SINGLES.., mixed(96, faults::unreadable))
-            .check(),
+            .random("plain", runs(12), plain(faults::unreadable))
+            .random("mixed", runs(4), mixed(96, faults::unreadable)),
+
         promise("absent_null_and_empty_stay_distinct", make, rewriting::keeps_presence, EVERY_WAY)
-            .random("one", 0..SINGLES, one(&[Texts], note_or_item))
-            .random("many", SINGLES.., many(&[Texts], note_or_item))
-            .check(),
+            .random("one", runs(12), one(&[Texts], note_or_item))
+            .random("many", runs(4), many(&[Texts], note_or_item)),
+
         promise("numbers_above_2_to_the_53_survive", make, rewriting::keeps_numbers, EVERY_WAY)
-            .random("one", 0..SINGLES, one(&[Numbers], quantity_or_item))
-            .random("many", SINGLES.., many(&[Numbers], quantity_or_item))
-            .check(),
+            .random("one", runs(12), one(&[Numbers], quantity_or_item))
+            .random("many", runs(4), many(&[Numbers], quantity_or_item)),
+
         promise("a_number_that_was_rounded_is_not_taken", make, reading::sees_numbers, &[READ, REFUSED])
-            .random("one", 0..SINGLES, one(&[], faults::floats))
-            .random("many", SINGLES.., many(&[], faults::floats))
-            .check(),
+            .random("one", runs(12), one(&[], faults::floats))
+            .random("many", runs(4), many(&[], faults::floats)),
+
         promise("two_ranges_agree_on_the_newest_they_share", make, meeting::agrees, &[AGREED])
-            .random("plain", 0..SINGLES, plain(meetings::overlapping))
-            .random("mixed", SINGLES.., mixed(64, meetings::overlapping))
-            .check(),
+            .random("plain", runs(12), plain(meetings::overlapping))
+            .random("mixed", runs(4), mixed(64, meetings::overlapping)),
+
         promise("a_version_nobody_shares_is_refused_with_both_ranges", make, meeting::agrees, &[APART])
-            .random("plain", 0..SINGLES, plain(meetings::apart))
-            .random("mixed", SINGLES.., mixed(64, meetings::apart))
-            .check(),
-        Check::gathered(LIMITS, &[READ, REFUSED]),
+            .random("plain", runs(12), plain(meetings::apart))
+            .random("mixed", runs(4), mixed(64, meetings::apart)),
+
+        check("every_promise_holds_at_the_limits", &[READ, REFUSED])
+            .testing(OLD_READERS)
+                .random("with_the_largest", runs(1), with_the_largest(128, mixing::read))
+            .testing(WRONG_TYPE)
+                .random("with_the_largest", runs(1), with_the_largest(100, faults::wrong_type)),
     ]
 }

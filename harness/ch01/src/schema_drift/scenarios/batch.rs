@@ -8,6 +8,7 @@ use proptest::strategy::{BoxedStrategy, Strategy};
 use rand::RngExt;
 use sim::{Choice, Pick, Random};
 
+use super::mixing::LARGEST_TURN;
 use crate::schema_drift::world::values::Batch;
 
 /// A way in which a value can be unusual. Each is drawn independently of the others.
@@ -65,9 +66,6 @@ impl Source {
     }
 }
 
-/// The first runs of a promise have one value each. The batches come after them.
-pub const SINGLES: u64 = 12;
-
 /// Draws one value.
 pub type Draw<V> = fn(&mut Source) -> V;
 
@@ -79,7 +77,7 @@ pub fn one<V: Debug + 'static>(only: &'static [Oddity], draw: Draw<V>) -> impl F
 /// A batch of values that have exactly these oddities.
 pub fn many<V: Debug + 'static>(only: &'static [Oddity], draw: Draw<V>) -> impl Fn(u64) -> BoxedStrategy<Batch<V>> {
     const SIZE: usize = 24;
-    move |index| batch((index - SINGLES) as usize * SIZE, SIZE, draw, exactly(only))
+    move |index| batch(index as usize * SIZE, SIZE, draw, exactly(only))
 }
 
 /// One value without oddities.
@@ -94,7 +92,12 @@ pub fn plain<V: Debug + 'static>(draw: Draw<V>) -> impl Fn(u64) -> BoxedStrategy
 
 /// A batch of `size` values that have random oddities.
 pub fn mixed<V: Debug + 'static>(size: usize, draw: Draw<V>) -> impl Fn(u64) -> BoxedStrategy<Batch<V>> {
-    move |index| batch((index - SINGLES) as usize * size, size, draw, at_random)
+    move |index| batch(index as usize * size, size, draw, at_random)
+}
+
+/// The one batch of [`mixed`] that has the largest document.
+pub fn with_the_largest<V: Debug + 'static>(size: usize, draw: Draw<V>) -> impl Fn(u64) -> BoxedStrategy<Batch<V>> {
+    move |_| batch(LARGEST_TURN / size * size, size, draw, at_random)
 }
 
 /// Like [`mixed`], but the batches begin at these turns, one after another. So they can leave out the turn of the largest

@@ -16,7 +16,7 @@ use crate::schema_drift::world::values::{Both, Given, Read, Written};
 /// The contract's limits for the values and the characters in a document, less a little room for a fault.
 const LARGEST: (usize, usize) = (MOST_VALUES - 5, MOST_CHARACTERS - 1_000);
 /// The turn at which a document is filled up to the limits. That is expensive, so a check does it only once.
-const LARGEST_TURN: usize = 250;
+pub const LARGEST_TURN: usize = 250;
 
 /// Texts that a program might tidy, or take for something else. `|` separates them.
 const TEXTS: &str = "|||||||ada|ada|Ada| ada |ada\n| |null|none|0|7|1.0|true|\

@@ -79,7 +79,7 @@ fn table() -> Vec<Spec<Bank>> {
             .random("silence", runs(20), attempts::silence)
             .random("busy_then_silent", runs(6), attempts::busy_then_silent),
 
-        promise(KEEPS_TRYING, tries_on, &[DEADLINE_MET])
+        promise(KEEPS_TRYING, keeps_trying, &[DEADLINE_MET])
             .random("silence", runs(16), attempts::silence)
             .random("hiccups", runs(4), attempts::hiccups),
 
@@ -98,7 +98,7 @@ fn table() -> Vec<Spec<Bank>> {
             .scripted("little_time", runs(1), waits::little_time)
             .scripted("told_to_the_end", runs(1), waits::told_to_the_end),
 
-        promise("clients_that_fail_together_come_back_apart", come_back_apart, &[REQUEST_LOST, CAME_BACK])
+        promise("clients_that_fail_together_come_back_apart", retries_are_spread, &[REQUEST_LOST, CAME_BACK])
             .random("herd_in_an_outage", runs(5), waits::herd_in_an_outage)
             .random("herd_sent_away", runs(5), waits::herd_sent_away),
 
@@ -111,7 +111,7 @@ fn table() -> Vec<Spec<Bank>> {
             .random("twins", runs(8), keys::twins)
             .scripted("many_clients", runs(2), keys::many_clients),
 
-        promise(OWN_REPLY, own_receipt, &[STRAY])
+        promise(OWN_REPLY, own_receipt, &[LATE_REPLY])
             .random("after_the_attempt", runs(10), late::after_the_attempt)
             .random("after_the_call", runs(10), late::after_the_call)
             .scripted("one_listener", runs(10), late::one_listener),
@@ -128,19 +128,19 @@ fn table() -> Vec<Spec<Bank>> {
         promise(RECOVERY, recovers, &[AFTER_OUTAGE, RETRIED])
             .random("outage", runs(3), outages::outage),
 
-        promise(RETRY_AFTER, comes_back_later, &[RETRIED_LATER])
+        promise(RETRY_AFTER, honours_retry_after, &[RETRIED_LATER])
             .random("told_to_wait", runs(20), waits::told_to_wait),
 
-        promise(DROPPED_CALL, stops, &[DROPPED, RETRIED])
+        promise(DROPPED_CALL, leaves_no_work, &[DROPPED, RETRIED])
             .random("callers_leave", runs(12), attempts::callers_leave),
 
-        promise(LAST_ERROR, last_error, &[TOLD])
+        promise(LAST_ERROR, last_error, &[ERROR_TO_REPORT])
             .random("silence", runs(20), attempts::silence),
 
         promise("a_call_returns_its_receipt", returns_its_receipt, &[ANSWERED])
             .random("no_faults", runs(6), attempts::no_faults),
 
-        check("a_late_reply_breaks_no_earlier_promise", &[STRAY])
+        check("a_late_reply_breaks_no_earlier_promise", &[LATE_REPLY])
             .testing(KEEPS_TRYING)
                 .random("slow_replies", runs(10), late::slow_replies)
             .testing(LAST_ERROR)

@@ -71,8 +71,8 @@ fn promise<V: Debug + Display + 'static>(
 
 /// Every check, with its rule, the evidence that it needs, and its scenarios.
 ///
-/// The largest document is expensive. `OLD_READERS` and `WRONG_TYPE` meet it only in the last check, because the numbers
-/// of their `mixed` runs leave out its batch.
+/// The largest document is expensive. `OLD_READERS` and `WRONG_TYPE` meet it only in the last check, because the
+/// numbers of their `mixed` runs leave out its batch.
 #[rustfmt::skip]
 fn table(make: Make) -> Vec<ValueCheck> {
     const EVERY_WAY: &[&str] = &[READ, WRITTEN, CHANGED];
@@ -81,11 +81,11 @@ fn table(make: Make) -> Vec<ValueCheck> {
     let note_or_item: Draw<Both> = |source| mixing::both(source, [ChangeKind::Note, ChangeKind::AddItem]);
     let quantity_or_item: Draw<Both> = |source| mixing::both(source, [ChangeKind::Quantity, ChangeKind::AddItem]);
     vec![
-        promise("new_readers_take_old_data", make, reading::is_old_seen, &[READ])
+        promise("new_readers_take_old_data", make, reading::reads_old_data, &[READ])
             .random("one", runs(12), one(&[], mixing::old_data))
             .random("many", runs(4), many(&[], mixing::old_data)),
 
-        promise(OLD_READERS, make, reading::is_seen, &[READ])
+        promise(OLD_READERS, make, reading::is_read_correctly, &[READ])
             .random("one", runs(12), one(&[UnknownFields], mixing::read))
             .random("mixed", runs(3), mixed(128, mixing::read))
             .random("more_mixed", runs(1), mixed_from(&[128], 120, mixing::read)),
@@ -94,23 +94,23 @@ fn table(make: Make) -> Vec<ValueCheck> {
             .random("plain", runs(12), plain(mixing::written))
             .random("mixed", runs(4), mixed(96, mixing::written)),
 
-        promise("an_absent_currency_means_what_it_always_meant", make, reading::sees_currency, &[READ])
+        promise("an_absent_currency_means_what_it_always_meant", make, reading::reads_currency, &[READ])
             .random("one", runs(12), one(&[], mixing::no_currency))
             .random("many", runs(4), many(&[], mixing::no_currency)),
 
-        promise("a_rename_keeps_reading_the_old_name", make, reading::sees_renamed, &[READ])
+        promise("a_rename_keeps_reading_the_old_name", make, reading::reads_renamed_fields, &[READ])
             .random("one", runs(12), one(&[OneName, Texts], mixing::read))
             .random("many", runs(4), many(&[OneName, Texts], mixing::read)),
 
-        promise("a_renamed_field_is_written_under_both_names", make, rewriting::has_both, &[WRITTEN, CHANGED])
+        promise("a_renamed_field_is_written_under_both_names", make, rewriting::writes_both_names, &[WRITTEN, CHANGED])
             .random("one", runs(12), one(&[OneName], buyer_or_item))
             .random("many", runs(4), many(&[OneName], buyer_or_item)),
 
-        promise("a_change_under_the_old_name_counts", make, reading::sees_renamed, &[READ])
+        promise("a_change_under_the_old_name_counts", make, reading::reads_renamed_fields, &[READ])
             .random("one", runs(12), one(&[NamesThatDiffer, Texts], mixing::read))
             .random("many", runs(4), many(&[NamesThatDiffer, Texts], mixing::read)),
 
-        promise("an_unknown_state_does_not_fail_the_message", make, reading::sees_state, &[READ])
+        promise("an_unknown_state_does_not_fail_the_message", make, reading::reads_state, &[READ])
             .random("one", runs(12), one(&[States], mixing::read))
             .random("many", runs(4), many(&[States], mixing::read)),
 
@@ -122,7 +122,7 @@ fn table(make: Make) -> Vec<ValueCheck> {
             .random("plain", runs(12), plain(mixing::rewrite))
             .random("mixed", runs(4), mixed(108, mixing::rewrite)),
 
-        promise("a_change_touches_nothing_else", make, rewriting::is_narrow, &[CHANGED])
+        promise("a_change_touches_nothing_else", make, rewriting::touches_nothing_else, &[CHANGED])
             .random("plain", runs(12), plain(mixing::rewrite))
             .random("mixed", runs(4), mixed(108, mixing::rewrite)),
 
@@ -130,15 +130,15 @@ fn table(make: Make) -> Vec<ValueCheck> {
             .random("from_the_future", runs(12), from_the_future)
             .random("mixed", runs(4), mixed(72, mixing::rewrite)),
 
-        promise("unknown_fields_survive_deep_inside", make, rewriting::keeps_inside, &[SURVIVED])
+        promise("unknown_fields_survive_deep_inside", make, rewriting::keeps_nested_unknown, &[SURVIVED])
             .random("from_the_future", runs(12), from_the_future)
             .random("mixed", runs(4), mixed(72, mixing::rewrite)),
 
-        promise("a_missing_required_field_is_named", make, reading::is_seen, &[REFUSED])
+        promise("a_missing_required_field_is_named", make, reading::is_read_correctly, &[REFUSED])
             .random("plain", runs(12), plain(faults::missing))
             .random("mixed", runs(4), mixed(56, faults::missing)),
 
-        promise(WRONG_TYPE, make, reading::is_seen, &[REFUSED])
+        promise(WRONG_TYPE, make, reading::is_read_correctly, &[REFUSED])
             .random("plain", runs(12), plain(faults::wrong_type))
             .random("mixed", runs(3), mixed(100, faults::wrong_type))
             .random("around_the_largest", runs(2), mixed_from(&[200, 251], 50, faults::wrong_type)),
@@ -155,7 +155,7 @@ fn table(make: Make) -> Vec<ValueCheck> {
             .random("one", runs(12), one(&[Numbers], quantity_or_item))
             .random("many", runs(4), many(&[Numbers], quantity_or_item)),
 
-        promise("a_number_that_was_rounded_is_not_taken", make, reading::sees_numbers, &[READ, REFUSED])
+        promise("a_number_that_was_rounded_is_not_taken", make, reading::reads_numbers, &[READ, REFUSED])
             .random("one", runs(12), one(&[], faults::floats))
             .random("many", runs(4), many(&[], faults::floats)),
 

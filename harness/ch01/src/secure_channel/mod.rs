@@ -21,11 +21,11 @@ use harness::exercise::table::{check, promise, runs, with_released_runs};
 use harness::exercise::{Exercise, Spec};
 use harness::serve::Service;
 
-use rules::{BROKEN, KEPT_WAITING, LATE, REFUSED, REPLAYED, TOGETHER, TOLD, TOO_LONG, TRUNCATED};
-use scenarios::mixed::{Feature, Harm, any_attack, any_talk};
+use rules::{BROKEN, KEPT_WAITING, LATE, PEER_REFUSED, REFUSED, REPLAYED, TOGETHER, TOO_LONG, TRUNCATED};
+use scenarios::mixed::{Attack, Feature, any_attack, any_talk};
 use scenarios::{attacks, first_steps, talk};
 use world::plan::evidence::{CUT, DELIVERED, FLIPPED, GIVEN_UP, OPENED, REPEATED};
-use world::{Between, proxy};
+use world::{ChannelWorld, proxy};
 
 pub use contract::{ChannelError, Credentials, Limits, SecureChannel, Wire};
 
@@ -36,7 +36,7 @@ pub fn exercise<C: SecureChannel>() -> Exercise {
         accept: |wire, credentials, limits| Ok(Arc::new(C::accept(wire, credentials, limits)?)),
     };
     let table = with_released_runs(table(), include_str!("released_runs.txt"));
-    Exercise::from_table("ch01", "secure_channel", Between { make }, table)
+    Exercise::from_table("ch01", "secure_channel", ChannelWorld { make }, table)
 }
 
 /// The exercise, with both ends in a process of their own.
@@ -64,12 +64,12 @@ const MESSAGE_LIMIT: &str = "a_message_beyond_the_limit_is_refused";
 // The promises whose rules also judge the runs of other promises.
 const OPENS: &str = "honest_ends_open_a_channel";
 const UNREADABLE: &str = "nothing_readable_is_on_the_wire";
-const SAYS_SO: &str = "an_end_that_gives_up_says_so";
+const FAILURE_ALERT: &str = "an_end_that_gives_up_says_so";
 
 /// Every check, with its rule, the evidence that it needs, and its scenarios.
 #[rustfmt::skip]
-fn table() -> Vec<Spec<Between>> {
-    let promise = promise::<Between>;
+fn table() -> Vec<Spec<ChannelWorld>> {
+    let promise = promise::<ChannelWorld>;
     let refusal = |name| promise(name, rules::refused, &[REFUSED, OPENED]);
     vec![
         promise(WHOLE_MESSAGES, rules::whole, &[DELIVERED])
@@ -140,7 +140,7 @@ fn table() -> Vec<Spec<Between>> {
             .scripted("too_long_to_send", runs(2), first_steps::too_long_to_send)
             .random("boasts", runs(3), talk::boasts),
 
-        promise(SAYS_SO, rules::told, &[TOLD, OPENED])
+        promise(FAILURE_ALERT, rules::failure_is_announced, &[PEER_REFUSED, OPENED])
             .scripted("while_answering", runs(2), attacks::fails_while_answering)
             .random("while_busy", runs(4), attacks::fails_while_busy)
             .random("refusals", runs(10), attacks::refusals),
@@ -170,16 +170,16 @@ fn table() -> Vec<Spec<Between>> {
                 .scripted("day_of_silence", runs(1), talk::closes_a_day_apart)
                 .random("any_talk", runs(4), |draw| any_talk(draw, Feature::Close))
             .testing(CUT_STREAM)
-                .random("any_attack", runs(4), |draw| any_attack(draw, Harm::Truncation))
+                .random("any_attack", runs(4), |draw| any_attack(draw, Attack::Truncation))
                 .scripted("cut_behind_a_backlog", runs(1), attacks::cut_behind_a_backlog)
             .testing(HANDSHAKE_TIMEOUT)
                 .scripted("odd_timeouts", runs(3), attacks::odd_timeouts)
             .testing(FLIPPED_BIT)
-                .random("any_attack", runs(4), |draw| any_attack(draw, Harm::Flip))
+                .random("any_attack", runs(4), |draw| any_attack(draw, Attack::Flip))
             .testing(NO_REPLAY)
-                .random("any_attack", runs(2), |draw| any_attack(draw, Harm::Repeat))
+                .random("any_attack", runs(2), |draw| any_attack(draw, Attack::Repeat))
             .testing(MESSAGE_LIMIT)
                 .random("any_talk", runs(5), |draw| any_talk(draw, Feature::Limit))
-                .random("any_attack", runs(4), |draw| any_attack(draw, Harm::Boast)),
+                .random("any_attack", runs(4), |draw| any_attack(draw, Attack::Boast)),
     ]
 }

@@ -24,7 +24,7 @@ pub use contract::{
     FrameKind, HEADER_BYTES, LENGTH_BYTES, LinkBroken, LinkReader, LinkWriter, Policy, ReceiveError, SendError,
     TelemetryReceiver, TelemetrySender,
 };
-use rules::{fast, paced, receiving::*, records::exact, sending::*, shared};
+use rules::{applies_backpressure, batches_records, compresses_well, receiving::*, records::exact, sending::*};
 use scenarios::{borrowed, extremes, receiver, sender, streams};
 use world::plan::{Under, evidence::*};
 use world::{Pipe, proxy};
@@ -79,7 +79,7 @@ fn table() -> Vec<Spec<Pipe>> {
         promise(EXACT_RECORDS, unless_torn!(exact), &[ALL_SENT])
             .random("sender", runs(7), |draw| streams::intact(draw, Under::Sender)),
 
-        promise(COMPRESSIBLE, fast, &[ALL_SENT])
+        promise(COMPRESSIBLE, compresses_well, &[ALL_SENT])
             .random("telemetry", runs(1), sender::telemetry)
             .scripted("keyed", runs(1), sender::keyed)
             .random("long_linger", runs(1), sender::long_linger)
@@ -92,7 +92,7 @@ fn table() -> Vec<Spec<Pipe>> {
             .scripted("long_noise", runs(1), sender::long_noise)
             .scripted("tiny_contents", runs(1), sender::tiny_contents),
 
-        promise(BATCHING, unless_torn!(shared), &[SHARED])
+        promise(BATCHING, unless_torn!(batches_records), &[SHARED])
             .random("long_trickle", runs(1), sender::long_trickle)
             .random("trickle", runs(1), sender::trickle)
             .random("crowd", runs(2), sender::crowd)
@@ -113,17 +113,17 @@ fn table() -> Vec<Spec<Pipe>> {
         promise(FINISH, unless_torn!(finish_waits), &[LEFT_TO_WRITE])
             .random("few_records", runs(8), sender::short),
 
-        promise("a_broken_link_is_reported", unless_torn!(reported), &[BROKEN])
+        promise("a_broken_link_is_reported", unless_torn!(break_is_reported), &[BROKEN])
             .random("anywhere", runs(10), sender::break_anywhere)
             .random("in_the_end_frame", runs(3), sender::break_in_the_end_frame)
             .random("while_idle", runs(4), sender::break_while_idle)
             .random("while_finishing", runs(2), sender::break_while_finishing)
             .random("with_a_full_window", runs(7), sender::break_with_a_full_window),
 
-        promise("a_record_too_large_is_refused", refused, &[REFUSED, GOOD_RECORD])
+        promise("a_record_too_large_is_refused", oversize_is_refused, &[REFUSED, GOOD_RECORD])
             .random("oversize", runs(10), sender::oversize),
 
-        promise(BACKPRESSURE, paced, &[RECEIVED, WRITER_WAITS])
+        promise(BACKPRESSURE, applies_backpressure, &[RECEIVED, WRITER_WAITS])
             .random("slow_reader", runs(3), receiver::slow_reader)
             .random("long_stream", runs(1), receiver::long_stream),
 
@@ -141,12 +141,12 @@ fn table() -> Vec<Spec<Pipe>> {
             .random("unknown_kind", runs(7), receiver::unknown_kind)
             .random("misplaced", runs(23), receiver::misplaced),
 
-        promise("a_hostile_length_reserves_no_memory", no_memory, &[FORGED])
+        promise("a_hostile_length_reserves_no_memory", fails_with_little_memory, &[FORGED])
             .random("just_too_long", runs(5), receiver::just_too_long)
             .random("torn_record", runs(3), receiver::torn_record)
             .random("huge_length", runs(13), receiver::huge_length),
 
-        promise(BOMB, no_memory, &[FORGED])
+        promise(BOMB, fails_with_little_memory, &[FORGED])
             .scripted("empty_records", runs(1), receiver::empty_records)
             .random("bomb", runs(9), receiver::bomb),
 
@@ -203,8 +203,8 @@ fn mixed_and_extreme_runs() -> Spec<Pipe> {
     sender_promises.into_iter().fold(check, with_borrowed_scenarios)
 }
 
-/// Tests a promise about the sender with one run of each kind that was made for another such promise, and then with some
-/// in which everything is random.
+/// Tests a promise about the sender with one run of each kind that was made for another such promise, and then with
+/// some in which everything is random.
 #[rustfmt::skip]
 fn with_borrowed_scenarios(check: Spec<Pipe>, promise: &'static str) -> Spec<Pipe> {
     check.testing(promise)

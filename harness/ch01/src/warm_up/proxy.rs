@@ -21,7 +21,7 @@ pub async fn temperature(server: Arc<dyn Server>, city: &str) -> Option<i32> {
 /// The worker's end of the proxy.
 pub fn serve<C: Weather>() -> Box<dyn Service> {
     remote_runtime::serve(|_, caller| {
-        let server = Arc::new(Wire(caller));
+        let server = Arc::new(RemoteServer(caller));
         Made::object(move |city: String| {
             let server = server.clone();
             running(async move { C::temperature(&*server, &city).await })
@@ -29,10 +29,10 @@ pub fn serve<C: Weather>() -> Box<dyn Service> {
     })
 }
 
-struct Wire(Caller);
+struct RemoteServer(Caller);
 
 #[async_trait]
-impl Server for Wire {
+impl Server for RemoteServer {
     async fn ask(&self, city: &str) -> i32 {
         self.0.ask(&city.to_owned()).await
     }

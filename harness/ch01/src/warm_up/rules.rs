@@ -8,7 +8,7 @@ use super::world::{CLIENT, Seen};
 
 /// Stage 1, where nothing goes wrong: the call returns an answer, and it is the server's.
 pub fn returns_the_answer(seen: &Seen, _: &mut Evidence) -> Verdict {
-    returns_what_it_heard(seen)?;
+    returns_what_it_received(seen)?;
     if seen.returned == Some(None) {
         let happened = "the call returned None before the answer came";
         return Err(
@@ -21,7 +21,7 @@ pub fn returns_the_answer(seen: &Seen, _: &mut Evidence) -> Verdict {
 /// Stage 2: each request gets its time, and no more.
 pub fn times_out(seen: &Seen, _: &mut Evidence) -> Verdict {
     each_wait_fits(seen)?;
-    returns_what_it_heard(seen)
+    returns_what_it_received(seen)
 }
 
 /// Stage 3: requests go on until an answer comes, or until the tries are used up.
@@ -38,7 +38,7 @@ pub fn tries_again(seen: &Seen, evidence: &mut Evidence) -> Verdict {
 }
 
 /// The call asks about its city, and returns what it was told: `None` if it was told nothing.
-fn returns_what_it_heard(seen: &Seen) -> Verdict {
+fn returns_what_it_received(seen: &Seen) -> Verdict {
     let city = seen.city;
     let Some(returned) = seen.returned else {
         let expected = format!("a result within {LONGEST_CALL_MS} ms");

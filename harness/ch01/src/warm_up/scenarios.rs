@@ -9,22 +9,22 @@ use super::world::{City, Fault};
 
 const CITIES: [City; 6] = ["Oslo", "Lima", "Cairo", "Hanoi", "Nuuk", "Perth"];
 
-fn with(draw: &mut Draw, faults: Vec<Fault>) -> Plan<City, Fault> {
+fn in_any_city(draw: &mut Draw, faults: Vec<Fault>) -> Plan<City, Fault> {
     Plan { setup: CITIES[draw.random.random_range(0..CITIES.len())], entries: faults }
 }
 
 pub fn no_fault(draw: &mut Draw) -> Plan<City, Fault> {
-    with(draw, Vec::new())
+    in_any_city(draw, Vec::new())
 }
 
 /// The first run is as slow as the contract allows.
 pub fn slow(draw: &mut Draw) -> Plan<City, Fault> {
     let answer_ms = if draw.index == 0 { TIMEOUT_MS - 1 } else { draw.random.random_range(TIMEOUT_MS / 2..TIMEOUT_MS) };
-    with(draw, vec![Fault::Slow { answer_ms }])
+    in_any_city(draw, vec![Fault::Slow { answer_ms }])
 }
 
 pub fn down(draw: &mut Draw) -> Plan<City, Fault> {
-    with(draw, vec![Fault::Down])
+    in_any_city(draw, vec![Fault::Down])
 }
 
 /// The first one, two or all tries fail, by turns. In every second round the server is slow as well.
@@ -36,5 +36,5 @@ pub fn losses(draw: &mut Draw) -> Plan<City, Fault> {
     };
     let mut faults: Vec<Fault> = (1..=failures).map(loss).collect();
     faults.extend((round % 2 == 1).then_some(Fault::Slow { answer_ms: TIMEOUT_MS - 1 }));
-    with(draw, faults)
+    in_any_city(draw, faults)
 }

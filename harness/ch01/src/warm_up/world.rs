@@ -161,7 +161,7 @@ impl Server for Link {
             requests.push(Request { city: city.to_owned(), sent_ms: self.stage.now_ms(), answer: None });
             requests.len()
         };
-        let _waiting = Waiting { link: self, request };
+        let _waiting = RequestGuard { link: self, request };
         let Some(degrees) = self.round_trip(request, city).await else {
             self.stage.count(LOST);
             return pending().await;
@@ -175,12 +175,12 @@ impl Server for Link {
 }
 
 /// Shows in the story when a request is given up.
-struct Waiting<'a> {
+struct RequestGuard<'a> {
     link: &'a Link,
     request: usize,
 }
 
-impl Drop for Waiting<'_> {
+impl Drop for RequestGuard<'_> {
     fn drop(&mut self) {
         if self.link.requests().get(self.request - 1).is_some_and(|request| request.answer.is_none()) {
             self.link.stage.note(CLIENT, Tone::Plain, format!("gives up request {}", self.request));

@@ -18,9 +18,12 @@ use harness::serve::Service;
 use proptest::prelude::Just;
 
 use rules::evidence::{BAD, CLEAN, FRAMED, READ, READ_TOO, RECEIVED, REFUSED, WRITTEN};
-use rules::frames::{arrives, goes_on, holds_little, is_framed, notices, notices_the_end, stays_broken};
+use rules::frames::{
+    arrives, holds_little, is_framed, reports_a_cut_stream, reports_the_bad_frame, skips_bad_payloads, stays_broken,
+};
 use rules::readings::{
-    is_canonical, is_exact, is_harmless, is_located, is_read, is_read_too, is_refused, peer_reads, survives,
+    is_canonical, is_exact, is_harmless, is_located, is_read, is_refused, peer_reads, survives_the_round_trip,
+    unusual_encoding_is_read,
 };
 use scenarios::faults::{self, among_others, each};
 use scenarios::inputs::{self, of_prost};
@@ -35,12 +38,12 @@ pub use contract::{
 
 /// The exercise, with `C` as one end of a connection.
 pub fn exercise<C: WireFormat>() -> Exercise {
-    made_by(|| Box::new(C::new()), end::hold::<C>)
+    exercise_with(|| Box::new(C::new()), end::hold::<C>)
 }
 
 /// The exercise for the grader: every end of a connection runs in a process of its own.
 pub fn remote() -> Exercise {
-    made_by(|| Box::new(remote::Remote::new()), remote::hold)
+    exercise_with(|| Box::new(remote::Remote::new()), remote::hold)
 }
 
 /// What the process of one end serves.
@@ -48,7 +51,7 @@ pub fn serve<C: WireFormat>() -> Box<dyn Service> {
     Box::new(remote::Served::<C>::new())
 }
 
-fn made_by(make: end::Make, hold: end::Hold) -> Exercise {
+fn exercise_with(make: end::Make, hold: end::MeasureMemory) -> Exercise {
     let table = with_released_runs(table(make, hold), include_str!("released_runs.txt"));
     Exercise::new("ch01", "wire_format", value_table::checks(table))
 }
@@ -68,11 +71,11 @@ const CUT_STREAM: &str = "a_cut_stream_is_not_a_clean_end";
 
 /// Every check, with its rule, the evidence that it needs, and its scenarios.
 #[rustfmt::skip]
-fn table(make: end::Make, hold: end::Hold) -> Vec<ValueCheck> {
-    let reads = |name| promise(name, make, is_read_too, &[READ_TOO]);
+fn table(make: end::Make, hold: end::MeasureMemory) -> Vec<ValueCheck> {
+    let reads = |name| promise(name, make, unusual_encoding_is_read, &[READ_TOO]);
     let refuses = |name| promise(name, make, is_refused, &[REFUSED]);
     vec![
-        promise(ROUND_TRIP, make, survives, &[READ])
+        promise(ROUND_TRIP, make, survives_the_round_trip, &[READ])
             .scripted("edges", runs(17), listed(readings::edges))
             .random("extreme", runs(14), readings::extreme),
 
@@ -165,20 +168,20 @@ fn table(make: end::Make, hold: end::Hold) -> Vec<ValueCheck> {
             .scripted("longest_frame", runs(1), streams::longest_frame)
             .random("short", runs(17), |index| streams::calm(index, Length::Short)),
 
-        promise(BAD_CHECKSUM, make, notices, &[BAD])
+        promise(BAD_CHECKSUM, make, reports_the_bad_frame, &[BAD])
             .random("short", runs(20), |index| streams::damaged(index, Length::Short)),
 
         promise(STAYS_BROKEN, make, stays_broken, &[BAD])
             .random("bad_checksum", runs(10), |index| streams::damaged(index, Length::Short))
             .random("bad_length", runs(10), |index| streams::too_long(index, Length::Short)),
 
-        promise(BAD_PAYLOAD, make, goes_on, &[BAD, RECEIVED])
+        promise(BAD_PAYLOAD, make, skips_bad_payloads, &[BAD, RECEIVED])
             .random("short", runs(19), |index| streams::unreadable(index, Length::Short)),
 
-        promise(LENGTH_LIMIT, make, notices, &[BAD])
+        promise(LENGTH_LIMIT, make, reports_the_bad_frame, &[BAD])
             .random("short", runs(20), |index| streams::too_long(index, Length::Short)),
 
-        promise(CUT_STREAM, make, notices_the_end, &[BAD, CLEAN])
+        promise(CUT_STREAM, make, reports_a_cut_stream, &[BAD, CLEAN])
             .scripted("empty_frame", runs(2), streams::cut_empty)
             .random("short", runs(18), |index| streams::cut(index, Length::Short)),
 

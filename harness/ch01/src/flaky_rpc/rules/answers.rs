@@ -27,7 +27,7 @@ pub fn final_errors(seen: &Seen, counts: &mut Evidence) -> Verdict {
         });
         let Some((refused, reason)) = refusal else {
             if matches!(call.outcome, CallOutcome::Returned(Err(CallError::Rejected { .. }))) {
-                let what = format!("{} reports a refusal, but the bank did not refuse it", name(call));
+                let what = format!("{} reports a refusal, but the bank did not refuse it", describe_call(call));
                 return Err(Breach::new(what, "a refusal only from the bank", call.outcome.to_string()).at(call.ended));
             }
             continue;
@@ -37,7 +37,7 @@ pub fn final_errors(seen: &Seen, counts: &mut Evidence) -> Verdict {
         if more > 0 || (call.outcome != expected && call.outcome != CallOutcome::Dropped) {
             let made = plural(more as u64, "attempt");
             let breach = Breach::new(
-                format!("the bank refused {} permanently, and the client made {made} after that", name(call)),
+                format!("the bank refused {} permanently, and the client made {made} after that", describe_call(call)),
                 format!("no more attempts, and {expected}"),
                 format!("{more} more attempts, and {}", call.outcome),
             );
@@ -63,7 +63,7 @@ pub fn exactly_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let keys: Vec<&str> =
                 attempts_of(seen, call).iter().map(|attempt| attempt.attempt.key.0.as_str()).collect();
             let breach = Breach::new(
-                format!("the account was charged {times} times by {}", name(call)),
+                format!("the account was charged {times} times by {}", describe_call(call)),
                 "once: every attempt of a call carries the key of that call",
                 format!("{times} times; the keys of its attempts were {keys:?}"),
             );
@@ -74,10 +74,12 @@ pub fn exactly_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
             });
         }
         if let Some(pair) = attempts_of(seen, call).windows(2).find(|pair| pair[0].attempt.key != pair[1].attempt.key) {
-            let what = format!("{} changed its key; {}", name(call), ending(pair[0]));
+            let what = format!("{} changed its key; {}", describe_call(call), describe_end(pair[0]));
             let keys = format!("{:?}, then {:?}", pair[0].attempt.key.0, pair[1].attempt.key.0);
-            let breach =
-                after(pair[0], Breach::new(what, "one key for every attempt, or the bank may charge twice", keys));
+            let breach = after_attempt(
+                pair[0],
+                Breach::new(what, "one key for every attempt, or the bank may charge twice", keys),
+            );
             return Err(breach.noted(pair[1].at_ms, lane(call.client), "uses another key".to_owned()));
         }
     }
@@ -151,7 +153,7 @@ pub fn own_receipt(seen: &Seen, _: &mut Evidence) -> Verdict {
                 format!("of a call {when} charges {} cents", charge.cents)
             });
             return Err(Breach::new(
-                format!("{} returned the receipt {whose}", name(call)),
+                format!("{} returned the receipt {whose}", describe_call(call)),
                 "its own receipt: a reply that answers another key is not for this call",
                 format!("receipt {}, {whose}", receipt.number),
             )
@@ -176,21 +178,22 @@ pub fn last_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 if may_retry_throughout(policy, &retries_ms, ended_ms, call.ended_ms) =>
             {
                 let budget = budget_left(policy, &retries_ms, ended_ms);
-                let what = format!("{} reports a used-up budget, but the budget had a retry: {budget}", name(call));
+                let what =
+                    format!("{} reports a used-up budget, but the budget had a retry: {budget}", describe_call(call));
                 let breach = Breach::new(what, "another retry, or DeadlineExceeded", call.outcome.to_string());
                 return Err(breach.by_fine_print("A stricter budget").at(call.ended));
             }
             CallOutcome::Returned(Err(CallError::DeadlineExceeded { .. }))
                 if had_time && may_retry(policy, &retries_ms, deadline_ms - 1) =>
             {
-                let what = format!("{} blames its deadline, but there was time for a retry", name(call));
+                let what = format!("{} blames its deadline, but there was time for a retry", describe_call(call));
                 return Err(Breach::new(what, "another retry, or Unavailable", call.outcome.to_string()).at(call.ended));
             }
             CallOutcome::Returned(Err(CallError::DeadlineExceeded { last } | CallError::Unavailable { last })) => last,
             CallOutcome::Returned(Ok(_)) | CallOutcome::Dropped => continue,
             outcome => {
                 return Err(Breach::new(
-                    format!("{} ended for a reason other than its deadline or a used-up budget", name(call)),
+                    format!("{} ended for a reason other than its deadline or a used-up budget", describe_call(call)),
                     format!("a call error that carries {failed:?}"),
                     outcome.to_string(),
                 )
@@ -198,16 +201,18 @@ pub fn last_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
             }
         };
         if failed.is_some() {
-            counts.count(TOLD);
+            counts.count(ERROR_TO_REPORT);
         }
         if *last != failed {
             let source = attempts.iter().rfind(|attempt| attempt.error().is_some());
             let breach = Breach::new(
-                format!("the error of {} does not say what went wrong last", name(call)),
-                source.map_or("None: no attempt got an error".to_owned(), |it| format!("{failed:?}: {}", ending(it))),
-                attempts.last().map_or(format!("{last:?}"), |it| format!("{last:?}; {}", ending(it))),
+                format!("the error of {} does not say what went wrong last", describe_call(call)),
+                source.map_or("None: no attempt got an error".to_owned(), |it| {
+                    format!("{failed:?}: {}", describe_end(it))
+                }),
+                attempts.last().map_or(format!("{last:?}"), |it| format!("{last:?}; {}", describe_end(it))),
             );
-            return Err(source.into_iter().fold(breach, |breach, it| after(it, breach)).at(call.ended));
+            return Err(source.into_iter().fold(breach, |breach, it| after_attempt(it, breach)).at(call.ended));
         }
     }
     Ok(())

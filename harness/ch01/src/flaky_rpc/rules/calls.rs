@@ -15,7 +15,7 @@ pub fn returns_its_receipt(seen: &Seen, _: &mut Evidence) -> Verdict {
             _ => None,
         });
         if receipt.is_none_or(|receipt| call.outcome != CallOutcome::Returned(Ok(receipt))) {
-            let what = format!("{} did not return the bank's receipt", name(call));
+            let what = format!("{} did not return the bank's receipt", describe_call(call));
             let expected = match receipt {
                 Some(receipt) => format!("receipt {}, from the reply to its attempt", receipt.number),
                 None => "it waits for the reply to its attempt, and returns the receipt in it".to_owned(),
@@ -31,7 +31,7 @@ fn begins_at_once(call: &CallSeen, attempts: &[&AttemptSeen]) -> Verdict {
     if attempts.first().is_some_and(|first| first.at_ms <= call.began_ms + GRAIN_MS) {
         return Ok(());
     }
-    let what = format!("{} did not send its first attempt at once", name(call));
+    let what = format!("{} did not send its first attempt at once", describe_call(call));
     let actual = attempts.first().map_or("no attempt".to_owned(), |first| format!("at {} ms", first.at_ms));
     Err(Breach::new(what, format!("an attempt at {} ms", call.began_ms), actual).at(call.ended))
 }
@@ -43,7 +43,7 @@ pub fn every_call_succeeds(seen: &Seen, _: &mut Evidence) -> Verdict {
             let attempts = plural(attempts_of(seen, call).len() as u64, "attempt");
             let deadline_ms = call.began_ms + seen.setup.policy.deadline_ms;
             return Err(Breach::new(
-                format!("{} failed although the bank can be reached again", name(call)),
+                format!("{} failed although the bank can be reached again", describe_call(call)),
                 "another attempt, and its receipt",
                 format!("{} at {} ms, after {attempts}; its deadline: {deadline_ms} ms", call.outcome, call.ended_ms),
             )
@@ -113,9 +113,9 @@ pub fn deadline_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let due_ms = call.began_ms + deadline_ms;
             let last = attempts_of(seen, call).into_iter().rfind(|attempt| attempt.at_ms <= due_ms);
             let breach = Breach::new(
-                format!("{} was not over at its deadline", name(call)),
+                format!("{} was not over at its deadline", describe_call(call)),
                 format!("a result after at most {deadline_ms} ms, at {due_ms} ms"),
-                actual + &last.map_or(String::new(), |last| format!("; {}", ending(last))),
+                actual + &last.map_or(String::new(), |last| format!("; {}", describe_end(last))),
             );
             let breach = if took_ms == deadline_ms + GRAIN_MS { breach.by_fine_print("Tolerance") } else { breach };
             return Err(breach.at(call.overdue.unwrap_or(call.ended)));
@@ -133,7 +133,8 @@ fn takes_its_receipt(seen: &Seen, call: &CallSeen) -> Verdict {
     };
     match attempts.iter().position(is_answered) {
         Some(index) if index + 1 < attempts.len() || !needs_no_more(call) => {
-            let what = format!("{} ignored its receipt, which came to attempt {}", name(call), attempts[index].nth);
+            let what =
+                format!("{} ignored its receipt, which came to attempt {}", describe_call(call), attempts[index].nth);
             let actual = format!("{}, after {}", call.outcome, plural(attempts.len() as u64, "attempt"));
             Err(Breach::new(what, "that receipt, and no more attempts", actual).at(call.ended))
         }
@@ -142,7 +143,7 @@ fn takes_its_receipt(seen: &Seen, call: &CallSeen) -> Verdict {
 }
 
 /// A call goes on until it has an answer, or the deadline or the budget ends it.
-pub fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn keeps_trying(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let policy = &seen.setup.policy;
     seen.calls.iter().try_for_each(|call| takes_its_receipt(seen, call))?;
     // A call that has an answer may stop.
@@ -166,7 +167,7 @@ pub fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
             call.ended_ms > due_ms && [due_ms, call.ended_ms].iter().all(|ms| may_retry(policy, &retries_ms, *ms));
         if gave_up || missed || idled {
             let budget = budget_left(policy, &retries_ms, if gave_up { call.ended_ms } else { due_ms });
-            return Err(stopped(policy, call, &attempts, &budget));
+            return Err(gave_up_too_soon(policy, call, &attempts, &budget));
         }
         counts.count_many(HELD_BACK, (due_ms < call.began_ms + policy.deadline_ms).into());
     }
@@ -174,18 +175,18 @@ pub fn tries_on(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 /// The breach of a call that stopped trying, while the budget stood like this.
-fn stopped(policy: &Policy, call: &CallSeen, attempts: &[&AttemptSeen], budget: &str) -> Breach {
-    let happened = format!("{} stopped trying after {}", name(call), plural(attempts.len() as u64, "attempt"));
+fn gave_up_too_soon(policy: &Policy, call: &CallSeen, attempts: &[&AttemptSeen], budget: &str) -> Breach {
+    let happened = format!("{} stopped trying after {}", describe_call(call), plural(attempts.len() as u64, "attempt"));
     let expected = format!("attempts until its deadline at {} ms", call.began_ms + policy.deadline_ms);
     let actual = format!("{} at {} ms", call.outcome, call.ended_ms);
     let breach = match attempts.last() {
         None => Breach::new(happened, expected, actual),
-        Some(last) => after(
+        Some(last) => after_attempt(
             last,
             Breach::new(
                 format!("{happened}, although the budget had a retry: {budget}"),
-                format!("{expected}; the next backoff is at most {} ms", ceiling_ms(policy, attempts.len())),
-                format!("{actual}; {}", ending(last)),
+                format!("{expected}; the next backoff is at most {} ms", max_backoff_ms(policy, attempts.len())),
+                format!("{actual}; {}", describe_end(last)),
             ),
         ),
     };
@@ -202,7 +203,7 @@ pub fn recovers(seen: &Seen, counts: &mut Evidence) -> Verdict {
             call.began_ms < over_ms + RECOVERY_MS && attempts_of(seen, call).iter().any(|sent| sent.needs_retry());
         if !is_unlucky && !matches!(call.outcome, CallOutcome::Returned(Ok(_))) {
             return Err(Breach::new(
-                format!("{} began {} ms after the outage and failed", name(call), call.began_ms - over_ms),
+                format!("{} began {} ms after the outage and failed", describe_call(call), call.began_ms - over_ms),
                 "success, because the bank answers again",
                 format!("{} after {}", call.outcome, plural(attempts_of(seen, call).len() as u64, "attempt")),
             )
@@ -213,7 +214,7 @@ pub fn recovers(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 /// A call that was dropped or has returned leaves no work behind.
-pub fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn leaves_no_work(seen: &Seen, counts: &mut Evidence) -> Verdict {
     count_retries(seen, counts);
     for call in seen.calls.iter().filter(|call| call.outcome != CallOutcome::Never) {
         let attempts = attempts_of(seen, call);
@@ -226,7 +227,11 @@ pub fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 None => (call.ended_ms, "its attempt is not given up".to_owned()),
             };
             return Err(Breach::new(
-                format!("{} was over for its caller at {} ms, and its work went on", name(call), call.ended_ms),
+                format!(
+                    "{} was over for its caller at {} ms, and its work went on",
+                    describe_call(call),
+                    call.ended_ms
+                ),
                 "nothing is sent or waited for any more",
                 format!("{later} more attempts{}", if open { ", and one still in progress" } else { "" }),
             )

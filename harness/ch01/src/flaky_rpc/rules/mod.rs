@@ -31,17 +31,17 @@ fn count_retries(seen: &Seen, counts: &mut Evidence) {
 }
 
 /// How a report names the call.
-fn name(call: &CallSeen) -> String {
+fn describe_call(call: &CallSeen) -> String {
     format!("the call that charges {} cents", call.charge.cents)
 }
 
 /// Keeps the end of an earlier attempt in the story of a breach.
-fn after(attempt: &AttemptSeen, breach: Breach) -> Breach {
+fn after_attempt(attempt: &AttemptSeen, breach: Breach) -> Breach {
     attempt.event.into_iter().fold(breach, Breach::because)
 }
 
 /// How and when an attempt ended, in words.
-fn ending(attempt: &AttemptSeen) -> String {
+fn describe_end(attempt: &AttemptSeen) -> String {
     let nth = attempt.nth;
     match &attempt.ended {
         None => format!("attempt {nth} never ended"),
@@ -58,7 +58,7 @@ fn lane(client: u32) -> Lane {
 }
 
 /// The longest backoff before retry `k`, counted from 1.
-fn ceiling_ms(policy: &Policy, k: usize) -> u64 {
+fn max_backoff_ms(policy: &Policy, k: usize) -> u64 {
     let doubled = policy.backoff_base_ms.saturating_mul(1 << (k - 1).min(30));
     doubled.min(policy.backoff_cap_ms)
 }
@@ -106,5 +106,5 @@ fn may_retry_throughout(policy: &Policy, retries_ms: &[u64], from_ms: u64, to_ms
 fn pause_ms(policy: &Policy, attempts: &[&AttemptSeen]) -> (u64, u64) {
     let Some(last) = attempts.last() else { return (0, 0) };
     let ended_ms = last.ended.as_ref().map_or(last.at_ms, |(at_ms, _)| *at_ms);
-    (ended_ms, last.told_ms().saturating_add(ceiling_ms(policy, attempts.len()) + GRAIN_MS))
+    (ended_ms, last.retry_after_ms().saturating_add(max_backoff_ms(policy, attempts.len()) + GRAIN_MS))
 }

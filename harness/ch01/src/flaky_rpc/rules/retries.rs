@@ -10,7 +10,7 @@ use super::*;
 const MIN_SAMPLE: usize = 36;
 
 /// The shortest backoff in which whole milliseconds leave room for randomness.
-const ROOMY_MS: u64 = 20;
+const MIN_JITTERED_BACKOFF_MS: u64 = 20;
 
 /// The mean of enough values, if it is clearly below `least`. Any distribution of waits is allowed, and a small sample
 /// may randomly be short. So this allows six standard errors.
@@ -34,15 +34,15 @@ fn first_too_early(seen: &Seen) -> Option<Breach> {
 
 /// The breach, if `next` was sent sooner after `attempt` than the server had asked for.
 fn too_early(attempt: &AttemptSeen, next: &AttemptSeen) -> Option<Breach> {
-    let (ended_ms, told_ms) = (attempt.ended.as_ref()?.0, attempt.told_ms());
-    let earliest_ms = ended_ms.saturating_add(told_ms);
-    (told_ms > 0 && next.at_ms < earliest_ms).then(|| {
+    let (ended_ms, retry_after_ms) = (attempt.ended.as_ref()?.0, attempt.retry_after_ms());
+    let earliest_ms = ended_ms.saturating_add(retry_after_ms);
+    (retry_after_ms > 0 && next.at_ms < earliest_ms).then(|| {
         let breach = Breach::new(
-            format!("told at {ended_ms} ms to retry after {told_ms} ms; its retry came at {} ms", next.at_ms),
+            format!("told at {ended_ms} ms to retry after {retry_after_ms} ms; its retry came at {} ms", next.at_ms),
             format!("a wait of `retry_after_ms`, and then the backoff: no attempt before {earliest_ms} ms"),
             format!("attempt {} after a wait of {} ms", next.nth, next.at_ms.saturating_sub(ended_ms)),
         );
-        after(attempt, breach).of_promise(RETRY_AFTER).noted(
+        after_attempt(attempt, breach).of_promise(RETRY_AFTER).noted(
             next.at_ms,
             lane(next.client),
             format!("retries {} ms too early", earliest_ms - next.at_ms),
@@ -55,7 +55,10 @@ fn without_waiting(seen: &Seen, waits: usize) -> Option<Breach> {
     let first = seen.calls.iter().find_map(|call| attempts_of(seen, call).get(1).copied())?;
     let breach = Breach::new(
         "your client retries without waiting for a backoff",
-        format!("a backoff: a random wait of up to {} ms before the first retry", ceiling_ms(&seen.setup.policy, 1)),
+        format!(
+            "a backoff: a random wait of up to {} ms before the first retry",
+            max_backoff_ms(&seen.setup.policy, 1)
+        ),
         format!("no backoff at all, in each of {waits} calls"),
     );
     Some(breach.noted(first.at_ms, lane(first.client), "retries without a backoff".to_owned()))
@@ -72,18 +75,18 @@ fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
         }
         for (retry, pair) in (1..).zip(attempts.windows(2)) {
             let Some((ended_ms, _)) = pair[0].ended else { continue };
-            let (from_ms, longest_ms) = (ended_ms + pair[0].told_ms(), ceiling_ms(policy, retry));
+            let (from_ms, longest_ms) = (ended_ms + pair[0].retry_after_ms(), max_backoff_ms(policy, retry));
             let wait_ms = pair[1].at_ms.saturating_sub(from_ms);
             // A longer wait may have been for the budget.
             if wait_ms > longest_ms + GRAIN_MS
                 && may_retry_throughout(policy, &retries_ms, ended_ms, from_ms + longest_ms + GRAIN_MS)
             {
                 let breach = Breach::new(
-                    format!("{} waited {wait_ms} ms before retry {retry}", name(call)),
+                    format!("{} waited {wait_ms} ms before retry {retry}", describe_call(call)),
                     format!("at most min({backoff_cap_ms}, {backoff_base_ms} * 2^{}) = {longest_ms} ms", retry - 1),
-                    format!("a retry at {} ms; {}", pair[1].at_ms, ending(pair[0])),
+                    format!("a retry at {} ms; {}", pair[1].at_ms, describe_end(pair[0])),
                 );
-                return Err(after(pair[0], breach).noted(
+                return Err(after_attempt(pair[0], breach).noted(
                     pair[1].at_ms,
                     lane(call.client),
                     format!("retry {retry} comes after a wait of {wait_ms} ms"),
@@ -92,7 +95,9 @@ fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
             by_retry.entry(retry).or_default().push(Some(wait_ms));
             // Near the deadline only short waits end in a retry, so they would make a call's average too low.
             if from_ms + longest_ms < call.began_ms + policy.deadline_ms {
-                shares.extend((longest_ms >= ROOMY_MS).then(|| (wait_ms + GRAIN_MS) as f64 / longest_ms as f64));
+                shares.extend(
+                    (longest_ms >= MIN_JITTERED_BACKOFF_MS).then(|| (wait_ms + GRAIN_MS) as f64 / longest_ms as f64),
+                );
             }
         }
         shares_by_call.extend((!shares.is_empty()).then(|| shares.iter().sum::<f64>() / shares.len() as f64));
@@ -113,17 +118,17 @@ fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
 /// Judges the waits of many calls before the same retry: they are random, and long enough on average. A wait is
 /// `None` if no retry followed it. Its length is unknown, so it counts as the longest backoff.
 fn waits_are_fair(seen: &Seen, retry: usize, waits_ms: &[Option<u64>]) -> Verdict {
-    let longest_ms = ceiling_ms(&seen.setup.policy, retry);
+    let longest_ms = max_backoff_ms(&seen.setup.policy, retry);
     let at_most_ms: Vec<f64> = waits_ms.iter().map(|ms| ms.unwrap_or(longest_ms) as f64).collect();
     let known_ms: Vec<u64> = waits_ms.iter().flatten().copied().collect();
     let is_fixed = known_ms.len() >= MIN_SAMPLE && known_ms.iter().all(|ms| *ms == known_ms[0]);
     let actual = match mean_below(&at_most_ms, longest_ms as f64 / 4.0) {
         Some(mean_ms) => format!("{mean_ms:.1} ms on average"),
-        None if longest_ms >= ROOMY_MS && is_fixed => format!("always {} ms", known_ms[0]),
+        None if longest_ms >= MIN_JITTERED_BACKOFF_MS && is_fixed => format!("always {} ms", known_ms[0]),
         None => return Ok(()),
     };
     if retry == 1
-        && longest_ms >= ROOMY_MS
+        && longest_ms >= MIN_JITTERED_BACKOFF_MS
         && known_ms.iter().all(|ms| *ms == 0)
         && let Some(breach) = without_waiting(seen, known_ms.len())
     {
@@ -139,7 +144,7 @@ fn waits_are_fair(seen: &Seen, retry: usize, waits_ms: &[Option<u64>]) -> Verdic
 }
 
 /// Clients that failed together do not retry together.
-pub fn come_back_apart(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn retries_are_spread(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let window_ms = seen.setup.policy.backoff_base_ms / 20;
     let mut second_ms: Vec<u64> =
         seen.calls.iter().filter_map(|call| Some(attempts_of(seen, call).get(1)?.at_ms)).collect();
@@ -202,21 +207,21 @@ fn overspent(seen: &Seen, stretch: RangeInclusive<usize>, earned: u64) -> Breach
             "at most {allowed}: the budget has a burst of {retry_burst} retries, and at {retries_per_s} a second it \
              earns {earned} more in that time"
         ),
-        format!("with the budget used up, a retry at {} ms; {}", last.at_ms, ending(failed)),
+        format!("with the budget used up, a retry at {} ms; {}", last.at_ms, describe_end(failed)),
     );
     let words = format!("{made} retries since {from_ms} ms, {allowed} allowed");
-    after(failed, breach).noted(last.at_ms, lane(last.client), words)
+    after_attempt(failed, breach).noted(last.at_ms, lane(last.client), words)
 }
 
 /// A retry comes after the wait that the server asked for, and within its backoff if the budget allows.
-pub fn comes_back_later(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn honours_retry_after(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let (policy, retries_ms) = (&seen.setup.policy, retries_ms(seen));
     for call in &seen.calls {
         let attempts = attempts_of(seen, call);
         for (index, attempt) in attempts.iter().enumerate().filter(|(_, attempt)| attempt.needs_retry()) {
             let (ended_ms, wait_ms) = pause_ms(policy, &attempts[..=index]);
             let (earliest_ms, latest_ms) =
-                (ended_ms.saturating_add(attempt.told_ms()), ended_ms.saturating_add(wait_ms));
+                (ended_ms.saturating_add(attempt.retry_after_ms()), ended_ms.saturating_add(wait_ms));
             let is_told = matches!(attempt.error(), Some(TransportError::Overloaded { .. }));
             attempts.get(index + 1).and_then(|next| too_early(attempt, next)).map_or(Ok(()), Err)?;
             let next = attempts.get(index + 1).map(|next| next.at_ms);
@@ -233,14 +238,14 @@ pub fn comes_back_later(seen: &Seen, counts: &mut Evidence) -> Verdict {
             };
             let when = next.map_or("never".to_owned(), |at_ms| format!("at {at_ms} ms"));
             let happened = if is_told {
-                format!("told at {ended_ms} ms to retry after {} ms", attempt.told_ms())
+                format!("told at {ended_ms} ms to retry after {} ms", attempt.retry_after_ms())
             } else {
-                format!("{} was not told to wait when an attempt ended at {ended_ms} ms", name(call))
+                format!("{} was not told to wait when an attempt ended at {ended_ms} ms", describe_call(call))
             };
             let expected = format!("the next attempt between {earliest_ms} ms and {latest_ms} ms");
             let breach = Breach::new(format!("{happened}; its retry came {when}"), expected, when);
             let breach = breach.by_fine_print(if is_told { "Overloaded" } else { "Backoffs" });
-            return Err(after(attempt, breach).noted(at_ms, lane(call.client), words));
+            return Err(after_attempt(attempt, breach).noted(at_ms, lane(call.client), words));
         }
     }
     Ok(())

@@ -11,7 +11,7 @@ fn some_calls(draw: &mut Draw) -> Vec<Entry> {
 
 /// A few attempts lose their request or their reply.
 pub fn losses(draw: &mut Draw) -> Schedule {
-    let policy = patience(draw);
+    let policy = random_patient_policy(draw);
     let mut entries = some_calls(draw);
     let reply_rate = draw.random.random_range(0.0..=1.0);
     for attempt in 1..=6 {
@@ -36,7 +36,7 @@ fn failures(retry_after_ms: u64) -> [Fate; 4] {
 /// A few attempts fail, or are answered slowly but in time. They are so few that no call comes near its deadline, and
 /// so no reply comes after its attempt was given up.
 pub fn hiccups(draw: &mut Draw) -> Schedule {
-    let (policy, failures) = (patience(draw), failures(draw.random.random_range(0..=50)));
+    let (policy, failures) = (random_patient_policy(draw), failures(draw.random.random_range(0..=50)));
     let mut entries = some_calls(draw);
     entries.push(fate(1, failures[draw.index as usize % failures.len()].clone()));
     for attempt in 2..=6 {
@@ -72,14 +72,14 @@ pub(super) fn never_answered(draw: &mut Draw, deadline_ms: u64, mut entries: Vec
         backoff_base_ms: backoff_ms,
         backoff_cap_ms: backoff_ms,
         retry_burst: MOST_BUDGET / 2,
-        ..patience(draw)
+        ..random_patient_policy(draw)
     };
     let failures = failures(1);
     for attempt in 1..=6 {
         let fault = if attempt == 1 { failures[draw.index as usize % 4].clone() } else { draw.random.pick(&failures) };
         entries.extend((fault != Fate::RequestLost).then(|| fate(attempt, fault)));
     }
-    entries.push(for_good(0, Fate::RequestLost));
+    entries.push(permanent_outage(0, Fate::RequestLost));
     one_client(policy, entries)
 }
 
@@ -106,13 +106,13 @@ pub fn callers_leave(draw: &mut Draw) -> Schedule {
 
 /// One call that is never answered.
 pub fn unanswered(draw: &mut Draw) -> Schedule {
-    one_client(patience(draw), vec![calls(1, 0, 1, 0, 100), for_good(0, no_answer(draw))])
+    one_client(random_patient_policy(draw), vec![calls(1, 0, 1, 0, 100), permanent_outage(0, no_answer(draw))])
 }
 
 /// As many calls as the contract allows, all in progress at once and never answered.
 pub fn throng(_: &mut Draw) -> Schedule {
     let policy = Policy { attempt_timeout_ms: 1_000, deadline_ms: 1_000, ..PATIENT };
-    one_client(policy, vec![calls(1, 0, MOST_CALLS, 1, 100), for_good(0, Fate::RequestLost)])
+    one_client(policy, vec![calls(1, 0, MOST_CALLS, 1, 100), permanent_outage(0, Fate::RequestLost)])
 }
 
 /// Calls that have time for as many attempts as the contract allows, under the largest burst.
@@ -125,5 +125,5 @@ pub fn marathon(count: u32) -> Schedule {
         retry_burst: MOST_BUDGET,
         retries_per_s: 1,
     };
-    one_client(policy, vec![calls(1, 0, count, 0, 100), for_good(0, Fate::RequestLost)])
+    one_client(policy, vec![calls(1, 0, count, 0, 100), permanent_outage(0, Fate::RequestLost)])
 }

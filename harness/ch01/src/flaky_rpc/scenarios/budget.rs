@@ -20,7 +20,7 @@ pub fn unspent(draw: &mut Draw) -> Schedule {
     let policy = Policy { attempt_timeout_ms: 400, deadline_ms: 400, retry_burst, retries_per_s: 1, ..PATIENT };
     let ends = [Fate::Overloaded { retry_after_ms: 400 }, Fate::Rejected, Fate::RequestLost];
     let before = Entry::Outage { from_ms: 0, to_ms: 600, fate: ends[draw.index as usize / 3 % 3].clone() };
-    let after = for_good(600, Fate::Unreachable);
+    let after = permanent_outage(600, Fate::Unreachable);
     one_client(policy, vec![calls(1, 0, 8, 20, 100), calls(1, 600, 1, 0, 200), before, after])
 }
 
@@ -31,7 +31,8 @@ pub fn rested(draw: &mut Draw) -> Schedule {
     let units = [1, 1_000, 1_000_000, 1_000_000_000u64];
     let counts_per_s = units.into_iter().flat_map(|unit| [unit, unit * u64::from(retries_per_s)]);
     let overflows_ms = counts_per_s.flat_map(|per_s| [8, 16, 32].map(|bits| (1_000u64 << bits) / per_s));
-    let (mut entries, mut from_ms) = (vec![calls(1, 0, retry_burst, 0, 100), for_good(0, Fate::RequestLost)], 0);
+    let (mut entries, mut from_ms) =
+        (vec![calls(1, 0, retry_burst, 0, 100), permanent_outage(0, Fate::RequestLost)], 0);
     for (wave, pause_ms) in (2..).zip(overflows_ms.filter(|ms| (200..LIFE_MS).contains(ms))) {
         // The extra time covers the differences between backoffs.
         from_ms += pause_ms + 3;
@@ -93,7 +94,7 @@ pub fn wasted(draw: &mut Draw, ending: Ending) -> Schedule {
         Ending::SentAway => (patient, 500, Fate::Overloaded { retry_after_ms: u64::MAX }),
     };
     let policy = Policy { deadline_ms, retry_burst: 3, retries_per_s: 2, backoff_cap_ms: 4, ..PATIENT };
-    one_client(policy, vec![workload, Entry::First { client: 1, fate: Fate::Unreachable }, for_good(0, end)])
+    one_client(policy, vec![workload, Entry::First { client: 1, fate: Fate::Unreachable }, permanent_outage(0, end)])
 }
 
 /// All replies come late, so every call receives replies to other calls.
@@ -101,7 +102,7 @@ pub fn sluggish(draw: &mut Draw) -> Schedule {
     let policy =
         Policy { deadline_ms: 3_000, retry_burst: draw.random.random_range(5..=10), retries_per_s: 2, ..PATIENT };
     let late = Fate::ReplyLate { by_ms: draw.random.random_range(200..=500) };
-    one_client(policy, vec![calls(1, 0, 30, 40, 100), for_good(0, late)])
+    one_client(policy, vec![calls(1, 0, 30, 40, 100), permanent_outage(0, late)])
 }
 
 /// One retry, and then many retries around the time it takes to earn a whole burst. A client that counts in fixed

@@ -8,25 +8,28 @@ fn pace_ms(draw: &mut Draw) -> u64 {
 }
 
 /// Calls that all charge the same amount.
-fn same(client: u32, count: u32, every_ms: u64) -> Entry {
+fn equal_calls(client: u32, count: u32, every_ms: u64) -> Entry {
     Entry::Calls { client, from_ms: 0, count, every_ms, cents: 500, same: true }
 }
 
 /// As many calls of one client as the contract allows.
 pub fn many_calls(draw: &mut Draw) -> Schedule {
-    one_client(PATIENT, vec![same(1, MOST_CALLS, pace_ms(draw))])
+    one_client(PATIENT, vec![equal_calls(1, MOST_CALLS, pace_ms(draw))])
 }
 
 /// Enough clients that two of them would pick the same short random name.
 pub fn many_clients(draw: &mut Draw) -> Schedule {
     let (setup, every_ms) = (Setup { policy: PATIENT, clients: MOST_CLIENTS }, pace_ms(draw));
-    Plan { setup, entries: (1..=MOST_CLIENTS).map(|client| same(client, 1, every_ms)).collect() }
+    Plan { setup, entries: (1..=MOST_CLIENTS).map(|client| equal_calls(client, 1, every_ms)).collect() }
 }
 
 /// A few calls of each of two clients.
 fn of_two_clients(draw: &mut Draw) -> Vec<Entry> {
     let every_ms = pace_ms(draw);
-    vec![same(1, draw.random.random_range(2..=3), every_ms), same(2, draw.random.random_range(1..=3), every_ms)]
+    vec![
+        equal_calls(1, draw.random.random_range(2..=3), every_ms),
+        equal_calls(2, draw.random.random_range(1..=3), every_ms),
+    ]
 }
 
 /// Two clients make the same calls, and nothing goes wrong.
@@ -38,8 +41,8 @@ pub fn twins(draw: &mut Draw) -> Schedule {
 pub fn lost_replies(draw: &mut Draw) -> Schedule {
     let mut entries = of_two_clients(draw);
     entries.extend((1..=3).filter(|_| draw.random.random_bool(0.5)).map(|attempt| fate(attempt, Fate::ReplyLost)));
-    entries.extend(apart(draw));
-    Plan { setup: Setup { policy: patience(draw), clients: 2 }, entries }
+    entries.extend(separate_processes(draw));
+    Plan { setup: Setup { policy: random_patient_policy(draw), clients: 2 }, entries }
 }
 
 /// Calls for the same amount, after calls that succeeded, failed or were dropped. The bank refuses no charge, because a

@@ -48,13 +48,13 @@ pub fn one_listener(draw: &mut Draw) -> Schedule {
         entries.push(Entry::Dropped { client: 1, from_ms, count: 1, every_ms: 0, after_ms: 1, cents: 100 + nth });
         entries.push(fate(nth + 1, Fate::ReplyLate { by_ms: 50 + 10 * from_ms }));
     }
-    entries.push(for_good(0, Fate::RequestLost));
+    entries.push(permanent_outage(0, Fate::RequestLost));
     one_client(Policy { deadline_ms: 600, backoff_cap_ms: 4, ..PATIENT }, entries)
 }
 
 /// After its error, a call gets only silence and the late replies to the call before it.
 pub fn after_an_error(draw: &mut Draw) -> Schedule {
     let (first, late) = (Entry::First { client: 1, fate: Fate::Unreachable }, Fate::ReplyLate { by_ms: 2_000 });
-    let policy = Policy { deadline_ms: 2_000, ..patience(draw) };
-    one_client(policy, vec![calls(1, 0, 3, 1_500, 100), first, for_good(0, late)])
+    let policy = Policy { deadline_ms: 2_000, ..random_patient_policy(draw) };
+    one_client(policy, vec![calls(1, 0, 3, 1_500, 100), first, permanent_outage(0, late)])
 }

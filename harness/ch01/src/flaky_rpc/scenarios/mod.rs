@@ -49,12 +49,12 @@ fn fate(attempt: u32, fate: Fate) -> Entry {
 }
 
 /// An outage from this time to the end of the run.
-fn for_good(from_ms: u64, fate: Fate) -> Entry {
+fn permanent_outage(from_ms: u64, fate: Fate) -> Entry {
     Entry::Outage { from_ms, to_ms: LIFE_MS, fate }
 }
 
 /// [`PATIENT`], with another timeout and another first backoff.
-fn patience(draw: &mut Draw) -> Policy {
+fn random_patient_policy(draw: &mut Draw) -> Policy {
     Policy {
         attempt_timeout_ms: draw.random.random_range(3..=12) * 25,
         backoff_base_ms: draw.random.random_range(1..=5) * 20,
@@ -68,6 +68,6 @@ fn no_answer(draw: &mut Draw) -> Fate {
 }
 
 /// Separate processes for one schedule in sixty only, because starting a process takes far longer than a play.
-fn apart(draw: &Draw) -> Option<Entry> {
+fn separate_processes(draw: &Draw) -> Option<Entry> {
     (draw.index % 60 == 8).then_some(Entry::Apart)
 }

@@ -11,7 +11,7 @@ fn failing(backoff_base_ms: u64, backoff_cap_ms: u64, deadline_ms: u64, fate: Fa
     let (every_ms, retries_per_s) = if deadline_ms < 10_000 { (10_000, 100) } else { (10, 1) };
     let policy =
         Policy { deadline_ms, backoff_base_ms, backoff_cap_ms, retry_burst: MOST_BUDGET, retries_per_s, ..PATIENT };
-    one_client(policy, vec![calls(1, 0, 40, every_ms, 100), for_good(0, fate)])
+    one_client(policy, vec![calls(1, 0, 40, every_ms, 100), permanent_outage(0, fate)])
 }
 
 /// Nobody listens. The deadline is so short that even a client without a backoff makes few attempts.
@@ -85,7 +85,7 @@ fn herd(draw: &mut Draw, faults: impl FnOnce(&mut Draw) -> Vec<Entry>) -> Schedu
     let policy = Policy { backoff_base_ms, backoff_cap_ms, deadline_ms: LONGEST_MS, ..PATIENT };
     let mut entries: Vec<Entry> = (1..=HERD).map(|client| calls(client, 0, 1, 0, 100)).collect();
     entries.extend(faults(draw));
-    entries.extend(apart(draw));
+    entries.extend(separate_processes(draw));
     Plan { setup: Setup { policy, clients: HERD }, entries }
 }
 
@@ -106,7 +106,7 @@ pub fn herd_sent_away(draw: &mut Draw) -> Schedule {
 
 /// The server asks a few calls to wait: not at all, for a moment, or beyond their deadline. Other faults come between.
 pub fn told_to_wait(draw: &mut Draw) -> Schedule {
-    let policy = patience(draw);
+    let policy = random_patient_policy(draw);
     let (count, every_ms) = (draw.random.random_range(1..=3), draw.random.random_range(0..=500));
     let first = Fate::Overloaded { retry_after_ms: draw.random.random_range(100..=1_000) };
     let mut entries = vec![calls(1, 0, count, every_ms, 100), fate(1, first)];
@@ -122,5 +122,8 @@ pub fn told_to_wait(draw: &mut Draw) -> Schedule {
 
 /// The server asks for the longest wait that it can.
 pub fn told_to_stay_away(_: &mut Draw) -> Schedule {
-    one_client(PATIENT, vec![calls(1, 0, 3, 100, 100), for_good(0, Fate::Overloaded { retry_after_ms: u64::MAX })])
+    one_client(
+        PATIENT,
+        vec![calls(1, 0, 3, 100, 100), permanent_outage(0, Fate::Overloaded { retry_after_ms: u64::MAX })],
+    )
 }

@@ -61,7 +61,7 @@ impl Server {
     }
 
     /// Every attempt, and every charge that was applied.
-    pub fn books(&self) -> (Vec<AttemptSeen>, Vec<Applied>) {
+    pub fn attempts_and_charges(&self) -> (Vec<AttemptSeen>, Vec<Applied>) {
         let mut state = self.state();
         (std::mem::take(&mut state.attempts), std::mem::take(&mut state.applied))
     }
@@ -100,8 +100,8 @@ impl Server {
     }
 
     /// Carries an attempt over the wire, and carries its answer back.
-    async fn carry(self: Arc<Self>, flight: Flight, attempt: Attempt) {
-        let Flight { client, nth, index, lane, message } = flight;
+    async fn carry(self: Arc<Self>, flight: AttemptInFlight, attempt: Attempt) {
+        let AttemptInFlight { client, nth, index, lane, message } = flight;
         let mut latency = self.choice.part("latency", u64::from(client) << 32 | u64::from(nth)).stream("ms");
         let mut one_way = || Duration::from_millis(latency.random_range(LATENCY_MS));
         let (there, back) = (one_way(), one_way());
@@ -186,7 +186,7 @@ impl Server {
 }
 
 #[derive(Clone, Copy)]
-struct Flight {
+struct AttemptInFlight {
     client: u32,
     nth: u32,
     index: usize,
@@ -241,7 +241,7 @@ impl Transport for Link {
         let (nth, index) = self.record(&attempt);
         let key: String = attempt.key.0.chars().take(8).collect();
         let label = format!("attempt {nth}: {} cents, key {key}", attempt.charge.cents);
-        let flight = Flight {
+        let flight = AttemptInFlight {
             client: self.client,
             nth,
             index,
@@ -250,7 +250,7 @@ impl Transport for Link {
         };
         let (sender, receiver) = oneshot::channel();
         bank.state().wires.entry(self.client).or_default().waiting.insert(nth, sender);
-        let mut attended = Attended { link: self, nth, index, over: false };
+        let mut attended = AttemptGuard { link: self, nth, index, over: false };
         let asked = attempt.key.clone();
         tokio::spawn(bank.clone().carry(flight, attempt));
         let arrived = match self.stray() {
@@ -265,7 +265,7 @@ impl Transport for Link {
             bank.show(index, stage.receive(self.lane, message));
         }
         match &arrived.result {
-            Ok(reply) if reply.answers != asked => stage.count(evidence::STRAY),
+            Ok(reply) if reply.answers != asked => stage.count(evidence::LATE_REPLY),
             Ok(_) => stage.count(evidence::ANSWERED),
             Err(_) => {}
         }
@@ -277,14 +277,14 @@ impl Transport for Link {
 }
 
 /// Notices when an attempt is given up.
-struct Attended<'a> {
+struct AttemptGuard<'a> {
     link: &'a Link,
     nth: u32,
     index: usize,
     over: bool,
 }
 
-impl Drop for Attended<'_> {
+impl Drop for AttemptGuard<'_> {
     fn drop(&mut self) {
         if self.over {
             return;

@@ -20,7 +20,7 @@ use sim::{Choice, EventId, Lane, Random, Tone, Trace};
 
 pub use self::bank::LONGEST_ROUND_TRIP_MS;
 use self::bank::{Link, Server};
-use self::plan::{CallOutcome, CallSeen, Entry, PATIENCE_MS, Seen, Setup, evidence};
+use self::plan::{CallOutcome, CallSeen, Entry, OVERTIME_MS, Seen, Setup, evidence};
 use super::contract::*;
 
 /// Creates the client under test.
@@ -33,7 +33,7 @@ pub struct Bank {
 }
 
 /// Quiet time at the end of every play, for attempts that nobody waits for any more.
-const AFTERMATH_MS: u64 = 5_000;
+const QUIET_END_MS: u64 = 5_000;
 
 impl World for Bank {
     type Setup = Setup;
@@ -80,7 +80,7 @@ fn limit_ms(plan: &Plan<Setup, Entry>) -> u64 {
         Entry::Dropped { from_ms, count, every_ms, after_ms, .. } => from_ms + u64::from(*count) * every_ms + after_ms,
         Entry::Fate { .. } | Entry::First { .. } | Entry::Outage { .. } | Entry::Apart => 0,
     });
-    last.max().unwrap_or(0) + plan.setup.policy.deadline_ms + PATIENCE_MS + AFTERMATH_MS + 1_000
+    last.max().unwrap_or(0) + plan.setup.policy.deadline_ms + OVERTIME_MS + QUIET_END_MS + 1_000
 }
 
 async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
@@ -114,8 +114,8 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         // The stage reports a task that panicked.
         calls.extend(task.await.ok());
     }
-    sleep(Duration::from_millis(AFTERMATH_MS)).await;
-    let (attempts, applied) = bank.books();
+    sleep(Duration::from_millis(QUIET_END_MS)).await;
+    let (attempts, applied) = bank.attempts_and_charges();
     Seen {
         outages: plan.entries.iter().filter_map(Entry::outage).collect(),
         setup: plan.setup,
@@ -167,7 +167,7 @@ impl Caller {
         let Caller { stage, lane, client, charge, drop_after_ms, policy } = self;
         let began_ms = stage.now_ms();
         stage.note(lane, Tone::Plain, format!("call: charge {} cents", charge.cents));
-        let limit_ms = drop_after_ms.unwrap_or(policy.deadline_ms + PATIENCE_MS);
+        let limit_ms = drop_after_ms.unwrap_or(policy.deadline_ms + OVERTIME_MS);
         let wait = stage.waiting(format!("the call of client {client} that charges {} cents", charge.cents));
         let overdue = Arc::new(Mutex::new(None));
         let watch =

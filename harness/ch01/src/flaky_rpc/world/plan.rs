@@ -74,12 +74,14 @@ impl fmt::Display for Entry {
                 write!(out, "client {client} makes {count} calls from {from_ms} ms on, one every {every_ms} ms, ")?;
                 write!(out, "for {cents} cents and one more each time; every caller goes away {after_ms} ms later")
             }
-            Entry::Fate { client, attempt, fate } => fate.tell(out, &format!("attempt {attempt} of client {client}")),
+            Entry::Fate { client, attempt, fate } => {
+                fate.describe(out, &format!("attempt {attempt} of client {client}"))
+            }
             Entry::First { client, fate } => {
-                fate.tell(out, &format!("the first attempt of every call of client {client}"))
+                fate.describe(out, &format!("the first attempt of every call of client {client}"))
             }
             Entry::Outage { from_ms, to_ms, fate } => {
-                fate.tell(out, &format!("every attempt from {from_ms} ms to {to_ms} ms"))
+                fate.describe(out, &format!("every attempt from {from_ms} ms to {to_ms} ms"))
             }
             Entry::Apart => out.write_str("every client runs on a machine of its own, so they share no `static`"),
         }
@@ -87,7 +89,7 @@ impl fmt::Display for Entry {
 }
 
 impl Fate {
-    fn tell(&self, out: &mut fmt::Formatter<'_>, which: &str) -> fmt::Result {
+    fn describe(&self, out: &mut fmt::Formatter<'_>, which: &str) -> fmt::Result {
         match self {
             Fate::RequestLost => write!(out, "the request of {which} is lost"),
             Fate::ReplyLost => write!(out, "the reply to {which} is lost"),
@@ -183,7 +185,7 @@ impl AttemptSeen {
     }
 
     /// How long the server asked the client to wait after this attempt; 0 if it did not ask.
-    pub fn told_ms(&self) -> u64 {
+    pub fn retry_after_ms(&self) -> u64 {
         if let Some(TransportError::Overloaded { retry_after_ms }) = self.error() { *retry_after_ms } else { 0 }
     }
 }
@@ -197,13 +199,13 @@ pub enum AttemptEnd {
 }
 
 /// How long after its deadline the world still waits for a call to return.
-pub const PATIENCE_MS: u64 = 5_000;
+pub const OVERTIME_MS: u64 = 5_000;
 
 /// Evidence counted by the world and by the rules.
 pub mod evidence {
     pub const REQUEST_LOST: &str = "a request is lost";
     pub const REPLY_LOST: &str = "a reply is lost";
-    pub const STRAY: &str = "a late reply comes to an attempt of another call";
+    pub const LATE_REPLY: &str = "a late reply comes to an attempt of another call";
     pub const UNREACHABLE: &str = "an attempt finds nobody listening";
     pub const OVERLOADED: &str = "the server asks a client to retry later";
     pub const REJECTED: &str = "the bank refuses a charge";
@@ -217,5 +219,5 @@ pub mod evidence {
     pub const RETRIED_LATER: &str = "a client retries when it was told to";
     pub const AFTER_OUTAGE: &str = "a call begins after an outage";
     pub const DEADLINE_MET: &str = "a call is ended by its deadline";
-    pub const TOLD: &str = "a failed call has an error to report";
+    pub const ERROR_TO_REPORT: &str = "a failed call has an error to report";
 }

@@ -12,7 +12,7 @@ fn shared(meeting: &Meeting) -> Result<u32, NoSharedVersion> {
     if newest >= ours.oldest.max(theirs.oldest) { Ok(newest) } else { Err(NoSharedVersion { ours, theirs }) }
 }
 
-fn told(outcome: Result<u32, NoSharedVersion>) -> String {
+fn describe(outcome: Result<u32, NoSharedVersion>) -> String {
     match outcome {
         Ok(version) => format!("version {version}"),
         Err(NoSharedVersion { ours, theirs }) => format!("the error that we know {ours} and they know {theirs}"),
@@ -32,7 +32,7 @@ pub fn agrees(schema: &dyn OrderSchema, meeting: &Meeting, evidence: &mut Eviden
             (Ok(_), Err(_)) => "they found no version, although they share one".to_owned(),
             (Err(_), Err(_)) => "the error does not say which side knows which versions".to_owned(),
         };
-        return Err(Breach::new(happened, told(expected), told(actual)));
+        return Err(Breach::new(happened, describe(expected), describe(actual)));
     }
     evidence.count(if expected.is_ok() { AGREED } else { APART });
     Ok(())

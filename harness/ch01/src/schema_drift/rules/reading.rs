@@ -10,7 +10,7 @@ use crate::schema_drift::world::peer::{self, Rename, fields_of, items_of};
 use crate::schema_drift::world::values::{Read, Written};
 
 /// The result of reading a document, in words.
-pub fn told(outcome: &Result<Order, SchemaError>) -> String {
+pub fn describe(outcome: &Result<Order, SchemaError>) -> String {
     match outcome {
         Ok(order) => format!("{order:?}"),
         Err(error) => format!("the error {error:?}"),
@@ -18,7 +18,7 @@ pub fn told(outcome: &Result<Order, SchemaError>) -> String {
 }
 
 /// The breach for one of `all` the differences. Whole documents are long, and would hide it.
-pub fn differs(what: &str, difference: &Difference, all: &[Difference]) -> Breach {
+pub fn breach_of_difference(what: &str, difference: &Difference, all: &[Difference]) -> Breach {
     const SHOWN: usize = 3;
     let shown = |value: &Option<Value>| value.as_ref().map_or("absent".to_owned(), Value::to_string);
     let others = all.iter().filter(|it| it.path != difference.path).map(|it| format!("`{}`", it.path));
@@ -32,49 +32,51 @@ pub fn differs(what: &str, difference: &Difference, all: &[Difference]) -> Breac
 }
 
 /// The order that was read is the expected one, as far as the promise is about it.
-pub fn is_same_order(version: Version, expected: &Order, actual: &Order, about: About) -> Verdict {
-    let all = of_orders(version, expected, actual);
-    all.iter().find(|it| about(it)).map_or(Ok(()), |it| Err(differs("the order that was read differs", it, &all)))
+pub fn is_same_order(version: Version, expected: &Order, actual: &Order, is_relevant: IsRelevant) -> Verdict {
+    let all = order_differences(version, expected, actual);
+    all.iter()
+        .find(|it| is_relevant(it))
+        .map_or(Ok(()), |it| Err(breach_of_difference("the order that was read differs", it, &all)))
 }
 
 /// Whether a promise is about this difference.
-pub type About = fn(&Difference) -> bool;
+pub type IsRelevant = fn(&Difference) -> bool;
 
 /// Reading gives the expected result.
-pub fn is_seen(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
-    sees(schema, given, |_| true, evidence)
+pub fn is_read_correctly(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
+    judge_read(schema, given, |_| true, evidence)
 }
 
 /// A reader reads old data correctly, except for the currency, which has its own promise.
-pub fn is_old_seen(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
-    sees(schema, given, |difference| difference.path.to_string() != "currency", evidence)
+pub fn reads_old_data(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
+    judge_read(schema, given, |difference| difference.path.to_string() != "currency", evidence)
 }
 
 /// The currency is read correctly.
-pub fn sees_currency(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
-    sees(schema, given, |difference| difference.path.to_string() == "currency", evidence)
+pub fn reads_currency(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
+    judge_read(schema, given, |difference| difference.path.to_string() == "currency", evidence)
 }
 
 /// The buyer and the products are read correctly.
-pub fn sees_renamed(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
-    sees(schema, given, |difference| difference.path.is_renamed(), evidence)
+pub fn reads_renamed_fields(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
+    judge_read(schema, given, |difference| difference.path.is_renamed(), evidence)
 }
 
 /// The state is read correctly.
-pub fn sees_state(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
-    sees(schema, given, |difference| difference.path.to_string() == "state", evidence)
+pub fn reads_state(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
+    judge_read(schema, given, |difference| difference.path.to_string() == "state", evidence)
 }
 
 /// Numbers are read correctly or refused. Another promise checks the path in the error.
-pub fn sees_numbers(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
+pub fn reads_numbers(schema: &dyn OrderSchema, given: &Read, evidence: &mut Evidence) -> Verdict {
     let refused = |outcome: &Result<_, _>| matches!(outcome, Err(SchemaError::WrongType { .. }));
     let actual = schema.read(given.version, &given.document);
     if refused(&given.then) && refused(&actual) {
         evidence.count(REFUSED);
         return Ok(());
     }
-    let about: About = |difference| matches!(difference.expected, Some(Value::Integer(_)));
-    saw(&actual, given, about, evidence)
+    let is_relevant: IsRelevant = |difference| matches!(difference.expected, Some(Value::Integer(_)));
+    judge_read_result(&actual, given, is_relevant, evidence)
 }
 
 fn wrong_error(expected: &SchemaError, actual: &SchemaError) -> String {
@@ -87,13 +89,18 @@ fn wrong_error(expected: &SchemaError, actual: &SchemaError) -> String {
     }
 }
 
-fn sees(schema: &dyn OrderSchema, given: &Read, about: About, evidence: &mut Evidence) -> Verdict {
-    saw(&schema.read(given.version, &given.document), given, about, evidence)
+fn judge_read(schema: &dyn OrderSchema, given: &Read, is_relevant: IsRelevant, evidence: &mut Evidence) -> Verdict {
+    judge_read_result(&schema.read(given.version, &given.document), given, is_relevant, evidence)
 }
 
-fn saw(actual: &Result<Order, SchemaError>, given: &Read, about: About, evidence: &mut Evidence) -> Verdict {
+fn judge_read_result(
+    actual: &Result<Order, SchemaError>,
+    given: &Read,
+    is_relevant: IsRelevant,
+    evidence: &mut Evidence,
+) -> Verdict {
     let happened = match (&given.then, actual) {
-        (Ok(expected), Ok(actual)) => is_same_order(given.version, expected, actual, about).map(|()| None)?,
+        (Ok(expected), Ok(actual)) => is_same_order(given.version, expected, actual, is_relevant).map(|()| None)?,
         (Err(expected), Err(error)) if is_same(expected, error) => None,
         (_, Err(error)) if is_allowed(given.version, &given.document, error) => None,
         (Ok(_), Err(error)) => Some(format!("a valid document was refused: {error}")),
@@ -101,7 +108,7 @@ fn saw(actual: &Result<Order, SchemaError>, given: &Read, about: About, evidence
         (Err(expected), Err(error)) => Some(wrong_error(expected, error)),
     };
     if let Some(happened) = happened {
-        return Err(Breach::new(happened, told(&given.then), told(actual)));
+        return Err(Breach::new(happened, describe(&given.then), describe(actual)));
     }
     evidence.count(if actual.is_ok() { READ } else { REFUSED });
     Ok(())
@@ -109,7 +116,7 @@ fn saw(actual: &Result<Order, SchemaError>, given: &Read, about: About, evidence
 
 /// Where two orders differ, as the newest version would write them. Renamed fields are reported under the newest name
 /// that this version knows.
-fn of_orders(version: Version, expected: &Order, actual: &Order) -> Vec<Difference> {
+fn order_differences(version: Version, expected: &Order, actual: &Order) -> Vec<Difference> {
     if expected == actual {
         return Vec::new();
     }
@@ -133,7 +140,7 @@ pub fn is_written(schema: &dyn OrderSchema, written: &Written, evidence: &mut Ev
     let (expected, actual) = (written.document(), schema.write(written.by, &written.order));
     let all = differences(&expected, &actual);
     if let Some(difference) = all.first() {
-        return Err(differs("the written document differs", difference, &all));
+        return Err(breach_of_difference("the written document differs", difference, &all));
     }
     evidence.count(WRITTEN);
     Ok(())

@@ -4,7 +4,7 @@ use explore::{Breach, Evidence, Verdict};
 
 use super::errors::{is_allowed, is_same};
 use super::evidence::{CHANGED, READ, REFUSED, SURVIVED, WRITTEN};
-use super::reading::{About, differs, is_same_order, told};
+use super::reading::{IsRelevant, breach_of_difference, describe, is_same_order};
 use crate::schema_drift::contract::{Change, OrderSchema, Value};
 use crate::schema_drift::world::paths::{Difference, Path, Place, differences, is_named, place};
 use crate::schema_drift::world::peer;
@@ -41,7 +41,7 @@ impl Outcome {
     }
 
     fn breach(&self, what: &str, difference: &Difference) -> Breach {
-        differs(what, difference, &self.differences)
+        breach_of_difference(what, difference, &self.differences)
     }
 }
 
@@ -84,7 +84,7 @@ pub fn takes_effect(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut Ev
 }
 
 /// Nothing else that the version knows is touched.
-pub fn is_narrow(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut Evidence) -> Verdict {
+pub fn touches_nothing_else(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut Evidence) -> Verdict {
     let Some(outcome) = Outcome::of(schema, given) else { return Ok(()) };
     let aside = |difference: &&Difference| {
         !outcome.is_named(given, difference) && place(given.version, &difference.path) == Place::Known
@@ -104,7 +104,7 @@ pub fn keeps_unknown(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut E
 }
 
 /// Unknown fields inside known fields are not touched.
-pub fn keeps_inside(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut Evidence) -> Verdict {
+pub fn keeps_nested_unknown(schema: &dyn OrderSchema, given: &Rewrite, evidence: &mut Evidence) -> Verdict {
     survives(schema, given, Place::UnknownInside, evidence)
 }
 
@@ -146,72 +146,96 @@ pub fn is_refused(schema: &dyn OrderSchema, Unreadable { bad, good }: &Unreadabl
 }
 
 /// Both names of a renamed field are written.
-pub fn has_both(schema: &dyn OrderSchema, both: &Both, evidence: &mut Evidence) -> Verdict {
-    let about: About = |difference| difference.path.is_renamed() && difference.expected.is_some();
-    is_written_right(schema, both, about, evidence)?;
+pub fn writes_both_names(schema: &dyn OrderSchema, both: &Both, evidence: &mut Evidence) -> Verdict {
+    let is_relevant: IsRelevant = |difference| difference.path.is_renamed() && difference.expected.is_some();
+    is_written_right(schema, both, is_relevant, evidence)?;
     if schema.read(both.given.version, &both.given.document).is_err() {
         return Ok(());
     }
-    is_changed_right(schema, both, about, evidence)
+    is_changed_right(schema, both, is_relevant, evidence)
 }
 
 /// The state survives.
 pub fn keeps_state(schema: &dyn OrderSchema, both: &Both, evidence: &mut Evidence) -> Verdict {
-    every_way(schema, both, |difference| difference.path.to_string() == "state", evidence)
+    judge_read_write_and_change(schema, both, |difference| difference.path.to_string() == "state", evidence)
 }
 
 /// Fields that are absent, null or empty stay that way.
 pub fn keeps_presence(schema: &dyn OrderSchema, both: &Both, evidence: &mut Evidence) -> Verdict {
     const OPTIONAL: [&str; 4] = ["note", "tags", "instructions", "unit_price_cents"];
-    let about: About = |difference| {
+    let is_relevant: IsRelevant = |difference| {
         let path = difference.path.to_string();
         let nothing = |value: &Value| *value == Value::Text(String::new()) || *value == Value::Integer(0);
         matches!(path.as_str(), "delivery" | "items")
             || difference.expected.as_ref().is_some_and(nothing)
             || OPTIONAL.iter().any(|name| path.ends_with(name))
     };
-    every_way(schema, both, about, evidence)
+    judge_read_write_and_change(schema, both, is_relevant, evidence)
 }
 
 /// Large numbers are the same afterwards.
 pub fn keeps_numbers(schema: &dyn OrderSchema, both: &Both, evidence: &mut Evidence) -> Verdict {
-    every_way(schema, both, |difference| matches!(difference.expected, Some(Value::Integer(_))), evidence)
+    judge_read_write_and_change(
+        schema,
+        both,
+        |difference| matches!(difference.expected, Some(Value::Integer(_))),
+        evidence,
+    )
 }
 
-fn every_way(schema: &dyn OrderSchema, both: &Both, about: About, evidence: &mut Evidence) -> Verdict {
-    is_read_right(schema, both, about, evidence)?;
-    is_written_right(schema, both, about, evidence)?;
-    is_changed_right(schema, both, about, evidence)
+fn judge_read_write_and_change(
+    schema: &dyn OrderSchema,
+    both: &Both,
+    is_relevant: IsRelevant,
+    evidence: &mut Evidence,
+) -> Verdict {
+    is_read_right(schema, both, is_relevant, evidence)?;
+    is_written_right(schema, both, is_relevant, evidence)?;
+    is_changed_right(schema, both, is_relevant, evidence)
 }
 
-fn is_read_right(schema: &dyn OrderSchema, both: &Both, about: About, evidence: &mut Evidence) -> Verdict {
+fn is_read_right(schema: &dyn OrderSchema, both: &Both, is_relevant: IsRelevant, evidence: &mut Evidence) -> Verdict {
     let actual = schema.read(both.given.version, &both.given.document);
     let order = actual.as_ref().map_err(|error| {
-        Breach::new(format!("a valid document was refused: {error}"), told(&Ok(both.order.clone())), told(&actual))
+        Breach::new(
+            format!("a valid document was refused: {error}"),
+            describe(&Ok(both.order.clone())),
+            describe(&actual),
+        )
     })?;
-    is_same_order(both.given.version, &both.order, order, about)?;
+    is_same_order(both.given.version, &both.order, order, is_relevant)?;
     evidence.count(READ);
     Ok(())
 }
 
-fn is_written_right(schema: &dyn OrderSchema, both: &Both, about: About, evidence: &mut Evidence) -> Verdict {
+fn is_written_right(
+    schema: &dyn OrderSchema,
+    both: &Both,
+    is_relevant: IsRelevant,
+    evidence: &mut Evidence,
+) -> Verdict {
     let actual = schema.write(both.given.version, &both.order);
     let expected = peer::write(both.given.version, &both.order);
     let all = differences(&expected, &actual);
-    if let Some(difference) = all.iter().find(|it| it.path.is_whole() || about(it)) {
-        return Err(differs("the written document differs", difference, &all));
+    if let Some(difference) = all.iter().find(|it| it.path.is_whole() || is_relevant(it)) {
+        return Err(breach_of_difference("the written document differs", difference, &all));
     }
     evidence.count(WRITTEN);
     Ok(())
 }
 
-fn is_changed_right(schema: &dyn OrderSchema, both: &Both, about: About, evidence: &mut Evidence) -> Verdict {
+fn is_changed_right(
+    schema: &dyn OrderSchema,
+    both: &Both,
+    is_relevant: IsRelevant,
+    evidence: &mut Evidence,
+) -> Verdict {
     // Losing a field that the version does not know breaks another promise.
     let lost = |difference: &Difference| {
         difference.actual.is_none() && place(both.given.version, &difference.path) != Place::Known
     };
     let outcome = Outcome::of(schema, &both.given).ok_or_else(|| refused(schema, &both.given))?;
-    if let Some(difference) = outcome.differences.iter().find(|it| it.path.is_whole() || about(it) && !lost(it)) {
+    if let Some(difference) = outcome.differences.iter().find(|it| it.path.is_whole() || is_relevant(it) && !lost(it)) {
         return Err(outcome.breach("the changed document differs", difference));
     }
     evidence.count(CHANGED);

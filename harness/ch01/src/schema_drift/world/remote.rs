@@ -25,15 +25,15 @@ const MOST_LEVELS: usize = 64;
 /// A request to the programs.
 #[derive(Debug, Serialize, Deserialize)]
 enum Call {
-    Read(Version, Row),
+    Read(Version, FlatDocument),
     Write(Version, Order),
-    Modify(Version, Row, Change),
+    Modify(Version, FlatDocument, Change),
     Negotiate(Versions, Versions),
 }
 
 /// A document as a flat list of tokens.
 #[derive(Debug, Serialize, Deserialize)]
-struct Row(Vec<Token>);
+struct FlatDocument(Vec<Token>);
 
 #[derive(Debug, Serialize, Deserialize)]
 enum Token {
@@ -50,9 +50,9 @@ enum Token {
     Name(String),
 }
 
-impl Row {
+impl FlatDocument {
     fn of(document: &Value) -> Self {
-        let mut row = Row(Vec::new());
+        let mut row = FlatDocument(Vec::new());
         row.put(document);
         row
     }
@@ -116,7 +116,7 @@ fn value(tokens: &mut impl Iterator<Item = Token>, levels: usize) -> Option<Valu
     })
 }
 
-fn document(row: Row) -> Value {
+fn document(row: FlatDocument) -> Value {
     row.document().unwrap_or_else(|| refuse("a document that could not be decoded, or that is nested too deeply"))
 }
 
@@ -135,7 +135,7 @@ impl OrderSchema for Remote {
     }
 
     fn read(&self, version: Version, document: &Value) -> Result<Order, SchemaError> {
-        self.ask(&Call::Read(version, Row::of(document)))
+        self.ask(&Call::Read(version, FlatDocument::of(document)))
     }
 
     fn write(&self, version: Version, order: &Order) -> Value {
@@ -143,7 +143,8 @@ impl OrderSchema for Remote {
     }
 
     fn modify(&self, version: Version, old: &Value, change: &Change) -> Result<Value, SchemaError> {
-        let modified: Result<Row, SchemaError> = self.ask(&Call::Modify(version, Row::of(old), change.clone()));
+        let modified: Result<FlatDocument, SchemaError> =
+            self.ask(&Call::Modify(version, FlatDocument::of(old), change.clone()));
         modified.map(document)
     }
 
@@ -164,17 +165,17 @@ impl<S> Served<S> {
 
 impl<S: OrderSchema> Service for Served<S> {
     fn serve(&mut self, order: &[u8]) -> Vec<u8> {
-        obey(self.0.get_or_insert_with(S::new), serve::order(order))
+        dispatch(self.0.get_or_insert_with(S::new), serve::order(order))
     }
 }
 
-fn obey(schema: &dyn OrderSchema, call: Call) -> Vec<u8> {
+fn dispatch(schema: &dyn OrderSchema, call: Call) -> Vec<u8> {
     match call {
         Call::Read(version, row) => serve::answer(&schema.read(version, &document(row))),
-        Call::Write(version, order) => serve::answer(&Row::of(&schema.write(version, &order))),
+        Call::Write(version, order) => serve::answer(&FlatDocument::of(&schema.write(version, &order))),
         Call::Modify(version, row, change) => {
             let modified = schema.modify(version, &document(row), &change);
-            serve::answer(&modified.map(|document| Row::of(&document)))
+            serve::answer(&modified.map(|document| FlatDocument::of(&document)))
         }
         Call::Negotiate(ours, theirs) => serve::answer(&schema.negotiate(ours, theirs)),
     }
@@ -184,8 +185,8 @@ fn obey(schema: &dyn OrderSchema, call: Call) -> Vec<u8> {
 mod tests {
     use super::*;
 
-    fn lists(depth: usize) -> Row {
-        Row((1..depth).map(|_| Token::List(1)).chain([Token::Null]).collect())
+    fn lists(depth: usize) -> FlatDocument {
+        FlatDocument((1..depth).map(|_| Token::List(1)).chain([Token::Null]).collect())
     }
 
     #[test]
@@ -193,7 +194,7 @@ mod tests {
         let inner = Value::Record([("a".to_owned(), Value::Float(-0.0)), ("b".to_owned(), Value::List(vec![]))].into());
         let text = Value::Text("ß".to_owned());
         let document = Value::List(vec![Value::Null, Value::Bool(true), Value::Integer(i64::MIN), text, inner]);
-        assert_eq!(Row::of(&document).document(), Some(document));
+        assert_eq!(FlatDocument::of(&document).document(), Some(document));
     }
 
     #[test]
@@ -208,7 +209,7 @@ mod tests {
             vec![name()],
         ];
         for row in rows {
-            assert_eq!(Row(row).document(), None);
+            assert_eq!(FlatDocument(row).document(), None);
         }
     }
 

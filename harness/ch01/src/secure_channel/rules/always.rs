@@ -5,16 +5,16 @@ use std::collections::VecDeque;
 use explore::{Breach, Verdict};
 
 use super::super::UNREADABLE;
-use super::super::world::part::PATIENCE_MS;
+use super::super::world::part::CALL_TIMEOUT_MS;
 use super::super::world::plan::{Pose, SECRET, Side};
 use super::super::world::seen::{Seen, SideSeen};
-use super::words::{lane, listed, outcome, shown};
+use super::words::{describe_messages, lane, outcome, with_event};
 
 /// Nothing is readable, nothing is invented, no `send` hangs, and a failure is final.
 pub fn always(seen: &Seen) -> Verdict {
     for side in seen.ours() {
         nothing_readable(side, seen.at(side))?;
-        stays_over(seen, side)?;
+        failure_is_final(seen, side)?;
         no_send_hangs(seen, side)?;
     }
     Side::ALL.into_iter().try_for_each(|from| nothing_invented(seen, from))
@@ -33,7 +33,7 @@ pub fn no_send_hangs(seen: &Seen, side: Side) -> Verdict {
     Err(Breach::new(
         format!("`send` of the {side}'s message {} has not returned", nth + 1),
         "it waits for the network and for nothing else",
-        format!("no result in {} ms; in the last {PATIENCE_MS} ms no byte was on the wire", said[nth].took_ms),
+        format!("no result in {} ms; in the last {CALL_TIMEOUT_MS} ms no byte was on the wire", said[nth].took_ms),
     )
     .noted(said[nth].at_ms + said[nth].took_ms, lane(side), format!("send of message {} still waits", nth + 1)))
 }
@@ -48,8 +48,8 @@ pub fn nothing_invented(seen: &Seen, from: Side) -> Verdict {
             let expected = Vec::from_iter(left.into_iter().take(candidates));
             let equal = |said: &&[u8]| said.iter().zip(message).take_while(|(one, other)| one == other).count();
             let alike = expected.iter().map(equal).max().map(|bytes| format!("; its first {bytes} bytes match"));
-            let actual = listed(&[message]) + &alike.unwrap_or_default();
-            return Err(Breach::new(happened, listed(&expected), actual).at(*event));
+            let actual = describe_messages(&[message]) + &alike.unwrap_or_default();
+            return Err(Breach::new(happened, describe_messages(&expected), actual).at(*event));
         };
         left.remove(index);
     }
@@ -57,7 +57,7 @@ pub fn nothing_invented(seen: &Seen, from: Side) -> Verdict {
 }
 
 /// Once `open` or `receive` has failed, every later call fails as well. Nothing gets out.
-fn stays_over(seen: &Seen, side: Side) -> Verdict {
+fn failure_is_final(seen: &Seen, side: Side) -> Verdict {
     let it = seen.at(side);
     let Some(Err(why)) = it.over() else { return Ok(()) };
     let (call, event) = if it.refused() { ("open", it.open_event) } else { ("receive", it.end_event) };
@@ -78,7 +78,7 @@ fn stays_over(seen: &Seen, side: Side) -> Verdict {
         if !matches!(result, Some(Err(_))) {
             let happened = format!("`{call}` of the {side} failed ({why:?}), and a later `{name}` did not");
             let expected = "an error: the session is over";
-            return Err(shown(Breach::new(happened, expected, outcome(result, "Ok(())")), event));
+            return Err(with_event(Breach::new(happened, expected, outcome(result, "Ok(())")), event));
         }
     }
     Ok(())

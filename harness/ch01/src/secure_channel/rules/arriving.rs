@@ -6,10 +6,10 @@ use sim::EventId;
 
 use super::super::OPENS;
 use super::super::contract::ChannelError;
-use super::super::world::plan::{Entry, GRAIN_MS, MOMENT_MS, Place, Side, Tamper};
-use super::super::world::seen::{Said, Seen};
+use super::super::world::plan::{Entry, GRAIN_MS, MAX_ACCEPT_MS, Place, Side, Tamper};
+use super::super::world::seen::{Seen, SentMessage};
 use super::always::{no_send_hangs, nothing_invented, sent};
-use super::words::{ended, lane, listed, opened, outcome, received, shown};
+use super::words::{describe_last_receive, describe_messages, lane, opened, outcome, received, with_event};
 
 pub const TOGETHER: &str = "messages of several tasks arrive";
 pub const LATE: &str = "a message is sent to an end that has closed its own direction";
@@ -22,7 +22,7 @@ pub fn opens(seen: &Seen, side: Side) -> Verdict {
     }
     let happened = format!("the {side} could not open a channel to a {} that had proven its identity", side.other());
     let expected = "`open` returns Ok(()): data that arrives with the proof is for `receive`";
-    Err(shown(Breach::new(happened, expected, opened(it)), it.open_event))
+    Err(with_event(Breach::new(happened, expected, opened(it)), it.open_event))
 }
 
 /// An end opens a session with an honest peer, but not before the peer's proof can have arrived.
@@ -36,7 +36,7 @@ pub fn opens_after_the_proof(seen: &Seen, _: &mut Evidence) -> Verdict {
         if !has_spoken || !has_proven {
             let happened = format!("the {side} opened a channel before the {} had proven its identity", side.other());
             let actual = format!("{} at {} ms", opened(it), it.open_ms);
-            return Err(shown(
+            return Err(with_event(
                 Breach::new(happened, "`open` returns when the handshake is over", actual),
                 it.open_event,
             ));
@@ -52,7 +52,7 @@ pub fn open_returns_at_once(seen: &Seen, side: Side) -> Verdict {
         return Ok(());
     }
     // Time to send its own part of the handshake and an alert.
-    let busy_ms = 2 * MOMENT_MS;
+    let busy_ms = 2 * MAX_ACCEPT_MS;
     let called_ms = it.open_ms - it.open_took_ms;
     returns_at_once(seen, side, ("open", &it.opened, it.open_ms, it.open_event), called_ms, busy_ms)
 }
@@ -70,7 +70,7 @@ pub fn ends_at_once(seen: &Seen, side: Side) -> Verdict {
     });
     // An alert may have to wait behind the messages that the end was given to send. A clean end has no alert.
     let ahead = if it.end == Some(Ok(())) { 0 } else { it.said.len() as u64 };
-    let busy_ms = MOMENT_MS * (1 + ahead) + rests_ms.unwrap_or(0);
+    let busy_ms = MAX_ACCEPT_MS * (1 + ahead) + rests_ms.unwrap_or(0);
     let called_ms = it.heard_at.last().map_or(0, |(heard_ms, _)| *heard_ms).max(it.listens_ms);
     returns_at_once(seen, side, ("receive", &it.end, it.end_ms, it.end_event), called_ms, busy_ms)
 }
@@ -83,7 +83,7 @@ fn due_ms(seen: &Seen, side: Side, since_ms: u64) -> u64 {
         return due_ms;
     }
     for &handed_ms in &seen.at(side).handed_ms {
-        let accepted_ms = handed_ms + MOMENT_MS;
+        let accepted_ms = handed_ms + MAX_ACCEPT_MS;
         if handed_ms <= due_ms && accepted_ms > free_ms {
             due_ms += accepted_ms - free_ms.max(handed_ms);
             free_ms = accepted_ms;
@@ -93,7 +93,7 @@ fn due_ms(seen: &Seen, side: Side, since_ms: u64) -> u64 {
 }
 
 /// How far an end has come with the messages of the other.
-fn progress(seen: &Seen, side: Side) -> String {
+fn describe_progress(seen: &Seen, side: Side) -> String {
     let all = plural(sent(seen, side.other()).len() as u64, "message");
     format!("the {side} had received {} of {all}", seen.at(side).heard.len())
 }
@@ -115,10 +115,10 @@ fn returns_at_once(seen: &Seen, side: Side, returned: Returned<'_>, called_ms: u
         format!("it returns by {latest_ms} ms"),
         match result {
             Some(_) => format!("it returned at {at_ms} ms: {}", outcome(result, "no error")),
-            None => format!("it still waits at {at_ms} ms; {}", progress(seen, side)),
+            None => format!("it still waits at {at_ms} ms; {}", describe_progress(seen, side)),
         },
     );
-    Err(shown(breach.by_fine_print("At once"), event))
+    Err(with_event(breach.by_fine_print("At once"), event))
 }
 
 /// The handshake between two honest ends succeeds. If it fails, every promise that depends on it is broken.
@@ -129,7 +129,7 @@ fn handshake_works(seen: &Seen) -> Verdict {
     }
     match &seen.another {
         // A client may learn only after `open` that it is refused.
-        Some((side, it)) if !it.is_open() || it.end != Some(Ok(())) => Err(shown(
+        Some((side, it)) if !it.is_open() || it.end != Some(Ok(())) => Err(with_event(
             Breach::new(
                 format!(
                     "a second {side} in the same program, with another certificate and opened {idle_ms} ms after it \
@@ -138,7 +138,7 @@ fn handshake_works(seen: &Seen) -> Verdict {
                 ),
                 "a session that lasts until it is closed: the other end trusts its certificate, and its handshake \
                  timeout starts with `open`",
-                format!("`open`: {}; `receive`: {}", opened(it), ended(it)),
+                format!("`open`: {}; `receive`: {}", opened(it), describe_last_receive(it)),
             ),
             it.end_event.or(it.open_event),
         )),
@@ -152,11 +152,16 @@ fn session_lasts(seen: &Seen) -> Verdict {
     let Some(first) = failed.min_by_key(|side| seen.at(*side).end_ms) else { return Ok(()) };
     let (it, peer) = (seen.at(first), seen.at(first.other()));
     let breach = Breach::new(
-        format!("the session between two honest ends failed, first at the {first}; {}", progress(seen, first)),
+        format!("the session between two honest ends failed, first at the {first}; {}", describe_progress(seen, first)),
         "it lasts until both ends have closed it",
-        format!("`receive` of the {first}: {}; of the {}: {}", ended(it), first.other(), ended(peer)),
+        format!(
+            "`receive` of the {first}: {}; of the {}: {}",
+            describe_last_receive(it),
+            first.other(),
+            describe_last_receive(peer)
+        ),
     );
-    Err(shown(breach, it.end_event))
+    Err(with_event(breach, it.end_event))
 }
 
 /// Every `send` returns, and accepts any message within the limit.
@@ -191,7 +196,7 @@ pub fn arrive_whole(seen: &Seen, _: &mut Evidence) -> Verdict {
             let what =
                 format!("the {} received {} of the {from}'s {} messages", from.other(), to.heard.len(), wanted.len());
             let when = if seen.leaves(from) { "; the channel was dropped after every `send` had returned" } else { "" };
-            return Err(shown(Breach::new(what + when, listed(&wanted), received(to)), to.end_event));
+            return Err(with_event(Breach::new(what + when, describe_messages(&wanted), received(to)), to.end_event));
         }
     }
     if seen.ours().any(|side| seen.leaves(side)) {
@@ -218,7 +223,7 @@ pub fn arrive_in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
 }
 
 /// The extra delay of an end's message, compared with other messages.
-fn delay_ms(seen: &Seen, from: Side, nth: u32, said: &Said) -> u64 {
+fn delay_ms(seen: &Seen, from: Side, nth: u32, said: &SentMessage) -> u64 {
     /// An upper bound on the bytes that TLS adds to a message.
     const SEALED_BYTES: usize = 500;
     let delay_ms = |entry: &Entry| match *entry {
@@ -240,7 +245,7 @@ fn received_at_once(seen: &Seen) -> Verdict {
     for from in Side::ALL.into_iter().filter(|from| !seen.is_crowd(*from)) {
         // Each `receive` may have to wait until the network has taken what the receiver is sending itself.
         let is_slow = seen.entries.contains(&Entry::Slow { from: from.other() });
-        let at_once_ms = AT_ONCE_MS + if is_slow { MOMENT_MS } else { 0 };
+        let at_once_ms = AT_ONCE_MS + if is_slow { MAX_ACCEPT_MS } else { 0 };
         let held_to_ms = seen.entries.iter().filter_map(|entry| match entry {
             Entry::Held { from: whose, to_ms, .. } if *whose == from => Some(*to_ms),
             _ => None,
@@ -279,7 +284,7 @@ fn none_left_behind(seen: &Seen) -> Verdict {
         for (message, (heard_ms, event)) in to.heard.iter().zip(&to.heard_at) {
             let Some(nth) = it.said.iter().position(|said| said.message == *message) else { continue };
             let sent_ms = it.said[nth].at_ms + it.said[nth].took_ms;
-            let mut idle_ms = sent_ms + MOMENT_MS;
+            let mut idle_ms = sent_ms + MAX_ACCEPT_MS;
             for next_ms in it.handed_ms.iter().filter(|at_ms| (sent_ms..=*heard_ms).contains(at_ms)) {
                 if *next_ms > idle_ms + AT_ONCE_MS {
                     let breach = Breach::new(
@@ -295,7 +300,7 @@ fn none_left_behind(seen: &Seen) -> Verdict {
                     );
                     return Err(breach.at(*event));
                 }
-                idle_ms = *next_ms + MOMENT_MS;
+                idle_ms = *next_ms + MAX_ACCEPT_MS;
             }
         }
     }
@@ -307,7 +312,7 @@ fn sends_wait_only_for_the_network(seen: &Seen) -> Verdict {
     for side in seen.ours() {
         let it = seen.at(side);
         let is_slow = seen.entries.contains(&Entry::Slow { from: side });
-        let busy_ms = GRAIN_MS + if is_slow { MOMENT_MS } else { 0 };
+        let busy_ms = GRAIN_MS + if is_slow { MAX_ACCEPT_MS } else { 0 };
         for (nth, said) in it.said.iter().enumerate() {
             let ended_ms = said.at_ms + said.took_ms;
             let handed = it.handed_ms.iter().filter(|at_ms| (said.at_ms..ended_ms).contains(at_ms));
@@ -395,14 +400,14 @@ pub fn clean_close(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     format!("it stays open, whatever the {side} has closed"),
                 )
             };
-            return Err(shown(Breach::new(happened, expected, ended(it)), it.end_event));
+            return Err(with_event(Breach::new(happened, expected, describe_last_receive(it)), it.end_event));
         }
         if it.end != Some(Ok(())) {
-            return Err(shown(
+            return Err(with_event(
                 Breach::new(
                     format!("the {} closed the channel, and the {side} did not see a clean end", side.other()),
                     "`receive` returns None after the last message",
-                    ended(it),
+                    describe_last_receive(it),
                 ),
                 it.end_event,
             ));
@@ -423,7 +428,7 @@ pub fn clean_close(seen: &Seen, counts: &mut Evidence) -> Verdict {
         refuses_after_close(seen, side)?;
         ends_at_once(seen, side)?;
         // The messages that it was given may have to be sent first.
-        let latest_ms = it.close_ms + AT_ONCE_MS + MOMENT_MS * (1 + it.said.len() as u64);
+        let latest_ms = it.close_ms + AT_ONCE_MS + MAX_ACCEPT_MS * (1 + it.said.len() as u64);
         if it.ended_ms.is_none_or(|ended_ms| ended_ms > latest_ms) {
             return Err(Breach::new(
                 format!("the {side} closed the channel at {} ms, and did not finish the wire", it.close_ms),

@@ -2,13 +2,13 @@
 
 use explore::{Breach, Evidence, Verdict};
 
-use super::super::SAYS_SO;
+use super::super::FAILURE_ALERT;
 use super::super::contract::ChannelError;
 use super::super::world::plan::{BEGIN_MS, Entry, GRAIN_MS, Lack, Place, Pose, Side, Tamper};
 use super::super::world::seen::{Seen, SideSeen};
 use super::always::sent;
 use super::arriving::{AT_ONCE_MS, arrive_in_time, clean_close, ends_at_once, open_returns_at_once, opens};
-use super::words::{ended, lane, listed, opened, outcome, received, shown};
+use super::words::{describe_last_receive, describe_messages, lane, opened, outcome, received, with_event};
 
 pub const REFUSED: &str = "a misbehaving end is refused";
 pub const KEPT_WAITING: &str = "a handshake never completes";
@@ -16,7 +16,7 @@ pub const TRUNCATED: &str = "a stream is truncated after the handshake";
 pub const BROKEN: &str = "tampered data reaches an end that has a session";
 pub const REPLAYED: &str = "a recording is replayed to a new end";
 pub const TOO_LONG: &str = "a message is too long";
-pub const TOLD: &str = "an end refuses the other";
+pub const PEER_REFUSED: &str = "an end refuses the other";
 
 /// The ends under test whose incoming bytes were tampered with.
 fn victims(seen: &Seen) -> impl Iterator<Item = (Side, &SideSeen)> {
@@ -37,7 +37,7 @@ fn refused_late(seen: &Seen) -> Verdict {
         if it.is_open() && !matches!(it.end, Some(Err(_))) {
             let happened =
                 format!("the {} ended the session with an alert, and the {side} did not notice", side.other());
-            return Err(shown(Breach::new(happened, "`receive` returns an error", received(it)), it.end_event));
+            return Err(with_event(Breach::new(happened, "`receive` returns an error", received(it)), it.end_event));
         }
     }
     Ok(())
@@ -56,7 +56,7 @@ pub fn truncation(seen: &Seen, counts: &mut Evidence) -> Verdict {
             counts.count(TRUNCATED);
         }
         if *it.over() != Some(Err(ChannelError::Truncated)) {
-            return Err(shown(
+            return Err(with_event(
                 Breach::new(
                     format!("the {side} did not notice that the stream ended too early"),
                     format!("{:?}: only a goodbye after a whole message is a clean end", ChannelError::Truncated),
@@ -78,7 +78,7 @@ pub fn refusal(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let happened =
             format!("the {side} opened a channel to a {} that only remembered an earlier session", side.other());
         let expected = "`open` returns an error: nothing was proven in this session";
-        return Err(shown(Breach::new(happened, expected, opened(it)), it.open_event));
+        return Err(with_event(Breach::new(happened, expected, opened(it)), it.open_event));
     }
     for side in seen.ours() {
         let trusts_nobody = seen.entries.contains(&Entry::Lacks { who: side, what: Lack::Authorities });
@@ -92,18 +92,18 @@ pub fn refusal(seen: &Seen, counts: &mut Evidence) -> Verdict {
             counts.count(REFUSED);
         }
         if it.is_open() {
-            return Err(shown(
+            return Err(with_event(
                 Breach::new(
                     format!("the {side} opened a channel to a {} {why}", side.other()),
                     "`open` returns an error",
-                    format!("{}; received {}", opened(it), listed(&it.heard)),
+                    format!("{}; received {}", opened(it), describe_messages(&it.heard)),
                 ),
                 it.open_event,
             ));
         }
         if !matches!(it.opened, Some(Err(ChannelError::Tls { .. }))) {
             let happened = format!("the {side} refused a {} {why}, but returned the wrong error", side.other());
-            return Err(shown(Breach::new(happened, "Tls { .. }: a TLS error", opened(it)), it.open_event));
+            return Err(with_event(Breach::new(happened, "Tls { .. }: a TLS error", opened(it)), it.open_event));
         }
         open_returns_at_once(seen, side)?;
     }
@@ -135,7 +135,7 @@ pub fn in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 true => "timed out too late".to_owned(),
                 false => format!("did not time out after {limit_ms} ms"),
             };
-            return Err(shown(
+            return Err(with_event(
                 Breach::new(
                     format!("`open` of the {side} {did}, while the {} {pose}", side.other()),
                     format!("{:?} after {limit_ms} ms", ChannelError::TimedOut),
@@ -173,10 +173,10 @@ pub fn tampering_ends_it(seen: &Seen, counts: &mut Evidence) -> Verdict {
         counts.count(BROKEN);
         let said = sent(seen, side.other());
         if !matches!(it.end, Some(Err(_))) {
-            return Err(shown(
+            return Err(with_event(
                 Breach::new(
                     format!("{happened}, and the {side} did not end the session with an error"),
-                    format!("no more than {}; then an error", listed(&said)),
+                    format!("no more than {}; then an error", describe_messages(&said)),
                     received(it),
                 ),
                 it.end_event,
@@ -185,13 +185,13 @@ pub fn tampering_ends_it(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let peer = seen.at(side.other());
         let is_told_by_itself = !seen.entries.iter().any(is_goodbye_tampered);
         if is_told_by_itself && seen.setup.closer != side && it.end_ms >= peer.close_ms {
-            return Err(shown(
+            return Err(with_event(
                 Breach::new(
                     format!("{happened}, and the {side} noticed only when something else came"),
                     "an error, even if nothing comes after it",
                     format!(
                         "{} at {} ms; the {} said goodbye at {} ms",
-                        ended(it),
+                        describe_last_receive(it),
                         it.end_ms,
                         side.other(),
                         peer.close_ms
@@ -215,11 +215,11 @@ pub fn no_replay(seen: &Seen, counts: &mut Evidence) -> Verdict {
     }
     counts.count(REPLAYED);
     if !it.refused() || !it.heard.is_empty() {
-        return Err(shown(
+        return Err(with_event(
             Breach::new(
                 format!("a new {side} mistook a recording of what the {of} had sent for the {of} itself"),
                 "`open` returns an error: a recording can't answer the new random values of this handshake",
-                format!("{}; received {}", opened(it), listed(&it.heard)),
+                format!("{}; received {}", opened(it), describe_messages(&it.heard)),
             ),
             it.open_event,
         ));
@@ -255,7 +255,7 @@ pub fn limit_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let expected = ChannelError::TooLong { bytes: bytes as usize };
             let waited = seen.setup.closer != side && it.end_ms >= seen.at(side.other()).close_ms;
             if *it.over() != Some(Err(expected.clone())) || waited {
-                return Err(shown(
+                return Err(with_event(
                     Breach::new(
                         format!("the {side} was told that {bytes} bytes would come, and the limit is {max_bytes}"),
                         format!("{expected:?}, without waiting for them"),
@@ -292,20 +292,20 @@ fn may_change_a_hello(entry: &Entry) -> bool {
 }
 
 /// An end that has failed tells the other.
-pub fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn alerts_the_peer(seen: &Seen, counts: &mut Evidence) -> Verdict {
     for side in seen.ours() {
         let it = seen.at(side);
         // Either the end has not failed, or it could not even be created.
         if it.told.is_none() {
             continue;
         }
-        counts.count(TOLD);
+        counts.count(PEER_REFUSED);
         let peer = seen.at(side.other());
         let is_flipped = matches!(peer.tampered[..], [Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength]);
         if is_flipped && !matches!(it.over(), Some(Err(ChannelError::Tls { .. }))) {
             let happened =
                 format!("a bit of what the {} sent was flipped, and the {side} returned the wrong error", side.other());
-            return Err(shown(Breach::new(happened, "Tls { .. }: a TLS error", received(it)), it.end_event));
+            return Err(with_event(Breach::new(happened, "Tls { .. }: a TLS error", received(it)), it.end_event));
         }
         let why = match seen.pose(side.other()) {
             Some(pose) if !hears_an_alert(side.other(), pose) => Some(format!("the {} {pose}", side.other())),
@@ -329,13 +329,17 @@ pub fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
         if let Some(why) = why {
             // TLS has no alert for these cases, and an alert is not answered with an alert.
             if it.told != Some(true) {
-                return Err(shown(
+                return Err(with_event(
                     Breach::new(
                         format!("{why}; the {side} gave up, and left its own stream open"),
                         "the end of the stream, within 10 ms",
-                        format!("`open`: {}; `receive`: {}; the stream is still open", opened(it), ended(it)),
+                        format!(
+                            "`open`: {}; `receive`: {}; the stream is still open",
+                            opened(it),
+                            describe_last_receive(it)
+                        ),
                     )
-                    .of_promise(SAYS_SO),
+                    .of_promise(FAILURE_ALERT),
                     it.end_event.or(it.open_event),
                 ));
             }
@@ -352,7 +356,7 @@ pub fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 Some(true) => ("has ended", format!("sent the {} no alert", side.other())),
                 _ => ("is still open", "left its own stream open".to_owned()),
             };
-            return Err(shown(
+            return Err(with_event(
                 Breach::new(
                     format!("the {side} gave up, and {left}"),
                     "an alert, and the end of the stream, within 10 ms",
@@ -360,10 +364,10 @@ pub fn says_so(seen: &Seen, counts: &mut Evidence) -> Verdict {
                         "the {}'s `open`: {}; its last `receive`: {}; the stream {stream}",
                         side.other(),
                         opened(peer),
-                        ended(peer)
+                        describe_last_receive(peer)
                     ),
                 )
-                .of_promise(SAYS_SO),
+                .of_promise(FAILURE_ALERT),
                 it.end_event.or(it.open_event),
             ));
         }

@@ -11,7 +11,7 @@ use super::super::world::seen::SideSeen;
 const MOST_LISTED: usize = 8;
 
 /// Lists messages for a report, by their length and their first words.
-pub fn listed(messages: &[impl AsRef<[u8]>]) -> String {
+pub fn describe_messages(messages: &[impl AsRef<[u8]>]) -> String {
     if messages.is_empty() {
         return "nothing".to_owned();
     }
@@ -36,11 +36,11 @@ pub fn outcome(result: &Option<Result<(), ChannelError>>, fine: &str) -> String 
 
 /// What an end received, and how that ended.
 pub fn received(side: &SideSeen) -> String {
-    format!("received {}; then {}", listed(&side.heard), ended(side))
+    format!("received {}; then {}", describe_messages(&side.heard), describe_last_receive(side))
 }
 
 /// Attaches the event to the breach, if there is an event.
-pub fn shown(breach: Breach, event: Option<EventId>) -> Breach {
+pub fn with_event(breach: Breach, event: Option<EventId>) -> Breach {
     match event {
         Some(event) => breach.at(event),
         None => breach,
@@ -61,6 +61,6 @@ pub fn opened(side: &SideSeen) -> String {
 }
 
 /// What the last `receive` returned.
-pub fn ended(side: &SideSeen) -> String {
+pub fn describe_last_receive(side: &SideSeen) -> String {
     outcome(&side.end, "None, the clean end")
 }

@@ -16,7 +16,7 @@ pub fn secrets(draw: &mut Draw) -> Schedule {
 }
 
 /// The other end takes each of these poses in turn; the code under test plays against it.
-fn posing(draw: &mut Draw, poses: &[(Side, Pose)]) -> Schedule {
+fn misbehaving_peer(draw: &mut Draw, poses: &[(Side, Pose)]) -> Schedule {
     let (who, what) = poses[(draw.index / 3 * 2 + draw.index % 3) as usize % poses.len()];
     let mut entries = some_talk(draw);
     if is_attacked(draw) {
@@ -40,7 +40,7 @@ fn posing(draw: &mut Draw, poses: &[(Side, Pose)]) -> Schedule {
 /// all, not even the issuer that it shares with its peer.
 fn strangers(draw: &mut Draw, who: Side) -> Schedule {
     let mut plan =
-        posing(draw, &[Pose::Stranger, Pose::Impostor, Pose::Stranger, Pose::Forged].map(|what| (who, what)));
+        misbehaving_peer(draw, &[Pose::Stranger, Pose::Impostor, Pose::Stranger, Pose::Forged].map(|what| (who, what)));
     match draw.index {
         1 | 3 => plan.entries.push(Entry::Vouched { who: who.other() }),
         2 => plan.entries.push(Entry::Returns { who }),
@@ -59,7 +59,10 @@ pub fn strange_servers(draw: &mut Draw) -> Schedule {
 /// The last requested name is not a valid name at all.
 pub fn other_names(draw: &mut Draw) -> Schedule {
     const ASKED: [&str; 5] = ["mybank.example", "www.bank.example", "ank.example", "bank.example.org", "bank example"];
-    with_a_bad_key(draw.index == 5, posing(draw, &ASKED.map(|asked| (Side::Server, Pose::OtherName { asked }))))
+    with_a_bad_key(
+        draw.index == 5,
+        misbehaving_peer(draw, &ASKED.map(|asked| (Side::Server, Pose::OtherName { asked }))),
+    )
 }
 
 /// Gives the end under test an invalid key, if `is_bad`.
@@ -80,7 +83,7 @@ pub fn expired(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::Expired),
         (Side::Server, Pose::Early),
     ];
-    let mut plan = posing(draw, &POSES);
+    let mut plan = misbehaving_peer(draw, &POSES);
     if draw.index % 3 == 1 {
         // By a clock other than the system's, the certificate is valid by then.
         plan.entries.push(Entry::OpenLate { after_ms: 300_000 });
@@ -97,7 +100,7 @@ pub fn expired_issuers(draw: &mut Draw) -> Schedule {
 
 /// A client that shows no certificate.
 pub fn nameless_clients(draw: &mut Draw) -> Schedule {
-    with_a_bad_key(draw.index == 1, posing(draw, &[(Side::Client, Pose::Nameless)]))
+    with_a_bad_key(draw.index == 1, misbehaving_peer(draw, &[(Side::Client, Pose::Nameless)]))
 }
 
 /// A client that no trusted authority vouches for.
@@ -107,7 +110,7 @@ pub fn strange_clients(draw: &mut Draw) -> Schedule {
 
 /// Ends that speak an older version.
 pub fn old_versions(draw: &mut Draw) -> Schedule {
-    posing(draw, &[(Side::Server, Pose::OldVersion), (Side::Client, Pose::OldVersion)])
+    misbehaving_peer(draw, &[(Side::Server, Pose::OldVersion), (Side::Client, Pose::OldVersion)])
 }
 
 /// Handshakes that fail in different ways, in programs that go on as if they had succeeded.
@@ -120,7 +123,7 @@ pub fn failing_handshakes(draw: &mut Draw) -> Schedule {
         (Side::Server, Pose::OldVersion),
         (Side::Client, Pose::OldVersion),
     ];
-    posing(draw, &POSES)
+    misbehaving_peer(draw, &POSES)
 }
 
 /// A hello that is longer than the buffer of rustls.
@@ -132,7 +135,7 @@ pub fn flood(draw: &mut Draw) -> Schedule {
 
 /// The stream ends in the middle of the first bytes of the handshake.
 pub fn half_a_hello(draw: &mut Draw) -> Schedule {
-    let from = turns(draw);
+    let from = side_in_turn(draw);
     let mut entries = some_talk(draw);
     entries.push(Entry::Tampers { from, place: Place::Handshake(1), tamper: Tamper::Cut { per_mille: 500 } });
     Plan { setup: setup(draw, Cast::Only(from.other())), entries }
@@ -152,7 +155,7 @@ fn stalling(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::Silent),
         (Side::Server, stalls),
     ];
-    posing(draw, &poses)
+    misbehaving_peer(draw, &poses)
 }
 
 /// The handshake is never completed, and its timeout is a few milliseconds, zero, or more than a day.
@@ -230,13 +233,13 @@ fn after_a_goodbye(mut plan: Schedule, from: Side) -> Schedule {
     plan
 }
 
-fn turns(draw: &Draw) -> Side {
+fn side_in_turn(draw: &Draw) -> Side {
     Side::ALL[(draw.index / 4 + draw.index) as usize % 2]
 }
 
 /// A bit is flipped.
 pub fn flips(draw: &mut Draw) -> Schedule {
-    let from = turns(draw);
+    let from = side_in_turn(draw);
     // After its own goodbye, an end still has good messages at hand when it finds the bad one.
     let is_late = draw.index == 4;
     let place = if is_late { Place::Message(2) } else { some_place(draw, from) };
@@ -251,20 +254,20 @@ pub fn flips(draw: &mut Draw) -> Schedule {
 
 /// The attacker adds bytes after the goodbye.
 pub fn junk(draw: &mut Draw) -> Schedule {
-    let from = turns(draw);
+    let from = side_in_turn(draw);
     tampering(draw, Place::Goodbye, from, Tamper::Junk)
 }
 
 /// A message is duplicated, replaced by a goodbye, or lost.
 pub fn repeats(draw: &mut Draw) -> Schedule {
-    let from = turns(draw);
+    let from = side_in_turn(draw);
     let place = Place::Message(draw.random.random_range(1..=2));
     tampering(draw, place, from, [Tamper::Repeat, Tamper::Forge, Tamper::Lose][draw.index as usize / 2 % 3])
 }
 
 /// A whole recording is replayed to a new end.
 pub fn recording(draw: &mut Draw) -> Schedule {
-    let from = turns(draw);
+    let from = side_in_turn(draw);
     let cast = Cast::Only(from.other());
     let mut entries = some_talk(draw);
     entries.push(Entry::Replay { of: from });
@@ -295,7 +298,7 @@ pub fn cut_behind_a_backlog(draw: &mut Draw) -> Schedule {
 
 /// The stream ends too early.
 pub fn cuts(draw: &mut Draw) -> Schedule {
-    let from = turns(draw);
+    let from = side_in_turn(draw);
     let place = some_place(draw, from);
     let per_mille = match place {
         Place::Message(_) if draw.random.random_bool(0.5) => 1000,
@@ -317,7 +320,7 @@ pub fn refused_late(draw: &mut Draw) -> Schedule {
 
 /// The goodbye comes in the middle of a message.
 pub fn early_goodbye(draw: &mut Draw) -> Schedule {
-    let from = turns(draw);
+    let from = side_in_turn(draw);
     let message_bytes = draw.random.random_range(50..=40_000);
     // Stop in the length, between the length and the message, or in a huge message that the limit allows.
     let what = match draw.index % 12 {
@@ -369,7 +372,7 @@ pub fn fails_while_busy(draw: &mut Draw) -> Schedule {
         entries.push(Entry::Slow { from: from.other() });
     }
     if both || draw.index.is_multiple_of(4) {
-        entries.push(Entry::Impatient { who: from.other(), every_ms: MOMENT_MS - 1, rests_ms: 0 });
+        entries.push(Entry::Impatient { who: from.other(), every_ms: MAX_ACCEPT_MS - 1, rests_ms: 0 });
     }
     if both || draw.index % 4 == 2 {
         setup.at_once = true;
@@ -397,7 +400,7 @@ pub fn refusals(draw: &mut Draw) -> Schedule {
         (Side::Client, Pose::Dribbles),
         (Side::Client, Pose::Refuses),
     ];
-    let mut plan = posing(draw, &POSES);
+    let mut plan = misbehaving_peer(draw, &POSES);
     if let Cast::Only(who) = plan.setup.cast {
         // The other end closes first, because an end that has already closed the channel can't fail to end its stream.
         plan.setup.closer = who.other();
@@ -408,7 +411,7 @@ pub fn refusals(draw: &mut Draw) -> Schedule {
         if draw.index >= 12 {
             // The certificate arrives when less time is left than the network may need to accept the alert.
             let to_ms = BEGIN_MS + draw.random.random_range(5..=50);
-            plan.setup.limits.handshake_timeout_ms = to_ms + MOMENT_MS - 1;
+            plan.setup.limits.handshake_timeout_ms = to_ms + MAX_ACCEPT_MS - 1;
             plan.entries.push(Entry::Held { from: who.other(), from_ms: 1, to_ms });
             plan.entries.push(Entry::Slow { from: who });
         }

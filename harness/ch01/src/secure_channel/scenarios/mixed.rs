@@ -16,7 +16,7 @@ pub enum Feature {
 
 /// What ends a session after its handshake.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Harm {
+pub enum Attack {
     Truncation,
     Flip,
     Repeat,
@@ -142,21 +142,21 @@ fn halt_in_a_length(plan: &mut Schedule, who: Side, bytes: usize) {
 }
 
 /// A session that the end under test has to end, whatever else it is doing then.
-pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
+pub fn any_attack(draw: &mut Draw, attack: Attack) -> Schedule {
     let from = Side::ALL[draw.index as usize % 2];
     let who = from.other();
     let mut setup = Setup { at_once: draw.random.random_bool(0.7), ..setup(draw, Cast::Only(who)) };
     let mut at_ms = BEGIN_MS + draw.random.pick(&[0, 200, 200, SILENCE_MS]);
     setup.closer = if at_ms > BEGIN_MS { draw.random.pick(&[who, from, from]) } else { from };
     // Each harm meets an end whose only `send` is in progress, and an end that has closed the channel and keeps it.
-    let turn = (draw.index as usize + harm as usize) % 4;
+    let turn = (draw.index as usize + attack as usize) % 4;
     let (is_sending, has_closed) = (turn == 0, turn == 1);
     if is_sending || has_closed {
         at_ms = at_ms.max(BEGIN_MS + 200);
         (setup.at_once, setup.closer) = (true, if has_closed { who } else { from });
     }
     let (mut bytes, good) = (draw.random.pick(&EDGES), draw.random.pick(&[0, 1, 3]));
-    if harm == Harm::Boast && draw.index % 4 == 1 {
+    if attack == Attack::Boast && draw.index % 4 == 1 {
         // A limit of zero is a limit, too.
         bytes = 0;
     }
@@ -164,16 +164,16 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
     let tampers = |tamper| Entry::Tampers { from, place: Place::Message(good + 1), tamper };
     let almost_all = LENGTH_BYTES + bytes - 1;
     let stops = Pose::StopsAfter { bytes: draw.random.pick(&[if has_closed { almost_all } else { 1 }, almost_all]) };
-    entries.push(match harm {
-        Harm::Truncation if draw.index % 2 == 1 => Entry::Poses { who: from, what: stops },
-        Harm::Truncation => tampers(Tamper::Cut { per_mille: draw.random.pick(&[1, 600, 999, 1000]) }),
+    entries.push(match attack {
+        Attack::Truncation if draw.index % 2 == 1 => Entry::Poses { who: from, what: stops },
+        Attack::Truncation => tampers(Tamper::Cut { per_mille: draw.random.pick(&[1, 600, 999, 1000]) }),
         // A lower bit in the length of a record could only be noticed later.
-        Harm::Flip => {
+        Attack::Flip => {
             let inside = Tamper::Flip { per_mille: draw.random.pick(&[0, 1000]) };
             tampers([inside, inside, Tamper::FlipType, Tamper::FlipLength][turn])
         }
-        Harm::Repeat => tampers(draw.random.pick(&[Tamper::Repeat, Tamper::Lose])),
-        Harm::Boast => {
+        Attack::Repeat => tampers(draw.random.pick(&[Tamper::Repeat, Tamper::Lose])),
+        Attack::Boast => {
             setup.limits.max_message_bytes = bytes;
             let what = Pose::Boasts { bytes: bytes as u32 + 1 };
             // All of the message comes, or none of it.
@@ -185,7 +185,7 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
     entries.extend(delivery(draw, from, at_ms));
     let mut others = vec![Entry::Slow { from: who }, Entry::Drops { who }, Entry::SealsApart { from, bytes: 2 }];
     if at_ms < SILENCE_MS {
-        others.push(Entry::Impatient { who, every_ms: MOMENT_MS - 1, rests_ms: 0 });
+        others.push(Entry::Impatient { who, every_ms: MAX_ACCEPT_MS - 1, rests_ms: 0 });
     }
     if setup.at_once && setup.closer == from {
         others.push(Entry::SayTogether { who, at_ms: at_ms + setup.latency_ms - 1, count: 4, bytes: 50 });
@@ -198,7 +198,7 @@ pub fn any_attack(draw: &mut Draw, harm: Harm) -> Schedule {
         entries.extend([Entry::Slow { from: who }, says(who, at_ms + setup.latency_ms - 1, 1, 50)]);
     }
     entries.retain(|entry| !((has_closed || is_sending) && matches!(entry, Entry::Drops { .. })));
-    entries.extend((is_sending && matches!(harm, Harm::Flip | Harm::Boast)).then_some(Entry::Drops { who }));
+    entries.extend((is_sending && matches!(attack, Attack::Flip | Attack::Boast)).then_some(Entry::Drops { who }));
     entries.extend(rare_tls(draw, from));
     Plan { setup, entries }
 }

@@ -12,7 +12,7 @@ use harness::exercise::Draw;
 use rand::RngExt;
 
 use super::contract::Limits;
-use super::world::plan::{BEGIN_MS, Cast, Entry, LENGTH_BYTES, Lack, MOMENT_MS, Place, Pose, Setup, Side, Tamper};
+use super::world::plan::{BEGIN_MS, Cast, Entry, LENGTH_BYTES, Lack, MAX_ACCEPT_MS, Place, Pose, Setup, Side, Tamper};
 
 pub type Schedule = Plan<Setup, Entry>;
 

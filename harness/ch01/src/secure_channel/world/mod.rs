@@ -24,16 +24,16 @@ use harness::stage::{Played, Stage, play, sleep};
 use sim::{Choice, Tone, Trace};
 
 use network::Network;
-use part::{PATIENCE_MS, Part};
+use part::{CALL_TIMEOUT_MS, EndDriver};
 use peer::Config;
-use plan::{Cast, Conduct, Entry, Setup, Side, evidence};
+use plan::{Cast, Entry, Setup, Side, WireFaults, evidence};
 use seen::{Seen, SideSeen};
 use steps::done_ms;
 
 pub use part::Make;
 
 /// The world of this exercise.
-pub struct Between {
+pub struct ChannelWorld {
     /// The code under test.
     pub make: Make,
 }
@@ -41,7 +41,7 @@ pub struct Between {
 /// The pause between the pieces of a replayed recording, so that each piece seems to answer the other end.
 const REPLAY_EVERY_MS: u64 = 40;
 
-impl World for Between {
+impl World for ChannelWorld {
     type Setup = Setup;
     type Entry = Entry;
     type Seen = Seen;
@@ -60,13 +60,13 @@ impl World for Between {
 /// A limit on virtual time that no play should reach.
 fn limit_ms(plan: &Plan<Setup, Entry>) -> u64 {
     let done_ms = Side::ALL.map(|side| done_ms(plan, side)).into_iter().max().unwrap_or(0);
-    done_ms + plan.setup.limits.handshake_timeout_ms + 100 * PATIENCE_MS
+    done_ms + plan.setup.limits.handshake_timeout_ms + 100 * CALL_TIMEOUT_MS
 }
 
 /// Plays the session, and then the recordings.
 async fn script(make: Make, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
-    let network = Network::new(stage.clone(), Conduct::of(&plan));
-    let parts = Side::ALL.map(|side| Part::new(&stage, &network, &plan, side));
+    let network = Network::new(stage.clone(), WireFaults::of(&plan));
+    let parts = Side::ALL.map(|side| EndDriver::new(&stage, &network, &plan, side));
     let configs = parts.each_ref().map(|part| part.config.clone());
     let tasks = parts.map(|part| tokio::spawn(part.play(make)));
     let mut sides = [SideSeen::default(), SideSeen::default()];
@@ -122,7 +122,7 @@ async fn play_again(
     config: Option<Config>,
 ) -> SideSeen {
     stage.note(stage.lane(who.name()), Tone::Fault, "connects again, with an untrusted certificate");
-    let remembering = |part: &mut Part| {
+    let remembering = |part: &mut EndDriver| {
         if part.side == who {
             part.config.clone_from(&config);
         }
@@ -137,12 +137,12 @@ async fn play_alone(
     plan: &Plan<Setup, Entry>,
     side: Side,
     entries: Vec<Entry>,
-    adapt: impl Fn(&mut Part),
+    adapt: impl Fn(&mut EndDriver),
 ) -> SideSeen {
-    let network = Network::new(stage.clone(), Conduct::calm(plan.setup.latency_ms));
+    let network = Network::new(stage.clone(), WireFaults::calm(plan.setup.latency_ms));
     let alone = Plan { setup: Setup { cast: Cast::Only(side), ..plan.setup.clone() }, entries };
     let [seen, _] = [side, side.other()].map(|side| {
-        let mut part = Part::new(stage, &network, &alone, side);
+        let mut part = EndDriver::new(stage, &network, &alone, side);
         adapt(&mut part);
         tokio::spawn(part.play(make))
     });
@@ -151,7 +151,7 @@ async fn play_alone(
 
 /// Replays what `of` has sent to a new other end.
 async fn replay(make: Make, stage: &Stage, plan: &Plan<Setup, Entry>, of: Side, recording: &[Vec<u8>]) -> SideSeen {
-    let network = Network::new(stage.clone(), Conduct::calm(plan.setup.latency_ms));
+    let network = Network::new(stage.clone(), WireFaults::calm(plan.setup.latency_ms));
     let wire = network.end(of);
     stage.note(stage.lane("network"), Tone::Fault, format!("replays what the {of} sent to a new {}", of.other()));
     stage.count(evidence::REPEATED);
@@ -167,7 +167,7 @@ async fn replay(make: Make, stage: &Stage, plan: &Plan<Setup, Entry>, of: Side, 
         wire.finish().await;
     });
     let alone = Plan { setup: plan.setup.clone(), entries: Vec::new() };
-    let seen = tokio::spawn(Part::new(stage, &network, &alone, of.other()).play(make)).await;
+    let seen = tokio::spawn(EndDriver::new(stage, &network, &alone, of.other()).play(make)).await;
     player.abort();
     seen.unwrap_or_default()
 }

@@ -14,12 +14,12 @@ use sim::{Lane, MessageId, Tone};
 use tokio::sync::Notify;
 
 use super::super::contract::Wire;
-use super::plan::{Conduct, MOMENT_MS, Place, Side, Tamper, evidence};
+use super::plan::{MAX_ACCEPT_MS, Place, Side, Tamper, WireFaults, evidence};
 
 /// Both directions of one connection.
 pub struct Network {
     stage: Stage,
-    conduct: Conduct,
+    faults: WireFaults,
     lanes: [Lane; 2],
     middle: Lane,
     directions: [Mutex<Direction>; 2],
@@ -79,10 +79,10 @@ const HANDED_AT_ONCE: usize = 1_000;
 
 impl Network {
     /// A connection that nobody has used yet.
-    pub fn new(stage: Stage, conduct: Conduct) -> Arc<Self> {
+    pub fn new(stage: Stage, faults: WireFaults) -> Arc<Self> {
         let lanes = [stage.lane(Side::Client.name()), stage.lane(Side::Server.name())];
         let middle = stage.lane("network");
-        Arc::new(Network { stage, conduct, lanes, middle, directions: Default::default(), news: Default::default() })
+        Arc::new(Network { stage, faults, lanes, middle, directions: Default::default(), news: Default::default() })
     }
 
     /// That side's end of the wire.
@@ -141,26 +141,26 @@ impl Network {
         let handed = u32::try_from(from.handed_ms.len()).unwrap_or(u32::MAX);
         let places = [Some(Place::Handshake(handed)), from.next.take()];
         let fits = |(whose, place, _): &&(Side, Place, Tamper)| *whose == side && places.contains(&Some(*place));
-        self.conduct.tampers.iter().find(fits).map(|(_, _, tamper)| *tamper)
+        self.faults.tampers.iter().find(fits).map(|(_, _, tamper)| *tamper)
     }
 
     /// How long the network needs to accept the bytes that this side has just handed in.
     fn takes_ms(&self, side: Side) -> u64 {
         let mut from = self.from(side);
         let now_ms = self.stage.now_ms();
-        if !self.conduct.slow[side as usize] {
+        if !self.faults.slow[side as usize] {
             return u64::from(from.handed_ms.len().is_multiple_of(HANDED_AT_ONCE));
         }
         if from.busy_until_ms > now_ms {
             return OVERTAKES_MS;
         }
-        from.busy_until_ms = now_ms + MOMENT_MS;
-        MOMENT_MS
+        from.busy_until_ms = now_ms + MAX_ACCEPT_MS;
+        MAX_ACCEPT_MS
     }
 
     /// Puts bytes in flight, after the attacker has tampered with them.
     fn pass_on(&self, side: Side, mut bytes: Vec<u8>, tamper: Option<Tamper>) {
-        let label = what_is_seen(&bytes, self.from(side).copy.is_empty());
+        let label = describe_records(&bytes, self.from(side).copy.is_empty());
         self.from(side).copy.push(bytes.clone());
         let message = self.stage.send(self.lanes[side as usize], self.lanes[side.other() as usize], label.clone());
         if self.from(side).ended_ms.is_some() {
@@ -226,9 +226,9 @@ impl Network {
     /// Puts bytes in flight with an extra delay. They may be the last bytes of a message.
     fn enqueue(&self, side: Side, bytes: Vec<u8>, message: Option<MessageId>, late_ms: u64) {
         let now_ms = self.stage.now_ms();
-        let held = self.conduct.held[side as usize].filter(|(from_ms, to_ms)| (*from_ms..*to_ms).contains(&now_ms));
-        let mut at_ms = (now_ms + late_ms + self.conduct.latency_ms).max(held.map_or(0, |(_, to_ms)| to_ms));
-        let (size, every_ms) = self.conduct.pieces[side as usize].unwrap_or((bytes.len(), 0));
+        let held = self.faults.held[side as usize].filter(|(from_ms, to_ms)| (*from_ms..*to_ms).contains(&now_ms));
+        let mut at_ms = (now_ms + late_ms + self.faults.latency_ms).max(held.map_or(0, |(_, to_ms)| to_ms));
+        let (size, every_ms) = self.faults.pieces[side as usize].unwrap_or((bytes.len(), 0));
         let mut from = self.from(side);
         at_ms = from.under_way.back().map_or(at_ms, |last| last.at_ms.max(at_ms));
         let mut rest = &bytes[..];
@@ -252,7 +252,7 @@ impl Network {
         }
         let now_ms = self.stage.now_ms();
         from.ended_ms = Some(now_ms);
-        let mut at_ms = now_ms + self.conduct.latency_ms;
+        let mut at_ms = now_ms + self.faults.latency_ms;
         at_ms = from.under_way.back().map_or(at_ms, |last| last.at_ms.max(at_ms));
         from.put_under_way(Piece { at_ms, bytes: Vec::new(), last_of: None });
         drop(from);
@@ -269,7 +269,7 @@ impl Network {
             // The end of the stream stays in the queue for later calls.
             Some(piece) if piece.bytes.is_empty() => Arrived::End,
             Some(_) => {
-                let joins = self.conduct.held[side as usize].is_some();
+                let joins = self.faults.held[side as usize].is_some();
                 let mut bytes = Vec::new();
                 let mut whole = Vec::new();
                 let here = |piece: &&Piece| piece.at_ms <= now_ms && !piece.bytes.is_empty();
@@ -356,7 +356,7 @@ fn place(bytes: &[u8], per_mille: u32) -> usize {
 /// What an observer learns from the headers of TLS records: type, version, length. Only the first record of a stream is
 /// inspected further. A later record may start in the middle of a hello, whose parts change their order from run to
 /// run.
-fn what_is_seen(bytes: &[u8], is_first: bool) -> String {
+fn describe_records(bytes: &[u8], is_first: bool) -> String {
     let mut kinds: Vec<&str> = Vec::new();
     let mut rest = bytes;
     while let [kind, 3, _, high, low, after @ ..] = rest {
@@ -390,18 +390,18 @@ mod tests {
     fn records_are_told_by_their_headers() {
         let hello = [22, 3, 1, 0, 5, 1, 0, 0, 1, 9];
         let server = [22, 3, 3, 0, 4, 2, 0, 0, 0, 20, 3, 3, 0, 1, 1, 23, 3, 3, 0, 1, 9, 23, 3, 3, 0, 1, 9];
-        assert_eq!(what_is_seen(&hello, true), "client hello");
-        assert_eq!(what_is_seen(&server, true), "server hello, encrypted");
-        assert_eq!(what_is_seen(b"GET / HTTP/1.1", true), "no TLS");
-        assert_eq!(what_is_seen(&[21, 3, 3, 0, 2, 2, 40], false), "alert");
+        assert_eq!(describe_records(&hello, true), "client hello");
+        assert_eq!(describe_records(&server, true), "server hello, encrypted");
+        assert_eq!(describe_records(b"GET / HTTP/1.1", true), "no TLS");
+        assert_eq!(describe_records(&[21, 3, 3, 0, 2, 2, 40], false), "alert");
     }
 
     #[test]
     fn a_hello_in_several_records_looks_the_same_whatever_they_begin_with() {
         let with = |second| [22, 3, 1, 0, 5, 1, 0, 0, 6, 9, 22, 3, 1, 0, 5, second, 0, 0, 0, 0];
-        assert_eq!(what_is_seen(&with(1), true), "client hello, handshake");
-        assert_eq!(what_is_seen(&with(7), true), "client hello, handshake");
-        assert_eq!(what_is_seen(&with(1)[10..], false), "handshake");
+        assert_eq!(describe_records(&with(1), true), "client hello, handshake");
+        assert_eq!(describe_records(&with(7), true), "client hello, handshake");
+        assert_eq!(describe_records(&with(1)[10..], false), "handshake");
     }
 
     #[test]

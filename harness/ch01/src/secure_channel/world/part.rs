@@ -17,19 +17,19 @@ use tokio::task::JoinHandle;
 use super::super::contract::*;
 use super::identities::{BANK, Identity, lengthen, renewed_authority};
 use super::network::Network;
-use super::peer::{Config, Manner, Peer, rude};
-use super::plan::{Entry, GRAIN_MS, Lack, MOMENT_MS, Place, Pose, Setup, Side, evidence, text};
-use super::seen::{Said, SideSeen};
+use super::peer::{Config, Peer, PeerOptions, run_broken_peer};
+use super::plan::{Entry, GRAIN_MS, Lack, MAX_ACCEPT_MS, Place, Pose, Setup, Side, evidence, text};
+use super::seen::{SentMessage, SideSeen};
 use super::steps::{Step, close_ms, done_ms, steps};
 
 /// How long an end that has failed may take to tell the other.
-const TELL_MS: u64 = 10;
+const ALERT_TIMEOUT_MS: u64 = 10;
 
 /// How long nothing may happen on the wire before a call counts as one that never returns.
-pub const PATIENCE_MS: u64 = 3_000;
+pub const CALL_TIMEOUT_MS: u64 = 3_000;
 
 /// The most messages that an end receives. No schedule sends that many.
-const MAX_HEARD: usize = 10_000;
+const MAX_RECEIVED: usize = 10_000;
 
 /// The result of creating an end.
 pub type Made = Result<Arc<dyn SecureChannel>, ChannelError>;
@@ -42,7 +42,7 @@ pub struct Make {
 }
 
 /// One end's part in a session.
-pub struct Part {
+pub struct EndDriver {
     stage: Stage,
     network: Arc<Network>,
     lane: Lane,
@@ -59,7 +59,7 @@ pub struct Part {
     /// This end receives this many messages, and no more before this time.
     busy: (usize, u64),
     /// How this end behaves, if it is the harness's own.
-    manner: Manner,
+    options: PeerOptions,
     pub config: Option<Config>,
     /// How long this end is idle between being created and being opened.
     pub idle_ms: u64,
@@ -72,10 +72,10 @@ pub struct Part {
     server_name: &'static str,
 }
 
-impl Part {
+impl EndDriver {
     /// The part that the plan gives to this side.
     pub fn new(stage: &Stage, network: &Arc<Network>, plan: &Plan<Setup, Entry>, side: Side) -> Self {
-        let mut manner = Manner::default();
+        let mut options = PeerOptions::default();
         let [usual, strange] = match side {
             Side::Client => [Identity::Till, Identity::StrangeTill],
             Side::Server => [Identity::Bank, Identity::StrangeBank],
@@ -87,38 +87,38 @@ impl Part {
         let mut idle_ms = 0;
         for entry in &plan.entries {
             match *entry {
-                Entry::Poses { who, what } if who == side => manner.pose = Some(what),
+                Entry::Poses { who, what } if who == side => options.pose = Some(what),
                 Entry::Poses { what: Pose::OtherName { asked }, .. } => server_name = asked,
                 Entry::Poses { what: Pose::ExpiredIssuer, .. } => credentials.authorities.push(renewed_authority()),
-                Entry::UpdatesKeys { who } if who == side => manner.updates_keys = true,
-                Entry::Bare { who } if who == side => manner.bare = true,
+                Entry::UpdatesKeys { who } if who == side => options.updates_keys = true,
+                Entry::Bare { who } if who == side => options.bare = true,
                 Entry::ShortChains => {
-                    (manner.short_chain, credentials.authorities) = (true, credentials.chain.split_off(1))
+                    (options.short_chain, credentials.authorities) = (true, credentials.chain.split_off(1))
                 }
-                Entry::SealsApart { from, bytes } if from == side => manner.apart_bytes = bytes,
+                Entry::SealsApart { from, bytes } if from == side => options.apart_bytes = bytes,
                 Entry::Vouched { who } if who == side => credentials = strange.credentials(),
-                Entry::Vouched { .. } => manner.trusts_strangers = true,
+                Entry::Vouched { .. } => options.trusts_strangers = true,
                 Entry::Lacks { who, what: Lack::Key } if who == side => credentials.key = b"no key".to_vec(),
                 Entry::Lacks { who, what: Lack::Authorities } if who == side => credentials.authorities.clear(),
                 Entry::TrustsTwo { who, vouches } if who == side => {
                     credentials.authorities.insert(2 - vouches, renewed_authority());
                 }
-                Entry::Gathers { who, count, .. } if who == side => manner.together = count as usize,
-                Entry::Returns { who } if who == side => manner.returns = true,
+                Entry::Gathers { who, count, .. } if who == side => options.together = count as usize,
+                Entry::Returns { who } if who == side => options.returns = true,
                 Entry::Busy { who, after, until_ms } if who == side => busy = (after, until_ms),
                 Entry::Hurries { who } if who == side => closes_ms = Some(0),
                 Entry::LongCertificates if plan.setup.is_ours(side) => {
                     credentials.chain.iter_mut().for_each(lengthen);
                     credentials.authorities = vec![renewed_authority()];
                 }
-                Entry::LongCertificates => manner.long_certificate = true,
+                Entry::LongCertificates => options.long_certificate = true,
                 Entry::OpenLate { after_ms } => idle_ms = after_ms,
                 _ => {}
             }
         }
         let steps = steps(plan, side);
-        manner.good = steps.iter().map(|step| step.messages.len()).sum::<usize>().saturating_sub(1);
-        Part {
+        options.good = steps.iter().map(|step| step.messages.len()).sum::<usize>().saturating_sub(1);
+        EndDriver {
             stage: stage.clone(),
             network: network.clone(),
             lane: stage.lane(side.name()),
@@ -133,8 +133,8 @@ impl Part {
             quiet_ms: done_ms(plan, side.other()),
             closes_ms,
             busy,
-            config: (!plan.setup.is_ours(side)).then(|| Config::new(side, manner)),
-            manner,
+            config: (!plan.setup.is_ours(side)).then(|| Config::new(side, options)),
+            options,
             idle_ms,
             drops: plan.entries.contains(&Entry::Drops { who: side }),
             leaves: plan.entries.contains(&Entry::Leaves { who: side }),
@@ -152,15 +152,17 @@ impl Part {
         let wire = self.network.end(self.side);
         let limits = self.setup.limits;
         let credentials = self.credentials.clone();
-        let channel = match (self.manner.pose, &self.config, self.side) {
+        let channel = match (self.options.pose, &self.config, self.side) {
             (
                 Some(pose @ (Pose::PlainText | Pose::Silent | Pose::Dribbles | Pose::Floods | Pose::Stalls { .. })),
                 ..,
             ) => {
-                let _ = timeout(self.patience_until(), rude(self.side, pose, self.manner.bare, limits, wire)).await;
+                let _ =
+                    timeout(self.patience_until(), run_broken_peer(self.side, pose, self.options.bare, limits, wire))
+                        .await;
                 return SideSeen::default();
             }
-            (_, Some(config), _) => Ok(Arc::new(Peer::new(config, self.manner, wire, limits)) as Arc<_>),
+            (_, Some(config), _) => Ok(Arc::new(Peer::new(config, self.options, wire, limits)) as Arc<_>),
             (_, None, Side::Client) => (make.connect)(wire, credentials, self.server_name.to_owned(), limits),
             (_, None, Side::Server) => (make.accept)(wire, credentials, limits),
         };
@@ -180,12 +182,12 @@ impl Part {
     }
 
     fn patience_until(&self) -> Duration {
-        Duration::from_millis(self.close_ms + self.setup.limits.handshake_timeout_ms + 2 * PATIENCE_MS)
+        Duration::from_millis(self.close_ms + self.setup.limits.handshake_timeout_ms + 2 * CALL_TIMEOUT_MS)
     }
 
     /// Waits for a call to return. Gives up some time after `from_ms`, or after the last activity on the wire if that
     /// is later.
-    async fn answer<T>(&self, name: &str, call: impl Future<Output = T>, from_ms: u64) -> Option<T> {
+    async fn await_call<T>(&self, name: &str, call: impl Future<Output = T>, from_ms: u64) -> Option<T> {
         let mut call = pin!(call);
         // Thousands of messages may be ready at once, and they need no timer.
         if let Poll::Ready(answer) = poll_fn(|context| Poll::Ready(call.as_mut().poll(context))).await {
@@ -194,7 +196,7 @@ impl Part {
         let _wait = self.stage.waiting(format!("`{name}` of the {}", self.side));
         loop {
             let last_ms = Side::ALL.map(|side| self.network.last_handed_ms(side)).into_iter().max().unwrap_or(0);
-            let until_ms = from_ms.max(last_ms) + PATIENCE_MS;
+            let until_ms = from_ms.max(last_ms) + CALL_TIMEOUT_MS;
             let left_ms = until_ms.saturating_sub(self.stage.now_ms());
             match timeout(Duration::from_millis(left_ms), &mut call).await {
                 Ok(answer) => return Some(answer),
@@ -214,20 +216,20 @@ impl Part {
             return self.drop_it(channel, seen).await;
         }
         if self.leaves && seen.is_open() {
-            self.speak(&channel, seen).await;
+            self.send_all(&channel, seen).await;
             self.note(Tone::Fault, "drops the channel");
             return;
         }
         if self.setup.at_once {
             let mut received = SideSeen::default();
-            tokio::join!(self.speak(&channel, seen), self.listen(&channel, &mut received));
+            tokio::join!(self.send_all(&channel, seen), self.receive_all(&channel, &mut received));
             let SideSeen { heard, listens_ms, heard_at, end, end_ms, end_event, later, told, .. } = received;
             let told = seen.told.or(told);
             let said = std::mem::take(seen);
             *seen = SideSeen { heard, listens_ms, heard_at, end, end_ms, end_event, later, told, ..said };
         } else {
-            self.speak(&channel, seen).await;
-            self.listen(&channel, seen).await;
+            self.send_all(&channel, seen).await;
+            self.receive_all(&channel, seen).await;
         }
         if self.drops && matches!(seen.end, Some(Err(_))) {
             return self.drop_it(channel, seen).await;
@@ -236,7 +238,7 @@ impl Part {
             self.close(&channel, seen).await;
             // The channel is no longer needed, but its stream may end a little later than `close` returns.
             drop(channel);
-            sleep(Duration::from_millis(TELL_MS + MOMENT_MS)).await;
+            sleep(Duration::from_millis(ALERT_TIMEOUT_MS + MAX_ACCEPT_MS)).await;
         }
     }
 
@@ -249,7 +251,7 @@ impl Part {
 
     async fn open(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
         let began_ms = self.stage.now_ms();
-        let limit_ms = self.setup.limits.handshake_timeout_ms + PATIENCE_MS;
+        let limit_ms = self.setup.limits.handshake_timeout_ms + CALL_TIMEOUT_MS;
         let _wait = self.stage.waiting(format!("`open` of the {}", self.side));
         let called = channel.clone();
         let open = tokio::spawn(async move { called.open().await });
@@ -271,10 +273,12 @@ impl Part {
         if seen.told.is_none() {
             // The network has to accept the alert, and before it the messages that its tasks had passed to `send`.
             let crowd = self.steps.iter().filter(|step| step.together).map(|step| step.messages.len() as u64);
-            sleep(Duration::from_millis(TELL_MS + GRAIN_MS + MOMENT_MS * (1 + crowd.sum::<u64>().max(1)))).await;
+            sleep(Duration::from_millis(ALERT_TIMEOUT_MS + GRAIN_MS + MAX_ACCEPT_MS * (1 + crowd.sum::<u64>().max(1))))
+                .await;
             // The alert may also be behind a handshake that is handed over in many small records.
-            let until_ms = self.stage.now_ms() + if seen.refused() { 100 * MOMENT_MS } else { 0 };
-            while self.stage.now_ms() < until_ms.min(self.network.last_handed_ms(self.side) + MOMENT_MS + GRAIN_MS) {
+            let until_ms = self.stage.now_ms() + if seen.refused() { 100 * MAX_ACCEPT_MS } else { 0 };
+            while self.stage.now_ms() < until_ms.min(self.network.last_handed_ms(self.side) + MAX_ACCEPT_MS + GRAIN_MS)
+            {
                 sleep(Duration::from_millis(GRAIN_MS)).await;
             }
             seen.told = Some(self.network.ended_ms(self.side).is_some());
@@ -282,11 +286,11 @@ impl Part {
     }
 
     /// Sends what there is to send; closes the channel after that, if that is this end's part.
-    async fn speak(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
+    async fn send_all(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
         let mut together = Vec::new();
         for step in &self.steps {
             self.stage.until_ms(step.at_ms).await;
-            if self.manner.together > 0 {
+            if self.options.together > 0 {
                 self.gather(channel, step, seen).await;
                 continue;
             }
@@ -295,13 +299,13 @@ impl Part {
                 if step.together {
                     together.push(call);
                 } else {
-                    seen.said.push(self.said(call).await);
+                    seen.said.push(self.await_send(call).await);
                 }
             }
         }
         // Later steps do not wait for concurrent sends.
         for call in together {
-            seen.said.push(self.said(call).await);
+            seen.said.push(self.await_send(call).await);
         }
         seen.said.sort_by_key(|said| said.at_ms);
         if let Some(closes_ms) = self.closes_ms {
@@ -317,7 +321,7 @@ impl Part {
         for (nth, bytes) in step.messages.iter().copied() {
             let message = text(self.side, nth, bytes);
             let result = Some(channel.send(message.clone()).await);
-            seen.said.push(Said { message, result, at_ms, took_ms: 0 });
+            seen.said.push(SentMessage { message, result, at_ms, took_ms: 0 });
         }
     }
 
@@ -337,13 +341,13 @@ impl Part {
         Call { message, at_ms: self.stage.now_ms(), result }
     }
 
-    async fn said(&self, Call { message, at_ms, result }: Call) -> Said {
+    async fn await_send(&self, Call { message, at_ms, result }: Call) -> SentMessage {
         // The stage reports a task that panicked.
-        let (result, ended_ms) = match self.answer("send", result, at_ms).await.and_then(Result::ok) {
+        let (result, ended_ms) = match self.await_call("send", result, at_ms).await.and_then(Result::ok) {
             Some((result, ended_ms)) => (Some(result), ended_ms),
             None => (None, self.stage.now_ms()),
         };
-        Said { message, result, at_ms, took_ms: ended_ms - at_ms }
+        SentMessage { message, result, at_ms, took_ms: ended_ms - at_ms }
     }
 
     async fn close(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
@@ -352,27 +356,27 @@ impl Part {
         self.network.about_to_send(self.side, Place::Goodbye);
         let called = channel.clone();
         let close = tokio::spawn(async move { called.close().await });
-        seen.closed = self.answer("close", close, seen.close_ms).await.and_then(Result::ok);
+        seen.closed = self.await_call("close", close, seen.close_ms).await.and_then(Result::ok);
         if seen.closed == Some(Ok(())) && self.setup.is_ours(self.side) {
             seen.after_close = self.send_too_late(channel).await;
         }
     }
 
     /// Sends messages that the channel has to refuse. One is empty, because such a message may take a path of its own.
-    async fn send_too_late(&self, channel: &Arc<dyn SecureChannel>) -> Vec<Said> {
+    async fn send_too_late(&self, channel: &Arc<dyn SecureChannel>) -> Vec<SentMessage> {
         let mut said = Vec::new();
         for bytes in [50, 0] {
-            said.push(self.said(self.spawn_send(channel, text(self.side, 0, bytes))).await);
+            said.push(self.await_send(self.spawn_send(channel, text(self.side, 0, bytes))).await);
         }
         said
     }
 
     /// Receives until there is nothing more, or until it has taken far too long.
-    async fn listen(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
+    async fn receive_all(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
         let (after, until_ms) = self.busy;
         seen.listens_ms = self.stage.now_ms();
         let from_ms = seen.listens_ms.max(until_ms).max(self.close_ms).max(self.quiet_ms);
-        while seen.heard.len() < MAX_HEARD {
+        while seen.heard.len() < MAX_RECEIVED {
             if seen.heard.len() == after {
                 self.stage.until_ms(until_ms).await;
                 seen.listens_ms = self.stage.now_ms();
@@ -399,7 +403,7 @@ impl Part {
         seen.end_ms = self.stage.now_ms();
         if matches!(seen.end, Some(Err(_))) && !self.drops {
             self.look_at_the_stream(seen).await;
-            let receive = timeout(Duration::from_millis(PATIENCE_MS), channel.receive()).await;
+            let receive = timeout(Duration::from_millis(CALL_TIMEOUT_MS), channel.receive()).await;
             seen.later.push(("receive", receive.ok().map(|result| result.map(|_| ()))));
             seen.later.extend(self.send_too_late(channel).await.into_iter().map(|said| ("send", said.result)));
         }
@@ -411,7 +415,7 @@ impl Part {
         from_ms: u64,
     ) -> Option<Result<Option<Vec<u8>>, ChannelError>> {
         let Some((every_ms, rests_ms)) = self.impatience_ms else {
-            return self.answer("receive", channel.receive(), from_ms).await;
+            return self.await_call("receive", channel.receive(), from_ms).await;
         };
         let impatient = async {
             // No timeout finds a `receive` that only yields to other tasks while it holds a message.
@@ -433,7 +437,7 @@ impl Part {
                 }
             }
         };
-        self.answer("receive", impatient, from_ms).await
+        self.await_call("receive", impatient, from_ms).await
     }
 }
 

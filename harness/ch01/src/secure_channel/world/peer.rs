@@ -26,7 +26,7 @@ use super::plan::{Pose, Side};
 
 /// How an end differs from an ordinary one.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Manner {
+pub struct PeerOptions {
     pub pose: Option<Pose>,
     /// How many leading bytes of each length and message this end encrypts in a separate record.
     pub apart_bytes: usize,
@@ -59,7 +59,7 @@ pub enum Config {
 pub struct Peer {
     wire: Arc<dyn Wire>,
     limits: Limits,
-    manner: Manner,
+    options: PeerOptions,
     session: Mutex<Session>,
     /// Only the holder of this lock hands bytes to the wire.
     turn: tokio::sync::Mutex<()>,
@@ -81,14 +81,14 @@ fn tls(error: &dyn std::error::Error) -> ChannelError {
 
 impl Peer {
     /// Creates an end from this configuration. A client asks for [`BANK`].
-    pub fn new(config: &Config, manner: Manner, wire: Arc<dyn Wire>, limits: Limits) -> Self {
-        Peer::speaking(config.connection(BANK), manner, wire, limits)
+    pub fn new(config: &Config, options: PeerOptions, wire: Arc<dyn Wire>, limits: Limits) -> Self {
+        Peer::speaking(config.connection(BANK), options, wire, limits)
     }
 
-    fn speaking(mut tls: Connection, manner: Manner, wire: Arc<dyn Wire>, limits: Limits) -> Self {
+    fn speaking(mut tls: Connection, options: PeerOptions, wire: Arc<dyn Wire>, limits: Limits) -> Self {
         tls.set_buffer_limit(None);
         let session = Mutex::new(Session { tls, inbox: Vec::new(), outbox: Default::default(), sent: 0, over: None });
-        Peer { wire, limits, manner, session, turn: tokio::sync::Mutex::default() }
+        Peer { wire, limits, options, session, turn: tokio::sync::Mutex::default() }
     }
 
     fn session(&self) -> MutexGuard<'_, Session> {
@@ -201,13 +201,13 @@ impl Session {
 #[async_trait]
 impl SecureChannel for Peer {
     fn connect(wire: Arc<dyn Wire>, _: Credentials, name: String, limits: Limits) -> Result<Self, ChannelError> {
-        let manner = Manner::default();
-        Ok(Peer::speaking(Config::new(Side::Client, manner).connection(&name), manner, wire, limits))
+        let options = PeerOptions::default();
+        Ok(Peer::speaking(Config::new(Side::Client, options).connection(&name), options, wire, limits))
     }
 
     fn accept(wire: Arc<dyn Wire>, _: Credentials, limits: Limits) -> Result<Self, ChannelError> {
-        let manner = Manner::default();
-        Ok(Peer::new(&Config::new(Side::Server, manner), manner, wire, limits))
+        let options = PeerOptions::default();
+        Ok(Peer::new(&Config::new(Side::Server, options), options, wire, limits))
     }
 
     async fn open(&self) -> Result<(), ChannelError> {
@@ -219,7 +219,7 @@ impl SecureChannel for Peer {
         if let Some(Err(error)) = &self.session().over {
             return Err(error.clone());
         }
-        let Manner { pose, apart_bytes, together, good, .. } = self.manner;
+        let PeerOptions { pose, apart_bytes, together, good, .. } = self.options;
         self.session().sent += 1;
         let pose = pose.filter(|_| self.session().sent > good);
         let length = match pose {
@@ -243,7 +243,7 @@ impl SecureChannel for Peer {
             }
         })
         .await;
-        if self.manner.updates_keys {
+        if self.options.updates_keys {
             // This fails only if the handshake has failed, and `open` has reported that.
             self.hand_over(|session| session.tls.refresh_traffic_keys().unwrap_or(())).await;
         }
@@ -268,26 +268,26 @@ impl SecureChannel for Peer {
 }
 
 /// An end's certificates and its signing key. They do not match if the end is an impostor.
-fn shown(side: Side, manner: Manner) -> Arc<SingleCertAndKey> {
+fn certified_key(side: Side, options: PeerOptions) -> Arc<SingleCertAndKey> {
     let (usual, strange) = match side {
         Side::Client => (Identity::Till, Identity::StrangeTill),
         Side::Server => (Identity::Bank, Identity::StrangeBank),
     };
     const YEARS: i64 = 365 * 24 * 3_600;
-    let Credentials { mut chain, mut key, .. } = match manner.pose {
+    let Credentials { mut chain, mut key, .. } = match options.pose {
         Some(Pose::Stranger) => strange.credentials(),
         Some(Pose::Expired) => usual.dated(-100 * YEARS, -10),
         Some(Pose::Early) => usual.dated(50, 10 * YEARS),
         Some(Pose::ExpiredIssuer) => usual.with_expired_issuer(),
         _ => usual.credentials(),
     };
-    match manner.pose {
+    match options.pose {
         Some(Pose::Impostor) => key = strange.credentials().key,
         Some(Pose::Forged) => *chain[0].last_mut().expect("it ends with its signature") ^= 1,
-        None if manner.long_certificate => chain.iter_mut().for_each(lengthen),
+        None if options.long_certificate => chain.iter_mut().for_each(lengthen),
         _ => {}
     }
-    chain.truncate(if manner.short_chain { 1 } else { 2 });
+    chain.truncate(if options.short_chain { 1 } else { 2 });
     let chain = chain.into_iter().map(CertificateDer::from).collect();
     Arc::new(CertifiedKey::new(chain, signing_key(key)).into())
 }
@@ -302,13 +302,13 @@ fn signing_key(pkcs8: Vec<u8>) -> Arc<dyn SigningKey> {
     key.clone()
 }
 
-fn authorities(manner: Manner) -> Arc<RootCertStore> {
+fn authorities(options: PeerOptions) -> Arc<RootCertStore> {
     let mut store = RootCertStore::empty();
-    let trusted = if manner.trusts_strangers || manner.pose == Some(Pose::Refuses) {
+    let trusted = if options.trusts_strangers || options.pose == Some(Pose::Refuses) {
         vec![strange_authority()]
-    } else if manner.short_chain {
+    } else if options.short_chain {
         Identity::Bank.credentials().chain.split_off(1)
-    } else if manner.long_certificate {
+    } else if options.long_certificate {
         vec![renewed_authority()]
     } else {
         Identity::Bank.credentials().authorities
@@ -332,23 +332,23 @@ struct Returning {
 }
 
 impl Returning {
-    fn new(side: Side, manner: Manner) -> Arc<Self> {
-        let strange = Manner { pose: Some(Pose::Stranger), ..manner };
+    fn new(side: Side, options: PeerOptions) -> Arc<Self> {
+        let strange = PeerOptions { pose: Some(Pose::Stranger), ..options };
         Arc::new(Returning {
-            usual: shown(side, manner),
-            strange: shown(side, strange),
+            usual: certified_key(side, options),
+            strange: certified_key(side, strange),
             returns: AtomicBool::new(false),
         })
     }
 
-    fn shown(&self) -> &SingleCertAndKey {
+    fn certified_key(&self) -> &SingleCertAndKey {
         if self.returns.swap(true, Ordering::Relaxed) { &self.strange } else { &self.usual }
     }
 }
 
 impl ResolvesClientCert for Returning {
     fn resolve(&self, issuers: &[&[u8]], schemes: &[SignatureScheme]) -> Option<Arc<CertifiedKey>> {
-        ResolvesClientCert::resolve(self.shown(), issuers, schemes)
+        ResolvesClientCert::resolve(self.certified_key(), issuers, schemes)
     }
 
     fn has_certs(&self) -> bool {
@@ -358,16 +358,16 @@ impl ResolvesClientCert for Returning {
 
 impl ResolvesServerCert for Returning {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        ResolvesServerCert::resolve(self.shown(), hello)
+        ResolvesServerCert::resolve(self.certified_key(), hello)
     }
 }
 
 impl Config {
     /// The configuration for such an end.
-    pub fn new(side: Side, manner: Manner) -> Self {
+    pub fn new(side: Side, options: PeerOptions) -> Self {
         match side {
-            Side::Client => Config::Client(Arc::new(client(manner))),
-            Side::Server => Config::Server(Arc::new(server(manner))),
+            Side::Client => Config::Client(Arc::new(client(options))),
+            Side::Server => Config::Server(Arc::new(server(options))),
         }
     }
 
@@ -385,41 +385,41 @@ impl Config {
 }
 
 /// The groups and cipher suites of such an end.
-fn provider(manner: Manner) -> Arc<CryptoProvider> {
+fn provider(options: PeerOptions) -> Arc<CryptoProvider> {
     let mut provider = default_provider();
-    if manner.bare {
+    if options.bare {
         provider.kx_groups = vec![kx_group::SECP256R1];
         provider.cipher_suites.retain(|it| it.tls13().is_none() || *it == cipher_suite::TLS13_AES_128_GCM_SHA256);
     }
     Arc::new(provider)
 }
 
-fn client(manner: Manner) -> ClientConfig {
-    let config = ClientConfig::builder_with_provider(provider(manner))
-        .with_protocol_versions(versions(manner.pose))
+fn client(options: PeerOptions) -> ClientConfig {
+    let config = ClientConfig::builder_with_provider(provider(options))
+        .with_protocol_versions(versions(options.pose))
         .expect("ring supports both versions")
-        .with_root_certificates(authorities(manner));
-    let mut config = match manner {
-        Manner { pose: Some(Pose::Nameless), .. } => config.with_no_client_auth(),
-        Manner { returns: true, .. } => config.with_client_cert_resolver(Returning::new(Side::Client, manner)),
-        _ => config.with_client_cert_resolver(shown(Side::Client, manner)),
+        .with_root_certificates(authorities(options));
+    let mut config = match options {
+        PeerOptions { pose: Some(Pose::Nameless), .. } => config.with_no_client_auth(),
+        PeerOptions { returns: true, .. } => config.with_client_cert_resolver(Returning::new(Side::Client, options)),
+        _ => config.with_client_cert_resolver(certified_key(Side::Client, options)),
     };
-    config.enable_sni = !manner.bare;
+    config.enable_sni = !options.bare;
     config
 }
 
-fn server(manner: Manner) -> ServerConfig {
-    let verifier = WebPkiClientVerifier::builder(authorities(manner)).build().expect("there is an authority");
-    let config = ServerConfig::builder_with_provider(provider(manner))
-        .with_protocol_versions(versions(manner.pose))
+fn server(options: PeerOptions) -> ServerConfig {
+    let verifier = WebPkiClientVerifier::builder(authorities(options)).build().expect("there is an authority");
+    let config = ServerConfig::builder_with_provider(provider(options))
+        .with_protocol_versions(versions(options.pose))
         .expect("ring supports both versions")
         .with_client_cert_verifier(verifier);
-    if manner.returns {
-        return config.with_cert_resolver(Returning::new(Side::Server, manner));
+    if options.returns {
+        return config.with_cert_resolver(Returning::new(Side::Server, options));
     }
-    let mut config = config.with_cert_resolver(shown(Side::Server, manner));
+    let mut config = config.with_cert_resolver(certified_key(Side::Server, options));
     // A server need not send any tickets, so a client can't wait for them.
-    config.send_tls13_tickets = if manner.updates_keys { 4 } else { 0 };
+    config.send_tls13_tickets = if options.updates_keys { 4 } else { 0 };
     config
 }
 
@@ -434,7 +434,7 @@ const DRIBBLE_MS: u64 = 40;
 
 /// An end that does not speak TLS, or stops before it has identified itself. It reads until the stream ends, and leaves
 /// its own stream open. An end that gives up must not wait for it.
-pub async fn rude(side: Side, pose: Pose, bare: bool, limits: Limits, wire: Arc<dyn Wire>) {
+pub async fn run_broken_peer(side: Side, pose: Pose, bare: bool, limits: Limits, wire: Arc<dyn Wire>) {
     match (pose, side) {
         (Pose::PlainText, Side::Client) => wire.send(PLAIN_MESSAGE.to_vec()).await,
         (Pose::PlainText, Side::Server) => {
@@ -461,7 +461,7 @@ pub async fn rude(side: Side, pose: Pose, bare: bool, limits: Limits, wire: Arc<
 
 /// The first record that this side sends in an honest handshake.
 async fn hello(side: Side, bare: bool, wire: &dyn Wire) -> Vec<u8> {
-    let mut connection = Config::new(side, Manner { bare, ..Manner::default() }).connection(BANK);
+    let mut connection = Config::new(side, PeerOptions { bare, ..PeerOptions::default() }).connection(BANK);
     while !connection.wants_write() {
         let Some(bytes) = wire.recv().await else { break };
         let mut rest = &bytes[..];

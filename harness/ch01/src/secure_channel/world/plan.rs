@@ -293,7 +293,7 @@ impl fmt::Display for Entry {
                 write!(out, "the {who} supports only secp256r1 and TLS_AES_128_GCM_SHA256, and {also}")
             }
             Entry::Slow { from } => {
-                write!(out, "the network needs up to {MOMENT_MS} ms to accept bytes from the {from}")
+                write!(out, "the network needs up to {MAX_ACCEPT_MS} ms to accept bytes from the {from}")
             }
             Entry::Impatient { who, every_ms, rests_ms: 0 } => {
                 write!(out, "the {who} gives up a receive at once, then every {every_ms} ms, and calls it again")
@@ -361,7 +361,7 @@ impl fmt::Display for Pose {
 
 /// How the wire of a schedule behaves.
 #[derive(Clone, Debug)]
-pub struct Conduct {
+pub struct WireFaults {
     pub latency_ms: u64,
     pub tampers: Vec<(Side, Place, Tamper)>,
     /// For each sending side: the size of the pieces that arrive, and the milliseconds between them.
@@ -371,25 +371,25 @@ pub struct Conduct {
     pub slow: [bool; 2],
 }
 
-impl Conduct {
+impl WireFaults {
     /// The behaviour that the plan's entries describe.
     pub fn of(plan: &Plan<Setup, Entry>) -> Self {
-        let mut conduct = Conduct::calm(plan.setup.latency_ms);
+        let mut faults = WireFaults::calm(plan.setup.latency_ms);
         for entry in &plan.entries {
             match *entry {
-                Entry::Tampers { from, place, tamper } => conduct.tampers.push((from, place, tamper)),
-                Entry::Pieces { from, bytes, every_ms } => conduct.pieces[from as usize] = Some((bytes, every_ms)),
-                Entry::Held { from, from_ms, to_ms } => conduct.held[from as usize] = Some((from_ms, to_ms)),
-                Entry::Slow { from } => conduct.slow[from as usize] = true,
+                Entry::Tampers { from, place, tamper } => faults.tampers.push((from, place, tamper)),
+                Entry::Pieces { from, bytes, every_ms } => faults.pieces[from as usize] = Some((bytes, every_ms)),
+                Entry::Held { from, from_ms, to_ms } => faults.held[from as usize] = Some((from_ms, to_ms)),
+                Entry::Slow { from } => faults.slow[from as usize] = true,
                 _ => {}
             }
         }
-        conduct
+        faults
     }
 
     /// A wire on which nobody interferes.
     pub fn calm(latency_ms: u64) -> Self {
-        Conduct { latency_ms, tampers: Vec::new(), pieces: [None; 2], held: [None; 2], slow: [false; 2] }
+        WireFaults { latency_ms, tampers: Vec::new(), pieces: [None; 2], held: [None; 2], slow: [false; 2] }
     }
 }
 
@@ -404,7 +404,7 @@ pub mod evidence {
 }
 
 /// The longest time that a network needs to accept bytes, in milliseconds.
-pub const MOMENT_MS: u64 = 3;
+pub const MAX_ACCEPT_MS: u64 = 3;
 
 /// tokio rounds every wait up to whole milliseconds.
 pub const GRAIN_MS: u64 = 1;

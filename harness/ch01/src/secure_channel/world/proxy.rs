@@ -12,7 +12,7 @@ use super::super::contract::*;
 
 /// The arguments that an end is created from.
 #[derive(Serialize, Deserialize)]
-enum From {
+enum ConstructorArgs {
     Connect(Credentials, String, Limits),
     Accept(Credentials, Limits),
 }
@@ -28,7 +28,7 @@ enum Call {
 
 /// A call to the wire.
 #[derive(Serialize, Deserialize)]
-enum Ask {
+enum WireCall {
     Send(Blob),
     Recv,
     Finish,
@@ -38,13 +38,13 @@ enum Ask {
 pub struct Proxy(Object);
 
 impl Proxy {
-    fn make(wire: Arc<dyn Wire>, from: &From) -> Result<Self, ChannelError> {
-        let answers = move |ask: Ask| {
+    fn make(wire: Arc<dyn Wire>, from: &ConstructorArgs) -> Result<Self, ChannelError> {
+        let answers = move |ask: WireCall| {
             let wire = wire.clone();
             match ask {
-                Ask::Send(bytes) => running(async move { wire.send(bytes.0).await }),
-                Ask::Recv => running(async move { wire.recv().await.map(Blob) }),
-                Ask::Finish => running(async move { wire.finish().await }),
+                WireCall::Send(bytes) => running(async move { wire.send(bytes.0).await }),
+                WireCall::Recv => running(async move { wire.recv().await.map(Blob) }),
+                WireCall::Finish => running(async move { wire.finish().await }),
             }
         };
         let (channel, made): (_, Result<(), ChannelError>) = remote_runtime::make(from, answers);
@@ -60,11 +60,11 @@ impl SecureChannel for Proxy {
         server_name: String,
         limits: Limits,
     ) -> Result<Self, ChannelError> {
-        Proxy::make(wire, &From::Connect(credentials, server_name, limits))
+        Proxy::make(wire, &ConstructorArgs::Connect(credentials, server_name, limits))
     }
 
     fn accept(wire: Arc<dyn Wire>, credentials: Credentials, limits: Limits) -> Result<Self, ChannelError> {
-        Proxy::make(wire, &From::Accept(credentials, limits))
+        Proxy::make(wire, &ConstructorArgs::Accept(credentials, limits))
     }
 
     async fn open(&self) -> Result<(), ChannelError> {
@@ -88,10 +88,12 @@ impl SecureChannel for Proxy {
 /// The worker's end of the proxy.
 pub fn serve<C: SecureChannel>() -> Box<dyn Service> {
     remote_runtime::serve(|from, caller| {
-        let wire = Arc::new(Near { arrivals: caller.tap(), caller });
+        let wire = Arc::new(RemoteWire { arrivals: caller.tap(), caller });
         let made = match order(from) {
-            From::Connect(credentials, server_name, limits) => C::connect(wire, credentials, server_name, limits),
-            From::Accept(credentials, limits) => C::accept(wire, credentials, limits),
+            ConstructorArgs::Connect(credentials, server_name, limits) => {
+                C::connect(wire, credentials, server_name, limits)
+            }
+            ConstructorArgs::Accept(credentials, limits) => C::accept(wire, credentials, limits),
         };
         match made {
             Ok(channel) => end(channel).saying(&Ok::<(), ChannelError>(())),
@@ -114,23 +116,23 @@ fn end(channel: impl SecureChannel) -> Made {
 }
 
 /// An end of the wire.
-struct Near {
+struct RemoteWire {
     caller: Caller,
     arrivals: Tap,
 }
 
 #[async_trait]
-impl Wire for Near {
+impl Wire for RemoteWire {
     async fn send(&self, bytes: Vec<u8>) {
-        self.caller.ask(&Ask::Send(Blob(bytes))).await
+        self.caller.ask(&WireCall::Send(Blob(bytes))).await
     }
 
     async fn recv(&self) -> Option<Vec<u8>> {
-        let bytes: Option<Blob> = self.arrivals.ask(&Ask::Recv).await;
+        let bytes: Option<Blob> = self.arrivals.ask(&WireCall::Recv).await;
         bytes.map(|bytes| bytes.0)
     }
 
     async fn finish(&self) {
-        self.caller.ask(&Ask::Finish).await
+        self.caller.ask(&WireCall::Finish).await
     }
 }

@@ -60,7 +60,7 @@ pub struct SideSeen {
     /// The trace event for the result of `open`.
     pub open_event: Option<EventId>,
     /// Every message that this end was given to send.
-    pub said: Vec<Said>,
+    pub said: Vec<SentMessage>,
     /// Every message that this end received.
     pub heard: Vec<Vec<u8>>,
     /// When this end first called `receive`, or called it again after it was busy.
@@ -78,7 +78,7 @@ pub struct SideSeen {
     pub close_ms: u64,
     pub closed: Option<Result<(), ChannelError>>,
     /// The sends after a successful `close`.
-    pub after_close: Vec<Said>,
+    pub after_close: Vec<SentMessage>,
     /// Everything this end handed to the wire, piece by piece.
     pub wire: Vec<Vec<u8>>,
     /// The times at which this end handed bytes to the wire.
@@ -117,7 +117,7 @@ impl SideSeen {
 
 /// A message that an end was given to send.
 #[derive(Clone, Debug)]
-pub struct Said {
+pub struct SentMessage {
     pub message: Vec<u8>,
     /// What `send` returned; `None` if it was still waiting a long time later.
     pub result: Option<Result<(), ChannelError>>,

@@ -10,9 +10,9 @@ use super::super::contract::{ChannelError, Limits, SecureChannel};
 use super::peer::Peer;
 use super::plan::{BEGIN_MS, Cast, Entry, Place, Pose, Setup, Side, Tamper, text};
 use super::seen::Seen;
-use super::{Between, Make};
+use super::{ChannelWorld, Make};
 
-const WORLD: Between = Between {
+const WORLD: ChannelWorld = ChannelWorld {
     make: Make {
         connect: |wire, credentials, name, limits| Ok(Arc::new(Peer::connect(wire, credentials, name, limits)?)),
         accept: |wire, credentials, limits| Ok(Arc::new(Peer::accept(wire, credentials, limits)?)),

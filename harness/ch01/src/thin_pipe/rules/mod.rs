@@ -12,20 +12,20 @@ use explore::{Evidence, Verdict};
 
 use self::receiving::reads_no_further;
 use self::records::{all_returned, all_written};
-use self::sending::{near_ideal, together};
+use self::sending::{near_ideal, share_frames};
 use super::world::seen::Seen;
 
-pub fn fast(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn compresses_well(seen: &Seen, counts: &mut Evidence) -> Verdict {
     near_ideal(seen, counts)?;
     all_written(seen)
 }
 
-pub fn shared(seen: &Seen, counts: &mut Evidence) -> Verdict {
-    together(seen, counts)?;
+pub fn batches_records(seen: &Seen, counts: &mut Evidence) -> Verdict {
+    share_frames(seen, counts)?;
     all_written(seen)
 }
 
-pub fn paced(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn applies_backpressure(seen: &Seen, counts: &mut Evidence) -> Verdict {
     reads_no_further(seen, counts)?;
     all_returned(seen)
 }

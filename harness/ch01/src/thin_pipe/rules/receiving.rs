@@ -4,7 +4,7 @@ use explore::{Breach, Evidence, Verdict};
 
 use super::super::contract::HEADER_BYTES;
 use super::super::world::plan::evidence;
-use super::super::world::seen::{Got, RECEIVER, Seen, nth_of, received, told};
+use super::super::world::seen::{NextCall, RECEIVER, Seen, describe_call, describe_nth_record, received};
 
 pub fn reads_no_further(seen: &Seen, _: &mut Evidence) -> Verdict {
     little_memory(seen)?;
@@ -33,8 +33,8 @@ fn first_records(seen: &Seen) -> Verdict {
         let got = seen.got.iter().filter(|got| matches!(got.outcome, Some(Ok(Some(_))))).nth(nth);
         return Err(Breach::new(
             format!("record {nth} that the receiver returned was never sent at that position"),
-            format!("an error, or record {nth}: {}", nth_of(&sent, nth, "there is none")),
-            nth_of(&records, nth, "there is none"),
+            format!("an error, or record {nth}: {}", describe_nth_record(&sent, nth, "there is none")),
+            describe_nth_record(&records, nth, "there is none"),
         )
         .at(got.expect("a record that was not sent was returned").event));
     }
@@ -54,8 +54,9 @@ pub fn ends_in_an_error(seen: &Seen, counts: &mut Evidence) -> Verdict {
         Some(Ok(None)) | None => true,
     });
     let Some((nth, got)) = wrong else { return Ok(()) };
-    let happened = format!("call {nth} of next, on a damaged stream, returned {}", told(got));
-    let breach = Breach::new(happened, "an error, and from then on nothing but errors", calls(seen)).at(got.event);
+    let happened = format!("call {nth} of next, on a damaged stream, returned {}", describe_call(got));
+    let breach =
+        Breach::new(happened, "an error, and from then on nothing but errors", describe_calls(seen)).at(got.event);
     Err(match first_error.filter(|first| *first < nth) {
         Some(first) => Breach { happened: format!("{}, after an error in call {first}", breach.happened), ..breach }
             .because(seen.got[first].event),
@@ -88,7 +89,7 @@ fn little_memory(seen: &Seen) -> Verdict {
     Ok(())
 }
 
-pub fn no_memory(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn fails_with_little_memory(seen: &Seen, counts: &mut Evidence) -> Verdict {
     little_memory(seen)?;
     fails_in_time(seen, counts)
 }
@@ -101,7 +102,7 @@ pub fn fails_in_time(seen: &Seen, counts: &mut Evidence) -> Verdict {
         return Err(Breach::new(
             "the receiver waited until something came after a hostile frame",
             "an error as soon as the frame can be known to be hostile",
-            format!("{} at {} ms", told(error), error.at_ms),
+            format!("{} at {} ms", describe_call(error), error.at_ms),
         )
         .at(error.event));
     }
@@ -115,11 +116,11 @@ const WORLD_BYTES: usize = 64 << 10;
 const CALL_BYTES: usize = 1 << 10;
 
 /// Describes what all calls of `next` returned. Consecutive records are counted together.
-fn calls(seen: &Seen) -> String {
-    let is_record = |got: &Got| matches!(got.outcome, Some(Ok(Some(_))));
+fn describe_calls(seen: &Seen) -> String {
+    let is_record = |got: &NextCall| matches!(got.outcome, Some(Ok(Some(_))));
     let runs = seen.got.chunk_by(|one, next| is_record(one) && is_record(next)).map(|run| match run {
         [got] if is_record(got) => "a record".to_owned(),
-        [got] => told(got),
+        [got] => describe_call(got),
         _ => format!("{} records", run.len()),
     });
     runs.collect::<Vec<_>>().join("; ")

@@ -5,12 +5,14 @@ use render::explain::plural;
 
 use super::super::contract::LENGTH_BYTES;
 use super::super::world::plan::Under;
-use super::super::world::seen::{SENDER, Seen, Sent, WriteSeen, nth_of, outcome, received, taken, told, written_ms};
+use super::super::world::seen::{
+    SENDER, Seen, Sent, WriteSeen, describe_call, describe_nth_record, outcome, received, taken, written_ms,
+};
 use super::super::{EXACT_RECORDS, RETURNS_RECORDS};
 use super::sending::ALL_SENT;
 
 /// Checks that the actual records are exactly the records that were taken.
-fn same(expected: &[Vec<u8>], actual: &[Vec<u8>], whose: &str) -> Verdict {
+fn same_records(expected: &[Vec<u8>], actual: &[Vec<u8>], whose: &str) -> Verdict {
     if expected == actual {
         return Ok(());
     }
@@ -28,8 +30,8 @@ fn same(expected: &[Vec<u8>], actual: &[Vec<u8>], whose: &str) -> Verdict {
     };
     Err(Breach::new(
         format!("record {nth} {whose} {what}"),
-        format!("{} records; record {nth}: {}", expected.len(), nth_of(expected, nth, "there is none")),
-        format!("{} records; record {nth}: {}", actual.len(), nth_of(actual, nth, "there is none")),
+        format!("{} records; record {nth}: {}", expected.len(), describe_nth_record(expected, nth, "there is none")),
+        format!("{} records; record {nth}: {}", actual.len(), describe_nth_record(actual, nth, "there is none")),
     ))
 }
 
@@ -46,7 +48,7 @@ pub fn exact(seen: &Seen, counts: &mut Evidence) -> Verdict {
     if seen.setup.under != Under::Receiver {
         let fits = |sent: &&Sent| LENGTH_BYTES + sent.record.len() <= seen.setup.policy.frame_bytes;
         if let Some(stuck) = seen.sent.iter().filter(fits).find(|sent| !sent.given_up && sent.outcome != Some(Ok(()))) {
-            return Err(stuck.ends(Breach::new(
+            return Err(stuck.ending_the_story_of(Breach::new(
                 "a record that fits into a frame was not taken",
                 "Ok(()), as soon as there is room",
                 outcome(stuck.outcome.as_ref(), stuck.lasted_ms()),
@@ -77,7 +79,7 @@ pub fn exact(seen: &Seen, counts: &mut Evidence) -> Verdict {
 pub fn all_written(seen: &Seen) -> Verdict {
     let sent: Vec<Vec<u8>> = taken(seen).map(|(_, sent)| sent.record.clone()).collect();
     let wire: Vec<Vec<u8>> = seen.wire.records().map(|(_, record)| record.clone()).collect();
-    same(&sent, &wire, "on the wire").map_err(|breach| {
+    same_records(&sent, &wire, "on the wire").map_err(|breach| {
         let nth = sent.iter().zip(&wire).take_while(|(sent, written)| sent == written).count();
         let byte = seen.wire.records().nth(nth).map_or(usize::MAX, |(frame, _)| frame.to - 1);
         let breach = taken(seen).nth(nth).and_then(|(_, sent)| sent.event).into_iter().fold(breach, Breach::because);
@@ -94,11 +96,11 @@ pub fn all_returned(seen: &Seen) -> Verdict {
     // The caller may stop before the end of the stream.
     let sent: Vec<Vec<u8>> = taken(seen).take(seen.got.len()).map(|(_, sent)| sent.record.clone()).collect();
     let records = received(seen);
-    same(&sent, &records, "from the receiver").map_err(|breach| {
+    same_records(&sent, &records, "from the receiver").map_err(|breach| {
         let nth = sent.iter().zip(&records).take_while(|(sent, got)| sent == got).count();
         let wrong = seen.got.get(nth).or(seen.got.last());
         let ended = seen.got.iter().find(|got| !matches!(got.outcome, Some(Ok(Some(_)))));
-        let ended = ended.map_or(String::new(), |got| format!(", and then {}", told(got)));
+        let ended = ended.map_or(String::new(), |got| format!(", and then {}", describe_call(got)));
         Breach { actual: breach.actual + &ended, focus: wrong.map(|got| got.event), ..breach }
             .of_promise(RETURNS_RECORDS)
     })?;
@@ -108,14 +110,14 @@ pub fn all_returned(seen: &Seen) -> Verdict {
         let mut early = seen.got.iter().enumerate().take(records.len());
         if let Some((nth, got)) = early.find(|it| !matches!(it.1.outcome, Some(Ok(Some(_))))) {
             let happened = format!("call {nth} of next returned no record, although one was left");
-            return Err(Breach::new(happened, format!("record {nth}"), told(got))
+            return Err(Breach::new(happened, format!("record {nth}"), describe_call(got))
                 .at(got.event)
                 .of_promise(RETURNS_RECORDS));
         }
         let happened = format!("call {nth} of next did not return None, although no record was left");
         let expected =
             format!("None, every time: the stream is intact, and has {}", plural(records.len() as u64, "record"));
-        return Err(Breach::new(happened, expected, told(wrong)).at(wrong.event).of_promise(RETURNS_RECORDS));
+        return Err(Breach::new(happened, expected, describe_call(wrong)).at(wrong.event).of_promise(RETURNS_RECORDS));
     }
     Ok(())
 }

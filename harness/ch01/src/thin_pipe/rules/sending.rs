@@ -7,7 +7,7 @@ use render::explain::plural;
 
 use super::super::contract::{FrameKind, LENGTH_BYTES, Policy, SendError};
 use super::super::world::peer;
-use super::super::world::seen::{Finish, Moment, PATIENCE_MS, SENDER, Seen, Sent, outcome, taken, written_ms};
+use super::super::world::seen::{CALL_TIMEOUT_MS, Finish, Moment, SENDER, Seen, Sent, outcome, taken, written_ms};
 
 /// tokio rounds every wait up to whole milliseconds.
 const GRAIN_MS: u64 = 1;
@@ -38,7 +38,7 @@ pub fn near_ideal(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let ideal_bytes = peer::ideal_bytes(&records, seen.setup.policy.frame_bytes);
     let ideal_ms = (ideal_bytes as u64).div_ceil(seen.setup.bytes_per_ms);
     let allowed_ms = 2 * ideal_ms + seen.setup.policy.linger_ms + 10;
-    let took_ms = written(seen, last).map_or(PATIENCE_MS, |moment| moment.at_ms);
+    let took_ms = written(seen, last).map_or(CALL_TIMEOUT_MS, |moment| moment.at_ms);
     if took_ms > allowed_ms {
         let raw_bytes: usize = records.iter().map(Vec::len).sum();
         let deflated = seen.wire.frames.iter().filter(|frame| frame.kind == FrameKind::Deflated as u8).count();
@@ -83,7 +83,7 @@ pub fn costs_little(seen: &Seen, counts: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-pub fn together(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn share_frames(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let Some(Finish { began_ms, .. }) = seen.finish else { return Ok(()) };
     if seen.wire.frames.iter().any(|frame| frame.records.len() > 1) {
         counts.count(SHARED);
@@ -200,7 +200,7 @@ pub fn within_window(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("{held_bytes} bytes without their lengths, {writing} of them in frames being written"),
             )
             .by_fine_print("Holding");
-            return Err(sent.ends(breach));
+            return Err(sent.ending_the_story_of(breach));
         }
     }
     Ok(())
@@ -226,7 +226,7 @@ pub fn taken_at_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 ),
                 outcome(sent.outcome.as_ref(), waited_ms),
             );
-            return Err(sent.ends(breach));
+            return Err(sent.ending_the_story_of(breach));
         }
     }
     Ok(())
@@ -273,11 +273,11 @@ fn taken_in_vain(seen: &Seen) -> Option<(usize, &Sent)> {
     seen.sent.iter().enumerate().find(|(_, sent)| waited(sent) && sent.outcome == Some(Ok(())))
 }
 
-pub fn reported(seen: &Seen, _: &mut Evidence) -> Verdict {
+pub fn break_is_reported(seen: &Seen, _: &mut Evidence) -> Verdict {
     let Some((_, Moment { at_ms: broke_ms, .. })) = seen.broke else { return Ok(()) };
     let is_late = |began_ms: u64, ended: Moment| ended.at_ms > began_ms.max(broke_ms) + GRAIN_MS;
     if let Some((nth, sent)) = seen.sent.iter().enumerate().find(|(_, sent)| is_late(sent.began.at_ms, sent.ended)) {
-        return Err(sent.ends(Breach::new(
+        return Err(sent.ending_the_story_of(Breach::new(
             format!("send of record {nth} went on waiting after a write had failed at {broke_ms} ms"),
             "Err(Broken): a call that waits for room must learn that there will be no room",
             outcome(sent.outcome.as_ref(), sent.lasted_ms()),
@@ -290,13 +290,13 @@ pub fn reported(seen: &Seen, _: &mut Evidence) -> Verdict {
             outcome(sent.outcome.as_ref(), sent.lasted_ms()),
         )
         .by_fine_print("A broken link");
-        return Err(sent.ends(breach));
+        return Err(sent.ending_the_story_of(breach));
     }
     let fits = |sent: &&Sent| LENGTH_BYTES + sent.record.len() <= seen.setup.policy.frame_bytes;
     if let Some(sent) = seen.sent.iter().filter(fits).find(|sent| sent.outcome == Some(Err(SendError::TooLarge))) {
         let happened =
             format!("a record of {} bytes, which fits into a frame, was called too large", sent.record.len());
-        return Err(sent.ends(Breach::new(
+        return Err(sent.ending_the_story_of(Breach::new(
             happened,
             "Ok(()), or Err(Broken) once the link is broken",
             "Err(TooLarge)",
@@ -311,7 +311,7 @@ pub fn reported(seen: &Seen, _: &mut Evidence) -> Verdict {
             "Err(Broken): the sender knew that nothing arrives any more",
             outcome(sent.outcome.as_ref(), sent.lasted_ms()),
         );
-        return Err(sent.ends(breach));
+        return Err(sent.ending_the_story_of(breach));
     }
     let Some(finish) = &seen.finish else { return Ok(()) };
     if finish.outcome != Some(Err(SendError::Broken)) || is_late(finish.began_ms, finish.ended) {
@@ -325,13 +325,13 @@ pub fn reported(seen: &Seen, _: &mut Evidence) -> Verdict {
     Ok(())
 }
 
-pub fn refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
+pub fn oversize_is_refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let limit = seen.setup.policy.frame_bytes - LENGTH_BYTES;
     for (nth, sent) in seen.sent.iter().enumerate() {
         let bytes = sent.record.len();
         let expected = if bytes > limit { Err(SendError::TooLarge) } else { Ok(()) };
         if sent.outcome.as_ref() != Some(&expected) {
-            return Err(sent.ends(Breach::new(
+            return Err(sent.ending_the_story_of(Breach::new(
                 format!("a record of {bytes} bytes was sent, with frames of {} bytes", seen.setup.policy.frame_bytes),
                 format!("{expected:?}, because a record may have up to {limit} bytes"),
                 outcome(sent.outcome.as_ref(), sent.lasted_ms()),

@@ -47,14 +47,14 @@ fn bulk(draw: &mut Draw, policy: Policy, entries: Vec<Entry>) -> Schedule {
 }
 
 /// A policy with a window that has room for several long frames.
-fn roomy(frame_bytes: usize) -> Policy {
+fn large_window_policy(frame_bytes: usize) -> Policy {
     Policy { frame_bytes, window_bytes: 1 << 17, ..POLICY }
 }
 
 /// Two long frames of telemetry.
 pub fn telemetry(draw: &mut Draw) -> Schedule {
     let (frame_bytes, bytes) = (draw.random.random_range(33..=36) << 10, draw.random.random_range(40..=200));
-    bulk(draw, roomy(frame_bytes), vec![records(2 * frame_bytes / bytes, bytes, Make::Telemetry)])
+    bulk(draw, large_window_policy(frame_bytes), vec![records(2 * frame_bytes / bytes, bytes, Make::Telemetry)])
 }
 
 /// So many frames of noise that a sender might stop trying to compress. Enough letters follow to show if it has. The
@@ -69,7 +69,7 @@ pub fn after_much_noise(draw: &mut Draw) -> Schedule {
 /// One record fills a frame, so the frame begins and ends with random bytes.
 pub fn keyed(draw: &mut Draw) -> Schedule {
     let frame_bytes = draw.random.random_range(33..=40) * 1_024;
-    bulk(draw, roomy(frame_bytes), vec![records(1, frame_bytes - LENGTH_BYTES, Make::Keyed)])
+    bulk(draw, large_window_policy(frame_bytes), vec![records(1, frame_bytes - LENGTH_BYTES, Make::Keyed)])
 }
 
 /// The link needs less time for all records than one record may wait. At first, frames are full to the last byte before
@@ -92,7 +92,7 @@ pub fn long_linger(draw: &mut Draw) -> Schedule {
 /// Short frames that deflate to almost nothing.
 pub fn short_frames(draw: &mut Draw) -> Schedule {
     let frame_bytes = draw.random.random_range(64..=128);
-    bulk(draw, roomy(frame_bytes), vec![records(80, frame_bytes - LENGTH_BYTES, Make::Letters)])
+    bulk(draw, large_window_policy(frame_bytes), vec![records(80, frame_bytes - LENGTH_BYTES, Make::Letters)])
 }
 
 /// A long frame that deflates to almost nothing: here the level matters.
@@ -104,12 +104,12 @@ pub fn long_frame(_: &mut Draw) -> Schedule {
 
 /// One frame of noise says nothing about the next frames.
 pub fn after_noise(draw: &mut Draw) -> Schedule {
-    bulk(draw, roomy(1_024), vec![records(1, 1_020, Make::Noise), records(8, 1_020, Make::Letters)])
+    bulk(draw, large_window_policy(1_024), vec![records(1, 1_020, Make::Noise), records(8, 1_020, Make::Letters)])
 }
 
 /// All byte values are equally frequent, and still the content compresses.
 pub fn echoes(draw: &mut Draw) -> Schedule {
-    bulk(draw, roomy(8_192), vec![records(2, 8_000, Make::Echoes)])
+    bulk(draw, large_window_policy(8_192), vec![records(2, 8_000, Make::Echoes)])
 }
 
 /// A lot of data that can't be compressed.

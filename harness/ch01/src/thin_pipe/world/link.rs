@@ -262,9 +262,9 @@ impl Link {
 }
 
 /// Notices when a write is dropped.
-struct Unfinished<'a>(&'a Link);
+struct WriteGuard<'a>(&'a Link);
 
-impl Drop for Unfinished<'_> {
+impl Drop for WriteGuard<'_> {
     fn drop(&mut self) {
         let now_ms = self.0.stage.now_ms();
         self.0.state().dropped_ms.push(now_ms);
@@ -274,7 +274,7 @@ impl Drop for Unfinished<'_> {
 #[async_trait]
 impl LinkWriter for Link {
     async fn write(&self, bytes: Vec<u8>) -> Result<(), LinkBroken> {
-        let unfinished = Unfinished(self);
+        let unfinished = WriteGuard(self);
         let result = self.write_in_turn(bytes).await;
         std::mem::forget(unfinished);
         result
@@ -291,7 +291,7 @@ impl Link {
             let message = self.stage.send(
                 self.lanes.0,
                 self.lanes.1,
-                format!("{through} bytes{}", super::peer::first_of(&bytes)),
+                format!("{through} bytes{}", super::peer::frame_label(&bytes)),
             );
             let mut state = self.state();
             let end = state.wire.len() + through;

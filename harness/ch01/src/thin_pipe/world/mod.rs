@@ -30,7 +30,7 @@ use sim::{Choice, EventId, Lane, Random, Tone, Trace};
 use self::link::Link;
 use self::peer::Stream;
 use self::plan::{BOMB_BYTES, Entry, Forgery, Make, Setup, Under, evidence};
-use self::seen::{Finish, Got, PATIENCE_MS, Seen, Sent};
+use self::seen::{CALL_TIMEOUT_MS, Finish, NextCall, Seen, Sent};
 use super::contract::*;
 
 /// The functions that create the two ends under test.
@@ -50,7 +50,7 @@ pub struct Pipe {
 const SILENCE_MS: u64 = 5_000;
 
 /// After this many records, a `send` that succeeds at once is left out of the trace.
-const NOTED_SENDS: usize = 1_000;
+const MAX_TRACED_SENDS: usize = 1_000;
 
 /// Virtual time that a play may take.
 const LIMIT_MS: u64 = 10_000_000;
@@ -127,7 +127,7 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         }
     }
     let stays_open = plan.entries.contains(&Entry::StaysOpen);
-    let near = Near {
+    let sending = SendingEnd {
         stage: stage.clone(),
         lane: lanes.0,
         link: link.clone(),
@@ -135,25 +135,26 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         finish_ms,
         stalled_until_ms: stalls.iter().map(|(_, to_ms)| *to_ms).max().unwrap_or(0),
         impatience,
-        open_ms: if stays_open { 2 * PATIENCE_MS } else { 0 },
+        open_ms: if stays_open { 2 * CALL_TIMEOUT_MS } else { 0 },
     };
     let most_calls = leaves.unwrap_or(records.len() + ASKED_AT_THE_END);
-    let far = Far { stage: stage.clone(), lane: lanes.1, link: link.clone(), every_ms, most_calls, quiet_until_ms };
+    let receiving =
+        ReceivingEnd { stage: stage.clone(), lane: lanes.1, link: link.clone(), every_ms, most_calls, quiet_until_ms };
     match plan.setup.under {
         Under::Sender => {
             let reader = tokio::spawn(link.clone().drain(stalls));
-            near.ship((ends.sender)(link.clone(), plan.setup.policy), records, &mut seen).await;
+            sending.send_all((ends.sender)(link.clone(), plan.setup.policy), records, &mut seen).await;
             reader.abort();
         }
         Under::Receiver => {
-            let (frames, silence_after) = near.stream(choice, &plan, &records);
+            let (frames, silence_after) = sending.stream(choice, &plan, &records);
             link.expect(frames.iter().map(Vec::len).sum());
             seen.sent = records.into_iter().map(|(_, record)| Sent::unseen(record)).collect();
             let watch = MemoryWatch::begin();
             let silent_until_ms = Arc::new(OnceLock::new());
-            tokio::spawn(near.put(frames, silence_after, silent_until_ms.clone()));
+            tokio::spawn(sending.put(frames, silence_after, silent_until_ms.clone()));
             let mut receiver = (ends.receiver)(link.clone(), plan.setup.policy.frame_bytes);
-            far.consume(&mut *receiver, &mut seen.got).await;
+            receiving.consume(&mut *receiver, &mut seen.got).await;
             seen.peak_bytes = watch.peak_bytes();
             let with_it_bytes = MemoryWatch::begin().before_bytes();
             drop(receiver);
@@ -164,7 +165,7 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
             let mut receiver = (ends.receiver)(link.clone(), plan.setup.policy.frame_bytes);
             let sender = (ends.sender)(link.clone(), plan.setup.policy);
             let mut got = Vec::new();
-            tokio::join!(near.ship(sender, records, &mut seen), far.consume(&mut *receiver, &mut got));
+            tokio::join!(sending.send_all(sender, records, &mut seen), receiving.consume(&mut *receiver, &mut got));
             seen.got = got;
         }
     }
@@ -209,7 +210,7 @@ fn record(random: &mut Random, make: Make, bytes: usize) -> Vec<u8> {
 }
 
 /// The near end: the sender's caller, or the harness's own sender.
-struct Near {
+struct SendingEnd {
     stage: Stage,
     lane: Lane,
     link: Arc<Link>,
@@ -225,11 +226,11 @@ struct Near {
     open_ms: u64,
 }
 
-impl Near {
+impl SendingEnd {
     /// Gives the records to the sender under test.
-    async fn ship(&self, sender: Arc<dyn TelemetrySender>, records: Vec<(u64, Vec<u8>)>, seen: &mut Seen) {
+    async fn send_all(&self, sender: Arc<dyn TelemetrySender>, records: Vec<(u64, Vec<u8>)>, seen: &mut Seen) {
         let patience =
-            || Duration::from_millis(self.stalled_until_ms.saturating_sub(self.stage.now_ms()) + PATIENCE_MS);
+            || Duration::from_millis(self.stalled_until_ms.saturating_sub(self.stage.now_ms()) + CALL_TIMEOUT_MS);
         let mut stuck = false;
         for (nth, (at_ms, record)) in records.into_iter().enumerate() {
             self.stage.until_ms(at_ms).await;
@@ -241,7 +242,7 @@ impl Near {
             drop(wait);
             let ended = self.link.moment();
             let given_up = outcome.is_none() && gives_up.is_some();
-            let is_news = nth < NOTED_SENDS || outcome != Some(Ok(())) || ended.at_ms > began.at_ms;
+            let is_news = nth < MAX_TRACED_SENDS || outcome != Some(Ok(())) || ended.at_ms > began.at_ms;
             let event = is_news.then(|| self.note_sent(nth, &record, began.at_ms, outcome.as_ref(), given_up));
             stuck = outcome.is_none() && !given_up;
             seen.sent.push(Sent { record, began, ended, outcome, given_up, event });
@@ -260,7 +261,7 @@ impl Near {
             drop(wait);
             let ended = self.link.moment();
             let tone = if outcome == Some(Ok(())) { Tone::Good } else { Tone::Bad };
-            self.stage.note(self.lane, tone, format!("finish: {}", told(outcome.as_ref())));
+            self.stage.note(self.lane, tone, format!("finish: {}", describe_outcome(outcome.as_ref())));
             seen.finish = Some(Finish { began_ms, ended, wire_before, outcome });
         }
         sleep(Duration::from_millis(SILENCE_MS + self.policy.linger_ms + self.open_ms)).await;
@@ -322,7 +323,7 @@ impl Near {
                 Entry::FrameLost { number } if number < count => drop(frames.remove(number)),
                 // The first frame after the gap may be the end frame.
                 Entry::ManyLost { number, lost } if number <= count => {
-                    frames[number..].iter_mut().for_each(|frame| *frame = peer::later(frame, lost));
+                    frames[number..].iter_mut().for_each(|frame| *frame = peer::renumbered(frame, lost));
                 }
                 Entry::FrameTwice { number, later } if number + later < count => {
                     frames.insert(number + later + 1, frames[number].clone())
@@ -334,7 +335,7 @@ impl Near {
                     // The stream goes on as if nothing had happened, to catch a receiver that returns an error for one
                     // frame only. A forged frame without a body takes up no frame number.
                     if !matches!(forgery, Forgery::Frame { .. }) {
-                        frames[number..].iter_mut().for_each(|frame| *frame = peer::later(frame, 1));
+                        frames[number..].iter_mut().for_each(|frame| *frame = peer::renumbered(frame, 1));
                     }
                     frames.insert(number, forge(number, forgery, self.policy.frame_bytes));
                     return (frames, Some(number));
@@ -405,12 +406,12 @@ fn forge(number: usize, forgery: Forgery, frame_bytes: usize) -> Vec<u8> {
     }
 }
 
-fn told<T: fmt::Debug>(outcome: Option<&T>) -> String {
+fn describe_outcome<T: fmt::Debug>(outcome: Option<&T>) -> String {
     outcome.map_or("has not returned".to_owned(), |outcome| format!("{outcome:?}"))
 }
 
 /// The far end: the caller that asks the receiver under test for records.
-struct Far {
+struct ReceivingEnd {
     stage: Stage,
     lane: Lane,
     link: Arc<Link>,
@@ -424,9 +425,9 @@ struct Far {
 /// How often `next` is called on a receiver that has no more records.
 const ASKED_AT_THE_END: usize = 3;
 
-impl Far {
+impl ReceivingEnd {
     /// Calls `next` until there are no more records, and then twice more.
-    async fn consume(&self, receiver: &mut dyn TelemetryReceiver, got: &mut Vec<Got>) {
+    async fn consume(&self, receiver: &mut dyn TelemetryReceiver, got: &mut Vec<NextCall>) {
         let mut over = 0;
         while over < ASKED_AT_THE_END && got.len() < self.most_calls {
             if let Some(every_ms) = self.every_ms {
@@ -434,7 +435,7 @@ impl Far {
             }
             let taken_before = self.link.read_bytes();
             let wait = self.stage.waiting(format!("call {} of next", got.len()));
-            let patience_ms = self.quiet_until_ms.saturating_sub(self.stage.now_ms()) + PATIENCE_MS;
+            let patience_ms = self.quiet_until_ms.saturating_sub(self.stage.now_ms()) + CALL_TIMEOUT_MS;
             let mut outcome = timeout(Duration::from_millis(patience_ms), receiver.next()).await.ok();
             if let Some(Ok(Some(record))) = &mut outcome {
                 // A record's spare capacity no longer counts as the receiver's memory.
@@ -446,7 +447,7 @@ impl Far {
                 over += 1;
             }
             let stuck = outcome.is_none();
-            got.push(Got { taken_before, at_ms: self.stage.now_ms(), outcome, event });
+            got.push(NextCall { taken_before, at_ms: self.stage.now_ms(), outcome, event });
             if stuck {
                 return;
             }

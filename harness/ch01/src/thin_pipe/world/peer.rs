@@ -53,7 +53,7 @@ impl Stream {
     }
 }
 
-fn be(bytes: &[u8]) -> usize {
+fn big_endian(bytes: &[u8]) -> usize {
     bytes.iter().fold(0, |value, byte| value << 8 | usize::from(*byte))
 }
 
@@ -62,7 +62,8 @@ pub fn read(bytes: &[u8], frame_bytes: usize) -> Stream {
     let mut stream = Stream::default();
     let mut at = 0;
     while at < bytes.len() {
-        let whole = bytes[at..].len() >= HEADER_BYTES && be(&bytes[at + 5..at + 9]) <= bytes[at + HEADER_BYTES..].len();
+        let whole =
+            bytes[at..].len() >= HEADER_BYTES && big_endian(&bytes[at + 5..at + 9]) <= bytes[at + HEADER_BYTES..].len();
         let number = stream.frames.len();
         if stream.ended_at.is_some() {
             stream.fault("nothing after the end frame", format!("{} more bytes, from byte {at} on", bytes.len() - at));
@@ -75,7 +76,7 @@ pub fn read(bytes: &[u8], frame_bytes: usize) -> Stream {
             );
             return stream;
         }
-        let to = at + HEADER_BYTES + be(&bytes[at + 5..at + 9]);
+        let to = at + HEADER_BYTES + big_endian(&bytes[at + 5..at + 9]);
         read_frame(&mut stream, &bytes[at..to], at, frame_bytes);
         at = to;
     }
@@ -87,7 +88,7 @@ pub fn read(bytes: &[u8], frame_bytes: usize) -> Stream {
 
 fn read_frame(stream: &mut Stream, bytes: &[u8], from: usize, frame_bytes: usize) {
     let expected = stream.frames.len();
-    let (kind, number, checksum) = (bytes[0], be(&bytes[1..5]), be(&bytes[9..13]));
+    let (kind, number, checksum) = (bytes[0], big_endian(&bytes[1..5]), big_endian(&bytes[9..13]));
     let body = &bytes[HEADER_BYTES..];
     if number != expected {
         stream.fault(format!("frame {expected} is numbered {expected}"), format!("its number is {number}"));
@@ -142,7 +143,8 @@ fn split(stream: &mut Stream, content: &[u8]) -> Vec<Vec<u8>> {
     let mut records = Vec::new();
     let mut rest = content;
     while !rest.is_empty() {
-        let record = rest.split_at_checked(LENGTH_BYTES).and_then(|(length, rest)| rest.split_at_checked(be(length)));
+        let record =
+            rest.split_at_checked(LENGTH_BYTES).and_then(|(length, rest)| rest.split_at_checked(big_endian(length)));
         let Some((record, after)) = record else {
             let number = stream.frames.len();
             let place = content.len() - rest.len();
@@ -250,8 +252,8 @@ pub fn pack(records: &[Vec<u8>], frame_bytes: usize, most_records: usize) -> Vec
 }
 
 /// The frame, renumbered as if `more` additional frames had come before it.
-pub fn later(frame: &[u8], more: u32) -> Vec<u8> {
-    let number = u32::try_from(be(&frame[1..5])).expect("four bytes");
+pub fn renumbered(frame: &[u8], more: u32) -> Vec<u8> {
+    let number = u32::try_from(big_endian(&frame[1..5])).expect("four bytes");
     frame_of_kind(frame[0], number + more, &frame[HEADER_BYTES..])
 }
 
@@ -265,11 +267,11 @@ pub fn ideal_bytes(records: &[Vec<u8>], frame_bytes: usize) -> usize {
 }
 
 /// A label for diagrams: the frame that begins with these bytes, if they look like a frame.
-pub fn first_of(bytes: &[u8]) -> String {
+pub fn frame_label(bytes: &[u8]) -> String {
     if bytes.len() < HEADER_BYTES {
         return String::new();
     }
-    let number = be(&bytes[1..5]);
+    let number = big_endian(&bytes[1..5]);
     match bytes[0] {
         0 => format!(": frame {number}, stored"),
         1 => format!(": frame {number}, deflated"),

@@ -12,7 +12,7 @@ use super::super::contract::*;
 
 /// The arguments that an end is created from.
 #[derive(Serialize, Deserialize)]
-enum From {
+enum ConstructorArgs {
     Sender(Policy),
     Receiver { frame_bytes: usize },
 }
@@ -34,7 +34,7 @@ impl TelemetrySender for Sender {
             let link = link.clone();
             running(async move { link.write(bytes.0).await })
         };
-        let (sender, ()) = remote_runtime::make(&From::Sender(policy), answers);
+        let (sender, ()) = remote_runtime::make(&ConstructorArgs::Sender(policy), answers);
         Sender(sender)
     }
 
@@ -57,7 +57,7 @@ impl TelemetryReceiver for Receiver {
             let link = link.clone();
             running(async move { Blob(link.read(max_bytes).await) })
         };
-        let (receiver, ()) = remote_runtime::make(&From::Receiver { frame_bytes }, answers);
+        let (receiver, ()) = remote_runtime::make(&ConstructorArgs::Receiver { frame_bytes }, answers);
         Receiver(receiver)
     }
 
@@ -70,8 +70,8 @@ impl TelemetryReceiver for Receiver {
 /// The worker's end of the proxy.
 pub fn serve<S: TelemetrySender, R: TelemetryReceiver>() -> Box<dyn Service> {
     remote_runtime::serve(|from, caller| match order(from) {
-        From::Sender(policy) => sender(S::new(Arc::new(Writer(caller)), policy)),
-        From::Receiver { frame_bytes } => receiver(R::new(Arc::new(Reader::new(caller.tap())), frame_bytes)),
+        ConstructorArgs::Sender(policy) => sender(S::new(Arc::new(Writer(caller)), policy)),
+        ConstructorArgs::Receiver { frame_bytes } => receiver(R::new(Arc::new(Reader::new(caller.tap())), frame_bytes)),
     })
 }
 

@@ -8,7 +8,7 @@ use super::peer::Stream;
 use super::plan::Setup;
 
 /// How long a call may take before it counts as one that never returns.
-pub const PATIENCE_MS: u64 = 20_000;
+pub const CALL_TIMEOUT_MS: u64 = 20_000;
 
 /// The lane of the sender.
 pub const SENDER: Lane = Lane(0);
@@ -27,7 +27,7 @@ pub struct Seen {
     pub wire_bytes: usize,
     pub writes: Vec<WriteSeen>,
     /// Every call of `next`.
-    pub got: Vec<Got>,
+    pub got: Vec<NextCall>,
     /// When the silence after a forged frame ended, if it ended before the play did.
     pub silent_until_ms: Option<u64>,
     /// The most memory that was allocated while a receiver worked, beyond what was allocated before.
@@ -70,7 +70,7 @@ impl Sent {
     }
 
     /// Ends the story of a breach where this `send` ends.
-    pub fn ends(&self, breach: Breach) -> Breach {
+    pub fn ending_the_story_of(&self, breach: Breach) -> Breach {
         match self.event {
             Some(event) => breach.at(event),
             None => breach.noted(
@@ -107,7 +107,7 @@ impl Finish {
 
 /// A call of `next`.
 #[derive(Clone, Debug)]
-pub struct Got {
+pub struct NextCall {
     /// How many bytes had been taken off the link when `next` was called.
     pub taken_before: usize,
     pub at_ms: u64,
@@ -154,13 +154,13 @@ pub fn written_ms(seen: &Seen, byte: usize) -> u64 {
     }
 }
 
-pub fn start_of(record: &[u8]) -> String {
+pub fn describe_record(record: &[u8]) -> String {
     let start: String = record.iter().take(24).map(|byte| byte.escape_ascii().to_string()).collect();
     format!("{} bytes, \"{start}{}\"", record.len(), if record.len() > 24 { "…" } else { "" })
 }
 
-pub fn nth_of(records: &[Vec<u8>], nth: usize, end: &str) -> String {
-    records.get(nth).map_or(end.to_owned(), |record| start_of(record))
+pub fn describe_nth_record(records: &[Vec<u8>], nth: usize, end: &str) -> String {
+    records.get(nth).map_or(end.to_owned(), |record| describe_record(record))
 }
 
 pub fn received(seen: &Seen) -> Vec<Vec<u8>> {
@@ -178,11 +178,11 @@ pub fn outcome<T: std::fmt::Debug>(outcome: Option<&T>, after_ms: u64) -> String
     }
 }
 
-pub fn told(got: &Got) -> String {
+pub fn describe_call(got: &NextCall) -> String {
     match &got.outcome {
-        Some(Ok(Some(record))) => format!("a record of {}", start_of(record)),
+        Some(Ok(Some(record))) => format!("a record of {}", describe_record(record)),
         Some(Ok(None)) => "None".to_owned(),
         Some(Err(error)) => format!("{error:?}"),
-        None => format!("nothing after {PATIENCE_MS} ms"),
+        None => format!("nothing after {CALL_TIMEOUT_MS} ms"),
     }
 }

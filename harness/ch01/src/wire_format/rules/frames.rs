@@ -11,7 +11,7 @@ use render::explain::plural;
 
 use super::evidence::{BAD, CLEAN, FRAMED, RECEIVED};
 use crate::wire_format::contract::{FrameError, MAX_PAYLOAD_BYTES, SLACK_BYTES};
-use crate::wire_format::world::end::{End, Hold, Make, Next, broken_by, ended_with_none};
+use crate::wire_format::world::end::{End, Make, MeasureMemory, Next, broken_by, ended_with_none};
 use crate::wire_format::world::stream::{Frame, Stream};
 use crate::wire_format::world::values::{Expected, Value};
 use crate::wire_format::world::{craft, peer};
@@ -53,7 +53,7 @@ fn same(is: &Next, should: &Next, frame: &Frame) -> bool {
     }
 }
 
-fn told(next: Option<&Next>) -> String {
+fn describe(next: Option<&Next>) -> String {
     match next {
         None => "nothing".to_owned(),
         Some(Ok(reading)) => reading.to_string(),
@@ -107,9 +107,9 @@ fn compare(is: Option<&Next>, nth: usize, decoded: &BTreeMap<&[u8], Next>, strea
         (None, None) => String::new(),
     };
     Err(Breach::new(
-        format!("after {arrived} of the bytes had arrived, {} came out as result number {}", told(is), nth + 1),
-        told(should) + &why,
-        told(is),
+        format!("after {arrived} of the bytes had arrived, {} came out as result number {}", describe(is), nth + 1),
+        describe(should) + &why,
+        describe(is),
     ))
 }
 
@@ -127,16 +127,16 @@ pub fn arrives(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict
 const GOOD: [u8; 2] = [0x08, 0x01];
 
 /// Whether the code accepts any frame at all. Code that refuses everything has kept no promise about bad frames.
-fn takes(make: &Make) -> bool {
+fn accepts_a_frame(make: &Make) -> bool {
     let mut codec = make();
     codec.push(&craft::frame(&GOOD));
     matches!(codec.next(), Ok(Some(_)))
 }
 
 /// The complete frames before the bad one come out, and then the error.
-pub fn notices(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+pub fn reports_the_bad_frame(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     receive(make, stream).2?;
-    if takes(make) {
+    if accepts_a_frame(make) {
         evidence.count(BAD);
     }
     Ok(())
@@ -146,7 +146,7 @@ pub fn notices(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict
 pub fn stays_broken(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     let (mut codec, out, _) = receive(make, stream);
     let Some(error) = broken_by(&out) else { return Ok(()) };
-    if takes(make) {
+    if accepts_a_frame(make) {
         evidence.count(BAD);
     }
     // Neither a good frame nor another fault may replace the error.
@@ -170,7 +170,7 @@ pub fn stays_broken(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Ve
 }
 
 /// The frames after an invalid payload come out, and the stream ends cleanly.
-pub fn goes_on(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+pub fn skips_bad_payloads(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     let (codec, out, verdict) = receive(make, stream);
     verdict?;
     let end = codec.finish();
@@ -189,7 +189,7 @@ pub fn goes_on(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict
 }
 
 /// `finish` tells an end inside a frame from an end between two.
-pub fn notices_the_end(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+pub fn reports_a_cut_stream(make: &Make, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     let (codec, _, verdict) = receive(make, stream);
     verdict?;
     let end = codec.finish();
@@ -219,7 +219,7 @@ pub fn notices_the_end(make: &Make, stream: &Stream, evidence: &mut Evidence) ->
 const HELD_BYTES: usize = MAX_PAYLOAD_BYTES + SLACK_BYTES;
 
 /// A receiver with nothing to return holds little memory.
-pub fn holds_little(hold: &Hold, stream: &Stream, evidence: &mut Evidence) -> Verdict {
+pub fn holds_little(hold: &MeasureMemory, stream: &Stream, evidence: &mut Evidence) -> Verdict {
     let pieces: Vec<&[u8]> = stream.arrivals().collect();
     let frames = stream.whole.len();
     let (mut arrived, mut received) = (0, 0);

@@ -11,7 +11,7 @@ use crate::wire_format::world::peer;
 use crate::wire_format::world::values::{Expected, Input, Value};
 
 /// The result of decoding bytes, in words.
-fn told(result: &Result<Reading, DecodeError>) -> String {
+fn describe(result: &Result<Reading, DecodeError>) -> String {
     match result {
         Ok(reading) => reading.to_string(),
         Err(error) => format!("the error {error}"),
@@ -23,12 +23,12 @@ fn is_empty(reading: &Reading) -> bool {
 }
 
 /// The code reads what it has written.
-pub fn survives(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
+pub fn survives_the_round_trip(make: &Make, Value(reading): &Value, evidence: &mut Evidence) -> Verdict {
     let codec = make();
     let bytes = codec.encode(reading);
     let read = codec.decode(&bytes);
     if !read.as_ref().is_ok_and(|read| peer::same(read, reading)) {
-        let wrote = format!("{}\nfrom the bytes that it was encoded to:\n{}", told(&read), hex::dump(&bytes, None));
+        let wrote = format!("{}\nfrom the bytes that it was encoded to:\n{}", describe(&read), hex::dump(&bytes, None));
         return Err(Breach::new("what was read is not what was written", reading.to_string(), wrote));
     }
     if !is_empty(reading) {
@@ -114,7 +114,7 @@ fn is_read_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Verdic
             Ok(_) => "valid bytes were read as something else".to_owned(),
             Err(error) => format!("valid bytes were refused: {error}"),
         };
-        return Err(Breach::new(happened, reading.to_string(), told(&read)));
+        return Err(Breach::new(happened, reading.to_string(), describe(&read)));
     }
     if !is_empty(reading) {
         evidence.count(READ);
@@ -123,7 +123,7 @@ fn is_read_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Verdic
 }
 
 /// The code reads an unusual encoding, unless it cannot read an ordinary reading either.
-pub fn is_read_too(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
+pub fn unusual_encoding_is_read(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     let Expected::Reading(reading) = &input.expected else { unreachable!("these inputs are good") };
     let codec = make();
     if is_read_by(&*codec, &inputs::sample(), &mut Evidence::default()).is_err() {
@@ -136,7 +136,7 @@ pub fn is_read_too(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdi
 }
 
 /// Whether the code reads anything at all. Code that refuses everything has kept no promise about bad bytes.
-fn reads(codec: &dyn End) -> bool {
+fn reads_anything(codec: &dyn End) -> bool {
     codec.decode(&[0x08, 0x01]) == Ok(Reading { sequence: 1, ..Reading::default() })
 }
 
@@ -157,10 +157,10 @@ fn is_refused_by(codec: &dyn End, input: &Input, evidence: &mut Evidence) -> Ver
         return Err(Breach::new(
             happened,
             format!("the error {}, for the field at offset {from}", names.join(" or ")),
-            told(&read),
+            describe(&read),
         ));
     }
-    if reads(codec) {
+    if reads_anything(codec) {
         evidence.count(REFUSED);
     }
     // Code whose offsets are wrong in general fails only the check for offsets.
@@ -185,7 +185,7 @@ pub fn is_harmless(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdi
                 "at most {} KiB: {BYTES_PER_INPUT_BYTE} bytes for each byte of input, plus 16 KiB",
                 allowed_bytes / 1024
             ),
-            format!("{peak_kib} KiB, and then {}", if read.is_ok() { "a reading".to_owned() } else { told(&read) }),
+            format!("{peak_kib} KiB, and then {}", if read.is_ok() { "a reading".to_owned() } else { describe(&read) }),
         ));
     }
     match (&input.expected, read) {
@@ -202,7 +202,7 @@ pub fn is_harmless(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdi
 pub fn is_located(make: &Make, input: &Input, evidence: &mut Evidence) -> Verdict {
     let codec = make();
     let read = codec.decode(&input.bytes);
-    if read.is_err() && reads(&*codec) {
+    if read.is_err() && reads_anything(&*codec) {
         evidence.count(REFUSED);
     }
     located(&read, input)

@@ -8,7 +8,7 @@ use proptest::strategy::{BoxedStrategy, Strategy};
 use super::mixed;
 use super::readings::ordinary;
 use crate::wire_format::contract::{DecodeFault, MAX_DEPTH, MOST_BYTES, Reading};
-use crate::wire_format::world::craft::{field, nested, padded, planted, tag, value, wire};
+use crate::wire_format::world::craft::{field, nested, padded, tag, value, wire, with_field_inserted};
 use crate::wire_format::world::peer;
 use crate::wire_format::world::values::{DEEPEST, Expected, Input};
 
@@ -22,7 +22,7 @@ pub struct FaultyField {
     any_of: Vec<DecodeFault>,
 }
 
-fn odd(number: u64, what: impl Into<String>, bytes: Vec<u8>, any_of: &[DecodeFault]) -> FaultyField {
+fn faulty_field(number: u64, what: impl Into<String>, bytes: Vec<u8>, any_of: &[DecodeFault]) -> FaultyField {
     FaultyField { number, what: what.into(), bytes, any_of: any_of.to_vec() }
 }
 
@@ -51,7 +51,7 @@ pub fn each(kind: Kind) -> impl Fn(u64) -> Just<Input> {
 /// One of the faulty fields, among ordinary fields.
 pub fn among_others(kind: Kind) -> impl Fn(u64) -> BoxedStrategy<Input> {
     let build = |(odd, reading, levels): (FaultyField, Reading, usize)| {
-        odd.at(planted(&reading, odd.number, &odd.bytes, levels))
+        odd.at(with_field_inserted(&reading, odd.number, &odd.bytes, levels))
     };
     move |_| (select(kind()), ordinary(1), 0usize..3).prop_map(build).boxed()
 }
@@ -66,45 +66,46 @@ fn among_unusual(kind: Kind) -> BoxedStrategy<Input> {
 pub fn long_varint() -> Vec<FaultyField> {
     use DecodeFault::{InvalidTag, VarintTooLong};
     let sizes = [("eleven bytes", &[0x80, 0][..]), ("65 bits", &[0x02]), ("70 bits", &[0x40])];
-    let mut odds = Vec::new();
+    let mut fields = Vec::new();
     for (size, end) in sizes {
         let long = |low: u8| [&[0x80 | low][..], &[0x80; 8], end].concat();
         let values = [1, 2, 3, 4, 11, 13, 15].map(|n| (n, "varint", [tag(n, wire::VARINT), long(1)].concat()));
         let lengths = CLAIMANTS.map(|n| (n, "length", [tag(n, wire::LEN), long(2), vec![8, 1]].concat()));
         let packed = (11, "packed varint", field(11, wire::LEN, &[vec![1], long(1)].concat()));
         for (number, what, bytes) in values.into_iter().chain(lengths).chain([packed]) {
-            odds.push(odd(number, format!("a {what} of {size} in field {number}"), bytes, &[VarintTooLong]));
+            fields.push(faulty_field(number, format!("a {what} of {size} in field {number}"), bytes, &[VarintTooLong]));
         }
         let of_tag = if end.len() == 1 { &[VarintTooLong, InvalidTag][..] } else { &[VarintTooLong] };
-        odds.push(odd(1, format!("a tag of {size}"), [long(8), vec![1]].concat(), of_tag));
+        fields.push(faulty_field(1, format!("a tag of {size}"), [long(8), vec![1]].concat(), of_tag));
     }
-    odds
+    fields
 }
 
 /// Field numbers that do not exist. Some become field 1 if the tag or the number is truncated to 32 bits.
 pub fn invalid_tag() -> Vec<FaultyField> {
-    let invalid = |number, bytes| odd(number, format!("the field number {number}"), bytes, &[DecodeFault::InvalidTag]);
-    let mut odds = vec![invalid(0, [padded(0, 2), vec![1]].concat())];
+    let invalid =
+        |number, bytes| faulty_field(number, format!("the field number {number}"), bytes, &[DecodeFault::InvalidTag]);
+    let mut fields = vec![invalid(0, [padded(0, 2), vec![1]].concat())];
     for number in [0, 1 << 29, (1 << 29) + 1, (1 << 32) + 1, (1 << 61) - 1] {
-        odds.extend(wire::SKIPPED.map(|wire_type| invalid(number, field(number, wire_type, &value(wire_type, 0)))));
+        fields.extend(wire::SKIPPED.map(|wire_type| invalid(number, field(number, wire_type, &value(wire_type, 0)))));
     }
-    odds
+    fields
 }
 
 /// Groups, and wire types that mean nothing.
 pub fn unsupported() -> Vec<FaultyField> {
     let known = [DecodeFault::UnsupportedWireType, DecodeFault::WrongWireType];
-    let mut odds = Vec::new();
+    let mut fields = Vec::new();
     for number in [15, 14, 17, (1 << 29) - 1, 1, 9, 11, 16] {
         let any_of = if matches!(number, 1..=13 | 16) { &known[..] } else { &known[..1] };
         let group = [tag(number, wire::GROUP_START), vec![8, 1], tag(number, wire::GROUP_END)].concat();
-        odds.push(odd(number, format!("a group in field {number}"), group, any_of));
+        fields.push(faulty_field(number, format!("a group in field {number}"), group, any_of));
         for wire_type in [wire::GROUP_END, 6, 7] {
             let bytes = [tag(number, wire_type), vec![8, 1]].concat();
-            odds.push(odd(number, format!("wire type {wire_type} in field {number}"), bytes, any_of));
+            fields.push(faulty_field(number, format!("wire type {wire_type} in field {number}"), bytes, any_of));
         }
     }
-    odds
+    fields
 }
 
 /// Fields of the schema with the wire type of another field.
@@ -126,14 +127,19 @@ pub fn wrong_type() -> Vec<FaultyField> {
         (13, &[VARINT]),
         (16, &[LEN]),
     ];
-    let mut odds = Vec::new();
+    let mut fields = Vec::new();
     for (number, own) in own {
         for other in wire::SKIPPED.into_iter().filter(|wire_type| !own.contains(wire_type)) {
             let what = format!("wire type {other} in field {number}, which should have wire type {}", own[0]);
-            odds.push(odd(number, what, field(number, other, &value(other, 1)), &[DecodeFault::WrongWireType]));
+            fields.push(faulty_field(
+                number,
+                what,
+                field(number, other, &value(other, 1)),
+                &[DecodeFault::WrongWireType],
+            ));
         }
     }
-    odds
+    fields
 }
 
 /// Text that is not UTF-8.
@@ -151,10 +157,10 @@ pub fn not_utf8() -> Vec<FaultyField> {
         ("an invalid byte after a zero", b"\0\xff"),
         ("a stray byte at the end of a long text", &late),
     ];
-    let mut odds = Vec::new();
+    let mut fields = Vec::new();
     for (number, name) in [(9, "`place`"), (12, "`tags`")] {
         for (what, bytes) in texts {
-            odds.push(odd(
+            fields.push(faulty_field(
                 number,
                 format!("{what} in {name}"),
                 field(number, wire::LEN, bytes),
@@ -163,13 +169,13 @@ pub fn not_utf8() -> Vec<FaultyField> {
         }
     }
     let replaced = [field(9, wire::LEN, texts[0].1), field(9, wire::LEN, b"a")].concat();
-    odds.push(odd(
+    fields.push(faulty_field(
         9,
         "a `place` that is not UTF-8, followed by a valid `place`",
         replaced,
         &[DecodeFault::InvalidUtf8],
     ));
-    odds
+    fields
 }
 
 /// Empty readings that are nested more deeply than allowed.
@@ -177,7 +183,7 @@ pub fn too_deep(index: u64) -> Just<Input> {
     // The smallest depth comes first, so that a reader without a limit fails the check before the largest can overflow
     // its stack.
     let depth = [MAX_DEPTH + 1, MAX_DEPTH + 2, MAX_DEPTH + 50, MAX_DEPTH + 900, DEEPEST][index as usize];
-    let odd = odd(16, format!("{depth} nested readings"), nested(depth - MAX_DEPTH), &[DecodeFault::TooDeep]);
+    let odd = faulty_field(16, format!("{depth} nested readings"), nested(depth - MAX_DEPTH), &[DecodeFault::TooDeep]);
     let bytes = nested(depth);
     let from = bytes.len() - odd.bytes.len();
     Just(odd.at((bytes, from)))
@@ -185,7 +191,7 @@ pub fn too_deep(index: u64) -> Just<Input> {
 
 /// One level too many, among unusual fields.
 pub fn one_too_deep(_: u64) -> BoxedStrategy<Input> {
-    let odd = odd(16, format!("{} nested readings", MAX_DEPTH + 1), nested(1), &[DecodeFault::TooDeep]);
+    let odd = faulty_field(16, format!("{} nested readings", MAX_DEPTH + 1), nested(1), &[DecodeFault::TooDeep]);
     // The readings may exist already when the field comes that is too deep.
     let build = move |(setting, merged): (mixed::Setting, bool)| {
         let first = nested(if merged { MAX_DEPTH } else { 0 });
@@ -201,9 +207,9 @@ pub fn early_ends() -> Vec<Input> {
     // The bytes after the early end are a field again, so nothing else is wrong.
     let past = |what: &str, bytes: Vec<u8>, end| Input {
         mark: Some(end),
-        ..odd(0, what, bytes.clone(), &truncated).at((bytes, 0))
+        ..faulty_field(0, what, bytes.clone(), &truncated).at((bytes, 0))
     };
-    let last = |what: &str, bytes: &[u8]| odd(0, what, bytes.to_vec(), &truncated).after(20);
+    let last = |what: &str, bytes: &[u8]| faulty_field(0, what, bytes.to_vec(), &truncated).after(20);
     let overlong = [tag(16, wire::LEN), vec![4], field(9, wire::LEN, b"\x0a\x00\x08\x01")].concat();
     let straddling = [tag(16, wire::LEN), vec![2], tag(5, wire::I32), vec![0x0d], vec![8, 1, 8, 1, 8, 1]].concat();
     vec![
@@ -217,7 +223,7 @@ pub fn early_ends() -> Vec<Input> {
 
 /// The largest input, which ends inside a length.
 pub fn end_of_the_largest() -> Input {
-    odd(0, "half of a length", vec![0x4a, 0x80], &[DecodeFault::Truncated]).after(MOST_BYTES - 6)
+    faulty_field(0, "half of a length", vec![0x4a, 0x80], &[DecodeFault::Truncated]).after(MOST_BYTES - 6)
 }
 
 /// An ordinary reading that ends inside one of its fields.
@@ -261,8 +267,8 @@ pub const CLAIMANTS: [u64; 6] = [9, 10, 11, 12, 15, 16];
 
 /// A fault far from the beginning of the input, in a nested reading.
 pub fn sample() -> Input {
-    let odd = odd(9, "a `place` that is not UTF-8", field(9, wire::LEN, b"\xff"), &[DecodeFault::InvalidUtf8]);
-    odd.at(planted(&Reading::default(), 9, &odd.bytes, 2))
+    let odd = faulty_field(9, "a `place` that is not UTF-8", field(9, wire::LEN, b"\xff"), &[DecodeFault::InvalidUtf8]);
+    odd.at(with_field_inserted(&Reading::default(), 9, &odd.bytes, 2))
 }
 
 /// Every kind of fault in turn, among unusual fields and inside other readings.

@@ -7,7 +7,7 @@ use proptest::prop_oneof;
 use proptest::strategy::{BoxedStrategy, Strategy};
 
 use super::faults::CLAIMANTS;
-use super::inputs::good;
+use super::inputs::valid_input;
 use super::mixed;
 use crate::wire_format::contract::{DecodeFault, MAX_DEPTH, MOST_BYTES};
 use crate::wire_format::world::craft::{field, nested, tag, varint, wire};
@@ -47,7 +47,7 @@ pub fn random_bytes(_: u64) -> BoxedStrategy<Input> {
         input("of a reading, some of them overwritten", bytes)
     };
     prop_oneof![
-        6 => mixed::valid().prop_map(|bytes| good("that are valid, but unusual in several ways", bytes, None)),
+        6 => mixed::valid().prop_map(|bytes| valid_input("that are valid, but unusual in several ways", bytes, None)),
         2 => (mixed::valid(), vec((any::<usize>(), any::<u8>()), 1..3)).prop_map(damaged),
         1 => vec(any::<u8>(), 0..12).prop_map(move |bytes| input("drawn at random", bytes)),
     ]
@@ -71,7 +71,7 @@ pub fn costly(index: u64) -> Just<Input> {
         8 => ("of gusts, each packed alone", full(field(11, wire::LEN, &[1]))),
         _ => ("in which field 1 comes again and again", full(vec![8, 1])),
     };
-    Just(good(what, bytes, None))
+    Just(valid_input(what, bytes, None))
 }
 
 /// Nested readings around a long text. A decoder that reserves room for all remaining input in each reading does so a

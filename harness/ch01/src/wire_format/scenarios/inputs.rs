@@ -10,12 +10,12 @@ use proptest::strategy::{BoxedStrategy, Strategy};
 use super::mixed::UNKNOWN;
 use super::readings::ordinary;
 use crate::wire_format::contract::{MAX_DEPTH, Reading};
-use crate::wire_format::world::craft::{field, nested, padded, planted, tag, value, varint, wire};
+use crate::wire_format::world::craft::{field, nested, padded, tag, value, varint, wire, with_field_inserted};
 use crate::wire_format::world::peer;
 use crate::wire_format::world::values::{Expected, Input, Value};
 
 /// Bytes that have to be read as prost reads them.
-pub fn good(what: impl Into<String>, bytes: Vec<u8>, mark: Option<usize>) -> Input {
+pub fn valid_input(what: impl Into<String>, bytes: Vec<u8>, mark: Option<usize>) -> Input {
     let reading = peer::decode(&bytes).expect("prost reads what a reader has to read");
     Input { what: what.into(), bytes, mark, expected: Expected::Reading(Box::new(reading)) }
 }
@@ -27,12 +27,14 @@ pub fn sample() -> Input {
     let fixed = fixed.map(|(number, wire_type)| field(number, wire_type, &value(wire_type, 0x3f80_0001)));
     let texts = [9, 10, 12, 16].map(|number| field(number, wire::LEN, b"\x08\x01"));
     let reading = peer::decode(&[&varints[..], &fixed, &texts].concat().concat()).expect("the fields are valid");
-    good("that prost wrote", peer::encode(&reading), None)
+    valid_input("that prost wrote", peer::encode(&reading), None)
 }
 
 /// The bytes that prost writes for the readings of a scenario.
 pub fn of_prost<S: Strategy<Value = Value> + 'static>(draw: impl Fn(u64) -> S) -> impl Fn(u64) -> BoxedStrategy<Input> {
-    move |index| draw(index).prop_map(|Value(reading)| good("that prost wrote", peer::encode(&reading), None)).boxed()
+    move |index| {
+        draw(index).prop_map(|Value(reading)| valid_input("that prost wrote", peer::encode(&reading), None)).boxed()
+    }
 }
 
 /// The fields of a reading in random order. Elements of a list keep their order.
@@ -42,7 +44,7 @@ pub fn any_order(_: u64) -> BoxedStrategy<Input> {
         fields.sort_by_key(|(number, _)| ranks[*number as usize]);
         let order: Vec<String> = fields.iter().map(|(number, _)| number.to_string()).collect();
         let bytes: Vec<u8> = fields.into_iter().flat_map(|(_, field)| field).collect();
-        good(format!("with the fields in the order {}", order.join(", ")), bytes, None)
+        valid_input(format!("with the fields in the order {}", order.join(", ")), bytes, None)
     };
     (ordinary(1), vec(any::<u8>(), 17)).prop_map(shuffled).boxed()
 }
@@ -62,7 +64,7 @@ fn zero_last() -> Vec<(u64, [Vec<u8>; 2])> {
 pub fn zero_wins() -> Vec<Input> {
     let piece = |(number, parts): (u64, [Vec<u8>; 2])| {
         let what = format!("in which field {number} comes twice, the second time zero or empty");
-        good(what, parts.concat(), Some(parts[0].len()))
+        valid_input(what, parts.concat(), Some(parts[0].len()))
     };
     zero_last().into_iter().map(piece).collect()
 }
@@ -74,7 +76,7 @@ pub fn twice(_: u64) -> BoxedStrategy<Input> {
         let mut fields = peer::fields(&[peer::encode(&first), peer::encode(&second)].concat());
         fields.sort_by_key(|(number, _)| *number);
         let bytes = fields.into_iter().flat_map(|(_, field)| field).collect();
-        good("in which some fields come twice", bytes, None)
+        valid_input("in which some fields come twice", bytes, None)
     };
     (flat(), flat()).prop_map(joined).boxed()
 }
@@ -83,7 +85,7 @@ pub fn twice(_: u64) -> BoxedStrategy<Input> {
 pub fn merged_often() -> Vec<Input> {
     let often = |depth: usize, times: usize| {
         let what = format!("in which {depth} nested readings come {times} times, one after the other");
-        good(what, [nested(depth), field(16, wire::LEN, &[8, 1])].concat().repeat(times), None)
+        valid_input(what, [nested(depth), field(16, wire::LEN, &[8, 1])].concat().repeat(times), None)
     };
     vec![often(1, MAX_DEPTH + 1), often(MAX_DEPTH, 2)]
 }
@@ -92,7 +94,7 @@ pub fn merged_often() -> Vec<Input> {
 fn corrects_twice(what: impl Into<String>, parts: [Vec<u8>; 2]) -> Input {
     let [first, second] = parts.map(|part| field(16, wire::LEN, &part));
     let mark = first.len();
-    good(what, [first, second].concat(), Some(mark))
+    valid_input(what, [first, second].concat(), Some(mark))
 }
 
 /// A `corrects` that comes twice, each time with another field.
@@ -148,7 +150,7 @@ fn gusts_in(parts: Vec<(bool, Vec<i32>)>) -> Input {
             bytes.extend(numbers.flat_map(|number| field(11, wire::VARINT, &number)));
         }
     }
-    good("with `gusts` (field 11) in several parts, packed (tag 5a) or not (tag 58)", bytes, None)
+    valid_input("with `gusts` (field 11) in several parts, packed (tag 5a) or not (tag 58)", bytes, None)
 }
 
 /// One or two gusts that are not in one packed field.
@@ -168,8 +170,8 @@ pub fn packed_or_not(_: u64) -> BoxedStrategy<Input> {
 /// A reading inside `levels` others, with one more field that the schema does not know.
 fn with_unknown((reading, levels, (number, wire_type, drawn)): (Reading, usize, (u64, u8, u64))) -> Input {
     let odd = field(number, wire_type, &value(wire_type, drawn));
-    let (bytes, offset) = planted(&reading, number, &odd, levels);
-    good(format!("with an unknown field, number {number}, wire type {wire_type}"), bytes, Some(offset))
+    let (bytes, offset) = with_field_inserted(&reading, number, &odd, levels);
+    valid_input(format!("with an unknown field, number {number}, wire type {wire_type}"), bytes, Some(offset))
 }
 
 /// Each field number that the schema does not know, alone.
@@ -188,7 +190,7 @@ pub fn unknown(_: u64) -> BoxedStrategy<Input> {
 fn one(number: u64, tag_len: usize, value: u64, len: usize, what: &str) -> Input {
     let tag = padded(number << 3, tag_len);
     let mark = if tag_len > 1 { 0 } else { tag.len() };
-    good(what, [tag, padded(value, len)].concat(), Some(mark))
+    valid_input(what, [tag, padded(value, len)].concat(), Some(mark))
 }
 
 /// One varint that is longer than it has to be, or has more bits than its field.
@@ -196,7 +198,7 @@ pub fn one_long_varint() -> Vec<Input> {
     let long_length = |number, len, content: &[u8]| {
         let tag = tag(number, wire::LEN);
         let bytes = [&tag[..], &padded(content.len() as u64, len), content].concat();
-        good(format!("in which the length of field {number} takes {len} bytes"), bytes, Some(tag.len()))
+        valid_input(format!("in which the length of field {number} takes {len} bytes"), bytes, Some(tag.len()))
     };
     vec![
         one(1, 1, 5, 2, "in which the value 5 takes two bytes"),
@@ -211,7 +213,11 @@ pub fn one_long_varint() -> Vec<Input> {
         one(2, 1, (1 << 40) + 3, 1, "in which a sint32 has a bit beyond the 32nd"),
         one(3, 1, u64::MAX, 1, "in which an int64 is -1"),
         one(11, 1, (1 << 32) + 2, 1, "in which a gust that is not packed has a bit beyond the 32nd"),
-        good("in which a packed gust has a bit beyond the 32nd", field(11, wire::LEN, &varint((1 << 32) + 2)), Some(2)),
+        valid_input(
+            "in which a packed gust has a bit beyond the 32nd",
+            field(11, wire::LEN, &varint((1 << 32) + 2)),
+            Some(2),
+        ),
     ]
 }
 
@@ -221,7 +227,7 @@ pub fn padded_inside() -> Vec<Input> {
         let inner = [padded(number << 3 | u64::from(wire::LEN), 3), padded(2, 3), vec![8, 1]].concat();
         let what =
             format!("in which the tag and the length of field {number} take three bytes each, inside `corrects`");
-        good(what, field(16, wire::LEN, &inner), Some(3))
+        valid_input(what, field(16, wire::LEN, &inner), Some(3))
     };
     [9, 10, 11, 12, 15, 16].map(input).into()
 }

@@ -66,7 +66,7 @@ fn any_stream(index: u64, length: Length, what: &'static str, faulty: bool) -> B
 }
 
 /// Correct frames that come before a fault. In some cases, payloads are not valid readings.
-fn before(index: u64, length: Length, what: &'static str) -> BoxedStrategy<Stream> {
+fn before_a_fault(index: u64, length: Length, what: &'static str) -> BoxedStrategy<Stream> {
     any_stream(index, length, what, index % 5 == 4)
 }
 
@@ -120,7 +120,7 @@ pub fn damaged(index: u64, length: Length) -> BoxedStrategy<Stream> {
         stream.broken_by(FrameError::BadChecksum, &bad, mark, more)
     };
     let frame = any_frame(index.is_multiple_of(4).then_some(index / 4));
-    let stream = before(index, length, "with a wrong checksum");
+    let stream = before_a_fault(index, length, "with a wrong checksum");
     (stream, frame, any::<Index>(), 0u8..8, any::<bool>()).prop_map(build).boxed()
 }
 
@@ -143,7 +143,7 @@ fn cut_inside(index: u64, length: Length, frame: BoxedStrategy<Frame>) -> BoxedS
         stream.bytes.extend(&bytes[..ends[index as usize % ends.len()]]);
         Stream { mark: Some(stream.bytes.len()), ..stream }
     };
-    (before(index, length, "that is cut off"), frame, any::<Index>()).prop_map(build).boxed()
+    (before_a_fault(index, length, "that is cut off"), frame, any::<Index>()).prop_map(build).boxed()
 }
 
 /// A stream with a length that no frame may have, and without the bytes that the length claims. Some chosen lengths
@@ -158,7 +158,7 @@ pub fn too_long(index: u64, length: Length) -> BoxedStrategy<Stream> {
     let build = move |(stream, claim): (Stream, Vec<u8>)| {
         stream.broken_by(FrameError::BadLength, &claim, 0, index > 10 && index.is_multiple_of(2))
     };
-    let stream = before(index, length, "with a length that is too large or is not a valid varint");
+    let stream = before_a_fault(index, length, "with a length that is too large or is not a valid varint");
     let claim = lengths.get(index as usize).map_or_else(drawn, |claim| Just(claim.clone()).boxed());
     (stream, claim).prop_map(build).boxed()
 }

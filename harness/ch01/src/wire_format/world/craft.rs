@@ -58,7 +58,7 @@ pub fn value(wire_type: u8, number: u64) -> Vec<u8> {
 
 /// Inserts `odd` into a reading as one more field, in the order of its number, and nests that reading inside `levels`
 /// others. Also returns the offset of `odd`.
-pub fn planted(reading: &Reading, number: u64, odd: &[u8], levels: usize) -> (Vec<u8>, usize) {
+pub fn with_field_inserted(reading: &Reading, number: u64, odd: &[u8], levels: usize) -> (Vec<u8>, usize) {
     let (before, after): (Vec<_>, Vec<_>) =
         peer::fields(&peer::encode(reading)).into_iter().partition(|(other, _)| u64::from(*other) <= number);
     let join = |fields: Vec<(u32, Vec<u8>)>| fields.into_iter().flat_map(|(_, field)| field).collect::<Vec<u8>>();
@@ -114,9 +114,9 @@ mod tests {
     fn an_odd_field_is_found_at_its_offset() {
         let reading = Reading { sequence: 1, battery_percent: Some(1), ..Reading::default() };
         for levels in 0..3 {
-            let (bytes, offset) = planted(&reading, 9, b"odd", levels);
+            let (bytes, offset) = with_field_inserted(&reading, 9, b"odd", levels);
             assert_eq!(&bytes[offset..offset + 3], b"odd");
         }
-        assert_eq!(planted(&reading, 9, b"odd", 0).1, 2, "after field 1, before field 13");
+        assert_eq!(with_field_inserted(&reading, 9, b"odd", 0).1, 2, "after field 1, before field 13");
     }
 }

@@ -9,7 +9,7 @@ use crate::wire_format::contract::{DecodeError, FrameError, Reading, WireFormat}
 pub type Make = fn() -> Box<dyn End>;
 
 /// Measures what a new end holds; see [`hold`].
-pub type Hold = fn(&[&[u8]], &[usize], usize, usize) -> Vec<Held>;
+pub type MeasureMemory = fn(&[&[u8]], &[usize], usize, usize) -> Vec<Held>;
 
 /// The next reading or error that a connection returns.
 pub type Next = Result<Reading, FrameError>;

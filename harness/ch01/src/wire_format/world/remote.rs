@@ -27,11 +27,11 @@ const MOST_FULL: usize = 2 * MAX_DEPTH;
 
 /// A request to one end of a connection.
 #[derive(Debug, Serialize, Deserialize)]
-enum Order {
-    Encode(Row),
+enum Call {
+    Encode(FlatReading),
     Decode(Blob),
     DecodeWatched(Blob),
-    Frame(Row),
+    Frame(FlatReading),
     Push(Blob),
     Next,
     Finish,
@@ -41,9 +41,9 @@ enum Order {
 
 /// A reading as a flat list, from the outermost to the innermost.
 #[derive(Debug, Serialize, Deserialize)]
-struct Row(Vec<Blob>);
+struct FlatReading(Vec<Blob>);
 
-impl Row {
+impl FlatReading {
     fn of(mut reading: Reading) -> Self {
         let mut row = Vec::new();
         loop {
@@ -51,7 +51,7 @@ impl Row {
             row.push(Blob(peer::encode(&reading)));
             match inner {
                 Some(inner) => reading = *inner,
-                None => return Row(row),
+                None => return FlatReading(row),
             }
         }
     }
@@ -71,13 +71,13 @@ impl Row {
     }
 }
 
-fn reading(row: Row) -> Reading {
+fn reading(row: FlatReading) -> Reading {
     row.reading().unwrap_or_else(|| {
         refuse("a reading that could not be decoded, or that has more nested readings than were ever sent")
     })
 }
 
-fn next(next: Result<Row, FrameError>) -> Next {
+fn next(next: Result<FlatReading, FrameError>) -> Next {
     next.map(reading)
 }
 
@@ -89,8 +89,8 @@ impl Remote {
         Remote(RefCell::new(spawn()))
     }
 
-    fn ask<A: serde::de::DeserializeOwned>(&self, order: &Order) -> A {
-        self.0.borrow_mut().ask_for(order, MOST_BYTES)
+    fn ask<A: serde::de::DeserializeOwned>(&self, call: &Call) -> A {
+        self.0.borrow_mut().ask_for(call, MOST_BYTES)
     }
 }
 
@@ -100,42 +100,42 @@ fn blobs(pieces: &[&[u8]]) -> Vec<Blob> {
 
 impl End for Remote {
     fn encode(&self, reading: &Reading) -> Vec<u8> {
-        let Blob(bytes) = self.ask(&Order::Encode(Row::of(reading.clone())));
+        let Blob(bytes) = self.ask(&Call::Encode(FlatReading::of(reading.clone())));
         bytes
     }
 
     fn decode(&self, bytes: &[u8]) -> Result<Reading, DecodeError> {
-        let read: Result<Row, DecodeError> = self.ask(&Order::Decode(Blob(bytes.to_vec())));
+        let read: Result<FlatReading, DecodeError> = self.ask(&Call::Decode(Blob(bytes.to_vec())));
         read.map(reading)
     }
 
     fn frame(&self, reading: &Reading) -> Vec<u8> {
-        let Blob(bytes) = self.ask(&Order::Frame(Row::of(reading.clone())));
+        let Blob(bytes) = self.ask(&Call::Frame(FlatReading::of(reading.clone())));
         bytes
     }
 
     fn push(&mut self, bytes: &[u8]) {
-        self.ask(&Order::Push(Blob(bytes.to_vec())))
+        self.ask(&Call::Push(Blob(bytes.to_vec())))
     }
 
     fn next(&mut self) -> Result<Option<Reading>, FrameError> {
-        let next: Result<Option<Row>, FrameError> = self.ask(&Order::Next);
+        let next: Result<Option<FlatReading>, FrameError> = self.ask(&Call::Next);
         next.map(|row| row.map(reading))
     }
 
     fn finish(&self) -> Result<(), FrameError> {
-        self.ask(&Order::Finish)
+        self.ask(&Call::Finish)
     }
 
     fn decode_watched(&self, bytes: &[u8]) -> (usize, Result<Reading, DecodeError>) {
-        let (peak_bytes, read): (usize, Result<Row, DecodeError>) =
-            self.ask(&Order::DecodeWatched(Blob(bytes.to_vec())));
+        let (peak_bytes, read): (usize, Result<FlatReading, DecodeError>) =
+            self.ask(&Call::DecodeWatched(Blob(bytes.to_vec())));
         (peak_bytes, read.map(reading))
     }
 
     fn receive(&mut self, pieces: &[&[u8]], calls: &[usize], most: usize) -> Vec<Vec<Next>> {
-        let out: Vec<Vec<Result<Row, FrameError>>> =
-            self.ask(&Order::Receive { pieces: blobs(pieces), calls: calls.to_vec(), most });
+        let out: Vec<Vec<Result<FlatReading, FrameError>>> =
+            self.ask(&Call::Receive { pieces: blobs(pieces), calls: calls.to_vec(), most });
         let out: Vec<Vec<Next>> = out.into_iter().map(|out| out.into_iter().map(next).collect()).collect();
         let whole = out.len() == pieces.len() || out.len() < pieces.len() && end::is_over(&out, most);
         if !whole || out.iter().zip(calls).any(|(out, calls)| out.len() > *calls) {
@@ -148,7 +148,7 @@ impl End for Remote {
 /// The memory that a new end holds in a process of its own; see [`end::hold`].
 pub fn hold(pieces: &[&[u8]], calls: &[usize], most: usize, most_bytes: usize) -> Vec<Held> {
     let held: Vec<(usize, usize)> =
-        spawn().ask_for(&Order::Hold { pieces: blobs(pieces), calls: calls.to_vec(), most, most_bytes }, MOST_BYTES);
+        spawn().ask_for(&Call::Hold { pieces: blobs(pieces), calls: calls.to_vec(), most, most_bytes }, MOST_BYTES);
     let held: Vec<Held> = held.into_iter().map(|(received, held_bytes)| Held { received, held_bytes }).collect();
     let over = held.last().is_some_and(|last| last.is_over(most, most_bytes));
     if held.len() != pieces.len() && !(held.len() < pieces.len() && over) {
@@ -157,7 +157,7 @@ pub fn hold(pieces: &[&[u8]], calls: &[usize], most: usize, most_bytes: usize) -
     held
 }
 
-/// The worker's end of the connection. The learner's object is created during the first order, so a panic in its
+/// The worker's end of the connection. The learner's object is created during the first call, so a panic in its
 /// constructor is a panic of that order.
 pub struct Served<C>(Option<C>);
 
@@ -171,8 +171,8 @@ fn slices(pieces: &[Blob]) -> Vec<&[u8]> {
     pieces.iter().map(|piece| &piece.0[..]).collect()
 }
 
-fn row(read: Result<Reading, DecodeError>) -> Result<Row, DecodeError> {
-    read.map(Row::of)
+fn row(read: Result<Reading, DecodeError>) -> Result<FlatReading, DecodeError> {
+    read.map(FlatReading::of)
 }
 
 fn held<C: WireFormat>(pieces: &[Blob], calls: &[usize], most: usize, most_bytes: usize) -> Vec<u8> {
@@ -181,33 +181,33 @@ fn held<C: WireFormat>(pieces: &[Blob], calls: &[usize], most: usize, most_bytes
 }
 
 impl<C: WireFormat> Service for Served<C> {
-    fn serve(&mut self, order: &[u8]) -> Vec<u8> {
-        let order = serve::order(order);
-        if let Order::Hold { pieces, calls, most, most_bytes } = order {
+    fn serve(&mut self, call: &[u8]) -> Vec<u8> {
+        let call = serve::order(call);
+        if let Call::Hold { pieces, calls, most, most_bytes } = call {
             return held::<C>(&pieces, &calls, most, most_bytes);
         }
-        obey(self.0.get_or_insert_with(C::new), order)
+        dispatch(self.0.get_or_insert_with(C::new), call)
     }
 }
 
-fn obey(end: &mut dyn End, order: Order) -> Vec<u8> {
-    match order {
-        Order::Encode(row) => serve::answer(&Blob(end.encode(&reading(row)))),
-        Order::Decode(bytes) => serve::answer(&row(end.decode(&bytes.0))),
-        Order::DecodeWatched(bytes) => {
+fn dispatch(end: &mut dyn End, call: Call) -> Vec<u8> {
+    match call {
+        Call::Encode(row) => serve::answer(&Blob(end.encode(&reading(row)))),
+        Call::Decode(bytes) => serve::answer(&row(end.decode(&bytes.0))),
+        Call::DecodeWatched(bytes) => {
             let (peak_bytes, read) = end.decode_watched(&bytes.0);
             serve::answer(&(peak_bytes, row(read)))
         }
-        Order::Frame(row) => serve::answer(&Blob(end.frame(&reading(row)))),
-        Order::Push(bytes) => serve::answer(&end.push(&bytes.0)),
-        Order::Next => serve::answer(&end.next().map(|next| next.map(Row::of))),
-        Order::Finish => serve::answer(&end.finish()),
-        Order::Receive { pieces, calls, most } => {
+        Call::Frame(row) => serve::answer(&Blob(end.frame(&reading(row)))),
+        Call::Push(bytes) => serve::answer(&end.push(&bytes.0)),
+        Call::Next => serve::answer(&end.next().map(|next| next.map(FlatReading::of))),
+        Call::Finish => serve::answer(&end.finish()),
+        Call::Receive { pieces, calls, most } => {
             let out = end.receive(&slices(&pieces), &calls, most).into_iter();
-            let rows = out.map(|out| out.into_iter().map(|next| next.map(Row::of)).collect());
+            let rows = out.map(|out| out.into_iter().map(|next| next.map(FlatReading::of)).collect());
             serve::answer(&rows.collect::<Vec<Vec<_>>>())
         }
-        Order::Hold { .. } => unreachable!("that takes an end of its own"),
+        Call::Hold { .. } => unreachable!("that takes an end of its own"),
     }
 }
 
@@ -223,11 +223,11 @@ mod tests {
     }
 
     /// A row with so many readings inside the outermost, of which so many hold anything else, as far apart as can be.
-    fn row(inside: usize, filled: usize) -> Row {
+    fn row(inside: usize, filled: usize) -> FlatReading {
         let every = (inside + 1) / filled.max(1);
         let is_full = |place: usize| filled > 0 && place.is_multiple_of(every) && place / every < filled;
         let bytes = |place| if is_full(place) { peer::encode(&full()) } else { Vec::new() };
-        Row((0..=inside).map(|place| Blob(bytes(place))).collect())
+        FlatReading((0..=inside).map(|place| Blob(bytes(place))).collect())
     }
 
     #[test]
@@ -235,7 +235,7 @@ mod tests {
         let odd = Reading { battery_percent: Some(0), temperature_c: -0.0, gusts: vec![0, -1], ..full() };
         let empty = Reading { corrects: Some(Box::new(odd)), ..Reading::default() };
         let outer = Reading { corrects: Some(Box::new(empty)), ..full() };
-        let back = Row::of(outer.clone()).reading().expect("it is an honest one");
+        let back = FlatReading::of(outer.clone()).reading().expect("it is an honest one");
         assert!(peer::same(&back, &outer));
     }
 
@@ -243,7 +243,7 @@ mod tests {
     fn rows_that_are_no_reading_are_refused() {
         let two = peer::encode(&Reading { corrects: Some(Box::default()), ..Reading::default() });
         for row in [vec![], vec![Blob(two)], vec![Blob(vec![0x08])], vec![Blob(vec![]), Blob(vec![0, 0])]] {
-            assert!(Row(row).reading().is_none());
+            assert!(FlatReading(row).reading().is_none());
         }
     }
 

@@ -16,7 +16,7 @@ pub(crate) const BUSY_MS: u64 = 200;
 /// How long after `BUSY_MS` all messages in flight have arrived, in milliseconds.
 pub(crate) const QUIET_MS: u64 = 2_000;
 
-/// The schedules before this one are simple, so that a common mistake has a short story.
+/// If the runs of a scenario get harder, those below this number are simple, so a common mistake has a short story.
 pub(crate) const SIMPLE: u64 = 10;
 
 /// A run ends at this many messages, and what happened until then is checked. A node may greet all others all the
@@ -181,11 +181,12 @@ fn long_life<R>(draw: &mut Draw) -> Vec<Entry<R>> {
     crashes.into_iter().chain(past).chain([events(0, BUSY_MS - 2, 2, 1)]).collect()
 }
 
-/// Asks `count` nodes to sort made-up stamps, all different: mostly two, sometimes zero or many. Their times are those
-/// in `high`, or a little more.
+/// Asks `count` nodes to sort made-up stamps, all different. Most lists have two stamps, because a mistake with two is
+/// easier to read. The last list has `last_size`. The times are those in `high`, or a little more.
 pub(crate) fn sorting<R, S: PartialEq>(
     draw: &mut Draw,
     count: usize,
+    last_size: usize,
     high: &[u64],
     stamp: fn(u64, &mut Random) -> S,
     sort: fn(Vec<S>) -> R,
@@ -201,9 +202,7 @@ pub(crate) fn sorting<R, S: PartialEq>(
         }
         (draw.random.random_range(0..count), Ask::Question(sort(stamps)))
     };
-    // A mistake with two stamps is easier to read.
-    let most = if draw.index < 10 { 2 } else { 30 };
-    questions([2, 2, 2, 2, 2, 2, 2, 2, 0, 1, 3, most].map(question))
+    questions([2, 2, 2, 2, 2, 2, 2, 2, 0, 1, 3, last_size].map(question))
 }
 
 /// Sets back the wall clock of the first node, or of a random node, by a minute.

@@ -413,17 +413,23 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Nodes that have had a few events sort stamps.
+/// Nodes that have had a few events sort up to three stamps.
 pub fn short_lists(draw: &mut Draw) -> Schedule {
+    lists(draw, 2)
+}
+
+/// Nodes that have had a few events sort short lists, and then one with `last_size` stamps.
+fn lists(draw: &mut Draw, last_size: usize) -> Schedule {
     let stamp = |wall_ms, random: &mut Random| Stamp { wall_ms, count: random.pick(&[0, 1, 2, 127, 128, 255]) };
     let mut steps = traffic::steps(draw, 2, 6);
-    steps.extend(traffic::sorting(draw, 2, &[0, 0, 1 << 32, 2 << 32, 1 << 47, LAST_MS - 2], stamp, Request::Sort));
+    let high = [0, 0, 1 << 32, 2 << 32, 1 << 47, LAST_MS - 2];
+    steps.extend(traffic::sorting(draw, 2, last_size, &high, stamp, Request::Sort));
     nodes(2, steps)
 }
 
 /// As [`short_lists`], and with long lists too. A sort may treat those differently.
 pub fn long_lists(draw: &mut Draw) -> Schedule {
-    let (mut schedule, nth) = (short_lists(draw), draw.index as usize % 5);
+    let (mut schedule, nth) = (lists(draw, 30), draw.index as usize % 5);
     let sizes = [MOST_STAMPS, [64, 65, 128, 257, 256][nth], draw.random.random_range(40..MOST_STAMPS)];
     for (size, at_ms) in sizes.into_iter().zip([100, 110, 120]) {
         let ask = Ask::Question(Request::Sort(any_stamps(size, [3, 0, 1, 3, 9][nth], &mut draw.random)));

@@ -10,18 +10,30 @@ use super::super::contract::{MOST_STAMPS, Request, Stamp};
 use super::{Schedule, nodes};
 use crate::traffic::{self, Ask, BUSY_MS, Entry, SIMPLE, n, restart, wrong_clocks};
 
+/// The lists that the nodes of a run sort.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Lists {
+    /// They have up to three stamps, and nothing goes wrong.
+    Short,
+    /// They have up to [`MOST_STAMPS`] stamps, and a node restarts.
+    Long,
+}
+
 /// Nodes that have had a few events sort stamps. The stamps have small and large node ids, and some ids are equal in
-/// their low bits. The [`SIMPLE`] schedules have short lists. The others have long ones, and a node restarts.
-pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
+/// their low bits.
+pub fn to_be_sorted(draw: &mut Draw, lists: Lists) -> Schedule {
     // Many times are equal. Some don't fit into 32 bits or into a float, or leave no spare bits for a node id.
     let high = [0, 0, 0, 1 << 32, 2 << 32, 1 << 53, 1 << 63, u64::MAX - 2];
     let stamp = |time, random: &mut Random| Stamp { time, node: n(random.pick(&[0, 1, 9, 64, 65, 256, 65_535])) };
-    let count = if draw.index < SIMPLE { 3 } else { 1 + draw.index as usize % 5 };
+    let count = if lists == Lists::Short { 3 } else { 1 + draw.index as usize % 5 };
     let mut steps = if count == 1 { vec![traffic::burst(0, 6, 1)] } else { traffic::steps(draw, count, 6) };
-    // In later schedules, other lists replace the pairs.
-    let lists = if draw.index < SIMPLE { 0 } else { 4 };
-    steps.extend(traffic::sorting(draw, count, &high, stamp, Request::Sort).skip(2 * lists));
-    for nth in 0..lists {
+    if lists == Lists::Short {
+        steps.extend(traffic::sorting(draw, count, 2, &high, stamp, Request::Sort));
+        return nodes(count, steps);
+    }
+    // Other lists replace the eight pairs.
+    steps.extend(traffic::sorting(draw, count, 30, &high, stamp, Request::Sort).skip(8));
+    for nth in 0..4 {
         let random = &mut draw.random;
         let size = random.pick(&[4, 8, 16, 32, 64, 128, 256, 299]) + random.random_range(0..=2) - 1;
         // The last list is as long as the contract allows. Together, the schedules give it every number of ids.
@@ -29,8 +41,8 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
         let ask = Ask::Question(Request::Sort(partly_sorted(if nth == 3 { MOST_STAMPS } else { size }, ids, random)));
         steps.push(Entry::Ask { node: n(nth % count), ask, at_ms: 50 * nth as u64 + random.random_range(1..50) });
         // Together, the schedules reach every power of two.
-        let lists = similar_lists(1 << ((4 * draw.index + nth as u64) % 64), random).map(Request::Sort);
-        let asks = lists.into_iter().map(Ask::Question).chain([Ask::AboutNews(draw.index)]);
+        let similar = similar_lists(1 << ((4 * draw.index + nth as u64) % 64), random).map(Request::Sort);
+        let asks = similar.into_iter().map(Ask::Question).chain([Ask::AboutNews(draw.index)]);
         let asks = asks.take(if nth == 1 { 6 } else { 1 }).zip(BUSY_MS + 10 * (nth as u64 + 1)..);
         steps.extend(asks.map(|(ask, at_ms)| Entry::Ask { node: n(nth % count), ask, at_ms }));
         steps.extend((nth == 2).then(|| restart(n(nth % count), BUSY_MS + 1)));
@@ -41,16 +53,16 @@ pub fn to_be_sorted(draw: &mut Draw) -> Schedule {
         steps.extend(asks.into_iter().cycle().take(44).map(|ask| Entry::Ask { node: n(0), ask, at_ms: 100 }));
         steps.extend(wrong_clocks(draw, count));
     }
-    if draw.index >= SIMPLE {
-        let asks = long_lists(3 * (draw.index - SIMPLE) % 64, &mut draw.random).map(Request::Sort).map(Ask::Question);
-        steps.extend(asks.into_iter().zip(BUSY_MS + 60..).map(|(ask, at_ms)| Entry::Ask { node: n(0), ask, at_ms }));
-    }
+    // From run to run, the bits in which the times differ move through the whole word.
+    let asks = long_lists((34 + 3 * draw.index) % 64, &mut draw.random).map(Request::Sort).map(Ask::Question);
+    steps.extend(asks.into_iter().zip(BUSY_MS + 60..).map(|(ask, at_ms)| Entry::Ask { node: n(0), ask, at_ms }));
     nodes(count, steps)
 }
 
 /// The schedules of [`to_be_sorted`] without their restart. Short lists come first, so a common mistake has a short story.
 pub fn in_one_life(draw: &mut Draw) -> Schedule {
-    let mut schedule = to_be_sorted(draw);
+    let lists = if draw.index < SIMPLE { Lists::Short } else { Lists::Long };
+    let mut schedule = to_be_sorted(draw, lists);
     schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Crash { .. })));
     schedule
 }

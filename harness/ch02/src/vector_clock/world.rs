@@ -9,6 +9,7 @@ use harness::{NodeId, Random};
 use rand::RngExt;
 use sim::Protocol;
 
+use super::SURVIVES_CRASHES;
 use super::contract::{Answer, Event, LONGEST_RUN_MS, MOST_CRASHES, Request, Vector};
 use crate::traffic::{self, Ask, Said, Stamping};
 
@@ -32,7 +33,7 @@ impl Workload for Vectors {
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
     const FEWER_REPETITIONS: bool = true;
-    const DURABLE: &[&str] = &["a_crash_forgets_nothing"];
+    const DURABLE: &[&str] = &[SURVIVES_CRASHES];
 
     fn most_crashes(_: &Run<Self::Extra>, _: NodeId) -> u64 {
         MOST_CRASHES

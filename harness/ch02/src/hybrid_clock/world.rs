@@ -7,6 +7,7 @@ use harness::processes::{Allow, Data, History, NO_PAUSES, Playground, Run, Sched
 use harness::{NodeId, Random};
 use sim::{Fault, Protocol};
 
+use super::SURVIVES_CRASHES;
 use super::contract::{Answer, Config, Event, LONGEST_RUN_MS, MOST_CRASHES, Request, Stamp};
 use crate::traffic::{self, Ask, Said, Stamping};
 
@@ -29,7 +30,7 @@ impl Workload for Hybrid {
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
     const FEWER_REPETITIONS: bool = true;
-    const DURABLE: &[&str] = &["a_crash_does_not_turn_time_back"];
+    const DURABLE: &[&str] = &[SURVIVES_CRASHES];
 
     fn most_crashes(_: &Run<Config>, _: NodeId) -> u64 {
         MOST_CRASHES

@@ -10,9 +10,6 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::{Ask, BUSY_MS, Entry, ODD_NUMBERS, QUIET_MS, n, restart, steps};
 
-/// From this schedule on, most schedules of a promise are [`mixed`].
-pub(crate) const MIXED: u64 = 20;
-
 /// When the silence in the middle of a run begins, in milliseconds.
 const MIDDLE_MS: u64 = BUSY_MS / 2;
 

@@ -18,9 +18,19 @@ const BLOCKS_MS: [[[i64; 7]; 2]; 3] = [
     [[15_000, 4_000, 1_500, 400, 150, 40, 5], [60_000, 6_000, 2_500, 750, 250, 25, 1]],
 ];
 
-/// A node has over a thousand events, and crashes when it compacts its disk: at an event, or at a boot. If it `tears`
-/// writes, it begins with two torn ones, which a compaction must take into account.
-pub fn long_lives(tears: bool) -> Schedule {
+/// What the crashes of a run do to a node's writes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Writes {
+    /// Each write is kept or lost as a whole.
+    Whole,
+    /// Crashes leave parts of writes on the disk.
+    Torn,
+}
+
+/// A node has over a thousand events, and crashes when it compacts its disk: at an event, or at a boot. If writes are
+/// torn, it begins with two torn ones, which a compaction must take into account.
+pub fn long_lives(writes: Writes) -> Schedule {
+    let tears = writes == Writes::Torn;
     let crash = |when, keep| traffic::crash(n(0), when, keep);
     let mut steps = if tears { traffic::lives(0, [1_025, 1_595]) } else { traffic::round_lives(0, 0) };
     if tears {
@@ -86,9 +96,9 @@ pub fn full_before_a_crash(more: u64) -> Schedule {
     Schedule { setup: processes::Run::with(5, 3_600, 3_620, Config { max_ahead_ms: 120_000 }), entries: steps }
 }
 
-/// A node whose clock stands still at the limit for clocks crashes 50 times. If it `tears` a write in each crash, its
+/// A node whose clock stands still at the limit for clocks crashes 50 times. If each crash tears a write, its
 /// last good record is far from the end of a log.
-pub fn many_lives(tears: bool, random: &mut Random) -> Schedule {
+pub fn many_lives(writes: Writes, random: &mut Random) -> Schedule {
     let node = n(0);
     let ask = |nth: u64| Entry::Ask { node, ask: random.pick(&[Ask::Happen, Ask::Tell(n(1))]), at_ms: 4 * nth };
     let mut steps: Vec<Entry> = (1..=56).map(ask).collect();
@@ -97,8 +107,10 @@ pub fn many_lives(tears: bool, random: &mut Random) -> Schedule {
         steps.push(Fault::Freeze { node, span: Span::new(0, BUSY_MS + 2 * traffic::QUIET_MS) }.into());
     }
     let torn = |nth: u32| traffic::crash(node, When::BeforeSync(nth + 3), Keep::FirstThenTorn(0));
-    steps
-        .extend((1..=50_u32).map(|nth| if tears { torn(nth) } else { traffic::restart(node, u64::from(4 * nth + 2)) }));
+    steps.extend((1..=50_u32).map(|nth| match writes {
+        Writes::Whole => traffic::restart(node, u64::from(4 * nth + 2)),
+        Writes::Torn => torn(nth),
+    }));
     nodes(2, steps)
 }
 
@@ -117,7 +129,8 @@ pub fn after_a_rest(index: u64) -> Schedule {
 /// the limit until the last round, from n3, whose clock shows the smallest time, and from nodes with the time of n1.
 pub fn wandering(draw: &mut Draw, crashes: Crashes) -> Schedule {
     let shapes = [(2, START_MS, 15, 110_000), (1, 1, 15, 0), (3, 3 << 46, 1_200, 0), (5, 1 << 40, 15, 0)];
-    let ((count, mut now_ms, pace_ms, rest_ms), random) = (shapes[draw.index as usize % 5], &mut draw.random);
+    let ((count, mut now_ms, pace_ms, rest_ms), random) =
+        (shapes[draw.index as usize % shapes.len()], &mut draw.random);
     let most_ms = random.pick(&[1, 1 << 10, 1 << 30, TOP_MS - now_ms - (1 << 38)]);
     let (limit_ms, heal_ms) = (random.random_range(most_ms / 2..most_ms), 48 * pace_ms + rest_ms + traffic::QUIET_MS);
     let stop = |node| Fault::Freeze { node: n(node), span: Span::new(0, heal_ms + 20) }.into();

@@ -4,6 +4,8 @@
 
 pub mod lives;
 
+use std::ops::RangeInclusive;
+
 use harness::exercise::Draw;
 use harness::{Random, processes};
 use rand::RngExt;
@@ -81,8 +83,8 @@ pub fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
 /// begin at the usual time, at the smallest time, or near the greatest time.
 pub fn restless(draw: &mut Draw) -> Schedule {
     let mut steps = traffic::steps(draw, 2, 16);
-    // In one run everything takes longer, so that clocks still jump when a slow sender's messages arrive.
-    let pace = if draw.index == 16 { 8 } else { 1 };
+    // In every third run everything takes longer, so that clocks still jump when a slow sender's messages arrive.
+    let pace = if draw.index % 3 == 1 { 8 } else { 1 };
     let jitter = Fault::Jittery { up_to_ms: 40 * pace, span: Span::new(0, pace * BUSY_MS) };
     steps.extend([traffic::all_arrives_twice(), jitter.into()]);
     let first_ms = [START_MS, 1, TOP_MS][draw.index as usize % 3];
@@ -251,10 +253,19 @@ fn before_a_round_time(mut schedule: Schedule, draw: &Draw) -> Schedule {
 
 /// More events within one millisecond than fit into a count, while the clock stands still.
 pub fn one_burst(draw: &mut Draw) -> Schedule {
+    burst_on_a_stopped_clock(draw, 257..=300)
+}
+
+/// As [`one_burst`], with nearly all events that a node may have.
+pub fn longest_burst(draw: &mut Draw) -> Schedule {
+    burst_on_a_stopped_clock(draw, 1_570..=1_585)
+}
+
+fn burst_on_a_stopped_clock(draw: &mut Draw, events: RangeInclusive<u64>) -> Schedule {
     let count = draw.random.random_range(2..=3);
     let mut steps = traffic::steps(draw, count, 6);
     let at_ms = draw.random.random_range(50..BUSY_MS);
-    steps.push(burst(0, draw.random.random_range(if draw.index == 15 { 1_570..=1_585 } else { 257..=300 }), at_ms));
+    steps.push(burst(0, draw.random.random_range(events), at_ms));
     steps.push(Entry::Fault(Fault::Freeze { node: n(0), span: Span::new(at_ms / 2, ARRIVED_MS) }));
     nodes(count, steps)
 }
@@ -262,7 +273,7 @@ pub fn one_burst(draw: &mut Draw) -> Schedule {
 /// A count gets full just when its node sends messages to a node whose clock is equal or behind. The message with the
 /// full count is the only one, or one of many.
 pub fn full_sender(draw: &mut Draw) -> Schedule {
-    let told = [1, 2, 8][draw.index as usize / 3 % 3];
+    let told = [8, 1, 2][draw.index as usize % 3];
     // Each of these steps adds at most one event at the first node. One of the many messages then has the full count.
     let (mut steps, more) = match told {
         8 => (traffic::steps(draw, 2, 4), draw.random.random_range(0..=3)),
@@ -274,24 +285,34 @@ pub fn full_sender(draw: &mut Draw) -> Schedule {
     steps.extend(
         [0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(at_ms / 2, ARRIVED_MS) })),
     );
-    let by_ms = [-HONEST_MS, 0, -1, 0, -1, 0][draw.index as usize / 3 % 6];
+    let by_ms = [0, -HONEST_MS, 0, -1, 0, -1][draw.index as usize % 6];
     steps.push(Entry::Fault(Fault::Offset { node: n(1), by_ms }));
     // The full count then meets a small one, of the same millisecond or the one before.
-    steps.extend((draw.index >= 9).then(|| burst(1, 3, at_ms)));
+    steps.extend((draw.index >= SIMPLE).then(|| burst(1, 3, at_ms)));
     nodes(2, steps)
 }
 
-/// Messages arrive when the receiver's own count is full or nearly full. They are of an earlier millisecond, of the
-/// same one, or of the next. The receiver's clock may have gone back. A message from the far future may come first.
+/// Messages arrive when the receiver's own count is full or nearly full. In later runs, it also has to refuse one.
 pub fn full_receiver(draw: &mut Draw) -> Schedule {
-    let by_ms = [0, -1, 0, 1, -HONEST_MS, 0][draw.index as usize / 3 % 6];
-    let sent = if draw.index % 15 == 2 { 255 } else { draw.random.random_range(1..5) };
+    if draw.index < SIMPLE { receipts_at_a_full_count(draw, None) } else { full_receiver_refuses(draw) }
+}
+
+/// As [`full_receiver`], and a message from the far future comes first.
+pub fn full_receiver_refuses(draw: &mut Draw) -> Schedule {
+    receipts_at_a_full_count(draw, Some(Entry::Ask { node: n(2), ask: Ask::Tell(n(0)), at_ms: 10 }))
+}
+
+/// The messages are of an earlier millisecond than the receiver's full count, of the same one, or of the next. The
+/// receiver's clock may have gone back. The clock of the third node is far ahead, and only `request` makes it send.
+fn receipts_at_a_full_count(draw: &mut Draw, request: Option<Entry>) -> Schedule {
+    let by_ms = [0, -1, 0, 1, -HONEST_MS, 0][draw.index as usize % 6];
+    let sent = if draw.index.is_multiple_of(5) { 255 } else { draw.random.random_range(1..5) };
     let mut steps = vec![burst(0, draw.random.pick(&[255, 256, 256]), 10), burst(1, sent, 10)];
     steps.extend([20, 40, 60].map(|at_ms| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms }));
     steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(5, ARRIVED_MS) })));
     steps.push(Fault::Offset { node: n(1), by_ms }.into());
     steps.push(Fault::Offset { node: n(2), by_ms: 60_000 }.into());
-    steps.extend((draw.index >= SIMPLE).then_some(Entry::Ask { node: n(2), ask: Ask::Tell(n(0)), at_ms: 10 }));
+    steps.extend(request);
     if draw.index % 2 == 1 {
         steps.push(Fault::Jump { node: n(0), at_ms: 15, by_ms: -HONEST_MS }.into());
     }

@@ -2,7 +2,7 @@
 //!
 //! - [`contract`]: what you implement ([`MutualExclusion`]), what you are asked ([`Request`]) and what you answer
 //!   ([`Answer`]).
-//! - this file: the table of promises, each with its rule, its evidence, its scenarios and its searches.
+//! - this file: the table of checks, each with its rule, its evidence, its scenarios and its searches.
 //! - `rules`: what must hold for the history of a run.
 //! - `scenarios`: the runs that the table names, and the small clusters of the searches.
 //! - `world`: what a run can contain, how clients behave, and what a player may do.
@@ -12,7 +12,7 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{Runs, gathered, promise, runs, when};
+use harness::exercise::table::{check, promise, runs, with_released_runs};
 use harness::exercise::{Exercise, Spec};
 use harness::processes::evidence::{DUPLICATED, HELD_UP, OVERTAKEN};
 use harness::processes::extremes::Counts;
@@ -24,13 +24,21 @@ use sim::Local;
 
 pub use contract::{Answer, MutualExclusion, Request};
 use rules::{GREETED, HANDED_ON, HEARD, QUEUED};
-use scenarios::{SMALL, any_faults, is_large, is_scene, is_slow, no_faults, small};
+use scenarios::{Sizes, any_faults, delays, duplicates, no_faults, rumours, small};
 use world::Locking;
 
 type World = Clients<Locking>;
 
-/// The last check. It has the runs that mix in the requests or faults of a later stage, and those at the limits.
-const HARD: &str = "every_promise_holds_in_hard_runs";
+// The promises that are named in more than one place.
+const ONE_AT_A_TIME: &str = "one_node_is_inside_at_a_time";
+const FREE_LOCK: &str = "a_free_lock_is_taken";
+const DELAYS: &str = "delays_and_pauses_let_nobody_in";
+const DUPLICATES: &str = "duplicates_let_nobody_in";
+const RECOVERY: &str = "no_fault_blocks_the_lock";
+const FIRST_COME: &str = "first_come_first_served";
+const GREETINGS: &str = "greetings_arrive";
+const HEARD_FIRST: &str = "a_request_that_was_heard_of_goes_first";
+const FEW_MESSAGES: &str = "messages_are_few";
 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: MutualExclusion>() -> Exercise {
@@ -52,122 +60,89 @@ fn nodes<N: MutualExclusion>(configs: Vec<()>) -> Local<Locking, N> {
 }
 
 fn with(nodes: Nodes<Locking>) -> Exercise {
-    let table = vec![
-        exclusion(),
-        progress(),
-        delays(),
-        duplicates(nodes),
-        recovery(nodes),
-        queues(),
-        greetings(),
-        rumours(),
-        budget(),
-        gathered(HARD, &[HANDED_ON]),
-    ];
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch02", "mutual_exclusion", nodes, table, world::playground())
 }
 
-/// The runs that may be scenes, and whose index is like this.
-fn scenes(is_meant: fn(u64) -> bool) -> Runs {
-    when(move |index| is_scene(index) && is_meant(index))
-}
-
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches. Only old tokens of deep
+/// checks name a scenario with `runs(0)`.
 #[rustfmt::skip]
-fn exclusion() -> Spec<World> {
-    promise::<World>("one_node_is_inside_at_a_time", rules::one_at_a_time, &[HANDED_ON])
-        .numbered(60)
-        .random("large", when(is_large), no_faults).under(HARD)
-        .random("slow", when(is_slow), no_faults).under(HARD)
-        .random("no_faults", 0.., no_faults)
-        .played()
-}
+fn table(nodes: Nodes<Locking>) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
+    vec![
+        promise(ONE_AT_A_TIME, rules::one_at_a_time, &[HANDED_ON])
+            .played()
+            .random("no_faults", runs(44), |draw| no_faults(draw, Sizes::UpToUsual)),
 
-#[rustfmt::skip]
-fn progress() -> Spec<World> {
-    promise::<World>("a_free_lock_is_taken", rules::a_free_lock_is_taken, &[HANDED_ON])
-        .numbered(60)
-        .random("large", when(is_large), no_faults).under(HARD)
-        .random("slow", when(is_slow), no_faults).under(HARD)
-        .random("no_faults", 0.., no_faults)
-}
+        promise(FREE_LOCK, rules::a_free_lock_is_taken, &[HANDED_ON])
+            .random("no_faults", runs(44), |draw| no_faults(draw, Sizes::UpToUsual)),
 
-#[rustfmt::skip]
-fn delays() -> Spec<World> {
-    promise::<World>("delays_and_pauses_let_nobody_in", rules::one_at_a_time, &[HANDED_ON, OVERTAKEN, HELD_UP])
-        .numbered(100)
-        .random("large", when(is_large), scenarios::delays).under(HARD)
-        .random("delays", 0.., scenarios::delays)
-}
+        promise(DELAYS, rules::one_at_a_time, &[HANDED_ON, OVERTAKEN, HELD_UP])
+            .random("delays", runs(87), |draw| delays(draw, Sizes::AllButLarge)),
 
-#[rustfmt::skip]
-fn duplicates(nodes: Nodes<Locking>) -> Spec<World> {
-    promise::<World>("duplicates_let_nobody_in", rules::one_at_a_time, &[HANDED_ON, DUPLICATED])
-        .numbered(120)
-        .scripted("overtaken_copies", scenes(|index| index % 20 == 7), scenarios::overtaken_copies).under(HARD)
-        .scripted("wraparound", scenes(|index| matches!(index % 20, 1 | 17)), scenarios::wraparound).under(HARD)
-        .random("stale_copies", when(is_scene), scenarios::stale_copies)
-        .random("large", when(is_large), scenarios::duplicates).under(HARD)
-        .random("duplicates", 0.., scenarios::duplicates)
-        .search("duplicates", look(nodes, small::duplicates, rules::Exclusion::default))
-}
+        promise(DUPLICATES, rules::one_at_a_time, &[HANDED_ON, DUPLICATED])
+            .random("duplicates", runs(69), |draw| duplicates(draw, Sizes::AllButLarge))
+            .random("stale_copies", runs(20), scenarios::stale_copies)
+            .search("duplicates", look(nodes, small::duplicates, rules::Exclusion::default)),
 
-#[rustfmt::skip]
-fn recovery(nodes: Nodes<Locking>) -> Spec<World> {
-    let needs = &[HANDED_ON, OVERTAKEN, DUPLICATED, HELD_UP];
-    promise::<World>("no_fault_blocks_the_lock", rules::a_free_lock_is_taken, needs)
-        .numbered(120)
-        .scripted("backlog", scenes(|index| index % 8 == 3), |it| scenarios::backlog(it, 5))
-        .scripted("overtaken_copies", scenes(|index| index % 8 == 7), scenarios::overtaken_copies).under(HARD)
-        .random("stale_copies", when(is_scene), scenarios::stale_copies)
-        .random("large", when(is_large), any_faults).under(HARD)
-        .random("any_faults", 0.., any_faults)
-        .search("calm_at_last", look(nodes, small::recovery, rules::Progress::default))
-        .extremes(&world::allowed(), Counts::USUAL).under(HARD)
-        .triggered(&world::allowed(), 50, Schedules::Any(|_| 1_000)).under(HARD)
-}
+        promise(RECOVERY, rules::a_free_lock_is_taken, &[HANDED_ON, OVERTAKEN, DUPLICATED, HELD_UP])
+            .random("any_faults", runs(69), |draw| any_faults(draw, Sizes::AllButLarge))
+            .random("stale_copies", runs(21), scenarios::stale_copies)
+            .scripted("backlog", runs(7), |draw| scenarios::backlog(draw, 5))
+            .search("calm_at_last", look(nodes, small::recovery, rules::Progress::default)),
 
-#[rustfmt::skip]
-fn queues() -> Spec<World> {
-    promise::<World>("first_come_first_served", rules::first_come_first_served, &[QUEUED])
-        .numbered(120)
-        .random("backlog", when(is_scene), |it| scenarios::backlog(it, 7))
-        .scripted("slow_queue", when(|index| index >= SMALL && matches!(index % 20, 4 | 12)), scenarios::slow_queue)
-        .random("large_with_faults", when(|index| is_large(index) && index % 3 == 2), any_faults).under(HARD)
-        .random("large", when(is_large), no_faults).under(HARD)
-        .random("any_faults", when(|index| index % 3 == 2), any_faults)
-        .random("no_faults", 0.., no_faults)
-}
+        promise(FIRST_COME, rules::first_come_first_served, &[QUEUED])
+            .random("no_faults", runs(39), |draw| no_faults(draw, Sizes::AllButLarge))
+            .random("any_faults", runs(19), |draw| any_faults(draw, Sizes::AllButLarge))
+            .random("backlog", runs(36), |draw| scenarios::backlog(draw, 7))
+            .scripted("slow_queue", runs(11), scenarios::slow_queue),
 
-#[rustfmt::skip]
-fn greetings() -> Spec<World> {
-    promise::<World>("greetings_arrive", rules::greetings_arrive, &[GREETED])
-        .random("only_greetings", runs(16), scenarios::only_greetings)
-        .numbered(40)
-        .scripted("rush_of_greetings", scenes(|index| index % 20 == 17), scenarios::rush_of_greetings).under(HARD)
-        .random("greetings", 0.., scenarios::greetings).under(HARD)
-        .played_by(|seen, _| rules::no_greeting_is_invented(seen))
-}
+        promise(GREETINGS, rules::greetings_arrive, &[GREETED])
+            .played_by(|seen, _| rules::no_greeting_is_invented(seen))
+            .random("only_greetings", runs(16), scenarios::only_greetings),
 
-#[rustfmt::skip]
-fn rumours() -> Spec<World> {
-    promise::<World>("a_request_that_was_heard_of_goes_first", rules::known_requests_go_first, &[HEARD])
-        .numbered(240)
-        .scripted("relays", scenes(|index| index % 20 == 17), scenarios::relays).under(HARD)
-        .random("old_news", scenes(|index| matches!(index % 20, 3 | 7 | 9)), scenarios::old_news)
-        .random("large", when(is_large), scenarios::rumours).under(HARD)
-        .random("rumours", 0.., scenarios::rumours)
-        .played()
-}
+        promise(HEARD_FIRST, rules::known_requests_go_first, &[HEARD])
+            .played()
+            .random("rumours", runs(165), |draw| rumours(draw, Sizes::AllButLarge))
+            .random("old_news", runs(33), scenarios::old_news),
 
-#[rustfmt::skip]
-fn budget() -> Spec<World> {
-    promise::<World>("messages_are_few", rules::messages_are_few, &[HANDED_ON])
-        .numbered(80)
-        .scripted("tight_budget", scenes(|index| index % 3 != 2), scenarios::tight_budget)
-        .scripted("backlog", scenes(|index| index % 8 == 3), |it| scenarios::backlog(it, 5)).under(HARD)
-        .scripted("overtaken_copies", scenes(|index| index % 8 == 7), scenarios::overtaken_copies).under(HARD)
-        .scripted("stale_copies", when(is_scene), scenarios::stale_copies).under(HARD)
-        .random("any_faults", when(|index| index % 3 == 2), any_faults).under(HARD)
-        .random("large", when(is_large), no_faults).under(HARD)
-        .random("no_faults", 0.., no_faults)
+        promise(FEW_MESSAGES, rules::messages_are_few, &[HANDED_ON])
+            .random("no_faults", runs(33), |draw| no_faults(draw, Sizes::AllButLarge))
+            .scripted("tight_budget", runs(16), scenarios::tight_budget),
+
+        // The last check has the runs that mix in the requests or faults of a later stage, and those at the limits.
+        check::<World>("every_promise_holds_in_hard_runs", &[HANDED_ON])
+            .testing(ONE_AT_A_TIME)
+                .random("large", runs(8), |draw| no_faults(draw, Sizes::Large))
+                .random("slow", runs(8), |draw| no_faults(draw, Sizes::Slow))
+            .testing(FREE_LOCK)
+                .random("large", runs(8), |draw| no_faults(draw, Sizes::Large))
+                .random("slow", runs(8), |draw| no_faults(draw, Sizes::Slow))
+            .testing(DELAYS)
+                .random("large", runs(13), |draw| delays(draw, Sizes::Large))
+            .testing(DUPLICATES)
+                .scripted("overtaken_copies", runs(5), scenarios::overtaken_copies)
+                .scripted("wraparound", runs(11), scenarios::wraparound)
+                .random("large", runs(15), |draw| duplicates(draw, Sizes::Large))
+            .testing(RECOVERY)
+                .scripted("overtaken_copies", runs(8), scenarios::overtaken_copies)
+                .random("large", runs(15), |draw| any_faults(draw, Sizes::Large))
+                .extremes(&world::allowed(), Counts::USUAL)
+                .triggered(&world::allowed(), 50, Schedules::Any(|_| 1_000))
+            .testing(FIRST_COME)
+                .random("large_with_faults", runs(5), |draw| any_faults(draw, Sizes::Large))
+                .random("large", runs(10), |draw| no_faults(draw, Sizes::Large))
+            .testing(GREETINGS)
+                .scripted("rush_of_greetings", runs(2), scenarios::rush_of_greetings)
+                .random("greetings", runs(38), scenarios::greetings)
+            .testing(HEARD_FIRST)
+                .scripted("relays", runs(12), scenarios::relays)
+                .random("large", runs(30), |draw| rumours(draw, Sizes::Large))
+            .testing(FEW_MESSAGES)
+                .scripted("backlog", runs(0), |draw| scenarios::backlog(draw, 5))
+                .scripted("overtaken_copies", runs(2), scenarios::overtaken_copies)
+                .scripted("stale_copies", runs(4), scenarios::stale_copies)
+                .random("any_faults", runs(20), |draw| any_faults(draw, Sizes::All))
+                .random("large", runs(5), |draw| no_faults(draw, Sizes::Large)),
+    ]
 }

@@ -1,7 +1,7 @@
 //! The builder of all schedules.
 //!
-//! A run consists of a few *bursts* of requests with silence between them. The first schedules of a promise are small,
-//! so that a common mistake gets a short story. Later ones have many nodes, hundreds of requests, or long waits.
+//! A run consists of a few *bursts* of requests with silence between them. The first runs of most scenarios are small,
+//! so that a common mistake gets a short story. Others have many nodes, hundreds of requests, or long waits.
 
 use std::ops::RangeInclusive;
 
@@ -21,8 +21,8 @@ pub const EXTRA_MS: u64 = LATEST_MS - MESSAGE_MS;
 /// The longest stay, pause or silence, in milliseconds: more than an hour, and so more than any usual timeout.
 pub const LONGEST_MS: u64 = 3_700_000;
 
-/// How many schedules of a promise are small.
-pub const SMALL: u64 = 12;
+/// Where sizes take turns, the runs with a lower number than this are small.
+const SMALL: u64 = 12;
 
 /// A kind of fault.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -62,23 +62,56 @@ pub enum Shape {
 }
 
 impl Shape {
-    /// The shape of the schedule with this index, and the numbers of nodes that it may have.
-    pub fn of(index: u64) -> (Shape, &'static [usize]) {
-        match (index, index % 40) {
-            (0..SMALL, _) => (Shape::Small, if index < SMALL / 2 { &[2] } else { &[3] }),
-            (_, 13) => (Shape::Crowd, &[MOST_NODES]),
-            (_, 22 | 35) => (Shape::Crowd, &[7, 9, 12, 17]),
-            (_, 16) => (Shape::Long, &[2]),
-            (_, 19) => (Shape::Long, &[3]),
-            (_, 14 | 15 | 20 | 25 | 30 | 31) => (Shape::Slow, &[2, 3, 3, 3]),
-            (_, 18) => (Shape::Usual, &[1]),
-            _ => (Shape::Usual, &[2, 2, 3, 3, 3, 4, 5]),
-        }
-    }
-
     /// Whether all nodes compete and send many messages.
     fn is_busy(self) -> bool {
         matches!(self, Shape::Crowd | Shape::Long | Shape::Rush)
+    }
+}
+
+/// The shape of a run, and the numbers of nodes that it may have.
+type Size = (Shape, &'static [usize]);
+
+const USUAL: Size = (Shape::Usual, &[2, 2, 3, 3, 3, 4, 5]);
+const ALONE: Size = (Shape::Usual, &[1]);
+const SLOW: Size = (Shape::Slow, &[2, 3, 3, 3]);
+const CROWD: Size = (Shape::Crowd, &[7, 9, 12, 17]);
+const FULL_CROWD: Size = (Shape::Crowd, &[MOST_NODES]);
+const LONG_WITH_TWO: Size = (Shape::Long, &[2]);
+const LONG_WITH_THREE: Size = (Shape::Long, &[3]);
+
+/// The sizes that the runs of a scenario have.
+#[derive(Clone, Copy)]
+pub enum Sizes {
+    /// Every run is [usual](Shape::Usual).
+    Usual,
+    /// Every run is [slow](Shape::Slow).
+    Slow,
+    /// Every run has many nodes, or hundreds of requests.
+    Large,
+    /// The first runs are [small](Shape::Small), and the others are usual.
+    UpToUsual,
+    /// As [`Sizes::UpToUsual`], and some runs are slow.
+    AllButLarge,
+    /// As [`Sizes::AllButLarge`], and some runs are large.
+    All,
+}
+
+impl Sizes {
+    /// The size of the run with this number.
+    fn of_run(self, index: u64) -> Size {
+        match (self, index % 40) {
+            (Sizes::Usual, _) => USUAL,
+            (Sizes::Slow, _) => SLOW,
+            (Sizes::Large, _) => [FULL_CROWD, LONG_WITH_TWO, LONG_WITH_THREE, CROWD, CROWD][index as usize % 5],
+            _ if index < SMALL => (Shape::Small, if index < SMALL / 2 { &[2] } else { &[3] }),
+            (Sizes::All, 13) => FULL_CROWD,
+            (Sizes::All, 16) => LONG_WITH_TWO,
+            (Sizes::All, 19) => LONG_WITH_THREE,
+            (Sizes::All, 22 | 35) => CROWD,
+            (Sizes::All | Sizes::AllButLarge, 14 | 15 | 20 | 25 | 30 | 31) => SLOW,
+            (_, 18) => ALONE,
+            _ => USUAL,
+        }
     }
 }
 
@@ -103,10 +136,10 @@ pub struct Draft<'a> {
 
 impl<'a> Draft<'a> {
     /// A schedule without entries, with at least `least` nodes.
-    pub fn new(draw: &'a mut Draw, least: usize) -> Self {
+    pub fn new(draw: &'a mut Draw, sizes: Sizes, least: usize) -> Self {
         let random = &mut draw.random;
-        let (shape, sizes) = Shape::of(draw.index);
-        let count = least.max(random.pick(sizes));
+        let (shape, node_counts) = sizes.of_run(draw.index);
+        let count = least.max(random.pick(node_counts));
         let is_staggered = shape != Shape::Small && random.random_bool(0.4);
         let starts_ms: Vec<u64> = (0..count).filter(|_| is_staggered).map(|_| random.random_range(0..1_000)).collect();
         Draft {

@@ -1,4 +1,4 @@
-//! The runs that the table names. The size of a run follows from its index: see [`Shape`].
+//! The runs that the table names. Several of them come in different [`Sizes`].
 
 mod draft;
 mod scenes;
@@ -12,26 +12,11 @@ use super::contract::MOST_NODES;
 use super::world::Schedule;
 use draft::{ANY, DELAYS, Draft, EXTRA_MS, Kind, Shape};
 
-pub use draft::SMALL;
-
-/// Whether the run with this index may be one of the [`scenes`]. Every second run of the usual shape may.
-pub fn is_scene(index: u64) -> bool {
-    Shape::of(index).0 == Shape::Usual && index % 2 == 1
-}
-
-/// Whether the run with this index has many nodes, or hundreds of requests.
-pub fn is_large(index: u64) -> bool {
-    matches!(Shape::of(index).0, Shape::Crowd | Shape::Long)
-}
-
-/// Whether the run with this index may have stays, pauses and silences of more than an hour.
-pub fn is_slow(index: u64) -> bool {
-    Shape::of(index).0 == Shape::Slow
-}
+pub use draft::Sizes;
 
 /// A schedule with at least `least` nodes that consists of this scene.
 fn scene(draw: &mut Draw, least: usize, scene: fn(&mut Draft<'_>)) -> Schedule {
-    let mut draft = Draft::new(draw, least);
+    let mut draft = Draft::new(draw, Sizes::Usual, least);
     scene(&mut draft);
     draft.finish()
 }
@@ -39,7 +24,7 @@ fn scene(draw: &mut Draw, least: usize, scene: fn(&mut Draft<'_>)) -> Schedule {
 /// Nodes greet each other. Nobody wants the lock, and there are no faults.
 pub fn only_greetings(draw: &mut Draw) -> Schedule {
     const OVER_MS: u64 = 30;
-    let mut draft = Draft::new(draw, 2);
+    let mut draft = Draft::new(draw, Sizes::All, 2);
     draft.bursts.push(Span::new(draft.now_ms, draft.now_ms + OVER_MS));
     draft.now_ms += OVER_MS;
     draft.chatter(12);
@@ -47,15 +32,15 @@ pub fn only_greetings(draw: &mut Draw) -> Schedule {
 }
 
 /// Nodes compete for the lock, and there are no faults.
-pub fn no_faults(draw: &mut Draw) -> Schedule {
-    let mut draft = Draft::new(draw, 1);
+pub fn no_faults(draw: &mut Draw, sizes: Sizes) -> Schedule {
+    let mut draft = Draft::new(draw, sizes, 1);
     draft.traffic();
     draft.finish()
 }
 
 /// Nodes compete during faults of the kinds that `kinds` draws, and once more afterwards.
-fn faulty(draw: &mut Draw, kinds: fn(&mut Draft<'_>) -> Vec<Kind>) -> Schedule {
-    let mut draft = Draft::new(draw, 2);
+fn faulty(draw: &mut Draw, sizes: Sizes, kinds: fn(&mut Draft<'_>) -> Vec<Kind>) -> Schedule {
+    let mut draft = Draft::new(draw, sizes, 2);
     draft.traffic();
     let kinds = kinds(&mut draft);
     draft.faults(&kinds, EXTRA_MS);
@@ -64,13 +49,13 @@ fn faulty(draw: &mut Draw, kinds: fn(&mut Draft<'_>) -> Vec<Kind>) -> Schedule {
 }
 
 /// Messages are delayed and nodes are paused.
-pub fn delays(draw: &mut Draw) -> Schedule {
-    faulty(draw, |draft| draft.kinds(&DELAYS, 3))
+pub fn delays(draw: &mut Draw, sizes: Sizes) -> Schedule {
+    faulty(draw, sizes, |draft| draft.kinds(&DELAYS, 3))
 }
 
 /// Messages are duplicated, often together with other faults.
-pub fn duplicates(draw: &mut Draw) -> Schedule {
-    faulty(draw, |draft| {
+pub fn duplicates(draw: &mut Draw, sizes: Sizes) -> Schedule {
+    faulty(draw, sizes, |draft| {
         if draft.shape == Shape::Small {
             // A copy does most harm when the nodes are at their next requests.
             draft.burst(2);
@@ -85,8 +70,8 @@ pub fn duplicates(draw: &mut Draw) -> Schedule {
 }
 
 /// There are faults of any kind.
-pub fn any_faults(draw: &mut Draw) -> Schedule {
-    faulty(draw, |draft| draft.kinds(&ANY, 4))
+pub fn any_faults(draw: &mut Draw, sizes: Sizes) -> Schedule {
+    faulty(draw, sizes, |draft| draft.kinds(&ANY, 4))
 }
 
 /// Copies of messages arrive after pauses or jumps of wall clocks.
@@ -127,7 +112,7 @@ pub fn rush_of_greetings(draw: &mut Draw) -> Schedule {
 /// Nodes greet each other while they compete. Every second run has faults.
 pub fn greetings(draw: &mut Draw) -> Schedule {
     let has_faults = draw.index % 2 == 1;
-    let mut draft = Draft::new(draw, 2);
+    let mut draft = Draft::new(draw, Sizes::All, 2);
     draft.traffic();
     draft.chatter(if draft.shape == Shape::Long { 600 } else { 12 });
     if has_faults {
@@ -150,8 +135,8 @@ pub fn old_news(draw: &mut Draw) -> Schedule {
 }
 
 /// Greetings overtake requests, in a new cluster or in one that has been working for a while.
-pub fn rumours(draw: &mut Draw) -> Schedule {
-    let mut draft = Draft::new(draw, 2);
+pub fn rumours(draw: &mut Draw, sizes: Sizes) -> Schedule {
+    let mut draft = Draft::new(draw, sizes, 2);
     let is_small = draft.shape == Shape::Small;
     if draft.shape == Shape::Long || !is_small && draft.nodes.len() < 10 && draft.random.random_bool(0.3) {
         draft.traffic();

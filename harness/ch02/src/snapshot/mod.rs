@@ -2,7 +2,7 @@
 //!
 //! - [`contract`]: what you implement ([`Snapshots`]), what you are asked ([`Request`]) and what you answer
 //!   ([`Answer`]).
-//! - this file: the table of promises, each with its rule, its evidence, its scenarios and its searches.
+//! - this file: the table of checks, each with its rule, its evidence, its scenarios and its searches.
 //! - `rules`: what must hold for the history of a run.
 //! - `scenarios`: the runs that the table names, and the small cluster of the search.
 //! - `world`: how the nodes run, the layer below them that keeps each link in order, and what a player may do.
@@ -12,7 +12,7 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{gathered, promise, runs, when};
+use harness::exercise::table::{check, promise, runs, with_released_runs};
 use harness::exercise::{Draw, Exercise, Spec};
 use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
@@ -24,23 +24,22 @@ use sim::Local;
 pub use contract::{Account, Answer, Report, Request, SnapshotId, Snapshots, Transfer, TransferId};
 use rules::{ALL_RECORD, COMPLETE, OVERLAP, RECEIVED, RECEIVED_MEANWHILE, SENT_AFTER_CUT, SENT_MEANWHILE};
 use rules::{Books, Clause, WHOLE, keeps};
-use scenarios::shapes::{self, Basis, ROUND, Shape};
-use scenarios::{small, steady_flow};
+use scenarios::shapes::{self, Basis, PerRun, Shape};
+use scenarios::{Schedule, small, steady_flow};
 use world::Banking;
 use world::links::InOrder;
 
 type World = Clients<Banking>;
 
-/// The check that has the usual runs with several snapshots, of every promise.
-const SEVERAL: &str = "snapshots_do_not_mix";
-
-// The promises that rules name, whichever check finds the breach.
+// The promises that are named in more than one place.
+const NOT_HELD_UP: &str = "no_transfer_is_held_up";
+const TAKEN_ONCE: &str = "a_snapshot_is_taken_once";
 const CONSISTENT: &str = "the_cut_is_consistent";
 const BALANCE: &str = "the_balance_is_that_at_the_cut";
 const IN_TRANSIT: &str = "transfers_in_transit_are_exact";
-
-/// The last check. It has the runs at the limits of the contract.
-const HARD: &str = "every_promise_holds_in_hard_runs";
+const NO_MIXING: &str = "snapshots_do_not_mix";
+const IN_TIME: &str = "every_node_reports_in_time";
+const FEW_MESSAGES: &str = "one_message_a_link_is_enough";
 
 /// The evidence that money has moved during a snapshot.
 const BUSY: &[&str] = &[COMPLETE, SENT_MEANWHILE, RECEIVED_MEANWHILE];
@@ -65,117 +64,133 @@ fn nodes<N: Snapshots>(configs: Vec<Account>) -> Local<Banking, InOrder<N>> {
 }
 
 fn with(nodes: Nodes<Banking>) -> Exercise {
-    let table = vec![
-        transfers(),
-        once(),
-        cuts(),
-        balances(),
-        in_transit(),
-        overlaps(nodes),
-        deadline(),
-        budget(),
-        payments(),
-        gathered(HARD, &[COMPLETE]),
-    ];
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch02", "snapshot", nodes, table, world::playground())
 }
 
-/// How many snapshots the runs of a promise have.
-#[derive(Clone, Copy)]
-enum PerRun {
-    One,
-    Several,
-    /// One and several take turns, so that every shape comes with both.
-    Either,
-}
-
-impl PerRun {
-    fn is_several(self, index: u64) -> bool {
-        match self {
-            PerRun::One => false,
-            PerRun::Several => true,
-            PerRun::Either => (index + index / ROUND) % 2 == 1,
-        }
-    }
-}
-
-/// Adds the scenarios that all promises about snapshots have, with `count` runs in all.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches. No check draws a scenario
+/// with `runs(0)`: only a token can name it.
 #[rustfmt::skip]
-fn with_every_shape(spec: Spec<World>, count: u64, snapshots: PerRun) -> Spec<World> {
-    let is_several = move |index| snapshots.is_several(index);
-    let at = |place: u64| when(move |index| index % ROUND == place);
-    let of = |shape: fn(Basis<'_>) -> Shape| {
-        move |draw: &mut Draw| scenarios::schedule(draw, shape, is_several(draw.index))
-    };
-    spec.numbered(count)
-        .scripted("interrupted", when(|index| index > ROUND && index % ROUND == 4), of(shapes::interrupted)).under(HARD)
-        .scripted("at_once", at(9), of(shapes::at_once)).under(HARD)
-        .scripted("stalled", at(10), of(shapes::stalled)).under(HARD)
-        .scripted("many_nodes", at(11), of(shapes::many_nodes)).under(HARD)
-        .scripted("many_in_transit", at(12), of(shapes::many_in_transit)).under(HARD)
-        .scripted("many_snapshots", at(13), of(shapes::many_snapshots)).under(HARD)
-        .scripted("dozens_of_snapshots", at(14), of(shapes::dozens_of_snapshots)).under(HARD)
-        .scripted("never_quiet", at(15), of(shapes::never_quiet)).under(HARD)
-        .scripted("alone_with_several", when(move |index| index % ROUND == 8 && is_several(index)), of(shapes::alone))
-        .under(SEVERAL)
-        .scripted("alone", at(8), of(shapes::alone))
-        .random("usual_with_several", when(is_several), of(shapes::usual)).under(SEVERAL)
-        .random("usual", 0.., of(shapes::usual))
+fn table(nodes: Nodes<Banking>) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
+    let alone = shaped(shapes::alone, PerRun::One);
+    let usual = shaped(shapes::usual, PerRun::One);
+    let alone_with_several = shaped(shapes::alone, PerRun::Several);
+    let usual_with_several = shaped(shapes::usual, PerRun::Several);
+    vec![
+        promise(NOT_HELD_UP, |seen, found| keeps(&[Clause::Transfers], seen, found), BUSY)
+            .played()
+            .scripted("alone", runs(1), alone)
+            .random("usual", runs(8), usual)
+            .scripted("steady_flow", runs(1), |_| steady_flow(1)),
+
+        promise(TAKEN_ONCE, |seen, found| keeps(&[Clause::Once], seen, found), &[ALL_RECORD])
+            .played()
+            .scripted("alone", runs(2), alone)
+            .random("usual", runs(15), usual),
+
+        promise(CONSISTENT, |seen, found| keeps(&[Clause::Consistent], seen, found), &[ALL_RECORD, SENT_AFTER_CUT])
+            .played()
+            .scripted("alone", runs(2), alone)
+            .random("usual", runs(15), usual)
+            .scripted("steady_flow", runs(1), |_| steady_flow(1)),
+
+        promise(BALANCE, |seen, found| keeps(&[Clause::Balance], seen, found), BUSY)
+            .played()
+            .scripted("alone", runs(2), alone)
+            .random("usual", runs(15), usual)
+            .scripted("steady_flow", runs(1), |_| steady_flow(1)),
+
+        promise(IN_TRANSIT, |seen, found| keeps(&[Clause::InTransit], seen, found), BUSY)
+            .played()
+            .scripted("alone", runs(3), alone)
+            .random("usual", runs(22), usual)
+            .scripted("steady_flow", runs(1), |_| steady_flow(1)),
+
+        // This check has the usual runs with several snapshots, of every promise.
+        promise(NO_MIXING, |seen, found| keeps(WHOLE, seen, found), &[COMPLETE, OVERLAP])
+            .played()
+            .scripted("alone", runs(0), alone)
+            .random("usual", runs(0), usual)
+            .scripted("alone_with_several", runs(4), alone_with_several)
+            .random("usual_with_several", runs(29), usual_with_several)
+            .scripted("steady_flow", runs(1), |_| steady_flow(20))
+            .search("two_snapshots", look(nodes, small::two_snapshots, || Books::new(WHOLE, &small::ACCOUNTS)))
+            .testing(NOT_HELD_UP)
+                .scripted("alone_with_several", runs(1), alone_with_several)
+                .random("usual_with_several", runs(7), usual_with_several)
+            .testing(TAKEN_ONCE)
+                .scripted("alone_with_several", runs(2), alone_with_several)
+                .random("usual_with_several", runs(14), usual_with_several)
+            .testing(CONSISTENT)
+                .scripted("alone_with_several", runs(0), alone_with_several)
+                .random("usual_with_several", runs(0), usual_with_several)
+            .testing(BALANCE)
+                .scripted("alone_with_several", runs(0), alone_with_several)
+                .random("usual_with_several", runs(0), usual_with_several)
+            .testing(IN_TRANSIT)
+                .scripted("alone_with_several", runs(0), alone_with_several)
+                .random("usual_with_several", runs(0), usual_with_several)
+            .testing(IN_TIME)
+                .scripted("alone_with_several", runs(1), alone_with_several)
+                .random("usual_with_several", runs(11), usual_with_several)
+            .testing(FEW_MESSAGES)
+                .scripted("alone_with_several", runs(1), alone_with_several)
+                .random("usual_with_several", runs(7), usual_with_several),
+
+        promise(IN_TIME, rules::reports_come_in_time, &[COMPLETE])
+            .played()
+            .timed()
+            .scripted("alone", runs(2), alone)
+            .random("usual", runs(11), usual)
+            .scripted("nothing_to_pay", runs(1), |_| scenarios::nothing_to_pay()),
+
+        promise(FEW_MESSAGES, rules::messages_are_few, &[ALL_RECORD])
+            .played()
+            .timed()
+            .scripted("alone", runs(1), alone)
+            .random("usual", runs(8), usual),
+
+        promise("every_transfer_arrives", |seen, found| keeps(&[Clause::Transfers], seen, found), &[RECEIVED])
+            .random("only_transfers", runs(8), scenarios::only_transfers),
+
+        hard_runs(),
+    ]
 }
 
-fn transfers() -> Spec<World> {
-    let spec = promise::<World>("no_transfer_is_held_up", |seen, it| keeps(&[Clause::Transfers], seen, it), BUSY);
-    with_every_shape(spec, 32, PerRun::Either).scripted("steady_flow", runs(1), |_| steady_flow(1)).played()
-}
-
-fn once() -> Spec<World> {
-    let spec = promise::<World>("a_snapshot_is_taken_once", |seen, it| keeps(&[Clause::Once], seen, it), &[ALL_RECORD]);
-    with_every_shape(spec, 64, PerRun::Either).played()
-}
-
-fn cuts() -> Spec<World> {
-    let needs = &[ALL_RECORD, SENT_AFTER_CUT];
-    let spec = promise::<World>(CONSISTENT, |seen, it| keeps(&[Clause::Consistent], seen, it), needs);
-    with_every_shape(spec, 32, PerRun::One).scripted("steady_flow", runs(1), |_| steady_flow(1)).played()
-}
-
-fn balances() -> Spec<World> {
-    let spec = promise::<World>(BALANCE, |seen, it| keeps(&[Clause::Balance], seen, it), BUSY);
-    with_every_shape(spec, 32, PerRun::One).scripted("steady_flow", runs(1), |_| steady_flow(1)).played()
-}
-
-fn in_transit() -> Spec<World> {
-    let spec = promise::<World>(IN_TRANSIT, |seen, it| keeps(&[Clause::InTransit], seen, it), BUSY);
-    with_every_shape(spec, 48, PerRun::One).scripted("steady_flow", runs(1), |_| steady_flow(1)).played()
-}
-
-fn overlaps(nodes: Nodes<Banking>) -> Spec<World> {
-    let spec = promise::<World>(SEVERAL, |seen, it| keeps(WHOLE, seen, it), &[COMPLETE, OVERLAP]);
-    with_every_shape(spec, 64, PerRun::Several)
-        .scripted("steady_flow", runs(1), |_| steady_flow(20))
-        .search("two_snapshots", look(nodes, small::two_snapshots, || Books::new(WHOLE, &small::ACCOUNTS)))
-        .played()
-}
-
-fn deadline() -> Spec<World> {
-    let spec = promise::<World>("every_node_reports_in_time", rules::reports_come_in_time, &[COMPLETE]);
-    with_every_shape(spec, 48, PerRun::Either)
-        .scripted("nothing_to_pay", runs(1), |_| scenarios::nothing_to_pay())
+/// The last check. It has the runs at the limits of the contract.
+#[rustfmt::skip]
+fn hard_runs() -> Spec<World> {
+    // Each promise, the number of its runs of each shape, and the snapshots in such a run.
+    let promises = [
+        (NOT_HELD_UP, 2, PerRun::Either),
+        (TAKEN_ONCE, 4, PerRun::Either),
+        (CONSISTENT, 2, PerRun::One),
+        (BALANCE, 2, PerRun::One),
+        (IN_TRANSIT, 3, PerRun::One),
+        (NO_MIXING, 4, PerRun::Several),
+        (IN_TIME, 3, PerRun::Either),
+        (FEW_MESSAGES, 2, PerRun::Either),
+    ];
+    let mut hard = check::<World>("every_promise_holds_in_hard_runs", &[COMPLETE]);
+    for (promise, count, snapshots) in promises {
+        hard = hard
+            .testing(promise)
+                .scripted("interrupted", runs(count - 1), shaped(shapes::interrupted, snapshots))
+                .scripted("at_once", runs(count), shaped(shapes::at_once, snapshots))
+                .scripted("stalled", runs(count), shaped(shapes::stalled, snapshots))
+                .scripted("many_nodes", runs(count), shaped(shapes::many_nodes, snapshots))
+                .scripted("many_in_transit", runs(count), shaped(shapes::many_in_transit, snapshots))
+                .scripted("many_snapshots", runs(count), shaped(shapes::many_snapshots, snapshots))
+                .scripted("dozens_of_snapshots", runs(count), shaped(shapes::dozens_of_snapshots, snapshots))
+                .scripted("never_quiet", runs(count), shaped(shapes::never_quiet, snapshots));
+    }
+    hard.testing(IN_TIME)
         .extremes(&world::allowed(), Counts::USUAL)
-        .under(HARD)
         .triggered(&world::allowed(), 24, Schedules::Own)
-        .under(HARD)
-        .played()
-        .timed()
 }
 
-fn budget() -> Spec<World> {
-    let spec = promise::<World>("one_message_a_link_is_enough", rules::messages_are_few, &[ALL_RECORD]);
-    with_every_shape(spec, 32, PerRun::Either).played().timed()
-}
-
-fn payments() -> Spec<World> {
-    let spec =
-        promise::<World>("every_transfer_arrives", |seen, it| keeps(&[Clause::Transfers], seen, it), &[RECEIVED]);
-    spec.random("only_transfers", runs(8), scenarios::only_transfers)
+/// The generator of runs that have this shape.
+fn shaped(shape: fn(Basis<'_>) -> Shape, snapshots: PerRun) -> impl Fn(&mut Draw) -> Schedule + Copy {
+    move |draw| scenarios::schedule(draw, shape, snapshots)
 }

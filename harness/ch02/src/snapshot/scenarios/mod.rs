@@ -12,9 +12,10 @@ use sim::{Fault, Pick, Random, Span};
 
 use super::contract::{MESSAGE_MS, MOST_REQUESTS, REPORT_MS, Request, Transfer};
 use super::world::Banking;
-use shapes::{Basis, PLAIN, Pattern, ROUND, Shape};
+use shapes::{Basis, Latency, PLAIN, Pattern, PerRun, ROUND, Shape, Trouble};
 
-type Schedule = processes::Schedule<Banking>;
+/// A schedule of this exercise.
+pub type Schedule = processes::Schedule<Banking>;
 type Entries = Vec<Entry<Request>>;
 
 /// A time that fills nearly all of the longest run, in milliseconds.
@@ -31,14 +32,21 @@ const FORTUNE: i64 = (1 << 62) + 1;
 
 /// Money moves, and nobody asks for a snapshot.
 pub fn only_transfers(draw: &mut Draw) -> Schedule {
-    let (shape, index) = (shapes::usual(Basis::new(draw, false)), draw.index);
+    let (shape, index) = (shapes::usual(Basis::new(draw, PerRun::One)), draw.index);
     let (random, span) = (&mut draw.random, Span::new(0, shape.over_ms + 1));
     let mut entries = transfers(random, shape, span, index, NodeId::new(0));
     let (faults, heal_ms) = if index < PLAIN { (Vec::new(), 0) } else { faults(random, shape.nodes, span) };
     entries.extend(faults.into_iter().map(Entry::Fault));
     let end_ms = span.until_ms.max(heal_ms) + REPORT_MS;
     let mut setup = Run::with(shape.nodes, heal_ms, end_ms, balances(random, shape.nodes, index));
-    lay_links(random, &mut setup, index);
+    let latency = match index % ROUND {
+        6 => Latency::PerMessage,
+        7 | 12 => Latency::Longest,
+        9 if index >= ROUND => Latency::Longest,
+        15 if index >= 3 * ROUND => Latency::Longest,
+        _ => Latency::PerLink,
+    };
+    lay_links(random, &mut setup, latency);
     Schedule { setup, entries }
 }
 
@@ -66,8 +74,8 @@ pub fn nothing_to_pay() -> Schedule {
 }
 
 /// A run of this shape, with one snapshot or several.
-pub fn schedule(draw: &mut Draw, shape: fn(Basis<'_>) -> Shape, has_several: bool) -> Schedule {
-    let (shape, index) = (shape(Basis::new(draw, has_several)), draw.index);
+pub fn schedule(draw: &mut Draw, shape: fn(Basis<'_>) -> Shape, per_run: PerRun) -> Schedule {
+    let (shape, index) = (shape(Basis::new(draw, per_run)), draw.index);
     let (is_plain, random) = (index < PLAIN, &mut draw.random);
     // A node may use a periodic timer, so only small clusters run for long.
     let may_idle = !is_plain && shape.nodes <= 3 && !matches!(shape.pattern, Pattern::Stalled | Pattern::Interrupted);
@@ -83,23 +91,26 @@ pub fn schedule(draw: &mut Draw, shape: fn(Basis<'_>) -> Shape, has_several: boo
     let last_ms = entries.last().map_or(0, time_ms);
     let (asked, asked_ms) = first_request(&entries);
 
-    let (mut faults, heal_ms) = match (shape.pattern, index % ROUND) {
-        (Pattern::Stalled, _) => stall(random, shape.nodes, span, index),
-        (Pattern::Backlog, _) => backlog(random, shape.nodes, span, focus),
-        (Pattern::Interrupted, _) => interruption(shape.nodes, asked, asked_ms, index),
-        (Pattern::Steady | Pattern::Stream | Pattern::Burst | Pattern::Rolling, _) | (_, 0..4 | 7) => (Vec::new(), 0),
-        _ => faults(random, shape.nodes, span),
+    let (mut faults, heal_ms) = match shape.pattern {
+        Pattern::Stalled => stall(random, shape.nodes, span, index),
+        Pattern::Backlog => backlog(random, shape.nodes, span, focus),
+        Pattern::Interrupted => interruption(shape.nodes, asked, asked_ms, index),
+        Pattern::Steady | Pattern::Stream | Pattern::Burst | Pattern::Rolling => (Vec::new(), 0),
+        Pattern::Scattered | Pattern::Funnel => match shape.trouble {
+            Trouble::Delays | Trouble::DelaysAndClockJumps => faults(random, shape.nodes, span),
+            Trouble::Nothing | Trouble::ClockJumps | Trouble::ImpatientClient => (Vec::new(), 0),
+        },
     };
     if !is_plain {
         faults.extend(jumps(random, shape.nodes, span));
     }
-    if matches!(index % ROUND, 5 | 6) || index % ROUND < 4 && !is_plain {
+    if matches!(shape.trouble, Trouble::ClockJumps | Trouble::DelaysAndClockJumps) {
         faults.extend(jumps_during_a_snapshot(shape.nodes, asked_ms, index));
     }
     entries.extend(faults.into_iter().map(Entry::Fault));
     let balances = balances(random, shape.nodes, index);
     let mut setup = Run::with(shape.nodes, heal_ms, last_ms.max(heal_ms) + 2 * REPORT_MS, balances);
-    lay_links(random, &mut setup, index);
+    lay_links(random, &mut setup, shape.latency);
     Schedule { setup, entries }
 }
 
@@ -125,15 +136,13 @@ fn balances(random: &mut Random, nodes: usize, index: u64) -> Vec<i64> {
     balances
 }
 
-/// Chooses the latencies. Mostly each link has its own, constant one, so that no message has to wait for another.
-fn lay_links(random: &mut Random, run: &mut Run<Vec<i64>>, index: u64) {
+/// Chooses the latencies.
+fn lay_links(random: &mut Random, run: &mut Run<Vec<i64>>, latency: Latency) {
     let most_us = MESSAGE_MS * 1_000;
-    run.latency_us = match index % ROUND {
-        6 => (1_000, most_us),
-        7 | 12 => (most_us, most_us),
-        9 if index >= ROUND => (most_us, most_us),
-        15 if index >= 3 * ROUND => (most_us, most_us),
-        _ => (1_000, 1_000),
+    run.latency_us = match latency {
+        Latency::PerLink => (1_000, 1_000),
+        Latency::PerMessage => (1_000, most_us),
+        Latency::Longest => (most_us, most_us),
     };
     if run.latency_us.1 < most_us {
         let links = (0..run.nodes).flat_map(|from| (0..run.nodes).map(move |to| (NodeId::new(from), NodeId::new(to))));
@@ -246,7 +255,7 @@ fn snapshots(random: &mut Random, shape: Shape, span: Span, index: u64, focus: N
         } else if may_remind && random.random_bool(0.1) {
             asks.push((node(random, shape.nodes), last_ms));
         }
-        if nth == 0 && index % ROUND == 7 {
+        if nth == 0 && shape.trouble == Trouble::ImpatientClient {
             // An impatient client asks until the deadline has passed.
             let left = (MOST_REQUESTS - asks.len()) as u64;
             asks.extend((1..=left).map(|again| (first, first_ms + 2 * again)));

@@ -1,6 +1,6 @@
 //! How large a run is, and how its requests are spread. Each shape but the [`usual`] one is extreme in one way.
 //!
-//! A promise has up to four *rounds* of [`ROUND`] runs. The largest runs are expensive, so each has one round only.
+//! The runs of a scenario belong to up to four *rounds*. The largest runs are expensive, so each has one round only.
 
 use harness::exercise::Draw;
 use rand::RngExt;
@@ -8,7 +8,7 @@ use sim::{Pick, Random};
 
 use super::super::contract::{MOST_NODES, MOST_PAIRS, MOST_SNAPSHOTS, MOST_TRANSFERS};
 
-/// How many runs a round has.
+/// How many [numbers of runs](Draw::index) a round has. An extreme shape has one run in a round, the usual one several.
 pub const ROUND: u64 = 16;
 
 /// This many first runs have small numbers and no faults, so that most stories are easy to read.
@@ -23,6 +23,45 @@ pub struct Shape {
     /// The requests are spread over this time, in milliseconds.
     pub over_ms: u64,
     pub pattern: Pattern,
+    pub latency: Latency,
+    pub trouble: Trouble,
+}
+
+/// How many snapshots the runs of a scenario have.
+#[derive(Clone, Copy)]
+pub enum PerRun {
+    /// Each run has one snapshot.
+    One,
+    /// Each run has two or more.
+    Several,
+    /// One and several take turns from round to round.
+    Either,
+}
+
+/// How long messages take without faults.
+#[derive(Clone, Copy)]
+pub enum Latency {
+    /// Each link has its own, constant latency, so that no message has to wait for another.
+    PerLink,
+    /// Each message has its own latency.
+    PerMessage,
+    /// Every message takes as long as the contract allows.
+    Longest,
+}
+
+/// What makes a run hard, beside its size and its pattern.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Trouble {
+    /// Nothing does.
+    Nothing,
+    /// There are random delays and pauses, unless the pattern has its own or needs to be undisturbed.
+    Delays,
+    /// All wall clocks jump during the first snapshot.
+    ClockJumps,
+    /// There are both delays and jumps.
+    DelaysAndClockJumps,
+    /// A client asks for the first snapshot again and again.
+    ImpatientClient,
 }
 
 /// How the requests of a run are spread over time and over the nodes.
@@ -52,6 +91,7 @@ pub enum Pattern {
 /// What a shape is chosen from.
 pub struct Basis<'a> {
     usual: Shape,
+    index: u64,
     round: u64,
     has_several: bool,
     random: &'a mut Random,
@@ -59,15 +99,23 @@ pub struct Basis<'a> {
 
 impl<'a> Basis<'a> {
     /// The basis of a run with one snapshot, or with several.
-    pub fn new(Draw { index, random }: &'a mut Draw, has_several: bool) -> Self {
+    pub fn new(Draw { index, random }: &'a mut Draw, snapshots: PerRun) -> Self {
+        let round = *index / ROUND;
+        let has_several = match snapshots {
+            PerRun::One => false,
+            PerRun::Several => true,
+            PerRun::Either => (*index + round) % 2 == 1,
+        };
         let usual = Shape {
             nodes: if *index < PLAIN { 2 + *index as usize / 2 } else { random.random_range(2..=5) },
             transfers: random.random_range(8..=30),
             snapshots: if has_several { random.random_range(2..=5) } else { 1 },
             over_ms: random.pick(&[30, 80, 200, 400]),
             pattern: Pattern::Scattered,
+            latency: Latency::PerLink,
+            trouble: Trouble::Delays,
         };
-        Basis { usual, round: *index / ROUND, has_several, random }
+        Basis { usual, index: *index, round, has_several, random }
     }
 
     /// This many snapshots, if the run has several.
@@ -78,12 +126,20 @@ impl<'a> Basis<'a> {
 
 /// A run with two nodes.
 fn two(transfers: usize, snapshots: usize, over_ms: u64, pattern: Pattern) -> Shape {
-    Shape { nodes: 2, transfers, snapshots, over_ms, pattern }
+    Shape { nodes: 2, transfers, snapshots, over_ms, pattern, latency: Latency::PerLink, trouble: Trouble::Delays }
 }
 
-/// A few nodes, transfers and snapshots.
+/// A few nodes, transfers and snapshots. The kinds of trouble take turns.
 pub fn usual(basis: Basis<'_>) -> Shape {
-    basis.usual
+    let (trouble, latency) = match basis.index % ROUND {
+        _ if basis.index < PLAIN => (Trouble::Nothing, Latency::PerLink),
+        0..=3 => (Trouble::ClockJumps, Latency::PerLink),
+        5 => (Trouble::DelaysAndClockJumps, Latency::PerLink),
+        6 => (Trouble::DelaysAndClockJumps, Latency::PerMessage),
+        7 => (Trouble::ImpatientClient, Latency::Longest),
+        _ => (Trouble::Delays, Latency::PerLink),
+    };
+    Shape { latency, trouble, ..basis.usual }
 }
 
 /// Nodes are paused for minutes in the middle of a snapshot.
@@ -99,8 +155,9 @@ pub fn alone(basis: Basis<'_>) -> Shape {
 /// The first requests all come at the same instant.
 pub fn at_once(basis: Basis<'_>) -> Shape {
     match basis.round {
-        2 => two(0, basis.many(MOST_SNAPSHOTS), 0, Pattern::Burst),
-        _ => Shape { over_ms: 0, ..basis.usual },
+        0 => Shape { over_ms: 0, ..basis.usual },
+        2 => Shape { latency: Latency::Longest, ..two(0, basis.many(MOST_SNAPSHOTS), 0, Pattern::Burst) },
+        _ => Shape { latency: Latency::Longest, over_ms: 0, ..basis.usual },
     }
 }
 
@@ -121,11 +178,12 @@ pub fn many_nodes(basis: Basis<'_>) -> Shape {
 
 /// Up to all transfers that a run may have are in transit at once.
 pub fn many_in_transit(basis: Basis<'_>) -> Shape {
-    match basis.round {
+    let shape = match basis.round {
         0 => two(MOST_TRANSFERS, basis.many(2), 10, Pattern::Backlog),
         3 => two(MOST_TRANSFERS, basis.many(MOST_PAIRS / MOST_TRANSFERS), 10, Pattern::Backlog),
         _ => Shape { nodes: 3, ..two(150, basis.many(3), 10, Pattern::Scattered) },
-    }
+    };
+    Shape { latency: Latency::Longest, ..shape }
 }
 
 /// A run with several snapshots has as many as it may have. A run with one has no transfers.
@@ -149,11 +207,12 @@ pub fn dozens_of_snapshots(basis: Basis<'_>) -> Shape {
 
 /// Hundreds of transfers flow without a break.
 pub fn never_quiet(basis: Basis<'_>) -> Shape {
-    match basis.round {
+    let shape = match basis.round {
         0 => two(400, basis.many(10), 1_200, Pattern::Steady),
         1 => two(MOST_TRANSFERS, basis.many(4), 2_000, Pattern::Funnel),
         2 => Shape { nodes: 3, ..two(800, basis.many(3), 800, Pattern::Stream) },
         3 => two(MOST_TRANSFERS, basis.many(MOST_PAIRS / MOST_TRANSFERS), 400, Pattern::Rolling),
         _ => basis.usual,
-    }
+    };
+    if basis.round < 3 { shape } else { Shape { latency: Latency::Longest, ..shape } }
 }

@@ -12,35 +12,35 @@ use harness::processes::{Fact, Rule};
 use search::{About, At, Bounds, Calm, Small};
 use sim::EventId;
 
-use crate::traffic::{Event, Moment, QUIET_MS, Said, Stamping, Traffic};
+use crate::traffic::{Event, EventAnswer, Moment, QUIET_MS, Stamping, Traffic};
 
 /// The number of nodes in the largest of these clusters.
 const NODES: usize = 3;
 
 /// The number of the message that is sent after the last fault.
-const LAST: u32 = 9;
+const LAST_MESSAGE: u32 = 9;
 
 /// A cluster that sends these messages in order. Each is a pair of sender and receiver.
-fn telling<X: Stamping<Config = ()>>(nodes: usize, messages: &[(usize, usize)], bounds: Bounds) -> Small<X> {
+fn cluster_sending<X: Stamping<Config = ()>>(nodes: usize, messages: &[(usize, usize)], bounds: Bounds) -> Small<X> {
     let tell = |(number, (from, to)): (u32, &(usize, usize))| (At::Node(*from), X::tell(number, NodeId::new(*to)));
     Small::new(vec![(); nodes], (1..).zip(messages).map(tell).collect(), bounds)
 }
 
 /// Messages are lost, delayed and duplicated.
 pub(crate) fn late<X: Stamping<Config = ()>>() -> Small<X> {
-    telling(NODES, &[(0, 1), (1, 2), (2, 1)], Bounds::of(About::Late, 2, 20_000))
+    cluster_sending(NODES, &[(0, 1), (1, 2), (2, 1)], Bounds::of(About::Late, 2, 20_000))
 }
 
 /// Nodes crash between any two effects, and messages may also be delayed and duplicated.
 pub(crate) fn crashes<X: Stamping<Config = ()>>() -> Small<X> {
     let bounds = Bounds { times: 2, mortal: 0b110, ..Bounds::of(About::Anything, 2, 20_000) };
-    telling(NODES, &[(0, 1), (1, 2), (2, 1), (1, 2)], bounds)
+    cluster_sending(NODES, &[(0, 1), (1, 2), (2, 1), (1, 2)], bounds)
 }
 
 /// Whatever has gone wrong, a message arrives in the end.
 pub(crate) fn calm<X: Stamping<Config = ()>>() -> Small<X> {
-    let calm = Calm { within_ms: QUIET_MS, request: Some((0, X::tell(LAST, NodeId::new(1)))) };
-    Small { calm: Some(calm), ..telling(2, &[(0, 1), (1, 0)], Bounds::of(About::Anything, 2, 20_000)) }
+    let calm = Calm { within_ms: QUIET_MS, request: Some((0, X::tell(LAST_MESSAGE, NodeId::new(1)))) };
+    Small { calm: Some(calm), ..cluster_sending(2, &[(0, 1), (1, 0)], Bounds::of(About::Anything, 2, 20_000)) }
 }
 
 /// Checks a promise about the stamps that were given.
@@ -77,18 +77,18 @@ impl<S: Hash> Hash for Stamps<S> {
 impl<X: Stamping> Rule<X> for Stamps<X::Stamp> {
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
         let before = self.traffic.given.len();
-        self.traffic.take(node, fact, Moment { at_ms: 0, clock_ms: 0, on_arrival: false, at: EventId(0) });
+        self.traffic.record(node, fact, Moment { at_ms: 0, clock_ms: 0, on_arrival: false, at: EventId(0) });
         if self.traffic.given.len() > before {
             // A search has no ids for events, so the judge can't point at earlier ones.
             let verdict = (self.judge)(&self.traffic, &mut Evidence::default());
             verdict.map_err(|breach| Breach { because: Box::default(), ..breach })?;
-            self.traffic.judged += 1;
+            self.traffic.checked += 1;
         }
         Ok(())
     }
 }
 
-/// A request gets its stamp before anything else happens. The [last](LAST) message gets its stamp when it arrives.
+/// A request gets its stamp before anything else happens. The [`LAST_MESSAGE`] gets its stamp when it arrives.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub(crate) struct AllStamped {
     open: Option<(NodeId, Event)>,
@@ -100,11 +100,11 @@ impl<X: Stamping> Rule<X> for AllStamped {
         match fact {
             Fact::Asked(request) => {
                 self.is_answered()?;
-                self.open = X::wanted(request).map(|(event, _)| (node, event));
-                self.under_way = self.open == Some((node, Event::Sent(LAST)));
+                self.open = X::requested_event(request).map(|(event, _)| (node, event));
+                self.under_way = self.open == Some((node, Event::Sent(LAST_MESSAGE)));
             }
             Fact::Told(answer) => {
-                let Some(Said::Stamped(event, stamp)) = X::read(answer.clone()) else { return Ok(()) };
+                let Some(EventAnswer::Stamped(event, stamp)) = X::event_answer(answer.clone()) else { return Ok(()) };
                 if self.open.take_if(|open| *open == (node, event)).is_some() {
                     return Ok(());
                 }
@@ -118,7 +118,7 @@ impl<X: Stamping> Rule<X> for AllStamped {
                         stamp.to_string(),
                     ));
                 }
-                self.under_way &= event != Event::Received(LAST);
+                self.under_way &= event != Event::Received(LAST_MESSAGE);
             }
             Fact::Crashed => self.open = self.open.filter(|(asked, _)| *asked != node),
             _ => {}
@@ -129,7 +129,8 @@ impl<X: Stamping> Rule<X> for AllStamped {
     fn settled(&self) -> Verdict {
         self.is_answered()?;
         if self.under_way {
-            let happened = format!("message {LAST} was sent after the last fault, and its receipt got no stamp");
+            let happened =
+                format!("message {LAST_MESSAGE} was sent after the last fault, and its receipt got no stamp");
             return Err(Breach::new(happened, "a stamp when the message arrives", "none"));
         }
         Ok(())

@@ -1,6 +1,6 @@
 //! What the exercises of this chapter have in common: events, and messages between nodes.
 //!
-//! A protocol whose nodes stamp events is a [`Stamping`]. The true causal relation between the [`Given`] stamps follows
+//! A protocol whose nodes stamp events is a [`Stamping`]. The true causal relation between [`StampedEvent`]s follows
 //! from the history of the run, not from any clock.
 
 mod mixed;
@@ -67,17 +67,17 @@ pub(crate) trait Stamping: Workload<Ask = Ask<<Self as Protocol>::Input>, Output
     fn tell(number: u32, to: NodeId) -> Self::Input;
 
     /// The event that a request asks for, and the receiver if it is a message.
-    fn wanted(request: &Self::Input) -> Option<(Event, Option<NodeId>)>;
+    fn requested_event(request: &Self::Input) -> Option<(Event, Option<NodeId>)>;
 
     /// A question about these stamps, which are all different.
     fn question(stamps: Vec<Self::Stamp>, random: &mut Random) -> Self::Input;
 
     /// What an answer says about an event.
-    fn read(answer: Self::Output) -> Option<Said<Self::Stamp>>;
+    fn event_answer(answer: Self::Output) -> Option<EventAnswer<Self::Stamp>>;
 }
 
 /// What a node says about an event.
-pub(crate) enum Said<S> {
+pub(crate) enum EventAnswer<S> {
     /// The event has happened, and this is its stamp.
     Stamped(Event, S),
     /// The message with this number was refused, so its receipt has not happened.
@@ -85,19 +85,19 @@ pub(crate) enum Said<S> {
 }
 
 /// How many stamps from before a crash each later stamp is compared with.
-const LATEST: usize = 16;
+const STAMPS_BEFORE_A_CRASH: usize = 16;
 
 /// What a schedule asks a node to do.
 #[derive(Clone, Debug)]
 pub enum Ask<R> {
     /// The next event happens.
     Happen,
-    /// An event with one of the [`ODD_NUMBERS`] happens.
+    /// An event with one of the [`EDGE_NUMBERS`] happens.
     HappenAs(u32),
     /// The next message goes to that node.
     Tell(NodeId),
     /// A message with this number goes to that node. In a run that also has counted events, the number must be one of
-    /// the [`FAR_NUMBERS`] or [`ODD_NUMBERS`].
+    /// the [`LARGE_NUMBERS`] or [`EDGE_NUMBERS`].
     TellAs(u32, NodeId),
     /// The node answers a question about stamps.
     Question(R),
@@ -107,10 +107,10 @@ pub enum Ask<R> {
 }
 
 /// Large message numbers, each used at most once in a run. They show that a number is only a name, not a counter.
-const FAR_NUMBERS: [u32; 2] = [1 << 16, u32::MAX];
+const LARGE_NUMBERS: [u32; 2] = [1 << 16, u32::MAX];
 
 /// More numbers that are used at most once in a run, for messages and for local events.
-const ODD_NUMBERS: [u32; 2] = [0, u32::MAX - 1];
+const EDGE_NUMBERS: [u32; 2] = [0, u32::MAX - 1];
 
 impl<R: fmt::Display> fmt::Display for Ask<R> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -127,8 +127,9 @@ impl<R: fmt::Display> fmt::Display for Ask<R> {
 
 /// Events are numbered in the order of their requests, except events that already have a number.
 pub(crate) fn step<X: Stamping>(ask: &Ask<X::Input>, seen: &History<X>) -> Step<X> {
-    let counted = |number: &u32| !FAR_NUMBERS.contains(number) && !ODD_NUMBERS.contains(number);
-    let last = || seen.last_request(|request| X::wanted(request).map(|(event, _)| event.number()).filter(counted));
+    let counted = |number: &u32| !LARGE_NUMBERS.contains(number) && !EDGE_NUMBERS.contains(number);
+    let last =
+        || seen.last_request(|request| X::requested_event(request).map(|(event, _)| event.number()).filter(counted));
     let next = || last().unwrap_or(0) + 1;
     Step::Ask(match ask {
         Ask::Happen => X::happen(next()),
@@ -136,20 +137,20 @@ pub(crate) fn step<X: Stamping>(ask: &Ask<X::Input>, seen: &History<X>) -> Step<
         Ask::Tell(to) => X::tell(next(), *to),
         Ask::TellAs(number, to) => X::tell(*number, *to),
         Ask::Question(question) => question.clone(),
-        Ask::AboutNews(seed) => about_news(seen, &mut Random::seed_from_u64(*seed)),
+        Ask::AboutNews(seed) => question_about_latest_stamps(seen, &mut Random::seed_from_u64(*seed)),
     })
 }
 
 /// A question about up to two of the last stamps.
-fn about_news<X: Stamping>(seen: &History<X>, random: &mut Random) -> X::Input {
+fn question_about_latest_stamps<X: Stamping>(seen: &History<X>, random: &mut Random) -> X::Input {
     let answers = seen.facts.iter().rev().filter_map(|noted| match &noted.fact {
-        Fact::Told(answer) => X::read(answer.clone()),
+        Fact::Told(answer) => X::event_answer(answer.clone()),
         _ => None,
     });
     let mut news = Vec::new();
     for said in answers.take(4) {
         match said {
-            Said::Stamped(_, stamp) if !news.contains(&stamp) => news.push(stamp),
+            EventAnswer::Stamped(_, stamp) if !news.contains(&stamp) => news.push(stamp),
             _ => {}
         }
     }
@@ -160,7 +161,7 @@ fn about_news<X: Stamping>(seen: &History<X>, random: &mut Random) -> X::Input {
 
 /// A stamp that a node has given.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Given<S> {
+pub struct StampedEvent<S> {
     pub node: NodeId,
     pub event: Event,
     pub stamp: S,
@@ -175,17 +176,17 @@ pub struct Given<S> {
 }
 
 /// A stamp, and the stamps of the direct causes of its event. All other causes happened before one of these.
-pub(crate) struct Caused<'a, S> {
-    pub given: &'a Given<S>,
+pub(crate) struct WithCauses<'a, S> {
+    pub given: &'a StampedEvent<S>,
     /// The previous stamp of the same node.
-    pub previous: Option<&'a Given<S>>,
+    pub previous: Option<&'a StampedEvent<S>>,
     /// For a receipt, the stamp of the send event, unless a crash came before that answer.
-    pub sending: Option<&'a Given<S>>,
+    pub sending: Option<&'a StampedEvent<S>>,
 }
 
-impl<'a, S> Caused<'a, S> {
+impl<'a, S> WithCauses<'a, S> {
     /// The stamps of the direct causes.
-    pub(crate) fn causes(&self) -> impl Iterator<Item = &'a Given<S>> + use<'a, S> {
+    pub(crate) fn causes(&self) -> impl Iterator<Item = &'a StampedEvent<S>> + use<'a, S> {
         self.sending.into_iter().chain(self.previous)
     }
 }
@@ -202,7 +203,7 @@ pub struct Refused {
 
 /// An event that a node was asked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Asked {
+struct RequestedEvent {
     node: NodeId,
     event: Event,
     /// The receiver, if the event sends a message.
@@ -224,11 +225,11 @@ pub(crate) struct Moment {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Traffic<S> {
     /// The stamps, in the order in which they were given.
-    pub given: Vec<Given<S>>,
+    pub given: Vec<StampedEvent<S>>,
     /// How many stamps were already checked, each against all stamps before it.
-    pub judged: usize,
+    pub checked: usize,
     pub refused: Vec<Refused>,
-    asked: Vec<Asked>,
+    asked: Vec<RequestedEvent>,
     /// How often each node has crashed.
     crashes: Vec<usize>,
     /// Whether it is known that no crash has hidden an event.
@@ -239,7 +240,7 @@ impl<S: Clone + fmt::Display> Traffic<S> {
     /// The empty traffic of this many nodes.
     pub(crate) fn new(nodes: usize) -> Self {
         let crashes = vec![0; nodes];
-        Traffic { given: Vec::new(), judged: 0, refused: Vec::new(), asked: Vec::new(), crashes, is_complete: false }
+        Traffic { given: Vec::new(), checked: 0, refused: Vec::new(), asked: Vec::new(), crashes, is_complete: false }
     }
 
     /// The stamps of a run.
@@ -247,7 +248,7 @@ impl<S: Clone + fmt::Display> Traffic<S> {
         let mut traffic = Traffic::new(seen.run.nodes);
         for noted in &seen.facts {
             let TimedFact { clock_ms, on_arrival, event: at, .. } = *noted;
-            traffic.take(noted.node, &noted.fact, Moment { at_ms: noted.at_ms(), clock_ms, on_arrival, at });
+            traffic.record(noted.node, &noted.fact, Moment { at_ms: noted.at_ms(), clock_ms, on_arrival, at });
         }
         traffic
     }
@@ -263,20 +264,21 @@ impl<S: Clone + fmt::Display> Traffic<S> {
     }
 
     /// Records a fact.
-    pub(crate) fn take<X: Stamping<Stamp = S>>(&mut self, node: NodeId, fact: &Fact<X>, moment: Moment) {
+    pub(crate) fn record<X: Stamping<Stamp = S>>(&mut self, node: NodeId, fact: &Fact<X>, moment: Moment) {
         let Moment { at_ms, clock_ms, on_arrival, at } = moment;
         let crashes = &mut self.crashes[node.index()];
         match fact {
             Fact::Asked(request) => {
                 let after = self.given.len();
-                self.asked.extend(X::wanted(request).map(|(event, to)| Asked { node, event, to, after }));
+                let requested = X::requested_event(request);
+                self.asked.extend(requested.map(|(event, to)| RequestedEvent { node, event, to, after }));
             }
-            Fact::Told(answer) => match X::read(answer.clone()) {
-                Some(Said::Stamped(event, stamp)) => {
+            Fact::Told(answer) => match X::event_answer(answer.clone()) {
+                Some(EventAnswer::Stamped(event, stamp)) => {
                     let crashes = *crashes;
-                    self.given.push(Given { node, event, stamp, crashes, at_ms, clock_ms, on_arrival, at });
+                    self.given.push(StampedEvent { node, event, stamp, crashes, at_ms, clock_ms, on_arrival, at });
                 }
-                Some(Said::Refused(number)) => self.refused.push(Refused { node, number, clock_ms, at }),
+                Some(EventAnswer::Refused(number)) => self.refused.push(Refused { node, number, clock_ms, at }),
                 None => {}
             },
             Fact::Crashed => *crashes += 1,
@@ -300,26 +302,26 @@ impl<S: Clone + fmt::Display> Traffic<S> {
     }
 
     /// Every stamp with its direct causes, in the order of [`Traffic::given`].
-    pub(crate) fn caused(&self) -> impl Iterator<Item = Caused<'_, S>> {
+    pub(crate) fn with_causes(&self) -> impl Iterator<Item = WithCauses<'_, S>> {
         let (mut last, mut sent) = (BTreeMap::new(), BTreeMap::new());
         self.given.iter().map(move |given| {
             if let Event::Sent(number) = given.event {
                 sent.entry(number).or_insert(given);
             }
             let sending = if let Event::Received(number) = given.event { sent.get(&number).copied() } else { None };
-            Caused { given, previous: last.insert(given.node, given), sending }
+            WithCauses { given, previous: last.insert(given.node, given), sending }
         })
     }
 
     /// All pairs of a direct cause and its effect. If stamps grow in each pair, they grow along every chain of events.
-    pub(crate) fn links(&self) -> impl Iterator<Item = (&Given<S>, &Given<S>)> {
-        self.caused().flat_map(|caused| caused.causes().map(move |cause| (cause, caused.given)))
+    pub(crate) fn direct_causes_and_effects(&self) -> impl Iterator<Item = (&StampedEvent<S>, &StampedEvent<S>)> {
+        self.with_causes().flat_map(|caused| caused.causes().map(move |cause| (cause, caused.given)))
     }
 
     /// All pairs of stamped events where the first happened before the second, and the second is not checked yet.
-    pub(crate) fn causes_and_effects(&self) -> impl Iterator<Item = (&Given<S>, &Given<S>)> {
+    pub(crate) fn causes_and_effects(&self) -> impl Iterator<Item = (&StampedEvent<S>, &StampedEvent<S>)> {
         let relation = self.relation();
-        let effects = self.given.iter().enumerate().skip(self.judged);
+        let effects = self.given.iter().enumerate().skip(self.checked);
         effects.flat_map(move |(effect, after)| {
             let causes: Vec<usize> = (0..effect).filter(|cause| relation.before(*cause, effect)).collect();
             causes.into_iter().map(move |cause| (&self.given[cause], after))
@@ -330,20 +332,20 @@ impl<S: Clone + fmt::Display> Traffic<S> {
     /// yet, and belongs to a later event of that node or to the receipt of a later message from it. Only the latest
     /// stamps before a crash are included, newest first. If a stamp is greater than these but not greater than an older
     /// one, another promise was broken before.
-    pub(crate) fn across_crashes(&self) -> impl Iterator<Item = (&Given<S>, &Given<S>)> {
-        let later = self.given.iter().enumerate().skip(self.judged);
+    pub(crate) fn across_crashes(&self) -> impl Iterator<Item = (&StampedEvent<S>, &StampedEvent<S>)> {
+        let later = self.given.iter().enumerate().skip(self.checked);
         later.flat_map(|(place, after)| {
             let sending = match after.event {
                 Event::Received(number) => self.given.iter().find(|given| given.event == Event::Sent(number)),
                 _ => None,
             };
             let is_later_life = after.crashes > 0 || sending.is_some_and(|sending| sending.crashes > 0);
-            let was_before = move |before: &&Given<S>| {
-                let is_later = |of: &Given<S>| before.node == of.node && before.crashes < of.crashes;
+            let was_before = move |before: &&StampedEvent<S>| {
+                let is_later = |of: &StampedEvent<S>| before.node == of.node && before.crashes < of.crashes;
                 is_later(after) || sending.is_some_and(is_later)
             };
             let earlier = &self.given[..if is_later_life { place } else { 0 }];
-            earlier.iter().rev().filter(was_before).take(LATEST).map(move |before| (before, after))
+            earlier.iter().rev().filter(was_before).take(STAMPS_BEFORE_A_CRASH).map(move |before| (before, after))
         })
     }
 
@@ -358,14 +360,14 @@ impl<S: Clone + fmt::Display> Traffic<S> {
 
     /// The stamps of all messages to a node that were sent before the stamp at this index. `None` if a message has no
     /// stamp, because a crash came before the answer.
-    pub(crate) fn sent_to(&self, node: NodeId, place: usize) -> Option<Vec<&Given<S>>> {
+    pub(crate) fn sent_to(&self, node: NodeId, place: usize) -> Option<Vec<&StampedEvent<S>>> {
         let asked = self.asked.iter().take_while(|asked| asked.after <= place);
         let sendings = asked.filter(|asked| asked.to == Some(node));
         sendings.map(|asked| self.given[..place].iter().find(|given| given.event == asked.event)).collect()
     }
 
     /// The first stamp of an event.
-    pub(crate) fn stamp_of(&self, event: Event) -> Option<&Given<S>> {
+    pub(crate) fn stamp_of(&self, event: Event) -> Option<&StampedEvent<S>> {
         self.given.iter().find(|given| given.event == event)
     }
 }
@@ -382,7 +384,7 @@ pub(crate) fn menu<X: Stamping>(menu: &Menu<'_, X>) -> Vec<(&'static str, Ask<X:
 /// # Errors
 ///
 /// If the node gave no such answer before the handler ended.
-pub(crate) fn answered<X: Stamping<Input: fmt::Display>, T>(
+pub(crate) fn answer_to<X: Stamping<Input: fmt::Display>, T>(
     seen: &History<X>,
     question: usize,
     read: impl Fn(&X::Output) -> Option<T>,
@@ -407,21 +409,21 @@ pub(crate) fn answered<X: Stamping<Input: fmt::Display>, T>(
     }
 }
 
-/// The breach of a node whose `answer` differs from the sorted list. `told` puts stamps into words. Of long lists, only
-/// the first stamps that differ are shown.
-pub(crate) fn missorted<S: PartialEq + fmt::Display>(
+/// The breach of a node whose `answer` differs from the sorted list. `describe` puts stamps into words. Of long lists,
+/// only the first stamps that differ are shown.
+pub(crate) fn wrong_order<S: PartialEq + fmt::Display>(
     node: NodeId,
     expected: &[S],
     answer: &[S],
-    told: fn(&[S]) -> String,
+    describe: fn(&[S]) -> String,
 ) -> Breach {
     let place = answer.iter().zip(expected).take_while(|(one, other)| one == other).count();
     let at = |all: &[S]| all.get(place).map_or("nothing".to_owned(), |it| format!("the stamp \"{it}\""));
     let (wrong, right, position) = (at(answer), at(expected), place + 1);
     let near = |all: &[S]| match all.len() {
-        ..=6 => told(all),
+        ..=6 => describe(all),
         count if count == place => format!("only the first {count} stamps"),
-        count => format!("{count} stamps; from position {position}: {}", told(&all[place..count.min(place + 3)])),
+        count => format!("{count} stamps; from position {position}: {}", describe(&all[place..count.min(place + 3)])),
     };
     let happened = format!("{node} put {wrong} at position {position} of the order, where {right} belongs");
     Breach::new(happened, near(expected), near(answer))

@@ -25,7 +25,7 @@ use crate::traffic::{self, Crashes, STAMPED, Traffic};
 pub use contract::{Answer, Config, Event, HybridClock, Request, Stamp};
 use rules::{AFTER_CRASH, BEHIND, BESIDE, CAUSE, COUNTED, FULL, FUTURE, NEAR, TIED, WENT_BACK};
 use scenarios::lives::{self, Writes, climbing, many_lives, wandering};
-use scenarios::{at_any_time, mixed, through_the_ages};
+use scenarios::{also_at_round_times, mixed, through_the_ages};
 use world::Hybrid;
 
 type World = Clients<Hybrid>;
@@ -84,7 +84,7 @@ fn table() -> Vec<Spec<World>> {
             .random("short_lists", runs(10), scenarios::short_lists)
             .random("long_lists", runs(5), scenarios::long_lists),
 
-        promise(BAD_CLOCKS, rules::goes_on, &[WENT_BACK, CLOCK])
+        promise(BAD_CLOCKS, rules::stamps_grow, &[WENT_BACK, CLOCK])
             .played()
             .random("bad_clocks", runs(15), scenarios::bad_clocks)
             .scripted("far_and_back", runs(1), |_| scenarios::far_and_back()),
@@ -105,20 +105,20 @@ fn table() -> Vec<Spec<World>> {
 
         // Each of these runs has hundreds of events, so there are fewer of them.
         promise(NO_WRAP, rules::does_not_wrap, &[FULL])
-            .random("burst", runs(5), at_any_time(scenarios::one_burst))
-            .random("full_sender", runs(6), at_any_time(scenarios::full_sender))
-            .random("full_receiver", runs(3), at_any_time(scenarios::full_receiver)),
+            .random("burst", runs(5), also_at_round_times(scenarios::one_burst))
+            .random("full_sender", runs(6), also_at_round_times(scenarios::full_sender))
+            .random("full_receiver", runs(3), also_at_round_times(scenarios::full_receiver)),
 
         promise(REFUSED, rules::future_is_refused, &[FUTURE, NEAR, BESIDE])
-            .played_by(rules::believes_rightly)
+            .played_by(rules::refuses_exactly_the_future)
             .timed()
-            .random("one_clock_ahead", runs(7), scenarios::from_the_future)
+            .random("one_clock_ahead", runs(7), scenarios::one_clock_ahead)
             .random("at_the_limit", runs(3), scenarios::at_the_limit)
             .random("side_by_side", runs(3), scenarios::side_by_side)
             .scripted("streaks", runs(1), |_| scenarios::streaks()),
 
-        promise(SURVIVES_CRASHES, rules::outlasts_crashes, &[AFTER_CRASH, RESTARTED])
-            .played_by(rules::not_back)
+        promise(SURVIVES_CRASHES, rules::survives_crashes, &[AFTER_CRASH, RESTARTED])
+            .played_by(rules::stamps_grow_after_crashes)
             .random("random_crashes", runs(10), scenarios::crashes_with_any_limit)
             .random("through_the_ages", runs(4), |draw| through_the_ages(draw, Crashes::Anywhere)),
 
@@ -146,8 +146,8 @@ fn hard_runs() -> Spec<World> {
         .testing(SORTED)
             .random("through_the_ages", runs(3), |draw| through_the_ages(draw, Crashes::BetweenHandlers))
         .testing(NO_WRAP)
-            .scripted("longest_burst", runs(1), at_any_time(scenarios::longest_burst))
-            .random("full_receiver_refuses", runs(3), at_any_time(scenarios::full_receiver_refuses))
+            .scripted("longest_burst", runs(1), also_at_round_times(scenarios::longest_burst))
+            .random("full_receiver_refuses", runs(3), also_at_round_times(scenarios::full_receiver_refuses))
         .testing(SURVIVES_CRASHES)
             .scripted("many_lives", runs(1), |draw| many_lives(Writes::Whole, &mut draw.random))
             .scripted("many_torn_lives", runs(1), |draw| many_lives(Writes::Torn, &mut draw.random))

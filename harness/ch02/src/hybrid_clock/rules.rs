@@ -9,11 +9,11 @@ use harness::processes;
 use super::contract::{Answer, HEADROOM_MS, LAST_MS, Request, Stamp, told};
 use super::world::Hybrid;
 use super::{ABOUT_RIGHT, CAUSES, NO_WRAP, REFUSED, SMALL_COUNT};
-use crate::traffic::{self, Event, STAMPED, all_are_stamped, all_are_stamped_in_time, answered, missorted};
+use crate::traffic::{self, Event, STAMPED, all_are_stamped, all_are_stamped_in_time, answer_to, wrong_order};
 
 type History = processes::History<Hybrid>;
-type Given = traffic::Given<Stamp>;
-type Caused<'a> = traffic::Caused<'a, Stamp>;
+type StampedEvent = traffic::StampedEvent<Stamp>;
+type WithCauses<'a> = traffic::WithCauses<'a, Stamp>;
 type Traffic = traffic::Traffic<Stamp>;
 
 pub const CAUSE: &str = "an event and its cause at another node both get a stamp";
@@ -45,20 +45,20 @@ pub fn every_event_is_stamped(seen: &History, evidence: &mut Evidence) -> Verdic
 pub fn causes_come_first(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = within_limits(seen);
     let pairs = traffic.causes_and_effects().filter(|(before, after)| before.node != after.node);
-    grow(pairs.inspect(|_| evidence.count(CAUSE)))
+    effects_are_greater(pairs.inspect(|_| evidence.count(CAUSE)))
 }
 
 /// Stamps grow from event to event at each node, and along each message.
-pub fn goes_on(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn stamps_grow(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = within_limits(seen);
-    let links = traffic.links().inspect(|(before, after)| {
+    let links = traffic.direct_causes_and_effects().inspect(|(before, after)| {
         evidence.count_many(WENT_BACK, (before.node == after.node && after.clock_ms < before.stamp.wall_ms).into());
     });
-    grow(links)
+    effects_are_greater(links)
 }
 
 /// In each of these pairs of a cause and its effect, the effect has the greater stamp.
-fn grow<'a>(mut links: impl Iterator<Item = (&'a Given, &'a Given)>) -> Verdict {
+fn effects_are_greater<'a>(mut links: impl Iterator<Item = (&'a StampedEvent, &'a StampedEvent)>) -> Verdict {
     let Some((before, after)) = links.find(|(before, after)| after.stamp.key() <= before.stamp.key()) else {
         return Ok(());
     };
@@ -77,7 +77,7 @@ fn grow<'a>(mut links: impl Iterator<Item = (&'a Given, &'a Given)>) -> Verdict 
 }
 
 /// The breach, shown at a stamp together with the stamps of its direct causes.
-fn at_the_stamp(breach: Breach, caused: &Caused<'_>) -> Breach {
+fn at_the_stamp(breach: Breach, caused: &WithCauses<'_>) -> Breach {
     caused.causes().fold(breach.at(caused.given.at), |breach, cause| breach.because(cause.at))
 }
 
@@ -86,12 +86,12 @@ pub fn are_sorted(seen: &History, evidence: &mut Evidence) -> Verdict {
     for (place, asked, request) in seen.requests() {
         let Request::Sort(stamps) = request else { continue };
         let sorted = |answer: &Answer| if let Answer::Sorted(stamps) = answer { Some(stamps.clone()) } else { None };
-        let (answer, event) = answered(seen, place, sorted)?;
+        let (answer, event) = answer_to(seen, place, sorted)?;
         let mut expected = stamps.clone();
         expected.sort_by_key(Stamp::key);
         evidence.count_many(TIED, expected.windows(2).any(|pair| pair[0].wall_ms == pair[1].wall_ms).into());
         if answer != expected {
-            return Err(missorted(asked.node, &expected, &answer, told).at(event));
+            return Err(wrong_order(asked.node, &expected, &answer, told).at(event));
         }
     }
     Ok(())
@@ -99,13 +99,13 @@ pub fn are_sorted(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Whether a crash may have hidden a cause of the event, or allows a jump: it is the first event of its node after a
 /// crash, or the receipt of a message whose sender crashed before it answered.
-fn may_jump(caused: &Caused<'_>) -> bool {
+fn may_jump(caused: &WithCauses<'_>) -> bool {
     caused.given.crashes > caused.previous.map_or(0, |previous| previous.crashes)
         || matches!(caused.given.event, Event::Received(_)) && caused.sending.is_none()
 }
 
 /// The direct cause with the greatest stamp, unless the node's clock has passed that stamp.
-fn ahead<'a>(caused: &Caused<'a>) -> Option<&'a Given> {
+fn cause_ahead_of_clock<'a>(caused: &WithCauses<'a>) -> Option<&'a StampedEvent> {
     let greatest = caused.causes().max_by_key(|cause| cause.stamp.key());
     greatest.filter(|cause| cause.stamp.wall_ms >= caused.given.clock_ms)
 }
@@ -113,10 +113,10 @@ fn ahead<'a>(caused: &Caused<'a>) -> Option<&'a Given> {
 /// Checks that `wall_ms` is about right. The stamps of the direct causes were checked before, so they stand for all
 /// earlier clock readings.
 pub fn is_about_right(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
-    for caused in traffic.caused() {
-        let Given { event, node, stamp, clock_ms, .. } = *caused.given;
-        let next_ms = |cause: &Given| cause.stamp.wall_ms.saturating_add((cause.stamp.count == u8::MAX).into());
-        let most_ms = ahead(&caused).map_or(clock_ms, next_ms);
+    for caused in traffic.with_causes() {
+        let StampedEvent { event, node, stamp, clock_ms, .. } = *caused.given;
+        let next_ms = |cause: &StampedEvent| cause.stamp.wall_ms.saturating_add((cause.stamp.count == u8::MAX).into());
+        let most_ms = cause_ahead_of_clock(&caused).map_or(clock_ms, next_ms);
         evidence.count_many(BEHIND, (most_ms > clock_ms).into());
         let (far, expected) = if stamp.wall_ms < clock_ms {
             ("below its clock", format!("at least {clock_ms} ms, its own clock"))
@@ -157,12 +157,12 @@ pub fn within_limits(seen: &History) -> Traffic {
 pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
     let relation = traffic.relation();
     let mut jumped_to = BTreeSet::new();
-    for (place, caused) in traffic.caused().enumerate() {
-        let Given { event, node, stamp, .. } = *caused.given;
+    for (place, caused) in traffic.with_causes().enumerate() {
+        let StampedEvent { event, node, stamp, .. } = *caused.given;
         evidence.count_many(COUNTED, (stamp.count > 0).into());
         jumped_to.extend(may_jump(&caused).then_some(stamp.wall_ms));
         // One more than a count that was small enough is small enough too.
-        let follows = |cause: &Given| cause.stamp.key() == (stamp.wall_ms, stamp.count - 1);
+        let follows = |cause: &StampedEvent| cause.stamp.key() == (stamp.wall_ms, stamp.count - 1);
         if stamp.count == 0 || jumped_to.contains(&stamp.wall_ms) || caused.causes().any(follows) {
             continue;
         }
@@ -182,18 +182,18 @@ pub fn count_is_small(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
 /// Stamps grow, and go on to a millisecond that no clock has shown exactly when a count is full. No event is left out.
 pub fn does_not_wrap(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = within_limits(seen);
-    grow(traffic.links())?;
-    carries(&traffic, evidence)?;
+    effects_are_greater(traffic.direct_causes_and_effects())?;
+    full_counts_carry(&traffic, evidence)?;
     is_about_right(&traffic, evidence)?;
     count_is_small(&traffic, evidence)?;
     refuses_only_the_future(seen, evidence).and_then(|()| all_are_stamped(seen))
 }
 
 /// A stamp that is ahead of the clock goes on to the next millisecond exactly when its count is full.
-fn carries(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
-    for caused in traffic.caused().filter(|caused| !may_jump(caused)) {
-        let Some(Given { stamp: before, .. }) = ahead(&caused) else { continue };
-        let Given { event, node, stamp, clock_ms, .. } = *caused.given;
+fn full_counts_carry(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
+    for caused in traffic.with_causes().filter(|caused| !may_jump(caused)) {
+        let Some(StampedEvent { stamp: before, .. }) = cause_ahead_of_clock(&caused) else { continue };
+        let StampedEvent { event, node, stamp, clock_ms, .. } = *caused.given;
         evidence.count_many(FULL, (before.count == u8::MAX).into());
         let next_ms = before.wall_ms.saturating_add(1);
         let expected = match before.count {
@@ -215,9 +215,9 @@ fn carries(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
 
 /// The right messages are refused, once for each arrival, and they leave no trace in later stamps.
 pub fn future_is_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
-    believes_rightly(seen, evidence)?;
+    refuses_exactly_the_future(seen, evidence)?;
     let traffic = within_limits(seen);
-    not_moved_by_refusals(&traffic, evidence)?;
+    refusals_change_no_stamp(&traffic, evidence)?;
     // Here the answer that is missing may be a refusal.
     all_are_stamped(seen).map_err(|breach| Breach { promise: None, ..breach })?;
     if traffic.refused.is_empty() {
@@ -228,10 +228,10 @@ pub fn future_is_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Messages that are too far ahead are refused, and no others.
-pub fn believes_rightly(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn refuses_exactly_the_future(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = within_limits(seen);
     let limit_ms = seen.run.extra.max_ahead_ms;
-    for Caused { given, sending, .. } in traffic.caused() {
+    for WithCauses { given, sending, .. } in traffic.with_causes() {
         let (Event::Received(number), Some(sent)) = (given.event, sending) else { continue };
         let ahead_ms = sent.stamp.wall_ms.saturating_sub(given.clock_ms);
         if ahead_ms > limit_ms {
@@ -281,20 +281,22 @@ fn refuses_only_the_future(seen: &History, evidence: &mut Evidence) -> Verdict {
 ///
 /// A second node shows what they would have been. Its clock has shown the same times at the same events, and it has
 /// refused nothing.
-fn not_moved_by_refusals(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
+fn refusals_change_no_stamp(traffic: &Traffic, evidence: &mut Evidence) -> Verdict {
     let nodes: BTreeSet<NodeId> = traffic.refused.iter().map(|refused| refused.node).collect();
     let others: BTreeSet<NodeId> = traffic.given.iter().map(|given| given.node).collect();
     for (node, other) in nodes.iter().flat_map(|node| others.iter().map(move |other| (*node, *other))) {
         let events = |node| traffic.given.iter().filter(move |given| given.node == node);
         for (given, beside) in events(node).zip(events(other)).take_while(|(given, beside)| are_alike(given, beside)) {
-            let last_refused = |given: &Given| {
+            let last_refused = |given: &StampedEvent| {
                 let before = traffic.refused.iter().filter(|refused| refused.node == given.node);
                 before.take_while(|refused| refused.at < given.at).last()
             };
             let same = given.stamp == beside.stamp;
             match (last_refused(given), last_refused(beside)) {
                 (Some(_), None) if same => evidence.count(BESIDE),
-                (Some(refused), None) => return Err(moved(given, beside, refused.number).because(refused.at)),
+                (Some(refused), None) => {
+                    return Err(changed_by_a_refusal(given, beside, refused.number).because(refused.at));
+                }
                 // The stamps differ for another reason, or neither node shows what they would have been.
                 (None, None) if same => {}
                 _ => break,
@@ -305,12 +307,12 @@ fn not_moved_by_refusals(traffic: &Traffic, evidence: &mut Evidence) -> Verdict 
 }
 
 /// Whether neither event is a receipt or follows a crash, and both happen at the same time by all clocks.
-fn are_alike(one: &Given, other: &Given) -> bool {
-    let own = |given: &Given| !matches!(given.event, Event::Received(_)) && given.crashes == 0;
+fn are_alike(one: &StampedEvent, other: &StampedEvent) -> bool {
+    let own = |given: &StampedEvent| !matches!(given.event, Event::Received(_)) && given.crashes == 0;
     own(one) && own(other) && (one.at_ms, one.clock_ms) == (other.at_ms, other.clock_ms)
 }
 
-fn moved(given: &Given, beside: &Given, refused: u32) -> Breach {
+fn changed_by_a_refusal(given: &StampedEvent, beside: &StampedEvent, refused: u32) -> Breach {
     Breach::new(
         format!(
             "{0} refused message {refused}, and then its {1} got {2}; at {3}, whose events and clock were the same and \
@@ -324,7 +326,7 @@ fn moved(given: &Given, beside: &Given, refused: u32) -> Breach {
 }
 
 /// A node's stamps after a crash are greater than all stamps that it answered with before, and go on growing.
-pub fn not_back(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn stamps_grow_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
     let traffic = within_limits(seen);
     for (before, after) in traffic.across_crashes().filter(|(before, after)| before.node == after.node) {
         evidence.count_many(AFTER_CRASH, (after.clock_ms <= before.stamp.wall_ms).into());
@@ -341,17 +343,19 @@ pub fn not_back(seen: &History, evidence: &mut Evidence) -> Verdict {
             .because(before.at));
         }
     }
-    grow(traffic.links().filter(|(before, after)| before.crashes + after.crashes > 0))
+    effects_are_greater(
+        traffic.direct_causes_and_effects().filter(|(before, after)| before.crashes + after.crashes > 0),
+    )
 }
 
 /// A crash does not turn time back. Only its runs have long lives and repairs of the disk, so the other rules for
 /// stamps are checked here too.
-pub fn outlasts_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
-    not_back(seen, evidence)?;
+pub fn survives_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
+    stamps_grow_after_crashes(seen, evidence)?;
     let traffic = within_limits(seen);
     is_about_right_and_fits(seen, evidence)?;
     count_is_small(&traffic, evidence)?;
-    carries(&traffic, evidence)?;
-    believes_rightly(seen, evidence)?;
+    full_counts_carry(&traffic, evidence)?;
+    refuses_exactly_the_future(seen, evidence)?;
     all_are_stamped_in_time(seen)
 }

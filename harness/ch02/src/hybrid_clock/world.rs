@@ -9,7 +9,7 @@ use sim::{Fault, Protocol};
 
 use super::SURVIVES_CRASHES;
 use super::contract::{Answer, Config, Event, LONGEST_RUN_MS, MOST_CRASHES, Request, Stamp};
-use crate::traffic::{self, Ask, Said, Stamping};
+use crate::traffic::{self, Ask, EventAnswer, Stamping};
 
 /// The types of this contract.
 pub struct Hybrid;
@@ -64,7 +64,7 @@ impl Stamping for Hybrid {
         Request::Tell(number, to)
     }
 
-    fn wanted(request: &Request) -> Option<(Event, Option<NodeId>)> {
+    fn requested_event(request: &Request) -> Option<(Event, Option<NodeId>)> {
         match request {
             Request::Happen(number) => Some((Event::Local(*number), None)),
             Request::Tell(number, to) => Some((Event::Sent(*number), Some(*to))),
@@ -76,10 +76,10 @@ impl Stamping for Hybrid {
         Request::Sort(stamps)
     }
 
-    fn read(answer: Answer) -> Option<Said<Stamp>> {
+    fn event_answer(answer: Answer) -> Option<EventAnswer<Stamp>> {
         match answer {
-            Answer::Stamped(event, stamp) => Some(Said::Stamped(event, stamp)),
-            Answer::Refused(number) => Some(Said::Refused(number)),
+            Answer::Stamped(event, stamp) => Some(EventAnswer::Stamped(event, stamp)),
+            Answer::Refused(number) => Some(EventAnswer::Refused(number)),
             Answer::Sorted(_) => None,
         }
     }

@@ -28,15 +28,15 @@ use crate::small::{self, AllStamped, Stamps};
 use crate::traffic::{self, Crashes, STAMPED, Traffic};
 pub use contract::{Answer, Event, LamportClock, Request, Stamp};
 use rules::{AFTER_CRASH, LOCAL, REMOTE, TIED};
-use scenarios::crashes::{self, set_back};
+use scenarios::crashes::{self, clocks_set_back};
 use scenarios::sorting::{self, Lists};
-use scenarios::{Asked, mixed, similar_requests, sparse};
+use scenarios::{RequestKind, mixed, similar_requests, sparse};
 use world::Lamport;
 
 type World = Clients<Lamport>;
 
 // The promises that are named in more than one place.
-const GOES_ON: &str = "time_goes_on_at_every_node";
+const TIMES_INCREASE: &str = "time_goes_on_at_every_node";
 const CAUSES: &str = "a_cause_comes_before_its_effect";
 const SURVIVES_CRASHES: &str = "a_crash_does_not_turn_time_back";
 const ONE_ORDER: &str = "all_nodes_sort_events_into_one_order";
@@ -70,27 +70,28 @@ fn with(nodes: Nodes<Lamport>) -> Exercise {
 fn table(nodes: Nodes<Lamport>) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     let similar = |asked| move |draw: &mut Draw| similar_requests(asked, &mut draw.random);
-    let torn = |kept| move |draw: &mut Draw| set_back(crashes::crashes_in_a_row(draw, Keep::FirstThenTorn(kept)));
+    let torn =
+        |kept| move |draw: &mut Draw| clocks_set_back(crashes::crashes_in_a_row(draw, Keep::FirstThenTorn(kept)));
     let interrupted =
-        |after_ms| move |draw: &mut Draw| set_back(crashes::interrupted_receipts(after_ms, &mut draw.random));
+        |after_ms| move |draw: &mut Draw| clocks_set_back(crashes::interrupted_receipts(after_ms, &mut draw.random));
     let on_a_bad_network = &[REMOTE, LOST, OVERTAKEN, DUPLICATED];
     vec![
         promise(STAMPED, rules::every_event_is_stamped, &[DUPLICATED])
             .played_by(|seen, _| traffic::requests_are_stamped(seen))
             .scripted("one_clock_ahead", runs(4), scenarios::one_clock_ahead)
-            .scripted("similar_messages_to_itself", runs(1), similar(Asked::MessagesToItself))
-            .scripted("similar_messages", runs(1), similar(Asked::Messages))
-            .scripted("similar_events", runs(1), similar(Asked::LocalEvents))
+            .scripted("similar_messages_to_itself", runs(1), similar(RequestKind::MessagesToItself))
+            .scripted("similar_messages", runs(1), similar(RequestKind::Messages))
+            .scripted("similar_events", runs(1), similar(RequestKind::LocalEvents))
             .random("calm", runs(9), scenarios::calm),
 
-        promise(GOES_ON, |seen, found| rules::time_goes_on(&Traffic::of(seen), found), &[LOCAL, DELIVERED])
+        promise(TIMES_INCREASE, |seen, found| rules::times_increase(&Traffic::of(seen), found), &[LOCAL, DELIVERED])
             .played()
             .scripted("copies_far_apart", runs(1), |_| scenarios::copies_far_apart(8, Vec::new()))
-            .scripted("similar_messages_to_itself", runs(1), similar(Asked::MessagesToItself))
-            .scripted("similar_messages", runs(1), similar(Asked::Messages))
-            .scripted("similar_events", runs(1), similar(Asked::LocalEvents))
+            .scripted("similar_messages_to_itself", runs(1), similar(RequestKind::MessagesToItself))
+            .scripted("similar_messages", runs(1), similar(RequestKind::Messages))
+            .scripted("similar_events", runs(1), similar(RequestKind::LocalEvents))
             .random("calm", runs(22), scenarios::calm)
-            .search("late", look(nodes, small::late, || Stamps::judged_by(rules::time_goes_on))),
+            .search("late", look(nodes, small::late, || Stamps::judged_by(rules::times_increase))),
 
         promise(CAUSES, |seen, found| rules::causes_come_first(&Traffic::of(seen), found), on_a_bad_network)
             .played()
@@ -101,23 +102,23 @@ fn table(nodes: Nodes<Lamport>) -> Vec<Spec<World>> {
             .scripted("always_ahead", runs(1), |draw| scenarios::always_ahead(&mut draw.random))
             .search("late", look(nodes, small::late, || Stamps::judged_by(rules::causes_come_first))),
 
-        promise(SURVIVES_CRASHES, rules::outlasts_crashes, &[AFTER_CRASH, RESTARTED])
-            .played_by(rules::goes_on_after_crashes)
-            .random("short_lives", runs(2), |draw| set_back(crashes::short_lives(&mut draw.random)))
+        promise(SURVIVES_CRASHES, rules::survives_crashes, &[AFTER_CRASH, RESTARTED])
+            .played_by(rules::times_increase_after_crashes)
+            .random("short_lives", runs(2), |draw| clocks_set_back(crashes::short_lives(&mut draw.random)))
             .scripted("first_writes_torn", runs(1), torn(0))
             .scripted("second_writes_torn", runs(1), torn(1))
-            .scripted("alone", runs(1), |_| set_back(crashes::alone()))
+            .scripted("alone", runs(1), |_| clocks_set_back(crashes::alone()))
             .scripted("interrupted_receipts", runs(1), interrupted(20))
             .scripted("interrupted_late_copies", runs(1), interrupted(1_100))
             .random("overtaken_at_once", runs(1), |draw| crashes::overtaken(5, 0, &mut draw.random))
             .random("overtaken_quickly", runs(1), |draw| crashes::overtaken(3, 1, &mut draw.random))
             .random("overtaken_with_copies", runs(1), |draw| crashes::overtaken(4, 20, &mut draw.random))
             .random("random_crashes", runs(8), crashes::random_crashes)
-            .search("crashes", look(nodes, small::crashes, || Stamps::judged_by(rules::goes_on_in_later_lives))),
+            .search("crashes", look(nodes, small::crashes, || Stamps::judged_by(rules::times_increase_across_lives))),
 
         promise(ONE_ORDER, rules::one_order, &[TIED])
             .random("lists_in_one_life", runs(30), sorting::in_one_life)
-            .random("short_lists", runs(10), |draw| sorting::to_be_sorted(draw, Lists::Short))
+            .random("short_lists", runs(10), |draw| sorting::sort_lists(draw, Lists::Short))
             .scripted("sparse", runs(1), |draw| sparse(&mut draw.random)),
 
         hard_runs(nodes),
@@ -139,7 +140,7 @@ fn hard_runs(nodes: Nodes<Lamport>) -> Spec<World> {
             .random("mixed_with_crashes", runs(7), |draw| mixed(draw, Crashes::Anywhere))
             .random("random_crashes", runs(3), crashes::random_crashes)
             .search("calm_at_last", look(nodes, small::calm, AllStamped::default))
-        .testing(GOES_ON)
+        .testing(TIMES_INCREASE)
             .scripted("sparse", runs(1), |draw| sparse(&mut draw.random))
             .random("mixed", runs(3), |draw| mixed(draw, Crashes::Never))
         .testing(CAUSES)
@@ -148,27 +149,27 @@ fn hard_runs(nodes: Nodes<Lamport>) -> Spec<World> {
             .random("mixed_with_crashes", runs(6), |draw| mixed(draw, Crashes::Anywhere))
             .random("troubled", runs(20), scenarios::troubled)
         .testing(SURVIVES_CRASHES)
-            .scripted("longest_life", runs(1), |_| set_back(crashes::longest_life()))
-            .scripted("restarts_on_the_way", runs(1), |_| set_back(scenarios::restarts_on_the_way(110_000, 49)))
-            .scripted("long_mixed_life", runs(1), |_| set_back(crashes::long_mixed_life()))
-            .scripted("chain", runs(1), |_| set_back(crashes::chain()))
-            .scripted("relay", runs(1), |_| set_back(crashes::relay()))
+            .scripted("longest_life", runs(1), |_| clocks_set_back(crashes::longest_life()))
+            .scripted("restarts_on_the_way", runs(1), |_| clocks_set_back(scenarios::restarts_on_the_way(110_000, 49)))
+            .scripted("long_mixed_life", runs(1), |_| clocks_set_back(crashes::long_mixed_life()))
+            .scripted("chain", runs(1), |_| clocks_set_back(crashes::chain()))
+            .scripted("relay", runs(1), |_| clocks_set_back(crashes::relay()))
             // The round numbers that don't divide 1,024 divide 1,000.
-            .scripted("every_kind_passes_1000", runs(1), |_| set_back(crashes::every_kind_passes(1_000)))
-            .scripted("every_kind_passes_100", runs(1), |_| set_back(crashes::every_kind_passes(100)))
+            .scripted("every_kind_passes_1000", runs(1), |_| clocks_set_back(crashes::every_kind_passes(1_000)))
+            .scripted("every_kind_passes_100", runs(1), |_| clocks_set_back(crashes::every_kind_passes(100)))
             .scripted("long_outages", runs(1), |draw| scenarios::long_outages(&mut draw.random))
-            .scripted("block_lives", runs(1), |_| set_back(crashes::block_lives()))
-            .scripted("conversation", runs(1), |_| set_back(crashes::conversation()))
-            .scripted("flood_to_all", runs(1), |_| set_back(crashes::flood_to_all()))
-            .scripted("busy_sender_restarts", runs(1), |_| set_back(crashes::busy_sender_restarts()))
-            .scripted("busy_link_is_down", runs(1), |_| set_back(crashes::busy_link_is_down()))
-            .scripted("empty_lives", runs(1), |_| set_back(crashes::empty_lives()))
+            .scripted("block_lives", runs(1), |_| clocks_set_back(crashes::block_lives()))
+            .scripted("conversation", runs(1), |_| clocks_set_back(crashes::conversation()))
+            .scripted("flood_to_all", runs(1), |_| clocks_set_back(crashes::flood_to_all()))
+            .scripted("busy_sender_restarts", runs(1), |_| clocks_set_back(crashes::busy_sender_restarts()))
+            .scripted("busy_link_is_down", runs(1), |_| clocks_set_back(crashes::busy_link_is_down()))
+            .scripted("empty_lives", runs(1), |_| clocks_set_back(crashes::empty_lives()))
             .scripted("slow_lives", runs(1), |_| crashes::slow_lives())
-            .scripted("receipts_land_on_1000", runs(1), |_| set_back(crashes::receipts_land_on(1_000)))
-            .scripted("receipts_land_on_1024", runs(1), |_| set_back(crashes::receipts_land_on(1_024)))
+            .scripted("receipts_land_on_1000", runs(1), |_| clocks_set_back(crashes::receipts_land_on(1_000)))
+            .scripted("receipts_land_on_1024", runs(1), |_| clocks_set_back(crashes::receipts_land_on(1_024)))
             .random("mixed_with_crashes", runs(2), |draw| mixed(draw, Crashes::Anywhere))
             .extremes(&world::allowed(), Counts::USUAL)
             .triggered(&world::allowed(), 20, Schedules::Own)
         .testing(ONE_ORDER)
-            .random("long_lists_and_a_restart", runs(19), |draw| sorting::to_be_sorted(draw, Lists::Long))
+            .random("long_lists_and_a_restart", runs(19), |draw| sorting::sort_lists(draw, Lists::Long))
 }

@@ -6,11 +6,11 @@ use sim::{Fault, When};
 
 use super::contract::{Answer, Event, Request, Stamp, told};
 use super::world::Lamport;
-use super::{CAUSES, GOES_ON};
-use crate::traffic::{self, STAMPED, Traffic, all_are_stamped, answered, is_held_up_by_a_crash, lane, missorted};
+use super::{CAUSES, TIMES_INCREASE};
+use crate::traffic::{self, STAMPED, Traffic, all_are_stamped, answer_to, is_held_up_by_a_crash, lane, wrong_order};
 
 type History = processes::History<Lamport>;
-type Given = traffic::Given<Stamp>;
+type StampedEvent = traffic::StampedEvent<Stamp>;
 
 pub const LOCAL: &str = "two events of a node get a stamp";
 pub const REMOTE: &str = "an event and its cause at another node both get a stamp";
@@ -20,7 +20,7 @@ pub const TIED: &str = "equal times of several nodes are sorted";
 /// Each event has one stamp, given at once, with the id of its node.
 pub fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
     all_are_stamped(seen)?;
-    no_fault_is_an_excuse(seen)?;
+    receipts_are_timely_and_complete(seen)?;
     delayed_messages_outlast_restarts(seen)?;
     let Some(given) = Traffic::of(seen).given.into_iter().find(|it| it.stamp.node != it.node) else { return Ok(()) };
     let happened = format!("{} gave a stamp with the node id {}", given.node, given.stamp.node);
@@ -29,7 +29,7 @@ pub fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
 }
 
 /// Only its own crash gives a sender more time, and a late copy is still an event. Other faults would hide both.
-fn no_fault_is_an_excuse(seen: &History) -> Verdict {
+fn receipts_are_timely_and_complete(seen: &History) -> Verdict {
     // A message may wait for a second, and a duplicate has its own latency.
     let (way_ms, mut later_ms, mut twice_until_ms) = (3 * seen.run.latency_us.1 / 1_000, 0, 0);
     let mut least_gap_ms = seen.run.end_ms;
@@ -100,8 +100,8 @@ fn delayed_messages_outlast_restarts(seen: &History) -> Verdict {
 }
 
 /// Times grow from event to event at each node.
-pub fn time_goes_on(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
-    for (before, after) in traffic.links().filter(|(before, after)| before.node == after.node) {
+pub fn times_increase(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
+    for (before, after) in traffic.direct_causes_and_effects().filter(|(before, after)| before.node == after.node) {
         evidence.count(LOCAL);
         if after.stamp.time <= before.stamp.time {
             return Err(breach_of_order(before, after, "a later event of the same node"));
@@ -115,9 +115,9 @@ pub fn time_goes_on(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdic
 /// The harness knows causality from outside: from the order of each node's events, and from which message went where
 /// (Lamport 1978, p. 559).
 pub fn causes_come_first(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
-    let remote = |(before, after): &(&Given, &Given)| before.node != after.node;
+    let remote = |(before, after): &(&StampedEvent, &StampedEvent)| before.node != after.node;
     if grows_along_every_link(traffic) {
-        traffic.links().filter(remote).for_each(|_| evidence.count(REMOTE));
+        traffic.direct_causes_and_effects().filter(remote).for_each(|_| evidence.count(REMOTE));
         return Ok(());
     }
     for (before, after) in traffic.causes_and_effects().filter(remote) {
@@ -131,10 +131,10 @@ pub fn causes_come_first(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> V
 
 /// If this holds, times grow along every chain of events too. That saves comparing all pairs, which is slow.
 fn grows_along_every_link(traffic: &Traffic<Stamp>) -> bool {
-    traffic.links().all(|(before, after)| before.stamp.time < after.stamp.time)
+    traffic.direct_causes_and_effects().all(|(before, after)| before.stamp.time < after.stamp.time)
 }
 
-fn breach_of_order(before: &Given, after: &Given, what: &str) -> Breach {
+fn breach_of_order(before: &StampedEvent, after: &StampedEvent, what: &str) -> Breach {
     Breach::new(
         format!(
             "the {} at {} got time {}, and the {} at {}, which came after it, got {}",
@@ -145,35 +145,36 @@ fn breach_of_order(before: &Given, after: &Given, what: &str) -> Breach {
     )
     .at(after.at)
     .because(before.at)
-    .of_promise(if before.node == after.node { GOES_ON } else { CAUSES })
+    .of_promise(if before.node == after.node { TIMES_INCREASE } else { CAUSES })
 }
 
 /// A crash does not turn time back, and no stamp is missing. In a very long life, that could hide a time that went back.
-pub fn outlasts_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
-    goes_on_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence))
+pub fn survives_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
+    times_increase_after_crashes(seen, evidence).and(every_event_is_stamped(seen, evidence))
 }
 
 /// A crash does not turn time back, at once or at a later event.
-pub fn goes_on_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
-    goes_on_in_later_lives(&Traffic::of(seen), evidence)
+pub fn times_increase_after_crashes(seen: &History, evidence: &mut Evidence) -> Verdict {
+    times_increase_across_lives(&Traffic::of(seen), evidence)
 }
 
 /// Times after a crash are greater than the node's earlier times, and than the times of their causes.
-pub fn goes_on_in_later_lives(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
+pub fn times_increase_across_lives(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
     if grows_along_every_link(traffic) {
         traffic.across_crashes().take(1).for_each(|_| evidence.count(AFTER_CRASH));
         return Ok(());
     }
-    not_back(traffic, evidence)?;
+    exceeds_times_before_crash(traffic, evidence)?;
     // The other promises have no runs like the longer ones here, so the first lives of those are checked too.
     let is_long = traffic.given.len() > 50;
-    let mut links = traffic.links().filter(|(before, after)| is_long || before.crashes + after.crashes > 0);
+    let mut links =
+        traffic.direct_causes_and_effects().filter(|(before, after)| is_long || before.crashes + after.crashes > 0);
     let Some((before, after)) = links.find(|(one, next)| next.stamp.time <= one.stamp.time) else { return Ok(()) };
     Err(breach_of_order(before, after, "an event that it could have influenced"))
 }
 
 /// A node's times after a crash are greater than all times that it answered with before.
-fn not_back(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
+fn exceeds_times_before_crash(traffic: &Traffic<Stamp>, evidence: &mut Evidence) -> Verdict {
     for (before, after) in traffic.across_crashes() {
         evidence.count(AFTER_CRASH);
         if after.stamp.time <= before.stamp.time {
@@ -203,14 +204,14 @@ pub fn one_order(seen: &History, evidence: &mut Evidence) -> Verdict {
             seen.facts[..place].iter().filter(|it| is_now(it) && matches!(it.fact, Fact::Asked(Request::Sort(_))));
         let answers = seen.answers().filter(|(noted, _)| is_now(noted));
         let own = answers.filter_map(|(noted, answer)| Some((sorted(answer)?, noted.event))).nth(earlier.count());
-        let (answer, event) = own.map_or_else(|| answered(seen, place, sorted), Ok)?;
+        let (answer, event) = own.map_or_else(|| answer_to(seen, place, sorted), Ok)?;
         let mut expected = stamps.clone();
         expected.sort_by_key(|stamp| (stamp.time, stamp.node));
         if expected.windows(2).any(|pair| pair[0].time == pair[1].time) {
             evidence.count(TIED);
         }
         if answer != expected {
-            let breach = missorted(asked.node, &expected, &answer, told).at(event);
+            let breach = wrong_order(asked.node, &expected, &answer, told).at(event);
             let is_foreign = stamps.iter().any(|stamp| stamp.node.index() >= seen.run.nodes);
             return Err(if is_foreign { breach.by_fine_print("Lists") } else { breach });
         }

@@ -23,8 +23,8 @@ use sim::Local;
 
 pub use contract::{Account, Answer, Report, Request, SnapshotId, Snapshots, Transfer, TransferId};
 use rules::{ALL_RECORD, COMPLETE, OVERLAP, RECEIVED, RECEIVED_MEANWHILE, SENT_AFTER_CUT, SENT_MEANWHILE};
-use rules::{Books, Clause, WHOLE, keeps};
-use scenarios::shapes::{self, Basis, PerRun, Shape};
+use rules::{Books, CONSERVATION, Clause, keeps};
+use scenarios::shapes::{self, PerRun, Shape, ShapeInputs};
 use scenarios::{Schedule, small, steady_flow};
 use world::Banking;
 use world::links::InOrder;
@@ -108,14 +108,14 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<World>> {
             .scripted("steady_flow", runs(1), |_| steady_flow(1)),
 
         // This check has the usual runs with several snapshots, of every promise.
-        promise(NO_MIXING, |seen, found| keeps(WHOLE, seen, found), &[COMPLETE, OVERLAP])
+        promise(NO_MIXING, |seen, found| keeps(CONSERVATION, seen, found), &[COMPLETE, OVERLAP])
             .played()
             .scripted("alone", runs(0), alone)
             .random("usual", runs(0), usual)
             .scripted("alone_with_several", runs(4), alone_with_several)
             .random("usual_with_several", runs(29), usual_with_several)
             .scripted("steady_flow", runs(1), |_| steady_flow(20))
-            .search("two_snapshots", look(nodes, small::two_snapshots, || Books::new(WHOLE, &small::ACCOUNTS)))
+            .search("two_snapshots", look(nodes, small::two_snapshots, || Books::new(CONSERVATION, &small::ACCOUNTS)))
             .testing(NOT_HELD_UP)
                 .scripted("alone_with_several", runs(1), alone_with_several)
                 .random("usual_with_several", runs(7), usual_with_several)
@@ -191,6 +191,6 @@ fn hard_runs() -> Spec<World> {
 }
 
 /// The generator of runs that have this shape.
-fn shaped(shape: fn(Basis<'_>) -> Shape, snapshots: PerRun) -> impl Fn(&mut Draw) -> Schedule + Copy {
+fn shaped(shape: fn(ShapeInputs<'_>) -> Shape, snapshots: PerRun) -> impl Fn(&mut Draw) -> Schedule + Copy {
     move |draw| scenarios::schedule(draw, shape, snapshots)
 }

@@ -8,7 +8,7 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
-use super::{Ask, BUSY_MS, Entry, ODD_NUMBERS, QUIET_MS, n, restart, steps};
+use super::{Ask, BUSY_MS, EDGE_NUMBERS, Entry, QUIET_MS, n, restart, steps};
 
 /// When the silence in the middle of a run begins, in milliseconds.
 const MIDDLE_MS: u64 = BUSY_MS / 2;
@@ -73,7 +73,7 @@ impl Shape {
         let random = &mut draw.random;
         let mut anywhere =
             |ask| Entry::Ask { node: n(random.random_range(0..count)), ask, at_ms: random.random_range(1..BUSY_MS) };
-        let [one, other] = if draw.index.is_multiple_of(3) { [1, 0] } else { [0, 1] }.map(|nth| ODD_NUMBERS[nth]);
+        let [one, other] = if draw.index.is_multiple_of(3) { [1, 0] } else { [0, 1] }.map(|nth| EDGE_NUMBERS[nth]);
         entries.extend([Ask::TellAs(one, to), Ask::HappenAs(other), Ask::AboutNews(draw.index)].map(&mut anywhere));
         if burst > 0 {
             let is_local = if burst == FLOOD { draw.index % 10 == 8 } else { random.random_bool(0.4) };

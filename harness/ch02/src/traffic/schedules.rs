@@ -8,7 +8,7 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
-use super::{Ask, FAR_NUMBERS};
+use super::{Ask, LARGE_NUMBERS};
 
 /// The workload and the faults are over by this time.
 pub(crate) const BUSY_MS: u64 = 200;
@@ -17,14 +17,14 @@ pub(crate) const BUSY_MS: u64 = 200;
 pub(crate) const QUIET_MS: u64 = 2_000;
 
 /// If the runs of a scenario get harder, those below this number are simple, so a common mistake has a short story.
-pub(crate) const SIMPLE: u64 = 10;
+pub(crate) const SIMPLE_RUNS: u64 = 10;
 
 /// A run ends at this many messages, and what happened until then is checked. A node may greet all others all the
 /// time, but that makes a long run slow.
 pub(crate) const MOST_MESSAGES: u64 = 50_000;
 
 /// Numbers of events at which a node is likely to do something rare, like compacting a log.
-const ROUND: [u64; 16] = [8, 10, 16, 20, 32, 50, 64, 100, 128, 200, 250, 256, 500, 512, 1_000, 1_024];
+const ROUND_COUNTS: [u64; 16] = [8, 10, 16, 20, 32, 50, 64, 100, 128, 200, 250, 256, 500, 512, 1_000, 1_024];
 
 /// A request to a node, or a fault.
 pub(crate) type Entry<R> = processes::Entry<Ask<R>>;
@@ -68,7 +68,7 @@ pub(crate) fn steps<R>(draw: &mut Draw, count: usize, events: u32) -> Vec<Entry<
 pub(crate) fn steps_among<R>(draw: &mut Draw, nodes: &[NodeId], events: u32) -> Vec<Entry<R>> {
     let mut times: Vec<u64> = (0..events).map(|_| draw.random.random_range(1..BUSY_MS)).collect();
     times.sort_unstable();
-    let mut far_numbers = FAR_NUMBERS.into_iter();
+    let mut far_numbers = LARGE_NUMBERS.into_iter();
     let step = |at_ms| {
         let from = draw.random.random_range(0..nodes.len());
         // Some messages go to the sender itself.
@@ -88,18 +88,18 @@ pub(crate) fn steps_among<R>(draw: &mut Draw, nodes: &[NodeId], events: u32) -> 
 pub(crate) fn calm_steps<R>(draw: &mut Draw, count: usize, events: u32) -> Vec<Entry<R>> {
     let mut steps = steps(draw, count, events);
     if draw.index % 2 == 1 {
-        steps.push(all_arrives_twice());
+        steps.push(duplicate_all_messages());
     }
     steps
 }
 
 /// Every message is duplicated, and the duplicate has its own delay.
-pub(crate) fn all_arrives_twice<R>() -> Entry<R> {
+pub(crate) fn duplicate_all_messages<R>() -> Entry<R> {
     Fault::Duplicating { percent: 100, span: Span::new(0, BUSY_MS + QUIET_MS) }.into()
 }
 
 /// Steps of `count` nodes while messages are lost, delayed, duplicated and reordered.
-pub(crate) fn troubled_steps<R>(draw: &mut Draw, count: usize, events: u32) -> Vec<Entry<R>> {
+pub(crate) fn steps_on_a_bad_network<R>(draw: &mut Draw, count: usize, events: u32) -> Vec<Entry<R>> {
     let mut steps = steps(draw, count, events);
     let question = |_| Entry::Ask {
         node: n(draw.random.random_range(0..count)),
@@ -114,7 +114,7 @@ pub(crate) fn troubled_steps<R>(draw: &mut Draw, count: usize, events: u32) -> V
 
 /// One of `count` nodes has more events at once than fit into a byte. It is then far ahead of nodes that have not heard
 /// from it for a while.
-pub(crate) fn leap<R>(draw: &mut Draw, count: usize) -> Entry<R> {
+pub(crate) fn large_burst<R>(draw: &mut Draw, count: usize) -> Entry<R> {
     let times = draw.random.random_range(130..=300);
     burst(draw.random.random_range(0..count), times, draw.random.random_range(1..BUSY_MS / 2))
 }
@@ -153,7 +153,7 @@ pub(crate) fn crashing_steps<R>(draw: &mut Draw) -> (usize, Vec<Entry<R>>) {
         steps.push(Fault::Crash { node, when, back_after_ms, keep }.into());
     }
     if draw.random.random_bool(0.3) {
-        steps.push(all_arrives_twice());
+        steps.push(duplicate_all_messages());
     }
     (count, steps)
 }
@@ -183,7 +183,7 @@ fn long_life<R>(draw: &mut Draw) -> Vec<Entry<R>> {
 
 /// Asks `count` nodes to sort made-up stamps, all different. Most lists have two stamps, because a mistake with two is
 /// easier to read. The last list has `last_size`. The times are those in `high`, or a little more.
-pub(crate) fn sorting<R, S: PartialEq>(
+pub(crate) fn sort_requests<R, S: PartialEq>(
     draw: &mut Draw,
     count: usize,
     last_size: usize,
@@ -206,7 +206,7 @@ pub(crate) fn sorting<R, S: PartialEq>(
 }
 
 /// Sets back the wall clock of the first node, or of a random node, by a minute.
-pub(crate) fn set_back<R>(draw: &mut Draw, count: usize) -> Entry<R> {
+pub(crate) fn set_one_clock_back<R>(draw: &mut Draw, count: usize) -> Entry<R> {
     let node = n(if draw.index.is_multiple_of(2) { 0 } else { draw.random.random_range(0..count) });
     Fault::Jump { node, at_ms: draw.random.random_range(25..60), by_ms: -60_000 }.into()
 }
@@ -243,7 +243,7 @@ pub(crate) fn lives<R>(had: u64, totals: impl IntoIterator<Item = u64>) -> Vec<E
 pub(crate) fn round_lives<R>(had: u64, kind: u64) -> Vec<Entry<R>> {
     match kind % 3 {
         // A node may count its events over all its lives, for example as the length of a log.
-        0 => lives(had, ROUND.into_iter().flat_map(|events| [events, events + 1])),
+        0 => lives(had, ROUND_COUNTS.into_iter().flat_map(|events| [events, events + 1])),
         // Or it counts from its last boot. Many round numbers divide 1,024.
         1 => lives(had, [1_024]),
         _ => lives(had, [1_025]).into_iter().chain([crash(n(0), When::Halfway(29), Keep::First(1))]).collect(),

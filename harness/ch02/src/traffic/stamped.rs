@@ -9,7 +9,7 @@ use harness::processes::{Fact, History, TimedFact};
 use render::explain::plural;
 use sim::{EventId, Fault, Span};
 
-use super::{Event, Said, Stamping, lane};
+use super::{Event, EventAnswer, Stamping, lane};
 
 /// The name of this promise in each exercise.
 pub(crate) const STAMPED: &str = "every_event_gets_its_stamp";
@@ -26,7 +26,7 @@ pub(crate) fn all_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
     let mut answers = answers(seen);
     let crashes: Vec<&TimedFact<X>> = seen.facts.iter().filter(|noted| matches!(noted.fact, Fact::Crashed)).collect();
     for (_, asked, request) in seen.requests() {
-        let Some((event, to)) = X::wanted(request) else { continue };
+        let Some((event, to)) = X::requested_event(request) else { continue };
         let given = answers.remove(&event).unwrap_or_default();
         // A run with too many messages may end in the middle of a handler.
         let is_cut_short = asked.at_ms() >= seen.run.end_ms
@@ -36,9 +36,9 @@ pub(crate) fn all_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
         }
         let Some(to) = to else { continue };
         let receipt = Event::Received(event.number());
-        let trip = Trip::of(seen, asked, to);
-        let copies = trip.copies(seen, &crashes);
-        trip.is_answered(receipt, copies, &answers.remove(&receipt).unwrap_or_default())?;
+        let delivery = Delivery::of(seen, asked, to);
+        let copies = delivery.copies(seen, &crashes);
+        delivery.is_answered(receipt, copies, &answers.remove(&receipt).unwrap_or_default())?;
     }
     let Some((event, given)) = answers.first_key_value() else { return Ok(()) };
     let happened = format!("{} answered for the {event}, and no request had that number", given[0].0.node);
@@ -57,12 +57,12 @@ pub(crate) fn all_are_stamped_in_time<X: Stamping>(seen: &History<X>) -> Verdict
     all_are_stamped(seen)?;
     let answers = answers(seen);
     for (_, asked, request) in seen.requests() {
-        let Some((event, Some(to))) = X::wanted(request) else { continue };
-        let (receipt, trip) = (Event::Received(event.number()), Trip::of(seen, asked, to));
-        if let Some(given) = answers.get(&receipt).filter(|_| !seen.faults.iter().any(|it| trip.may_be_lost_by(it)))
+        let Some((event, Some(to))) = X::requested_event(request) else { continue };
+        let (receipt, delivery) = (Event::Received(event.number()), Delivery::of(seen, asked, to));
+        if let Some(given) = answers.get(&receipt).filter(|_| !seen.faults.iter().any(|it| delivery.may_be_lost_by(it)))
             && !is_held_up_by_a_crash(seen, asked)
         {
-            trip.is_answered(receipt, 1..=2, given)?;
+            delivery.is_answered(receipt, 1..=2, given)?;
         }
     }
     Ok(())
@@ -72,8 +72,11 @@ pub(crate) fn all_are_stamped_in_time<X: Stamping>(seen: &History<X>) -> Verdict
 pub(crate) fn requests_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
     let mut answers = answers(seen);
     for (place, asked, request) in seen.requests() {
-        let Some((event, _)) = X::wanted(request) else { continue };
-        let is_it = |answer: &X::Output| matches!(X::read(answer.clone()), Some(Said::Stamped(of, _)) if of == event);
+        let Some((event, _)) = X::requested_event(request) else { continue };
+        let is_it = |answer: &X::Output| match X::event_answer(answer.clone()) {
+            Some(EventAnswer::Stamped(of, _)) => of == event,
+            _ => false,
+        };
         if !matches!(seen.end_of(place, is_it), Some(TimedFact { fact: Fact::Crashed, .. })) {
             is_stamped(asked, event, &answers.remove(&event).unwrap_or_default())?;
         }
@@ -85,9 +88,11 @@ pub(crate) fn requests_are_stamped<X: Stamping>(seen: &History<X>) -> Verdict {
 fn answers<X: Stamping>(seen: &History<X>) -> BTreeMap<Event, Answers<'_, X>> {
     let mut answers: BTreeMap<Event, Answers<'_, X>> = BTreeMap::new();
     for (noted, answer) in seen.answers() {
-        match X::read(answer.clone()) {
-            Some(Said::Stamped(event, stamp)) => answers.entry(event).or_default().push((noted, Some(stamp))),
-            Some(Said::Refused(number)) => answers.entry(Event::Received(number)).or_default().push((noted, None)),
+        match X::event_answer(answer.clone()) {
+            Some(EventAnswer::Stamped(event, stamp)) => answers.entry(event).or_default().push((noted, Some(stamp))),
+            Some(EventAnswer::Refused(number)) => {
+                answers.entry(Event::Received(number)).or_default().push((noted, None))
+            }
             None => {}
         }
     }
@@ -108,7 +113,7 @@ fn is_stamped<X: Stamping>(asked: &TimedFact<X>, event: Event, given: &Answers<'
 }
 
 /// The way of one message. The checks can't look into messages, so they don't know exactly when it leaves or arrives.
-struct Trip {
+struct Delivery {
     from: NodeId,
     to: NodeId,
     asked_ms: u64,
@@ -117,9 +122,9 @@ struct Trip {
     due_ms: u64,
 }
 
-impl Trip {
+impl Delivery {
     /// The trip of the message that this request asks for.
-    fn of<X: Stamping>(seen: &History<X>, asked: &TimedFact<X>, to: NodeId) -> Trip {
+    fn of<X: Stamping>(seen: &History<X>, asked: &TimedFact<X>, to: NodeId) -> Delivery {
         let link = (asked.node, to);
         let delay_ms = |fault: &Fault| match *fault {
             Fault::Delay { from, to, by_ms, .. } | Fault::Duplicate { from, to, after_ms: by_ms, .. }
@@ -133,7 +138,7 @@ impl Trip {
         };
         // A duplicate may take twice as long as the original.
         let way_ms = 2 * seen.run.latency_us.1.div_ceil(1_000) + seen.faults.iter().map(delay_ms).sum::<u64>();
-        Trip {
+        Delivery {
             from: asked.node,
             to,
             asked_ms: asked.at_ms(),
@@ -192,7 +197,7 @@ impl Trip {
         copies: RangeInclusive<usize>,
         given: &Answers<'_, X>,
     ) -> Verdict {
-        let Trip { from, to, asked_ms, request, due_ms } = *self;
+        let Delivery { from, to, asked_ms, request, due_ms } = *self;
         let (least, most) = (*copies.start(), *copies.end());
         let happened = if given.is_empty() && least > 0 {
             format!("nobody gave a stamp for the {receipt}")
@@ -227,11 +232,11 @@ fn breach<X: Stamping>(happened: String, expected: impl Into<String>, given: &An
     let Some((last, _)) = given.last() else {
         return Breach::new(happened, expected.into(), "none").of_promise(STAMPED);
     };
-    let told = |(noted, stamp): &(&TimedFact<X>, Option<X::Stamp>)| {
+    let describe = |(noted, stamp): &(&TimedFact<X>, Option<X::Stamp>)| {
         let said = stamp.as_ref().map_or_else(|| "a refusal".to_owned(), ToString::to_string);
         format!("{said} from {} at {} ms", noted.node, noted.at_ms())
     };
-    let breach = Breach::new(happened, expected.into(), given.iter().map(told).collect::<Vec<_>>().join("; "));
+    let breach = Breach::new(happened, expected.into(), given.iter().map(describe).collect::<Vec<_>>().join("; "));
     let breach = if given.len() > 1 { breach.because(given[0].0.event) } else { breach };
     breach.at(last.event).of_promise(STAMPED)
 }

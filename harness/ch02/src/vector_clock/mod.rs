@@ -27,8 +27,8 @@ use crate::traffic::{self, Ask, Crashes, STAMPED, Traffic, n};
 pub use contract::{Answer, Event, Order, Request, Vector, VectorClock};
 use contract::{MOST_CRASHES, MOST_ENTRIES};
 use rules::{AFTER_CRASH, CAUSE, CONCURRENT, EACH_ORDER, MERGED, NEWCOMER};
-use scenarios::questions::{Pairs, Question, about, with_a_past};
-use scenarios::{Also, HOP_MS, QUICK_HOP_MS, far_relays, many_lives, mixed, near_relays, overtaken, troubled};
+use scenarios::questions::{Pairs, Question, ask_about, with_a_past};
+use scenarios::{ExtraFault, HOP_MS, QUICK_HOP_MS, far_relays, many_lives, mixed, near_relays, overtaken, troubled};
 use world::Vectors;
 
 type World = Clients<Vectors>;
@@ -77,7 +77,7 @@ fn table(nodes: Nodes<Vectors>) -> Vec<Spec<World>> {
     let crashes: Search = Runs::new(nodes, small::crashes, || Stamps::judged_by(rules::after_crashes));
     let causes_are_smaller: Rule = |seen, found| rules::causes_are_smaller(&Traffic::of(seen), found);
     let smaller_are_causes: Rule = |seen, found| rules::smaller_are_causes(&Traffic::of(seen), found);
-    let goes_on_after_crashes: Rule = |seen, found| rules::goes_on_after_crashes(&Traffic::of(seen), found);
+    let vectors_grow_after_crashes: Rule = |seen, found| rules::vectors_grow_after_crashes(&Traffic::of(seen), found);
     vec![
         promise(STAMPED, |seen, _| traffic::all_are_stamped(seen), &[DUPLICATED])
             .played_by(|seen, _| traffic::requests_are_stamped(seen))
@@ -91,19 +91,19 @@ fn table(nodes: Nodes<Vectors>) -> Vec<Spec<World>> {
             .scripted("overtaken_by_a_flood", runs(1), |_| overtaken(Ask::Tell(n(1)), 130, 0))
             .scripted("similar_numbers", runs(1), |draw| scenarios::similar_numbers(&mut draw.random))
             .scripted("jumping_senders", runs(1), |_| scenarios::jumping_senders())
-            .random("troubled", runs(9), |draw| troubled(draw, Also::Nothing))
+            .random("troubled", runs(9), |draw| troubled(draw, ExtraFault::Nothing))
             .scripted("overtaken_and_lost", runs(1), |_| scenarios::overtaken_and_lost())
-            .random("troubled_in_one_life", runs(12), |draw| troubled(draw, Also::WrongClocks))
+            .random("troubled_in_one_life", runs(12), |draw| troubled(draw, ExtraFault::WrongClocks))
             .search("late", late.about(|| Stamps::judged_by(rules::causes_are_smaller))),
 
         promise(ONLY_CAUSES, smaller_are_causes, &[CONCURRENT, LOST, OVERTAKEN, DUPLICATED])
             .played_by(|seen, found| rules::smaller_are_causes(&Traffic::complete(seen), found))
-            .random("wrong_clocks", runs(2), |draw| troubled(draw, Also::WrongClocks))
+            .random("wrong_clocks", runs(2), |draw| troubled(draw, ExtraFault::WrongClocks))
             .scripted("similar_numbers", runs(1), |draw| scenarios::similar_numbers(&mut draw.random))
             .scripted("jumping_senders", runs(1), |_| scenarios::jumping_senders())
-            .random("troubled", runs(9), |draw| troubled(draw, Also::Nothing))
+            .random("troubled", runs(9), |draw| troubled(draw, ExtraFault::Nothing))
             .scripted("overtaken_and_lost", runs(1), |_| scenarios::overtaken_and_lost())
-            .random("troubled_in_one_life", runs(12), |draw| troubled(draw, Also::WrongClocks))
+            .random("troubled_in_one_life", runs(12), |draw| troubled(draw, ExtraFault::WrongClocks))
             .search("late", late.about(|| Stamps::judged_by(rules::smaller_are_causes))),
 
         promise(KNOWN_NAMES, rules::names_in_a_run, &[NEWCOMER])
@@ -115,7 +115,7 @@ fn table(nodes: Nodes<Vectors>) -> Vec<Spec<World>> {
 
         with_made_up_vectors(promise(MERGING, rules::merges, &[MERGED]), Request::Merge),
 
-        promise(SURVIVES_CRASHES, goes_on_after_crashes, &[AFTER_CRASH, RESTARTED])
+        promise(SURVIVES_CRASHES, vectors_grow_after_crashes, &[AFTER_CRASH, RESTARTED])
             .played_by(|seen, found| rules::not_forgotten(&Traffic::of(seen), found))
             .random("many_lives", runs(2), |draw| many_lives(QUICK_HOP_MS, &mut draw.random))
             .scripted("many_slow_lives", runs(1), |draw| many_lives(HOP_MS, &mut draw.random))
@@ -123,7 +123,7 @@ fn table(nodes: Nodes<Vectors>) -> Vec<Spec<World>> {
             .scripted("slow_relays", runs(1), |draw| near_relays(HOP_MS, &mut draw.random))
             .scripted("alone", runs(1), |_| scenarios::flood(1, 3))
             .random("random_crashes", runs(7), scenarios::random_crashes)
-            .search("crashes", crashes.about(|| Stamps::judged_by(rules::goes_on_after_crashes))),
+            .search("crashes", crashes.about(|| Stamps::judged_by(rules::vectors_grow_after_crashes))),
 
         hard_runs(nodes, &crashes),
     ]
@@ -137,9 +137,9 @@ fn only_known_names() -> Stamps<Vector> {
 /// Adds the scenarios of comparing, or of merging.
 #[rustfmt::skip]
 fn with_made_up_vectors(promise: Spec<World>, question: Question) -> Spec<World> {
-    let long = |entries| move |draw: &mut Draw| about(draw, question, Pairs::Long(entries));
+    let long = |entries| move |draw: &mut Draw| ask_about(draw, question, Pairs::Long(entries));
     promise
-        .random("short_vectors", runs(12), move |draw| about(draw, question, Pairs::Few))
+        .random("short_vectors", runs(12), move |draw| ask_about(draw, question, Pairs::Few))
         .random("3_entries", runs(1), long(3))
         .scripted("16_entries", runs(1), long(16))
         .scripted("32_entries", runs(1), long(32))
@@ -181,7 +181,7 @@ fn hard_runs(nodes: Nodes<Vectors>, crashes: &Search) -> Spec<World> {
             .random("unhurried", runs(2), scenarios::unhurried)
             .random("mixed", runs(2), |draw| mixed(draw, Crashes::Never))
             .random("mixed_with_restarts", runs(7), |draw| mixed(draw, Crashes::BetweenHandlers))
-            .random("troubled_with_restarts", runs(1), |draw| troubled(draw, Also::Restarts))
+            .random("troubled_with_restarts", runs(1), |draw| troubled(draw, ExtraFault::Restarts))
         .testing(ONLY_CAUSES)
             .scripted("two_crowds", runs(1), |_| scenarios::two_crowds(40))
             .scripted("flood", runs(1), |_| scenarios::flood(2, 70))
@@ -190,7 +190,7 @@ fn hard_runs(nodes: Nodes<Vectors>, crashes: &Search) -> Spec<World> {
             .random("unhurried", runs(2), scenarios::unhurried)
             .random("mixed", runs(1), |draw| mixed(draw, Crashes::Never))
             .random("mixed_with_restarts", runs(7), |draw| mixed(draw, Crashes::BetweenHandlers))
-            .random("troubled_with_restarts", runs(3), |draw| troubled(draw, Also::Restarts))
+            .random("troubled_with_restarts", runs(3), |draw| troubled(draw, ExtraFault::Restarts))
         .testing(KNOWN_NAMES)
             .scripted("two_crowds", runs(1), |_| scenarios::two_crowds(40))
             .scripted("compaction_with_a_gap", runs(1), |_| scenarios::compaction_with_a_gap())
@@ -200,10 +200,10 @@ fn hard_runs(nodes: Nodes<Vectors>, crashes: &Search) -> Spec<World> {
             .random("mixed", runs(7), |draw| mixed(draw, Crashes::BetweenHandlers))
             .search("crashes", crashes.about(only_known_names))
         .testing(COMPARING)
-            .scripted("most_questions", runs(1), |draw| about(draw, Request::Compare, Pairs::Many))
+            .scripted("most_questions", runs(1), |draw| ask_about(draw, Request::Compare, Pairs::Many))
             .random("with_a_past", runs(8), |draw| with_a_past(draw, Request::Compare))
         .testing(MERGING)
-            .scripted("most_questions", runs(1), |draw| about(draw, Request::Merge, Pairs::Many))
+            .scripted("most_questions", runs(1), |draw| ask_about(draw, Request::Merge, Pairs::Many))
             .random("with_a_past", runs(8), |draw| with_a_past(draw, Request::Merge))
         .testing(SURVIVES_CRASHES)
             .scripted("long_life", runs(1), |_| scenarios::long_life())

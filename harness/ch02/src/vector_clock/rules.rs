@@ -9,10 +9,10 @@ use harness::processes::{self, Fact};
 use super::SMALLER;
 use super::contract::{Answer, Event, Order, Request, Vector};
 use super::world::Vectors;
-use crate::traffic::{self, Caused, Traffic, answered};
+use crate::traffic::{self, Traffic, WithCauses, answer_to};
 
 type History = processes::History<Vectors>;
-type Given = traffic::Given<Vector>;
+type StampedEvent = traffic::StampedEvent<Vector>;
 
 pub const CAUSE: &str = "an event and its cause at another node both get a stamp";
 pub const CONCURRENT: &str = "two concurrent events both get a stamp";
@@ -41,7 +41,7 @@ fn order(one: &Vector, other: &Vector) -> Order {
 }
 
 /// Puts vectors into words. Of a long one, it keeps the entries that decide how `one` compares with `other`.
-fn by_difference(one: &Vector, other: &Vector) -> impl Fn(&Vector) -> String + use<> {
+fn abbreviator(one: &Vector, other: &Vector) -> impl Fn(&Vector) -> String + use<> {
     let first = |greater: &Vector, smaller: &Vector| {
         greater.0.iter().find(|(node, count)| **count > smaller.0.get(node).copied().unwrap_or(0)).map(|it| *it.0)
     };
@@ -65,14 +65,14 @@ pub fn causality(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict 
 
 /// Checks that a crash undoes nothing, and adds no unknown node to a vector.
 pub fn after_crashes(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
-    goes_on_after_crashes(traffic, evidence)?;
+    vectors_grow_after_crashes(traffic, evidence)?;
     names_only_known(traffic, None, evidence)
 }
 
 /// If one event happened before another, its vector is smaller. The order of vectors is transitive, so it is enough to
 /// check the direct causes.
 pub fn causes_are_smaller(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
-    for caused in traffic.caused().skip(traffic.judged) {
+    for caused in traffic.with_causes().skip(traffic.checked) {
         let after = caused.given;
         for before in caused.causes() {
             evidence.count_many(CAUSE, (before.node != after.node).into());
@@ -91,7 +91,7 @@ pub fn smaller_are_causes(traffic: &Traffic<Vector>, evidence: &mut Evidence) ->
     let relation = traffic.relation();
     let mut earlier: BTreeMap<NodeId, Vec<usize>> = BTreeMap::new();
     for (later, other) in traffic.given.iter().enumerate() {
-        for events in earlier.values().filter(|_| later >= traffic.judged) {
+        for events in earlier.values().filter(|_| later >= traffic.checked) {
             let concurrent = &events[events.partition_point(|event| relation.before(*event, later))..];
             for event in concurrent.first().into_iter().chain(concurrent.last()) {
                 evidence.count(CONCURRENT);
@@ -107,8 +107,8 @@ pub fn smaller_are_causes(traffic: &Traffic<Vector>, evidence: &mut Evidence) ->
     Ok(())
 }
 
-fn breach(one: &Given, other: &Given, stands: &str, is: Order, should_be: Order) -> Breach {
-    let shown = by_difference(&one.stamp, &other.stamp);
+fn breach(one: &StampedEvent, other: &StampedEvent, stands: &str, is: Order, should_be: Order) -> Breach {
+    let shown = abbreviator(&one.stamp, &other.stamp);
     Breach::new(
         format!(
             "the {} at {} {stands} the {} at {}, and its vector is {} the other's",
@@ -116,10 +116,10 @@ fn breach(one: &Given, other: &Given, stands: &str, is: Order, should_be: Order)
             one.node,
             other.event,
             other.node,
-            told(is)
+            order_in_words(is)
         ),
-        format!("the first vector {} the second", told(should_be)),
-        format!("{} is {} {}", shown(&one.stamp), told(is), shown(&other.stamp)),
+        format!("the first vector {} the second", order_in_words(should_be)),
+        format!("{} is {} {}", shown(&one.stamp), order_in_words(is), shown(&other.stamp)),
     )
     .at(other.at)
     .because(one.at)
@@ -132,7 +132,7 @@ pub fn names_in_a_run(seen: &History, evidence: &mut Evidence) -> Verdict {
     names_only_known(&complete, late, evidence)?;
     if seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted)) {
         let mut all = Traffic::of(seen);
-        all.judged = complete.given.len();
+        all.checked = complete.given.len();
         names_only_known(&all, None, evidence)?;
     }
     Ok(())
@@ -142,7 +142,7 @@ pub fn names_in_a_run(seen: &History, evidence: &mut Evidence) -> Verdict {
 pub fn names_only_known(traffic: &Traffic<Vector>, late: Option<NodeId>, evidence: &mut Evidence) -> Verdict {
     let given = &traffic.given;
     let relation = traffic.relation();
-    for (place, stamp) in given.iter().enumerate().skip(traffic.judged) {
+    for (place, stamp) in given.iter().enumerate().skip(traffic.checked) {
         let known = |node: NodeId| {
             node == stamp.node
                 || (0..place).any(|cause| given[cause].node == node && relation.before(cause, place))
@@ -171,8 +171,10 @@ fn nothing_is_learned(seen: &History) -> Verdict {
     }
     let given = Traffic::of(seen).given;
     let stranger =
-        |given: &Given| Some(*given.stamp.0.iter().find(|(node, count)| **node != given.node && **count > 0)?.0);
-    let Some((given, stranger)) = given.iter().find_map(|given| Some((given, stranger(given)?))) else { return Ok(()) };
+        |given: &StampedEvent| Some(*given.stamp.0.iter().find(|(node, count)| **node != given.node && **count > 0)?.0);
+    let Some((given, stranger)) = given.iter().find_map(|given| Some((given, stranger(given)?))) else {
+        return Ok(());
+    };
     let node = given.node;
     Err(Breach::new(
         format!("{node} has heard of nobody and was only asked about vectors, but its own vector now names {stranger}"),
@@ -187,19 +189,19 @@ pub fn compares(seen: &History, evidence: &mut Evidence) -> Verdict {
     for (place, _, request) in seen.requests() {
         let Request::Compare(one, other) = request else { continue };
         let compared = |answer: &Answer| if let Answer::Compared(order) = answer { Some(*order) } else { None };
-        let (answer, event) = answered(seen, place, compared)?;
+        let (answer, event) = answer_to(seen, place, compared)?;
         let expected = order(one, other);
         evidence.count(EACH_ORDER[expected as usize]);
         if answer != expected {
-            let shown = by_difference(one, other);
-            let happened = format!("{} was called {} {}", shown(one), told(answer), shown(other));
+            let shown = abbreviator(one, other);
+            let happened = format!("{} was called {} {}", shown(one), order_in_words(answer), shown(other));
             return Err(Breach::new(happened, expected.to_string(), answer.to_string()).at(event));
         }
     }
     nothing_is_learned(seen)
 }
 
-fn told(order: Order) -> &'static str {
+fn order_in_words(order: Order) -> &'static str {
     match order {
         Order::Equal => "equal to",
         Order::Before => "before",
@@ -214,7 +216,7 @@ pub fn merges(seen: &History, evidence: &mut Evidence) -> Verdict {
     for (place, _, request) in seen.requests() {
         let Request::Merge(one, other) = request else { continue };
         let merged = |answer: &Answer| if let Answer::Merged(vector) = answer { Some(vector.clone()) } else { None };
-        let (answer, event) = answered(seen, place, merged)?;
+        let (answer, event) = answer_to(seen, place, merged)?;
         let mut expected = one.clone();
         for (node, count) in &other.0 {
             let entry = expected.0.entry(*node).or_default();
@@ -222,7 +224,7 @@ pub fn merges(seen: &History, evidence: &mut Evidence) -> Verdict {
         }
         evidence.count_many(MERGED, (order(one, other) == Order::Concurrent).into());
         if order(&answer, &expected) != Order::Equal {
-            let shown = by_difference(&answer, &expected);
+            let shown = abbreviator(&answer, &expected);
             let happened = format!("{} and {} became {}", shown(one), shown(other), shown(&answer));
             return Err(Breach::new(happened, shown(&expected), shown(&answer)).at(event));
         }
@@ -231,7 +233,7 @@ pub fn merges(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// A crash forgets nothing, at once or at a later event. Vectors also grow in the long lives between crashes.
-pub fn goes_on_after_crashes(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
+pub fn vectors_grow_after_crashes(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
     not_forgotten(traffic, evidence)?;
     causes_are_smaller(traffic, evidence)
 }
@@ -240,29 +242,30 @@ pub fn goes_on_after_crashes(traffic: &Traffic<Vector>, evidence: &mut Evidence)
 /// knows all or nothing of a message that was arriving during the crash.
 pub fn not_forgotten(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
     greater_than_before(traffic, evidence)?;
-    news_to_the_others(traffic)?;
-    heard_whole(traffic)
+    counts_are_not_reused(traffic)?;
+    receipts_are_atomic(traffic)
 }
 
 /// Whether the stamp is the first that its node gives after a crash.
-fn follows_a_crash(caused: &Caused<'_, Vector>) -> bool {
+fn follows_a_crash(caused: &WithCauses<'_, Vector>) -> bool {
     caused.given.crashes > caused.previous.map_or(0, |previous| previous.crashes)
 }
 
 /// After a crash a node has not kept one count of a message and lost another.
-fn heard_whole(traffic: &Traffic<Vector>) -> Verdict {
+fn receipts_are_atomic(traffic: &Traffic<Vector>) -> Verdict {
     let relation = traffic.relation();
-    let later = traffic.caused().enumerate().skip(traffic.judged).filter(|(_, caused)| follows_a_crash(caused));
-    for (place, Caused { given: after, .. }) in later {
-        let is_in =
-            |one: &Given, other: &Given| matches!(order(&one.stamp, &other.stamp), Order::Before | Order::Equal);
+    let later = traffic.with_causes().enumerate().skip(traffic.checked).filter(|(_, caused)| follows_a_crash(caused));
+    for (place, WithCauses { given: after, .. }) in later {
+        let is_in = |one: &StampedEvent, other: &StampedEvent| {
+            matches!(order(&one.stamp, &other.stamp), Order::Before | Order::Equal)
+        };
         for (cause, known) in traffic.given[..place].iter().enumerate() {
             if known.node == after.node || relation.before(cause, place) || !is_in(known, after) {
                 continue;
             }
             let Some(sendings) = traffic.sent_to(after.node, place) else { break };
-            let told: Vec<&Given> = sendings.into_iter().filter(|sent| is_in(known, sent)).collect();
-            let count = |given: &Given| given.stamp.0.get(&known.node).copied();
+            let told: Vec<&StampedEvent> = sendings.into_iter().filter(|sent| is_in(known, sent)).collect();
+            let count = |given: &StampedEvent| given.stamp.0.get(&known.node).copied();
             let half = told.iter().find(|sent| count(sent) == count(after));
             if let Some(sent) = half.filter(|_| told.iter().all(|sent| !is_in(sent, after))) {
                 return Err(Breach::new(
@@ -285,11 +288,11 @@ fn heard_whole(traffic: &Traffic<Vector>) -> Verdict {
 
 /// No earlier vector already includes a new event. That happens if a node invents counts at a restart, or uses a count
 /// again that it had sent before it crashed.
-fn news_to_the_others(traffic: &Traffic<Vector>) -> Verdict {
+fn counts_are_not_reused(traffic: &Traffic<Vector>) -> Verdict {
     // The latest stamp of each node that has crashed, or has heard from a sender that crashed before it answered.
-    let mut latest: BTreeMap<NodeId, &Given> = BTreeMap::new();
-    for (place, Caused { given: after, sending, .. }) in traffic.caused().enumerate() {
-        for other in latest.values().filter(|other| place >= traffic.judged && other.node != after.node) {
+    let mut latest: BTreeMap<NodeId, &StampedEvent> = BTreeMap::new();
+    for (place, WithCauses { given: after, sending, .. }) in traffic.with_causes().enumerate() {
+        for other in latest.values().filter(|other| place >= traffic.checked && other.node != after.node) {
             if matches!(order(&after.stamp, &other.stamp), Order::Before | Order::Equal) {
                 return Err(Breach::new(
                     format!(
@@ -313,19 +316,19 @@ fn news_to_the_others(traffic: &Traffic<Vector>) -> Verdict {
 
 /// A node's first vector after a crash is greater than its last vector before the crash.
 fn greater_than_before(traffic: &Traffic<Vector>, evidence: &mut Evidence) -> Verdict {
-    let first_stamps = traffic.caused().skip(traffic.judged).filter(follows_a_crash);
+    let first_stamps = traffic.with_causes().skip(traffic.checked).filter(follows_a_crash);
     for (before, after) in first_stamps.filter_map(|caused| Some((caused.previous?, caused.given))) {
         evidence.count(AFTER_CRASH);
         let order = order(&before.stamp, &after.stamp);
         if order != Order::Before {
-            let [old, new] = [&before.stamp, &after.stamp].map(by_difference(&before.stamp, &after.stamp));
+            let [old, new] = [&before.stamp, &after.stamp].map(abbreviator(&before.stamp, &after.stamp));
             return Err(Breach::new(
                 format!(
                     "{} answered with {old} before its crash, and the {} at {}, after the crash, got {new}",
                     before.node, after.event, after.node
                 ),
                 format!("a vector greater than {old}"),
-                format!("{new}: the first is {} the second", told(order)),
+                format!("{new}: the first is {} the second", order_in_words(order)),
             )
             .at(after.at)
             .because(before.at));

@@ -11,7 +11,7 @@ use sim::Protocol;
 
 use super::SURVIVES_CRASHES;
 use super::contract::{Answer, Event, LONGEST_RUN_MS, MOST_CRASHES, Request, Vector};
-use crate::traffic::{self, Ask, Said, Stamping};
+use crate::traffic::{self, Ask, EventAnswer, Stamping};
 
 /// The types of this contract.
 pub struct Vectors;
@@ -74,7 +74,7 @@ impl Stamping for Vectors {
         Request::Tell(number, to)
     }
 
-    fn wanted(request: &Request) -> Option<(Event, Option<NodeId>)> {
+    fn requested_event(request: &Request) -> Option<(Event, Option<NodeId>)> {
         match request {
             Request::Happen(number) => Some((Event::Local(*number), None)),
             Request::Tell(number, to) => Some((Event::Sent(*number), Some(*to))),
@@ -89,9 +89,9 @@ impl Stamping for Vectors {
         question(next(), next())
     }
 
-    fn read(answer: Answer) -> Option<Said<Vector>> {
+    fn event_answer(answer: Answer) -> Option<EventAnswer<Vector>> {
         match answer {
-            Answer::Stamped(event, vector) => Some(Said::Stamped(event, vector)),
+            Answer::Stamped(event, vector) => Some(EventAnswer::Stamped(event, vector)),
             Answer::Compared(_) | Answer::Merged(_) => None,
         }
     }

@@ -7,7 +7,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::super::contract::{Config, LAST_MS};
-use super::{CONFIG, Entry, ROUND_MS, START_MS, Schedule, TOP_MS, nodes};
+use super::{CONFIG, Entry, LATEST_CLOCK_MS, ROUND_MS, START_MS, Schedule, short_run};
 use crate::traffic::{self, Ask, BUSY_MS, Crashes, burst, n};
 
 /// Likely lengths of a reserved block of time. In each list, a length is more than twice the next one. So whichever
@@ -41,7 +41,7 @@ pub fn long_lives(writes: Writes) -> Schedule {
     }
     // A clock that goes on would hide what the node has lost.
     steps.push(Fault::Freeze { node: n(0), span: Span::new(0, BUSY_MS) }.into());
-    nodes(2, steps)
+    short_run(2, steps)
 }
 
 /// Clocks climb to the greatest time in many jumps, and stand still in between. Nodes rest for this long, and have an
@@ -51,7 +51,7 @@ pub fn climbing(rest_ms: u64, crashes: Crashes, random: &mut Random) -> Schedule
     let heal_ms = woken_ms + traffic::QUIET_MS;
     for (index, (step_ms, last_ms)) in [(100_000, 0), (1 << 32, 3), (2_000, 40)].into_iter().enumerate() {
         let node = n(index);
-        entries.push(Fault::Offset { node, by_ms: TOP_MS - START_MS - 40 * step_ms - last_ms }.into());
+        entries.push(Fault::Offset { node, by_ms: LATEST_CLOCK_MS - START_MS - 40 * step_ms - last_ms }.into());
         entries.push(Fault::Freeze { node, span: Span::new(0, heal_ms) }.into());
         let jumps = (1..=40).map(|nth| (4 * nth, step_ms));
         for (at_ms, by_ms) in jumps.chain([(woken_ms, last_ms), (woken_ms + 10, -60_000)]) {
@@ -111,7 +111,7 @@ pub fn many_lives(writes: Writes, random: &mut Random) -> Schedule {
         Writes::Whole => traffic::restart(node, u64::from(4 * nth + 2)),
         Writes::Torn => torn(nth),
     }));
-    nodes(2, steps)
+    short_run(2, steps)
 }
 
 /// A node rests for nearly two minutes, and crashes in anything that it then does with its disk. Its clock goes back
@@ -131,7 +131,7 @@ pub fn wandering(draw: &mut Draw, crashes: Crashes) -> Schedule {
     let shapes = [(2, START_MS, 15, 110_000), (1, 1, 15, 0), (3, 3 << 46, 1_200, 0), (5, 1 << 40, 15, 0)];
     let ((count, mut now_ms, pace_ms, rest_ms), random) =
         (shapes[draw.index as usize % shapes.len()], &mut draw.random);
-    let most_ms = random.pick(&[1, 1 << 10, 1 << 30, TOP_MS - now_ms - (1 << 38)]);
+    let most_ms = random.pick(&[1, 1 << 10, 1 << 30, LATEST_CLOCK_MS - now_ms - (1 << 38)]);
     let (limit_ms, heal_ms) = (random.random_range(most_ms / 2..most_ms), 48 * pace_ms + rest_ms + traffic::QUIET_MS);
     let stop = |node| Fault::Freeze { node: n(node), span: Span::new(0, heal_ms + 20) }.into();
     let (mut entries, mut clocks_ms, mut at_ms): (Vec<Entry>, _, _) =

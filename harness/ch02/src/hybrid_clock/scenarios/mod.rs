@@ -16,7 +16,7 @@ use sim::{Fault, Pick, Span, Swarm, When};
 
 use super::contract::{Config, LAST_MS, MOST_NODES, MOST_STAMPS, Request, Stamp};
 use super::world::Hybrid;
-use crate::traffic::{self, Ask, BUSY_MS, Crashes, SIMPLE, burst, n, run};
+use crate::traffic::{self, Ask, BUSY_MS, Crashes, SIMPLE_RUNS, burst, n, run};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Hybrid>;
@@ -24,16 +24,16 @@ pub type Schedule = processes::Schedule<Hybrid>;
 pub type Entry = traffic::Entry<Request>;
 
 /// All nodes accept messages from a clock that is off by no more than this.
-const HONEST_MS: i64 = 200;
+const TOLERATED_SKEW_MS: i64 = 200;
 
 /// Stopped clocks resume at this time. All messages have arrived by then, even if senders wait for as long as they may.
 const ARRIVED_MS: u64 = BUSY_MS + traffic::QUIET_MS;
 
 /// A thousand years.
-const FAR_MS: i64 = 1 << 45;
+const THOUSAND_YEARS_MS: i64 = 1 << 45;
 
 /// The greatest time that a clock is set to. The clock is still a minute below [`LAST_MS`] when the run ends.
-pub const TOP_MS: i64 = LAST_MS.cast_signed() - 72_000;
+pub const LATEST_CLOCK_MS: i64 = LAST_MS.cast_signed() - 72_000;
 
 /// What a correct clock shows when a run begins.
 pub const START_MS: i64 = sim::WALL_START_US.cast_signed() / 1_000;
@@ -42,13 +42,13 @@ pub const START_MS: i64 = sim::WALL_START_US.cast_signed() / 1_000;
 pub const ROUND_MS: i64 = 1_875 << 32;
 
 /// Limits for how far ahead a message may be, from the smallest to a very large one.
-const LIMITS_MS: [i64; 5] = [0, 1, 500, 1 << 32, FAR_MS];
+const LIMITS_MS: [i64; 5] = [0, 1, 500, 1 << 32, THOUSAND_YEARS_MS];
 
 /// The configuration of most runs.
 pub const CONFIG: Config = Config { max_ahead_ms: 500 };
 
 /// A short run of this many nodes with the usual configuration.
-pub fn nodes(nodes: usize, entries: Vec<Entry>) -> Schedule {
+pub fn short_run(nodes: usize, entries: Vec<Entry>) -> Schedule {
     Schedule { setup: run(nodes, CONFIG), entries }
 }
 
@@ -60,8 +60,8 @@ pub fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
     // In some runs all clocks need all 48 bits.
     let base_ms = random.pick(&[0, 0, 1 << 41, 3 << 46]);
     for node in (0..setup.nodes).map(n) {
-        let near_ms = max_ahead_ms.min(FAR_MS.unsigned_abs()).cast_signed() + random.random_range(-5..=10);
-        let by_ms = base_ms + random.pick(&[0, 0, 1, -HONEST_MS, HONEST_MS, -60_000, near_ms]);
+        let near_ms = max_ahead_ms.min(THOUSAND_YEARS_MS.unsigned_abs()).cast_signed() + random.random_range(-5..=10);
+        let by_ms = base_ms + random.pick(&[0, 0, 1, -TOLERATED_SKEW_MS, TOLERATED_SKEW_MS, -60_000, near_ms]);
         entries.push(Fault::Offset { node, by_ms }.into());
         let at_ms = random.random_range(1..BUSY_MS);
         if random.random_bool(0.4) {
@@ -69,7 +69,7 @@ pub fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
             entries.push(Fault::Freeze { node, span }.into());
         }
         if random.random_bool(0.5) {
-            let by_ms = random.pick(&[-1, -HONEST_MS, -2_000, -480_000, 700, FAR_MS / 2]);
+            let by_ms = random.pick(&[-1, -TOLERATED_SKEW_MS, -2_000, -480_000, 700, THOUSAND_YEARS_MS / 2]);
             entries.push(Fault::Jump { node, at_ms, by_ms }.into());
         }
     }
@@ -86,8 +86,8 @@ pub fn restless(draw: &mut Draw) -> Schedule {
     // In every third run everything takes longer, so that clocks still jump when a slow sender's messages arrive.
     let pace = if draw.index % 3 == 1 { 8 } else { 1 };
     let jitter = Fault::Jittery { up_to_ms: 40 * pace, span: Span::new(0, pace * BUSY_MS) };
-    steps.extend([traffic::all_arrives_twice(), jitter.into()]);
-    let first_ms = [START_MS, 1, TOP_MS][draw.index as usize % 3];
+    steps.extend([traffic::duplicate_all_messages(), jitter.into()]);
+    let first_ms = [START_MS, 1, LATEST_CLOCK_MS][draw.index as usize % 3];
     for node in [n(0), n(1)] {
         steps.push(Fault::Offset { node, by_ms: first_ms - START_MS }.into());
         for from_ms in (1..BUSY_MS).step_by(40) {
@@ -103,12 +103,12 @@ pub fn restless(draw: &mut Draw) -> Schedule {
             *at_ms *= pace;
         }
     }
-    nodes(2, steps)
+    short_run(2, steps)
 }
 
 /// Clocks jump to ever greater times, and far back in between. Nodes restart, and one tears many writes in a row.
 pub fn through_the_ages(draw: &mut Draw, crashes: Crashes) -> Schedule {
-    let ages_ms = [1, START_MS, (1 << 32) - 3, 1 << 41, (1 << 47) - 3, TOP_MS];
+    let ages_ms = [1, START_MS, (1 << 32) - 3, 1 << 41, (1 << 47) - 3, LATEST_CLOCK_MS];
     let (nth, random) = (draw.index as usize % 4, &mut draw.random);
     let (round_ms, in_a_row) = [(1_200, 3), (20, 20), (20, 2), (9_000, 5)][nth];
     let (mut entries, mut offsets_ms) = (Vec::new(), [0; 2]);
@@ -155,7 +155,8 @@ fn any_stamps(size: usize, bits: u32, random: &mut Random) -> Vec<Stamp> {
 
 /// Clocks that each have a different offset, and run evenly.
 fn offsets(draw: &mut Draw, count: usize) -> Vec<Entry> {
-    let offset = |node| Fault::Offset { node: n(node), by_ms: draw.random.random_range(-HONEST_MS..=HONEST_MS) };
+    let offset =
+        |node| Fault::Offset { node: n(node), by_ms: draw.random.random_range(-TOLERATED_SKEW_MS..=TOLERATED_SKEW_MS) };
     (0..count).map(offset).map(Entry::Fault).collect()
 }
 
@@ -164,18 +165,18 @@ pub fn calm(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=4);
     let mut steps = traffic::calm_steps(draw, count, 14);
     steps.extend(offsets(draw, count));
-    nodes(count, steps)
+    short_run(count, steps)
 }
 
 /// A node keeps sending for longer than a message may wait at its sender.
 pub fn never_idle() -> Schedule {
     let tell = |at_ms: u64| Entry::Ask { node: n(0), ask: Ask::Tell(n(1)), at_ms };
-    nodes(2, (1..=225).map(|nth| tell(5 * nth)).collect())
+    short_run(2, (1..=225).map(|nth| tell(5 * nth)).collect())
 }
 
 /// Clocks that show the same or nearly the same time, and stand still from some moment on. Many messages then carry
 /// exactly the millisecond that their receiver's clock shows.
-fn standstill(draw: &mut Draw, count: usize) -> Vec<Entry> {
+fn stopped_clocks(draw: &mut Draw, count: usize) -> Vec<Entry> {
     let span = Span::new(draw.random.random_range(1..BUSY_MS / 2), ARRIVED_MS);
     let clock = |node| {
         let offset = Fault::Offset { node: n(node), by_ms: draw.random.random_range(0..=2) };
@@ -187,16 +188,16 @@ fn standstill(draw: &mut Draw, count: usize) -> Vec<Entry> {
 /// Clocks are off or stand still, and messages are lost, delayed, duplicated and reordered.
 pub fn troubled(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=MOST_NODES);
-    let mut steps = traffic::troubled_steps(draw, count, 20);
-    steps.extend(if draw.index % 4 == 2 { standstill(draw, count) } else { offsets(draw, count) });
-    nodes(count, steps)
+    let mut steps = traffic::steps_on_a_bad_network(draw, count, 20);
+    steps.extend(if draw.index % 4 == 2 { stopped_clocks(draw, count) } else { offsets(draw, count) });
+    short_run(count, steps)
 }
 
 /// A [`troubled`] run in which a slow monotonic clock shows the same millisecond at 100 ms and at 101 ms. The wall clock
 /// jumps in between.
 pub fn troubled_with_a_jump(draw: &mut Draw) -> Schedule {
     let mut schedule = troubled(draw);
-    let jump = Fault::Jump { node: n(0), at_ms: 101, by_ms: 2 * HONEST_MS + 1 };
+    let jump = Fault::Jump { node: n(0), at_ms: 101, by_ms: 2 * TOLERATED_SKEW_MS + 1 };
     let drift = Fault::Drift { node: n(0), ppm: -10_000 };
     schedule.entries.extend([drift.into(), jump.into(), burst(0, 1, 100), burst(0, 1, 101)]);
     schedule
@@ -209,7 +210,7 @@ pub fn overtaken_and_lost() -> Schedule {
         Fault::SlowLink { from: n(0), to: n(1), by_ms: 3_000, span: Span::new(0, 1_050) },
         Fault::Lossy { percent: 100, span: Span::new(2_150, 3_250) },
         Fault::Duplicating { percent: 100, span: Span::new(0, 4_100) },
-        Fault::Offset { node: n(0), by_ms: HONEST_MS },
+        Fault::Offset { node: n(0), by_ms: TOLERATED_SKEW_MS },
     ];
     let requests = [10, 1_110, 2_210].map(|at_ms| Entry::Ask { node: n(0), ask: Ask::Tell(n(1)), at_ms });
     let entries = requests.into_iter().chain(faults.map(Entry::Fault)).collect();
@@ -218,30 +219,31 @@ pub fn overtaken_and_lost() -> Schedule {
 
 /// A clock jumps a thousand years ahead, and then back. Its node has only local events, so nothing is refused.
 pub fn far_and_back() -> Schedule {
-    let jumps = [(15, FAR_MS), (25, -FAR_MS)].map(|(at_ms, by_ms)| Fault::Jump { node: n(0), at_ms, by_ms }.into());
-    nodes(2, [10, 20, 30, 40].map(|at_ms| burst(0, 2, at_ms)).into_iter().chain(jumps).collect())
+    let jumps = [(15, THOUSAND_YEARS_MS), (25, -THOUSAND_YEARS_MS)]
+        .map(|(at_ms, by_ms)| Fault::Jump { node: n(0), at_ms, by_ms }.into());
+    short_run(2, [10, 20, 30, 40].map(|at_ms| burst(0, 2, at_ms)).into_iter().chain(jumps).collect())
 }
 
 /// Clocks stand still and jump.
 pub fn bad_clocks(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=4);
     let mut steps = traffic::steps(draw, count, 20);
-    let swarm = Swarm { clock_error_ms: HONEST_MS, ..Swarm::of(count, &[Kind::Clock], BUSY_MS) };
+    let swarm = Swarm { clock_error_ms: TOLERATED_SKEW_MS, ..Swarm::of(count, &[Kind::Clock], BUSY_MS) };
     steps.extend(swarm.draw(&mut draw.random).into_iter().map(Entry::Fault));
     // At least one clock goes back in the middle of the run.
-    let (at_ms, by_ms) = (draw.random.random_range(50..BUSY_MS - 50), draw.random.random_range(20..HONEST_MS));
+    let (at_ms, by_ms) = (draw.random.random_range(50..BUSY_MS - 50), draw.random.random_range(20..TOLERATED_SKEW_MS));
     steps.push(Entry::Fault(Fault::Jump { node: n(0), at_ms, by_ms: -by_ms }));
-    nodes(count, steps)
+    short_run(count, steps)
 }
 
 /// The same scenario. In its later runs, the first node's clock stops in the last millisecond before a round time.
-pub fn at_any_time(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
+pub fn also_at_round_times(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
     move |draw| before_a_round_time(scenario(draw), draw)
 }
 
 fn before_a_round_time(mut schedule: Schedule, draw: &Draw) -> Schedule {
     let stop_ms = schedule.entries.iter().find_map(|entry| match entry {
-        Entry::Fault(Fault::Freeze { span, .. }) if draw.index >= SIMPLE => Some(span.from_ms.cast_signed()),
+        Entry::Fault(Fault::Freeze { span, .. }) if draw.index >= SIMPLE_RUNS => Some(span.from_ms.cast_signed()),
         _ => None,
     });
     if let Some(stop_ms) = stop_ms {
@@ -267,7 +269,7 @@ fn burst_on_a_stopped_clock(draw: &mut Draw, events: RangeInclusive<u64>) -> Sch
     let at_ms = draw.random.random_range(50..BUSY_MS);
     steps.push(burst(0, draw.random.random_range(events), at_ms));
     steps.push(Entry::Fault(Fault::Freeze { node: n(0), span: Span::new(at_ms / 2, ARRIVED_MS) }));
-    nodes(count, steps)
+    short_run(count, steps)
 }
 
 /// A count gets full just when its node sends messages to a node whose clock is equal or behind. The message with the
@@ -285,16 +287,16 @@ pub fn full_sender(draw: &mut Draw) -> Schedule {
     steps.extend(
         [0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(at_ms / 2, ARRIVED_MS) })),
     );
-    let by_ms = [0, -HONEST_MS, 0, -1, 0, -1][draw.index as usize % 6];
+    let by_ms = [0, -TOLERATED_SKEW_MS, 0, -1, 0, -1][draw.index as usize % 6];
     steps.push(Entry::Fault(Fault::Offset { node: n(1), by_ms }));
     // The full count then meets a small one, of the same millisecond or the one before.
-    steps.extend((draw.index >= SIMPLE).then(|| burst(1, 3, at_ms)));
-    nodes(2, steps)
+    steps.extend((draw.index >= SIMPLE_RUNS).then(|| burst(1, 3, at_ms)));
+    short_run(2, steps)
 }
 
 /// Messages arrive when the receiver's own count is full or nearly full. In later runs, it also has to refuse one.
 pub fn full_receiver(draw: &mut Draw) -> Schedule {
-    if draw.index < SIMPLE { receipts_at_a_full_count(draw, None) } else { full_receiver_refuses(draw) }
+    if draw.index < SIMPLE_RUNS { receipts_at_a_full_count(draw, None) } else { full_receiver_refuses(draw) }
 }
 
 /// As [`full_receiver`], and a message from the far future comes first.
@@ -305,7 +307,7 @@ pub fn full_receiver_refuses(draw: &mut Draw) -> Schedule {
 /// The messages are of an earlier millisecond than the receiver's full count, of the same one, or of the next. The
 /// receiver's clock may have gone back. The clock of the third node is far ahead, and only `request` makes it send.
 fn receipts_at_a_full_count(draw: &mut Draw, request: Option<Entry>) -> Schedule {
-    let by_ms = [0, -1, 0, 1, -HONEST_MS, 0][draw.index as usize % 6];
+    let by_ms = [0, -1, 0, 1, -TOLERATED_SKEW_MS, 0][draw.index as usize % 6];
     let sent = if draw.index.is_multiple_of(5) { 255 } else { draw.random.random_range(1..5) };
     let mut steps = vec![burst(0, draw.random.pick(&[255, 256, 256]), 10), burst(1, sent, 10)];
     steps.extend([20, 40, 60].map(|at_ms| Entry::Ask { node: n(1), ask: Ask::Tell(n(0)), at_ms }));
@@ -314,19 +316,23 @@ fn receipts_at_a_full_count(draw: &mut Draw, request: Option<Entry>) -> Schedule
     steps.push(Fault::Offset { node: n(2), by_ms: 60_000 }.into());
     steps.extend(request);
     if draw.index % 2 == 1 {
-        steps.push(Fault::Jump { node: n(0), at_ms: 15, by_ms: -HONEST_MS }.into());
+        steps.push(Fault::Jump { node: n(0), at_ms: 15, by_ms: -TOLERATED_SKEW_MS }.into());
     }
-    nodes(3, steps)
+    short_run(3, steps)
 }
 
 /// One node's clock is ahead: sometimes just within the limit, sometimes just beyond it, sometimes far beyond.
-pub fn from_the_future(draw: &mut Draw) -> Schedule {
+pub fn one_clock_ahead(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=4);
     let mut steps = traffic::steps(draw, count, 20);
     let limit_ms =
         if draw.random.random_bool(0.4) { draw.random.pick(&LIMITS_MS) } else { draw.random.random_range(250..=1500) };
     let by_ms = match draw.index % 4 {
-        0 => limit_ms + [2_000, 60_000, FAR_MS][draw.random.random_range(0..3)] + draw.random.random_range(0..1_000),
+        0 => {
+            limit_ms
+                + [2_000, 60_000, THOUSAND_YEARS_MS][draw.random.random_range(0..3)]
+                + draw.random.random_range(0..1_000)
+        }
         1 => limit_ms + draw.random.random_range(0..12),
         2 => limit_ms - draw.random.random_range(0..20),
         _ => limit_ms + draw.random.random_range(50..200),
@@ -334,7 +340,7 @@ pub fn from_the_future(draw: &mut Draw) -> Schedule {
     steps.push(Entry::Fault(Fault::Offset { node: n(count - 1), by_ms }));
     // A refused message may arrive again, when the clock has caught up.
     if draw.index % 4 == 1 {
-        steps.push(traffic::all_arrives_twice());
+        steps.push(traffic::duplicate_all_messages());
     }
     // A node that is just within the limit, between the others and the node that is beyond it.
     if draw.index % 4 == 3 && count > 2 {
@@ -394,7 +400,7 @@ pub fn side_by_side(draw: &mut Draw) -> Schedule {
     if !draw.index.is_multiple_of(2) {
         steps.extend([0, 1].map(|node| Entry::Fault(Fault::Freeze { node: n(node), span: Span::new(0, 1_600) })));
     }
-    nodes(3, steps)
+    short_run(3, steps)
 }
 
 /// Nodes crash, and clocks go back by more than the limit for messages. That limit does not apply to a node's own
@@ -416,10 +422,10 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
         steps.extend((3..BUSY_MS).step_by(6).map(|at_ms| Fault::Jump { node: n(0), at_ms, by_ms: -5 }.into()));
     } else {
         let node = n(if draw.index.is_multiple_of(2) { 0 } else { draw.random.random_range(0..count) });
-        let (at_ms, by_ms) = (draw.random.random_range(25..60), -HONEST_MS);
+        let (at_ms, by_ms) = (draw.random.random_range(25..60), -TOLERATED_SKEW_MS);
         steps.push(Entry::Fault(Fault::Jump { node, at_ms, by_ms }));
     }
-    let mut schedule = nodes(count, steps);
+    let mut schedule = short_run(count, steps);
     // Or the node got its time from another node, whose clock was ahead and which soon crashes permanently.
     if draw.index % 3 == 1 {
         let mut crash = |node, from_ms, back_after_ms| {
@@ -444,8 +450,8 @@ fn lists(draw: &mut Draw, last_size: usize) -> Schedule {
     let stamp = |wall_ms, random: &mut Random| Stamp { wall_ms, count: random.pick(&[0, 1, 2, 127, 128, 255]) };
     let mut steps = traffic::steps(draw, 2, 6);
     let high = [0, 0, 1 << 32, 2 << 32, 1 << 47, LAST_MS - 2];
-    steps.extend(traffic::sorting(draw, 2, last_size, &high, stamp, Request::Sort));
-    nodes(2, steps)
+    steps.extend(traffic::sort_requests(draw, 2, last_size, &high, stamp, Request::Sort));
+    short_run(2, steps)
 }
 
 /// As [`short_lists`], and with long lists too. A sort may treat those differently.

@@ -10,12 +10,12 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::super::contract::{MOST_CRASHES, MOST_EVENTS, MOST_TELLS, Request};
-use super::{Schedule, nodes, restarts, steady};
+use super::{Schedule, repeated, restarts, short_run};
 use crate::traffic::{self, Ask, Entry, crash, n, restart, run};
 
 /// The schedule with wall clocks that begin far in the future and are set back. A wall clock that moves on would hide
 /// what a disk has lost.
-pub fn set_back(mut schedule: Schedule) -> Schedule {
+pub fn clocks_set_back(mut schedule: Schedule) -> Schedule {
     for node in (0..schedule.setup.nodes).map(n) {
         let back = [3, 6, 14, 32, 40].map(|at_ms| Fault::Jump { node, at_ms, by_ms: -FORWARD_MS / 5 }.into());
         schedule.entries.extend(back.into_iter().chain([Fault::Offset { node, by_ms: FORWARD_MS }.into()]));
@@ -25,7 +25,7 @@ pub fn set_back(mut schedule: Schedule) -> Schedule {
 
 /// A node crashes when it leaves a write unsynced, and the first times that it syncs several writes at once. Those
 /// crashes keep these parts of the writes, and then all.
-fn interruptions(node: NodeId, keeps: [Keep; 3]) -> impl Iterator<Item = Entry<Request>> {
+fn crashes_during_writes(node: NodeId, keeps: [Keep; 3]) -> impl Iterator<Item = Entry<Request>> {
     let halfway = keeps.into_iter().chain([Keep::Everything]).map(move |keep| crash(node, When::Halfway(10), keep));
     halfway.chain([crash(node, When::Unsynced(1), Keep::Nothing)])
 }
@@ -35,8 +35,8 @@ fn interruptions(node: NodeId, keeps: [Keep; 3]) -> impl Iterator<Item = Entry<R
 pub fn long_mixed_life() -> Schedule {
     let twice = Fault::Duplicating { percent: 100, span: Span::new(0, 5_200) }.into();
     let slow = Fault::SlowLink { from: n(0), to: n(1), by_ms: 4_000, span: Span::new(0, 1_100) }.into();
-    let mut entries = vec![twice, slow, steady(0, 2, Ask::Tell(n(1)), 1, 0), steady(1, 4, Ask::Tell(n(0)), 1, 0)];
-    entries.extend([steady(1, 5, Ask::Happen, 490, 3), steady(0, 1_500, Ask::Tell(n(1)), MOST_TELLS - 2, 4)]);
+    let mut entries = vec![twice, slow, repeated(0, 2, Ask::Tell(n(1)), 1, 0), repeated(1, 4, Ask::Tell(n(0)), 1, 0)];
+    entries.extend([repeated(1, 5, Ask::Happen, 490, 3), repeated(0, 1_500, Ask::Tell(n(1)), MOST_TELLS - 2, 4)]);
     entries.extend((0..2).flat_map(|node| [restart(n(node), 5_200), traffic::burst(node, 1, 5_205)]));
     Schedule { setup: Run::of(2, 5_210, 5_220), entries }
 }
@@ -50,22 +50,28 @@ pub fn overtaken(count: usize, gap_ms: u64, random: &mut Random) -> Schedule {
     for (before_ms, after_ms) in idle {
         let mut others: Vec<usize> = (1..count).collect();
         others.rotate_left(random.random_range(0..count - 1));
-        entries.extend(others.iter().map(|&node| steady(0, at_ms, Ask::Tell(n(node)), 1, 0)));
+        entries.extend(others.iter().map(|&node| repeated(0, at_ms, Ask::Tell(n(node)), 1, 0)));
         at_ms += 1_020 + before_ms;
         for (rank, &node) in (0..).zip(&others) {
             ahead_ms += FORWARD_MS / 12;
             let jump = |at_ms, by_ms| Fault::Jump { node: n(node), at_ms, by_ms }.into();
             entries.extend([jump(at_ms, ahead_ms), jump(at_ms + 90, -ahead_ms)]);
-            entries.extend(restarts(node, at_ms, rank + 1).chain([steady(node, at_ms + 2, Ask::Happen, rank + 1, 4)]));
-            entries.push(steady(node, at_ms + 20 + rank * gap_ms, Ask::Tell(n(0)), 1, 0));
+            entries.extend(restarts(node, at_ms, rank + 1).chain([repeated(
+                node,
+                at_ms + 2,
+                Ask::Happen,
+                rank + 1,
+                4,
+            )]));
+            entries.push(repeated(node, at_ms + 20 + rank * gap_ms, Ask::Tell(n(0)), 1, 0));
         }
         // What a node does just before and just after a restart decides which of its writes matter.
         let asks = [Ask::Happen, Ask::Tell(n(0)), Ask::Tell(n(1)), Ask::AboutNews(at_ms)];
-        let last = steady(0, at_ms + 21 + random.pick(&[0, 1_070]), random.pick(&asks), 1, 0);
+        let last = repeated(0, at_ms + 21 + random.pick(&[0, 1_070]), random.pick(&asks), 1, 0);
         entries.extend(random.random_bool(0.4).then_some(last));
         at_ms += 1_100 + after_ms;
         entries.extend(restarts(0, at_ms, random.pick(&[1, 1, 2])));
-        entries.push(steady(random.pick(&[0, others[0]]), at_ms + 10, Ask::Tell(n(0)), 1, 0));
+        entries.push(repeated(random.pick(&[0, others[0]]), at_ms + 10, Ask::Tell(n(0)), 1, 0));
         at_ms += 1_030;
     }
     entries.extend((gap_ms > 1).then(|| Fault::Duplicating { percent: 100, span: Span::new(0, at_ms) }.into()));
@@ -79,8 +85,8 @@ pub fn interrupted_receipts(after_ms: u64, random: &mut Random) -> Schedule {
     keeps.shuffle(random);
     let mut entries = vec![traffic::burst(0, 20, 1), traffic::burst(1, 21, 1)];
     for ((nth, at_ms), keep) in (1..).zip((50..).step_by(2_200)).zip(keeps) {
-        entries.extend(restarts(1, at_ms, 3).chain([steady(1, at_ms + 2, Ask::Happen, 3, 4)]));
-        entries.extend([steady(1, at_ms + 12, Ask::Tell(n(0)), 1, 0), crash(n(0), When::Halfway(at_ms), keep)]);
+        entries.extend(restarts(1, at_ms, 3).chain([repeated(1, at_ms + 2, Ask::Happen, 3, 4)]));
+        entries.extend([repeated(1, at_ms + 12, Ask::Tell(n(0)), 1, 0), crash(n(0), When::Halfway(at_ms), keep)]);
         entries.push(Fault::Duplicate { from: n(1), to: n(0), nth, after_ms }.into());
         entries.push(traffic::burst(0, 1, at_ms + 1_080));
         entries.extend(random.random_bool(0.5).then(|| restart(n(0), at_ms + 1_090)));
@@ -90,25 +96,25 @@ pub fn interrupted_receipts(after_ms: u64, random: &mut Random) -> Schedule {
 
 /// The only node has a few short lives. The last one ends with a chain of messages to itself.
 pub fn alone() -> Schedule {
-    let last = [steady(0, 50, Ask::Tell(n(0)), 66, 1), restart(n(0), 1_150), traffic::burst(0, 1, 1_160)];
-    nodes(1, traffic::lives(0, [1, 2, 12]).into_iter().chain(last).collect())
+    let last = [repeated(0, 50, Ask::Tell(n(0)), 66, 1), restart(n(0), 1_150), traffic::burst(0, 1, 1_160)];
+    short_run(1, traffic::lives(0, [1, 2, 12]).into_iter().chain(last).collect())
 }
 
 /// A node that has restarted must send as many messages as the contract allows, all at once. Most go to itself. Then
 /// all nodes restart.
 pub fn flood_to_all() -> Schedule {
-    let flood = (0..5).map(|to| steady(0, 10, Ask::Tell(n(to)), if to == 0 { 270 } else { 20 }, 0));
+    let flood = (0..5).map(|to| repeated(0, 10, Ask::Tell(n(to)), if to == 0 { 270 } else { 20 }, 0));
     let ends = (0..5).flat_map(|node| [restart(n(node), 1_101), traffic::burst(node, 1, 1_110)]);
-    nodes(5, flood.chain(ends).chain([traffic::burst(0, 1, 1), restart(n(0), 2)]).collect())
+    short_run(5, flood.chain(ends).chain([traffic::burst(0, 1, 1), restart(n(0), 2)]).collect())
 }
 
-/// A node has as many events as the contract allows, with [`interruptions`]. Near the end, a crash tears its long log.
-/// Two lives without an event follow, so the last event shows what a restart has left on the disk.
+/// A node has as many events as the contract allows, with [`crashes_during_writes`]. Near the end, a crash tears its
+/// long log. Two lives without an event follow, so the last event shows what a restart has left on the disk.
 pub fn longest_life() -> Schedule {
-    let mut entries = vec![steady(0, 4, Ask::Happen, MOST_EVENTS - 50, 2), traffic::burst(0, 48, 2_390)];
+    let mut entries = vec![repeated(0, 4, Ask::Happen, MOST_EVENTS - 50, 2), traffic::burst(0, 48, 2_390)];
     entries.push(crash(n(0), When::BeforeSync(1_175), Keep::FirstThenTorn(0)));
     entries.extend(restarts(0, 2_402, 2).chain([traffic::burst(0, 1, 2_408)]));
-    entries.extend(interruptions(n(0), [Keep::First(2), Keep::Nothing, Keep::First(3)]));
+    entries.extend(crashes_during_writes(n(0), [Keep::First(2), Keep::Nothing, Keep::First(3)]));
     // After an early restart, one of these syncs is the one that reserves the next block of times.
     entries.extend([traffic::burst(0, 1, 1), restart(n(0), 2)]);
     entries.extend([3, 6].map(|nth| crash(n(0), When::BeforeSync(nth), Keep::FirstThenTorn(0))));
@@ -124,9 +130,9 @@ pub fn chain() -> Schedule {
     let mut entries = vec![traffic::burst(0, 1_000, 30), tell(0, 1, 31), traffic::burst(1, 1_005, 1_100)];
     // The second node tears its long log, and again just after a restart that may have compacted the log.
     entries.extend([1_012, 1_014].map(|nth| crash(n(1), When::BeforeSync(nth), Keep::FirstThenTorn(0))));
-    entries.push(steady(1, 1_101, Ask::Happen, 40, 1));
-    entries.extend([tell(1, 2, 1_145), steady(2, 2_200, Ask::Happen, 1_023, 2), tell(2, 3, 4_250)]);
-    entries.extend(interruptions(n(2), [Keep::First(1), Keep::Nothing, Keep::First(2)]));
+    entries.push(repeated(1, 1_101, Ask::Happen, 40, 1));
+    entries.extend([tell(1, 2, 1_145), repeated(2, 2_200, Ask::Happen, 1_023, 2), tell(2, 3, 4_250)]);
+    entries.extend(crashes_during_writes(n(2), [Keep::First(1), Keep::Nothing, Keep::First(2)]));
     entries.extend([traffic::burst(3, 1_031, 5_300), tell(3, 4, 5_310), tell(4, 3, 5_310)]);
     entries.extend((0..4).flat_map(|node| [restart(n(node), 6_380), traffic::burst(node, 4, 6_385)]));
     let slow = Fault::SlowLink { from: n(1), to: n(4), by_ms: 7_500, span: Span::new(0, 1_050) };
@@ -137,7 +143,7 @@ pub fn chain() -> Schedule {
 /// A node crashes before several syncs in a row, with the same damage. So it meets damage that it has not repaired.
 pub fn crashes_in_a_row(draw: &mut Draw, keep: Keep) -> Schedule {
     let crashes = (3..draw.random.random_range(6..=10)).map(|nth| crash(n(0), When::BeforeSync(nth), keep));
-    nodes(2, crashes.chain([steady(0, 4, Ask::Happen, 12, 4)]).collect())
+    short_run(2, crashes.chain([repeated(0, 4, Ask::Happen, 12, 4)]).collect())
 }
 
 /// The first node has this many events and restarts. Its messages bring the others close to the same time. They pass
@@ -145,14 +151,14 @@ pub fn crashes_in_a_row(draw: &mut Draw, keep: Keep) -> Schedule {
 pub fn every_kind_passes(events: u64) -> Schedule {
     let mut entries = vec![traffic::burst(0, events - 10, 2), traffic::burst(0, 6, 6), restart(n(0), 8)];
     for node in 1..5 {
-        entries.extend([traffic::burst(node, 1, 1), steady(0, 4, Ask::Tell(n(node)), 1, 0), restart(n(node), 100)]);
+        entries.extend([traffic::burst(node, 1, 1), repeated(0, 4, Ask::Tell(n(node)), 1, 0), restart(n(node), 100)]);
         // A node that seldom syncs has this crash only at the end, where it hides one event.
-        entries.extend([crash(n(node), When::BeforeSync(2), Keep::Nothing), steady(node, 110, Ask::Happen, 2, 4)]);
+        entries.extend([crash(n(node), When::BeforeSync(2), Keep::Nothing), repeated(node, 110, Ask::Happen, 2, 4)]);
     }
-    entries.extend([steady(1, 20, Ask::Tell(n(2)), 40, 1), steady(3, 20, Ask::Tell(n(3)), 36, 0)]);
+    entries.extend([repeated(1, 20, Ask::Tell(n(2)), 40, 1), repeated(3, 20, Ask::Tell(n(3)), 36, 0)]);
     // The last node passes the time, and then the next power of two, with several receipts from itself in a row.
-    entries.extend([(20, 4), (21, 16)].map(|(at_ms, times)| steady(4, at_ms, Ask::Tell(n(4)), times, 0)));
-    nodes(5, entries.into_iter().chain([traffic::burst(0, 1, 110)]).collect())
+    entries.extend([(20, 4), (21, 16)].map(|(at_ms, times)| repeated(4, at_ms, Ask::Tell(n(4)), times, 0)));
+    short_run(5, entries.into_iter().chain([traffic::burst(0, 1, 110)]).collect())
 }
 
 /// If each event adds one, receipts make four nodes jump to the times around `edge`, where a block of times is likely
@@ -160,8 +166,8 @@ pub fn every_kind_passes(events: u64) -> Schedule {
 pub fn receipts_land_on(edge: u64) -> Schedule {
     let mut entries = vec![traffic::burst(0, edge - 9, 2), traffic::burst(0, 2, 20)];
     for node in 1..5 {
-        entries.push(steady(0, 4 + node as u64, Ask::Tell(n(node)), 2, 1_050));
-        entries.extend([steady(node, 1, Ask::Happen, 2, 2_110), restart(n(node), 2_100)]);
+        entries.push(repeated(0, 4 + node as u64, Ask::Tell(n(node)), 2, 1_050));
+        entries.extend([repeated(node, 1, Ask::Happen, 2, 2_110), restart(n(node), 2_100)]);
     }
     Schedule { setup: Run::of(5, 2_120, 2_130), entries }
 }
@@ -173,18 +179,18 @@ pub fn relay() -> Schedule {
     let turn = |index: usize| {
         let (node, at_ms) = (n(index), 10 + 1_300 * index as u64);
         let lives = crash(node, When::Every(4, Span::new(at_ms, at_ms + 195)), Keep::Nothing);
-        let events = [steady(index, at_ms + 2, Ask::Happen, 49, 4), traffic::burst(index, 1, 6_605)];
+        let events = [repeated(index, at_ms + 2, Ask::Happen, 49, 4), traffic::burst(index, 1, 6_605)];
         let tell = move |to| Entry::Ask { node, ask: Ask::Tell(n(to)), at_ms: at_ms + 200 };
         let receivers = if index == 4 { 0..5 } else { index..index + 2 };
         [lives, restart(node, 6_600)].into_iter().chain(events).chain(receivers.map(tell))
     };
-    let behind = steady(0, 5_407, Ask::Tell(n(4)), 1, 0);
+    let behind = repeated(0, 5_407, Ask::Tell(n(4)), 1, 0);
     Schedule { setup: Run::of(5, 6_610, 6_620), entries: (0..5).flat_map(turn).chain([behind]).collect() }
 }
 
 /// Two nodes answer each other many times, and then restart. A time that grows by a factor overflows.
 pub fn conversation() -> Schedule {
-    let turns = [(0, 1, 10), (1, 0, 12)].map(|(from, to, at_ms)| steady(from, at_ms, Ask::Tell(n(to)), 66, 4));
+    let turns = [(0, 1, 10), (1, 0, 12)].map(|(from, to, at_ms)| repeated(from, at_ms, Ask::Tell(n(to)), 66, 4));
     let ends = (0..2).flat_map(|node| [restart(n(node), 1_300), traffic::burst(node, 1, 1_310)]);
     let entries = turns.into_iter().chain(ends).chain([restart(n(0), 2), restart(n(1), 2)]).collect();
     Schedule { setup: Run { latency_us: (1_000, 1_000), ..run(2, ()) }, entries }
@@ -199,7 +205,7 @@ pub fn short_lives(random: &mut Random) -> Schedule {
     for life_ms in (10..).step_by(20).take(46) {
         for nth in 0..random.pick(&[0, 1, 1, 1, 2, 2]) {
             let (node, ask) = random.pick(&steps);
-            entries.push(steady(node, life_ms + 4 + 4 * nth, ask, 1, 0));
+            entries.push(repeated(node, life_ms + 4 + 4 * nth, ask, 1, 0));
         }
         entries.push(crash(n(0), When::At(life_ms), random.pick(&[Keep::Nothing, Keep::Nothing, Keep::First(1)])));
         entries.extend(random.random_bool(0.3).then(|| restart(n(2), life_ms)));
@@ -214,36 +220,37 @@ pub fn short_lives(random: &mut Random) -> Schedule {
 /// once, after a restart of the receiver, and after a message from the receiver. Counts for the link are then wrong.
 fn busy_link(mut entries: Vec<Entry<Request>>, trouble: Entry<Request>) -> Schedule {
     entries.extend([trouble, restart(n(1), 5_500)]);
-    entries.extend([steady(0, 4_300, Ask::Happen, 30, 0), steady(1, 5_510, Ask::Tell(n(0)), 1, 0)]);
-    entries.extend([steady(0, 4_310, Ask::Tell(n(1)), 3, 1_200), traffic::burst(0, 5, 6_700)]);
+    entries.extend([repeated(0, 4_300, Ask::Happen, 30, 0), repeated(1, 5_510, Ask::Tell(n(0)), 1, 0)]);
+    entries.extend([repeated(0, 4_310, Ask::Tell(n(1)), 3, 1_200), traffic::burst(0, 5, 6_700)]);
     Schedule { setup: Run::of(2, 7_800, 7_820), entries }
 }
 
 /// The sender on a [`busy_link`] stays ahead, so the receiver needs the time of every message. Then the sender restarts.
 pub fn busy_sender_restarts() -> Schedule {
-    let rounds = vec![steady(0, 10, Ask::Happen, 260, 12), steady(0, 11, Ask::Tell(n(1)), 260, 12)];
+    let rounds = vec![repeated(0, 10, Ask::Happen, 260, 12), repeated(0, 11, Ask::Tell(n(1)), 260, 12)];
     busy_link(rounds, restart(n(0), 4_200))
 }
 
 /// A [`busy_link`] loses all its early messages.
 pub fn busy_link_is_down() -> Schedule {
     let loss = Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span: Span::new(0, 4_200) };
-    busy_link(vec![steady(0, 10, Ask::Tell(n(1)), 260, 0)], loss.into())
+    busy_link(vec![repeated(0, 10, Ask::Tell(n(1)), 260, 0)], loss.into())
 }
 
 /// Each life of a node ends just when a block of reserved times is likely to be used up.
 pub fn block_lives() -> Schedule {
     // Without the first two lives, the node stays within the limit of events.
-    nodes(2, traffic::block_lives().split_off(4))
+    short_run(2, traffic::block_lives().split_off(4))
 }
 
 /// Two nodes have as many crashes as the contract allows, in lives without a stamp. The first node tears a record in
 /// each of these lives, and the second gets no request.
 pub fn empty_lives() -> Schedule {
-    let mut entries = vec![steady(0, 2, Ask::Happen, 54, 4), restart(n(0), 3), restart(n(0), 7)];
+    let mut entries = vec![repeated(0, 2, Ask::Happen, 54, 4), restart(n(0), 3), restart(n(0), 7)];
     entries.extend((3..=MOST_CRASHES as u32).map(|nth| crash(n(0), When::BeforeSync(nth), Keep::FirstThenTorn(0))));
-    entries.extend([steady(1, 2, Ask::Happen, 2, 210), crash(n(1), When::Every(4, Span::new(4, 203)), Keep::Nothing)]);
-    nodes(2, entries)
+    entries
+        .extend([repeated(1, 2, Ask::Happen, 2, 210), crash(n(1), When::Every(4, Span::new(4, 203)), Keep::Nothing)]);
+    short_run(2, entries)
 }
 
 /// Nodes have an event every few seconds for a whole run. Each crashes with other damage when it first syncs several
@@ -253,7 +260,7 @@ pub fn slow_lives() -> Schedule {
     let life = |(index, keep)| {
         let node = n(index);
         let jump = |at_ms, by_ms| Fault::Jump { node, at_ms, by_ms }.into();
-        let (events, halfway) = (steady(index, 10, Ask::Happen, 25, 4_900), crash(node, When::Halfway(20), keep));
+        let (events, halfway) = (repeated(index, 10, Ask::Happen, 25, 4_900), crash(node, When::Halfway(20), keep));
         [events, halfway, jump(105_000, FORWARD_MS), jump(110_000, -FORWARD_MS), restart(node, 115_000)]
     };
     Schedule { setup: Run::of(4, 118_000, 118_020), entries: (0..).zip(keeps).flat_map(life).collect() }
@@ -262,6 +269,6 @@ pub fn slow_lives() -> Schedule {
 /// Nodes crash at random. The wall clock is also set back, so that it can't replace the disk.
 pub fn random_crashes(draw: &mut Draw) -> Schedule {
     let (count, mut steps) = traffic::crashing_steps(draw);
-    steps.push(traffic::set_back(draw, count));
-    nodes(count, steps)
+    steps.push(traffic::set_one_clock_back(draw, count));
+    short_run(count, steps)
 }

@@ -17,18 +17,18 @@ use sim::{Fault, Span, WALL_START_US, When};
 
 use super::contract::{MOST_CRASHES, MOST_LISTS, MOST_NODES, Request, Stamp};
 use super::world::Lamport;
-use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, SIMPLE, n, restart, run, wrong_clocks};
+use crate::traffic::{self, Ask, BUSY_MS, Crashes, Entry, SIMPLE_RUNS, n, restart, run, wrong_clocks};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Lamport>;
 
 /// A short run of this many nodes.
-fn nodes(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
+fn short_run(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: run(nodes, ()), entries }
 }
 
 /// A node gets this request many times, at regular intervals from `at_ms` on.
-fn steady(node: usize, at_ms: u64, ask: Ask<Request>, times: u64, every_ms: u64) -> Entry<Request> {
+fn repeated(node: usize, at_ms: u64, ask: Ask<Request>, times: u64, every_ms: u64) -> Entry<Request> {
     Entry::Aimed(Aimed { at_ms, who: Who::Node(n(node)), act: Act::Ask { ask, times, every_ms } })
 }
 
@@ -36,17 +36,17 @@ fn steady(node: usize, at_ms: u64, ask: Ask<Request>, times: u64, every_ms: u64)
 pub fn calm(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=4);
     let mut steps = traffic::calm_steps(draw, count, 12);
-    if draw.index >= SIMPLE {
+    if draw.index >= SIMPLE_RUNS {
         steps.extend(wrong_clocks(draw, count));
     }
-    nodes(count, steps)
+    short_run(count, steps)
 }
 
 /// Two nodes have events and exchange messages. The wall clock of one is as far ahead as it may be.
 pub fn one_clock_ahead(draw: &mut Draw) -> Schedule {
     let mut steps = traffic::steps(draw, 2, 12);
     steps.push(Fault::Offset { node: n(draw.index as usize % 2), by_ms: FORWARD_MS }.into());
-    nodes(2, steps)
+    short_run(2, steps)
 }
 
 /// `base`, and numbers that differ from it in one bit or by a power of ten, in random order.
@@ -59,19 +59,21 @@ fn similar_numbers(base: u32, random: &mut Random) -> Vec<u32> {
 
 /// What the requests of a run ask for.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Asked {
+pub enum RequestKind {
     MessagesToItself,
     Messages,
     LocalEvents,
 }
 
 /// The first of 1 or 5 nodes gets requests with [`similar_numbers`], all at once.
-pub fn similar_requests(asked: Asked, random: &mut Random) -> Schedule {
-    let (count, base) = if asked == Asked::MessagesToItself { (1, 0) } else { (MOST_NODES, random.random::<u32>()) };
+pub fn similar_requests(asked: RequestKind, random: &mut Random) -> Schedule {
+    let (count, base) =
+        if asked == RequestKind::MessagesToItself { (1, 0) } else { (MOST_NODES, random.random::<u32>()) };
     let numbers = similar_numbers(base, random);
-    let ask =
-        |number| if asked == Asked::LocalEvents { Ask::HappenAs(number) } else { Ask::TellAs(number, n(count - 1)) };
-    nodes(count, numbers.into_iter().map(|number| Entry::Ask { node: n(0), ask: ask(number), at_ms: 4 }).collect())
+    let ask = |number| {
+        if asked == RequestKind::LocalEvents { Ask::HappenAs(number) } else { Ask::TellAs(number, n(count - 1)) }
+    };
+    short_run(count, numbers.into_iter().map(|number| Entry::Ask { node: n(0), ask: ask(number), at_ms: 4 }).collect())
 }
 
 /// The first node has an event before each of its messages to the second, so the receiver needs the time of every one.
@@ -83,7 +85,7 @@ pub fn always_ahead(random: &mut Random) -> Schedule {
         let asks = [Ask::HappenAs(nth), Ask::TellAs(number, n(1))];
         asks.map(|ask| Entry::Ask { node: n(0), ask, at_ms: 12 * u64::from(nth) })
     };
-    nodes(2, (1..).zip(numbers).flat_map(round).collect())
+    short_run(2, (1..).zip(numbers).flat_map(round).collect())
 }
 
 /// A node restarts this many times, every 4 ms from `at_ms` on.
@@ -128,10 +130,10 @@ pub fn long_outages(random: &mut Random) -> Schedule {
     // The second node goes down with a time that its wall clock has not reached when it is back.
     let jumps = [(50, FORWARD_MS / 2), (200, -FORWARD_MS / 2)];
     schedule.entries.extend(jumps.map(|(at_ms, by_ms)| Fault::Jump { node: n(1), at_ms, by_ms }.into()));
-    schedule.entries.push(steady(1, 1_200, Ask::Happen, 2, 110_300));
+    schedule.entries.push(repeated(1, 1_200, Ask::Happen, 2, 110_300));
     for (from, to, by_ms) in [(0, 1, 112_000), (0, 2, 112_000), (1, 0, 105_000)] {
         let slow = Fault::SlowLink { from: n(from), to: n(to), by_ms, span: Span::new(0, 1_300) };
-        schedule.entries.extend([steady(from, 100, Ask::Tell(n(to)), 1, 0), slow.into()]);
+        schedule.entries.extend([repeated(from, 100, Ask::Tell(n(to)), 1, 0), slow.into()]);
     }
     schedule
 }
@@ -140,25 +142,25 @@ pub fn long_outages(random: &mut Random) -> Schedule {
 pub fn copies_far_apart(messages: u64, mut entries: Vec<Entry<Request>>) -> Schedule {
     let late = |nth, after_ms| Fault::Duplicate { from: n(0), to: n(1), nth, after_ms }.into();
     let twice = Fault::Duplicating { percent: 100, span: Span::new(0, 119_000) }.into();
-    entries.extend([steady(0, 0, Ask::Tell(n(1)), messages, 4), twice, late(1, 110_000), late(3, 5_000)]);
+    entries.extend([repeated(0, 0, Ask::Tell(n(1)), messages, 4), twice, late(1, 110_000), late(3, 5_000)]);
     Schedule { setup: Run::of(2, 119_000, 119_020), entries }
 }
 
 /// Between the two copies of a message, both nodes restart as often as they may, and a newer message arrives.
 pub fn copies_lives_apart() -> Schedule {
     let lives = restarts(0, 2_000, MOST_CRASHES).chain(restarts(1, 4_000, MOST_CRASHES));
-    copies_far_apart(4, lives.chain([steady(0, 4_500, Ask::Tell(n(1)), 1, 0)]).collect())
+    copies_far_apart(4, lives.chain([repeated(0, 4_500, Ask::Tell(n(1)), 1, 0)]).collect())
 }
 
 /// Work keeps coming for longer than a message may wait at its sender. The first node keeps sending to the second,
 /// which keeps receiving from all others and sorting. Early messages of both to other receivers must still leave.
 pub fn never_idle() -> Schedule {
-    let waiting = [(0, 0), (0, 4), (1, 1), (1, 0)].map(|(from, to)| steady(from, 60, Ask::Tell(n(to)), 1, 0));
+    let waiting = [(0, 0), (0, 4), (1, 1), (1, 0)].map(|(from, to)| repeated(from, 60, Ask::Tell(n(to)), 1, 0));
     // Senders take turns, so the second node has no pause even if each sender collects its messages.
-    let turns = (2..5).map(|from| steady(from, 18 * (from as u64 - 2), Ask::Tell(n(1)), 22, 54));
+    let turns = (2..5).map(|from| repeated(from, 18 * (from as u64 - 2), Ask::Tell(n(1)), 22, 54));
     let set_back = (0..2).map(|node| Fault::Jump { node: n(node), at_ms: 61, by_ms: -480_000 }.into());
     let entries =
-        waiting.into_iter().chain(turns).chain(set_back).chain([steady(1, 58, Ask::AboutNews(0), MOST_LISTS, 22)]);
+        waiting.into_iter().chain(turns).chain(set_back).chain([repeated(1, 58, Ask::AboutNews(0), MOST_LISTS, 22)]);
     Schedule { setup: Run::of(5, 119_000, 119_020), ..copies_far_apart(280, entries.collect()) }
 }
 
@@ -166,10 +168,10 @@ pub fn never_idle() -> Schedule {
 /// The first node begins this many `lives`, and sends a message in each.
 pub fn restarts_on_the_way(by_ms: u64, lives: u64) -> Schedule {
     let mut entries: Vec<_> = restarts(0, 2_404, lives).chain(restarts(2, 2_404, lives + 1)).collect();
-    entries.push(steady(0, 2_406, Ask::Tell(n(1)), lives, 4));
+    entries.push(repeated(0, 2_406, Ask::Tell(n(1)), lives, 4));
     for (from, to) in [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)] {
         let slow = Fault::SlowLink { from: n(from), to: n(to), by_ms, span: Span::new(1_200, 2_400) };
-        entries.extend([steady(from, 10, Ask::Tell(n(to)), 3, 1_300), slow.into()]);
+        entries.extend([repeated(from, 10, Ask::Tell(n(to)), 3, 1_300), slow.into()]);
     }
     Schedule { setup: Run::of(3, by_ms + 2_500, by_ms + 2_520), entries }
 }
@@ -178,42 +180,42 @@ pub fn restarts_on_the_way(by_ms: u64, lives: u64) -> Schedule {
 pub fn senders_stay_down() -> Schedule {
     let down = |node, when| Fault::Crash { node: n(node), when, back_after_ms: Some(1_200), keep: Keep::Everything };
     let whens = [When::At(11), When::BeforeSend(1), When::BeforeOutput(1), When::AfterSync(1)];
-    let sender = |(node, when)| [steady(node, 10, Ask::Tell(n(0)), 2, 1_300), down(node, when).into()];
-    nodes(5, (1..).zip(whens).flat_map(sender).collect())
+    let sender = |(node, when)| [repeated(node, 10, Ask::Tell(n(0)), 2, 1_300), down(node, when).into()];
+    short_run(5, (1..).zip(whens).flat_map(sender).collect())
 }
 
 /// Messages are lost, delayed, duplicated and reordered, and nodes sort new stamps. In every third schedule the clocks
 /// disagree as well. Later schedules also have clocks that are years apart, or restarts.
 pub fn troubled(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=MOST_NODES);
-    let mut steps = traffic::troubled_steps(draw, count, 20);
-    steps.extend((draw.index == 4).then(|| traffic::leap(draw, count)));
+    let mut steps = traffic::steps_on_a_bad_network(draw, count, 20);
+    steps.extend((draw.index == 4).then(|| traffic::large_burst(draw, count)));
     if draw.index % 3 == 2 {
-        steps.extend(out_of_step(NodeId::new(draw.random.random_range(0..count))));
-    } else if draw.index >= SIMPLE && draw.index % 3 == 1 {
+        steps.extend(clocks_behind(NodeId::new(draw.random.random_range(0..count))));
+    } else if draw.index >= SIMPLE_RUNS && draw.index % 3 == 1 {
         steps.extend(wrong_clocks(draw, count));
-    } else if draw.index >= SIMPLE {
+    } else if draw.index >= SIMPLE_RUNS {
         steps.extend((0..count).map(|node| restart(n(node), draw.random.random_range(1..BUSY_MS))));
     }
-    nodes(count, steps)
+    short_run(count, steps)
 }
 
 /// As [`troubled`], but nothing is sorted and no node restarts.
 pub fn troubled_events(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=MOST_NODES);
-    let mut steps = traffic::troubled_steps(draw, count, 20);
+    let mut steps = traffic::steps_on_a_bad_network(draw, count, 20);
     steps.retain(|step| !matches!(step, Entry::Ask { ask: Ask::AboutNews(_), .. }));
     if draw.index % 3 == 2 {
-        steps.extend(out_of_step(NodeId::new(draw.random.random_range(0..count))));
-    } else if draw.index >= SIMPLE {
+        steps.extend(clocks_behind(NodeId::new(draw.random.random_range(0..count))));
+    } else if draw.index >= SIMPLE_RUNS {
         steps.extend(wrong_clocks(draw, count));
     }
-    nodes(count, steps)
+    short_run(count, steps)
 }
 
 /// A node has more events than fit into a signed byte, and then tells a node that has had none.
 pub fn far_ahead() -> Schedule {
-    nodes(2, vec![traffic::burst(0, 200, 1), steady(0, 10, Ask::Tell(n(1)), 1, 0)])
+    short_run(2, vec![traffic::burst(0, 200, 1), repeated(0, 10, Ask::Tell(n(1)), 1, 0)])
 }
 
 /// The first of three messages is overtaken by the second, and the third is lost. The others arrive twice. They are so
@@ -224,7 +226,7 @@ pub fn overtaken_and_lost() -> Schedule {
         Fault::Lossy { percent: 100, span: Span::new(2_150, 3_250) },
         Fault::Duplicating { percent: 100, span: Span::new(0, 4_100) },
     ];
-    let requests = [steady(0, 5, Ask::Happen, 3, 1_100), steady(0, 10, Ask::Tell(n(1)), 3, 1_100)];
+    let requests = [repeated(0, 5, Ask::Happen, 3, 1_100), repeated(0, 10, Ask::Tell(n(1)), 3, 1_100)];
     Schedule {
         setup: Run::of(2, 4_100, 4_120),
         entries: requests.into_iter().chain(faults.map(Entry::Fault)).collect(),
@@ -233,7 +235,7 @@ pub fn overtaken_and_lost() -> Schedule {
 
 /// Both clocks of a node are behind the others' clocks, by more than a message takes. Clocks that agree would put
 /// causes before effects with no help from the messages.
-fn out_of_step(node: NodeId) -> [Entry<Request>; 2] {
+fn clocks_behind(node: NodeId) -> [Entry<Request>; 2] {
     let starts_late = Fault::Crash { node, when: When::At(0), back_after_ms: Some(50), keep: Keep::Nothing };
     [Fault::Offset { node, by_ms: -60_000 }.into(), starts_late.into()]
 }

@@ -7,8 +7,8 @@ use rand::seq::{SliceRandom, index};
 use sim::{Fault, Pick};
 
 use super::super::contract::{MOST_STAMPS, Request, Stamp};
-use super::{Schedule, nodes};
-use crate::traffic::{self, Ask, BUSY_MS, Entry, SIMPLE, n, restart, wrong_clocks};
+use super::{Schedule, short_run};
+use crate::traffic::{self, Ask, BUSY_MS, Entry, SIMPLE_RUNS, n, restart, wrong_clocks};
 
 /// The lists that the nodes of a run sort.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -21,18 +21,18 @@ pub enum Lists {
 
 /// Nodes that have had a few events sort stamps. The stamps have small and large node ids, and some ids are equal in
 /// their low bits.
-pub fn to_be_sorted(draw: &mut Draw, lists: Lists) -> Schedule {
+pub fn sort_lists(draw: &mut Draw, lists: Lists) -> Schedule {
     // Many times are equal. Some don't fit into 32 bits or into a float, or leave no spare bits for a node id.
     let high = [0, 0, 0, 1 << 32, 2 << 32, 1 << 53, 1 << 63, u64::MAX - 2];
     let stamp = |time, random: &mut Random| Stamp { time, node: n(random.pick(&[0, 1, 9, 64, 65, 256, 65_535])) };
     let count = if lists == Lists::Short { 3 } else { 1 + draw.index as usize % 5 };
     let mut steps = if count == 1 { vec![traffic::burst(0, 6, 1)] } else { traffic::steps(draw, count, 6) };
     if lists == Lists::Short {
-        steps.extend(traffic::sorting(draw, count, 2, &high, stamp, Request::Sort));
-        return nodes(count, steps);
+        steps.extend(traffic::sort_requests(draw, count, 2, &high, stamp, Request::Sort));
+        return short_run(count, steps);
     }
     // Other lists replace the eight pairs.
-    steps.extend(traffic::sorting(draw, count, 30, &high, stamp, Request::Sort).skip(8));
+    steps.extend(traffic::sort_requests(draw, count, 30, &high, stamp, Request::Sort).skip(8));
     for nth in 0..4 {
         let random = &mut draw.random;
         let size = random.pick(&[4, 8, 16, 32, 64, 128, 256, 299]) + random.random_range(0..=2) - 1;
@@ -56,13 +56,13 @@ pub fn to_be_sorted(draw: &mut Draw, lists: Lists) -> Schedule {
     // From run to run, the bits in which the times differ move through the whole word.
     let asks = long_lists((34 + 3 * draw.index) % 64, &mut draw.random).map(Request::Sort).map(Ask::Question);
     steps.extend(asks.into_iter().zip(BUSY_MS + 60..).map(|(ask, at_ms)| Entry::Ask { node: n(0), ask, at_ms }));
-    nodes(count, steps)
+    short_run(count, steps)
 }
 
-/// The schedules of [`to_be_sorted`] without their restart. Short lists come first, so a common mistake has a short story.
+/// The runs of [`sort_lists`] without their restart. Short lists come first, so a common mistake has a short story.
 pub fn in_one_life(draw: &mut Draw) -> Schedule {
-    let lists = if draw.index < SIMPLE { Lists::Short } else { Lists::Long };
-    let mut schedule = to_be_sorted(draw, lists);
+    let lists = if draw.index < SIMPLE_RUNS { Lists::Short } else { Lists::Long };
+    let mut schedule = sort_lists(draw, lists);
     schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Crash { .. })));
     schedule
 }

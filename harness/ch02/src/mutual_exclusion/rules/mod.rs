@@ -17,9 +17,9 @@ pub const HANDED_ON: &str = "two nodes wait at the same time, and both enter";
 pub const GREETED: &str = "a node outputs a greeting";
 
 /// Counts the requests that were made while an earlier request was open, and then led to an entry.
-fn count(seen: &History, evidence: &mut Evidence) {
-    let visits = safety::visits(seen);
-    let handed_on = visits.windows(2).filter(|pair| {
+fn count_handovers(seen: &History, evidence: &mut Evidence) {
+    let requests = safety::lock_requests(seen);
+    let handed_on = requests.windows(2).filter(|pair| {
         pair[1].entered.is_some() && pair[0].entered.is_some_and(|(_, entry)| entry.at_us > pair[1].asked.at_us)
     });
     evidence.count_many(HANDED_ON, handed_on.count() as u64);
@@ -27,13 +27,13 @@ fn count(seen: &History, evidence: &mut Evidence) {
 
 /// A node enters only while it waits and no other node is inside.
 pub fn one_at_a_time(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_handovers(seen, evidence);
     seen.keeps(Exclusion::default())
 }
 
 /// The lock is never free for too long while a node waits.
 pub fn a_free_lock_is_taken(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_handovers(seen, evidence);
     timing::a_free_lock_is_taken(seen)
 }
 
@@ -46,7 +46,7 @@ pub fn greetings_arrive(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// The requests pay for the messages, and idle nodes are silent.
 pub fn messages_are_few(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_handovers(seen, evidence);
     timing::messages_are_few(seen)?;
     timing::idle_nodes_are_silent(seen)
 }

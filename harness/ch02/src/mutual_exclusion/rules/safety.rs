@@ -111,14 +111,14 @@ impl Rule<Locking> for Progress {
 
 /// One request to enter, and what became of it.
 #[derive(Clone, Copy)]
-pub struct Visit<'a> {
+pub struct LockRequest<'a> {
     /// The request.
     pub asked: &'a TimedFact<Locking>,
     /// The entry, with its index among the facts.
     pub entered: Option<(usize, &'a TimedFact<Locking>)>,
 }
 
-impl Visit<'_> {
+impl LockRequest<'_> {
     /// Whether the node had not entered before the fact with this index.
     pub fn is_open_at(&self, index: usize) -> bool {
         self.entered.is_none_or(|(entered, _)| entered > index)
@@ -126,23 +126,23 @@ impl Visit<'_> {
 }
 
 /// All requests to enter, in the order in which they were made.
-pub fn visits(seen: &History) -> Vec<Visit<'_>> {
-    let (mut visits, mut waiting) = (Vec::new(), BTreeMap::new());
+pub fn lock_requests(seen: &History) -> Vec<LockRequest<'_>> {
+    let (mut requests, mut waiting) = (Vec::new(), BTreeMap::new());
     for (index, noted) in seen.facts.iter().enumerate() {
         match noted.fact {
             Fact::Asked(Request::Enter) => {
-                waiting.insert(noted.node, visits.len());
-                visits.push(Visit { asked: noted, entered: None });
+                waiting.insert(noted.node, requests.len());
+                requests.push(LockRequest { asked: noted, entered: None });
             }
             Fact::Told(Answer::Entered) => {
-                if let Some(visit) = waiting.remove(&noted.node) {
-                    visits[visit].entered = Some((index, noted));
+                if let Some(request) = waiting.remove(&noted.node) {
+                    requests[request].entered = Some((index, noted));
                 }
             }
             _ => {}
         }
     }
-    visits
+    requests
 }
 
 /// Every `Greeted` is for a greeting that was sent to that node.
@@ -168,29 +168,32 @@ pub fn no_greeting_is_invented(seen: &History) -> Verdict {
     Ok(())
 }
 
-/// The requests that a node has heard of, as indices into the [`visits`]. Each has the output that brought the news.
+/// The requests that a node has heard of, as indices into the [`lock_requests`]. Each has the output that brought
+/// the news.
 type Known<'a> = BTreeMap<usize, &'a TimedFact<Locking>>;
 
 /// No node enters before a request that it knew of when it was asked.
 pub fn known_requests_go_first(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let visits = visits(seen);
+    let requests = lock_requests(seen);
     let (mut known, mut carried) = (vec![Known::new(); seen.run.nodes], BTreeMap::new());
     let mut next = 0;
     for (index, noted) in seen.facts.iter().enumerate() {
         let known = &mut known[noted.node.index()];
-        known.retain(|visit, _| visits[*visit].is_open_at(index));
+        known.retain(|request, _| requests[*request].is_open_at(index));
         match noted.fact {
             Fact::Asked(Request::Greet(number, _)) => drop(carried.insert(number, known.clone())),
             Fact::Told(Answer::Greeted(number)) => {
-                for visit in carried.get(&number).into_iter().flat_map(Known::keys) {
-                    known.entry(*visit).or_insert(noted);
+                for request in carried.get(&number).into_iter().flat_map(Known::keys) {
+                    known.entry(*request).or_insert(noted);
                 }
             }
             Fact::Asked(Request::Enter) => {
-                if let Some((entered, entry)) = visits[next].entered {
+                if let Some((entered, entry)) = requests[next].entered {
                     evidence.count_many(HEARD, known.len() as u64);
-                    if let Some((first, news)) = known.iter().find(|(visit, _)| visits[**visit].is_open_at(entered)) {
-                        return Err(overtaken(visits[*first].asked, news, noted, entry));
+                    if let Some((first, news)) =
+                        known.iter().find(|(request, _)| requests[**request].is_open_at(entered))
+                    {
+                        return Err(overtaken(requests[*first].asked, news, noted, entry));
                     }
                 }
                 known.insert(next, noted);

@@ -10,7 +10,7 @@ use sim::{Fault, Lane};
 
 use super::super::contract::{ALONE_MS, Answer, LATEST_MS, MESSAGE_MS, RIVALS_MS, Request, SILENCE_MS};
 use super::super::world::{History, Locking, Phase};
-use super::safety::visits;
+use super::safety::lock_requests;
 
 /// The evidence that the order of two requests was decided by their times.
 pub const QUEUED: &str = "a node is asked more than 10 ms after another that still waits, and enters";
@@ -82,10 +82,10 @@ pub fn a_free_lock_is_taken(seen: &History) -> Verdict {
 /// No node enters before a node that was asked clearly earlier.
 pub fn first_come_first_served(seen: &History, evidence: &mut Evidence) -> Verdict {
     let (stable_us, mut open) = (stable_us(seen), Vec::new());
-    for visit in visits(seen) {
-        open.push(visit);
-        open.retain(|other| other.entered.is_none_or(|(_, entry)| entry.at_us >= visit.asked.at_us));
-        let (asked, Some((index, entry))) = (visit.asked, visit.entered) else { continue };
+    for request in lock_requests(seen) {
+        open.push(request);
+        open.retain(|other| other.entered.is_none_or(|(_, entry)| entry.at_us >= request.asked.at_us));
+        let (asked, Some((index, entry))) = (request.asked, request.entered) else { continue };
         for first in open.iter().filter(|first| first.asked.at_us + 1_000 * MESSAGE_MS < asked.at_us) {
             evidence.count(QUEUED);
             if asked.at_us >= stable_us && first.is_open_at(index) {

@@ -6,13 +6,13 @@ use rand::RngExt;
 use sim::{Fault, Pick, Span};
 
 use super::super::contract::{LATEST_MS, MESSAGE_MS};
-use super::draft::{ANY, Draft, EXTRA_MS, Kind, LONGEST_MS, Shape};
+use super::builder::{ALL_FAULTS, EXTRA_MS, FaultKind, LONGEST_MS, ScheduleBuilder, Shape};
 
-impl Draft<'_> {
+impl ScheduleBuilder<'_> {
     /// A node is asked to enter, and most of what it sends then is late. A chain of greetings is faster, and nodes on
     /// the chain are asked to enter when they have got theirs. No message is delayed by more than `most_ms`.
-    pub(super) fn rumour(&mut self, most_ms: u64) {
-        let (from_ms, chain) = (self.now_ms, self.some(2..=4));
+    pub(super) fn greetings_overtake_a_request(&mut self, most_ms: u64) {
+        let (from_ms, chain) = (self.now_ms, self.random_nodes(2..=4));
         let (first, last) = (chain[0], chain[chain.len() - 1]);
         let by_ms = self.random.pick(&[60, 150, most_ms, most_ms]);
         let mut busy_ms = self.earlier_requests(first, last, by_ms) + self.enter(first, 1);
@@ -30,13 +30,13 @@ impl Draft<'_> {
             }
             self.greet(pair[0], pair[1], self.now_ms);
             // An older view of things must not replace the news.
-            if let Some(other) = self.some(0..=1).into_iter().find(|other| *other != pair[1]) {
+            if let Some(other) = self.random_nodes(0..=1).into_iter().find(|other| *other != pair[1]) {
                 let at_ms = self.now_ms + self.random.pick(&[0, 1, 5]);
                 self.greet(other, pair[1], at_ms);
             }
             self.now_ms += self.random.pick(&[2, 11, 11, 11, 16, 30]);
             if self.shape != Shape::Small {
-                self.while_the_news_waits(pair[1], by_ms);
+                self.delay_after_greeting(pair[1], by_ms);
             }
             if pair[1] == last || self.random.random_bool(0.2) {
                 busy_ms += self.enter(pair[1], 1);
@@ -47,11 +47,12 @@ impl Draft<'_> {
         self.heal_ms = self.now_ms;
     }
 
-    /// What comes before a [rumour](Draft::rumour) from `first` to `last`. The news may pass through nodes that wait or
-    /// are inside, and `last` may have missed several requests. Returns how long the stays take, in milliseconds.
+    /// What comes before greetings carry the news of a request from `first` to `last`. The news may pass through nodes
+    /// that wait or are inside, and `last` may have missed several requests. Returns how long the stays take, in
+    /// milliseconds.
     fn earlier_requests(&mut self, first: NodeId, last: NodeId, by_ms: u64) -> u64 {
         let (mut busy_ms, is_missed) = (0, self.random.random_bool(0.5));
-        for from in self.some(if is_missed { 2..=5 } else { 0..=2 }) {
+        for from in self.random_nodes(if is_missed { 2..=5 } else { 0..=2 }) {
             if is_missed && (from == first || from == last) {
                 continue;
             }
@@ -74,7 +75,7 @@ impl Draft<'_> {
     }
 
     /// Before a node acts on a greeting, its wall clock may jump, or most of the delay of `by_ms` may pass.
-    fn while_the_news_waits(&mut self, node: NodeId, by_ms: u64) {
+    fn delay_after_greeting(&mut self, node: NodeId, by_ms: u64) {
         if self.random.random_bool(0.25) {
             self.jump(node, self.now_ms);
             self.now_ms += 1;
@@ -84,11 +85,11 @@ impl Draft<'_> {
         }
     }
 
-    /// A rumour during which older messages arrive, late or again. One node of the chain gets them after the news and
+    /// Greetings overtake a request, and older messages arrive, late or again. One node gets them after the news and
     /// before it acts, so they must not replace the news. This must be the first traffic of the run.
     pub(super) fn old_news(&mut self) {
         const OLD_MS: u64 = 100;
-        let (from_ms, chain) = (self.now_ms, self.some(2..=3));
+        let (from_ms, chain) = (self.now_ms, self.random_nodes(2..=3));
         let slow = self.random.pick(&[chain[0], chain[1], chain[1], chain[chain.len() - 1]]);
         self.old_messages(slow, OLD_MS);
         let (from, span) = (chain[0], Span::new(self.now_ms, self.now_ms + 1));
@@ -118,11 +119,11 @@ impl Draft<'_> {
     /// Up to two requests, and greetings to the node `to`. Either those greetings are late by `by_ms`, or the first
     /// messages on their links arrive again after that time.
     fn old_messages(&mut self, to: NodeId, by_ms: u64) {
-        for node in self.some(0..=2) {
+        for node in self.random_nodes(0..=2) {
             self.enter(node, 1);
         }
         let (at_ms, are_copied) = (self.now_ms + self.random.pick(&[0, 55]), self.random.random_bool(0.6));
-        for from in self.some(2..=5).into_iter().filter(|from| *from != to) {
+        for from in self.random_nodes(2..=5).into_iter().filter(|from| *from != to) {
             self.greet(from, to, at_ms);
             if are_copied {
                 let copies = (1..=4).map(|nth| Entry::Fault(Fault::Duplicate { from, to, nth, after_ms: by_ms }));
@@ -139,7 +140,7 @@ impl Draft<'_> {
     pub(super) fn relays(&mut self) {
         let all = self.nodes.len();
         for askers in [1, all - 1] {
-            let chain = if self.random.random_bool(0.5) { self.nodes.clone() } else { self.some(all..=all) };
+            let chain = if self.random.random_bool(0.5) { self.nodes.clone() } else { self.random_nodes(all..=all) };
             self.relay(&chain, askers);
         }
         // Long stays would keep the last node of a chain out until the delayed request has arrived.
@@ -173,7 +174,7 @@ impl Draft<'_> {
     pub(super) fn slow_queue(&mut self) {
         self.now_ms += self.random.pick(&[0, LONGEST_MS]);
         let (from_ms, all) = (self.now_ms, self.nodes.len());
-        for node in self.some(all..=all) {
+        for node in self.random_nodes(all..=all) {
             self.enter(node, 1);
             let most_ms = self.random.pick(&[1_000, 100_000, LONGEST_MS / 2]);
             self.now_ms += self.random.random_range(40..=most_ms);
@@ -185,17 +186,17 @@ impl Draft<'_> {
     /// One node stays inside from before the faults until after them. So requests that the faults have mixed up still
     /// wait when the run is stable, and new requests join them. This must be the first traffic of the run.
     pub(super) fn backlog(&mut self) {
-        let (from_ms, holder) = (self.now_ms, self.some(1..=1)[0]);
+        let (from_ms, holder) = (self.now_ms, self.random_nodes(1..=1)[0]);
         self.enter(holder, 1);
         self.now_ms += 40;
         if self.random.random_bool(0.7) {
-            self.rumour(EXTRA_MS);
+            self.greetings_overtake_a_request(EXTRA_MS);
         } else {
             self.burst(1);
-            let kinds = self.kinds(&ANY, 3);
+            let kinds = self.random_fault_kinds(&ALL_FAULTS, 3);
             self.faults(&kinds, EXTRA_MS);
         }
-        self.aftermath();
+        self.burst_after_healing();
         self.times.stays_ms[0] = self.now_ms - from_ms;
     }
 
@@ -207,13 +208,13 @@ impl Draft<'_> {
     }
 
     /// Hundreds of messages overtake a delayed message or a duplicate. So it is not enough to remember the latest few.
-    pub(super) fn rush(&mut self, kind: Kind, greetings: usize) {
+    pub(super) fn rush(&mut self, kind: FaultKind, greetings: usize) {
         self.shape = Shape::Rush;
         self.shrink_to(3);
         self.traffic();
-        self.chatter(greetings);
+        self.random_greetings(greetings);
         self.faults(&[kind], EXTRA_MS);
-        self.aftermath();
+        self.burst_after_healing();
     }
 
     /// Duplicates of the first messages arrive more than 256 requests later, while one node is inside and the other
@@ -221,9 +222,9 @@ impl Draft<'_> {
     pub(super) fn wraparound(&mut self) {
         self.shape = Shape::Rush;
         self.shrink_to(2);
-        let (from_ms, pair) = (self.now_ms, self.some(2..=2));
+        let (from_ms, pair) = (self.now_ms, self.random_nodes(2..=2));
         let askers = self.random.pick(&[1, 1, 2]);
-        for &node in &self.some(askers..=askers) {
+        for &node in &self.random_nodes(askers..=askers) {
             let times = self.random.random_range(260..=270) / askers;
             self.enter(node, times);
         }
@@ -248,7 +249,7 @@ impl Draft<'_> {
         self.shrink_to(most);
         if self.random.random_bool(0.5) {
             self.bursts.push(Span::new(self.now_ms, self.now_ms + 30));
-            self.chatter(6);
+            self.random_greetings(6);
             self.now_ms += self.random.pick(&[30, LONGEST_MS]);
         }
         self.long_stay();
@@ -258,23 +259,23 @@ impl Draft<'_> {
     /// time pass for the receiver.
     pub(super) fn stale_copies(&mut self) {
         self.burst(4);
-        let copies = self.single_messages(Kind::Again, EXTRA_MS, 200);
+        let copies = self.single_messages(FaultKind::Duplicate, EXTRA_MS, 200);
         self.entries.extend(copies.into_iter().map(Entry::Fault));
         self.heal_ms = self.now_ms + LATEST_MS;
         let are_paused = self.random.random_bool(0.5);
         for node in self.nodes.clone() {
             if are_paused {
-                let from_ms = self.moment_ms();
+                let from_ms = self.time_in_a_burst_ms();
                 let span = Span::new(from_ms, from_ms + self.random.pick(&[1_100, 61_000, LONGEST_MS]));
                 self.entries.push(Fault::Pause { node, span }.into());
                 self.heal_ms = self.heal_ms.max(span.until_ms + 1);
             } else {
                 for _ in 0..8 {
-                    let at_ms = self.moment_ms();
+                    let at_ms = self.time_in_a_burst_ms();
                     self.jump(node, at_ms);
                 }
             }
         }
-        self.aftermath();
+        self.burst_after_healing();
     }
 }

@@ -30,7 +30,7 @@ pub enum Clause {
 }
 
 /// The clauses that together make a snapshot add up to all the money.
-pub const WHOLE: &[Clause] = &[Clause::Consistent, Clause::Balance, Clause::InTransit];
+pub const CONSERVATION: &[Clause] = &[Clause::Consistent, Clause::Balance, Clause::InTransit];
 
 /// A position in the life of one node: how many transfers it has sent and received before.
 type Position = u32;
@@ -52,7 +52,7 @@ struct State {
 
 /// A node's part of a snapshot.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Part {
+struct LocalSnapshot {
     cut: State,
     /// The transfers in transit, sorted by name, once the node has reported them.
     reported: Option<Vec<Transfer>>,
@@ -65,11 +65,11 @@ pub struct Books {
     states: Vec<State>,
     payments: BTreeMap<TransferId, Payment>,
     /// For each snapshot that was asked for, the part of each node that has recorded.
-    snapshots: BTreeMap<SnapshotId, Vec<Option<Part>>>,
+    snapshots: BTreeMap<SnapshotId, Vec<Option<LocalSnapshot>>>,
 }
 
 /// Whether an event at this position, if it has happened at all, lies before the cut.
-fn is_before(event: Option<Position>, part: &Part) -> bool {
+fn is_before(event: Option<Position>, part: &LocalSnapshot) -> bool {
     event.is_some_and(|position| position < part.cut.position)
 }
 
@@ -81,7 +81,7 @@ impl Books {
     }
 
     /// A breach of this clause, if the clause is checked.
-    fn breaks(&self, clause: Clause, happened: String, expected: &str, actual: &str) -> Verdict {
+    fn violate(&self, clause: Clause, happened: String, expected: &str, actual: &str) -> Verdict {
         if !self.clauses.contains(&clause) {
             return Ok(());
         }
@@ -95,7 +95,7 @@ impl Books {
     }
 
     /// Books an [`Answer::Sent`], or else an [`Answer::Received`].
-    fn book(&mut self, node: NodeId, id: TransferId, is_sent: bool) -> Verdict {
+    fn apply_transfer(&mut self, node: NodeId, id: TransferId, is_sent: bool) -> Verdict {
         let state = &mut self.states[node.index()];
         let flaw = match (self.payments.get_mut(&id), is_sent) {
             (None, _) => "no node was asked for that transfer",
@@ -113,19 +113,19 @@ impl Books {
         };
         let output = format!("{}({id})", if is_sent { "Sent" } else { "Received" });
         let expected = "for each transfer, one Sent from its sender and one Received from its receiver";
-        self.breaks(Clause::Transfers, format!("{node} output {output}, but {flaw}"), expected, &output)
+        self.violate(Clause::Transfers, format!("{node} output {output}, but {flaw}"), expected, &output)
     }
 
     fn record(&mut self, node: NodeId, snapshot: SnapshotId) -> Verdict {
         let Some(parts) = self.snapshots.get_mut(&snapshot) else {
             let happened = format!("{node} recorded for snapshot {snapshot}, which no node had been asked for");
-            return self.breaks(Clause::Once, happened, "a request first", "no request");
+            return self.violate(Clause::Once, happened, "a request first", "no request");
         };
         if parts[node.index()].is_some() {
             let happened = format!("{node} recorded for snapshot {snapshot} a second time");
-            return self.breaks(Clause::Once, happened, "one cut for each node and snapshot", "two cuts");
+            return self.violate(Clause::Once, happened, "one cut for each node and snapshot", "two cuts");
         }
-        parts[node.index()] = Some(Part { cut: self.states[node.index()], reported: None });
+        parts[node.index()] = Some(LocalSnapshot { cut: self.states[node.index()], reported: None });
         self.is_consistent(node, snapshot)?;
         // A node may have reported too early to know what this node sends before its cut.
         (0..self.states.len()).try_for_each(|other| self.is_exact(NodeId::new(other), snapshot))
@@ -141,7 +141,7 @@ impl Books {
             let sender = parts[transfer.from.index()].as_ref();
             if received.is_some() && sender.is_some_and(|sender| !is_before(*sent, sender)) {
                 let from = transfer.from;
-                return self.breaks(
+                return self.violate(
                     Clause::Consistent,
                     format!(
                         "in snapshot {snapshot}, {transfer} is received but not sent: {from} sent it after its cut, \
@@ -158,10 +158,10 @@ impl Books {
     fn report(&mut self, node: NodeId, report: &Report) -> Verdict {
         let Report { snapshot, balance, .. } = *report;
         let part = self.snapshots.get_mut(&snapshot).and_then(|parts| parts[node.index()].as_mut());
-        let Some(Part { cut, reported: reported @ None }) = part else {
+        let Some(LocalSnapshot { cut, reported: reported @ None }) = part else {
             let flaw = if part.is_some() { "a second time" } else { "without having recorded for it" };
             let expected = "one Recorded for a snapshot that was asked for, and then one Reported";
-            return self.breaks(Clause::Once, format!("{node} reported snapshot {snapshot} {flaw}"), expected, flaw);
+            return self.violate(Clause::Once, format!("{node} reported snapshot {snapshot} {flaw}"), expected, flaw);
         };
         let true_balance = cut.balance;
         reported.insert(report.in_transit.clone()).sort_unstable();
@@ -170,7 +170,7 @@ impl Books {
                 "{node} reported a balance of {balance} for snapshot {snapshot}, but had {true_balance} at its cut"
             );
             let expected = format!("{true_balance}, the balance when {node} output Recorded({snapshot})");
-            self.breaks(Clause::Balance, happened, &expected, &balance.to_string())?;
+            self.violate(Clause::Balance, happened, &expected, &balance.to_string())?;
         }
         self.is_exact(node, snapshot)
     }
@@ -178,11 +178,11 @@ impl Books {
     /// Checks the transfers in a node's report, if there is one, as far as the cuts of their senders are known.
     fn is_exact(&self, node: NodeId, snapshot: SnapshotId) -> Verdict {
         let parts = &self.snapshots[&snapshot];
-        let Some(own @ Part { reported: Some(listed), .. }) = &parts[node.index()] else { return Ok(()) };
+        let Some(own @ LocalSnapshot { reported: Some(listed), .. }) = &parts[node.index()] else { return Ok(()) };
         let is_sent = |paid: &Payment| parts[paid.transfer.from.index()].as_ref().map(|it| is_before(paid.sent, it));
         let wrong = |happened: String, actual: &str| {
             let expected = format!("each transfer to {node} that is sent before the cut and received after it, once");
-            self.breaks(
+            self.violate(
                 Clause::InTransit,
                 format!("{node}'s report of snapshot {snapshot} {happened}"),
                 &expected,
@@ -208,8 +208,8 @@ impl Books {
         wrong(format!("leaves out {transfer}: {why}"), &format!("the amount of {} is nowhere", transfer.amount))
     }
 
-    fn is_held_up(&self, happened: String, expected: &str) -> Verdict {
-        self.breaks(Clause::Transfers, happened, &format!("{expected}, also during a snapshot"), "none")
+    fn transfer_is_delayed(&self, happened: String, expected: &str) -> Verdict {
+        self.violate(Clause::Transfers, happened, &format!("{expected}, also during a snapshot"), "none")
     }
 }
 
@@ -224,20 +224,20 @@ impl Rule<Banking> for Books {
                 self.snapshots.entry(*snapshot).or_insert_with(|| vec![None; self.states.len()]);
                 Ok(())
             }
-            Fact::Told(Observed::Answer(Answer::Sent(id))) => self.book(node, *id, true),
-            Fact::Told(Observed::Answer(Answer::Received(id))) => self.book(node, *id, false),
+            Fact::Told(Observed::Answer(Answer::Sent(id))) => self.apply_transfer(node, *id, true),
+            Fact::Told(Observed::Answer(Answer::Received(id))) => self.apply_transfer(node, *id, false),
             Fact::Told(Observed::Answer(Answer::Recorded(snapshot))) => self.record(node, *snapshot),
             Fact::Told(Observed::Answer(Answer::Reported(report))) => self.report(node, report),
-            Fact::Told(Observed::NoMessage(id)) => self.is_held_up(
+            Fact::Told(Observed::NoMessage(id)) => self.transfer_is_delayed(
                 format!("{node} handled the request for transfer {id}, and sent no message to the receiver"),
                 "a message in the handler of the request",
             ),
-            Fact::Told(Observed::NotSent(id)) => self.is_held_up(
+            Fact::Told(Observed::NotSent(id)) => self.transfer_is_delayed(
                 format!("{node} handled the request for transfer {id}, and did not output Sent({id})"),
                 "Sent in the handler of the request",
             ),
             Fact::Told(Observed::Handled(id)) if self.payments.get(id).is_some_and(|paid| paid.received.is_none()) => {
-                self.is_held_up(
+                self.transfer_is_delayed(
                     format!("{node} handled the message of transfer {id}, and did not output Received({id})"),
                     "Received by the end of the handler of the message",
                 )

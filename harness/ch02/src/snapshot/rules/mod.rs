@@ -13,7 +13,7 @@ use sim::Lane;
 use super::contract::{Answer, REPORT_MS, Request};
 use super::world::links::Observed;
 use super::world::{Banking, accounts};
-pub use books::{Books, Clause, WHOLE};
+pub use books::{Books, CONSERVATION, Clause};
 
 pub const RECEIVED: &str = "a node receives a transfer";
 pub const ALL_RECORD: &str = "all nodes, two or more, record for a snapshot";
@@ -26,7 +26,7 @@ pub const OVERLAP: &str = "a node records for a snapshot before it has reported 
 type History = processes::History<Banking>;
 
 /// Counts the evidence that a run provides.
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     let (mut open, mut reports) = (vec![0u32; seen.run.nodes], BTreeMap::new());
     let (mut has_cut, mut cuts) = (vec![false; seen.run.nodes], BTreeMap::new());
     for (noted, observed) in seen.answers() {
@@ -59,13 +59,13 @@ fn count(seen: &History, evidence: &mut Evidence) {
 
 /// The run keeps these clauses of the contract.
 pub fn keeps(clauses: &'static [Clause], seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(Books::new(clauses, &accounts(&seen.run)))
 }
 
 /// Every node reports every snapshot whose deadline lies within the run.
 pub fn reports_come_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     let mut reports = BTreeMap::new();
     for (noted, observed) in seen.answers() {
         if let Observed::Answer(Answer::Reported(report)) = observed {
@@ -109,7 +109,7 @@ pub fn reports_come_in_time(seen: &History, evidence: &mut Evidence) -> Verdict 
 
 /// The nodes have never sent more messages than the requests so far allow.
 pub fn messages_are_few(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     let (nodes, mut requests) = (seen.run.nodes as u64, seen.requests().peekable());
     let (mut transfers, mut snapshots, mut sent) = (0, BTreeSet::new(), 0);
     for sends in &seen.sends {

@@ -12,7 +12,7 @@ use sim::{Fault, Pick, Random, Span};
 
 use super::contract::{MESSAGE_MS, MOST_REQUESTS, REPORT_MS, Request, Transfer};
 use super::world::Banking;
-use shapes::{Basis, Latency, PLAIN, Pattern, PerRun, ROUND, Shape, Trouble};
+use shapes::{Latency, PLAIN_RUNS, Pattern, PerRun, ROUND, Shape, ShapeInputs, Trouble};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Banking>;
@@ -28,14 +28,14 @@ const LATE_MS: u64 = LONG_MS - 4_000;
 const YEAR_MS: i64 = 365 * 24 * 3_600_000;
 
 /// A sum of money that needs 63 bits. A run has at most one such amount or balance, so that no sum overflows.
-const FORTUNE: i64 = (1 << 62) + 1;
+const HUGE_AMOUNT: i64 = (1 << 62) + 1;
 
 /// Money moves, and nobody asks for a snapshot.
 pub fn only_transfers(draw: &mut Draw) -> Schedule {
-    let (shape, index) = (shapes::usual(Basis::new(draw, PerRun::One)), draw.index);
+    let (shape, index) = (shapes::usual(ShapeInputs::new(draw, PerRun::One)), draw.index);
     let (random, span) = (&mut draw.random, Span::new(0, shape.over_ms + 1));
     let mut entries = transfers(random, shape, span, index, NodeId::new(0));
-    let (faults, heal_ms) = if index < PLAIN { (Vec::new(), 0) } else { faults(random, shape.nodes, span) };
+    let (faults, heal_ms) = if index < PLAIN_RUNS { (Vec::new(), 0) } else { faults(random, shape.nodes, span) };
     entries.extend(faults.into_iter().map(Entry::Fault));
     let end_ms = span.until_ms.max(heal_ms) + REPORT_MS;
     let mut setup = Run::with(shape.nodes, heal_ms, end_ms, balances(random, shape.nodes, index));
@@ -46,7 +46,7 @@ pub fn only_transfers(draw: &mut Draw) -> Schedule {
         15 if index >= 3 * ROUND => Latency::Longest,
         _ => Latency::PerLink,
     };
-    lay_links(random, &mut setup, latency);
+    set_latencies(random, &mut setup, latency);
     Schedule { setup, entries }
 }
 
@@ -74,15 +74,15 @@ pub fn nothing_to_pay() -> Schedule {
 }
 
 /// A run of this shape, with one snapshot or several.
-pub fn schedule(draw: &mut Draw, shape: fn(Basis<'_>) -> Shape, per_run: PerRun) -> Schedule {
-    let (shape, index) = (shape(Basis::new(draw, per_run)), draw.index);
-    let (is_plain, random) = (index < PLAIN, &mut draw.random);
+pub fn schedule(draw: &mut Draw, shape: fn(ShapeInputs<'_>) -> Shape, per_run: PerRun) -> Schedule {
+    let (shape, index) = (shape(ShapeInputs::new(draw, per_run)), draw.index);
+    let (is_plain, random) = (index < PLAIN_RUNS, &mut draw.random);
     // A node may use a periodic timer, so only small clusters run for long.
     let may_idle = !is_plain && shape.nodes <= 3 && !matches!(shape.pattern, Pattern::Stalled | Pattern::Interrupted);
     let idle = [(0, REPORT_MS), (0, LONG_MS), (0, LONG_MS), (LONG_MS, REPORT_MS), (LONG_MS / 2, LONG_MS / 2)];
     let (from_ms, again_ms) = if may_idle { random.pick(&idle) } else { idle[0] };
     let span = Span::new(from_ms, from_ms + shape.over_ms + 1);
-    let focus = node(random, shape.nodes);
+    let focus = random_node(random, shape.nodes);
     let mut entries = transfers(random, shape, span, index, focus);
     entries.extend(snapshots(random, shape, span, index, focus, again_ms));
     let time_ms = |entry: &Entry<Request>| if let Entry::Ask { at_ms, .. } = entry { *at_ms } else { 0 };
@@ -110,7 +110,7 @@ pub fn schedule(draw: &mut Draw, shape: fn(Basis<'_>) -> Shape, per_run: PerRun)
     entries.extend(faults.into_iter().map(Entry::Fault));
     let balances = balances(random, shape.nodes, index);
     let mut setup = Run::with(shape.nodes, heal_ms, last_ms.max(heal_ms) + 2 * REPORT_MS, balances);
-    lay_links(random, &mut setup, shape.latency);
+    set_latencies(random, &mut setup, shape.latency);
     Schedule { setup, entries }
 }
 
@@ -123,21 +123,21 @@ fn first_request(entries: &Entries) -> (NodeId, u64) {
     entries.iter().find_map(request).expect("every run has a snapshot")
 }
 
-/// The first balance of each node. In every third run, one node owns or owes a [`FORTUNE`].
+/// The first balance of each node. In every third run, one node owns or owes a [`HUGE_AMOUNT`].
 fn balances(random: &mut Random, nodes: usize, index: u64) -> Vec<i64> {
-    if index < PLAIN {
+    if index < PLAIN_RUNS {
         return vec![100; nodes];
     }
     let usual = [0, 7, 100, -50, 1 << 40, (1 << 55) + 1, -(1 << 55) - 1];
     let mut balances: Vec<i64> = (0..nodes).map(|_| random.pick(&usual)).collect();
     if index % 3 == 1 {
-        balances[node(random, nodes).index()] = random.pick(&[FORTUNE, -FORTUNE]);
+        balances[random_node(random, nodes).index()] = random.pick(&[HUGE_AMOUNT, -HUGE_AMOUNT]);
     }
     balances
 }
 
 /// Chooses the latencies.
-fn lay_links(random: &mut Random, run: &mut Run<Vec<i64>>, latency: Latency) {
+fn set_latencies(random: &mut Random, run: &mut Run<Vec<i64>>, latency: Latency) {
     let most_us = MESSAGE_MS * 1_000;
     run.latency_us = match latency {
         Latency::PerLink => (1_000, 1_000),
@@ -169,18 +169,18 @@ fn times_ms(random: &mut Random, count: usize, span: Span, pattern: Pattern) -> 
     times
 }
 
-fn node(random: &mut Random, nodes: usize) -> NodeId {
+fn random_node(random: &mut Random, nodes: usize) -> NodeId {
     NodeId::new(random.random_range(0..nodes))
 }
 
 /// A sender and a different receiver. The receiver is random unless it is given.
-fn link(random: &mut Random, nodes: usize, to: Option<NodeId>) -> (NodeId, NodeId) {
-    let to = to.unwrap_or_else(|| node(random, nodes));
+fn random_link(random: &mut Random, nodes: usize, to: Option<NodeId>) -> (NodeId, NodeId) {
+    let to = to.unwrap_or_else(|| random_node(random, nodes));
     (NodeId::new((to.index() + random.random_range(1..nodes)) % nodes), to)
 }
 
 /// Different names. Six styles take turns, and style 0 counts from 1.
-fn names(random: &mut Random, count: usize, style: u64) -> Vec<u64> {
+fn distinct_ids(random: &mut Random, count: usize, style: u64) -> Vec<u64> {
     let name = |nth: u64| match style % 6 {
         0 => nth + 1,
         1 => nth,
@@ -194,10 +194,10 @@ fn names(random: &mut Random, count: usize, style: u64) -> Vec<u64> {
 }
 
 /// Requests for transfers. Where the pattern has one receiver, that is the node `focus`. In every third run, one
-/// transfer is a [`FORTUNE`].
+/// transfer is a [`HUGE_AMOUNT`].
 fn transfers(random: &mut Random, shape: Shape, span: Span, index: u64, focus: NodeId) -> Entries {
     let amounts: &[i64] = match random.random_range(0..4) {
-        _ if index < PLAIN => &[1, 2, 5, 10, 20, 50],
+        _ if index < PLAIN_RUNS => &[1, 2, 5, 10, 20, 50],
         0 => &[5],
         1 => &[0, 1, 500],
         // Many such amounts would overflow.
@@ -205,15 +205,16 @@ fn transfers(random: &mut Random, shape: Shape, span: Span, index: u64, focus: N
         _ => &[0, 10, 10, 70_000],
     };
     let times = times_ms(random, shape.transfers, span, shape.pattern);
-    let named = names(random, shape.transfers, if index < PLAIN { 0 } else { index / 3 }).into_iter().zip(times);
-    let fortune = (index >= PLAIN && index.is_multiple_of(3)).then_some(shape.transfers / 2);
+    let named =
+        distinct_ids(random, shape.transfers, if index < PLAIN_RUNS { 0 } else { index / 3 }).into_iter().zip(times);
+    let fortune = (index >= PLAIN_RUNS && index.is_multiple_of(3)).then_some(shape.transfers / 2);
     let pay = |(nth, (id, at_ms))| {
         let (from, to) = match shape.pattern {
             Pattern::Stream => (NodeId::new((focus.index() + 1) % shape.nodes), focus),
-            Pattern::Funnel | Pattern::Backlog | Pattern::Rolling => link(random, shape.nodes, Some(focus)),
-            _ => link(random, shape.nodes, None),
+            Pattern::Funnel | Pattern::Backlog | Pattern::Rolling => random_link(random, shape.nodes, Some(focus)),
+            _ => random_link(random, shape.nodes, None),
         };
-        let amount = if fortune == Some(nth) { FORTUNE } else { random.pick(amounts) };
+        let amount = if fortune == Some(nth) { HUGE_AMOUNT } else { random.pick(amounts) };
         Entry::Ask { node: from, ask: Request::Pay(Transfer { id, from, to, amount }), at_ms }
     };
     named.enumerate().map(pay).collect()
@@ -236,24 +237,24 @@ fn snapshots(random: &mut Random, shape: Shape, span: Span, index: u64, focus: N
     };
     let last_ms = span.until_ms + again_ms + if shape.pattern == Pattern::Stalled { LATE_MS } else { 0 };
     let times = times_ms(random, shape.snapshots, within, shape.pattern);
-    let mut names = names(random, shape.snapshots, if index < PLAIN { 0 } else { index / 2 });
+    let mut names = distinct_ids(random, shape.snapshots, if index < PLAIN_RUNS { 0 } else { index / 2 });
     if shape.pattern == Pattern::Rolling {
         names.shuffle(random);
     }
     let mut entries = Vec::new();
     for (nth, (id, first_ms)) in names.into_iter().zip(times).enumerate() {
-        let first = first.unwrap_or_else(|| node(random, shape.nodes));
+        let first = first.unwrap_or_else(|| random_node(random, shape.nodes));
         let mut asks = vec![(first, first_ms)];
         if !matches!(shape.pattern, Pattern::Steady | Pattern::Interrupted) && random.random_bool(0.4) {
             for _ in 0..random.random_range(1..=3) {
-                asks.push((node(random, shape.nodes), first_ms + random.pick(&[0, 0, 3, 20, 60])));
+                asks.push((random_node(random, shape.nodes), first_ms + random.pick(&[0, 0, 3, 20, 60])));
             }
         }
         let may_remind = shape.pattern != Pattern::Interrupted;
-        if may_remind && nth == 0 && index >= PLAIN {
+        if may_remind && nth == 0 && index >= PLAIN_RUNS {
             asks.extend((0..shape.nodes).map(|node| (NodeId::new(node), last_ms)));
         } else if may_remind && random.random_bool(0.1) {
-            asks.push((node(random, shape.nodes), last_ms));
+            asks.push((random_node(random, shape.nodes), last_ms));
         }
         if nth == 0 && shape.trouble == Trouble::ImpatientClient {
             // An impatient client asks until the deadline has passed.
@@ -275,11 +276,11 @@ fn faults(random: &mut Random, nodes: usize, within: Span) -> (Vec<Fault>, u64) 
         let span = Span::new(from_ms, from_ms + by_ms);
         let fault = match random.random_range(0..5) {
             0 | 1 if nodes > 1 => {
-                let (from, to) = link(random, nodes, None);
+                let (from, to) = random_link(random, nodes, None);
                 Fault::SlowLink { from, to, by_ms, span }
             }
             2 => Fault::Jittery { up_to_ms: by_ms, span },
-            _ => Fault::Pause { node: node(random, nodes), span },
+            _ => Fault::Pause { node: random_node(random, nodes), span },
         };
         // Delays add up, and a message that is sent at the end of the span is still delayed.
         delays_ms += if matches!(fault, Fault::Pause { .. }) { 0 } else { by_ms };
@@ -293,7 +294,7 @@ fn faults(random: &mut Random, nodes: usize, within: Span) -> (Vec<Fault>, u64) 
 fn jumps(random: &mut Random, nodes: usize, span: Span) -> Vec<Fault> {
     let (count, span) = (random.random_range(0..=3), Span::new(span.from_ms, span.until_ms + MESSAGE_MS));
     let jump = |_| Fault::Jump {
-        node: node(random, nodes),
+        node: random_node(random, nodes),
         at_ms: time_ms(random, span),
         by_ms: random.pick(&[-YEAR_MS, -60_000, -40, 40, 60_000, YEAR_MS, YEAR_MS]),
     };
@@ -330,7 +331,7 @@ fn backlog(random: &mut Random, nodes: usize, span: Span, focus: NodeId) -> (Vec
 
 /// One link or one node stalls for [`LONG_MS`]. Also returns the time from which the system is stable.
 fn stall(random: &mut Random, nodes: usize, span: Span, index: u64) -> (Vec<Fault>, u64) {
-    let (from, to) = link(random, nodes, None);
+    let (from, to) = random_link(random, nodes, None);
     // Messages that are sent after this span wait behind the delayed ones.
     let span = Span::new(span.from_ms, span.until_ms + REPORT_MS);
     let stable_ms = span.until_ms + LONG_MS;

@@ -12,7 +12,7 @@ use super::super::contract::{MOST_NODES, MOST_PAIRS, MOST_SNAPSHOTS, MOST_TRANSF
 pub const ROUND: u64 = 16;
 
 /// This many first runs have small numbers and no faults, so that most stories are easy to read.
-pub const PLAIN: u64 = 4;
+pub const PLAIN_RUNS: u64 = 4;
 
 /// The size of a run.
 #[derive(Clone, Copy)]
@@ -89,7 +89,7 @@ pub enum Pattern {
 }
 
 /// What a shape is chosen from.
-pub struct Basis<'a> {
+pub struct ShapeInputs<'a> {
     usual: Shape,
     index: u64,
     round: u64,
@@ -97,7 +97,7 @@ pub struct Basis<'a> {
     random: &'a mut Random,
 }
 
-impl<'a> Basis<'a> {
+impl<'a> ShapeInputs<'a> {
     /// The basis of a run with one snapshot, or with several.
     pub fn new(Draw { index, random }: &'a mut Draw, snapshots: PerRun) -> Self {
         let round = *index / ROUND;
@@ -107,7 +107,7 @@ impl<'a> Basis<'a> {
             PerRun::Either => (*index + round) % 2 == 1,
         };
         let usual = Shape {
-            nodes: if *index < PLAIN { 2 + *index as usize / 2 } else { random.random_range(2..=5) },
+            nodes: if *index < PLAIN_RUNS { 2 + *index as usize / 2 } else { random.random_range(2..=5) },
             transfers: random.random_range(8..=30),
             snapshots: if has_several { random.random_range(2..=5) } else { 1 },
             over_ms: random.pick(&[30, 80, 200, 400]),
@@ -115,104 +115,106 @@ impl<'a> Basis<'a> {
             latency: Latency::PerLink,
             trouble: Trouble::Delays,
         };
-        Basis { usual, index: *index, round, has_several, random }
+        ShapeInputs { usual, index: *index, round, has_several, random }
     }
 
     /// This many snapshots, if the run has several.
-    fn many(&self, count: usize) -> usize {
+    fn snapshots(&self, count: usize) -> usize {
         if self.has_several { count } else { 1 }
     }
 }
 
-/// A run with two nodes.
-fn two(transfers: usize, snapshots: usize, over_ms: u64, pattern: Pattern) -> Shape {
+/// A run of this size, with two nodes.
+fn sized(transfers: usize, snapshots: usize, over_ms: u64, pattern: Pattern) -> Shape {
     Shape { nodes: 2, transfers, snapshots, over_ms, pattern, latency: Latency::PerLink, trouble: Trouble::Delays }
 }
 
 /// A few nodes, transfers and snapshots. The kinds of trouble take turns.
-pub fn usual(basis: Basis<'_>) -> Shape {
-    let (trouble, latency) = match basis.index % ROUND {
-        _ if basis.index < PLAIN => (Trouble::Nothing, Latency::PerLink),
+pub fn usual(inputs: ShapeInputs<'_>) -> Shape {
+    let (trouble, latency) = match inputs.index % ROUND {
+        _ if inputs.index < PLAIN_RUNS => (Trouble::Nothing, Latency::PerLink),
         0..=3 => (Trouble::ClockJumps, Latency::PerLink),
         5 => (Trouble::DelaysAndClockJumps, Latency::PerLink),
         6 => (Trouble::DelaysAndClockJumps, Latency::PerMessage),
         7 => (Trouble::ImpatientClient, Latency::Longest),
         _ => (Trouble::Delays, Latency::PerLink),
     };
-    Shape { latency, trouble, ..basis.usual }
+    Shape { latency, trouble, ..inputs.usual }
 }
 
 /// Nodes are paused for minutes in the middle of a snapshot.
-pub fn interrupted(basis: Basis<'_>) -> Shape {
-    Shape { nodes: 3, pattern: Pattern::Interrupted, ..basis.usual }
+pub fn interrupted(inputs: ShapeInputs<'_>) -> Shape {
+    Shape { nodes: 3, pattern: Pattern::Interrupted, ..inputs.usual }
 }
 
 /// The bank has one node.
-pub fn alone(basis: Basis<'_>) -> Shape {
-    Shape { nodes: 1, transfers: 0, ..basis.usual }
+pub fn alone(inputs: ShapeInputs<'_>) -> Shape {
+    Shape { nodes: 1, transfers: 0, ..inputs.usual }
 }
 
 /// The first requests all come at the same instant.
-pub fn at_once(basis: Basis<'_>) -> Shape {
-    match basis.round {
-        0 => Shape { over_ms: 0, ..basis.usual },
-        2 => Shape { latency: Latency::Longest, ..two(0, basis.many(MOST_SNAPSHOTS), 0, Pattern::Burst) },
-        _ => Shape { latency: Latency::Longest, over_ms: 0, ..basis.usual },
+pub fn at_once(inputs: ShapeInputs<'_>) -> Shape {
+    match inputs.round {
+        0 => Shape { over_ms: 0, ..inputs.usual },
+        2 => Shape { latency: Latency::Longest, ..sized(0, inputs.snapshots(MOST_SNAPSHOTS), 0, Pattern::Burst) },
+        _ => Shape { latency: Latency::Longest, over_ms: 0, ..inputs.usual },
     }
 }
 
 /// A link or a node stalls for minutes.
-pub fn stalled(basis: Basis<'_>) -> Shape {
-    Shape { nodes: 3, transfers: 60, over_ms: 2_000, pattern: Pattern::Stalled, ..basis.usual }
+pub fn stalled(inputs: ShapeInputs<'_>) -> Shape {
+    Shape { nodes: 3, transfers: 60, over_ms: 2_000, pattern: Pattern::Stalled, ..inputs.usual }
 }
 
 /// The bank has up to as many nodes as it may have.
-pub fn many_nodes(basis: Basis<'_>) -> Shape {
-    match basis.round {
-        0 => Shape { nodes: MOST_NODES, transfers: 400, snapshots: basis.many(2), over_ms: 20, ..basis.usual },
-        2 => Shape { nodes: MOST_NODES, ..two(200, basis.many(2), 10, Pattern::Backlog) },
-        3 => Shape { nodes: 10, ..two(200, basis.many(55), 300, Pattern::Scattered) },
-        _ => Shape { nodes: basis.random.random_range(9..=18), transfers: 150, over_ms: 30, ..basis.usual },
+pub fn many_nodes(inputs: ShapeInputs<'_>) -> Shape {
+    match inputs.round {
+        0 => Shape { nodes: MOST_NODES, transfers: 400, snapshots: inputs.snapshots(2), over_ms: 20, ..inputs.usual },
+        2 => Shape { nodes: MOST_NODES, ..sized(200, inputs.snapshots(2), 10, Pattern::Backlog) },
+        3 => Shape { nodes: 10, ..sized(200, inputs.snapshots(55), 300, Pattern::Scattered) },
+        _ => Shape { nodes: inputs.random.random_range(9..=18), transfers: 150, over_ms: 30, ..inputs.usual },
     }
 }
 
 /// Up to all transfers that a run may have are in transit at once.
-pub fn many_in_transit(basis: Basis<'_>) -> Shape {
-    let shape = match basis.round {
-        0 => two(MOST_TRANSFERS, basis.many(2), 10, Pattern::Backlog),
-        3 => two(MOST_TRANSFERS, basis.many(MOST_PAIRS / MOST_TRANSFERS), 10, Pattern::Backlog),
-        _ => Shape { nodes: 3, ..two(150, basis.many(3), 10, Pattern::Scattered) },
+pub fn many_in_transit(inputs: ShapeInputs<'_>) -> Shape {
+    let shape = match inputs.round {
+        0 => sized(MOST_TRANSFERS, inputs.snapshots(2), 10, Pattern::Backlog),
+        3 => sized(MOST_TRANSFERS, inputs.snapshots(MOST_PAIRS / MOST_TRANSFERS), 10, Pattern::Backlog),
+        _ => Shape { nodes: 3, ..sized(150, inputs.snapshots(3), 10, Pattern::Scattered) },
     };
     Shape { latency: Latency::Longest, ..shape }
 }
 
 /// A run with several snapshots has as many as it may have. A run with one has no transfers.
-pub fn many_snapshots(basis: Basis<'_>) -> Shape {
-    match (basis.has_several, basis.round) {
-        (true, 0) => Shape { nodes: 3, ..two(60, MOST_SNAPSHOTS, 30, Pattern::Burst) },
-        (true, 1) => two(40, MOST_SNAPSHOTS, 20, Pattern::Scattered),
-        (true, 2) => two(0, MOST_SNAPSHOTS, 900, Pattern::Steady),
-        (true, 3) => two(MOST_PAIRS / MOST_SNAPSHOTS, MOST_SNAPSHOTS, 10, Pattern::Backlog),
-        _ => Shape { transfers: 0, ..basis.usual },
+pub fn many_snapshots(inputs: ShapeInputs<'_>) -> Shape {
+    match (inputs.has_several, inputs.round) {
+        (true, 0) => Shape { nodes: 3, ..sized(60, MOST_SNAPSHOTS, 30, Pattern::Burst) },
+        (true, 1) => sized(40, MOST_SNAPSHOTS, 20, Pattern::Scattered),
+        (true, 2) => sized(0, MOST_SNAPSHOTS, 900, Pattern::Steady),
+        (true, 3) => sized(MOST_PAIRS / MOST_SNAPSHOTS, MOST_SNAPSHOTS, 10, Pattern::Backlog),
+        _ => Shape { transfers: 0, ..inputs.usual },
     }
 }
 
 /// A run with several snapshots has dozens: at the same moment, or over seconds.
-pub fn dozens_of_snapshots(basis: Basis<'_>) -> Shape {
-    match basis.round {
-        1 => Shape { nodes: 3, ..two(60, basis.many(70), 3_000, Pattern::Scattered) },
-        _ => Shape { nodes: 4, transfers: 60, snapshots: basis.many(20), pattern: Pattern::Burst, ..basis.usual },
+pub fn dozens_of_snapshots(inputs: ShapeInputs<'_>) -> Shape {
+    match inputs.round {
+        1 => Shape { nodes: 3, ..sized(60, inputs.snapshots(70), 3_000, Pattern::Scattered) },
+        _ => {
+            Shape { nodes: 4, transfers: 60, snapshots: inputs.snapshots(20), pattern: Pattern::Burst, ..inputs.usual }
+        }
     }
 }
 
 /// Hundreds of transfers flow without a break.
-pub fn never_quiet(basis: Basis<'_>) -> Shape {
-    let shape = match basis.round {
-        0 => two(400, basis.many(10), 1_200, Pattern::Steady),
-        1 => two(MOST_TRANSFERS, basis.many(4), 2_000, Pattern::Funnel),
-        2 => Shape { nodes: 3, ..two(800, basis.many(3), 800, Pattern::Stream) },
-        3 => two(MOST_TRANSFERS, basis.many(MOST_PAIRS / MOST_TRANSFERS), 400, Pattern::Rolling),
-        _ => basis.usual,
+pub fn never_quiet(inputs: ShapeInputs<'_>) -> Shape {
+    let shape = match inputs.round {
+        0 => sized(400, inputs.snapshots(10), 1_200, Pattern::Steady),
+        1 => sized(MOST_TRANSFERS, inputs.snapshots(4), 2_000, Pattern::Funnel),
+        2 => Shape { nodes: 3, ..sized(800, inputs.snapshots(3), 800, Pattern::Stream) },
+        3 => sized(MOST_TRANSFERS, inputs.snapshots(MOST_PAIRS / MOST_TRANSFERS), 400, Pattern::Rolling),
+        _ => inputs.usual,
     };
-    if basis.round < 3 { shape } else { Shape { latency: Latency::Longest, ..shape } }
+    if inputs.round < 3 { shape } else { Shape { latency: Latency::Longest, ..shape } }
 }

@@ -21,7 +21,7 @@ use questions::pair;
 type Schedule = processes::Schedule<Vectors>;
 
 /// The first three and the last three nodes of the largest cluster.
-const FAR_NAMES: [usize; 6] = [0, 1, 2, MOST_NODES - 3, MOST_NODES - 2, MOST_NODES - 1];
+const DISTANT_IDS: [usize; 6] = [0, 1, 2, MOST_NODES - 3, MOST_NODES - 2, MOST_NODES - 1];
 
 /// After this many milliseconds a message has arrived, even if its sender waits as long as the contract allows.
 pub const HOP_MS: u64 = 1_020;
@@ -35,17 +35,17 @@ const PASSED_MS: u64 = BUSY_MS + 2 * HOP_MS;
 /// A time near the end of the longest run, in milliseconds.
 const LATE_MS: u64 = 112_000;
 
-fn nodes(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
+fn short_run(nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: run(nodes, None), entries }
 }
 
 /// A run that lasts until a message that is requested at `last_ms` has arrived.
-fn until(last_ms: u64, nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
+fn run_until(last_ms: u64, nodes: usize, entries: Vec<Entry<Request>>) -> Schedule {
     Schedule { setup: Run::with(nodes, last_ms + HOP_MS, last_ms + HOP_MS + 20, None), entries }
 }
 
 /// The ids of the first `count` nodes.
-fn first(count: usize) -> Vec<NodeId> {
+fn first_nodes(count: usize) -> Vec<NodeId> {
     (0..count).map(NodeId::new).collect()
 }
 
@@ -65,12 +65,12 @@ pub fn mixed(draw: &mut Draw, crashes: Crashes) -> Schedule {
     if draw.random.random_bool(0.7) {
         entries.extend(wrong_clocks(draw, setup.nodes));
     }
-    entries.push(any_question(setup.nodes, &mut draw.random));
+    entries.push(random_question(setup.nodes, &mut draw.random));
     Schedule { setup, entries }
 }
 
 /// One of the first `count` nodes compares or merges made-up vectors, while events happen.
-fn any_question(count: usize, random: &mut Random) -> Entry<Request> {
+fn random_question(count: usize, random: &mut Random) -> Entry<Request> {
     let (one, other) = pair(random);
     let question = if random.random_bool(0.5) { Request::Compare } else { Request::Merge };
     let node = NodeId::new(random.random_range(0..count));
@@ -87,14 +87,14 @@ pub fn unhurried(draw: &mut Draw) -> Schedule {
         }
     }
     entries.extend(Swarm::of(count, &Kind::NETWORK, last_ms).draw(&mut draw.random).into_iter().map(Entry::Fault));
-    entries.extend(first(count).into_iter().map(|node| restart(node, draw.random.random_range(HOP_MS..last_ms))));
-    until(last_ms, count, entries)
+    entries.extend(first_nodes(count).into_iter().map(|node| restart(node, draw.random.random_range(HOP_MS..last_ms))));
+    run_until(last_ms, count, entries)
 }
 
 /// Nothing goes wrong, but messages may arrive twice.
 pub fn calm(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(2..=4);
-    nodes(count, traffic::calm_steps(draw, count, 12))
+    short_run(count, traffic::calm_steps(draw, count, 12))
 }
 
 /// The first node sends a message that is delayed. It is then asked for `ask` this many times, at this
@@ -102,21 +102,21 @@ pub fn calm(draw: &mut Draw) -> Schedule {
 pub fn overtaken(ask: Ask<Request>, times: u64, every_ms: u64) -> Schedule {
     let (from, to) = (NodeId::new(0), NodeId::new(1));
     let slow = Fault::SlowLink { from, to, by_ms: 1_500, span: Span::new(0, 5) };
-    until(1_500, 2, vec![slow.into(), tell(from, to, 1), repeated(ask, times, every_ms), tell(from, to, 20)])
+    run_until(1_500, 2, vec![slow.into(), tell(from, to, 1), repeated(ask, times, every_ms), tell(from, to, 20)])
 }
 
 /// News travels around a ring of `count` nodes. Each message is sent just after the one before it can have arrived.
 pub fn ring(count: usize, hops: usize) -> Schedule {
     let hop =
         |nth: usize| tell(NodeId::new(nth % count), NodeId::new((nth + 1) % count), 1 + QUICK_HOP_MS * nth as u64);
-    until(QUICK_HOP_MS * hops as u64, count, (0..hops).map(hop).collect())
+    run_until(QUICK_HOP_MS * hops as u64, count, (0..hops).map(hop).collect())
 }
 
 /// The most messages that a run may have all arrive twice. The two copies of the first are nearly a whole run apart.
 pub fn far_copies() -> Schedule {
     let late = Fault::Duplicate { from: NodeId::new(0), to: NodeId::new(1), nth: 1, after_ms: LATE_MS };
     let twice = Fault::Duplicating { percent: 100, span: Span::new(0, LATE_MS + 2 * HOP_MS) };
-    until(LATE_MS + HOP_MS, 2, vec![twice.into(), late.into(), repeated(Ask::Tell(NodeId::new(1)), MOST_TELLS, 0)])
+    run_until(LATE_MS + HOP_MS, 2, vec![twice.into(), late.into(), repeated(Ask::Tell(NodeId::new(1)), MOST_TELLS, 0)])
 }
 
 /// The first node hears news, and all its many messages to the second node are lost. Only a last message arrives.
@@ -125,7 +125,7 @@ pub fn unheard() -> Schedule {
     let cut = Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(0, HOP_MS) };
     let lost = Fault::Lossy { percent: 100, span: Span::new(HOP_MS - 5, 2 * HOP_MS + 200) };
     let told = [tell(source, from, 1), repeated(Ask::Tell(to), 300, 4), tell(from, to, 3 * HOP_MS)];
-    until(3 * HOP_MS, 3, told.into_iter().chain([cut.into(), lost.into()]).collect())
+    run_until(3 * HOP_MS, 3, told.into_iter().chain([cut.into(), lost.into()]).collect())
 }
 
 /// The first node and the last but one each hear from half of the nodes between them, which then go down for good.
@@ -138,7 +138,7 @@ pub fn two_crowds(count: usize) -> Schedule {
     });
     let links = [(late, other), (other, one), (one, other), (other, late)].into_iter().zip(0..);
     let news = links.map(|((from, to), nth)| tell(from, to, LATE_MS + 10 + nth * HOP_MS));
-    let mut schedule = until(LATE_MS + 10 + 3 * HOP_MS, count, members.chain(news).collect());
+    let mut schedule = run_until(LATE_MS + 10 + 3 * HOP_MS, count, members.chain(news).collect());
     schedule.setup.extra = Some((count - 1..count, LATE_MS));
     schedule
 }
@@ -146,16 +146,16 @@ pub fn two_crowds(count: usize) -> Schedule {
 /// Wall clocks jump back or forward while a message may wait at its sender. Some nodes then send another message.
 pub fn jumping_senders() -> Schedule {
     let sender = |(node, by_ms)| [tell(node, NodeId::new(4), 10), Fault::Jump { node, at_ms: 11, by_ms }.into()];
-    let jumps = first(4).into_iter().zip([BACK_MS, FORWARD_MS].repeat(2)).flat_map(sender);
-    nodes(5, jumps.chain(first(2).into_iter().map(|node| tell(node, NodeId::new(4), 12))).collect())
+    let jumps = first_nodes(4).into_iter().zip([BACK_MS, FORWARD_MS].repeat(2)).flat_map(sender);
+    short_run(5, jumps.chain(first_nodes(2).into_iter().map(|node| tell(node, NodeId::new(4), 12))).collect())
 }
 
 /// The first of `count` nodes sends many messages to the last one, and the network duplicates them. Then all restart.
 pub fn flood(count: usize, times: u64) -> Schedule {
-    let mut entries = vec![traffic::all_arrives_twice(), repeated(Ask::Tell(NodeId::new(count - 1)), times, 0)];
+    let mut entries = vec![traffic::duplicate_all_messages(), repeated(Ask::Tell(NodeId::new(count - 1)), times, 0)];
     let at_ms = HOP_MS + BUSY_MS;
     entries.extend((0..count).flat_map(|node| [restart(NodeId::new(node), at_ms), burst(node, 1, at_ms + 5)]));
-    nodes(count, entries)
+    short_run(count, entries)
 }
 
 /// The first node crashes this many times. Messages of its first three lives arrive after a message of its last life.
@@ -164,7 +164,11 @@ pub fn outlived(crashes: u64) -> Schedule {
     let slow = Fault::SlowLink { from, to, by_ms: 5 * HOP_MS, span: Span::new(0, 3 * HOP_MS) };
     let ends_ms = (1..=crashes).map(|nth| if nth <= 3 { nth * HOP_MS } else { 3 * HOP_MS + 4 * nth });
     let lives = ends_ms.flat_map(|at_ms| [restart(from, at_ms), tell(from, to, at_ms + 2)]);
-    until(7 * HOP_MS + 20, 2, [slow.into(), tell(to, from, 1), tell(from, to, 2)].into_iter().chain(lives).collect())
+    run_until(
+        7 * HOP_MS + 20,
+        2,
+        [slow.into(), tell(to, from, 1), tell(from, to, 2)].into_iter().chain(lives).collect(),
+    )
 }
 
 /// The first node sends many messages at once. Their numbers look the same to a node that drops a bit or a digit.
@@ -172,7 +176,7 @@ pub fn similar_numbers(random: &mut Random) -> Schedule {
     let (node, to, base) = (NodeId::new(0), NodeId::new(1), random.random_range(0..1 << 30));
     // The greatest number comes last, because a player's next request counts on from it.
     let offsets = [0].into_iter().chain((3..10).map(|digit| 10_u32.pow(digit))).chain((8..32).map(|bit| 1 << bit));
-    nodes(2, offsets.map(|offset| Entry::Ask { node, ask: Ask::TellAs(base + offset, to), at_ms: 1 }).collect())
+    short_run(2, offsets.map(|offset| Entry::Ask { node, ask: Ask::TellAs(base + offset, to), at_ms: 1 }).collect())
 }
 
 /// The first node sends messages, and crashes at all points of its handlers. The network has no faults, so a message
@@ -188,7 +192,7 @@ pub fn crashing_sender(random: &mut Random) -> Schedule {
         let when = random.pick(&[When::AfterSync(2 * nth), When::BeforeOutput(nth), idle, idle]);
         steps.push(crash(from, when, random.pick(&[Keep::Nothing, Keep::Nothing, Keep::Everything])));
     }
-    nodes(2, steps)
+    short_run(2, steps)
 }
 
 /// The first node sends to many nodes at once. Later it passes on the longest vector, before and after a restart.
@@ -201,32 +205,32 @@ pub fn restarting_crowd(draw: &mut Draw) -> Schedule {
 
 /// What else goes wrong in a [`troubled`] run.
 #[derive(Clone, Copy)]
-pub enum Also {
+pub enum ExtraFault {
     Nothing,
     WrongClocks,
     Restarts,
 }
 
 /// Messages are lost, delayed, duplicated and reordered, and nodes are asked about new stamps.
-pub fn troubled(draw: &mut Draw, also: Also) -> Schedule {
+pub fn troubled(draw: &mut Draw, also: ExtraFault) -> Schedule {
     // Sometimes many nodes hear of many others.
     let (count, events) = match draw.index % 6 {
         5 => (draw.random.random_range(6..=16), 60),
         _ => (draw.random.random_range(2..=5), 20),
     };
-    let mut steps = traffic::troubled_steps(draw, count, events);
+    let mut steps = traffic::steps_on_a_bad_network(draw, count, events);
     if draw.index % 6 == 4 {
-        steps.push(traffic::leap(draw, count));
+        steps.push(traffic::large_burst(draw, count));
     }
     match also {
-        Also::Nothing => {}
-        Also::WrongClocks => steps.extend(wrong_clocks(draw, count)),
+        ExtraFault::Nothing => {}
+        ExtraFault::WrongClocks => steps.extend(wrong_clocks(draw, count)),
         // A crash between two handlers hides no event, so the causal relation is still known exactly.
-        Also::Restarts => {
-            steps.extend(first(count).into_iter().map(|node| restart(node, draw.random.random_range(1..BUSY_MS))))
+        ExtraFault::Restarts => {
+            steps.extend(first_nodes(count).into_iter().map(|node| restart(node, draw.random.random_range(1..BUSY_MS))))
         }
     }
-    nodes(count, steps)
+    short_run(count, steps)
 }
 
 /// The first of three messages is overtaken by the second, and the third is lost. The others arrive twice. They are so
@@ -239,7 +243,7 @@ pub fn overtaken_and_lost() -> Schedule {
         Fault::Duplicating { percent: 100, span: Span::new(0, 4_100) },
     ];
     let requests = [burst(1, 1, 5), repeated(Ask::Tell(to), 3, 1_100), burst(0, 1, 1_500)];
-    until(3_100, 2, requests.into_iter().chain(faults.map(Entry::Fault)).collect())
+    run_until(3_100, 2, requests.into_iter().chain(faults.map(Entry::Fault)).collect())
 }
 
 /// All other nodes of the largest cluster send a message to the first node. Later, another message raises one entry of
@@ -249,7 +253,7 @@ fn crowd(draw: &mut Draw, then: impl IntoIterator<Item = Entry<Request>>) -> Sch
     times.sort_unstable();
     let steps = (1..).zip(times).map(|(node, at_ms)| tell(NodeId::new(node), NodeId::new(0), at_ms));
     let again = tell(NodeId::new(draw.random.random_range(131..MOST_NODES - 1)), NodeId::new(0), BUSY_MS + HOP_MS);
-    until(PASSED_MS + 10, MOST_NODES, steps.chain([again]).chain(then).collect())
+    run_until(PASSED_MS + 10, MOST_NODES, steps.chain([again]).chain(then).collect())
 }
 
 /// The first node passes on the longest vector to nodes that crash while they write it. Then it crashes itself, after
@@ -272,41 +276,41 @@ fn torn_end(had: u32, more: u32, at_ms: u64) -> [Entry<Request>; 5] {
     [burst(0, more.into(), at_ms), torn, burst(0, 1, at_ms + 4), restart(node, at_ms + 6), burst(0, 1, at_ms + 10)]
 }
 
-/// Changes a schedule of the largest cluster so that only the nodes of `FAR_NAMES` ever join.
-fn far_names(mut schedule: Schedule) -> Schedule {
-    let absent = FAR_NAMES[2] + 1..FAR_NAMES[3];
+/// Changes a schedule of the largest cluster so that only the nodes of `DISTANT_IDS` ever join.
+fn only_distant_ids(mut schedule: Schedule) -> Schedule {
+    let absent = DISTANT_IDS[2] + 1..DISTANT_IDS[3];
     schedule.setup.extra = Some((absent, u64::MAX / 1_000));
     schedule
 }
 
-/// Random events and messages among the [`FAR_NAMES`].
+/// Random events and messages among the [`DISTANT_IDS`].
 pub fn among_far_names(draw: &mut Draw) -> Schedule {
-    far_names(nodes(MOST_NODES, traffic::steps_among(draw, &FAR_NAMES.map(NodeId::new), 40)))
+    only_distant_ids(short_run(MOST_NODES, traffic::steps_among(draw, &DISTANT_IDS.map(NodeId::new), 40)))
 }
 
 /// The first node hears of the second, so it has something to lose besides its own count. Then these `lives` follow.
-fn after_news(lives: impl IntoIterator<Item = Entry<Request>>) -> Schedule {
-    nodes(2, [tell(NodeId::new(1), NodeId::new(0), 1)].into_iter().chain(lives).collect())
+fn after_a_receipt(lives: impl IntoIterator<Item = Entry<Request>>) -> Schedule {
+    short_run(2, [tell(NodeId::new(1), NodeId::new(0), 1)].into_iter().chain(lives).collect())
 }
 
 /// A node restarts after each round number of events, and one event later.
 pub fn round_lives() -> Schedule {
-    after_news(traffic::round_lives(1, 0))
+    after_a_receipt(traffic::round_lives(1, 0))
 }
 
 /// A node restarts after 1,024 events. A crash tears a write of its next life.
 pub fn long_life_with_a_torn_end() -> Schedule {
-    after_news(traffic::round_lives(1, 1).into_iter().chain(torn_end(1_025, 30, BUSY_MS)))
+    after_a_receipt(traffic::round_lives(1, 1).into_iter().chain(torn_end(1_025, 30, BUSY_MS)))
 }
 
 /// A node restarts whenever a block of reserved counts is likely to be used up.
 pub fn block_lives() -> Schedule {
-    nodes(2, traffic::block_lives())
+    short_run(2, traffic::block_lives())
 }
 
 /// The first node hears of the third, and lives long enough to compact its disk. That must not add the second node.
 pub fn compaction_with_a_gap() -> Schedule {
-    nodes(4, [vec![tell(NodeId::new(2), NodeId::new(0), 1)], traffic::lives(1, [1_030])].concat())
+    short_run(4, [vec![tell(NodeId::new(2), NodeId::new(0), 1)], traffic::lives(1, [1_030])].concat())
 }
 
 /// Nodes crash just before some of their first syncs. A node that reserves counts in blocks syncs when it renews a
@@ -316,8 +320,9 @@ pub fn renewals() -> Schedule {
     let crashes = |node| [2, 4, 7, 11].map(|nth| crash(node, When::BeforeSync(nth), Keep::Nothing));
     let sends = |node| (10..180).chain(200..230).map(move |nth| tell(node, node, 2 * nth));
     let mut entries = vec![repeated(Ask::Happen, 1_040, 2), burst(2, 1, 1), burst(1, 640, 380), burst(2, 640, 380)];
-    entries.extend(first(3).into_iter().flat_map(crashes).chain(first(3).into_iter().skip(1).flat_map(sends)));
-    nodes(3, entries)
+    entries
+        .extend(first_nodes(3).into_iter().flat_map(crashes).chain(first_nodes(3).into_iter().skip(1).flat_map(sends)));
+    short_run(3, entries)
 }
 
 /// The first node has nearly all events that a node may have. Its count reaches the second node in one leap, and the
@@ -331,7 +336,7 @@ pub fn far_ahead() -> Schedule {
     for at_ms in [HOP_MS + 60, 2 * HOP_MS + 100, 2 * HOP_MS + 300] {
         entries.extend([restart(relay, at_ms), restart(to, at_ms), burst(1, 1, at_ms + 5), burst(2, 1, at_ms + 5)]);
     }
-    until(2 * HOP_MS, 3, entries)
+    run_until(2 * HOP_MS, 3, entries)
 }
 
 /// Two nodes are busy for nearly two minutes. They crash when they sync several writes at once, so a rare compaction
@@ -373,14 +378,14 @@ pub fn many_lives(hop_ms: u64, random: &mut Random) -> Schedule {
         let down = Fault::Crash { node, when: When::At(at_ms + 27), back_after_ms: Some(2), keep: Keep::Nothing };
         entries.extend([jump.into(), down.into()]);
     }
-    until(12 * round_ms, 4, entries)
+    run_until(12 * round_ms, 4, entries)
 }
 
 /// Nodes crash at random. The wall clock is also set back, so that it can't replace the disk.
 pub fn random_crashes(draw: &mut Draw) -> Schedule {
     let (count, mut steps) = traffic::crashing_steps(draw);
-    steps.push(traffic::set_back(draw, count));
-    nodes(count, steps)
+    steps.push(traffic::set_one_clock_back(draw, count));
+    short_run(count, steps)
 }
 
 /// In each round, news travels over two messages among these nodes. The last receiver crashes, between its writes or
@@ -399,24 +404,24 @@ fn relays(among: &[NodeId], hop_ms: u64, random: &mut Random) -> Schedule {
         let event = Entry::Ask { node: last, ask: Ask::Happen, at_ms: at_ms + 2 * hop_ms + 5 };
         [tell(source, relay, at_ms), tell(relay, last, at_ms + hop_ms), crash, event]
     };
-    until(24 * round_ms, count, (0..24).flat_map(round).collect())
+    run_until(24 * round_ms, count, (0..24).flat_map(round).collect())
 }
 
 /// [`relays`] among four nodes.
 pub fn near_relays(hop_ms: u64, random: &mut Random) -> Schedule {
-    relays(&first(4), hop_ms, random)
+    relays(&first_nodes(4), hop_ms, random)
 }
 
-/// [`relays`] among the [`FAR_NAMES`].
+/// [`relays`] among the [`DISTANT_IDS`].
 pub fn far_relays(hop_ms: u64, random: &mut Random) -> Schedule {
-    far_names(relays(&FAR_NAMES.map(NodeId::new), hop_ms, random))
+    only_distant_ids(relays(&DISTANT_IDS.map(NodeId::new), hop_ms, random))
 }
 
 /// Half of the nodes join long after the others have started. Questions name them before they have done anything.
 pub fn newcomers(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(4..=8);
-    let mut schedule = nodes(count, traffic::steps(draw, count, 24));
-    schedule.entries.extend((0..3).map(|_| any_question(count / 2, &mut draw.random)));
+    let mut schedule = short_run(count, traffic::steps(draw, count, 24));
+    schedule.entries.extend((0..3).map(|_| random_question(count / 2, &mut draw.random)));
     schedule.setup.extra = Some((count / 2..count, BUSY_MS / 2));
     schedule
 }

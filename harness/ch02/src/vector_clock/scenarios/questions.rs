@@ -10,7 +10,7 @@ use sim::Pick;
 
 use super::super::contract::{MOST_QUESTIONS, Request, Vector};
 use super::super::world::Vectors;
-use crate::traffic::{self, Ask, BUSY_MS, Entry, SIMPLE, burst, restart, run};
+use crate::traffic::{self, Ask, BUSY_MS, Entry, SIMPLE_RUNS, burst, restart, run};
 
 /// `Request::Compare` or `Request::Merge`.
 pub type Question = fn(Vector, Vector) -> Request;
@@ -27,15 +27,15 @@ pub enum Pairs {
 }
 
 /// A node that has had no event is asked about made-up vectors.
-pub fn about(draw: &mut Draw, question: Question, pairs: Pairs) -> Schedule<Vectors> {
-    let asks = made_up(draw, question, pairs);
+pub fn ask_about(draw: &mut Draw, question: Question, pairs: Pairs) -> Schedule<Vectors> {
+    let asks = made_up_questions(draw, question, pairs);
     ending_with(Vec::new(), asked_node(draw), asks)
 }
 
 /// The node has had events and messages, and maybe a restart. That must not change its answers. It is also asked about
 /// real stamps.
 pub fn with_a_past(draw: &mut Draw, question: Question) -> Schedule<Vectors> {
-    let (asks, node) = (made_up(draw, question, Pairs::Few), asked_node(draw));
+    let (asks, node) = (made_up_questions(draw, question, Pairs::Few), asked_node(draw));
     let mut steps = traffic::steps(draw, 4, 10);
     steps.push(burst(node, 1, BUSY_MS));
     steps.extend(draw.random.random_bool(0.5).then(|| restart(NodeId::new(node), BUSY_MS + 10)));
@@ -44,7 +44,7 @@ pub fn with_a_past(draw: &mut Draw, question: Question) -> Schedule<Vectors> {
 }
 
 fn asked_node(draw: &Draw) -> usize {
-    if draw.index < SIMPLE { 0 } else { draw.index as usize % 4 }
+    if draw.index < SIMPLE_RUNS { 0 } else { draw.index as usize % 4 }
 }
 
 /// After the steps, the node gets these questions and an event. Its stamp shows whether the node has learned from them.
@@ -57,7 +57,7 @@ fn ending_with(mut steps: Vec<Entry<Request>>, node: usize, asks: Vec<Ask<Reques
 }
 
 /// Sometimes a question repeats vectors of the one before, in either position, or follows the other kind of question.
-fn made_up(draw: &mut Draw, question: Question, kind: Pairs) -> Vec<Ask<Request>> {
+fn made_up_questions(draw: &mut Draw, question: Question, kind: Pairs) -> Vec<Ask<Request>> {
     let size = if let Pairs::Long(size) = kind { Some(size) } else { None };
     let next = |nth: usize| match size {
         // Powers of two, where a fixed buffer is likely to end.
@@ -80,9 +80,9 @@ fn made_up(draw: &mut Draw, question: Question, kind: Pairs) -> Vec<Ask<Request>
     }
     let (one, other) = pairs[0].clone();
     let any = draw.random.pick(&[Request::Compare as Question, Request::Merge]);
-    let before = (draw.index >= SIMPLE && size.is_none()).then(|| any(other, one));
+    let before = (draw.index >= SIMPLE_RUNS && size.is_none()).then(|| any(other, one));
     pairs.extend(size.into_iter().flat_map(|size| distant_pairs(size, &mut draw.random)));
-    pairs.extend(size.into_iter().flat_map(|size| odd_pairs(size, &mut draw.random)));
+    pairs.extend(size.into_iter().flat_map(|size| edge_case_pairs(size, &mut draw.random)));
     before.into_iter().chain(pairs.into_iter().map(|(one, other)| question(one, other))).map(Ask::Question).collect()
 }
 
@@ -146,7 +146,7 @@ fn distant_pairs(size: usize, random: &mut Random) -> [(Vector, Vector); 4] {
 
 /// Pairs that invite a shortcut: empty vectors, only zeros, a long vector with a short one, and the same counts under
 /// other ids.
-fn odd_pairs(size: usize, random: &mut Random) -> Vec<(Vector, Vector)> {
+fn edge_case_pairs(size: usize, random: &mut Random) -> Vec<(Vector, Vector)> {
     let counts: Vec<u64> = (1..=size as u64).map(|nth| nth + random.pick(&[0, 1 << 32, 1 << 63])).collect();
     let of = |from, counts: &[u64]| Vector((from..).map(NodeId::new).zip(counts.iter().copied()).collect());
     let (long, empty, zeros) = (of(1, &counts), Vector::default(), of(0, &vec![0; size]));

@@ -26,9 +26,9 @@ const SMALL: u64 = 12;
 
 /// A kind of fault.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
+pub enum FaultKind {
     /// Single messages are delayed.
-    Late,
+    Delay,
     /// All messages are delayed, each by another time.
     Jitter,
     /// Some links are slow for a while.
@@ -36,13 +36,20 @@ pub enum Kind {
     /// Nodes are paused.
     Pauses,
     /// Single messages arrive again, perhaps much later.
-    Again,
+    Duplicate,
     /// Many messages arrive again soon.
-    Echoes,
+    ManyDuplicates,
 }
 
-pub const DELAYS: [Kind; 4] = [Kind::Late, Kind::Jitter, Kind::SlowLinks, Kind::Pauses];
-pub const ANY: [Kind; 6] = [Kind::Late, Kind::Jitter, Kind::SlowLinks, Kind::Pauses, Kind::Again, Kind::Echoes];
+pub const DELAY_FAULTS: [FaultKind; 4] = [FaultKind::Delay, FaultKind::Jitter, FaultKind::SlowLinks, FaultKind::Pauses];
+pub const ALL_FAULTS: [FaultKind; 6] = [
+    FaultKind::Delay,
+    FaultKind::Jitter,
+    FaultKind::SlowLinks,
+    FaultKind::Pauses,
+    FaultKind::Duplicate,
+    FaultKind::ManyDuplicates,
+];
 
 /// What is large about a run.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -116,7 +123,7 @@ impl Sizes {
 }
 
 /// A schedule that is being drawn.
-pub struct Draft<'a> {
+pub struct ScheduleBuilder<'a> {
     pub random: &'a mut Random,
     pub shape: Shape,
     pub nodes: Vec<NodeId>,
@@ -134,7 +141,7 @@ pub struct Draft<'a> {
     greetings: u64,
 }
 
-impl<'a> Draft<'a> {
+impl<'a> ScheduleBuilder<'a> {
     /// A schedule without entries, with at least `least` nodes.
     pub fn new(draw: &'a mut Draw, sizes: Sizes, least: usize) -> Self {
         let random = &mut draw.random;
@@ -142,7 +149,7 @@ impl<'a> Draft<'a> {
         let count = least.max(random.pick(node_counts));
         let is_staggered = shape != Shape::Small && random.random_bool(0.4);
         let starts_ms: Vec<u64> = (0..count).filter(|_| is_staggered).map(|_| random.random_range(0..1_000)).collect();
-        Draft {
+        ScheduleBuilder {
             random,
             shape,
             nodes: (0..count).map(NodeId::new).collect(),
@@ -157,7 +164,7 @@ impl<'a> Draft<'a> {
     }
 
     /// A random number of different nodes, in random order. There are fewer if the cluster is too small.
-    pub fn some(&mut self, count: RangeInclusive<usize>) -> Vec<NodeId> {
+    pub fn random_nodes(&mut self, count: RangeInclusive<usize>) -> Vec<NodeId> {
         let mut nodes = self.nodes.clone();
         nodes.shuffle(self.random);
         nodes.truncate(self.random.random_range(count));
@@ -165,7 +172,7 @@ impl<'a> Draft<'a> {
     }
 
     /// A time of up to `most_ms`, and often exactly that.
-    fn up_to(&mut self, most_ms: u64) -> u64 {
+    fn duration_up_to(&mut self, most_ms: u64) -> u64 {
         let limit_ms = if matches!(self.shape, Shape::Long | Shape::Rush) {
             most_ms
         } else {
@@ -176,7 +183,7 @@ impl<'a> Draft<'a> {
     }
 
     /// A moment of some burst.
-    pub fn moment_ms(&mut self) -> u64 {
+    pub fn time_in_a_burst_ms(&mut self) -> u64 {
         let burst = self.random.pick(&self.bursts);
         self.random.random_range(burst.from_ms - 1..=burst.until_ms)
     }
@@ -214,7 +221,7 @@ impl<'a> Draft<'a> {
         let least = if self.shape.is_busy() || self.random.random_bool(0.5) { all } else { 1 };
         let gaps_ms = self.random.pick(&[&[0][..], &[11], &[0, 1, 3, 6, 9], &[0, 2, 9, 10, 11, 12, 19, 24, 40]]);
         let mut busy_ms = 0;
-        for node in self.some(least..=all) {
+        for node in self.random_nodes(least..=all) {
             let times = if most > 100 { most } else { self.random.random_range(1..=most) };
             busy_ms += self.enter(node, times);
             self.now_ms += self.random.pick(gaps_ms);
@@ -227,7 +234,7 @@ impl<'a> Draft<'a> {
     pub fn long_stay(&mut self) {
         let (from_ms, stay_ms) = (self.now_ms + 300, self.random.pick(&[2_500, 61_000, LONGEST_MS, LONGEST_MS]));
         let first_stay = self.times.stays_ms.len();
-        for (node, after_ms) in self.some(3..=3).into_iter().zip([0, 40, stay_ms - 50]) {
+        for (node, after_ms) in self.random_nodes(3..=3).into_iter().zip([0, 40, stay_ms - 50]) {
             self.now_ms = from_ms + after_ms;
             self.enter(node, 1);
         }
@@ -259,48 +266,52 @@ impl<'a> Draft<'a> {
             self.burst(most);
         }
         if self.shape != Shape::Small && self.random.random_bool(0.4) {
-            self.chatter(6);
+            self.random_greetings(6);
         }
     }
 
     /// Greetings between any nodes during the bursts, some at the same instant.
-    pub fn chatter(&mut self, count: usize) {
-        let mut at_ms = self.moment_ms();
+    pub fn random_greetings(&mut self, count: usize) {
+        let mut at_ms = self.time_in_a_burst_ms();
         for _ in 0..count {
-            let [from, to] = self.some(2..=2)[..] else { return };
-            at_ms = if self.random.random_bool(0.3) { at_ms } else { self.moment_ms() };
+            let [from, to] = self.random_nodes(2..=2)[..] else { return };
+            at_ms = if self.random.random_bool(0.3) { at_ms } else { self.time_in_a_burst_ms() };
             self.greet(from, to, at_ms);
         }
     }
 
     /// Adds faults of these kinds. Together they add at most `extra_ms` to the time of any message.
-    pub fn faults(&mut self, kinds: &[Kind], extra_ms: u64) {
-        let most_ms = extra_ms / kinds.iter().filter(|kind| **kind != Kind::Pauses).count().max(1) as u64;
+    pub fn faults(&mut self, kinds: &[FaultKind], extra_ms: u64) {
+        let most_ms = extra_ms / kinds.iter().filter(|kind| **kind != FaultKind::Pauses).count().max(1) as u64;
         let whole = Span::new(self.bursts[0].from_ms - 1, self.now_ms + self.random.pick(&[1, 1, 300]));
         self.heal_ms = self.heal_ms.max(whole.until_ms);
         let count = if self.shape.is_busy() { 120 } else { self.random.pick(&[4, 15, 40]) };
         for kind in kinds {
             let faults = match kind {
-                Kind::Late | Kind::Again => self.single_messages(*kind, most_ms, count),
-                Kind::Jitter => vec![Fault::Jittery { up_to_ms: self.up_to(most_ms), span: whole }],
-                Kind::Echoes => vec![Fault::Duplicating { percent: self.random.pick(&[30, 60, 100]), span: whole }],
-                Kind::SlowLinks | Kind::Pauses => (0..3).filter_map(|_| self.interval(*kind, most_ms)).collect(),
+                FaultKind::Delay | FaultKind::Duplicate => self.single_messages(*kind, most_ms, count),
+                FaultKind::Jitter => vec![Fault::Jittery { up_to_ms: self.duration_up_to(most_ms), span: whole }],
+                FaultKind::ManyDuplicates => {
+                    vec![Fault::Duplicating { percent: self.random.pick(&[30, 60, 100]), span: whole }]
+                }
+                FaultKind::SlowLinks | FaultKind::Pauses => {
+                    (0..3).filter_map(|_| self.pause_or_slow_link(*kind, most_ms)).collect()
+                }
             };
             self.entries.extend(faults.into_iter().map(Entry::Fault));
         }
     }
 
     /// Up to `count` delays or duplicates of single messages, at most one for each message.
-    pub fn single_messages(&mut self, kind: Kind, most_ms: u64, count: usize) -> Vec<Fault> {
+    pub fn single_messages(&mut self, kind: FaultKind, most_ms: u64, count: usize) -> Vec<Fault> {
         let on_a_link = 2 * self.asked.iter().max().map_or(1, |most| *most as u32) + 1;
         let (mut hit, mut faults) = (Vec::new(), Vec::new());
         for _ in 0..count {
-            let [from, to] = self.some(2..=2)[..] else { break };
-            let (nth, by_ms) = (self.random.random_range(1..=on_a_link), self.up_to(most_ms));
+            let [from, to] = self.random_nodes(2..=2)[..] else { break };
+            let (nth, by_ms) = (self.random.random_range(1..=on_a_link), self.duration_up_to(most_ms));
             if !hit.contains(&(from, to, nth)) {
                 hit.push((from, to, nth));
                 faults.push(match kind {
-                    Kind::Late => Fault::Delay { from, to, nth, by_ms },
+                    FaultKind::Delay => Fault::Delay { from, to, nth, by_ms },
                     _ => Fault::Duplicate { from, to, nth, after_ms: by_ms },
                 });
             }
@@ -309,20 +320,20 @@ impl<'a> Draft<'a> {
     }
 
     /// A pause or a slow link that begins during a burst.
-    fn interval(&mut self, kind: Kind, most_ms: u64) -> Option<Fault> {
-        let [from, to] = self.some(2..=2)[..] else { return None };
+    fn pause_or_slow_link(&mut self, kind: FaultKind, most_ms: u64) -> Option<Fault> {
+        let [from, to] = self.random_nodes(2..=2)[..] else { return None };
         let longest_ms = if self.shape == Shape::Slow { self.random.pick(&[2_500, 31_000, LONGEST_MS]) } else { 1_100 };
-        let from_ms = self.moment_ms();
-        let span = Span::new(from_ms, from_ms + self.up_to(longest_ms));
+        let from_ms = self.time_in_a_burst_ms();
+        let span = Span::new(from_ms, from_ms + self.duration_up_to(longest_ms));
         self.heal_ms = self.heal_ms.max(span.until_ms + 1);
         Some(match kind {
-            Kind::Pauses => Fault::Pause { node: from, span },
-            _ => Fault::SlowLink { from, to, by_ms: self.up_to(most_ms), span },
+            FaultKind::Pauses => Fault::Pause { node: from, span },
+            _ => Fault::SlowLink { from, to, by_ms: self.duration_up_to(most_ms), span },
         })
     }
 
     /// One to `most` of these kinds of faults.
-    pub fn kinds(&mut self, kinds: &[Kind], most: usize) -> Vec<Kind> {
+    pub fn random_fault_kinds(&mut self, kinds: &[FaultKind], most: usize) -> Vec<FaultKind> {
         let mut kinds = kinds.to_vec();
         kinds.shuffle(self.random);
         kinds.truncate(if self.shape == Shape::Small { 1 } else { self.random.random_range(1..=most) });
@@ -330,7 +341,7 @@ impl<'a> Draft<'a> {
     }
 
     /// One more burst, as soon as the run is stable. It shows what the faults have left behind.
-    pub fn aftermath(&mut self) {
+    pub fn burst_after_healing(&mut self) {
         if self.shape != Shape::Long && self.nodes.len() < 10 {
             self.now_ms = self.now_ms.max(self.heal_ms + LATEST_MS);
             self.burst(1);
@@ -349,10 +360,10 @@ impl<'a> Draft<'a> {
     }
 
     /// Sets some wall clocks wrong, from the start or by a jump.
-    fn clocks(&mut self) {
-        for node in self.some(0..=3) {
+    fn wrong_clocks(&mut self) {
+        for node in self.random_nodes(0..=3) {
             let by_ms = self.clock_error_ms();
-            let at_ms = self.moment_ms();
+            let at_ms = self.time_in_a_burst_ms();
             // Nothing happens to a clock after the end of the faults, and that end must not move.
             let may_jump = (self.heal_ms == 0 || at_ms < self.heal_ms) && self.random.random_bool(0.5);
             let fault = if may_jump { Fault::Jump { node, at_ms, by_ms } } else { Fault::Offset { node, by_ms } };
@@ -363,7 +374,7 @@ impl<'a> Draft<'a> {
     /// The schedule, with its clocks and its network. It lasts until every request must have been served.
     pub fn finish(mut self) -> Schedule {
         if self.shape != Shape::Small {
-            self.clocks();
+            self.wrong_clocks();
         }
         let heal_ms = if self.heal_ms == 0 { self.now_ms + 1 } else { self.heal_ms };
         let work_ms: u64 = self.times.stays_ms.iter().map(|stay_ms| stay_ms + RIVALS_MS + 2 * MESSAGE_MS).sum();

@@ -28,6 +28,15 @@ pub fn every_event_is_stamped(seen: &History, _: &mut Evidence) -> Verdict {
     Err(Breach::new(happened, expected, format!("{}: {}", given.event, given.stamp)).at(given.at))
 }
 
+/// What is wrong with the receipts of a message.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ReceiptFlaw {
+    /// One came so late that the sender must have waited too long.
+    Late,
+    /// The second copy got no stamp.
+    CopyIgnored,
+}
+
 /// Only its own crash gives a sender more time, and a late copy is still an event. Other faults would hide both.
 fn receipts_are_timely_and_complete(seen: &History) -> Verdict {
     // A message may wait for a second, and a duplicate has its own latency.
@@ -48,7 +57,7 @@ fn receipts_are_timely_and_complete(seen: &History) -> Verdict {
     for (_, asked, request) in seen.requests() {
         let Request::Tell(number, to) = *request else { continue };
         let (event, first_ms) = (Event::Received(number), asked.at_ms() + 1_001 + way_ms);
-        let (due_ms, late) = (first_ms + later_ms, "was sent too late");
+        let due_ms = first_ms + later_ms;
         // A short crash loses nothing if it comes before the request, or between the early and the late copies.
         let may_be_lost = seen.faults.iter().any(|fault| match *fault {
             Fault::Crash { when: When::At(at), back_after_ms: Some(1), .. } => {
@@ -57,17 +66,23 @@ fn receipts_are_timely_and_complete(seen: &History) -> Verdict {
             _ => matches!(fault, Fault::Crash { .. }),
         });
         let is_doubled = !may_be_lost && to != asked.node && due_ms < twice_until_ms.min(seen.run.end_ms);
-        let (what, expected, last) = match given.iter().filter(|it| it.event == event).collect::<Vec<_>>()[..] {
+        let (flaw, expected, last) = match given.iter().filter(|it| it.event == event).collect::<Vec<_>>()[..] {
             [.., last] if last.at_ms > due_ms && is_held_up_by_a_crash(seen, asked) => continue,
-            [one, ..] if !may_be_lost && one.at_ms > first_ms => (late, format!("a receipt by {first_ms} ms"), one),
-            [.., last] if last.at_ms > due_ms => (late, format!("no receipt after {due_ms} ms"), last),
-            [one] if is_doubled => ("arrived twice and got one stamp", "a stamp for each arrival".to_owned(), one),
+            [one, ..] if !may_be_lost && one.at_ms > first_ms => {
+                (ReceiptFlaw::Late, format!("a receipt by {first_ms} ms"), one)
+            }
+            [.., last] if last.at_ms > due_ms => (ReceiptFlaw::Late, format!("no receipt after {due_ms} ms"), last),
+            [one] if is_doubled => (ReceiptFlaw::CopyIgnored, "a stamp for each arrival".to_owned(), one),
             _ => continue,
+        };
+        let what = match flaw {
+            ReceiptFlaw::Late => "was sent too late",
+            ReceiptFlaw::CopyIgnored => "arrived twice and got one stamp",
         };
         let happened = format!("message {number} from {} {what}", asked.node);
         let breach = Breach::new(happened, expected, format!("a receipt at {} ms", last.at_ms)).at(last.at);
         let breach = breach.because(asked.event).of_promise(STAMPED);
-        return Err(if what == late { breach.by_fine_print("Sending") } else { breach });
+        return Err(if flaw == ReceiptFlaw::Late { breach.by_fine_print("Sending") } else { breach });
     }
     Ok(())
 }

@@ -58,6 +58,23 @@ struct LocalSnapshot {
     reported: Option<Vec<Transfer>>,
 }
 
+/// Why a transfer makes a report wrong.
+#[derive(Clone, Copy)]
+enum ReportFlaw {
+    /// It is listed, and no node was asked for it.
+    NeverRequested,
+    /// It is listed, and goes to another node.
+    OtherReceiver,
+    /// It is listed more than once.
+    Repeated,
+    /// It is listed, and was received before the cut.
+    AlreadyReceived,
+    /// It is listed, and was not sent before the cut.
+    NotYetSent,
+    /// It crosses the cut, and is not listed.
+    LeftOut,
+}
+
 /// The rule for some clauses of the contract. It ignores an output that breaks only another clause.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Books {
@@ -131,28 +148,32 @@ impl Books {
         (0..self.states.len()).try_for_each(|other| self.is_exact(NodeId::new(other), snapshot))
     }
 
-    /// Checks the cut that a node has just made. A sender that has not recorded yet has sent everything before its cut.
+    /// Checks the cut that a node has just made.
     fn is_consistent(&self, node: NodeId, snapshot: SnapshotId) -> Verdict {
         if !self.clauses.contains(&Clause::Consistent) {
             return Ok(());
         }
+        let Some(transfer) = self.received_but_not_sent(node, snapshot) else { return Ok(()) };
+        let from = transfer.from;
+        self.violate(
+            Clause::Consistent,
+            format!(
+                "in snapshot {snapshot}, {transfer} is received but not sent: {from} sent it after its cut, \
+                 and {node} received it before its own"
+            ),
+            "a transfer that is sent after the sender's cut is received after the receiver's cut",
+            &format!("the amount of {} belongs to both {from} and {node}", transfer.amount),
+        )
+    }
+
+    /// The first transfer that a node has received, although its sender did not send it before its cut. A sender that
+    /// has not recorded yet has sent everything before its cut.
+    fn received_but_not_sent(&self, node: NodeId, snapshot: SnapshotId) -> Option<Transfer> {
         let parts = &self.snapshots[&snapshot];
-        for Payment { transfer, sent, received } in self.payments.values().filter(|paid| paid.transfer.to == node) {
-            let sender = parts[transfer.from.index()].as_ref();
-            if received.is_some() && sender.is_some_and(|sender| !is_before(*sent, sender)) {
-                let from = transfer.from;
-                return self.violate(
-                    Clause::Consistent,
-                    format!(
-                        "in snapshot {snapshot}, {transfer} is received but not sent: {from} sent it after its cut, \
-                         and {node} received it before its own"
-                    ),
-                    "a transfer that is sent after the sender's cut is received after the receiver's cut",
-                    &format!("the amount of {} belongs to both {from} and {node}", transfer.amount),
-                );
-            }
-        }
-        Ok(())
+        let is_sent_later =
+            |paid: &&Payment| parts[paid.transfer.from.index()].as_ref().is_some_and(|it| !is_before(paid.sent, it));
+        let mut received = self.payments.values().filter(|paid| paid.transfer.to == node && paid.received.is_some());
+        received.find(is_sent_later).map(|paid| paid.transfer)
     }
 
     fn report(&mut self, node: NodeId, report: &Report) -> Verdict {
@@ -175,37 +196,68 @@ impl Books {
         self.is_exact(node, snapshot)
     }
 
-    /// Checks the transfers in a node's report, if there is one, as far as the cuts of their senders are known.
+    /// Checks the transfers in a node's report, if there is one.
     fn is_exact(&self, node: NodeId, snapshot: SnapshotId) -> Verdict {
-        let parts = &self.snapshots[&snapshot];
-        let Some(own @ LocalSnapshot { reported: Some(listed), .. }) = &parts[node.index()] else { return Ok(()) };
-        let is_sent = |paid: &Payment| parts[paid.transfer.from.index()].as_ref().map(|it| is_before(paid.sent, it));
-        let wrong = |happened: String, actual: &str| {
-            let expected = format!("each transfer to {node} that is sent before the cut and received after it, once");
-            self.violate(
-                Clause::InTransit,
-                format!("{node}'s report of snapshot {snapshot} {happened}"),
-                &expected,
-                actual,
-            )
+        if !self.clauses.contains(&Clause::InTransit) {
+            return Ok(());
+        }
+        let Some((transfer, flaw)) = self.flaw_of_report(node, snapshot) else { return Ok(()) };
+        let Transfer { from, amount, .. } = transfer;
+        let listed =
+            |why: &str| (format!("lists {transfer} as in transit, but {why}"), "a transfer too many".to_owned());
+        let (what, actual) = match flaw {
+            ReportFlaw::NeverRequested => listed("no node was asked for such a transfer"),
+            ReportFlaw::OtherReceiver => listed(&format!("that transfer does not go to {node}")),
+            ReportFlaw::Repeated => listed("it does so more than once"),
+            ReportFlaw::AlreadyReceived => listed(&format!("{node} had received it before its cut")),
+            ReportFlaw::NotYetSent => listed(&format!("{from} had not sent it at its cut")),
+            ReportFlaw::LeftOut => {
+                let why = format!("{from} sent it before its cut, and {node} had not received it at its own");
+                (format!("leaves out {transfer}: {why}"), format!("the amount of {amount} is nowhere"))
+            }
         };
+        let expected = format!("each transfer to {node} that is sent before the cut and received after it, once");
+        self.violate(Clause::InTransit, format!("{node}'s report of snapshot {snapshot} {what}"), &expected, &actual)
+    }
+
+    /// The first transfer that makes a node's report wrong, as far as the cuts of the senders are known.
+    fn flaw_of_report(&self, node: NodeId, snapshot: SnapshotId) -> Option<(Transfer, ReportFlaw)> {
+        let parts = &self.snapshots[&snapshot];
+        let own = parts[node.index()].as_ref()?;
+        let listed = own.reported.as_ref()?;
+        let is_sent = |paid: &Payment| parts[paid.transfer.from.index()].as_ref().map(|it| is_before(paid.sent, it));
         for (index, transfer) in listed.iter().enumerate() {
             let flaw = match self.payments.get(&transfer.id).filter(|paid| paid.transfer == *transfer) {
-                None => "no node was asked for such a transfer".to_owned(),
-                Some(_) if transfer.to != node => format!("that transfer does not go to {node}"),
-                Some(_) if listed.get(index + 1) == Some(transfer) => "it does so more than once".to_owned(),
-                Some(paid) if is_before(paid.received, own) => format!("{node} had received it before its cut"),
-                Some(paid) if is_sent(paid) == Some(false) => format!("{} had not sent it at its cut", transfer.from),
+                None => ReportFlaw::NeverRequested,
+                Some(_) if transfer.to != node => ReportFlaw::OtherReceiver,
+                Some(_) if listed.get(index + 1) == Some(transfer) => ReportFlaw::Repeated,
+                Some(paid) if is_before(paid.received, own) => ReportFlaw::AlreadyReceived,
+                Some(paid) if is_sent(paid) == Some(false) => ReportFlaw::NotYetSent,
                 Some(_) => continue,
             };
-            return wrong(format!("lists {transfer} as in transit, but {flaw}"), "a transfer too many");
+            return Some((*transfer, flaw));
         }
         let crosses =
             |paid: &&Payment| paid.transfer.to == node && is_sent(paid) == Some(true) && !is_before(paid.received, own);
         let mut crossing = self.payments.values().filter(crosses).map(|paid| paid.transfer);
-        let Some(transfer) = crossing.find(|transfer| listed.binary_search(transfer).is_err()) else { return Ok(()) };
-        let why = format!("{} sent it before its cut, and {node} had not received it at its own", transfer.from);
-        wrong(format!("leaves out {transfer}: {why}"), &format!("the amount of {} is nowhere", transfer.amount))
+        crossing.find(|transfer| listed.binary_search(transfer).is_err()).map(|it| (it, ReportFlaw::LeftOut))
+    }
+
+    /// The transfer that a breach is about, if any. The last fact has caused the breach, in this snapshot.
+    fn transfer_at_fault(breach: &Breach, seen: &[Seen<'_, Banking>], snapshot: SnapshotId) -> Option<Transfer> {
+        let last = seen.last()?;
+        let nodes = seen.iter().map(|seen| seen.node.index()).max()? + 1;
+        // Books that check no clause accept every fact. The first balances have no bearing on transfers.
+        let mut books = Books::new(&[], &vec![Account { balance: 0 }; nodes]);
+        seen.iter().try_for_each(|seen| books.see(seen.node, seen.fact)).ok()?;
+        let in_report = |node| books.flaw_of_report(node, snapshot).map(|(transfer, _)| transfer);
+        match (breach.promise?, last.fact) {
+            (CONSISTENT, _) => books.received_but_not_sent(last.node, snapshot),
+            (IN_TRANSIT, Fact::Told(Observed::Answer(Answer::Reported(_)))) => in_report(last.node),
+            // A cut can make the earlier report of any node wrong.
+            (IN_TRANSIT, _) => (0..nodes).map(NodeId::new).find_map(in_report),
+            _ => None,
+        }
     }
 
     fn transfer_is_delayed(&self, happened: String, expected: &str) -> Verdict {
@@ -254,10 +306,10 @@ impl Rule<Banking> for Books {
         else {
             return breach;
         };
-        let named = earlier.iter().find_map(|seen| match seen.fact {
-            Fact::Asked(Request::Pay(transfer)) if breach.happened.contains(&transfer.to_string()) => Some(transfer),
-            _ => None,
-        });
+        let was_requested = |transfer: &Transfer| {
+            earlier.iter().any(|seen| matches!(seen.fact, Fact::Asked(Request::Pay(asked)) if asked == transfer))
+        };
+        let named = Books::transfer_at_fault(&breach, seen, *snapshot).filter(was_requested);
         let is_needed = |seen: &&Seen<'_, Banking>| match seen.fact {
             Fact::Told(Observed::Answer(Answer::Sent(id) | Answer::Received(id))) => {
                 named.is_some_and(|it| it.id == *id)

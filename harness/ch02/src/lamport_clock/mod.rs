@@ -11,6 +11,8 @@
 pub mod contract;
 mod rules;
 mod scenarios;
+#[cfg(test)]
+mod tests;
 mod world;
 
 use harness::exercise::table::{check, promise, runs, with_released_runs};

@@ -13,8 +13,8 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
+use harness::exercise::{Draw, Exercise};
 use harness::processes::evidence::{self, DUPLICATED, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
@@ -71,146 +71,143 @@ where
 }
 
 fn with(nodes: Nodes<Bank>) -> Exercise {
-    Exercise::from_node_table("ch03", "exactly_once", nodes, table(nodes), world::playground())
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch03", "exactly_once", nodes, table, world::playground())
 }
 
-// The promises that rules name, whichever check finds the breach.
+// The promises that are named in more than one place.
 const IS_ANSWERED: &str = "every_request_is_answered";
+const CLIENTS: &str = "clients_do_not_disturb_each_other";
 const OWN_RECEIPT: &str = "a_request_gets_its_own_receipt";
 const ONE_ANSWER: &str = "a_request_is_answered_once";
+const NO_REPEATS: &str = "a_crash_of_the_server_repeats_nothing";
+const ANSWERS_SURVIVE: &str = "what_was_answered_survives_every_crash";
+const CLIENT_RESTARTS: &str = "a_restarted_client_asks_for_something_new";
+const FEW_MESSAGES: &str = "calm_weather_costs_few_messages";
 const GETS_A_RECEIPT: &str = "a_deposit_gets_a_receipt";
 
-// The checks under which scenarios of other promises count.
-const CLIENTS: &str = "clients_do_not_disturb_each_other";
-const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
-const LIMITS: &str = "every_promise_holds_at_the_limits";
-
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 ///
-/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
+/// A scenario with `runs(0)` is there only for old tokens of deep checks.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Bank>) -> Vec<Spec<Clients<Bank>>> {
     let promise = promise::<Clients<Bank>>;
     let allowed = Allowed { until_ms: OUTAGE_MS, ..Allowed::within(BUDGET_MS) };
+    let first_and_last_moment = |draw: &mut Draw| scenarios::longest_calm(draw, &[10, BUDGET_MS - 3_000]);
     vec![
         promise(IS_ANSWERED, in_time::<0>, &[ANSWERED, evidence::LOST])
             .random("bad_network_for_a_while", runs(10), scenarios::bad_network)
-            .numbered(20)
-            .scripted("longest_outage", [0], scenarios::outage)
-            .scripted("idle_minute", [1], scenarios::idle_minute).under(LIMITS)
-            .random("rounds", [2, 16, 17], |draw| rounds(draw, 4, MayCrash::Server)).under(LIMITS)
-            .scripted("first_messages_lost", [3, 4], scenarios::losses)
-            .scripted("many_outages", 18.., scenarios::many_outages).under(LIMITS)
-            .random("troubles", 0.., scenarios::troubles).under(CRASHES)
-            .search("anything", look(nodes, small::calm, Books::about::<0>)).under(CRASHES)
-            .extremes(&allowed, Counts::USUAL).under(LIMITS)
-            .triggered(&allowed, 200, Schedules::Any(|_| contract::PATIENCE_MS + 100)).under(LIMITS),
+            .scripted("longest_outage", runs(1), scenarios::outage)
+            .scripted("first_messages_lost", runs(2), scenarios::losses),
 
         promise("a_repeated_message_takes_effect_once", fits::<TWICE>, &[ANSWERED, DUPLICATED])
-            .numbered(10)
-            .random("repeats", 0.., scenarios::repeats)
-            .search("late", look(nodes, small::late, Books::about::<TWICE>))
-            .played_by(fits_in_a_play::<TWICE>),
+            .played_by(fits_in_a_play::<TWICE>)
+            .random("repeats", runs(10), scenarios::repeats)
+            .search("late", look(nodes, small::late, Books::about::<TWICE>)),
 
         promise("equal_requests_are_two_deposits", fits::<LOST>, &[ANSWERED])
-            .numbered(10)
-            .random("equals", 0.., scenarios::equals),
+            .random("equals", runs(10), scenarios::equals),
 
         promise(CLIENTS, in_time::<ALL>, &[ANSWERED])
             .random("few_clients", runs(12), scenarios::few_clients)
-            .numbered(16)
-            .scripted("troubled_crowd", [8], |draw| scenarios::troubled_crowd(draw, MayCrash::Nobody)).under(LIMITS)
-            .scripted("crowd", [13], |draw| scenarios::crowd(draw, 0)).under(LIMITS)
-            .scripted("stream_of_windows", [14], |draw| scenarios::stream(draw, 4)).under(LIMITS)
-            .scripted("stream_of_requests", [15], |draw| scenarios::stream(draw, 1)).under(LIMITS)
-            .random("rounds", 0.., |draw| rounds(draw, MOST_CLIENTS, MayCrash::Nobody)).under(LIMITS)
-            .search("two_clients", look(nodes, small::two_clients, Books::about::<LOST>)),
+            .search("two_clients", look(nodes, small::two_clients, Books::about::<LOST>))
+            .testing(FEW_MESSAGES)
+                .random("bursts", runs(3), scenarios::bursts),
 
         promise(OWN_RECEIPT, fits::<RECEIPT>, &[ANSWERED, DUPLICATED])
-            .numbered(10)
-            .random("repeats", 0.., scenarios::repeats)
-            .search("anything", look(nodes, small::anything, Books::about::<{ RECEIPT | STRAY }>)).under(CRASHES)
-            .search("late", look(nodes, small::late, Books::about::<{ RECEIPT | STRAY }>))
-            .played_by(fits_in_a_play::<RECEIPT>),
+            .played_by(fits_in_a_play::<RECEIPT>)
+            .random("repeats", runs(10), scenarios::repeats)
+            .search("late", look(nodes, small::late, Books::about::<{ RECEIPT | STRAY }>)),
 
         promise(ONE_ANSWER, fits::<STRAY>, &[ANSWERED, DUPLICATED])
-            .numbered(10)
-            .random("repeats", 0.., scenarios::repeats)
-            .played_by(fits_in_a_play::<STRAY>),
+            .played_by(fits_in_a_play::<STRAY>)
+            .random("repeats", runs(10), scenarios::repeats),
 
-        promise("a_crash_of_the_server_repeats_nothing", repeats_nothing, &[ANSWERED, RESTARTED, ASKED_AGAIN])
-            .numbered(12)
-            .random("crashes_at_syncs", [2, 5, 8], scenarios::crashes_at_syncs)
-            .scripted("old_age", [7], |draw| scenarios::old_age(draw, server())).under(LIMITS)
-            .scripted("crashes_halfway", 9..12, scenarios::crashes_halfway)
-            .random("server_crashes", 0..12, scenarios::server_crashes)
-            // Only the tokens of deep checks name these.
-            .scripted("troubled_crowd", [24], |draw| scenarios::troubled_crowd(draw, MayCrash::Server))
-            .random("rounds", 0.., |draw| rounds(draw, MOST_CLIENTS, MayCrash::Server))
+        promise(NO_REPEATS, repeats_nothing, &[ANSWERED, RESTARTED, ASKED_AGAIN])
+            .random("crashes_at_syncs", runs(3), scenarios::crashes_at_syncs)
+            .scripted("crashes_halfway", runs(3), scenarios::crashes_halfway)
+            .random("server_crashes", runs(5), scenarios::server_crashes)
+            .scripted("troubled_crowd", runs(0), |draw| scenarios::troubled_crowd(draw, MayCrash::Server))
+            .random("rounds", runs(0), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Server))
             .scripted("crash_in_an_outage", runs(1), scenarios::crash_in_an_outage)
             .search("server_crashes", look(nodes, small::server_crashes, Books::about::<TWICE>)),
 
-        promise("what_was_answered_survives_every_crash", in_time::<{ ALL & !TWICE }>, &[ANSWERED, RESTARTED])
-            .numbered(28)
-            .random("crashes_at_syncs", [2, 5, 8], scenarios::crashes_at_syncs)
-            .scripted("old_age", [7], |draw| scenarios::old_age(draw, server())).under(LIMITS)
-            .scripted("crashes_halfway", 9..12, scenarios::crashes_halfway)
-            .random("server_crashes", 0..12, scenarios::server_crashes)
-            .scripted("troubled_crowd", [24], |draw| scenarios::troubled_crowd(draw, MayCrash::Server)).under(LIMITS)
-            .random("rounds", 0.., |draw| rounds(draw, MOST_CLIENTS, MayCrash::Server)).under(LIMITS)
-            .search("server_crashes", look(nodes, small::server_crashes, Books::about::<LOST>))
-            .played_by(fits_in_a_play::<LOST>),
+        promise(ANSWERS_SURVIVE, in_time::<{ ALL & !TWICE }>, &[ANSWERED, RESTARTED])
+            .played_by(fits_in_a_play::<LOST>)
+            .random("crashes_at_syncs", runs(3), scenarios::crashes_at_syncs)
+            .scripted("crashes_halfway", runs(3), scenarios::crashes_halfway)
+            .random("server_crashes", runs(5), scenarios::server_crashes)
+            .search("server_crashes", look(nodes, small::server_crashes, Books::about::<LOST>)),
 
         promise("a_very_late_message_changes_nothing", in_time::<ALL>, &[ANSWERED, DUPLICATED])
-            .numbered(36)
-            .random("rounds", [0, 2, 4, 6, 8, 10], |draw| rounds(draw, MOST_CLIENTS, MayCrash::Nobody))
-            .random("rounds_with_server_crashes", 0..12, |draw| rounds(draw, MOST_CLIENTS, MayCrash::Server))
-            .scripted("late_retries", [12], scenarios::late_retries)
-            .random("rounds_with_all_crashes", 0.., |draw| rounds(draw, MOST_CLIENTS, MayCrash::Both))
+            .random("rounds", runs(6), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Nobody))
+            .random("rounds_with_server_crashes", runs(6), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Server))
+            .scripted("late_retries", runs(1), scenarios::late_retries)
+            .random("rounds_with_all_crashes", runs(23), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Both))
             .search("anything", look(nodes, small::anything, Books::about::<TWICE>)),
 
-        promise("a_restarted_client_asks_for_something_new", in_time::<ALL>, &[ANSWERED, RESTARTED])
+        promise(CLIENT_RESTARTS, in_time::<ALL>, &[ANSWERED, RESTARTED])
             .scripted("one_restart", runs(1), scenarios::one_restart)
-            .numbered(48)
-            .scripted("many_lives", [0], scenarios::many_lives).under(LIMITS)
-            .scripted("round_lives", [1], scenarios::round_lives)
-            .random("new_lives", 2..16, scenarios::new_lives)
-            .scripted("long_life", [16], scenarios::long_life).under(LIMITS)
-            .scripted("old_age", [17], |draw| scenarios::old_age(draw, NodeId::new(1))).under(LIMITS)
-            .scripted("troubled_crowd", [40], |draw| scenarios::troubled_crowd(draw, MayCrash::Both)).under(LIMITS)
-            .random("rounds", 0.., |draw| rounds(draw, MOST_CLIENTS, MayCrash::Both)).under(LIMITS)
+            .scripted("round_lives", runs(1), scenarios::round_lives)
+            .random("new_lives", runs(14), scenarios::new_lives)
             .search("client_crashes", look(nodes, small::client_crashes, Books::about::<SUM>)),
 
         promise("what_is_kept_stays_small", small_disks, &[ANSWERED, RESTARTED])
-            .numbered(11)
-            .scripted("largest_numbers", [0], scenarios::largest_numbers)
-            .scripted("many_lives", [1], scenarios::many_lives)
-            .scripted("busy_clients", [2], scenarios::busy_clients)
-            .scripted("many_boots", [3], scenarios::many_boots)
-            .scripted("short_lives", [4], scenarios::short_lives)
-            .scripted("longest_life", [5], scenarios::longest_life)
-            .scripted("crashes_at_syncs", [6], scenarios::crashes_at_syncs)
-            .random("rounds", 0.., |draw| rounds(draw, 4, MayCrash::Both)),
+            .scripted("largest_numbers", runs(1), scenarios::largest_numbers)
+            .scripted("many_lives", runs(1), scenarios::many_lives)
+            .scripted("busy_clients", runs(1), scenarios::busy_clients)
+            .scripted("many_boots", runs(1), scenarios::many_boots)
+            .scripted("short_lives", runs(1), scenarios::short_lives)
+            .scripted("longest_life", runs(1), scenarios::longest_life)
+            .scripted("crashes_at_syncs", runs(1), scenarios::crashes_at_syncs)
+            .random("rounds", runs(4), |draw| rounds(draw, 4, MayCrash::Both)),
 
-        promise("calm_weather_costs_few_messages", few_messages, &[ANSWERED])
+        promise(FEW_MESSAGES, few_messages, &[ANSWERED])
             .random("one_client", runs(4), scenarios::one_client)
-            .numbered(12)
-            .scripted("idle_minute", [1], scenarios::idle_minute).under(LIMITS)
-            .scripted("first_and_last_moment", [4], |draw| scenarios::longest_calm(draw, &[10, BUDGET_MS - 3_000]))
-                .under(LIMITS)
-            .scripted("series", [5], scenarios::series)
-            .scripted("growing_gaps", [6, 8], scenarios::growing_gaps).under(LIMITS)
-            .scripted("no_request", [7], |draw| scenarios::longest_calm(draw, &[]))
-            .scripted("rare_requests", [9], scenarios::rare_requests).under(LIMITS)
-            .scripted("one_request", [10], |draw| scenarios::longest_calm(draw, &[10]))
-            .scripted("crowd", [11], |draw| scenarios::crowd(draw, 0)).under(LIMITS)
-            .random("bursts", 0.., scenarios::bursts).under(CLIENTS),
+            .scripted("series", runs(1), scenarios::series)
+            .scripted("no_request", runs(1), |draw| scenarios::longest_calm(draw, &[]))
+            .scripted("one_request", runs(1), |draw| scenarios::longest_calm(draw, &[10])),
 
         promise(GETS_A_RECEIPT, in_time::<ALL>, &[ANSWERED])
             .random("one_client", runs(12), scenarios::one_client),
 
-        gathered(CRASHES, &[ANSWERED, RESTARTED]),
-        gathered(LIMITS, &[ANSWERED]),
+        check("the_earlier_promises_hold_through_crashes", &[ANSWERED, RESTARTED])
+            .testing(IS_ANSWERED)
+                .random("troubles", runs(11), scenarios::troubles)
+                .search("anything", look(nodes, small::calm, Books::about::<0>))
+            .testing(OWN_RECEIPT)
+                .search("anything", look(nodes, small::anything, Books::about::<{ RECEIPT | STRAY }>)),
+
+        check("every_promise_holds_at_the_limits", &[ANSWERED])
+            .testing(IS_ANSWERED)
+                .scripted("idle_minute", runs(1), scenarios::idle_minute)
+                .random("rounds", runs(3), |draw| rounds(draw, 4, MayCrash::Server))
+                .scripted("many_outages", runs(2), scenarios::many_outages)
+                .extremes(&allowed, Counts::USUAL)
+                .triggered(&allowed, 200, Schedules::Any(|_| contract::PATIENCE_MS + 100))
+            .testing(CLIENTS)
+                .scripted("troubled_crowd", runs(1), |draw| scenarios::troubled_crowd(draw, MayCrash::Nobody))
+                .scripted("crowd", runs(1), |draw| scenarios::crowd(draw, 0))
+                .scripted("stream_of_windows", runs(1), |draw| scenarios::stream(draw, 4))
+                .scripted("stream_of_requests", runs(1), |draw| scenarios::stream(draw, 1))
+                .random("rounds", runs(12), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Nobody))
+            .testing(NO_REPEATS)
+                .scripted("old_age", runs(1), |draw| scenarios::old_age(draw, server()))
+            .testing(ANSWERS_SURVIVE)
+                .scripted("old_age", runs(1), |draw| scenarios::old_age(draw, server()))
+                .scripted("troubled_crowd", runs(1), |draw| scenarios::troubled_crowd(draw, MayCrash::Server))
+                .random("rounds", runs(15), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Server))
+            .testing(CLIENT_RESTARTS)
+                .scripted("many_lives", runs(1), scenarios::many_lives)
+                .scripted("long_life", runs(1), scenarios::long_life)
+                .scripted("old_age", runs(1), |draw| scenarios::old_age(draw, NodeId::new(1)))
+                .scripted("troubled_crowd", runs(1), |draw| scenarios::troubled_crowd(draw, MayCrash::Both))
+                .random("rounds", runs(29), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Both))
+            .testing(FEW_MESSAGES)
+                .scripted("idle_minute", runs(1), scenarios::idle_minute)
+                .scripted("first_and_last_moment", runs(1), first_and_last_moment)
+                .scripted("growing_gaps", runs(2), scenarios::growing_gaps)
+                .scripted("rare_requests", runs(1), scenarios::rare_requests)
+                .scripted("crowd", runs(1), |draw| scenarios::crowd(draw, 0)),
     ]
 }

@@ -8,6 +8,7 @@ use harness::processes::{Allow, Data, Fact, History, Menu, Playground, Run, Sche
 use harness::{Either, NodeId};
 use sim::{Protocol, Tone};
 
+use super::ANSWERS_SURVIVE;
 use super::contract::{ACCOUNTS, Account, Answer, Config, DISK_BYTES, Deposit, MOST_RESTARTS, Request, index_of};
 
 /// The types of this contract.
@@ -64,7 +65,7 @@ impl Workload for Bank {
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
     const FEWER_REPETITIONS: bool = true;
     const WEIGHS_DISKS: bool = true;
-    const DURABLE: &[&str] = &["what_was_answered_survives_every_crash"];
+    const DURABLE: &[&str] = &[ANSWERS_SURVIVE];
 
     fn most_crashes(_: &Run<u32>, _: NodeId) -> u64 {
         MOST_RESTARTS

@@ -469,7 +469,7 @@ pub fn series(draw: &mut Draw) -> Schedule {
 /// Nothing fails. The gaps grow, so some requests come while a client collects a batch, and some just after it went
 /// idle.
 pub fn growing_gaps(draw: &mut Draw) -> Schedule {
-    let gap_ms = draw.index * draw.index / 3;
+    let gap_ms = [12, 21][draw.index as usize % 2];
     let mut schedule = quiet(draw, 1, &(1..=24).map(|nth| nth * nth * gap_ms).collect::<Vec<_>>(), 15_000);
     schedule.setup.extra = 4;
     schedule

@@ -12,7 +12,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
@@ -24,7 +24,9 @@ use sim::Local;
 use contract::{FAULTS_MS, LONGEST_MS, MOST_NODES, MOST_VALUES, REPAIR_MS};
 use rules::deliveries::{Everywhere, Once};
 use rules::{REACHED, falls_silent, keeps_bounds, once, reaches_all, repaired};
-use scenarios::{LATEST_MS, QUIET_MS, calm, crashes, gone, idle, losses, random, small};
+use scenarios::crashes::Cluster;
+use scenarios::losses::{GroupRestart, Outage};
+use scenarios::{LATEST_MS, QUIET_MS, Restarts, calm, crashes, gone, idle, losses, random, small};
 use world::Gossiping;
 
 pub use contract::{Aim, Answer, Config, Gossip, Request};
@@ -49,21 +51,19 @@ fn nodes<N: Gossip>(configs: Vec<Config>) -> Local<Gossiping, N> {
 }
 
 fn with(nodes: Nodes<Gossiping>) -> Exercise {
-    Exercise::from_node_table("ch03", "gossip_broadcast", nodes, table(nodes), world::playground())
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch03", "gossip_broadcast", nodes, table, world::playground())
 }
 
-// The promises that rules name, whichever check finds the breach.
+// The promises that are named in more than one place.
 const REACHES_ALL: &str = "every_value_reaches_every_node";
 const ONCE: &str = "a_value_is_delivered_once";
+const REPAIR: &str = "what_was_lost_is_repaired";
+const NO_SINGLE_NODE: &str = "no_single_node_is_needed";
+const VALUES_SURVIVE: &str = "a_crash_takes_no_value_back";
+const SILENCE: &str = "there_is_silence_when_all_is_said";
 
-// The checks under which scenarios of other promises count.
-const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
-const LIMITS: &str = "every_promise_holds_at_the_limits";
-
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
-///
-/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
     let promise = promise::<Clients<Gossiping>>;
@@ -72,119 +72,112 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
     vec![
         promise(REACHES_ALL, reaches_all, &[REACHED])
             .scripted("a_few_values", runs(calm::SIZES.len() as u64), calm::a_few_values)
-            .numbered(60)
-            .scripted("steady_series", when(|index| matches!(index % 64, 52 | 53)), calm::steady).under(LIMITS)
-            .scripted("burst", when(|index| matches!(index % 64, 56..60)), calm::burst).under(LIMITS)
-            .random("most_values_or_time", [0, 1, 2, 34, 42, 43, 46, 47, 50, 51, 54, 55], calm::every_size)
-                .under(LIMITS)
-            .random("every_size", 0.., calm::every_size)
+            .random("every_size", runs(42), calm::every_size)
             .search("five_nodes", look(nodes, small::calm, || Everywhere::within(Aim::Fast.reach_ms()))),
 
         promise(ONCE, once, &[REACHED, DUPLICATED])
+            .played_by(|seen, _| seen.keeps(Once::default()))
             .scripted("all_twice", runs(2), losses::all_twice)
             .random("late_copies", runs(6), random::late_copies)
-            .numbered(8)
-            .scripted("read_while_crashing", [2], crashes::read_while_crashing).under(CRASHES)
-            .random("repetition", 0.., random::repetition).under(CRASHES)
-            .search("partitions", look(nodes, || small::read(About::Partitions), Once::default))
-            .search("anything", look(nodes, || small::read(About::Anything), Once::default)).under(CRASHES)
-            .played_by(|seen, _| seen.keeps(Once::default())),
+            .search("partitions", look(nodes, || small::read(About::Partitions), Once::default)),
 
-        promise("what_was_lost_is_repaired", repaired, &[REACHED, LOST, CUT_OFF])
-            .numbered(32)
-            .random("long_partition", [0, 12], losses::long_cut)
-            .scripted("longest_partition", [9], losses::long_cut).under(LIMITS)
-            .scripted("backlog", [7, 8], |draw| losses::backlog(draw, draw.index as usize - 7, None)).under(LIMITS)
-            .scripted("backlog_at_the_third", [10], |draw| losses::backlog(draw, 2, None)).under(LIMITS)
-            .scripted("backlog_at_the_last", [15], |draw| losses::backlog(draw, 3, None)).under(LIMITS)
-            .scripted("clocks_jump", [11], losses::restless)
-            .scripted("interrupted", [16, 17], losses::interrupted).under(LIMITS)
-            .scripted("all_paused", [13, 14, 18, 19, 20, 21], |draw| losses::outage(draw, false)).under(LIMITS)
-            .scripted("late_answers", 22..26, |draw| losses::crossed(draw, false))
-            .scripted("nothing_arrives", [26], |draw| losses::unheard(draw, MOST_NODES, 0)).under(LIMITS)
-            .scripted("estranged", 27..32, |draw| losses::estranged(draw, draw.index - 5, LATEST_MS)).under(LIMITS)
-            .random("bad_network", 0.., random::bad_network).under(LIMITS)
+        promise(REPAIR, repaired, &[REACHED, LOST, CUT_OFF])
+            .random("long_partition", runs(2), losses::long_partition)
+            .scripted("clocks_jump", runs(1), losses::restless)
+            .scripted("late_answers", runs(4), |draw| losses::crossed(draw, Restarts::Nobody))
             .random("short_troubles", runs(8), random::short_troubles)
             .search("three_nodes", everywhere(small::partitions))
             .search("halves", everywhere(small::halves)),
 
-        promise("no_single_node_is_needed", repaired, &[REACHED, CRASHED])
-            .numbered(59)
-            .scripted("each_of_eight", 0..8, gone::each_of_eight)
-            .scripted("long_gone", [10, 11, 37, 38, 39, 40], gone::long_gone).under(LIMITS)
-            .scripted("backlog_without_the_first", [12], |draw| losses::backlog(draw, 1, Some((0..1, None))))
-                .under(LIMITS)
-            .scripted("backlog_without_the_last", [13], |draw| losses::backlog(draw, 2, Some((3..4, None))))
-                .under(LIMITS)
-            .scripted("first_node", 14..37, |draw| gone::first_node(draw, draw.index - 14))
-            .scripted("other_hubs", 41..53, |draw| gone::other_hub(draw, draw.index - 41))
-            .scripted("gone_after_14_s", [53, 56], |draw| gone::bereft(draw, 14_000, false, REPAIR_MS)).under(LIMITS)
-            .scripted("gone_at_the_end", 53..59, |draw| gone::bereft(draw, 25_900, false, REPAIR_MS)).under(LIMITS)
-            .random("bad_network", 0.., random::one_is_lost).under(LIMITS)
+        promise(NO_SINGLE_NODE, repaired, &[REACHED, CRASHED])
+            .scripted("each_of_eight", runs(8), gone::each_of_eight)
+            .scripted("first_node", runs(23), gone::first_node)
+            .scripted("other_hubs", runs(12), gone::other_hubs)
             .search("without_n1", everywhere(|| small::without(0)))
             .search("without_n2", everywhere(|| small::without(1)))
             .search("without_n3", everywhere(|| small::without(2))),
 
-        promise("a_crash_takes_no_value_back", repaired, &[REACHED, RESTARTED])
-            .numbered(125)
-            .scripted("alone", [1], |draw| crashes::alone(draw, 1, REPAIR_MS))
-            .scripted("alone_with_many_values", [5], |draw| crashes::alone(draw, 80, REPAIR_MS))
-            .scripted("alone_with_most_values", [10], |draw| crashes::alone(draw, MOST_VALUES - 3, REPAIR_MS))
-                .under(LIMITS)
-            .scripted("unheard_restart", [9, 11], |draw| losses::unheard(draw, 2, 1)).under(LIMITS)
-            .scripted("unheard_restarts", [96, 98], |draw| losses::unheard(draw, 2, 64)).under(LIMITS)
-            .scripted("backlog", [14], |draw| losses::backlog(draw, 1, Some((0..4, Some(5))))).under(LIMITS)
-            .scripted("backlog_at_the_third", [15], |draw| losses::backlog(draw, 2, Some((0..4, Some(5)))))
-                .under(LIMITS)
-            .scripted("stranded", 16..20, |draw| crashes::stranded(draw, REPAIR_MS))
-            .scripted("overheard", [20, 21], crashes::overheard)
-            .random("comeback", 22..34, |draw| crashes::comeback(draw, false))
-            .scripted("estranged", 34..40, |draw| losses::estranged(draw, draw.index - 34, LATEST_MS)).under(LIMITS)
-            .scripted("crash_loop", [40, 41], crashes::crash_loop).under(LIMITS)
-            .scripted("listener", when(|index| matches!(index, 42..46 | 74..84)), crashes::listener)
-            .random("comeback_in_a_pair", 46..70, |draw| crashes::comeback(draw, true))
-            .scripted("all_down", 70..74, |draw| losses::outage(draw, true)).under(LIMITS)
-            .scripted("late_answers", 84..88, |draw| losses::crossed(draw, true))
-            .scripted("handover", 88..96, crashes::handover)
-            .scripted("overtaken", 97..102, crashes::overtaken)
-            .scripted("rolling_restarts", 102..108, |draw| crashes::rolling(draw, REPAIR_MS))
-            .scripted("estranged_in_other_ways", 108..123, |draw| losses::estranged(draw, draw.index - 102, LATEST_MS))
-                .under(LIMITS)
-            .scripted("one_gone_one_back", 123..125, |draw| gone::bereft(draw, 4_500, true, REPAIR_MS))
-            .random("any_faults", 0.., random::any_faults).under(LIMITS)
+        promise(VALUES_SURVIVE, repaired, &[REACHED, RESTARTED])
+            .scripted("alone", runs(1), |draw| crashes::alone(draw, 1, REPAIR_MS))
+            .scripted("alone_with_many_values", runs(1), |draw| crashes::alone(draw, 80, REPAIR_MS))
+            .scripted("stranded", runs(4), |draw| crashes::stranded(draw, REPAIR_MS))
+            .scripted("overheard", runs(2), crashes::overheard)
+            .random("comeback", runs(12), |draw| crashes::comeback(draw, Cluster::Small))
+            .scripted("listener", runs(14), crashes::listener)
+            .random("comeback_in_a_pair", runs(24), |draw| crashes::comeback(draw, Cluster::Pair))
+            .scripted("late_answers", runs(4), |draw| losses::crossed(draw, Restarts::OneNode))
+            .scripted("handover", runs(8), crashes::handover)
+            .scripted("overtaken", runs(4), crashes::overtaken)
+            .scripted("rolling_restarts", runs(6), |draw| crashes::rolling(draw, REPAIR_MS))
+            .scripted("one_gone_one_back", runs(2), |draw| gone::bereft(draw, 4_500, Restarts::OneNode, REPAIR_MS))
             .random("short_crashes", runs(8), random::short_crashes)
-            .search("two_nodes", everywhere(small::crashes))
-            .extremes(&allowed, Counts::USUAL).under(LIMITS)
-            .triggered(&allowed, 70, Schedules::Own).under(LIMITS),
+            .search("two_nodes", everywhere(small::crashes)),
 
-        promise("there_is_silence_when_all_is_said", falls_silent, &[REACHED])
-            .numbered(40)
-            .scripted("alone", [4], |draw| crashes::alone(draw, 80, QUIET_MS))
-            .scripted("unfinished", [7], |draw| idle::unfinished(draw, 4))
-            .scripted("unfinished_among_most", [8], |draw| idle::unfinished(draw, MOST_NODES))
-            .scripted("stranded", [9], |draw| crashes::stranded(draw, QUIET_MS))
-            .scripted("deserted", 10..15, idle::deserted)
-            .scripted("rolling_restarts", [15, 16], |draw| crashes::rolling(draw, QUIET_MS))
-            .scripted("long_fault", when(|index| matches!(index, 3 | 6 | 17..26)), idle::lingering)
-            .scripted("late_answers", [26], |draw| idle::idle_after(losses::crossed(draw, true)))
-            .scripted("overtaken", [27], |draw| idle::idle_after(crashes::overtaken(draw)))
-            .scripted("handover", [28], |draw| idle::idle_after(crashes::handover(draw)))
-            .scripted("estranged", 29..32, |draw| idle::idle_after(losses::estranged(draw, draw.index - 21, 15_500)))
-            .scripted("longest_fault", 32..35, idle::lingering).under(LIMITS)
-            .scripted("gone_late", [36], |draw| gone::bereft(draw, 15_500, false, QUIET_MS))
-            .scripted("gone_early", 35..40, |draw| gone::bereft(draw, 4_500, draw.index >= 38, QUIET_MS))
-            .random("any_faults", 0.., random::idle_after_any_faults)
-            .triggered(&allowed, 12, Schedules::Own).under(LIMITS),
+        promise(SILENCE, falls_silent, &[REACHED])
+            .scripted("alone", runs(1), |draw| crashes::alone(draw, 80, QUIET_MS))
+            .scripted("unfinished", runs(1), |draw| idle::unfinished(draw, 4))
+            .scripted("unfinished_among_most", runs(1), |draw| idle::unfinished(draw, MOST_NODES))
+            .scripted("stranded", runs(1), |draw| crashes::stranded(draw, QUIET_MS))
+            .scripted("deserted", runs(5), idle::deserted)
+            .scripted("rolling_restarts", runs(2), |draw| crashes::rolling(draw, QUIET_MS))
+            .scripted("long_fault", runs(11), idle::long_fault)
+            .scripted("late_answers", runs(1), |draw| idle::idle_after(losses::crossed(draw, Restarts::OneNode)))
+            .scripted("overtaken", runs(1), |draw| idle::idle_after(crashes::overtaken(draw)))
+            .scripted("handover", runs(1), |draw| idle::idle_after(crashes::handover(draw)))
+            .scripted("estranged", runs(3), idle::after_a_separation)
+            .scripted("gone_late", runs(1), |draw| gone::bereft(draw, 15_500, Restarts::Nobody, QUIET_MS))
+            .scripted("gone_early", runs(4), gone::idle_after_an_early_crash)
+            .random("any_faults", runs(4), random::idle_after_any_faults),
 
         promise("fast_and_not_too_many_messages", keeps_bounds, &[REACHED])
-            .numbered(1)
-            .random("flow", 0.., |draw| calm::flow(draw, Aim::Fast)),
+            .random("flow", runs(1), |draw| calm::flow(draw, Aim::Fast)),
 
         promise("few_messages_and_not_too_slow", keeps_bounds, &[REACHED])
-            .numbered(1)
-            .random("flow", 0.., |draw| calm::flow(draw, Aim::Frugal)),
+            .random("flow", runs(1), |draw| calm::flow(draw, Aim::Frugal)),
 
-        gathered(CRASHES, &[REACHED, RESTARTED]),
-        gathered(LIMITS, &[REACHED]),
+        check("the_earlier_promises_hold_through_crashes", &[REACHED, RESTARTED])
+            .testing(ONCE)
+                .scripted("read_while_crashing", runs(1), crashes::read_while_crashing)
+                .random("repetition", runs(7), random::repetition)
+                .search("anything", look(nodes, || small::read(About::Anything), Once::default)),
+
+        check("every_promise_holds_at_the_limits", &[REACHED])
+            .testing(REACHES_ALL)
+                .scripted("steady_series", runs(2), calm::steady)
+                .scripted("burst", runs(4), calm::burst)
+                .random("most_values_or_time", runs(12), calm::every_size)
+            .testing(REPAIR)
+                .scripted("longest_partition", runs(1), losses::longest_partition)
+                .scripted("backlog", runs(2), losses::backlog_at_the_first_two)
+                .scripted("backlog_at_the_third", runs(1), |draw| losses::backlog(draw, 2, None))
+                .scripted("backlog_at_the_last", runs(1), |draw| losses::backlog(draw, 3, None))
+                .scripted("interrupted", runs(2), losses::interrupted)
+                .scripted("all_paused", runs(6), |draw| losses::outage(draw, Outage::Pause))
+                .scripted("nothing_arrives", runs(1), |draw| losses::unheard(draw, MOST_NODES, 0))
+                .scripted("estranged", runs(5), |draw| losses::estranged(draw, GroupRestart::Never, LATEST_MS))
+                .random("bad_network", runs(6), random::bad_network)
+            .testing(NO_SINGLE_NODE)
+                .scripted("long_gone", runs(6), gone::long_gone)
+                .scripted("backlog_without_the_first", runs(1), |draw| losses::backlog(draw, 1, Some((0..1, None))))
+                .scripted("backlog_without_the_last", runs(1), |draw| losses::backlog(draw, 2, Some((3..4, None))))
+                .scripted("gone_after_14_s", runs(2), |draw| gone::bereft(draw, 14_000, Restarts::Nobody, REPAIR_MS))
+                .scripted("gone_at_the_end", runs(4), |draw| gone::bereft(draw, 25_900, Restarts::Nobody, REPAIR_MS))
+                .random("bad_network", runs(2), random::one_is_lost)
+            .testing(VALUES_SURVIVE)
+                .scripted("alone_with_most_values", runs(1), |draw| crashes::alone(draw, MOST_VALUES - 3, REPAIR_MS))
+                .scripted("unheard_restart", runs(2), |draw| losses::unheard(draw, 2, 1))
+                .scripted("unheard_restarts", runs(2), |draw| losses::unheard(draw, 2, 64))
+                .scripted("backlog", runs(1), |draw| losses::backlog(draw, 1, Some((0..4, Some(5)))))
+                .scripted("backlog_at_the_third", runs(1), |draw| losses::backlog(draw, 2, Some((0..4, Some(5)))))
+                .scripted("estranged", runs(6), |draw| losses::estranged(draw, GroupRestart::AllButOne, LATEST_MS))
+                .scripted("crash_loop", runs(2), crashes::crash_loop)
+                .scripted("all_down", runs(4), |draw| losses::outage(draw, Outage::Crash))
+                .scripted("estranged_in_other_ways", runs(15), losses::estranged_with_any_restart)
+                .random("any_faults", runs(9), random::any_faults)
+                .extremes(&allowed, Counts::USUAL)
+                .triggered(&allowed, 70, Schedules::Own)
+            .testing(SILENCE)
+                .scripted("longest_fault", runs(3), idle::longest_fault)
+                .triggered(&allowed, 12, Schedules::Own),
     ]
 }

@@ -6,6 +6,7 @@ use harness::NodeId;
 use harness::processes::{Allow, Data, History, Playground, Run, Schedule, Step, Workload};
 use sim::Protocol;
 
+use super::VALUES_SURVIVE;
 use super::contract::{Aim, Answer, Config, MOST_CRASHES, MOST_MESSAGES, MOST_VALUES, Request};
 
 /// The types of this contract.
@@ -40,7 +41,7 @@ impl Workload for Gossiping {
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
     const FEWER_NODES: &[usize] = &[2, 3, 4, 5, 6, 7];
-    const DURABLE: &[&str] = &["a_crash_takes_no_value_back"];
+    const DURABLE: &[&str] = &[VALUES_SURVIVE];
 
     fn most_crashes(_: &Run<Aim>, _: NodeId) -> u64 {
         MOST_CRASHES

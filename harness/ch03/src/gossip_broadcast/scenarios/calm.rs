@@ -26,6 +26,8 @@ pub fn a_few_values(draw: &mut Draw) -> Schedule {
 
 /// No faults, with every number of nodes and either aim. A run with few values spreads them out: a node that a message
 /// misses may soon hear from another node, but not every time. Wall clocks may jump while there is something to send.
+///
+/// Some turns have the most values or last as long as a run may. The table lists them as `most_values_or_time`.
 pub fn every_size(draw: &mut Draw) -> Schedule {
     let place = draw.index as usize % 64;
     let nodes = if place < 48 { MOST_NODES - place / 2 } else { draw.random.random_range(2..=4) };

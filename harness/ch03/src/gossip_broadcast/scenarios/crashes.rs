@@ -59,12 +59,21 @@ pub fn read_while_crashing(draw: &mut Draw) -> Schedule {
     schedule
 }
 
+/// The cluster of a [`comeback`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Cluster {
+    /// Two to five nodes, with a random combination of faults.
+    Small,
+    /// Two nodes, so no third one can help. The combinations of faults take turns.
+    Pair,
+}
+
 /// A node crashes up to three times, each time after the nodes had time to agree on who has what. Its wall clock jumps.
 ///
 /// Around the last crash, its links to some nodes fail. Messages in one direction that were sent before the crash may
 /// arrive long after it. Messages in the other direction are lost after it, or the other nodes are paused or down.
-/// With `is_pair` no third node can help, and the combinations of these faults take turns.
-pub fn comeback(draw: &mut Draw, is_pair: bool) -> Schedule {
+pub fn comeback(draw: &mut Draw, cluster: Cluster) -> Schedule {
+    let is_pair = cluster == Cluster::Pair;
     let (random, index) = (&mut draw.random, draw.index as usize);
     let mut all: Vec<NodeId> = (0..if is_pair { 2 } else { random.pick(&[2, 3, 3, 5]) }).map(NodeId::new).collect();
     all.shuffle(random);

@@ -7,24 +7,25 @@ use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::super::contract::REPAIR_MS;
+use super::super::contract::{MOST_NODES, REPAIR_MS};
 use super::super::world::Ask;
-use super::{Schedule, aim, ask, broadcast, crash, schedule};
+use super::{QUIET_MS, Restarts, Schedule, aim, ask, broadcast, crash, schedule};
 
 /// Each of eight nodes in turn is gone, and each other one is handed a value.
 pub fn each_of_eight(draw: &mut Draw) -> Schedule {
-    one_is_gone(draw, 8, draw.index as usize, 7)
+    one_is_gone(draw, 8, draw.index as usize % 8, 7)
 }
 
-/// The first node is gone, in a cluster of `3 + turn` nodes.
-pub fn first_node(draw: &mut Draw, turn: u64) -> Schedule {
-    one_is_gone(draw, 3 + turn as usize, 0, 2)
+/// The first node is gone. All sizes from three nodes up take turns.
+pub fn first_node(draw: &mut Draw) -> Schedule {
+    one_is_gone(draw, 3 + draw.index as usize % (MOST_NODES - 2), 0, 2)
 }
 
-/// Another likely hub is gone, in a cluster of `3 + 2 * turn` nodes.
-pub fn other_hub(draw: &mut Draw, turn: u64) -> Schedule {
-    let nodes = 3 + 2 * turn as usize;
-    one_is_gone(draw, nodes, [nodes - 1, 1, 2, nodes / 2][turn as usize % 4], 2)
+/// Another likely hub is gone. Every second size from the largest down to three nodes takes its turn.
+pub fn other_hubs(draw: &mut Draw) -> Schedule {
+    let turn = draw.index as usize % (MOST_NODES / 2);
+    let nodes = MOST_NODES - 2 * turn;
+    one_is_gone(draw, nodes, [nodes / 2, 2, 1, nodes - 1][turn % 4], 2)
 }
 
 /// One node crashes permanently. One of the others hears nothing until the first attempt must be over, so the repair is
@@ -41,17 +42,18 @@ fn one_is_gone(draw: &mut Draw, nodes: usize, dead: usize, values: usize) -> Sch
     schedule(draw, nodes, span.until_ms, REPAIR_MS, entries)
 }
 
-/// One of four nodes is down from the start. In the early runs, values keep coming and there is no other fault.
+/// One of four nodes is down from the start. In four turns, values keep coming and there is no other fault.
 ///
-/// In the later runs, each other node is handed a value after a long time, while all messages are lost. The loss ends a
+/// In the next four, each other node is handed a value after a long time, while all messages are lost. The loss ends a
 /// little later from run to run, because a slow repair misses its deadline only if a round has just passed.
 pub fn long_gone(draw: &mut Draw) -> Schedule {
-    let (turn, is_early) = (draw.index % 4, draw.index < 12);
+    let turn = draw.index % 4;
+    let values_keep_coming = draw.index % 8 < 4;
     let dead = [0, 1, 0, 3][turn as usize];
     let mut entries = vec![crash(NodeId::new(dead), When::At(10), None, Keep::Nothing).into()];
     let others = (0..4).filter(|node| *node != dead);
     let span = Span::new(21_000, 23_500 + 800 * turn);
-    if is_early {
+    if values_keep_coming {
         entries.extend(others.cycle().zip(0..34).map(|(node, nth)| broadcast(node, nth, 20 + 770 * nth)));
         return schedule(draw, 4, 25_500, REPAIR_MS, entries);
     }
@@ -64,7 +66,7 @@ pub fn long_gone(draw: &mut Draw) -> Schedule {
 ///
 /// Either there was no fault before, or the node's last values reach only some nodes: one value, or two values that
 /// reach different nodes. The others may be handed values just before and after the crash, and one of them may restart.
-pub fn bereft(draw: &mut Draw, gone_ms: u64, restarts: bool, calm_ms: u64) -> Schedule {
+pub fn bereft(draw: &mut Draw, gone_ms: u64, restarts: Restarts, calm_ms: u64) -> Schedule {
     let (turn, step_ms) = (draw.index as usize, aim(draw).reach_ms() + 50);
     let nodes = draw.random.pick(&[3, 3, 4]);
     let dead = NodeId::new([0, 0, 1, nodes - 1, 0][turn % 5]);
@@ -83,6 +85,14 @@ pub fn bereft(draw: &mut Draw, gone_ms: u64, restarts: bool, calm_ms: u64) -> Sc
         entries.extend(others.iter().flat_map(|node| [gone_ms - 1, gone_ms + 30].map(|at_ms| hand(*node, at_ms))));
     }
     let node = draw.random.pick(&others);
-    entries.extend(restarts.then(|| crash(node, When::At(gone_ms + 20), Some(5), Keep::Nothing).into()));
+    if restarts == Restarts::OneNode {
+        entries.push(crash(node, When::At(gone_ms + 20), Some(5), Keep::Nothing).into());
+    }
     schedule(draw, nodes, gone_ms + 30, calm_ms, entries)
+}
+
+/// An early [`bereft`], after which the nodes are idle for long. In two of five turns, another node restarts.
+pub fn idle_after_an_early_crash(draw: &mut Draw) -> Schedule {
+    let restarts = if draw.index % 5 < 3 { Restarts::Nobody } else { Restarts::OneNode };
+    bereft(draw, 4_500, restarts, QUIET_MS)
 }

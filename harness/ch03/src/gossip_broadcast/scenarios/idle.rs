@@ -9,6 +9,7 @@ use sim::{Fault, Span, When};
 
 use super::super::contract::{IDLE_MS, LATE_MS, LONGEST_MS, MOST_NODES, MOST_VALUES, REPAIR_MS};
 use super::super::world::Ask;
+use super::losses::{GroupRestart, estranged};
 use super::{Schedule, aim, ask, broadcast, crash, jumps, schedule};
 
 /// No value, one, or the maximum. One node of a small cluster may go down permanently. The others restart.
@@ -47,37 +48,79 @@ pub fn unfinished(draw: &mut Draw, nodes: usize) -> Schedule {
     schedule(draw, nodes, 2 * step_ms, REPAIR_MS + IDLE_MS, entries)
 }
 
+/// A fault that lasts for many seconds.
+#[derive(Clone, Copy)]
+enum LongFault {
+    /// All nodes but one are paused.
+    OthersPaused,
+    /// All nodes are down.
+    AllDown,
+    /// One node restarts a hundred times.
+    CrashLoop,
+    /// One node is partitioned from the others.
+    Partition,
+    /// The messages of one node are lost.
+    OneWay,
+    /// Many messages arrive twice.
+    Duplicates,
+    /// All messages are lost.
+    AllLost,
+    /// Messages are up to as late as they may be.
+    Jitter,
+    /// All nodes are paused.
+    AllPaused,
+}
+
+/// Each kind of long fault in a small cluster, and then two of them in larger ones. In a small cluster, every second
+/// fault is shorter, and one more value comes when the nodes have agreed.
+pub fn long_fault(draw: &mut Draw) -> Schedule {
+    use LongFault::*;
+    let kinds = [OthersPaused, AllDown, CrashLoop, Partition, OneWay, Duplicates, AllLost, Jitter, AllPaused];
+    let (nodes, kind) = match draw.index as usize % 11 {
+        9 => (MOST_NODES, OthersPaused),
+        10 => (8, AllDown),
+        turn => (draw.random.random_range(2..=4), kinds[turn]),
+    };
+    if nodes <= 4 && draw.index.is_multiple_of(2) {
+        idle_after_fault(draw, nodes, kind, Span::new(500, 10_500), Some(u64::MAX))
+    } else {
+        idle_after_fault(draw, nodes, kind, Span::new(500, 15_500), None)
+    }
+}
+
+/// A fault that is so long that only a few idle seconds remain.
+pub fn longest_fault(draw: &mut Draw) -> Schedule {
+    let (nodes, kind) = match draw.index % 3 {
+        0 => (MOST_NODES, LongFault::AllPaused),
+        1 => (draw.random.random_range(2..=4), LongFault::AllLost),
+        _ => (draw.random.random_range(2..=4), LongFault::Jitter),
+    };
+    idle_after_fault(draw, nodes, kind, Span::new(100, 22_000), None)
+}
+
 /// One long fault, after which the nodes are idle. What they began during the fault must end, and what they missed must
-/// not be made up for ever. The kinds of faults take turns.
+/// not be made up for ever.
 ///
-/// The largest cluster has a value from each node. In a cluster of eight, one node has all the values of a run. In a
-/// small cluster the fault may be shorter, and one more value comes when the nodes have agreed. In the last runs
-/// the fault is so long that only a few idle seconds remain.
-pub fn lingering(draw: &mut Draw) -> Schedule {
-    let (nodes, kind) = match draw.index {
-        3 => (MOST_NODES, 0),
-        6 => (8, 1),
-        32 => (MOST_NODES, 8),
-        index => (draw.random.random_range(2..=4), index % 9),
-    };
-    let is_handed_more = nodes <= 4 && draw.index.is_multiple_of(2) && draw.index < 32;
-    let (from_ms, heal_ms) = match draw.index {
-        32.. => (100, 22_000),
-        _ => (500, if is_handed_more { 10_500 } else { 15_500 }),
-    };
-    let (span, all) = (Span::new(from_ms, heal_ms), (0..nodes).map(NodeId::new));
-    let (node, length_ms) = (NodeId::new(draw.random.random_range(0..nodes)), heal_ms - span.from_ms);
+/// In a cluster of eight, one node has all the values of a run. Other clusters have a value from each node. The
+/// `last_value` comes when the nodes have agreed.
+fn idle_after_fault(draw: &mut Draw, nodes: usize, kind: LongFault, span: Span, last_value: Option<u64>) -> Schedule {
+    let heal_ms = span.until_ms;
+    let length_ms = heal_ms - span.from_ms;
+    let node = NodeId::new(draw.random.random_range(0..nodes));
+    let all = (0..nodes).map(NodeId::new);
     let others = all.clone().filter(|other| *other != node);
     let faults = match kind {
-        0 => others.map(|node| Fault::Pause { node, span }).collect(),
-        1 => all.map(|node| crash(node, When::At(span.from_ms), Some(length_ms), Keep::Nothing)).collect(),
-        2 => vec![crash(node, When::Every(length_ms / 100, span), Some(5), Keep::Nothing)],
-        3 => vec![Fault::Partition { side: vec![node], span }],
-        4 => vec![Fault::OneWay { from: vec![node], to: others.collect(), span }],
-        5 => vec![Fault::Duplicating { percent: 30, span }],
-        6 => vec![Fault::Lossy { percent: 100, span }],
-        7 => vec![Fault::Jittery { up_to_ms: LATE_MS, span }],
-        _ => all.map(|node| Fault::Pause { node, span }).collect(),
+        LongFault::OthersPaused => others.map(|node| Fault::Pause { node, span }).collect(),
+        LongFault::AllDown => {
+            all.map(|node| crash(node, When::At(span.from_ms), Some(length_ms), Keep::Nothing)).collect()
+        }
+        LongFault::CrashLoop => vec![crash(node, When::Every(length_ms / 100, span), Some(5), Keep::Nothing)],
+        LongFault::Partition => vec![Fault::Partition { side: vec![node], span }],
+        LongFault::OneWay => vec![Fault::OneWay { from: vec![node], to: others.collect(), span }],
+        LongFault::Duplicates => vec![Fault::Duplicating { percent: 30, span }],
+        LongFault::AllLost => vec![Fault::Lossy { percent: 100, span }],
+        LongFault::Jitter => vec![Fault::Jittery { up_to_ms: LATE_MS, span }],
+        LongFault::AllPaused => all.map(|node| Fault::Pause { node, span }).collect(),
     };
     let mut entries: Vec<_> = faults.into_iter().map(Entry::Fault).collect();
     if nodes == 8 {
@@ -85,9 +128,14 @@ pub fn lingering(draw: &mut Draw) -> Schedule {
     } else {
         entries.extend((0..nodes).map(|at| broadcast(at, at as u64, span.from_ms - 1)));
     }
-    let later_ms = if is_handed_more { REPAIR_MS } else { 0 };
-    entries.extend(is_handed_more.then(|| broadcast(node.index(), u64::MAX, heal_ms + later_ms)));
+    let later_ms = if last_value.is_some() { REPAIR_MS } else { 0 };
+    entries.extend(last_value.map(|value| broadcast(node.index(), value, heal_ms + later_ms)));
     schedule(draw, nodes, heal_ms, (later_ms + REPAIR_MS + IDLE_MS).min(LONGEST_MS - heal_ms - 1), entries)
+}
+
+/// One node restarts as a long fault comes between it and the others. Then all are idle.
+pub fn after_a_separation(draw: &mut Draw) -> Schedule {
+    idle_after(estranged(draw, GroupRestart::OneNode, 15_500))
 }
 
 /// The given schedule, made longer so that the messages of its idle nodes can be counted.

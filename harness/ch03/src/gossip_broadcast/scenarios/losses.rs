@@ -12,7 +12,7 @@ use sim::{Fault, Pick, Span, When};
 
 use super::super::contract::{LATE_MS, MOST_NODES, MOST_VALUES, REPAIR_MS};
 use super::super::world::Ask;
-use super::{LATEST_MS, Schedule, ask, broadcast, crash, jumps, schedule};
+use super::{LATEST_MS, Restarts, Schedule, ask, broadcast, crash, jumps, schedule};
 
 /// Two of three nodes are handed a value, and every message arrives twice.
 pub fn all_twice(draw: &mut Draw) -> Schedule {
@@ -21,18 +21,31 @@ pub fn all_twice(draw: &mut Draw) -> Schedule {
     schedule(draw, 3, span.until_ms, REPAIR_MS, entries)
 }
 
-/// A partition, mostly in a small cluster, so long that a node with a retry limit has given up. Both sides are handed
-/// values in the first second, and are asked later what they have. Wall clocks jump. After that there are no new
-/// values.
-pub fn long_cut(draw: &mut Draw) -> Schedule {
-    let nodes = if draw.index == 12 { MOST_NODES } else { draw.random.random_range(2..=4) };
+/// A long partition, in a small cluster or in the largest one. A node that compares with backoff may miss the deadline
+/// after some lengths of a partition and not after others, so the two differ in length.
+pub fn long_partition(draw: &mut Draw) -> Schedule {
+    if draw.index % 4 < 2 {
+        let nodes = draw.random.random_range(2..=4);
+        partition_until(draw, nodes, 12_000)
+    } else {
+        partition_until(draw, MOST_NODES, 10_000)
+    }
+}
+
+/// A partition in a small cluster that is as long as a run allows.
+pub fn longest_partition(draw: &mut Draw) -> Schedule {
+    let nodes = draw.random.random_range(2..=4);
+    partition_until(draw, nodes, 25_000)
+}
+
+/// A partition so long that a node with a retry limit has given up. Both sides are handed values in the first second,
+/// and are asked later what they have. Wall clocks jump. After that there are no new values.
+fn partition_until(draw: &mut Draw, nodes: usize, heal_ms: u64) -> Schedule {
     let mut order: Vec<usize> = (0..nodes).collect();
     order.shuffle(&mut draw.random);
     // In a large cluster only one node is partitioned, so its value has the longest way to go.
     let (side, others) = order.split_at(if nodes == MOST_NODES { 1 } else { draw.random.random_range(1..=nodes / 2) });
-    // A node that compares with backoff may miss the deadline after some partition lengths and not after others.
-    // Sometimes the partition is as long as a run allows.
-    let span = Span::new(100, if draw.index == 9 { 25_000 } else { 12_000 - draw.index % 5 * 1_000 });
+    let span = Span::new(100, heal_ms);
     let mut entries = Vec::new();
     for (value, at) in values(draw, 4).into_iter().zip([side, others].into_iter().cycle()) {
         let node = at[draw.random.random_range(0..at.len())];
@@ -61,11 +74,20 @@ fn values(draw: &mut Draw, count: u64) -> Vec<u64> {
     values
 }
 
-/// Both of two nodes are paused, or are down, or crash 100 times. All messages are lost until that ends, or longer.
+/// What stops the nodes in an [`outage`].
+#[derive(Clone, Copy)]
+pub enum Outage {
+    /// They are paused.
+    Pause,
+    /// They are down, or crash 100 times.
+    Crash,
+}
+
+/// Both of two nodes stop for a long time. All messages are lost until that ends, or longer.
 ///
 /// Before that, the nodes get sets that a weak checksum confuses: they have the same size, sum, XOR, minimum and
 /// maximum. The values are small, or equal as floats, or differ only in their highest bits.
-pub fn outage(draw: &mut Draw, crashes: bool) -> Schedule {
+pub fn outage(draw: &mut Draw, kind: Outage) -> Schedule {
     let (span, index) = (Span::new(3_000, 23_000), draw.index as usize);
     let heal_ms = span.until_ms + draw.index % 2 * 2_000;
     let value = |nth: u64| [nth, !nth, nth << 61][index % 3];
@@ -73,10 +95,10 @@ pub fn outage(draw: &mut Draw, crashes: bool) -> Schedule {
     let mut entries = handed.map(|(node, nth, at_ms)| broadcast(node, value(nth), at_ms)).to_vec();
     entries.push(Fault::Lossy { percent: 100, span: Span::new(2_100, heal_ms) }.into());
     let length_ms = span.until_ms - span.from_ms;
-    let fault = |node| match (crashes, index / 2 % 2) {
-        (false, _) => Fault::Pause { node, span },
-        (true, 0) => crash(node, When::At(span.from_ms), Some(length_ms), Keep::Nothing),
-        (true, _) => crash(node, When::Every(length_ms / 100, span), Some(5), Keep::Nothing),
+    let fault = |node| match (kind, index / 2 % 2) {
+        (Outage::Pause, _) => Fault::Pause { node, span },
+        (Outage::Crash, 0) => crash(node, When::At(span.from_ms), Some(length_ms), Keep::Nothing),
+        (Outage::Crash, _) => crash(node, When::Every(length_ms / 100, span), Some(5), Keep::Nothing),
     };
     entries.extend([0, 1].map(|node| fault(NodeId::new(node)).into()));
     schedule(draw, 2, heal_ms, REPAIR_MS, entries)
@@ -85,7 +107,7 @@ pub fn outage(draw: &mut Draw, crashes: bool) -> Schedule {
 /// The answers to a node's first values arrive late, when it has newer values whose messages are all lost. The newer
 /// values are larger or smaller, and may come after a restart. Read requests may go on during the repair.
 /// In half of the runs the early messages arrive twice, so a node that counts answers counts too many.
-pub fn crossed(draw: &mut Draw, restarts: bool) -> Schedule {
+pub fn crossed(draw: &mut Draw, restarts: Restarts) -> Schedule {
     let [home, other] = draw.random.pick(&[[0, 1], [1, 0]]).map(NodeId::new);
     let (next, span) =
         (Ask::Plus([1, u64::MAX][draw.index as usize / 2 % 2]), Span::new(REPAIR_MS, 2 * REPAIR_MS + LATE_MS));
@@ -94,7 +116,9 @@ pub fn crossed(draw: &mut Draw, restarts: bool) -> Schedule {
     entries.push(Fault::OneWay { from: vec![home], to: vec![other], span }.into());
     let twice = Fault::Duplicating { percent: 100, span: Span::new(0, span.from_ms) };
     entries.extend(matches!(draw.index % 4, 0 | 3).then(|| twice.into()));
-    entries.extend(restarts.then(|| crash(home, When::At(span.from_ms), Some(5), Keep::Nothing).into()));
+    if restarts == Restarts::OneNode {
+        entries.push(crash(home, When::At(span.from_ms), Some(5), Keep::Nothing).into());
+    }
     entries.extend(draw.index.is_multiple_of(3).then(|| ask(span.until_ms, Who::Everybody, Ask::Read, 25, 200)));
     schedule(draw, 2, span.until_ms, REPAIR_MS, entries)
 }
@@ -111,6 +135,11 @@ pub fn backlog(draw: &mut Draw, home: usize, crashes: Option<(Range<usize>, Opti
         entries.extend(nodes.map(|node| crash(NodeId::new(node), when, back_after_ms, Keep::Nothing).into()));
     }
     schedule(draw, 4, span.until_ms, REPAIR_MS, entries)
+}
+
+/// A [`backlog`] without crashes, at the second node and at the first in turn.
+pub fn backlog_at_the_first_two(draw: &mut Draw) -> Schedule {
+    backlog(draw, [1, 0][draw.index as usize % 2], None)
 }
 
 /// All nodes are paused, so that their timers fire late. Then one node is handed the maximum number of values. Another
@@ -144,17 +173,38 @@ pub fn unheard(draw: &mut Draw, nodes: usize, crashes: u64) -> Schedule {
     schedule(draw, nodes, span.until_ms, REPAIR_MS, entries)
 }
 
-/// When the nodes agree, a long fault comes between a group of them and the others. The kinds of faults take turns.
-///
-/// In the first seven turns, all nodes but one restart as it begins, so they can only tell each other too little. In
-/// the next seven, one node does. Later, the group restarts as the fault ends, or not at all, and the last messages
-/// are lost, perhaps with a new value. One of the others may be down permanently.
-pub fn estranged(draw: &mut Draw, turn: u64, heal_ms: u64) -> Schedule {
-    let (random, round) = (&mut draw.random, turn / 7);
-    let nodes = random.pick(if round == 0 { &[3, 3, 4] } else { &[2, 3, 4] });
+/// When the group of [`estranged`] restarts, and how large it is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum GroupRestart {
+    /// All nodes but one restart as the fault begins, so they can only tell each other too little.
+    AllButOne,
+    /// One node restarts as the fault begins.
+    OneNode,
+    /// A group of any size restarts as the fault ends. The last messages are lost, perhaps with a new value.
+    AtTheEnd,
+    /// A group of any size does not restart. The last messages are lost, with a new value.
+    Never,
+}
+
+/// [`estranged`], with each kind of restart for one round of the kinds of faults.
+pub fn estranged_with_any_restart(draw: &mut Draw) -> Schedule {
+    let restarts = [GroupRestart::AllButOne, GroupRestart::OneNode, GroupRestart::AtTheEnd];
+    estranged(draw, restarts[draw.index as usize / 7 % restarts.len()], LATEST_MS)
+}
+
+/// When the nodes agree, a long fault comes between a group of them and the others. Seven kinds of faults take turns.
+/// One of the others may be down permanently.
+pub fn estranged(draw: &mut Draw, restart: GroupRestart, heal_ms: u64) -> Schedule {
+    let random = &mut draw.random;
+    let nodes = random.pick(if restart == GroupRestart::AllButOne { &[3, 3, 4] } else { &[2, 3, 4] });
     let mut all: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
     all.shuffle(random);
-    let (group, mut others) = all.split_at([nodes - 1, 1, random.random_range(1..nodes)][round.min(2) as usize]);
+    let any_size = random.random_range(1..nodes);
+    let (group, mut others) = all.split_at(match restart {
+        GroupRestart::AllButOne => nodes - 1,
+        GroupRestart::OneNode => 1,
+        GroupRestart::AtTheEnd | GroupRestart::Never => any_size,
+    });
     let (span, last) = (Span::new(REPAIR_MS + 100, heal_ms), Span::new(heal_ms - 200, heal_ms));
     let down = |node: &NodeId, at_ms, back_after_ms| crash(*node, When::At(at_ms), back_after_ms, Keep::Nothing);
     let (handed, times) = (random.pick(&[&all[..], others]), random.pick(&[1, 1, 1, 1, 70]));
@@ -167,7 +217,7 @@ pub fn estranged(draw: &mut Draw, turn: u64, heal_ms: u64) -> Schedule {
     let half_ms = (last.from_ms - span.from_ms) / 2;
     let slow =
         |from, to| Fault::SlowLink { from, to, by_ms: half_ms, span: Span::new(span.from_ms, span.from_ms + half_ms) };
-    faults.extend(match turn % 7 {
+    faults.extend(match draw.index % 7 {
         0 => vec![Fault::Partition { side: group.to_vec(), span }],
         1 => vec![Fault::OneWay { from: others.to_vec(), to: group.to_vec(), span }],
         2 => vec![Fault::OneWay { from: group.to_vec(), to: others.to_vec(), span }],
@@ -176,10 +226,15 @@ pub fn estranged(draw: &mut Draw, turn: u64, heal_ms: u64) -> Schedule {
         5 => others.iter().flat_map(|from| group.iter().map(|to| slow(*from, *to))).collect(),
         _ => vec![Fault::Partition { side: vec![others[0]], span }],
     });
-    let restart_ms = [span.from_ms, span.from_ms, last.from_ms].get(round as usize).copied();
+    let restart_ms = match restart {
+        GroupRestart::AllButOne | GroupRestart::OneNode => Some(span.from_ms),
+        GroupRestart::AtTheEnd => Some(last.from_ms),
+        GroupRestart::Never => None,
+    };
     faults.extend(group.iter().filter_map(|node| Some(down(node, restart_ms?, Some(5)))));
-    faults.extend((round >= 2).then_some(Fault::Lossy { percent: 100, span: last }));
-    if round > 2 || (round == 2 && random.random_bool(0.5)) {
+    let ends_with_losses = matches!(restart, GroupRestart::AtTheEnd | GroupRestart::Never);
+    faults.extend(ends_with_losses.then_some(Fault::Lossy { percent: 100, span: last }));
+    if restart == GroupRestart::Never || (restart == GroupRestart::AtTheEnd && random.random_bool(0.5)) {
         entries.push(ask(last.from_ms + 10, Who::Node(group[0]), Ask::Next, 1, 0));
     }
     entries.extend(faults.into_iter().map(Entry::Fault));

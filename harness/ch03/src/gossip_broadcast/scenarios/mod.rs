@@ -30,6 +30,15 @@ pub const QUIET_MS: u64 = REPAIR_MS + IDLE_MS;
 /// Steps from one value to the next that reach the edges of 32 and 64 bits, with and without a sign.
 const EDGE_STEPS: [u64; 5] = [u64::MAX, 1 << 32, u32::MAX as u64, u64::MAX / 2, (1 << 63) + 1];
 
+/// Whether a node restarts at the critical moment of a scenario.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Restarts {
+    /// No node restarts.
+    Nobody,
+    /// One node crashes, and is back a few milliseconds later.
+    OneNode,
+}
+
 /// The aim of this schedule: the two aims take turns.
 fn aim(draw: &Draw) -> Aim {
     if draw.index.is_multiple_of(2) { Aim::Fast } else { Aim::Frugal }

@@ -10,10 +10,12 @@
 pub mod contract;
 mod rules;
 mod scenarios;
+#[cfg(test)]
+mod tests;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, OVERTAKEN};
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
@@ -25,7 +27,6 @@ use sim::Local;
 use contract::{LONGEST_RUN_MS, MOST_DELAY_MS};
 use rules::deliveries::{AtOnce, Deliveries, Part};
 use rules::{ANSWER, ORPHAN, REACHED, REPAIRED, SECOND};
-use scenarios::kinds::{InTurns, Kind, Turns};
 use scenarios::small;
 use world::Broadcasting;
 
@@ -51,130 +52,223 @@ fn nodes<N: CausalBroadcast>(configs: Vec<()>) -> Local<Broadcasting, N> {
 }
 
 fn with(nodes: Nodes<Broadcasting>) -> Exercise {
-    Exercise::from_node_table("ch03", "causal_broadcast", nodes, table(nodes), world::playground())
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch03", "causal_broadcast", nodes, table, world::playground())
 }
 
-// The promises that rules name, whichever check finds the breach.
+// The promises that are named in more than one place.
+const AT_ONCE: &str = "the_origin_delivers_at_once";
+const ONCE: &str = "a_message_is_delivered_once";
+const ORIGIN_ORDER: &str = "messages_of_one_origin_keep_their_order";
+const CAUSES_FIRST: &str = "no_answer_comes_before_its_question";
+const NO_OTHER_WAITING: &str = "a_message_waits_only_for_its_causes";
+const REPAIR: &str = "what_was_lost_is_repaired";
+const ALL_OR_NONE: &str = "all_survivors_deliver_or_none";
 const BUDGET: &str = "packets_stay_within_the_budget";
 
-// The checks under which scenarios of other promises count.
-const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
-const LIMITS: &str = "every_promise_holds_at_the_limits";
-
-// The scenarios that the promises share.
-const CHAIN: Kind = Kind::random("chain", scenarios::chain);
-const TROUBLE: Kind = Kind::random("trouble", scenarios::trouble).under(CRASHES);
-const BLINK: Kind = Kind::scripted("blink", scenarios::blink);
-const FAULT_FREE: Kind = Kind::scripted("fault_free", scenarios::fault_free);
-const STUCK: Kind = Kind::random("stuck", scenarios::stuck).under(CRASHES);
-const HEIRS: Kind = Kind::random("heirs", scenarios::heirs).under(CRASHES);
-const ECHOES: Kind = Kind::random("echoes", scenarios::echoes);
-const LONG_CUT: Kind = Kind::scripted("long_cut", scenarios::long_cut);
-const HALFWAY: Kind = Kind::scripted("halfway", scenarios::halfway).under(CRASHES);
-const ALONE: Kind = Kind::scripted("alone", scenarios::alone).under(CRASHES);
-const CROWD: Kind = Kind::scripted("crowd", scenarios::crowd).under(LIMITS);
-const STRAGGLER: Kind = Kind::scripted("straggler", scenarios::straggler).under(LIMITS);
-const BUSY: Kind = Kind::scripted("busy", scenarios::busy).under(CRASHES);
-const LONG_LIFE: Kind = Kind::scripted("long_life", scenarios::long_life).under(LIMITS);
-const BURST: Kind = Kind::scripted("burst", scenarios::burst).under(LIMITS);
-const LAG: Kind = Kind::scripted("lag", scenarios::lag).under(LIMITS);
-const BACKLOG: Kind = Kind::scripted("backlog", scenarios::backlog).under(LIMITS);
-const LAST_WITNESS: Kind = Kind::scripted("last_witness", scenarios::last_witness).under(LIMITS);
-const LONG_DEBT: Kind = Kind::scripted("long_debt", scenarios::long_debt).under(LIMITS);
-const BLACKOUT: Kind = Kind::scripted("blackout", scenarios::blackout);
-const HALVES: Kind = Kind::scripted("halves", scenarios::halves).under(LIMITS);
-
-/// The kinds of runs that every promise gets, the simple ones first.
-#[rustfmt::skip]
-const CHEAP: &[Kind] = &[
-    CHAIN, TROUBLE, BLINK, FAULT_FREE, STUCK, HEIRS, ECHOES, LONG_CUT,
-    HALFWAY, ALONE, CROWD, STRAGGLER, BUSY, LONG_LIFE,
-];
-
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 ///
-/// Tokens contain the indices of the runs that are made `in_turns`, so those lists never change. A new scenario says
-/// how many `runs` it has. A scenario with the faults of a later stage counts `under` that stage's check.
+/// A bug that breaks one promise may need the faults that another promise is about. So every promise gets every cheap
+/// scenario, and more runs of those that matter most to it.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
     let promise = promise::<Clients<Broadcasting>>;
-    let mostly = |favourites, expensive| Turns { cheap: CHEAP, favourites, expensive, keeps: None };
     let late = Runs::new(nodes, small::late, || Deliveries::of(Part::All));
-    // A node that crashes never restarts, so a crash has no length.
-    let allowed = Allowed { delay_ms: MOST_DELAY_MS, pause_ms: 0, crashes: 0, ..Allowed::within(LONGEST_RUN_MS) };
     vec![
-        promise("the_origin_delivers_at_once", rules::at_once, &[REACHED])
-            .in_turns(14, mostly(&[], &[]))
+        promise(AT_ONCE, rules::at_once, &[REACHED])
+            .random("chain", runs(1), scenarios::chain)
+            .scripted("blink", runs(1), scenarios::blink)
+            .scripted("fault_free", runs(1), scenarios::fault_free)
+            .random("echoes", runs(1), scenarios::echoes)
+            .scripted("long_cut", runs(1), scenarios::long_cut)
             .search("two_requests", look(nodes, small::requests, AtOnce::default)),
 
-        promise("a_message_is_delivered_once", rules::once, &[REACHED, DUPLICATED])
-            .in_turns(40, mostly(&[ECHOES, TROUBLE, CHAIN, ECHOES, HEIRS, LONG_CUT, ECHOES, LONG_LIFE], &[BACKLOG]))
+        promise(ONCE, rules::once, &[REACHED, DUPLICATED])
+            .played()
+            .random("chain", runs(4), scenarios::chain)
+            .scripted("blink", runs(1), scenarios::blink)
+            .scripted("fault_free", runs(1), scenarios::fault_free)
+            .random("echoes", runs(11), scenarios::echoes)
+            .scripted("long_cut", runs(4), scenarios::long_cut)
             .random("bad_links", runs(3), scenarios::bad_links)
-            .search("late", late.about(|| Deliveries::of(Part::Once)))
-            .played(),
+            .search("late", late.about(|| Deliveries::of(Part::Once))),
 
-        promise("messages_of_one_origin_keep_their_order", rules::in_order, &[SECOND, OVERTAKEN])
+        promise(ORIGIN_ORDER, rules::in_order, &[SECOND, OVERTAKEN])
+            .played()
             .scripted("overtaken", runs(3), scenarios::overtaken)
-            .in_turns(14, mostly(&[], &[]))
+            .random("chain", runs(1), scenarios::chain)
+            .scripted("blink", runs(1), scenarios::blink)
+            .scripted("fault_free", runs(1), scenarios::fault_free)
+            .random("echoes", runs(1), scenarios::echoes)
+            .scripted("long_cut", runs(1), scenarios::long_cut)
             .random("bad_links", runs(3), scenarios::bad_links)
-            .search("late", late.about(|| Deliveries::of(Part::SameOrigin)))
-            .played(),
+            .search("late", late.about(|| Deliveries::of(Part::SameOrigin))),
 
-        promise("no_answer_comes_before_its_question", rules::causes_first, &[ANSWER, OVERTAKEN, CUT_OFF])
-            .in_turns(56, mostly(&[CHAIN, TROUBLE, STUCK, CHAIN, HEIRS, TROUBLE, CHAIN, ECHOES], &[BURST, BACKLOG]))
+        promise(CAUSES_FIRST, rules::causes_first, &[ANSWER, OVERTAKEN, CUT_OFF])
+            .played()
+            .random("chain", runs(16), scenarios::chain)
+            .scripted("blink", runs(1), scenarios::blink)
+            .scripted("fault_free", runs(1), scenarios::fault_free)
+            .random("echoes", runs(6), scenarios::echoes)
+            .scripted("long_cut", runs(1), scenarios::long_cut)
             .random("held_back", runs(3), scenarios::held_back)
             .random("bad_links", runs(4), scenarios::bad_links)
-            .search("late", late.about(|| Deliveries::of(Part::Causes)))
-            .played(),
+            .search("late", late.about(|| Deliveries::of(Part::Causes))),
 
-        promise("a_message_waits_only_for_its_causes", rules::no_other_waiting, &[ANSWER, CUT_OFF])
-            .in_turns(56, mostly(
-                &[FAULT_FREE, CHAIN, STUCK, CHAIN, TROUBLE, STUCK, CHAIN, LONG_CUT],
-                &[BURST, LAG, BACKLOG],
-            ))
+        promise(NO_OTHER_WAITING, rules::no_other_waiting, &[ANSWER, CUT_OFF])
+            .random("chain", runs(16), scenarios::chain)
+            .scripted("blink", runs(1), scenarios::blink)
+            .scripted("fault_free", runs(6), scenarios::fault_free)
+            .random("echoes", runs(1), scenarios::echoes)
+            .scripted("long_cut", runs(5), scenarios::long_cut)
             .random("held_back", runs(6), scenarios::held_back)
             .random("bad_links", runs(3), scenarios::bad_links),
 
-        promise("what_was_lost_is_repaired", rules::repaired, &[REPAIRED, LOST])
-            .in_turns(64, mostly(
-                &[BLINK, LONG_CUT, TROUBLE, ALONE, STUCK, STRAGGLER, BUSY, ALONE],
-                &[BACKLOG, LAST_WITNESS],
-            ))
+        promise(REPAIR, rules::repaired, &[REPAIRED, LOST])
+            .random("chain", runs(1), scenarios::chain)
+            .scripted("blink", runs(7), scenarios::blink)
+            .scripted("fault_free", runs(1), scenarios::fault_free)
+            .random("echoes", runs(1), scenarios::echoes)
+            .scripted("long_cut", runs(7), scenarios::long_cut)
             .scripted("unheard", runs(7), scenarios::unheard)
             .scripted("steady_talk", runs(1), scenarios::steady_talk)
-            .random("bad_links", runs(4), scenarios::bad_links)
-            .extremes(&allowed, Counts::USUAL).under(LIMITS)
-            .triggered(&allowed, 120, Schedules::Any(|_| contract::REPAIR_MS + 100)).under(LIMITS),
+            .random("bad_links", runs(4), scenarios::bad_links),
 
-        promise("all_survivors_deliver_or_none", rules::all_or_none, &[ORPHAN, CRASHED])
-            .in_turns(90, Turns {
-                keeps: Some(CRASHES),
-                ..mostly(&[HALFWAY, HEIRS, STUCK, HEIRS, STRAGGLER], &[BACKLOG, LAST_WITNESS])
-            })
+        promise(ALL_OR_NONE, rules::all_or_none, &[ORPHAN, CRASHED])
+            .random("chain", runs(1), scenarios::chain)
+            .random("trouble", runs(1), scenarios::trouble)
+            .scripted("blink", runs(1), scenarios::blink)
+            .scripted("fault_free", runs(1), scenarios::fault_free)
+            .random("stuck", runs(16), scenarios::stuck)
+            .random("heirs", runs(31), scenarios::heirs)
+            .random("echoes", runs(1), scenarios::echoes)
+            .scripted("long_cut", runs(1), scenarios::long_cut)
+            .scripted("halfway", runs(16), scenarios::halfway)
+            .scripted("alone", runs(1), scenarios::alone)
+            .scripted("busy", runs(1), scenarios::busy)
             .scripted("left_out", runs(2), scenarios::left_out),
 
         promise(BUDGET, rules::within_budget, &[REPAIRED])
-            .in_turns(34, mostly(&[FAULT_FREE, ALONE], &[LONG_DEBT, BLACKOUT, HALVES]))
+            .random("chain", runs(1), scenarios::chain)
+            .scripted("blink", runs(1), scenarios::blink)
+            .scripted("fault_free", runs(10), scenarios::fault_free)
+            .random("echoes", runs(1), scenarios::echoes)
+            .scripted("long_cut", runs(1), scenarios::long_cut)
+            .scripted("blackout", runs(1), scenarios::blackout)
             .scripted("unheard", runs(4), scenarios::unheard)
-            .random("bad_links", runs(2), scenarios::bad_links)
-            .scripted("long_silence", runs(1), scenarios::long_silence).under(LIMITS),
+            .random("bad_links", runs(2), scenarios::bad_links),
 
-        gathered(CRASHES, &[REACHED, CRASHED]),
-        gathered(LIMITS, &[REACHED]),
+        through_crashes(),
+        at_the_limits(),
     ]
 }
 
-#[test]
-fn every_schedule_keeps_the_limits_that_the_contract_names() {
-    let expensive = [BURST, LAG, BACKLOG, LAST_WITNESS, LONG_DEBT, BLACKOUT, HALVES];
-    let counted = [
-        Kind::scripted("overtaken", scenarios::overtaken),
-        Kind::random("bad_links", scenarios::bad_links),
-        Kind::random("held_back", scenarios::held_back),
-        Kind::scripted("unheard", scenarios::unheard),
-        Kind::scripted("steady_talk", scenarios::steady_talk),
-        Kind::scripted("left_out", scenarios::left_out),
-        Kind::scripted("long_silence", scenarios::long_silence),
-    ];
-    CHEAP.iter().copied().chain(expensive).chain(counted).for_each(Kind::assert_within_limits);
+/// The check that tests the promises while nodes crash. [`ALL_OR_NONE`] is about crashes, so its own check has those.
+#[rustfmt::skip]
+fn through_crashes() -> Spec<Clients<Broadcasting>> {
+    check("the_earlier_promises_hold_through_crashes", &[REACHED, CRASHED])
+        .testing(AT_ONCE)
+            .random("trouble", runs(1), scenarios::trouble)
+            .random("stuck", runs(1), scenarios::stuck)
+            .random("heirs", runs(1), scenarios::heirs)
+            .scripted("halfway", runs(1), scenarios::halfway)
+            .scripted("alone", runs(1), scenarios::alone)
+            .scripted("busy", runs(1), scenarios::busy)
+        .testing(ONCE)
+            .random("trouble", runs(4), scenarios::trouble)
+            .random("stuck", runs(1), scenarios::stuck)
+            .random("heirs", runs(4), scenarios::heirs)
+            .scripted("halfway", runs(1), scenarios::halfway)
+            .scripted("alone", runs(1), scenarios::alone)
+            .scripted("busy", runs(1), scenarios::busy)
+        .testing(ORIGIN_ORDER)
+            .random("trouble", runs(1), scenarios::trouble)
+            .random("stuck", runs(1), scenarios::stuck)
+            .random("heirs", runs(1), scenarios::heirs)
+            .scripted("halfway", runs(1), scenarios::halfway)
+            .scripted("alone", runs(1), scenarios::alone)
+            .scripted("busy", runs(1), scenarios::busy)
+        .testing(CAUSES_FIRST)
+            .random("trouble", runs(11), scenarios::trouble)
+            .random("stuck", runs(6), scenarios::stuck)
+            .random("heirs", runs(6), scenarios::heirs)
+            .scripted("halfway", runs(1), scenarios::halfway)
+            .scripted("alone", runs(1), scenarios::alone)
+            .scripted("busy", runs(1), scenarios::busy)
+        .testing(NO_OTHER_WAITING)
+            .random("trouble", runs(6), scenarios::trouble)
+            .random("stuck", runs(11), scenarios::stuck)
+            .random("heirs", runs(1), scenarios::heirs)
+            .scripted("halfway", runs(1), scenarios::halfway)
+            .scripted("alone", runs(1), scenarios::alone)
+            .scripted("busy", runs(1), scenarios::busy)
+        .testing(REPAIR)
+            .random("trouble", runs(7), scenarios::trouble)
+            .random("stuck", runs(7), scenarios::stuck)
+            .random("heirs", runs(1), scenarios::heirs)
+            .scripted("halfway", runs(1), scenarios::halfway)
+            .scripted("alone", runs(13), scenarios::alone)
+            .scripted("busy", runs(7), scenarios::busy)
+        .testing(BUDGET)
+            .random("trouble", runs(1), scenarios::trouble)
+            .random("stuck", runs(1), scenarios::stuck)
+            .random("heirs", runs(1), scenarios::heirs)
+            .scripted("halfway", runs(1), scenarios::halfway)
+            .scripted("alone", runs(9), scenarios::alone)
+            .scripted("busy", runs(1), scenarios::busy)
+}
+
+/// The check that tests the promises with the most nodes, the most requests and the longest faults.
+#[rustfmt::skip]
+fn at_the_limits() -> Spec<Clients<Broadcasting>> {
+    // A node that crashes never restarts, so a crash has no length.
+    let allowed = Allowed { delay_ms: MOST_DELAY_MS, pause_ms: 0, crashes: 0, ..Allowed::within(LONGEST_RUN_MS) };
+    check("every_promise_holds_at_the_limits", &[REACHED])
+        .testing(AT_ONCE)
+            .scripted("crowd", runs(1), scenarios::crowd)
+            .scripted("straggler", runs(1), scenarios::straggler)
+            .scripted("long_life", runs(1), scenarios::long_life)
+        .testing(ONCE)
+            .scripted("crowd", runs(1), scenarios::crowd)
+            .scripted("straggler", runs(1), scenarios::straggler)
+            .scripted("long_life", runs(4), scenarios::long_life)
+            .scripted("backlog", runs(1), scenarios::backlog)
+        .testing(ORIGIN_ORDER)
+            .scripted("crowd", runs(1), scenarios::crowd)
+            .scripted("straggler", runs(1), scenarios::straggler)
+            .scripted("long_life", runs(1), scenarios::long_life)
+        .testing(CAUSES_FIRST)
+            .scripted("crowd", runs(1), scenarios::crowd)
+            .scripted("straggler", runs(1), scenarios::straggler)
+            .scripted("long_life", runs(1), scenarios::long_life)
+            .scripted("burst", runs(1), scenarios::burst)
+            .scripted("backlog", runs(1), scenarios::backlog)
+        .testing(NO_OTHER_WAITING)
+            .scripted("crowd", runs(1), scenarios::crowd)
+            .scripted("straggler", runs(1), scenarios::straggler)
+            .scripted("long_life", runs(1), scenarios::long_life)
+            .scripted("burst", runs(1), scenarios::burst)
+            .scripted("lag", runs(1), scenarios::lag)
+            .scripted("backlog", runs(1), scenarios::backlog)
+        .testing(REPAIR)
+            .scripted("crowd", runs(1), scenarios::crowd)
+            .scripted("straggler", runs(7), scenarios::straggler)
+            .scripted("long_life", runs(1), scenarios::long_life)
+            .scripted("backlog", runs(1), scenarios::backlog)
+            .scripted("last_witness", runs(1), scenarios::last_witness)
+            .extremes(&allowed, Counts::USUAL)
+            .triggered(&allowed, 120, Schedules::Any(|_| contract::REPAIR_MS + 100))
+        .testing(ALL_OR_NONE)
+            .scripted("crowd", runs(1), scenarios::crowd)
+            .scripted("straggler", runs(15), scenarios::straggler)
+            .scripted("long_life", runs(1), scenarios::long_life)
+            .scripted("backlog", runs(1), scenarios::backlog)
+            .scripted("last_witness", runs(1), scenarios::last_witness)
+        .testing(BUDGET)
+            .scripted("crowd", runs(1), scenarios::crowd)
+            .scripted("straggler", runs(1), scenarios::straggler)
+            .scripted("long_life", runs(1), scenarios::long_life)
+            .scripted("long_debt", runs(1), scenarios::long_debt)
+            .scripted("halves", runs(1), scenarios::halves)
+            .scripted("long_silence", runs(1), scenarios::long_silence)
 }

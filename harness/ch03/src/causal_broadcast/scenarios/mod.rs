@@ -1,8 +1,6 @@
-//! The scenarios that the table names. They are written with `draft`, and take turns as `kinds` says.
-//! `small` has the clusters that are searched.
+//! The scenarios that the table names. They are written with `draft`. `small` has the clusters that are searched.
 
 mod draft;
-pub mod kinds;
 pub mod small;
 
 use harness::exercise::Draw;
@@ -51,7 +49,8 @@ pub fn bad_links(draw: &mut Draw) -> Schedule {
     any_faults(draw, 0.0)
 }
 
-/// Two nodes broadcast once each, and all packets are lost for a minute. That uses up what the requests add to the budget.
+/// Two nodes broadcast once each, and all packets are lost for a minute. That uses up what the requests add to the
+/// budget.
 pub fn long_silence(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2..=2);
     draft.nodes.clone().into_iter().for_each(|node| draft.ask(node));
@@ -408,7 +407,7 @@ pub fn backlog(draw: &mut Draw) -> Schedule {
     draft.finish()
 }
 
-/// One of two nodes gets nearly all the requests that a run may have, and the other misses them. In the first round it
+/// One of two nodes gets nearly all the requests that a run may have, and the other misses them. In the first turn it
 /// gets the early ones, and their packets come again when it has caught up.
 pub fn long_life(draw: &mut Draw) -> Schedule {
     let (has_echoes, mut draft) = (draw.index == 0, Draft::new(draw, 2..=2));

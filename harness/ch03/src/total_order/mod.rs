@@ -11,8 +11,8 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
-use harness::exercise::{Draw, Exercise};
+use harness::exercise::Exercise;
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{DUPLICATED, HELD_UP, OVERTAKEN};
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
@@ -24,8 +24,8 @@ use sim::Local;
 use contract::{LATE_MS, LONGEST_RUN_MS};
 use rules::deliveries::{Everywhere, Once, OneOrder, SendersOrder};
 use rules::{COMPLETE, DURING_PAUSE};
-use scenarios::cases::{Case, Cases};
-use scenarios::{LONG_MS, backlog, calm, delayed, duplicated, faulty, late_echo, small, watched, waves};
+use scenarios::faults::{calm, delayed, duplicated, faulty, own_faults, watched};
+use scenarios::{LONG_MS, small};
 use world::Multicasting;
 
 pub use contract::{Delivered, Multicast, TotalOrder};
@@ -50,116 +50,188 @@ fn nodes<N: TotalOrder>(configs: Vec<()>) -> Local<Multicasting, N> {
 }
 
 fn with(nodes: Nodes<Multicasting>) -> Exercise {
-    Exercise::from_node_table("ch03", "total_order", nodes, table(nodes), world::playground())
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch03", "total_order", nodes, table, world::playground())
 }
 
-// The checks that the table names more than once.
+// The promises that are named in more than one place.
 const IN_TIME: &str = "every_addressee_delivers_in_time";
 const ONCE: &str = "a_multicast_is_delivered_once";
+const PAIRS_AGREE: &str = "two_nodes_agree_on_the_order";
+const NO_CYCLE: &str = "the_orders_form_no_cycle";
+const SENDERS_ORDER: &str = "the_order_of_a_sender_is_kept";
 const NOT_STUCK: &str = "nothing_is_stuck_after_faults";
-const FAULTS: &str = "the_earlier_promises_hold_through_faults";
-const LIMITS: &str = "every_promise_holds_at_the_limits";
+const ONLY_PARTICIPANTS: &str = "only_participants_exchange_messages";
 
-/// Shapes of runs that go with any faults, or with none. The last one takes all indices that are left.
-#[rustfmt::skip]
-const SHAPES: &[Case] = &[
-    Case::scripted("many_senders", |index| matches!(index, 21 | 41 | 61), scenarios::many_senders).under(LIMITS),
-    Case::scripted("crowd", |index| index % 20 == 8, scenarios::crowd).under(LIMITS),
-    Case::scripted("hundreds", |index| matches!(index, 9 | 29 | 49), scenarios::hundreds).under(LIMITS),
-    Case::scripted("silence", |index| index % 20 == 13, scenarios::silence).under(LIMITS),
-    Case::random("one_sender", |index| matches!(index % 20, 5 | 12 | 19), scenarios::one_sender),
-    Case::random("few_of_many", |index| matches!(index % 20, 6 | 9 | 16), scenarios::few_of_many),
-    Case::random("waves", |_| true, waves),
-];
-
-const SLOW_RING: Case =
-    Case::scripted("slow_ring", |index| index % 20 == 2 && index < 80, |draw, _| scenarios::slow_ring(draw));
-const LONG_PAUSE: Case = Case::random("long_pause", |index| index % 10 == 7, scenarios::long_pause);
-
-/// Runs whose faults aim at a certain moment.
-#[rustfmt::skip]
-const AIMED: &[Case] = &[
-    Case::scripted("hundreds_twice", |index| index == 9, scenarios::hundreds_twice).under(LIMITS),
-    Case::scripted("hundreds_late", |index| index == 29, scenarios::hundreds_late).under(LIMITS),
-    Case::scripted("hundreds_paused", |index| index == 49, scenarios::hundreds_paused).under(LIMITS),
-    Case::scripted("many_senders_twice", |index| index == 21, scenarios::many_senders_twice).under(LIMITS),
-    Case::scripted("afterthought", |index| index % 20 == 18 && index < 80, |draw, _| scenarios::afterthought(draw)),
-    Case::random("straggler", |index| matches!(index % 20, 3 | 10 | 15), |draw, _| scenarios::straggler(draw)),
-    SLOW_RING,
-    LONG_PAUSE,
-];
-
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 ///
-/// The `numbered` scenarios share indices like the arms of a `match`: tokens contain those, so they never change. A
-/// new scenario says how many `runs` it has. A scenario with the faults of a later stage counts `under` that stage's
-/// check.
+/// A scenario with `runs(0)` is there only for old tokens of deep checks.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
     let promise = promise::<Clients<Multicasting>>;
-    // The promises about the order have the same numbered runs.
-    let ordered = |name, rule, count| promise(name, rule, &[COMPLETE])
-        .numbered(count)
-        .random("calm_waves", when(|index| index < 2 || index % 10 == 4), |draw| calm(draw, waves))
-        .cases(AIMED, faulty, FAULTS)
-        .cases(SHAPES, faulty, FAULTS)
-        .played();
-    let watched_after_faults = |draw: &mut Draw, shape| watched(faulty(draw, shape));
-    let allowed = Allowed { loss: false, crashes: 0, delay_ms: LATE_MS, ..Allowed::within(LONGEST_RUN_MS) };
     vec![
         promise(IN_TIME, rules::in_time, &[COMPLETE])
-            .numbered(40)
-            .cases(SHAPES, calm, IN_TIME),
+            .random("one_sender", runs(6), calm(scenarios::one_sender))
+            .random("few_of_many", runs(4), scenarios::calm_few_of_many)
+            .random("waves", runs(23), calm(scenarios::waves)),
 
         promise(ONCE, rules::once, &[COMPLETE, DUPLICATED])
-            .numbered(40)
-            .scripted("late_echo", when(|index| index % 10 == 4), late_echo)
-            .cases(&[SLOW_RING, LONG_PAUSE], faulty, ONCE)
-            .cases(SHAPES, duplicated, ONCE)
-            .search("duplicate", look(nodes, small::duplicate, Once::default))
-            .played(),
+            .played()
+            .scripted("late_echo", runs(4), scenarios::late_echo)
+            .scripted("slow_ring", runs(2), own_faults(scenarios::slow_ring))
+            .random("long_pause", runs(4), faulty(scenarios::long_pause))
+            .random("one_sender", runs(6), duplicated(scenarios::one_sender))
+            .random("few_of_many", runs(4), duplicated(scenarios::few_of_many))
+            .random("waves", runs(13), duplicated(scenarios::waves))
+            .search("duplicate", look(nodes, small::duplicate, Once::default)),
 
-        ordered("two_nodes_agree_on_the_order", rules::pairs_agree, 25)
-            .random("delayed_waves", runs(16), |draw| delayed(draw, waves))
+        promise(PAIRS_AGREE, rules::pairs_agree, &[COMPLETE])
+            .played()
+            .random("calm_waves", runs(5), calm(scenarios::waves))
+            .random("delayed_waves", runs(16), delayed(scenarios::waves))
+            .random("slow_link", runs(8), scenarios::slow_link),
+
+        promise(NO_CYCLE, rules::no_cycle, &[COMPLETE])
+            .played()
+            .random("calm_waves", runs(18), calm(scenarios::waves))
+            .random("rings", runs(16), delayed(scenarios::rings))
+            .random("delayed_waves", runs(16), delayed(scenarios::waves))
             .random("slow_link", runs(8), scenarios::slow_link)
-            .search("shared", look(nodes, small::shared, OneOrder::pairwise)).under(FAULTS),
+            .scripted("two_slow_links", runs(2), scenarios::two_slow_links),
 
-        ordered("the_orders_form_no_cycle", rules::no_cycle, 160)
-            .random("rings", runs(16), |draw| delayed(draw, scenarios::rings))
-            .random("delayed_waves", runs(16), |draw| delayed(draw, waves))
-            .random("slow_link", runs(8), scenarios::slow_link)
-            .scripted("two_slow_links", runs(2), scenarios::two_slow_links)
-            .search("ring", look(nodes, small::ring, OneOrder::acyclic)).under(FAULTS),
-
-        ordered("the_order_of_a_sender_is_kept", rules::senders_order, 60)
-            .scripted("one_then_another", runs(6), scenarios::one_then_another)
-            .random("delayed_series", runs(16), |draw| delayed(draw, scenarios::one_sender))
-            .search("three_in_a_row", look(nodes, small::one_sender, SendersOrder::default)).under(FAULTS),
+        promise(SENDERS_ORDER, rules::senders_order, &[COMPLETE])
+            .played()
+            .random("calm_waves", runs(8), calm(scenarios::waves))
+            .scripted("one_then_another", runs(6), scenarios::afterthought)
+            .random("delayed_series", runs(16), delayed(scenarios::one_sender)),
 
         promise(NOT_STUCK, rules::in_time, &[COMPLETE, DUPLICATED, HELD_UP])
-            .numbered(60)
-            .scripted("backlog", [24], |draw| faulty(draw, |draw, _| backlog(draw, 700))).under(LIMITS)
-            .scripted("long_backlog", [44], |draw| faulty(draw, |draw, _| backlog(draw, LONG_MS))).under(LIMITS)
-            .scripted("late_echo", when(|index| index % 10 == 4), |draw| faulty(draw, |draw, _| late_echo(draw)))
-            .cases(AIMED, faulty, NOT_STUCK)
-            .cases(SHAPES, faulty, NOT_STUCK)
-            .search("recovery", look(nodes, small::recovery, Everywhere::default))
-            .extremes(&allowed, Counts::USUAL).under(LIMITS)
-            .triggered(&allowed, 80, Schedules::Any(|_| 2 * LATE_MS)).under(LIMITS),
+            .scripted("late_echo", runs(4), own_faults(scenarios::late_echo))
+            .scripted("afterthought", runs(3), own_faults(scenarios::afterthought))
+            .random("straggler", runs(9), own_faults(scenarios::straggler))
+            .scripted("slow_ring", runs(3), own_faults(scenarios::slow_ring))
+            .random("long_pause", runs(6), faulty(scenarios::long_pause))
+            .random("one_sender", runs(9), faulty(scenarios::one_sender))
+            .random("few_of_many", runs(6), faulty(scenarios::few_of_many))
+            .random("waves", runs(7), faulty(scenarios::waves))
+            .search("recovery", look(nodes, small::recovery, Everywhere::default)),
 
-        promise("only_participants_exchange_messages", rules::only_participants, &[COMPLETE])
-            .numbered(24)
-            .random("calm_and_sparse", when(|index| index % 4 == 0), scenarios::sparse)
-            .scripted("calm_waves", [1], |draw| watched(calm(draw, waves)))
-            .random("sparse", when(|index| index % 2 == 0), scenarios::sparse).under(FAULTS)
-            .cases(AIMED, watched_after_faults, FAULTS)
-            .cases(SHAPES, watched_after_faults, FAULTS),
+        promise(ONLY_PARTICIPANTS, rules::only_participants, &[COMPLETE])
+            .random("calm_and_sparse", runs(6), calm(scenarios::sparse))
+            .scripted("calm_waves", runs(1), watched(calm(scenarios::waves))),
 
         promise("a_pause_holds_up_no_other_group", rules::others_go_on, &[DURING_PAUSE])
-            .numbered(20)
-            .random("apart", 0.., scenarios::apart),
+            .random("apart", runs(20), scenarios::apart),
 
-        gathered(FAULTS, &[COMPLETE, DUPLICATED, OVERTAKEN]),
-        gathered(LIMITS, &[COMPLETE]),
+        through_faults(nodes),
+        at_the_limits(),
     ]
+}
+
+/// The check that tests the earlier promises with duplicates and pauses as well as delays.
+#[rustfmt::skip]
+fn through_faults(nodes: Nodes<Multicasting>) -> Spec<Clients<Multicasting>> {
+    check("the_earlier_promises_hold_through_faults", &[COMPLETE, DUPLICATED, OVERTAKEN])
+        .testing(PAIRS_AGREE)
+            .scripted("afterthought", runs(1), own_faults(scenarios::afterthought))
+            .random("straggler", runs(4), own_faults(scenarios::straggler))
+            .scripted("slow_ring", runs(2), own_faults(scenarios::slow_ring))
+            .random("long_pause", runs(2), faulty(scenarios::long_pause))
+            .random("one_sender", runs(3), faulty(scenarios::one_sender))
+            .random("few_of_many", runs(2), faulty(scenarios::few_of_many))
+            .random("waves", runs(2), faulty(scenarios::waves))
+            .search("shared", look(nodes, small::shared, OneOrder::pairwise))
+        .testing(NO_CYCLE)
+            .scripted("afterthought", runs(4), own_faults(scenarios::afterthought))
+            .random("straggler", runs(24), own_faults(scenarios::straggler))
+            .scripted("slow_ring", runs(4), own_faults(scenarios::slow_ring))
+            .random("long_pause", runs(16), faulty(scenarios::long_pause))
+            .random("one_sender", runs(24), faulty(scenarios::one_sender))
+            .random("few_of_many", runs(21), faulty(scenarios::few_of_many))
+            .random("waves", runs(27), faulty(scenarios::waves))
+            .search("ring", look(nodes, small::ring, OneOrder::acyclic))
+        .testing(SENDERS_ORDER)
+            .scripted("afterthought", runs(3), own_faults(scenarios::afterthought))
+            .random("straggler", runs(9), own_faults(scenarios::straggler))
+            .scripted("slow_ring", runs(3), own_faults(scenarios::slow_ring))
+            .random("long_pause", runs(6), faulty(scenarios::long_pause))
+            .random("one_sender", runs(9), faulty(scenarios::one_sender))
+            .random("few_of_many", runs(6), faulty(scenarios::few_of_many))
+            .random("waves", runs(5), faulty(scenarios::waves))
+            .search("three_in_a_row", look(nodes, small::one_sender, SendersOrder::default))
+        .testing(ONLY_PARTICIPANTS)
+            .random("sparse", runs(6), scenarios::sparse_with_faults)
+            .scripted("afterthought", runs(0), watched(own_faults(scenarios::afterthought)))
+            .random("straggler", runs(3), watched(own_faults(scenarios::straggler)))
+            .scripted("slow_ring", runs(0), watched(own_faults(scenarios::slow_ring)))
+            .random("long_pause", runs(2), watched(faulty(scenarios::long_pause)))
+            .random("one_sender", runs(2), watched(faulty(scenarios::one_sender)))
+            .random("few_of_many", runs(0), watched(faulty(scenarios::few_of_many)))
+            .random("waves", runs(1), watched(faulty(scenarios::waves)))
+}
+
+/// The check that tests the promises with the most nodes, the most multicasts and the longest silences.
+#[rustfmt::skip]
+fn at_the_limits() -> Spec<Clients<Multicasting>> {
+    let allowed = Allowed { loss: false, crashes: 0, delay_ms: LATE_MS, ..Allowed::within(LONGEST_RUN_MS) };
+    check("every_promise_holds_at_the_limits", &[COMPLETE])
+        .testing(IN_TIME)
+            .scripted("many_senders", runs(1), calm(scenarios::many_senders))
+            .scripted("crowd", runs(2), calm(scenarios::crowd))
+            .scripted("hundreds", runs(2), scenarios::calm_hundreds)
+            .scripted("silence", runs(2), calm(scenarios::silence))
+        .testing(ONCE)
+            .scripted("many_senders", runs(1), duplicated(scenarios::many_senders))
+            .scripted("crowd", runs(2), duplicated(scenarios::crowd))
+            .scripted("hundreds", runs(2), duplicated(scenarios::hundreds))
+            .scripted("silence", runs(2), duplicated(scenarios::silence))
+        .testing(PAIRS_AGREE)
+            .scripted("hundreds_twice", runs(1), own_faults(scenarios::hundreds_twice))
+            .scripted("hundreds_late", runs(0), own_faults(scenarios::hundreds_late))
+            .scripted("hundreds_paused", runs(0), own_faults(scenarios::hundreds_paused))
+            .scripted("many_senders_twice", runs(1), own_faults(scenarios::many_senders_twice))
+            .scripted("many_senders", runs(0), faulty(scenarios::many_senders))
+            .scripted("crowd", runs(1), faulty(scenarios::crowd))
+            .scripted("hundreds", runs(0), faulty(scenarios::hundreds))
+            .scripted("silence", runs(1), faulty(scenarios::silence))
+        .testing(NO_CYCLE)
+            .scripted("hundreds_twice", runs(1), own_faults(scenarios::hundreds_twice))
+            .scripted("hundreds_late", runs(1), own_faults(scenarios::hundreds_late))
+            .scripted("hundreds_paused", runs(1), own_faults(scenarios::hundreds_paused))
+            .scripted("many_senders_twice", runs(1), own_faults(scenarios::many_senders_twice))
+            .scripted("many_senders", runs(2), faulty(scenarios::many_senders))
+            .scripted("crowd", runs(8), faulty(scenarios::crowd))
+            .scripted("hundreds", runs(0), faulty(scenarios::hundreds))
+            .scripted("silence", runs(8), faulty(scenarios::silence))
+        .testing(SENDERS_ORDER)
+            .scripted("hundreds_twice", runs(1), own_faults(scenarios::hundreds_twice))
+            .scripted("hundreds_late", runs(1), own_faults(scenarios::hundreds_late))
+            .scripted("hundreds_paused", runs(1), own_faults(scenarios::hundreds_paused))
+            .scripted("many_senders_twice", runs(1), own_faults(scenarios::many_senders_twice))
+            .scripted("many_senders", runs(1), faulty(scenarios::many_senders))
+            .scripted("crowd", runs(3), faulty(scenarios::crowd))
+            .scripted("hundreds", runs(0), faulty(scenarios::hundreds))
+            .scripted("silence", runs(3), faulty(scenarios::silence))
+        .testing(NOT_STUCK)
+            .scripted("backlog", runs(1), own_faults(|draw| scenarios::backlog(draw, 700)))
+            .scripted("long_backlog", runs(1), own_faults(|draw| scenarios::backlog(draw, LONG_MS)))
+            .scripted("hundreds_twice", runs(1), own_faults(scenarios::hundreds_twice))
+            .scripted("hundreds_late", runs(1), own_faults(scenarios::hundreds_late))
+            .scripted("hundreds_paused", runs(1), own_faults(scenarios::hundreds_paused))
+            .scripted("many_senders_twice", runs(1), own_faults(scenarios::many_senders_twice))
+            .scripted("many_senders", runs(1), faulty(scenarios::many_senders))
+            .scripted("crowd", runs(3), faulty(scenarios::crowd))
+            .scripted("hundreds", runs(0), faulty(scenarios::hundreds))
+            .scripted("silence", runs(3), faulty(scenarios::silence))
+            .extremes(&allowed, Counts::USUAL)
+            .triggered(&allowed, 80, Schedules::Any(|_| 2 * LATE_MS))
+        .testing(ONLY_PARTICIPANTS)
+            .scripted("hundreds_twice", runs(1), watched(own_faults(scenarios::hundreds_twice)))
+            .scripted("hundreds_late", runs(0), watched(own_faults(scenarios::hundreds_late)))
+            .scripted("hundreds_paused", runs(0), watched(own_faults(scenarios::hundreds_paused)))
+            .scripted("many_senders_twice", runs(1), watched(own_faults(scenarios::many_senders_twice)))
+            .scripted("many_senders", runs(0), watched(faulty(scenarios::many_senders)))
+            .scripted("crowd", runs(0), watched(faulty(scenarios::crowd)))
+            .scripted("hundreds", runs(0), watched(faulty(scenarios::hundreds)))
+            .scripted("silence", runs(1), watched(faulty(scenarios::silence)))
 }

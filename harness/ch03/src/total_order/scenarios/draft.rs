@@ -81,7 +81,7 @@ pub struct Draft<'a> {
 }
 
 impl<'a> Draft<'a> {
-    /// A run of this many nodes, all of them active. The first runs of a promise have small values that all differ.
+    /// A run of this many nodes, all of them active. The first five turns have small values that all differ.
     pub fn new(draw: &'a mut Draw, nodes: usize, faults: Faults) -> Self {
         let (is_plain, random) = (draw.index < 5, &mut draw.random);
         let spreads: [fn(u64) -> u64; 5] = [|it| it, |it| it, |it| it << 32, |it| u64::MAX - it, |it| it << 56 | 1];

@@ -1,8 +1,8 @@
-//! The scenarios that the table names. They are written with `draft`, and promises share them as `cases`. `small` has
-//! the clusters that are searched.
+//! The scenarios that the table names. They are written with `draft`, and `faults` chooses the faults of most.
+//! `small` has the clusters that are searched.
 
-pub mod cases;
 mod draft;
+pub mod faults;
 pub mod small;
 
 use std::collections::BTreeSet;
@@ -14,7 +14,6 @@ use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
 
 use super::contract::{APART_MS, MESSAGE_MS, MOST_NODES};
-use cases::Shape;
 use draft::{Draft, EXTRA_MS, Faults, Schedule, YEAR_MS};
 
 /// A pause or a silence that outlasts the usual timeouts, in milliseconds.
@@ -70,7 +69,7 @@ pub fn many_senders(draw: &mut Draw, faults: Faults) -> Schedule {
 /// early messages on all its links, so hundreds of others overtake them or queue up behind them.
 pub fn hundreds(draw: &mut Draw, faults: Faults) -> Schedule {
     let every_ms =
-        if faults == Faults::default() { [1, 0][draw.index as usize / 20 % 2] } else { draw.random.pick(&[0, 1]) };
+        if faults == Faults::default() { [1, 0][draw.index as usize % 2] } else { draw.random.pick(&[0, 1]) };
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, 3, faults) };
     let sender = draft.any();
     let addressees = draft.cast::<2>();
@@ -154,15 +153,7 @@ fn slow_in_the_middle(draw: &mut Draw, has_all_faults: bool) -> Schedule {
 /// A link becomes slow in the middle of a multicast that has an addressee far ahead. The sender's next multicast comes
 /// up to half a second later and leaves that addressee out. It must not overtake the first.
 pub fn afterthought(draw: &mut Draw) -> Schedule {
-    second_multicast(draw, [490, 90][draw.index as usize / 20 % 2])
-}
-
-/// As [`afterthought`], soon and late in turn.
-pub fn one_then_another(draw: &mut Draw) -> Schedule {
-    second_multicast(draw, [90, 490][draw.index as usize % 2])
-}
-
-fn second_multicast(draw: &mut Draw, at_ms: u64) -> Schedule {
+    let at_ms = [90, 490][draw.index as usize % 2];
     let mut draft = Draft::new(draw, 4, Faults::default());
     let [sender, slow, ahead, other] = draft.cast();
     draft.stream(ahead, [ahead].into(), 1, 12, 0);
@@ -210,7 +201,7 @@ pub fn rings(draw: &mut Draw, faults: Faults) -> Schedule {
 /// The first waits for the paused node. The second waits behind it at one addressee, while `quick` delivers it. The
 /// third comes much later, and must still be ordered after what `quick` has delivered.
 pub fn slow_ring(draw: &mut Draw) -> Schedule {
-    let for_ms = [LONG_MS, 700][draw.index as usize / 20 % 2];
+    let for_ms = [LONG_MS, 700][draw.index as usize % 2];
     let mut draft = Draft::new(draw, 5, Faults::default());
     let [quick, waiting, paused, early, late] = draft.cast();
     draft.stream(quick, [quick].into(), 1, 12, 0);
@@ -260,7 +251,7 @@ pub fn late_echo(draw: &mut Draw) -> Schedule {
 
 /// Nothing happens for a long time between two waves.
 pub fn silence(draw: &mut Draw, faults: Faults) -> Schedule {
-    let from_ms = [LONG_MS, 6_000][draw.index as usize / 20 % 2];
+    let from_ms = [LONG_MS, 6_000][draw.index as usize % 2];
     let mut draft = Draft::new(draw, 3, faults);
     draft.head_start();
     draft.any_wave(20);
@@ -270,7 +261,7 @@ pub fn silence(draw: &mut Draw, faults: Faults) -> Schedule {
 
 /// A node is paused in the middle of a wave, for longer than any timeout. The others go on multicasting.
 pub fn long_pause(draw: &mut Draw, faults: Faults) -> Schedule {
-    let for_ms = [LONG_MS, 2_500, 11_000][(draw.index / 10 % 3) as usize];
+    let for_ms = [LONG_MS, 2_500, 11_000][draw.index as usize % 3];
     let mut draft = Draft { most_addressees: 3, ..Draft::new(draw, 3, Faults { pause_ms: 0, ..faults }) };
     draft.head_start();
     draft.wave(8, 20, 30);
@@ -293,69 +284,52 @@ pub fn waves(draw: &mut Draw, faults: Faults) -> Schedule {
 // Runs with hundreds of multicasts are too expensive for random faults, which often miss. So these have their own.
 
 /// [`hundreds`], with duplicates that are as late as they may be.
-pub fn hundreds_twice(draw: &mut Draw, _: Faults) -> Schedule {
+pub fn hundreds_twice(draw: &mut Draw) -> Schedule {
     hundreds(draw, Faults { again_ms: EXTRA_MS, ..Faults::default() })
 }
 
 /// [`hundreds`], with messages that are as late as they may be.
-pub fn hundreds_late(draw: &mut Draw, _: Faults) -> Schedule {
+pub fn hundreds_late(draw: &mut Draw) -> Schedule {
     hundreds(draw, Faults { delay_ms: EXTRA_MS, ..Faults::default() })
 }
 
 /// [`hundreds`], with a paused addressee.
-pub fn hundreds_paused(draw: &mut Draw, _: Faults) -> Schedule {
+pub fn hundreds_paused(draw: &mut Draw) -> Schedule {
     hundreds(draw, Faults { pause_ms: 700, ..Faults::default() })
 }
 
 /// [`many_senders`], with duplicates that are as late as they may be.
-pub fn many_senders_twice(draw: &mut Draw, _: Faults) -> Schedule {
+pub fn many_senders_twice(draw: &mut Draw) -> Schedule {
     many_senders(draw, Faults { again_ms: EXTRA_MS, ..Faults::default() })
 }
 
-/// A run of this shape without faults.
-pub fn calm(draw: &mut Draw, shape: Shape) -> Schedule {
-    let mut schedule = shape(draw, Faults::default());
-    // Hundreds of multicasts are hardest to deliver in time on the slowest network.
-    if draw.index % 20 == 9 {
-        (schedule.setup.latency_us, schedule.setup.longer_us) = ((MESSAGE_MS * 1_000, MESSAGE_MS * 1_000), Vec::new());
-    }
+/// [`hundreds`] without faults. So many multicasts are hardest to deliver in time on the slowest network.
+pub fn calm_hundreds(draw: &mut Draw) -> Schedule {
+    on_the_slowest_network(hundreds(draw, Faults::default()))
+}
+
+/// [`few_of_many`] without faults. One turn in twenty has the slowest network.
+pub fn calm_few_of_many(draw: &mut Draw) -> Schedule {
+    let schedule = few_of_many(draw, Faults::default());
+    if draw.index % 20 == 9 { on_the_slowest_network(schedule) } else { schedule }
+}
+
+fn on_the_slowest_network(mut schedule: Schedule) -> Schedule {
+    schedule.setup.latency_us = (MESSAGE_MS * 1_000, MESSAGE_MS * 1_000);
+    schedule.setup.longer_us.clear();
     schedule
 }
 
-/// A run of this shape with delays as the only faults.
-pub fn delayed(draw: &mut Draw, shape: Shape) -> Schedule {
-    let faults = Faults { again_ms: 0, pause_ms: 0, ..Faults::any(&mut draw.random) };
-    shape(draw, faults)
-}
-
-/// A run of this shape with faults of any kind.
-pub fn faulty(draw: &mut Draw, shape: Shape) -> Schedule {
+/// [`sparse`] with faults of any kind. Some turns have a long pause.
+pub fn sparse_with_faults(draw: &mut Draw) -> Schedule {
     let faults = Faults::any(&mut draw.random);
-    shape(draw, faults)
-}
-
-/// A run of this shape, mostly with duplicates that are as late as they may be.
-pub fn duplicated(draw: &mut Draw, shape: Shape) -> Schedule {
-    if draw.index % 5 == 2 {
-        return faulty(draw, shape);
-    }
-    let pause_ms = if draw.index.is_multiple_of(3) { draw.random.pick(&[700, 2_500]) } else { 0 };
-    shape(draw, Faults { again_ms: EXTRA_MS, pause_ms, ..Faults::default() })
-}
-
-/// The same run. A small cluster is then watched for a minute with nothing to do.
-pub fn watched(mut schedule: Schedule) -> Schedule {
-    if schedule.setup.nodes <= 3 {
-        schedule.setup.end_ms = schedule.setup.end_ms.max(65_000);
-    }
-    schedule
+    let pause_ms = if draw.index % 8 == 6 { 6_000 } else { faults.pause_ms };
+    sparse(draw, Faults { pause_ms, ..faults })
 }
 
 /// A few small multicasts among many nodes, so most pairs of nodes have nothing to say to each other. They may be far
-/// apart in time, or follow a long pause. A run whose index is a multiple of 4 has no faults.
-pub fn sparse(draw: &mut Draw) -> Schedule {
-    let faults = if draw.index.is_multiple_of(4) { Faults::default() } else { Faults::any(&mut draw.random) };
-    let faults = Faults { pause_ms: if draw.index % 8 == 6 { 6_000 } else { faults.pause_ms }, ..faults };
+/// apart in time. The cluster grows by one node in every four turns.
+pub fn sparse(draw: &mut Draw, faults: Faults) -> Schedule {
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, 4 + draw.index as usize / 4, faults) };
     draft.wave(4, 20, 30);
     draft.wave(4, 1_500, 300);

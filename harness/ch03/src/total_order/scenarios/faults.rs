@@ -1,0 +1,62 @@
+//! Makes the generator of a scenario from a shape of runs and a choice of faults. So promises can share a shape, each
+//! with faults of its own.
+
+use harness::exercise::Draw;
+use sim::Pick;
+
+use super::draft::{EXTRA_MS, Faults, Schedule};
+
+/// Draws the multicasts of a run, and places these faults around them.
+pub type Shape = fn(&mut Draw, Faults) -> Schedule;
+
+/// Runs of this shape without faults.
+pub fn calm(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| shape(draw, Faults::default())
+}
+
+/// Runs of this shape with delays as the only faults.
+pub fn delayed(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        let faults = Faults { again_ms: 0, pause_ms: 0, ..Faults::any(&mut draw.random) };
+        shape(draw, faults)
+    }
+}
+
+/// Runs of this shape with faults of any kind.
+pub fn faulty(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        let faults = Faults::any(&mut draw.random);
+        shape(draw, faults)
+    }
+}
+
+/// Runs of this shape, mostly with duplicates that are as late as they may be.
+pub fn duplicated(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        if draw.index % 5 == 2 {
+            return faulty(shape)(draw);
+        }
+        let pause_ms = if draw.index.is_multiple_of(3) { draw.random.pick(&[700, 2_500]) } else { 0 };
+        shape(draw, Faults { again_ms: EXTRA_MS, pause_ms, ..Faults::default() })
+    }
+}
+
+/// Runs of a generator that chooses its faults itself.
+pub fn own_faults(generator: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        // These faults are not used, but tokens depend on the random numbers that they take.
+        Faults::any(&mut draw.random);
+        generator(draw)
+    }
+}
+
+/// The same runs. A small cluster is then watched for a minute with nothing to do.
+pub fn watched(generator: impl Fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        let mut schedule = generator(draw);
+        if schedule.setup.nodes <= 3 {
+            schedule.setup.end_ms = schedule.setup.end_ms.max(65_000);
+        }
+        schedule
+    }
+}

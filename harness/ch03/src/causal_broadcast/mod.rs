@@ -26,7 +26,7 @@ use sim::Local;
 
 use contract::{LONGEST_RUN_MS, MOST_DELAY_MS};
 use rules::deliveries::{AtOnce, Deliveries, Part};
-use rules::{ANSWER, ORPHAN, REACHED, REPAIRED, SECOND};
+use rules::{CAUSE_ELSEWHERE, FROM_CRASHED_ORIGIN, REACHED, REPAIRED, SECOND_MESSAGE};
 use scenarios::small;
 use world::Broadcasting;
 
@@ -93,7 +93,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .random("bad_links", runs(3), scenarios::bad_links)
             .search("late", late.about(|| Deliveries::of(Part::Once))),
 
-        promise(ORIGIN_ORDER, rules::in_order, &[SECOND, OVERTAKEN])
+        promise(ORIGIN_ORDER, rules::in_order, &[SECOND_MESSAGE, OVERTAKEN])
             .played()
             .scripted("overtaken", runs(3), scenarios::overtaken)
             .random("chain", runs(1), scenarios::chain)
@@ -104,7 +104,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .random("bad_links", runs(3), scenarios::bad_links)
             .search("late", late.about(|| Deliveries::of(Part::SameOrigin))),
 
-        promise(CAUSES_FIRST, rules::causes_first, &[ANSWER, OVERTAKEN, CUT_OFF])
+        promise(CAUSES_FIRST, rules::causes_first, &[CAUSE_ELSEWHERE, OVERTAKEN, CUT_OFF])
             .played()
             .random("chain", runs(16), scenarios::chain)
             .scripted("blink", runs(1), scenarios::blink)
@@ -115,7 +115,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .random("bad_links", runs(4), scenarios::bad_links)
             .search("late", late.about(|| Deliveries::of(Part::Causes))),
 
-        promise(NO_OTHER_WAITING, rules::no_other_waiting, &[ANSWER, CUT_OFF])
+        promise(NO_OTHER_WAITING, rules::no_other_waiting, &[CAUSE_ELSEWHERE, CUT_OFF])
             .random("chain", runs(16), scenarios::chain)
             .scripted("blink", runs(1), scenarios::blink)
             .scripted("fault_free", runs(6), scenarios::fault_free)
@@ -134,7 +134,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .scripted("steady_talk", runs(1), scenarios::steady_talk)
             .random("bad_links", runs(4), scenarios::bad_links),
 
-        promise(ALL_OR_NONE, rules::all_or_none, &[ORPHAN, CRASHED])
+        promise(ALL_OR_NONE, rules::all_or_none, &[FROM_CRASHED_ORIGIN, CRASHED])
             .random("chain", runs(1), scenarios::chain)
             .random("trouble", runs(1), scenarios::trouble)
             .scripted("blink", runs(1), scenarios::blink)

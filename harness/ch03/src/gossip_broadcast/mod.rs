@@ -26,7 +26,7 @@ use rules::deliveries::{Everywhere, Once};
 use rules::{REACHED, falls_silent, keeps_bounds, once, reaches_all, repaired};
 use scenarios::crashes::Cluster;
 use scenarios::losses::{GroupRestart, Outage};
-use scenarios::{LATEST_MS, QUIET_MS, Restarts, calm, crashes, gone, idle, losses, random, small};
+use scenarios::{LATEST_HEAL_MS, QUIET_MS, Restarts, calm, crashes, gone, idle, losses, random, small};
 use world::Gossiping;
 
 pub use contract::{Aim, Answer, Config, Gossip, Request};
@@ -83,8 +83,8 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
 
         promise(REPAIR, repaired, &[REACHED, LOST, CUT_OFF])
             .random("long_partition", runs(2), losses::long_partition)
-            .scripted("clocks_jump", runs(1), losses::restless)
-            .scripted("late_answers", runs(4), |draw| losses::crossed(draw, Restarts::Nobody))
+            .scripted("clocks_jump", runs(1), losses::clocks_jump)
+            .scripted("late_answers", runs(4), |draw| losses::late_answers(draw, Restarts::Nobody))
             .random("short_troubles", runs(8), random::short_troubles)
             .search("three_nodes", everywhere(small::partitions))
             .search("halves", everywhere(small::halves)),
@@ -105,11 +105,11 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
             .random("comeback", runs(12), |draw| crashes::comeback(draw, Cluster::Small))
             .scripted("listener", runs(14), crashes::listener)
             .random("comeback_in_a_pair", runs(24), |draw| crashes::comeback(draw, Cluster::Pair))
-            .scripted("late_answers", runs(4), |draw| losses::crossed(draw, Restarts::OneNode))
+            .scripted("late_answers", runs(4), |draw| losses::late_answers(draw, Restarts::OneNode))
             .scripted("handover", runs(8), crashes::handover)
             .scripted("overtaken", runs(4), crashes::overtaken)
-            .scripted("rolling_restarts", runs(6), |draw| crashes::rolling(draw, REPAIR_MS))
-            .scripted("one_gone_one_back", runs(2), |draw| gone::bereft(draw, 4_500, Restarts::OneNode, REPAIR_MS))
+            .scripted("rolling_restarts", runs(6), |draw| crashes::rolling_restarts(draw, REPAIR_MS))
+            .scripted("one_gone_one_back", runs(2), |draw| gone::down_at(draw, 4_500, Restarts::OneNode, REPAIR_MS))
             .random("short_crashes", runs(8), random::short_crashes)
             .search("two_nodes", everywhere(small::crashes)),
 
@@ -119,13 +119,13 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
             .scripted("unfinished_among_most", runs(1), |draw| idle::unfinished(draw, MOST_NODES))
             .scripted("stranded", runs(1), |draw| crashes::stranded(draw, QUIET_MS))
             .scripted("deserted", runs(5), idle::deserted)
-            .scripted("rolling_restarts", runs(2), |draw| crashes::rolling(draw, QUIET_MS))
+            .scripted("rolling_restarts", runs(2), |draw| crashes::rolling_restarts(draw, QUIET_MS))
             .scripted("long_fault", runs(11), idle::long_fault)
-            .scripted("late_answers", runs(1), |draw| idle::idle_after(losses::crossed(draw, Restarts::OneNode)))
+            .scripted("late_answers", runs(1), |draw| idle::idle_after(losses::late_answers(draw, Restarts::OneNode)))
             .scripted("overtaken", runs(1), |draw| idle::idle_after(crashes::overtaken(draw)))
             .scripted("handover", runs(1), |draw| idle::idle_after(crashes::handover(draw)))
             .scripted("estranged", runs(3), idle::after_a_separation)
-            .scripted("gone_late", runs(1), |draw| gone::bereft(draw, 15_500, Restarts::Nobody, QUIET_MS))
+            .scripted("gone_late", runs(1), |draw| gone::down_at(draw, 15_500, Restarts::Nobody, QUIET_MS))
             .scripted("gone_early", runs(4), gone::idle_after_an_early_crash)
             .random("any_faults", runs(4), random::idle_after_any_faults),
 
@@ -143,7 +143,7 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
 
         check("every_promise_holds_at_the_limits", &[REACHED])
             .testing(REACHES_ALL)
-                .scripted("steady_series", runs(2), calm::steady)
+                .scripted("steady_series", runs(2), calm::steady_series)
                 .scripted("burst", runs(4), calm::burst)
                 .random("most_values_or_time", runs(12), calm::every_size)
             .testing(REPAIR)
@@ -153,23 +153,23 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
                 .scripted("backlog_at_the_last", runs(1), |draw| losses::backlog(draw, 3, None))
                 .scripted("interrupted", runs(2), losses::interrupted)
                 .scripted("all_paused", runs(6), |draw| losses::outage(draw, Outage::Pause))
-                .scripted("nothing_arrives", runs(1), |draw| losses::unheard(draw, MOST_NODES, 0))
-                .scripted("estranged", runs(5), |draw| losses::estranged(draw, GroupRestart::Never, LATEST_MS))
+                .scripted("nothing_arrives", runs(1), |draw| losses::nothing_arrives(draw, MOST_NODES, 0))
+                .scripted("estranged", runs(5), |draw| losses::estranged(draw, GroupRestart::Never, LATEST_HEAL_MS))
                 .random("bad_network", runs(6), random::bad_network)
             .testing(NO_SINGLE_NODE)
                 .scripted("long_gone", runs(6), gone::long_gone)
                 .scripted("backlog_without_the_first", runs(1), |draw| losses::backlog(draw, 1, Some((0..1, None))))
                 .scripted("backlog_without_the_last", runs(1), |draw| losses::backlog(draw, 2, Some((3..4, None))))
-                .scripted("gone_after_14_s", runs(2), |draw| gone::bereft(draw, 14_000, Restarts::Nobody, REPAIR_MS))
-                .scripted("gone_at_the_end", runs(4), |draw| gone::bereft(draw, 25_900, Restarts::Nobody, REPAIR_MS))
-                .random("bad_network", runs(2), random::one_is_lost)
+                .scripted("gone_after_14_s", runs(2), |draw| gone::down_at(draw, 14_000, Restarts::Nobody, REPAIR_MS))
+                .scripted("gone_at_the_end", runs(4), |draw| gone::down_at(draw, 25_900, Restarts::Nobody, REPAIR_MS))
+                .random("bad_network", runs(2), random::one_stays_down)
             .testing(VALUES_SURVIVE)
                 .scripted("alone_with_most_values", runs(1), |draw| crashes::alone(draw, MOST_VALUES - 3, REPAIR_MS))
-                .scripted("unheard_restart", runs(2), |draw| losses::unheard(draw, 2, 1))
-                .scripted("unheard_restarts", runs(2), |draw| losses::unheard(draw, 2, 64))
+                .scripted("unheard_restart", runs(2), |draw| losses::nothing_arrives(draw, 2, 1))
+                .scripted("unheard_restarts", runs(2), |draw| losses::nothing_arrives(draw, 2, 64))
                 .scripted("backlog", runs(1), |draw| losses::backlog(draw, 1, Some((0..4, Some(5)))))
                 .scripted("backlog_at_the_third", runs(1), |draw| losses::backlog(draw, 2, Some((0..4, Some(5)))))
-                .scripted("estranged", runs(6), |draw| losses::estranged(draw, GroupRestart::AllButOne, LATEST_MS))
+                .scripted("estranged", runs(6), |draw| losses::estranged(draw, GroupRestart::AllButOne, LATEST_HEAL_MS))
                 .scripted("crash_loop", runs(2), crashes::crash_loop)
                 .scripted("all_down", runs(4), |draw| losses::outage(draw, Outage::Crash))
                 .scripted("estranged_in_other_ways", runs(15), losses::estranged_with_any_restart)

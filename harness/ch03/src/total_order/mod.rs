@@ -23,7 +23,7 @@ use sim::Local;
 
 use contract::{LATE_MS, LONGEST_RUN_MS};
 use rules::deliveries::{Everywhere, Once, OneOrder, SendersOrder};
-use rules::{COMPLETE, DURING_PAUSE};
+use rules::{ALL_DELIVERED, DURING_PAUSE};
 use scenarios::faults::{calm, delayed, duplicated, faulty, own_faults, watched};
 use scenarios::{LONG_MS, small};
 use world::Multicasting;
@@ -70,12 +70,12 @@ const ONLY_PARTICIPANTS: &str = "only_participants_exchange_messages";
 fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
     let promise = promise::<Clients<Multicasting>>;
     vec![
-        promise(IN_TIME, rules::in_time, &[COMPLETE])
+        promise(IN_TIME, rules::in_time, &[ALL_DELIVERED])
             .random("one_sender", runs(6), calm(scenarios::one_sender))
             .random("few_of_many", runs(4), scenarios::calm_few_of_many)
             .random("waves", runs(23), calm(scenarios::waves)),
 
-        promise(ONCE, rules::once, &[COMPLETE, DUPLICATED])
+        promise(ONCE, rules::once, &[ALL_DELIVERED, DUPLICATED])
             .played()
             .scripted("late_echo", runs(4), scenarios::late_echo)
             .scripted("slow_ring", runs(2), own_faults(scenarios::slow_ring))
@@ -85,13 +85,13 @@ fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
             .random("waves", runs(13), duplicated(scenarios::waves))
             .search("duplicate", look(nodes, small::duplicate, Once::default)),
 
-        promise(PAIRS_AGREE, rules::pairs_agree, &[COMPLETE])
+        promise(PAIRS_AGREE, rules::pairs_agree, &[ALL_DELIVERED])
             .played()
             .random("calm_waves", runs(5), calm(scenarios::waves))
             .random("delayed_waves", runs(16), delayed(scenarios::waves))
             .random("slow_link", runs(8), scenarios::slow_link),
 
-        promise(NO_CYCLE, rules::no_cycle, &[COMPLETE])
+        promise(NO_CYCLE, rules::no_cycle, &[ALL_DELIVERED])
             .played()
             .random("calm_waves", runs(18), calm(scenarios::waves))
             .random("rings", runs(16), delayed(scenarios::rings))
@@ -99,13 +99,13 @@ fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
             .random("slow_link", runs(8), scenarios::slow_link)
             .scripted("two_slow_links", runs(2), scenarios::two_slow_links),
 
-        promise(SENDERS_ORDER, rules::senders_order, &[COMPLETE])
+        promise(SENDERS_ORDER, rules::senders_order, &[ALL_DELIVERED])
             .played()
             .random("calm_waves", runs(8), calm(scenarios::waves))
             .scripted("one_then_another", runs(6), scenarios::afterthought)
             .random("delayed_series", runs(16), delayed(scenarios::one_sender)),
 
-        promise(NOT_STUCK, rules::in_time, &[COMPLETE, DUPLICATED, HELD_UP])
+        promise(NOT_STUCK, rules::in_time, &[ALL_DELIVERED, DUPLICATED, HELD_UP])
             .scripted("late_echo", runs(4), own_faults(scenarios::late_echo))
             .scripted("afterthought", runs(3), own_faults(scenarios::afterthought))
             .random("straggler", runs(9), own_faults(scenarios::straggler))
@@ -116,7 +116,7 @@ fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
             .random("waves", runs(7), faulty(scenarios::waves))
             .search("recovery", look(nodes, small::recovery, Everywhere::default)),
 
-        promise(ONLY_PARTICIPANTS, rules::only_participants, &[COMPLETE])
+        promise(ONLY_PARTICIPANTS, rules::only_participants, &[ALL_DELIVERED])
             .random("calm_and_sparse", runs(6), calm(scenarios::sparse))
             .scripted("calm_waves", runs(1), watched(calm(scenarios::waves))),
 
@@ -131,7 +131,7 @@ fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
 /// The check that tests the earlier promises with duplicates and pauses as well as delays.
 #[rustfmt::skip]
 fn through_faults(nodes: Nodes<Multicasting>) -> Spec<Clients<Multicasting>> {
-    check("the_earlier_promises_hold_through_faults", &[COMPLETE, DUPLICATED, OVERTAKEN])
+    check("the_earlier_promises_hold_through_faults", &[ALL_DELIVERED, DUPLICATED, OVERTAKEN])
         .testing(PAIRS_AGREE)
             .scripted("afterthought", runs(1), own_faults(scenarios::afterthought))
             .random("straggler", runs(4), own_faults(scenarios::straggler))
@@ -174,7 +174,7 @@ fn through_faults(nodes: Nodes<Multicasting>) -> Spec<Clients<Multicasting>> {
 #[rustfmt::skip]
 fn at_the_limits() -> Spec<Clients<Multicasting>> {
     let allowed = Allowed { loss: false, crashes: 0, delay_ms: LATE_MS, ..Allowed::within(LONGEST_RUN_MS) };
-    check("every_promise_holds_at_the_limits", &[COMPLETE])
+    check("every_promise_holds_at_the_limits", &[ALL_DELIVERED])
         .testing(IN_TIME)
             .scripted("many_senders", runs(1), calm(scenarios::many_senders))
             .scripted("crowd", runs(2), calm(scenarios::crowd))

@@ -25,10 +25,12 @@ use sim::Local;
 
 pub use contract::{Generate, Ids, UniqueIds};
 use rules::{
-    AGAIN, BURST, CLOCK_BACK, OLD, RESTART, RESTART_EARLIER, TWO_NODES, answered, disjoint, everything, rising,
+    AFTER_MANY_CRASHES, BURST, CLOCK_BACK, RESTART, RESTART_EARLIER, SECOND_ANSWER, TWO_NODES, all_promises, answered,
+    disjoint, rising,
 };
 use scenarios::{
-    EACH_LANDMARK, EACH_SIZE, SMALL_SIZES, Twist, edges, landmarks, long_lives, many_nodes, mixed, small, some_nodes,
+    Disturbance, EACH_LANDMARK, EACH_SIZE, SMALL_SIZES, block_boundaries, landmarks, long_lives, many_nodes, mixed,
+    small, some_nodes,
 };
 use world::{Generating, within_limits};
 
@@ -66,55 +68,55 @@ fn with(nodes: Nodes<Generating>) -> Exercise {
 #[rustfmt::skip]
 fn table(nodes: Nodes<Generating>) -> Vec<Spec<Clients<Generating>>> {
     let promise = promise::<Clients<Generating>>;
-    let restarts = |draw: &mut Draw| edges(draw, Twist::Restart);
+    let restarts = |draw: &mut Draw| block_boundaries(draw, Disturbance::Restart);
     vec![
-        promise(AT_ONCE, answered, &[AGAIN])
+        promise(AT_ONCE, answered, &[SECOND_ANSWER])
             .played_by(|seen, found| within_limits(answered(seen, found), seen, found))
             .timed()
-            .random("plain", runs(12), |draw| mixed(draw, some_nodes, scenarios::PLAIN))
+            .random("plain", runs(12), |draw| mixed(draw, some_nodes, scenarios::NO_FAULTS))
             .scripted("small_blocks", runs(SMALL_SIZES), scenarios::small_blocks),
 
         promise(DISJOINT, disjoint, &[TWO_NODES])
             .played_by(|seen, found| within_limits(disjoint(seen, found), seen, found))
-            .random("side_by_side", runs(24), |draw| mixed(draw, many_nodes, scenarios::TOGETHER)),
+            .random("side_by_side", runs(24), |draw| mixed(draw, many_nodes, scenarios::ACROSS_NODES)),
 
-        promise(RISING, rising, &[AGAIN])
+        promise(RISING, rising, &[SECOND_ANSWER])
             .played_by(|seen, found| within_limits(rising(seen, found), seen, found))
-            .random("plain", runs(22), |draw| mixed(draw, some_nodes, scenarios::PLAIN)),
+            .random("plain", runs(22), |draw| mixed(draw, some_nodes, scenarios::NO_FAULTS)),
 
         // The other checks test all three promises together, under one kind of stress each.
-        promise("a_burst_breaks_no_promise", everything, &[BURST])
-            .random("full_blocks", runs(EACH_SIZE), |draw| edges(draw, Twist::Tick))
+        promise("a_burst_breaks_no_promise", all_promises, &[BURST])
+            .random("full_blocks", runs(EACH_SIZE), |draw| block_boundaries(draw, Disturbance::Tick))
             .scripted("most_requests", runs(1), scenarios::most_requests)
             .scripted("most_ids", runs(1), scenarios::most_ids)
             .scripted("most_nodes", runs(1), scenarios::most_nodes)
             .testing(CRASHES)
                 .scripted("large_blocks", runs(18), restarts),
 
-        promise("a_wrong_clock_breaks_no_promise", everything, &[CLOCK_BACK])
-            .scripted("full_blocks", runs(EACH_SIZE), |draw| edges(draw, Twist::Back))
-            .scripted("landmarks", runs(EACH_LANDMARK), |draw| landmarks(draw, Twist::Tick))
+        promise("a_wrong_clock_breaks_no_promise", all_promises, &[CLOCK_BACK])
+            .scripted("full_blocks", runs(EACH_SIZE), |draw| block_boundaries(draw, Disturbance::ClockBack))
+            .scripted("landmarks", runs(EACH_LANDMARK), |draw| landmarks(draw, Disturbance::Tick))
             .scripted("falls", runs(1), scenarios::falls)
-            .random("wrong_clocks", runs(75), |draw| mixed(draw, some_nodes, scenarios::CLOCKS)),
+            .random("wrong_clocks", runs(75), |draw| mixed(draw, some_nodes, scenarios::CLOCK_FAULTS)),
 
-        promise(CRASHES, everything, &[RESTART])
+        promise(CRASHES, all_promises, &[RESTART])
             .scripted("small_blocks", runs(2 * SMALL_SIZES), restarts)
             .random("crashes", runs(152), |draw| mixed(draw, some_nodes, scenarios::CRASHES))
             .search("three_crashes", look(nodes, small::three_crashes, rules::Rising::default))
             .testing(DISJOINT)
                 .search("five_nodes", look(nodes, small::five_nodes, rules::Disjoint::default)),
 
-        promise("a_crash_and_a_wrong_clock_break_no_promise", everything, &[RESTART_EARLIER])
-            .scripted("full_blocks", runs(EACH_SIZE), |draw| edges(draw, Twist::Rewind))
+        promise("a_crash_and_a_wrong_clock_break_no_promise", all_promises, &[RESTART_EARLIER])
+            .scripted("full_blocks", runs(EACH_SIZE), |draw| block_boundaries(draw, Disturbance::RestartEarlier))
             .scripted("horizons", runs(EACH_SIZE), scenarios::horizons)
-            .scripted("landmarks", runs(EACH_LANDMARK), |draw| landmarks(draw, Twist::Restart))
-            .random("crashes_and_wrong_clocks", runs(202), |draw| mixed(draw, some_nodes, scenarios::BOTH))
+            .scripted("landmarks", runs(EACH_LANDMARK), |draw| landmarks(draw, Disturbance::Restart))
+            .random("crashes_and_wrong_clocks", runs(202), |draw| mixed(draw, some_nodes, scenarios::ALL_FAULTS))
             .testing(AT_ONCE)
-                .random("reasons_to_wait", runs(22), |draw| mixed(draw, some_nodes, scenarios::HARD))
+                .random("reasons_to_wait", runs(22), |draw| mixed(draw, some_nodes, scenarios::REASONS_TO_WAIT))
             .testing(DISJOINT)
-                .random("nodes_drift_apart", runs(48), |draw| mixed(draw, many_nodes, scenarios::APART)),
+                .random("nodes_drift_apart", runs(48), |draw| mixed(draw, many_nodes, scenarios::DIVERGENCE)),
 
-        promise("a_long_life_breaks_no_promise", everything, &[OLD])
+        promise("a_long_life_breaks_no_promise", all_promises, &[AFTER_MANY_CRASHES])
             .scripted("many_boots", runs(3), long_lives::many_boots)
             .scripted("steady_requests", runs(1), long_lives::steady_requests)
             .scripted("all_ids_at_once", runs(1), long_lives::all_ids_at_once)

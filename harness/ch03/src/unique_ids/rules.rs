@@ -12,16 +12,16 @@ use super::contract::{Generate, Ids, MOST_COUNT, MOST_CRASHES};
 use super::world::Generating;
 use super::{AT_ONCE, DISJOINT, RISING};
 
-pub const AGAIN: &str = "a node hands out ids a second time";
+pub const SECOND_ANSWER: &str = "a node hands out ids a second time";
 pub const TWO_NODES: &str = "two nodes hand out ids";
 pub const BURST: &str = "a node hands out 10,000 ids at once";
 pub const CLOCK_BACK: &str = "a node hands out ids before and after its wall clock jumps back";
 pub const RESTART: &str = "a node hands out ids before and after a crash";
 pub const RESTART_EARLIER: &str = "a node hands out ids after a crash, with an earlier wall clock than before";
-pub const OLD: &str = "a node hands out ids after its 300th crash";
+pub const AFTER_MANY_CRASHES: &str = "a node hands out ids after its 300th crash";
 
 /// Counts the evidence that a run provides.
-fn count(seen: &History<Generating>, evidence: &mut Evidence) {
+fn count_evidence(seen: &History<Generating>, evidence: &mut Evidence) {
     // For each node: its crashes so far, and its wall clock and crashes when it last handed out ids.
     let mut nodes: Vec<(u64, Option<(u64, u64)>)> = vec![(0, None); seen.run.nodes];
     for noted in &seen.facts {
@@ -32,12 +32,12 @@ fn count(seen: &History<Generating>, evidence: &mut Evidence) {
                 let Some((clock_ms, before)) = last.replace((noted.clock_ms, *crashes)) else { continue };
                 let (is_earlier, has_crashed) = (noted.clock_ms < clock_ms, *crashes > before);
                 let found = [
-                    (AGAIN, true),
+                    (SECOND_ANSWER, true),
                     (BURST, ids.len() as u64 == MOST_COUNT),
                     (CLOCK_BACK, is_earlier),
                     (RESTART, has_crashed),
                     (RESTART_EARLIER, is_earlier && has_crashed),
-                    (OLD, *crashes == MOST_CRASHES),
+                    (AFTER_MANY_CRASHES, *crashes == MOST_CRASHES),
                 ];
                 for (what, is_so) in found {
                     if is_so {
@@ -53,24 +53,24 @@ fn count(seen: &History<Generating>, evidence: &mut Evidence) {
 
 /// Every request is answered at once.
 pub fn answered(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     answered_at_once(seen)
 }
 
 /// No two nodes hand out the same id.
 pub fn disjoint(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(Disjoint::default())
 }
 
 /// The ids of each node go up.
 pub fn rising(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(Rising::default())
 }
 
 /// All three promises hold.
-pub fn everything(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
+pub fn all_promises(seen: &History<Generating>, evidence: &mut Evidence) -> Verdict {
     rising(seen, evidence).map_err(|breach| breach.of_promise(RISING))?;
     seen.keeps(Disjoint::default()).map_err(|breach| breach.of_promise(DISJOINT))?;
     answered_at_once(seen)
@@ -136,7 +136,7 @@ pub struct Rising {
 impl Rule<Generating> for Rising {
     fn see(&mut self, node: NodeId, fact: &Fact<Generating>) -> Verdict {
         let Fact::Told(Ids(ids)) = fact else { return Ok(()) };
-        if let Some((before, place)) = first_fall(self.last.get(&node).copied(), ids) {
+        if let Some((before, place)) = first_not_rising(self.last.get(&node).copied(), ids) {
             let id = ids[place];
             let within = if place > 0 { format!(", at index {place} of one answer") } else { String::new() };
             return Err(Breach::new(
@@ -172,7 +172,7 @@ impl Rule<Generating> for Rising {
 }
 
 /// The first id that is not greater than the id before it: that earlier id, and the index of the later one.
-fn first_fall(mut last: Option<u64>, ids: &[u64]) -> Option<(u64, usize)> {
+fn first_not_rising(mut last: Option<u64>, ids: &[u64]) -> Option<(u64, usize)> {
     for (place, id) in ids.iter().enumerate() {
         match last {
             Some(before) if *id <= before => return Some((before, place)),

@@ -7,7 +7,7 @@ use sim::{Choice, Fault, WALL_START_US};
 
 use super::contract::*;
 use super::rules::{Disjoint, Rising};
-use super::scenarios::{self, Twist, long_lives, many_nodes, mixed};
+use super::scenarios::{self, Disturbance, long_lives, many_nodes, mixed};
 
 fn keeps(mut rule: impl Rule<Generating>, answers: &[(usize, &[u64])]) -> bool {
     answers.iter().all(|(node, ids)| rule.see(NodeId::new(*node), &Fact::Told(Ids(ids.to_vec()))).is_ok())
@@ -61,11 +61,11 @@ fn extremes(schedule: &Schedule<Generating>) -> [u64; 6] {
 #[test]
 fn the_schedules_reach_every_limit_and_go_beyond_none() {
     let generators: &[fn(&mut Draw) -> Schedule<Generating>] = &[
-        |draw| mixed(draw, many_nodes, scenarios::APART),
-        |draw| mixed(draw, scenarios::some_nodes, scenarios::HARD),
-        |draw| mixed(draw, scenarios::some_nodes, scenarios::BOTH),
-        |draw| scenarios::edges(draw, Twist::Rewind),
-        |draw| scenarios::landmarks(draw, Twist::Restart),
+        |draw| mixed(draw, many_nodes, scenarios::DIVERGENCE),
+        |draw| mixed(draw, scenarios::some_nodes, scenarios::REASONS_TO_WAIT),
+        |draw| mixed(draw, scenarios::some_nodes, scenarios::ALL_FAULTS),
+        |draw| scenarios::block_boundaries(draw, Disturbance::RestartEarlier),
+        |draw| scenarios::landmarks(draw, Disturbance::Restart),
         scenarios::horizons,
         scenarios::falls,
         scenarios::most_requests,

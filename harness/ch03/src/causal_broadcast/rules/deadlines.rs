@@ -9,7 +9,7 @@ use render::explain::{ms, ms_of_us, plural};
 use sim::{Fault, Lane, Span};
 
 use super::faults;
-use super::ledger::{Id, Ledger, Meaning};
+use super::message_log::{Meaning, MessageId, MessageLog};
 use crate::a_few;
 use crate::causal_broadcast::contract::{REPAIR_MS, WAIT_MS, budget};
 use crate::causal_broadcast::world::Broadcasting;
@@ -19,7 +19,7 @@ type Moment<'a> = &'a TimedFact<Broadcasting>;
 /// When a message was requested, and when each node delivered it.
 pub struct MessageRecord<'a> {
     /// Which message it is.
-    pub id: Id,
+    pub id: MessageId,
     /// Its request.
     pub asked: Moment<'a>,
     /// For each node, its first delivery of the message.
@@ -30,7 +30,7 @@ pub struct MessageRecord<'a> {
 pub struct Timeline<'a> {
     seen: &'a History<Broadcasting>,
     /// The values and causes of the messages.
-    pub ledger: Ledger,
+    pub log: MessageLog,
     /// The messages, in the order of their requests.
     pub records: Vec<MessageRecord<'a>>,
     /// For each node, when it crashed, in microseconds.
@@ -44,10 +44,10 @@ pub struct Timeline<'a> {
 impl<'a> Timeline<'a> {
     /// Sorts the facts of a run.
     pub fn of(seen: &'a History<Broadcasting>) -> Self {
-        let (mut ledger, mut records) = (Ledger::default(), Vec::new());
+        let (mut log, mut records) = (MessageLog::default(), Vec::new());
         let (mut positions, mut crashed_us) = (vec![Vec::new(); seen.run.nodes], vec![None; seen.run.nodes]);
         for noted in &seen.facts {
-            match ledger.see(noted.node, &noted.fact) {
+            match log.see(noted.node, &noted.fact) {
                 Meaning::Request(id) => {
                     positions[id.origin.index()].push(records.len());
                     records.push(MessageRecord { id, asked: noted, delivered: vec![None; seen.run.nodes] });
@@ -62,7 +62,7 @@ impl<'a> Timeline<'a> {
         let spans = faults::spans(&seen.faults, seen.run.heal_ms);
         let ends_us = spans.iter().map(|(fault, span)| faults::end_us(fault, *span, &seen.sends));
         let last_fault_us = ends_us.chain(crashed_us.iter().flatten().copied()).max();
-        Timeline { seen, ledger, records, crashed_us, spans, last_fault_us }
+        Timeline { seen, log, records, crashed_us, spans, last_fault_us }
     }
 
     /// Whether a node never crashes.
@@ -86,23 +86,23 @@ impl<'a> Timeline<'a> {
         if delivery.is_some_and(|delivery| delivery.at_us <= due_us) || due_us > self.seen.run.end_ms * 1_000 {
             return Ok(());
         }
-        let (message, (although, expected)) = (self.ledger.name(record.id), words());
-        let happened = format!("{node} had not delivered {message} by {}, although {although}", time(due_us));
-        let late = delivery.map(|late| format!("a delivery at {}", time(late.at_us)));
+        let (message, (although, expected)) = (self.log.name(record.id), words());
+        let happened = format!("{node} had not delivered {message} by {}, although {although}", format_time(due_us));
+        let late = delivery.map(|late| format!("a delivery at {}", format_time(late.at_us)));
         let actual = late.unwrap_or_else(|| "no delivery in the whole run".to_owned());
-        let actual = format!("{actual}; {}", self.standing(record, node, due_us));
+        let actual = format!("{actual}; {}", self.describe_progress(record, node, due_us));
         let (breach, lane) = (Breach::new(happened, expected, actual), Lane(node.index() as u16));
         Err(breach.at_the_end(due_us, lane, format!("has not delivered {message}")).because(record.asked.event))
     }
 
     /// Says which cause of a message the node lacked at this time, or else who had the message.
-    fn standing(&self, record: &MessageRecord, node: NodeId, at_us: u64) -> String {
+    fn describe_progress(&self, record: &MessageRecord, node: NodeId, at_us: u64) -> String {
         let has =
             |record: &MessageRecord, node: NodeId| record.delivered[node.index()].is_some_and(|it| it.at_us <= at_us);
-        let latest: Vec<Id> = self.ledger.latest_causes(record.id).collect();
-        let is_cause = |id: Id| latest.iter().any(|last| last.origin == id.origin && id.index <= last.index);
+        let latest: Vec<MessageId> = self.log.latest_causes(record.id).collect();
+        let is_cause = |id: MessageId| latest.iter().any(|last| last.origin == id.origin && id.index <= last.index);
         match self.records.iter().find(|other| is_cause(other.id) && !has(other, node)) {
-            Some(cause) => format!("{node} also lacked its cause {}", self.ledger.name(cause.id)),
+            Some(cause) => format!("{node} also lacked its cause {}", self.log.name(cause.id)),
             None => format!("{} had delivered it in time", a_few(self.seen.nodes().filter(|node| has(record, *node)))),
         }
     }
@@ -121,16 +121,16 @@ impl<'a> Timeline<'a> {
     pub fn no_other_waiting(&self) -> Verdict {
         for node in self.seen.nodes() {
             // Since when the node has had a message and all earlier messages of its origin.
-            let mut complete_us: BTreeMap<Id, u64> = BTreeMap::new();
+            let mut complete_us: BTreeMap<MessageId, u64> = BTreeMap::new();
             for record in &self.records {
                 let MessageRecord { id, asked, .. } = *record;
-                let mut causes = self.ledger.latest_causes(id);
+                let mut causes = self.log.latest_causes(id);
                 let ready_us = causes.try_fold(asked.at_us, |us, cause| Some(us.max(*complete_us.get(&cause)?)));
                 let Some(ready_us) = ready_us else { continue };
                 complete_us.extend(record.delivered[node.index()].map(|noted| (id, noted.at_us.max(ready_us))));
                 let due_us = ready_us + WAIT_MS * 1_000;
                 if node != id.origin && !self.has_excuse(record, node, due_us) {
-                    let in_time = self.in_time(record, node, due_us, || waiting_words(record, node, ready_us));
+                    let in_time = self.in_time(record, node, due_us, || describe_needless_wait(record, node, ready_us));
                     in_time.map_err(|breach| breach.by_fine_print("Excuses"))?;
                 }
             }
@@ -141,7 +141,7 @@ impl<'a> Timeline<'a> {
     fn has_excuse(&self, record: &MessageRecord, node: NodeId, due_us: u64) -> bool {
         let (origin, since_ms) = (record.id.origin, record.asked.at_ms().saturating_sub(REPAIR_MS));
         let is_then = |span: &Span| span.from_ms * 1_000 <= due_us && span.until_ms >= since_ms;
-        let is_between = |fault| faults::strikes(fault, origin, node) || faults::strikes(fault, node, origin);
+        let is_between = |fault| faults::affects(fault, origin, node) || faults::affects(fault, node, origin);
         self.is_down(origin, due_us)
             || self.is_down(node, due_us)
             || self.spans.iter().any(|(fault, span)| is_then(span) && is_between(fault))
@@ -178,9 +178,10 @@ impl<'a> Timeline<'a> {
     ) -> Verdict {
         let (due_us, most) = (start.at_us.max(self.last_fault_us.unwrap_or(0)) + REPAIR_MS * 1_000, ms(REPAIR_MS));
         let words = || {
-            let since = self.last_fault_us.map_or(String::new(), |last_us| format!(" later than {}", time(last_us)));
+            let since =
+                self.last_fault_us.map_or(String::new(), |last_us| format!(" later than {}", format_time(last_us)));
             let expected = format!("a delivery at every survivor within {most} of {name} or of the last fault");
-            (format!("{} at {} and there was no fault{since}", what(), time(start.at_us)), expected)
+            (format!("{} at {} and there was no fault{since}", what(), format_time(start.at_us)), expected)
         };
         let mut survivors = self.seen.nodes().filter(|node| self.survives(*node));
         let reached = survivors.try_for_each(|node| self.in_time(record, node, due_us, words));
@@ -199,7 +200,7 @@ impl<'a> Timeline<'a> {
             if sent <= most {
                 continue;
             }
-            let (at, sent, requests) = (time(sends.at_us), plural(sent, "packet"), plural(requests, "request"));
+            let (at, sent, requests) = (format_time(sends.at_us), plural(sent, "packet"), plural(requests, "request"));
             let (run, more) = match seconds {
                 0 => ("without faults", String::new()),
                 _ => ("with faults", format!(" + {} × {} begun", budget(nodes, 0, 1), plural(seconds, "second"))),
@@ -216,8 +217,8 @@ impl<'a> Timeline<'a> {
 }
 
 /// Why a node had no reason to wait after `ready_us`, and what is expected.
-fn waiting_words(record: &MessageRecord, node: NodeId, ready_us: u64) -> (String, String) {
-    let (origin, ready) = (record.id.origin, time(ready_us));
+fn describe_needless_wait(record: &MessageRecord, node: NodeId, ready_us: u64) -> (String, String) {
+    let (origin, ready) = (record.id.origin, format_time(ready_us));
     let since = if ready_us == record.asked.at_us {
         format!("{node} lacked none of its causes when it was requested at {ready}")
     } else {
@@ -228,6 +229,6 @@ fn waiting_words(record: &MessageRecord, node: NodeId, ready_us: u64) -> (String
 }
 
 /// A moment in words, with its unit.
-fn time(at_us: u64) -> String {
+fn format_time(at_us: u64) -> String {
     format!("{} ms", ms_of_us(at_us))
 }

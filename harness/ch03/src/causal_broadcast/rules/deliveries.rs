@@ -4,7 +4,7 @@ use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule, Seen};
 
-use super::ledger::{Id, Ledger, Meaning};
+use super::message_log::{Meaning, MessageId, MessageLog};
 use crate::causal_broadcast::contract::{Broadcast, Delivered};
 use crate::causal_broadcast::world::Broadcasting;
 
@@ -25,17 +25,17 @@ pub enum Part {
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Deliveries {
     part: Part,
-    ledger: Ledger,
+    log: MessageLog,
 }
 
 impl Deliveries {
     /// The rule that checks this part.
     pub fn of(part: Part) -> Self {
-        Deliveries { part, ledger: Ledger::default() }
+        Deliveries { part, log: MessageLog::default() }
     }
 
-    fn surplus(&self, node: NodeId, told: Delivered) -> Breach {
-        let (Delivered { origin, value }, requests) = (told, self.ledger.requests_for(told));
+    fn describe_unrequested(&self, node: NodeId, told: Delivered) -> Breach {
+        let (Delivered { origin, value }, requests) = (told, self.log.requests_for(told));
         let times = |count: usize| if count == 1 { "once".to_owned() } else { format!("{count} times") };
         let (asked, delivered) = (times(requests), times(requests + 1));
         let happened = match requests {
@@ -45,11 +45,11 @@ impl Deliveries {
         Breach::new(happened, "at most one delivery at each node for each request", "a delivery without a request")
     }
 
-    fn causes_first(&self, node: NodeId, id: Id) -> Verdict {
-        let counts = |cause: &Id| self.part != Part::SameOrigin || cause.origin == id.origin;
-        let mut causes = self.ledger.latest_causes(id).filter(counts);
-        let Some(cause) = causes.find_map(|cause| self.ledger.lacks(node, cause)) else { return Ok(()) };
-        let (origin, message, missing) = (id.origin, self.ledger.name(id), self.ledger.name(cause));
+    fn causes_first(&self, node: NodeId, id: MessageId) -> Verdict {
+        let counts = |cause: &MessageId| self.part != Part::SameOrigin || cause.origin == id.origin;
+        let mut causes = self.log.latest_causes(id).filter(counts);
+        let Some(cause) = causes.find_map(|cause| self.log.lacks(node, cause)) else { return Ok(()) };
+        let (origin, message, missing) = (id.origin, self.log.name(id), self.log.name(cause));
         let why = if cause.origin == origin { "had been asked to broadcast" } else { "had delivered" };
         let happened = format!("{node} delivered {message} while it lacked {missing}, which {origin} {why} first");
         let expected = format!("{missing} first, and then {message}");
@@ -59,8 +59,10 @@ impl Deliveries {
 
 impl Rule<Broadcasting> for Deliveries {
     fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
-        match self.ledger.see(node, fact) {
-            Meaning::Surplus(told) if matches!(self.part, Part::Once | Part::All) => Err(self.surplus(node, told)),
+        match self.log.see(node, fact) {
+            Meaning::Unrequested(told) if matches!(self.part, Part::Once | Part::All) => {
+                Err(self.describe_unrequested(node, told))
+            }
             Meaning::Delivery(id) if self.part != Part::Once => self.causes_first(node, id),
             _ => Ok(()),
         }
@@ -68,12 +70,14 @@ impl Rule<Broadcasting> for Deliveries {
 
     /// Points at the request for a message that came too early, or at the delivery that was repeated.
     fn explain(breach: Breach, seen: &[Seen<'_, Broadcasting>]) -> Breach {
-        let mut ledger = Ledger::default();
-        let all: Vec<_> = seen.iter().map(|seen| (seen, ledger.see(seen.node, seen.fact))).collect();
+        let mut log = MessageLog::default();
+        let all: Vec<_> = seen.iter().map(|seen| (seen, log.see(seen.node, seen.fact))).collect();
         let Some(((last, meaning), earlier)) = all.split_last() else { return breach };
         let found = earlier.iter().rfind(|(seen, before)| match (meaning, before) {
             (Meaning::Delivery(id), Meaning::Request(asked)) => id == asked,
-            (Meaning::Surplus(told), _) => seen.node == last.node && matches!(seen.fact, Fact::Told(it) if it == told),
+            (Meaning::Unrequested(told), _) => {
+                seen.node == last.node && matches!(seen.fact, Fact::Told(it) if it == told)
+            }
             _ => false,
         });
         found.into_iter().fold(breach, |breach, (seen, _)| breach.because(seen.event))

@@ -37,7 +37,7 @@ pub fn spans(faults: &[Fault], heal_ms: u64) -> Vec<(&Fault, Span)> {
 /// the nodes can't tell that it lasted longer. So a slow retry is found whenever the schedule ends the fault.
 pub fn end_us(fault: &Fault, span: Span, sends: &[Sends]) -> u64 {
     let until_us = span.until_ms * 1_000;
-    let last = sends.iter().rfind(|sends| sends.at_us <= until_us && strikes(fault, sends.from, sends.to));
+    let last = sends.iter().rfind(|sends| sends.at_us <= until_us && affects(fault, sends.from, sends.to));
     if delay(fault).is_some() { until_us } else { last.map_or(0, |last| last.at_us) }
 }
 
@@ -54,7 +54,7 @@ fn delay(fault: &Fault) -> Option<(usize, u64)> {
 }
 
 /// Whether a network fault may strike packets from this sender to this receiver.
-pub fn strikes(fault: &Fault, sender: NodeId, receiver: NodeId) -> bool {
+pub fn affects(fault: &Fault, sender: NodeId, receiver: NodeId) -> bool {
     match fault {
         Fault::Lose { from, to, .. }
         | Fault::Duplicate { from, to, .. }
@@ -75,7 +75,7 @@ mod tests {
     fn a_link_that_is_down_loses_packets_in_both_directions() {
         let ([a, b, c], span) = ([0, 1, 2].map(NodeId::new), Span::new(0, 100));
         for fault in [Fault::Partition { side: vec![a], span }, Fault::Flapping { a, b, period_ms: 10, span }] {
-            assert!(strikes(&fault, a, b) && strikes(&fault, b, a) && !strikes(&fault, b, c), "{fault}");
+            assert!(affects(&fault, a, b) && affects(&fault, b, a) && !affects(&fault, b, c), "{fault}");
         }
     }
 }

@@ -1,13 +1,13 @@
 //! What must hold in a run, and the evidence that a run gives.
 //!
-//! - `ledger`: which message a delivery stands for, and what its causes are.
+//! - `message_log`: which message a delivery stands for, and what its causes are.
 //! - `deliveries`: which deliveries are allowed; `deadlines`: what must happen in time, and with how many packets.
 //! - `faults`: when a link is faulty.
 
 mod deadlines;
 pub mod deliveries;
 pub mod faults;
-mod ledger;
+mod message_log;
 
 use explore::{Breach, Evidence, Verdict};
 use harness::{NodeId, processes};
@@ -16,13 +16,13 @@ use super::BUDGET;
 use super::world::Broadcasting;
 use deadlines::{MessageRecord, Timeline};
 use deliveries::{Deliveries, Part};
-use ledger::Id;
+use message_log::MessageId;
 
 pub const REACHED: &str = "a node delivers a message of another node";
-pub const SECOND: &str = "a node delivers a second message of another node";
-pub const ANSWER: &str = "a node delivers a message of another node that has a cause from a third node";
+pub const SECOND_MESSAGE: &str = "a node delivers a second message of another node";
+pub const CAUSE_ELSEWHERE: &str = "a node delivers a message of another node that has a cause from a third node";
 pub const REPAIRED: &str = "a node delivers the last message of a run after a long loss of packets";
-pub const ORPHAN: &str = "a survivor delivers a message of an origin that crashes";
+pub const FROM_CRASHED_ORIGIN: &str = "a survivor delivers a message of an origin that crashes";
 
 /// A survivor's message that takes longer than this, in milliseconds, was lost and not just delayed.
 const LONG_MS: u64 = 2_000;
@@ -31,57 +31,60 @@ type History = processes::History<Broadcasting>;
 
 /// The origin delivers its message in the handler of the request.
 pub fn at_once(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence).at_once()
+    count_evidence(seen, evidence).at_once()
 }
 
 /// A node delivers only messages that were requested, and each of them once.
 pub fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
-    keeps(seen, evidence, Part::Once)
+    check_deliveries(seen, evidence, Part::Once)
 }
 
 /// A message comes after the earlier messages of its origin.
 pub fn in_order(seen: &History, evidence: &mut Evidence) -> Verdict {
-    keeps(seen, evidence, Part::SameOrigin)
+    check_deliveries(seen, evidence, Part::SameOrigin)
 }
 
 /// A message comes after all its causes.
 pub fn causes_first(seen: &History, evidence: &mut Evidence) -> Verdict {
-    keeps(seen, evidence, Part::Causes)
+    check_deliveries(seen, evidence, Part::Causes)
 }
 
 /// A message comes soon after its causes.
 pub fn no_other_waiting(seen: &History, evidence: &mut Evidence) -> Verdict {
-    whole(seen, evidence)?.no_other_waiting()
+    complete_timeline(seen, evidence)?.no_other_waiting()
 }
 
 /// Every survivor delivers every message of a survivor in time.
 pub fn repaired(seen: &History, evidence: &mut Evidence) -> Verdict {
-    whole(seen, evidence)?.repaired()
+    complete_timeline(seen, evidence)?.repaired()
 }
 
 /// What one survivor delivers from a crashed origin, all survivors deliver in time.
 pub fn all_or_none(seen: &History, evidence: &mut Evidence) -> Verdict {
-    whole(seen, evidence)?.all_or_none()
+    complete_timeline(seen, evidence)?.all_or_none()
 }
 
 /// The nodes never have sent more packets than the budget allows.
 pub fn within_budget(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence).within_budget()
+    count_evidence(seen, evidence).within_budget()
 }
 
 /// Counts the evidence in a run, and returns the run's timeline.
-fn count<'a>(seen: &'a History, evidence: &mut Evidence) -> Timeline<'a> {
+fn count_evidence<'a>(seen: &'a History, evidence: &mut Evidence) -> Timeline<'a> {
     let timeline = Timeline::of(seen);
-    let any = |holds: &dyn Fn(Id, NodeId) -> bool| {
+    let any = |holds: &dyn Fn(MessageId, NodeId) -> bool| {
         u64::from(timeline.records.iter().any(|MessageRecord { id, delivered, .. }| {
             delivered.iter().flatten().any(|noted| noted.node != id.origin && holds(*id, noted.node))
         }))
     };
-    let causes = |id| timeline.ledger.latest_causes(id);
+    let causes = |id| timeline.log.latest_causes(id);
     evidence.count_many(REACHED, any(&|_, _| true));
-    evidence.count_many(SECOND, any(&|id, _| id.index > 0));
-    evidence.count_many(ANSWER, any(&|id, node| causes(id).any(|cause| ![id.origin, node].contains(&cause.origin))));
-    evidence.count_many(ORPHAN, any(&|id, node| !timeline.survives(id.origin) && timeline.survives(node)));
+    evidence.count_many(SECOND_MESSAGE, any(&|id, _| id.index > 0));
+    evidence.count_many(
+        CAUSE_ELSEWHERE,
+        any(&|id, node| causes(id).any(|cause| ![id.origin, node].contains(&cause.origin))),
+    );
+    evidence.count_many(FROM_CRASHED_ORIGIN, any(&|id, node| !timeline.survives(id.origin) && timeline.survives(node)));
     // No later request can have carried the last message along, so only a retry explains its delivery.
     let is_repaired = timeline.records.last().is_some_and(|last| {
         let mut deliveries = last.delivered.iter().flatten();
@@ -92,14 +95,14 @@ fn count<'a>(seen: &'a History, evidence: &mut Evidence) -> Timeline<'a> {
 }
 
 /// Judges a run by one part of the rule about deliveries.
-fn keeps(seen: &History, evidence: &mut Evidence, part: Part) -> Verdict {
-    count(seen, evidence);
+fn check_deliveries(seen: &History, evidence: &mut Evidence, part: Part) -> Verdict {
+    count_evidence(seen, evidence);
     seen.keeps(Deliveries::of(part))
 }
 
 /// The timeline of a run, unless the run was ended for too many packets. Then its deadlines can't be checked.
-fn whole<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Timeline<'a>, Breach> {
-    let timeline = count(seen, evidence);
+fn complete_timeline<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Timeline<'a>, Breach> {
+    let timeline = count_evidence(seen, evidence);
     if seen.is_frugal().is_err() {
         timeline.within_budget().map_err(|breach| breach.of_promise(BUDGET))?;
     }

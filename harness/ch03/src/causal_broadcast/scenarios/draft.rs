@@ -15,7 +15,7 @@ use crate::causal_broadcast::rules::faults::{self, PACKET_MS};
 use crate::causal_broadcast::world::{Ask, Broadcasting};
 
 /// Values that become equal if they are cut to 32 bits or rounded to 53, and the extremes.
-const EXTREMES: [u64; 7] = [0, 1, 1 << 32, (1 << 32) + 1, 1 << 53, (1 << 53) + 1, u64::MAX];
+const EDGE_VALUES: [u64; 7] = [0, 1, 1 << 32, (1 << 32) + 1, 1 << 53, (1 << 53) + 1, u64::MAX];
 
 /// An unfinished schedule.
 pub struct Draft<'a> {
@@ -40,7 +40,7 @@ impl<'a> Draft<'a> {
         nodes.shuffle(random);
         let mut values: Vec<u64> = match random.random_range(0..6) {
             0 => (0..100).map(|index| index % 2).collect(),
-            1 => EXTREMES.into_iter().cycle().take(100).collect(),
+            1 => EDGE_VALUES.into_iter().cycle().take(100).collect(),
             _ => (0..100).collect(),
         };
         values.shuffle(random);
@@ -48,13 +48,13 @@ impl<'a> Draft<'a> {
     }
 
     /// A random number in this range.
-    pub fn within(&mut self, range: RangeInclusive<u64>) -> u64 {
+    pub fn random_in(&mut self, range: RangeInclusive<u64>) -> u64 {
         self.random.random_range(range)
     }
 
     /// Lets a random time pass, in milliseconds.
     pub fn wait(&mut self, range_ms: RangeInclusive<u64>) {
-        self.now_ms += self.within(range_ms);
+        self.now_ms += self.random_in(range_ms);
     }
 
     /// Asks a node to broadcast a value now.
@@ -72,24 +72,24 @@ impl<'a> Draft<'a> {
     }
 
     /// Makes `count` requests at random nodes among these: at one instant, while packets are in flight, or later.
-    pub fn talk(&mut self, among: &[NodeId], count: u64) {
+    pub fn ask_among(&mut self, among: &[NodeId], count: u64) {
         for _ in 0..count {
             let node = *among.choose(self.random).expect("some node is there to be asked");
             self.ask(node);
-            let most_ms = [0, 5, 15, 40, 300][self.within(0..=4) as usize];
+            let most_ms = [0, 5, 15, 40, 300][self.random_in(0..=4) as usize];
             self.wait(0..=most_ms);
         }
     }
 
     /// Makes `count` requests at any nodes, or fewer in a large cluster, where each request is expensive.
-    pub fn all_talk(&mut self, count: u64) {
-        self.talk(&self.nodes.clone(), if self.nodes.len() > 8 { count.min(2) } else { count });
+    pub fn ask_any_nodes(&mut self, count: u64) {
+        self.ask_among(&self.nodes.clone(), if self.nodes.len() > 8 { count.min(2) } else { count });
     }
 
     /// In half of the schedules, makes `count` requests at any nodes and then waits. So not all counters are zero.
     pub fn warm_up(&mut self, count: u64, pause_ms: RangeInclusive<u64>) {
         if self.random.random_bool(0.5) {
-            self.all_talk(count);
+            self.ask_any_nodes(count);
             self.wait(pause_ms);
         }
     }
@@ -100,7 +100,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Loses all packets from these nodes to those, from `from_ms` until now.
-    pub fn cut(&mut self, from: &[NodeId], to: &[NodeId], from_ms: u64) {
+    pub fn lose_packets(&mut self, from: &[NodeId], to: &[NodeId], from_ms: u64) {
         if !from.is_empty() && !to.is_empty() && from_ms < self.now_ms {
             let (mut from, mut to) = (from.to_vec(), to.to_vec());
             from.sort_unstable();
@@ -118,8 +118,8 @@ impl<'a> Draft<'a> {
     pub fn heal(&mut self) -> u64 {
         let has_jumps = self.random.random_bool(0.3);
         for node in self.nodes.clone().into_iter().take(if has_jumps { 4 } else { 0 }) {
-            let at_ms = if self.random.random_bool(0.5) { self.now_ms } else { self.within(0..=self.now_ms) };
-            let by_ms = [-60_000, -2_000, -50, 60_000][self.within(0..=3) as usize];
+            let at_ms = if self.random.random_bool(0.5) { self.now_ms } else { self.random_in(0..=self.now_ms) };
+            let by_ms = [-60_000, -2_000, -50, 60_000][self.random_in(0..=3) as usize];
             self.fault(Fault::Jump { node, at_ms, by_ms });
         }
         self.now_ms += 1;

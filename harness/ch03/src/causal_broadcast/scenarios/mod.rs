@@ -21,9 +21,9 @@ pub fn fault_free(draw: &mut Draw) -> Schedule {
     let sizes = [3..=4, 5..=8, 2..=2, 1..=1, 17..=20, 2..=5, 9..=12][draw.index as usize % 7].clone();
     let mut draft = Draft::new(draw, sizes);
     draft.wait(0..=300);
-    draft.all_talk(1);
+    draft.ask_any_nodes(1);
     draft.wait(if draft.nodes.len() <= 4 { 60_000..=65_000 } else { 0..=3_000 });
-    draft.all_talk(9);
+    draft.ask_any_nodes(9);
     draft.finish()
 }
 
@@ -62,33 +62,33 @@ pub fn long_silence(draw: &mut Draw) -> Schedule {
 /// `crashing` is the share of the runs in which nodes crash.
 fn any_faults(draw: &mut Draw, crashing: f64) -> Schedule {
     let mut draft = Draft::new(draw, 2..=6);
-    draft.all_talk(12);
+    draft.ask_any_nodes(12);
     draft.wait(100..=500);
     for fault in Swarm::of(draft.nodes.len(), &Kind::NETWORK, draft.now_ms).draw(draft.random) {
         draft.fault(fault);
     }
     if draft.random.random_bool(0.4) {
-        let percent = draft.within(20..=70) as u8;
+        let percent = draft.random_in(20..=70) as u8;
         draft.fault(Fault::Lossy { percent, span: Span::new(0, draft.now_ms) });
     }
-    let crashes = if draft.random.random_bool(crashing) { draft.within(1..=3) as usize } else { 0 };
+    let crashes = if draft.random.random_bool(crashing) { draft.random_in(1..=3) as usize } else { 0 };
     for node in draft.nodes.clone().into_iter().take(crashes) {
-        let when = match draft.within(0..=2) {
-            0 => When::At(draft.within(1..=draft.now_ms)),
-            1 => When::BeforeSend(draft.within(1..=25) as u32),
-            _ => When::BeforeOutput(draft.within(1..=10) as u32),
+        let when = match draft.random_in(0..=2) {
+            0 => When::At(draft.random_in(1..=draft.now_ms)),
+            1 => When::BeforeSend(draft.random_in(1..=25) as u32),
+            _ => When::BeforeOutput(draft.random_in(1..=10) as u32),
         };
         draft.crash(node, when);
     }
-    aftermath(draft)
+    heal_and_finish(draft)
 }
 
 /// Ends the faults. Sometimes the nodes are asked again, just when they have to be as fast as before.
-fn aftermath(mut draft: Draft) -> Schedule {
+fn heal_and_finish(mut draft: Draft) -> Schedule {
     draft.heal();
     if draft.random.random_bool(0.5) {
         draft.now_ms += REPAIR_MS + 1;
-        draft.all_talk(3);
+        draft.ask_any_nodes(3);
     }
     draft.finish()
 }
@@ -123,7 +123,7 @@ pub fn straggler(draw: &mut Draw) -> Schedule {
     draft.ask(nodes[2]);
     draft.wait(1_100..=1_500);
     draft.crash(nodes[1], When::At(draft.now_ms));
-    draft.cut(&nodes[1..], &nodes[..1], 0);
+    draft.lose_packets(&nodes[1..], &nodes[..1], 0);
     draft.finish()
 }
 
@@ -133,18 +133,18 @@ fn answer_each_other(mut draft: Draft, speakers: usize) -> Schedule {
     let (nodes, from_ms, listener) = (draft.nodes.clone(), draft.now_ms, draft.nodes[0]);
     let mut speakers = nodes[1..=speakers].to_vec();
     speakers[1..].rotate_left(1);
-    for speaker in speakers.iter().cycle().take(speakers.len() + draft.within(0..=2) as usize) {
-        let times = if nodes.len() > 8 { 1 } else { draft.within(1..=2) };
+    for speaker in speakers.iter().cycle().take(speakers.len() + draft.random_in(0..=2) as usize) {
+        let times = if nodes.len() > 8 { 1 } else { draft.random_in(1..=2) };
         (0..times).for_each(|_| draft.ask(*speaker));
         draft.wait(11..=30);
     }
     draft.ask(listener);
     draft.wait(30..=300);
     for from in speakers.into_iter().filter(|speaker| *speaker != nodes[2]) {
-        match draft.within(0..=if from == nodes[1] { 2 } else { 3 }) {
-            0 => draft.cut(&[from], &[listener], from_ms),
+        match draft.random_in(0..=if from == nodes[1] { 2 } else { 3 }) {
+            0 => draft.lose_packets(&[from], &[listener], from_ms),
             1 | 2 => {
-                let (by_ms, span) = (draft.within(40..=200), Span::new(from_ms, from_ms + draft.within(1..=50)));
+                let (by_ms, span) = (draft.random_in(40..=200), Span::new(from_ms, from_ms + draft.random_in(1..=50)));
                 draft.fault(Fault::SlowLink { from, to: listener, by_ms, span });
             }
             _ => {}
@@ -173,7 +173,7 @@ fn lacks_the_question(draw: &mut Draw, is_long: bool, crashing: f64) -> Schedule
     let from_ms = draft.now_ms;
     draft.ask(asker);
     draft.wait(26..=60);
-    draft.cut(&[answerer], &[listener], from_ms);
+    draft.lose_packets(&[answerer], &[listener], from_ms);
     draft.ask(answerer);
     draft.wait(1..=16);
     let closed_ms = draft.now_ms;
@@ -182,14 +182,14 @@ fn lacks_the_question(draw: &mut Draw, is_long: bool, crashing: f64) -> Schedule
             draft.crash(node, When::At(closed_ms));
         }
     }
-    draft.talk(rest, 4);
+    draft.ask_among(rest, 4);
     draft.wait(if is_long { 62_000..=65_000 } else { 0..=2_000 });
-    draft.talk(rest, 2);
+    draft.ask_among(rest, 2);
     draft.wait(30..=100);
-    draft.cut(&[asker], rest, from_ms);
-    draft.cut(&[answerer], &rest[1..], from_ms);
-    draft.cut(&[answerer], &[listener], closed_ms);
-    aftermath(draft)
+    draft.lose_packets(&[asker], rest, from_ms);
+    draft.lose_packets(&[answerer], &rest[1..], from_ms);
+    draft.lose_packets(&[answerer], &[listener], closed_ms);
+    heal_and_finish(draft)
 }
 
 /// The packets of the last request are lost, and the fault ends at once. So the first retry has all the time there is.
@@ -197,10 +197,10 @@ pub fn blink(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2..=5);
     let nodes = draft.nodes.clone();
     draft.warm_up(3, 0..=5_000);
-    let (from_ms, last) = (draft.now_ms, draft.within(1..=nodes.len() as u64 - 1) as usize);
+    let (from_ms, last) = (draft.now_ms, draft.random_in(1..=nodes.len() as u64 - 1) as usize);
     draft.ask(nodes[0]);
-    draft.now_ms += [1, 16][draft.within(0..=1) as usize];
-    draft.cut(&nodes[..1], &nodes[1..=last], from_ms);
+    draft.now_ms += [1, 16][draft.random_in(0..=1) as usize];
+    draft.lose_packets(&nodes[..1], &nodes[1..=last], from_ms);
     draft.finish()
 }
 
@@ -209,19 +209,19 @@ pub fn long_cut(draw: &mut Draw) -> Schedule {
     let is_longest = draw.index.is_multiple_of(3);
     let mut draft = Draft::new(draw, if is_longest { 2..=3 } else { 2..=5 });
     let nodes = draft.nodes.clone();
-    let (side, others) = nodes.split_at(draft.within(1..=nodes.len() as u64 - 1) as usize);
-    draft.all_talk(2);
+    let (side, others) = nodes.split_at(draft.random_in(1..=nodes.len() as u64 - 1) as usize);
+    draft.ask_any_nodes(2);
     let from_ms = draft.now_ms;
     for node in &nodes {
         draft.ask(*node);
         draft.wait(0..=700);
     }
     draft.wait(if is_longest { 62_000..=75_000 } else { 3_000..=12_000 });
-    draft.cut(side, others, from_ms);
+    draft.lose_packets(side, others, from_ms);
     if draft.random.random_bool(0.7) {
-        draft.cut(others, side, from_ms);
+        draft.lose_packets(others, side, from_ms);
     }
-    aftermath(draft)
+    heal_and_finish(draft)
 }
 
 /// No packet gets through until every backoff is at its maximum. The requests are spread over a second, so that some
@@ -255,7 +255,7 @@ fn nothing_arrives(draw: &mut Draw, crashing: f64) -> Schedule {
 /// Packets come again: soon, or when all nodes have long been done with them.
 pub fn echoes(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2..=4);
-    draft.all_talk(8);
+    draft.ask_any_nodes(8);
     draft.wait(30..=400);
     if draft.random.random_bool(0.5) {
         draft.fault(Fault::Duplicating { percent: 60, span: Span::new(0, draft.now_ms) });
@@ -263,7 +263,7 @@ pub fn echoes(draw: &mut Draw) -> Schedule {
     repeat_early_packets(&mut draft, 50);
     draft.heal();
     draft.wait(0..=10_000);
-    draft.all_talk(3);
+    draft.ask_any_nodes(3);
     draft.finish()
 }
 
@@ -272,8 +272,8 @@ fn repeat_early_packets(draft: &mut Draft, least_ms: u64) {
     let (nodes, latest_ms) = (draft.nodes.clone(), MOST_DELAY_MS - 3 * PACKET_MS);
     for (&from, &to) in nodes.iter().flat_map(|from| nodes.iter().map(move |to| (from, to))).filter(|(a, b)| a != b) {
         let after_ms =
-            if draft.random.random_bool(0.4) { latest_ms } else { draft.within(least_ms..=least_ms + 3_000) };
-        let nth = draft.within(1..=3) as u32;
+            if draft.random.random_bool(0.4) { latest_ms } else { draft.random_in(least_ms..=least_ms + 3_000) };
+        let nth = draft.random_in(1..=3) as u32;
         draft.fault(Fault::Duplicate { from, to, nth, after_ms });
     }
 }
@@ -298,28 +298,28 @@ pub fn heirs(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, sizes);
     let nodes = draft.nodes.clone();
     draft.warm_up(4, 0..=3_000);
-    let (from_ms, dead) = (draft.now_ms, draft.within(1..=(nodes.len() as u64 - 2).min(3)) as usize);
+    let (from_ms, dead) = (draft.now_ms, draft.random_in(1..=(nodes.len() as u64 - 2).min(3)) as usize);
     for heir in 0..dead {
-        let times = draft.within(u64::from(heir == 0)..=2);
+        let times = draft.random_in(u64::from(heir == 0)..=2);
         (0..times).for_each(|_| draft.ask(nodes[heir]));
         draft.wait(if heir == 0 { 1..=30 } else { 20..=1_050 });
-        draft.cut(&nodes[heir..=heir], &nodes[heir + 2..], from_ms);
+        draft.lose_packets(&nodes[heir..=heir], &nodes[heir + 2..], from_ms);
         draft.crash(nodes[heir], When::At(draft.now_ms));
     }
-    match draft.within(0..=3) {
+    match draft.random_in(0..=3) {
         0 if nodes.len() <= 6 => {
             draft.wait(if nodes.len() == 3 { 62_000..=75_000 } else { 2_000..=12_000 });
-            draft.cut(&nodes[dead..=dead], &nodes[dead + 1..], from_ms);
+            draft.lose_packets(&nodes[dead..=dead], &nodes[dead + 1..], from_ms);
         }
         1 if nodes.len() <= 6 => {
-            let (by_ms, span) = (draft.within(1_000..=MOST_DELAY_MS - PACKET_MS), Span::new(from_ms, draft.now_ms));
+            let (by_ms, span) = (draft.random_in(1_000..=MOST_DELAY_MS - PACKET_MS), Span::new(from_ms, draft.now_ms));
             draft.fault(Fault::SlowLink { from: nodes[dead - 1], to: nodes[dead], by_ms, span });
         }
         // The node that would be asked to help may be gone too.
         2 if nodes.len() > dead + 2 => draft.crash(nodes[dead + 1], When::At(from_ms)),
         _ => {}
     }
-    aftermath(draft)
+    heal_and_finish(draft)
 }
 
 /// All nodes but one have long had a message when its origin crashes.
@@ -329,7 +329,7 @@ pub fn left_out(draw: &mut Draw) -> Schedule {
     draft.ask(nodes[1]);
     draft.wait(1_100..=1_500);
     draft.crash(nodes[1], When::At(draft.now_ms));
-    draft.cut(&nodes[1..], &nodes[..1], 0);
+    draft.lose_packets(&nodes[1..], &nodes[..1], 0);
     draft.finish()
 }
 
@@ -357,7 +357,7 @@ pub fn lag(draw: &mut Draw) -> Schedule {
     for missed in [&[from, answerer, to][..], &[from, answerer]] {
         draft.ask(asker);
         draft.now_ms += 20;
-        draft.cut(&[asker], missed, draft.now_ms - 20);
+        draft.lose_packets(&[asker], missed, draft.now_ms - 20);
     }
     draft.crash(asker, When::At(draft.now_ms));
     let span = Span::new(draft.now_ms, draft.now_ms + 11_000);
@@ -384,7 +384,7 @@ fn talk_after_a_loss(draw: &mut Draw, has_crash: bool) -> Schedule {
     let nodes = draft.nodes.clone();
     draft.ask(nodes[0]);
     draft.wait(26..=30);
-    draft.cut(&nodes[..1], &nodes[1..2], 0);
+    draft.lose_packets(&nodes[..1], &nodes[1..2], 0);
     if has_crash {
         draft.crash(nodes[0], When::At(draft.now_ms));
     }
@@ -402,7 +402,7 @@ pub fn backlog(draw: &mut Draw) -> Schedule {
     draft.stream(nodes[1], 40, 28);
     draft.stream(nodes[2], 3, 300);
     draft.wait(1_200..=2_500);
-    draft.cut(&nodes[..2], &nodes[2..], 0);
+    draft.lose_packets(&nodes[..2], &nodes[2..], 0);
     draft.crash(nodes[0], When::At(draft.now_ms));
     draft.finish()
 }
@@ -418,7 +418,7 @@ pub fn long_life(draw: &mut Draw) -> Schedule {
         repeat_early_packets(&mut draft, 3_400);
     }
     draft.wait(2_000..=2_300);
-    draft.cut(&nodes[..1], &nodes[1..], if has_echoes { 600 } else { 0 });
+    draft.lose_packets(&nodes[..1], &nodes[1..], if has_echoes { 600 } else { 0 });
     draft.finish()
 }
 
@@ -450,8 +450,8 @@ pub fn halves(draw: &mut Draw) -> Schedule {
     nodes.iter().for_each(|node| draft.ask(*node));
     draft.wait(6_000..=6_500);
     let (side, others) = nodes.split_at(nodes.len() / 2);
-    draft.cut(side, others, 0);
-    draft.cut(others, side, 0);
+    draft.lose_packets(side, others, 0);
+    draft.lose_packets(others, side, 0);
     draft.finish()
 }
 
@@ -467,6 +467,6 @@ pub fn last_witness(draw: &mut Draw) -> Schedule {
     }
     draft.ask(nodes[1]);
     draft.wait(26..=300);
-    draft.cut(&nodes[1..], &nodes[..1], 0);
+    draft.lose_packets(&nodes[1..], &nodes[..1], 0);
     draft.finish()
 }

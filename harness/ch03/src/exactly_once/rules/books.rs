@@ -36,39 +36,39 @@ const NO_STRAYS: &str = "one answer to each request, and after a crash no answer
 
 /// A deposit that a client was asked for.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Asked {
+struct RequestedDeposit {
     client: NodeId,
     deposit: Deposit,
     /// The tag under which the application waits for the answer. `None` after a crash of the client.
     tag: Option<u8>,
-    name: Name,
+    label: DepositLabel,
 }
 
-/// How a story tells a deposit from equal ones. All names compare as equal, so that they add no states to a search.
+/// How a story tells a deposit from equal ones. All labels compare as equal, so that they add no states to a search.
 #[derive(Clone, Copy, Eq)]
-struct Name {
+struct DepositLabel {
     /// The deposit's position among those of its client, counted from 1. Tags are reused, so a tag is not enough.
     nth: u32,
     tag: u8,
 }
 
-impl PartialEq for Name {
+impl PartialEq for DepositLabel {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl Hash for Name {
+impl Hash for DepositLabel {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
 /// What is known about an account.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Page {
+struct AccountState {
     account: Account,
-    unanswered: Vec<Asked>,
+    unanswered: Vec<RequestedDeposit>,
     /// The answered deposits, sorted by the balance in their receipts.
-    answered: Vec<(u64, Asked)>,
+    answered: Vec<(u64, RequestedDeposit)>,
     /// The balance of the account. Unknown after a crash of the server.
     holds: Option<u64>,
 }
@@ -77,23 +77,23 @@ struct Page {
 /// so that runs with the same result have equal books.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Books {
-    about: u8,
-    /// One page for each account. Empty after a mistake of another kind, which may be the cause of later mistakes.
-    pages: Vec<Page>,
+    detects: u8,
+    /// The state of each account. Empty after a mistake of another kind, which may be the cause of later mistakes.
+    accounts: Vec<AccountState>,
 }
 
 impl Rule<Bank> for Books {
     fn see(&mut self, node: NodeId, fact: &Fact<Bank>) -> Verdict {
-        match self.enter(node, fact) {
-            Err((wrong, breach)) if self.about & wrong != 0 && !self.pages.is_empty() => return Err(breach),
-            Err(_) => self.pages.clear(),
+        match self.record(node, fact) {
+            Err((wrong, breach)) if self.detects & wrong != 0 && !self.accounts.is_empty() => return Err(breach),
+            Err(_) => self.accounts.clear(),
             Ok(()) => {}
         }
         Ok(())
     }
 
     fn may_ask(&self, request: usize) -> bool {
-        !self.pages.is_empty() && self.open().all(|one| one.tag != Some((request % WINDOW) as u8))
+        !self.accounts.is_empty() && self.open().all(|one| one.tag != Some((request % WINDOW) as u8))
     }
 
     fn settled(&self) -> Verdict {
@@ -115,8 +115,10 @@ impl Rule<Bank> for Books {
         for (place, one) in seen.iter().enumerate() {
             match *one.fact {
                 Fact::Asked(Either::Second(Request { tag, deposit })) => {
-                    let name = Name { nth: *counts.entry(one.node).and_modify(|nth| *nth += 1).or_insert(1), tag };
-                    let is_named = words.contains(&Asked { client: one.node, deposit, tag: None, name }.to_string());
+                    let label =
+                        DepositLabel { nth: *counts.entry(one.node).and_modify(|nth| *nth += 1).or_insert(1), tag };
+                    let is_named =
+                        words.contains(&RequestedDeposit { client: one.node, deposit, tag: None, label }.to_string());
                     uses.insert((one.node, tag), (one, is_named));
                     breach = if is_named { breach.because(one.event) } else { breach };
                 }
@@ -140,48 +142,49 @@ impl Rule<Bank> for Books {
 
 impl Books {
     /// Empty books that detect the mistakes in `WRONG`.
-    pub fn about<const WRONG: u8>() -> Self {
-        let page = |account| Page { account, unanswered: Vec::new(), answered: Vec::new(), holds: None };
-        Books { about: WRONG, pages: Account::all().map(page).into() }
+    pub fn detecting<const WRONG: u8>() -> Self {
+        let state = |account| AccountState { account, unanswered: Vec::new(), answered: Vec::new(), holds: None };
+        Books { detects: WRONG, accounts: Account::all().map(state).into() }
     }
 
     /// The deposits whose answers an application waits for.
-    fn open(&self) -> impl Iterator<Item = &Asked> {
-        self.pages.iter().flat_map(|page| &page.unanswered).filter(|one| one.tag.is_some())
+    fn open(&self) -> impl Iterator<Item = &RequestedDeposit> {
+        self.accounts.iter().flat_map(|state| &state.unanswered).filter(|one| one.tag.is_some())
     }
 
-    fn enter(&mut self, node: NodeId, fact: &Fact<Bank>) -> Result<(), (u8, Breach)> {
-        let mut pages = self.pages.iter_mut();
+    fn record(&mut self, node: NodeId, fact: &Fact<Bank>) -> Result<(), (u8, Breach)> {
+        let mut accounts = self.accounts.iter_mut();
         match fact {
             Fact::Asked(Either::Second(Request { tag, deposit })) => {
-                let all = pages.into_slice();
+                let all = accounts.into_slice();
                 let earlier =
-                    all.iter().flat_map(|page| page.answered.iter().map(|(_, one)| one).chain(&page.unanswered));
-                let name = Name { nth: earlier.filter(|one| one.client == node).count() as u32 + 1, tag: *tag };
-                let asked = Asked { client: node, deposit: *deposit, tag: Some(*tag), name };
-                let page = all.iter_mut().find(|page| page.account == deposit.account);
-                page.into_iter().for_each(|page| page.unanswered.push(asked.clone()));
+                    all.iter().flat_map(|state| state.answered.iter().map(|(_, one)| one).chain(&state.unanswered));
+                let label =
+                    DepositLabel { nth: earlier.filter(|one| one.client == node).count() as u32 + 1, tag: *tag };
+                let asked = RequestedDeposit { client: node, deposit: *deposit, tag: Some(*tag), label };
+                let state = all.iter_mut().find(|state| state.account == deposit.account);
+                state.into_iter().for_each(|state| state.unanswered.push(asked.clone()));
             }
             Fact::Told(Either::Second(Answer { tag, receipt })) => {
-                let is_meant = |one: &Asked| one.client == node && one.tag == Some(*tag);
-                if let Some((place, page)) =
-                    pages.find_map(|page| Some((page.unanswered.iter().position(is_meant)?, page)))
+                let is_meant = |one: &RequestedDeposit| one.client == node && one.tag == Some(*tag);
+                if let Some((place, state)) =
+                    accounts.find_map(|state| Some((state.unanswered.iter().position(is_meant)?, state)))
                 {
-                    return page.answer(place, receipt.balance);
+                    return state.record_answer(place, receipt.balance);
                 }
                 let happened =
                     format!("{node} gave an answer that nobody waits for: balance {}, tag {tag}", receipt.balance);
                 return Err((STRAY, Breach::new(happened, NO_STRAYS, format!("no request is open under tag {tag}"))));
             }
             Fact::Shows(Some(holds)) => {
-                return pages.zip(holds).try_for_each(|(page, holds)| {
-                    page.holds = Some(*holds);
-                    page.compare(None)
+                return accounts.zip(holds).try_for_each(|(state, holds)| {
+                    state.holds = Some(*holds);
+                    state.check_balance(None)
                 });
             }
-            Fact::Crashed if node == server() => pages.for_each(|page| page.holds = None),
+            Fact::Crashed if node == server() => accounts.for_each(|state| state.holds = None),
             Fact::Crashed => {
-                let unanswered = pages.flat_map(|page| &mut page.unanswered);
+                let unanswered = accounts.flat_map(|state| &mut state.unanswered);
                 unanswered.filter(|one| one.client == node).for_each(|one| one.tag = None);
             }
             _ => {}
@@ -190,21 +193,21 @@ impl Books {
     }
 }
 
-impl Page {
+impl AccountState {
     /// Records an answer. A deposit takes its account from one balance to another. Only unanswered deposits may lie
     /// between it and the nearest answered deposits below and above.
-    fn answer(&mut self, place: usize, balance: u64) -> Result<(), (u8, Breach)> {
-        let asked = Asked { tag: None, ..self.unanswered.remove(place) };
+    fn record_answer(&mut self, place: usize, balance: u64) -> Result<(), (u8, Breach)> {
+        let asked = RequestedDeposit { tag: None, ..self.unanswered.remove(place) };
         let place = self.answered.partition_point(|(left, _)| *left <= balance);
         let (below, above) = self.answered.split_at(place);
         let below = below.last().map_or(0, |(left, _)| *left);
-        let fits = may_lead(below.saturating_add(asked.deposit.amount), balance, &self.unanswered)
-            && above
-                .first()
-                .is_none_or(|(left, one)| may_lead(balance, left.saturating_sub(one.deposit.amount), &self.unanswered));
+        let fits = can_reach(below.saturating_add(asked.deposit.amount), balance, &self.unanswered)
+            && above.first().is_none_or(|(left, one)| {
+                can_reach(balance, left.saturating_sub(one.deposit.amount), &self.unanswered)
+            });
         self.answered.insert(place, (balance, asked));
         // A deposit that was never made can't have its own receipt.
-        self.compare(Some(&self.answered[place].1))?;
+        self.check_balance(Some(&self.answered[place].1))?;
         if fits {
             return Ok(());
         }
@@ -221,14 +224,14 @@ impl Page {
 
     /// Checks that the account holds every answered deposit, and each unanswered one once or not at all. Where
     /// several deposits explain a wrong balance, the breach names the `newest` answered one, or else a recent one.
-    fn compare(&self, newest: Option<&Asked>) -> Result<(), (u8, Breach)> {
+    fn check_balance(&self, newest: Option<&RequestedDeposit>) -> Result<(), (u8, Breach)> {
         let answered = || self.answered.iter().map(|(_, one)| one);
         let due: u64 = answered().map(|one| one.deposit.amount).sum();
-        let Some(holds) = self.holds.filter(|holds| !may_lead(due, *holds, &self.unanswered)) else { return Ok(()) };
-        let is_twice = |one: &&Asked| {
-            due.checked_add(one.deposit.amount).is_some_and(|due| may_lead(due, holds, &self.unanswered))
+        let Some(holds) = self.holds.filter(|holds| !can_reach(due, *holds, &self.unanswered)) else { return Ok(()) };
+        let is_twice = |one: &&RequestedDeposit| {
+            due.checked_add(one.deposit.amount).is_some_and(|due| can_reach(due, holds, &self.unanswered))
         };
-        let is_missing = |one: &&Asked| may_lead(due - one.deposit.amount, holds, &self.unanswered);
+        let is_missing = |one: &&RequestedDeposit| can_reach(due - one.deposit.amount, holds, &self.unanswered);
         let (wrong, how) = if let Some(one) = self.unanswered.iter().chain(answered().rev()).find(is_twice) {
             (TWICE, format!("as if {one} had taken effect twice"))
         } else if let Some(one) = newest.into_iter().chain(answered().rev()).find(is_missing) {
@@ -254,28 +257,28 @@ impl Page {
     }
 }
 
-impl fmt::Display for Asked {
+impl fmt::Display for RequestedDeposit {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Name { nth, tag } = self.name;
+        let DepositLabel { nth, tag } = self.label;
         write!(out, "{}'s {} deposit (tag {tag}, {:?})", self.client, ordinal(nth.into()), self.deposit)
     }
 }
 
 /// Whether a run leaves too many deposits unanswered to check its books. Each may double the number of sums to try.
-pub fn is_too_open(seen: &History<Bank>) -> bool {
+pub fn has_too_many_unanswered(seen: &History<Bank>) -> bool {
     seen.requests().count() > seen.answers().count() + 12
 }
 
 /// Whether some of these deposits lead from one balance to another, each made once or not at all.
-fn may_lead(from: u64, to: u64, deposits: &[Asked]) -> bool {
+fn can_reach(from: u64, to: u64, deposits: &[RequestedDeposit]) -> bool {
     let mut amounts: Vec<u64> = deposits.iter().map(|one| one.deposit.amount).collect();
     amounts.sort_unstable_by(|one, other| other.cmp(one));
-    from <= to && may_sum(to - from, amounts.iter().sum(), &amounts, &mut BTreeSet::new())
+    from <= to && has_subset_sum(to - from, amounts.iter().sum(), &amounts, &mut BTreeSet::new())
 }
 
 /// Whether some of these amounts add up to `due`. Together they add up to `all`. The largest amounts come first.
 /// `tried` holds the sums that have failed, each with the number of amounts that were left.
-fn may_sum(due: u64, all: u64, amounts: &[u64], tried: &mut BTreeSet<(u64, usize)>) -> bool {
+fn has_subset_sum(due: u64, all: u64, amounts: &[u64], tried: &mut BTreeSet<(u64, usize)>) -> bool {
     if due == 0 || due >= all {
         return due == 0 || due == all;
     }
@@ -283,8 +286,8 @@ fn may_sum(due: u64, all: u64, amounts: &[u64], tried: &mut BTreeSet<(u64, usize
     // Equal deposits are interchangeable: if the first one leads to no solution, neither does the next.
     let equal = amounts.iter().take_while(|other| **other == amount).count();
     tried.insert((due, amounts.len()))
-        && (amount <= due && may_sum(due - amount, all - amount, &amounts[1..], tried)
-            || may_sum(due, all - amount * equal as u64, &amounts[equal..], tried))
+        && (amount <= due && has_subset_sum(due - amount, all - amount, &amounts[1..], tried)
+            || has_subset_sum(due, all - amount * equal as u64, &amounts[equal..], tried))
 }
 
 #[cfg(test)]
@@ -310,9 +313,9 @@ mod tests {
 
     /// What is wrong after a client was asked for 1 and 10.
     fn wrong(facts: impl IntoIterator<Item = (usize, Fact<Bank>)>) -> Option<u8> {
-        let mut books = Books::about::<0>();
+        let mut books = Books::detecting::<0>();
         let mut facts = [asked(0, 1), asked(1, 10)].into_iter().chain(facts);
-        facts.find_map(|(node, fact)| books.enter(NodeId::new(node), &fact).err()).map(|(wrong, _)| wrong)
+        facts.find_map(|(node, fact)| books.record(NodeId::new(node), &fact).err()).map(|(wrong, _)| wrong)
     }
 
     #[test]
@@ -332,7 +335,7 @@ mod tests {
             event: sim::EventId(id),
             fact,
         });
-        let (seen, mut books): (Vec<_>, _) = (seen.collect(), Books::about::<ALL>());
+        let (seen, mut books): (Vec<_>, _) = (seen.collect(), Books::detecting::<ALL>());
         let breach = seen.iter().find_map(|seen| books.see(seen.node, seen.fact).err()).expect("a deposit is lost");
         assert_eq!(*Books::explain(breach, &seen).because, [3, 5].map(sim::EventId));
     }

@@ -11,7 +11,7 @@ use sim::{Fault, Lane, When};
 use super::contract::{DISK_BYTES, MESSAGES_PER_CLIENT, MESSAGES_PER_REQUEST, PATIENCE_MS, PROMPT_MS, Request};
 use super::world::{Bank, server};
 use super::{GETS_A_RECEIPT, IS_ANSWERED};
-use books::{ALL, Books, TWICE, is_too_open};
+use books::{ALL, Books, TWICE, has_too_many_unanswered};
 
 pub const ANSWERED: &str = "a request is answered";
 pub const ASKED_AGAIN: &str = "a client retries a request that a crash of the server left open, and gets its answer";
@@ -19,27 +19,27 @@ pub const ASKED_AGAIN: &str = "a client retries a request that a crash of the se
 type History = processes::History<Bank>;
 
 /// Whether the ledger and the answers agree, as far as the mistakes in `WRONG` are concerned.
-pub fn fits<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdict {
+pub fn ledger_agrees<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdict {
     counts.count_many(ANSWERED, seen.answers().count() as u64);
-    if WRONG == 0 { Ok(()) } else { seen.keeps(Books::about::<WRONG>()) }
+    if WRONG == 0 { Ok(()) } else { seen.keeps(Books::detecting::<WRONG>()) }
 }
 
-/// Like [`fits`], for a play. There is no verdict if checking the books would take too long.
-pub fn fits_in_a_play<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdict {
-    if is_too_open(seen) { no_verdict(counts) } else { seen.keeps(Books::about::<WRONG>()) }
+/// Like [`ledger_agrees`], for a play. There is no verdict if checking the books would take too long.
+pub fn ledger_agrees_in_a_play<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdict {
+    if has_too_many_unanswered(seen) { no_verdict(counts) } else { seen.keeps(Books::detecting::<WRONG>()) }
 }
 
 /// Whether no deposit is made twice. That says nothing about the server if no client ever retries.
 pub fn repeats_nothing(seen: &History, counts: &mut Evidence) -> Verdict {
     // A paused client sends late, and that would look like a retry.
     let stands_still = seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. }));
-    counts.count_many(ASKED_AGAIN, (!stands_still && asks_again(seen)).into());
-    fits::<TWICE>(seen, counts)
+    counts.count_many(ASKED_AGAIN, (!stands_still && retries_after_a_crash(seen)).into());
+    ledger_agrees::<TWICE>(seen, counts)
 }
 
 /// Whether a client sends something unprompted between a crash of the server and the answer to a request from before
 /// the crash.
-fn asks_again(seen: &History) -> bool {
+fn retries_after_a_crash(seen: &History) -> bool {
     let is_prompted =
         |sends: &Sends| seen.facts.iter().any(|noted| (noted.node, noted.at_us) == (sends.from, sends.at_us));
     let sent_again = |(place, asked, request): (usize, &TimedFact<Bank>, &Either<_, Request>)| {
@@ -56,7 +56,7 @@ fn asks_again(seen: &History) -> bool {
 
 /// Whether the ledger and the answers agree, and every request is answered in time.
 pub fn in_time<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdict {
-    fits::<WRONG>(seen, counts)?;
+    ledger_agrees::<WRONG>(seen, counts)?;
     let heal_ms = last_loss_ms(seen).unwrap_or(seen.run.heal_ms);
     for (place, asked, request) in seen.requests() {
         let Either::Second(Request { tag, deposit }) = request else { continue };
@@ -81,7 +81,10 @@ pub fn in_time<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdic
             let breach = Breach::new(
                 format!("{node}'s {deposit:?} (asked at {asked_ms} ms) had no answer by {due_ms} ms, and {calm}"),
                 format!("an answer within {within_ms} ms of the request{start}"),
-                late.map_or_else(|| no_answer(seen, node, due_ms), |late| format!("an answer at {} ms", late.at_ms())),
+                late.map_or_else(
+                    || describe_last_sends(seen, node, due_ms),
+                    |late| format!("an answer at {} ms", late.at_ms()),
+                ),
             );
             let breach = [asked].into_iter().chain(late).fold(breach, |breach, noted| breach.because(noted.event));
             let breach = breach.of_promise(if seen.faults.is_empty() { GETS_A_RECEIPT } else { IS_ANSWERED });
@@ -95,7 +98,7 @@ pub fn in_time<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdic
 }
 
 /// Says when a client without an answer and the server last sent each other anything, up to the deadline.
-fn no_answer(seen: &History, client: NodeId, due_ms: u64) -> String {
+fn describe_last_sends(seen: &History, client: NodeId, due_ms: u64) -> String {
     let last = |from, to| {
         let last = seen.sends.iter().rfind(|it| (it.from, it.to) == (from, to) && it.at_us <= due_ms * 1_000);
         last.map_or(format!("{from} had sent {to} nothing"), |it| {
@@ -128,7 +131,7 @@ fn last_loss_ms(seen: &History) -> Option<u64> {
 pub fn small_disks(seen: &History, counts: &mut Evidence) -> Verdict {
     let Some((bytes, event, node)) = seen.fullest.filter(|(bytes, ..)| *bytes > DISK_BYTES) else {
         // A node must not stay small by forgetting what it needs.
-        return if is_too_open(seen) { in_time::<0>(seen, counts) } else { in_time::<ALL>(seen, counts) };
+        return if has_too_many_unanswered(seen) { in_time::<0>(seen, counts) } else { in_time::<ALL>(seen, counts) };
     };
     let answers = seen.answers().filter(|(noted, _)| noted.event <= event).count();
     let crashes = seen.facts.iter().filter(|noted| noted.event <= event && matches!(noted.fact, Fact::Crashed));

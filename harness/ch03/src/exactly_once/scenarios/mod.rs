@@ -25,20 +25,20 @@ use rounds::MayCrash;
 
 type Schedule = processes::Schedule<Bank>;
 /// When to ask for deposits, and of which amounts.
-type Asked = (u64, Range<u64>);
+type TimedAmounts = (u64, Range<u64>);
 
 /// Faults happen within this time, unless a schedule says otherwise.
-const STORM_MS: u64 = 600;
+const FAULTS_MS: u64 = 600;
 
 /// An amount that needs eight bytes or more on a disk. The sum of a thousand such amounts fits into a `u64`.
-const LARGE: u64 = 10_000_000_000_000_000;
+const LARGE_AMOUNT: u64 = 10_000_000_000_000_000;
 
 /// A schedule in which every client gets the same requests. The run lasts until requests made soon after the last fault
 /// must have been answered.
-fn schedule(draw: &mut Draw, clients: usize, heal_ms: u64, asked: &[Asked], faults: Vec<Fault>) -> Schedule {
+fn schedule(draw: &mut Draw, clients: usize, heal_ms: u64, asked: &[TimedAmounts], faults: Vec<Fault>) -> Schedule {
     let ask = |client: usize| {
         let account = Account::all()[(client + 1) % ACCOUNTS];
-        let ask = move |(at_ms, amounts): &Asked| (Deposits(account, amounts.clone()), *at_ms);
+        let ask = move |(at_ms, amounts): &TimedAmounts| (Deposits(account, amounts.clone()), *at_ms);
         asked.iter().map(ask).map(move |(ask, at_ms)| Entry::Ask { node: NodeId::new(client), ask, at_ms })
     };
     let entries = (1..=clients).flat_map(ask).chain(faults.into_iter().map(Entry::Fault)).collect();
@@ -47,8 +47,8 @@ fn schedule(draw: &mut Draw, clients: usize, heal_ms: u64, asked: &[Asked], faul
 }
 
 /// Random faults of these kinds.
-fn swarm(draw: &mut Draw, clients: usize, kinds: &[Kind]) -> Vec<Fault> {
-    Swarm { mortal: vec![server()], ..Swarm::of(clients + 1, kinds, STORM_MS) }.draw(&mut draw.random)
+fn random_faults(draw: &mut Draw, clients: usize, kinds: &[Kind]) -> Vec<Fault> {
+    Swarm { mortal: vec![server()], ..Swarm::of(clients + 1, kinds, FAULTS_MS) }.draw(&mut draw.random)
 }
 
 fn crash(node: NodeId, when: When) -> Fault {
@@ -63,12 +63,12 @@ fn crash_keeping(node: NodeId, when: When, keep: Keep) -> Fault {
 /// One client is asked for some deposits, at once and later, under the given `faults` and random faults of these kinds.
 /// Each deposit is ten times the one before, so the digits of a balance show how often each took effect. Sometimes the
 /// amounts are too large for 32 bits, or for the precision of a float.
-fn storm(draw: &mut Draw, kinds: &[Kind], mut faults: Vec<Fault>) -> Schedule {
-    faults.extend(swarm(draw, 1, kinds));
+fn deposits_under_faults(draw: &mut Draw, kinds: &[Kind], mut faults: Vec<Fault>) -> Schedule {
+    faults.extend(random_faults(draw, 1, kinds));
     let least = if draw.index % 5 == 4 { 100_000_000_000_001 } else { 1 };
     let asked =
         [(10, 1), (10, 10), (10, 100), (400, 1_000), (400, 10_000)].map(|(at_ms, times)| (at_ms, times * least));
-    schedule(draw, 1, STORM_MS, &asked.map(|(at_ms, amount)| (at_ms, amount..amount + 1)), faults)
+    schedule(draw, 1, FAULTS_MS, &asked.map(|(at_ms, amount)| (at_ms, amount..amount + 1)), faults)
 }
 
 /// Nothing fails. One client is asked for one deposit, or for several different ones in each account.
@@ -84,19 +84,19 @@ pub fn one_client(draw: &mut Draw) -> Schedule {
 
 /// The network fails in any way, and nobody crashes.
 pub fn bad_network(draw: &mut Draw) -> Schedule {
-    storm(draw, &Kind::NETWORK, Vec::new())
+    deposits_under_faults(draw, &Kind::NETWORK, Vec::new())
 }
 
 /// Two to four clients are asked for the same deposits at the same moments, and the network fails in any way.
 pub fn few_clients(draw: &mut Draw) -> Schedule {
     let clients = 2 + draw.index as usize % 3;
-    let faults = swarm(draw, clients, &Kind::NETWORK);
-    schedule(draw, clients, STORM_MS, &[(10, 1..2), (10, 10..11), (400, 100..101), (400, 1_000..1_001)], faults)
+    let faults = random_faults(draw, clients, &Kind::NETWORK);
+    schedule(draw, clients, FAULTS_MS, &[(10, 1..2), (10, 10..11), (400, 100..101), (400, 1_000..1_001)], faults)
 }
 
 /// The network fails in any way, nodes are paused or slow, and the server crashes.
 pub fn troubles(draw: &mut Draw) -> Schedule {
-    storm(draw, &[&Kind::NETWORK[..], &[Kind::Crash, Kind::Pause, Kind::SlowNode]].concat(), Vec::new())
+    deposits_under_faults(draw, &[&Kind::NETWORK[..], &[Kind::Crash, Kind::Pause, Kind::SlowNode]].concat(), Vec::new())
 }
 
 /// Only the first messages in one direction are lost. A sender that has just lost a message has the longest wait until
@@ -143,14 +143,14 @@ pub fn repeats(draw: &mut Draw) -> Schedule {
         let span = Span::new(from_ms, from_ms + draw.random.random_range(100..=300));
         faults.push(Fault::OneWay { from: vec![server()], to: vec![client], span });
     }
-    faults.push(Fault::Jittery { up_to_ms: draw.random.random_range(20..200), span: Span::new(from_ms, STORM_MS) });
-    storm(draw, &[Kind::Duplication, Kind::Loss, Kind::Delay], faults)
+    faults.push(Fault::Jittery { up_to_ms: draw.random.random_range(20..200), span: Span::new(from_ms, FAULTS_MS) });
+    deposits_under_faults(draw, &[Kind::Duplication, Kind::Loss, Kind::Delay], faults)
 }
 
 /// The server crashes. At least one crash comes before further requests; otherwise nobody would notice that it lost its
 /// state.
 pub fn server_crashes(draw: &mut Draw) -> Schedule {
-    storm(draw, &[Kind::Crash, Kind::Pause, Kind::Loss], vec![crash(server(), When::At(390))])
+    deposits_under_faults(draw, &[Kind::Crash, Kind::Pause, Kind::Loss], vec![crash(server(), When::At(390))])
 }
 
 /// The answers are lost, the server crashes, and then it is cut off for a long time. So every correct client has to
@@ -189,7 +189,7 @@ pub fn crashes_halfway(draw: &mut Draw) -> Schedule {
     let keep = Keep::First(1 + draw.index as usize % 3);
     let halfway = |at_ms| crash_keeping(server(), When::Halfway(at_ms), keep);
     let crashes = (0..4).map(|nth| halfway(nth * draw.random.random_range(300..=500))).collect();
-    let mut schedule = schedule(draw, 1, 15_000, &[(10, LARGE..LARGE + 120)], crashes);
+    let mut schedule = schedule(draw, 1, 15_000, &[(10, LARGE_AMOUNT..LARGE_AMOUNT + 120)], crashes);
     schedule.setup.extra = 1;
     schedule
 }
@@ -211,8 +211,8 @@ pub fn crashes_at_syncs(draw: &mut Draw) -> Schedule {
 
 /// Requests of one client that look the same, at once and one after another.
 pub fn equals(draw: &mut Draw) -> Schedule {
-    let faults = swarm(draw, 1, &[Kind::Duplication, Kind::Delay]);
-    schedule(draw, 1, STORM_MS, &[10, 10, 10, 300, 300].map(|at_ms| (at_ms, 100..101)), faults)
+    let faults = random_faults(draw, 1, &[Kind::Duplication, Kind::Delay]);
+    schedule(draw, 1, FAULTS_MS, &[10, 10, 10, 300, 300].map(|at_ms| (at_ms, 100..101)), faults)
 }
 
 /// Nothing fails, and the most clients are each asked for four deposits, in turn, one every `every_ms`. So the server
@@ -243,7 +243,7 @@ pub fn stream(draw: &mut Draw, at_a_time: u64) -> Schedule {
 pub fn troubled_crowd(draw: &mut Draw, may_crash: MayCrash) -> Schedule {
     let clients: Vec<NodeId> = (1..=MOST_CLIENTS).map(NodeId::new).collect();
     // The first request is over by then, so a client that needs a session has one.
-    let lost = Span::new(PROMPT_MS + 50, PROMPT_MS + STORM_MS);
+    let lost = Span::new(PROMPT_MS + 50, PROMPT_MS + FAULTS_MS);
     let again_ms = lost.until_ms + PATIENCE_MS + 100;
     let mut faults = vec![Fault::OneWay { from: vec![server()], to: clients.clone(), span: lost }];
     if may_crash != MayCrash::Nobody {
@@ -256,7 +256,7 @@ pub fn troubled_crowd(draw: &mut Draw, may_crash: MayCrash) -> Schedule {
         faults.extend((1..=5).map(|nth| Fault::Duplicate { from, to: server(), nth, after_ms }));
     }
     let moments_ms = [&[10][..], &[lost.from_ms; 4], &[again_ms; 4]].concat();
-    let asked: Vec<Asked> = moments_ms.into_iter().map(|at_ms| (at_ms, 1..2)).collect();
+    let asked: Vec<TimedAmounts> = moments_ms.into_iter().map(|at_ms| (at_ms, 1..2)).collect();
     let mut schedule = schedule(draw, MOST_CLIENTS, again_ms + lost.until_ms, &asked, faults);
     schedule.setup.extra = 4;
     schedule
@@ -264,7 +264,7 @@ pub fn troubled_crowd(draw: &mut Draw, may_crash: MayCrash) -> Schedule {
 
 /// A client is asked for a deposit, restarts when it has the answer, and is asked for another.
 pub fn one_restart(draw: &mut Draw) -> Schedule {
-    schedule(draw, 1, STORM_MS, &[(10, 1..2), (STORM_MS, 10..11)], vec![crash(NodeId::new(1), When::At(400))])
+    schedule(draw, 1, FAULTS_MS, &[(10, 1..2), (FAULTS_MS, 10..11)], vec![crash(NodeId::new(1), When::At(400))])
 }
 
 /// A client crashes once or several times, and is asked for a deposit in each life, often for the same amount.
@@ -391,7 +391,7 @@ pub fn many_boots(draw: &mut Draw) -> Schedule {
 /// The server crashes after every few deposits. So it must also clean up what its earlier lives left on the disk.
 pub fn short_lives(draw: &mut Draw) -> Schedule {
     let crashes = crash(server(), When::Every(draw.random.random_range(60..=90), Span::new(50, 15_000)));
-    let mut schedule = schedule(draw, 1, 15_000, &[(10, LARGE..LARGE + 200)], vec![crashes]);
+    let mut schedule = schedule(draw, 1, 15_000, &[(10, LARGE_AMOUNT..LARGE_AMOUNT + 200)], vec![crashes]);
     schedule.setup.extra = 1;
     schedule
 }
@@ -446,9 +446,9 @@ pub fn longest_life(draw: &mut Draw) -> Schedule {
 
 /// Four clients make many large deposits over a bad network, and one of them restarts many times.
 pub fn busy_clients(draw: &mut Draw) -> Schedule {
-    let mut faults = swarm(draw, 4, &[Kind::Loss, Kind::Delay, Kind::Duplication]);
+    let mut faults = random_faults(draw, 4, &[Kind::Loss, Kind::Delay, Kind::Duplication]);
     faults.push(crash(NodeId::new(1), When::Every(draw.random.random_range(30..=40), Span::new(50, 5_000))));
-    let mut schedule = schedule(draw, 4, 5_000, &[(10, LARGE..LARGE + 100)], faults);
+    let mut schedule = schedule(draw, 4, 5_000, &[(10, LARGE_AMOUNT..LARGE_AMOUNT + 100)], faults);
     schedule.setup.extra = 4;
     schedule
 }
@@ -470,30 +470,30 @@ pub fn series(draw: &mut Draw) -> Schedule {
 /// idle.
 pub fn growing_gaps(draw: &mut Draw) -> Schedule {
     let gap_ms = [12, 21][draw.index as usize % 2];
-    let mut schedule = quiet(draw, 1, &(1..=24).map(|nth| nth * nth * gap_ms).collect::<Vec<_>>(), 15_000);
+    let mut schedule = fault_free(draw, 1, &(1..=24).map(|nth| nth * nth * gap_ms).collect::<Vec<_>>(), 15_000);
     schedule.setup.extra = 4;
     schedule
 }
 
 /// Nothing fails, and two clients are idle for a minute between their requests.
 pub fn idle_minute(draw: &mut Draw) -> Schedule {
-    quiet(draw, 2, &[10, 10, 60_000], 63_000)
+    fault_free(draw, 2, &[10, 10, 60_000], 63_000)
 }
 
 /// Nothing fails, and a request comes every 11 seconds.
 pub fn rare_requests(draw: &mut Draw) -> Schedule {
-    quiet(draw, 1, &(1..=12).map(|nth| nth * 11_000).collect::<Vec<_>>(), 135_000)
+    fault_free(draw, 1, &(1..=12).map(|nth| nth * 11_000).collect::<Vec<_>>(), 135_000)
 }
 
 /// Nothing fails in the longest run, and one client is asked at these moments. The fewer requests it has, the less of
 /// the budget is left for messages that depend on time.
 pub fn longest_calm(draw: &mut Draw, moments_ms: &[u64]) -> Schedule {
-    quiet(draw, 1, moments_ms, BUDGET_MS)
+    fault_free(draw, 1, moments_ms, BUDGET_MS)
 }
 
 /// A fault-free run that lasts until `end_ms`. Each client is asked for one deposit at each of these moments.
-fn quiet(draw: &mut Draw, clients: usize, moments_ms: &[u64], end_ms: u64) -> Schedule {
-    let asked: Vec<Asked> = moments_ms.iter().map(|at_ms| (*at_ms, 100..101)).collect();
+fn fault_free(draw: &mut Draw, clients: usize, moments_ms: &[u64], end_ms: u64) -> Schedule {
+    let asked: Vec<TimedAmounts> = moments_ms.iter().map(|at_ms| (*at_ms, 100..101)).collect();
     let mut schedule = schedule(draw, clients, 0, &asked, Vec::new());
     schedule.setup.end_ms = end_ms;
     schedule

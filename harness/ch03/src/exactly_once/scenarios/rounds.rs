@@ -14,7 +14,7 @@ use super::super::contract::{Account, LATEST_MS, OUTAGE_MS, PATIENCE_MS};
 use super::super::world::{Bank, Deposits, server};
 
 /// How long the faults of a short round last.
-const SHORT_MS: u64 = 600;
+const SHORT_ROUND_MS: u64 = 600;
 
 /// Which nodes may crash in a schedule.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -43,17 +43,17 @@ pub fn rounds(draw: &mut Draw, most: usize, may_crash: MayCrash) -> Schedule<Ban
     let (mut entries, mut faults, mut starts) = (Vec::new(), Vec::new(), Vec::new());
     let (mut at_ms, mut heal_ms) = (random.pick(&[1, 10]), 0);
     for round in 0..random.random_range(2..=3) {
-        let for_ms = if at_steps { SHORT_MS } else { random.pick(&[SHORT_MS, OUTAGE_MS - SHORT_MS]) };
+        let for_ms = if at_steps { SHORT_ROUND_MS } else { random.pick(&[SHORT_ROUND_MS, OUTAGE_MS - SHORT_ROUND_MS]) };
         let span = Span::new(at_ms, at_ms + for_ms);
         entries.extend(requests(random, clients, round, at_ms, is_long));
-        faults.extend((0..random.random_range(0..=2)).map(|_| network(random, clients, span)));
+        faults.extend((0..random.random_range(0..=2)).map(|_| network_fault(random, clients, span)));
         crashing.iter().for_each(|node| faults.extend(crashes(random, *node, span, restarts(*node), at_steps)));
         starts.push(at_ms);
         heal_ms = span.until_ms;
         let longest_ms = if clients > 2 { 35_000 } else { 250_000 };
         at_ms = heal_ms + random.pick(&[3_000, 3_000, 35_000, 57_000, longest_ms]);
     }
-    faults.extend(late(random, clients, &starts));
+    faults.extend(late_messages(random, clients, &starts));
     if random.random_bool(0.5) {
         let moments_ms: Vec<u64> = starts.iter().flat_map(|at_ms| [at_ms - 1, at_ms + 30]).collect();
         faults.extend(wrong_clocks(&[server(), NodeId::new(1)], &moments_ms, random));
@@ -92,7 +92,7 @@ fn requests(random: &mut Random, clients: usize, round: usize, at_ms: u64, is_lo
 }
 
 /// A fault that delays or loses messages, from early in a round until its end.
-fn network(random: &mut Random, clients: usize, round: Span) -> Fault {
+fn network_fault(random: &mut Random, clients: usize, round: Span) -> Fault {
     let span = Span::new(round.from_ms + random.pick(&[0, 0, 12, 40]), round.until_ms);
     let all: Vec<NodeId> = (1..=clients).map(NodeId::new).collect();
     match random.random_range(0..8) {
@@ -103,7 +103,7 @@ fn network(random: &mut Random, clients: usize, round: Span) -> Fault {
         5 => Fault::Duplicating { percent: 50, span },
         6 => Fault::Jittery { up_to_ms: random.pick(&[30, 200]), span },
         // Messages pile up during a pause, so it is short.
-        _ => Fault::Pause { node: server(), span: Span::new(span.from_ms, round.from_ms + SHORT_MS) },
+        _ => Fault::Pause { node: server(), span: Span::new(span.from_ms, round.from_ms + SHORT_ROUND_MS) },
     }
 }
 
@@ -115,7 +115,7 @@ fn crashes(random: &mut Random, node: NodeId, round: Span, restarts: &[u64], at_
     let nth = random.random_range(1..=nth);
     let steps = [When::BeforeSync(nth), When::AfterSync(nth), When::BeforeSend(nth), When::Halfway(from_ms)];
     let crashes = [
-        (from_ms > SHORT_MS, When::Every(2, Span::new(from_ms.saturating_sub(2 * times), from_ms)), 1),
+        (from_ms > SHORT_ROUND_MS, When::Every(2, Span::new(from_ms.saturating_sub(2 * times), from_ms)), 1),
         (true, When::At(at_ms), random.pick(&[1, until_ms - at_ms])),
         (at_steps, random.pick(&steps), 1),
     ];
@@ -133,7 +133,7 @@ fn crashes(random: &mut Random, node: NodeId, round: Span, restarts: &[u64], at_
 }
 
 /// Messages of the first round, or their duplicates, arrive during a later round. This happens in both directions.
-fn late(random: &mut Random, clients: usize, starts: &[u64]) -> Vec<Fault> {
+fn late_messages(random: &mut Random, clients: usize, starts: &[u64]) -> Vec<Fault> {
     // Other faults add to a delay, and the sum must stay within the limit.
     let delay_ms = (random.pick(&starts[1..]) - starts[0]).min(LATEST_MS - 1_000);
     let links = (1..=clients).map(NodeId::new).flat_map(|client| [(client, server()), (server(), client)]);

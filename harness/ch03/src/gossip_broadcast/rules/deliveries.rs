@@ -109,13 +109,13 @@ pub struct Everywhere {
     /// The values of each node, if it was asked since its last boot.
     has: BTreeMap<NodeId, BTreeSet<u64>>,
     /// The values that were handed to a node that is down permanently. No node needs to have them.
-    pub orphans: BTreeSet<u64>,
+    pub exempt: BTreeSet<u64>,
 }
 
 impl Everywhere {
     /// The rule, for this long a time after the last fault.
     pub fn within(within_ms: u64) -> Self {
-        Everywhere { within_ms, handed_in: BTreeMap::new(), has: BTreeMap::new(), orphans: BTreeSet::new() }
+        Everywhere { within_ms, handed_in: BTreeMap::new(), has: BTreeMap::new(), exempt: BTreeSet::new() }
     }
 }
 
@@ -139,7 +139,7 @@ impl Rule<Gossiping> for Everywhere {
 
     fn settled(&self) -> Verdict {
         let all = self.handed_in.keys().chain(self.has.values().flatten());
-        let all: BTreeSet<u64> = all.filter(|value| !self.orphans.contains(value)).copied().collect();
+        let all: BTreeSet<u64> = all.filter(|value| !self.exempt.contains(value)).copied().collect();
         for (node, has) in &self.has {
             let missing: Vec<u64> = all.difference(has).copied().collect();
             let Some(first) = missing.first() else { continue };

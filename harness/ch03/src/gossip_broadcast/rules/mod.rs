@@ -21,7 +21,7 @@ pub const REACHED: &str = "a node delivers a value that another node was handed"
 type History = processes::History<Gossiping>;
 
 /// Counts the evidence in a run.
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     let reached = seen.requests().any(|(_, asked, request)| {
         let Request::Broadcast(value) = request else { return false };
         seen.answers().any(|(told, answer)| told.node != asked.node && *answer == Answer::Delivered(*value))
@@ -31,7 +31,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
 
 /// Whether each value is delivered once, and each request is handled at once.
 pub fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.is_frugal()?;
     is_safe(seen)
 }
@@ -90,7 +90,7 @@ fn settled_ms(seen: &History) -> u64 {
 
 /// Whether every node has every value in time after the last fault.
 pub fn repaired(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.is_frugal()?;
     nothing_is_missing(seen)?;
     is_safe(seen)
@@ -100,7 +100,7 @@ fn nothing_is_missing(seen: &History) -> Verdict {
     // A value that was missing before this time is not a breach.
     if seen.since(settled_ms(seen)).iter().any(|noted| matches!(noted.fact, Fact::Told(Answer::Values(_)))) {
         let mut rule = Everywhere::within(REPAIR_MS);
-        rule.orphans.extend(handed_in(seen).filter(|(_, asked, _)| !seen.up[asked.node.index()]).map(|it| it.2));
+        rule.exempt.extend(handed_in(seen).filter(|(_, asked, _)| !seen.up[asked.node.index()]).map(|it| it.2));
         seen.settles(rule)?;
     }
     repaired_in_time(seen)
@@ -146,7 +146,7 @@ fn repaired_in_time(seen: &History) -> Verdict {
 
 /// Whether every value reaches every node in time, in a run without faults.
 pub fn reaches_all(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.is_frugal()?;
     let (aim, reach_ms) = (seen.run.extra, seen.run.extra.reach_ms());
     delivery_times(seen, reach_ms, &format!("within {reach_ms} ms, in a fault-free network (the aim is {aim:?})"))?;
@@ -197,7 +197,7 @@ fn delivery_times(seen: &History, within_ms: u64, in_time: &str) -> Result<Vec<(
 
 /// Whether idle nodes send few messages, and have all values.
 pub fn falls_silent(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.is_frugal()?;
     let settled_ms = settled_ms(seen);
     let sends = &seen.sends[seen.sends.partition_point(|sends| sends.at_us / 1_000 <= settled_ms)..];
@@ -246,7 +246,7 @@ fn lane(node: NodeId) -> Lane {
 
 /// Whether the messages per value and the times of the deliveries stay within the bounds of the run's aim.
 pub fn keeps_bounds(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     let (most_messages, median_ms, most_ms) = seen.run.extra.bounds();
     let (values, sent) = (seen.requests().count() as u64, seen.sent());
     if values > 0 && sent >= most_messages * values {

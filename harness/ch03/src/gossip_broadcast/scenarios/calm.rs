@@ -10,7 +10,7 @@ use sim::Pick;
 use super::super::contract::{Aim, LONGEST_MS, MOST_NODES, MOST_VALUES};
 use super::super::world::Ask;
 use super::random::Load;
-use super::{BUSY_MS, EDGE_STEPS, Schedule, aim, ask, jumps, most_values, schedule};
+use super::{BUSY_MS, EDGE_STEPS, Schedule, aim, ask, clock_jumps, most_values, schedule};
 
 /// The numbers of nodes in the runs of [`a_few_values`].
 pub const SIZES: [usize; 6] = [2, 3, 3, 5, MOST_NODES, MOST_NODES];
@@ -66,7 +66,7 @@ pub fn every_size(draw: &mut Draw) -> Schedule {
 
 /// Series of values at one node, each at its own rate and just longer than a value may take. A batch that waits for a
 /// gap between values, or for enough values, is too late in one of them. Read requests follow the last series.
-pub fn steady(draw: &mut Draw) -> Schedule {
+pub fn steady_series(draw: &mut Draw) -> Schedule {
     let (reach_ms, who) = (aim(draw).reach_ms(), Who::Node(NodeId::new(draw.random.random_range(0..3))));
     let (sizes, apart_ms) = ([4, 8, 10, 16, 20, 32, 50, 64, 96], reach_ms * 3 / 2);
     let series = |(nth, times): (u64, u64)| ask(1 + nth * apart_ms, who, Ask::Next, times, reach_ms / (times - 1) + 1);
@@ -86,6 +86,6 @@ pub fn burst(draw: &mut Draw) -> Schedule {
 /// The maximum number of nodes is handed 100 values, and nothing goes wrong. Wall clocks jump, which is no fault.
 pub fn flow(draw: &mut Draw, aim: Aim) -> Schedule {
     let mut entries = vec![ask(1, Who::Anybody(draw.random.random()), Ask::Next, 100, 20)];
-    entries.extend((0..MOST_NODES).flat_map(|node| jumps(NodeId::new(node), 1 + 20 * node as u64, 500)));
+    entries.extend((0..MOST_NODES).flat_map(|node| clock_jumps(NodeId::new(node), 1 + 20 * node as u64, 500)));
     Schedule { setup: Run { latency_us: (100_000, 100_000), ..Run::with(MOST_NODES, 2_000, 4_000, aim) }, entries }
 }

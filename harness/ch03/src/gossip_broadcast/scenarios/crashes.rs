@@ -190,7 +190,7 @@ pub fn overtaken(draw: &mut Draw) -> Schedule {
 
 /// All nodes have values. One goes down permanently: early, or just after it and the next node have restarted. The
 /// others restart one after another, each when the previous one has had time to catch up.
-pub fn rolling(draw: &mut Draw, calm_ms: u64) -> Schedule {
+pub fn rolling_restarts(draw: &mut Draw, calm_ms: u64) -> Schedule {
     let (nodes, gap_ms) = (3 + draw.index as usize / 2 % 2, REPAIR_MS + 100);
     let node = |nth: usize| NodeId::new((draw.index as usize + nth) % nodes);
     let down = |nth, at_ms, back_after_ms| crash(node(nth), When::At(at_ms), back_after_ms, Keep::Nothing).into();

@@ -66,7 +66,7 @@ pub fn long_gone(draw: &mut Draw) -> Schedule {
 ///
 /// Either there was no fault before, or the node's last values reach only some nodes: one value, or two values that
 /// reach different nodes. The others may be handed values just before and after the crash, and one of them may restart.
-pub fn bereft(draw: &mut Draw, gone_ms: u64, restarts: Restarts, calm_ms: u64) -> Schedule {
+pub fn down_at(draw: &mut Draw, gone_ms: u64, restarts: Restarts, calm_ms: u64) -> Schedule {
     let (turn, step_ms) = (draw.index as usize, aim(draw).reach_ms() + 50);
     let nodes = draw.random.pick(&[3, 3, 4]);
     let dead = NodeId::new([0, 0, 1, nodes - 1, 0][turn % 5]);
@@ -91,8 +91,8 @@ pub fn bereft(draw: &mut Draw, gone_ms: u64, restarts: Restarts, calm_ms: u64) -
     schedule(draw, nodes, gone_ms + 30, calm_ms, entries)
 }
 
-/// An early [`bereft`], after which the nodes are idle for long. In two of five turns, another node restarts.
+/// [`down_at`] an early time, after which the nodes are idle for long. In two of five turns, another node restarts.
 pub fn idle_after_an_early_crash(draw: &mut Draw) -> Schedule {
     let restarts = if draw.index % 5 < 3 { Restarts::Nobody } else { Restarts::OneNode };
-    bereft(draw, 4_500, restarts, QUIET_MS)
+    down_at(draw, 4_500, restarts, QUIET_MS)
 }

@@ -10,7 +10,7 @@ use sim::{Fault, Span, When};
 use super::super::contract::{IDLE_MS, LATE_MS, LONGEST_MS, MOST_NODES, MOST_VALUES, REPAIR_MS};
 use super::super::world::Ask;
 use super::losses::{GroupRestart, estranged};
-use super::{Schedule, aim, ask, broadcast, crash, jumps, schedule};
+use super::{Schedule, aim, ask, broadcast, clock_jumps, crash, schedule};
 
 /// No value, one, or the maximum. One node of a small cluster may go down permanently. The others restart.
 /// Idle nodes with few values are often asked what they have, and the wall clocks of the idle nodes jump.
@@ -26,7 +26,7 @@ pub fn deserted(draw: &mut Draw) -> Schedule {
     if nodes <= 3 && values <= 1 {
         entries.push(ask(REPAIR_MS + 500, Who::Everybody, Ask::Read, 190, 50));
     }
-    entries.extend((0..nodes).flat_map(|node| jumps(NodeId::new(node), REPAIR_MS + 1_000, 1_500)));
+    entries.extend((0..nodes).flat_map(|node| clock_jumps(NodeId::new(node), REPAIR_MS + 1_000, 1_500)));
     schedule(draw, nodes, 300 + REPAIR_MS + IDLE_MS, 0, entries)
 }
 

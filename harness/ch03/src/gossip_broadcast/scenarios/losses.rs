@@ -12,7 +12,7 @@ use sim::{Fault, Pick, Span, When};
 
 use super::super::contract::{LATE_MS, MOST_NODES, MOST_VALUES, REPAIR_MS};
 use super::super::world::Ask;
-use super::{LATEST_MS, Restarts, Schedule, ask, broadcast, crash, jumps, schedule};
+use super::{LATEST_HEAL_MS, Restarts, Schedule, ask, broadcast, clock_jumps, crash, schedule};
 
 /// Two of three nodes are handed a value, and every message arrives twice.
 pub fn all_twice(draw: &mut Draw) -> Schedule {
@@ -47,7 +47,7 @@ fn partition_until(draw: &mut Draw, nodes: usize, heal_ms: u64) -> Schedule {
     let (side, others) = order.split_at(if nodes == MOST_NODES { 1 } else { draw.random.random_range(1..=nodes / 2) });
     let span = Span::new(100, heal_ms);
     let mut entries = Vec::new();
-    for (value, at) in values(draw, 4).into_iter().zip([side, others].into_iter().cycle()) {
+    for (value, at) in shuffled_values(draw, 4).into_iter().zip([side, others].into_iter().cycle()) {
         let node = at[draw.random.random_range(0..at.len())];
         entries.push(broadcast(node, value, draw.random.random_range(span.from_ms..1_000)));
     }
@@ -65,7 +65,7 @@ fn partition_until(draw: &mut Draw, nodes: usize, heal_ms: u64) -> Schedule {
 ///
 /// They are the smallest numbers, because different sets of those often look alike, for example in their sum. Or some
 /// are so large that a node that truncates them confuses them with others.
-fn values(draw: &mut Draw, count: u64) -> Vec<u64> {
+fn shuffled_values(draw: &mut Draw, count: u64) -> Vec<u64> {
     let mut values: Vec<u64> = (0..count).collect();
     if draw.random.random_bool(0.25) {
         values.splice(2..4, [1 << 32, u64::MAX]);
@@ -107,7 +107,7 @@ pub fn outage(draw: &mut Draw, kind: Outage) -> Schedule {
 /// The answers to a node's first values arrive late, when it has newer values whose messages are all lost. The newer
 /// values are larger or smaller, and may come after a restart. Read requests may go on during the repair.
 /// In half of the runs the early messages arrive twice, so a node that counts answers counts too many.
-pub fn crossed(draw: &mut Draw, restarts: Restarts) -> Schedule {
+pub fn late_answers(draw: &mut Draw, restarts: Restarts) -> Schedule {
     let [home, other] = draw.random.pick(&[[0, 1], [1, 0]]).map(NodeId::new);
     let (next, span) =
         (Ask::Plus([1, u64::MAX][draw.index as usize / 2 % 2]), Span::new(REPAIR_MS, 2 * REPAIR_MS + LATE_MS));
@@ -155,17 +155,17 @@ pub fn interrupted(draw: &mut Draw) -> Schedule {
 }
 
 /// Two nodes are handed values while all messages are lost. Their wall clocks jump during the repair.
-pub fn restless(draw: &mut Draw) -> Schedule {
+pub fn clocks_jump(draw: &mut Draw) -> Schedule {
     let span = Span::new(0, 3_000);
     let mut entries = vec![broadcast(0, 0, 1), broadcast(1, 1, 1), Fault::Lossy { percent: 100, span }.into()];
-    entries.extend((0..2).flat_map(|node| jumps(NodeId::new(node), span.until_ms + 1, 1_200)));
+    entries.extend((0..2).flat_map(|node| clock_jumps(NodeId::new(node), span.until_ms + 1, 1_200)));
     schedule(draw, 2, span.until_ms + REPAIR_MS, 0, entries)
 }
 
 /// Each node is handed a value, and messages are lost for as long as a run allows. With `crashes`, the loss begins when
 /// the nodes agree, and one node restarts that often. After 64 restarts, the low bits of its boot number repeat.
-pub fn unheard(draw: &mut Draw, nodes: usize, crashes: u64) -> Schedule {
-    let span = Span::new(if crashes == 0 { 0 } else { REPAIR_MS }, LATEST_MS);
+pub fn nothing_arrives(draw: &mut Draw, nodes: usize, crashes: u64) -> Schedule {
+    let span = Span::new(if crashes == 0 { 0 } else { REPAIR_MS }, LATEST_HEAL_MS);
     let node = NodeId::new(draw.index as usize / 2 % 2);
     let mut entries: Vec<_> = (0..nodes).map(|node| broadcast(node, node as u64, 1)).collect();
     entries.push(Fault::Lossy { percent: 100, span }.into());
@@ -189,7 +189,7 @@ pub enum GroupRestart {
 /// [`estranged`], with each kind of restart for one round of the kinds of faults.
 pub fn estranged_with_any_restart(draw: &mut Draw) -> Schedule {
     let restarts = [GroupRestart::AllButOne, GroupRestart::OneNode, GroupRestart::AtTheEnd];
-    estranged(draw, restarts[draw.index as usize / 7 % restarts.len()], LATEST_MS)
+    estranged(draw, restarts[draw.index as usize / 7 % restarts.len()], LATEST_HEAL_MS)
 }
 
 /// When the nodes agree, a long fault comes between a group of them and the others. Seven kinds of faults take turns.

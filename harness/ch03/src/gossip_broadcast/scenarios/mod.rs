@@ -67,7 +67,7 @@ fn most_values(nodes: usize) -> u64 {
 }
 
 /// In the longest schedules, the faults are over by this time.
-pub const LATEST_MS: u64 = LONGEST_MS - REPAIR_MS - 1;
+pub const LATEST_HEAL_MS: u64 = LONGEST_MS - REPAIR_MS - 1;
 
 /// A crash, which is permanent without `back_after_ms`.
 fn crash(node: NodeId, when: When, back_after_ms: Option<u64>, keep: Keep) -> Fault {
@@ -75,7 +75,7 @@ fn crash(node: NodeId, when: When, back_after_ms: Option<u64>, keep: Keep) -> Fa
 }
 
 /// A wall clock jumps by years four times: forward and back in turn.
-fn jumps(node: NodeId, from_ms: u64, every_ms: u64) -> impl Iterator<Item = Entry<Ask>> {
+fn clock_jumps(node: NodeId, from_ms: u64, every_ms: u64) -> impl Iterator<Item = Entry<Ask>> {
     let jump = move |(nth, by_ms): (u64, i64)| Fault::Jump { node, at_ms: from_ms + nth * every_ms, by_ms }.into();
     (0..).zip([FORWARD_MS, -FORWARD_MS, FORWARD_MS, -FORWARD_MS]).map(jump)
 }

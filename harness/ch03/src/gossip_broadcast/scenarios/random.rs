@@ -17,45 +17,45 @@ use super::{BUSY_MS, QUIET_MS, Schedule, ask, crash, most_values};
 
 /// The network fails in any way, and nobody crashes.
 pub fn bad_network(draw: &mut Draw) -> Schedule {
-    Trouble::NETWORK.draw(draw)
+    FaultMix::NETWORK.draw(draw)
 }
 
 /// Nodes hear of values repeatedly, also much later, and after they have forgotten them in a crash.
 pub fn repetition(draw: &mut Draw) -> Schedule {
-    let (restarts, loses_one) = (draw.random.random_bool(0.5), draw.random.random_bool(0.1));
-    Trouble { restarts, loses_one, late_ms: LONGEST_MS, ..Trouble::NETWORK }.draw(draw)
+    let (restarts, has_permanent_crash) = (draw.random.random_bool(0.5), draw.random.random_bool(0.1));
+    FaultMix { restarts, has_permanent_crash, late_ms: LONGEST_MS, ..FaultMix::NETWORK }.draw(draw)
 }
 
 /// Like [`bad_network`], with few values and short faults.
 pub fn short_troubles(draw: &mut Draw) -> Schedule {
-    Trouble { is_small: true, ..Trouble::NETWORK }.draw(draw)
+    FaultMix { is_small: true, ..FaultMix::NETWORK }.draw(draw)
 }
 
 /// Like [`short_troubles`], and nodes crash and restart.
 pub fn short_crashes(draw: &mut Draw) -> Schedule {
-    Trouble { is_small: true, restarts: true, ..Trouble::NETWORK }.draw(draw)
+    FaultMix { is_small: true, restarts: true, ..FaultMix::NETWORK }.draw(draw)
 }
 
 /// Nodes hear of a few values repeatedly, also much later. Nobody crashes.
 pub fn late_copies(draw: &mut Draw) -> Schedule {
-    Trouble { is_small: true, late_ms: LONGEST_MS, ..Trouble::NETWORK }.draw(draw)
+    FaultMix { is_small: true, late_ms: LONGEST_MS, ..FaultMix::NETWORK }.draw(draw)
 }
 
 /// One node goes down permanently, among faults of the network.
-pub fn one_is_lost(draw: &mut Draw) -> Schedule {
-    Trouble { loses_one: true, ..Trouble::NETWORK }.draw(draw)
+pub fn one_stays_down(draw: &mut Draw) -> Schedule {
+    FaultMix { has_permanent_crash: true, ..FaultMix::NETWORK }.draw(draw)
 }
 
 /// Nodes crash, along with any other fault.
 pub fn any_faults(draw: &mut Draw) -> Schedule {
-    Trouble { restarts: true, loses_one: draw.random.random_bool(0.2), ..Trouble::NETWORK }.draw(draw)
+    FaultMix { restarts: true, has_permanent_crash: draw.random.random_bool(0.2), ..FaultMix::NETWORK }.draw(draw)
 }
 
 /// All nodes are idle for long after any faults. Values that were lost forever must cause no traffic.
 pub fn idle_after_any_faults(draw: &mut Draw) -> Schedule {
-    let (restarts, loses_one) = (draw.random.random_bool(0.5), draw.random.random_bool(0.5));
+    let (restarts, has_permanent_crash) = (draw.random.random_bool(0.5), draw.random.random_bool(0.5));
     let calm_ms = draw.random.pick(&[QUIET_MS, QUIET_MS, QUIET_MS + 8_000]);
-    Trouble { restarts, loses_one, calm_ms, ..Trouble::NETWORK }.draw(draw)
+    FaultMix { restarts, has_permanent_crash, calm_ms, ..FaultMix::NETWORK }.draw(draw)
 }
 
 /// The values of a random run, which faults are then aimed at.
@@ -100,11 +100,11 @@ impl Load {
 
 /// What a random run with faults contains, besides faults of the network, pauses and wrong clocks.
 #[derive(Clone, Copy)]
-struct Trouble {
+struct FaultMix {
     /// Whether nodes crash and restart.
     restarts: bool,
     /// Whether one node goes down permanently.
-    loses_one: bool,
+    has_permanent_crash: bool,
     /// How long the run goes on after the last value and the last fault.
     calm_ms: u64,
     /// How late a delayed or duplicated message may be.
@@ -113,10 +113,10 @@ struct Trouble {
     is_small: bool,
 }
 
-impl Trouble {
+impl FaultMix {
     /// A run in which no node crashes.
-    const NETWORK: Trouble =
-        Trouble { restarts: false, loses_one: false, calm_ms: REPAIR_MS, late_ms: LATE_MS, is_small: false };
+    const NETWORK: FaultMix =
+        FaultMix { restarts: false, has_permanent_crash: false, calm_ms: REPAIR_MS, late_ms: LATE_MS, is_small: false };
 
     /// A run whose sizes, times and faults are drawn independently of each other, often at their limits.
     fn draw(self, draw: &mut Draw) -> Schedule {
@@ -135,11 +135,11 @@ impl Trouble {
 
         let all: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
         let any = random.pick(&all);
-        let gone = self.loses_one.then(|| random.pick(&[all[0], all[nodes - 1], load.busy, any]));
-        let mut faults = self.network(random, &all, &load, heal_ms);
+        let gone = self.has_permanent_crash.then(|| random.pick(&[all[0], all[nodes - 1], load.busy, any]));
+        let mut faults = self.network_faults(random, &all, &load, heal_ms);
         if self.restarts {
             let crashing: Vec<NodeId> = all.iter().copied().filter(|node| Some(*node) != gone).collect();
-            faults.extend(restarts(random, &crashing, &load, heal_ms));
+            faults.extend(random_restarts(random, &crashing, &load, heal_ms));
         }
         let gone_ms = load.moment_ms(random, heal_ms);
         let gone_ms = random.pick(&[1, gone_ms, gone_ms, heal_ms - 1]);
@@ -165,7 +165,7 @@ impl Trouble {
     }
 
     /// Small faults anywhere, duplicates of the first messages from and to the busy node, and one long fault.
-    fn network(self, random: &mut Random, all: &[NodeId], load: &Load, heal_ms: u64) -> Vec<Fault> {
+    fn network_faults(self, random: &mut Random, all: &[NodeId], load: &Load, heal_ms: u64) -> Vec<Fault> {
         let kinds = [&Kind::NETWORK[..], &[Kind::Pause]].concat();
         let mut faults = Swarm::of(all.len(), &kinds, heal_ms).draw(random);
         let others: Vec<NodeId> = all.iter().copied().filter(|node| *node != load.busy).collect();
@@ -199,7 +199,7 @@ impl Trouble {
 }
 
 /// Crashes of the `crashing` nodes: in the middle of handlers, of one node repeatedly or for long, and of all at once.
-fn restarts(random: &mut Random, crashing: &[NodeId], load: &Load, heal_ms: u64) -> Vec<Fault> {
+fn random_restarts(random: &mut Random, crashing: &[NodeId], load: &Load, heal_ms: u64) -> Vec<Fault> {
     let swarm = Swarm { nodes: crashing.to_vec(), most: 3, ..Swarm::of(0, &[Kind::Crash], BUSY_MS) };
     let mut faults = swarm.draw(random);
     let busy = if crashing.contains(&load.busy) { load.busy } else { crashing[0] };

@@ -13,7 +13,7 @@ fn small(aim: Aim, nodes: usize, places: &[At], bounds: Bounds) -> Small<Gossipi
 
 /// All nodes that are up have all values `within_ms` after the last fault, whenever that is. They are also asked
 /// earlier, because most solutions are done long before the deadline.
-fn settled(within_ms: u64, small: Small<Gossiping>) -> Small<Gossiping> {
+fn with_deadline(within_ms: u64, small: Small<Gossiping>) -> Small<Gossiping> {
     let up = (0..small.configs.len()).filter(|node| Some(*node) != small.down);
     let times = [0, within_ms / 5, within_ms / 2, within_ms + 1];
     let asked = times.iter().flat_map(|after_ms| up.clone().map(move |node| (*after_ms, node)));
@@ -24,7 +24,7 @@ fn settled(within_ms: u64, small: Small<Gossiping>) -> Small<Gossiping> {
 /// Nothing is lost.
 pub fn calm() -> Small<Gossiping> {
     let bounds = Bounds { reliable: true, ..Bounds::of(About::Partitions, 0, 10_000) };
-    settled(Aim::Fast.reach_ms(), small(Aim::Fast, 5, &[At::Any], bounds))
+    with_deadline(Aim::Fast.reach_ms(), small(Aim::Fast, 5, &[At::Any], bounds))
 }
 
 /// A node is handed a value. Before and after that, some node is asked what it has.
@@ -39,23 +39,23 @@ pub fn read(about: About) -> Small<Gossiping> {
 pub fn halves() -> Small<Gossiping> {
     let requests = [0, 1, 1, 0].into_iter().zip(0..).map(|(node, value)| (At::Node(node), Request::Broadcast(value)));
     let bounds = Bounds::of(About::Partitions, 2, 10_000);
-    settled(REPAIR_MS, Small::new(vec![Config { aim: Aim::Fast }; 2], requests.collect(), bounds))
+    with_deadline(REPAIR_MS, Small::new(vec![Config { aim: Aim::Fast }; 2], requests.collect(), bounds))
 }
 
 /// Some nodes can't reach others.
 pub fn partitions() -> Small<Gossiping> {
     let bounds = Bounds::of(About::Partitions, 2, 10_000);
-    settled(REPAIR_MS, small(Aim::Frugal, 3, &[At::Node(0), At::Any], bounds))
+    with_deadline(REPAIR_MS, small(Aim::Frugal, 3, &[At::Node(0), At::Any], bounds))
 }
 
 /// One node is down permanently, and some of the others can't reach each other.
 pub fn without(gone: usize) -> Small<Gossiping> {
     let small = small(Aim::Fast, 3, &[At::Any], Bounds::of(About::Partitions, 2, 10_000));
-    settled(REPAIR_MS, Small { down: Some(gone), ..small })
+    with_deadline(REPAIR_MS, Small { down: Some(gone), ..small })
 }
 
 /// Nodes crash between any two effects, also right after a restart.
 pub fn crashes() -> Small<Gossiping> {
     let bounds = Bounds { times: 2, ..Bounds::of(About::Crashes, 2, 10_000) };
-    settled(REPAIR_MS, small(Aim::Fast, 2, &[At::Node(0), At::Any], bounds))
+    with_deadline(REPAIR_MS, small(Aim::Fast, 2, &[At::Node(0), At::Any], bounds))
 }

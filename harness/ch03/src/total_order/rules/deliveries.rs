@@ -101,7 +101,7 @@ pub struct Everywhere {
 impl Everywhere {
     /// Takes note of a fact. If it is a delivery that overtakes earlier multicasts of its sender, returns the value of
     /// the first of them.
-    fn note(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Option<u64> {
+    fn record(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Option<u64> {
         if let Fact::Asked(asked) = fact {
             asked.to.iter().for_each(|to| self.waiting.entry((*to, node)).or_default().push_back(asked.value));
         }
@@ -115,7 +115,7 @@ impl Everywhere {
 
 impl Rule<Multicasting> for Everywhere {
     fn see(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Verdict {
-        self.note(node, fact);
+        self.record(node, fact);
         Ok(())
     }
 
@@ -137,7 +137,7 @@ pub struct SendersOrder(Everywhere);
 
 impl Rule<Multicasting> for SendersOrder {
     fn see(&mut self, node: NodeId, fact: &Fact<Multicasting>) -> Verdict {
-        let (Some(first), Fact::Told(Delivered { sender, value })) = (self.0.note(node, fact), fact) else {
+        let (Some(first), Fact::Told(Delivered { sender, value })) = (self.0.record(node, fact), fact) else {
             return Ok(());
         };
         Err(Breach::new(

@@ -14,46 +14,46 @@ use super::world::Multicasting;
 use crate::a_few;
 use deliveries::{Everywhere, Once, OneOrder, SendersOrder};
 
-pub const COMPLETE: &str = "several senders multicast to several nodes, and everything is delivered";
+pub const ALL_DELIVERED: &str = "several senders multicast to several nodes, and everything is delivered";
 pub const DURING_PAUSE: &str = "a node delivers another node's multicast while a third node is paused";
 
 type History = processes::History<Multicasting>;
 type TimedFact = processes::TimedFact<Multicasting>;
 
 /// Counts the evidence that a run provides.
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     // One such run is enough, and long runs are expensive to look at.
     if seen.facts.len() > 100 {
         return;
     }
     let shared = seen.requests().filter(|(_, _, multicast)| multicast.to.len() > 1);
     let senders: BTreeSet<NodeId> = shared.map(|(_, asked, _)| asked.node).collect();
-    evidence.count_many(COMPLETE, u64::from(senders.len() > 1 && seen.settles(Everywhere::default()).is_ok()));
+    evidence.count_many(ALL_DELIVERED, u64::from(senders.len() > 1 && seen.settles(Everywhere::default()).is_ok()));
 }
 
-fn keeps(seen: &History, evidence: &mut Evidence, rule: impl Rule<Multicasting>) -> Verdict {
-    count(seen, evidence);
+fn check_rule(seen: &History, evidence: &mut Evidence, rule: impl Rule<Multicasting>) -> Verdict {
+    count_evidence(seen, evidence);
     seen.keeps(rule)
 }
 
 /// A node delivers only multicasts that are addressed to it, and none of them twice.
 pub fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
-    keeps(seen, evidence, Once::default())
+    check_rule(seen, evidence, Once::default())
 }
 
 /// No two nodes deliver two multicasts in opposite orders.
 pub fn pairs_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
-    keeps(seen, evidence, OneOrder::pairwise())
+    check_rule(seen, evidence, OneOrder::pairwise())
 }
 
 /// The orders of all nodes fit into one sequence.
 pub fn no_cycle(seen: &History, evidence: &mut Evidence) -> Verdict {
-    keeps(seen, evidence, OneOrder::acyclic())
+    check_rule(seen, evidence, OneOrder::acyclic())
 }
 
 /// A node delivers the multicasts of one sender in the order of their requests.
 pub fn senders_order(seen: &History, evidence: &mut Evidence) -> Verdict {
-    keeps(seen, evidence, SendersOrder::default())
+    check_rule(seen, evidence, SendersOrder::default())
 }
 
 /// When the stable period starts, in milliseconds.
@@ -68,19 +68,19 @@ fn takes_part(node: NodeId, asked: &TimedFact, multicast: &Multicast) -> bool {
 
 /// Every addressee delivers a multicast soon after the time that it counts from.
 pub fn in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.is_frugal()?;
     let stable_ms = stable_ms(seen);
     let why = match stable_ms {
         0 => "the request, in a run without faults".to_owned(),
         _ => format!("the request or of the start of the stable period, at {stable_ms} ms"),
     };
-    delivered(seen, &why, |asked| Some(asked.at_ms().max(stable_ms)))
+    check_deadlines(seen, &why, |asked| Some(asked.at_ms().max(stable_ms)))
 }
 
 /// Checks that every multicast is delivered in time, if `from_ms` gives its request a time to count from. `why`
 /// describes that time.
-fn delivered(seen: &History, why: &str, from_ms: impl Fn(&TimedFact) -> Option<u64>) -> Verdict {
+fn check_deadlines(seen: &History, why: &str, from_ms: impl Fn(&TimedFact) -> Option<u64>) -> Verdict {
     let mut first = BTreeMap::new();
     for (told, delivered) in seen.answers() {
         first.entry((told.node, *delivered)).or_insert(told);
@@ -135,7 +135,7 @@ pub fn others_go_on(seen: &History, evidence: &mut Evidence) -> Verdict {
     let goes_on = seen.answers().any(|(told, it)| told.node != it.sender && is_paused(told.at_ms()));
     evidence.count_many(DURING_PAUSE, goes_on.into());
     seen.is_frugal()?;
-    let in_time = delivered(
+    let in_time = check_deadlines(
         seen,
         "the request: its participants have nothing to do with the paused nodes at this time",
         |asked| {
@@ -148,7 +148,7 @@ pub fn others_go_on(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Two nodes exchange messages only for a while after a multicast in which both take part.
 pub fn only_participants(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     let (requests, stable_ms): (Vec<_>, _) = (seen.requests().collect(), stable_ms(seen));
     for sends in &seen.sends {
         let (from, to, at_ms) = (sends.from, sends.to, sends.at_us / 1_000);

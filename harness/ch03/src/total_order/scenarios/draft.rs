@@ -19,22 +19,22 @@ use crate::total_order::world::{Ask, Multicasting};
 pub type Schedule = processes::Schedule<Multicasting>;
 
 /// What all faults together may add to the time that one message takes, in milliseconds.
-pub const EXTRA_MS: u64 = LATE_MS - MESSAGE_MS;
+pub const FAULT_DELAY_MS: u64 = LATE_MS - MESSAGE_MS;
 
 /// A jump of a wall clock that outlasts any time to live, in milliseconds.
 pub const YEAR_MS: i64 = 365 * 24 * 3_600_000;
 
 /// The largest error of a wall clock, in milliseconds. With two jumps of a year it stays within the contract's range.
-const AGES_MS: i64 = 97 * YEAR_MS;
+const CLOCK_ERROR_MS: i64 = 97 * YEAR_MS;
 
 /// The longest that each kind of fault lasts in a run, in milliseconds; zero if the run has no such fault. The first
-/// four can hit the same message, so their sum is at most [`EXTRA_MS`].
+/// four can hit the same message, so their sum is at most [`FAULT_DELAY_MS`].
 #[derive(Clone, Copy, Default, PartialEq)]
 pub struct Faults {
     pub jitter_ms: u64,
     pub slow_ms: u64,
     pub delay_ms: u64,
-    pub again_ms: u64,
+    pub duplicate_ms: u64,
     pub pause_ms: u64,
 }
 
@@ -44,13 +44,13 @@ impl Faults {
         let none = Faults::default();
         let pause_ms = random.pick(&[0, 0, 0, 40, 700]);
         match random.random_range(0..8) {
-            0 => Faults { jitter_ms: random.pick(&[30, 100, EXTRA_MS]), pause_ms, ..none },
-            1 | 2 => Faults { slow_ms: random.pick(&[60, EXTRA_MS]), pause_ms, ..none },
-            3 => Faults { delay_ms: random.pick(&[60, EXTRA_MS]), pause_ms, ..none },
-            4 => Faults { again_ms: EXTRA_MS, pause_ms, ..none },
-            5 => Faults { slow_ms: 200, again_ms: 40, pause_ms, ..none },
-            6 => Faults { jitter_ms: 40, again_ms: 40, delay_ms: 100, pause_ms, ..none },
-            _ => Faults { jitter_ms: 40, slow_ms: 150, delay_ms: 150, again_ms: 150, pause_ms },
+            0 => Faults { jitter_ms: random.pick(&[30, 100, FAULT_DELAY_MS]), pause_ms, ..none },
+            1 | 2 => Faults { slow_ms: random.pick(&[60, FAULT_DELAY_MS]), pause_ms, ..none },
+            3 => Faults { delay_ms: random.pick(&[60, FAULT_DELAY_MS]), pause_ms, ..none },
+            4 => Faults { duplicate_ms: FAULT_DELAY_MS, pause_ms, ..none },
+            5 => Faults { slow_ms: 200, duplicate_ms: 40, pause_ms, ..none },
+            6 => Faults { jitter_ms: 40, duplicate_ms: 40, delay_ms: 100, pause_ms, ..none },
+            _ => Faults { jitter_ms: 40, slow_ms: 150, delay_ms: 150, duplicate_ms: 150, pause_ms },
         }
     }
 }
@@ -64,7 +64,7 @@ pub struct Draft<'a> {
     /// The most addressees of a multicast in a wave.
     pub most_addressees: usize,
     /// Turns a small number into a value. No two numbers give the same value.
-    pub spread: fn(u64) -> u64,
+    pub to_value: fn(u64) -> u64,
     /// Whether different senders use the same values.
     pub shares_values: bool,
     /// How many values were used: for each sender if they share values, or else for all together.
@@ -84,12 +84,12 @@ impl<'a> Draft<'a> {
     /// A run of this many nodes, all of them active. The first five turns have small values that all differ.
     pub fn new(draw: &'a mut Draw, nodes: usize, faults: Faults) -> Self {
         let (is_plain, random) = (draw.index < 5, &mut draw.random);
-        let spreads: [fn(u64) -> u64; 5] = [|it| it, |it| it, |it| it << 32, |it| u64::MAX - it, |it| it << 56 | 1];
+        let mappings: [fn(u64) -> u64; 5] = [|it| it, |it| it, |it| it << 32, |it| u64::MAX - it, |it| it << 56 | 1];
         Draft {
             nodes,
             active: (0..nodes).map(NodeId::new).collect(),
             most_addressees: random.pick(&[2, 3, nodes]),
-            spread: if is_plain { spreads[0] } else { random.pick(&spreads) },
+            to_value: if is_plain { mappings[0] } else { random.pick(&mappings) },
             shares_values: !is_plain && random.random_bool(0.5),
             used: BTreeMap::new(),
             faults,
@@ -102,12 +102,12 @@ impl<'a> Draft<'a> {
     }
 
     /// A random active node.
-    pub fn any(&mut self) -> NodeId {
+    pub fn any_node(&mut self) -> NodeId {
         self.random.pick(&self.active)
     }
 
     /// Random addressees, mostly at least two.
-    pub fn some(&mut self) -> BTreeSet<NodeId> {
+    pub fn any_addressees(&mut self) -> BTreeSet<NodeId> {
         let count =
             if self.random.random_bool(0.15) { 1 } else { self.random.random_range(2..=self.most_addressees.max(2)) };
         self.active.shuffle(self.random);
@@ -118,7 +118,7 @@ impl<'a> Draft<'a> {
     pub fn multicast(&mut self, node: NodeId, to: BTreeSet<NodeId>, at_ms: u64) {
         let used = self.used.entry(self.shares_values.then_some(node)).or_default();
         // The values are not in sequence: 0, 37, 74, 10, …
-        let value = (self.spread)(*used * 37 % 101 + *used / 101 * 101);
+        let value = (self.to_value)(*used * 37 % 101 + *used / 101 * 101);
         *used += 1;
         self.entries.push(Entry::Ask { node, ask: Ask::This(Multicast { value, to }), at_ms });
         self.busy_ms = self.busy_ms.max(at_ms);
@@ -135,15 +135,15 @@ impl<'a> Draft<'a> {
     pub fn wave(&mut self, count: usize, from_ms: u64, for_ms: u64) {
         let mut times: Vec<u64> = (0..count).map(|_| from_ms + self.random.random_range(0..=for_ms)).collect();
         times.sort_unstable();
-        let mut sender = self.any();
+        let mut sender = self.any_node();
         for at_ms in times {
             if self.random.random_bool(0.7) {
-                sender = self.any();
+                sender = self.any_node();
             }
-            let to = self.some();
+            let to = self.any_addressees();
             self.multicast(sender, to, at_ms);
         }
-        self.disturb(from_ms, for_ms);
+        self.add_faults(from_ms, for_ms);
     }
 
     /// A wave of random size and density, some time after `from_ms`.
@@ -168,23 +168,23 @@ impl<'a> Draft<'a> {
     }
 
     /// The first `N` active nodes after a shuffle.
-    pub fn cast<const N: usize>(&mut self) -> [NodeId; N] {
+    pub fn distinct_nodes<const N: usize>(&mut self) -> [NodeId; N] {
         self.active.shuffle(self.random);
         std::array::from_fn(|index| self.active[index])
     }
 
     /// The faults of a wave.
-    pub fn disturb(&mut self, from_ms: u64, for_ms: u64) {
-        let Faults { jitter_ms, slow_ms, again_ms, pause_ms, .. } = self.faults;
+    pub fn add_faults(&mut self, from_ms: u64, for_ms: u64) {
+        let Faults { jitter_ms, slow_ms, duplicate_ms, pause_ms, .. } = self.faults;
         let (lasts_ms, mut faults) = (for_ms + self.random.pick(&[20, 100, 100, 1_200]), Vec::new());
         if jitter_ms > 0 {
             faults.push(Fault::Jittery { up_to_ms: jitter_ms, span: self.span(from_ms, 0, lasts_ms) });
         }
-        if again_ms > 0 && self.random.random_bool(0.5) {
+        if duplicate_ms > 0 && self.random.random_bool(0.5) {
             faults.push(Fault::Duplicating { percent: 60, span: self.span(from_ms, 0, lasts_ms) });
         }
         if pause_ms > 0 {
-            faults.push(Fault::Pause { node: self.any(), span: self.span(from_ms, for_ms, pause_ms) });
+            faults.push(Fault::Pause { node: self.any_node(), span: self.span(from_ms, for_ms, pause_ms) });
         }
         for _ in 0..if self.active.len() > 1 { self.random.random_range(1..=3) } else { 0 } {
             self.active.shuffle(self.random);
@@ -193,26 +193,26 @@ impl<'a> Draft<'a> {
                 faults.push(Fault::SlowLink { from, to, by_ms: slow_ms, span: self.span(from_ms, for_ms, lasts_ms) });
             }
             let first = self.random.random_range(1..=4) + self.entries.len() as u32 / 12;
-            self.hit(from, to, first);
+            self.delay_and_duplicate(from, to, first);
         }
         self.entries.extend(faults.into_iter().map(Entry::Fault));
     }
 
     /// Delays the message with this number on a link and duplicates a few from there on, if the run has such faults.
-    pub fn hit(&mut self, from: NodeId, to: NodeId, first: u32) {
-        let Faults { delay_ms, again_ms, .. } = self.faults;
+    pub fn delay_and_duplicate(&mut self, from: NodeId, to: NodeId, first: u32) {
+        let Faults { delay_ms, duplicate_ms, .. } = self.faults;
         if delay_ms > 0 && self.delayed.insert((from, to, first)) {
             self.entries.push(Fault::Delay { from, to, nth: first, by_ms: delay_ms }.into());
         }
-        for nth in (first..first + 3).filter(|_| again_ms > 0) {
-            let after_ms = self.random.random_range(0..2 * again_ms).min(again_ms);
+        for nth in (first..first + 3).filter(|_| duplicate_ms > 0) {
+            let after_ms = self.random.random_range(0..2 * duplicate_ms).min(duplicate_ms);
             self.entries.push(Fault::Duplicate { from, to, nth, after_ms }.into());
         }
     }
 
     /// One node gets multicasts that the others know nothing of, so whatever it counts is ahead.
     pub fn head_start(&mut self) {
-        let (node, times) = (self.any(), self.random.pick(&[3, 6, 12]));
+        let (node, times) = (self.any_node(), self.random.pick(&[3, 6, 12]));
         self.stream(node, BTreeSet::from([node]), 1, times, 0);
     }
 
@@ -221,9 +221,9 @@ impl<'a> Draft<'a> {
         for _ in 0..count {
             let to = match self.random.random_range(0..6) {
                 0 | 1 => BTreeSet::from([sender]),
-                2 => BTreeSet::from([self.any()]),
-                3 => BTreeSet::from([sender, self.any()]),
-                _ => self.some(),
+                2 => BTreeSet::from([self.any_node()]),
+                3 => BTreeSet::from([sender, self.any_node()]),
+                _ => self.any_addressees(),
             };
             self.multicast(sender, to, at_ms);
             at_ms += self.random.pick(&[0, 3, 12, 21]);
@@ -232,15 +232,15 @@ impl<'a> Draft<'a> {
 
     /// Wall clocks are wrong from the start, and one jumps later. Some readings need far more than 32 bits.
     fn wrong_clocks(&mut self) {
-        let by_ms = self.random.pick(&[-3_600_000, -300, 40, 5_000, 3_600_000, AGES_MS, AGES_MS]);
-        for node in self.some() {
+        let by_ms = self.random.pick(&[-3_600_000, -300, 40, 5_000, 3_600_000, CLOCK_ERROR_MS, CLOCK_ERROR_MS]);
+        for node in self.any_addressees() {
             self.entries.push(Fault::Offset { node, by_ms }.into());
         }
         let asked: Vec<u64> = (self.entries.iter())
             .filter_map(|entry| if let Entry::Ask { at_ms, .. } = entry { Some(*at_ms) } else { None })
             .collect();
-        let (node, at_ms) = (self.any(), self.random.pick(&asked));
-        let by_ms = self.random.pick(&[-AGES_MS, -60_000, -60_000, 60_000, YEAR_MS]);
+        let (node, at_ms) = (self.any_node(), self.random.pick(&asked));
+        let by_ms = self.random.pick(&[-CLOCK_ERROR_MS, -60_000, -60_000, 60_000, YEAR_MS]);
         self.entries.push(Fault::Jump { node, at_ms, by_ms }.into());
     }
 

@@ -4,7 +4,7 @@
 use harness::exercise::Draw;
 use sim::Pick;
 
-use super::draft::{EXTRA_MS, Faults, Schedule};
+use super::draft::{FAULT_DELAY_MS, Faults, Schedule};
 
 /// Draws the multicasts of a run, and places these faults around them.
 pub type Shape = fn(&mut Draw, Faults) -> Schedule;
@@ -17,7 +17,7 @@ pub fn calm(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
 /// Runs of this shape with delays as the only faults.
 pub fn delayed(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
     move |draw| {
-        let faults = Faults { again_ms: 0, pause_ms: 0, ..Faults::any(&mut draw.random) };
+        let faults = Faults { duplicate_ms: 0, pause_ms: 0, ..Faults::any(&mut draw.random) };
         shape(draw, faults)
     }
 }
@@ -37,7 +37,7 @@ pub fn duplicated(shape: Shape) -> impl Fn(&mut Draw) -> Schedule {
             return faulty(shape)(draw);
         }
         let pause_ms = if draw.index.is_multiple_of(3) { draw.random.pick(&[700, 2_500]) } else { 0 };
-        shape(draw, Faults { again_ms: EXTRA_MS, pause_ms, ..Faults::default() })
+        shape(draw, Faults { duplicate_ms: FAULT_DELAY_MS, pause_ms, ..Faults::default() })
     }
 }
 

@@ -14,7 +14,7 @@ use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
 
 use super::contract::{APART_MS, MESSAGE_MS, MOST_NODES};
-use draft::{Draft, EXTRA_MS, Faults, Schedule, YEAR_MS};
+use draft::{Draft, FAULT_DELAY_MS, Faults, Schedule, YEAR_MS};
 
 /// A pause or a silence that outlasts the usual timeouts, in milliseconds.
 pub const LONG_MS: u64 = 62_000;
@@ -42,9 +42,9 @@ pub fn few_of_many(draw: &mut Draw, faults: Faults) -> Schedule {
 pub fn crowd(draw: &mut Draw, faults: Faults) -> Schedule {
     let nodes = draw.random.pick(&[9, 17, MOST_NODES, MOST_NODES]);
     let mut draft = Draft { most_addressees: nodes, ..Draft::new(draw, nodes, faults) };
-    let (sender, all) = (draft.any(), draft.active.iter().copied().collect());
+    let (sender, all) = (draft.any_node(), draft.active.iter().copied().collect());
     draft.multicast(sender, all, 25);
-    let (sender, all) = (draft.any(), draft.active.iter().copied().collect());
+    let (sender, all) = (draft.any_node(), draft.active.iter().copied().collect());
     draft.multicast(sender, all, 25);
     draft.wave(3, 20, 15);
     draft.most_addressees = 3;
@@ -54,14 +54,14 @@ pub fn crowd(draw: &mut Draw, faults: Faults) -> Schedule {
 /// Every node of a large cluster multicasts to the same two addressees, a few times and at almost the same moment.
 pub fn many_senders(draw: &mut Draw, faults: Faults) -> Schedule {
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, MOST_NODES, faults) };
-    let addressees = draft.cast::<2>();
+    let addressees = draft.distinct_nodes::<2>();
     for sender in draft.active.clone() {
         for at_ms in [20, 20, 35] {
             draft.multicast(sender, addressees.into(), at_ms);
         }
-        draft.hit(sender, addressees[0], 1);
+        draft.delay_and_duplicate(sender, addressees[0], 1);
     }
-    draft.disturb(20, 15);
+    draft.add_faults(20, 15);
     draft.finish()
 }
 
@@ -71,13 +71,13 @@ pub fn hundreds(draw: &mut Draw, faults: Faults) -> Schedule {
     let every_ms =
         if faults == Faults::default() { [1, 0][draw.index as usize % 2] } else { draw.random.pick(&[0, 1]) };
     let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, 3, faults) };
-    let sender = draft.any();
-    let addressees = draft.cast::<2>();
+    let sender = draft.any_node();
+    let addressees = draft.distinct_nodes::<2>();
     draft.stream(sender, addressees.into(), 30, 300, every_ms);
     let others = addressees.into_iter().filter(|node| *node != sender);
     for (from, to) in others.flat_map(|node| [(sender, node), (node, sender)]) {
         let first = draft.random.random_range(1..=12);
-        draft.hit(from, to, first);
+        draft.delay_and_duplicate(from, to, first);
     }
     if faults.pause_ms > 0 {
         let node = addressees[usize::from(addressees[0] == sender)];
@@ -95,7 +95,7 @@ pub fn one_sender(draw: &mut Draw, faults: Faults) -> Schedule {
     let nodes = draw.random.random_range(3..=4);
     let mut draft = Draft::new(draw, nodes, faults);
     draft.head_start();
-    let sender = draft.any();
+    let sender = draft.any_node();
     draft.series(sender, 8, 20);
     draft.wave(4, 20, 60);
     draft.finish()
@@ -120,8 +120,9 @@ fn slow_in_the_middle(draw: &mut Draw, has_all_faults: bool) -> Schedule {
     let nodes = if is_wide { MOST_NODES } else { draw.random.random_range(3..=4) };
     // With the multicast before them and the one after them, 253 fill a counter of 8 bits.
     let lead = if draw.index % 60 == 43 { 253 } else { draw.random.pick(&[3, 12, 40]) };
-    let again_ms = if has_all_faults { draw.random.pick(&[0, 120]) } else { 0 };
-    let mut draft = Draft { most_addressees: 2, ..Draft::new(draw, nodes, Faults { again_ms, ..Faults::default() }) };
+    let duplicate_ms = if has_all_faults { draw.random.pick(&[0, 120]) } else { 0 };
+    let mut draft =
+        Draft { most_addressees: 2, ..Draft::new(draw, nodes, Faults { duplicate_ms, ..Faults::default() }) };
     let all: BTreeSet<NodeId> = draft.active.iter().copied().collect();
     draft.active.shuffle(draft.random);
     if is_wide {
@@ -129,16 +130,16 @@ fn slow_in_the_middle(draw: &mut Draw, has_all_faults: bool) -> Schedule {
     }
     let (quick, slow, third) = (draft.active[0], draft.active[1], draft.active[2]);
     let ahead = if is_wide { quick } else { draft.random.pick(&[quick, third, third]) };
-    if again_ms > 0 {
+    if duplicate_ms > 0 {
         draft.multicast(third, [quick, slow, third].into(), 1);
-        draft.hit(third, quick, 1);
+        draft.delay_and_duplicate(third, quick, 1);
     }
     draft.stream(ahead, [ahead].into(), 35, lead, 0);
     let from = draft.random.pick(&[quick, third, third]);
     draft.multicast(from, [quick, slow, ahead].into(), 50);
     let span = Span::new(draft.random.pick(&[51, 51, 56]), 85);
-    draft.entries.push(Fault::SlowLink { from, to: slow, by_ms: EXTRA_MS - again_ms, span }.into());
-    let (sender, at_ms) = (draft.any(), draft.random.pick(&[90, 160, 400]));
+    draft.entries.push(Fault::SlowLink { from, to: slow, by_ms: FAULT_DELAY_MS - duplicate_ms, span }.into());
+    let (sender, at_ms) = (draft.any_node(), draft.random.pick(&[90, 160, 400]));
     draft.multicast(sender, if is_wide { all } else { [quick, slow].into() }, at_ms);
     if has_all_faults && sender != quick && !is_wide && draft.random.random_bool(0.4) {
         draft.pause(quick, at_ms, LONG_MS);
@@ -155,10 +156,12 @@ fn slow_in_the_middle(draw: &mut Draw, has_all_faults: bool) -> Schedule {
 pub fn afterthought(draw: &mut Draw) -> Schedule {
     let at_ms = [90, 490][draw.index as usize % 2];
     let mut draft = Draft::new(draw, 4, Faults::default());
-    let [sender, slow, ahead, other] = draft.cast();
+    let [sender, slow, ahead, other] = draft.distinct_nodes();
     draft.stream(ahead, [ahead].into(), 1, 12, 0);
     draft.multicast(sender, [slow, ahead].into(), 50);
-    draft.entries.push(Fault::SlowLink { from: sender, to: slow, by_ms: EXTRA_MS, span: Span::new(51, 85) }.into());
+    draft
+        .entries
+        .push(Fault::SlowLink { from: sender, to: slow, by_ms: FAULT_DELAY_MS, span: Span::new(51, 85) }.into());
     if draft.random.random_bool(0.5) {
         draft.multicast(sender, [other].into(), at_ms - 5);
     }
@@ -171,11 +174,11 @@ pub fn afterthought(draw: &mut Draw) -> Schedule {
 /// the other, while `slow` still waits for it. Then both get a third multicast.
 pub fn two_slow_links(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 4, Faults::default());
-    let [quick, slow, ahead, other] = draft.cast();
+    let [quick, slow, ahead, other] = draft.distinct_nodes();
     draft.stream(ahead, [ahead].into(), 1, 12, 0);
     draft.multicast(other, [quick].into(), 50);
     draft.multicast(ahead, [quick, slow, ahead].into(), 50);
-    for (from, to, by_ms) in [(other, quick, 60), (ahead, slow, EXTRA_MS)] {
+    for (from, to, by_ms) in [(other, quick, 60), (ahead, slow, FAULT_DELAY_MS)] {
         draft.entries.push(Fault::SlowLink { from, to, by_ms, span: Span::new(51, 85) }.into());
     }
     draft.multicast(slow, [quick, slow].into(), 200);
@@ -186,13 +189,13 @@ pub fn two_slow_links(draw: &mut Draw) -> Schedule {
 pub fn rings(draw: &mut Draw, faults: Faults) -> Schedule {
     let mut draft = Draft::new(draw, 3, faults);
     for at_ms in [20, 60, 100, 140] {
-        let [a, b, c] = draft.cast();
+        let [a, b, c] = draft.distinct_nodes();
         for pair in [[a, b], [b, c], [c, a]] {
             let sender = draft.random.pick(&pair);
             draft.multicast(sender, pair.into(), at_ms);
         }
     }
-    draft.disturb(20, 120);
+    draft.add_faults(20, 120);
     draft.finish()
 }
 
@@ -203,7 +206,7 @@ pub fn rings(draw: &mut Draw, faults: Faults) -> Schedule {
 pub fn slow_ring(draw: &mut Draw) -> Schedule {
     let for_ms = [LONG_MS, 700][draw.index as usize % 2];
     let mut draft = Draft::new(draw, 5, Faults::default());
-    let [quick, waiting, paused, early, late] = draft.cast();
+    let [quick, waiting, paused, early, late] = draft.distinct_nodes();
     draft.stream(quick, [quick].into(), 1, 12, 0);
     draft.stream(waiting, [waiting].into(), 1, 5, 0);
     let until_ms = draft.pause(paused, 30, for_ms);
@@ -218,7 +221,7 @@ pub fn slow_ring(draw: &mut Draw) -> Schedule {
 /// pause, dozens of multicasts also wait for the paused node itself.
 pub fn backlog(draw: &mut Draw, for_ms: u64) -> Schedule {
     let mut draft = Draft { ends_quietly: true, ..Draft::new(draw, 4, Faults::default()) };
-    let [paused, waiting, busy, other] = draft.cast();
+    let [paused, waiting, busy, other] = draft.distinct_nodes();
     draft.multicast(paused, [waiting].into(), 20);
     draft.pause(paused, 21, for_ms);
     let for_paused = if for_ms == LONG_MS { 40 } else { 0 };
@@ -233,13 +236,13 @@ pub fn backlog(draw: &mut Draw, for_ms: u64) -> Schedule {
 /// paused, and the wall clocks of the others jump. A second wave gives the nodes a reason to clean up.
 pub fn late_echo(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 3, Faults::default());
-    let nodes @ [paused, forward, either] = draft.cast();
+    let nodes @ [paused, forward, either] = draft.distinct_nodes();
     draft.wave(8, 20, 10);
-    draft.faults.again_ms = EXTRA_MS;
+    draft.faults.duplicate_ms = FAULT_DELAY_MS;
     for from in nodes {
-        nodes.into_iter().filter(|to| *to != from).for_each(|to| draft.hit(from, to, 1));
+        nodes.into_iter().filter(|to| *to != from).for_each(|to| draft.delay_and_duplicate(from, to, 1));
     }
-    draft.faults.again_ms = 0;
+    draft.faults.duplicate_ms = 0;
     draft.pause(paused, 140, LONG_MS);
     for (node, by_ms) in [(forward, YEAR_MS), (either, draft.random.pick(&[YEAR_MS, -3_600_000]))] {
         draft.entries.push(Fault::Jump { node, at_ms: 140, by_ms }.into());
@@ -265,7 +268,7 @@ pub fn long_pause(draw: &mut Draw, faults: Faults) -> Schedule {
     let mut draft = Draft { most_addressees: 3, ..Draft::new(draw, 3, Faults { pause_ms: 0, ..faults }) };
     draft.head_start();
     draft.wave(8, 20, 30);
-    let (node, span) = (draft.any(), draft.span(30, 10, for_ms));
+    let (node, span) = (draft.any_node(), draft.span(30, 10, for_ms));
     draft.entries.push(Fault::Pause { node, span }.into());
     draft.wave(4, span.until_ms - 300, 320);
     draft.finish()
@@ -285,12 +288,12 @@ pub fn waves(draw: &mut Draw, faults: Faults) -> Schedule {
 
 /// [`hundreds`], with duplicates that are as late as they may be.
 pub fn hundreds_twice(draw: &mut Draw) -> Schedule {
-    hundreds(draw, Faults { again_ms: EXTRA_MS, ..Faults::default() })
+    hundreds(draw, Faults { duplicate_ms: FAULT_DELAY_MS, ..Faults::default() })
 }
 
 /// [`hundreds`], with messages that are as late as they may be.
 pub fn hundreds_late(draw: &mut Draw) -> Schedule {
-    hundreds(draw, Faults { delay_ms: EXTRA_MS, ..Faults::default() })
+    hundreds(draw, Faults { delay_ms: FAULT_DELAY_MS, ..Faults::default() })
 }
 
 /// [`hundreds`], with a paused addressee.
@@ -300,7 +303,7 @@ pub fn hundreds_paused(draw: &mut Draw) -> Schedule {
 
 /// [`many_senders`], with duplicates that are as late as they may be.
 pub fn many_senders_twice(draw: &mut Draw) -> Schedule {
-    many_senders(draw, Faults { again_ms: EXTRA_MS, ..Faults::default() })
+    many_senders(draw, Faults { duplicate_ms: FAULT_DELAY_MS, ..Faults::default() })
 }
 
 /// [`hundreds`] without faults. So many multicasts are hardest to deliver in time on the slowest network.

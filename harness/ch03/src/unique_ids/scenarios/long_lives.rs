@@ -7,7 +7,7 @@ use sim::disk::Keep;
 use sim::{Pick, When};
 
 use super::super::contract::{Generate, LONGEST_RUN_MS, MOST_CRASHES, MOST_IDS, MOST_NODES, MOST_REQUESTS};
-use super::{AskForIds, FAR_MS, ONE, Schedule, Script, trap};
+use super::{AskForIds, FARTHEST_JUMP_MS, ONE_ID, Schedule, Script, crash_in_handler};
 
 /// The first time after its start that a node syncs one of several writes.
 const HALFWAY: When = When::Halfway(10);
@@ -39,7 +39,7 @@ fn long_life(draw: &mut Draw, nodes: usize, life: impl FnOnce(&mut Script<'_>, N
     script.ask_each(&script.others(), 2);
     life(&mut script, node);
     script.restart(&[node], 1, 0);
-    script.finish(ONE)
+    script.finish(ONE_ID)
 }
 
 /// A node restarts as often as it may. In all kinds but 0, its wall clock stands at the latest time.
@@ -48,7 +48,7 @@ pub fn many_boots(draw: &mut Draw) -> Schedule {
     long_life(draw, if kind == 1 { MOST_NODES } else { 2 }, |script, node| {
         script.loses_all = kind < 2;
         if kind > 0 {
-            script.jump(node, FAR_MS);
+            script.jump(node, FARTHEST_JUMP_MS);
             script.freeze(LONGEST_RUN_MS);
         }
         // In one schedule, each life is longer than the one before. So it meets the end of any small block.
@@ -62,7 +62,7 @@ pub fn many_boots(draw: &mut Draw) -> Schedule {
 
 /// A node gets as many requests as it may, over the longest run.
 pub fn steady_requests(draw: &mut Draw) -> Schedule {
-    long_life(draw, 2, |script, _| script.ask_often(ONE, MOST_REQUESTS - 1, LONGEST_RUN_MS / MOST_REQUESTS))
+    long_life(draw, 2, |script, _| script.ask_often(ONE_ID, MOST_REQUESTS - 1, LONGEST_RUN_MS / MOST_REQUESTS))
 }
 
 /// A node is asked for as many ids as it may, all at once.
@@ -74,7 +74,7 @@ pub fn all_ids_at_once(draw: &mut Draw) -> Schedule {
 pub fn clock_stands(draw: &mut Draw) -> Schedule {
     long_life(draw, 2, |script, _| {
         script.freeze(LONGEST_RUN_MS);
-        script.ask_often(ONE, MOST_REQUESTS - 1, 1);
+        script.ask_often(ONE_ID, MOST_REQUESTS - 1, 1);
     })
 }
 
@@ -136,11 +136,11 @@ pub fn unlucky(draw: &mut Draw) -> Schedule {
     long_life(draw, 2, |script, node| {
         let count = script.random.pick(&[1, 1, 7, 110]);
         // Some designs sync only once in a life, so they need many restarts to fill a log.
-        let (traps, restarts) = script.random.pick(&[(0.3, 0.2), (0.6, 0.3), (0.15, 0.85)]);
+        let (crash_share, restarts) = script.random.pick(&[(0.3, 0.2), (0.6, 0.3), (0.15, 0.85)]);
         for nth in 1..=MOST_CRASHES as u32 {
             script.ask_for(node, count);
-            if script.random.random_bool(traps) {
-                trap(script, nth);
+            if script.random.random_bool(crash_share) {
+                crash_in_handler(script, nth);
             }
             if script.random.random_bool(restarts) {
                 script.restart(&[node], 1, 0);

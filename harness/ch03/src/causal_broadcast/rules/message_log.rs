@@ -11,7 +11,7 @@ use crate::causal_broadcast::world::Broadcasting;
 
 /// Identifies a message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Id {
+pub struct MessageId {
     /// The node that was asked to broadcast the message.
     pub origin: NodeId,
     /// How many requests the origin had received before.
@@ -28,7 +28,7 @@ struct Message {
 
 /// The indices of the messages of one origin that one node has delivered.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-struct Indices {
+struct DeliveredIndices {
     /// The first index that is missing.
     gap: usize,
     /// The indices after the gap. Correct code has none.
@@ -39,42 +39,42 @@ struct Indices {
 #[derive(Clone, Copy)]
 pub enum Meaning {
     /// The node is asked to broadcast this message.
-    Request(Id),
+    Request(MessageId),
     /// The node delivers this message for the first time.
-    Delivery(Id),
+    Delivery(MessageId),
     /// The node delivers something that matches no message that it still lacks.
-    Surplus(Delivered),
+    Unrequested(Delivered),
     /// The fact is not about a message.
     Nothing,
 }
 
 /// All messages so far, and which nodes have delivered them.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Ledger {
+pub struct MessageLog {
     /// The messages of each origin, in the order of their requests.
     messages: BTreeMap<NodeId, Vec<Message>>,
     /// What each node has delivered, by origin.
-    delivered: BTreeMap<NodeId, BTreeMap<NodeId, Indices>>,
+    delivered: BTreeMap<NodeId, BTreeMap<NodeId, DeliveredIndices>>,
 }
 
-impl Ledger {
+impl MessageLog {
     /// Takes note of a fact, and returns what it means.
     pub fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Meaning {
         match fact {
             Fact::Asked(Broadcast(value)) => {
-                let id = Id { origin: node, index: self.of(node).len() };
+                let id = MessageId { origin: node, index: self.of(node).len() };
                 let message = Message { value: *value, causes: self.causes_now(id) };
                 self.messages.entry(node).or_default().push(message);
                 Meaning::Request(id)
             }
-            Fact::Told(told) => self.deliver(node, *told).map_or(Meaning::Surplus(*told), Meaning::Delivery),
+            Fact::Told(told) => self.deliver(node, *told).map_or(Meaning::Unrequested(*told), Meaning::Delivery),
             _ => Meaning::Nothing,
         }
     }
 
     /// Of several messages with equal values, a delivery stands for the first that the node lacks. Any other choice
     /// would be a wrong order.
-    fn deliver(&mut self, node: NodeId, Delivered { origin, value }: Delivered) -> Option<Id> {
+    fn deliver(&mut self, node: NodeId, Delivered { origin, value }: Delivered) -> Option<MessageId> {
         let messages = self.messages.get(&origin)?;
         let has = self.delivered.entry(node).or_default().entry(origin).or_default();
         let index =
@@ -83,7 +83,7 @@ impl Ledger {
         while has.beyond.remove(&has.gap) {
             has.gap += 1;
         }
-        let id = Id { origin, index };
+        let id = MessageId { origin, index };
         if node == origin {
             // The origin may have delivered other messages since the request, at the same instant.
             let causes = self.causes_now(id);
@@ -93,7 +93,7 @@ impl Ledger {
     }
 
     /// The causes of a message, if its origin delivers it now.
-    fn causes_now(&self, id: Id) -> BTreeMap<NodeId, usize> {
+    fn causes_now(&self, id: MessageId) -> BTreeMap<NodeId, usize> {
         let delivered = self.delivered.get(&id.origin).into_iter().flatten();
         let counts = delivered.map(|(origin, has)| (*origin, has.beyond.last().map_or(has.gap, |last| last + 1)));
         let others = counts.filter(|(origin, _)| *origin != id.origin);
@@ -105,14 +105,17 @@ impl Ledger {
     }
 
     /// The latest cause of a message from each origin. The earlier messages of these origins are causes too.
-    pub fn latest_causes(&self, id: Id) -> impl Iterator<Item = Id> {
-        self.of(id.origin)[id.index].causes.iter().map(|(origin, count)| Id { origin: *origin, index: count - 1 })
+    pub fn latest_causes(&self, id: MessageId) -> impl Iterator<Item = MessageId> {
+        self.of(id.origin)[id.index]
+            .causes
+            .iter()
+            .map(|(origin, count)| MessageId { origin: *origin, index: count - 1 })
     }
 
     /// The first message that a node has not delivered, among `last` and the earlier messages of the same origin.
-    pub fn lacks(&self, node: NodeId, last: Id) -> Option<Id> {
+    pub fn lacks(&self, node: NodeId, last: MessageId) -> Option<MessageId> {
         let gap = self.delivered.get(&node).and_then(|all| all.get(&last.origin)).map_or(0, |has| has.gap);
-        (gap <= last.index).then_some(Id { index: gap, ..last })
+        (gap <= last.index).then_some(MessageId { index: gap, ..last })
     }
 
     /// How often an origin was asked to broadcast a value.
@@ -121,7 +124,7 @@ impl Ledger {
     }
 
     /// A message in words: "7 from n1". If the origin has equal values, the words also say which one it is.
-    pub fn name(&self, Id { origin, index }: Id) -> String {
+    pub fn name(&self, MessageId { origin, index }: MessageId) -> String {
         let value = self.of(origin)[index].value;
         match self.of(origin)[..index].iter().filter(|message| message.value == value).count() {
             0 => format!("{value} from {origin}"),

@@ -32,8 +32,6 @@ pub const ALL: u8 = SUM | RECEIPT | STRAY;
 /// How many requests are open at once in a small cluster.
 pub const WINDOW: usize = 2;
 
-const NO_STRAYS: &str = "one answer to each request, and after a crash no answers to earlier requests";
-
 /// A deposit that a client was asked for.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct RequestedDeposit {
@@ -62,6 +60,29 @@ impl Hash for DepositLabel {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
+/// Identifies a deposit within a run.
+#[derive(PartialEq)]
+struct DepositId {
+    client: NodeId,
+    /// As in the [`DepositLabel`].
+    nth: u32,
+}
+
+impl RequestedDeposit {
+    fn id(&self) -> DepositId {
+        DepositId { client: self.client, nth: self.label.nth }
+    }
+}
+
+/// Something in a run that does not agree with the books.
+struct Mistake {
+    /// One of [`TWICE`], [`LOST`], [`RECEIPT`] and [`STRAY`].
+    kind: u8,
+    /// The deposits that the breach names as what happened or what was seen.
+    named: Vec<DepositId>,
+    breach: Breach,
+}
+
 /// What is known about an account.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct AccountState {
@@ -85,7 +106,7 @@ pub struct Books {
 impl Rule<Bank> for Books {
     fn see(&mut self, node: NodeId, fact: &Fact<Bank>) -> Verdict {
         match self.record(node, fact) {
-            Err((wrong, breach)) if self.detects & wrong != 0 && !self.accounts.is_empty() => return Err(breach),
+            Err(mistake) if self.detects & mistake.kind != 0 && !self.accounts.is_empty() => return Err(mistake.breach),
             Err(_) => self.accounts.clear(),
             Ok(()) => {}
         }
@@ -109,21 +130,28 @@ impl Rule<Bank> for Books {
     /// Points at the request and the answer of each deposit that the breach names. For an answer that nobody waits for,
     /// it points at the last use of its tag.
     fn explain(mut breach: Breach, seen: &[Seen<'_, Bank>]) -> Breach {
-        let words = format!("{} {}", breach.happened, breach.actual);
+        // The first mistake is the one that is reported, because the books are closed after it. Without any, the
+        // breach is about an open deposit.
+        let mut books = Books::detecting::<ALL>();
+        let mistake = seen.iter().find_map(|one| books.record(one.node, one.fact).err());
+        let ends_with_a_stray = mistake.as_ref().is_some_and(|mistake| mistake.kind == STRAY);
+        let named = match mistake {
+            Some(mistake) => mistake.named,
+            None => books.open().take(1).map(RequestedDeposit::id).collect(),
+        };
+        let mut counts = BTreeMap::new();
         // For each client and tag: the last request or answer, and whether the deposit is open and named.
-        let (mut counts, mut uses) = (BTreeMap::new(), BTreeMap::<_, (&Seen<'_, Bank>, bool)>::new());
+        let mut uses = BTreeMap::<_, (&Seen<'_, Bank>, bool)>::new();
         for (place, one) in seen.iter().enumerate() {
             match *one.fact {
-                Fact::Asked(Either::Second(Request { tag, deposit })) => {
-                    let label =
-                        DepositLabel { nth: *counts.entry(one.node).and_modify(|nth| *nth += 1).or_insert(1), tag };
-                    let is_named =
-                        words.contains(&RequestedDeposit { client: one.node, deposit, tag: None, label }.to_string());
+                Fact::Asked(Either::Second(Request { tag, .. })) => {
+                    let nth = *counts.entry(one.node).and_modify(|nth| *nth += 1).or_insert(1);
+                    let is_named = named.contains(&DepositId { client: one.node, nth });
                     uses.insert((one.node, tag), (one, is_named));
                     breach = if is_named { breach.because(one.event) } else { breach };
                 }
                 Fact::Told(Either::Second(Answer { tag, .. })) => {
-                    let is_stray = place + 1 == seen.len() && breach.expected == NO_STRAYS;
+                    let is_stray = ends_with_a_stray && place + 1 == seen.len();
                     breach = match uses.insert((one.node, tag), (one, false)) {
                         Some((Seen { fact: Fact::Told(_), event, .. }, _)) if is_stray => {
                             breach.because(*event).of_promise(ONE_ANSWER)
@@ -152,7 +180,7 @@ impl Books {
         self.accounts.iter().flat_map(|state| &state.unanswered).filter(|one| one.tag.is_some())
     }
 
-    fn record(&mut self, node: NodeId, fact: &Fact<Bank>) -> Result<(), (u8, Breach)> {
+    fn record(&mut self, node: NodeId, fact: &Fact<Bank>) -> Result<(), Box<Mistake>> {
         let mut accounts = self.accounts.iter_mut();
         match fact {
             Fact::Asked(Either::Second(Request { tag, deposit })) => {
@@ -174,7 +202,9 @@ impl Books {
                 }
                 let happened =
                     format!("{node} gave an answer that nobody waits for: balance {}, tag {tag}", receipt.balance);
-                return Err((STRAY, Breach::new(happened, NO_STRAYS, format!("no request is open under tag {tag}"))));
+                let expected = "one answer to each request, and after a crash no answers to earlier requests";
+                let breach = Breach::new(happened, expected, format!("no request is open under tag {tag}"));
+                return Err(Box::new(Mistake { kind: STRAY, named: Vec::new(), breach }));
             }
             Fact::Shows(Some(holds)) => {
                 return accounts.zip(holds).try_for_each(|(state, holds)| {
@@ -196,7 +226,7 @@ impl Books {
 impl AccountState {
     /// Records an answer. A deposit takes its account from one balance to another. Only unanswered deposits may lie
     /// between it and the nearest answered deposits below and above.
-    fn record_answer(&mut self, place: usize, balance: u64) -> Result<(), (u8, Breach)> {
+    fn record_answer(&mut self, place: usize, balance: u64) -> Result<(), Box<Mistake>> {
         let asked = RequestedDeposit { tag: None, ..self.unanswered.remove(place) };
         let place = self.answered.partition_point(|(left, _)| *left <= balance);
         let (below, above) = self.answered.split_at(place);
@@ -212,19 +242,21 @@ impl AccountState {
             return Ok(());
         }
         let near = [place.checked_sub(1), Some(place + 1)].into_iter().filter_map(|near| self.answered.get(near?));
-        let told: Vec<String> = near.map(|(left, one)| format!("{one} was told {left}")).collect();
+        let told: Vec<String> = near.clone().map(|(left, one)| format!("{one} was told {left}")).collect();
         let actual =
             if told.is_empty() { format!("{balance}, in the account's first answer") } else { told.join("\n") };
         let happened =
             format!("{} was told the balance {balance}, which it can't have produced", self.answered[place].1);
         let expected =
             "the balance right after the request's own deposit took effect, a different one for each request";
-        Err((RECEIPT, Breach::new(happened, expected, actual).of_promise(OWN_RECEIPT)))
+        let named = near.chain([&self.answered[place]]).map(|(_, one)| one.id()).collect();
+        let breach = Breach::new(happened, expected, actual).of_promise(OWN_RECEIPT);
+        Err(Box::new(Mistake { kind: RECEIPT, named, breach }))
     }
 
     /// Checks that the account holds every answered deposit, and each unanswered one once or not at all. Where
     /// several deposits explain a wrong balance, the breach names the `newest` answered one, or else a recent one.
-    fn check_balance(&self, newest: Option<&RequestedDeposit>) -> Result<(), (u8, Breach)> {
+    fn check_balance(&self, newest: Option<&RequestedDeposit>) -> Result<(), Box<Mistake>> {
         let answered = || self.answered.iter().map(|(_, one)| one);
         let due: u64 = answered().map(|one| one.deposit.amount).sum();
         let Some(holds) = self.holds.filter(|holds| !can_reach(due, *holds, &self.unanswered)) else { return Ok(()) };
@@ -232,13 +264,14 @@ impl AccountState {
             due.checked_add(one.deposit.amount).is_some_and(|due| can_reach(due, holds, &self.unanswered))
         };
         let is_missing = |one: &&RequestedDeposit| can_reach(due - one.deposit.amount, holds, &self.unanswered);
-        let (wrong, how) = if let Some(one) = self.unanswered.iter().chain(answered().rev()).find(is_twice) {
-            (TWICE, format!("as if {one} had taken effect twice"))
+        let (kind, named, how) = if let Some(one) = self.unanswered.iter().chain(answered().rev()).find(is_twice) {
+            (TWICE, vec![one.id()], format!("as if {one} had taken effect twice"))
         } else if let Some(one) = newest.into_iter().chain(answered().rev()).find(is_missing) {
-            (LOST, format!("as if {one} had not taken effect, although it was answered"))
+            (LOST, vec![one.id()], format!("as if {one} had not taken effect, although it was answered"))
         } else {
             (
                 if holds < due { LOST } else { TWICE },
+                Vec::new(),
                 "and no set of deposits adds up to that, if each is made once".to_owned(),
             )
         };
@@ -253,7 +286,7 @@ impl AccountState {
         let expected = format!("{due}, the sum of the answered deposits{rest}");
         let actual = format!("{holds}, which is {} {}", holds.abs_diff(due), if holds < due { "less" } else { "more" });
         let happened = format!("{} holds {holds}, {how}", self.account);
-        Err((wrong, Breach::new(happened, expected, actual)))
+        Err(Box::new(Mistake { kind, named, breach: Breach::new(happened, expected, actual) }))
     }
 }
 
@@ -315,7 +348,7 @@ mod tests {
     fn wrong(facts: impl IntoIterator<Item = (usize, Fact<Bank>)>) -> Option<u8> {
         let mut books = Books::detecting::<0>();
         let mut facts = [asked(0, 1), asked(1, 10)].into_iter().chain(facts);
-        facts.find_map(|(node, fact)| books.record(NodeId::new(node), &fact).err()).map(|(wrong, _)| wrong)
+        facts.find_map(|(node, fact)| books.record(NodeId::new(node), &fact).err()).map(|mistake| mistake.kind)
     }
 
     #[test]

@@ -4,12 +4,14 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::processes::{Fact, Rule, Seen};
+use harness::processes::{Fact, History, Rule, Seen};
 use render::explain::plural;
+use sim::EventId;
 
 use super::super::ONCE;
 use super::super::contract::{Answer, Request};
 use super::super::world::Gossiping;
+use super::handed_in;
 use crate::a_few;
 
 /// Each node delivers a value once between two boots, and answers each read request once.
@@ -108,14 +110,33 @@ pub struct Everywhere {
     handed_in: BTreeMap<u64, Option<NodeId>>,
     /// The values of each node, if it was asked since its last boot.
     has: BTreeMap<NodeId, BTreeSet<u64>>,
-    /// The values that were handed to a node that is down permanently. No node needs to have them.
-    pub exempt: BTreeSet<u64>,
 }
 
 impl Everywhere {
     /// The rule, for this long a time after the last fault.
     pub fn within(within_ms: u64) -> Self {
-        Everywhere { within_ms, handed_in: BTreeMap::new(), has: BTreeMap::new(), exempt: BTreeSet::new() }
+        Everywhere { within_ms, handed_in: BTreeMap::new(), has: BTreeMap::new() }
+    }
+
+    /// The first value that a node lacks, apart from the `exempt` ones, and the breach that says so.
+    fn first_missing(&self, exempt: &BTreeSet<u64>) -> Option<(u64, Breach)> {
+        let all = self.handed_in.keys().chain(self.has.values().flatten());
+        let all: BTreeSet<u64> = all.filter(|value| !exempt.contains(value)).copied().collect();
+        self.has.iter().find_map(|(node, has)| {
+            let missing: Vec<u64> = all.difference(has).copied().collect();
+            let first = missing.first()?;
+            let holders = self.has.iter().filter(|(_, has)| has.contains(first)).map(|(node, _)| *node);
+            let breach = Breach::new(
+                format!(
+                    "after {} ms with no new value and no fault, {node} still lacked {}",
+                    self.within_ms,
+                    a_few(&missing)
+                ),
+                "all values at all nodes",
+                format!("{first} is at {}; {node} has {}", a_few(holders), plural(has.len() as u64, "value")),
+            );
+            Some((*first, breach))
+        })
     }
 }
 
@@ -138,36 +159,73 @@ impl Rule<Gossiping> for Everywhere {
     }
 
     fn settled(&self) -> Verdict {
-        let all = self.handed_in.keys().chain(self.has.values().flatten());
-        let all: BTreeSet<u64> = all.filter(|value| !self.exempt.contains(value)).copied().collect();
-        for (node, has) in &self.has {
-            let missing: Vec<u64> = all.difference(has).copied().collect();
-            let Some(first) = missing.first() else { continue };
-            let holders = self.has.iter().filter(|(_, has)| has.contains(first)).map(|(node, _)| *node);
-            return Err(Breach::new(
-                format!(
-                    "after {} ms with no new value and no fault, {node} still lacked {}",
-                    self.within_ms,
-                    a_few(&missing)
-                ),
-                "all values at all nodes",
-                format!("{first} is at {}; {node} has {}", a_few(holders), plural(has.len() as u64, "value")),
-            ));
-        }
-        Ok(())
+        self.first_missing(&BTreeSet::new()).map_or(Ok(()), |(_, breach)| Err(breach))
     }
 
     /// Adds which node was handed the first value that is missing.
     fn explain(breach: Breach, seen: &[Seen<'_, Gossiping>]) -> Breach {
-        let handed_in = seen.iter().find_map(|seen| match seen.fact {
-            Fact::Asked(Request::Broadcast(value)) if breach.actual.starts_with(&format!("{value} is at ")) => {
-                Some((seen, value))
+        // Which value is missing does not depend on the time.
+        let mut rule = Everywhere::within(0);
+        seen.iter().try_for_each(|seen| rule.see(seen.node, seen.fact)).expect("no single fact breaks this rule");
+        let Some((value, _)) = rule.first_missing(&BTreeSet::new()) else { return breach };
+        let asked = seen.iter().find(|seen| matches!(seen.fact, Fact::Asked(Request::Broadcast(it)) if *it == value));
+        let Some(asked) = asked else { return breach };
+        Origin { node: asked.node, at_ms: asked.at_us / 1_000, event: asked.event }.add_to(breach, value)
+    }
+}
+
+/// The request that handed in a value.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct Origin {
+    node: NodeId,
+    at_ms: u64,
+    event: EventId,
+}
+
+impl Origin {
+    /// Adds this request to a breach about its value.
+    fn add_to(self, breach: Breach, value: u64) -> Breach {
+        let expected = format!("{}: {} was handed {value} at {} ms", breach.expected, self.node, self.at_ms);
+        Breach { expected, ..breach }.because(self.event)
+    }
+}
+
+/// [`Everywhere`] for a recorded run, in which a node may be down permanently. The facts don't show which node that is,
+/// so [`Rule::explain`] could not find the missing value. This rule knows the requests beforehand instead.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct EverywhereInRun {
+    rule: Everywhere,
+    origins: BTreeMap<u64, Origin>,
+    /// The values that were handed to a node that is down permanently. No node needs to have them.
+    exempt: BTreeSet<u64>,
+}
+
+impl EverywhereInRun {
+    /// The rule for this run, and for this long a time after the last fault.
+    pub fn within(within_ms: u64, seen: &History<Gossiping>) -> Self {
+        let mut origins = BTreeMap::new();
+        let mut exempt = BTreeSet::new();
+        for (_, asked, value) in handed_in(seen) {
+            origins.entry(value).or_insert(Origin { node: asked.node, at_ms: asked.at_ms(), event: asked.event });
+            if !seen.up[asked.node.index()] {
+                exempt.insert(value);
             }
-            _ => None,
-        });
-        let Some((asked, value)) = handed_in else { return breach };
-        let expected = format!("{}: {} was handed {value} at {} ms", breach.expected, asked.node, asked.at_us / 1_000);
-        Breach { expected, ..breach }.because(asked.event)
+        }
+        EverywhereInRun { rule: Everywhere::within(within_ms), origins, exempt }
+    }
+}
+
+impl Rule<Gossiping> for EverywhereInRun {
+    fn see(&mut self, node: NodeId, fact: &Fact<Gossiping>) -> Verdict {
+        self.rule.see(node, fact)
+    }
+
+    fn settled(&self) -> Verdict {
+        let Some((value, breach)) = self.rule.first_missing(&self.exempt) else { return Ok(()) };
+        Err(match self.origins.get(&value) {
+            Some(origin) => origin.add_to(breach, value),
+            None => breach,
+        })
     }
 }
 

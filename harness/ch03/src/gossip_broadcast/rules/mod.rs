@@ -14,7 +14,7 @@ use super::REACHES_ALL;
 use super::contract::{Answer, IDLE_MESSAGES, IDLE_MS, REPAIR_MS, Request};
 use super::world::Gossiping;
 use crate::a_few;
-use deliveries::{Everywhere, Once};
+use deliveries::{EverywhereInRun, Once};
 
 pub const REACHED: &str = "a node delivers a value that another node was handed";
 
@@ -99,9 +99,7 @@ pub fn repaired(seen: &History, evidence: &mut Evidence) -> Verdict {
 fn nothing_is_missing(seen: &History) -> Verdict {
     // A value that was missing before this time is not a breach.
     if seen.since(settled_ms(seen)).iter().any(|noted| matches!(noted.fact, Fact::Told(Answer::Values(_)))) {
-        let mut rule = Everywhere::within(REPAIR_MS);
-        rule.exempt.extend(handed_in(seen).filter(|(_, asked, _)| !seen.up[asked.node.index()]).map(|it| it.2));
-        seen.settles(rule)?;
+        seen.settles(EverywhereInRun::within(REPAIR_MS, seen))?;
     }
     repaired_in_time(seen)
 }

@@ -65,7 +65,7 @@ impl Rule<Multicasting> for OneOrder {
         let Fact::Told(told) = fact else { return Ok(()) };
         let Err(cycle) = self.0.deliver(node, *told) else { return Ok(()) };
         let in_words = |Before { node, earlier, later }: &Before<NodeId, Delivered>| {
-            delivered_before(*node, earlier) + &later.name()
+            format!("{node} delivered {} before {}", earlier.name(), later.name())
         };
         let (last, others) = cycle.split_last().expect("a cycle has at least two nodes");
         let ring: Vec<String> = cycle.iter().chain(&cycle[..1]).map(|step| step.earlier.name()).collect();
@@ -78,17 +78,21 @@ impl Rule<Multicasting> for OneOrder {
 
     /// Points at the earlier delivery of each node in the cycle.
     fn explain(breach: Breach, seen: &[Seen<'_, Multicasting>]) -> Breach {
+        // The last delivery has closed the cycle. The shortest cycle is reported, so the pairwise rule has the same.
+        let mut orders = Orders::acyclic();
+        let mut cycle = Vec::new();
+        for seen in seen {
+            if let Fact::Told(told) = seen.fact {
+                cycle = orders.deliver(seen.node, *told).err().unwrap_or_default();
+            }
+        }
         seen.iter().fold(breach, |breach, seen| match seen.fact {
-            Fact::Told(told) if breach.happened.contains(&delivered_before(seen.node, told)) => {
+            Fact::Told(told) if cycle.iter().any(|step| step.node == seen.node && step.earlier == *told) => {
                 breach.because(seen.event)
             }
             _ => breach,
         })
     }
-}
-
-fn delivered_before(node: NodeId, earlier: &Delivered) -> String {
-    format!("{node} delivered {} before ", earlier.name())
 }
 
 /// Every addressee delivers every multicast in the end.
@@ -147,5 +151,27 @@ impl Rule<Multicasting> for SendersOrder {
             format!("{node} is an addressee of both, so it delivers {first} and then {value}"),
             format!("{value} first"),
         ))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::EventId;
+
+    use super::*;
+
+    #[test]
+    fn a_pair_that_disagrees_is_explained_without_an_earlier_ring() {
+        let deliveries = [(0, 1), (0, 2), (1, 2), (1, 3), (2, 3), (2, 1), (3, 3), (3, 2)];
+        let told = |value| Fact::Told(Delivered { sender: NodeId::new(0), value });
+        let facts = deliveries.map(|(node, value)| (NodeId::new(node), told(value)));
+        let seen: Vec<_> = facts
+            .iter()
+            .zip(0..)
+            .map(|((node, fact), id)| Seen { at_us: 0, node: *node, event: EventId(id), fact })
+            .collect();
+        let mut rule = OneOrder::pairwise();
+        let breach = seen.iter().find_map(|seen| rule.see(seen.node, seen.fact).err()).expect("two nodes disagree");
+        assert_eq!(*OneOrder::explain(breach, &seen).because, [2, 6].map(EventId));
     }
 }

@@ -83,9 +83,10 @@ pub fn at_boot_among_many(draw: &mut Draw) -> Schedule {
 }
 
 /// Two of 8 to 12 nodes crash together. Many designs give a role to the nodes at the ends and in the middle.
-pub fn special_pair(draw: &mut Draw, nth: usize) -> Schedule {
+pub fn special_pair(draw: &mut Draw) -> Schedule {
     let count = draw.random.random_range(FEW + 1..=12);
-    let (first, second) = [(count - 2, count - 1), (count - 1, 0), (0, 1), (0, 2), (0, count / 2)][nth];
+    let pairs = [(count - 2, count - 1), (count - 1, 0), (0, 1), (0, 2), (0, count / 2)];
+    let (first, second) = pairs[draw.index as usize % pairs.len()];
     let parts = [Part(1, &[Death], Nth(first), &[(0, 0)]), Part(1, &[Death], Nth(second), &[(4_000, 4_000)])];
     run(&mut draw.random, count..=count, Apart, &parts)
 }
@@ -95,9 +96,11 @@ pub fn one_of(draw: &mut Draw, nodes: RangeInclusive<usize>, lengths: Lengths) -
     run(&mut draw.random, nodes, Apart, &[Part(1, &[Death], Any, lengths)])
 }
 
-/// The cluster grows by one node with each run. A node that sends to all others in small clusters sends most at the
-/// size just before it stops doing so.
+/// The cluster grows with each run. A node that sends to all others in small clusters sends most at the size just
+/// before it stops doing so.
 pub fn one_of_each_size(draw: &mut Draw) -> Schedule {
-    let count = draw.index as usize % 13 + 2;
+    // Seven nodes are left to the scenario `long_dead`.
+    let counts = [3, 4, 5, 6, 8, 9, 10, 11, 12, 13];
+    let count = counts[draw.index as usize % counts.len()];
     one_of(draw, count..=count, if count <= 8 || count == 10 { &[(18_000, 18_000)] } else { &[(8_000, 8_000)] })
 }

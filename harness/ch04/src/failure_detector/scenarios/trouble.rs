@@ -128,15 +128,22 @@ pub fn all_at_once(draw: &mut Draw) -> Schedule {
 }
 
 /// A node crashes permanently, and the others must still suspect it after their own later faults.
-pub fn after_a_death(draw: &mut Draw, is_old: bool) -> Schedule {
+pub fn after_a_death(draw: &mut Draw) -> Schedule {
     size(draw);
-    let (death, wait) = (|lengths| Part(1, &[Death], Other, lengths), |lengths| Part(1, &[Quiet], Any, lengths));
-    if is_old {
-        let parts = [death(&[(175_000, 178_000)]), Part(1, &[Pause], Main, HALF_A_MINUTE), wait(&[(138_000, 142_000)])];
-        return run(&mut draw.random, 3..=3, Apart, &parts);
-    }
     let fault = Part(1, &[Restart, Partition], Main, VARIOUS);
-    run(&mut draw.random, 3..=5, Early, &[fault, death(NOTICED), fault, wait(&[(13_000, 13_000)])])
+    let parts = [fault, Part(1, &[Death], Other, NOTICED), fault, Part(1, &[Quiet], Any, &[(13_000, 13_000)])];
+    run(&mut draw.random, 3..=5, Early, &parts)
+}
+
+/// A node has been down for three minutes when another one is paused. That one must still suspect it afterwards.
+pub fn after_an_old_death(draw: &mut Draw) -> Schedule {
+    size(draw);
+    let parts = [
+        Part(1, &[Death], Other, &[(175_000, 178_000)]),
+        Part(1, &[Pause], Main, HALF_A_MINUTE),
+        Part(1, &[Quiet], Any, &[(138_000, 142_000)]),
+    ];
+    run(&mut draw.random, 3..=3, Apart, &parts)
 }
 
 /// Some nodes crash permanently, and then each of the others has a fault.

@@ -1,7 +1,7 @@
 //! **Who is in the group?** Nodes join, leave, crash and come back, and each keeps a list of the members.
 //!
 //! - [`contract`]: what you implement ([`Membership`]), the request ([`Leave`]) and your answer ([`Left`]).
-//! - this file: the table of promises, each with its rule, its evidence, its scenarios and its searches.
+//! - this file: the table of checks, each with its rule, its evidence, its scenarios and its searches.
 //! - `rules`: what must hold for the history of a run.
 //! - `scenarios`: the runs that the table names, and the small cluster of the search.
 //! - `world`: how the nodes start and run in the simulated world, and what a player may do.
@@ -11,7 +11,7 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{gathered, promise, runs, when};
+use harness::exercise::table::{check, promise, runs, with_released_runs};
 use harness::exercise::{Exercise, Spec};
 use harness::processes::evidence::{CUT_OFF, DUPLICATED, HELD_UP, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
@@ -26,14 +26,14 @@ use rules::{ALL_LISTED, CRASH_NOTICED, LEAVE_NOTICED, LEFT, LISTED_AGAIN, OTHER_
 use scenarios::{mixed, small, trouble};
 use world::Listing;
 
-type World = Clients<Listing>;
-
-// The promises that rules name, whichever check finds the breach.
+// The promises that are named in more than one place.
+const NEWCOMER_IS_LISTED: &str = "a_newcomer_is_listed_by_all";
 const CRASH_IS_REMOVED: &str = "a_crashed_node_is_removed";
+const SLOW_IS_NOT_REMOVED: &str = "a_slow_member_is_not_removed";
+const COMES_BACK: &str = "a_node_that_comes_back_is_listed_again";
+const LISTS_SETTLE: &str = "in_the_end_all_lists_are_right";
+const NOTHING_MADE_UP: &str = "nothing_is_made_up";
 const FEW_MESSAGES: &str = "few_messages_are_enough";
-
-/// The last check. It has the runs that mix in the requests or faults of a later stage, and those at the limits.
-const HARD: &str = "every_promise_holds_in_hard_runs";
 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: Membership>() -> Exercise {
@@ -55,125 +55,92 @@ fn nodes<N: Membership>(configs: Vec<Contact>) -> Local<Listing, N> {
 }
 
 fn with(nodes: Nodes<Listing>) -> Exercise {
-    let table = vec![
-        joins(),
-        crashes(),
-        leaves(),
-        slowness(),
-        returns(),
-        copies(),
-        settling(nodes),
-        truth(),
-        budget(),
-        strangers(),
-        gathered(HARD, &[LISTED_AGAIN]),
-    ];
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch04", "swim_membership", nodes, table, world::playground())
 }
 
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
-fn joins() -> Spec<World> {
-    promise::<World>("a_newcomer_is_listed_by_all", rules::members_are_listed, &[ALL_LISTED])
-        .numbered(30)
-        .random("joins_with_churn", when(|index| index % 3 == 2), scenarios::joins_with_churn).under(HARD)
-        .random("joins", 0.., scenarios::joins)
-        .scripted("largest_group", runs(1), scenarios::largest_group)
-}
+fn table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
+    let promise = promise::<Clients<Listing>>;
+    let check = check::<Clients<Listing>>;
+    vec![
+        promise(NEWCOMER_IS_LISTED, rules::members_are_listed, &[ALL_LISTED])
+            .random("joins", runs(20), scenarios::joins)
+            .scripted("largest_group", runs(1), scenarios::largest_group),
 
-#[rustfmt::skip]
-fn crashes() -> Spec<World> {
-    promise::<World>(CRASH_IS_REMOVED, rules::the_absent_are_removed, &[CRASH_NOTICED])
-        .scripted("one_crash", runs(3), scenarios::one_crash)
-        .random("crashes_for_good", runs(8), scenarios::crashes_for_good)
-        .numbered(44)
-        .scripted("long_gone", when(|index| index % 44 >= 36), scenarios::long_gone).under(HARD)
-        .scripted("one_by_one", when(|index| index % 44 >= 31), scenarios::one_by_one)
-        .random("crashes", 0.., scenarios::crashes).under(HARD)
-}
+        promise(CRASH_IS_REMOVED, rules::the_absent_are_removed, &[CRASH_NOTICED])
+            .scripted("one_crash", runs(3), scenarios::one_crash)
+            .random("crashes_for_good", runs(8), scenarios::crashes_for_good)
+            .scripted("one_by_one", runs(5), scenarios::one_by_one),
 
-#[rustfmt::skip]
-fn leaves() -> Spec<World> {
-    promise::<World>("leaving_is_faster_than_crashing", rules::leaving_is_fast, &[LEAVE_NOTICED, LEFT])
-        .numbered(50)
-        .scripted("farewell_after_restarts", when(|index| index % 50 >= 44), scenarios::farewell_after_restarts)
-        .scripted("busy_farewell", when(|index| index % 50 >= 36), scenarios::busy_farewell)
-        .scripted("farewell_after_pause", when(|index| index % 50 >= 33), scenarios::farewell_after_pause)
-        .random("farewell_after_crashes", when(|index| index % 3 == 2), scenarios::farewell_after_crashes)
-        .random("leaves", 0.., scenarios::leaves)
-}
+        promise("leaving_is_faster_than_crashing", rules::leaving_is_fast, &[LEAVE_NOTICED, LEFT])
+            .scripted("farewell_after_restarts", runs(6), scenarios::farewell_after_restarts)
+            .scripted("busy_farewell", runs(8), scenarios::busy_farewell)
+            .scripted("farewell_after_pause", runs(3), scenarios::farewell_after_pause)
+            .random("farewell_after_crashes", runs(11), scenarios::farewell_after_crashes)
+            .random("leaves", runs(22), scenarios::leaves),
 
-#[rustfmt::skip]
-fn slowness() -> Spec<World> {
-    promise::<World>("a_slow_member_is_not_removed", rules::members_stay_listed, &[CRASH_NOTICED, LOST, HELD_UP])
-        .numbered(45)
-        .random("crashes", when(|index| index % 9 == 8), mixed::crashes).under(HARD)
-        .random("one_bad_link", when(|index| index % 3 == 1), scenarios::one_bad_link)
-        .random("quick_restarts", when(|index| index % 3 == 2), scenarios::quick_restarts)
-        .random("loss_and_pauses", 0.., scenarios::loss_and_pauses)
-        // Code that removes nobody has not shown that it can tell slow from dead.
-        .scripted("one_crash", runs(1), scenarios::one_crash)
-}
+        promise(SLOW_IS_NOT_REMOVED, rules::members_stay_listed, &[CRASH_NOTICED, LOST, HELD_UP])
+            .random("one_bad_link", runs(15), scenarios::one_bad_link)
+            .random("quick_restarts", runs(10), scenarios::quick_restarts)
+            .random("loss_and_pauses", runs(15), scenarios::loss_and_pauses)
+            // Code that removes nobody has not shown that it can tell slow from dead.
+            .scripted("one_crash", runs(1), scenarios::one_crash),
 
-#[rustfmt::skip]
-fn returns() -> Spec<World> {
-    promise::<World>("a_node_that_comes_back_is_listed_again", rules::members_are_listed, &[LISTED_AGAIN, RESTARTED])
-        .random("restarts", runs(6), scenarios::restarts)
-        .scripted("restart_in_the_past", runs(1), scenarios::restart_in_the_past)
-        .numbered(36)
-        .scripted("several_pauses", when(|index| index % 12 == 11), scenarios::several_pauses)
-        .random("one_pause", when(|index| index % 3 == 2), scenarios::one_pause)
-        .random("returns", 0.., scenarios::returns).under(HARD)
-        .extreme("repeated", 12, |it, _| scenarios::repeated_pauses(it)).under(HARD)
-}
+        promise(COMES_BACK, rules::members_are_listed, &[LISTED_AGAIN, RESTARTED])
+            .random("restarts", runs(6), scenarios::restarts)
+            .scripted("restart_in_the_past", runs(1), scenarios::restart_in_the_past)
+            .scripted("several_pauses", runs(3), scenarios::several_pauses)
+            .random("one_pause", runs(9), scenarios::one_pause),
 
-#[rustfmt::skip]
-fn copies() -> Spec<World> {
-    promise::<World>("old_messages_change_nothing", rules::copies_change_nothing, &[CRASH_NOTICED, DUPLICATED])
-        .numbered(18)
-        .random("echoes", 0.., scenarios::echoes)
-}
+        promise("old_messages_change_nothing", rules::copies_change_nothing, &[CRASH_NOTICED, DUPLICATED])
+            .random("echoes", runs(18), scenarios::echoes),
 
-#[rustfmt::skip]
-fn settling(nodes: Nodes<Listing>) -> Spec<World> {
-    promise::<World>("in_the_end_all_lists_are_right", rules::lists_settle, &[LISTED_AGAIN, CUT_OFF])
-        .numbered(60)
-        .scripted("relapses", when(|index| index % 60 >= 48), trouble::relapses)
-        .random("long_partition", when(|index| index % 3 == 0), trouble::long_partition)
-        .random("trouble_with_delays", when(|index| index % 3 == 1), trouble::with_delays)
-        .random("trouble_with_traps", 0.., trouble::with_traps)
-        .search("three", look(nodes, small::three, rules::Complete::default))
-        .extremes(&world::allowed(), Counts::USUAL).under(HARD)
-        .triggered(&world::allowed(), 48, Schedules::Own).under(HARD)
-}
+        promise(LISTS_SETTLE, rules::lists_settle, &[LISTED_AGAIN, CUT_OFF])
+            .scripted("relapses", runs(12), trouble::relapses)
+            .random("long_partition", runs(16), trouble::long_partition)
+            .random("trouble_with_delays", runs(16), trouble::with_delays)
+            .random("trouble_with_traps", runs(16), trouble::with_traps)
+            .search("three", look(nodes, small::three, rules::Complete::default)),
 
-#[rustfmt::skip]
-fn truth() -> Spec<World> {
-    promise::<World>("nothing_is_made_up", rules::nothing_is_made_up, &[LEFT, LISTED_AGAIN])
-        .numbered(30)
-        .random("leaves", when(|index| index % 5 == 0), mixed::leaves)
-        .random("trouble", when(|index| index % 5 == 2), mixed::trouble).under(HARD)
-        .random("returns", when(|index| index % 10 == 3), mixed::returns)
-        .random("others", when(|index| index % 10 == 8), mixed::others).under(HARD)
-        .random("after_a_farewell", 0.., scenarios::after_a_farewell).under(HARD)
-        .scripted("interrupted_farewell", runs(1), scenarios::interrupted_farewell)
-        .scripted("restarts", runs(1), scenarios::restarts)
-        .played()
-}
+        promise(NOTHING_MADE_UP, rules::nothing_is_made_up, &[LEFT, LISTED_AGAIN])
+            .played()
+            .random("leaves", runs(6), mixed::leaves)
+            .random("returns", runs(3), mixed::returns)
+            .scripted("interrupted_farewell", runs(1), scenarios::interrupted_farewell)
+            .scripted("restarts", runs(1), scenarios::restarts),
 
-#[rustfmt::skip]
-fn budget() -> Spec<World> {
-    promise::<World>(FEW_MESSAGES, rules::messages_are_few, &[ALL_LISTED, CRASH_NOTICED])
-        .numbered(18)
-        .random("joins", when(|index| index % 6 == 0), scenarios::joins)
-        .random("crashes", when(|index| index % 6 == 2), mixed::crashes).under(HARD)
-        .random("trouble", when(|index| index % 6 == 4), mixed::trouble).under(HARD)
-        .random("stops_in_a_full_window", 0.., scenarios::stops_in_a_full_window).under(HARD)
-        .random("crashes_in_a_crowd", runs(2), scenarios::crashes_in_a_crowd)
-}
+        promise(FEW_MESSAGES, rules::messages_are_few, &[ALL_LISTED, CRASH_NOTICED])
+            .random("joins", runs(3), scenarios::joins)
+            .random("crashes_in_a_crowd", runs(2), scenarios::crashes_in_a_crowd),
 
-#[rustfmt::skip]
-fn strangers() -> Spec<World> {
-    promise::<World>("a_node_lists_itself_and_no_stranger", rules::nothing_is_made_up, &[OTHER_LISTED])
-        .random("joins", runs(6), scenarios::joins)
-        .scripted("largest_group", runs(1), scenarios::largest_group)
+        promise("a_node_lists_itself_and_no_stranger", rules::nothing_is_made_up, &[OTHER_LISTED])
+            .random("joins", runs(6), scenarios::joins)
+            .scripted("largest_group", runs(1), scenarios::largest_group),
+
+        // These runs mix in the requests or faults of a later stage, or go to the limits.
+        check("every_promise_holds_in_hard_runs", &[LISTED_AGAIN])
+            .testing(NEWCOMER_IS_LISTED)
+                .random("joins_with_churn", runs(10), scenarios::joins_with_churn)
+            .testing(CRASH_IS_REMOVED)
+                .scripted("long_gone", runs(8), scenarios::long_gone)
+                .random("crashes", runs(31), scenarios::crashes)
+            .testing(SLOW_IS_NOT_REMOVED)
+                .random("crashes", runs(5), mixed::crashes)
+            .testing(COMES_BACK)
+                .random("returns", runs(24), scenarios::returns)
+                .extreme("repeated", 12, |draw, _| scenarios::repeated_pauses(draw))
+            .testing(LISTS_SETTLE)
+                .extremes(&world::allowed(), Counts::USUAL)
+                .triggered(&world::allowed(), 48, Schedules::Own)
+            .testing(NOTHING_MADE_UP)
+                .random("trouble", runs(6), mixed::trouble)
+                .random("others", runs(3), mixed::others)
+                .random("after_a_farewell", runs(12), scenarios::after_a_farewell)
+            .testing(FEW_MESSAGES)
+                .random("crashes", runs(3), mixed::crashes)
+                .random("trouble", runs(3), mixed::trouble)
+                .random("stops_in_a_full_window", runs(9), scenarios::stops_in_a_full_window),
+    ]
 }

@@ -1,4 +1,4 @@
-//! Runs of other promises, for the promises that hold in many kinds of runs. The index chooses the scenario.
+//! Scenarios in which several generators take turns, for the promises that hold in many kinds of runs.
 
 use harness::exercise::Draw;
 use sim::Pick;

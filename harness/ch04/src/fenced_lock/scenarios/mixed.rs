@@ -15,6 +15,35 @@ pub enum Clocks {
     Any,
 }
 
+/// Why a client does not get the lock as soon as it asks.
+#[derive(Clone, Copy)]
+pub enum Obstacle {
+    /// The client itself has had the lock since just before.
+    OwnHold,
+    /// Another client has the lock.
+    OtherHolder,
+    /// The service is paused.
+    ServicePaused,
+    /// The service has crashed, and is not back yet.
+    ServiceDown,
+    /// The answers of the service are lost.
+    LostAnswers,
+}
+
+impl Obstacle {
+    /// All obstacles. Lost answers come most often.
+    pub const ANY: &[Obstacle] = {
+        use Obstacle::*;
+        &[OwnHold, OtherHolder, ServicePaused, ServiceDown, LostAnswers, LostAnswers, LostAnswers]
+    };
+
+    /// The obstacles for the stages in which the service stays up.
+    pub const NO_CRASH: &[Obstacle] = {
+        use Obstacle::*;
+        &[OwnHold, OtherHolder, ServicePaused, LostAnswers, LostAnswers]
+    };
+}
+
 /// A holder loses the lock to one long fault, often with the storage still in reach. Its application writes on, also
 /// after `Lost` and after a release. After the fault, the client gets the lock again, writes and keeps it.
 pub fn comeback(draw: &mut Draw, clocks: Clocks) -> Schedule {
@@ -38,20 +67,21 @@ pub fn comeback(draw: &mut Draw, clocks: Clocks) -> Schedule {
     with_lease(lease, schedule(2, heal_ms, heal_ms + 2 * LEASE_MS + 1_100, entries))
 }
 
-/// A client gets the lock after some delay and is partitioned, often before its first renewal. The service restarts
-/// this many times. Another client asks in the last moment of the lease, and clocks drift as much as allowed.
-pub fn last_moment(draw: &mut Draw, drift_ppm: u64, restarts: usize) -> Schedule {
+/// A client gets the lock after one of these obstacles, which take turns. Then it is partitioned, often before its
+/// first renewal. The service restarts this many times. Another client asks in the last moment of the lease, and clocks
+/// drift as much as allowed.
+pub fn last_moment(draw: &mut Draw, obstacles: &[Obstacle], drift_ppm: u64, restarts: usize) -> Schedule {
     let most_ms = draw.random.pick(&[2_000, 10_000, 100_000]);
     let lease_ms = draw.random.random_range(most_ms / 2..=most_ms);
     // A service may wait for a lease after its first boot.
     let wants_ms = 3 * lease_ms / 2;
     let free_ms = wants_ms + draw.random.random_range(100..=600);
-    let delay = match draw.index % 7 {
-        0 => session(1, wants_ms - 20, free_ms, 0),
-        1 => session(3, wants_ms - 20, free_ms, 0),
-        2 => fault(Fault::Pause { node: service(), span: Span::new(wants_ms, free_ms) }),
-        3 => crash(service(), When::At(wants_ms - 20), Some(free_ms - wants_ms)),
-        _ => one_way(service(), client(1), wants_ms, free_ms),
+    let delay = match case(draw, obstacles) {
+        Obstacle::OwnHold => session(1, wants_ms - 20, free_ms, 0),
+        Obstacle::OtherHolder => session(3, wants_ms - 20, free_ms, 0),
+        Obstacle::ServicePaused => fault(Fault::Pause { node: service(), span: Span::new(wants_ms, free_ms) }),
+        Obstacle::ServiceDown => crash(service(), When::At(wants_ms - 20), Some(free_ms - wants_ms)),
+        Obstacle::LostAnswers => one_way(service(), client(1), wants_ms, free_ms),
     };
     let within_ms = draw.random.pick(&[350, 350, lease_ms / 2]);
     let cut_ms = free_ms + draw.random.random_range(150..=within_ms);

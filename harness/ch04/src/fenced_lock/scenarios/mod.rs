@@ -30,6 +30,11 @@ const LONGEST_LEASE_MS: u64 = 400_000;
 /// The longest time for which a fault or a holder keeps a client waiting.
 const LONG_MS: u64 = 70_000;
 
+/// One of these cases. The runs of a scenario get each of them in turn.
+fn case<T: Copy>(draw: &Draw, cases: &[T]) -> T {
+    cases[draw.index as usize % cases.len()]
+}
+
 /// A schedule whose faults end at `heal_ms`, and whose run ends at `end_ms`. Writes are numbered.
 fn schedule(clients: usize, heal_ms: u64, end_ms: u64, entries: impl IntoIterator<Item = Entries>) -> Schedule {
     let setup = Run::with(clients + 2, heal_ms, end_ms, LEASE);

@@ -1,24 +1,75 @@
 //! Schedules in which a holder must keep the lock, or a waiting client must get it.
 
+use std::ops::RangeInclusive;
+
 use super::mixed::Clocks;
 use super::*;
 
-/// A lock is held for many leases while clocks drift and jump. In every other run the service is down for a moment,
-/// perhaps several times. In other runs it may crash once, in a handler. Many clients may wait, or one that crashes.
-/// The holder may write often, and the storage may be down.
+/// How long a client holds the lock, and what happens meanwhile.
+#[derive(Clone, Copy)]
+struct LongHold {
+    lease_ms: u64,
+    /// For how many leases the lock is held.
+    leases: u64,
+    /// How many clients there are. If there are more than two, the last one is the holder.
+    clients: usize,
+    is_storage_down: bool,
+    service_crashes: ServiceCrashes,
+}
+
+/// When the service crashes during a hold. It is down for a moment each time.
+#[derive(Clone, Copy)]
+enum ServiceCrashes {
+    /// It stays up.
+    Never,
+    /// Once, at a sync of its disk.
+    InAHandler,
+    /// About once in each lease.
+    Repeatedly,
+    /// Just after the grant, and then about once in each lease.
+    FromTheGrantOn,
+}
+
+/// A lock is held for three to six leases. In every other run the service is down for a moment, perhaps several times.
+/// In other runs it may crash once, in a handler. Many clients may wait, and the storage may be down.
 pub fn long_holds(draw: &mut Draw) -> Schedule {
     let (lease_ms, leases) = match draw.index % 20 {
-        _ if draw.index == 25 => (LONGEST_LEASE_MS, 1),
-        _ if draw.index == 7 => (LEASE_MS, LONG_MS / LEASE_MS),
         5 => (draw.random.random_range(70_000..=100_000), 3),
         nth => (if nth % 3 == 2 { draw.random.random_range(1_001..=2_500) } else { LEASE_MS }, 3 + nth % 4),
     };
+    let service_crashes = match draw.index % 6 {
+        1 | 5 => ServiceCrashes::Repeatedly,
+        3 => ServiceCrashes::FromTheGrantOn,
+        _ if draw.index > 8 => ServiceCrashes::InAHandler,
+        _ => ServiceCrashes::Never,
+    };
+    let clients = if draw.index == 21 { 13 } else { 2 };
+    let is_storage_down = draw.index % 8 == 6;
+    hold(draw, LongHold { lease_ms, leases, clients, is_storage_down, service_crashes })
+}
+
+/// A lock is held for more than a minute, with long leases or with many. The service restarts in each of them.
+pub fn longest_holds(draw: &mut Draw) -> Schedule {
+    let (lease_ms, leases) = match draw.index % 3 {
+        0 => (draw.random.random_range(70_000..=100_000), 3),
+        1 => (LEASE_MS, LONG_MS / LEASE_MS),
+        _ => (LONGEST_LEASE_MS, 1),
+    };
+    let service_crashes = ServiceCrashes::Repeatedly;
+    hold(draw, LongHold { lease_ms, leases, clients: 2, is_storage_down: false, service_crashes })
+}
+
+/// A lock is held while clocks drift and jump. The holder may write often, and a waiting client may crash.
+fn hold(
+    draw: &mut Draw,
+    LongHold { lease_ms, leases, clients, is_storage_down, service_crashes }: LongHold,
+) -> Schedule {
     let (hold_ms, most_ppm) = (leases * lease_ms + lease_ms / 40, draw.random.pick(&[20_000, 100_000, 100_000]));
     let wants_ms = if hold_ms < 7_000 && draw.random.random_bool(0.6) { 300 } else { hold_ms - 1_000 };
-    let (clients, holder) = if draw.index == 21 { (13, 13) } else { (2, 1) };
+    let holder = if clients > 2 { clients } else { 1 };
     let mut entries = vec![session(holder, 10, hold_ms, draw.random.pick(&[1, 1, 1, 30])), acquire(2, wants_ms)];
     entries.extend((3..clients).map(|nth| acquire(nth, hold_ms - 1_500)));
-    if draw.index % 8 == 6 {
+    if is_storage_down {
         entries.push(crash(storage(), When::At(draw.random.random_range(20..=LEASE_MS)), Some(hold_ms)));
     }
     let nodes = [service(), client(holder), client(2)];
@@ -26,18 +77,18 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
     entries.extend(nodes.map(drift));
     let moment_ms = draw.random.random_range(wants_ms..hold_ms);
     entries.extend(variety::wrong_clocks(&nodes, &[moment_ms], &mut draw.random).into_iter().map(fault));
-    if draw.index % 2 == 1 {
-        // The first crash may come just after the grant.
-        let mut at_ms = if draw.index % 6 == 3 { 32 } else { 100 + draw.random.random_range(0..lease_ms) };
-        while at_ms < hold_ms {
-            let away_ms = draw.random.pick(&[1, lease_ms / 20, lease_ms / 10, lease_ms / 10]);
-            entries.push(crash(service(), When::At(at_ms), Some(away_ms)));
-            at_ms += away_ms + lease_ms + draw.random.random_range(0..lease_ms / 4);
+    match service_crashes {
+        ServiceCrashes::Never => {}
+        ServiceCrashes::InAHandler => {
+            let nth = draw.random.random_range(1..=4);
+            let when = draw.random.pick(&[When::BeforeSync(nth), When::BeforeSync(nth), When::AfterSync(nth)]);
+            entries.push(crash_with(draw, service(), when, lease_ms / 10));
         }
-    } else if draw.index > 8 {
-        let nth = draw.random.random_range(1..=4);
-        let when = draw.random.pick(&[When::BeforeSync(nth), When::BeforeSync(nth), When::AfterSync(nth)]);
-        entries.push(crash_with(draw, service(), when, lease_ms / 10));
+        ServiceCrashes::Repeatedly => {
+            let from_ms = 100 + draw.random.random_range(0..lease_ms);
+            entries.push(restart_in_each_lease(draw, lease_ms, from_ms, hold_ms));
+        }
+        ServiceCrashes::FromTheGrantOn => entries.push(restart_in_each_lease(draw, lease_ms, 32, hold_ms)),
     }
     if draw.random.random_bool(0.3) && clients == 2 {
         entries.extend([crash(client(2), When::At(moment_ms), Some(5)), acquire(2, moment_ms + 10)]);
@@ -46,6 +97,18 @@ pub fn long_holds(draw: &mut Draw) -> Schedule {
     schedule.setup.extra = Lease { lease_ms, drift_ppm: most_ppm as u64, ..LEASE };
     schedule.setup = any_network(schedule.setup, &mut draw.random);
     schedule
+}
+
+/// The service is down for a moment at `from_ms`, and again after each lease or a little later, up to `until_ms`.
+fn restart_in_each_lease(draw: &mut Draw, lease_ms: u64, from_ms: u64, until_ms: u64) -> Entries {
+    let mut entries = Vec::new();
+    let mut at_ms = from_ms;
+    while at_ms < until_ms {
+        let away_ms = draw.random.pick(&[1, lease_ms / 20, lease_ms / 10, lease_ms / 10]);
+        entries.extend(crash(service(), When::At(at_ms), Some(away_ms)));
+        at_ms += away_ms + lease_ms + draw.random.random_range(0..lease_ms / 4);
+    }
+    entries
 }
 
 /// Duplicates of messages of a client and of the service arrive much later, also when their lease is nearly over. The
@@ -138,49 +201,117 @@ pub fn never_given_back(draw: &mut Draw) -> Schedule {
     with_lease(lease, schedule(2, back_ms + 1_300, back_ms + 1_300, entries))
 }
 
-/// The holder crashes, and stays down or restarts with an empty state. Or it receives no more messages, although its
-/// own still arrive.
-pub fn deaths(draw: &mut Draw) -> Schedule {
-    // All nodes may have been up for a long time.
-    let begin_ms = if draw.index % 5 == 4 { 70_000 } else { 0 };
+/// How and when a holder fails.
+#[derive(Clone, Copy)]
+struct Death {
+    /// For how long all nodes are up before anybody wants the lock.
+    begin_ms: u64,
+    lease: Lease,
+    failure: Failure,
+    /// Whether the service restarts around the end of the holder's last lease.
+    has_service_restart: bool,
+}
+
+/// What happens to a holder.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Failure {
+    /// It crashes and stays down.
+    Crash,
+    /// It restarts with an empty state, asks for the lock again, and then crashes and stays down.
+    TwoCrashes,
+    /// It receives no more messages, although its own still arrive.
+    LostAnswers,
+}
+
+/// The holder crashes, and nothing else goes wrong.
+const PLAIN_DEATH: Death = Death { begin_ms: 0, lease: LEASE, failure: Failure::Crash, has_service_restart: false };
+
+/// The holder crashes within its first two leases, and stays down.
+pub fn early_death(draw: &mut Draw) -> Schedule {
+    death(draw, PLAIN_DEATH)
+}
+
+/// The holder fails in other ways than by one crash, or the service restarts as well.
+pub fn death_among_faults(draw: &mut Draw) -> Schedule {
     // With a longer lease, the extra second of the deadline hides less.
-    let lease_ms = LEASE_MS * if draw.index == 17 { 20 } else { 1 + 4 * u64::from(draw.index == 12) };
-    let drift_ppm = if draw.index == 17 { 100_000 } else { LEASE.drift_ppm };
+    let long = Lease { lease_ms: 5 * LEASE_MS, ..LEASE };
+    let longer = Lease { lease_ms: 20 * LEASE_MS, drift_ppm: 100_000, ..LEASE };
+    let deaths = [
+        Death { failure: Failure::TwoCrashes, ..PLAIN_DEATH },
+        Death { failure: Failure::LostAnswers, ..PLAIN_DEATH },
+        Death { lease: long, has_service_restart: true, ..PLAIN_DEATH },
+        Death { lease: longer, failure: Failure::TwoCrashes, has_service_restart: true, ..PLAIN_DEATH },
+    ];
+    death(draw, case(draw, &deaths))
+}
+
+/// The holder fails when all nodes have been up for a long time, and the service restarts.
+pub fn death_after_70_s(draw: &mut Draw) -> Schedule {
+    let failure = case(draw, &[Failure::Crash, Failure::TwoCrashes, Failure::LostAnswers]);
+    death(draw, Death { begin_ms: 70_000, lease: LEASE, failure, has_service_restart: true })
+}
+
+/// The holder fails while another client waits.
+fn death(draw: &mut Draw, Death { begin_ms, lease, failure, has_service_restart }: Death) -> Schedule {
+    let lease_ms = lease.lease_ms;
     let (at_ms, mut heal_ms) = (begin_ms + draw.random.random_range(60..=2_000), begin_ms + 3_500);
     let mut entries = vec![acquire(1, begin_ms + 10), acquire(2, begin_ms + 40)];
-    entries.push(match draw.index % 4 {
-        3 => one_way(service(), client(1), at_ms, heal_ms),
-        nth => crash(client(1), When::At(at_ms), (nth == 1).then_some(50)),
+    entries.push(match failure {
+        Failure::Crash => crash(client(1), When::At(at_ms), None),
+        Failure::TwoCrashes => crash(client(1), When::At(at_ms), Some(50)),
+        Failure::LostAnswers => one_way(service(), client(1), at_ms, heal_ms),
     });
-    if draw.index % 8 == 1 {
+    if failure == Failure::TwoCrashes {
         // The client is back for a moment, and may have the lock again or be about to get it, when it crashes
         // permanently.
         let again_ms = at_ms + 50 + draw.random.random_range(1..=20);
         let last = crash(client(1), When::At(again_ms + draw.random.random_range(1..=60)), None);
         entries.extend([acquire(1, again_ms), last]);
     }
-    if draw.index > 3 {
+    if has_service_restart {
         // Around the time when the lease ends and the lock goes to another client.
         let at_ms = at_ms + draw.random.random_range(lease_ms * 3 / 4..=lease_ms * 5 / 4);
         entries.push(crash(service(), When::At(at_ms), Some(100)));
         heal_ms = heal_ms.max(at_ms + 100);
     }
-    with_lease(Lease { lease_ms, drift_ppm, ..LEASE }, schedule(2, heal_ms, heal_ms + 2 * lease_ms + 1_100, entries))
+    with_lease(lease, schedule(2, heal_ms, heal_ms + 2 * lease_ms + 1_100, entries))
 }
 
-/// The holder crashes only after many renewals. Earlier, the service may restart, or the holder may restart
-/// and ask again. The service stays up after that, because a boot would wipe out a deadline that is too late.
+/// Who restarts during a long hold.
+#[derive(Clone, Copy)]
+enum Restarts {
+    /// All nodes stay up.
+    Nobody,
+    /// The service restarts early in the hold.
+    Service,
+    /// The service restarts early in the hold, and again one lease before its end.
+    ServiceTwice,
+    /// The holder restarts, and asks for the lock again.
+    Holder,
+}
+
+/// The holder crashes only after many renewals, and nothing else goes wrong.
 pub fn late_death(draw: &mut Draw) -> Schedule {
+    death_after_many_renewals(draw, Restarts::Nobody)
+}
+
+/// Like [`late_death`], but the service or the holder has restarted earlier.
+pub fn late_death_after_restarts(draw: &mut Draw) -> Schedule {
+    death_after_many_renewals(draw, case(draw, &[Restarts::Service, Restarts::ServiceTwice, Restarts::Holder]))
+}
+
+/// The service stays up after the holder's last crash, because a boot would wipe out a deadline that is too late.
+fn death_after_many_renewals(draw: &mut Draw, restarts: Restarts) -> Schedule {
     let lease_ms = draw.random.random_range(LEASE_MS..=2 * LEASE_MS);
     // A service may wait for a lease after its first boot.
     let early_ms = 2 * lease_ms + draw.random.random_range(0..lease_ms);
     let at_ms = early_ms + draw.random.random_range(5 * lease_ms..=8 * lease_ms);
     let restart = |node, at_ms| crash(node, When::At(at_ms), Some(50));
-    let past = match draw.index {
-        7 => Vec::new(),
-        8 => restart(service(), early_ms),
-        11 => [restart(service(), early_ms), restart(service(), at_ms - lease_ms)].concat(),
-        _ => [restart(client(1), early_ms), acquire(1, early_ms + 60)].concat(),
+    let past = match restarts {
+        Restarts::Nobody => Vec::new(),
+        Restarts::Service => restart(service(), early_ms),
+        Restarts::ServiceTwice => [restart(service(), early_ms), restart(service(), at_ms - lease_ms)].concat(),
+        Restarts::Holder => [restart(client(1), early_ms), acquire(1, early_ms + 60)].concat(),
     };
     let entries = [acquire(1, 10), past, acquire(2, at_ms - 200), crash(client(1), When::At(at_ms), None)];
     with_lease(Lease { lease_ms, ..LEASE }, schedule(2, at_ms + 1, at_ms + 2 * lease_ms + 1_100, entries))
@@ -188,10 +319,10 @@ pub fn late_death(draw: &mut Draw) -> Schedule {
 
 /// A waiting client gets no answer for as long as the contract allows.
 pub fn long_outage(draw: &mut Draw) -> Schedule {
-    let outage = match draw.index {
-        10 => cut(1, 0, LONG_MS),
-        23 => [cut(1, 0, 300), fault(Fault::Pause { node: client(1), span: Span::new(300, LONG_MS) })].concat(),
-        _ => crash(service(), When::At(5), Some(LONG_MS - 5)),
+    let outage = match draw.index % 3 {
+        0 => cut(1, 0, LONG_MS),
+        1 => crash(service(), When::At(5), Some(LONG_MS - 5)),
+        _ => [cut(1, 0, 300), fault(Fault::Pause { node: client(1), span: Span::new(300, LONG_MS) })].concat(),
     };
     schedule(1, LONG_MS, LONG_MS + 2 * LEASE_MS + 1_100, [acquire(1, 10), outage])
 }
@@ -199,7 +330,7 @@ pub fn long_outage(draw: &mut Draw) -> Schedule {
 /// A client has had the lock a few times when it crashes. It wants the lock again, as long after its boot as the first
 /// time.
 pub fn next_lives(draw: &mut Draw) -> Schedule {
-    let (wants_ms, rounds) = (draw.random.random_range(10..=100), 1 + draw.index / 8 % 3);
+    let (wants_ms, rounds) = (draw.random.random_range(10..=100), 1 + draw.index % 3);
     let mut entries: Vec<_> =
         (0..rounds).map(|nth| wants_ms + 200 * nth).map(|at_ms| session(1, at_ms, at_ms + 80, 0)).collect();
     let back_ms = wants_ms + 200 * rounds + draw.random.random_range(0..=100);
@@ -209,7 +340,7 @@ pub fn next_lives(draw: &mut Draw) -> Schedule {
 
 /// The holder crashes, and so do all waiting clients except the last.
 pub fn dead_in_the_queue(draw: &mut Draw) -> Schedule {
-    let lease_ms = if draw.index == 14 { 30_000 } else { draw.random.random_range(2_000..=4_000) };
+    let lease_ms = if draw.index % 3 == 1 { 30_000 } else { draw.random.random_range(2_000..=4_000) };
     let clients = draw.random.random_range(4..=6);
     let mut at_ms = draw.random.random_range(200..=1_000);
     let mut entries: Vec<_> = (1..=clients).map(|nth| acquire(nth, 20 * nth as u64)).collect();
@@ -247,7 +378,7 @@ pub fn quick_queue(_: &mut Draw) -> Schedule {
 /// The runs differ only in the time of the release, in even steps, so that one of them is early in a pause between
 /// two polls.
 pub fn long_wait(draw: &Draw) -> Schedule {
-    let (free_ms, end_ms) = (LONG_MS - 85 * (draw.index.saturating_sub(23) / 4), LONG_MS + 1_000);
+    let (free_ms, end_ms) = (LONG_MS - 85 * (draw.index % 4), LONG_MS + 1_000);
     let links = [(client(1), service(), 0), (service(), client(2), 0), (client(2), service(), 80)];
     let late = links.map(|(from, to, after_ms)| slow(from, to, 80, Span::new(free_ms + after_ms, end_ms)));
     let entries = [session(1, 10, free_ms, 0), acquire(2, 500)].into_iter().chain(late);
@@ -284,9 +415,9 @@ pub fn turns(draw: &mut Draw) -> Schedule {
     schedule(clients, 4_500, 4_500, entries)
 }
 
-/// A single client asks for the lock as soon as it has released it, sometimes more often than a byte can count.
-pub fn again_and_again(draw: &mut Draw) -> Schedule {
-    let rounds = if draw.index == 6 { draw.random.random_range(260..=280) } else { draw.random.random_range(2..=5) };
+/// A single client asks for the lock as soon as it has released it, about this many times.
+pub fn again_and_again(draw: &mut Draw, rounds: RangeInclusive<u64>) -> Schedule {
+    let rounds = draw.random.random_range(rounds);
     let every_ms = draw.random.random_range(20..=40);
     // A message may overtake the one before, and then a retry is needed.
     let end_ms = rounds * 120 + 1_500;

@@ -1,5 +1,6 @@
 //! Schedules in which the service or a client restarts, and must not forget the holder or the tokens.
 
+use super::mixed::Obstacle;
 use super::*;
 
 /// The service restarts at the beginning of a very long lease.
@@ -10,7 +11,7 @@ pub fn under_the_longest_lease(draw: &mut Draw) -> Schedule {
 /// The service restarts once or twice. Often its clock is fast, and that of the holder is slow.
 pub fn last_moment(draw: &mut Draw) -> Schedule {
     let ppm = draw.random.pick(&[0, 100_000, 100_000]);
-    mixed::last_moment(draw, ppm, 1 + draw.index as usize % 2)
+    mixed::last_moment(draw, Obstacle::ANY, ppm, 1 + draw.index as usize % 2)
 }
 
 /// The service crashes while one client holds the lock and another waits. A time that it wrote to its disk may be wrong
@@ -49,7 +50,7 @@ pub fn between_turns(draw: &mut Draw) -> Schedule {
 /// The service's crashes may tear records as well.
 pub fn both_restart(draw: &mut Draw) -> Schedule {
     let (mut entries, mut at_ms) = (vec![acquire(1, 10)], 0);
-    for _ in 0..if draw.index == 16 { 6 } else { 2 } {
+    for _ in 0..case(draw, &[6, 2, 2, 2]) {
         at_ms += LEASE_MS + draw.random.random_range(200..=600);
         let service_ms = at_ms + draw.random.random_range(0..=40) - 20;
         let crashes = [(client(1), at_ms), (service(), service_ms)];

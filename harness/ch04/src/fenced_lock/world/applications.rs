@@ -7,6 +7,7 @@ use harness::processes::{self, Data, Schedule, Step, Workload};
 use sim::Either::{First, Second};
 
 use super::super::contract::{Config, NOTICE_MS, Request, Write};
+use super::super::{OLDER_TOKEN, SERVICE_RESTART, TOKENS_GROW};
 use super::holders::{Phase, late_release_us, open_write, true_us};
 use super::nodes::{History, Lease, Locks, Three, View, client, service, storage};
 
@@ -16,11 +17,7 @@ impl Workload for Locks {
 
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
     const FEWER_REPETITIONS: bool = true;
-    const DURABLE: &[&str] = &[
-        "a_restart_of_the_service_frees_no_lock",
-        super::super::TOKENS_GROW,
-        "the_storage_takes_newer_tokens_and_refuses_older_ones",
-    ];
+    const DURABLE: &[&str] = &[SERVICE_RESTART, TOKENS_GROW, OLDER_TOKEN];
 
     /// Not the tokens of inputs: they are compared with those of clients.
     fn values(ask: &mut Self::Ask) -> Vec<&mut u64> {

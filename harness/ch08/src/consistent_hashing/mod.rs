@@ -12,8 +12,8 @@ mod rules;
 mod scenarios;
 mod world;
 
-use harness::exercise::table::{property, runs};
-use harness::exercise::{Check, Exercise};
+use harness::exercise::Exercise;
+use harness::exercise::value_table::{self, ValueCheck, check, promise, runs};
 use harness::serve::Service;
 use proptest::prelude::Just;
 
@@ -42,99 +42,128 @@ pub fn serve<P: Placement>() -> Box<dyn Service> {
 }
 
 fn made_by(make: Make) -> Exercise {
-    let exercise = Exercise::new("ch08", "consistent_hashing", table(make));
+    let table = value_table::with_released_runs(table(make), include_str!("released_runs.txt"));
+    let exercise = Exercise::new("ch08", "consistent_hashing", value_table::checks(table));
     exercise.with_figure(move || figure::draw(make))
 }
 
-const LIMITS: &str = "every_promise_holds_at_the_limits";
+// The promises that are named in more than one place.
+const EVEN_SPREAD: &str = "keys_spread_evenly";
+const WEIGHTS: &str = "weights_are_honoured";
+const JOIN: &str = "a_join_moves_keys_to_the_newcomer_only";
+const LEAVE: &str = "a_leave_moves_the_keys_of_the_leaver_only";
+const NEW_WEIGHT: &str = "a_new_weight_moves_no_key_between_others";
+const REPLICAS_APART: &str = "replicas_live_on_different_members";
+const SAME_BEGINNING: &str = "more_replicas_begin_with_the_same_ones";
+const FEW_MEMBERS: &str = "few_members_or_none_are_enough";
+const WITHIN_BOUND: &str = "nobody_is_assigned_more_than_its_bound";
+const ONLY_OVERFLOW: &str = "only_what_overflows_goes_elsewhere";
 
-/// For each promise its rule and its evidence, and which values it is tested with.
+/// Every check, with its rule, the evidence that it needs, and its scenarios. A scenario with `runs(0)` is there only
+/// because old tokens of deep checks name it.
 #[rustfmt::skip]
-fn table(make: Make) -> Vec<Check> {
-    let of_lists = |name, rule| property(name, make, rule, &[SPREAD]).numbered(7)
-        .scripted("short_lists", 0..3, listed(0, fleets::short_lists))
-        .scripted("largest_fleet", [3], fleets::longest_lists).under(LIMITS)
-        .random("any_names", [4], |_| fleets::any(Any)).under(LIMITS)
-        .random("every_shape", 5.., |index| fleets::any_lists(index - 5)).under(LIMITS)
-        .random("small_fleets", runs(2), |_| fleets::any(Plain))
-        .check();
-    let of_bounds = |name, rule, needs| property(name, make, rule, needs).numbered(13)
-        .scripted("no_slack", [0, 5, 7, 8], listed(0, fleets::chosen_slacks))
-        .scripted("greatest", [1, 2, 3, 4, 6], listed(0, fleets::chosen_slacks)).under(LIMITS)
-        .random("any_names", [9], |_| fleets::bounded(Any)).under(LIMITS)
-        .random("every_shape", 10.., |index| fleets::any_bounded(index - 10)).under(LIMITS)
-        .scripted("room_to_spare", runs(1), fleets::room_to_spare)
-        .random("small_fleets", runs(2), |_| fleets::bounded(Plain))
-        .check();
+fn table(make: Make) -> Vec<ValueCheck> {
     vec![
-        property("every_instance_computes_the_same", make, agreement::instances_agree, &[PLACED]).numbered(5)
-            .random("small_fleets", 0..3, fleets::never_shrunk)
-            .scripted("most_keys", [4], fleets::most_keys)
-            .random("middle_fleets", 3.., |index| fleets::middle(index - 3))
-            .check(),
-        property("the_order_of_joins_does_not_matter", make, rules::histories::leave_no_trace, &[PLACED]).numbered(23)
-            .scripted("coincidences", 0..10, histories::coincidence)
-            .random("short_lives", 10..13, histories::short)
-            .random("long_lives", 13.., |index| histories::life(index - 13))
-            .check(),
-        property("keys_spread_evenly", make, shares::is_even, &[JUDGED, PLACED]).numbered(27)
-            .scripted("longest_keys", 0..4, listed(0, fleets::longest_keys)).under(LIMITS)
-            .scripted("numbers", 4..8, listed(4, fleets::numbers))
-            .scripted("wide_characters", [8], |_| Just(fleets::named(3, Names::Wide)))
-            .scripted("equal_blocks", [9], |_| Just(fleets::named(2, Names::Twice)))
-            .scripted("every_bit_of_a_name", [10], fleets::every_bit_of_a_name).under(LIMITS)
-            .scripted("keys_alike", [11], fleets::keys_alike)
-            .scripted("padded_keys", 12..22, listed(12, fleets::padded_keys))
-            .scripted("swapped_blocks", [22], |_| Just(fleets::named(2, Names::Swapped))).under(LIMITS)
-            .scripted("hex_keys", [23], |_| Just(fleets::named(2, Names::Hex)))
-            .scripted("leading_number", [24], |_| Just(fleets::named(2, Names::Leading)))
-            .scripted("every_byte_of_a_key", [25], |_| Just(fleets::named(4, Names::Marked))).under(LIMITS)
-            .random("any_names", 26.., fleets::equal_weights).under(LIMITS)
-            .scripted("twenty_members", runs(1), fleets::twenty)
-            .check(),
-        property("weights_are_honoured", make, shares::is_even, &[JUDGED, PLACED]).numbered(9)
-            .scripted("chosen_weights", [0, 1, 2, 3, 5, 6], listed(0, fleets::chosen_weights))
-            .scripted("greatest", [4, 7], listed(0, fleets::chosen_weights)).under(LIMITS)
-            .random("any_names", 8.., fleets::weighted).under(LIMITS)
-            .check(),
-        property("a_join_moves_keys_to_the_newcomer_only", make, moves::few_move, &[MOVED]).numbered(7)
-            .scripted("third_member", [0], changes::third_member)
-            .random("any_names", 1..3, |_| changes::one_joins(Any)).under(LIMITS)
-            .random("every_shape", 3.., |index| changes::all_join(Any, index - 3, &[Small, Middle, Heavy, Full]))
-            .under(LIMITS)
+        promise("every_instance_computes_the_same", make, agreement::instances_agree, &[PLACED])
+            .random("small_fleets", runs(3), fleets::never_shrunk)
+            .scripted("most_keys", runs(1), fleets::most_keys)
+            .random("middle_fleets", runs(1), fleets::middle),
+
+        promise("the_order_of_joins_does_not_matter", make, rules::histories::leave_no_trace, &[PLACED])
+            .scripted("coincidences", runs(10), histories::coincidence)
+            .random("short_lives", runs(3), histories::short)
+            .random("long_lives", runs(10), histories::life),
+
+        promise(EVEN_SPREAD, make, shares::is_even, &[JUDGED, PLACED])
+            .scripted("numbers", runs(4), listed(fleets::numbers))
+            .scripted("wide_characters", runs(1), |_| Just(fleets::named(3, Names::Wide)))
+            .scripted("equal_blocks", runs(1), |_| Just(fleets::named(2, Names::Twice)))
+            .scripted("keys_alike", runs(1), fleets::keys_alike)
+            .scripted("padded_keys", runs(10), listed(fleets::padded_keys))
+            .scripted("hex_keys", runs(1), |_| Just(fleets::named(2, Names::Hex)))
+            .scripted("leading_number", runs(1), |_| Just(fleets::named(2, Names::Leading)))
+            .scripted("twenty_members", runs(1), fleets::twenty),
+
+        promise(WEIGHTS, make, shares::is_even, &[JUDGED, PLACED])
+            .scripted("chosen_weights", runs(6), listed(fleets::chosen_weights)),
+
+        promise(JOIN, make, moves::few_move, &[MOVED])
+            .scripted("third_member", runs(1), changes::third_member)
             .scripted("heavy_newcomer", runs(1), changes::heavy_newcomer)
             .random("one_joins", runs(3), |_| changes::one_joins(Plain))
-            .random("all_join", runs(2), |nth| changes::all_join(Plain, nth, &[Small, Heavy]))
-            .check(),
-        property("a_leave_moves_the_keys_of_the_leaver_only", make, moves::few_move, &[MOVED]).numbered(6)
-            .random("any_names", 0..2, |_| changes::one_leaves(Any)).under(LIMITS)
-            .random("every_shape", 2.., |index| changes::all_leave(Any, index - 2, &[Small, Heavy, Middle, Full]))
-            .under(LIMITS)
+            .random("all_join", runs(2), |nth| changes::all_join(Plain, nth, &[Small, Heavy])),
+
+        promise(LEAVE, make, moves::few_move, &[MOVED])
             .random("one_leaves", runs(2), |_| changes::one_leaves(Plain))
-            .random("all_leave", runs(2), |nth| changes::all_leave(Plain, nth, &[Small, Heavy]))
-            .check(),
-        property("a_new_weight_moves_no_key_between_others", make, moves::few_move, &[PLACED]).numbered(7)
-            .random("any_names", 0..3, |_| changes::one_weight(Any)).under(LIMITS)
-            .random("every_shape", 3.., |index| changes::many_weights(Any, index - 3, &[Small, Heavy, Middle, Full]))
-            .under(LIMITS)
+            .random("all_leave", runs(2), |nth| changes::all_leave(Plain, nth, &[Small, Heavy])),
+
+        promise(NEW_WEIGHT, make, moves::few_move, &[PLACED])
             .random("one_weight", runs(3), |_| changes::one_weight(Plain))
-            .random("many_weights", runs(1), |nth| changes::many_weights(Plain, nth, &[Small]))
-            .check(),
-        of_lists("replicas_live_on_different_members", lists::are_apart),
-        of_lists("more_replicas_begin_with_the_same_ones", lists::begin_alike),
-        property("few_members_or_none_are_enough", make, lists::few_are_enough, &[PLACED]).numbered(8)
-            .scripted("edges", [0, 1, 2, 3, 4, 5, 7], listed(0, fleets::few_or_none))
-            .scripted("far_apart", [6], listed(0, fleets::few_or_none)).under(LIMITS)
-            // No check draws these, but a token of a deep check may name one.
-            .random("any_names", 8.., |_| fleets::any(Any))
-            .random("small_fleets", runs(1), |_| fleets::any(Plain))
-            .check(),
-        of_bounds("nobody_is_assigned_more_than_its_bound", bounded::is_kept, &[FULL]),
-        of_bounds("only_what_overflows_goes_elsewhere", bounded::is_least, &[ELSEWHERE]),
-        property("all_agree_on_the_owner_of_a_key", make, agreement::owners_agree, &[PLACED]).numbered(6)
-            .scripted("smallest", 0..3, listed(0, fleets::smallest))
-            .random("small_fleets", 3.., fleets::small)
-            .check(),
-        Check::gathered(LIMITS, &[JUDGED, MOVED, SPREAD, FULL]),
+            .random("many_weights", runs(1), |nth| changes::many_weights(Plain, nth, &[Small])),
+
+        promise(REPLICAS_APART, make, lists::are_apart, &[SPREAD])
+            .scripted("short_lists", runs(3), listed(fleets::short_lists))
+            .random("small_fleets", runs(2), |_| fleets::any(Plain)),
+
+        promise(SAME_BEGINNING, make, lists::begin_alike, &[SPREAD])
+            .scripted("short_lists", runs(3), listed(fleets::short_lists))
+            .random("small_fleets", runs(2), |_| fleets::any(Plain)),
+
+        promise(FEW_MEMBERS, make, lists::few_are_enough, &[PLACED])
+            .scripted("edges", runs(7), listed(fleets::few_or_none))
+            .random("any_names", runs(0), |_| fleets::any(Any))
+            .random("small_fleets", runs(1), |_| fleets::any(Plain)),
+
+        promise(WITHIN_BOUND, make, bounded::is_kept, &[FULL])
+            .scripted("no_slack", runs(4), listed(fleets::no_slack))
+            .scripted("room_to_spare", runs(1), fleets::room_to_spare)
+            .random("small_fleets", runs(2), |_| fleets::bounded(Plain)),
+
+        promise(ONLY_OVERFLOW, make, bounded::is_least, &[ELSEWHERE])
+            .scripted("no_slack", runs(4), listed(fleets::no_slack))
+            .scripted("room_to_spare", runs(1), fleets::room_to_spare)
+            .random("small_fleets", runs(2), |_| fleets::bounded(Plain)),
+
+        promise("all_agree_on_the_owner_of_a_key", make, agreement::owners_agree, &[PLACED])
+            .scripted("smallest", runs(3), listed(fleets::smallest))
+            .random("small_fleets", runs(3), fleets::small),
+
+        check("every_promise_holds_at_the_limits", &[JUDGED, MOVED, SPREAD, FULL])
+            .testing(EVEN_SPREAD)
+                .scripted("longest_keys", runs(4), listed(fleets::longest_keys))
+                .scripted("every_bit_of_a_name", runs(1), fleets::every_bit_of_a_name)
+                .scripted("swapped_blocks", runs(1), |_| Just(fleets::named(2, Names::Swapped)))
+                .scripted("every_byte_of_a_key", runs(1), |_| Just(fleets::named(4, Names::Marked)))
+                .random("any_names", runs(1), fleets::equal_weights)
+            .testing(WEIGHTS)
+                .scripted("greatest", runs(2), listed(fleets::greatest_fleets))
+                .random("any_names", runs(1), fleets::weighted)
+            .testing(JOIN)
+                .random("any_names", runs(2), |_| changes::one_joins(Any))
+                .random("every_shape", runs(4), |nth| changes::all_join(Any, nth, &[Small, Middle, Heavy, Full]))
+            .testing(LEAVE)
+                .random("any_names", runs(2), |_| changes::one_leaves(Any))
+                .random("every_shape", runs(4), |nth| changes::all_leave(Any, nth, &[Small, Heavy, Middle, Full]))
+            .testing(NEW_WEIGHT)
+                .random("any_names", runs(3), |_| changes::one_weight(Any))
+                .random("every_shape", runs(4), |nth| changes::many_weights(Any, nth, &[Small, Heavy, Middle, Full]))
+            .testing(REPLICAS_APART)
+                .scripted("largest_fleet", runs(1), fleets::longest_lists)
+                .random("any_names", runs(1), |_| fleets::any(Any))
+                .random("every_shape", runs(2), fleets::any_lists)
+            .testing(SAME_BEGINNING)
+                .scripted("largest_fleet", runs(1), fleets::longest_lists)
+                .random("any_names", runs(1), |_| fleets::any(Any))
+                .random("every_shape", runs(2), fleets::any_lists)
+            .testing(FEW_MEMBERS)
+                .scripted("far_apart", runs(1), fleets::far_apart)
+            .testing(WITHIN_BOUND)
+                .scripted("greatest", runs(5), listed(fleets::greatest_assignments))
+                .random("any_names", runs(1), |_| fleets::bounded(Any))
+                .random("every_shape", runs(3), fleets::any_bounded)
+            .testing(ONLY_OVERFLOW)
+                .scripted("greatest", runs(5), listed(fleets::greatest_assignments))
+                .random("any_names", runs(1), |_| fleets::bounded(Any))
+                .random("every_shape", runs(3), fleets::any_bounded),
     ]
 }

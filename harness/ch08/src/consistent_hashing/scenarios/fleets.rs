@@ -241,20 +241,26 @@ pub fn equal_weights(_: u64) -> BoxedStrategy<Load> {
     drawn.prop_map(|(fleet, keys)| load(fleet, keys, Extra::None)).boxed()
 }
 
+/// These members with their weights, and this many keys.
+fn with_weights(weights: &[(u32, u32)], count: u32) -> Load {
+    load(Fleet(weights.iter().copied().collect()), Keys::users(count), Extra::None)
+}
+
 /// Members of chosen weights, and enough keys to judge by. One member's name may be a prefix of another's.
 pub fn chosen_weights() -> Vec<Load> {
-    let piece =
-        |weights: &[(u32, u32)], count| load(Fleet(weights.iter().copied().collect()), Keys::users(count), Extra::None);
     vec![
-        piece(&[(1, 1), (2, 4)], 1_000),
-        piece(&[(1, MOST_WEIGHT), (11, MOST_WEIGHT / 9)], 1_600),
-        piece(&[(1, MOST_WEIGHT), (2, MOST_WEIGHT / 5)], 1_000),
-        piece(&[(1, 8), (2, 15), (3, 15), (4, 15), (5, 15), (6, 15)], 1_600),
-        piece(&[(0, 1), (5, 2), (u32::MAX, 17)], 4_000),
-        piece(&[(1, 17), (2, 32), (3, 32), (4, 32)], 1_200),
-        piece(&[(1, 20), (2, MOST_WEIGHT), (3, MOST_WEIGHT), (4, MOST_WEIGHT)], 2_400),
-        load(full(), Keys::users(900), Extra::None),
+        with_weights(&[(1, 1), (2, 4)], 1_000),
+        with_weights(&[(1, MOST_WEIGHT), (11, MOST_WEIGHT / 9)], 1_600),
+        with_weights(&[(1, MOST_WEIGHT), (2, MOST_WEIGHT / 5)], 1_000),
+        with_weights(&[(1, 8), (2, 15), (3, 15), (4, 15), (5, 15), (6, 15)], 1_600),
+        with_weights(&[(1, 17), (2, 32), (3, 32), (4, 32)], 1_200),
+        with_weights(&[(1, 20), (2, MOST_WEIGHT), (3, MOST_WEIGHT), (4, MOST_WEIGHT)], 2_400),
     ]
+}
+
+/// Members of unequal weights: with the least and the greatest name, and as many as a fleet may have.
+pub fn greatest_fleets() -> Vec<Load> {
+    vec![with_weights(&[(0, 1), (5, 2), (u32::MAX, 17)], 4_000), load(full(), Keys::users(900), Extra::None)]
 }
 
 /// A few members of random weights, and enough keys to judge by.
@@ -306,14 +312,12 @@ pub fn any_lists(nth: u64) -> BoxedStrategy<Load> {
     })
 }
 
-/// Edge cases. Fleets have no member, one, two, or two whose names are far apart. There are no keys, one empty key, or
-/// keys that are not ASCII.
+/// Edge cases. Fleets have no member, one or two. There may be no keys, or one empty key.
 pub fn few_or_none() -> Vec<Load> {
     let lone = |members: u32, replicas| {
         let fleet = Fleet((0..members).map(|place| (7 + place, 1)).collect());
         load(fleet, Keys::users(if members == 1 { 600 } else { 20 }), Extra::Replicas(replicas))
     };
-    let far_apart = Fleet(BTreeMap::from([(0, 1), (u32::MAX, 1)]));
     vec![
         lone(0, 1),
         load(equal(2), Keys::users(0), Extra::Replicas(1)),
@@ -321,30 +325,41 @@ pub fn few_or_none() -> Vec<Load> {
         lone(0, 3),
         load(equal(2), Keys { names: Names::Mixed, ..Keys::users(1) }, Extra::Replicas(5)),
         lone(2, 0),
-        load(far_apart, Keys { names: Names::Wide, ..Keys::users(120) }, Extra::Replicas(2)),
         lone(2, usize::MAX),
     ]
 }
 
-/// A fleet, and keys to assign with little or much slack. In a large fleet, some members end up full and others do not.
-/// The members with the greatest names have room to spare, though not for twice as many keys. All members have room
-/// with the greatest slack, and with a slack whose low bits are zeros.
-pub fn chosen_slacks() -> Vec<Load> {
-    let piece = |fleet, count, slack| load(fleet, Keys::users(count), Extra::SlackPercent(slack));
-    let named =
+/// Two members whose names are far apart, and keys that are not ASCII.
+pub fn far_apart(_: u64) -> Just<Load> {
+    let fleet = Fleet(BTreeMap::from([(0, 1), (u32::MAX, 1)]));
+    Just(load(fleet, Keys { names: Names::Wide, ..Keys::users(120) }, Extra::Replicas(2)))
+}
+
+/// Fleets, and keys to assign without slack. In a large fleet, some members end up full and others do not.
+pub fn no_slack() -> Vec<Load> {
+    let piece = |fleet, count| load(fleet, Keys::users(count), Extra::SlackPercent(0));
+    vec![
+        piece(equal(3), 100),
+        piece(equal(1), 60),
+        piece(unequal(20), 330),
+        piece(Fleet((1..).zip([1; 20].into_iter().chain([70])).collect()), 330),
+    ]
+}
+
+/// Assignments with the greatest names, slacks, keys, fleets and numbers of keys. The members with the greatest names
+/// have room to spare, though not for twice as many keys. All members have room with the greatest slack, and with a
+/// slack whose low bits are zeros.
+pub fn greatest_assignments() -> Vec<Load> {
+    let piece =
         |fleet, count, names, slack| load(fleet, Keys { names, ..Keys::users(count) }, Extra::SlackPercent(slack));
     let greatest = Fleet(BTreeMap::from([(u32::MAX - 1, 1), (u32::MAX, 1)]));
     vec![
-        piece(equal(3), 100, 0),
-        piece(greatest.clone(), 600, 30),
-        piece(greatest, 100, u32::MAX),
-        named(equal(8), 100, Names::Marked, 1 << 16),
-        named(equal(65), 600, Names::Zeros, 0),
-        piece(equal(1), 60, 0),
+        piece(greatest.clone(), 600, Names::Short, 30),
+        piece(greatest, 100, Names::Short, u32::MAX),
+        piece(equal(8), 100, Names::Marked, 1 << 16),
+        piece(equal(65), 600, Names::Zeros, 0),
         // No bound is rounded up here, but it would be for a part of these keys.
-        piece(equal(3), 6_399, 0),
-        piece(unequal(20), 330, 0),
-        piece(Fleet((1..).zip([1; 20].into_iter().chain([70])).collect()), 330, 0),
+        piece(equal(3), 6_399, Names::Short, 0),
     ]
 }
 

@@ -8,10 +8,10 @@ use std::fmt::Debug;
 
 use proptest::prelude::Just;
 
-/// The values of a list in turn, one for each run. The first value has the index `first`.
-pub fn listed<V: Clone + Debug>(first: u64, list: fn() -> Vec<V>) -> impl Fn(u64) -> Just<V> {
-    move |index| {
+/// The values of a list in turn, one for each run.
+pub fn listed<V: Clone + Debug>(list: fn() -> Vec<V>) -> impl Fn(u64) -> Just<V> {
+    move |nth| {
         let mut values = list();
-        Just(values.swap_remove((index - first) as usize % values.len()))
+        Just(values.swap_remove(nth as usize % values.len()))
     }
 }

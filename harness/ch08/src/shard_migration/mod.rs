@@ -12,7 +12,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::linearizable::Linearizable;
@@ -23,6 +23,7 @@ use search::{About, look};
 use sim::Local;
 use sim::swarm::Kind::{self, Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
 
+use contract::{LATE_MS, PATIENCE_MS};
 use rules::{MOVED, OneGroup, READ, REDIRECTED, REPEATED, Recovered};
 use scenarios::faults::{self, trouble};
 use scenarios::{Pace, calm, small};
@@ -51,123 +52,123 @@ fn nodes<G: ShardMigration>(configs: Vec<()>) -> Local<Moving, G> {
 }
 
 fn with(nodes: Nodes<Moving>) -> Exercise {
-    Exercise::from_node_table("ch08", "shard_migration", nodes, table(nodes), world::playground()).never_five()
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch08", "shard_migration", nodes, table, world::playground()).never_five()
 }
 
-// The checks under which scenarios of other promises count.
-const NETWORK: &str = "the_earlier_promises_hold_on_any_network";
-const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
-const LIMITS: &str = "every_promise_holds_at_the_limits";
-
-// The promises that a breach may name, whichever check has found it.
+// The promises that are named in more than one place.
+const SAYS_NOT_MINE: &str = "who_does_not_serve_says_so";
+const MOVE_LOSES_NOTHING: &str = "a_move_loses_nothing";
+const ONCE: &str = "a_request_takes_effect_once";
+const ONE_GROUP: &str = "a_shard_has_one_group";
+const LATE_COPIES: &str = "late_copies_change_nothing";
 const STAYS: &str = "what_stays_is_not_disturbed";
+const QUICK_MOVE: &str = "a_move_is_quick";
 const RECOVERS: &str = "all_comes_right_after_the_last_fault";
 
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
-///
-/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Moving>) -> Vec<Spec<Clients<Moving>>> {
     let promise = promise::<Clients<Moving>>;
+    let check = check::<Clients<Moving>>;
     let order = |small| look(nodes, small, Linearizable::default);
     let one_group = |small| look(nodes, small, OneGroup::default);
     let recovery = |small| look(nodes, small, Recovered::default);
     vec![
         promise("a_read_returns_what_was_written", rules::linearizable, &[READ])
-            .numbered(8)
-            .random("no_moves", 0.., calm::still),
+            .random("no_moves", runs(8), calm::still),
 
-        promise("who_does_not_serve_says_so", rules::says_so, &[READ, REDIRECTED])
-            .random("first_news_is_late", runs(3), calm::first_news_is_late)
-            .numbered(8)
-            .random("slow_moves", when(|index| index % 4 == 0), |draw| calm::moving(draw, Pace::Slow)).under(NETWORK)
-            .scripted("long_way", when(|index| index % 4 == 1), faults::long_way).under(CRASHES)
-            .random("groups_are_down", 0.., faults::down).under(CRASHES),
+        promise(SAYS_NOT_MINE, rules::says_so, &[READ, REDIRECTED])
+            .random("first_news_is_late", runs(3), calm::first_news_is_late),
 
-        promise("a_move_loses_nothing", rules::nothing_lost, &[READ, MOVED])
-            .numbered(24)
-            .scripted("full_shard", when(|index| index % 6 == 5), calm::full).under(LIMITS)
-            .random("moves", 0.., |draw| calm::moving(draw, Pace::Any))
-            .search("there_and_back", order(|| small::there_and_back(About::Partitions, 1))).under(NETWORK),
+        promise(MOVE_LOSES_NOTHING, rules::nothing_lost, &[READ, MOVED])
+            .random("moves", runs(20), |draw| calm::moving(draw, Pace::Any)),
 
-        promise("a_request_takes_effect_once", rules::linearizable, &[READ, MOVED, REPEATED])
-            .random("one_move_at_a_time", runs(6), calm::one_move_at_a_time)
-            .numbered(30)
-            .scripted("long_silence", [9], faults::long_silent).under(LIMITS)
-            .random("lost_messages", 0.., |draw| trouble(draw, &[Loss, OneWay, Pause, SlowNode])).under(NETWORK)
-            .search("retry_at_the_new_owner", order(small::once)).under(NETWORK)
-            .search("write_while_it_leaves", order(small::meanwhile)).under(NETWORK),
+        promise(ONCE, rules::linearizable, &[READ, MOVED, REPEATED])
+            .random("one_move_at_a_time", runs(6), calm::one_move_at_a_time),
 
-        promise("a_shard_has_one_group", rules::one_group, &[READ, MOVED])
-            .random("one_move_at_a_time", runs(6), calm::one_move_at_a_time)
-            .random("moves_on_a_bad_network", runs(6), |draw| trouble(draw, &[Delay, Loss, Partition])).under(NETWORK)
-            .numbered(30)
-            .random("crashes_and_delays", 0.., |draw| trouble(draw, &[Crash, Delay, Loss, Partition])).under(CRASHES)
-            .search("round_trip", one_group(small::round_trip)).under(CRASHES)
-            .search("third_group", one_group(small::further)).under(CRASHES)
-            .search("crash_in_a_move", one_group(small::crash)).under(CRASHES)
-            .played(),
+        promise(ONE_GROUP, rules::one_group, &[READ, MOVED])
+            .played()
+            .random("one_move_at_a_time", runs(6), calm::one_move_at_a_time),
 
         promise("a_crash_loses_nothing", rules::nothing_lost, &[READ, MOVED, RESTARTED])
-            .numbered(40)
-            // At these indices all clients append in turn, so no put hides an operation that was applied twice.
-            .scripted("crash_in_a_compaction", when(|index| index % 12 == 5), faults::long_life)
-            .random("crashes", 0.., |draw| trouble(draw, &[Crash]))
+            .scripted("crash_in_a_compaction", runs(3), faults::long_life)
+            .random("crashes", runs(37), |draw| trouble(draw, &[Crash]))
             .search("crash_in_a_move", order(small::crash))
             .search("retry_after_a_crash", order(small::again))
             .search("delayed_writes", order(small::soon))
             .search("put_that_changes_nothing", order(small::unchanged))
             .search("recovery", recovery(|| small::calm(About::Crashes, 1))),
 
-        promise("late_copies_change_nothing", rules::unchanged, &[READ, MOVED, DUPLICATED])
-            .numbered(30)
-            // At these indices all clients append in turn.
-            .scripted("a_day_later", [11, 23], faults::a_day_later).under(LIMITS)
-            .random("back_and_forth", when(|index| index % 5 == 4), faults::back_again)
-            .random("copies_and_delays", 0.., |draw| trouble(draw, &[Duplication, Delay]))
+        promise(LATE_COPIES, rules::unchanged, &[READ, MOVED, DUPLICATED])
+            .random("back_and_forth", runs(6), faults::back_again)
+            .random("copies_and_delays", runs(22), |draw| trouble(draw, &[Duplication, Delay]))
             .search("there_and_back", order(|| small::there_and_back(About::Late, 2))),
 
         promise("every_history_is_linearizable", rules::linearizable, &[READ, MOVED, REPEATED, RESTARTED])
-            .numbered(24)
-            .random("any_faults", 0.., |draw| trouble(draw, &Kind::ANY))
-            .played(),
+            .played()
+            .random("any_faults", runs(24), |draw| trouble(draw, &Kind::ANY)),
 
         promise(STAYS, rules::undisturbed, &[READ, MOVED])
             .random("slow_moves", runs(4), |draw| calm::moving(draw, Pace::Slow))
-            .numbered(12)
-            .scripted("one_group_hears_late", when(|index| index % 8 > 5), calm::half_known)
-            .random("groups_are_down", 0.., faults::down).under(CRASHES),
+            .scripted("one_group_hears_late", runs(2), calm::half_known),
 
-        promise("a_move_is_quick", rules::quick, &[READ, MOVED])
+        promise(QUICK_MOVE, rules::quick, &[READ, MOVED])
             .random("slow_moves", runs(3), |draw| calm::moving(draw, Pace::Slow))
-            .scripted("much_news_at_once", runs(3), calm::much_news_at_once)
-            .numbered(16)
-            .scripted("long_way", when(|index| index % 4 == 3), faults::long_way).under(CRASHES)
-            .random("groups_are_down", 0.., faults::down).under(CRASHES),
+            .scripted("much_news_at_once", runs(3), calm::much_news_at_once),
 
         promise("a_move_takes_few_messages", rules::few_messages, &[READ, MOVED])
-            .numbered(8)
-            .scripted("one_group_hears_late", when(|index| index % 4 == 1), calm::half_known)
-            .scripted("full_shard", when(|index| index % 4 == 3), calm::full)
-            .random("one_by_one", 0.., calm::one_by_one),
+            .scripted("one_group_hears_late", runs(2), calm::half_known)
+            .scripted("full_shard", runs(2), calm::full)
+            .random("one_by_one", runs(4), calm::one_by_one),
 
         promise("nothing_is_left_behind", rules::nothing_left, &[READ, MOVED])
-            .numbered(3)
-            .scripted("many_moves", [2], calm::restless)
-            .random("much_data", 0.., faults::heavy),
+            .scripted("many_moves", runs(1), calm::restless)
+            .random("much_data", runs(2), faults::heavy),
 
         promise(RECOVERS, rules::recovers, &[READ, MOVED])
-            .random("lost_messages", runs(10), |draw| trouble(draw, &[Loss, OneWay, Partition])).under(NETWORK)
-            .numbered(30)
-            .scripted("down_for_30_s", [9], faults::long_gone).under(LIMITS)
-            .random("any_faults", 0.., |draw| trouble(draw, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))
-            .search("recovery", recovery(|| small::calm(About::Anything, 2)))
-            .extremes(&scenarios::allowed(), Counts::USUAL).under(LIMITS)
-            .triggered(&scenarios::allowed(), 60, Schedules::Any(|_| contract::LATE_MS + 2 * contract::PATIENCE_MS)).under(LIMITS),
+            .random("any_faults", runs(29), |draw| trouble(draw, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))
+            .search("recovery", recovery(|| small::calm(About::Anything, 2))),
 
-        gathered(NETWORK, &[READ, MOVED, LOST]),
-        gathered(CRASHES, &[READ, MOVED, RESTARTED]),
-        gathered(LIMITS, &[READ, MOVED]),
+        check("the_earlier_promises_hold_on_any_network", &[READ, MOVED, LOST])
+            .testing(SAYS_NOT_MINE)
+                .random("slow_moves", runs(2), |draw| calm::moving(draw, Pace::Slow))
+            .testing(MOVE_LOSES_NOTHING)
+                .search("there_and_back", order(|| small::there_and_back(About::Partitions, 1)))
+            .testing(ONCE)
+                .random("lost_messages", runs(29), |draw| trouble(draw, &[Loss, OneWay, Pause, SlowNode]))
+                .search("retry_at_the_new_owner", order(small::once))
+                .search("write_while_it_leaves", order(small::meanwhile))
+            .testing(ONE_GROUP)
+                .random("moves_on_a_bad_network", runs(6), |draw| trouble(draw, &[Delay, Loss, Partition]))
+            .testing(RECOVERS)
+                .random("lost_messages", runs(10), |draw| trouble(draw, &[Loss, OneWay, Partition])),
+
+        check("the_earlier_promises_hold_through_crashes", &[READ, MOVED, RESTARTED])
+            .testing(SAYS_NOT_MINE)
+                .scripted("long_way", runs(2), faults::long_way)
+                .random("groups_are_down", runs(4), faults::down)
+            .testing(ONE_GROUP)
+                .random("crashes_and_delays", runs(30), |draw| trouble(draw, &[Crash, Delay, Loss, Partition]))
+                .search("round_trip", one_group(small::round_trip))
+                .search("third_group", one_group(small::further))
+                .search("crash_in_a_move", one_group(small::crash))
+            .testing(STAYS)
+                .random("groups_are_down", runs(10), faults::down)
+            .testing(QUICK_MOVE)
+                .scripted("long_way", runs(4), faults::long_way)
+                .random("groups_are_down", runs(12), faults::down),
+
+        check("every_promise_holds_at_the_limits", &[READ, MOVED])
+            .testing(MOVE_LOSES_NOTHING)
+                .scripted("full_shard", runs(4), calm::full)
+            .testing(ONCE)
+                .scripted("long_silence", runs(1), faults::long_silent)
+            .testing(LATE_COPIES)
+                .scripted("a_day_later", runs(2), faults::a_day_later)
+            .testing(RECOVERS)
+                .scripted("down_for_30_s", runs(1), faults::long_gone)
+                .extremes(&scenarios::allowed(), Counts::USUAL)
+                .triggered(&scenarios::allowed(), 60, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS)),
     ]
 }

@@ -13,7 +13,7 @@ use sim::{Fault, Span, When};
 use store::{Operation, Request, Shard, shard_of};
 
 use super::{Entries, GROUPS, HEAL_MS, Pace, Schedule};
-use super::{and_read, deaf, moves, much_before, requests, rounds, schedule, trouble_at};
+use super::{and_read, appends_in_turn, deaf, moves, much_before, requests, rounds, schedule, trouble_at};
 use crate::shard_migration::world::{KEYS, Wish};
 
 /// From this time on, nothing new happens for a while in a [`long`] run.
@@ -29,7 +29,7 @@ pub fn trouble(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
 /// So much is written under a long key that a group with a log has to compact it now and then. Groups crash in the
 /// middle of that.
 pub fn long_life(draw: &mut Draw) -> Schedule {
-    let mut entries = requests(draw, 60, HEAL_MS, &KEYS[8..]);
+    let mut entries = appends_in_turn(draw, 60, HEAL_MS, KEYS[8]);
     let random = &mut draw.random;
     for node in (0..GROUPS).map(NodeId::new) {
         // A group that makes several writes when it boots crashes in the middle of those, too.
@@ -83,7 +83,7 @@ fn long(entries: Entries, by_ms: u64) -> Schedule {
 /// A shard goes round the groups, and then all groups pause for a day. After that, copies of old requests and of old
 /// messages between groups arrive.
 pub fn a_day_later(draw: &mut Draw) -> Schedule {
-    let mut entries = requests(draw, 40, HEAL_MS, &KEYS[..1]);
+    let mut entries = appends_in_turn(draw, 40, HEAL_MS, KEYS[0]);
     for (turn, at_ms) in (0..).zip((50..HALF_MS).step_by(80)) {
         let [from, to] = [turn, turn + 1].map(|turn| NodeId::new(turn % GROUPS));
         entries.push(Entry::Ask { node: to, ask: Wish::Own(shard_of(KEYS[0])), at_ms });

@@ -38,11 +38,21 @@ pub enum Pace {
     Any,
 }
 
-/// The given number of requests, up to the given time. Each client makes one request at a time.
+/// The given number of requests, up to the given time. Runs with few and with many clients take turns.
 fn requests(draw: &mut Draw, count: u32, until_ms: u64, keys: &[&str]) -> Entries {
+    let clients = [2, 3, 4, 5, 6, CLIENTS][draw.index as usize % 6];
+    requests_of(draw, clients, count, until_ms, keys)
+}
+
+/// The given number of appends, which all clients make in turn. So no put hides an operation that was applied twice.
+fn appends_in_turn(draw: &mut Draw, count: u32, until_ms: u64, key: &str) -> Entries {
+    requests_of(draw, CLIENTS, count, until_ms, &[key])
+}
+
+/// The requests of this many clients. Each client makes one request at a time.
+fn requests_of(draw: &mut Draw, clients: u16, count: u32, until_ms: u64, keys: &[&str]) -> Entries {
     // A client may have made many requests before.
     let earlier = [0, 250, 65_530, u32::MAX - 1_000][draw.index as usize % 4];
-    let clients = [2, 3, 4, 5, 6, CLIENTS][draw.index as usize % 6];
     let random = &mut draw.random;
     let mut times: Vec<u64> = (0..count).map(|_| random.random_range(10..until_ms)).collect();
     times.sort_unstable();

@@ -88,7 +88,7 @@ fn table() -> Vec<Spec<Clients<Detection>>> {
 
         promise(STUTTER, every_promise, &[HELD_UP])
             .random("one_stutter", runs(2), slow::one_stutter)
-            .random("then_crashes", runs(1), |draw| parts::after(draw, &[]))
+            .random("then_crashes", runs(1), |draw| parts::main_stutters_after(draw, &[]))
             .random("after_all_paused", runs(1), slow::stutter_after_all_paused),
 
         promise(AFTER_A_PAUSE, every_promise, &[SUSPECTED_IN_PAUSE])

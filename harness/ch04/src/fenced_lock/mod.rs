@@ -23,17 +23,19 @@ use harness::serve::Service;
 use sim::{Local, Pair, Process};
 
 use rules::evidence::{CRASHED, KEPT, PASSED_ON, REFUSED, RELEASED, TAKEN_OVER, TOO_LATE, WRITTEN};
-use rules::lock::{answered, free_again, handed_over, kept, losses_told, one_holder, tokens_grow, true_answers};
 use rules::lock::{despite_delays, despite_drift, despite_jumps, despite_restarts};
+use rules::lock::{
+    free_again, handed_over, lock_kept, losses_reported, one_holder, tokens_grow, true_answers, writes_answered,
+};
 use rules::played;
-use rules::storage::{fenced, remembered, stays_written};
-use rules::writes::{in_order, only_holders_write, truly_written, written};
-use scenarios::leases::after_a_delay;
+use rules::storage::{fenced, stays_written, value_is_durable};
+use rules::writes::{in_order, only_holders_write, truly_written, writes_succeed};
+use scenarios::leases::with_spare_draw;
 use scenarios::mixed::{self, Clocks, Obstacle};
 use scenarios::progress::any_lease;
 use scenarios::storage::Holders;
 use scenarios::{extremes, leases, plain, progress, restarts, storage};
-use world::nodes::{Locks, Three, View};
+use world::nodes::{ByRole, Locks, View};
 
 pub use contract::{Answer, Client, Config, LockService, Request, Storage, Token, Verdict, Write};
 
@@ -62,7 +64,7 @@ where
     processes::serve(nodes::<L, C, S>)
 }
 
-fn nodes<L, C, S>(configs: Vec<Three<Config, Config, Config>>) -> Local<Locks, Pair<L, Pair<C, S>>>
+fn nodes<L, C, S>(configs: Vec<ByRole<Config, Config, Config>>) -> Local<Locks, Pair<L, Pair<C, S>>>
 where
     L: LockService,
     C: Client + Process<Message = L::Message>,
@@ -126,8 +128,8 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("half_granted", runs(6), leases::half_granted),
 
         promise(SLOW_ANSWER, all![despite_delays], &[TAKEN_OVER])
-            .scripted("slowest", runs(2), after_a_delay(leases::slowest_answers))
-            .random("last_moment", runs(12), after_a_delay(|draw| leases::last_moment(draw, Obstacle::NO_CRASH)))
+            .scripted("slowest", runs(2), with_spare_draw(leases::slowest_answers))
+            .random("last_moment", runs(12), with_spare_draw(|draw| leases::last_moment(draw, Obstacle::NO_CRASH)))
             .random("last_answers", runs(3), leases::last_answers_slow)
             .random("one_answer", runs(9), leases::one_answer_slow)
             .random("slow_then_cut_off", runs(3), plain::slow_then_cut_off),
@@ -154,10 +156,10 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("had_before", runs(4), restarts::had_before)
             .random("between_turns", runs(11), restarts::between_turns),
 
-        promise(HOLDER_KEEPS, all![kept, true_answers, one_holder, tokens_grow], &[KEPT])
+        promise(HOLDER_KEEPS, all![lock_kept, true_answers, one_holder, tokens_grow], &[KEPT])
             .random("long_hold", runs(4), plain::long_hold),
 
-        promise(LATE_MESSAGE, all![one_holder, kept, tokens_grow, true_answers], &[PASSED_ON, DUPLICATED])
+        promise(LATE_MESSAGE, all![one_holder, lock_kept, tokens_grow, true_answers], &[PASSED_ON, DUPLICATED])
             .random("from_before_a_restart", runs(19), progress::from_before_a_restart)
             .scripted("stale_renewals", runs(2), progress::stale_renewals)
             .random("never_given_back", runs(6), progress::never_given_back)
@@ -169,7 +171,8 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("dead_in_the_queue", runs(3), progress::dead_in_the_queue)
             .random("early_death", runs(2), progress::early_death),
 
-        promise(HANDED_OVER, all![handed_over, one_holder, kept, tokens_grow, true_answers], &[PASSED_ON, RELEASED])
+        promise(HANDED_OVER, all![handed_over, one_holder, lock_kept, tokens_grow, true_answers],
+            &[PASSED_ON, RELEASED])
             .random("in_turn", runs(3), plain::in_turn)
             .random("late_and_then_quick", runs(5), progress::late_and_then_quick)
             .scripted("late_queue", runs(1), any_lease(progress::late_queue))
@@ -177,7 +180,7 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("to_and_fro", runs(5), any_lease(progress::to_and_fro))
             .scripted("again_and_again", runs(2), any_lease(|draw| progress::again_and_again(draw, 2..=5))),
 
-        promise(LOSS_IS_KNOWN, all![true_answers, losses_told, answered, only_holders_write, one_holder],
+        promise(LOSS_IS_KNOWN, all![true_answers, losses_reported, writes_answered, only_holders_write, one_holder],
             &[PASSED_ON, HELD_UP])
             .random("cut_off_for_long", runs(3), plain::cut_off)
             .random("paused_for_long", runs(3), plain::paused)
@@ -185,7 +188,7 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .scripted("never_renewed", runs(2), leases::never_renewed)
             .random("late_renewals", runs(6), leases::late_renewals),
 
-        promise(NO_LATE_WRITE, all![only_holders_write, answered, true_answers, losses_told, one_holder],
+        promise(NO_LATE_WRITE, all![only_holders_write, writes_answered, true_answers, losses_reported, one_holder],
             &[WRITTEN, TOO_LATE])
             .played_by(|seen, _| played::only_holders_write(seen))
             .timed()
@@ -195,14 +198,15 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
             .random("cuts", runs(5), leases::cuts),
 
         promise(HOLDER_WRITES,
-            all![truly_written, written, true_answers, stays_written, answered, only_holders_write, in_order, kept],
+            all![truly_written, writes_succeed, true_answers, stays_written, writes_answered, only_holders_write,
+                in_order, lock_kept],
             &[WRITTEN])
             .random("some_writes", runs(6), plain::some_writes)
             .scripted("out_of_reach", runs(1), storage::out_of_reach)
             .scripted("old_answers", runs(1), storage::old_answers),
 
         promise(WRITES_IN_ORDER,
-            all![only_holders_write, in_order, truly_written, stays_written, answered, true_answers],
+            all![only_holders_write, in_order, truly_written, stays_written, writes_answered, true_answers],
             &[WRITTEN, PASSED_ON])
             .played_by(|seen, _| played::in_order(seen))
             .random("had_again", runs(5), storage::had_again)
@@ -229,7 +233,8 @@ fn table() -> Vec<Spec<Clients<Locks>>> {
 /// A promise about writes with rising, falling and equal tokens.
 #[rustfmt::skip]
 fn fence(name: &'static str, holders: Holders) -> Spec<Clients<Locks>> {
-    promise::<Clients<Locks>>(name, all![fenced, remembered, truly_written, written, kept, true_answers], &[REFUSED])
+    let promise = promise::<Clients<Locks>>;
+    promise(name, all![fenced, value_is_durable, truly_written, writes_succeed, lock_kept, true_answers], &[REFUSED])
         .scripted("every_boot", runs(2), move |draw| storage::every_boot(draw, holders))
         .scripted("half_written", runs(3), move |draw| storage::half_written(draw, holders))
         .scripted("torn_records", runs(3), move |draw| storage::torn_log(draw, holders))
@@ -245,8 +250,9 @@ fn under_any_faults() -> Spec<Clients<Locks>> {
             .random("anything", runs(22), anything(Clocks::Any))
             .random("comeback", runs(7), comeback(Clocks::Any))
         .testing(SLOW_ANSWER)
-            .random("answers_to_the_dead", runs(13), after_a_delay(leases::answers_to_the_dead))
-            .random("service_down", runs(1), after_a_delay(|draw| leases::last_moment(draw, &[Obstacle::ServiceDown])))
+            .random("answers_to_the_dead", runs(13), with_spare_draw(leases::answers_to_the_dead))
+            .random("service_down", runs(1),
+                with_spare_draw(|draw| leases::last_moment(draw, &[Obstacle::ServiceDown])))
         .testing(DRIFTING_CLOCK)
             .scripted("service_down", runs(1), |draw| leases::drifts(draw, &[Obstacle::ServiceDown]))
             .random("anything", runs(20), anything(Clocks::Drifting))
@@ -298,7 +304,7 @@ fn at_the_limits() -> Spec<Clients<Locks>> {
         .testing(SERVICE_RESTART)
             .scripted("longest_leases", runs(2), restarts::under_the_longest_lease)
         .testing(TOKENS_GROW)
-            .scripted("most_acquisitions", runs(1), |_| restarts::long_life())
+            .scripted("most_acquisitions", runs(1), |_| restarts::most_acquisitions())
             .scripted("most_boots", runs(1), restarts::many_boots)
         .testing(HOLDER_KEEPS)
             .scripted("longest_holds", runs(3), progress::longest_holds)

@@ -101,8 +101,8 @@ fn table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
             .scripted("relapses", runs(12), trouble::relapses)
             .random("long_partition", runs(16), trouble::long_partition)
             .random("trouble_with_delays", runs(16), trouble::with_delays)
-            .random("trouble_with_traps", runs(16), trouble::with_traps)
-            .search("three", look(nodes, small::three, rules::Complete::default)),
+            .random("trouble_with_traps", runs(16), trouble::with_crashes_in_handlers)
+            .search("three", look(nodes, small::three, rules::CompleteLists::default)),
 
         promise(NOTHING_MADE_UP, rules::nothing_is_made_up, &[LEFT, LISTED_AGAIN])
             .played()

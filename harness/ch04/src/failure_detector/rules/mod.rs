@@ -1,6 +1,6 @@
-//! What must hold in a run. `watch` reads from its history who suspected whom, and who was down.
+//! What must hold in a run. `timeline` reads from its history who suspected whom, and who was down.
 
-mod watch;
+mod timeline;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use super::world::{FEW, MANY};
 use super::{AFTER_A_CRASH, AFTER_A_PARTITION, AFTER_A_PAUSE, ALL_IS_KNOWN, CRASH_IS_NOTICED, FEW_MESSAGES};
 use super::{NOT_ITSELF, OWN_PAUSE, PATIENCE, SLOW_IS_NOT_DEAD, STUTTER};
 use crate::traffic::bursts;
-use watch::{History, Kind, Suspicion, Trouble, Watch};
+use timeline::{FaultKind, FaultPeriod, History, Suspicion, Timeline};
 
 pub const NOTICED: &str = "a node suspects a node that has crashed";
 pub const SUSPECTED_IN_PAUSE: &str = "a node is suspected while it is paused";
@@ -24,39 +24,39 @@ pub const ALL_NOTICED: &str = "in a cluster of 30 nodes, all others suspect a no
 
 /// Applies every promise to every stretch of a run that meets its conditions.
 pub fn every_promise(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let watch = Watch::of(seen);
-    count(&watch, evidence);
-    not_itself(&watch)?;
-    is_not_dead(&watch)?;
-    is_noticed(&watch).map_err(|breach| breach.of_promise(CRASH_IS_NOTICED))?;
+    let timeline = Timeline::of(seen);
+    count_evidence(&timeline, evidence);
+    not_itself(&timeline)?;
+    slow_is_not_dead(&timeline)?;
+    crashes_are_noticed(&timeline).map_err(|breach| breach.of_promise(CRASH_IS_NOTICED))?;
     if seen.run.nodes <= FEW {
-        for (earlier, episode) in watch.episodes().iter().enumerate() {
+        for (earlier, episode) in timeline.episodes().iter().enumerate() {
             let cite = |breach: Breach| if earlier > 0 { breach.by_fine_print("Earlier faults") } else { breach };
-            is_over(&watch, episode).map_err(cite)?;
+            trust_returns(&timeline, episode).map_err(cite)?;
         }
-        watch.faults().try_for_each(|(_, over_ms)| is_settled(&watch, over_ms))?;
+        timeline.faults().try_for_each(|(_, over_ms)| suspicions_settle(&timeline, over_ms))?;
     }
-    are_few(&watch)
+    messages_are_few(&timeline)
 }
 
 /// Applies the one promise that has no conditions.
 pub fn never_itself(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let watch = Watch::of(seen);
-    evidence.count_many(SUSPECTED_ALIVE, watch.of_others().count() as u64);
-    not_itself(&watch)
+    let timeline = Timeline::of(seen);
+    evidence.count_many(SUSPECTED_ALIVE, timeline.of_others().count() as u64);
+    not_itself(&timeline)
 }
 
 /// Counts the suspicions that show that the promises were put to a test.
-fn count(watch: &Watch<'_>, evidence: &mut Evidence) {
+fn count_evidence(timeline: &Timeline<'_>, evidence: &mut Evidence) {
     let mut noticing = BTreeSet::new();
-    for it in watch.of_others() {
-        let is_down = watch.is_away(it.of, it.until_ms.saturating_sub(1)) || watch.is_away(it.of, it.from_ms);
+    for it in timeline.of_others() {
+        let is_down = timeline.is_down(it.of, it.until_ms.saturating_sub(1)) || timeline.is_down(it.of, it.from_ms);
         evidence.count(if is_down { NOTICED } else { SUSPECTED_ALIVE });
         noticing.extend(is_down.then_some(it.by));
-        for Trouble { kind, from_ms, until_ms } in &watch.troubles {
-            if *kind == Kind::Pause(it.of) && (*from_ms..*until_ms).contains(&it.from_ms) {
+        for FaultPeriod { kind, from_ms, until_ms } in &timeline.fault_periods {
+            if *kind == FaultKind::Pause(it.of) && (*from_ms..*until_ms).contains(&it.from_ms) {
                 evidence.count(SUSPECTED_IN_PAUSE);
-            } else if *kind == Kind::Crash(it.of) && (it.from_ms..it.until_ms).contains(until_ms) {
+            } else if *kind == FaultKind::Crash(it.of) && (it.from_ms..it.until_ms).contains(until_ms) {
                 evidence.count(RETURNED);
             }
         }
@@ -67,113 +67,118 @@ fn count(watch: &Watch<'_>, evidence: &mut Evidence) {
 }
 
 /// The first two crashes are noticed in time, until something else goes wrong: no node can know what comes later.
-fn is_noticed(watch: &Watch<'_>) -> Verdict {
-    let until_ms = if is_fast(watch.seen) { watch.only_crashes_until_ms(2) } else { 0 };
+fn crashes_are_noticed(timeline: &Timeline<'_>) -> Verdict {
+    let until_ms = if is_network_fast(timeline.seen) { timeline.only_crashes_until_ms(2) } else { 0 };
     let why = format!("{DETECT_MS} ms after the crash");
-    watch.absences.iter().try_for_each(|dead| watch.is_sure_of(dead, dead.from_ms + DETECT_MS..until_ms, &why))
+    timeline
+        .absences
+        .iter()
+        .try_for_each(|dead| timeline.check_suspected_by_all(dead, dead.from_ms + DETECT_MS..until_ms, &why))
 }
 
 /// Whether messages take 1 to 10 ms.
-fn is_fast(seen: &History) -> bool {
+fn is_network_fast(seen: &History) -> bool {
     !seen.faults.iter().any(|fault| matches!(fault, Fault::Jittery { .. } | Fault::SlowLink { .. }))
 }
 
 /// Until the first pause, crash or partition, suspicions are short, and with few nodes they stop in the end.
-fn is_not_dead(watch: &Watch<'_>) -> Verdict {
-    let (seen, until_ms) = (watch.seen, watch.only_crashes_until_ms(0));
-    if let Some(wrong) = watch.during(LEARN_MS..until_ms, |_| seen.run.nodes <= FEW) {
+fn slow_is_not_dead(timeline: &Timeline<'_>) -> Verdict {
+    let (seen, until_ms) = (timeline.seen, timeline.only_crashes_until_ms(0));
+    if let Some(wrong) = timeline.suspicion_during(LEARN_MS..until_ms, |_| seen.run.nodes <= FEW) {
         let expected = format!("nobody suspects anybody from {LEARN_MS} ms on: all are up, however long messages take");
-        let breach = watch.mistake(wrong, LEARN_MS, expected);
-        return Err(if is_fast(seen) { breach } else { breach.of_promise(SLOW_IS_NOT_DEAD) });
+        let breach = timeline.false_suspicion_breach(wrong, LEARN_MS, expected);
+        return Err(if is_network_fast(seen) { breach } else { breach.of_promise(SLOW_IS_NOT_DEAD) });
     }
-    let is_fast = is_fast(seen);
+    let is_fast = is_network_fast(seen);
     let is_long = |it: &Suspicion<'_>| it.until_ms.min(until_ms) > it.from_ms.max(START_MS) + SLIP_MS;
-    let Some(wrong) = watch.of_others().find(|it| is_fast && is_long(it)) else { return Ok(()) };
+    let Some(wrong) = timeline.of_others().find(|it| is_fast && is_long(it)) else { return Ok(()) };
     let expected = format!(
         "all {} nodes are up and messages are fast, so from {START_MS} ms on nobody is suspected for longer than \
          {SLIP_MS} ms at a time",
         seen.run.nodes
     );
-    Err(watch.mistake(wrong, wrong.from_ms.max(START_MS) + SLIP_MS, expected))
+    Err(timeline.false_suspicion_breach(wrong, wrong.from_ms.max(START_MS) + SLIP_MS, expected))
 }
 
 /// Checks the time from the last fault of an episode to the next fault.
-fn is_over(watch: &Watch<'_>, episode: &Trouble) -> Verdict {
-    let Trouble { kind, from_ms, until_ms: back_ms } = *episode;
-    let others = watch.troubles.iter().filter(|it| it.from_ms >= from_ms && (it.kind, it.from_ms) != (kind, from_ms));
-    let next_ms = others.clone().map(|it| it.from_ms).fold(watch.seen.run.end_ms, u64::min);
+fn trust_returns(timeline: &Timeline<'_>, episode: &FaultPeriod) -> Verdict {
+    let FaultPeriod { kind, from_ms, until_ms: back_ms } = *episode;
+    let others =
+        timeline.fault_periods.iter().filter(|it| it.from_ms >= from_ms && (it.kind, it.from_ms) != (kind, from_ms));
+    let next_ms = others.clone().map(|it| it.from_ms).fold(timeline.seen.run.end_ms, u64::min);
     let (affected, resumed_ms) = match kind {
-        Kind::Crash(node) => (Some(node), None),
-        Kind::Pause(node) => (Some(node), Some(back_ms)),
-        Kind::Stutter(node, still_ms) => {
+        FaultKind::Crash(node) => (Some(node), None),
+        FaultKind::Pause(node) => (Some(node), Some(back_ms)),
+        FaultKind::Stutter(node, still_ms) => {
             let learned_ms = from_ms + LEARN_MS;
-            if let Some(wrong) = watch.during(learned_ms..next_ms, |it| it.of == node) {
+            if let Some(wrong) = timeline.suspicion_during(learned_ms..next_ms, |it| it.of == node) {
                 let expected = format!(
                     "from {learned_ms} ms on nobody suspects {node}: it is alive, and for {LEARN_MS} ms it has been \
                      pausing for {still_ms} ms at a time"
                 );
-                return Err(watch.mistake(wrong, learned_ms, expected).of_promise(STUTTER));
+                return Err(timeline.false_suspicion_breach(wrong, learned_ms, expected).of_promise(STUTTER));
             }
             (Some(node), Some(from_ms + still_ms))
         }
-        Kind::Partition | Kind::Storm => (None, None),
+        FaultKind::Partition | FaultKind::Storm => (None, None),
     };
     let trusted_ms = back_ms + TRUST_MS;
-    if let Some(wrong) = watch.during(trusted_ms..next_ms, |it| affected.is_none_or(|node| it.of == node)) {
+    if let Some(wrong) = timeline.suspicion_during(trusted_ms..next_ms, |it| affected.is_none_or(|node| it.of == node))
+    {
         let expected = format!(
             "{} is back at {back_ms} ms, so nobody suspects it from {trusted_ms} ms on, {TRUST_MS} ms later",
             wrong.of
         );
         // A pause that follows a restart at once is part of that episode.
-        let has_just_restarted = |node| (0..=100).any(|ms| watch.is_away(node, from_ms.saturating_sub(ms + 1)));
+        let has_just_restarted = |node| (0..=100).any(|ms| timeline.is_down(node, from_ms.saturating_sub(ms + 1)));
         let promise = match kind {
-            Kind::Pause(node) if has_just_restarted(node) => AFTER_A_CRASH,
-            Kind::Crash(_) => AFTER_A_CRASH,
-            Kind::Pause(_) | Kind::Stutter(..) => AFTER_A_PAUSE,
-            Kind::Partition | Kind::Storm => AFTER_A_PARTITION,
+            FaultKind::Pause(node) if has_just_restarted(node) => AFTER_A_CRASH,
+            FaultKind::Crash(_) => AFTER_A_CRASH,
+            FaultKind::Pause(_) | FaultKind::Stutter(..) => AFTER_A_PAUSE,
+            FaultKind::Partition | FaultKind::Storm => AFTER_A_PARTITION,
         };
-        return Err(watch.mistake(wrong, trusted_ms, expected).of_promise(promise));
+        return Err(timeline.false_suspicion_breach(wrong, trusted_ms, expected).of_promise(promise));
     }
     let (Some(node), Some(resumed_ms)) = (affected, resumed_ms) else { return Ok(()) };
     // Further pauses of the same node excuse nothing, however soon they come.
-    let others = others.filter(|it| it.kind != Kind::Pause(node));
-    let next_ms = others.map(|it| it.from_ms).fold(watch.seen.run.end_ms, u64::min);
+    let others = others.filter(|it| it.kind != FaultKind::Pause(node));
+    let next_ms = others.map(|it| it.from_ms).fold(timeline.seen.run.end_ms, u64::min);
     // A suspicion also counts if the node resumes with it, and the waiting messages end it at once.
-    let Some(wrong) = watch.during(resumed_ms - 1..next_ms, |it| it.by == node) else { return Ok(()) };
+    let Some(wrong) = timeline.suspicion_during(resumed_ms - 1..next_ms, |it| it.by == node) else { return Ok(()) };
     let expected = format!("{node} suspects nobody: it was {node} itself that was paused, not {}", wrong.of);
-    Err(watch.mistake(wrong, 0, expected).of_promise(OWN_PAUSE))
+    Err(timeline.false_suspicion_breach(wrong, 0, expected).of_promise(OWN_PAUSE))
 }
 
 /// Long enough after a fault, and until the next one, every node that is up suspects exactly the nodes that are down.
-fn is_settled(watch: &Watch<'_>, over_ms: u64) -> Verdict {
-    let (from_ms, until_ms) = (over_ms + SETTLE_MS, watch.calm_until_ms(over_ms));
+fn suspicions_settle(timeline: &Timeline<'_>, over_ms: u64) -> Verdict {
+    let (from_ms, until_ms) = (over_ms + SETTLE_MS, timeline.calm_until_ms(over_ms));
     if until_ms <= from_ms {
         return Ok(());
     }
     let why = format!("{SETTLE_MS} ms after the last fault");
-    if let Some(wrong) = watch.during(from_ms..until_ms, |it| !watch.is_away(it.of, from_ms)) {
+    if let Some(wrong) = timeline.suspicion_during(from_ms..until_ms, |it| !timeline.is_down(it.of, from_ms)) {
         let expected = format!("{} is not down, so nobody suspects it from {from_ms} ms on, {why}", wrong.of);
-        return Err(watch.mistake(wrong, from_ms, expected).of_promise(ALL_IS_KNOWN));
+        return Err(timeline.false_suspicion_breach(wrong, from_ms, expected).of_promise(ALL_IS_KNOWN));
     }
-    let mut down = watch.absences.iter().filter(|absence| absence.from_ms <= from_ms);
+    let mut down = timeline.absences.iter().filter(|absence| absence.from_ms <= from_ms);
     down.try_for_each(|dead| {
         let promise = if dead.from_ms == over_ms { PATIENCE } else { ALL_IS_KNOWN };
-        watch.is_sure_of(dead, from_ms..until_ms, &why).map_err(|breach| breach.of_promise(promise))
+        timeline.check_suspected_by_all(dead, from_ms..until_ms, &why).map_err(|breach| breach.of_promise(promise))
     })
 }
 
-fn not_itself(watch: &Watch<'_>) -> Verdict {
-    let wrong = watch.suspicions.iter().find(|suspicion| suspicion.by == suspicion.of);
+fn not_itself(timeline: &Timeline<'_>) -> Verdict {
+    let wrong = timeline.suspicions.iter().find(|suspicion| suspicion.by == suspicion.of);
     wrong.map_or(Ok(()), |wrong| {
         let expected = "a node that can suspect is alive, so it is never among its own suspects";
-        Err(watch.mistake(wrong, 0, expected.to_owned()).of_promise(NOT_ITSELF))
+        Err(timeline.false_suspicion_breach(wrong, 0, expected.to_owned()).of_promise(NOT_ITSELF))
     })
 }
 
 /// Counts the messages of each node until more has gone wrong than one crash.
-fn are_few(watch: &Watch<'_>) -> Verdict {
-    let (seen, mut sent) = (watch.seen, BTreeMap::new());
-    let until_ms = if is_fast(seen) { watch.only_crashes_until_ms(1) } else { 0 };
+fn messages_are_few(timeline: &Timeline<'_>) -> Verdict {
+    let (seen, mut sent) = (timeline.seen, BTreeMap::new());
+    let until_ms = if is_network_fast(seen) { timeline.only_crashes_until_ms(1) } else { 0 };
     for Sends { at_us, from: node, count, .. } in seen.sends.iter().filter(|sends| sends.at_us < until_ms * 1_000) {
         let at_ms = at_us / 1_000;
         let from_ms = at_ms / WINDOW_MS * WINDOW_MS;

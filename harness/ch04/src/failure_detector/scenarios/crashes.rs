@@ -10,14 +10,14 @@ use super::super::world::{FEW, MANY};
 use super::parts::{DETECTED, MIDDLE, NOTICED, VARIOUS};
 use super::recipe::Episode::*;
 use super::recipe::Pace::*;
-use super::recipe::Who::*;
+use super::recipe::Target::*;
 use super::recipe::{Lengths, Part, Schedule, run};
 
 /// The last crash of a run, and the time to notice it.
 const LAST: Part = Part(1, &[Death], Any, DETECTED);
 
 /// The next node in turn crashes, and then this much time passes.
-fn next_then(until_next: Lengths) -> Part {
+fn crash_then_wait(until_next: Lengths) -> Part {
     Part(1, &[Death], Each, until_next)
 }
 
@@ -28,7 +28,7 @@ pub fn one(draw: &mut Draw) -> Schedule {
 
 /// Two nodes of a small cluster crash at the same moment.
 pub fn two_together(draw: &mut Draw) -> Schedule {
-    run(&mut draw.random, 3..=FEW, Apart, &[next_then(&[(0, 0)]), next_then(DETECTED)])
+    run(&mut draw.random, 3..=FEW, Apart, &[crash_then_wait(&[(0, 0)]), crash_then_wait(DETECTED)])
 }
 
 /// A node crashes right after its boot, so the others may never hear of it.
@@ -44,22 +44,32 @@ pub fn after_a_while(draw: &mut Draw) -> Schedule {
 
 /// A second node of a small cluster crashes when all have noticed the first crash.
 pub fn one_after_another(draw: &mut Draw) -> Schedule {
-    run(&mut draw.random, 3..=FEW, Apart, &[next_then(NOTICED), LAST])
+    run(&mut draw.random, 3..=FEW, Apart, &[crash_then_wait(NOTICED), LAST])
 }
 
 /// Two nodes of the largest cluster crash, one soon after the other.
 pub fn two_of_30(draw: &mut Draw) -> Schedule {
-    run(&mut draw.random, MANY..=MANY, Apart, &[next_then(&[(0, 2_000)]), LAST])
+    run(&mut draw.random, MANY..=MANY, Apart, &[crash_then_wait(&[(0, 2_000)]), LAST])
 }
 
 /// Two of three nodes crash after nearly three quiet minutes.
 pub fn after_minutes(draw: &mut Draw) -> Schedule {
-    run(&mut draw.random, 3..=3, Apart, &[Part(1, &[Quiet], Any, &[(160_000, 170_000)]), next_then(NOTICED), LAST])
+    run(
+        &mut draw.random,
+        3..=3,
+        Apart,
+        &[Part(1, &[Quiet], Any, &[(160_000, 170_000)]), crash_then_wait(NOTICED), LAST],
+    )
 }
 
 /// Two nodes crash after 30 to 100 quiet seconds.
 pub fn after_a_long_life(draw: &mut Draw) -> Schedule {
-    run(&mut draw.random, 4..=FEW, Apart, &[Part(1, &[Quiet], Any, &[(30_000, 100_000)]), next_then(NOTICED), LAST])
+    run(
+        &mut draw.random,
+        4..=FEW,
+        Apart,
+        &[Part(1, &[Quiet], Any, &[(30_000, 100_000)]), crash_then_wait(NOTICED), LAST],
+    )
 }
 
 /// A node of a large cluster crashes at its boot, and another one much later.
@@ -69,17 +79,17 @@ pub fn far_apart_among_many(draw: &mut Draw) -> Schedule {
 
 /// Two of three nodes crash, from a moment to half a minute apart.
 pub fn any_time_apart(draw: &mut Draw) -> Schedule {
-    run(&mut draw.random, 3..=3, Apart, &[next_then(VARIOUS), LAST])
+    run(&mut draw.random, 3..=3, Apart, &[crash_then_wait(VARIOUS), LAST])
 }
 
 /// Two nodes of a large cluster crash at the same moment.
 pub fn together_among_many(draw: &mut Draw) -> Schedule {
-    run(&mut draw.random, FEW + 1..=MANY, Apart, &[next_then(&[(0, 0)]), next_then(DETECTED)])
+    run(&mut draw.random, FEW + 1..=MANY, Apart, &[crash_then_wait(&[(0, 0)]), crash_then_wait(DETECTED)])
 }
 
 /// One of 8 to 12 nodes crashes at its boot, and another one about when that is noticed.
 pub fn at_boot_among_many(draw: &mut Draw) -> Schedule {
-    run(&mut draw.random, FEW + 1..=12, Early, &[Part(1, &[Death], Main, MIDDLE), next_then(NOTICED)])
+    run(&mut draw.random, FEW + 1..=12, Early, &[Part(1, &[Death], Main, MIDDLE), crash_then_wait(NOTICED)])
 }
 
 /// Two of 8 to 12 nodes crash together. Many designs give a role to the nodes at the ends and in the middle.

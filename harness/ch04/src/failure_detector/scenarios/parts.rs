@@ -5,7 +5,7 @@ use harness::exercise::Draw;
 use super::super::contract::{DETECT_MS, LEARN_MS, SETTLE_MS};
 use super::recipe::Episode::*;
 use super::recipe::Pace::*;
-use super::recipe::Who::*;
+use super::recipe::Target::*;
 use super::recipe::{AFTERWARDS_MS, Episode, Lengths, Part, Schedule, run};
 
 /// Too short for most nodes to notice.
@@ -35,13 +35,14 @@ pub const STUTTER: Part = Part(1, &[Stutter], Main, &[(LEARN_MS + 6_000, LEARN_M
 
 /// Three nodes with a long past. The end of the run shows whether the main node can still earn patience, still notices
 /// a crash, and is still missed.
-pub fn after(draw: &mut Draw, past: &[Part]) -> Schedule {
+pub fn main_stutters_after(draw: &mut Draw, past: &[Part]) -> Schedule {
     let end = [STUTTER, Part(1, &[Death], Other, SETTLED), Part(1, &[Death], Main, SETTLED)];
     run(&mut draw.random, 3..=3, Apart, &[past, &end].concat())
 }
 
-/// Like [`after`], but the node that stutters is another one: the main node must still learn to be patient.
-pub fn watching_after(draw: &mut Draw, past: &[Part]) -> Schedule {
+/// Like [`main_stutters_after`], but the node that stutters is another one: the main node must still learn to be
+/// patient.
+pub fn other_stutters_after(draw: &mut Draw, past: &[Part]) -> Schedule {
     let end =
         [Part(1, &[Stutter], Other, STUTTER.3), Part(1, &[Death], Other, SETTLED), Part(1, &[Death], Main, SETTLED)];
     run(&mut draw.random, 3..=3, Apart, &[past, &end].concat())

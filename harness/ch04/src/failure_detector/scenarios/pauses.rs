@@ -13,7 +13,7 @@ use super::super::world::{Extra, FEW, NEVER};
 use super::parts::{HALF_A_MINUTE, LONG, MIDDLE, NOTICED, PASSING, SETTLED, VARIOUS};
 use super::recipe::Episode::*;
 use super::recipe::Pace::*;
-use super::recipe::Who::*;
+use super::recipe::Target::*;
 use super::recipe::{AFTERWARDS_MS, Lengths, Part, Schedule, run};
 
 /// One pause, which every node notices.

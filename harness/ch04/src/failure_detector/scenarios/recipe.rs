@@ -29,13 +29,13 @@ pub enum Episode {
     /// A node crashes and restarts. Often it is paused right after that.
     Restart,
     /// A node crashes and restarts, and is paused for the whole episode before it can get an answer.
-    Asleep,
+    PausedRestart,
     /// A node crashes, and crashes again at a step of the disk while it restarts.
     Torn,
     /// A node restarts hundreds of times, and also crashes in the middle of rare work on its disk.
     CrashLoop,
     /// A node restarts twice, and messages of both earlier boots arrive late. Only for the start of a run.
-    Overtaken,
+    StaleBoots,
     /// A node stutters.
     Stutter,
     /// A node stutters with the shortest pauses, so what the others learn is not enough for a later stutter.
@@ -54,7 +54,7 @@ pub enum Episode {
 
 /// Which node an episode hits. Each run has one main node, so that the others can learn wrong things about it.
 #[derive(Clone, Copy)]
-pub enum Who {
+pub enum Target {
     /// The main node.
     Main,
     /// Any node but the main node.
@@ -85,13 +85,13 @@ pub type Lengths = &'static [(u64, u64)];
 
 /// A number of episodes, their possible kinds, the nodes that they hit, and their possible lengths.
 #[derive(Clone, Copy)]
-pub struct Part(pub usize, pub &'static [Episode], pub Who, pub Lengths);
+pub struct Part(pub usize, pub &'static [Episode], pub Target, pub Lengths);
 
 /// A random run of these parts that keeps the contract's limit for its number of nodes and episodes.
 pub fn run(random: &mut Random, nodes: RangeInclusive<usize>, pace: Pace, parts: &[Part]) -> Schedule {
     loop {
         let count = random.random_range(nodes.clone());
-        let (schedule, may_be_long) = Writer::new(random, count, pace).write(parts);
+        let (schedule, may_be_long) = ScheduleBuilder::new(random, count, pace).build(parts);
         let most_ms = match count {
             3 if may_be_long => 720_000,
             3 => 360_000,
@@ -111,7 +111,7 @@ fn years_back(fault: Fault) -> Vec<Fault> {
 }
 
 /// A run while it is generated.
-struct Writer<'a> {
+struct ScheduleBuilder<'a> {
     random: &'a mut Random,
     pace: Pace,
     setup: Run<Extra>,
@@ -131,7 +131,7 @@ struct Writer<'a> {
     over_ms: u64,
 }
 
-impl<'a> Writer<'a> {
+impl<'a> ScheduleBuilder<'a> {
     fn new(random: &'a mut Random, count: usize, pace: Pace) -> Self {
         let mut setup = Run::<Extra>::of(count, NEVER, 0);
         if !matches!(pace, Pace::Close(..)) {
@@ -147,7 +147,7 @@ impl<'a> Writer<'a> {
         };
         let alive = (1..=count).map(|later| NodeId::new((main + later) % count)).collect();
         let (main, boots) = (NodeId::new(main), vec![1; count]);
-        Writer {
+        ScheduleBuilder {
             random,
             pace,
             setup,
@@ -163,14 +163,14 @@ impl<'a> Writer<'a> {
     }
 
     /// The schedule, and whether the contract allows a longer run for its episodes.
-    fn write(mut self, parts: &[Part]) -> (Schedule, bool) {
+    fn build(mut self, parts: &[Part]) -> (Schedule, bool) {
         let (all, mut episodes) = (self.alive.clone(), Vec::new());
-        for &Part(times, kinds, who, lengths) in parts {
+        for &Part(times, kinds, target, lengths) in parts {
             for _ in 0..times {
                 let (episode, (least_ms, most_ms)) = (self.random.pick(kinds), self.random.pick(lengths));
                 let between_ms = self.random.random_range(least_ms..=most_ms);
                 let for_ms = self.random.pick(&[least_ms, between_ms, between_ms, most_ms]);
-                let node = self.victim(who);
+                let node = self.victim(target);
                 self.add(episode, node, for_ms);
                 episodes.extend((episode != Episode::Quiet).then_some(episode));
             }
@@ -178,7 +178,7 @@ impl<'a> Writer<'a> {
         let is_apart = matches!(self.pace, Pace::Apart | Pace::Early);
         self.setup.end_ms = self.at_ms.max(if is_apart { 0 } else { self.over_ms + SETTLE_MS + AFTERWARDS_MS });
         self.setup.extra.is_calm = episodes == [Episode::Death];
-        if episodes.contains(&Episode::Storm) || episodes.contains(&Episode::Overtaken) {
+        if episodes.contains(&Episode::Storm) || episodes.contains(&Episode::StaleBoots) {
             self.setup.heal_ms = self.over_ms + 1;
         }
         self.faults.extend(wrong_clocks(&all, &self.moments_ms, self.random).into_iter().flat_map(years_back));
@@ -187,7 +187,7 @@ impl<'a> Writer<'a> {
             self.faults.push(Fault::Freeze { node: self.random.pick(&all), span });
         }
         let setup = any_network(self.setup.clone(), self.random);
-        self.restless_clocks();
+        self.add_clock_jumps();
         let entries = self.faults.into_iter().map(Into::into).collect();
         let may_be_long = matches!(episodes[..], [Episode::Restart] | [Episode::Stutter, ..]);
         (Schedule { setup, entries }, may_be_long)
@@ -195,7 +195,7 @@ impl<'a> Writer<'a> {
 
     /// Lets the wall clock of a surviving node jump forward and back many times, in each of the last three series.
     /// A single jump rarely comes at the moment at which it would delay a suspicion or cause one.
-    fn restless_clocks(&mut self) {
+    fn add_clock_jumps(&mut self) {
         for &(from_ms, gap_ms) in self.series_ms.iter().rev().take(3) {
             let (node, by_ms) = (self.random.pick(&self.alive), self.random.pick(&[700, 60_000, 86_400_000]));
             let jumps = (1..=8).map(|nth| (from_ms + nth * gap_ms, if nth % 2 == 1 { by_ms } else { -by_ms }));
@@ -203,15 +203,15 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn victim(&mut self, who: Who) -> NodeId {
+    fn victim(&mut self, target: Target) -> NodeId {
         let others: Vec<NodeId> = self.alive.iter().copied().filter(|node| *node != self.main).collect();
-        match who {
-            Who::Main => self.main,
-            Who::Nth(index) => NodeId::new(index),
-            Who::Other => self.random.pick(&others),
-            Who::Any if self.alive.contains(&self.main) && self.random.random_bool(0.4) => self.main,
-            Who::Any => self.random.pick(&self.alive),
-            Who::Each => {
+        match target {
+            Target::Main => self.main,
+            Target::Nth(index) => NodeId::new(index),
+            Target::Other => self.random.pick(&others),
+            Target::Any if self.alive.contains(&self.main) && self.random.random_bool(0.4) => self.main,
+            Target::Any => self.random.pick(&self.alive),
+            Target::Each => {
                 let next = self.alive[0];
                 self.alive.rotate_left(1);
                 next
@@ -249,12 +249,12 @@ impl<'a> Writer<'a> {
             Episode::Quiet => return 0,
             Episode::Pause => self.faults.push(Fault::Pause { node, span }),
             Episode::Restart | Episode::Torn => return self.restart(node, span, episode == Episode::Torn),
-            Episode::Asleep => {
+            Episode::PausedRestart => {
                 self.crash(node, When::At(span.from_ms), Some(20), Keep::Nothing);
                 self.faults.push(Fault::Pause { node, span: Span::new(span.from_ms + 21, span.until_ms) });
             }
             Episode::CrashLoop => return self.crash_loop(node, span),
-            Episode::Overtaken => return self.overtaken(node, span),
+            Episode::StaleBoots => return self.stale_boots(node, span),
             Episode::Stutter => {
                 // Mostly the longest pause, because only that shows how long the timeout must be.
                 let still_ms = self.random.pick(&[4_000, 4_250, STILL_MS, STILL_MS, STILL_MS, STILL_MS]);
@@ -321,7 +321,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Adds a restart at each end of the span, and returns when the last delayed message has arrived.
-    fn overtaken(&mut self, node: NodeId, span: Span) -> u64 {
+    fn stale_boots(&mut self, node: NodeId, span: Span) -> u64 {
         self.crash(node, When::At(span.from_ms), Some(5), Keep::Nothing);
         self.crash(node, When::At(span.until_ms), Some(5), Keep::Nothing);
         let (span, longest_ms) = (Span::new(span.from_ms - 1_000, span.until_ms), 10_990);

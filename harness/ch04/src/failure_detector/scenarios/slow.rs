@@ -3,10 +3,10 @@
 use harness::exercise::Draw;
 
 use super::super::world::{FEW, MANY};
-use super::parts::{LONGEST, MIDDLE, NOTICED, SETTLED, STUTTER, after};
+use super::parts::{LONGEST, MIDDLE, NOTICED, SETTLED, STUTTER, main_stutters_after};
 use super::recipe::Episode::*;
 use super::recipe::Pace::*;
-use super::recipe::Who::*;
+use super::recipe::Target::*;
 use super::recipe::{Part, Schedule, run};
 
 /// The delayed messages arrive before the crash, so the crash is the last fault.
@@ -53,7 +53,7 @@ pub fn stutter_after_all_paused(draw: &mut Draw) -> Schedule {
 
 /// A node restarts 11 times, and then stutters.
 pub fn stutter_after_restarts(draw: &mut Draw) -> Schedule {
-    after(draw, &[Part(1, &[Pause], Other, NOTICED), Part(11, &[Restart], Main, MIDDLE)])
+    main_stutters_after(draw, &[Part(1, &[Pause], Other, NOTICED), Part(11, &[Restart], Main, MIDDLE)])
 }
 
 /// After the longest absence, one node stutters twice, the second time with longer pauses. Then the others stutter.
@@ -65,7 +65,7 @@ pub fn all_stutter(draw: &mut Draw) -> Schedule {
 
 /// A node has 12 short pauses, and then stutters.
 pub fn stutter_after_pauses(draw: &mut Draw) -> Schedule {
-    after(draw, &[Part(12, &[Pause], Main, MIDDLE)])
+    main_stutters_after(draw, &[Part(12, &[Pause], Main, MIDDLE)])
 }
 
 /// A node stutters for six minutes. Then two nodes crash.

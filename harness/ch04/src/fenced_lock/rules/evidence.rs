@@ -5,7 +5,7 @@ use harness::processes::Fact;
 use sim::Either::{First, Second};
 
 use super::super::contract::{Request, Verdict};
-use super::super::world::holders::{Hold, holds, taken, writes};
+use super::super::world::holders::{Hold, holds, taken_writes, writes};
 use super::super::world::nodes::History;
 use super::lock::handovers;
 
@@ -40,7 +40,7 @@ pub fn count(seen: &History, counts: &mut Evidence) {
         (KEPT, holds.iter().filter(|hold| hold.until_us - hold.from_us > 2 * lease_us).count()),
         (CRASHED, died.count()),
         (RELEASED, handovers(seen, &holds).len()),
-        (WRITTEN, taken(seen).len()),
+        (WRITTEN, taken_writes(seen).len()),
         (TOO_LATE, writes(seen).iter().filter(|write| write.held_until_us.is_none()).count()),
         (REFUSED, refused.count()),
     ];

@@ -11,39 +11,41 @@ use sim::{Fault, Lane};
 
 use super::super::contract::{Answer, HANDOVER_MS, NOTICE_MS, Request};
 use super::super::world::holders::{
-    Asked, Hold, Period, Phase, ROUNDING_US, awake_us, crashes, held_until_us, holds, last_lease, late_release_us,
-    open_write, periods, service_was_down, true_us, was_held_up, writes,
+    ClientWrite, Hold, Period, Phase, ROUNDING_US, crashes_during, handled_at_us, held_until_us, holds, last_lease,
+    late_release_us, open_write, periods, real_time_us, service_was_down, was_held_up, writes,
 };
 use super::super::world::nodes::{History, Lease, Locks, service};
 use super::super::{HOLDER_KEEPS, LOSS_IS_KNOWN, ONE_HOLDER, TOKENS_GROW};
 
 /// At no moment do two clients consider themselves the holder.
 pub fn one_holder(seen: &History) -> Verdict {
-    despite(seen, |_| false)
+    one_holder_despite(seen, |_| false)
 }
 
 /// One holder, although messages are late.
 pub fn despite_delays(seen: &History) -> Verdict {
-    despite(seen, |fault| matches!(fault, Fault::Delay { .. } | Fault::SlowLink { .. } | Fault::Jittery { .. }))
+    one_holder_despite(seen, |fault| {
+        matches!(fault, Fault::Delay { .. } | Fault::SlowLink { .. } | Fault::Jittery { .. })
+    })
 }
 
 /// One holder, although clocks drift.
 pub fn despite_drift(seen: &History) -> Verdict {
-    despite(seen, |fault| matches!(fault, Fault::Drift { .. }))
+    one_holder_despite(seen, |fault| matches!(fault, Fault::Drift { .. }))
 }
 
 /// One holder, although wall clocks jump.
 pub fn despite_jumps(seen: &History) -> Verdict {
-    despite(seen, |fault| matches!(fault, Fault::Jump { .. }))
+    one_holder_despite(seen, |fault| matches!(fault, Fault::Jump { .. }))
 }
 
 /// One holder, although the service restarts.
 pub fn despite_restarts(seen: &History) -> Verdict {
-    despite(seen, |fault| matches!(fault, Fault::Crash { node, .. } if *node == service()))
+    one_holder_despite(seen, |fault| matches!(fault, Fault::Crash { node, .. } if *node == service()))
 }
 
 /// One holder. A promise about a kind of fault is the title only of a run that has such a fault.
-fn despite(seen: &History, is_meant: fn(&Fault) -> bool) -> Verdict {
+fn one_holder_despite(seen: &History, is_meant: fn(&Fault) -> bool) -> Verdict {
     let holds = holds(seen);
     for (place, second) in holds.iter().enumerate() {
         let both = |first: &&Hold| first.client != second.client && first.until_us > second.from_us;
@@ -91,7 +93,7 @@ pub fn tokens_grow(seen: &History) -> Verdict {
 
 /// A client that has acquired the lock keeps it until it releases it, unless its renewals are held up or the service
 /// crashes. No client may fail after `kept_from_ms`.
-pub fn kept(seen: &History) -> Verdict {
+pub fn lock_kept(seen: &History) -> Verdict {
     let holds = holds(seen);
     let periods = periods(seen).filter(|period| period.began.at_ms() >= seen.run.extra.kept_from_ms);
     for Period { client, phase, began, ended, until_us } in periods {
@@ -125,7 +127,7 @@ pub fn free_again(seen: &History) -> Verdict {
             // A client may say that it holds the lock for ever.
             let due_us = free_us.saturating_add(within_ms * 1_000);
             if next_us.min(until_us) > due_us {
-                return Err(never_free(seen, &holds, began, free_us, due_us));
+                return Err(never_free_breach(seen, &holds, began, free_us, due_us));
             }
             free_us = free_us.max(over_us);
         }
@@ -134,14 +136,14 @@ pub fn free_again(seen: &History) -> Verdict {
 }
 
 /// The breach when a client has asked, and nobody gets the lock from `free_us` to `due_us`.
-fn never_free(seen: &History, holds: &[Hold], asked: &TimedFact<Locks>, free_us: u64, due_us: u64) -> Breach {
+fn never_free_breach(seen: &History, holds: &[Hold], asked: &TimedFact<Locks>, free_us: u64, due_us: u64) -> Breach {
     let last = holds.iter().filter(|hold| hold.until_us <= free_us).max_by_key(|hold| hold.until_us);
     let free = last.map_or("Nobody has held it yet".to_owned(), |last| {
         format!("Nobody has held it since {} ms ({} was the last)", last.until_us / 1_000, last.client)
     });
     let why = format!("{free}, and nothing has failed since {} ms", seen.run.heal_ms);
     let sum = format!("{} ms + 2 leases of {} ms + 1000 ms", free_us / 1_000, seen.run.extra.lease_ms);
-    let mut breach = unserved(seen, asked, &why, &sum, due_us);
+    let mut breach = still_waiting_breach(seen, asked, &why, &sum, due_us);
     let has_died = |end: &TimedFact<Locks>| matches!(end.fact, Fact::Crashed) && end.at_us <= due_us;
     let dead = periods(seen).filter(|period| period.phase == Phase::Waiting && period.ended.is_some_and(has_died));
     let dead = Vec::from_iter(dead.map(|period| period.client).collect::<BTreeSet<_>>());
@@ -159,7 +161,9 @@ pub fn handed_over(seen: &History) -> Verdict {
         if next.next().map_or(seen.run.end_ms * 1_000, |next| next.began.at_us) > due_us {
             let why = format!("{} released it at {} ms", released.node, released.at_ms());
             let sum = format!("{} ms + {HANDOVER_MS} ms for a handover", since_us / 1_000);
-            return Err(unserved(seen, asked, &why, &sum, due_us).because(released.event).because(asked.event));
+            return Err(still_waiting_breach(seen, asked, &why, &sum, due_us)
+                .because(released.event)
+                .because(asked.event));
         }
     }
     Ok(())
@@ -190,7 +194,7 @@ pub fn handovers<'a>(seen: &'a History, holds: &[Hold]) -> Vec<Handover<'a>> {
 }
 
 /// The breach when a request for the lock still waits at `due_us`. `sum` says what that deadline is made of.
-fn unserved(seen: &History, asked: &TimedFact<Locks>, why: &str, sum: &str, due_us: u64) -> Breach {
+fn still_waiting_breach(seen: &History, asked: &TimedFact<Locks>, why: &str, sum: &str, due_us: u64) -> Breach {
     let next = periods(seen).find(|period| period.phase != Phase::Waiting && period.began.at_us > due_us);
     let breach = Breach::new(
         format!("{} has waited for the lock since {} ms. {why}", asked.node, asked.at_ms()),
@@ -199,11 +203,11 @@ fn unserved(seen: &History, asked: &TimedFact<Locks>, why: &str, sum: &str, due_
             format!("{} gets it only at {} ms", next.client, next.began.at_ms())
         }),
     );
-    overdue(breach, due_us, asked.node, "still waits for the lock")
+    end_at_deadline(breach, due_us, asked.node, "still waits for the lock")
 }
 
 /// Ends the story at the deadline. By the end of the run the node may have done what is missing.
-pub fn overdue(breach: Breach, due_us: u64, node: NodeId, words: impl Into<String>) -> Breach {
+pub fn end_at_deadline(breach: Breach, due_us: u64, node: NodeId, words: impl Into<String>) -> Breach {
     breach.at_the_end(due_us, Lane(node.index() as u16), words)
 }
 
@@ -217,7 +221,9 @@ pub fn true_answers(seen: &History) -> Verdict {
         // A lock that is released at the instant of its arrival was held, too.
         let begins_to_hold = || holds.iter().any(|hold| (hold.client, hold.from_us) == (client, noted.at_us));
         let why = match (answer, Phase::of(client, before)) {
-            (Answer::Acquired(_), Phase::Waiting) if crashes(seen, client, noted.at_us..=noted.at_us) => continue,
+            (Answer::Acquired(_), Phase::Waiting) if crashes_during(seen, client, noted.at_us..=noted.at_us) => {
+                continue;
+            }
             (Answer::Acquired(_), Phase::Waiting) if begins_to_hold() => continue,
             (Answer::Lost, _) if held_until_us(&holds, client, noted.at_us + ROUNDING_US).is_some() => {
                 "`holds_until_ms` says that it is the holder"
@@ -243,11 +249,11 @@ pub fn true_answers(seen: &History) -> Verdict {
 }
 
 /// A client that has lost the lock says so.
-pub fn losses_told(seen: &History) -> Verdict {
+pub fn losses_reported(seen: &History) -> Verdict {
     let holds = holds(seen);
     for Period { client, began, until_us, .. } in periods(seen).filter(|period| period.phase != Phase::Waiting) {
         if let Some(over_us) = held_until_us(&holds, client, began.at_us) {
-            told_in_time(seen, client, over_us, until_us, "that it has lost the lock")
+            reported_in_time(seen, client, over_us, until_us, "that it has lost the lock")
                 .map_err(|breach| with_last_lease(breach, seen, client, over_us).of_promise(LOSS_IS_KNOWN))?;
         }
     }
@@ -255,17 +261,17 @@ pub fn losses_told(seen: &History) -> Verdict {
 }
 
 /// A client that is no longer the holder has answered each of its writes.
-pub fn answered(seen: &History) -> Verdict {
-    for Asked { client, value, at_us, held_until_us, answered_us, event, .. } in writes(seen) {
+pub fn writes_answered(seen: &History) -> Verdict {
+    for ClientWrite { client, value, at_us, held_until_us, answered_us, event, .. } in writes(seen) {
         let over_us = held_until_us.unwrap_or(at_us);
-        told_in_time(seen, client, over_us, answered_us, &format!("what happened to the write of {value}"))
+        reported_in_time(seen, client, over_us, answered_us, &format!("what happened to the write of {value}"))
             .map_err(|breach| breach.because(event))?;
     }
     Ok(())
 }
 
-fn told_in_time(seen: &History, client: NodeId, over_us: u64, told_us: u64, what: &str) -> Verdict {
-    let due_us = awake_us(seen, client, over_us.saturating_add(true_us(seen, client, NOTICE_MS)));
+fn reported_in_time(seen: &History, client: NodeId, over_us: u64, told_us: u64, what: &str) -> Verdict {
+    let due_us = handled_at_us(seen, client, over_us.saturating_add(real_time_us(seen, client, NOTICE_MS)));
     if told_us <= due_us {
         return Ok(());
     }
@@ -274,5 +280,5 @@ fn told_in_time(seen: &History, client: NodeId, over_us: u64, told_us: u64, what
         format!("`Lost`, and `Failed` for an open write, within {NOTICE_MS} ms on its clock"),
         format!("no such answer by {} ms", due_us / 1_000),
     );
-    Err(overdue(breach, due_us, client, format!("has not said {what}")))
+    Err(end_at_deadline(breach, due_us, client, format!("has not said {what}")))
 }

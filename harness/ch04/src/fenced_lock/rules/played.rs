@@ -5,20 +5,20 @@ use harness::processes::Fact;
 use sim::Either::Second;
 
 use super::super::contract::{self, Write};
-use super::super::world::holders::{holds, taken, writes};
+use super::super::world::holders::{holds, taken_writes, writes};
 use super::super::world::nodes::{History, View, storage};
-use super::writes::{out_of_order, too_late};
+use super::writes::{late_write_breach, out_of_order_breach};
 
 /// No write is taken from a client that was not the holder at any time since the request. A paused client sees a
 /// request later.
 pub fn only_holders_write(seen: &History) -> Verdict {
     let holds = holds(seen);
-    let mut taken = taken(seen).into_iter();
+    let mut taken = taken_writes(seen).into_iter();
     let late = taken.find(|(noted, write)| {
         let since = holds.iter().filter(|hold| hold.until_us >= write.at_us && hold.from_us <= noted.at_us);
         since.map(|hold| hold.client).all(|holder| holder != write.client)
     });
-    late.map_or(Ok(()), |(noted, write)| Err(too_late(&write).at(noted.event)))
+    late.map_or(Ok(()), |(noted, write)| Err(late_write_breach(&write).at(noted.event)))
 }
 
 /// No handler of the storage goes back to an earlier acquisition. A crash may, if it loses a write that was not
@@ -31,7 +31,7 @@ pub fn in_order(seen: &History) -> Verdict {
             && let Some((late, newer)) = write(view).zip(seen.view(storage(), place).and_then(write))
             && newer.token > late.token
         {
-            return Err(out_of_order(late, newer).at(noted.event));
+            return Err(out_of_order_breach(late, newer).at(noted.event));
         }
     }
     Ok(())

@@ -7,7 +7,7 @@ use sim::Either::{First, Second};
 use sim::{Fault, When};
 
 use super::super::contract::{self, Answer, STORAGE_MS, Write};
-use super::super::world::holders::{taken, writes};
+use super::super::world::holders::{taken_writes, writes};
 use super::super::world::nodes::{History, View, storage};
 
 /// The storage answers input writes correctly: tokens never go back, and no two holders have the same token.
@@ -15,7 +15,7 @@ pub fn fenced(seen: &History) -> Verdict {
     let mut before: Option<Write> = None;
     // The writes that a crash lost since then. Their tokens may or may not have reached the disk.
     let mut forgotten: Vec<Write> = Vec::new();
-    let (from_clients, mut before_event) = (taken(seen), None);
+    let (from_clients, mut before_event) = (taken_writes(seen), None);
     for (place, asked, request) in seen.requests() {
         let Second(Second(write)) = *request else { continue };
         if let Some((shown, last)) = from_clients.iter().rfind(|(shown, _)| shown.at_us < asked.at_us) {
@@ -69,7 +69,7 @@ pub fn fenced(seen: &History) -> Verdict {
 
 /// The value of the storage is that of the last input that it has taken, also after a crash. It may also be the value
 /// of a client's write that the fence of this input lets through.
-pub fn remembered(seen: &History) -> Verdict {
+pub fn value_is_durable(seen: &History) -> Verdict {
     let (mut taken, mut open, mut is_back) = (None, None, false);
     let (mut from_clients, mut input) = (writes(seen), None);
     for noted in seen.facts.iter().filter(|noted| noted.node == storage()) {
@@ -86,7 +86,7 @@ pub fn remembered(seen: &History) -> Verdict {
             Fact::Shows(View::Storage { value }) if from_clients.iter().all(|write| Some(write.value) != value) => {
                 // A write that is not answered may or may not have been taken.
                 if value != taken && (open.is_none() || value != open) {
-                    return Err(wrong_value(taken, value, is_back).at(noted.event));
+                    return Err(wrong_value_breach(taken, value, is_back).at(noted.event));
                 }
                 if std::mem::take(&mut is_back) {
                     (taken, open) = (value, None);
@@ -114,7 +114,7 @@ pub fn stays_written(seen: &History) -> Verdict {
                 let is_between_handlers = crashed_ms.take().is_some_and(is_timed);
                 let since = shown.iter().position(|shown| *shown == written);
                 if is_between_handlers && since.is_some_and(|since| !shown[since..].contains(&value)) {
-                    return Err(wrong_value(written, value, true).at(noted.event));
+                    return Err(wrong_value_breach(written, value, true).at(noted.event));
                 }
                 shown.push(value);
             }
@@ -125,7 +125,7 @@ pub fn stays_written(seen: &History) -> Verdict {
 }
 
 /// The breach when the storage shows another value than it has taken.
-fn wrong_value(taken: Option<u64>, value: Option<u64>, is_after_crash: bool) -> Breach {
+fn wrong_value_breach(taken: Option<u64>, value: Option<u64>, is_after_crash: bool) -> Breach {
     let [taken, value] = [taken, value].map(|value| value.map_or("nothing".to_owned(), |value| value.to_string()));
     let when = if is_after_crash { "after a crash" } else { "now" };
     let happened = format!("the storage had taken {taken}, and {when} its value is {value}");

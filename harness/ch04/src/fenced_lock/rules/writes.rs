@@ -5,19 +5,19 @@ use sim::Either::Second;
 
 use super::super::HOLDER_WRITES;
 use super::super::contract::{Answer, WRITE_MS};
-use super::super::world::holders::{Asked, crashes, fault_free_from_ms, taken, writes};
+use super::super::world::holders::{ClientWrite, crashes_during, fault_free_from_ms, taken_writes, writes};
 use super::super::world::nodes::{History, storage};
-use super::lock::overdue;
+use super::lock::end_at_deadline;
 
 /// Nothing is written for a client that is not the holder when it is asked.
 pub fn only_holders_write(seen: &History) -> Verdict {
-    let taken = taken(seen);
+    let taken = taken_writes(seen);
     let late = taken.iter().find(|(_, write)| write.held_until_us.is_none());
-    late.map_or(Ok(()), |(noted, write)| Err(too_late(write).at(noted.event)))
+    late.map_or(Ok(()), |(noted, write)| Err(late_write_breach(write).at(noted.event)))
 }
 
 /// The breach when the storage has taken a write that a client was asked for while it was not the holder.
-pub fn too_late(Asked { client, value, event, .. }: &Asked) -> Breach {
+pub fn late_write_breach(ClientWrite { client, value, event, .. }: &ClientWrite) -> Breach {
     Breach::new(
         format!(
             "{client} was asked to write {value} when it was not the holder by its own clock, and the storage took it"
@@ -30,23 +30,28 @@ pub fn too_late(Asked { client, value, event, .. }: &Asked) -> Breach {
 
 /// No write is answered as written unless the storage has taken it.
 pub fn truly_written(seen: &History) -> Verdict {
-    let taken = taken(seen);
-    for Asked { client, value, at_us, answered_us, answer, event, .. } in writes(seen) {
+    let taken = taken_writes(seen);
+    for ClientWrite { client, value, at_us, answered_us, answer, event, .. } in writes(seen) {
         let is_written = matches!(answer, Some(Answer::Written(_)));
         // A storage that crashes in the handler in which it answers shows the value only after its restart.
-        let is_in_time = |shown_us| shown_us <= answered_us || crashes(seen, storage(), at_us..=answered_us);
+        let is_in_time = |shown_us| shown_us <= answered_us || crashes_during(seen, storage(), at_us..=answered_us);
         if is_written && !taken.iter().any(|(noted, taken)| taken.value == value && is_in_time(noted.at_us)) {
             let happened = format!("{client} answers that {value} is written, and the storage has not taken it");
             let breach = Breach::new(happened, "`Written` when the storage has taken the value", "it has not");
-            return Err(overdue(breach.because(event), answered_us, storage(), format!("has not taken {value}")));
+            return Err(end_at_deadline(
+                breach.because(event),
+                answered_us,
+                storage(),
+                format!("has not taken {value}"),
+            ));
         }
     }
     Ok(())
 }
 
 /// A holder's write is written if nothing fails, and a write from before the last fault gets an answer.
-pub fn written(seen: &History) -> Verdict {
-    for Asked { client, value, token, at_us, held_until_us, answered_us, answer, event } in writes(seen) {
+pub fn writes_succeed(seen: &History) -> Verdict {
+    for ClientWrite { client, value, token, at_us, held_until_us, answered_us, answer, event } in writes(seen) {
         let (at_ms, answered_ms) = (at_us / 1_000, answered_us / 1_000);
         // A client that has met a fault may give up, but it must say so.
         let is_calm = fault_free_from_ms(seen, at_ms, WRITE_MS) == at_ms;
@@ -71,7 +76,8 @@ pub fn written(seen: &History) -> Verdict {
                 "{client}, the holder ({token}), was asked to write {value} at {at_ms} ms, and it was not {not_so}"
             );
             let by_us = if answered_ms > due_ms { due_ms * 1_000 } else { answered_us };
-            let shown = taken(seen).into_iter().find(|(noted, write)| write.value == value && noted.at_us <= by_us);
+            let shown =
+                taken_writes(seen).into_iter().find(|(noted, write)| write.value == value && noted.at_us <= by_us);
             let stored = shown
                 .map_or("has not shown the value".to_owned(), |(noted, _)| format!("took it at {} ms", noted.at_ms()));
             let said = if answered_ms > due_ms { "no answer by" } else { "`Failed` at" };
@@ -79,7 +85,12 @@ pub fn written(seen: &History) -> Verdict {
             let breach = Breach::new(happened, expected, actual).because(event);
             let breach =
                 if is_calm { breach.of_promise(HOLDER_WRITES) } else { breach.by_fine_print("Answers to writes") };
-            return Err(overdue(breach, by_us, client, format!("{value} is not {not_so}, though it holds the lock")));
+            return Err(end_at_deadline(
+                breach,
+                by_us,
+                client,
+                format!("{value} is not {not_so}, though it holds the lock"),
+            ));
         }
     }
     Ok(())
@@ -87,21 +98,21 @@ pub fn written(seen: &History) -> Verdict {
 
 /// The storage takes writes in the order of the acquisitions under which they were requested.
 pub fn in_order(seen: &History) -> Verdict {
-    let taken = taken(seen);
+    let taken = taken_writes(seen);
     for (place, (noted, late)) in taken.iter().enumerate() {
         // A crash may undo a write that was not answered.
         let newer = taken[..place].iter().filter(|(_, newer)| newer.token > late.token).find(|(shown, newer)| {
             let is_answered = matches!(newer.answer, Some(Answer::Written(_))) && newer.answered_us <= noted.at_us;
-            is_answered || !crashes(seen, storage(), shown.at_us..=noted.at_us)
+            is_answered || !crashes_during(seen, storage(), shown.at_us..=noted.at_us)
         });
         let Some((shown, newer)) = newer else { continue };
-        return Err(out_of_order(late, newer).at(noted.event).because(shown.event));
+        return Err(out_of_order_breach(late, newer).at(noted.event).because(shown.event));
     }
     Ok(())
 }
 
 /// The breach when the storage has taken a write of an earlier acquisition after a write of a later one.
-pub fn out_of_order(late: &Asked, newer: &Asked) -> Breach {
+pub fn out_of_order_breach(late: &ClientWrite, newer: &ClientWrite) -> Breach {
     let (write, before) = (format!("{} ({})", late.value, late.token), format!("{} ({})", newer.value, newer.token));
     Breach::new(
         format!("the storage took {write}, which {} was asked to write, after {before}", late.client),

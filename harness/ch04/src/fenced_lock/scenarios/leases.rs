@@ -75,7 +75,7 @@ pub fn one_answer_slow(draw: &mut Draw) -> Schedule {
 }
 
 /// Draws a delay that the scenario does not use. Its runs depend on that, and tokens name those.
-pub fn after_a_delay(scenario: impl Fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
+pub fn with_spare_draw(scenario: impl Fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
     move |draw| {
         let _: u64 = draw.random.random_range(300..=900);
         scenario(draw)
@@ -90,7 +90,7 @@ pub fn slowest_answers(draw: &mut Draw) -> Schedule {
     let wants_ms = 3 * lease_ms / 2;
     let cut_ms = wants_ms + 2 * by_ms + 200;
     let (rival_ms, end_ms) = (cut_ms + by_ms + 50, cut_ms + by_ms + lease_ms);
-    let late = slow(service(), client(1), by_ms, Span::new(0, end_ms));
+    let late = slow_link(service(), client(1), by_ms, Span::new(0, end_ms));
     let entries = [acquire(1, wants_ms), late, one_way(client(1), service(), cut_ms, end_ms), acquire(2, rival_ms)];
     with_lease(Lease { lease_ms, is_rival_late: true, ..LEASE }, schedule(2, end_ms, end_ms, entries))
 }
@@ -227,7 +227,7 @@ pub fn late_renewals(draw: &mut Draw) -> Schedule {
         let (from_ms, late_ms) = (at_ms + draw.random.random_range(100..=400), draw.random.random_range(500..LEASE_MS));
         entries.push(acquire(1, at_ms));
         if draw.index.is_multiple_of(2) {
-            entries.push(slow(service(), client(1), late_ms, Span::new(from_ms, from_ms + LEASE_MS)));
+            entries.push(slow_link(service(), client(1), late_ms, Span::new(from_ms, from_ms + LEASE_MS)));
         } else {
             // The service answers just when the holder stops. So the answers wait in front of the holder's timers.
             let (turn_ms, until_ms) = (from_ms + 500, from_ms + 750 + late_ms / 2);
@@ -277,7 +277,7 @@ fn lose_leases(draw: &mut Draw, lease: Lease, rounds: usize, lapse: Lapse) -> Sc
     for _ in 0..rounds {
         let from_ms = at_ms + draw.random.random_range(100..=lease_ms.min(LONGEST_LEASE_MS + 15_000 - lease_ms));
         let until_ms = from_ms + lease_ms + 300;
-        let late = slow(service(), client(1), draw.random.random_range(0..=250), Span::new(at_ms, until_ms));
+        let late = slow_link(service(), client(1), draw.random.random_range(0..=250), Span::new(at_ms, until_ms));
         let pause = fault(Fault::Pause { node: client(1), span: Span::new(from_ms, until_ms) });
         entries.extend([
             acquire(1, at_ms),

@@ -55,7 +55,7 @@ pub fn comeback(draw: &mut Draw, clocks: Clocks) -> Schedule {
         3 => crash_with(draw, node, When::At(from_ms), 100),
         4 => crash(service(), When::At(from_ms), Some(heal_ms - from_ms)),
         5 => cut(1, from_ms, heal_ms),
-        6 if clocks != Clocks::Right => slow(node, service(), 4_000, Span::new(from_ms, heal_ms)),
+        6 if clocks != Clocks::Right => slow_link(node, service(), 4_000, Span::new(from_ms, heal_ms)),
         _ => one_way(node, service(), from_ms, heal_ms),
     };
     let write = |at_ms| ask(1, at_ms, Request::Write(0));
@@ -120,7 +120,7 @@ pub fn anything(draw: &mut Draw, clocks: Clocks) -> Schedule {
             1 => one_way(from, to, from_ms, span.until_ms),
             2 | 3 => {
                 heal_ms = heal_ms.max(span.until_ms + for_ms);
-                slow(from, to, for_ms, span)
+                slow_link(from, to, for_ms, span)
             }
             4 => fault(Fault::Pause { node: server, span }),
             5 => some_crash(draw, server, until_ms, for_ms),

@@ -93,7 +93,7 @@ fn one_way(from: NodeId, to: NodeId, from_ms: u64, until_ms: u64) -> Entries {
     fault(Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(from_ms, until_ms) })
 }
 
-fn slow(from: NodeId, to: NodeId, by_ms: u64, span: Span) -> Entries {
+fn slow_link(from: NodeId, to: NodeId, by_ms: u64, span: Span) -> Entries {
     fault(Fault::SlowLink { from, to, by_ms, span })
 }
 
@@ -123,7 +123,7 @@ fn torn_records(draw: &mut Draw, node: NodeId) -> Entries {
 }
 
 /// A node crashes in its first compaction after `from_ms`. The disk keeps this many of the unsynced writes.
-fn halfway(node: NodeId, from_ms: u64, kept: usize) -> Entries {
+fn crash_in_compaction(node: NodeId, from_ms: u64, kept: usize) -> Entries {
     fault(Fault::Crash { node, when: When::Halfway(from_ms), back_after_ms: Some(1), keep: Keep::First(kept) })
 }
 

@@ -61,7 +61,7 @@ pub fn paused(draw: &mut Draw) -> Schedule {
 pub fn slow_then_cut_off(draw: &mut Draw) -> Schedule {
     let by_ms = draw.random.random_range(300..=600);
     lapse(draw, |from_ms, until_ms| {
-        [slow(service(), client(1), by_ms, Span::new(from_ms - 300, from_ms)), cut(1, from_ms, until_ms)].concat()
+        [slow_link(service(), client(1), by_ms, Span::new(from_ms - 300, from_ms)), cut(1, from_ms, until_ms)].concat()
     })
 }
 
@@ -113,7 +113,7 @@ pub fn overtaken_write(draw: &mut Draw) -> Schedule {
     let entries = [
         acquire(1, 10),
         write(1, GRANTED_MS),
-        slow(client(1), storage(), by_ms, Span::new(from_ms, until_ms)),
+        slow_link(client(1), storage(), by_ms, Span::new(from_ms, until_ms)),
         one_way(client(1), service(), from_ms, until_ms),
         write(1, from_ms + 10),
         acquire(2, from_ms + 20),

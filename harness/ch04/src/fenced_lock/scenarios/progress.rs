@@ -130,7 +130,7 @@ pub fn late_messages(draw: &mut Draw) -> Schedule {
         // Messages that the first client sent as the holder arrive around the service's restart, before any other
         // message.
         let by_ms = at_ms + away_ms + draw.random.random_range(0..=100) - draw.random.random_range(250..=650);
-        entries.push(slow(client(1), service(), by_ms, Span::new(50, 690)));
+        entries.push(slow_link(client(1), service(), by_ms, Span::new(50, 690)));
     }
     schedule(3, 5_000, 5_000, entries)
 }
@@ -380,7 +380,7 @@ pub fn quick_queue(_: &mut Draw) -> Schedule {
 pub fn long_wait(draw: &Draw) -> Schedule {
     let (free_ms, end_ms) = (LONG_MS - 85 * (draw.index % 4), LONG_MS + 1_000);
     let links = [(client(1), service(), 0), (service(), client(2), 0), (client(2), service(), 80)];
-    let late = links.map(|(from, to, after_ms)| slow(from, to, 80, Span::new(free_ms + after_ms, end_ms)));
+    let late = links.map(|(from, to, after_ms)| slow_link(from, to, 80, Span::new(free_ms + after_ms, end_ms)));
     let entries = [session(1, 10, free_ms, 0), acquire(2, 500)].into_iter().chain(late);
     with_latency(10, with_lease(Lease { lease_ms: 20_000, ..LEASE }, schedule(2, end_ms, end_ms, entries)))
 }
@@ -434,7 +434,7 @@ pub fn late_and_then_quick(draw: &mut Draw) -> Schedule {
     for from_ms in (0..TURNS).map(|turn| turn * TURN_MS) {
         let span = Span::new(from_ms, from_ms + draw.random.random_range(100..=150));
         let late = [(client(1), service(), 60..=80), (service(), client(1), 40..=80)];
-        entries.extend(late.map(|(from, to, by_ms)| slow(from, to, draw.random.random_range(by_ms), span)));
+        entries.extend(late.map(|(from, to, by_ms)| slow_link(from, to, draw.random.random_range(by_ms), span)));
         let times = draw.random.random_range(1..=2);
         entries.extend((0..times).map(|_| session(1, from_ms + 10, from_ms + 10, 0)));
         entries.push(session(2, from_ms + 400, from_ms + 500, 0));
@@ -448,12 +448,12 @@ pub fn to_and_fro(draw: &mut Draw) -> Schedule {
     const TURN_MS: u64 = 700;
     const TURNS: u64 = 16;
     let end_ms = TURNS * TURN_MS + 100;
-    let mut entries = Vec::from([1, 2].map(|nth| slow(service(), client(nth), 80, Span::new(0, end_ms))));
+    let mut entries = Vec::from([1, 2].map(|nth| slow_link(service(), client(nth), 80, Span::new(0, end_ms))));
     for turn in 0..TURNS {
         let (nth, free_ms) = (1 + turn as usize % 2, turn * TURN_MS);
         let wants_ms = free_ms.saturating_sub(draw.random.random_range(0..=400)).max(10);
         entries.push(session(nth, wants_ms, free_ms + TURN_MS, 0));
-        entries.push(slow(client(nth), service(), 80, Span::new(free_ms + 80, free_ms + TURN_MS + 10)));
+        entries.push(slow_link(client(nth), service(), 80, Span::new(free_ms + 80, free_ms + TURN_MS + 10)));
     }
     with_latency(10, schedule(2, end_ms, end_ms, entries))
 }

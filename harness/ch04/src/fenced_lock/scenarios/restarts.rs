@@ -62,7 +62,7 @@ pub fn both_restart(draw: &mut Draw) -> Schedule {
 }
 
 /// The lock is acquired as often as the contract allows, and only then the service crashes.
-pub fn long_life() -> Schedule {
+pub fn most_acquisitions() -> Schedule {
     const ROUNDS: u64 = 279;
     let round = |nth| session(1, 10 + 50 * nth, 35 + 50 * nth, 0);
     let at_ms = 50 * ROUNDS + 20;
@@ -111,7 +111,7 @@ pub fn wanted_still(draw: &mut Draw) -> Schedule {
     let mut entries = vec![acquire(1, 10), acquire(1, 400)];
     let unheard = if is_late {
         let by_ms = draw.random.random_range(LEASE_MS..=5 * LEASE_MS / 2);
-        slow(service(), client(1), by_ms, Span::new(unheard_ms, until_ms))
+        slow_link(service(), client(1), by_ms, Span::new(unheard_ms, until_ms))
     } else {
         one_way(service(), client(1), unheard_ms, until_ms)
     };

@@ -189,7 +189,7 @@ impl Holders {
 }
 
 /// An input write to the storage, on behalf of one of the clients.
-fn direct(at_ms: u64, holder: usize, token: u64, value: u64) -> Entries {
+fn input_write(at_ms: u64, holder: usize, token: u64, value: u64) -> Entries {
     let write = Write { holder: client(holder), token: Token(token), value };
     vec![Entry::Ask { node: storage(), ask: Second(Second(write)), at_ms }]
 }
@@ -204,10 +204,10 @@ pub fn every_boot(draw: &mut Draw, holders: Holders) -> Schedule {
     let (mut entries, mut at_ms) = (Vec::new(), 10);
     for (nth, token) in TOKENS.into_iter().enumerate() {
         let holder = |token| 1 + (token % 2) as usize;
-        entries.push(direct(at_ms, holder(token), token, draw.random.pick(&[0, u64::MAX])));
+        entries.push(input_write(at_ms, holder(token), token, draw.random.pick(&[0, u64::MAX])));
         entries.push(crash_with(draw, storage(), When::At(at_ms + 22), 5));
         let behind = if holders == Holders::Two { token } else { token.saturating_sub(1) };
-        entries.push(direct(at_ms + 30, holder(behind) + holders.count() - 1, behind, 1 + nth as u64));
+        entries.push(input_write(at_ms + 30, holder(behind) + holders.count() - 1, behind, 1 + nth as u64));
         at_ms += 60;
     }
     schedule(3, at_ms, at_ms, entries)
@@ -220,11 +220,11 @@ pub fn half_written(draw: &Draw, holders: Holders) -> Schedule {
     for nth in 0..4 {
         let (at_ms, token, value) = (10 + 120 * nth, 10 * (nth + 1), 4 * nth);
         entries.extend([
-            halfway(storage(), at_ms - 1, ((draw.index + nth) % 3) as usize),
-            direct(at_ms, 1, token, value),
-            direct(at_ms + 30, 2, if holders == Holders::Two { token } else { token - 1 }, value + 1),
-            direct(at_ms + 60, 1, token, value + 2),
-            direct(at_ms + 90, 2, token + 1, value + 3),
+            crash_in_compaction(storage(), at_ms - 1, ((draw.index + nth) % 3) as usize),
+            input_write(at_ms, 1, token, value),
+            input_write(at_ms + 30, 2, if holders == Holders::Two { token } else { token - 1 }, value + 1),
+            input_write(at_ms + 60, 1, token, value + 2),
+            input_write(at_ms + 90, 2, token + 1, value + 3),
         ]);
     }
     schedule(2, 490, 500, entries)
@@ -237,7 +237,11 @@ pub fn torn_log(draw: &mut Draw, holders: Holders) -> Schedule {
 
 /// The storage takes hundreds of writes, with a minute of rest near the end. Crashes interrupt its compactions.
 pub fn longest_log(holders: Holders) -> Schedule {
-    growing_log(299, (0..6).flat_map(|nth| halfway(storage(), 1_500 * nth, holders.count())).collect(), holders)
+    growing_log(
+        299,
+        (0..6).flat_map(|nth| crash_in_compaction(storage(), 1_500 * nth, holders.count())).collect(),
+        holders,
+    )
 }
 
 /// The storage takes each of this many writes, so a log grows as fast as it can. After a last crash comes a write that
@@ -245,9 +249,13 @@ pub fn longest_log(holders: Holders) -> Schedule {
 fn growing_log(count: u64, faults: Entries, holders: Holders) -> Schedule {
     let holders = holders.count();
     let at_ms = |nth| 10 + 30 * nth + if nth > 280 { LONG_MS } else { 0 };
-    let mut entries: Vec<_> = (0..count).map(|nth| direct(at_ms(nth), 1, 1 + nth / 2, nth)).collect();
+    let mut entries: Vec<_> = (0..count).map(|nth| input_write(at_ms(nth), 1, 1 + nth / 2, nth)).collect();
     let (end_ms, behind) = (at_ms(count), (count - 1) / 2 + holders as u64 - 1);
-    entries.extend([faults, crash(storage(), When::At(end_ms), Some(1)), direct(end_ms + 10, holders, behind, count)]);
+    entries.extend([
+        faults,
+        crash(storage(), When::At(end_ms), Some(1)),
+        input_write(end_ms + 10, holders, behind, count),
+    ]);
     schedule(2, end_ms + 40, end_ms + 50, entries)
 }
 
@@ -308,7 +316,7 @@ fn inputs_among_crashes(draw: &mut Draw, inputs: Inputs, holders: Holders) -> Sc
         let holder = 1 + (token % 5) as usize + apart * draw.random.random_range(0..holders.count());
         // After a crash, the value must show which write was taken. Without a crash, a write may repeat the value.
         let value = if crashes == 0 { (nth + 1) * 2 / 3 } else { nth };
-        entries.push(direct(at_ms, holder, token, if are_values_huge { u64::MAX - value } else { value }));
+        entries.push(input_write(at_ms, holder, token, if are_values_huge { u64::MAX - value } else { value }));
         moments_ms.push(at_ms);
         at_ms += if nth == 4 { gap_ms } else { INPUT_GAP_MS };
     }
@@ -333,9 +341,10 @@ fn inputs_among_crashes(draw: &mut Draw, inputs: Inputs, holders: Holders) -> Sc
 pub fn two_kinds_of_writers(draw: &mut Draw, holders: Holders) -> Schedule {
     let is_token_shared = holders == Holders::Two;
     let write = |at_ms| ask(1, at_ms, Request::Write(0));
-    let first = direct(4_200, 2, 0, if is_token_shared && draw.index == 1 { 0 } else { 100 });
+    let first = input_write(4_200, 2, 0, if is_token_shared && draw.index == 1 { 0 } else { 100 });
     let value = if !is_token_shared && draw.index >= 2 { 1 } else { 101 };
-    let mut entries = vec![acquire(1, 10), first, direct(4_300, if is_token_shared { 1 } else { 2 }, u64::MAX, value)];
+    let mut entries =
+        vec![acquire(1, 10), first, input_write(4_300, if is_token_shared { 1 } else { 2 }, u64::MAX, value)];
     entries.extend((!is_token_shared || draw.index >= 2).then(|| write(20)));
     entries.extend((!is_token_shared || draw.index < 2).then(|| write(4_400)));
     entries.extend(is_token_shared.then(|| [ask(1, 4_500, Request::Release), session(1, 4_500, 4_600, 1)].concat()));

@@ -8,11 +8,11 @@ use sim::Either::{First, Second};
 
 use super::super::contract::{Config, NOTICE_MS, Request, Write};
 use super::super::{OLDER_TOKEN, SERVICE_RESTART, TOKENS_GROW};
-use super::holders::{Phase, late_release_us, open_write, true_us};
-use super::nodes::{History, Lease, Locks, Three, View, client, service, storage};
+use super::holders::{Phase, late_release_us, open_write, real_time_us};
+use super::nodes::{ByRole, History, Lease, Locks, View, client, service, storage};
 
 impl Workload for Locks {
-    type Ask = Three<Infallible, Request, Write>;
+    type Ask = ByRole<Infallible, Request, Write>;
     type Extra = Lease;
 
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
@@ -36,7 +36,7 @@ impl Workload for Locks {
         }
     }
 
-    fn configs(schedule: &Schedule<Locks>) -> Vec<Three<Config, Config, Config>> {
+    fn configs(schedule: &Schedule<Locks>) -> Vec<ByRole<Config, Config, Config>> {
         let Lease { lease_ms, drift_ppm, .. } = schedule.setup.extra;
         let config = Config { service: service(), storage: storage(), lease_ms, drift_ppm };
         let clients = (2..schedule.setup.nodes).map(|_| Second(First(config)));
@@ -57,7 +57,7 @@ impl Workload for Locks {
                 let view = history.view(client(1), history.facts.len());
                 let Some(View::Client { holds_until_ms: Some(until_ms) }) = view else { return Step::Skip };
                 let early_ms = 10 + history.run.extra.lease_ms / 2_000;
-                Step::At((true_us(history, client(1), *until_ms) / 1_000).saturating_sub(early_ms), ask.clone())
+                Step::At((real_time_us(history, client(1), *until_ms) / 1_000).saturating_sub(early_ms), ask.clone())
             }
             // After a late release, `Lost` may still come. It must not be taken for an answer to the next request.
             (Request::Acquire, _) => match late_release_us(history, node, history.facts.len()) {

@@ -73,7 +73,7 @@ pub fn holds(seen: &History) -> Vec<Hold> {
         let until_us = match noted.fact {
             Fact::Shows(View::Client { holds_until_ms }) => {
                 let booted_us = *booted_us.get_or_insert(at_us);
-                holds_until_ms.map_or(0, |until_ms| booted_us.saturating_add(true_us(seen, client, until_ms)))
+                holds_until_ms.map_or(0, |until_ms| booted_us.saturating_add(real_time_us(seen, client, until_ms)))
             }
             Fact::Crashed => {
                 *booted_us = None;
@@ -110,7 +110,7 @@ pub fn last_lease(seen: &History, client: NodeId, at_us: u64) -> Option<&TimedFa
 }
 
 /// How much real time passes while a node's clock advances by `own_ms`.
-pub fn true_us(seen: &History, node: NodeId, own_ms: u64) -> u64 {
+pub fn real_time_us(seen: &History, node: NodeId, own_ms: u64) -> u64 {
     let drift = seen.faults.iter().rev().find_map(|fault| match fault {
         Fault::Drift { node: wrong, ppm } if *wrong == node => Some(i128::from(*ppm)),
         _ => None,
@@ -120,7 +120,7 @@ pub fn true_us(seen: &History, node: NodeId, own_ms: u64) -> u64 {
 }
 
 /// When a node handles something that is due at this time: at once, or when it resumes if it is paused.
-pub fn awake_us(seen: &History, node: NodeId, at_us: u64) -> u64 {
+pub fn handled_at_us(seen: &History, node: NodeId, at_us: u64) -> u64 {
     let goes_on_us = seen.faults.iter().filter_map(|fault| match fault {
         Fault::Pause { node: still, span } if *still == node && span.from_ms * 1_000 <= at_us => {
             Some(span.until_ms.min(seen.run.heal_ms) * 1_000)
@@ -162,9 +162,9 @@ pub fn was_held_up(seen: &History, client: NodeId, at_ms: u64) -> bool {
 
 /// Whether the service was down within a client's last lease before this time. It may have forgotten its holder then.
 pub fn service_was_down(seen: &History, client: NodeId, at_us: u64) -> bool {
-    let from_us = at_us.saturating_sub(true_us(seen, client, seen.run.extra.lease_ms) + ROUNDING_US);
+    let from_us = at_us.saturating_sub(real_time_us(seen, client, seen.run.extra.lease_ms) + ROUNDING_US);
     let before = seen.facts.iter().rfind(|noted| noted.node == service() && noted.at_us < from_us);
-    before.is_some_and(|noted| matches!(noted.fact, Fact::Crashed)) || crashes(seen, service(), from_us..=at_us)
+    before.is_some_and(|noted| matches!(noted.fact, Fact::Crashed)) || crashes_during(seen, service(), from_us..=at_us)
 }
 
 /// When a client handled a release, if that ended its last hold among this many facts and the lease was over by then.
@@ -174,18 +174,18 @@ pub fn late_release_us(seen: &History, client: NodeId, facts: usize) -> Option<u
     if Phase::of(client, &seen.facts[..place]) == Phase::Idle {
         return late_release_us(seen, client, place);
     }
-    let at_us = awake_us(seen, client, seen.facts[place].at_us);
+    let at_us = handled_at_us(seen, client, seen.facts[place].at_us);
     let Some(View::Client { holds_until_ms: Some(until_ms) }) = seen.view(client, place) else { return Some(at_us) };
     let life = seen.facts[..place].iter().rev().filter(|noted| noted.node == client);
     let booted_us = life.take_while(|noted| !matches!(noted.fact, Fact::Crashed)).last()?.at_us;
-    (booted_us.saturating_add(true_us(seen, client, *until_ms)) <= at_us + ROUNDING_US).then_some(at_us)
+    (booted_us.saturating_add(real_time_us(seen, client, *until_ms)) <= at_us + ROUNDING_US).then_some(at_us)
 }
 
 /// By how much rounding may shift the end of a lease, in microseconds.
 pub const ROUNDING_US: u64 = 10;
 
 /// Whether a node crashes in this period, in microseconds.
-pub fn crashes(seen: &History, node: NodeId, during_us: RangeInclusive<u64>) -> bool {
+pub fn crashes_during(seen: &History, node: NodeId, during_us: RangeInclusive<u64>) -> bool {
     let later = seen.since(during_us.start() / 1_000).iter().take_while(|noted| noted.at_us <= *during_us.end());
     later
         .filter(|noted| during_us.contains(&noted.at_us))
@@ -215,7 +215,7 @@ pub fn periods(seen: &History) -> impl Iterator<Item = Period<'_>> {
 
 /// A write that a client was asked for.
 #[derive(Clone, Copy)]
-pub struct Asked {
+pub struct ClientWrite {
     pub client: NodeId,
     pub value: u64,
     /// The token of the acquisition under which the write was requested. Zero if the client was idle.
@@ -232,7 +232,7 @@ pub struct Asked {
 }
 
 /// All writes that clients were asked for.
-pub fn writes(seen: &History) -> Vec<Asked> {
+pub fn writes(seen: &History) -> Vec<ClientWrite> {
     let holds = holds(seen);
     let asked = seen.requests().filter_map(|(place, noted, request)| {
         let (client, at_us) = (noted.node, noted.at_us);
@@ -247,16 +247,16 @@ pub fn writes(seen: &History) -> Vec<Asked> {
             _ => None,
         });
         // A crash in the handler of the request ends the hold, but the write may be sent by then.
-        let handled_us = awake_us(seen, client, at_us) - u64::from(crashes(seen, client, at_us..=at_us));
+        let handled_us = handled_at_us(seen, client, at_us) - u64::from(crashes_during(seen, client, at_us..=at_us));
         let held_until_us = held_until_us(&holds, client, handled_us);
         let answered_us = end.map_or(seen.run.end_ms * 1_000, |end| end.at_us);
-        Some(Asked { client, value, token, at_us, held_until_us, answered_us, answer, event: noted.event })
+        Some(ClientWrite { client, value, token, at_us, held_until_us, answered_us, answer, event: noted.event })
     });
     asked.collect()
 }
 
 /// The values that the storage has taken from clients, one after another, and when that was seen.
-pub fn taken(seen: &History) -> Vec<(&TimedFact<Locks>, Asked)> {
+pub fn taken_writes(seen: &History) -> Vec<(&TimedFact<Locks>, ClientWrite)> {
     let (writes, mut before) = (writes(seen), None);
     let taken = seen.facts.iter().filter_map(|noted| match noted.fact {
         Fact::Shows(View::Storage { value }) if before != value => {

@@ -13,7 +13,7 @@ use super::super::contract::{Answer, Config, Request, Verdict, Write};
 pub struct Locks;
 
 /// One type for each of the three kinds of nodes.
-pub type Three<A, B, C> = Either<A, Either<B, C>>;
+pub type ByRole<A, B, C> = Either<A, Either<B, C>>;
 
 pub type History = processes::History<Locks>;
 
@@ -41,9 +41,9 @@ pub enum View {
 sim::codec!(Config, Request, Write, Answer, Verdict, View);
 
 impl Protocol for Locks {
-    type Config = Three<Config, Config, Config>;
-    type Input = Three<Infallible, Request, Write>;
-    type Output = Three<Infallible, Answer, Verdict>;
+    type Config = ByRole<Config, Config, Config>;
+    type Input = ByRole<Infallible, Request, Write>;
+    type Output = ByRole<Infallible, Answer, Verdict>;
     type View = View;
     type Wire = ();
 

@@ -42,7 +42,7 @@ impl Grace {
 }
 
 /// The breach, shown as something that a node has not done by this time.
-fn overdue(breach: Breach, due_ms: u64, node: NodeId, words: String) -> Breach {
+fn end_at_deadline(breach: Breach, due_ms: u64, node: NodeId, words: String) -> Breach {
     breach.at_the_end(due_ms * 1_000 + 999, Lane(node.index() as u16), words)
 }
 
@@ -54,11 +54,11 @@ fn earliest(breaches: impl IntoIterator<Item = (u64, Breach)>) -> Verdict {
 /// Members that have been connected for long enough list each other.
 pub fn members_are_listed(line: &Timeline<'_>, grace: Grace) -> Verdict {
     let periods = line.pairs().flat_map(|(by, of, pair)| pair.connected.iter().map(move |period| (by, of, *period)));
-    earliest(periods.filter_map(|(by, of, period)| gap(line, (by, of), period, grace)))
+    earliest(periods.filter_map(|(by, of, period)| first_missing_listing(line, (by, of), period, grace)))
 }
 
 /// The first time in a period of connection at which `by` had to list `of`, and did not.
-fn gap(
+fn first_missing_listing(
     line: &Timeline<'_>,
     (by, of): (NodeId, NodeId),
     (from_ms, until_ms): (u64, u64),
@@ -77,13 +77,14 @@ fn gap(
         contact(of)
     );
     let although = format!("although both were members, connected by contacts or earlier lists since {from_ms} ms");
-    let breach = |happened| Breach::new(happened, expected, line.told(by, of, then.map_or(due_ms, |it| it.until_ms)));
+    let breach =
+        |happened| Breach::new(happened, expected, line.describe(by, of, then.map_or(due_ms, |it| it.until_ms)));
     Some(match then.and_then(|listed| Some((listed.until_ms, listed.removed?))) {
         Some((at_ms, event)) => (at_ms, breach(format!("{by} removed {of} at {at_ms} ms, {although}")).at(event)),
         None => {
             let breach = breach(format!("{by} did not list {of} at {due_ms} ms, {although}"));
             let breach = line.last_removal(by, of, due_ms).into_iter().fold(breach, Breach::because);
-            (due_ms, overdue(breach, due_ms, by, format!("does not list {of}")))
+            (due_ms, end_at_deadline(breach, due_ms, by, format!("does not list {of}")))
         }
     })
 }
@@ -97,7 +98,7 @@ pub fn the_absent_are_removed(line: &Timeline<'_>, grace: Grace) -> Verdict {
         let since =
             if from_ms == absence.from_ms { "it stopped".to_owned() } else { format!("the boot at {from_ms} ms") };
         let due = grace.extend(from_ms + CRASH_MS, format!("{CRASH_MS} ms after {since}"));
-        line.seen.nodes().filter_map(move |by| ghost(line, by, absence, &due, OPEN))
+        line.seen.nodes().filter_map(move |by| first_stale_listing(line, by, absence, &due, OPEN))
     }))
 }
 
@@ -108,16 +109,16 @@ pub fn leavers_are_removed(line: &Timeline<'_>) -> Verdict {
     };
     earliest(line.absences.iter().filter(|absence| absence.is_leave).filter(is_undisturbed).flat_map(|absence| {
         let due = (absence.from_ms + LEAVE_MS, format!("{LEAVE_MS} ms after the request"));
-        absence.close.iter().filter_map(move |by| {
+        absence.established_peers.iter().filter_map(move |by| {
             // A member that has restarted since the request is a newcomer.
             let next = line.absences.iter().find(|other| other.node == *by && other.from_ms >= absence.from_ms);
-            ghost(line, *by, absence, &due, next.map_or(OPEN, |next| next.from_ms))
+            first_stale_listing(line, *by, absence, &due, next.map_or(OPEN, |next| next.from_ms))
         })
     }))
 }
 
 /// The first time from a deadline on, and before `until_ms`, at which `by` listed an absent node.
-fn ghost(
+fn first_stale_listing(
     line: &Timeline<'_>,
     by: NodeId,
     absence: &Absence,
@@ -131,7 +132,7 @@ fn ghost(
     let although = format!("although {of} {stopped} at {} ms and had not come back", absence.from_ms);
     let expected = format!("{by} does not list {of} from {due_ms} ms on, {why}");
     let breach = |happened| {
-        Breach::new(happened, expected, line.told(by, of, due_ms.max(listed.from_ms))).because(absence.event)
+        Breach::new(happened, expected, line.describe(by, of, due_ms.max(listed.from_ms))).because(absence.event)
     };
     Some(if listed.from_ms > due_ms {
         let at_ms = listed.from_ms;
@@ -142,7 +143,7 @@ fn ghost(
         // A node that is listed anew after its crash points to old news, and other promises are about that.
         let is_never_removed = !absence.is_leave && listed.from_ms <= absence.from_ms;
         let breach = if is_never_removed { breach.of_promise(CRASH_IS_REMOVED) } else { breach };
-        (due_ms, overdue(breach, due_ms, by, format!("still lists {of}")))
+        (due_ms, end_at_deadline(breach, due_ms, by, format!("still lists {of}")))
     })
 }
 
@@ -179,7 +180,7 @@ pub fn nobody_is_removed_by_mistake(line: &Timeline<'_>) -> Verdict {
                 silence(line.seen, of, by, at_ms * 1_000 + 999)
             ),
             format!("{of} stays listed: a few lost messages, one bad link or {AWAY_MS} ms of silence remove no member"),
-            line.told(by, of, at_ms),
+            line.describe(by, of, at_ms),
         );
         Some((at_ms, breach.at(event)))
     }))
@@ -196,7 +197,7 @@ pub fn leavers_answer(seen: &History) -> Verdict {
                 format!("`Left` within {FAREWELL_MS} ms, even if no other node answers"),
                 answer.map_or_else(|| "no output".to_owned(), |answer| format!("`Left` at {} ms", answer.at_ms())),
             );
-            return Err(overdue(breach.because(asked.event), due_ms, node, "has not left yet".to_owned()));
+            return Err(end_at_deadline(breach.because(asked.event), due_ms, node, "has not left yet".to_owned()));
         }
     }
     Ok(())
@@ -241,12 +242,12 @@ pub fn only_booted_nodes_are_listed(seen: &History) -> Verdict {
 
 /// Until a node is asked to leave, it lists itself and does not output `Left`.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Stays {
+pub struct MemberUntilAsked {
     /// The nodes that were asked to leave since their last boot.
     asked: Vec<NodeId>,
 }
 
-impl Rule<Listing> for Stays {
+impl Rule<Listing> for MemberUntilAsked {
     fn see(&mut self, node: NodeId, fact: &Fact<Listing>) -> Verdict {
         let (what, actual) = match fact {
             Fact::Asked(_) | Fact::Crashed => {
@@ -288,7 +289,7 @@ pub fn messages_are_few(line: &Timeline<'_>, grace: Grace) -> Verdict {
                 format!("{sent} messages within {} ms, sent {}", at_ms - from_ms, bursts(window.iter().copied())),
             )
             .of_promise(FEW_MESSAGES);
-            return Err(overdue(breach, at_ms, node, "has sent too many messages".to_owned()));
+            return Err(end_at_deadline(breach, at_ms, node, "has sent too many messages".to_owned()));
         }
     }
     Ok(())
@@ -296,12 +297,12 @@ pub fn messages_are_few(line: &Timeline<'_>, grace: Grace) -> Verdict {
 
 /// After the last fault, every node of the small cluster lists every node.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Complete {
+pub struct CompleteLists {
     /// For each node, the first node that its list lacks.
     lacks: [Option<NodeId>; NODES],
 }
 
-impl Rule<Listing> for Complete {
+impl Rule<Listing> for CompleteLists {
     fn see(&mut self, node: NodeId, fact: &Fact<Listing>) -> Verdict {
         if let Fact::Shows(list) = fact {
             self.lacks[node.index()] = (0..NODES).map(NodeId::new).find(|of| !list.contains(of));

@@ -8,7 +8,7 @@ use explore::{Evidence, Verdict};
 use super::FEW_MESSAGES;
 use super::contract::{CRASH_MS, JOIN_MS, MOST_NODES, MOST_STOPS, SETTLE_MS};
 use super::world::NEVER;
-pub use clauses::Complete;
+pub use clauses::CompleteLists;
 use clauses::Grace;
 use timeline::{History, Timeline};
 
@@ -111,7 +111,7 @@ pub fn lists_settle(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// What holds in every run: for lists, for `Left`, and for the silence after it.
 pub fn nothing_is_made_up(seen: &History, evidence: &mut Evidence) -> Verdict {
     timeline(seen, evidence);
-    seen.keeps(clauses::Stays::default())?;
+    seen.keeps(clauses::MemberUntilAsked::default())?;
     clauses::only_booted_nodes_are_listed(seen)?;
     clauses::leavers_are_silent(seen)
 }

@@ -47,7 +47,7 @@ pub struct Absence {
     /// The request to leave, or the crash.
     pub event: EventId,
     /// The members that had been connected to the node for [`JOIN_MS`] when it stopped.
-    pub close: Vec<NodeId>,
+    pub established_peers: Vec<NodeId>,
 }
 
 /// Where a node is in its life.
@@ -95,7 +95,7 @@ impl<'a> Timeline<'a> {
     }
 
     /// Describes the periods around this time in which one node listed another.
-    pub fn told(&self, by: NodeId, of: NodeId, at_ms: u64) -> String {
+    pub fn describe(&self, by: NodeId, of: NodeId, at_ms: u64) -> String {
         let period = |listed: &Listed| (listed.from_ms, Some(listed.until_ms).filter(|until_ms| *until_ms != OPEN));
         match &self.pair(by, of).listed.iter().map(period).collect::<Vec<_>>()[..] {
             [] => format!("{by} never listed {of}"),
@@ -142,14 +142,15 @@ impl<'a> Timeline<'a> {
             return;
         }
         let is_old = |(from_ms, until_ms): &(u64, u64)| from_ms + JOIN_MS <= at_ms && *until_ms == OPEN;
-        let close = self.seen.nodes().filter(|by| self.pair(*by, node).connected.iter().any(is_old)).collect();
+        let established_peers =
+            self.seen.nodes().filter(|by| self.pair(*by, node).connected.iter().any(is_old)).collect();
         self.absences.push(Absence {
             node,
             from_ms: at_ms,
             until_ms: OPEN,
             is_leave: phase != Phase::Down,
             event,
-            close,
+            established_peers,
         });
         for pair in &mut self.pairs[node.index()] {
             pair.knows = false;

@@ -17,7 +17,7 @@ use super::super::world::{BOOTED_MS, FORMED_MS, Listing, NEVER, Starts};
 pub type Schedule = processes::Schedule<Listing>;
 
 /// The last time at which something can happen and still be judged `due_ms` later, in milliseconds.
-pub const fn latest(due_ms: u64) -> u64 {
+pub const fn latest_ms(due_ms: u64) -> u64 {
     RUN_MS - due_ms - 1
 }
 
@@ -37,7 +37,7 @@ pub struct Churn {
     /// Whether the last stop is for good.
     pub ends_down: bool,
     /// Whether the first node that stops stays down for long, so that it misses the other stops.
-    pub has_sleeper: bool,
+    pub has_long_absence: bool,
     /// The only node that stops, if there is only one.
     pub victim: Option<NodeId>,
     /// Whether members stop no faster than in a steady run.
@@ -94,7 +94,7 @@ impl<'a> Group<'a> {
     }
 
     /// A group in which some nodes may boot late or never, and contacts may form rings or separate groups.
-    pub fn loose(draw: &'a mut Draw, latecomers: &[usize]) -> Self {
+    pub fn with_latecomers(draw: &'a mut Draw, latecomers: &[usize]) -> Self {
         let mut group = Group::formed(draw, 2);
         let (mut nodes, all) = (group.nodes.clone(), group.up_ms.len());
         if group.random.random_bool(0.25) {
@@ -108,7 +108,7 @@ impl<'a> Group<'a> {
         nodes[fixed..].shuffle(group.random);
         nodes.truncate(group.random.pick(latecomers).min(nodes.len() - 1));
         for node in nodes {
-            let at_ms = if group.random.random_bool(0.1) { NEVER } else { group.moment(0, latest(JOIN_MS)) };
+            let at_ms = if group.random.random_bool(0.1) { NEVER } else { group.moment(0, latest_ms(JOIN_MS)) };
             (group.starts.boots_ms[node.index()], group.up_ms[node.index()]) = (at_ms, at_ms);
             group.moments_ms.extend((at_ms != NEVER).then_some(at_ms));
         }
@@ -178,7 +178,7 @@ impl<'a> Group<'a> {
         if crash_ms > churn.until_ms {
             return;
         }
-        let back_ms = if churn.has_sleeper {
+        let back_ms = if churn.has_long_absence {
             self.moment((crash_ms + CRASH_MS + JOIN_MS).min(churn.until_ms), churn.until_ms)
         } else {
             crash_ms + self.gap().max(1)
@@ -209,8 +209,12 @@ impl<'a> Group<'a> {
             let is_aimed = nodes.contains(&favourite) && self.random.random_bool(0.4);
             last = if is_aimed { favourite } else { self.random.pick(&nodes) };
             let returns = if churn.ends_down && turn == churn.stops { 0.0 } else { churn.returns };
-            let has_sleeper = churn.has_sleeper && turn == 1 && churn.stops > 1 && churn.victim.is_none();
-            self.stop(last, at_ms, Churn { returns: if has_sleeper { 1.0 } else { returns }, has_sleeper, ..churn });
+            let has_long_absence = churn.has_long_absence && turn == 1 && churn.stops > 1 && churn.victim.is_none();
+            self.stop(
+                last,
+                at_ms,
+                Churn { returns: if has_long_absence { 1.0 } else { returns }, has_long_absence, ..churn },
+            );
             stops_ms.push(at_ms);
             at_ms += self.gap().min(most_gap_ms);
         }
@@ -222,9 +226,18 @@ impl<'a> Group<'a> {
         let (any_ms, formed_ms) = (self.moment(1, until_ms), FORMED_MS + self.random.random_range(0..1_500));
         let from_ms = self.random.pick(&[any_ms, any_ms, formed_ms]);
         let (leaves, returns) = (self.random.pick(&[0.0, 0.5, 1.0]), self.random.pick(&[0.0, 0.5, 1.0]));
-        let (ends_down, has_sleeper) = (self.random.random_bool(0.5), self.random.random_bool(0.5));
-        let churn =
-            Churn { stops, from_ms, until_ms, leaves, returns, ends_down, has_sleeper, victim: None, is_steady: true };
+        let (ends_down, has_long_absence) = (self.random.random_bool(0.5), self.random.random_bool(0.5));
+        let churn = Churn {
+            stops,
+            from_ms,
+            until_ms,
+            leaves,
+            returns,
+            ends_down,
+            has_long_absence,
+            victim: None,
+            is_steady: true,
+        };
         if self.random.random_bool(0.7) {
             return churn;
         }

@@ -41,7 +41,7 @@ pub fn trouble(draw: &mut Draw) -> Schedule {
         (48.., _) => trouble::relapses(draw),
         (_, 0) => trouble::long_partition(draw),
         (_, 1) => trouble::with_delays(draw),
-        _ => trouble::with_traps(draw),
+        _ => trouble::with_crashes_in_handlers(draw),
     }
 }
 

@@ -16,7 +16,7 @@ use sim::{Fault, Pick, Span, When};
 
 use super::contract::*;
 use super::world::{BOOTED_MS, FORMED_MS};
-use group::{Churn, Group, Schedule, latest};
+use group::{Churn, Group, Schedule, latest_ms};
 
 /// How many nodes boot late in a run about joining.
 const LATECOMERS: &[usize] = &[0, 1, 1, 1, 2, 3, MOST_NODES];
@@ -28,13 +28,13 @@ pub fn largest_group(draw: &mut Draw) -> Schedule {
 
 /// Steady runs in which nodes boot at any time, and none stops.
 pub fn joins(draw: &mut Draw) -> Schedule {
-    Group::loose(draw, LATECOMERS).steady(JOIN_MS)
+    Group::with_latecomers(draw, LATECOMERS).steady(JOIN_MS)
 }
 
 /// Steady runs in which nodes boot at any time, while others stop.
 pub fn joins_with_churn(draw: &mut Draw) -> Schedule {
-    let mut group = Group::loose(draw, LATECOMERS);
-    let churn = group.any_churn(latest(JOIN_MS));
+    let mut group = Group::with_latecomers(draw, LATECOMERS);
+    let churn = group.any_churn(latest_ms(JOIN_MS));
     group.churn(churn);
     group.steady(JOIN_MS)
 }
@@ -49,16 +49,16 @@ pub fn one_crash(draw: &mut Draw) -> Schedule {
 
 /// Steady runs in which nodes boot at any time, and members crash for good.
 pub fn crashes_for_good(draw: &mut Draw) -> Schedule {
-    let mut group = Group::loose(draw, &[0, 0, 1, 2]);
-    let churn = group.any_churn(latest(CRASH_MS));
-    group.churn(Churn { leaves: 0.0, returns: 0.0, has_sleeper: false, victim: None, ..churn });
+    let mut group = Group::with_latecomers(draw, &[0, 0, 1, 2]);
+    let churn = group.any_churn(latest_ms(CRASH_MS));
+    group.churn(Churn { leaves: 0.0, returns: 0.0, has_long_absence: false, victim: None, ..churn });
     group.steady(CRASH_MS)
 }
 
 /// Steady runs in which members stop, mostly by a crash, and the last stop is for good.
 pub fn crashes(draw: &mut Draw) -> Schedule {
-    let mut group = Group::loose(draw, &[0, 0, 1, 2]);
-    let churn = group.any_churn(latest(CRASH_MS));
+    let mut group = Group::with_latecomers(draw, &[0, 0, 1, 2]);
+    let churn = group.any_churn(latest_ms(CRASH_MS));
     group.churn(Churn { leaves: churn.leaves / 4.0, ends_down: true, ..churn });
     group.steady(CRASH_MS)
 }
@@ -81,9 +81,9 @@ pub fn long_gone(draw: &mut Draw) -> Schedule {
     let mut group = Group::formed(draw, 5);
     let visitors = group.nodes.split_off(group.random.random_range(2..=3));
     let (stop_ms, leaves) = (group.random.pick(&[1_500, FORMED_MS]), 0.25);
-    let churn = Churn { leaves, returns: 0.0, has_sleeper: false, ..group.any_churn(latest(CRASH_MS)) };
+    let churn = Churn { leaves, returns: 0.0, has_long_absence: false, ..group.any_churn(latest_ms(CRASH_MS)) };
     group.stop(group.nodes[1], stop_ms, churn);
-    let mut at_ms = latest(AWAY_MS);
+    let mut at_ms = latest_ms(AWAY_MS);
     for node in visitors {
         group.arrive(node, group.nodes[0], at_ms);
         at_ms -= group.random.random_range(2_000..=6_000);
@@ -144,19 +144,19 @@ pub fn farewell_after_restarts(draw: &mut Draw) -> Schedule {
 
 /// Members leave, and some of them come back.
 pub fn leaves(draw: &mut Draw) -> Schedule {
-    let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
-    let churn = group.any_churn(latest(LEAVE_MS));
+    let mut group = Group::with_latecomers(draw, &[0, 0, 0, 1, 2]);
+    let churn = group.any_churn(latest_ms(LEAVE_MS));
     group.churn(Churn { leaves: if churn.victim.is_some() { 0.8 } else { 1.0 }, ..churn });
     group.steady(CRASH_MS)
 }
 
 /// A member leaves, often just after others have crashed.
 pub fn farewell_after_crashes(draw: &mut Draw) -> Schedule {
-    let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
-    let churn = group.any_churn(latest(LEAVE_MS));
-    let (from_ms, stops) = (churn.from_ms.clamp(FORMED_MS, latest(CRASH_MS)), MOST_STOPS - 1);
+    let mut group = Group::with_latecomers(draw, &[0, 0, 0, 1, 2]);
+    let churn = group.any_churn(latest_ms(LEAVE_MS));
+    let (from_ms, stops) = (churn.from_ms.clamp(FORMED_MS, latest_ms(CRASH_MS)), MOST_STOPS - 1);
     let stops = stops.min(group.nodes.len() - 1);
-    let crashes = Churn { stops, from_ms, leaves: 0.0, returns: 0.0, has_sleeper: false, victim: None, ..churn };
+    let crashes = Churn { stops, from_ms, leaves: 0.0, returns: 0.0, has_long_absence: false, victim: None, ..churn };
     group.churn(crashes);
     let from_ms = group.last_ms + group.gap().max(1);
     group.churn(Churn { stops: 1, from_ms, leaves: 1.0, ..crashes });
@@ -164,7 +164,7 @@ pub fn farewell_after_crashes(draw: &mut Draw) -> Schedule {
 }
 
 /// A formed group of at least this many nodes, which are hard to hear for a period.
-fn hard_to_hear(draw: &mut Draw, least: usize, trouble: impl FnOnce(&mut Group<'_>, Span)) -> Schedule {
+fn with_mild_faults(draw: &mut Draw, least: usize, trouble: impl FnOnce(&mut Group<'_>, Span)) -> Schedule {
     let mut group = Group::formed(draw, least);
     let from_ms = FORMED_MS + group.random.random_range(0..1_500);
     let span = Span::new(from_ms, group.random.pick(&[from_ms + 15_000, RUN_MS]));
@@ -174,20 +174,20 @@ fn hard_to_hear(draw: &mut Draw, least: usize, trouble: impl FnOnce(&mut Group<'
 
 /// Messages are lost, and nodes are paused briefly.
 pub fn loss_and_pauses(draw: &mut Draw) -> Schedule {
-    hard_to_hear(draw, 2, |group, span| {
+    with_mild_faults(draw, 2, |group, span| {
         group.fault(Fault::Lossy { percent: 10, span }, span.until_ms);
-        absences(group, span, false);
+        brief_absences(group, span, false);
     })
 }
 
 /// Nodes are down briefly.
 pub fn quick_restarts(draw: &mut Draw) -> Schedule {
-    hard_to_hear(draw, 2, |group, span| absences(group, span, true))
+    with_mild_faults(draw, 2, |group, span| brief_absences(group, span, true))
 }
 
 /// One link is down, and the others work.
 pub fn one_bad_link(draw: &mut Draw) -> Schedule {
-    hard_to_hear(draw, 3, bad_link)
+    with_mild_faults(draw, 3, bad_link)
 }
 
 /// One link is down. It often leads to the first or the last node, or to a contact.
@@ -209,7 +209,7 @@ fn bad_link(group: &mut Group<'_>, span: Span) {
 }
 
 /// Nodes are paused or down, mostly for as long and as often as they may be.
-fn absences(group: &mut Group<'_>, span: Span, are_crashes: bool) {
+fn brief_absences(group: &mut Group<'_>, span: Span, are_crashes: bool) {
     let (victim, is_alone) = (group.random.pick(&group.nodes), group.random.random_bool(0.6));
     let (least_ms, most_ms) = group.random.pick(&[(AWAY_MS, AWAY_MS), (AWAY_MS, AWAY_MS), (1, AWAY_MS), (1, 1)]);
     let slack_ms = group.random.pick(&[0, 0, 300, 4_000]);
@@ -232,7 +232,7 @@ pub fn several_pauses(draw: &mut Draw) -> Schedule {
     let times = [2, 3, 4][draw.index as usize / 12 % 3];
     let mut group = Group::formed(draw, 2);
     let node = group.random.pick(&group.nodes);
-    for span in silences(&mut group, times, latest(JOIN_MS) - 1) {
+    for span in long_periods(&mut group, times, latest_ms(JOIN_MS) - 1) {
         group.fault(Fault::Pause { node, span }, span.until_ms);
     }
     group.healed(JOIN_MS)
@@ -240,10 +240,10 @@ pub fn several_pauses(draw: &mut Draw) -> Schedule {
 
 /// One node is paused once, for any time.
 pub fn one_pause(draw: &mut Draw) -> Schedule {
-    let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
+    let mut group = Group::with_latecomers(draw, &[0, 0, 0, 1, 2]);
     let founders = group.nodes.iter().copied().filter(|node| group.starts.boot_ms(*node) <= BOOTED_MS);
     let node = group.random.pick(&founders.collect::<Vec<_>>());
-    let span = any_span(&mut group, BOOTED_MS + 1, latest(JOIN_MS) - 1);
+    let span = any_span(&mut group, BOOTED_MS + 1, latest_ms(JOIN_MS) - 1);
     group.fault(Fault::Pause { node, span }, span.until_ms);
     group.healed(JOIN_MS)
 }
@@ -254,7 +254,7 @@ pub fn repeated_pauses(draw: &mut Draw) -> Schedule {
     // In a small group, most pauses are noticed.
     let mut group = Group::of(draw, [2, 2, 2, 3][draw.index as usize % 4]);
     let (node, down_ms) = (group.random.pick(&group.nodes), group.random.random_range(1..=2 * AWAY_MS));
-    let crash_ms = latest(JOIN_MS) - 1 - down_ms;
+    let crash_ms = latest_ms(JOIN_MS) - 1 - down_ms;
     let (still_ms, going_ms) = (group.random.random_range(AWAY_MS / 4..=AWAY_MS), any_length(group.random, 32, 255));
     let span = Span::new(BOOTED_MS + 1, crash_ms - JOIN_MS - 1);
     group.fault(Fault::Stutter { node, still_ms, going_ms, span }, span.until_ms);
@@ -269,7 +269,7 @@ pub fn restarts(draw: &mut Draw) -> Schedule {
     let mut down_ms = [CRASH_MS + AWAY_MS, 2 * AWAY_MS][draw.index as usize % 2];
     let mut group = Group::formed(draw, 2);
     let (mut node, mut at_ms) = (group.random.pick(&group.nodes), FORMED_MS + group.random.random_range(0..1_500));
-    while at_ms + down_ms <= latest(JOIN_MS) && group.restarts[node.index()] < MOST_RESTARTS {
+    while at_ms + down_ms <= latest_ms(JOIN_MS) && group.restarts[node.index()] < MOST_RESTARTS {
         group.crash(node, at_ms, Some(at_ms + down_ms));
         at_ms += down_ms + JOIN_MS + group.random.random_range(1..=1_000);
         down_ms = group.random.random_range(AWAY_MS + 1..=JOIN_MS);
@@ -294,8 +294,8 @@ pub fn restart_in_the_past(draw: &mut Draw) -> Schedule {
 
 /// Nodes restart after a crash, or after they left.
 pub fn returns(draw: &mut Draw) -> Schedule {
-    let mut group = Group::loose(draw, &[0, 0, 0, 1, 2]);
-    let churn = group.any_churn(latest(JOIN_MS));
+    let mut group = Group::with_latecomers(draw, &[0, 0, 0, 1, 2]);
+    let churn = group.any_churn(latest_ms(JOIN_MS));
     group.churn(Churn { returns: churn.returns.max(0.8), ends_down: false, ..churn });
     group.steady(CRASH_MS)
 }
@@ -309,7 +309,7 @@ fn any_span(group: &mut Group<'_>, least_ms: u64, most_ms: u64) -> Span {
 }
 
 /// This many long periods, with short breaks between them. They fill the run up to this time, in milliseconds.
-fn silences(group: &mut Group<'_>, times: u64, until_ms: u64) -> Vec<Span> {
+fn long_periods(group: &mut Group<'_>, times: u64, until_ms: u64) -> Vec<Span> {
     let from_ms = 1_500;
     let period_ms = (until_ms - from_ms) / times;
     let starts_ms = (0..times).map(|turn| from_ms + turn * period_ms);
@@ -325,7 +325,7 @@ pub fn echoes(draw: &mut Draw) -> Schedule {
     let stops = if is_farewell { 1 } else { [1, 2, 1, 2, 4][draw.index as usize % 5] };
     let mut group = Group::formed(draw, if is_farewell { 4 } else { 2 });
     let (victim, nodes) = (group.random.pick(&group.nodes), group.nodes.clone());
-    let (from_ms, until_ms) = (FORMED_MS + group.gap(), latest(LATE_MS));
+    let (from_ms, until_ms) = (FORMED_MS + group.gap(), latest_ms(LATE_MS));
     let churn = group.any_churn(until_ms);
     group.churn(Churn { stops, from_ms, leaves, returns: 1.0, ends_down, victim: Some(victim), ..churn });
     // The checker can't know which messages matter. A node that spreads its messages evenly sends no more than this on
@@ -355,8 +355,8 @@ pub fn interrupted_farewell(draw: &mut Draw) -> Schedule {
 
 /// A node that has left keeps running, while much happens around it.
 pub fn after_a_farewell(draw: &mut Draw) -> Schedule {
-    let mut group = Group::loose(draw, &[0, 1, 2]);
-    let churn = Churn { is_steady: false, ..group.any_churn(latest(CRASH_MS)) };
+    let mut group = Group::with_latecomers(draw, &[0, 1, 2]);
+    let churn = Churn { is_steady: false, ..group.any_churn(latest_ms(CRASH_MS)) };
     let from_ms = FORMED_MS + group.gap();
     // No crash follows the request, because the churn is over at that very time.
     group.churn(Churn { stops: 1, from_ms, until_ms: from_ms, leaves: 1.0, victim: None, ..churn });
@@ -389,7 +389,7 @@ pub fn stops_in_a_full_window(draw: &mut Draw) -> Schedule {
     let from_ms = FORMED_MS + WINDOW_MS - group.random.pick(&[0, 0, JOIN_MS]) + group.gap().min(1_000);
     let (leaves, stops) =
         (if are_mostly_crashes { 0.2 } else { 1.0 }, group.random.pick(&[MOST_STOPS, MOST_NODES - 1]));
-    let churn = group.any_churn(latest(LEAVE_MS));
-    group.churn(Churn { stops, from_ms, leaves, returns: 0.0, has_sleeper: false, victim: None, ..churn });
+    let churn = group.any_churn(latest_ms(LEAVE_MS));
+    group.churn(Churn { stops, from_ms, leaves, returns: 0.0, has_long_absence: false, victim: None, ..churn });
     group.steady(WINDOW_MS)
 }

@@ -9,12 +9,12 @@ use sim::{Fault, Pick, Span, When};
 
 use super::super::contract::*;
 use super::super::world::FORMED_MS;
-use super::group::{Churn, Group, Schedule, latest};
-use super::{any_span, silences};
+use super::group::{Churn, Group, Schedule, latest_ms};
+use super::{any_span, long_periods};
 
 /// When the faults of a run are over, in milliseconds. There may be time for a window of messages after the lists settle.
 fn end_of_faults_ms(draw: &mut Draw) -> u64 {
-    draw.random.pick(&[latest(SETTLE_MS + WINDOW_MS), latest(SETTLE_MS)]) - 1
+    draw.random.pick(&[latest_ms(SETTLE_MS + WINDOW_MS), latest_ms(SETTLE_MS)]) - 1
 }
 
 /// A group is partitioned for long, and loses nodes meanwhile.
@@ -22,14 +22,14 @@ pub fn long_partition(draw: &mut Draw) -> Schedule {
     let until_ms = end_of_faults_ms(draw);
     let mut group = Group::formed(draw, 2);
     let churn = Churn { is_steady: false, ..group.any_churn(until_ms) };
-    estrange(&mut group, churn);
+    partition_without_contacts(&mut group, churn);
     group.healed(SETTLE_MS + WINDOW_MS)
 }
 
 /// Any churn, outages and some `more` faults that are over at the given time, and then none.
 fn trouble(draw: &mut Draw, more: fn(&mut Group<'_>, u64)) -> Schedule {
     let until_ms = end_of_faults_ms(draw);
-    let mut group = Group::loose(draw, &[0, 0, 1, 2]);
+    let mut group = Group::with_latecomers(draw, &[0, 0, 1, 2]);
     let churn = Churn { is_steady: false, ..group.any_churn(until_ms) };
     group.churn(churn);
     for _ in 0..group.random.random_range(0..3) {
@@ -45,8 +45,8 @@ pub fn with_delays(draw: &mut Draw) -> Schedule {
 }
 
 /// Faults of all kinds, with crashes in the middle of handlers.
-pub fn with_traps(draw: &mut Draw) -> Schedule {
-    trouble(draw, traps)
+pub fn with_crashes_in_handlers(draw: &mut Draw) -> Schedule {
+    trouble(draw, crashes_in_handlers)
 }
 
 /// Some nodes are silent for long, once or several times, and return each time. Then one of them may stop for good.
@@ -54,9 +54,9 @@ pub fn with_traps(draw: &mut Draw) -> Schedule {
 pub fn relapses(draw: &mut Draw) -> Schedule {
     let times = [1, 3, 2, 4, 1, 3][draw.index as usize % 6];
     let mut group = Group::formed(draw, 2);
-    let until_ms = latest(SETTLE_MS) - 1;
-    let (side, are_pauses) = (some(&mut group), group.random.random_bool(0.5));
-    for span in silences(&mut group, times, until_ms) {
+    let until_ms = latest_ms(SETTLE_MS) - 1;
+    let (side, are_pauses) = (some_nodes(&mut group), group.random.random_bool(0.5));
+    for span in long_periods(&mut group, times, until_ms) {
         if are_pauses {
             side.iter().for_each(|&node| group.fault(Fault::Pause { node, span }, span.until_ms));
         } else {
@@ -71,7 +71,7 @@ pub fn relapses(draw: &mut Draw) -> Schedule {
 }
 
 /// A partition outlasts every timeout, and the first nodes stop for good, so often no contact leads across it.
-fn estrange(group: &mut Group<'_>, churn: Churn) {
+fn partition_without_contacts(group: &mut Group<'_>, churn: Churn) {
     let (nodes, from_ms) = (group.nodes.clone(), group.random.pick(&[1_500, FORMED_MS]));
     let most = nodes.len() - 2;
     let (gone, rest) = nodes.split_at(group.random.pick(&[most.min(1), most, most]));
@@ -80,12 +80,12 @@ fn estrange(group: &mut Group<'_>, churn: Churn) {
     group.fault(Fault::Partition { side, span: Span::new(from_ms, churn.until_ms) }, churn.until_ms);
     for node in gone {
         let at_ms = group.moment(from_ms, churn.until_ms - CRASH_MS);
-        group.stop(*node, at_ms, Churn { returns: 0.0, has_sleeper: false, ..churn });
+        group.stop(*node, at_ms, Churn { returns: 0.0, has_long_absence: false, ..churn });
     }
 }
 
 /// Some nodes, in their order: at least one, and not all.
-fn some(group: &mut Group<'_>) -> Vec<NodeId> {
+fn some_nodes(group: &mut Group<'_>) -> Vec<NodeId> {
     let mut nodes = group.nodes.clone();
     nodes.shuffle(group.random);
     nodes.truncate(group.random.pick(&[1, nodes.len() / 2, nodes.len() - 1]));
@@ -95,7 +95,7 @@ fn some(group: &mut Group<'_>) -> Vec<NodeId> {
 
 /// Messages are lost or duplicated, or nodes are paused, for a period that ends by this time.
 pub(super) fn outage(group: &mut Group<'_>, until_ms: u64) {
-    let (span, side) = (any_span(group, 0, until_ms), some(group));
+    let (span, side) = (any_span(group, 0, until_ms), some_nodes(group));
     let others: Vec<NodeId> = group.nodes.iter().copied().filter(|node| !side.contains(node)).collect();
     let faults = match group.random.random_range(0..6) {
         0 => vec![Fault::Partition { side, span }],
@@ -123,8 +123,8 @@ fn late_messages(group: &mut Group<'_>, until_ms: u64) {
     if group.random.random_bool(0.3) {
         return group.fault(Fault::Jittery { up_to_ms: by_ms, span }, over_ms);
     }
-    let receivers = if group.random.random_bool(0.5) { group.nodes.clone() } else { some(group) };
-    for from in some(group) {
+    let receivers = if group.random.random_bool(0.5) { group.nodes.clone() } else { some_nodes(group) };
+    for from in some_nodes(group) {
         for &to in receivers.iter().filter(|to| **to != from) {
             group.fault(Fault::SlowLink { from, to, by_ms, span }, over_ms);
         }
@@ -132,7 +132,7 @@ fn late_messages(group: &mut Group<'_>, until_ms: u64) {
 }
 
 /// Each node that has a restart to spare may crash in the middle of a handler, before this time.
-fn traps(group: &mut Group<'_>, until_ms: u64) {
+fn crashes_in_handlers(group: &mut Group<'_>, until_ms: u64) {
     for node in group.nodes.clone() {
         let (nth, sent) = (group.random.pick(&[1, 1, 2, 2, 3]), group.random.random_range(1..200));
         let (sync, halfway) = (When::BeforeSync(nth), When::Halfway(group.moment(0, until_ms)));

@@ -39,7 +39,7 @@ pub struct Absence {
 
 /// The kinds of faults that the promises tell apart.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Kind {
+pub enum FaultKind {
     Crash(NodeId),
     Pause(NodeId),
     /// The node, and the length of each of its pauses in milliseconds.
@@ -51,40 +51,41 @@ pub enum Kind {
 
 /// A fault, and from when to when it lasted. A permanent crash lasts to the end of the run.
 #[derive(Clone, Copy)]
-pub struct Trouble {
-    pub kind: Kind,
+pub struct FaultPeriod {
+    pub kind: FaultKind,
     pub from_ms: u64,
     pub until_ms: u64,
 }
 
 /// All suspicions and absences of a run.
-pub struct Watch<'a> {
+pub struct Timeline<'a> {
     pub seen: &'a History,
     pub suspicions: Vec<Suspicion<'a>>,
     pub absences: Vec<Absence>,
     /// All faults but those of wall clocks and of a network that is slow from the start, in the order of their starts.
-    pub troubles: Vec<Trouble>,
+    pub fault_periods: Vec<FaultPeriod>,
 }
 
-impl<'a> Watch<'a> {
+impl<'a> Timeline<'a> {
     pub fn of(seen: &'a History) -> Self {
-        let mut watch = Watch { seen, suspicions: Vec::new(), absences: Vec::new(), troubles: Vec::new() };
+        let mut timeline = Timeline { seen, suspicions: Vec::new(), absences: Vec::new(), fault_periods: Vec::new() };
         let mut open = vec![BTreeMap::new(); seen.run.nodes];
         for noted in &seen.facts {
             let (by, at_ms) = (noted.node, noted.at_ms());
-            let absence = watch.absences.iter_mut().rfind(|absence| absence.node == by && absence.until_ms.is_none());
+            let absence =
+                timeline.absences.iter_mut().rfind(|absence| absence.node == by && absence.until_ms.is_none());
             let suspects = match (&noted.fact, absence) {
                 (Fact::Shows(suspects), absence) => {
                     absence.into_iter().for_each(|absence| absence.until_ms = Some(at_ms));
                     suspects.clone()
                 }
                 (Fact::Crashed, None) => {
-                    watch.absences.push(Absence { node: by, from_ms: at_ms, until_ms: None, crashed: noted.event });
+                    timeline.absences.push(Absence { node: by, from_ms: at_ms, until_ms: None, crashed: noted.event });
                     Default::default()
                 }
                 _ => continue,
             };
-            let (open, suspicions) = (&mut open[by.index()], &mut watch.suspicions);
+            let (open, suspicions) = (&mut open[by.index()], &mut timeline.suspicions);
             open.retain(|of, place: &mut usize| {
                 let lasts = suspects.contains(of);
                 if !lasts {
@@ -100,8 +101,8 @@ impl<'a> Watch<'a> {
                 });
             }
         }
-        watch.troubles = watch.read_troubles();
-        watch
+        timeline.fault_periods = timeline.read_fault_periods();
+        timeline
     }
 
     /// The suspicions of other nodes. A separate promise says that no node suspects itself.
@@ -109,39 +110,39 @@ impl<'a> Watch<'a> {
         self.suspicions.iter().filter(|suspicion| suspicion.by != suspicion.of)
     }
 
-    fn read_troubles(&self) -> Vec<Trouble> {
+    fn read_fault_periods(&self) -> Vec<FaultPeriod> {
         let run = &self.seen.run;
         let planned = self.seen.faults.iter().filter_map(|fault| match *fault {
-            Fault::Pause { node, span } => Some((Kind::Pause(node), span.from_ms, span.until_ms)),
+            Fault::Pause { node, span } => Some((FaultKind::Pause(node), span.from_ms, span.until_ms)),
             Fault::Stutter { node, still_ms, span, .. } => {
-                Some((Kind::Stutter(node, still_ms), span.from_ms, span.until_ms))
+                Some((FaultKind::Stutter(node, still_ms), span.from_ms, span.until_ms))
             }
-            Fault::Partition { span, .. } => Some((Kind::Partition, span.from_ms, span.until_ms)),
+            Fault::Partition { span, .. } => Some((FaultKind::Partition, span.from_ms, span.until_ms)),
             _ => None,
         });
-        let storm = (run.heal_ms != NEVER).then_some((Kind::Storm, 0, run.heal_ms));
+        let storm = (run.heal_ms != NEVER).then_some((FaultKind::Storm, 0, run.heal_ms));
         let crashes =
-            self.absences.iter().map(|it| (Kind::Crash(it.node), it.from_ms, it.until_ms.unwrap_or(run.end_ms)));
+            self.absences.iter().map(|it| (FaultKind::Crash(it.node), it.from_ms, it.until_ms.unwrap_or(run.end_ms)));
         let all = storm.into_iter().chain(planned).chain(crashes);
-        let mut all: Vec<_> = all.map(|(kind, from_ms, until_ms)| Trouble { kind, from_ms, until_ms }).collect();
-        all.sort_by_key(|trouble| trouble.from_ms);
+        let mut all: Vec<_> = all.map(|(kind, from_ms, until_ms)| FaultPeriod { kind, from_ms, until_ms }).collect();
+        all.sort_by_key(|period| period.from_ms);
         all
     }
 
     /// The last fault of each episode, for as long as episodes have come one at a time.
-    pub fn episodes(&self) -> Vec<Trouble> {
-        let mut episodes: Vec<Trouble> = Vec::new();
-        for &next in &self.troubles {
+    pub fn episodes(&self) -> Vec<FaultPeriod> {
+        let mut episodes: Vec<FaultPeriod> = Vec::new();
+        for &next in &self.fault_periods {
             match episodes.last_mut() {
                 Some(last) if next.from_ms < last.until_ms + TRUST_MS => {
-                    let Kind::Crash(node) = last.kind else { break };
+                    let FaultKind::Crash(node) = last.kind else { break };
                     let is_at_once = (last.until_ms..=last.until_ms + 100).contains(&next.from_ms);
-                    if !(next.kind == last.kind || next.kind == Kind::Pause(node) && is_at_once) {
+                    if !(next.kind == last.kind || next.kind == FaultKind::Pause(node) && is_at_once) {
                         break;
                     }
                     *last = next;
                 }
-                _ if next.kind == Kind::Storm => break,
+                _ if next.kind == FaultKind::Storm => break,
                 _ => episodes.push(next),
             }
         }
@@ -151,16 +152,16 @@ impl<'a> Watch<'a> {
     /// From when to when each fault lasted. Here a crash and a restart are moments without a length.
     pub fn faults(&self) -> impl Iterator<Item = (u64, u64)> {
         let moments = self.absences.iter().flat_map(|absence| [Some(absence.from_ms), absence.until_ms]).flatten();
-        let others = self.troubles.iter().filter(|trouble| !matches!(trouble.kind, Kind::Crash(_)));
-        others.map(|trouble| (trouble.from_ms, trouble.until_ms)).chain(moments.map(|at_ms| (at_ms, at_ms)))
+        let others = self.fault_periods.iter().filter(|period| !matches!(period.kind, FaultKind::Crash(_)));
+        others.map(|period| (period.from_ms, period.until_ms)).chain(moments.map(|at_ms| (at_ms, at_ms)))
     }
 
     /// Until when nothing has gone wrong, except that at most `most` nodes have crashed and are still down.
     pub fn only_crashes_until_ms(&self, most: usize) -> u64 {
-        let others = self.troubles.iter().filter(|trouble| !matches!(trouble.kind, Kind::Crash(_)));
+        let others = self.fault_periods.iter().filter(|period| !matches!(period.kind, FaultKind::Crash(_)));
         let more = self.absences.iter().skip(most).map(|absence| absence.from_ms);
         let restarts = self.absences.iter().filter_map(|absence| absence.until_ms);
-        others.map(|trouble| trouble.from_ms).chain(more).chain(restarts).fold(self.seen.run.end_ms, u64::min)
+        others.map(|period| period.from_ms).chain(more).chain(restarts).fold(self.seen.run.end_ms, u64::min)
     }
 
     /// The start of the first fault that is not over at `after_ms`, or the end of the run.
@@ -170,24 +171,28 @@ impl<'a> Watch<'a> {
     }
 
     /// The first suspicion of another node that `is_wrong` selects, and that holds at some time in a period.
-    pub fn during(&self, ms: Range<u64>, is_wrong: impl Fn(&Suspicion<'_>) -> bool) -> Option<&Suspicion<'a>> {
+    pub fn suspicion_during(
+        &self,
+        ms: Range<u64>,
+        is_wrong: impl Fn(&Suspicion<'_>) -> bool,
+    ) -> Option<&Suspicion<'a>> {
         let holds = |it: &Suspicion<'_>| ms.contains(&it.from_ms) || (it.from_ms..it.until_ms).contains(&ms.start);
         self.of_others().find(|it| !ms.is_empty() && holds(it) && is_wrong(it))
     }
 
-    pub fn is_away(&self, node: NodeId, at_ms: u64) -> bool {
+    pub fn is_down(&self, node: NodeId, at_ms: u64) -> bool {
         let covers =
             |absence: &Absence| absence.from_ms <= at_ms && absence.until_ms.is_none_or(|until_ms| at_ms < until_ms);
         self.absences.iter().any(|absence| absence.node == node && covers(absence))
     }
 
     /// Checks that in a period, every node that is up suspects a node for as long as that node is down.
-    pub fn is_sure_of(&self, dead: &Absence, ms: Range<u64>, why: &str) -> Verdict {
+    pub fn check_suspected_by_all(&self, dead: &Absence, ms: Range<u64>, why: &str) -> Verdict {
         let (of, from_ms) = (dead.node, ms.start);
         if ms.is_empty() || dead.until_ms.is_some_and(|back_ms| back_ms <= from_ms) {
             return Ok(());
         }
-        for by in self.seen.nodes().filter(|by| !self.is_away(*by, from_ms)) {
+        for by in self.seen.nodes().filter(|by| !self.is_down(*by, from_ms)) {
             let crashes = self.absences.iter().filter(|absence| absence.node == by && absence.from_ms > from_ms);
             let until_ms = crashes.map(|absence| absence.from_ms).chain(dead.until_ms).fold(ms.end, u64::min);
             let last = self.suspicions.iter().find(|it| (it.by, it.of) == (by, of) && it.until_ms >= until_ms);
@@ -203,7 +208,7 @@ impl<'a> Watch<'a> {
                 self.describe(by, of, from_ms),
             )
             .because(dead.crashed);
-            let then = self.during(from_ms..from_ms + 1, |it| (it.by, it.of) == (by, of));
+            let then = self.suspicion_during(from_ms..from_ms + 1, |it| (it.by, it.of) == (by, of));
             return Err(match then.and_then(|it| it.ended) {
                 Some(ended) => breach.at(ended.event),
                 None => breach.noted(from_ms, Lane(by.index() as u16), format!("does not suspect {of}")),
@@ -213,7 +218,7 @@ impl<'a> Watch<'a> {
     }
 
     /// The breach for a wrong suspicion, which was not allowed from `due_ms` on.
-    pub fn mistake(&self, wrong: &Suspicion<'_>, due_ms: u64, expected: String) -> Breach {
+    pub fn false_suspicion_breach(&self, wrong: &Suspicion<'_>, due_ms: u64, expected: String) -> Breach {
         let Suspicion { by, of, from_ms, until_ms, began, ended } = *wrong;
         let until = if ended.is_some() { format!("{until_ms} ms") } else { "the end".to_owned() };
         let mut happened = format!("{by} suspected {of} from {from_ms} ms to {until}");

@@ -119,7 +119,7 @@ fn table(make: Make) -> Vec<ValueCheck> {
             .scripted("room_to_spare", runs(1), fleets::room_to_spare)
             .random("small_fleets", runs(2), |_| fleets::bounded(Plain)),
 
-        promise(ONLY_OVERFLOW, make, bounded::is_least, &[ELSEWHERE])
+        promise(ONLY_OVERFLOW, make, bounded::moves_only_overflow, &[ELSEWHERE])
             .scripted("no_slack", runs(4), listed(fleets::no_slack))
             .scripted("room_to_spare", runs(1), fleets::room_to_spare)
             .random("small_fleets", runs(2), |_| fleets::bounded(Plain)),

@@ -25,7 +25,7 @@ use sim::swarm::Kind::{self, Crash, Delay, Duplication, Loss, OneWay, Partition,
 
 use contract::{LATE_MS, PATIENCE_MS};
 use rules::{MOVED, OneGroup, READ, REDIRECTED, REPEATED, Recovered};
-use scenarios::faults::{self, trouble};
+use scenarios::faults::{self, with_faults};
 use scenarios::{Pace, calm, small};
 use world::{Moving, View};
 
@@ -76,7 +76,7 @@ fn table(nodes: Nodes<Moving>) -> Vec<Spec<Clients<Moving>>> {
     let recovery = |small| look(nodes, small, Recovered::default);
     vec![
         promise("a_read_returns_what_was_written", rules::linearizable, &[READ])
-            .random("no_moves", runs(8), calm::still),
+            .random("no_moves", runs(8), calm::no_moves),
 
         promise(SAYS_NOT_MINE, rules::says_so, &[READ, REDIRECTED])
             .random("first_news_is_late", runs(3), calm::first_news_is_late),
@@ -92,43 +92,45 @@ fn table(nodes: Nodes<Moving>) -> Vec<Spec<Clients<Moving>>> {
             .random("one_move_at_a_time", runs(6), calm::one_move_at_a_time),
 
         promise("a_crash_loses_nothing", rules::nothing_lost, &[READ, MOVED, RESTARTED])
-            .scripted("crash_in_a_compaction", runs(3), faults::long_life)
-            .random("crashes", runs(37), |draw| trouble(draw, &[Crash]))
+            .scripted("crash_in_a_compaction", runs(3), faults::crash_in_a_compaction)
+            .random("crashes", runs(37), |draw| with_faults(draw, &[Crash]))
             .search("crash_in_a_move", order(small::crash))
-            .search("retry_after_a_crash", order(small::again))
-            .search("delayed_writes", order(small::soon))
-            .search("put_that_changes_nothing", order(small::unchanged))
-            .search("recovery", recovery(|| small::calm(About::Crashes, 1))),
+            .search("retry_after_a_crash", order(small::retry_after_a_crash))
+            .search("delayed_writes", order(small::delayed_writes))
+            .search("put_that_changes_nothing", order(small::put_that_changes_nothing))
+            .search("recovery", recovery(|| small::recovery(About::Crashes, 1))),
 
         promise(LATE_COPIES, rules::unchanged, &[READ, MOVED, DUPLICATED])
             .random("back_and_forth", runs(6), faults::back_again)
-            .random("copies_and_delays", runs(22), |draw| trouble(draw, &[Duplication, Delay]))
+            .random("copies_and_delays", runs(22), |draw| with_faults(draw, &[Duplication, Delay]))
             .search("there_and_back", order(|| small::there_and_back(About::Late, 2))),
 
         promise("every_history_is_linearizable", rules::linearizable, &[READ, MOVED, REPEATED, RESTARTED])
             .played()
-            .random("any_faults", runs(24), |draw| trouble(draw, &Kind::ANY)),
+            .random("any_faults", runs(24), |draw| with_faults(draw, &Kind::ANY)),
 
         promise(STAYS, rules::undisturbed, &[READ, MOVED])
             .random("slow_moves", runs(4), |draw| calm::moving(draw, Pace::Slow))
-            .scripted("one_group_hears_late", runs(2), calm::half_known),
+            .scripted("one_group_hears_late", runs(2), calm::one_group_hears_late),
 
         promise(QUICK_MOVE, rules::quick, &[READ, MOVED])
             .random("slow_moves", runs(3), |draw| calm::moving(draw, Pace::Slow))
             .scripted("much_news_at_once", runs(3), calm::much_news_at_once),
 
         promise("a_move_takes_few_messages", rules::few_messages, &[READ, MOVED])
-            .scripted("one_group_hears_late", runs(2), calm::half_known)
-            .scripted("full_shard", runs(2), calm::full)
+            .scripted("one_group_hears_late", runs(2), calm::one_group_hears_late)
+            .scripted("full_shard", runs(2), calm::full_shard)
             .random("one_by_one", runs(4), calm::one_by_one),
 
         promise("nothing_is_left_behind", rules::nothing_left, &[READ, MOVED])
-            .scripted("many_moves", runs(1), calm::restless)
-            .random("much_data", runs(2), faults::heavy),
+            .scripted("many_moves", runs(1), calm::many_moves)
+            .random("much_data", runs(2), faults::much_data),
 
         promise(RECOVERS, rules::recovers, &[READ, MOVED])
-            .random("any_faults", runs(29), |draw| trouble(draw, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))
-            .search("recovery", recovery(|| small::calm(About::Anything, 2))),
+            .random("any_faults", runs(29), |draw| {
+                with_faults(draw, &[Crash, Pause, Partition, OneWay, Loss, Duplication])
+            })
+            .search("recovery", recovery(|| small::recovery(About::Anything, 2))),
 
         check("the_earlier_promises_hold_on_any_network", &[READ, MOVED, LOST])
             .testing(SAYS_NOT_MINE)
@@ -136,38 +138,38 @@ fn table(nodes: Nodes<Moving>) -> Vec<Spec<Clients<Moving>>> {
             .testing(MOVE_LOSES_NOTHING)
                 .search("there_and_back", order(|| small::there_and_back(About::Partitions, 1)))
             .testing(ONCE)
-                .random("lost_messages", runs(29), |draw| trouble(draw, &[Loss, OneWay, Pause, SlowNode]))
-                .search("retry_at_the_new_owner", order(small::once))
-                .search("write_while_it_leaves", order(small::meanwhile))
+                .random("lost_messages", runs(29), |draw| with_faults(draw, &[Loss, OneWay, Pause, SlowNode]))
+                .search("retry_at_the_new_owner", order(small::retry_at_the_new_owner))
+                .search("write_while_it_leaves", order(small::write_while_it_leaves))
             .testing(ONE_GROUP)
-                .random("moves_on_a_bad_network", runs(6), |draw| trouble(draw, &[Delay, Loss, Partition]))
+                .random("moves_on_a_bad_network", runs(6), |draw| with_faults(draw, &[Delay, Loss, Partition]))
             .testing(RECOVERS)
-                .random("lost_messages", runs(10), |draw| trouble(draw, &[Loss, OneWay, Partition])),
+                .random("lost_messages", runs(10), |draw| with_faults(draw, &[Loss, OneWay, Partition])),
 
         check("the_earlier_promises_hold_through_crashes", &[READ, MOVED, RESTARTED])
             .testing(SAYS_NOT_MINE)
                 .scripted("long_way", runs(2), faults::long_way)
-                .random("groups_are_down", runs(4), faults::down)
+                .random("groups_are_down", runs(4), faults::groups_are_down)
             .testing(ONE_GROUP)
-                .random("crashes_and_delays", runs(30), |draw| trouble(draw, &[Crash, Delay, Loss, Partition]))
+                .random("crashes_and_delays", runs(30), |draw| with_faults(draw, &[Crash, Delay, Loss, Partition]))
                 .search("round_trip", one_group(small::round_trip))
-                .search("third_group", one_group(small::further))
+                .search("third_group", one_group(small::third_group))
                 .search("crash_in_a_move", one_group(small::crash))
             .testing(STAYS)
-                .random("groups_are_down", runs(10), faults::down)
+                .random("groups_are_down", runs(10), faults::groups_are_down)
             .testing(QUICK_MOVE)
                 .scripted("long_way", runs(4), faults::long_way)
-                .random("groups_are_down", runs(12), faults::down),
+                .random("groups_are_down", runs(12), faults::groups_are_down),
 
         check("every_promise_holds_at_the_limits", &[READ, MOVED])
             .testing(MOVE_LOSES_NOTHING)
-                .scripted("full_shard", runs(4), calm::full)
+                .scripted("full_shard", runs(4), calm::full_shard)
             .testing(ONCE)
                 .scripted("long_silence", runs(1), faults::long_silent)
             .testing(LATE_COPIES)
                 .scripted("a_day_later", runs(2), faults::a_day_later)
             .testing(RECOVERS)
-                .scripted("down_for_30_s", runs(1), faults::long_gone)
+                .scripted("down_for_30_s", runs(1), faults::down_for_30_s)
                 .extremes(&scenarios::allowed(), Counts::USUAL)
                 .triggered(&scenarios::allowed(), 60, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS)),
     ]

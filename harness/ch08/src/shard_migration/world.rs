@@ -34,7 +34,7 @@ impl View {
     }
 
     /// All shards whose bit is set, in words.
-    pub fn named(self) -> String {
+    pub fn in_words(self) -> String {
         let shards: Vec<u8> = Shard::all().filter(|shard| self.serves(*shard)).map(|shard| shard.0).collect();
         format!("{} {}", if shards.len() == 1 { "shard" } else { "shards" }, list_in_words(&shards))
     }
@@ -58,8 +58,8 @@ impl Protocol for Moving {
     fn news(before: Option<&View>, now: &View) -> Vec<(Tone, String)> {
         let before = before.copied().unwrap_or_default();
         let (new, gone) = (View(now.0 & !before.0), View(before.0 & !now.0));
-        let new = (new.0 > 0).then(|| (Tone::Good, format!("serves {}", new.named())));
-        let gone = (gone.0 > 0).then(|| (Tone::Plain, format!("no longer serves {}", gone.named())));
+        let new = (new.0 > 0).then(|| (Tone::Good, format!("serves {}", new.in_words())));
+        let gone = (gone.0 > 0).then(|| (Tone::Plain, format!("no longer serves {}", gone.in_words())));
         new.into_iter().chain(gone).collect()
     }
 }
@@ -68,7 +68,7 @@ sim::codec!(Input, Answer, View);
 
 /// What happens to a group.
 #[derive(Clone, Debug)]
-pub enum Wish {
+pub enum Event {
     /// A client sends the group a request.
     Ask(Request),
     /// A copy of an old request arrives, which was in flight all the time.
@@ -91,30 +91,30 @@ pub enum Wish {
     },
 }
 
-impl fmt::Display for Wish {
+impl fmt::Display for Event {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Wish::Ask(request) => request.fmt(out),
-            Wish::Late(request) => write!(out, "{request}, once more"),
-            Wish::Own(shard) => write!(out, "is assigned {shard}"),
-            Wish::Exchange(times) => {
+            Event::Ask(request) => request.fmt(out),
+            Event::Late(request) => write!(out, "{request}, once more"),
+            Event::Own(shard) => write!(out, "is assigned {shard}"),
+            Event::Exchange(times) => {
                 write!(out, "is assigned all shards, then the next group, and so on, {times} times,")
             }
-            Wish::Same(count) => {
+            Event::Same(count) => {
                 write!(
                     out,
                     "hears, like all groups, of {} assignments that change nothing,",
                     thousands(u64::from(*count))
                 )
             }
-            Wish::Deaf(for_ms) => write!(out, "is cut off from the controller for {} ms", thousands(*for_ms)),
-            Wish::Hear { .. } => out.write_str("hears of all assignments"),
+            Event::Deaf(for_ms) => write!(out, "is cut off from the controller for {} ms", thousands(*for_ms)),
+            Event::Hear { .. } => out.write_str("hears of all assignments"),
         }
     }
 }
 
 /// The first assignment: every group gets some shards.
-pub fn first(groups: usize) -> Assignment<NodeId> {
+pub fn first_assignment(groups: usize) -> Assignment<NodeId> {
     Assignment { number: 1, owners: std::array::from_fn(|shard| NodeId::new(shard % groups)) }
 }
 
@@ -126,19 +126,19 @@ fn assignments(schedule: &Schedule<Moving>) -> Vec<(u64, Assignment<NodeId>)> {
     let mut changes: Vec<Change> = Vec::new();
     for entry in &schedule.entries {
         match entry {
-            Entry::Ask { node, ask: Wish::Own(shard), at_ms } => changes.push((*at_ms, Some((*shard, *node)), 1)),
-            Entry::Ask { node, ask: Wish::Exchange(times), at_ms } => {
+            Entry::Ask { node, ask: Event::Own(shard), at_ms } => changes.push((*at_ms, Some((*shard, *node)), 1)),
+            Entry::Ask { node, ask: Event::Exchange(times), at_ms } => {
                 let next = NodeId::new((node.index() + 1) % schedule.setup.nodes);
                 for (turn, owner) in (0..2 * times).zip([*node, next].into_iter().cycle()) {
                     changes.extend(Shard::all().map(|shard| (at_ms + 15 * turn, Some((shard, owner)), 1)));
                 }
             }
-            Entry::Ask { ask: Wish::Same(count), at_ms, .. } => changes.push((*at_ms, None, *count)),
+            Entry::Ask { ask: Event::Same(count), at_ms, .. } => changes.push((*at_ms, None, *count)),
             _ => {}
         }
     }
     changes.sort_by_key(|(at_ms, ..)| *at_ms);
-    let mut all = vec![(0, first(schedule.setup.nodes))];
+    let mut all = vec![(0, first_assignment(schedule.setup.nodes))];
     for (at_ms, change, count) in changes {
         let (last_ms, last) = all.last().expect("there is a first one").clone();
         if at_ms > last_ms {
@@ -153,7 +153,7 @@ fn assignments(schedule: &Schedule<Moving>) -> Vec<(u64, Assignment<NodeId>)> {
 /// When a group hears of an assignment that is published at the given time.
 fn heard_ms(schedule: &Schedule<Moving>, group: NodeId, at_ms: u64) -> u64 {
     let deaf = schedule.entries.iter().filter_map(|entry| match entry {
-        Entry::Ask { node, ask: Wish::Deaf(for_ms), at_ms } if *node == group => Some(*at_ms..at_ms + for_ms),
+        Entry::Ask { node, ask: Event::Deaf(for_ms), at_ms } if *node == group => Some(*at_ms..at_ms + for_ms),
         _ => None,
     });
     let mut deaf: Vec<_> = deaf.collect();
@@ -162,7 +162,7 @@ fn heard_ms(schedule: &Schedule<Moving>, group: NodeId, at_ms: u64) -> u64 {
 }
 
 impl Workload for Moving {
-    type Ask = Wish;
+    type Ask = Event;
     /// The time from which all groups are paused until the faults end, in milliseconds.
     type Extra = Option<u64>;
 
@@ -174,8 +174,8 @@ impl Workload for Moving {
         vec![(); schedule.setup.nodes]
     }
 
-    fn count(wish: &mut Wish) -> Option<&mut u64> {
-        if let Wish::Exchange(times) = wish { Some(times) } else { None }
+    fn count(event: &mut Event) -> Option<&mut u64> {
+        if let Event::Exchange(times) = event { Some(times) } else { None }
     }
 
     fn played(schedule: &Schedule<Moving>) -> Cow<'_, Schedule<Moving>> {
@@ -183,7 +183,7 @@ impl Workload for Moving {
         for node in (0..schedule.setup.nodes).map(NodeId::new) {
             let heard = |(at_ms, assignment): &(u64, _)| (heard_ms(schedule, node, *at_ms), Clone::clone(assignment));
             let all: Vec<(u64, Assignment<NodeId>)> = published.iter().map(heard).collect();
-            let hear = |at_ms, again| Entry::Ask { node, ask: Wish::Hear { all: all.clone(), again }, at_ms };
+            let hear = |at_ms, again| Entry::Ask { node, ask: Event::Hear { all: all.clone(), again }, at_ms };
             played.entries.push(hear(0, true));
             let mut times: Vec<u64> = all.iter().map(|(at_ms, _)| *at_ms).collect();
             times.dedup();
@@ -196,16 +196,16 @@ impl Workload for Moving {
         Cow::Owned(played)
     }
 
-    fn step(wish: &Wish, first: NodeId, history: &History<Moving>) -> Step<Moving> {
-        match wish {
-            Wish::Own(_) | Wish::Exchange(_) | Wish::Same(_) | Wish::Deaf(_) => Step::Skip,
-            Wish::Hear { all, again } => match news(all, first, history) {
+    fn step(event: &Event, first: NodeId, history: &History<Moving>) -> Step<Moving> {
+        match event {
+            Event::Own(_) | Event::Exchange(_) | Event::Same(_) | Event::Deaf(_) => Step::Skip,
+            Event::Hear { all, again } => match news(all, first, history) {
                 Some((at_ms, request)) => Step::Repeat { at_ms, node: first, request },
                 None if *again => Step::Wait,
                 None => Step::Skip,
             },
-            Wish::Late(request) => patient::late(&Input::Request(request.clone()), history),
-            Wish::Ask(request) => match patient::ask(Input::Request(request.clone()), first, history) {
+            Event::Late(request) => patient::late(&Input::Request(request.clone()), history),
+            Event::Ask(request) => match patient::ask(Input::Request(request.clone()), first, history) {
                 Step::Repeat { at_ms, node, request } => {
                     // Two groups may name each other for a while. A client must not bounce between them at full speed.
                     let before_ms = Self::id(&request).and_then(|id| patient::asked_ms(id, node, history));
@@ -276,11 +276,11 @@ pub fn playground() -> Playground<Moving> {
     }
 }
 
-fn menu(menu: &Menu<'_, Moving>) -> Vec<(&'static str, Wish)> {
-    let mut items = vec![("give it the shard of a", Wish::Own(shard_of(KEYS[0])))];
-    let client = |wish: &Wish| if let Wish::Ask(request) = wish { Some(request.id.client) } else { None };
+fn menu(menu: &Menu<'_, Moving>) -> Vec<(&'static str, Event)> {
+    let mut items = vec![("give it the shard of a", Event::Own(shard_of(KEYS[0])))];
+    let client = |event: &Event| if let Event::Ask(request) = event { Some(request.id.client) } else { None };
     if let Some((client, number)) = menu.client(9, client) {
-        let ask = |operation| Wish::Ask(Request { id: RequestId { client, number }, operation });
+        let ask = |operation| Event::Ask(Request { id: RequestId { client, number }, operation });
         let (key, value) = (KEYS[0].to_owned(), format!("{} ", menu.fresh()));
         items.push(("get a", ask(Operation::Get { key: key.clone() })));
         items.push(("append to a", ask(Operation::Append { key, value })));

@@ -6,7 +6,7 @@ use super::evidence::PLACED;
 use super::lists::check_replicas;
 use crate::consistent_hashing::contract::Member;
 use crate::consistent_hashing::scenarios::fleets::Load;
-use crate::consistent_hashing::world::{Make, told};
+use crate::consistent_hashing::world::{Make, members_in_words};
 
 /// Every key has one owner, and each instance names the same. Instances with the same joins are compared first, so that
 /// a random seed has the same story in each run.
@@ -25,7 +25,7 @@ pub fn owners_agree(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict 
         check_replicas(owner, &load.fleet, &key, 1)?;
         counts.count_many(PLACED, owner.len() as u64);
         if owner != other {
-            let (owner, other) = (told(owner), told(other));
+            let (owner, other) = (members_in_words(owner), members_in_words(other));
             return Err(Breach::new(
                 format!("{key} is on {owner}, but on {other} if the members join in the opposite order"),
                 "the same owner, whatever the order of the joins",

@@ -9,7 +9,7 @@ use render::explain::plural;
 use super::evidence::{ELSEWHERE, FULL};
 use crate::consistent_hashing::contract::{Member, bound};
 use crate::consistent_hashing::scenarios::fleets::{Extra, Load};
-use crate::consistent_hashing::world::{Instance, Make, Step, in_words, told};
+use crate::consistent_hashing::world::{Instance, Make, Step, members_in_words, steps_in_words};
 
 /// How many keys of a load the later rounds choose from.
 const POOL: u32 = 600;
@@ -39,7 +39,7 @@ impl<'a> Round<'a> {
     }
 
     /// The numbers that the bound of a member is made from.
-    fn reckoning(&self, member: Member) -> String {
+    fn bound_in_words(&self, member: Member) -> String {
         let (keys, fleet) = (plural(self.chosen.len() as u64, "key"), &self.load.fleet);
         let (weight, total) = (fleet.weight(member), fleet.total_weight());
         format!("{keys} × weight {weight} / total weight {total}, plus {} % of slack, rounded up", self.slack)
@@ -157,7 +157,7 @@ fn rounds_between_changes(
         if !now.fleet.0.is_empty() {
             let context = format!(
                 "{}; two keys are assigned after each step. In the end ",
-                in_words(&load.fleet, &steps[..=nth])
+                steps_in_words(&load.fleet, &steps[..=nth])
             );
             let round = Round { context, ..Round::play(placement, &now, &pair, slack) };
             judge(&round, &placement.replicas(load.keys.at_most(pair[1] as u32 + 1), now.fleet.0.len()))?;
@@ -170,11 +170,11 @@ fn rounds_between_changes(
 pub fn is_kept(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     let mut placement = load.fleet.placement(*make);
     let lists = placement.replicas(load.keys.at_most(POOL), load.fleet.0.len());
-    rounds(&*placement, load, &lists, |round| kept_once(round, counts))?;
-    rounds_between_changes(&mut *placement, load, &lists, |round, _| kept_once(round, counts))
+    rounds(&*placement, load, &lists, |round| check_bounds(round, counts))?;
+    rounds_between_changes(&mut *placement, load, &lists, |round, _| check_bounds(round, counts))
 }
 
-fn kept_once(round: &Round, counts: &mut Evidence) -> Verdict {
+fn check_bounds(round: &Round, counts: &mut Evidence) -> Verdict {
     let (keys, members) = (round.chosen.len(), round.assigned.len());
     if members != keys {
         let (keys, members) = (plural(keys as u64, "key"), plural(members as u64, "member"));
@@ -197,7 +197,7 @@ fn kept_once(round: &Round, counts: &mut Evidence) -> Verdict {
             let all = round.loads.iter().map(|(member, keys)| format!("{member} {keys} of {}", round.most(*member)));
             return Err(Breach::new(
                 format!("{}{member} was assigned {keys} keys, {} more than it may have", round.context, keys - most),
-                format!("at most {most}: {}", round.reckoning(*member)),
+                format!("at most {most}: {}", round.bound_in_words(*member)),
                 format!("assigned and allowed: {}", all.collect::<Vec<_>>().join(", ")),
             ));
         }
@@ -206,14 +206,14 @@ fn kept_once(round: &Round, counts: &mut Evidence) -> Verdict {
 }
 
 /// In a key's list of replicas, every member before the assigned member is full.
-pub fn is_least(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
+pub fn moves_only_overflow(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
     let mut placement = load.fleet.placement(*make);
     let lists = placement.replicas(load.keys, load.fleet.0.len());
-    rounds(&*placement, load, &lists, |round| least_once(round, &lists, counts))?;
-    rounds_between_changes(&mut *placement, load, &lists, |round, lists| least_once(round, lists, counts))
+    rounds(&*placement, load, &lists, |round| check_overflow(round, &lists, counts))?;
+    rounds_between_changes(&mut *placement, load, &lists, |round, lists| check_overflow(round, lists, counts))
 }
 
-fn least_once(round: &Round, lists: &[Vec<Member>], counts: &mut Evidence) -> Verdict {
+fn check_overflow(round: &Round, lists: &[Vec<Member>], counts: &mut Evidence) -> Verdict {
     for (nth, member) in round.chosen.iter().zip(&round.assigned) {
         let list = &lists[*nth];
         if list.first().is_some_and(|owner| owner != member) {
@@ -226,8 +226,11 @@ fn least_once(round: &Round, lists: &[Vec<Member>], counts: &mut Evidence) -> Ve
                 let context = &round.context;
                 return Err(Breach::new(
                     format!("{context}{key} was assigned to {member}, although {other} comes before it and has room"),
-                    format!("{key} on {other}: its list is {}, and only full members are skipped", told(list)),
-                    format!("{other} has {keys} and may have {most}: {}", round.reckoning(*other)),
+                    format!(
+                        "{key} on {other}: its list is {}, and only full members are skipped",
+                        members_in_words(list)
+                    ),
+                    format!("{other} has {keys} and may have {most}: {}", round.bound_in_words(*other)),
                 ));
             }
         }

@@ -1,4 +1,4 @@
-//! What must have happened in some case, or a law has no verdict.
+//! What must have happened in some case, or a promise has no verdict.
 
 pub const PLACED: &str = "a key is placed";
 pub const JUDGED: &str = "a member's fair share is large enough to be judged";

@@ -11,7 +11,7 @@ use sim::{Choice, Pick, Random};
 use super::evidence::PLACED;
 use crate::consistent_hashing::contract::Member;
 use crate::consistent_hashing::scenarios::histories::{History, PROLOGUE};
-use crate::consistent_hashing::world::{Fleet, Instance, Keys, Make, Names, Step, in_words, told};
+use crate::consistent_hashing::world::{Fleet, Instance, Keys, Make, Names, Step, members_in_words, steps_in_words};
 
 /// The total weight of the fleets that are built anew for one history, apart from its last fleet and a suspect one.
 /// That is enough for every fleet of a life with few names.
@@ -58,7 +58,7 @@ impl Question {
 
 /// The questions after a burst. Most were asked before, so code may answer them from a cache. They come in any order,
 /// because one may bring up to date what another needs. `batch` is the last assignment.
-fn usual(random: &mut Random, keys: Keys, members: usize, batch: &mut Question) -> Vec<Question> {
+fn usual_questions(random: &mut Random, keys: Keys, members: usize, batch: &mut Question) -> Vec<Question> {
     let count = random.pick(&[0, 1, 2, 3, members, members]).min(members.max(1));
     let mut questions = vec![
         Kind::Replicas(1).of(keys, 12..16),
@@ -86,7 +86,7 @@ fn usual(random: &mut Random, keys: Keys, members: usize, batch: &mut Question) 
 /// Keys that rest between two questions, so that a cached answer has to catch up. One group is asked for just before
 /// the change that lasts, and then one of it after each step: that makes every age. Other keys come every 2, 4, 8 and
 /// more steps, so that each step is the first one that some answer has missed.
-fn resting(done: usize, steps: usize, members: usize) -> Question {
+fn rarely_asked_keys(done: usize, steps: usize, members: usize) -> Question {
     let group = if done == PROLOGUE { done..=steps } else { done..=done };
     let periods = (1..steps.ilog2()).map(|power| 1 << power);
     Kind::Replicas(members).of(
@@ -97,7 +97,7 @@ fn resting(done: usize, steps: usize, members: usize) -> Question {
 
 /// More keys than a cache is likely to hold, and some of them again. After the next step the newest come first, while
 /// they are still there.
-fn flood(done: usize) -> Vec<Question> {
+fn cache_flood(done: usize) -> Vec<Question> {
     let (kind, keys, some) = (Kind::Replicas(2), Keys::users(4_200), (0..4_200).step_by(23));
     match done {
         1 => Vec::new(),
@@ -107,7 +107,7 @@ fn flood(done: usize) -> Vec<Question> {
 }
 
 /// The questions at the end of a history.
-fn last(keys: Keys, fleet: &Fleet) -> Vec<Question> {
+fn final_questions(keys: Keys, fleet: &Fleet) -> Vec<Question> {
     let (members, all) = (fleet.0.len(), keys.count as usize);
     let many = all.min(fleet.most_assigned());
     let mut questions = vec![
@@ -153,19 +153,19 @@ fn play(make: Make, history: &History, random: &mut Random) -> BTreeMap<Fleet, V
     for burst in &history.bursts {
         burst.iter().for_each(|step| step.apply(&mut fleet, &mut *placement));
         done += burst.len();
-        let mut questions = usual(random, history.keys, fleet.0.len(), &mut batch);
+        let mut questions = usual_questions(random, history.keys, fleet.0.len(), &mut batch);
         if history.bursts.len() > 40 && random.random_ratio(1, 3) {
             // One cache may sleep through a change that another one sees.
             questions.truncate(1);
         }
         if history.bursts.len() == steps {
-            questions.push(resting(done, steps, fleet.0.len()));
+            questions.push(rarely_asked_keys(done, steps, fleet.0.len()));
         }
         if history.floods {
-            questions.extend(flood(done));
+            questions.extend(cache_flood(done));
         }
         if done == steps {
-            questions.extend(last(history.keys, &fleet));
+            questions.extend(final_questions(history.keys, &fleet));
         }
         let asked = questions.into_iter().map(|question| Answer { done, lists: question.ask(&*placement), question });
         answers.entry(fleet.clone()).or_default().extend(asked);
@@ -212,7 +212,7 @@ fn compare(answer: &Answer, expected: &[Vec<Member>], steps: &[Step], fleet: &Fl
     // Nobody finds the difference between two long lists by eye.
     let [old, new] = [old, new].map(|list| match list.get(same) {
         Some(member) if old.len() == new.len() && list.len() > 8 => format!("{member} (replica {})", same + 1),
-        _ => told(list),
+        _ => members_in_words(list),
     });
     let asked = match kind {
         Kind::Replicas(count) => format!("for {}", plural(*count as u64, "replica")),
@@ -220,9 +220,9 @@ fn compare(answer: &Answer, expected: &[Vec<Member>], steps: &[Step], fleet: &Fl
     };
     let (mut before, (early, late)) = (Fleet::default(), steps.split_at(done.saturating_sub(4)));
     for step in early {
-        step.note(&mut before);
+        step.apply_to_fleet(&mut before);
     }
-    let (key, late) = (keys.label(chosen[nth]), in_words(&before, late));
+    let (key, late) = (keys.label(chosen[nth]), steps_in_words(&before, late));
     Err(Breach::new(
         format!("{key} is on {old} after step {done}, and on {new} in a new instance with the same fleet"),
         "the same answer from the same fleet, whatever came before and in whichever order it joined or was asked",

@@ -8,7 +8,7 @@ use render::explain::plural;
 use super::evidence::{PLACED, SPREAD};
 use crate::consistent_hashing::contract::Member;
 use crate::consistent_hashing::scenarios::fleets::Load;
-use crate::consistent_hashing::world::{Fleet, Keys, Make, told};
+use crate::consistent_hashing::world::{Fleet, Keys, Make, members_in_words};
 
 /// What a fleet is asked: its own number of replicas for all keys, and every other number for a few keys. One of the
 /// great numbers has only zeros in its low bits.
@@ -49,9 +49,9 @@ pub(super) fn check_replicas(places: &[Member], fleet: &Fleet, key: &str, count:
     // Nobody finds by eye who is missing in a long list.
     let missing = Vec::from_iter(fleet.members().filter(|member| !different.contains(member)));
     let actual = if (1..places.len()).contains(&missing.len()) && places.len() > 8 {
-        format!("a list without {}", told(&missing))
+        format!("a list without {}", members_in_words(&missing))
     } else {
-        told(places)
+        members_in_words(places)
     };
     Err(Breach::new(
         format!("asked for {replicas} of {key}, your code returned {returned}"),
@@ -78,9 +78,13 @@ pub fn begin_alike(make: &Make, load: &Load, counts: &mut Evidence) -> Verdict {
             if some.len() == count && *some != all[..count] {
                 let replicas = plural(count as u64, "replica");
                 return Err(Breach::new(
-                    format!("{replicas} of {key} are on {}, all of them on {}", told(some), told(all)),
-                    format!("{}, which is how the full list begins", told(&all[..count])),
-                    told(some),
+                    format!(
+                        "{replicas} of {key} are on {}, all of them on {}",
+                        members_in_words(some),
+                        members_in_words(all)
+                    ),
+                    format!("{}, which is how the full list begins", members_in_words(&all[..count])),
+                    members_in_words(some),
                 ));
             }
         }

@@ -8,7 +8,7 @@ use render::explain::plural;
 use super::evidence::{MOVED, PLACED};
 use crate::consistent_hashing::contract::Member;
 use crate::consistent_hashing::scenarios::changes::Change;
-use crate::consistent_hashing::world::{Fleet, Make, Step, told};
+use crate::consistent_hashing::world::{Fleet, Make, Step, members_in_words};
 
 /// Every step moves only what it may. A list of replicas begins with the shorter lists, so these are judged too.
 pub fn few_move(make: &Make, change: &Change, counts: &mut Evidence) -> Verdict {
@@ -29,7 +29,7 @@ pub fn few_move(make: &Make, change: &Change, counts: &mut Evidence) -> Verdict 
         counts.count_many(MOVED, judged.iter().filter(|(_, (before, after))| before != after).count() as u64);
         let mut wrong = judged.iter().filter_map(|(key, (before, after))| {
             let count = first_wrong(*step, &old, before, after)? + 1;
-            Some((key, [before, after].map(|list| told(&list[..list.len().min(count)]))))
+            Some((key, [before, after].map(|list| members_in_words(&list[..list.len().min(count)]))))
         });
         if let Some((key, [before, after])) = wrong.next() {
             let (many, all) = (plural(1 + wrong.count() as u64, "key"), judged.len());

@@ -9,7 +9,7 @@ use sim::Pick;
 
 use super::fleets::{MOVED_KEYS, Naming, Shape, count_of_replicas, equal, fleet, keys, of_shapes};
 use crate::consistent_hashing::contract::{MOST_TOTAL_WEIGHT, MOST_WEIGHT, Member};
-use crate::consistent_hashing::world::{Fleet, Keys, Step, in_words};
+use crate::consistent_hashing::world::{Fleet, Keys, Step, steps_in_words};
 
 /// A fleet that changes. Each step is judged, because code may switch to another method at any size.
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ impl fmt::Display for Change {
         let Change { fleet, steps, keys, replicas } = self;
         match steps[..] {
             [Step::Join(member, 1)] if fleet.weight(member) == 0 => write!(out, "{member} joins {fleet}")?,
-            _ => write!(out, "in {fleet}: {}", in_words(fleet, steps))?,
+            _ => write!(out, "in {fleet}: {}", steps_in_words(fleet, steps))?,
         }
         write!(out, "; {keys}, {} each", plural(*replicas as u64, "replica"))
     }

@@ -35,7 +35,7 @@ impl Load {
     }
 }
 
-/// The extra parameter that a law needs.
+/// The extra parameter that a promise needs.
 #[derive(Clone, Copy, Debug)]
 pub enum Extra {
     None,

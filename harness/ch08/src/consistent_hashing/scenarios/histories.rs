@@ -10,9 +10,9 @@ use sim::{Choice, Pick, Random};
 
 use super::fleets::{self, Naming};
 use crate::consistent_hashing::contract::{MOST_CHANGES, MOST_MEMBERS, MOST_TOTAL_WEIGHT, MOST_WEIGHT, Member};
-use crate::consistent_hashing::world::{Fleet, Keys, Names, Step, in_words};
+use crate::consistent_hashing::world::{Fleet, Keys, Names, Step, steps_in_words};
 
-/// In a life with elders, the change after this many steps lasts until the end. Code that misses it stays wrong.
+/// In a life with a prologue, the change after this many steps lasts until the end. Code that misses it stays wrong.
 pub const PROLOGUE: usize = 3;
 
 /// The changes that an instance sees.
@@ -29,7 +29,7 @@ pub struct History {
 
 impl fmt::Display for History {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let steps = in_words(&Fleet::default(), &self.bursts.concat());
+        let steps = steps_in_words(&Fleet::default(), &self.bursts.concat());
         write!(out, "a fleet built by these steps: {steps}; on the way, questions about {} and others", self.keys)
     }
 }
@@ -86,56 +86,59 @@ pub fn life(nth: u64) -> BoxedStrategy<History> {
 /// A kind of random history.
 #[derive(Clone, Copy)]
 struct Life {
-    /// How many names there are, apart from the elders. With few, each fleet comes back by many ways.
+    /// How many names there are, apart from those of the prologue. With few, each fleet comes back by many ways.
     names: u32,
     weights: &'static [u32],
     /// The first steps. Their members are then left alone through every cleanup, and join again in the end.
-    elders: &'static [Step],
-    /// In each tide the fleet goes straight to a size, has some members replaced by new ones, and makes random moves.
-    tides: &'static [[usize; 3]],
-    /// The tides come this often, or until the contract's limit of steps.
+    prologue: &'static [Step],
+    /// In each phase the fleet goes straight to a size, has some members replaced by new ones, and makes random moves.
+    phases: &'static [[usize; 3]],
+    /// The phases come this often, or until the contract's limit of steps.
     times: usize,
     /// The mean number of moves from one question to the next. With 0, every step is followed by questions.
     quiet: u32,
-    /// How many members of the greatest weight come and go after each tide of size 2 or less, where that is cheapest.
+    /// How many members of the greatest weight come and go after each phase of size 2 or less, where that is cheapest.
     /// Code that cleans up by the number of dead points needs them to clean up at all, and more than once.
     guests: usize,
-    /// How many members change their weight after the last tide. One point too many or too few moves hardly any key, so
-    /// it shows only if many members have that fault when many keys are asked for.
+    /// How many members change their weight after the last phase. One point too many or too few moves hardly any key,
+    /// so it shows only if many members have that fault when many keys are asked for.
     reweighed: usize,
 }
 
-const ELDER: Member = Member(777);
-const EXILE: Member = Member(778);
-const ONE_LEAVES: &[Step] = &[Step::Join(EXILE, 1), Step::Join(ELDER, 3), Step::Join(ELDER, 1), Step::Leave(EXILE)];
-const ONE_JOINS: &[Step] = &[Step::Join(EXILE, 2), Step::Join(Member(0), 1), Step::Leave(EXILE), Step::Join(ELDER, 1)];
+/// The member that the prologue leaves in the fleet.
+const STAYER: Member = Member(777);
+/// The member that joins and leaves in the prologue.
+const LEAVER: Member = Member(778);
+const ONE_LEAVES: &[Step] = &[Step::Join(LEAVER, 1), Step::Join(STAYER, 3), Step::Join(STAYER, 1), Step::Leave(LEAVER)];
+const ONE_JOINS: &[Step] =
+    &[Step::Join(LEAVER, 2), Step::Join(Member(0), 1), Step::Leave(LEAVER), Step::Join(STAYER, 1)];
 
 /// A step of a small fleet is cheap, so those have the most steps and questions.
 const LIVES: [Life; 10] = {
     let few = Life {
         names: 3,
         weights: &[1, 2],
-        elders: &[],
-        tides: &[[3, 0, 12], [0, 0, 3]],
+        prologue: &[],
+        phases: &[[3, 0, 12], [0, 0, 3]],
         times: 5,
         quiet: 0,
         guests: 0,
         reweighed: 0,
     };
-    let many = Life { names: 600, weights: &[1, 1, 1, 1, 1, 2, 3], elders: ONE_LEAVES, times: 1, ..few };
+    let many = Life { names: 600, weights: &[1, 1, 1, 1, 1, 2, 3], prologue: ONE_LEAVES, times: 1, ..few };
     [
         few,
         Life { times: 8, quiet: 1, ..few },
         Life { weights: &[1, 2, 3], times: 8, quiet: 3, ..few },
-        Life { names: 2, elders: ONE_JOINS, tides: &[[2, 20, 4]], times: 14, ..few },
-        Life { tides: &[[3, 4, 8], [6, 0, 4], [2, 12, 3]], times: 8, ..many },
-        Life { tides: &[[4, 10, 6]], times: 10, quiet: 40, ..many },
-        Life { tides: &[[10, 0, 10], [2, 0, 3], [20, 6, 12], [1, 0, 3], [8, 4, 8]], times: 2, quiet: 2, ..many },
-        Life { elders: &[], tides: &[[18, 2, 4], [0, 0, 2], [4, 34, 3], [0, 0, 2], [5, 0, 2]], quiet: 3, ..many },
-        Life { names: 2, weights: &[1, 5, 9, 17], tides: &[[2, 0, 14]], times: 1, ..few },
+        Life { names: 2, prologue: ONE_JOINS, phases: &[[2, 20, 4]], times: 14, ..few },
+        Life { phases: &[[3, 4, 8], [6, 0, 4], [2, 12, 3]], times: 8, ..many },
+        Life { phases: &[[4, 10, 6]], times: 10, quiet: 40, ..many },
+        Life { phases: &[[10, 0, 10], [2, 0, 3], [20, 6, 12], [1, 0, 3], [8, 4, 8]], times: 2, quiet: 2, ..many },
+        Life { prologue: &[], phases: &[[18, 2, 4], [0, 0, 2], [4, 34, 3], [0, 0, 2], [5, 0, 2]], quiet: 3, ..many },
+        Life { names: 2, weights: &[1, 5, 9, 17], phases: &[[2, 0, 14]], times: 1, ..few },
         // After the guests come more newcomers than ever before, so every place that was freed is used again.
         Life {
-            tides: &[[36, 0, 4], [9, 0, 6], [65, 0, 2], [1, 0, 2], [65, 66, 6], [64, 0, 0]],
+            phases: &[[36, 0, 4], [9, 0, 6], [65, 0, 2], [1, 0, 2], [65, 66, 6], [64, 0, 0]],
             quiet: 8,
             guests: 8,
             reweighed: 12,
@@ -149,14 +152,21 @@ impl Life {
         let mut random = Choice::new(seed).stream("life");
         let names = random.pick(&[Names::Mixed, Names::Mixed, Names::Number { base: 0, zeros: 0 }]);
         let zeros = random.pick(&[0, 8, 16]);
-        let mut past =
-            Past { life: self, random, zeros, named: 0, fleet: Fleet::default(), steps: vec![], stops: vec![0] };
-        self.elders.iter().for_each(|step| past.make(&[(step.member(), step.weight())]));
-        self.tides.repeat(self.times).into_iter().for_each(|tide| past.tide(tide));
-        past.reweigh();
-        let Past { mut steps, mut stops, .. } = past;
-        if !self.elders.is_empty() {
-            steps.extend([Step::Join(EXILE, 2), Step::Join(ELDER, 3)]);
+        let mut builder = HistoryBuilder {
+            life: self,
+            random,
+            zeros,
+            named: 0,
+            fleet: Fleet::default(),
+            steps: vec![],
+            stops: vec![0],
+        };
+        self.prologue.iter().for_each(|step| builder.set_weights(&[(step.member(), step.weight())]));
+        self.phases.repeat(self.times).into_iter().for_each(|phase| builder.phase(phase));
+        builder.reweigh();
+        let HistoryBuilder { mut steps, mut stops, .. } = builder;
+        if !self.prologue.is_empty() {
+            steps.extend([Step::Join(LEAVER, 2), Step::Join(STAYER, 3)]);
         }
         stops.push(steps.len());
         stops.dedup();
@@ -169,7 +179,7 @@ impl Life {
 }
 
 /// A life while it is drawn.
-struct Past {
+struct HistoryBuilder {
     life: Life,
     random: Random,
     /// How many low bits of the names are alike.
@@ -182,38 +192,38 @@ struct Past {
     stops: Vec<usize>,
 }
 
-impl Past {
-    fn tide(&mut self, [size, replacements, moves]: [usize; 3]) {
+impl HistoryBuilder {
+    fn phase(&mut self, [size, replacements, moves]: [usize; 3]) {
         for _ in size..self.fleet.0.len() {
             let member = self.present();
-            self.make(&[(member, 0)]);
+            self.set_weights(&[(member, 0)]);
         }
         for _ in self.fleet.0.len()..size {
             let join = (self.absent(), self.weight());
-            self.make(&[join]);
+            self.set_weights(&[join]);
         }
         for _ in 0..replacements {
             let steps = [(self.present(), 0), (self.newcomer(), self.life.weights[0])];
-            self.make(&steps);
+            self.set_weights(&steps);
         }
         (0..moves).for_each(|_| self.random_move());
         if size <= 2 {
             for _ in 0..self.life.guests {
                 let guest = self.newcomer();
-                self.make(&[(guest, MOST_WEIGHT), (guest, 0)]);
+                self.set_weights(&[(guest, MOST_WEIGHT), (guest, 0)]);
             }
         }
     }
 
     /// Some members grow. After questions, every second one shrinks again.
     fn reweigh(&mut self) {
-        let members = self.fleet.members().filter(|member| *member != ELDER).take(self.life.reweighed);
+        let members = self.fleet.members().filter(|member| *member != STAYER).take(self.life.reweighed);
         let old: Vec<_> = members.map(|member| (member, self.fleet.weight(member))).collect();
-        old.iter().for_each(|&(member, weight)| self.make(&[(member, weight + 1)]));
+        old.iter().for_each(|&(member, weight)| self.set_weights(&[(member, weight + 1)]));
         if !old.is_empty() {
             self.stops.push(self.steps.len());
         }
-        old.iter().step_by(2).for_each(|&join| self.make(&[join]));
+        old.iter().step_by(2).for_each(|&join| self.set_weights(&[join]));
     }
 
     /// One step, or a few that code may merge or take for no change.
@@ -238,17 +248,18 @@ impl Past {
                 &[(absent, new), (absent, 0)],
             ])
             .to_vec();
-        self.make(&steps);
+        self.set_weights(&steps);
     }
 
-    /// Gives these members these weights, as far as the contract's limits allow. Two steps are left for the elders.
-    fn make(&mut self, weights: &[(Member, u32)]) {
+    /// Gives these members these weights, as far as the contract's limits allow. Two steps are left for the members
+    /// of the prologue.
+    fn set_weights(&mut self, weights: &[(Member, u32)]) {
         for &(member, weight) in weights {
             let old = self.fleet.weight(member);
             let weight = weight.min(MOST_TOTAL_WEIGHT + old - self.fleet.total_weight());
             let step = if weight == 0 { Step::Leave(member) } else { Step::Join(member, weight) };
             if self.steps.len() < MOST_CHANGES - 2 && (self.fleet.0.len() < MOST_MEMBERS || old > 0 || weight == 0) {
-                step.note(&mut self.fleet);
+                step.apply_to_fleet(&mut self.fleet);
                 self.steps.push(step);
             }
         }
@@ -261,15 +272,15 @@ impl Past {
         self.random.pick(self.life.weights)
     }
 
-    /// A member of the fleet, if there is one beside the elder.
+    /// A member of the fleet, if there is one beside the [`STAYER`].
     fn present(&mut self) -> Member {
-        self.fleet.members().filter(|member| *member != ELDER).choose(&mut self.random).unwrap_or(Member(0))
+        self.fleet.members().filter(|member| *member != STAYER).choose(&mut self.random).unwrap_or(Member(0))
     }
 
     /// A newcomer, or a member that left just now or long ago.
     fn absent(&mut self) -> Member {
         let recent = self.steps.iter().rev().take(self.random.pick(&[0, 0, 4, 600])).map(|step| step.member());
-        let gone = recent.filter(|member| *member != EXILE && self.fleet.weight(*member) == 0);
+        let gone = recent.filter(|member| *member != LEAVER && self.fleet.weight(*member) == 0);
         gone.choose(&mut self.random).unwrap_or_else(|| self.newcomer())
     }
 

@@ -91,11 +91,11 @@ impl Step {
             Step::Join(member, weight) => placement.join(member, weight),
             Step::Leave(member) => placement.leave(member),
         }
-        self.note(fleet);
+        self.apply_to_fleet(fleet);
     }
 
     /// Changes a fleet, and returns the weight that the member had.
-    pub fn note(self, fleet: &mut Fleet) -> Option<u32> {
+    pub fn apply_to_fleet(self, fleet: &mut Fleet) -> Option<u32> {
         match self {
             Step::Join(member, weight) => fleet.0.insert(member.0, weight),
             Step::Leave(member) => fleet.0.remove(&member.0),
@@ -104,9 +104,9 @@ impl Step {
 }
 
 /// The steps that begin with this fleet, in words. The middle of a long list is left out.
-pub fn in_words(fleet: &Fleet, steps: &[Step]) -> String {
+pub fn steps_in_words(fleet: &Fleet, steps: &[Step]) -> String {
     let mut fleet = fleet.clone();
-    let words = steps.iter().map(|step| match (*step, step.note(&mut fleet)) {
+    let words = steps.iter().map(|step| match (*step, step.apply_to_fleet(&mut fleet)) {
         (Step::Join(member, 1), None) => format!("{member} joins"),
         (Step::Join(member, weight), None) => format!("{member} joins with weight {weight}"),
         (Step::Join(member, weight), Some(_)) => format!("{member} joins again with weight {weight}"),
@@ -120,6 +120,6 @@ pub fn in_words(fleet: &Fleet, steps: &[Step]) -> String {
 }
 
 /// A list of members, in words.
-pub fn told(members: &[Member]) -> String {
+pub fn members_in_words(members: &[Member]) -> String {
     if members.is_empty() { "nobody".to_owned() } else { list_in_words(members) }
 }

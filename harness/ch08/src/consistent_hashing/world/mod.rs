@@ -6,6 +6,6 @@ mod instance;
 mod keys;
 pub mod remote;
 
-pub use fleet::{Fleet, Step, in_words, told};
+pub use fleet::{Fleet, Step, members_in_words, steps_in_words};
 pub use instance::{Instance, Make};
 pub use keys::{ALIKE, FAMILY, Keys, Names};

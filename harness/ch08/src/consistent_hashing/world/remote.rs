@@ -14,12 +14,12 @@ use crate::consistent_hashing::contract::{Member, Placement};
 /// The greatest size of an answer, in bytes. It leaves room even for lists that are far too long.
 const MOST_BYTES: usize = 2 << 20;
 
-/// How many lists of replicas one order asks for. With more, slow code would seem to hang.
+/// How many lists of replicas one request asks for. With more, slow code would seem to hang.
 const KEYS_AT_ONCE: usize = 25;
 
 /// What an instance is told or asked.
 #[derive(Debug, Serialize, Deserialize)]
-enum Order {
+enum Request {
     Join(Member, u32),
     Leave(Member),
     Replicas(Keys, Vec<usize>, usize),
@@ -34,24 +34,24 @@ impl Remote {
         Remote(RefCell::new(spawn()))
     }
 
-    fn ask<A: serde::de::DeserializeOwned>(&self, order: &Order) -> A {
+    fn ask<A: serde::de::DeserializeOwned>(&self, request: &Request) -> A {
         sim::heartbeat::beat();
-        self.0.borrow_mut().ask_for(order, MOST_BYTES)
+        self.0.borrow_mut().ask_for(request, MOST_BYTES)
     }
 }
 
 impl Instance for Remote {
     fn join(&mut self, member: Member, weight: u32) {
-        self.ask(&Order::Join(member, weight))
+        self.ask(&Request::Join(member, weight))
     }
 
     fn leave(&mut self, member: Member) {
-        self.ask(&Order::Leave(member))
+        self.ask(&Request::Leave(member))
     }
 
     fn replicas_chosen(&self, keys: Keys, chosen: &[usize], count: usize) -> Vec<Vec<Member>> {
         let ask = |some: &[usize]| {
-            let replicas: Vec<Vec<Member>> = self.ask(&Order::Replicas(keys, some.to_vec(), count));
+            let replicas: Vec<Vec<Member>> = self.ask(&Request::Replicas(keys, some.to_vec(), count));
             if replicas.len() != some.len() {
                 refuse("a list of replicas for keys that were not asked about");
             }
@@ -61,12 +61,12 @@ impl Instance for Remote {
     }
 
     fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member> {
-        self.ask(&Order::Assign(keys, chosen.to_vec(), slack_percent))
+        self.ask(&Request::Assign(keys, chosen.to_vec(), slack_percent))
     }
 }
 
-/// The worker's end of the connection. The instance is created when the first order arrives, so a panic in its
-/// constructor counts as a panic of that order.
+/// The worker's end of the connection. The instance is created when the first request arrives, so a panic in its
+/// constructor counts as a panic of that request.
 pub struct Served<P>(Option<P>);
 
 impl<P> Served<P> {
@@ -76,13 +76,13 @@ impl<P> Served<P> {
 }
 
 impl<P: Placement> Service for Served<P> {
-    fn serve(&mut self, order: &[u8]) -> Vec<u8> {
+    fn serve(&mut self, request: &[u8]) -> Vec<u8> {
         let placement: &mut dyn Instance = self.0.get_or_insert_with(P::new);
-        match serve::order(order) {
-            Order::Join(member, weight) => serve::answer(&placement.join(member, weight)),
-            Order::Leave(member) => serve::answer(&placement.leave(member)),
-            Order::Replicas(keys, chosen, count) => serve::answer(&placement.replicas_chosen(keys, &chosen, count)),
-            Order::Assign(keys, chosen, slack) => serve::answer(&placement.assign_chosen(keys, &chosen, slack)),
+        match serve::order(request) {
+            Request::Join(member, weight) => serve::answer(&placement.join(member, weight)),
+            Request::Leave(member) => serve::answer(&placement.leave(member)),
+            Request::Replicas(keys, chosen, count) => serve::answer(&placement.replicas_chosen(keys, &chosen, count)),
+            Request::Assign(keys, chosen, slack) => serve::answer(&placement.assign_chosen(keys, &chosen, slack)),
         }
     }
 }

@@ -10,13 +10,13 @@ use sim::Lane;
 use store::{Operation, Shard, shard_of};
 
 use super::groups::Groups;
-use super::{Finished, History, count};
+use super::{Finished, History, count_evidence};
 use crate::shard_migration::contract::{Answer, Input, MESSAGES_EACH, Outcome, SPARE_BYTES, TURN_MS};
 use crate::shard_migration::world::{KEYS, View};
 
 /// Groups send no more messages than the moves need.
 pub fn few_messages(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     // For each group, when it was told of each assignment.
     let mut told: BTreeMap<NodeId, Vec<u64>> = BTreeMap::new();
     let mut all = Vec::new();
@@ -55,7 +55,7 @@ pub fn few_messages(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// In the end a disk holds the shards of its group, and hardly more.
 pub fn nothing_left(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     let mut groups = Groups::default();
     // A value that was read counts until a new write to its key is first answered.
     let (mut asked, mut strings, mut done) = (BTreeMap::new(), BTreeMap::new(), Finished::default());
@@ -105,5 +105,5 @@ fn no_longer_served(seen: &History, node: NodeId) -> String {
             (ever, last) = (ever | shards, shards);
         }
     }
-    if ever == last { "no shard for good".to_owned() } else { View(ever & !last).named() }
+    if ever == last { "no shard for good".to_owned() } else { View(ever & !last).in_words() }
 }

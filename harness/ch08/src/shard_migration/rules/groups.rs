@@ -154,14 +154,14 @@ impl Groups {
     }
 
     /// The groups that a shard was assigned to since its owner last served it, up to the assignment with this number.
-    pub fn way(&self, shard: Shard, known: usize) -> impl Iterator<Item = NodeId> {
+    pub fn path(&self, shard: Shard, known: usize) -> impl Iterator<Item = NodeId> {
         let since = self.settled[usize::from(shard.0)].max(1) - 1;
         self.news[since.min(known)..known].iter().map(move |assignment| assignment.owner(shard))
     }
 
     /// A group that has a shard and some news, but does not serve the shard. Counts only if no group was told of
     /// another owner since the previous owner got the shard.
-    pub fn neglected(&self) -> Option<(NodeId, Shard)> {
+    pub fn wrongly_unserved(&self) -> Option<(NodeId, Shard)> {
         let stays = |node: NodeId, shard: Shard| {
             let place = usize::from(shard.0);
             self.settled[place] > 0 && self.news[self.began[place][0]..].iter().all(|news| news.owner(shard) == node)
@@ -174,7 +174,7 @@ impl Groups {
     }
 
     /// The owner by the latest assignment, if it does not serve the shard.
-    pub fn idle(&self, shard: Shard) -> Option<NodeId> {
+    pub fn owner_not_serving(&self, shard: Shard) -> Option<NodeId> {
         let owner = self.news.last()?.owner(shard);
         let serves = self.up.get(&owner).is_some_and(|(_, view)| view.serves(shard));
         (!serves).then_some(owner)
@@ -196,7 +196,9 @@ impl Rule<Moving> for Recovered {
 
     fn settled(&self) -> Verdict {
         let ms = thousands(PATIENCE_MS);
-        if let Some((shard, owner)) = Shard::all().find_map(|shard| Some((shard, self.groups.idle(shard)?))) {
+        if let Some((shard, owner)) =
+            Shard::all().find_map(|shard| Some((shard, self.groups.owner_not_serving(shard)?)))
+        {
             let number = self.groups.news.len();
             return Err(Breach::new(
                 format!("{owner} owns {shard} by assignment {number}, but still does not serve it"),
@@ -210,6 +212,10 @@ impl Rule<Moving> for Recovered {
     fn explain(breach: Breach, seen: &[Seen<'_, Moving>]) -> Breach {
         let mut groups = Groups::default();
         seen.iter().for_each(|seen| groups.see(seen.node, seen.fact));
-        if Shard::all().any(|shard| groups.idle(shard).is_some()) { breach } else { Answered::explain(breach, seen) }
+        if Shard::all().any(|shard| groups.owner_not_serving(shard).is_some()) {
+            breach
+        } else {
+            Answered::explain(breach, seen)
+        }
     }
 }

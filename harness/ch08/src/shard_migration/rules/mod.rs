@@ -28,12 +28,12 @@ pub const MOVED: &str = "a shard is served by a different group than before";
 type History = processes::History<Moving>;
 
 pub fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.is_linearizable()
 }
 
 pub fn one_group(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(OneGroup::default())
 }
 
@@ -50,7 +50,7 @@ pub fn unchanged(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 pub fn recovers(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     in_the_end(seen)
 }
 
@@ -59,7 +59,7 @@ fn in_the_end(seen: &History) -> Verdict {
     seen.settles(Recovered::default()).map_err(|breach| {
         let mut groups = Groups::default();
         seen.facts.iter().for_each(|noted| groups.take(noted));
-        match Shard::all().find_map(|shard| Some((shard, groups.idle(shard)?))) {
+        match Shard::all().find_map(|shard| Some((shard, groups.owner_not_serving(shard)?))) {
             Some((shard, owner)) => {
                 seen.missing(with_last_server(breach, shard, &seen.facts), owner, format!("does not serve {shard}"))
             }
@@ -91,7 +91,7 @@ fn with_last_server(breach: Breach, shard: Shard, facts: &[TimedFact<Moving>]) -
     }
 }
 
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     let (mut asked, mut served) = (BTreeSet::new(), BTreeMap::new());
     for noted in &seen.facts {
         match &noted.fact {
@@ -132,7 +132,7 @@ impl Finished {
 
 /// A group that does not serve a shard says so at once, and names the owner. A group that serves it never says so.
 pub fn says_so(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     let (mut groups, mut asked, mut told_us) = (Groups::default(), BTreeMap::new(), BTreeMap::new());
     let mut done = Finished::default();
     for (place, noted) in seen.facts.iter().enumerate() {
@@ -202,7 +202,7 @@ fn stays(seen: &History) -> Verdict {
     let mut groups = Groups::default();
     for (place, noted) in seen.facts.iter().enumerate() {
         if noted.at_us > groups.now_us
-            && let Some((node, shard)) = groups.neglected()
+            && let Some((node, shard)) = groups.wrongly_unserved()
         {
             let last = seen.facts[..place].iter().rfind(|noted| noted.node == node);
             return Err(Breach::new(
@@ -219,7 +219,7 @@ fn stays(seen: &History) -> Verdict {
 
 /// Shards that stay are served all the time, and a group that serves a shard answers, whatever else happens.
 pub fn undisturbed(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     stays(seen)?;
     let (mut groups, mut done) = (Groups::default(), Finished::default());
     for (place, asked) in seen.facts.iter().enumerate() {
@@ -262,7 +262,7 @@ pub fn undisturbed(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// A shard that has to move does so soon, whatever happens to groups that are not involved.
 pub fn quick(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     let mut groups = Groups::default();
     // For each shard, the assignment by which its owner could be serving it, and since when.
     let mut waits: BTreeMap<Shard, (usize, u64)> = BTreeMap::new();
@@ -271,7 +271,7 @@ pub fn quick(seen: &History, evidence: &mut Evidence) -> Verdict {
         for shard in Shard::all() {
             let latest = groups.news.len();
             let knows = |group: NodeId| groups.up.get(&group).is_some_and(|(known, _)| *known == latest);
-            let Some(owner) = groups.idle(shard).filter(|_| groups.way(shard, latest).all(knows)) else {
+            let Some(owner) = groups.owner_not_serving(shard).filter(|_| groups.path(shard, latest).all(knows)) else {
                 waits.remove(&shard);
                 continue;
             };
@@ -281,11 +281,11 @@ pub fn quick(seen: &History, evidence: &mut Evidence) -> Verdict {
             }
             let due_us = wait.1 + MOVE_MS * 1_000;
             if at_us > due_us {
-                let way: BTreeSet<NodeId> = groups.way(shard, latest).collect();
-                let way = list_in_words(&Vec::from_iter(way));
+                let path: BTreeSet<NodeId> = groups.path(shard, latest).collect();
+                let path = list_in_words(&Vec::from_iter(path));
                 let happened = format!(
                     "{owner} owns {shard} by assignment {latest}, but does not serve it {MOVE_MS} ms after all groups \
-                     on its path ({way}) were up and knew that"
+                     on its path ({path}) were up and knew that"
                 );
                 let since = thousands(wait.1 / 1_000);
                 let expected = format!("{MOVE_MS} ms from {since} ms on are enough, whichever other groups are down");

@@ -7,11 +7,14 @@ use rand::RngExt;
 use rand::seq::IndexedRandom;
 use store::{Operation, Request, RequestId, Shard, shard_of};
 
-use super::{Entries, GROUPS, HEAL_MS, Pace, Schedule, much_before, requests, rounds, schedule, trouble_at};
-use crate::shard_migration::world::{KEYS, Wish};
+use super::{
+    Entries, GROUPS, HEAL_MS, Pace, Schedule, many_earlier_assignments, moves_with_faults, requests, rotate_shards,
+    schedule,
+};
+use crate::shard_migration::world::{Event, KEYS};
 
 /// Nothing goes wrong, and no shard moves.
-pub fn still(draw: &mut Draw) -> Schedule {
+pub fn no_moves(draw: &mut Draw) -> Schedule {
     schedule(requests(draw, 40, HEAL_MS, &KEYS), 0)
 }
 
@@ -19,7 +22,7 @@ pub fn still(draw: &mut Draw) -> Schedule {
 pub fn first_news_is_late(draw: &mut Draw) -> Schedule {
     let mut entries = requests(draw, 30, HEAL_MS, &KEYS);
     let (node, for_ms) = (NodeId::new(draw.index as usize % GROUPS), draw.random.random_range(300..=800));
-    entries.push(Entry::Ask { node, ask: Wish::Deaf(for_ms), at_ms: 0 });
+    entries.push(Entry::Ask { node, ask: Event::Deaf(for_ms), at_ms: 0 });
     schedule(entries, 0)
 }
 
@@ -39,9 +42,13 @@ pub fn one_move_at_a_time(draw: &mut Draw) -> Schedule {
     let mut from = usize::from(shard.0) % GROUPS;
     for at_ms in (100..HEAL_MS).step_by(500) {
         let to = (from + random.random_range(1..GROUPS)) % GROUPS;
-        entries.push(Entry::Ask { node: NodeId::new(to), ask: Wish::Own(shard), at_ms });
+        entries.push(Entry::Ask { node: NodeId::new(to), ask: Event::Own(shard), at_ms });
         if let Some(late) = [from, to].get(random.random_range(0..3)) {
-            entries.push(Entry::Ask { node: NodeId::new(*late), ask: Wish::Deaf(random.random_range(1..=250)), at_ms });
+            entries.push(Entry::Ask {
+                node: NodeId::new(*late),
+                ask: Event::Deaf(random.random_range(1..=250)),
+                at_ms,
+            });
         }
         from = to;
     }
@@ -51,18 +58,18 @@ pub fn one_move_at_a_time(draw: &mut Draw) -> Schedule {
 /// A group hears of several assignments at once. By then some of its shards have a long path ahead.
 pub fn much_news_at_once(draw: &mut Draw) -> Schedule {
     let mut entries = requests(draw, 20, 800, &KEYS);
-    entries.push(Entry::Ask { node: NodeId::new(draw.index as usize % GROUPS), ask: Wish::Deaf(600), at_ms: 100 });
-    entries.extend(rounds(&mut draw.random));
+    entries.push(Entry::Ask { node: NodeId::new(draw.index as usize % GROUPS), ask: Event::Deaf(600), at_ms: 100 });
+    entries.extend(rotate_shards(&mut draw.random));
     schedule(entries, 0)
 }
 
 /// Nothing goes wrong, and shards move.
 pub fn moving(draw: &mut Draw, pace: Pace) -> Schedule {
-    trouble_at(draw, pace, &[])
+    moves_with_faults(draw, pace, &[])
 }
 
 /// A shard with many keys, or long strings, moves after all keys are written. Then some of them are read.
-pub fn full(draw: &mut Draw) -> Schedule {
+pub fn full_shard(draw: &mut Draw) -> Schedule {
     let shard = shard_of(KEYS[0]);
     let keys = (0..).map(|seat| format!("seat {seat}")).filter(|key| shard_of(key) == shard);
     let times = *[1, 100].choose(&mut draw.random).expect("there are some");
@@ -72,14 +79,14 @@ pub fn full(draw: &mut Draw) -> Schedule {
         let put = Operation::Put { key: key.clone(), value: format!("{place} ").repeat(times) };
         let get = draw.random.random_bool(0.2).then_some((Operation::Get { key }, number + 16, 1_000));
         for (operation, number, from_ms) in [(put, number, 0)].into_iter().chain(get) {
-            let ask = Wish::Ask(Request { id: RequestId { client, number }, operation });
+            let ask = Event::Ask(Request { id: RequestId { client, number }, operation });
             let node = NodeId::new(draw.random.random_range(0..GROUPS));
             entries.push(Entry::Ask { node, ask, at_ms: from_ms + 45 * u64::from(1 + place / 6) });
         }
     }
     for at_ms in [850, 950] {
         let node = NodeId::new(draw.random.random_range(0..GROUPS));
-        entries.push(Entry::Ask { node, ask: Wish::Own(shard), at_ms });
+        entries.push(Entry::Ask { node, ask: Event::Own(shard), at_ms });
     }
     schedule(entries, 0)
 }
@@ -101,11 +108,11 @@ pub fn one_by_one(draw: &mut Draw) -> Schedule {
                 2 if place == turn => (place + 1) % GROUPS,
                 _ => continue,
             };
-            entries.push(Entry::Ask { node: NodeId::new(node), ask: Wish::Own(shard), at_ms });
+            entries.push(Entry::Ask { node: NodeId::new(node), ask: Event::Own(shard), at_ms });
         }
         for node in (0..GROUPS).map(NodeId::new) {
             if random.random_bool(late) {
-                entries.push(Entry::Ask { node, ask: Wish::Deaf(random.random_range(1..=400)), at_ms });
+                entries.push(Entry::Ask { node, ask: Event::Deaf(random.random_range(1..=400)), at_ms });
             }
         }
     }
@@ -113,23 +120,23 @@ pub fn one_by_one(draw: &mut Draw) -> Schedule {
 }
 
 /// One shard moves once, and one of its two groups hears of it long after the other.
-pub fn half_known(draw: &mut Draw) -> Schedule {
+pub fn one_group_hears_late(draw: &mut Draw) -> Schedule {
     let mut entries = requests(draw, 30, HEAL_MS, &KEYS);
     let random = &mut draw.random;
     let shard = Shard(random.random_range(0..8));
     let from = usize::from(shard.0) % GROUPS;
     let to = (from + random.random_range(1..GROUPS)) % GROUPS;
     let late = if draw.index % 8 < 4 { from } else { to };
-    let (deaf, own) = (Wish::Deaf(random.random_range(500..=1_500)), Wish::Own(shard));
+    let (deaf, own) = (Event::Deaf(random.random_range(500..=1_500)), Event::Own(shard));
     entries.push(Entry::Ask { node: NodeId::new(late), ask: deaf, at_ms: 100 });
     entries.push(Entry::Ask { node: NodeId::new(to), ask: own, at_ms: 100 });
     schedule(entries, 0)
 }
 
 /// All shards move back and forth between two groups, so often that no disk has room for a record of each move.
-pub fn restless(draw: &mut Draw) -> Schedule {
+pub fn many_moves(draw: &mut Draw) -> Schedule {
     let mut entries = requests(draw, 30, HEAL_MS, &KEYS);
-    entries.push(Entry::Ask { node: NodeId::new(0), ask: Wish::Exchange(50), at_ms: 50 });
-    entries.push(much_before());
+    entries.push(Entry::Ask { node: NodeId::new(0), ask: Event::Exchange(50), at_ms: 50 });
+    entries.push(many_earlier_assignments());
     schedule(entries, 0)
 }

@@ -16,10 +16,10 @@ use sim::{Random, Swarm};
 use store::{Operation, Request, RequestId, Shard, shard_of};
 
 use super::contract::PATIENCE_MS;
-use super::world::{KEYS, Moving, Wish};
+use super::world::{Event, KEYS, Moving};
 
 type Schedule = processes::Schedule<Moving>;
-type Entries = Vec<Entry<Wish>>;
+type Entries = Vec<Entry<Event>>;
 
 const GROUPS: usize = 3;
 
@@ -63,7 +63,7 @@ fn requests_of(draw: &mut Draw, clients: u16, count: u32, until_ms: u64, keys: &
     let keys = if in_turn { &keys[..1] } else { keys };
     // In some runs most clients write a value that is there already, or was there before.
     let alike = if random.random_bool(0.25) { 0.9 } else { 0.1 };
-    let wish = |(place, at_ms): (u32, u64)| {
+    let event = |(place, at_ms): (u32, u64)| {
         let client = if in_turn { 1 + place as u16 % clients } else { random.random_range(1..=clients) };
         numbers[usize::from(client)] += 1;
         let key = (*keys.choose(random).expect("there are keys")).to_owned();
@@ -75,7 +75,7 @@ fn requests_of(draw: &mut Draw, clients: u16, count: u32, until_ms: u64, keys: &
             _ => Operation::Append { key, value },
         };
         let request = Request { id: RequestId { client, number: numbers[usize::from(client)] }, operation };
-        let (ask, copy) = (Wish::Ask(request.clone()), Wish::Late(request));
+        let (ask, copy) = (Event::Ask(request.clone()), Event::Late(request));
         let node = NodeId::new(random.random_range(0..GROUPS));
         // Some copies are still in flight when the shard has moved to an unknown group.
         let act = Act::Ask { ask: copy, times: 1, every_ms: 0 };
@@ -87,7 +87,7 @@ fn requests_of(draw: &mut Draw, clients: u16, count: u32, until_ms: u64, keys: &
         .into_iter()
         .flatten()
     };
-    (0..).zip(times).flat_map(wish).collect()
+    (0..).zip(times).flat_map(event).collect()
 }
 
 /// Shards get new owners. The shards of the first keys, which clients use most, move most often.
@@ -111,44 +111,44 @@ fn moves(draw: &mut Draw, pace: Pace) -> Entries {
             // Now and then the shard is at that group already.
             entries.push(Entry::Ask {
                 node: NodeId::new(random.random_range(0..GROUPS)),
-                ask: Wish::Own(shard),
+                ask: Event::Own(shard),
                 at_ms,
             });
         }
         at_ms += random.random_range(least_ms..=most_ms);
     }
     if random.random_bool(0.25) {
-        entries.push(much_before());
+        entries.push(many_earlier_assignments());
     }
     // In some runs one group begins with more shards than the others, which may have no shard at all.
     if random.random_bool(0.25) {
         let (node, share) = (NodeId::new(random.random_range(0..GROUPS)), random.random_range(0.3..=1.0));
-        let own = |shard| Entry::Ask { node, ask: Wish::Own(shard), at_ms: 0 };
+        let own = |shard| Entry::Ask { node, ask: Event::Own(shard), at_ms: 0 };
         entries.extend(Shard::all().filter(|_| random.random_bool(share)).map(own));
     }
     entries
 }
 
 /// All shards go round the groups, by 6 to 10 assignments from 150 ms on.
-fn rounds(random: &mut Random) -> Entries {
+fn rotate_shards(random: &mut Random) -> Entries {
     let mut entries = Entries::new();
     let (stops, every_ms) = (random.random_range(6..=10), random.random_range(1..=40));
     for (turn, at_ms) in (1..=stops).zip((150..).step_by(every_ms)) {
         for shard in Shard::all() {
             let node = NodeId::new((usize::from(shard.0) + turn) % GROUPS);
-            entries.push(Entry::Ask { node, ask: Wish::Own(shard), at_ms });
+            entries.push(Entry::Ask { node, ask: Event::Own(shard), at_ms });
         }
     }
     entries
 }
 
 /// Adds so many assignments that the number of a later one will need a second byte.
-fn much_before() -> Entry<Wish> {
-    Entry::Ask { node: NodeId::new(0), ask: Wish::Same(252), at_ms: 10 }
+fn many_earlier_assignments() -> Entry<Event> {
+    Entry::Ask { node: NodeId::new(0), ask: Event::Same(252), at_ms: 10 }
 }
 
 /// Some groups hear of assignments late, with different delays. This includes the first assignment.
-fn deaf(draw: &mut Draw) -> Entries {
+fn late_news(draw: &mut Draw) -> Entries {
     let random = &mut draw.random;
     let longest = *[1, 30, 300, HEAL_MS].choose(random).expect("there are some");
     let mut entries = Entries::new();
@@ -156,7 +156,7 @@ fn deaf(draw: &mut Draw) -> Entries {
         let mut at_ms = if random.random_bool(0.3) { 0 } else { random.random_range(10..=400) };
         while at_ms < HEAL_MS && random.random_bool(0.7) {
             let for_ms = random.random_range(1..=longest).min(HEAL_MS - at_ms);
-            entries.push(Entry::Ask { node, ask: Wish::Deaf(for_ms), at_ms });
+            entries.push(Entry::Ask { node, ask: Event::Deaf(for_ms), at_ms });
             at_ms += for_ms + random.random_range(1..=300);
         }
     }
@@ -165,31 +165,31 @@ fn deaf(draw: &mut Draw) -> Entries {
 
 /// In the end three clients read everything.
 fn schedule(entries: Entries, heal_ms: u64) -> Schedule {
-    and_read(&KEYS, entries, heal_ms)
+    with_final_reads(&KEYS, entries, heal_ms)
 }
 
-fn and_read(keys: &[&str], mut entries: Entries, heal_ms: u64) -> Schedule {
+fn with_final_reads(keys: &[&str], mut entries: Entries, heal_ms: u64) -> Schedule {
     let at_ms = HEAL_MS + 300;
     let mut last = [0; CLIENTS as usize + 1];
     for entry in &entries {
-        if let Entry::Ask { ask: Wish::Ask(Request { id, .. }), .. } = entry {
+        if let Entry::Ask { ask: Event::Ask(Request { id, .. }), .. } = entry {
             last[usize::from(id.client)] = id.number.max(last[usize::from(id.client)]);
         }
     }
     for (place, key) in (0..).zip(keys) {
         let client = CLIENTS - place % 3;
         let id = RequestId { client, number: last[usize::from(client)] + 1 + u32::from(place / 3) };
-        let ask = Wish::Ask(Request { id, operation: Operation::Get { key: (*key).to_owned() } });
+        let ask = Event::Ask(Request { id, operation: Operation::Get { key: (*key).to_owned() } });
         entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms });
     }
     Schedule { setup: Run::of(GROUPS, heal_ms, at_ms + PATIENCE_MS), entries }
 }
 
-fn trouble_at(draw: &mut Draw, pace: Pace, kinds: &[Kind]) -> Schedule {
+fn moves_with_faults(draw: &mut Draw, pace: Pace, kinds: &[Kind]) -> Schedule {
     let keys = *[&KEYS[..1], &KEYS[..3], &KEYS].choose(&mut draw.random).expect("there are some");
     let mut entries = requests(draw, 30, HEAL_MS, keys);
     entries.extend(moves(draw, pace));
-    entries.extend(deaf(draw));
+    entries.extend(late_news(draw));
     let swarm = Swarm::of(GROUPS, kinds, HEAL_MS);
     let kinds: Vec<Kind> = kinds.sample(&mut draw.random, 3).copied().collect();
     let faults = kinds.iter().chain(&kinds).chain(&kinds).map(|kind| swarm.one(*kind, &mut draw.random));

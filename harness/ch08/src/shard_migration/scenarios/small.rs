@@ -6,7 +6,7 @@ use store::patient::RETRY_MS;
 use store::{Assignment, Operation, Request, RequestId};
 
 use crate::shard_migration::contract::{Input, PATIENCE_MS};
-use crate::shard_migration::world::{KEYS, Moving, first};
+use crate::shard_migration::world::{KEYS, Moving, first_assignment};
 
 const N1: At = At::Node(0);
 const N2: At = At::Node(1);
@@ -15,7 +15,7 @@ const N2: At = At::Node(1);
 /// first key.
 fn news(groups: usize, count: u32) -> Input {
     let assignment = |number: u32| {
-        let mut owners = first(groups).owners;
+        let mut owners = first_assignment(groups).owners;
         for (shard, owner) in owners.iter_mut().enumerate().skip(4).take(2) {
             *owner = NodeId::new((shard + number as usize - 1) % groups);
         }
@@ -47,7 +47,7 @@ fn small(groups: usize, then: Vec<(At, Input)>, about: About, troubles: u8) -> S
 }
 
 /// A client writes at the old owner and retries at the new one, and another client reads.
-pub fn once() -> Small<Moving> {
+pub fn retry_at_the_new_owner() -> Small<Moving> {
     small(
         2,
         vec![(N1, append(1)), (N1, news(2, 2)), (N2, news(2, 2)), (N2, append(1)), (N2, get(2))],
@@ -57,7 +57,7 @@ pub fn once() -> Small<Moving> {
 }
 
 /// A client writes while the shard is leaving, and retries at the new owner.
-pub fn meanwhile() -> Small<Moving> {
+pub fn write_while_it_leaves() -> Small<Moving> {
     small(
         2,
         vec![(N1, news(2, 2)), (N1, append(1)), (N2, news(2, 2)), (N2, append(1)), (N2, get(2))],
@@ -90,7 +90,7 @@ pub fn round_trip() -> Small<Moving> {
 
 /// The shard is assigned to a third group before the second hears of its own assignment, or after the first has
 /// forgotten that it sent the shard.
-pub fn further() -> Small<Moving> {
+pub fn third_group() -> Small<Moving> {
     let n3 = At::Node(2);
     let then = vec![(N1, news(3, 3)), (N2, news(3, 2)), (n3, news(3, 2)), (N2, news(3, 3)), (n3, news(3, 3))];
     small(3, then, About::Anything, 1)
@@ -110,7 +110,7 @@ pub fn crash() -> Small<Moving> {
 }
 
 /// A group crashes after a request, gets the news again, and gets the request again. All that may happen once more.
-pub fn again() -> Small<Moving> {
+pub fn retry_after_a_crash() -> Small<Moving> {
     let told = || (N1, news(2, 1));
     let then = vec![(N1, append(1)), told(), (N1, get(2)), (N1, append(1)), told(), (N1, get(3))];
     let mut small = small(2, then, About::Crashes, 2);
@@ -120,21 +120,21 @@ pub fn again() -> Small<Moving> {
 
 /// A client asks twice, and another client reads, before a group that delays its writes has written anything to its
 /// disk.
-pub fn soon() -> Small<Moving> {
+pub fn delayed_writes() -> Small<Moving> {
     let then = vec![(N1, append(1)), (N1, append(1)), (N1, get(2)), (N1, news(2, 1)), (N1, get(3))];
     small(2, then, About::Crashes, 2)
 }
 
 /// A client writes the value that is there already. It retries after the group has crashed and another client has
 /// written.
-pub fn unchanged() -> Small<Moving> {
+pub fn put_that_changes_nothing() -> Small<Moving> {
     let same = || (N1, put(1, 2, "same"));
     let then = vec![(N1, put(1, 1, "same")), same(), (N1, news(2, 1)), (N1, put(2, 1, "other")), same(), (N1, get(3))];
     small(2, then, About::Crashes, 2)
 }
 
 /// Whatever has gone wrong, every shard is at its owner after the last fault.
-pub fn calm(about: About, troubles: u8) -> Small<Moving> {
+pub fn recovery(about: About, troubles: u8) -> Small<Moving> {
     let told = (0..2).map(|node| Poll { after_ms: 0, node, request: news(2, 3) });
     let ask = |turn: u64| Poll { after_ms: turn * RETRY_MS, node: (turn % 2) as usize, request: append(1) };
     let polls = told.chain((0..PATIENCE_MS / RETRY_MS).map(ask)).collect();

@@ -10,6 +10,31 @@ use super::super::contract::{self, Answer, STORAGE_MS, Write};
 use super::super::world::holders::{taken_writes, writes};
 use super::super::world::nodes::{History, View, storage};
 
+/// What became of an input write.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    Taken,
+    Refused,
+    /// The answer names another value than that of the write.
+    WrongValue,
+    /// The run ended without an answer.
+    Unanswered,
+    /// The storage crashed before it answered. It may have taken the write all the same.
+    Crashed,
+}
+
+impl Outcome {
+    fn in_words(self) -> &'static str {
+        match self {
+            Outcome::Taken => "taken",
+            Outcome::Refused => "refused",
+            Outcome::WrongValue => "answered with another value",
+            Outcome::Unanswered => "not answered",
+            Outcome::Crashed => "forgotten in a crash",
+        }
+    }
+}
+
 /// The storage answers input writes correctly: tokens never go back, and no two holders have the same token.
 pub fn fenced(seen: &History) -> Verdict {
     let mut before: Option<Write> = None;
@@ -23,19 +48,19 @@ pub fn fenced(seen: &History) -> Verdict {
             before_event = before_event.or(Some(shown.event));
         }
         let end = seen.end_of(place, |_| true);
-        let (told, is_taken) = match end.map(|end| (&end.fact, end.at_us)) {
-            None => ("not answered", false),
+        let (outcome, is_taken) = match end.map(|end| (&end.fact, end.at_us)) {
+            None => (Outcome::Unanswered, false),
             Some((Fact::Told(told), _)) if *told == Second(Second(contract::Verdict::Taken(write.value))) => {
-                ("taken", true)
+                (Outcome::Taken, true)
             }
             Some((Fact::Told(told), _)) if *told == Second(Second(contract::Verdict::Refused(write.value))) => {
-                ("refused", false)
+                (Outcome::Refused, false)
             }
-            Some((Fact::Told(_), _)) => ("answered with another value", false),
+            Some((Fact::Told(_), _)) => (Outcome::WrongValue, false),
             // The value after the restart shows what happened to the write, unless that value was there before.
             Some((_, crashed_us)) => {
                 let is_new = before.is_none_or(|before| before.value != write.value);
-                ("forgotten in a crash", is_new && value_after(seen, crashed_us) == Some(write.value))
+                (Outcome::Crashed, is_new && value_after(seen, crashed_us) == Some(write.value))
             }
         };
         let is_after = |Write { holder, token, .. }: &Write| {
@@ -44,7 +69,9 @@ pub fn fenced(seen: &History) -> Verdict {
         let is_behind = before.as_ref().is_some_and(is_after);
         let may_be_behind = is_behind || forgotten.iter().any(is_after);
         let is_late = end.is_none_or(|end| end.at_ms() > asked.at_ms() + STORAGE_MS);
-        if is_late || told.starts_with("answered") || (is_behind && is_taken) || (!may_be_behind && told == "refused") {
+        let is_wrongly_refused = !may_be_behind && outcome == Outcome::Refused;
+        if is_late || outcome == Outcome::WrongValue || (is_behind && is_taken) || is_wrongly_refused {
+            let told = outcome.in_words();
             let before = before
                 .map_or("nothing".to_owned(), |before| format!("a write of {} with {}", before.holder, before.token));
             let breach = Breach::new(
@@ -60,7 +87,7 @@ pub fn fenced(seen: &History) -> Verdict {
         if is_taken {
             (before, before_event) = (Some(write), Some(asked.event));
             forgotten.clear();
-        } else if told == "forgotten in a crash" {
+        } else if outcome == Outcome::Crashed {
             forgotten.push(write);
         }
     }

@@ -29,11 +29,12 @@ pub fn few_move(make: &Make, change: &Change, counts: &mut Evidence) -> Verdict 
         counts.count_many(MOVED, judged.iter().filter(|(_, (before, after))| before != after).count() as u64);
         let mut wrong = judged.iter().filter_map(|(key, (before, after))| {
             let count = first_wrong(*step, &old, before, after)? + 1;
-            Some((key, [before, after].map(|list| members_in_words(&list[..list.len().min(count)]))))
+            Some((key, [before, after].map(|list| &list[..list.len().min(count)])))
         });
         if let Some((key, [before, after])) = wrong.next() {
             let (many, all) = (plural(1 + wrong.count() as u64, "key"), judged.len());
             let what = if before == after { "stayed that should have moved" } else { "moved that should have stayed" };
+            let [before, after] = [before, after].map(members_in_words);
             return Err(Breach::new(
                 format!("{many} of {all} {what}, such as {key} from {before} to {after}"),
                 allowed(*step, &old),

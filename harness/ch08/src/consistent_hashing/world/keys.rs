@@ -5,6 +5,8 @@ use std::fmt;
 use render::explain::thousands;
 use serde::{Deserialize, Serialize};
 
+use crate::consistent_hashing::contract::LONGEST_KEY_BYTES;
+
 /// Keys that are numbered from `first` on, as keys often are.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Keys {
@@ -51,6 +53,9 @@ pub enum Names {
 
 /// The common part of long names. It has characters that are special to some software, but not here.
 const PATH: &str = "/thumbnails/{customers}/north?size=small#top";
+
+/// How often [`PATH`] fits into a key of the greatest length, beside a number of up to six digits.
+pub const MOST_PATHS: usize = (LONGEST_KEY_BYTES - "/user:999999".len()) / PATH.len();
 
 /// Characters at which code may split a key into fields.
 const SEPARATORS: &str = ":/.,;-_|&=?#@+\\ \t\n\0";
@@ -129,7 +134,10 @@ impl Keys {
                 let order = (0..18).map(|nth| ((number >> (nth / 2)) ^ nth) as usize % 2);
                 order.chain([2]).map(|nth| blocks[nth].as_str()).collect()
             }
-            Names::Marked => format!("{}b{}", "a".repeat(7 * number as usize), "a".repeat(4_499 - 7 * number as usize)),
+            Names::Marked => {
+                let before = 7 * number as usize;
+                format!("{}b{}", "a".repeat(before), "a".repeat(LONGEST_KEY_BYTES - 1 - before))
+            }
             Names::Hex => format!("{number:032x}"),
             Names::Leading => format!("{number}:user@example.com"),
             Names::Cut { separator, early } => match (early, number % 2) {
@@ -139,7 +147,7 @@ impl Keys {
             },
             Names::Mixed => match number - self.first {
                 0 => String::new(),
-                1 => Keys { names: Names::Long { before: 102, behind: 0 }, ..self }.name(number),
+                1 => Keys { names: Names::Long { before: MOST_PATHS, behind: 0 }, ..self }.name(number),
                 nth => ["#", "0#", "é#", "É#", "é# ", "é#\n", "é#/"][nth as usize % 7]
                     .replace('#', &(number - nth % 7).to_string()),
             },
@@ -174,5 +182,18 @@ impl fmt::Display for Keys {
                 write!(out, "the {} keys {first} to {last}", thousands(u64::from(count)))
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_longest_keys_are_as_long_as_the_contract_allows() {
+        let bytes = |names, first, number| Keys { first, count: 600, names }.name(number).len();
+        assert_eq!(bytes(Names::Long { before: MOST_PATHS, behind: 0 }, 999_400, 999_999), LONGEST_KEY_BYTES);
+        assert_eq!(bytes(Names::Mixed, 900_000, 900_001), LONGEST_KEY_BYTES);
+        assert_eq!(bytes(Names::Marked, 0, 599), LONGEST_KEY_BYTES);
     }
 }

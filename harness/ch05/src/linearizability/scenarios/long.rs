@@ -45,7 +45,9 @@ pub fn most_bursts(width: usize) -> BoxedStrategy<Case> {
 
 /// A swap fails only because of a pending write or swap that is called much later.
 pub fn far_cause(index: u64) -> BoxedStrategy<Case> {
-    unshrunk(one_trace(index % 30 + 7, 300))
+    // The shapes in which a write is called during the swap, and in which another swap is called at its return.
+    const SHAPES: [u64; 2] = [15, 25];
+    unshrunk(one_trace(SHAPES[index as usize % SHAPES.len()], 300))
 }
 
 /// Only one history has this many situations, because it takes a slow checker a quarter of a second.

@@ -2,7 +2,7 @@
 //!
 //! - [`by_hand`]: those that are written out.
 //! - [`histories`]: small random ones, and some patterns; [`general`]: random ones of any size; [`long`]: the largest.
-//! - here: which of those a run with an index gets.
+//! - here: scenarios in which several of those take turns.
 
 pub mod by_hand;
 pub mod general;

@@ -12,7 +12,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{CUT_OFF, DELIVERED, DUPLICATED, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
@@ -49,89 +49,97 @@ fn nodes<N: DynamoQuorum>(configs: Vec<Config>) -> Local<Storing, N> {
 }
 
 fn with(nodes: Nodes<Storing>) -> Exercise {
-    Exercise::from_node_table("ch05", "dynamo_quorum", nodes, table(nodes), world::playground())
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch05", "dynamo_quorum", nodes, table, world::playground())
 }
 
-// The checks under which scenarios of other promises count.
-const BAD_NETWORK: &str = "the_earlier_promises_hold_on_a_bad_network";
-const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
-const LIMITS: &str = "every_promise_holds_at_the_limits";
+// The promises that are named in more than one place.
+const ANSWERS_FIT: &str = "answers_fit_their_requests";
+const GET_COVERS_PUTS: &str = "without_faults_a_get_covers_every_put";
+const STAYS_REPLACED: &str = "replaced_values_do_not_return";
+const NO_PUT_LOST: &str = "no_answered_put_is_lost";
+const HOMES_GET_PUTS: &str = "every_home_gets_every_put";
+const TWO_ARE_ENOUGH: &str = "any_two_nodes_are_enough";
+const HANDOVER: &str = "other_nodes_hand_everything_over";
 
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
-///
-/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Storing>) -> Vec<Spec<Clients<Storing>>> {
     let promise = promise::<Clients<Storing>>;
     vec![
-        promise("answers_fit_their_requests", fitting, &[SIBLINGS, DELIVERED])
+        promise(ANSWERS_FIT, fitting, &[SIBLINGS, DELIVERED])
+            .played()
             .scripted("two_siblings", runs(2), short::siblings)
-            .random("no_faults", runs(4), fault_free)
-            .random("no_crashes", runs(10), |draw| without_crashes(any(draw))).under(BAD_NETWORK)
-            .numbered(30)
-            .random("any_faults", 0.., any).under(CRASHES)
-            .search("resumed", look(nodes, small::resumed, Fitting::default)).under(CRASHES)
-            .played(),
+            .random("no_faults", runs(4), fault_free),
 
-        promise("without_faults_a_get_covers_every_put", kept, &[COVERED, DELIVERED])
-            .numbered(30)
-            .random("racing", when(|index| matches!(index % 10, 5 | 8)), racing)
-            .scripted("crowded", when(|index| index % 10 == 9), crowded).under(LIMITS)
-            .random("no_faults", 0.., fault_free),
+        promise(GET_COVERS_PUTS, kept, &[COVERED, DELIVERED])
+            .random("racing", runs(6), racing)
+            .random("no_faults", runs(21), fault_free),
 
-        promise("replaced_values_do_not_return", concurrent, &[SIBLINGS, REPLACING])
+        promise(STAYS_REPLACED, concurrent, &[SIBLINGS, REPLACING])
+            .played()
             .scripted("two_siblings", runs(4), short::siblings)
-            .random("no_faults", runs(8), fault_free)
-            .random("no_crashes", runs(16), |draw| without_crashes(replacing(draw))).under(BAD_NETWORK)
-            .numbered(80)
-            .scripted("crowded", when(|index| index % 12 == 11), crowded).under(LIMITS)
-            .random("any_faults", 0.., replacing).under(CRASHES)
-            .played(),
+            .random("no_faults", runs(8), fault_free),
 
-        promise("no_answered_put_is_lost", kept, &[COVERED, STRANDED, CUT_OFF])
+        promise(NO_PUT_LOST, kept, &[COVERED, STRANDED, CUT_OFF])
             .scripted("two_stand_ins", runs(2), short::stand_ins)
             .scripted("busy_stand_ins", runs(1), short::busy_stand_ins)
             .scripted("long_partition", runs(1), short::long_partition)
             .random("no_crashes", runs(24), |draw| without_crashes(any(draw)))
-            .numbered(160)
-            .random("any_faults", 0.., any).under(CRASHES)
-            .search("partitions", look(nodes, small::partitions, Kept::default))
-            .search("crashes", look(nodes, small::crashes, Kept::default)).under(CRASHES)
-            .extremes(&extreme_faults(), Counts::USUAL).under(LIMITS)
-            .triggered(&extreme_faults(), 48, Schedules::Own).under(LIMITS),
+            .search("partitions", look(nodes, small::partitions, Kept::default)),
 
         promise("a_put_outlives_any_one_node", kept, &[COVERED, GONE])
-            .numbered(300)
-            .random("brief_contact", when(|index| index % 5 == 4), brief_contact)
-            .random("any_faults", 0.., loss),
+            .random("brief_contact", runs(60), brief_contact)
+            .random("any_faults", runs(240), loss),
 
-        promise("every_home_gets_every_put", at_home, &[AT_HOME, STRANDED])
+        promise(HOMES_GET_PUTS, at_home, &[AT_HOME, STRANDED])
             .scripted("two_stand_ins", runs(3), short::stand_ins)
-            .random("no_crashes", runs(24), |draw| without_crashes(probed(draw)))
-            .numbered(200)
-            .random("any_faults", 0.., probed).under(CRASHES)
-            .triggered(&extreme_faults(), 32, Schedules::Own).under(LIMITS),
+            .random("no_crashes", runs(24), |draw| without_crashes(probed(draw))),
 
-        promise("any_two_nodes_are_enough", prompt, &[AWAY])
+        promise(TWO_ARE_ENOUGH, prompt, &[AWAY])
             .scripted("two_stand_ins", runs(2), short::stand_ins)
             .random("no_crashes", runs(16), |draw| without_crashes(pairs(draw)))
-            .scripted("backlog", runs(2), short::backlog)
-            .numbered(80)
-            .random("any_faults", 0.., pairs).under(CRASHES)
-            .triggered(&extreme_faults(), 32, Schedules::Any(|_| contract::REPAIR_MS)).under(LIMITS),
+            .scripted("backlog", runs(2), short::backlog),
 
-        promise("other_nodes_hand_everything_over", handed_over, &[HANDED])
-            .numbered(50)
-            .random("any_faults", 0.., handover)
-            .triggered(&extreme_faults(), 16, Schedules::Own).under(LIMITS),
+        promise(HANDOVER, handed_over, &[HANDED])
+            .random("any_faults", runs(50), handover),
 
         promise("contexts_stay_small", small_contexts, &[SETTLED, REPLACING])
-            .numbered(24)
-            .random("many_puts", 0.., growth),
+            .random("many_puts", runs(24), growth),
 
-        gathered(BAD_NETWORK, &[SIBLINGS, REPLACING, CUT_OFF]),
-        gathered(CRASHES, &[COVERED, AT_HOME, AWAY, DUPLICATED, RESTARTED]),
-        gathered(LIMITS, &[COVERED]),
+        check("the_earlier_promises_hold_on_a_bad_network", &[SIBLINGS, REPLACING, CUT_OFF])
+            .testing(ANSWERS_FIT)
+                .random("no_crashes", runs(10), |draw| without_crashes(any(draw)))
+            .testing(STAYS_REPLACED)
+                .random("no_crashes", runs(16), |draw| without_crashes(replacing(draw))),
+
+        check("the_earlier_promises_hold_through_crashes", &[COVERED, AT_HOME, AWAY, DUPLICATED, RESTARTED])
+            .testing(ANSWERS_FIT)
+                .random("any_faults", runs(30), any)
+                .search("resumed", look(nodes, small::resumed, Fitting::default))
+            .testing(STAYS_REPLACED)
+                .random("any_faults", runs(74), replacing)
+            .testing(NO_PUT_LOST)
+                .random("any_faults", runs(160), any)
+                .search("crashes", look(nodes, small::crashes, Kept::default))
+            .testing(HOMES_GET_PUTS)
+                .random("any_faults", runs(200), probed)
+            .testing(TWO_ARE_ENOUGH)
+                .random("any_faults", runs(80), pairs),
+
+        check("every_promise_holds_at_the_limits", &[COVERED])
+            .testing(GET_COVERS_PUTS)
+                .scripted("crowded", runs(3), crowded)
+            .testing(STAYS_REPLACED)
+                .scripted("crowded", runs(6), crowded)
+            .testing(NO_PUT_LOST)
+                .extremes(&extreme_faults(), Counts::USUAL)
+                .triggered(&extreme_faults(), 48, Schedules::Own)
+            .testing(HOMES_GET_PUTS)
+                .triggered(&extreme_faults(), 32, Schedules::Own)
+            .testing(TWO_ARE_ENOUGH)
+                .triggered(&extreme_faults(), 32, Schedules::Any(|_| contract::REPAIR_MS))
+            .testing(HANDOVER)
+                .triggered(&extreme_faults(), 16, Schedules::Own),
     ]
 }

@@ -11,10 +11,18 @@ use super::super::world::Wish;
 use super::builder::{Builder, KEYS, LOAD, Schedule, TURN_MS};
 use super::rounds::{any_change, crash_primary, replay_to_restarted};
 
-/// A primary has no backup, from the start or from some time on. Another server may be down.
-pub fn alone(draw: &mut Draw, servers: usize, has_backup: bool) -> Schedule {
-    let mut plan = Builder::new(&mut draw.random, servers, has_backup);
-    if servers > 1 {
+/// A primary never has a backup. If there are other servers, one of them crashes.
+pub fn alone(draw: &mut Draw, servers: usize) -> Schedule {
+    left_alone(Builder::new(&mut draw.random, servers, false))
+}
+
+/// The backup crashes, and the primary goes on without one.
+pub fn backup_crashes(draw: &mut Draw) -> Schedule {
+    left_alone(Builder::new(&mut draw.random, 2, true))
+}
+
+fn left_alone(mut plan: Builder<'_>) -> Schedule {
+    if plan.servers.len() > 1 {
         let node = plan.other(plan.latest().primary);
         plan.fault(Fault::Crash { node, when: When::At(100), back_after_ms: None, keep: Keep::Nothing });
         plan.change(110, false, None);

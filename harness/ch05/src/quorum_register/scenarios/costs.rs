@@ -7,7 +7,7 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, When};
 
-use super::general::anything;
+use super::general::{anything, longest};
 use super::outages::{self, Outage};
 use super::{Schedule, calm, schedule, size};
 
@@ -20,7 +20,7 @@ const LONG_MS: u64 = 60_000;
 
 /// Many requests and no faults. The largest cluster comes first, because all-to-all messages cost most there.
 pub fn busy(draw: &mut Draw) -> Schedule {
-    let nodes = 5 - (draw.index / 4) as usize % 3;
+    let nodes = 5 - draw.index as usize % 3;
     counted(schedule(draw, nodes, 60, 500, 0, Vec::new()), draw.index, USUAL_MS)
 }
 
@@ -48,8 +48,16 @@ pub fn most_requests(draw: &mut Draw) -> Schedule {
 
 /// Any faults but crashes.
 pub fn no_crashes(draw: &mut Draw) -> Schedule {
-    let mut schedule = anything(draw, usize::MAX);
-    // A request that is resumed after a crash has no budget for a long wait.
+    without_crashes(anything(draw, usize::MAX))
+}
+
+/// The longest outage, with any faults but crashes.
+pub fn longest_without_crashes(draw: &mut Draw) -> Schedule {
+    without_crashes(longest(draw, usize::MAX))
+}
+
+/// A request that is resumed after a crash has no budget for a long wait.
+fn without_crashes(mut schedule: Schedule) -> Schedule {
     schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Crash { .. })));
     schedule
 }

@@ -20,12 +20,19 @@ type Asked = (NodeId, Operation, u64);
 /// The nodes, the network and the times of a run.
 type Setup = Run<Option<(u64, Vec<NodeId>)>>;
 
-/// A schedule whose length and number of requests depend on its index. Long waits come with few requests, because each
-/// request keeps retrying.
+/// Schedules of all sizes take turns. Two of sixteen are at a limit of the contract.
 pub fn anything(draw: &mut Draw, most_writes: usize) -> Schedule {
+    match draw.index % 16 {
+        6 => busiest(draw, most_writes),
+        13 => longest(draw, most_writes),
+        _ => moderate(draw, most_writes),
+    }
+}
+
+/// Schedules well within the limits, whose lengths take turns. Long waits come with few requests, because each request
+/// keeps retrying.
+pub fn moderate(draw: &mut Draw, most_writes: usize) -> Schedule {
     let (count, calm_ms) = match draw.index % 16 {
-        13 => (5, LONGEST_OUTAGE_MS),
-        6 => (200, 700),
         3 => (16, 3_000),
         9 | 10 => (6, 12_000),
         _ => (draw.random.pick(&[8, 24, 40]), 700),
@@ -33,9 +40,19 @@ pub fn anything(draw: &mut Draw, most_writes: usize) -> Schedule {
     sized(draw, count, calm_ms, most_writes)
 }
 
-/// Whether [`anything`] has the longest outage or a crowd of requests at this index.
-pub fn is_extreme(index: u64) -> bool {
-    matches!(index % 16, 6 | 13)
+/// The busiest schedule and the longest one take turns.
+pub fn longest_or_busiest(draw: &mut Draw, most_writes: usize) -> Schedule {
+    if draw.index.is_multiple_of(2) { busiest(draw, most_writes) } else { longest(draw, most_writes) }
+}
+
+/// A few requests wait through the longest outage.
+pub fn longest(draw: &mut Draw, most_writes: usize) -> Schedule {
+    sized(draw, 5, LONGEST_OUTAGE_MS, most_writes)
+}
+
+/// A crowd of requests waits through a short outage.
+fn busiest(draw: &mut Draw, most_writes: usize) -> Schedule {
+    sized(draw, 200, 700, most_writes)
 }
 
 /// A schedule with `count` requests and a read at each node, in which a majority works from `calm_ms` on. Checking

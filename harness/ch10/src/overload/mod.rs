@@ -13,12 +13,13 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::{self, Clients, Nodes};
 use sim::Local;
 
 use rules::rates::{self, OVERLOADED, PREFERRED};
 use rules::{GIVEN_UP, HIDDEN, Ledger, REFUSED, RETRIED, SERVED};
+use scenarios::Severity::{Moderate, Worst};
 use scenarios::figure;
 use world::node::Node;
 use world::{Part, Service};
@@ -48,73 +49,72 @@ fn nodes<G: Gate, C: Client>(configs: Vec<Part>) -> Local<Service, Node<G, C>> {
 }
 
 fn with(nodes: Nodes<Service>) -> Exercise {
-    Exercise::from_node_table("ch10", "overload", nodes, table(), world::playground())
+    let table = with_released_runs(table(), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch10", "overload", nodes, table, world::playground())
         .with_figure(move || figure::draw(&Clients { nodes }))
 }
 
+// The promises that are named in more than one place.
 const ONE_ANSWER: &str = "every_request_gets_one_true_answer";
-const LIMITS: &str = "every_promise_holds_after_the_worst_trouble";
+const QUICK_DECISIONS: &str = "the_gate_decides_quickly";
+const GOODPUT: &str = "goodput_holds_under_overload";
+const IMPORTANT_FIRST: &str = "important_requests_come_first";
+const FAIRNESS: &str = "a_greedy_client_starves_nobody";
+const FAILURE_HIDDEN: &str = "a_single_failure_is_hidden";
 
-/// Every promise, with its rule, its evidence, and its scenarios.
-///
-/// The `numbered` scenarios share indices like the arms of a `match`: tokens contain those, so they never change.
-/// A new scenario says how many `runs` it has. The worst trouble counts `under` a check of the last stage.
+/// Every check, with its rule, the evidence that it needs, and its scenarios.
 #[rustfmt::skip]
 fn table() -> Vec<Spec<Clients<Service>>> {
     let promise = promise::<Clients<Service>>;
-    let worst = || when(scenarios::has_the_worst_trouble);
     vec![
         promise("light_load_is_served_promptly", rules::prompt, &[SERVED])
-            .numbered(14)
-            .random("naive_gate", when(|index| index % 7 == 4), scenarios::light_with_the_naive_gate)
-            .random("light_load", 0.., scenarios::light),
+            .random("naive_gate", runs(2), scenarios::light_with_the_naive_gate)
+            .random("light_load", runs(12), scenarios::light),
 
         promise(ONE_ANSWER, rules::answers, &[SERVED, GIVEN_UP])
+            .played_by(|seen, _| rules::true_answers(&Ledger::of(seen)))
             .scripted("failed_calls", runs(3), scenarios::failed_calls)
-            .numbered(21)
-            .random("naive_gate", when(|index| index % 7 == 5), scenarios::trouble_with_the_naive_gate)
-            .random("worst_trouble", worst(), scenarios::mixed).under(LIMITS)
-            .random("trouble", 0.., scenarios::mixed)
-            .played_by(|seen, _| rules::true_answers(&Ledger::of(seen))),
+            .random("naive_gate", runs(3), scenarios::trouble_with_the_naive_gate)
+            .random("trouble", runs(11), |draw| scenarios::mixed(draw, Moderate)),
 
-        promise("the_gate_decides_quickly", rules::quick_decisions, &[SERVED, REFUSED])
+        promise(QUICK_DECISIONS, rules::quick_decisions, &[SERVED, REFUSED])
             .scripted("one_stall", runs(1), scenarios::one_stall)
-            .numbered(25)
-            .random("worst_trouble", worst(), scenarios::waits).under(LIMITS)
-            .random("trouble", 0.., scenarios::waits),
+            .random("trouble", runs(15), |draw| scenarios::waits(draw, Moderate)),
 
-        promise("goodput_holds_under_overload", rates::goodput, &[OVERLOADED])
-            .numbered(15)
-            .random("worst_trouble", worst(), scenarios::overload).under(LIMITS)
-            .random("overload", 0.., scenarios::overload),
+        promise(GOODPUT, rates::goodput, &[OVERLOADED])
+            .random("overload", runs(9), |draw| scenarios::overload(draw, Moderate)),
 
-        promise("important_requests_come_first", rates::important_first, &[PREFERRED])
-            .numbered(15)
-            .random("worst_trouble", worst(), scenarios::important).under(LIMITS)
-            .random("important", 0.., scenarios::important),
+        promise(IMPORTANT_FIRST, rates::important_first, &[PREFERRED])
+            .random("important", runs(9), |draw| scenarios::important(draw, Moderate)),
 
-        promise("a_greedy_client_starves_nobody", rates::fairness, &[PREFERRED])
-            .numbered(15)
-            .random("worst_trouble", worst(), scenarios::greedy).under(LIMITS)
-            .random("greedy", 0.., scenarios::greedy)
+        promise(FAIRNESS, rates::fairness, &[PREFERRED])
+            .random("greedy", runs(9), |draw| scenarios::greedy(draw, Moderate))
             .scripted("swapped_roles", runs(1), scenarios::swapped_roles),
 
-        promise("a_single_failure_is_hidden", rules::hidden_failures, &[HIDDEN])
-            .numbered(40)
-            .random("worst_trouble", worst(), scenarios::hiccups).under(LIMITS)
-            .random("hiccups", 0.., scenarios::hiccups),
+        promise(FAILURE_HIDDEN, rules::hidden_failures, &[HIDDEN])
+            .random("hiccups", runs(24), |draw| scenarios::hiccups(draw, Moderate)),
 
         promise("retries_are_few_and_polite", rules::retries, &[SERVED, RETRIED])
-            .numbered(35)
-            .random("naive_gate", when(|index| index % 11 == 10), scenarios::outages_with_the_naive_gate)
-            .random("outages", 0.., scenarios::outages),
+            .random("naive_gate", runs(3), scenarios::outages_with_the_naive_gate)
+            .random("outages", runs(32), scenarios::outages),
 
         promise("the_service_recovers_by_itself", rules::prompt, &[SERVED])
-            .numbered(49)
-            .scripted("naive_gate_stalls", when(|index| index % 16 == 1), scenarios::stall_of_the_naive_gate)
-            .random("recovery", 0.., scenarios::recovery)
+            .scripted("naive_gate_stalls", runs(3), scenarios::stall_of_the_naive_gate)
+            .random("recovery", runs(46), scenarios::recovery)
             .extreme("any_lengths", 7, |draw, _| scenarios::any_lengths(draw)),
 
-        gathered(LIMITS, &[SERVED]),
+        check("every_promise_holds_after_the_worst_trouble", &[SERVED])
+            .testing(ONE_ANSWER)
+                .random("worst_trouble", runs(7), |draw| scenarios::mixed(draw, Worst))
+            .testing(QUICK_DECISIONS)
+                .random("worst_trouble", runs(10), |draw| scenarios::waits(draw, Worst))
+            .testing(GOODPUT)
+                .random("worst_trouble", runs(6), |draw| scenarios::overload(draw, Worst))
+            .testing(IMPORTANT_FIRST)
+                .random("worst_trouble", runs(6), |draw| scenarios::important(draw, Worst))
+            .testing(FAIRNESS)
+                .random("worst_trouble", runs(6), |draw| scenarios::greedy(draw, Worst))
+            .testing(FAILURE_HIDDEN)
+                .random("worst_trouble", runs(16), |draw| scenarios::hiccups(draw, Worst)),
     ]
 }

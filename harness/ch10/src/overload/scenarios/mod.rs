@@ -13,7 +13,7 @@ use super::rules::GOOD_REQUESTS;
 use super::world::{Failure, Input, Part, Schedule};
 use script::{MOST_PER_S, Script};
 
-pub use script::has_the_worst_trouble;
+pub use script::Severity;
 
 /// The naive gate of the contract.
 const NAIVE: Part = Part::Naive { slots: SLOTS };
@@ -64,8 +64,8 @@ fn light_phases(mut script: Script<'_>) -> Schedule {
 }
 
 /// Trouble for each half alone, and for both together.
-pub fn mixed(draw: &mut Draw) -> Schedule {
-    of_any(draw).troubled()
+pub fn mixed(draw: &mut Draw, severity: Severity) -> Schedule {
+    of_any(draw).limited_to(severity).troubled()
 }
 
 /// Trouble for one client of the naive gate.
@@ -91,9 +91,9 @@ pub fn failed_calls(draw: &mut Draw) -> Schedule {
 }
 
 /// Trouble for the gate.
-pub fn waits(draw: &mut Draw) -> Schedule {
+pub fn waits(draw: &mut Draw, severity: Severity) -> Schedule {
     let (retries, count) = (draw.random.pick(&[0, 1, 1, 1, 3]), draw.random.pick(&[1, 2, 4, 10]));
-    Script::new(draw, Part::Gate, Part::Rude { retries }, count).troubled()
+    Script::new(draw, Part::Gate, Part::Rude { retries }, count).limited_to(severity).troubled()
 }
 
 /// Trouble for one client, which may first have had time to save.
@@ -113,8 +113,9 @@ fn after_saving(mut script: Script<'_>) -> Schedule {
 }
 
 /// More requests than the machine can do, in one stream or two.
-pub fn overload(draw: &mut Draw) -> Schedule {
-    let (percent, mut script) = (if draw.index % 3 == 2 { 50 } else { 100 }, of_gate(draw, 1));
+pub fn overload(draw: &mut Draw, severity: Severity) -> Schedule {
+    let percent = if draw.index % 3 == 2 { 50 } else { 100 };
+    let mut script = of_gate(draw, 1).limited_to(severity);
     let per_s = script.random.pick(&[120, 120, 120, 150, 200, MOST_PER_S]);
     let parts = script.random.pick(&[[per_s, 0], [per_s - 10, 10], [per_s - 60, 60]]);
     let streams = parts.map(|per_s| (script.group(), per_s, script.random.random()));
@@ -122,9 +123,9 @@ pub fn overload(draw: &mut Draw) -> Schedule {
 }
 
 /// Important requests among too many others.
-pub fn important(draw: &mut Draw) -> Schedule {
+pub fn important(draw: &mut Draw, severity: Severity) -> Schedule {
     let (percent, is_alone) = (if draw.index % 3 == 2 { 50 } else { 100 }, draw.index % 2 == 1);
-    let mut script = of_gate(draw, if is_alone { 10 } else { 1 });
+    let mut script = of_gate(draw, if is_alone { 10 } else { 1 }).limited_to(severity);
     // One client with important requests among many busy clients is where fairness and importance disagree most.
     let groups = if is_alone { [(0, 10), (script.victim, 1)] } else { [script.group(), script.group()] };
     let others = (groups[0], script.random.pick(&[80, 120, 150, 200, MOST_PER_S - 40]), false);
@@ -133,8 +134,8 @@ pub fn important(draw: &mut Draw) -> Schedule {
 }
 
 /// Up to three clients ask for too much, some for 3/4 of their share, and the others for their share or for nothing.
-pub fn greedy(draw: &mut Draw) -> Schedule {
-    let script = of_gate(draw, 2);
+pub fn greedy(draw: &mut Draw, severity: Severity) -> Schedule {
+    let script = of_gate(draw, 2).limited_to(severity);
     let (clients, first, important) = (script.clients, script.victim, script.random.random());
     let greedy = script.random.pick(&[1, 1, 2, 3]).min(clients - 1);
     let modest = script.random.pick(&[1, clients - greedy, clients - greedy]);
@@ -158,8 +159,8 @@ pub fn swapped_roles(draw: &mut Draw) -> Schedule {
 }
 
 /// Single calls fail, as often as the contract allows, and as soon after trouble.
-pub fn hiccups(draw: &mut Draw) -> Schedule {
-    let mut script = of_client(draw, 1);
+pub fn hiccups(draw: &mut Draw, severity: Severity) -> Schedule {
+    let mut script = of_client(draw, 1).limited_to(severity);
     let (per_s, at_once) = script.random.pick(&[(50, 1), (50, 1), (50, 1), (50, 5), (50, 5), (10, 1), (2, 1)]);
     let (one_ms, good_ms) = (at_once * 1_000 / per_s, GOOD_REQUESTS as u64 * 1_000 / per_s);
     if script.random.random_bool(0.7) {

@@ -17,12 +17,30 @@ pub const MOST_PER_S: u64 = 500;
 /// Steps between ids: rising, falling, different only in the high bits, and scattered.
 const ID_STEPS: [u64; 5] = [1, u64::MAX, 1 << 32, 1 << 53, 0x9e37_79b9_7f4a_7c15];
 
-/// How many shapes trouble can have.
-const SHAPES: u64 = 5;
+/// The shape of the trouble in a run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Shape {
+    /// A few phases of any length.
+    FewPhases,
+    /// Two phases with a long silence between them.
+    LongSilence,
+    /// Many short phases.
+    ManyPhases,
+    /// The longest phase that fits.
+    Longest,
+    /// The heaviest load, until the requests are used up.
+    Heaviest,
+}
 
-/// Whether the trouble of the run with this index is the longest that fits, or the heaviest.
-pub fn has_the_worst_trouble(index: u64) -> bool {
-    index % SHAPES >= 3
+const SHAPES: [Shape; 5] = [Shape::FewPhases, Shape::LongSilence, Shape::ManyPhases, Shape::Longest, Shape::Heaviest];
+
+/// How bad the trouble of a scenario is.
+#[derive(Clone, Copy)]
+pub enum Severity {
+    /// Several phases, none of which lasts long.
+    Moderate,
+    /// The heaviest phase, or the longest that fits.
+    Worst,
 }
 
 /// A schedule that is written phase by phase.
@@ -39,8 +57,10 @@ pub struct Script<'a> {
     pub now_ms: u64,
     /// How many more requests the contract allows.
     requests_left: u64,
-    /// The shape of the trouble. Shapes take turns, so that every seed has them all.
-    shape: u64,
+    /// The shapes that the trouble may have. They take turns, so that every seed has them all.
+    shapes: &'static [Shape],
+    /// Which of the `shapes` has its turn in this run.
+    turn: usize,
 }
 
 impl<'a> Script<'a> {
@@ -51,7 +71,21 @@ impl<'a> Script<'a> {
         // The first schedules find most bugs, and their stories are easier to read with small ids.
         schedule.setup.extra.id_step = if *index < 3 { 1 } else { ID_STEPS[(*index + *index / 5) as usize % 5] };
         let victim = random.random_range(0..count);
-        Script { random, schedule, clients: count, victim, now_ms: 0, requests_left: 2_000, shape: *index % SHAPES }
+        let turn = *index as usize % SHAPES.len();
+        Script { random, schedule, clients: count, victim, now_ms: 0, requests_left: 2_000, shapes: &SHAPES, turn }
+    }
+
+    /// The script with only trouble of this severity.
+    pub fn limited_to(self, severity: Severity) -> Self {
+        let shapes: &[Shape] = match severity {
+            Severity::Moderate => &[Shape::FewPhases, Shape::LongSilence, Shape::ManyPhases],
+            Severity::Worst => &[Shape::Heaviest, Shape::Longest],
+        };
+        Script { shapes, ..self }
+    }
+
+    fn shape(&self) -> Shape {
+        self.shapes[self.turn % self.shapes.len()]
     }
 
     /// The time that is left for more phases, in milliseconds. A run lasts at most 20 seconds.
@@ -112,9 +146,10 @@ impl<'a> Script<'a> {
 
     /// A phase of random load, with a random fault if `is_faulty`.
     pub fn rough(&mut self, for_ms: u64, per_s: u64, is_faulty: bool) {
+        let shape = self.shape();
         let per_s = per_s.min(self.requests_left * 1_000 / for_ms);
-        let streams = self.random.pick(&[1, 1, 2, if self.shape == 4 { 1 } else { 10 }]);
-        let streams = if self.shape == 3 && self.clients == 10 { 10 } else { streams }.min(per_s.max(1));
+        let streams = self.random.pick(&[1, 1, 2, if shape == Shape::Heaviest { 1 } else { 10 }]);
+        let streams = if shape == Shape::Longest && self.clients == 10 { 10 } else { streams }.min(per_s.max(1));
         let at_once = self.random.pick(&[1, 1, 5, 50 / streams]);
         // The margins keep the load within its limit where two phases meet.
         let margin_ms = if at_once > 1 || streams > 2 { 100 } else { 20 };
@@ -122,7 +157,8 @@ impl<'a> Script<'a> {
             // Many clients meet the trouble one after another, so it ends in a different state for each.
             let late_ms = if streams > 2 { self.random.random_range(0..for_ms.min(8_000) / 2) } else { 0 };
             let (first, clients) = if streams > 2 { (nth, 1) } else { self.group() };
-            let (first, clients) = if self.shape == 4 && nth == 0 { (self.victim, 1) } else { (first, clients) };
+            let (first, clients) =
+                if shape == Shape::Heaviest && nth == 0 { (self.victim, 1) } else { (first, clients) };
             let (per_s, for_ms, important) = (per_s / streams, for_ms - late_ms, self.random.random());
             let stream = Stream { at_once, ..Stream::even(clients, per_s, for_ms, important) };
             self.stream(margin_ms + late_ms, first, stream);
@@ -138,25 +174,35 @@ impl<'a> Script<'a> {
         self.now_ms += for_ms;
     }
 
-    /// Random trouble that leaves room for this much time and this many requests. It has a few phases, two phases with
-    /// a long silence between them, many short phases, the longest phase that fits, or the heaviest.
+    /// Random trouble that leaves room for this much time and this many requests.
     pub fn trouble(&mut self, spare_ms: u64, spare_requests: u64) {
         self.requests_left -= spare_requests;
+        let shape = self.shape();
         let room_ms = |script: &Self| script.room_ms().saturating_sub(spare_ms + 200);
-        for left in (0..[4, 2, 32, 1, 1][self.shape as usize]).rev() {
+        let phases = match shape {
+            Shape::FewPhases => 4,
+            Shape::LongSilence => 2,
+            Shape::ManyPhases => 32,
+            Shape::Longest | Shape::Heaviest => 1,
+        };
+        for left in (0..phases).rev() {
             let (is_faulty, more_ms) = (left == 0 || self.random.random_bool(0.6), self.random.random_range(0..100));
-            let (for_ms, per_s, is_faulty) = match self.shape {
-                0 => (self.random.pick(&[100, 600, 1_500, 3_000]), self.random.pick(&[5, 50, 120, 200]), is_faulty),
-                1 => (self.random.pick(&[100, 500]), self.random.pick(&[250, MOST_PER_S]), true),
-                2 => (self.random.pick(&[100, 100, 200]), self.random.pick(&[20, 50, 120, MOST_PER_S]), is_faulty),
-                3 => (room_ms(self), self.random.pick(&[2, 5]) * self.clients as u64, true),
-                _ => (self.requests_left * 1_000 / MOST_PER_S, MOST_PER_S, self.random.random_bool(0.7)),
+            let (for_ms, per_s, is_faulty) = match shape {
+                Shape::FewPhases => {
+                    (self.random.pick(&[100, 600, 1_500, 3_000]), self.random.pick(&[5, 50, 120, 200]), is_faulty)
+                }
+                Shape::LongSilence => (self.random.pick(&[100, 500]), self.random.pick(&[250, MOST_PER_S]), true),
+                Shape::ManyPhases => {
+                    (self.random.pick(&[100, 100, 200]), self.random.pick(&[20, 50, 120, MOST_PER_S]), is_faulty)
+                }
+                Shape::Longest => (room_ms(self), self.random.pick(&[2, 5]) * self.clients as u64, true),
+                Shape::Heaviest => (self.requests_left * 1_000 / MOST_PER_S, MOST_PER_S, self.random.random_bool(0.7)),
             };
             if room_ms(self) >= 100 {
                 self.rough((for_ms + more_ms).clamp(100, room_ms(self)), per_s, is_faulty);
             }
-            self.pause(if self.shape == 0 && left > 0 { spare_ms + 6_000 } else { u64::MAX });
-            self.now_ms += if self.shape == 1 && left > 0 { room_ms(self).saturating_sub(600) } else { 0 };
+            self.pause(if shape == Shape::FewPhases && left > 0 { spare_ms + 6_000 } else { u64::MAX });
+            self.now_ms += if shape == Shape::LongSilence && left > 0 { room_ms(self).saturating_sub(600) } else { 0 };
         }
         self.requests_left += spare_requests;
     }
@@ -165,7 +211,7 @@ impl<'a> Script<'a> {
     /// stream is given as its group, its requests per second, and whether they are important.
     pub fn steady(mut self, streams: &[((usize, usize), u64, bool)], percent: u64) -> Schedule {
         let (per_s, mut for_ms) = (streams.iter().map(|stream| stream.1).sum::<u64>(), 3_000);
-        if self.shape == 0 && self.random.random() {
+        if self.shape() == Shape::FewPhases && self.random.random() {
             for_ms = self.room_ms().min(self.requests_left * 1_000 / per_s);
         } else {
             self.trouble(for_ms, per_s * for_ms / 1_000);

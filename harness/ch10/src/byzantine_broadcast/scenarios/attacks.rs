@@ -9,19 +9,24 @@ use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Random, Span};
 
 use super::decoys::{encore, exposed, threshold};
-use super::{CALM_MS, Entries, FAULTY_MS, LATEST_MS, Run, Schedule};
-use super::{any_cluster, is_long, lies, lies_about, requests, slowly};
+use super::{CALM_MS, Entries, FAULTY_MS, LATEST_MS, Load, Origin, Run, Schedule};
+use super::{any_cluster, lies, lies_about, requests, slowly};
 use crate::byzantine_broadcast::contract::{Ask, Broadcast, Message, Value};
 use crate::byzantine_broadcast::world::{Action, correct};
 
-/// The general schedule. It draws the cluster, the liars, the requests, the lies and the faults independently. Many
-/// requests are expensive, so they have one fixed run, in which everything else is at its worst.
-pub fn general(draw: &mut Draw) -> Schedule {
-    let is_worst = is_long(draw);
+/// Any cluster, any lies and any faults, with a few requests.
+pub fn any_lies(draw: &mut Draw) -> Schedule {
+    general(draw, Load::Light)
+}
+
+/// The general schedule. It draws the cluster, the liars, the requests, the lies and the faults independently. A heavy
+/// load is expensive and has few runs, so with it everything else is at its worst.
+pub(super) fn general(draw: &mut Draw, load: Load) -> Schedule {
+    let is_worst = load == Load::Heavy;
     let faults = if is_worst { 1 } else { draw.random.pick(&[0, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 4]) };
     let mut run = any_cluster(&mut draw.random, faults);
     run.extra.truncate(if is_worst || draw.random.random_bool(0.85) { faults } else { faults / 2 });
-    let mut entries = requests(draw, &run);
+    let mut entries = requests(draw, &run, load);
     if faults > 1 && !draw.index.is_multiple_of(7) {
         entries.truncate(usize::from(draw.random.random_bool(0.2)));
     }
@@ -131,12 +136,30 @@ fn lateness(random: &mut Random, nodes: &[NodeId], to: NodeId, late_ms: u64, is_
     faults
 }
 
+/// The liars [leave one node out](leave_one_out). Lying and correct origins take turns. Some runs have a small flood.
+pub fn outsider(draw: &mut Draw) -> Schedule {
+    let origin = if draw.index % 4 < 2 { Origin::Liar } else { Origin::Correct };
+    let times = if draw.index % 5 == 1 { 80 } else { 0 };
+    let few = draw.random.pick(&[1, 1, 1, 2]);
+    // Large clusters are expensive, so only three runs have one.
+    let faults = match draw.index {
+        1 | 6 => 4,
+        8 => 3,
+        _ => few,
+    };
+    leave_one_out(&mut draw.random, faults, origin, times)
+}
+
+/// The liar among four nodes [leaves one node out](leave_one_out), and floods it with this many lies.
+pub fn flood(draw: &mut Draw, origin: Origin, times: u64) -> Schedule {
+    leave_one_out(&mut draw.random, 1, origin, times)
+}
+
 /// The liars help two broadcasts along at all nodes but one. That node has no vote to spare, and gets some votes early
 /// and the others late. Before the second broadcast, each liar floods it with up to `times` lies about one of them.
-pub fn outsider(draw: &mut Draw, origin_lies: bool, times: u64) -> Schedule {
-    let (random, is_worst) = (&mut draw.random, times > 100);
-    let few = if is_worst { 1 } else { random.pick(&[1, 1, 1, 2]) };
-    let faults = if matches!(draw.index, 75 | 80 | 82) { 3 + usize::from(draw.index < 82) } else { few };
+fn leave_one_out(random: &mut Random, faults: usize, origin: Origin, times: u64) -> Schedule {
+    let origin_lies = origin == Origin::Liar;
+    let is_worst = times > 100;
     let (run, mut entries) = (any_cluster(random, faults), Vec::new());
     let mut nodes: Vec<NodeId> = correct(&run).collect();
     nodes.shuffle(random);
@@ -165,9 +188,20 @@ pub fn outsider(draw: &mut Draw, origin_lies: bool, times: u64) -> Schedule {
     Schedule { setup: Run { heal_ms: CALM_MS + late_ms, end_ms: run.end_ms + late_ms, ..run }, entries }
 }
 
+/// One liar or two [resume old broadcasts](resume_broadcasts), in turn.
+pub fn relapse(draw: &mut Draw) -> Schedule {
+    let faults = 1 + draw.index as usize % 2;
+    resume_broadcasts(draw, faults, 0)
+}
+
+/// One liar [resumes old broadcasts](resume_broadcasts) after a flood of lies.
+pub fn relapse_after_a_flood(draw: &mut Draw) -> Schedule {
+    resume_broadcasts(draw, 1, 1_250)
+}
+
 /// A liar leaves broadcasts at every stage, from one echo to delivery, and may then send a flood of `times` lies. Much
 /// later all liars support each of these broadcasts, with the same value, or with another and then the same.
-pub fn relapse(draw: &mut Draw, faults: usize, times: u64) -> Schedule {
+fn resume_broadcasts(draw: &mut Draw, faults: usize, times: u64) -> Schedule {
     let (run, late_ms) = (Run { heal_ms: CALM_MS, ..any_cluster(&mut draw.random, faults) }, FAULTY_MS + LATEST_MS);
     let (origin, nodes) = (run.extra[0], Vec::from_iter(correct(&run)));
     let ask = |number, at_ms| Entry::Ask { node: nodes[0], ask: Action::Ask(Ask { number, value: Value(7) }), at_ms };

@@ -1,12 +1,13 @@
 //! Lies and loads that deceive no correct code, but may use up its room or make it change its rules.
 
 use harness::NodeId;
+use harness::exercise::Draw;
 use harness::processes::{Act, Aimed, Entry, Run, Schedule, Who};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Random, Span};
 
-use super::{CALM_MS, FAULTY_MS, LATEST_MS, among, any_cluster, lies, lies_about};
+use super::{CALM_MS, FAULTY_MS, LATEST_MS, Origin, among, any_cluster, lies, lies_about};
 use crate::byzantine_broadcast::contract::{Ask, Broadcast, Message, SOON_MS, Value};
 use crate::byzantine_broadcast::world::{Action, Broadcasting, correct};
 
@@ -22,6 +23,18 @@ fn decoys(random: &mut Random, liars: &[NodeId], to: NodeId, about: Broadcast, a
         entries.extend((0..6).map(|nth| lie(liar, Message::all(about, Value(random.random()))[nth % 3], at_ms + 1)));
     }
     entries
+}
+
+/// The five cases of a [`threshold`] take turns, first with f = 2, and then with 3 and 4.
+pub fn thresholds(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let turn = draw.index as usize;
+    threshold(2 + turn / 5 % 3, turn % 5)
+}
+
+/// Some cases of a [`threshold`] in small clusters, in which n1 knows the liars before they vote.
+pub fn exposed_thresholds(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let turn = draw.index as usize;
+    exposed(&mut draw.random, threshold(1 + turn % 2, 2 * (turn % 3)), true)
 }
 
 /// The votes end exactly at a threshold, or one vote below it. Random runs of large clusters rarely do that.
@@ -61,6 +74,17 @@ pub fn encore(run: &Run<Vec<NodeId>>, about: Broadcast, values: &[u32], at_ms: u
     values.iter().zip(0..).flat_map(round).collect()
 }
 
+/// An [`ambush`] with decoys, in clusters of each size in turn. In two of six runs the requests come very late.
+pub fn any_ambush(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let at_ms = if draw.index % 6 < 4 { 60 } else { LATEST_MS };
+    ambush(cluster_in_turn(draw), &mut draw.random, 0, at_ms)
+}
+
+/// Any cluster with liars. Their numbers, from one to four, take turns.
+fn cluster_in_turn(draw: &mut Draw) -> Run<Vec<NodeId>> {
+    any_cluster(&mut draw.random, 1 + draw.index as usize % 4)
+}
+
 /// One node gets `begun` broadcasts of a liar that no other node gets, or decoys if `begun` is 0. The requests come at
 /// `at_ms`. No vote of a correct node can be spared. In small clusters a liar also broadcasts to all other nodes.
 pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32, at_ms: u64) -> Schedule<Broadcasting> {
@@ -79,7 +103,9 @@ pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32, at_ms: u
 
 /// The liar makes a correct node look like a liar. That node echoes a value that loses, before or after the delivery of
 /// the other value. It also echoes the right value late, or not at all. Afterwards none of its votes can be spared.
-pub fn framed(random: &mut Random, is_late: bool) -> Schedule<Broadcasting> {
+pub fn framed(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let is_late = draw.index % 2 == 1;
+    let random = &mut draw.random;
     let (run, late_ms) = (any_cluster(random, 1), if is_late { LATEST_MS - SOON_MS } else { SOON_MS });
     let (nodes, origin) = (Vec::from_iter(correct(&run)), run.extra[0]);
     let victim = random.pick(&nodes);
@@ -100,7 +126,9 @@ pub fn framed(random: &mut Random, is_late: bool) -> Schedule<Broadcasting> {
 
 /// n2 needs one more vote of either kind to be ready, and the liar tries everything on it: similar values, names
 /// similar to its own, and perhaps one forged vote many times. n2 must still deliver the liar's next broadcast.
-pub fn siege(random: &mut Random, repeats: bool) -> Schedule<Broadcasting> {
+pub fn siege(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let repeats = draw.index.is_multiple_of(2);
+    let random = &mut draw.random;
     let (setup, liar, to, value) = (among(1, 1), NodeId::new(3), NodeId::new(1), random.random());
     let mut entries = lies(&setup, liar, &[(value, 0..2), (value, 0..1)], 10);
     let mut claims: Vec<_> = look_alikes(value).into_iter().map(|other| (liar.index(), other)).collect();
@@ -120,9 +148,11 @@ pub fn siege(random: &mut Random, repeats: bool) -> Schedule<Broadcasting> {
     Schedule::<Broadcasting> { setup, entries }
 }
 
-/// The liar broadcasts pairs of similar values, one ninth of the [`look_alikes`] for each `part`. Each pair has its own
+/// The liar broadcasts pairs of similar values, one ninth of the [`look_alikes`] in each run. Each pair has its own
 /// broadcasts, because code may count only the first vote of a node. The similar value comes first, or it comes last.
-pub fn twins(random: &mut Random, part: usize) -> Schedule<Broadcasting> {
+pub fn twins(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let part = draw.index as usize % 9;
+    let random = &mut draw.random;
     let (setup, value, mut entries) = (among(1, 1), random.random(), Vec::new());
     for (other, number) in look_alikes(value).into_iter().skip(part).step_by(9).zip(1..) {
         let [first, last] = [number, 10 + number].map(|number| Broadcast { origin: setup.extra[0], number });
@@ -136,7 +166,9 @@ pub fn twins(random: &mut Random, part: usize) -> Schedule<Broadcasting> {
 
 /// All liars tell one node everything in the name of each correct node, and in similar names that no node has. In one
 /// name they change the value, change it back, and repeat it much later.
-pub fn impostors(run: Run<Vec<NodeId>>, random: &mut Random) -> Schedule<Broadcasting> {
+pub fn impostors(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let run = cluster_in_turn(draw);
+    let random = &mut draw.random;
     let nodes = Vec::from_iter(correct(&run));
     let (to, again) = (random.pick(&nodes), random.pick(&nodes));
     let (number, value) = (random.pick(&[1, 0, u32::MAX]), random.pick(&[7, 0, u32::MAX]));
@@ -163,8 +195,11 @@ pub fn nagged() -> Schedule<Broadcasting> {
 
 /// One node first hears a different value from every node that can be spared: f correct nodes and all liars. Then, or
 /// much later, the other f + 1 nodes get ready for yet another value, and one of them delivers it.
-pub fn babel(random: &mut Random, faults: usize) -> Schedule<Broadcasting> {
-    let (run, at_ms) = (any_cluster(random, faults), random.pick(&[40, 40, LATEST_MS]));
+pub fn babel(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let run = cluster_in_turn(draw);
+    let faults = run.extra.len();
+    let random = &mut draw.random;
+    let at_ms = random.pick(&[40, 40, LATEST_MS]);
     let (about, to) = (Broadcast { origin: run.extra[0], number: 1 }, Vec::from_iter(correct(&run))[0]);
     let mut entries = decoys(random, &run.extra, to, about, 15);
     entries.extend(lies_about(&run, about, &Vec::from_iter((10..).take(faults).map(|value| (value, 0..1))), 0));
@@ -174,15 +209,17 @@ pub fn babel(random: &mut Random, faults: usize) -> Schedule<Broadcasting> {
 }
 
 /// One node gets a steady stream of requests, which lasts longer than the first of them may wait.
-pub fn stream(random: &mut Random) -> Schedule<Broadcasting> {
-    let (setup, node) = (among(1, 1), NodeId::new(random.random_range(0..3)));
+pub fn stream(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let (setup, node) = (among(1, 1), NodeId::new(draw.random.random_range(0..3)));
     let ask = |number| Action::Ask(Ask { number, value: Value(number / 2) });
     let entries = (0..110).map(|nth| Entry::Ask { node, ask: ask(nth), at_ms: 10 * u64::from(nth) }).collect();
     Schedule::<Broadcasting> { setup, entries }
 }
 
 /// The liars are silent, and one node's votes reach all others very late. So no node can take over a Ready early.
-pub fn straggler(random: &mut Random, faults: usize) -> Schedule<Broadcasting> {
+pub fn straggler(draw: &mut Draw) -> Schedule<Broadcasting> {
+    let faults = [2, 1][draw.index as usize % 2];
+    let random = &mut draw.random;
     let run = any_cluster(random, faults);
     let nodes = Vec::from_iter(correct(&run));
     let (from, ask) = (random.pick(&nodes[1..]), Action::Ask(Ask { number: 1, value: Value(10) }));
@@ -195,7 +232,8 @@ pub fn straggler(random: &mut Random, faults: usize) -> Schedule<Broadcasting> {
 
 /// One origin makes as many broadcasts as it may. The liar helps all nodes but one. That node gets votes before `Init`
 /// and has no vote to spare. Some of its votes come very late, and every early message is duplicated.
-pub fn latecomer(random: &mut Random, origin_lies: bool) -> Schedule<Broadcasting> {
+pub fn latecomer(draw: &mut Draw, origin: Origin) -> Schedule<Broadcasting> {
+    let random = &mut draw.random;
     let run = any_cluster(random, 1);
     let mut nodes = Vec::from_iter(correct(&run));
     nodes.shuffle(random);
@@ -208,7 +246,7 @@ pub fn latecomer(random: &mut Random, origin_lies: bool) -> Schedule<Broadcastin
     };
     let begin = |(to, kinds, at_ms)| Entry::Ask { node: run.extra[0], ask: Action::Begin(to, 0..330, kinds), at_ms };
     let begun = [(from, 3, 10), (nodes[2], 2, 10), (to, 1, 100)].map(begin);
-    let mut entries = if origin_lies { begun.to_vec() } else { (0..110).flat_map(ask).collect() };
+    let mut entries = if origin == Origin::Liar { begun.to_vec() } else { (0..110).flat_map(ask).collect() };
     entries.push(Fault::SlowLink { from, to, by_ms: LATEST_MS, span }.into());
     entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, FAULTY_MS) }.into());
     let setup = Run { heal_ms: CALM_MS + LATEST_MS, end_ms: run.end_ms + LATEST_MS, ..run };

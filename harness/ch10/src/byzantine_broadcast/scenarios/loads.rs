@@ -7,7 +7,7 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::attacks::general;
-use super::{FAULTY_MS, LATEST_MS, Run, Schedule, among, requests};
+use super::{FAULTY_MS, LATEST_MS, Load, Run, Schedule, among, requests};
 use crate::byzantine_broadcast::contract::{Ask, Broadcast, Message, Value};
 use crate::byzantine_broadcast::world::{Action, correct};
 
@@ -19,7 +19,7 @@ pub fn backlog(draw: &mut Draw) -> Schedule {
     let (mut entries, node) = (Vec::from_iter(correct(&setup).map(begin)), NodeId::new(0));
     let ask = |number, at_ms| Entry::Ask { node, ask: Action::Ask(Ask { number, value: Value(10) }), at_ms };
     entries.extend([ask(0, 25), ask(u32::MAX, 90)]);
-    entries.extend(requests(draw, &setup));
+    entries.extend(requests(draw, &setup, Load::Heavy));
     Schedule { setup, entries }
 }
 
@@ -38,7 +38,7 @@ pub fn rush(draw: &mut Draw) -> Schedule {
 /// Correct nodes broadcast, and a liar gives one node no rest until the time is up.
 pub fn no_rest(draw: &mut Draw) -> Schedule {
     let setup = among(1, 1);
-    let mut entries = requests(draw, &setup);
+    let mut entries = requests(draw, &setup, Load::Light);
     for &liar in &setup.extra {
         let to = NodeId::new(draw.random.random_range(0..3));
         let ask = Action::Babble { to: vec![to], about: Broadcast { origin: to, number: 1 }, origin: liar, times: 1 };
@@ -48,10 +48,10 @@ pub fn no_rest(draw: &mut Draw) -> Schedule {
     Schedule { setup, entries }
 }
 
-/// The long [`general`] run, in which the liar also gets as many broadcasts delivered as it may. Much later it repeats
-/// some of them, one as often as it may.
+/// A [`general`] run under heavy load, in which the liar also gets as many broadcasts delivered as it may. Much later
+/// it repeats some of them, one as often as it may.
 pub fn crowded(draw: &mut Draw) -> Schedule {
-    let Schedule { setup, mut entries } = general(draw);
+    let Schedule { setup, mut entries } = general(draw, Load::Heavy);
     let (node, numbers, late_ms) = (setup.extra[0], 10..335, FAULTY_MS + LATEST_MS);
     for to in correct(&setup) {
         let times = [(numbers.clone(), 120), (10..11, late_ms), (334..335, late_ms)];

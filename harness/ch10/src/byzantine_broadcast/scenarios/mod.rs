@@ -44,9 +44,22 @@ pub fn among(faults: usize, liars: usize) -> Run {
     Run::with(nodes, 0, CALM_MS + 2 * SOON_MS, (nodes - liars..nodes).map(NodeId::new).collect())
 }
 
-/// Whether a run has many broadcasts at once. That run comes late, because its story is long.
-fn is_long(draw: &Draw) -> bool {
-    draw.index == 34
+/// How many broadcasts correct nodes are asked for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Load {
+    /// A few.
+    Light,
+    /// About as many as the contract allows, all at once. Such a run has a long story.
+    Heavy,
+}
+
+/// Whose broadcasts a scenario is about.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Origin {
+    /// A correct node is asked for them.
+    Correct,
+    /// A liar begins them.
+    Liar,
 }
 
 /// If code packs a broadcast's origin and number into one number, a broadcast of n1 may look like the first one of n2:
@@ -54,15 +67,16 @@ fn is_long(draw: &Draw) -> bool {
 const APART: [u32; 8] = [1 << 8, 1 << 16, 1 << 24, 100, 1_000, 10_000, 100_000, 1_000_000];
 
 /// Correct nodes are asked, one of them perhaps more than once, and perhaps for the same value.
-fn requests(draw: &mut Draw, run: &Run) -> Entries {
+fn requests(draw: &mut Draw, run: &Run, load: Load) -> Entries {
+    let is_heavy = load == Load::Heavy;
     let mut nodes: Vec<NodeId> = correct(run).collect();
     nodes.shuffle(&mut draw.random);
-    nodes.truncate(if is_long(draw) { 3 } else { draw.random.random_range(1..=2) });
+    nodes.truncate(if is_heavy { 3 } else { draw.random.random_range(1..=2) });
     nodes.sort_unstable();
     let distance = (nodes[nodes.len() - 1].index() - nodes[0].index()).max(1) as u32;
     let alike = APART.map(|apart| 1 + distance * apart);
     let again = match draw.random.random_range(0..16) {
-        _ if is_long(draw) => {
+        _ if is_heavy => {
             let one_bit_off = (7..32).map(|bit| 1 + (1 << bit));
             Vec::from_iter(BTreeSet::from_iter((2..72).chain(alike).chain(one_bit_off).chain([1 << 16, 1 << 24])))
         }
@@ -72,7 +86,7 @@ fn requests(draw: &mut Draw, run: &Run) -> Entries {
         11 => vec![u32::MAX],
         _ => vec![alike[draw.random.random_range(0..alike.len())]],
     };
-    let latest_ms = if is_long(draw) { 15 } else { 100 };
+    let latest_ms = if is_heavy { 15 } else { 100 };
     let ask = |(node, number)| {
         let value = [10, 11, 12, 10, 11, 12, 0, u32::MAX][draw.random.random_range(0..8)];
         let ask = Action::Ask(Ask { number, value: Value(value) });
@@ -128,24 +142,22 @@ pub fn changed(change: Change, scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&
     move |draw| change(scenario(draw), draw)
 }
 
-/// Changes nothing.
-pub fn as_drawn(schedule: Schedule, _: &Draw) -> Schedule {
-    schedule
-}
-
 /// The liars say nothing.
 pub fn silenced(mut schedule: Schedule, _: &Draw) -> Schedule {
     schedule.entries.retain(|entry| !matches!(entry, Entry::Ask { ask: Action::Lie(..) | Action::Babble { .. }, .. }));
     schedule
 }
 
-/// In many runs every message is duplicated.
-pub fn duplicated(mut schedule: Schedule, draw: &Draw) -> Schedule {
-    if draw.index < 8 || draw.index % 2 == 1 {
-        schedule.entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, FAULTY_MS) }.into());
-        schedule.setup.heal_ms = schedule.setup.heal_ms.max(CALM_MS);
-    }
+/// Every message is duplicated.
+pub fn duplicated(mut schedule: Schedule, _: &Draw) -> Schedule {
+    schedule.entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, FAULTY_MS) }.into());
+    schedule.setup.heal_ms = schedule.setup.heal_ms.max(CALM_MS);
     schedule
+}
+
+/// In every second run, every message is duplicated.
+pub fn often_duplicated(schedule: Schedule, draw: &Draw) -> Schedule {
+    if draw.index % 2 == 1 { duplicated(schedule, draw) } else { schedule }
 }
 
 /// No message to a liar is duplicated. Votes are counted there, and a duplicate would look like a second vote.

@@ -7,14 +7,15 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
 
-use super::{CALM_MS, Entries, FAULTY_MS, Run, Schedule, among, any_cluster, lies, lies_about, requests, slowly};
+use super::{CALM_MS, Entries, FAULTY_MS, Load, Run, Schedule};
+use super::{among, any_cluster, duplicated, lies, lies_about, often_duplicated, requests, slowly};
 use crate::byzantine_broadcast::contract::{Ask, Broadcast, PAUSE_MS, SOON_MS, Value};
 use crate::byzantine_broadcast::world::{Action, correct};
 
 /// Nobody lies, and there are no faults. The third run has a single node.
 pub fn no_liars(draw: &mut Draw) -> Schedule {
     let setup = among(usize::from(draw.index < 2), 0);
-    Schedule { entries: requests(draw, &setup), setup }
+    Schedule { entries: requests(draw, &setup, Load::Light), setup }
 }
 
 /// Nobody lies. The origin is paused when it is first asked, every message is duplicated, and its first one to n2 is
@@ -31,10 +32,29 @@ pub fn disorder(_: &mut Draw) -> Schedule {
     Schedule { setup: Run { heal_ms, end_ms: heal_ms + 2 * SOON_MS, ..among(1, 0) }, entries }
 }
 
-/// Two requests in a cluster of any size, on a slow network. Nobody lies, but f nodes may be silent.
-pub fn slow_network(draw: &mut Draw, has_silent_nodes: bool) -> Schedule {
-    let faults = [1, 1, 2, 1, 3, 4][draw.index as usize % 6];
-    let setup = if has_silent_nodes { any_cluster(&mut draw.random, faults) } else { among(faults, 0) };
+/// Two requests in a cluster of any size, on a slow network. Nobody lies.
+pub fn slow_network(draw: &mut Draw) -> Schedule {
+    two_slow_requests(among(faults_in_turn(draw), 0), draw)
+}
+
+/// As [`slow_network`], and f nodes are silent.
+pub fn slow_network_with_silent_nodes(draw: &mut Draw) -> Schedule {
+    let faults = faults_in_turn(draw);
+    two_slow_requests(any_cluster(&mut draw.random, faults), draw)
+}
+
+/// As [`slow_network`]. Every message is duplicated in the first eight runs, and in every second run after them.
+pub fn slow_network_with_duplicates(draw: &mut Draw) -> Schedule {
+    let schedule = slow_network(draw);
+    if draw.index < 8 { duplicated(schedule, draw) } else { often_duplicated(schedule, draw) }
+}
+
+/// The f of this run. Small clusters have most turns.
+fn faults_in_turn(draw: &Draw) -> usize {
+    [1, 1, 2, 1, 3, 4][draw.index as usize % 6]
+}
+
+fn two_slow_requests(setup: Run, draw: &mut Draw) -> Schedule {
     let nodes = Vec::from_iter(correct(&setup));
     let ask = |number| {
         let ask = Action::Ask(Ask { number, value: Value(draw.random.random_range(10..12)) });
@@ -48,7 +68,9 @@ pub fn slow_network(draw: &mut Draw, has_silent_nodes: bool) -> Schedule {
 /// asked for another value, or not at all.
 pub fn rumours(draw: &mut Draw) -> Schedule {
     let setup = among(1, 1);
-    let mut entries = requests(draw, &setup);
+    // Only a deep check gets as far as this run. Its tokens name the run, so it keeps its load.
+    let load = if draw.index == 34 { Load::Heavy } else { Load::Light };
+    let mut entries = requests(draw, &setup, load);
     entries.extend(gossip(draw, &setup, NodeId::new(if draw.index.is_multiple_of(2) { 3 } else { 0 })));
     Schedule { setup, entries }
 }

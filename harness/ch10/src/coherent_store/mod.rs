@@ -16,7 +16,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::RESTARTED;
 use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
@@ -31,11 +31,10 @@ use store::patient::Answered;
 use rules::{MOVED, Once, READ, REPEATED, SHARED, Serializable, Whole};
 use scenarios::links::long_silence;
 use scenarios::moves::to_the_end;
-use scenarios::years::for_years;
-use scenarios::{
-    AT_ONCE, CROWDED, MINUTE_MS, Mix, NARROW, WIDE, once_more, run, unreplicated, with_wrong_clocks, without_copies,
-};
+use scenarios::years::{OtherClients, for_years};
+use scenarios::{AT_ONCE, CROWDED, MINUTE_MS, Mix, NARROW, WIDE, unreplicated};
 use scenarios::{crowds, leaders, links, moves, small, years};
+use scenarios::{on_real_logs, once_more, run, with_wrong_clocks, without_copies};
 use world::{Given, Serving, View};
 
 pub use contract::{Answer, Assignment, Cluster, CoherentStore, Group, Operation, Outcome, Request, Task};
@@ -68,156 +67,136 @@ fn nodes<L: Log<R>, R: CoherentStore>(configs: Vec<Config<Cluster>>) -> Local<Se
 }
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
-    Exercise::from_node_table("ch10", "coherent_store", nodes, table(nodes), world::playground())
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch10", "coherent_store", nodes, table, world::playground())
         .with_store(world::redis::STORE)
 }
 
-// The checks under which scenarios of other promises count.
-const ONE_MACHINE: &str = "one_group_looks_like_one_machine";
-const FAULTS: &str = "transactions_stay_whole_through_faults";
-const MOVES: &str = "the_earlier_promises_hold_while_shards_move";
-const HARD: &str = "every_promise_holds_in_hard_runs";
-
-// The promises that a breach may name, whichever check has found it.
+// The promises that are named in more than one place.
 const READS: &str = "a_transaction_reads_what_was_appended";
 const ONCE: &str = "a_transaction_takes_effect_once";
+const GROUP_ALONE: &str = "one_group_needs_no_other";
+const ATOMIC: &str = "nobody_sees_a_part_of_a_transaction";
 const NOBODY_WAITS: &str = "nobody_waits_for_ever";
+const DATA_MOVES: &str = "shards_take_along_what_is_in_them";
 const PLACED: &str = "shards_are_where_they_belong";
 const ANSWERED: &str = "everybody_is_answered_after_the_last_fault";
 
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
-///
-/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
     let promise = promise::<Clients<Serving>>;
     vec![
         promise(READS, rules::whole, &[READ])
-            .random("each_request_once", runs(4), |draw| without_copies(run(draw, true, &NARROW, 0, &[])))
-            .numbered(4)
-            .random("copies_of_requests", 0.., |draw| run(draw, true, &NARROW, 0, &[])).under(ONE_MACHINE),
+            .random("each_request_once", runs(4), |draw| without_copies(run(draw, &NARROW, 0, &[]))),
 
-        promise(ONE_MACHINE, rules::one_machine, &[READ, REPEATED, RESTARTED])
-            .numbered(18)
-            .random("lost_leaders", when(|index| index % 3 == 0), |draw| leaders::lost_leaders(draw, &CROWDED))
-            .random("late_entries", when(|index| index % 3 == 2), |draw| leaders::late_entries(draw, &CROWDED))
-            .random("any_faults", 0.., |draw| run(draw, true, &NARROW, 0, &Kind::ANY)),
+        promise("one_group_looks_like_one_machine", rules::one_machine, &[READ, REPEATED, RESTARTED])
+            .random("lost_leaders", runs(6), |draw| leaders::lost_leaders(draw, &CROWDED))
+            .random("late_entries", runs(6), |draw| leaders::late_entries(draw, &CROWDED))
+            .random("any_faults", runs(6), |draw| run(draw, &NARROW, 0, &Kind::ANY))
+            .testing(READS)
+                .random("copies_of_requests", runs(4), |draw| run(draw, &NARROW, 0, &[])),
 
         promise(ONCE, rules::once, &[READ, REPEATED])
-            .numbered(11)
-            .scripted("most_clients", when(|index| index % 4 == 3), |draw| for_years(draw, 97, 2, 3, 0)).under(HARD)
-            .random("clients_go_on", when(|index| index % 4 == 2), |draw| links::going_on(draw, &unreplicated(4)))
-            .random("lost_answers", 0.., |draw| {
-                once_more(run(draw, true, &Mix { reads: 30, ..WIDE }, 0, &[Loss, OneWay, Pause, Crash, SlowNode]))
-            })
-            .search("retry", look(nodes, small::retry, Once::default)).under(HARD)
-            .played_by(|seen, _| seen.keeps(Once::default())),
+            .played_by(|seen, _| seen.keeps(Once::default()))
+            .random("clients_go_on", runs(3), |draw| links::going_on(draw, &unreplicated(4)))
+            .random("lost_answers", runs(6), |draw| {
+                once_more(run(draw, &Mix { reads: 30, ..WIDE }, 0, &[Loss, OneWay, Pause, Crash, SlowNode]))
+            }),
 
-        promise("one_group_needs_no_other", rules::alone, &[READ])
-            .numbered(6)
-            .random("no_faults", when(|index| index % 3 == 0), |draw| run(draw, true, &NARROW, 0, &[]))
-            .random("lost_leaders", when(|index| index % 3 == 1), |draw| leaders::lost_leaders(draw, &NARROW))
-            .random("another_shard_moves", 0.., |draw| moves::narrow_news(draw, &NARROW)).under(MOVES),
+        promise(GROUP_ALONE, rules::alone, &[READ])
+            .random("no_faults", runs(2), |draw| run(draw, &NARROW, 0, &[]))
+            .random("lost_leaders", runs(2), |draw| leaders::lost_leaders(draw, &NARROW)),
 
-        promise("nobody_sees_a_part_of_a_transaction", rules::one_machine, &[READ, SHARED])
-            .random("no_faults", runs(6), |draw| run(draw, true, &Mix { narrow: 1.0, ..unreplicated(24) }, 0, &[]))
-            .numbered(20)
-            .scripted("silent_minute", when(|index| index % 20 == 5), |draw| {
-                long_silence(draw, &unreplicated(0), 0, MINUTE_MS)
-            }).under(HARD)
-            .scripted("silence", when(|index| index % 5 == 0), |draw| long_silence(draw, &unreplicated(12), 0, 3_500))
-                .under(FAULTS)
-            .scripted("far_apart", when(|index| matches!(index % 20, 3 | 8)), |draw| {
-                links::far_apart(draw, draw.index as usize % 2)
-            }).under(FAULTS)
-            .random("any_faults", 0.., |draw| run(draw, true, &Mix { replicas: &[1, 1, 3], ..WIDE }, 0, &Kind::ANY))
-                .under(FAULTS)
-            .search("two_writers", look(nodes, small::two_writers, Serializable::default)).under(HARD)
-            .played_by(|seen, _| rules::serializable(seen)),
+        promise(ATOMIC, rules::one_machine, &[READ, SHARED])
+            .played_by(|seen, _| rules::serializable(seen))
+            .random("no_faults", runs(6), |draw| run(draw, &Mix { narrow: 1.0, ..unreplicated(24) }, 0, &[])),
 
         promise(NOBODY_WAITS, rules::soon, &[READ])
             .random("crossing_circles", runs(4), crowds::crossing_circles)
-            .numbered(6)
-            .random("circles", [0], crowds::calm_circles)
-            .random("circles_and_late_news", [1, 4], crowds::circles_of_news).under(MOVES)
-            .scripted("crowd", [3], crowds::crowd)
-            .scripted("all_clients_at_once", [5], crowds::rush)
-            .random("few_transactions", 0.., |draw| run(draw, true, &Mix { count: 8, ..WIDE }, 0, &[])),
+            .random("circles", runs(1), crowds::calm_circles)
+            .scripted("crowd", runs(1), crowds::crowd)
+            .scripted("all_clients_at_once", runs(1), crowds::rush)
+            .random("few_transactions", runs(1), |draw| run(draw, &Mix { count: 8, ..WIDE }, 0, &[])),
 
-        promise("shards_take_along_what_is_in_them", rules::taken_along, &[READ, REPEATED, MOVED])
-            .numbered(26)
-            .random("moves", 0.., |draw| {
-                run(draw, true, &WIDE, 4, &[Loss, Delay, Duplication, Crash, Partition, Pause])
-            })
-            .search("second_shard_moves", look(nodes, small::second_shard_moves, Whole::default)).under(HARD)
-            .search("first_shard_moves", look(nodes, small::first_shard_moves, Whole::default)).under(HARD),
+        promise(DATA_MOVES, rules::taken_along, &[READ, REPEATED, MOVED])
+            .random("moves", runs(26), |draw| {
+                run(draw, &WIDE, 4, &[Loss, Delay, Duplication, Crash, Partition, Pause])
+            }),
 
         promise(PLACED, rules::placed, &[MOVED])
-            .numbered(26)
-            .scripted("unheard_news", when(|index| index % 20 == 16), |draw| to_the_end(moves::unheard_news(draw)))
-            .random("back_again", when(|index| index % 5 < 2), |draw| to_the_end(moves::back_again(draw)))
-            .scripted("silence", when(|index| index % 15 == 3), |draw| {
-                to_the_end(long_silence(draw, &unreplicated(3), 4, 7_000))
-            })
-            .scripted("leader_without_its_log", when(|index| matches!(index % 20, 4 | 9)), |draw| {
+            .played_by(|seen, _| rules::exclusive(seen))
+            .scripted("unheard_news", runs(1), |draw| to_the_end(moves::unheard_news(draw)))
+            .random("back_again", runs(10), |draw| to_the_end(moves::back_again(draw)))
+            .scripted("silence", runs(2), |draw| to_the_end(long_silence(draw, &unreplicated(3), 4, 7_000)))
+            .scripted("leader_without_its_log", runs(3), |draw| {
                 to_the_end(leaders::unheard(draw, draw.index as usize % 2, 5))
             })
-            .scripted("successors", when(|index| index % 5 == 4), |draw| {
-                to_the_end(leaders::successors(draw, draw.index as usize % 2, 5))
-            })
-            .random("any_faults", 0.., |draw| to_the_end(run(draw, true, &Mix { count: 10, ..WIDE }, 4, &Kind::ANY)))
-            .played_by(|seen, _| rules::exclusive(seen))
-            .triggered(&scenarios::allowed(), 10, Schedules::Own).under(HARD),
+            .scripted("successors", runs(2), |draw| to_the_end(leaders::successors(draw, draw.index as usize % 2, 5)))
+            .random("any_faults", runs(8), |draw| to_the_end(run(draw, &Mix { count: 10, ..WIDE }, 4, &Kind::ANY))),
 
         promise("it_lives_for_years", rules::kept, &[READ])
-            .numbered(11)
-            .scripted("many_requests", when(|index| index % 11 == 3), |draw| for_years(draw, 14, 48, 1, 0))
-            .scripted("many_assignments", when(|index| index % 11 == 5), |_| years::many_assignments())
-            .scripted("long_queue", when(|index| index % 11 == 6), |_| years::long_queue(false))
-            .scripted("long_queue_in_a_state", when(|index| index % 11 == 9), |_| years::long_queue(true))
-            .scripted("many_transactions", when(|index| index % 11 == 7), |_| years::many_transactions())
-            .scripted("entries_without_news", when(|index| index % 11 == 10), years::no_news)
-            .random("few_transactions", 0.., |draw| run(draw, true, &Mix { count: 4, ..NARROW }, 0, &[])),
+            .scripted("many_requests", runs(1), |draw| for_years(draw, 14, 48, 1, 0))
+            .scripted("many_assignments", runs(1), |_| years::many_assignments())
+            .scripted("long_queue", runs(1), |_| years::long_queue(OtherClients::Idle))
+            .scripted("long_queue_in_a_state", runs(1), |_| years::long_queue(OtherClients::Busy))
+            .scripted("many_transactions", runs(1), |_| years::many_transactions())
+            .scripted("entries_without_news", runs(1), years::no_news)
+            .random("few_transactions", runs(5), |draw| run(draw, &Mix { count: 4, ..NARROW }, 0, &[])),
 
         promise("all_replicas_of_a_group_are_alike", rules::alike, &[READ])
-            .numbered(8)
-            .random("restart_from_a_state", when(|index| index % 4 == 3), |draw| {
+            .played_by(|seen, _| rules::same_states(seen))
+            .random("restart_from_a_state", runs(2), |draw| {
                 let schedule = for_years(draw, 19, 12, 3, 60);
                 with_wrong_clocks(draw, schedule)
             })
-            .random("all_at_once", 0.., |draw| {
-                let schedule = run(draw, true, &AT_ONCE, 2, &[Crash, Delay, Pause]);
+            .random("all_at_once", runs(6), |draw| {
+                let schedule = run(draw, &AT_ONCE, 2, &[Crash, Delay, Pause]);
                 with_wrong_clocks(draw, schedule)
-            })
-            .played_by(|seen, _| rules::same_states(seen)),
+            }),
 
         promise(ANSWERED, rules::whole, &[READ, REPEATED])
-            .numbered(12)
-            .scripted("leader_without_its_log", when(|index| index % 12 == 1), |draw| leaders::unheard(draw, 1, 0))
-            .random("clients_go_on", when(|index| matches!(index % 12, 3 | 7)), |draw| {
-                links::going_on(draw, &unreplicated(4))
-            })
-            .random("echoes", when(|index| index % 12 == 4), |draw| {
+            .scripted("leader_without_its_log", runs(1), |draw| leaders::unheard(draw, 1, 0))
+            .random("clients_go_on", runs(2), |draw| links::going_on(draw, &unreplicated(4)))
+            .random("echoes", runs(1), |draw| {
                 links::echoes(draw, &Mix { clients: 3, count: 12, several: 100, narrow: 1.0, ..WIDE })
             })
-            .scripted("silence", when(|index| index % 12 == 5), |draw| long_silence(draw, &unreplicated(12), 0, 7_000))
-            .scripted("moves_without_a_log", when(|index| index % 12 == 6), |draw| leaders::unheard(draw, 0, 5))
-                .under(MOVES)
-            .scripted("successors", when(|index| index % 12 >= 9), |draw| {
-                leaders::successors(draw, draw.index as usize % 2, 0)
-            })
-            .random("replicas_stay_down", 0.., |draw| leaders::with_losses(draw, &WIDE, 2, &Kind::ANY)).under(MOVES)
-            .search("recovery", look(nodes, small::calm, Answered::default)).under(HARD)
-            .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD)
-            .triggered(&scenarios::allowed(), 28, Schedules::Own).under(HARD),
+            .scripted("silence", runs(1), |draw| long_silence(draw, &unreplicated(12), 0, 7_000))
+            .scripted("successors", runs(3), |draw| leaders::successors(draw, draw.index as usize % 2, 0)),
 
         promise("it_works_on_real_logs", rules::whole, &[READ, REPEATED])
-            .numbered(4)
-            .random("any_faults", 0.., |draw| run(draw, false, &Mix { replicas: &[3], ..WIDE }, 2, &Kind::ANY)),
+            .random("any_faults", runs(4), on_real_logs),
 
-        gathered(FAULTS, &[READ, REPEATED, RESTARTED, SHARED]),
-        gathered(MOVES, &[READ, MOVED]),
-        gathered(HARD, &[READ]),
+        check("transactions_stay_whole_through_faults", &[READ, REPEATED, RESTARTED, SHARED])
+            .testing(ATOMIC)
+                .scripted("silence", runs(3), |draw| long_silence(draw, &unreplicated(12), 0, 3_500))
+                .scripted("far_apart", runs(2), |draw| links::far_apart(draw, draw.index as usize % 2))
+                .random("any_faults", runs(14), |draw| run(draw, &Mix { replicas: &[1, 1, 3], ..WIDE }, 0, &Kind::ANY)),
+
+        check("the_earlier_promises_hold_while_shards_move", &[READ, MOVED])
+            .testing(GROUP_ALONE)
+                .random("another_shard_moves", runs(2), |draw| moves::narrow_news(draw, &NARROW))
+            .testing(NOBODY_WAITS)
+                .random("circles_and_late_news", runs(2), crowds::circles_of_news)
+            .testing(ANSWERED)
+                .scripted("moves_without_a_log", runs(1), |draw| leaders::unheard(draw, 0, 5))
+                .random("replicas_stay_down", runs(3), |draw| leaders::with_losses(draw, &WIDE, 2, &Kind::ANY)),
+
+        check("every_promise_holds_in_hard_runs", &[READ])
+            .testing(ONCE)
+                .scripted("most_clients", runs(2), |draw| for_years(draw, 97, 2, 3, 0))
+                .search("retry", look(nodes, small::retry, Once::default))
+            .testing(ATOMIC)
+                .scripted("silent_minute", runs(1), |draw| long_silence(draw, &unreplicated(0), 0, MINUTE_MS))
+                .search("two_writers", look(nodes, small::two_writers, Serializable::default))
+            .testing(DATA_MOVES)
+                .search("second_shard_moves", look(nodes, small::second_shard_moves, Whole::default))
+                .search("first_shard_moves", look(nodes, small::first_shard_moves, Whole::default))
+            .testing(PLACED)
+                .triggered(&scenarios::allowed(), 10, Schedules::Own)
+            .testing(ANSWERED)
+                .search("recovery", look(nodes, small::calm, Answered::default))
+                .extremes(&scenarios::allowed(), Counts::USUAL)
+                .triggered(&scenarios::allowed(), 28, Schedules::Own),
     ]
 }

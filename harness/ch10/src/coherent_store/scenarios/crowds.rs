@@ -18,7 +18,7 @@ const FEW: [&str; 4] = ["ann", "joe", "hal", "cat"];
 /// Eight clients want the same keys, each in its own order, and make new requests as soon as they are answered. Two
 /// other clients each want one unrelated key in the same shards.
 pub fn crowd(draw: &mut Draw) -> Schedule {
-    let layout = layout(draw, true, &[1]);
+    let layout = layout(draw, &[1]);
     // Long enough for a client to starve for longer than is allowed.
     let times_ms = (2 * LED_MS..2 * LED_MS + CROWD_MS + 300).step_by(140);
     let mut entries = eager(draw, layout, (1..).zip(times_ms), &FEW, 4);
@@ -35,7 +35,7 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
 
 /// All clients come at once, and each wants its own keys, in one group or in two. No client has to wait for another.
 pub fn rush(draw: &mut Draw) -> Schedule {
-    let layout = layout(draw, true, &[1, 3]);
+    let layout = layout(draw, &[1, 3]);
     let ask = |client| {
         let keys = [1, 0].map(|shard| own_key(client, shard));
         let keys = &keys.each_ref().map(String::as_str)[usize::from(client % 2)..];
@@ -48,7 +48,7 @@ pub fn rush(draw: &mut Draw) -> Schedule {
 /// [Circles](circles), while nothing else happens. The second time, all clients want a key of each shard, and no two
 /// consecutive shards are in one group. That is the longest possible path.
 pub fn calm_circles(draw: &mut Draw) -> Schedule {
-    let layout = layout(draw, true, &[1, 3]);
+    let layout = layout(draw, &[1, 3]);
     circles(draw, layout, &KEYS[1..=SHARDS], SHARDS)
 }
 
@@ -60,7 +60,7 @@ pub fn crossing_circles(draw: &mut Draw) -> Schedule {
 /// [Circles](circles), while the first of three groups does not know that its first shard is assigned to the last
 /// group. Code that orders shards by their current owner then has two different orders.
 pub fn circles_of_news(draw: &mut Draw) -> Schedule {
-    let layout = Layout { groups: 3, ..layout(draw, true, &[1, 3]) };
+    let layout = Layout { groups: 3, ..layout(draw, &[1, 3]) };
     let schedule = circles(draw, layout, &FEW, 2);
     late_news(draw, schedule, 0, 2, [2_000, 0, 0])
 }

@@ -20,7 +20,7 @@ use crate::coherent_store::world::{Layout, Wish};
 
 /// [A usual run](run), in which the first group loses its leader again and again, and the second group once.
 pub fn lost_leaders(draw: &mut Draw, mix: &Mix) -> Schedule {
-    let mut schedule = run(draw, true, &Mix { replicas: &[3], ..*mix }, 0, &[]);
+    let mut schedule = run(draw, &Mix { replicas: &[3], ..*mix }, 0, &[]);
     schedule.setup.heal_ms = HEAL_MS;
     let losses = [Loss::CutOff(0), Loss::CutOff(1), Loss::Mute, Loss::Pause, Loss::Crash(Keep::Nothing)];
     for at_ms in (LED_MS..HEAL_MS).step_by(300) {
@@ -38,7 +38,7 @@ pub fn lost_leaders(draw: &mut Draw, mix: &Mix) -> Schedule {
 /// again. Some replicas are handed entries late, so a leader may know less than others have answered. While a client
 /// waits, copies of its request reach all replicas, and soon another client reads the same list.
 pub fn late_entries(draw: &mut Draw, mix: &Mix) -> Schedule {
-    let mut schedule = run(draw, true, &Mix { replicas: &[3], ..*mix }, 0, &[]);
+    let mut schedule = run(draw, &Mix { replicas: &[3], ..*mix }, 0, &[]);
     schedule.setup.heal_ms = HEAL_MS;
     let (layout, random, entries) = (schedule.setup.extra, &mut draw.random, &mut schedule.entries);
     for at_ms in (LED_MS..HEAL_MS).step_by(300) {
@@ -72,7 +72,7 @@ pub fn late_entries(draw: &mut Draw, mix: &Mix) -> Schedule {
 
 /// [A usual run](run), in which one replica of each group goes down permanently.
 pub fn with_losses(draw: &mut Draw, mix: &Mix, assignments: u32, kinds: &[Kind]) -> Schedule {
-    let mut schedule = run(draw, true, mix, assignments, kinds);
+    let mut schedule = run(draw, mix, assignments, kinds);
     let layout = schedule.setup.extra;
     let which = draw.random.random_range(0..3);
     let crash = |group| Fault::Crash {
@@ -134,7 +134,7 @@ pub fn successors(draw: &mut Draw, group: usize, assignments: u32) -> Schedule {
 /// log, and then crashes. So it forgets what it has told others but not its log. The other group never fails, or it
 /// would resend everything. In the end clients read all keys.
 pub fn unheard(draw: &mut Draw, group: usize, assignments: u32) -> Schedule {
-    let mut layout = layout(draw, true, &[1]);
+    let mut layout = layout(draw, &[1]);
     if assignments > 0 {
         // While one group has no shards, the others go on.
         layout.groups = 3;

@@ -19,7 +19,7 @@ use crate::coherent_store::world::{Layout, Wish};
 /// A group does not hear another group for the given time, starting when they have much to do together. Code that takes
 /// the other group for dead, and its transactions for aborted, is wrong.
 pub fn long_silence(draw: &mut Draw, mix: &Mix, assignments: u32, for_ms: u64) -> Schedule {
-    let layout = layout(draw, true, mix.replicas);
+    let layout = layout(draw, mix.replicas);
     let mut entries = transactions(draw, layout, mix);
     entries.extend(moves(draw, layout, assignments));
     let random = &mut draw.random;
@@ -52,7 +52,7 @@ pub fn long_silence(draw: &mut Draw, mix: &Mix, assignments: u32, for_ms: u64) -
 /// Again and again, one of two groups briefly does not hear the other, when a transaction of both is nearly over. Some
 /// clients go on meanwhile, with other keys of the same shards; others make no more requests.
 pub fn going_on(draw: &mut Draw, mix: &Mix) -> Schedule {
-    let layout = layout(draw, true, mix.replicas);
+    let layout = layout(draw, mix.replicas);
     let mut entries = transactions(draw, layout, mix);
     let heal_ms = 2_800;
     for (client, begin_ms) in (mix.clients + 1..).zip((2 * LED_MS..heal_ms - 200).step_by(200)) {

@@ -44,11 +44,11 @@ const LAST: u16 = 100;
 /// By this time, a timeout of one minute has expired.
 pub const MINUTE_MS: u64 = 66_000;
 
-/// Two or three groups, whose logs are played or kept by the replicas themselves. With one replica in a group, more of
-/// the faults hit the messages between groups.
-fn layout(draw: &mut Draw, is_played: bool, replicas: &[usize]) -> Layout {
+/// Two or three groups, whose logs are played. With one replica in a group, more of the faults hit the messages between
+/// groups.
+fn layout(draw: &mut Draw, replicas: &[usize]) -> Layout {
     let replicas = *replicas.choose(&mut draw.random).expect("there are some");
-    Layout { is_played, ..Layout::new(draw.random.random_range(2..=3), replicas) }
+    Layout::new(draw.random.random_range(2..=3), replicas)
 }
 
 /// Keys of each group.
@@ -212,8 +212,18 @@ fn trouble(draw: &mut Draw, layout: Layout, until_ms: u64, kinds: &[Kind]) -> En
 }
 
 /// Clients run transactions, shards move up to the given number of times, and faults of three of these kinds happen.
-pub fn run(draw: &mut Draw, is_played: bool, mix: &Mix, assignments: u32, kinds: &[Kind]) -> Schedule {
-    let layout = layout(draw, is_played, mix.replicas);
+pub fn run(draw: &mut Draw, mix: &Mix, assignments: u32, kinds: &[Kind]) -> Schedule {
+    let layout = layout(draw, mix.replicas);
+    run_in(draw, layout, mix, assignments, kinds)
+}
+
+/// [A usual run](run) with any faults, in which the three replicas of each group keep their log themselves.
+pub fn on_real_logs(draw: &mut Draw) -> Schedule {
+    let layout = Layout { is_played: false, ..layout(draw, &[3]) };
+    run_in(draw, layout, &WIDE, 2, &Kind::ANY)
+}
+
+fn run_in(draw: &mut Draw, layout: Layout, mix: &Mix, assignments: u32, kinds: &[Kind]) -> Schedule {
     let mut entries = transactions(draw, layout, mix);
     if assignments > 0 {
         let count = draw.random.random_range(1..=assignments);

@@ -103,7 +103,7 @@ pub(super) fn late_news(
 /// Clients want keys of one group each, and for two seconds only the old owner of a shard knows that it is to leave, or
 /// only the new one.
 pub fn narrow_news(draw: &mut Draw, mix: &Mix) -> Schedule {
-    let schedule = run(draw, true, &Mix { narrow: 0.0, ..*mix }, 0, &[]);
+    let schedule = run(draw, &Mix { narrow: 0.0, ..*mix }, 0, &[]);
     let late_ms = if draw.index.is_multiple_of(2) { [0, 2_000, 0] } else { [2_000, 0, 0] };
     late_news(draw, schedule, 1, 0, late_ms)
 }

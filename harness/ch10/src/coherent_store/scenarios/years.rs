@@ -16,9 +16,18 @@ use super::{Entries, LED_MS, MINUTE_MS, Schedule, append_and_read, once_more, ow
 use crate::coherent_store::contract::{Assignment, Group, Operation, Request, Task};
 use crate::coherent_store::world::{Layout, Wish};
 
+/// What the clients do that are not in a [`long_queue`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum OtherClients {
+    /// They make no requests.
+    Idle,
+    /// They go on, so states are kept. Then each replica of the first group crashes.
+    Busy,
+}
+
 /// For seconds the last of three groups hears nothing from the others. Many clients wait for it, each for its own keys.
-/// If other clients go on meanwhile, states are kept, and then each replica of the first group crashes.
-pub fn long_queue(others_go_on: bool) -> Schedule {
+pub fn long_queue(other_clients: OtherClients) -> Schedule {
+    let others_go_on = other_clients == OtherClients::Busy;
     let layout = Layout::new(3, 3);
     let ask = |client| {
         let keys = [0, 1, 2].map(|shard| own_key(client, shard));

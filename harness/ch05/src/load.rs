@@ -4,7 +4,11 @@ use harness::processes::{History, Workload};
 use render::explain::plural;
 
 /// How busy a node was when it got the request that has this index among the facts.
-pub fn load<X: Workload>(seen: &History<X>, place: usize, is_answer: fn(&X::Input, &X::Output) -> bool) -> String {
+pub fn describe_load<X: Workload>(
+    seen: &History<X>,
+    place: usize,
+    is_answer: fn(&X::Input, &X::Output) -> bool,
+) -> String {
     let asked = &seen.facts[place];
     let earlier = seen.requests().filter(|(other, noted, _)| *other < place && noted.node == asked.node);
     let open = earlier.filter(|(other, _, request)| {

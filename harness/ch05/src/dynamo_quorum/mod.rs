@@ -21,9 +21,11 @@ use harness::serve::Service;
 use search::look;
 use sim::Local;
 
-use rules::{AT_HOME, AWAY, COVERED, Fitting, GONE, HANDED, Kept, REPLACING, SETTLED, SIBLINGS, STRANDED};
-use rules::{at_home, concurrent, fitting, handed_over, kept, prompt, small_contexts};
-use scenarios::{any, brief_contact, crowded, fault_free, growth, handover, loss, pairs, probed, racing, replacing};
+use rules::{AT_HOME, AWAY, AnswersFit, COVERED, GONE, HANDED, NoPutLost, REPLACING, SETTLED, SIBLINGS, STRANDED};
+use rules::{answered_in_time, answers_fit, handed_over, homes_get_puts, no_put_lost, small_contexts, stays_replaced};
+use scenarios::{
+    any, brief_contact, crowded, fault_free, growth, handover, node_loss, pairs, probed, racing, replacing,
+};
 use scenarios::{extreme_faults, short, small, without_crashes};
 use world::Storing;
 
@@ -67,36 +69,36 @@ const HANDOVER: &str = "other_nodes_hand_everything_over";
 fn table(nodes: Nodes<Storing>) -> Vec<Spec<Clients<Storing>>> {
     let promise = promise::<Clients<Storing>>;
     vec![
-        promise(ANSWERS_FIT, fitting, &[SIBLINGS, DELIVERED])
+        promise(ANSWERS_FIT, answers_fit, &[SIBLINGS, DELIVERED])
             .played()
             .scripted("two_siblings", runs(2), short::siblings)
             .random("no_faults", runs(4), fault_free),
 
-        promise(GET_COVERS_PUTS, kept, &[COVERED, DELIVERED])
+        promise(GET_COVERS_PUTS, no_put_lost, &[COVERED, DELIVERED])
             .random("racing", runs(6), racing)
             .random("no_faults", runs(21), fault_free),
 
-        promise(STAYS_REPLACED, concurrent, &[SIBLINGS, REPLACING])
+        promise(STAYS_REPLACED, stays_replaced, &[SIBLINGS, REPLACING])
             .played()
             .scripted("two_siblings", runs(4), short::siblings)
             .random("no_faults", runs(8), fault_free),
 
-        promise(NO_PUT_LOST, kept, &[COVERED, STRANDED, CUT_OFF])
+        promise(NO_PUT_LOST, no_put_lost, &[COVERED, STRANDED, CUT_OFF])
             .scripted("two_stand_ins", runs(2), short::stand_ins)
             .scripted("busy_stand_ins", runs(1), short::busy_stand_ins)
             .scripted("long_partition", runs(1), short::long_partition)
             .random("no_crashes", runs(24), |draw| without_crashes(any(draw)))
-            .search("partitions", look(nodes, small::partitions, Kept::default)),
+            .search("partitions", look(nodes, small::partitions, NoPutLost::default)),
 
-        promise("a_put_outlives_any_one_node", kept, &[COVERED, GONE])
+        promise("a_put_outlives_any_one_node", no_put_lost, &[COVERED, GONE])
             .random("brief_contact", runs(60), brief_contact)
-            .random("any_faults", runs(240), loss),
+            .random("any_faults", runs(240), node_loss),
 
-        promise(HOMES_GET_PUTS, at_home, &[AT_HOME, STRANDED])
+        promise(HOMES_GET_PUTS, homes_get_puts, &[AT_HOME, STRANDED])
             .scripted("two_stand_ins", runs(3), short::stand_ins)
             .random("no_crashes", runs(24), |draw| without_crashes(probed(draw))),
 
-        promise(TWO_ARE_ENOUGH, prompt, &[AWAY])
+        promise(TWO_ARE_ENOUGH, answered_in_time, &[AWAY])
             .scripted("two_stand_ins", runs(2), short::stand_ins)
             .random("no_crashes", runs(16), |draw| without_crashes(pairs(draw)))
             .scripted("backlog", runs(2), short::backlog),
@@ -116,12 +118,12 @@ fn table(nodes: Nodes<Storing>) -> Vec<Spec<Clients<Storing>>> {
         check("the_earlier_promises_hold_through_crashes", &[COVERED, AT_HOME, AWAY, DUPLICATED, RESTARTED])
             .testing(ANSWERS_FIT)
                 .random("any_faults", runs(30), any)
-                .search("resumed", look(nodes, small::resumed, Fitting::default))
+                .search("resumed", look(nodes, small::resumed, AnswersFit::default))
             .testing(STAYS_REPLACED)
                 .random("any_faults", runs(74), replacing)
             .testing(NO_PUT_LOST)
                 .random("any_faults", runs(160), any)
-                .search("crashes", look(nodes, small::crashes, Kept::default))
+                .search("crashes", look(nodes, small::crashes, NoPutLost::default))
             .testing(HOMES_GET_PUTS)
                 .random("any_faults", runs(200), probed)
             .testing(TWO_ARE_ENOUGH)

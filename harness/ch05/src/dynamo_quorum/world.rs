@@ -104,14 +104,14 @@ impl fmt::Display for Answer {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "answers ({:?}): ", self.id)?;
         match &self.outcome {
-            Outcome::Found { values, .. } => out.write_str(&listed(values)),
+            Outcome::Found { values, .. } => out.write_str(&format_values(values)),
             Outcome::Stored => out.write_str("stored"),
         }
     }
 }
 
 /// The values of a get in brackets. A long list is shortened.
-pub fn listed(values: &[Value]) -> String {
+pub fn format_values(values: &[Value]) -> String {
     match values {
         [a, b, c, more @ ..] if more.len() > 3 => format!("[{a}, {b}, {c} and {} more]", more.len()),
         _ => format!("{values:?}"),

@@ -17,11 +17,11 @@ use harness::exercise::value_table::{self, ValueCheck, promise, runs};
 use harness::serve::Service;
 
 use contract::{MOST_AT_ONCE, MOST_AT_ONCE_IF_LONG, MOST_IF_WIDE, MOST_OPERATIONS};
-use rules::{ACCEPTED, REFUSED, SHOWN, is_cheap, is_proven, is_right};
+use rules::{ACCEPTED, REFUSED, SHOWN, order_is_valid, verdict_is_right, within_steps};
 use scenarios::general::Style::{Any, Late, Repeated, Tight};
 use scenarios::general::{bursts, one_trace};
-use scenarios::histories::{Kind, drawn, pairs, unheard};
-use scenarios::long::{self, narrow, style};
+use scenarios::histories::{Kind, many_pending, pairs, random_histories};
+use scenarios::long::{self, narrow_width, style};
 use scenarios::{by_hand, linearizable};
 use world::Ask;
 
@@ -56,57 +56,57 @@ fn table(ask: Ask) -> Vec<ValueCheck> {
     const BOTH: &[&str] = &[ACCEPTED, REFUSED];
     const PLAIN: Kind = Kind::PLAIN;
     vec![
-        promise("a_sequence_of_operations_is_judged_right", ask, is_right, BOTH)
+        promise("a_sequence_of_operations_is_judged_right", ask, verdict_is_right, BOTH)
             .scripted("by_hand", runs(10), by_hand::sequences)
-            .random("any", runs(70), |_| drawn(Kind { spread: 4, cas: 5, ..PLAIN })),
+            .random("any", runs(70), |_| random_histories(Kind { spread: 4, cas: 5, ..PLAIN })),
 
-        promise("operations_that_overlap_may_come_in_either_order", ask, is_right, BOTH)
+        promise("operations_that_overlap_may_come_in_either_order", ask, verdict_is_right, BOTH)
             .scripted("by_hand", runs(6), by_hand::overlaps)
-            .random("any", runs(14), |_| drawn(PLAIN)),
+            .random("any", runs(14), |_| random_histories(PLAIN)),
 
-        promise("real_time_is_respected", ask, is_right, BOTH)
+        promise("real_time_is_respected", ask, verdict_is_right, BOTH)
             .scripted("by_hand", runs(6), by_hand::real_time)
-            .random("any", runs(14), |_| drawn(Kind { spread: 24, ..PLAIN })),
+            .random("any", runs(14), |_| random_histories(Kind { spread: 24, ..PLAIN })),
 
-        promise("the_first_order_that_fits_may_be_the_wrong_one", ask, is_right, BOTH)
+        promise("the_first_order_that_fits_may_be_the_wrong_one", ask, verdict_is_right, BOTH)
             .scripted("last_of_many", runs(7), scenarios::last_of_many)
             .random("traps", runs(33), scenarios::traps),
 
-        promise("a_pending_operation_may_have_taken_effect", ask, is_right, BOTH)
+        promise("a_pending_operation_may_have_taken_effect", ask, verdict_is_right, BOTH)
             .scripted("by_hand", runs(10), by_hand::pending_effects)
             .random("one_trace", runs(36), |index| one_trace(index, index % 5 / 2))
-            .random("unheard", runs(15), |_| unheard())
-            .random("any", runs(15), |_| drawn(Kind { pending: 40, cas: 6, values: 2, ..PLAIN })),
+            .random("unheard", runs(15), |_| many_pending())
+            .random("any", runs(15), |_| random_histories(Kind { pending: 40, cas: 6, values: 2, ..PLAIN })),
 
-        promise("a_pending_operation_need_not_have_taken_effect", ask, is_right, BOTH)
+        promise("a_pending_operation_need_not_have_taken_effect", ask, verdict_is_right, BOTH)
             .scripted("by_hand", runs(9), by_hand::pending_idle)
-            .random("any", runs(11), |_| drawn(Kind { pending: 40, ..PLAIN })),
+            .random("any", runs(11), |_| random_histories(Kind { pending: 40, ..PLAIN })),
 
-        promise("a_failed_compare_and_set_changes_nothing", ask, is_right, BOTH)
+        promise("a_failed_compare_and_set_changes_nothing", ask, verdict_is_right, BOTH)
             .scripted("by_hand", runs(9), by_hand::swapping)
-            .random("any", runs(11), |_| drawn(Kind { cas: 7, spread: 24, ..PLAIN })),
+            .random("any", runs(11), |_| random_histories(Kind { cas: 7, spread: 24, ..PLAIN })),
 
-        promise("operations_that_touch_overlap", ask, is_right, BOTH)
+        promise("operations_that_touch_overlap", ask, verdict_is_right, BOTH)
             .scripted("by_hand", runs(8), by_hand::touching)
             .random("bursts", runs(16), |_| bursts(8, 3)),
 
-        promise("small_histories_are_judged_as_trying_every_order_would", ask, is_proven, BOTH)
+        promise("small_histories_are_judged_as_trying_every_order_would", ask, order_is_valid, BOTH)
             .random("small", runs(160), scenarios::small)
             .random("bursts", runs(30), scenarios::in_bursts)
             .random("late", runs(40), scenarios::late)
             .random("any", runs(65), scenarios::any_short)
             .random("repeated", runs(35), scenarios::repeated),
 
-        promise(ORDER_EXPLAINS, ask, is_proven, &[SHOWN])
+        promise(ORDER_EXPLAINS, ask, order_is_valid, &[SHOWN])
             .scripted("shortest", runs(6), |index| linearizable(index, index as usize / 2))
             .random("any", runs(50), |index| linearizable(index, MOST_IF_WIDE)),
 
-        promise("long_histories_stay_within_the_steps", ask, is_cheap, BOTH)
+        promise("long_histories_stay_within_the_steps", ask, within_steps, BOTH)
             .scripted("wide_relay", runs(1), |_| long::relayed(40, MOST_AT_ONCE, MOST_AT_ONCE - 1))
             .random("narrow_bursts", runs(1), |_| long::most_bursts(MOST_AT_ONCE_IF_LONG))
             .scripted("relay_without_an_order", runs(1), |_| long::relayed(10, MOST_AT_ONCE, MOST_AT_ONCE))
             .scripted("longest_relay", runs(1), |_| long::relayed(MOST_OPERATIONS - 1, 1, 256))
-            .scripted("one_client", runs(1), |_| long::plain(by_hand::alone()))
+            .scripted("one_client", runs(1), |_| long::plain(by_hand::one_client()))
             .scripted("far_cause", runs(2), long::far_cause)
             .random("wide_bursts", runs(1), |_| long::most_bursts(MOST_AT_ONCE))
             .random("widest", runs(1), |_| long::any(MOST_IF_WIDE..=MOST_IF_WIDE, MOST_AT_ONCE, Tight))
@@ -114,8 +114,8 @@ fn table(ask: Ask) -> Vec<ValueCheck> {
             .random("wide", runs(1), |index| long::any(30..=MOST_IF_WIDE, MOST_AT_ONCE - 1, style(index)))
             .scripted("most_situations", runs(1), long::most_situations)
             .random("longest", runs(2), |index| long::longest(MOST_AT_ONCE_IF_LONG, style(index)))
-            .random("narrower", runs(5), |index| long::longest(narrow(index), style(index)))
-            .random("late", runs(2), |index| long::longest(narrow(index).max(2), Late))
+            .random("narrower", runs(5), |index| long::longest(narrow_width(index), style(index)))
+            .random("late", runs(2), |index| long::longest(narrow_width(index).max(2), Late))
             // In these short histories, the steps run out at many different points.
             .random("shortest", runs(2), |index| long::any(1..=1, 2 + index as usize % 2, Late))
             .random("short", runs(1), |_| long::any(4..=6, 3, Any))

@@ -21,9 +21,9 @@ use harness::serve::Service;
 use search::{About, look};
 use sim::Local;
 
-use rules::{ALONE, OneStore, PAIRED, READ, REPLACED, RETRIED, TAKEN_OVER, linearizable, serves};
+use rules::{ALONE, LinearizableWithViews, PAIRED, READ, REPLACED, RETRIED, TAKEN_OVER, linearizable, serves};
+use scenarios::rounds::FaultKind::{self, Crash, Duplicate, Late, Lost, Replaced, Slow, StaleView};
 use scenarios::rounds::Pace::{Any, Busy, Long, Unhurried};
-use scenarios::rounds::Trouble::{self, Behind, Crash, Echo, Late, Lost, Replaced, Slow};
 use scenarios::rounds::rounds;
 use scenarios::{limits, narrow, small, views};
 use world::{Ready, Replicating};
@@ -66,13 +66,15 @@ const RECOVERY: &str = "it_serves_again_after_the_last_fault";
 /// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
-    const ALL_FAULTS: &[Trouble] = &[Crash, Lost, Late, Echo, Behind, Replaced, Slow];
+    const ALL_FAULTS: &[FaultKind] = &[Crash, Lost, Late, Duplicate, StaleView, Replaced, Slow];
     let promise = promise::<Clients<Replicating>>;
-    let order = |small| look(nodes, small, OneStore::default);
-    let losses = |pace| move |draw: &mut _| rounds(draw, pace, &[Lost], &[Crash, Late, Behind]);
-    let stale_primaries = |pace| move |draw: &mut _| rounds(draw, pace, &[Replaced], &[Crash, Lost, Late, Echo, Slow]);
-    let echoes = |pace| move |draw: &mut _| rounds(draw, pace, &[Echo], &[Lost, Late, Behind]);
-    let outages = |pace| move |draw: &mut _| rounds(draw, pace, &[Lost], &[Crash, Late, Echo, Behind, Replaced]);
+    let order = |small| look(nodes, small, LinearizableWithViews::default);
+    let losses = |pace| move |draw: &mut _| rounds(draw, pace, &[Lost], &[Crash, Late, StaleView]);
+    let stale_primaries =
+        |pace| move |draw: &mut _| rounds(draw, pace, &[Replaced], &[Crash, Lost, Late, Duplicate, Slow]);
+    let echoes = |pace| move |draw: &mut _| rounds(draw, pace, &[Duplicate], &[Lost, Late, StaleView]);
+    let outages =
+        |pace| move |draw: &mut _| rounds(draw, pace, &[Lost], &[Crash, Late, Duplicate, StaleView, Replaced]);
     vec![
         promise(SERVES_ALONE, serves, &[READ, ALONE])
             .random("one_server", runs(4), |draw| views::alone(draw, 1))
@@ -110,7 +112,7 @@ fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
 
         promise(ANY_HISTORY, linearizable, &[TAKEN_OVER, REPLACED, RESTARTED])
             .played()
-            .random("busy", runs(30), |draw| rounds(draw, Busy, &[Lost], &[Late, Echo]))
+            .random("busy", runs(30), |draw| rounds(draw, Busy, &[Lost], &[Late, Duplicate]))
             .random("any_faults", runs(60), |draw| rounds(draw, Any, &[], ALL_FAULTS))
             .search("gap", order(small::gap))
             .search("replaced", order(|| small::replaced(About::Anything)))
@@ -130,7 +132,9 @@ fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
 
         check("late_views_and_old_messages_break_no_promise", &[TAKEN_OVER, PAIRED])
             .testing(NEW_VIEW)
-                .random("old_news", runs(40), |draw| rounds(draw, Unhurried, &[], &[Crash, Behind, Echo, Replaced])),
+                .random("old_news", runs(40), |draw| {
+                    rounds(draw, Unhurried, &[], &[Crash, StaleView, Duplicate, Replaced])
+                }),
 
         check("every_promise_holds_at_the_limits", &[TAKEN_OVER, PAIRED])
             .testing(RETRIES)

@@ -26,10 +26,11 @@ use sim::swarm::Kind::{self, Clock, Crash, Delay, Duplication, Loss, OneWay, Par
 
 use contract::{LONGEST_OUTAGE_MS, MOST_WAITING};
 use rules::{Answered, AnsweredOnce, OVERLAPPING, READ, WAITED};
-use rules::{answered_in_time, answered_once, cheap, linearizable, one_answer_in_time};
-use scenarios::general::{anything, crowd, echoes, longest_or_busiest, moderate, sized};
+use rules::{answered_in_time, answered_once, linearizable, one_answer_in_time, within_message_budget};
+use scenarios::general::{any_size, crowd, general_schedule, longest_or_busiest, moderate, stale_answers};
+use scenarios::one_write::with_one_write;
 use scenarios::outages::{BUSY, LONG, LONGEST, MEDIUM, SHORT, SLOW, STREAM, outage, without_restarts};
-use scenarios::{WRITES, calm, extreme_faults, has_few_writes, lasting, trouble};
+use scenarios::{CHECKED_WRITES, extreme_faults, has_few_writes, lasting_faults, no_faults, with_faults};
 use scenarios::{costs, crashes, one_write, outages, small, writers};
 use world::Registering;
 
@@ -87,27 +88,27 @@ fn table(nodes: Nodes<Registering>) -> Vec<Spec<Clients<Registering>>> {
             .search("write_and_read", order(small::write_and_read)),
 
         promise("writes_at_the_same_time_are_told_apart", linearizable, &[READ, OVERLAPPING])
-            .random("no_faults", runs(6), |draw| calm(draw, 6, 20))
+            .random("no_faults", runs(6), |draw| no_faults(draw, 6, 20))
             .random("two_writers", runs(6), writers::two_writers)
             .search("two_writers", order(small::two_writers)),
 
         promise("a_write_comes_after_all_that_were_over", linearizable, &[READ, CUT_OFF])
-            .scripted("lasting_faults", runs(1), lasting)
-            .random("wrong_clocks", runs(6), |draw| trouble(draw, &[Clock, Partition]))
+            .scripted("lasting_faults", runs(1), lasting_faults)
+            .random("wrong_clocks", runs(6), |draw| with_faults(draw, &[Clock, Partition]))
             .random("stale_writer", runs(6), writers::stale_writer)
             .search("stale_writer", order(small::stale_writer)),
 
         promise(READERS, linearizable, &[READ, CUT_OFF])
             .random("half_written", runs(12), one_write::half_written)
-            .scripted("one_write_in_lasting_faults", runs(2), |draw| one_write::only(lasting(draw)))
+            .scripted("one_write_in_lasting_faults", runs(2), |draw| with_one_write(lasting_faults(draw)))
             .search("two_readers", order(small::two_readers))
             .search("writer_reads", order(small::writer_reads))
             .testing(ANY_HISTORY)
                 .search("another_reads", order(small::another_reads)),
 
         promise("an_older_write_never_wins", linearizable, &[READ, CUT_OFF, OVERTAKEN])
-            .scripted("lasting_faults", runs(1), lasting)
-            .random("delays", runs(12), |draw| trouble(draw, &[Delay, Partition]))
+            .scripted("lasting_faults", runs(1), lasting_faults)
+            .random("delays", runs(12), |draw| with_faults(draw, &[Delay, Partition]))
             .search("late_write", order(small::late_write)),
 
         promise(NEEDS_MAJORITY, linearizable, &[READ, CUT_OFF])
@@ -116,42 +117,42 @@ fn table(nodes: Nodes<Registering>) -> Vec<Spec<Clients<Registering>>> {
             .search("two_halves", order(small::two_halves)),
 
         promise(COUNTS_ONCE, linearizable, &[READ, CUT_OFF, DUPLICATED])
-            .random("one_write", runs(6), |draw| one_write::only(trouble(draw, &[Duplication, Partition])))
-            .scripted("one_write_in_lasting_faults", runs(2), |draw| one_write::only(lasting(draw)))
+            .random("one_write", runs(6), |draw| with_one_write(with_faults(draw, &[Duplication, Partition])))
+            .scripted("one_write_in_lasting_faults", runs(2), |draw| with_one_write(lasting_faults(draw)))
             .search("repeated_answers", order(small::repeated_answers)),
 
         promise(OWN_QUESTION, linearizable, &[READ, OVERTAKEN, RESTARTED])
             // A node that starts late sends nothing during short faults, so it needs this run to reorder two messages.
-            .scripted("lasting_faults", runs(2), lasting)
-            .random("late_answers", runs(5), |draw| trouble(draw, &[Delay, Duplication, Crash]))
+            .scripted("lasting_faults", runs(2), lasting_faults)
+            .random("late_answers", runs(5), |draw| with_faults(draw, &[Delay, Duplication, Crash]))
             .random("two_lives", runs(5), crashes::two_lives)
             .search("two_lives", order(small::two_lives)),
 
         promise(DURABLE, linearizable, &[READ, RESTARTED])
-            .random("crashes", runs(12), |draw| trouble(draw, &[Crash]))
+            .random("crashes", runs(12), |draw| with_faults(draw, &[Crash]))
             .random("moving_majorities", runs(24), |draw| crashes::moving_majorities(draw, 25))
             .search("any_crash", order(small::any_crash))
             .search("forgotten_write", order(small::forgotten_write))
             .search("same_value_again", order(small::same_value_again)),
 
         promise(WRITTEN_ONCE, linearizable, &[READ, CUT_OFF])
-            .scripted("lasting_faults", runs(1), lasting)
+            .scripted("lasting_faults", runs(1), lasting_faults)
             .random("half_done", runs(16), writers::half_done)
             .search("replaced_write", order(small::replaced_write)),
 
         promise(ANY_HISTORY, linearizable, &[READ, OVERLAPPING, LOST, DUPLICATED, CUT_OFF, RESTARTED])
             .played_by(|seen, _| seen.is_linearizable())
-            .scripted("lasting_faults", runs(1), lasting)
+            .scripted("lasting_faults", runs(1), lasting_faults)
             .random("forgotten_write", runs(26), crashes::forgotten_write)
-            .random("short_faults", runs(16), |draw| trouble(draw, &Kind::ANY))
-            .random("any_faults", runs(33), |draw| moderate(draw, WRITES))
+            .random("short_faults", runs(16), |draw| with_faults(draw, &Kind::ANY))
+            .random("any_faults", runs(33), |draw| moderate(draw, CHECKED_WRITES))
             .testing(NEEDS_MAJORITY)
-                .random("long_outage", runs(6), |draw| sized(draw, 16, 12_000, WRITES)),
+                .random("long_outage", runs(6), |draw| general_schedule(draw, 16, 12_000, CHECKED_WRITES)),
 
         promise(ANSWERED_ONCE, answered_once, &[READ, DUPLICATED, LOST])
             .played_by(|seen, _| seen.keeps(AnsweredOnce::default()))
-            .random("bad_messages", runs(6), |draw| trouble(draw, &[Duplication, Delay, Loss]))
-            .scripted("lasting_faults", runs(1), lasting)
+            .random("bad_messages", runs(6), |draw| with_faults(draw, &[Duplication, Delay, Loss]))
+            .scripted("lasting_faults", runs(1), lasting_faults)
             .search("late_answers", once(small::late_answers)),
 
         promise(MAJORITY_IS_ENOUGH, answered_in_time, &[WAITED, CUT_OFF, AT_THE_DEAD])
@@ -160,7 +161,7 @@ fn table(nodes: Nodes<Registering>) -> Vec<Spec<Clients<Registering>>> {
             .random("slow_without_restarts", runs(2), |draw| without_restarts(draw, SLOW))
             .scripted("lonely", runs(1), |draw| outage(draw, LONG.lonely())),
 
-        promise(FEW_MESSAGES, cheap, &[READ])
+        promise(FEW_MESSAGES, within_message_budget, &[READ])
             .scripted("busy", runs(3), costs::busy)
             .scripted("idle", runs(2), costs::idle)
             .scripted("one_node_down", runs(1), costs::one_node_down)
@@ -171,25 +172,25 @@ fn table(nodes: Nodes<Registering>) -> Vec<Spec<Clients<Registering>>> {
 
         check("the_earlier_promises_hold_with_many_writes", &[READ, OVERLAPPING, CUT_OFF])
             .testing(LAST_WRITE)
-                .random("no_faults", runs(12), |draw| calm(draw, 20, 1_000))
+                .random("no_faults", runs(12), |draw| no_faults(draw, 20, 1_000))
             .testing(READERS)
-                .scripted("lasting_faults", runs(1), lasting)
-                .random("partitions", runs(12), |draw| trouble(draw, &[OneWay, Partition]))
+                .scripted("lasting_faults", runs(1), lasting_faults)
+                .random("partitions", runs(12), |draw| with_faults(draw, &[OneWay, Partition]))
             .testing(NEEDS_MAJORITY)
-                .random("partitions", runs(8), |draw| trouble(draw, &[Partition]))
+                .random("partitions", runs(8), |draw| with_faults(draw, &[Partition]))
                 .random("two_writers", runs(8), writers::two_writers)
             .testing(COUNTS_ONCE)
-                .scripted("lasting_faults", runs(1), lasting)
-                .random("duplicates", runs(12), |draw| trouble(draw, &[Duplication, Partition]))
+                .scripted("lasting_faults", runs(1), lasting_faults)
+                .random("duplicates", runs(12), |draw| with_faults(draw, &[Duplication, Partition]))
             .testing(ANY_HISTORY)
                 .search("value_comes_back", order(small::value_comes_back)),
 
         check("the_earlier_promises_hold_through_crashes", &[READ, RESTARTED])
             .testing(WRITTEN_ONCE)
-                .random("losses_and_crashes", runs(8), |draw| trouble(draw, &[Loss, OneWay, Crash]))
+                .random("losses_and_crashes", runs(8), |draw| with_faults(draw, &[Loss, OneWay, Crash]))
                 .random("writer_crashes", runs(4), crashes::writer_crashes)
             .testing(ANSWERED_ONCE)
-                .random("crashes", runs(6), |draw| trouble(draw, &[Duplication, Delay, Loss, Crash]))
+                .random("crashes", runs(6), |draw| with_faults(draw, &[Duplication, Delay, Loss, Crash]))
                 .search("resumed_write", once(small::resumed_write))
                 .search("resumed_read", once(small::resumed_read))
             .testing(MAJORITY_IS_ENOUGH)
@@ -205,21 +206,21 @@ fn table(nodes: Nodes<Registering>) -> Vec<Spec<Clients<Registering>>> {
 
         check("every_promise_holds_at_the_limits", &[READ, WAITED])
             .testing(NEEDS_MAJORITY)
-                .random("longest_outage", runs(2), |draw| sized(draw, 6, LONGEST_OUTAGE_MS, WRITES))
+                .random("longest_outage", runs(2), |draw| general_schedule(draw, 6, LONGEST_OUTAGE_MS, CHECKED_WRITES))
             .testing(OWN_QUESTION)
-                .scripted("echoes_of_many_lives", runs(1), |draw| echoes(draw, 100, 1))
-                .scripted("echoes_of_a_long_life", runs(1), |draw| echoes(draw, 300, 300))
+                .scripted("echoes_of_many_lives", runs(1), |draw| stale_answers(draw, 100, 1))
+                .scripted("echoes_of_a_long_life", runs(1), |draw| stale_answers(draw, 300, 300))
             .testing(DURABLE)
                 .scripted("worn_disks", runs(3), |draw| crashes::moving_majorities(draw, crashes::MOST_TURNS))
             .testing(ANY_HISTORY)
                 .scripted("crowd", runs(1), |draw| crowd(draw, 4))
-                .scripted("echoes_of_the_longest_life", runs(1), |draw| echoes(draw, 700, u64::MAX))
-                .scripted("longest_or_busiest", runs(3), |draw| longest_or_busiest(draw, WRITES))
+                .scripted("echoes_of_the_longest_life", runs(1), |draw| stale_answers(draw, 700, u64::MAX))
+                .scripted("longest_or_busiest", runs(3), |draw| longest_or_busiest(draw, CHECKED_WRITES))
                 .extremes(&Allowed { fits: has_few_writes, ..extreme_faults() }, Counts::USUAL)
             .testing(ANSWERED_ONCE)
                 .scripted("crowd", runs(1), |draw| crowd(draw, MOST_WAITING / 2))
-                .random("any_faults", runs(12), |draw| anything(draw, usize::MAX))
-                .scripted("echoes_of_many_lives", runs(1), |draw| echoes(draw, 100, 1))
+                .random("any_faults", runs(12), |draw| any_size(draw, usize::MAX))
+                .scripted("echoes_of_many_lives", runs(1), |draw| stale_answers(draw, 100, 1))
             .testing(MAJORITY_IS_ENOUGH)
                 .scripted("crowd", runs(1), |draw| crowd(draw, MOST_WAITING / 2))
                 .scripted("longest_outage", runs(1), |draw| outage(draw, LONGEST))
@@ -228,15 +229,15 @@ fn table(nodes: Nodes<Registering>) -> Vec<Spec<Clients<Registering>>> {
                 .scripted("lonely_for_a_minute", runs(1), |draw| outage(draw, LONGEST.lonely()))
                 .scripted("crowd_of_readers", runs(1), |draw| crowd(draw, 0))
                 .scripted("crowd_of_writers", runs(1), |draw| crowd(draw, MOST_WAITING))
-                .scripted("echoes_of_many_lives", runs(1), |draw| echoes(draw, 100, 1))
+                .scripted("echoes_of_many_lives", runs(1), |draw| stale_answers(draw, 100, 1))
                 .scripted("most_requests", runs(1), |draw| outages::most_requests(draw, 60_000))
-                .random("any_faults", runs(21), |draw| anything(draw, usize::MAX))
+                .random("any_faults", runs(21), |draw| any_size(draw, usize::MAX))
                 .extremes(&extreme_faults(), Counts::USUAL)
                 .triggered(&scenarios::faults_among_few_writes(), 130, Schedules::Any(|_| contract::PROMPT_MS + 100))
             .testing(FEW_MESSAGES)
                 .scripted("longest_outage", runs(1), |draw| costs::outage(draw, LONGEST))
                 .scripted("most_requests", runs(1), costs::most_requests)
-                .scripted("echoes_of_many_lives", runs(1), |draw| echoes(draw, 100, 1))
+                .scripted("echoes_of_many_lives", runs(1), |draw| stale_answers(draw, 100, 1))
                 .scripted("longest_without_crashes", runs(1), costs::longest_without_crashes),
     ]
 }

@@ -9,7 +9,7 @@ use sim::Lane;
 
 use super::contract::{Answer, MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S, Outcome, PROMPT_MS};
 use super::world::{Registering, budget};
-use crate::load::load;
+use crate::load::describe_load;
 
 pub const READ: &str = "a read returns what was written";
 pub const OVERLAPPING: &str = "two requests are in progress at once";
@@ -22,19 +22,19 @@ type History = processes::History<Registering>;
 
 /// Some order of the operations explains every answer.
 pub fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.is_linearizable()
 }
 
 /// See [`AnsweredOnce`].
 pub fn answered_once(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(AnsweredOnce::default())
 }
 
 /// A node that can work with a majority answers in time.
 pub fn answered_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     let (calm_ms, steady) = seen.run.extra.clone().unwrap_or_else(|| (seen.run.heal_ms, seen.nodes().collect()));
     for (place, asked, request) in seen.requests().filter(|(_, asked, _)| steady.contains(&asked.node)) {
         let (node, from_ms) = (asked.node, asked.at_ms().max(calm_ms));
@@ -47,7 +47,7 @@ pub fn answered_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
         let breach = Breach::new(
             format!("{node} {request} at {asked_ms} ms, and has not answered by {by_ms} ms"),
             format!("an answer within {within_ms} ms from {from_ms} ms: from then on it can work with a majority"),
-            format!("{late}; {}", load(seen, place, |request, answer| request.id == answer.id)),
+            format!("{late}; {}", describe_load(seen, place, |request, answer| request.id == answer.id)),
         );
         let words = format!("no answer to {:?}", request.id);
         return Err(breach.because(asked.event).noted(due_ms, Lane(node.index() as u16), words));
@@ -63,7 +63,7 @@ pub fn one_answer_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Counts evidence. Returns from when to when each request was in progress, in microseconds. One that is open at the
 /// end of the run waits on for ever.
-fn count(seen: &History, evidence: &mut Evidence) -> Vec<(u64, u64)> {
+fn count_evidence(seen: &History, evidence: &mut Evidence) -> Vec<(u64, u64)> {
     let (mut waits, mut busy_us) = (Vec::new(), 0);
     for (place, asked, request) in seen.requests() {
         let end = seen.end_of(place, |answer| answer.id == request.id);
@@ -81,8 +81,8 @@ fn count(seen: &History, evidence: &mut Evidence) -> Vec<(u64, u64)> {
 
 /// All messages together fit the budget, from the beginning to the end of any second. So a quiet time can't pay for
 /// earlier messages.
-pub fn cheap(seen: &History, evidence: &mut Evidence) -> Verdict {
-    each_second_fits(seen.run.nodes as u64, &count(seen, evidence), &seen.sends, seen.run.end_ms)
+pub fn within_message_budget(seen: &History, evidence: &mut Evidence) -> Verdict {
+    each_second_fits(seen.run.nodes as u64, &count_evidence(seen, evidence), &seen.sends, seen.run.end_ms)
 }
 
 /// Checks the budget at the end of each second that has begun by `end_ms`. The last second has its whole budget, too:
@@ -94,13 +94,13 @@ fn each_second_fits(nodes: u64, waits: &[(u64, u64)], sends: &[Sends], end_ms: u
         while let Some(next) = sends.next_if(|sends| sends.at_us < until_us) {
             sent += next.count;
         }
-        fits(nodes, waits, sent, sent - before, until_us)
+        check_budget(nodes, waits, sent, sent - before, until_us)
             .map_err(|breach| breach.noted(end_ms.min(1_000 * second), Lane::WORLD, "too many messages"))
     })
 }
 
 /// Checks the budget up to `until_us`. `lately` of the messages were sent in the last second that had begun by then.
-fn fits(nodes: u64, waits: &[(u64, u64)], sent: u64, lately: u64, until_us: u64) -> Verdict {
+fn check_budget(nodes: u64, waits: &[(u64, u64)], sent: u64, lately: u64, until_us: u64) -> Verdict {
     let asked = waits.iter().filter(|(from_us, _)| *from_us < until_us);
     let requests = asked.clone().count() as u64;
     let waited_ms = asked.map(|(from_us, end_us)| end_us.min(&until_us) - from_us).sum::<u64>() / 1_000;

@@ -8,11 +8,11 @@ use harness::NodeId;
 use harness::processes::{Fact, Rule};
 
 use super::super::contract::{Answer, Key, Operation, Outcome, Request, RequestId, Value};
-use super::super::world::{Storing, listed};
+use super::super::world::{Storing, format_values};
 
 /// What clients know: their open requests, and which values replace which.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Known {
+pub struct ClientKnowledge {
     /// The requests without an answer, each with the node that was asked.
     open: BTreeMap<RequestId, (NodeId, Request)>,
     /// The values that each get has returned.
@@ -21,9 +21,9 @@ pub struct Known {
     pub keys: BTreeMap<Key, Siblings<Value>>,
 }
 
-impl Known {
+impl ClientKnowledge {
     /// Takes note of a fact. If it is the answer to an open request, returns that request.
-    pub fn note(&mut self, node: NodeId, fact: &Fact<Storing>) -> Option<Request> {
+    pub fn record(&mut self, node: NodeId, fact: &Fact<Storing>) -> Option<Request> {
         match fact {
             Fact::Asked(request) => {
                 let siblings = self.keys.entry(request.key).or_default();
@@ -49,11 +49,11 @@ impl Known {
 
 /// Every answer belongs to an open request, and a get returns only values that were put, each once.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Fitting(Known);
+pub struct AnswersFit(ClientKnowledge);
 
-impl Rule<Storing> for Fitting {
+impl Rule<Storing> for AnswersFit {
     fn see(&mut self, node: NodeId, fact: &Fact<Storing>) -> Verdict {
-        let request = self.0.note(node, fact);
+        let request = self.0.record(node, fact);
         let Fact::Told(answer) = fact else { return Ok(()) };
         let broken = |why: String, expected| {
             Err(Breach::new(format!("{node} {answer}, but {why}"), expected, answer.to_string()))
@@ -80,17 +80,17 @@ impl Rule<Storing> for Fitting {
 
 /// No get returns a value together with one that replaces it.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Concurrent(Known);
+pub struct StaysReplaced(ClientKnowledge);
 
-impl Rule<Storing> for Concurrent {
+impl Rule<Storing> for StaysReplaced {
     fn see(&mut self, node: NodeId, fact: &Fact<Storing>) -> Verdict {
-        let Some(Request { id, key, .. }) = self.0.note(node, fact) else { return Ok(()) };
+        let Some(Request { id, key, .. }) = self.0.record(node, fact) else { return Ok(()) };
         let Fact::Told(Answer { outcome: Outcome::Found { values, .. }, .. }) = fact else { return Ok(()) };
         let Some((old, new)) = self.0.keys[&key].replaced(values) else { return Ok(()) };
         Err(Breach::new(
             format!("the get {id:?} of key {key} at {node} returned {old} beside {new}, which replaces it"),
             format!("not {old}: the put of {new} came after a get that covered it"),
-            listed(values),
+            format_values(values),
         ))
     }
 }

@@ -8,21 +8,21 @@ use harness::processes::{Fact, Rule};
 use render::explain::thousands;
 
 use super::super::contract::{Answer, Outcome, REPAIR_MS, Request, RequestId, Value};
-use super::super::world::{Storing, listed};
+use super::super::world::{Storing, format_values};
 
 /// The id of the get that is requested when the store is healthy again.
 pub const LAST: RequestId = RequestId(9);
 
 /// The last get returns the values of all puts that were answered before it.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Kept {
+pub struct NoPutLost {
     /// The values that the get must return, each with the node that has answered its put.
     answered: BTreeMap<Value, NodeId>,
     is_asked: bool,
     is_over: bool,
 }
 
-impl Rule<Storing> for Kept {
+impl Rule<Storing> for NoPutLost {
     fn see(&mut self, node: NodeId, fact: &Fact<Storing>) -> Verdict {
         match fact {
             Fact::Asked(Request { id: LAST, .. }) => self.is_asked = true,
@@ -32,7 +32,7 @@ impl Rule<Storing> for Kept {
             Fact::Told(Answer { id: LAST, outcome: Outcome::Found { values, .. } }) => {
                 self.is_over = true;
                 if let Some((value, by)) = self.answered.iter().find(|(value, _)| !values.contains(value)) {
-                    let (values, ms) = (listed(values), thousands(REPAIR_MS));
+                    let (values, ms) = (format_values(values), thousands(REPAIR_MS));
                     return Err(Breach::new(
                         format!("{by} answered the put of {value}, but a get at {node} returned {values}"),
                         format!("{value} among the values: nothing replaces it, and there was no fault for {ms} ms"),

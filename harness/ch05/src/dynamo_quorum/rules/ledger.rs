@@ -10,8 +10,8 @@ use sim::Span;
 use super::super::contract::{
     Answer, CONTEXT_BYTES_PER_NODE, Key, Operation, Outcome, REPAIR_MS, Request, RequestId, Value,
 };
-use super::super::world::{Storing, listed};
-use super::answers::Known;
+use super::super::world::{Storing, format_values};
+use super::answers::ClientKnowledge;
 use super::timeline;
 
 /// Evidence: a healthy store returns a value.
@@ -48,7 +48,7 @@ struct Get<'a> {
 /// The gets and puts of a run.
 pub struct Ledger<'a> {
     seen: &'a History<Storing>,
-    known: Known,
+    known: ClientKnowledge,
     /// The times without any fault.
     quiet: Vec<Span>,
     puts: Vec<Put<'a>>,
@@ -58,10 +58,10 @@ pub struct Ledger<'a> {
 impl<'a> Ledger<'a> {
     /// Reads a history. Answers that fit no request are left out: another promise is about them.
     pub fn of(seen: &'a History<Storing>) -> Self {
-        let (mut known, mut asked) = (Known::default(), BTreeMap::new());
+        let (mut known, mut asked) = (ClientKnowledge::default(), BTreeMap::new());
         let (mut puts, mut gets) = (Vec::new(), Vec::new());
         for (place, noted) in seen.facts.iter().enumerate() {
-            match (known.note(noted.node, &noted.fact), &noted.fact) {
+            match (known.record(noted.node, &noted.fact), &noted.fact) {
                 (_, Fact::Asked(Request { id, key, operation })) => {
                     asked.insert(*id, (place, puts.len()));
                     if let Operation::Put { value, .. } = operation {
@@ -78,7 +78,7 @@ impl<'a> Ledger<'a> {
                 _ => {}
             }
         }
-        Ledger { seen, known, quiet: timeline::quiet(seen), puts, gets }
+        Ledger { seen, known, quiet: timeline::fault_free_spans(seen), puts, gets }
     }
 
     /// A get of a healthy store covers all puts that were answered before its request.
@@ -122,12 +122,12 @@ impl<'a> Ledger<'a> {
             let first: &Get<'_> = firsts.entry((get.key, quiet.from_ms, puts)).or_insert(get);
             if BTreeSet::from_iter(first.values) != BTreeSet::from_iter(get.values) {
                 let breach = Breach::new(
-                    format!("{}, but {}", self.words(first), self.words(get)),
+                    format!("{}, but {}", self.describe(first), self.describe(get)),
                     format!(
                         "the same values: there was no fault and no put of the key for {} ms",
                         thousands(REPAIR_MS)
                     ),
-                    format!("{} and {}", listed(first.values), listed(get.values)),
+                    format!("{} and {}", format_values(first.values), format_values(get.values)),
                 )
                 .by_fine_print("Settled");
                 return Err(breach.at(get.answered.event).because(first.answered.event));
@@ -149,7 +149,7 @@ impl<'a> Ledger<'a> {
                 let bytes = plural(get.context_bytes as u64, "byte");
                 let puts = self.puts.iter().filter(|put| put.key == get.key && put.asked_us < get.asked_us).count();
                 let breach = Breach::new(
-                    format!("{}, with a context of {bytes}", self.words(get)),
+                    format!("{}, with a context of {bytes}", self.describe(get)),
                     format!(
                         "at most {most} bytes for a settled get: {CONTEXT_BYTES_PER_NODE} for each of {nodes} nodes"
                     ),
@@ -178,9 +178,9 @@ impl<'a> Ledger<'a> {
                 let (node, at_ms) = (answer.node, thousands(answer.at_ms()));
                 let homes = list_in_words(&self.seen.run.extra.homes[get.key]);
                 let breach = Breach::new(
-                    format!("{node} answered the put of {value} at {at_ms} ms, but {}", self.words(get)),
+                    format!("{node} answered the put of {value} at {at_ms} ms, but {}", self.describe(get)),
                     format!("{value}, or a value that replaces it: {} (the key's homes are {homes})", why()),
-                    listed(get.values),
+                    format_values(get.values),
                 );
                 return Err(breach.at(get.answered.event).because(answer.event));
             }
@@ -205,8 +205,8 @@ impl<'a> Ledger<'a> {
     }
 
     /// A get and its result, as a part of a sentence.
-    fn words(&self, &Get { id, key, index, answered, values, .. }: &Get<'_>) -> String {
+    fn describe(&self, &Get { id, key, index, answered, values, .. }: &Get<'_>) -> String {
         let (node, at_ms) = (answered.node, thousands(self.seen.facts[index].at_ms()));
-        format!("the get {id:?} of key {key}, requested at {node} at {at_ms} ms, returned {}", listed(values))
+        format!("the get {id:?} of key {key}, requested at {node} at {at_ms} ms, returned {}", format_values(values))
     }
 }

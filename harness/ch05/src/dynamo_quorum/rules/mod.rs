@@ -13,12 +13,12 @@ use sim::{Fault, Lane};
 
 use super::contract::{DISK_BYTES, DISK_BYTES_PER_KEY, Operation, Outcome, PROMPT_MS, REPAIR_MS};
 use super::world::Storing;
-use crate::load::load;
-use answers::Concurrent;
+use crate::load::describe_load;
+use answers::StaysReplaced;
 use ledger::Ledger;
 
-pub use answers::Fitting;
-pub use last_get::{Kept, LAST};
+pub use answers::AnswersFit;
+pub use last_get::{LAST, NoPutLost};
 pub use ledger::{AT_HOME, COVERED, SETTLED};
 
 pub const SIBLINGS: &str = "a get returns two values side by side";
@@ -31,7 +31,7 @@ pub const HANDED: &str = "a stand-in answers a put, and a home returns a value";
 type History = processes::History<Storing>;
 
 /// Counts the evidence that several promises need.
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     evidence.count_many(GONE, seen.up.contains(&false).into());
     let has_siblings = |outcome: &Outcome| matches!(outcome, Outcome::Found { values, .. } if values.len() > 1);
     evidence.count_many(SIBLINGS, seen.answers().any(|(_, answer)| has_siblings(&answer.outcome)).into());
@@ -56,26 +56,26 @@ fn has_stranded_put(seen: &History) -> bool {
 }
 
 /// Answers fit their requests.
-pub fn fitting(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    seen.keeps(Fitting::default())
+pub fn answers_fit(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count_evidence(seen, evidence);
+    seen.keeps(AnswersFit::default())
 }
 
 /// Replaced values do not return.
-pub fn concurrent(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    seen.keeps(Concurrent::default())
+pub fn stays_replaced(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count_evidence(seen, evidence);
+    seen.keeps(StaysReplaced::default())
 }
 
 /// No answered put is lost.
-pub fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+pub fn no_put_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count_evidence(seen, evidence);
     evidence.count_many(STRANDED, has_stranded_put(seen).into());
     Ledger::of(seen).nothing_is_lost(evidence)
 }
 
 /// Every home gets every put, and settled gets agree.
-pub fn at_home(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn homes_get_puts(seen: &History, evidence: &mut Evidence) -> Verdict {
     evidence.count_many(STRANDED, has_stranded_put(seen).into());
     let ledger = Ledger::of(seen);
     ledger.homes_have_all(evidence)?;
@@ -84,15 +84,17 @@ pub fn at_home(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Contexts stay small.
 pub fn small_contexts(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     Ledger::of(seen).contexts_are_small(evidence)
 }
 
 /// A node answers in time whenever it can work with another node.
-pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn answered_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
     let links = |node| {
         let others = seen.nodes().filter(|other| *other != node);
-        others.flat_map(|other| timeline::linked(seen, [node, other]).into_iter().map(move |it| (other, it))).collect()
+        others
+            .flat_map(|other| timeline::connected_spans(seen, [node, other]).into_iter().map(move |it| (other, it)))
+            .collect()
     };
     let links: Vec<Vec<_>> = seen.nodes().map(links).collect();
     for (place, asked, request) in seen.requests() {
@@ -110,7 +112,7 @@ pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
             continue;
         }
         let late = answer.map_or("no answer".to_owned(), |end| format!("an answer at {} ms", thousands(end.at_ms())));
-        let load = load(seen, place, |request, answer| request.id == answer.id);
+        let load = describe_load(seen, place, |request, answer| request.id == answer.id);
         let [asked_ms, from_ms, by_ms] = [asked.at_ms(), from_ms, due_ms].map(thousands);
         let breach = Breach::new(
             format!("{node} {request} at {asked_ms} ms, and has not answered by {by_ms} ms"),

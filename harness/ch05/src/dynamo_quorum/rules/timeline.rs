@@ -7,19 +7,19 @@ use sim::{Fault, Span, When};
 use super::super::world::{LATENCY_MS, RESTART_MS, Storing};
 
 /// The times in which the run had no fault at all.
-pub fn quiet(seen: &History<Storing>) -> Vec<Span> {
+pub fn fault_free_spans(seen: &History<Storing>) -> Vec<Span> {
     // The crash of a node that never returns is a fault, but its absence is not.
     let shorten = |span: Span| if span.until_ms == u64::MAX { Span::new(span.from_ms, span.from_ms + 1) } else { span };
-    gaps(seen, hits(seen, &seen.nodes().collect::<Vec<_>>()).into_iter().map(shorten).collect())
+    gaps(seen, fault_spans(seen, &seen.nodes().collect::<Vec<_>>()).into_iter().map(shorten).collect())
 }
 
 /// The times in which two nodes ran, and no fault hit the messages between them.
-pub fn linked(seen: &History<Storing>, pair: [NodeId; 2]) -> Vec<Span> {
-    gaps(seen, hits(seen, &pair))
+pub fn connected_spans(seen: &History<Storing>, pair: [NodeId; 2]) -> Vec<Span> {
+    gaps(seen, fault_spans(seen, &pair))
 }
 
 /// The times in which a fault hit one of these nodes, or the messages between them.
-fn hits(seen: &History<Storing>, nodes: &[NodeId]) -> Vec<Span> {
+fn fault_spans(seen: &History<Storing>, nodes: &[NodeId]) -> Vec<Span> {
     let has = |node: &NodeId| nodes.contains(node);
     let slowest_us = seen.run.latency_us.1 + seen.run.longer_us.iter().map(|link| link.2).max().unwrap_or(0);
     let hit = |fault: &Fault| match fault {

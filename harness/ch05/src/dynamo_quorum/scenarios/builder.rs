@@ -101,7 +101,7 @@ impl<'a> Builder<'a> {
     }
 
     /// Lets this many milliseconds pass, and returns their span.
-    pub fn pass(&mut self, for_ms: u64) -> Span {
+    pub fn advance(&mut self, for_ms: u64) -> Span {
         self.now_ms += for_ms;
         Span::new(self.now_ms - for_ms, self.now_ms)
     }

@@ -39,16 +39,16 @@ pub fn without_crashes(mut schedule: Schedule) -> Schedule {
 /// Any faults, and then a healthy store.
 pub fn any(draw: &mut Draw) -> Schedule {
     let mut script = Builder::new(draw, ENDING_MS);
-    script.trouble(5);
-    healed(script)
+    script.random_phases(5);
+    heal_and_read(script)
 }
 
 /// Puts that replace each other, then any faults, and then a healthy store.
 pub fn replacing(draw: &mut Draw) -> Schedule {
     let mut script = Builder::new(draw, ENDING_MS);
     script.chain();
-    script.trouble(3);
-    healed(script)
+    script.random_phases(3);
+    heal_and_read(script)
 }
 
 /// No faults. Gets follow a put so closely that it may not have reached every home.
@@ -62,9 +62,9 @@ pub fn fault_free(draw: &mut Draw) -> Schedule {
         }
     }
     script.reserved = 0;
-    script.pass(ANSWER_MS);
+    script.advance(ANSWER_MS);
     script.read_all(script.now_ms);
-    script.pass(ANSWER_MS);
+    script.advance(ANSWER_MS);
     script.finish(0)
 }
 
@@ -76,18 +76,18 @@ pub fn crowded(draw: &mut Draw) -> Schedule {
     for _ in 0..PUTS - 1 - unread {
         script.put(writer, key, None, script.now_ms);
     }
-    script.pass(ANSWER_MS);
+    script.advance(ANSWER_MS);
     let after = script.get(reader, key, script.now_ms);
-    script.pass(ANSWER_MS);
+    script.advance(ANSWER_MS);
     for _ in 0..unread {
         script.put(writer, key, None, script.now_ms);
     }
     let last = script.node();
     script.put(last, key, after, script.now_ms + 1);
-    script.pass(ANSWER_MS);
+    script.advance(ANSWER_MS);
     script.get(reader, key, script.now_ms);
     script.get(writer, key, script.now_ms);
-    script.pass(ANSWER_MS);
+    script.advance(ANSWER_MS);
     script.finish(0)
 }
 
@@ -97,7 +97,7 @@ pub fn racing(draw: &mut Draw) -> Schedule {
     let mut script = Builder::new(draw, 0);
     for _ in 0..10 {
         script.nodes.shuffle(script.random);
-        let (nodes, key, at_ms) = (script.nodes.clone(), script.key(), script.pass(70).from_ms);
+        let (nodes, key, at_ms) = (script.nodes.clone(), script.key(), script.advance(70).from_ms);
         let (pair, others) = nodes.split_at(2);
         let (reader, put_ms) = (others[0], at_ms + script.random.pick(&[3, 5]));
         let mut slow = Vec::new();
@@ -115,7 +115,7 @@ pub fn racing(draw: &mut Draw) -> Schedule {
         let after_ms = script.random.pick(&[3, 3, 5]);
         script.get(reader, key, put_ms + after_ms);
     }
-    let heal_ms = script.pass(ANSWER_MS).from_ms;
+    let heal_ms = script.advance(ANSWER_MS).from_ms;
     let mut schedule = script.finish(heal_ms);
     schedule.setup.latency_us = (1_000, 1_000);
     schedule.setup.longer_us.clear();
@@ -123,9 +123,9 @@ pub fn racing(draw: &mut Draw) -> Schedule {
 }
 
 /// Any faults, after which a node never returns. Then the store is healthy.
-pub fn loss(draw: &mut Draw) -> Schedule {
+pub fn node_loss(draw: &mut Draw) -> Schedule {
     let mut script = Builder::new(draw, ENDING_MS);
-    script.trouble(1);
+    script.random_phases(1);
     lose_a_node(&mut script);
     if script.random.random_bool(0.2) && script.left_ms() > REPAIR_MS {
         script.reorder();
@@ -133,7 +133,7 @@ pub fn loss(draw: &mut Draw) -> Schedule {
         script.isolate(2, span);
         script.traffic(span);
     }
-    healed(script)
+    heal_and_read(script)
 }
 
 /// Puts wait at a writer that is alone. It reaches one partner for a moment, and then it never returns. A value may
@@ -147,44 +147,44 @@ pub fn brief_contact(draw: &mut Draw) -> Schedule {
     // Timers tend to have round periods, so a contact that begins just before a round time begins with a repair.
     let any_ms = script.random.random_range(150..1_000);
     let until_ms = script.random.pick(&[any_ms, any_ms, 395, 595, 995]);
-    let apart = script.pass(until_ms - script.now_ms);
+    let apart = script.advance(until_ms - script.now_ms);
     script.fault(Fault::Partition { side: vec![writer], span: apart });
     for _ in 0..script.random.pick(&[1, 3, 6]) {
         let at_ms = script.random.random_range(apart.from_ms..apart.until_ms);
         script.put(writer, key, None, at_ms);
     }
     let (partner, for_ms) = (script.nodes[1], script.random.pick(&[40, 80, 130, 130, 190, ANSWER_MS]));
-    let span = script.pass(for_ms);
+    let span = script.advance(for_ms);
     script.fault(Fault::Partition { side: vec![writer, partner], span });
-    script.noise(span);
+    script.maybe_message_faults(span);
     if script.random.random_bool(0.4) {
         let reader = script.random.pick(&[writer, partner, partner]);
         script.get(reader, key, span.from_ms);
     }
     script.restart(&[partner]);
     script.crash(writer, When::At(script.now_ms - 3), None, Keep::Nothing);
-    script.pass(2);
-    healed(script)
+    script.advance(2);
+    heal_and_read(script)
 }
 
 /// Any faults and time for the repairs. Then each home shows what it holds, or settled gets show whether they agree.
 pub fn probed(draw: &mut Draw) -> Schedule {
     let mut script = Builder::new(draw, ENDING_MS);
-    script.trouble(2);
+    script.random_phases(2);
     if script.random.random_bool(0.2) {
         lose_a_node(&mut script);
     } else if script.is_long || script.random.random_bool(0.8) {
-        holders(&mut script, 2);
+        puts_at_few_nodes(&mut script, 2);
     }
     if script.random.random_bool(0.25) {
-        return healed(script);
+        return heal_and_read(script);
     }
     if script.random.random_bool(0.2) {
         poll(&mut script)
     } else {
         repair(&mut script)
     }
-    script.pass(SHORTEST_MS);
+    script.advance(SHORTEST_MS);
     if script.random.random_bool(0.7) {
         script.restart(&script.nodes.clone());
     }
@@ -203,7 +203,7 @@ fn probe(script: &mut Builder<'_>) {
         let idle = nodes[2..].iter().copied().rfind(|node| !homes.contains(node));
         let any = script.random.pick(&others);
         let partner = idle.unwrap_or_else(|| script.random.pick(&[any, others[others.len() - 1]]));
-        let at_ms = script.pass(ANSWER_MS).from_ms;
+        let at_ms = script.advance(ANSWER_MS).from_ms;
         let span = Span::new(from_ms, script.now_ms);
         script.fault(Fault::Partition { side: vec![home, partner], span });
         for node in others.into_iter().filter(|node| *node != partner).skip(1) {
@@ -223,7 +223,7 @@ pub fn pairs(draw: &mut Draw) -> Schedule {
     if !script.is_early && !script.is_long && script.random.random_bool(0.2) {
         script.backlog();
     } else {
-        script.trouble(2);
+        script.random_phases(2);
         if script.random.random_bool(0.7) {
             alone(&mut script);
         }
@@ -231,7 +231,7 @@ pub fn pairs(draw: &mut Draw) -> Schedule {
     script.nodes[1..].shuffle(script.random);
     script.limit_ms = RUN_MS;
     let for_ms = script.random.pick(&[ANSWER_MS, 700, 700]).min(script.left_ms());
-    let span = script.pass(for_ms);
+    let span = script.advance(for_ms);
     script.isolate(2, span);
     script.traffic(span);
     script.finish(span.until_ms)
@@ -260,27 +260,27 @@ pub fn handover(draw: &mut Draw) -> Schedule {
     } else if script.random.random_bool(0.3) {
         script.rounds();
     } else {
-        let span = if script.is_long { script.any_span() } else { script.pass(350) };
+        let span = if script.is_long { script.any_span() } else { script.advance(350) };
         let size = script.random.pick(&[1, 2, 2, 3]);
         script.isolate(size, span);
         script.burst(span);
-        script.mishap();
+        script.maybe_restart();
     }
     if !is_replayed && script.left_ms() > 2 * ANSWER_MS {
-        script.trouble(2);
+        script.random_phases(2);
     }
     if script.random.random_bool(0.25) {
         for _ in 0..(script.left_ms() / SHORTEST_MS).min(RESTARTS as u64) {
-            script.pass(SHORTEST_MS);
+            script.advance(SHORTEST_MS);
             script.restart(&[script.nodes[0]]);
         }
     }
-    let heal_ms = script.pass(REPAIR_MS).from_ms;
+    let heal_ms = script.advance(REPAIR_MS).from_ms;
     if reads {
         // These gets show that the values have arrived. They may also leave copies behind.
         script.reserved = 0;
         script.read_all(script.now_ms);
-        script.pass(REPAIR_MS);
+        script.advance(REPAIR_MS);
     }
     script.finish(heal_ms)
 }
@@ -292,25 +292,25 @@ pub fn growth(draw: &mut Draw) -> Schedule {
         script.rounds();
     }
     let span = script.any_span();
-    script.noise(span);
+    script.maybe_message_faults(span);
     script.burst(span);
-    healed(script)
+    heal_and_read(script)
 }
 
 /// A phase in which the first `size` nodes take puts, mostly on their own. They may restart at its end.
-fn holders(script: &mut Builder<'_>, size: usize) {
+fn puts_at_few_nodes(script: &mut Builder<'_>, size: usize) {
     let span = script.any_span();
     if script.random.random_bool(0.8) {
         script.isolate(size, span);
     }
-    script.noise(span);
+    script.maybe_message_faults(span);
     if script.random.random_bool(0.4) {
         let after = script.earlier_get(script.main, span.from_ms);
         script.put(script.nodes[0], script.main, after, span.from_ms + 1);
     } else {
         script.traffic(span);
     }
-    script.mishap();
+    script.maybe_restart();
 }
 
 /// A few nodes take puts that no other node has. Then one of them crashes and never returns.
@@ -319,26 +319,26 @@ fn lose_a_node(script: &mut Builder<'_>) {
     if script.random.random_bool(0.3) && script.left_ms() > REPAIR_MS {
         script.late_answers(size);
     } else {
-        holders(script, size);
+        puts_at_few_nodes(script, size);
     }
     if script.random.random_bool(0.4) {
         // The partition is over, but only the last put has time to get out.
         script.put(script.nodes[0], script.main, None, script.now_ms + 1);
         let for_ms = script.random.pick(&[SHORTEST_MS, 12, 27, 50]).min(script.left_ms()).max(SHORTEST_MS);
-        script.pass(for_ms);
-        script.mishap();
+        script.advance(for_ms);
+        script.maybe_restart();
     }
     if script.random.random_bool(0.5) {
         script.restart(&script.nodes.clone());
     }
     let node = script.random.pick(&[script.nodes[0], script.nodes[size - 1]]);
     script.crash(node, When::At(script.now_ms - 1), None, Keep::Nothing);
-    script.pass(2);
+    script.advance(2);
 }
 
 /// Lets the time for the repairs pass. Requests may keep the nodes busy, or bring values to the homes early.
 fn repair(script: &mut Builder<'_>) {
-    let span = script.pass(REPAIR_MS);
+    let span = script.advance(REPAIR_MS);
     match script.random.random_range(0..10) {
         0 | 1 => script.read_all(span.from_ms),
         2 => script.burst(span),
@@ -356,7 +356,7 @@ fn repair(script: &mut Builder<'_>) {
 /// Lets the time for the repairs pass, while a client reads again and again: at the writer, or at a home that is
 /// likely to be behind.
 fn poll(script: &mut Builder<'_>) {
-    let (span, homes) = (script.pass(REPAIR_MS), script.homes[script.main]);
+    let (span, homes) = (script.advance(REPAIR_MS), script.homes[script.main]);
     let home = script.nodes.iter().copied().rfind(|node| homes.contains(node)).expect("a key has homes");
     let (reader, every_ms) = (script.random.pick(&[script.nodes[0], home, home]), script.random.pick(&[90, 140]));
     for at_ms in (span.from_ms..span.until_ms).step_by(every_ms) {
@@ -366,21 +366,21 @@ fn poll(script: &mut Builder<'_>) {
 }
 
 /// Ends all faults, and reads everything as soon as the store is healthy. If there is time, one more value is put.
-fn healed(mut script: Builder<'_>) -> Schedule {
+fn heal_and_read(mut script: Builder<'_>) -> Schedule {
     let heal_ms = script.now_ms;
     repair(&mut script);
     script.read_all(script.now_ms);
-    script.pass(ANSWER_MS);
+    script.advance(ANSWER_MS);
     if script.now_ms + 2 * ANSWER_MS <= RUN_MS {
         put_and_read(&mut script);
-        script.pass(ANSWER_MS);
+        script.advance(ANSWER_MS);
     }
     script.finish(heal_ms)
 }
 
 /// One put, and gets while its value may still be on its way to some home. It takes 150 ms.
 fn put_and_read(script: &mut Builder<'_>) {
-    let (writer, key, at_ms) = (script.node(), script.key(), script.pass(150).from_ms);
+    let (writer, key, at_ms) = (script.node(), script.key(), script.advance(150).from_ms);
     let after = script.earlier_get(key, at_ms).filter(|_| script.random.random_bool(0.3));
     if !script.is_early && script.random.random_bool(0.5) {
         // Each reader is also asked before the put. What it learns then is too old for its second get.

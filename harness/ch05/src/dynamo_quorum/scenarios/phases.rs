@@ -15,7 +15,7 @@ pub const SHORTEST_MS: u64 = 6;
 
 impl Builder<'_> {
     /// Any faults and requests, in at most this many phases.
-    pub fn trouble(&mut self, most: usize) {
+    pub fn random_phases(&mut self, most: usize) {
         match self.random.random_range(0..10) {
             0 if self.left_ms() > REPAIR_MS => self.torn_writes(),
             1..4 => self.crashes_within_handlers(),
@@ -27,7 +27,7 @@ impl Builder<'_> {
         if self.random.random_bool(0.6) {
             // A value that later puts can replace.
             let wait_ms = self.random.pick(&[65, PROMPT_MS + 1]);
-            let (any, at_ms) = (self.node(), self.pass(2 * wait_ms).from_ms);
+            let (any, at_ms) = (self.node(), self.advance(2 * wait_ms).from_ms);
             let first = self.random.pick(&[self.nodes[0], self.nodes[0], any]);
             self.put(first, self.main, None, at_ms);
             self.get(self.nodes[0], self.main, at_ms + wait_ms);
@@ -56,16 +56,16 @@ impl Builder<'_> {
         let (short_ms, any_ms) = (self.random.random_range(SHORTEST_MS..150), self.random.random_range(0..left_ms));
         let for_ms = self.random.pick(&[short_ms, short_ms, 320, 320, 450, 700, 700, 1_300, any_ms]);
         let for_ms = if self.is_long { self.random.pick(&[any_ms, left_ms, left_ms]) } else { for_ms };
-        self.pass(for_ms.clamp(SHORTEST_MS, left_ms))
+        self.advance(for_ms.clamp(SHORTEST_MS, left_ms))
     }
 
     /// One phase with any faults and any requests.
     fn phase(&mut self) {
         let span = self.any_span();
         self.partition(span);
-        self.noise(span);
+        self.maybe_message_faults(span);
         self.traffic(span);
-        self.mishap();
+        self.maybe_restart();
     }
 
     /// Any partition, or none.
@@ -113,7 +113,7 @@ impl Builder<'_> {
     }
 
     /// Perhaps messages are lost, duplicated or delayed.
-    pub fn noise(&mut self, span: Span) {
+    pub fn maybe_message_faults(&mut self, span: Span) {
         let (percent, by_ms) = (self.random.pick(&[30, 70]), self.random.pick(&[40, 250, 980]).min(self.delay_ms));
         match self.random.random_range(0..10) {
             0 => self.fault(Fault::Lossy { percent, span }),
@@ -128,7 +128,7 @@ impl Builder<'_> {
     }
 
     /// Perhaps the writer, its partner, both, or all nodes restart at the end of the last phase.
-    pub fn mishap(&mut self) {
+    pub fn maybe_restart(&mut self) {
         let (nodes, all) = (self.nodes.clone(), self.nodes.len());
         if self.random.random_bool(0.45) {
             let range = self.random.pick(&[0..1, 1..2, 0..2, 0..all, 0..all]);
@@ -152,14 +152,14 @@ impl Builder<'_> {
                 let until_ms = self.random.pick(&[at_ms + 30, at_ms + 400, span.until_ms]).min(span.until_ms);
                 for _ in 0..self.random.pick(&[2, 3, 6]) {
                     let at_ms = self.random.random_range(at_ms..until_ms);
-                    self.visit(&nodes[..size], Span::new(at_ms, span.until_ms));
+                    self.client_session(&nodes[..size], Span::new(at_ms, span.until_ms));
                 }
             }
         }
     }
 
     /// A client visits these nodes. It writes with or without reading first, and then it may read.
-    fn visit(&mut self, nodes: &[NodeId], span: Span) {
+    fn client_session(&mut self, nodes: &[NodeId], span: Span) {
         let (key, mut at_ms, last_ms) = (self.key(), span.from_ms, span.until_ms - 1);
         let [first, writer, reader] = [(); 3].map(|()| self.random.pick(nodes));
         let after = match self.random.random_range(0..5) {
@@ -199,7 +199,7 @@ impl Builder<'_> {
     pub fn chain(&mut self) {
         let (key, for_ms, mut after) = (self.main, self.random.pick(&[160, 160, 330]), None);
         for _ in 0..self.random.pick(&[3, 4, 7]).min(self.left_ms() / for_ms) {
-            let (span, size) = (self.pass(for_ms), self.random.pick(&[2, 3]));
+            let (span, size) = (self.advance(for_ms), self.random.pick(&[2, 3]));
             if self.random.random_bool(0.5) {
                 self.fault(Fault::Partition { side: self.nodes[..size].to_vec(), span });
             }
@@ -227,7 +227,7 @@ impl Builder<'_> {
             if moves {
                 self.reorder();
             }
-            let (span, pair) = (self.pass(for_ms), self.nodes[..2].to_vec());
+            let (span, pair) = (self.advance(for_ms), self.nodes[..2].to_vec());
             let key = if is_mixed { self.key() } else { self.main };
             if is_apart {
                 self.fault(Fault::Partition { side: pair.clone(), span });
@@ -238,7 +238,7 @@ impl Builder<'_> {
                 let reader = self.random.pick(&pair);
                 self.get(reader, key, span.from_ms + 15);
             }
-            self.pass(rest_ms);
+            self.advance(rest_ms);
             self.restart(&pair[..usize::from(restarts)]);
         }
     }
@@ -249,23 +249,23 @@ impl Builder<'_> {
         let (side, others, key) = (self.nodes[..size].to_vec(), self.nodes[size..].to_vec(), self.main);
         self.put(side[0], key, None, self.now_ms + 1);
         if self.random.random_bool(0.5) {
-            let span = self.pass(PROMPT_MS + 2);
+            let span = self.advance(PROMPT_MS + 2);
             self.fault(Fault::Partition { side: side.clone(), span });
         }
         let for_ms = self.random.pick(&[60, 500, 970, 970]);
-        let span = self.pass(for_ms);
+        let span = self.advance(for_ms);
         for (from, to) in others.iter().flat_map(|from| side.iter().map(|to| (*from, *to))) {
             self.fault(Fault::SlowLink { from, to, by_ms: self.delay_ms, span });
         }
         let for_ms = self.random.random_range(SHORTEST_MS..500);
-        let from_ms = self.pass(for_ms).from_ms;
+        let from_ms = self.advance(for_ms).from_ms;
         if self.random.random_bool(0.3) {
             self.restart(&side);
         }
         let writer = self.random.pick(&[side[0], side[0], side[size - 1]]);
         let key = self.random.pick(&[key, (key + 1) % self.homes.len()]);
         self.put(writer, key, None, self.now_ms);
-        let span = Span::new(from_ms, self.pass(1_000).until_ms);
+        let span = Span::new(from_ms, self.advance(1_000).until_ms);
         self.fault(Fault::OneWay { from: side, to: others, span });
     }
 
@@ -273,7 +273,7 @@ impl Builder<'_> {
     /// so the phase ends just after a round time: then the next retry is as far away as it can be.
     pub fn backlog(&mut self) {
         let for_ms = self.random.pick(&[100, 100, 200, 300]) + self.random.random_range(2..12);
-        let (span, puts) = (self.pass(for_ms), self.random.pick(&[0, PUTS, PUTS, PUTS]));
+        let (span, puts) = (self.advance(for_ms), self.random.pick(&[0, PUTS, PUTS, PUTS]));
         self.isolate(1, span);
         for index in 0..REQUESTS {
             let (node, key, at_ms) = (self.nodes[0], self.key(), span.from_ms + 1);
@@ -288,7 +288,7 @@ impl Builder<'_> {
     /// The first two nodes have only each other, and one of them takes many puts. Their messages arrive again as late
     /// as they may, when a handoff can already be over.
     pub fn replayed_puts(&mut self) {
-        let (span, mut pair) = (self.pass(150), [self.nodes[0], self.nodes[1]]);
+        let (span, mut pair) = (self.advance(150), [self.nodes[0], self.nodes[1]]);
         pair.shuffle(self.random);
         self.isolate(2, span);
         for nth in 1..=self.random.pick(&[16, 30]) {
@@ -315,7 +315,7 @@ impl Builder<'_> {
 
     /// Two nodes have only each other. Each crashes in the middle of a write. They take more puts, and both restart.
     fn torn_writes(&mut self) {
-        let (pair, span) = (self.nodes[..2].to_vec(), self.pass(900));
+        let (pair, span) = (self.nodes[..2].to_vec(), self.advance(900));
         self.fault(Fault::Partition { side: pair.clone(), span });
         for (node, whole) in [(pair[0], self.random.pick(&[0, 1, 1])), (pair[1], 0)] {
             for nth in self.random.pick(&[1..=2, 2..=2, 2..=2, 2..=3]) {

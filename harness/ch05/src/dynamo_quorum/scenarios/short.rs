@@ -14,10 +14,10 @@ pub fn siblings(draw: &mut Draw) -> Schedule {
     let (key, mut after) = (script.main, None);
     for writers in [1, 2, 1] {
         for _ in 0..writers {
-            let (writer, at_ms) = (script.node(), script.pass(ANSWER_MS).from_ms);
+            let (writer, at_ms) = (script.node(), script.advance(ANSWER_MS).from_ms);
             script.put(writer, key, after, at_ms);
         }
-        let (reader, at_ms) = (script.node(), script.pass(ANSWER_MS).from_ms);
+        let (reader, at_ms) = (script.node(), script.advance(ANSWER_MS).from_ms);
         after = script.get(reader, key, at_ms);
     }
     script.finish(0)
@@ -26,39 +26,39 @@ pub fn siblings(draw: &mut Draw) -> Schedule {
 /// The homes are cut off from two stand-ins, and each side takes a put. After the repairs a home is asked: first in a
 /// healthy store, and then when it reaches only one stand-in.
 pub fn stand_ins(draw: &mut Draw) -> Schedule {
-    apart(draw, 2 * ANSWER_MS + 2, false)
+    partitioned_stand_ins(draw, 2 * ANSWER_MS + 2, false)
 }
 
 /// As [`stand_ins`], with a partition that takes all the time that a run has for it.
 pub fn long_partition(draw: &mut Draw) -> Schedule {
-    apart(draw, RUN_MS - REPAIR_MS - 2 * ANSWER_MS - 20, false)
+    partitioned_stand_ins(draw, RUN_MS - REPAIR_MS - 2 * ANSWER_MS - 20, false)
 }
 
 /// As [`stand_ins`], and they go on taking puts during the repairs.
 pub fn busy_stand_ins(draw: &mut Draw) -> Schedule {
-    apart(draw, 2 * ANSWER_MS + 2, true)
+    partitioned_stand_ins(draw, 2 * ANSWER_MS + 2, true)
 }
 
-fn apart(draw: &mut Draw, for_ms: u64, is_busy: bool) -> Schedule {
+fn partitioned_stand_ins(draw: &mut Draw, for_ms: u64, is_busy: bool) -> Schedule {
     let nodes = [0, 1, 2, 3, 4].map(NodeId::new);
     let (home, stand_in) = (nodes[draw.index as usize % 3], nodes[3]);
     let mut script = Builder::new(draw, 0);
     (script.nodes, script.homes, script.main) = (nodes.to_vec(), vec![[nodes[0], nodes[1], nodes[2]]], 0);
-    let span = script.pass(for_ms);
+    let span = script.advance(for_ms);
     script.fault(Fault::Partition { side: nodes[3..].to_vec(), span });
     for node in [stand_in, nodes[0]] {
         script.put(node, 0, None, span.from_ms + 1);
         script.get(node, 0, span.from_ms + ANSWER_MS + 1);
     }
-    let repairs = script.pass(REPAIR_MS);
+    let repairs = script.advance(REPAIR_MS);
     if is_busy {
         for (turn, at_ms) in (repairs.from_ms - 100..repairs.until_ms).step_by(140).enumerate() {
             script.put(nodes[3 + turn % 2], 0, None, at_ms);
         }
     }
-    let at_ms = script.pass(ANSWER_MS).from_ms;
+    let at_ms = script.advance(ANSWER_MS).from_ms;
     script.get(home, 0, at_ms);
-    let span = script.pass(ANSWER_MS + 1);
+    let span = script.advance(ANSWER_MS + 1);
     script.fault(Fault::Partition { side: vec![home, nodes[4]], span });
     script.get(home, 0, span.from_ms + 1);
     script.finish(span.until_ms)
@@ -69,7 +69,7 @@ fn apart(draw: &mut Draw, for_ms: u64, is_busy: bool) -> Schedule {
 pub fn backlog(draw: &mut Draw) -> Schedule {
     let puts = if draw.index.is_multiple_of(2) { PUTS } else { 0 };
     let mut script = Builder::new(draw, 0);
-    let (node, key, span) = (script.nodes[0], script.main, script.pass(202));
+    let (node, key, span) = (script.nodes[0], script.main, script.advance(202));
     script.reserved = 0;
     script.fault(Fault::Partition { side: vec![node], span });
     for nth in 0..REQUESTS {
@@ -79,6 +79,6 @@ pub fn backlog(draw: &mut Draw) -> Schedule {
             script.get(node, key, span.from_ms + 1);
         }
     }
-    script.pass(ANSWER_MS);
+    script.advance(ANSWER_MS);
     script.finish(span.until_ms)
 }

@@ -10,8 +10,8 @@ use render::explain::{plural, thousands};
 use super::ORDER_EXPLAINS;
 use super::contract::{LEAST_STEPS, Operation, Verdict};
 use super::world::history::{Case, History};
-use super::world::{Ask, Question, Said};
-use oracle::{Truth, flaw, truth};
+use super::world::{Ask, Question, Response};
+use oracle::{CorrectVerdict, correct_verdict, order_error};
 
 pub const ACCEPTED: &str = "a linearizable history is accepted";
 pub const REFUSED: &str = "a history that is not linearizable is rejected";
@@ -26,43 +26,43 @@ fn most_steps(history: &History) -> u64 {
 }
 
 /// The checker's answer to a case, with this many steps for the last history.
-fn asked(ask: &Ask, Case { history, before }: &Case, steps: u64) -> Said {
+fn ask_checker(ask: &Ask, Case { history, before }: &Case, steps: u64) -> Response {
     let before = before.iter().map(|(before, few)| (before.0.clone(), few.unwrap_or_else(|| most_steps(before))));
     ask(Question { before: before.collect(), history: history.0.clone(), most_steps: steps })
 }
 
 /// The verdict is right. The order that comes with it is left to the last three promises.
-pub fn is_right(ask: &Ask, history: &History, evidence: &mut Evidence) -> Result<(), Breach> {
+pub fn verdict_is_right(ask: &Ask, history: &History, evidence: &mut Evidence) -> Result<(), Breach> {
     let case = Case { history: history.clone(), before: Vec::new() };
-    judged(history, &asked(ask, &case, most_steps(history)), evidence)
+    check_verdict(history, &ask_checker(ask, &case, most_steps(history)), evidence)
 }
 
 /// The verdict is right and its order explains the history, whatever the checker was asked before.
-pub fn is_proven(ask: &Ask, case: &Case, evidence: &mut Evidence) -> Result<(), Breach> {
-    proven(&case.history, &asked(ask, case, most_steps(&case.history)), evidence)
+pub fn order_is_valid(ask: &Ask, case: &Case, evidence: &mut Evidence) -> Result<(), Breach> {
+    check_order(&case.history, &ask_checker(ask, case, most_steps(&case.history)), evidence)
 }
 
 /// Compares a verdict with the correct one.
-fn judged(history: &History, said: &Said, evidence: &mut Evidence) -> Result<(), Breach> {
-    match (&said.verdict, truth(&history.0)) {
-        (Some(Verdict::Linearizable(_)), Truth::Linearizable(_)) => evidence.count(ACCEPTED),
-        (Some(Verdict::NotLinearizable), Truth::Not(_)) => evidence.count(REFUSED),
-        (Some(Verdict::Linearizable(order)), Truth::Not(why)) => {
-            let flaw = flaw(&history.0, order).map_or_else(String::new, |flaw| format!(" ({flaw})"));
+fn check_verdict(history: &History, response: &Response, evidence: &mut Evidence) -> Result<(), Breach> {
+    match (&response.verdict, correct_verdict(&history.0)) {
+        (Some(Verdict::Linearizable(_)), CorrectVerdict::Linearizable(_)) => evidence.count(ACCEPTED),
+        (Some(Verdict::NotLinearizable), CorrectVerdict::NotLinearizable(_)) => evidence.count(REFUSED),
+        (Some(Verdict::Linearizable(order)), CorrectVerdict::NotLinearizable(why)) => {
+            let flaw = order_error(&history.0, order).map_or_else(String::new, |flaw| format!(" ({flaw})"));
             return Err(Breach::new(
                 "a history that is not linearizable was called linearizable",
                 format!("not linearizable: {why}"),
-                format!("linearizable, by the order {}{flaw}", told(&history.0, order)),
+                format!("linearizable, by the order {}{flaw}", describe_order(&history.0, order)),
             ));
         }
-        (Some(Verdict::NotLinearizable), Truth::Linearizable(order)) => {
+        (Some(Verdict::NotLinearizable), CorrectVerdict::Linearizable(order)) => {
             return Err(Breach::new(
                 "a history that is linearizable was called not linearizable",
-                format!("linearizable, for example by the order {}", told(&history.0, &order)),
+                format!("linearizable, for example by the order {}", describe_order(&history.0, &order)),
                 "not linearizable",
             ));
         }
-        (None, _) => return Err(out_of_steps(history, said.taken)),
+        (None, _) => return Err(out_of_steps(history, response.taken)),
     }
     Ok(())
 }
@@ -82,61 +82,65 @@ fn out_of_steps(history: &History, taken: u64) -> Breach {
 }
 
 /// Checks a verdict, its order, and that the order has cost steps.
-fn proven(history: &History, said: &Said, evidence: &mut Evidence) -> Result<(), Breach> {
-    let Some(Verdict::Linearizable(order)) = &said.verdict else { return judged(history, said, evidence) };
+fn check_order(history: &History, response: &Response, evidence: &mut Evidence) -> Result<(), Breach> {
+    let Some(Verdict::Linearizable(order)) = &response.verdict else {
+        return check_verdict(history, response, evidence);
+    };
     // An order without a flaw proves the verdict, so no search is needed.
-    if let Some(flaw) = flaw(&history.0, order) {
-        let Truth::Linearizable(right) = truth(&history.0) else { return judged(history, said, evidence) };
+    if let Some(flaw) = order_error(&history.0, order) {
+        let CorrectVerdict::Linearizable(right) = correct_verdict(&history.0) else {
+            return check_verdict(history, response, evidence);
+        };
         return Err(Breach::new(
             format!("the order that was shown does not explain the history: {flaw}"),
-            format!("an order such as {}", told(&history.0, &right)),
-            told(&history.0, order),
+            format!("an order such as {}", describe_order(&history.0, &right)),
+            describe_order(&history.0, order),
         )
         .of_promise(ORDER_EXPLAINS));
     }
-    paid_for(history, said)?;
+    check_steps_taken(history, response)?;
     evidence.count(ACCEPTED);
     evidence.count_many(SHOWN, u64::from(order.len() > 2));
     Ok(())
 }
 
 /// Checks that an order has cost a step for each operation that returned.
-fn paid_for(history: &History, said: &Said) -> Result<(), Breach> {
+fn check_steps_taken(history: &History, response: &Response) -> Result<(), Breach> {
     let returned = history.0.iter().filter(|operation| operation.returned.is_some()).count() as u64;
-    if said.taken < returned {
+    if response.taken < returned {
         return Err(Breach::new(
-            format!("an order of {} was found with {}", plural(returned, "operation"), plural(said.taken, "step")),
+            format!("an order of {} was found with {}", plural(returned, "operation"), plural(response.taken, "step")),
             "a step for every operation that is tried, and so at least one for each that is placed",
-            plural(said.taken, "step"),
+            plural(response.taken, "step"),
         ));
     }
     Ok(())
 }
 
 /// The verdict is right and comes within the steps. With too few steps, the checker does not guess.
-pub fn is_cheap(ask: &Ask, case: &Case, evidence: &mut Evidence) -> Result<(), Breach> {
+pub fn within_steps(ask: &Ask, case: &Case, evidence: &mut Evidence) -> Result<(), Breach> {
     let history = &case.history;
-    let said = asked(ask, case, most_steps(history));
-    proven(history, &said, evidence)?;
+    let response = ask_checker(ask, case, most_steps(history));
+    check_order(history, &response, evidence)?;
     // Every step that is taken can fail. Short histories are cheap enough to try many of them.
-    let last = said.taken.saturating_sub(if history.0.len() <= 12 { 12 } else { 1 });
-    let mut limits: BTreeSet<u64> = (last..said.taken).filter(|few| *few <= FEW_STEPS).collect();
-    limits.insert(FEW_STEPS.min(said.taken / 2));
+    let last = response.taken.saturating_sub(if history.0.len() <= 12 { 12 } else { 1 });
+    let mut limits: BTreeSet<u64> = (last..response.taken).filter(|few| *few <= FEW_STEPS).collect();
+    limits.insert(FEW_STEPS.min(response.taken / 2));
     if history.width() == 1 {
         // A checker may begin a long history in another way than a short one. Those without overlap are cheapest.
         limits.extend([0, 1]);
     }
-    limits.into_iter().try_for_each(|few| does_not_guess(ask, history, &said, few))
+    limits.into_iter().try_for_each(|few| does_not_guess(ask, history, &response, few))
 }
 
 /// With only `few` steps, the checker gives up or agrees with `right`, its answer with enough steps.
-fn does_not_guess(ask: &Ask, history: &History, right: &Said, few: u64) -> Result<(), Breach> {
-    let said = ask(Question { before: Vec::new(), history: history.0.clone(), most_steps: few });
-    let guess = match (&said.verdict, &right.verdict) {
+fn does_not_guess(ask: &Ask, history: &History, right: &Response, few: u64) -> Result<(), Breach> {
+    let response = ask(Question { before: Vec::new(), history: history.0.clone(), most_steps: few });
+    let guess = match (&response.verdict, &right.verdict) {
         (Some(Verdict::NotLinearizable), Some(Verdict::Linearizable(_))) => "not linearizable".to_owned(),
-        (Some(Verdict::Linearizable(order)), _) => match flaw(&history.0, order) {
-            Some(flaw) => format!("linearizable, by the order {} ({flaw})", told(&history.0, order)),
-            None => return paid_for(history, &said),
+        (Some(Verdict::Linearizable(order)), _) => match order_error(&history.0, order) {
+            Some(flaw) => format!("linearizable, by the order {} ({flaw})", describe_order(&history.0, order)),
+            None => return check_steps_taken(history, &response),
         },
         _ => return Ok(()),
     };
@@ -149,16 +153,16 @@ fn does_not_guess(ask: &Ask, history: &History, right: &Said, few: u64) -> Resul
 }
 
 /// Describes an order in words. A long order is reduced to its end.
-fn told(history: &[Operation], order: &[usize]) -> String {
-    const TOLD: usize = 8;
+fn describe_order(history: &[Operation], order: &[usize]) -> String {
+    const LISTED: usize = 8;
     let name = |place: &usize| match history.get(*place) {
         Some(operation) => format!("`{operation}`"),
         None => format!("operation {place}"),
     };
-    let names: Vec<String> = order[order.len().saturating_sub(TOLD)..].iter().map(name).collect();
+    let names: Vec<String> = order[order.len().saturating_sub(LISTED)..].iter().map(name).collect();
     match order.len() {
         0 => "of nothing".to_owned(),
-        length if length > TOLD => format!("…, {}", names.join(", ")),
+        length if length > LISTED => format!("…, {}", names.join(", ")),
         _ => names.join(", "),
     }
 }

@@ -8,29 +8,29 @@ use super::super::contract::{Action, Operation, Outcome};
 use super::super::world::history::{after_effect, outcome};
 
 /// The correct verdict on a history.
-pub enum Truth {
+pub enum CorrectVerdict {
     /// The history is linearizable, for example by this order.
     Linearizable(Vec<usize>),
     /// The history is not linearizable. The text says where it stops being linearizable.
-    Not(String),
+    NotLinearizable(String),
 }
 
 /// Judges a history with the checker that also judges the registers of this course.
-pub fn truth(history: &[Operation]) -> Truth {
-    let (recorded, places) = recorded(history);
+pub fn correct_verdict(history: &[Operation]) -> CorrectVerdict {
+    let (recorded, places) = to_checker_format(history);
     match check(&Register::default(), &recorded, Limits::default()) {
         Verdict::Linearizable(found) => {
             let order = found.keys.into_iter().flatten().map(|id| places[id.0]).collect();
-            Truth::Linearizable(order)
+            CorrectVerdict::Linearizable(order)
         }
-        Verdict::NotLinearizable(why) => Truth::Not(why.in_words()),
+        Verdict::NotLinearizable(why) => CorrectVerdict::NotLinearizable(why.in_words()),
         Verdict::Undecided { steps } => unreachable!("histories are made so that they can be judged: {steps} steps"),
     }
 }
 
 /// The history in the checker's format, and the index of each of its operations in our history. At equal times calls
 /// come before returns, so that they overlap.
-fn recorded(history: &[Operation]) -> (Recorded<RegisterInput<u32>, RegisterOutput<u32>>, Vec<usize>) {
+fn to_checker_format(history: &[Operation]) -> (Recorded<RegisterInput<u32>, RegisterOutput<u32>>, Vec<usize>) {
     let mut moments: Vec<(u64, bool, usize)> = Vec::new();
     for (place, operation) in history.iter().enumerate() {
         moments.push((operation.called, false, place));
@@ -66,7 +66,7 @@ fn recorded(history: &[Operation]) -> (Recorded<RegisterInput<u32>, RegisterOutp
 }
 
 /// What is wrong with an order, if it does not explain the history.
-pub fn flaw(history: &[Operation], order: &[usize]) -> Option<String> {
+pub fn order_error(history: &[Operation], order: &[usize]) -> Option<String> {
     let mut placed = vec![false; history.len()];
     let mut value = None;
     // The latest call among the operations placed so far, and the index of its operation.
@@ -87,7 +87,7 @@ pub fn flaw(history: &[Operation], order: &[usize]) -> Option<String> {
             ));
         }
         latest = latest.max(Some((operation.called, *place)));
-        match after(value, operation) {
+        match value_after(value, operation) {
             Some(next) => value = next,
             None => {
                 let held = value.map_or_else(|| "nil".to_owned(), |value: u32| value.to_string());
@@ -100,7 +100,7 @@ pub fn flaw(history: &[Operation], order: &[usize]) -> Option<String> {
 }
 
 /// What the register holds after an operation, if it could return what it did.
-fn after(value: Option<u32>, operation: &Operation) -> Option<Option<u32>> {
+fn value_after(value: Option<u32>, operation: &Operation) -> Option<Option<u32>> {
     let fits = operation.returned.is_none_or(|returned| returned.outcome == outcome(operation.action, value));
     fits.then(|| after_effect(operation.action, value))
 }
@@ -112,13 +112,13 @@ mod tests {
 
     use super::super::super::contract::{MOST_AT_ONCE, Verdict as Given};
     use super::super::super::scenarios::general::{Style, general, varied};
-    use super::super::super::scenarios::histories::{Kind, drawn};
+    use super::super::super::scenarios::histories::{Kind, random_histories};
     use super::super::super::world::history::History;
     use super::*;
 
     /// Every order of every choice of pending operations, one after another.
     fn brute_force(history: &[Operation], order: &mut Vec<usize>) -> Given {
-        if flaw(history, order).is_none() {
+        if order_error(history, order).is_none() {
             return Given::Linearizable(order.clone());
         }
         for place in 0..history.len() {
@@ -140,15 +140,17 @@ mod tests {
         for index in 0..400 {
             let touch = index % 2 == 0;
             let kind = Kind { operations: (1, 3), cas: 5, pending: 30, touch, ..Kind::PLAIN };
-            let History(history) = value(&drawn(kind), Choice::new(index));
+            let History(history) = value(&random_histories(kind), Choice::new(index));
             let expected = brute_force(&history, &mut Vec::new());
-            match truth(&history) {
-                Truth::Linearizable(order) => {
-                    assert_eq!(flaw(&history, &order), None, "{}", History(history));
+            match correct_verdict(&history) {
+                CorrectVerdict::Linearizable(order) => {
+                    assert_eq!(order_error(&history, &order), None, "{}", History(history));
                     assert_ne!(expected, Given::NotLinearizable);
                     linearizable += 1;
                 }
-                Truth::Not(why) => assert_eq!(expected, Given::NotLinearizable, "{why}: {}", History(history)),
+                CorrectVerdict::NotLinearizable(why) => {
+                    assert_eq!(expected, Given::NotLinearizable, "{why}: {}", History(history))
+                }
             }
         }
         assert!((100..350).contains(&linearizable), "{linearizable} of 400");
@@ -160,7 +162,7 @@ mod tests {
             let width = 1 + index as usize % MOST_AT_ONCE;
             let history = value(&varied(general(0..=30, width, Style::Any)), Choice::new(index)).history;
             assert!(history.width() <= width, "{history}");
-            assert!(matches!(truth(&history.0), Truth::Linearizable(_)), "{history}");
+            assert!(matches!(correct_verdict(&history.0), CorrectVerdict::Linearizable(_)), "{history}");
         }
     }
 }

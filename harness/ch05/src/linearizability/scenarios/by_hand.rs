@@ -143,7 +143,7 @@ pub fn touching(index: u64) -> Just<History> {
 }
 
 /// One client repeats the same two operations, so that only its progress distinguishes the situations.
-pub fn alone() -> History {
+pub fn one_client() -> History {
     let round = |at: u64| [write(1, (at, at + 5)), cas(1, 2, true, (at + 10, at + 15))];
     History::of((0..).step_by(20).flat_map(round).take(MOST_OPERATIONS).collect())
 }

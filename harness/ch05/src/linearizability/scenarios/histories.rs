@@ -129,12 +129,12 @@ fn planned(kind: Kind) -> BoxedStrategy<Planned> {
 }
 
 /// Random histories of this kind, about half of them with one answer changed. They stay within the contract's limits.
-pub fn drawn(kind: Kind) -> BoxedStrategy<History> {
+pub fn random_histories(kind: Kind) -> BoxedStrategy<History> {
     let plans = vec(planned(kind), kind.operations.0..=kind.operations.1);
     let change = proptest::option::of((any::<Index>(), 1..=kind.values));
     (plans, change)
         .prop_map(move |(plans, change)| {
-            History::of(played(&plans, kind.touch)).with_another_answer(change, kind.values)
+            History::of(apply_plans(&plans, kind.touch)).with_another_answer(change, kind.values)
         })
         .prop_filter("too many operations at once", |history| history.width() <= MOST_AT_ONCE)
         .boxed()
@@ -152,7 +152,7 @@ pub fn at_once() -> BoxedStrategy<History> {
         .prop_map(move |((first, others), backwards, called, returned, change)| {
             let planned = |action| Planned { action, reach: (1, 1), pending: None, read: None };
             let plans: Vec<Planned> = std::iter::once(first).chain(others).map(planned).collect();
-            let mut operations = played(&plans, false);
+            let mut operations = apply_plans(&plans, false);
             for (place, operation) in operations.iter_mut().enumerate() {
                 operation.called = if backwards { (MOST_AT_ONCE - place) as u64 } else { called[place] };
                 let at = 100 + returned[place];
@@ -165,7 +165,7 @@ pub fn at_once() -> BoxedStrategy<History> {
 
 /// Five or six operations are called at the beginning and never return. Some of them take effect, in any order, among
 /// operations that don't overlap. Half of these histories have one answer changed.
-pub fn unheard() -> BoxedStrategy<History> {
+pub fn many_pending() -> BoxedStrategy<History> {
     const MOST: usize = 9;
     let kind = Kind { spread: 4, short: 10, cas: 2, pending: 100, values: 6, ..Kind::PLAIN };
     let places = Just((0..MOST).collect::<Vec<usize>>()).prop_shuffle();
@@ -175,7 +175,7 @@ pub fn unheard() -> BoxedStrategy<History> {
             for place in &places[unheard..] {
                 plans[*place].pending = None;
             }
-            let mut operations = played(&plans, false);
+            let mut operations = apply_plans(&plans, false);
             for operation in operations.iter_mut().filter(|operation| operation.returned.is_none()) {
                 operation.called = 0;
             }
@@ -185,7 +185,7 @@ pub fn unheard() -> BoxedStrategy<History> {
 }
 
 /// Applies the plans to a register, one after another, and returns the operations.
-fn played(plans: &[Planned], touch: bool) -> Vec<Operation> {
+fn apply_plans(plans: &[Planned], touch: bool) -> Vec<Operation> {
     let mut value = None;
     let mut operations = Vec::new();
     let mut instant = 200;
@@ -248,7 +248,7 @@ pub fn pairs(first_wins: bool) -> History {
 
 /// As many long writes as may be in progress, around short ones, and then a stale read. No history within the limits
 /// has many more situations, and a checker has to remember all of them.
-pub fn crowded() -> History {
+pub fn most_situations() -> History {
     let writes = (MOST_IF_WIDE - MOST_AT_ONCE) as u32;
     let times = |number: u32| (2 * u64::from(number), 2 * u64::from(number) + 1);
     let long = (1..MOST_AT_ONCE as u32).map(|number| write(writes + number, (0, times(writes).1)));

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use proptest::strategy::{BoxedStrategy, Just, Strategy};
 
 use super::general::{Style, bursts, general, one_trace, varied};
-use super::histories::{crowded, relay};
+use super::histories::{self, relay};
 use crate::linearizability::contract::{MOST_AT_ONCE_IF_LONG, MOST_IF_WIDE, MOST_OPERATIONS};
 use crate::linearizability::world::history::{Case, History};
 
@@ -19,7 +19,7 @@ pub fn style(index: u64) -> Style {
 }
 
 /// A number of operations at once that a long history may have.
-pub fn narrow(index: u64) -> usize {
+pub fn narrow_width(index: u64) -> usize {
     MOST_AT_ONCE_IF_LONG - index as usize % MOST_AT_ONCE_IF_LONG
 }
 
@@ -52,7 +52,7 @@ pub fn far_cause(index: u64) -> BoxedStrategy<Case> {
 
 /// Only one history has this many situations, because it takes a slow checker a quarter of a second.
 pub fn most_situations(_: u64) -> BoxedStrategy<Case> {
-    unshrunk(Just(crowded()).boxed())
+    unshrunk(Just(histories::most_situations()).boxed())
 }
 
 /// The history as it is, for a checker that has seen no other.
@@ -66,7 +66,7 @@ mod tests {
 
     #[test]
     fn the_narrowest_late_history_of_a_deep_check_can_be_drawn() {
-        let case = explore::property::value(&longest(narrow(947).max(2), Style::Late), sim::Choice::new(1));
+        let case = explore::property::value(&longest(narrow_width(947).max(2), Style::Late), sim::Choice::new(1));
         assert!(case.history.0.len() > MOST_IF_WIDE);
     }
 }

@@ -14,12 +14,19 @@ use proptest::strategy::{BoxedStrategy, Just};
 use super::contract::MOST_AT_ONCE;
 use super::world::history::{Case, History};
 use general::{Style, bursts, general, varied};
-use histories::{Kind, at_once, drawn, relay};
+use histories::{Kind, at_once, random_histories, relay};
 
 /// Traps for a checker that takes the first operation that fits: there are many others, and some of them are equal.
 pub fn traps(index: u64) -> BoxedStrategy<History> {
     let cas = if index % 4 == 3 { 5 } else { 0 };
-    drawn(Kind { operations: (5, 6), spread: 120, short: 3, values: 2 + index as u32 % 2, cas, ..Kind::PLAIN })
+    random_histories(Kind {
+        operations: (5, 6),
+        spread: 120,
+        short: 3,
+        values: 2 + index as u32 % 2,
+        cas,
+        ..Kind::PLAIN
+    })
 }
 
 /// Each of many writes at once may have been the last: the read shows the one that is this far `back`.
@@ -35,7 +42,7 @@ pub fn small(index: u64) -> BoxedStrategy<Case> {
         Kind { cas: 7, pending: 50, values: 2, touch, ..Kind::PLAIN },
         Kind { operations: (2, 6), cas: 3, pending: 10, touch, ..Kind::PLAIN },
     ];
-    varied(if index % 8 == 7 { at_once() } else { drawn(kinds[index as usize % kinds.len()]) })
+    varied(if index % 8 == 7 { at_once() } else { random_histories(kinds[index as usize % kinds.len()]) })
 }
 
 /// A number of operations at once, most often the greatest.

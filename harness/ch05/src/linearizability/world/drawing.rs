@@ -12,7 +12,7 @@ const MOST_ROWS: usize = 16;
 const WIDE: usize = 3;
 
 /// Draws the operations as bars over the moments of calls and returns. Durations are not to scale.
-pub fn drawn(history: &[Operation]) -> String {
+pub fn draw(history: &[Operation]) -> String {
     if history.is_empty() {
         return "a history without operations".to_owned();
     }

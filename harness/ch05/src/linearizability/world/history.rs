@@ -11,7 +11,7 @@ pub struct History(pub Vec<Operation>);
 
 impl fmt::Display for History {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        out.write_str(&drawing::drawn(&self.0))
+        out.write_str(&drawing::draw(&self.0))
     }
 }
 

@@ -16,7 +16,7 @@ use super::contract::{Checker, Operation, Steps, Verdict};
 const MOST_BYTES: usize = 1 << 16;
 
 /// Asks a new checker.
-pub type Ask = fn(Question) -> Said;
+pub type Ask = fn(Question) -> Response;
 
 /// A question to a checker.
 #[derive(Debug, Serialize, Deserialize)]
@@ -31,7 +31,7 @@ pub struct Question {
 
 /// The answer of a checker.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Said {
+pub struct Response {
     /// The verdict. `None` if the steps ran out.
     pub verdict: Option<Verdict>,
     /// How many steps were taken.
@@ -39,23 +39,23 @@ pub struct Said {
 }
 
 /// Asks a checker: the grader's side of the connection.
-pub fn ask(question: Question) -> Said {
-    let said: Said = spawn().ask_for(&question, MOST_BYTES);
-    if said.taken > question.most_steps {
+pub fn ask(question: Question) -> Response {
+    let response: Response = spawn().ask_for(&question, MOST_BYTES);
+    if response.taken > question.most_steps {
         refuse("more steps than were allowed");
     }
-    said
+    response
 }
 
 /// Answers a question: the worker's side. The same code is used when the checker runs in the grader's process.
-pub fn answer<C: Checker>(Question { before, history, most_steps }: Question) -> Said {
+pub fn answer<C: Checker>(Question { before, history, most_steps }: Question) -> Response {
     let checker = C::new();
     for (before, most_steps) in before {
         let _ = checker.check(before, &mut Steps::up_to(most_steps));
     }
     let mut steps = Steps::up_to(most_steps);
     let verdict = checker.check(history, &mut steps);
-    Said { verdict: verdict.ok(), taken: steps.taken() }
+    Response { verdict: verdict.ok(), taken: steps.taken() }
 }
 
 /// Serves one type of checker.

@@ -70,7 +70,7 @@ impl<'a> Deadlines<'a> {
     }
 
     /// Checks that no deadline lies before this time.
-    fn hold_at(&self, seen: &History<Replicating>, now_us: u64) -> Verdict {
+    fn check_at(&self, seen: &History<Replicating>, now_us: u64) -> Verdict {
         let Some((view, heard_us, heard)) = self.stable else { return Ok(()) };
         let (primary, lane) = (view.primary, Lane(view.primary.index() as u16));
         // The beginning of the first stretch without faults that is long enough.
@@ -83,7 +83,7 @@ impl<'a> Deadlines<'a> {
             let happened =
                 format!("{view} is stable from {since_ms} ms on, and {primary} is not ready {READY_MS} ms later");
             let expected = format!("`ready` returns `Some({})` within {READY_MS} ms", view.number);
-            let actual = format!("not ready{}", traffic(seen, view, since_us..=due_us));
+            let actual = format!("not ready{}", describe_traffic(seen, view, since_us..=due_us));
             let breach = Breach::new(happened, expected, actual).because(heard);
             return Err(breach.at_the_end(due_us, lane, "is not ready"));
         }
@@ -99,13 +99,17 @@ impl<'a> Deadlines<'a> {
         );
         let expected = format!("an answer within {ANSWER_MS} ms, once the view has been stable for {READY_MS} ms");
         let words = format!("has not answered {:?}", request.id);
-        let actual = format!("no answer{}", traffic(seen, view, asked.at_us..=due_us));
+        let actual = format!("no answer{}", describe_traffic(seen, view, asked.at_us..=due_us));
         Err(Breach::new(happened, expected, actual).because(asked.event).at_the_end(due_us, lane, words))
     }
 }
 
 /// What the primary and its backup sent each other in a period, as the end of a sentence. It shows who is silent.
-fn traffic(seen: &History<Replicating>, View { primary, backup, .. }: View, during_us: RangeInclusive<u64>) -> String {
+fn describe_traffic(
+    seen: &History<Replicating>,
+    View { primary, backup, .. }: View,
+    during_us: RangeInclusive<u64>,
+) -> String {
     let Some(backup) = backup else { return String::new() };
     let [there, back] = [(primary, backup), (backup, primary)].map(|link| {
         let sends =
@@ -121,9 +125,9 @@ pub fn in_time(seen: &History<Replicating>) -> Result<Vec<View>, Breach> {
     faults_us.sort_unstable();
     let mut deadlines = Deadlines { faults_us, ..Deadlines::default() };
     for noted in &seen.facts {
-        deadlines.hold_at(seen, noted.at_us)?;
+        deadlines.check_at(seen, noted.at_us)?;
         deadlines.see(noted);
     }
-    deadlines.hold_at(seen, seen.run.end_ms * 1_000)?;
+    deadlines.check_at(seen, seen.run.end_ms * 1_000)?;
     Ok(deadlines.met)
 }

@@ -25,15 +25,15 @@ type History = processes::History<Replicating>;
 
 /// Answers fit their requests, and the servers look like one store.
 pub fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    seen.keeps(Fitting::default())?;
+    count_evidence(seen, evidence);
+    seen.keeps(AnswersFit::default())?;
     seen.is_linearizable()
 }
 
 /// The answers are right, and come in time.
 pub fn serves(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    seen.keeps(Fitting::default())?;
+    count_evidence(seen, evidence);
+    seen.keeps(AnswersFit::default())?;
     // The promises with this rule are about time, so a wrong answer gets another title.
     seen.is_linearizable().map_err(|breach| breach.of_promise(ANY_HISTORY))?;
     for view in deadlines::in_time(seen)? {
@@ -43,7 +43,7 @@ pub fn serves(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Counts the evidence that a run provides.
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     let (mut service, mut first_asked) = (ViewService::default(), BTreeMap::new());
     for noted in &seen.facts {
         service.see(noted.node, &noted.fact);
@@ -66,12 +66,12 @@ fn count(seen: &History, evidence: &mut Evidence) {
 
 /// Every answer belongs to a request, and the first answer to a request is of the right kind.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-struct Fitting {
+struct AnswersFit {
     /// For each request, whether it is a get; `None` once it is answered.
     is_get: BTreeMap<RequestId, Option<bool>>,
 }
 
-impl Rule<Replicating> for Fitting {
+impl Rule<Replicating> for AnswersFit {
     fn see(&mut self, node: NodeId, fact: &Fact<Replicating>) -> Verdict {
         match fact {
             Fact::Asked(Input::Request(Request { id, operation })) => {
@@ -96,16 +96,16 @@ impl Rule<Replicating> for Fitting {
 /// Linearizability in a small cluster. Its views are a fixed list, so some runs have a view that the contract does not
 /// allow at that moment. Such a run proves nothing, and ends there.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct OneStore {
+pub struct LinearizableWithViews {
     service: ViewService,
     order: Linearizable<Replicating>,
     is_void: bool,
 }
 
-impl Rule<Replicating> for OneStore {
+impl Rule<Replicating> for LinearizableWithViews {
     fn see(&mut self, node: NodeId, fact: &Fact<Replicating>) -> Verdict {
-        if self.is_void || matches!(fact, Fact::Asked(Input::View(view)) if !self.service.may_tell(node, *view)) {
-            *self = OneStore { is_void: true, ..OneStore::default() };
+        if self.is_void || matches!(fact, Fact::Asked(Input::View(view)) if !self.service.may_announce(node, *view)) {
+            *self = LinearizableWithViews { is_void: true, ..LinearizableWithViews::default() };
             return Ok(());
         }
         self.service.see(node, fact);

@@ -11,7 +11,7 @@ use sim::{Fault, Pick, Random};
 use store::{Operation, Request, RequestId};
 
 use super::super::contract::{ANSWER_MS, CLIENTS, COPIES, READY_MS, REQUESTS, VIEWS, View, WRITTEN_BYTES};
-use super::super::world::{Replicating, Settings, Wish};
+use super::super::world::{Action, Replicating, Settings};
 
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Replicating>;
@@ -25,14 +25,14 @@ pub const LOAD: usize = REQUESTS - KEYS.len() - CLIENTS as usize;
 /// A time by which clients that ask a stable view have their answers, in milliseconds.
 pub const TURN_MS: u64 = ANSWER_MS + 5;
 
-/// How the clients of a run behave. Each habit is drawn independently.
-pub struct Habits {
+/// How the clients of a run behave. Each setting is drawn independently.
+pub struct ClientProfile {
     /// How many clients there are.
     pub clients: u16,
     /// The keys that clients use.
     pub keys: Vec<&'static str>,
     /// The share of requests that go to an earlier primary or to any server.
-    pub astray: f64,
+    pub misdirected: f64,
     /// The share of requests that are gets.
     pub gets: f64,
     /// The share of writes that are puts. A put hides what went wrong before it.
@@ -45,21 +45,30 @@ pub struct Habits {
     skips: bool,
 }
 
-impl Habits {
-    /// The habits that show most of the order of writes: all clients append values of their own to a few keys.
+impl ClientProfile {
+    /// The profile that shows most of the order of writes: all clients append values of their own to a few keys.
     pub fn busy(random: &mut Random) -> Self {
         let keys = KEYS[..random.pick(&[2, 3, 5])].to_vec();
-        Habits { clients: CLIENTS, keys, astray: 0.0, gets: 0.35, puts: 0.0, alike: 0.0, bytes: 0, skips: false }
+        ClientProfile {
+            clients: CLIENTS,
+            keys,
+            misdirected: 0.0,
+            gets: 0.35,
+            puts: 0.0,
+            alike: 0.0,
+            bytes: 0,
+            skips: false,
+        }
     }
 
     fn draw(random: &mut Random) -> Self {
         let clients = random.pick(&[2, 4, CLIENTS, CLIENTS, CLIENTS]);
         // The checker needs too long if all clients append to one key.
         let count = random.pick(&[1, 1, 3, 5, KEYS.len()]).max(usize::from(clients) / 3);
-        Habits {
+        ClientProfile {
             clients,
             keys: KEYS[..count].to_vec(),
-            astray: random.pick(&[0.0, 0.1]),
+            misdirected: random.pick(&[0.0, 0.1]),
             gets: random.pick(&[0.35, 0.5, 0.7]),
             puts: random.pick(&[0.0, 0.0, 0.3, 0.9]),
             alike: random.pick(&[0.0, 0.2, 0.2, 1.0]),
@@ -76,9 +85,9 @@ pub struct Builder<'a> {
     /// All servers.
     pub servers: Vec<NodeId>,
     /// The entries so far.
-    pub entries: Vec<Entry<Wish>>,
+    pub entries: Vec<Entry<Action>>,
     /// How the clients behave.
-    pub habits: Habits,
+    pub profile: ClientProfile,
     /// The requests so far, each with its time.
     pub asked: Vec<(u64, Request)>,
     /// The views that are planned, each with its time. A takeover waits for the code under test, so a run may differ.
@@ -98,7 +107,7 @@ impl<'a> Builder<'a> {
         servers.shuffle(random);
         Builder {
             views: vec![(0, View { number: 1, primary: servers[0], backup: has_backup.then(|| servers[1]) })],
-            habits: Habits::draw(random),
+            profile: ClientProfile::draw(random),
             random,
             servers,
             entries: Vec::new(),
@@ -131,7 +140,7 @@ impl<'a> Builder<'a> {
     }
 
     /// Adds something that happens to a server at this time.
-    pub fn wish(&mut self, node: NodeId, ask: Wish, at_ms: u64) {
+    pub fn add_action(&mut self, node: NodeId, ask: Action, at_ms: u64) {
         self.entries.push(Entry::Ask { node, ask, at_ms });
     }
 
@@ -145,7 +154,7 @@ impl<'a> Builder<'a> {
         let latest = self.latest();
         let primary = latest.backup.filter(|_| takeover).unwrap_or(latest.primary);
         let first = self.random.pick(&[primary, backup.unwrap_or(primary)]);
-        self.wish(first, Wish::Change { takeover, backup }, at_ms);
+        self.add_action(first, Action::Change { takeover, backup }, at_ms);
         self.views.push((at_ms, View { primary, backup, ..latest }));
         self.spare_views = self.spare_views.saturating_sub(1);
     }
@@ -155,7 +164,7 @@ impl<'a> Builder<'a> {
         let mut primaries = self.views.iter().rev().filter(|view| view.0 <= at_ms).map(|view| view.1.primary);
         let primary = primaries.next().expect("the first view begins at 0");
         let (previous, any) = (primaries.find(|node| *node != primary), self.random.pick(&self.servers));
-        match (self.maybe(self.habits.astray), self.maybe(self.habits.astray.min(0.1))) {
+        match (self.maybe(self.profile.misdirected), self.maybe(self.profile.misdirected.min(0.1))) {
             (_, true) => any,
             (true, _) => previous.unwrap_or(primary),
             _ => primary,
@@ -171,16 +180,16 @@ impl<'a> Builder<'a> {
     /// The next request of a client to this server, unless the run has all its requests.
     pub fn ask_server(&mut self, node: NodeId, client: u16, operation: Operation, at_ms: u64) {
         if self.asked.len() < REQUESTS {
-            let counted = self.asked.iter().filter(|(_, request)| self.habits.skips || request.id.client == client);
+            let counted = self.asked.iter().filter(|(_, request)| self.profile.skips || request.id.client == client);
             let request = Request { id: RequestId { client, number: counted.count() as u32 + 1 }, operation };
-            self.wish(node, Wish::Ask(request.clone()), at_ms);
+            self.add_action(node, Action::Ask(request.clone()), at_ms);
             self.asked.push((at_ms, request));
         }
     }
 
-    /// A value that no other request writes, as long as the habits and the limits say.
-    pub fn fresh(&mut self) -> String {
-        let bytes = self.habits.bytes.min(self.spare_bytes);
+    /// A value that no other request writes, as long as the profile and the limits say.
+    pub fn unique_value(&mut self) -> String {
+        let bytes = self.profile.bytes.min(self.spare_bytes);
         self.spare_bytes -= bytes;
         let filling: String = ('a'..='z').chain('0'..='9').chain([' ']).cycle().take(bytes).collect();
         format!("{}{filling} ", self.asked.len())
@@ -189,20 +198,20 @@ impl<'a> Builder<'a> {
     /// A random operation on this key.
     pub fn operation(&mut self, key: &str) -> Operation {
         let key = key.to_owned();
-        if self.maybe(self.habits.gets) {
+        if self.maybe(self.profile.gets) {
             return Operation::Get { key };
         }
-        let is_alike = self.maybe(self.habits.alike);
-        let value = if is_alike { self.random.pick(&["x", "x", "", " x  "]).to_owned() } else { self.fresh() };
-        if self.maybe(self.habits.puts) { Operation::Put { key, value } } else { Operation::Append { key, value } }
+        let is_alike = self.maybe(self.profile.alike);
+        let value = if is_alike { self.random.pick(&["x", "x", "", " x  "]).to_owned() } else { self.unique_value() };
+        if self.maybe(self.profile.puts) { Operation::Put { key, value } } else { Operation::Append { key, value } }
     }
 
     /// This many clients ask at one instant.
     pub fn burst(&mut self, count: usize, at_ms: u64) {
-        let (client, key) = (self.random.random_range(0..self.habits.clients), self.within(0..=59) as usize);
-        for nth in 0..self.habits.clients.min(count as u16) {
-            let operation = self.operation(self.habits.keys[(key + usize::from(nth)) % self.habits.keys.len()]);
-            self.ask(1 + (client + nth) % self.habits.clients, operation, at_ms);
+        let (client, key) = (self.random.random_range(0..self.profile.clients), self.within(0..=59) as usize);
+        for nth in 0..self.profile.clients.min(count as u16) {
+            let operation = self.operation(self.profile.keys[(key + usize::from(nth)) % self.profile.keys.len()]);
+            self.ask(1 + (client + nth) % self.profile.clients, operation, at_ms);
         }
     }
 
@@ -211,7 +220,7 @@ impl<'a> Builder<'a> {
         let (crowds, aimed) = (self.random.pick(&[0.0, 0.1, 0.7]), self.random.pick(&[0.2, 0.6, 1.0]));
         let mut bursts = Vec::new();
         while count > 0 {
-            let size = if self.maybe(crowds) { count.min(self.habits.clients.into()) } else { 1 };
+            let size = if self.maybe(crowds) { count.min(self.profile.clients.into()) } else { 1 };
             let near_ms = self.random.pick(moments_ms) + self.random.pick(&[0, 1, 3, 8, 25]);
             let is_aimed = self.maybe(aimed) && span_ms.contains(&near_ms);
             bursts.push((if is_aimed { near_ms } else { self.within(span_ms.clone()) }, size));
@@ -226,7 +235,7 @@ impl<'a> Builder<'a> {
         if self.spare_copies > 0 {
             self.spare_copies -= 1;
             let node = self.target(at_ms);
-            self.wish(node, Wish::Late(request), at_ms);
+            self.add_action(node, Action::Late(request), at_ms);
         }
     }
 
@@ -262,11 +271,11 @@ impl<'a> Builder<'a> {
         let (count, at_ms) = (self.random.pick(&[0, 1, CLIENTS.into()]), heal_ms + READY_MS + 170);
         self.burst(count, heal_ms + READY_MS + 1);
         self.copies(at_ms - TURN_MS);
-        self.habits.astray = 0.0;
+        self.profile.misdirected = 0.0;
         if self.latest().backup.is_some() {
             self.change(at_ms, true, None);
         }
-        for (nth, key) in (0..).zip(self.habits.keys.clone()) {
+        for (nth, key) in (0..).zip(self.profile.keys.clone()) {
             let at_ms = at_ms + READY_MS + 6 + TURN_MS * u64::from(nth / CLIENTS);
             self.ask(1 + nth % CLIENTS, Operation::Get { key: key.to_owned() }, at_ms);
         }

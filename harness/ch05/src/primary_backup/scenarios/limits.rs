@@ -8,7 +8,7 @@ use store::Operation;
 
 use super::super::contract::{CLIENTS, FAULTS_MS, READY_MS, REQUESTS, RUN_MS, WRITTEN_BYTES};
 use super::super::world::Replicating;
-use super::builder::{Builder, Habits, KEYS, Schedule, TURN_MS};
+use super::builder::{Builder, ClientProfile, KEYS, Schedule, TURN_MS};
 use super::rounds::any_change;
 
 /// How many schedules in a row cover all lengths of an [`outage`].
@@ -19,7 +19,7 @@ const OUTAGES: u64 = 40;
 pub fn outage(draw: &mut Draw) -> Schedule {
     let nth = draw.index % OUTAGES;
     let mut plan = Builder::new(&mut draw.random, 2, true);
-    plan.habits = Habits::busy(plan.random);
+    plan.profile = ClientProfile::busy(plan.random);
     let (from_ms, heal_ms) = ([0, 45][nth as usize % 2], FAULTS_MS - 30 * (nth / 2) - plan.within(0..=10));
     plan.servers.shuffle(plan.random);
     let (from, to) = (vec![plan.servers[0]], vec![plan.servers[1]]);
@@ -35,12 +35,12 @@ pub fn outage(draw: &mut Draw) -> Schedule {
 pub fn oldest_copies(draw: &mut Draw) -> Schedule {
     let has_backup = !draw.index.is_multiple_of(5);
     let mut plan = Builder::new(&mut draw.random, 3, has_backup);
-    plan.habits = Habits::busy(plan.random);
-    plan.habits.bytes = plan.random.pick(&[0, WRITTEN_BYTES]);
+    plan.profile = ClientProfile::busy(plan.random);
+    plan.profile.bytes = plan.random.pick(&[0, WRITTEN_BYTES]);
     let (key, mut writers) = (|| KEYS[0].to_owned(), [1, CLIENTS]);
     writers.shuffle(plan.random);
     for (client, at_ms) in writers.into_iter().zip([25, 50]) {
-        let (key, value) = (key(), plan.fresh());
+        let (key, value) = (key(), plan.unique_value());
         let is_put = client == writers[0] && plan.maybe(0.3);
         plan.ask(client, if is_put { Operation::Put { key, value } } else { Operation::Append { key, value } }, at_ms);
     }
@@ -56,9 +56,9 @@ pub fn oldest_copies(draw: &mut Draw) -> Schedule {
         let takeover = plan.latest().backup.is_some() && plan.maybe(0.8);
         any_change(&mut plan, settled_ms * nth / changes, takeover);
     }
-    (plan.habits.clients, plan.habits.keys) = (plan.random.pick(&[1, 3, CLIENTS - 1]), KEYS[1..].to_vec());
+    (plan.profile.clients, plan.profile.keys) = (plan.random.pick(&[1, 3, CLIENTS - 1]), KEYS[1..].to_vec());
     if plan.maybe(0.5) {
-        plan.habits.gets = plan.random.pick(&[0.0, 0.5]);
+        plan.profile.gets = plan.random.pick(&[0.0, 0.5]);
         (0..left as u64).for_each(|nth| plan.burst(1, 100 + nth * settled_ms / left as u64));
     }
     writes.into_iter().for_each(|(_, request)| plan.copy(request, copies_ms));

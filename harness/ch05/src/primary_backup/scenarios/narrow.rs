@@ -6,11 +6,11 @@ use store::Operation;
 
 use super::super::contract::{ANSWER_MS, CLIENTS, NARROW_BYTES_PER_S, READY_MS, RUN_MS};
 use super::builder::{Builder, KEYS, Schedule, TURN_MS};
-use super::rounds::{echoes, jumps};
+use super::rounds::{add_clock_jumps, add_duplicates};
 
 /// What may go wrong before the links narrow. It begins at the given time, when clients fill the store. It returns a
 /// time by which the view has been stable for long enough.
-type Trouble = fn(&mut Builder<'_>, u64) -> u64;
+type AddFaults = fn(&mut Builder<'_>, u64) -> u64;
 
 /// After the large writes there may be a new view, and a partition.
 fn after_the_writes(plan: &mut Builder<'_>, filled_ms: u64) -> u64 {
@@ -40,21 +40,24 @@ fn during_the_writes(plan: &mut Builder<'_>, filled_ms: u64) -> u64 {
 
 /// Clients fill the store. Then there is trouble, and any number of requests. Returns a time by which the view has been
 /// stable for long enough, and all clients have their answers.
-fn before_narrow(plan: &mut Builder<'_>, trouble: Trouble, earlier: usize) -> u64 {
+fn before_narrow(plan: &mut Builder<'_>, add_faults: AddFaults, earlier: usize) -> u64 {
     let (mut at_ms, keys) = (READY_MS + 10, &KEYS[..CLIENTS.into()]);
-    (plan.habits.clients, plan.habits.keys) = (CLIENTS, keys.to_vec());
-    (plan.habits.astray, plan.habits.bytes) = (0.0, 1_100);
+    (plan.profile.clients, plan.profile.keys) = (CLIENTS, keys.to_vec());
+    (plan.profile.misdirected, plan.profile.bytes) = (0.0, 1_100);
     for (client, key) in (1..).zip(keys) {
-        let operation = Operation::Put { key: (*key).to_owned(), value: plan.fresh() };
+        let operation = Operation::Put { key: (*key).to_owned(), value: plan.unique_value() };
         plan.ask(client, operation, at_ms);
     }
-    plan.habits.bytes = 0;
-    at_ms = trouble(plan, at_ms);
+    plan.profile.bytes = 0;
+    at_ms = add_faults(plan, at_ms);
     // Gets and appends keep the store full. What servers remember of the long answers must not travel later.
     for nth in 0..earlier {
         let (client, key) = (nth % keys.len(), keys[nth % keys.len()].to_owned());
-        let operation =
-            if plan.maybe(0.3) { Operation::Get { key } } else { Operation::Append { key, value: plan.fresh() } };
+        let operation = if plan.maybe(0.3) {
+            Operation::Get { key }
+        } else {
+            Operation::Append { key, value: plan.unique_value() }
+        };
         plan.ask(1 + client as u16, operation, at_ms + TURN_MS * (nth / keys.len()) as u64);
     }
     at_ms += TURN_MS * earlier.div_ceil(keys.len()) as u64;
@@ -76,17 +79,17 @@ pub fn after_losses(draw: &mut Draw) -> Schedule {
     narrow_after(during_the_writes, draw)
 }
 
-fn narrow_after(trouble: Trouble, draw: &mut Draw) -> Schedule {
+fn narrow_after(add_faults: AddFaults, draw: &mut Draw) -> Schedule {
     let mut plan = Builder::new(&mut draw.random, 2 + draw.index as usize % 2, true);
-    let from_ms = before_narrow(&mut plan, trouble, [0, 8, 24, 40, 56, 72, 80][draw.index as usize % 7]);
+    let from_ms = before_narrow(&mut plan, add_faults, [0, 8, 24, 40, 56, 72, 80][draw.index as usize % 7]);
     let (span, last_ms, first) = (Span::new(from_ms, RUN_MS), RUN_MS - ANSWER_MS - 1, plan.asked.len());
     for from in plan.servers.clone() {
         plan.fault(Fault::Narrow { node: from, bytes_per_s: NARROW_BYTES_PER_S, span });
         for to in plan.servers.clone().into_iter().filter(|to| *to != from) {
-            echoes(&mut plan, (from, to), 0, Span::new(from_ms, RUN_MS - 500));
+            add_duplicates(&mut plan, (from, to), 0, Span::new(from_ms, RUN_MS - 500));
         }
     }
-    jumps(&mut plan, &[from_ms + 150, RUN_MS - 500]);
+    add_clock_jumps(&mut plan, &[from_ms + 150, RUN_MS - 500]);
     let mut times_ms: Vec<_> = (from_ms..=last_ms).step_by(100).collect();
     if draw.index % 3 == 2 {
         let silent_from = plan.random.pick(&[0, 1, 3]);

@@ -9,12 +9,12 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::super::contract::{FAULTS_MS, READY_MS, RUN_MS, View};
-use super::super::world::Wish;
-use super::builder::{Builder, Habits, LOAD, Schedule};
+use super::super::world::Action;
+use super::builder::{Builder, ClientProfile, LOAD, Schedule};
 
 /// What may go wrong in a round.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Trouble {
+pub enum FaultKind {
     /// A server crashes.
     Crash,
     /// Messages between the primary and the backup are lost.
@@ -22,9 +22,9 @@ pub enum Trouble {
     /// Messages between the primary and the backup are delayed, or one of the two is paused.
     Late,
     /// Old messages and old views arrive again.
-    Echo,
+    Duplicate,
     /// The primary or the backup hears of views late or never.
-    Behind,
+    StaleView,
     /// A primary does not hear that it is replaced, and clients keep asking it.
     Replaced,
     /// The clocks of a server run slow, for the whole run.
@@ -69,21 +69,21 @@ fn ends_ms(plan: &mut Builder<'_>, pace: Pace) -> Vec<u64> {
     ends_ms
 }
 
-/// Rounds at this pace. The troubles in `often` are frequent in every run. Each trouble in `others` is absent,
+/// Rounds at this pace. The kinds of fault in `often` are frequent in every run. Each kind in `others` is absent,
 /// rare or frequent. Wall clocks may be wrong in any run.
-pub fn rounds(draw: &mut Draw, pace: Pace, often: &[Trouble], others: &[Trouble]) -> Schedule {
+pub fn rounds(draw: &mut Draw, pace: Pace, often: &[FaultKind], others: &[FaultKind]) -> Schedule {
     let (servers, has_backup) = (draw.random.pick(&[2, 3]), !draw.index.is_multiple_of(7));
     let mut plan = Builder::new(&mut draw.random, servers, has_backup);
     if pace == Pace::Busy {
-        plan.habits = Habits::busy(plan.random);
+        plan.profile = ClientProfile::busy(plan.random);
     }
     let mut rates: Vec<_> = others.iter().map(|it| (*it, plan.random.pick(&[0.0, 0.0, 0.25, 0.7]))).collect();
     rates.extend(often.iter().map(|it| (*it, 0.75)));
-    let rate = |trouble| rates.iter().find(|it| it.0 == trouble).map_or(0.0, |it| it.1);
-    plan.habits.astray = plan.habits.astray.max(rate(Trouble::Replaced) / 2.0);
+    let rate = |kind| rates.iter().find(|it| it.0 == kind).map_or(0.0, |it| it.1);
+    plan.profile.misdirected = plan.profile.misdirected.max(rate(FaultKind::Replaced) / 2.0);
     let (ends_ms, takeovers) = (ends_ms(&mut plan, pace), plan.random.pick(&[0.4, 0.7, 0.9]));
     let (heal_ms, share) = (ends_ms[ends_ms.len() - 1], LOAD / ends_ms.len());
-    let (mut from_ms, mut moments_ms, may_crash) = (0, Vec::new(), rate(Trouble::Crash) > 0.0);
+    let (mut from_ms, mut moments_ms, may_crash) = (0, Vec::new(), rate(FaultKind::Crash) > 0.0);
     for until_ms in ends_ms {
         let onset_ms = onset_ms(&mut plan, from_ms, until_ms);
         load(&mut plan, pace, share, [from_ms, onset_ms, until_ms]);
@@ -91,10 +91,10 @@ pub fn rounds(draw: &mut Draw, pace: Pace, often: &[Trouble], others: &[Trouble]
             plan.flood(onset_ms + 1);
         }
         let takeover = plan.maybe(takeovers) && plan.latest().backup.is_some();
-        for &(trouble, rate) in &rates {
+        for &(kind, rate) in &rates {
             if plan.maybe(rate) {
                 let round = Round { onset_ms, until_ms, heal_ms, pace, takeover, may_crash };
-                round.strike(&mut plan, trouble);
+                round.add_fault(&mut plan, kind);
             }
         }
         // Half of the runs end their faults in a view that is not new.
@@ -104,18 +104,18 @@ pub fn rounds(draw: &mut Draw, pace: Pace, often: &[Trouble], others: &[Trouble]
         moments_ms.extend([onset_ms + 30, until_ms]);
         from_ms = until_ms;
     }
-    if plan.maybe(rate(Trouble::Slow) / 2.0) {
+    if plan.maybe(rate(FaultKind::Slow) / 2.0) {
         let ppm = plan.random.pick(&[-600_000, -850_000, -950_000]);
         plan.fault(Fault::Drift { node: plan.servers[0], ppm });
     }
     if plan.maybe(0.4) {
         moments_ms.extend([heal_ms, heal_ms + READY_MS]);
-        jumps(&mut plan, &moments_ms);
+        add_clock_jumps(&mut plan, &moments_ms);
     }
     plan.end(heal_ms)
 }
 
-/// At most `share` requests in a round, given when it begins, when its troubles begin, and when it ends.
+/// At most `share` requests in a round, given when it begins, when its faults begin, and when it ends.
 fn load(plan: &mut Builder<'_>, pace: Pace, share: usize, [from_ms, onset_ms, until_ms]: [u64; 3]) {
     if pace == Pace::Busy {
         // A short round without requests lets a server come back to its role before the store has changed.
@@ -128,7 +128,7 @@ fn load(plan: &mut Builder<'_>, pace: Pace, share: usize, [from_ms, onset_ms, un
     plan.traffic(count, first_ms..=until_ms, &[from_ms, onset_ms, onset_ms, from_ms + READY_MS + 6]);
 }
 
-/// When the troubles of a round begin: while the data is on its way, soon after, shortly before the end, or at any time.
+/// When the faults of a round begin: while the data is on its way, soon after, shortly before the end, or at any time.
 fn onset_ms(plan: &mut Builder<'_>, from_ms: u64, until_ms: u64) -> u64 {
     let tail_ms = until_ms.saturating_sub(plan.within(5..=40));
     let times_ms = [from_ms, from_ms + plan.within(1..=60), tail_ms, plan.within(from_ms..=until_ms)];
@@ -146,15 +146,15 @@ pub fn any_change(plan: &mut Builder<'_>, at_ms: u64, takeover: bool) {
 }
 
 /// Wall clocks are wrong, or jump at some of these moments.
-pub fn jumps(plan: &mut Builder<'_>, moments_ms: &[u64]) {
+pub fn add_clock_jumps(plan: &mut Builder<'_>, moments_ms: &[u64]) {
     let faults = wrong_clocks(&plan.servers, moments_ms, plan.random);
     plan.entries.extend(faults.into_iter().map(Entry::Fault));
 }
 
-/// What the troubles of a round depend on.
+/// What the faults of a round depend on.
 #[derive(Clone, Copy)]
 struct Round {
-    /// When the troubles begin, in milliseconds.
+    /// When the faults begin, in milliseconds.
     onset_ms: u64,
     /// When the round ends, in milliseconds.
     until_ms: u64,
@@ -169,8 +169,8 @@ struct Round {
 }
 
 impl Round {
-    /// Adds a trouble. It ends within the round, with the round, or in a later round.
-    fn strike(self, plan: &mut Builder<'_>, trouble: Trouble) {
+    /// Adds a fault. It ends within the round, with the round, or in a later round.
+    fn add_fault(self, plan: &mut Builder<'_>, kind: FaultKind) {
         let (Round { onset_ms, until_ms, heal_ms, .. }, primary) = (self, plan.latest().primary);
         let backup = plan.latest().backup.unwrap_or_else(|| plan.other(primary));
         let (from, to) = plan.random.pick(&[(primary, backup), (primary, backup), (backup, primary)]);
@@ -178,33 +178,33 @@ impl Round {
         let span = Span::new(onset_ms, plan.random.pick(&ends_ms).min(heal_ms));
         let by_ms = plan.random.pick(&[15, 40, 100, 250, 1_000]);
         let is_busy = self.pace == Pace::Busy;
-        let kind = plan.within(match (trouble, self.pace) {
-            (Trouble::Lost, Pace::Busy) => 0..=1,
-            (Trouble::Lost, Pace::Long) => 2..=5,
+        let variant = plan.within(match (kind, self.pace) {
+            (FaultKind::Lost, Pace::Busy) => 0..=1,
+            (FaultKind::Lost, Pace::Long) => 2..=5,
             _ => 0..=5,
         });
         let by_ms = if is_busy { by_ms.min(60) } else { by_ms };
-        let fault = match (trouble, kind) {
-            (Trouble::Lost, 0 | 1) => Fault::Lossy { percent: plan.random.pick(&[15, 40, 60]), span },
-            (Trouble::Lost, 2 | 3) => Fault::OneWay { from: vec![from], to: vec![to], span },
-            (Trouble::Lost, _) => Fault::Partition { side: vec![primary], span },
-            (Trouble::Late, 0) if !self.may_crash => Fault::Pause { node: from, span },
-            (Trouble::Late, 0..3) => Fault::SlowLink { from, to, by_ms, span },
-            (Trouble::Late, _) => Fault::Jittery { up_to_ms: by_ms, span },
-            (Trouble::Echo, 0) => Fault::Duplicating { percent: 70, span },
-            (Trouble::Echo, _) => {
+        let fault = match (kind, variant) {
+            (FaultKind::Lost, 0 | 1) => Fault::Lossy { percent: plan.random.pick(&[15, 40, 60]), span },
+            (FaultKind::Lost, 2 | 3) => Fault::OneWay { from: vec![from], to: vec![to], span },
+            (FaultKind::Lost, _) => Fault::Partition { side: vec![primary], span },
+            (FaultKind::Late, 0) if !self.may_crash => Fault::Pause { node: from, span },
+            (FaultKind::Late, 0..3) => Fault::SlowLink { from, to, by_ms, span },
+            (FaultKind::Late, _) => Fault::Jittery { up_to_ms: by_ms, span },
+            (FaultKind::Duplicate, 0) => Fault::Duplicating { percent: 70, span },
+            (FaultKind::Duplicate, _) => {
                 let latest_ms = plan.random.pick(&[100, 300, heal_ms + 400 - onset_ms]);
-                return echoes(plan, (from, to), onset_ms, Span::new(10, latest_ms));
+                return add_duplicates(plan, (from, to), onset_ms, Span::new(10, latest_ms));
             }
-            (Trouble::Behind, _) => {
+            (FaultKind::StaleView, _) => {
                 let for_ms = (until_ms - onset_ms + by_ms).min(heal_ms + 20 - onset_ms);
-                return plan.wish(to, Wish::Behind(for_ms), onset_ms);
+                return plan.add_action(to, Action::Behind(for_ms), onset_ms);
             }
-            (Trouble::Replaced, _) if self.takeover => {
+            (FaultKind::Replaced, _) if self.takeover => {
                 let for_ms = plan.random.pick(&[200, RUN_MS, RUN_MS]).min(heal_ms + 20 - until_ms);
-                return plan.wish(primary, Wish::Behind(for_ms), until_ms - 1);
+                return plan.add_action(primary, Action::Behind(for_ms), until_ms - 1);
             }
-            (Trouble::Crash, _) if plan.spare_views > 0 => return self.crash(plan),
+            (FaultKind::Crash, _) if plan.spare_views > 0 => return self.crash(plan),
             _ => return,
         };
         plan.fault(fault);
@@ -233,7 +233,7 @@ impl Round {
 
 /// From its crash on, a server hears of no view for `for_ms`. After its restart it gets the first messages again.
 pub fn replay_to_restarted(plan: &mut Builder<'_>, to: NodeId, crash_ms: u64, restart_ms: u64, for_ms: u64) {
-    plan.wish(to, Wish::Behind(for_ms), crash_ms);
+    plan.add_action(to, Action::Behind(for_ms), crash_ms);
     for from in plan.servers.clone().into_iter().filter(|from| *from != to) {
         (1..=3).for_each(|nth| plan.fault(Fault::Duplicate { from, to, nth, after_ms: restart_ms + 5 }));
     }
@@ -247,7 +247,7 @@ pub fn crash_primary(plan: &mut Builder<'_>, at_ms: u64, for_ms: u64) {
 
 /// Some messages on this link arrive once more, and their sender and receiver hear of a view again. The delays are in
 /// this span, and those of the views count from `from_ms`.
-pub fn echoes(plan: &mut Builder<'_>, (from, to): (NodeId, NodeId), from_ms: u64, delays: Span) {
+pub fn add_duplicates(plan: &mut Builder<'_>, (from, to): (NodeId, NodeId), from_ms: u64, delays: Span) {
     let first = plan.within(0..=plan.asked.len() as u64) as u32;
     let first = plan.random.pick(&[0, first / 2, first]);
     for nth in first + 1..=first + 5 {
@@ -256,6 +256,6 @@ pub fn echoes(plan: &mut Builder<'_>, (from, to): (NodeId, NodeId), from_ms: u64
     }
     for node in [from, to] {
         let (older, after_ms) = (plan.random.pick(&[0, 0, 1, 1, 2, 3]), plan.within(delays.from_ms..=delays.until_ms));
-        plan.wish(node, Wish::Remind(older), from_ms + after_ms);
+        plan.add_action(node, Action::Remind(older), from_ms + after_ms);
     }
 }

@@ -7,7 +7,7 @@ use sim::{Fault, Pick, When};
 use store::Operation;
 
 use super::super::contract::{FAULTS_MS, READY_MS, RUN_MS, WRITTEN_BYTES};
-use super::super::world::Wish;
+use super::super::world::Action;
 use super::builder::{Builder, KEYS, LOAD, Schedule, TURN_MS};
 use super::rounds::{any_change, crash_primary, replay_to_restarted};
 
@@ -45,8 +45,8 @@ fn undisturbed(mut plan: Builder<'_>) -> Schedule {
 /// write arrives, and another client reads.
 pub fn full_store(draw: &mut Draw) -> Schedule {
     let mut plan = Builder::new(&mut draw.random, 3, true);
-    (plan.habits.astray, plan.habits.bytes) = (0.0, WRITTEN_BYTES);
-    let (key, value) = (KEYS[0].to_owned(), plan.fresh());
+    (plan.profile.misdirected, plan.profile.bytes) = (0.0, WRITTEN_BYTES);
+    let (key, value) = (KEYS[0].to_owned(), plan.unique_value());
     plan.ask(1, Operation::Append { key: key.clone(), value }, 310);
     plan.ask(1, Operation::Get { key: key.clone() }, 400);
     plan.change(500, true, Some(plan.servers[2]));
@@ -62,7 +62,7 @@ pub fn full_store(draw: &mut Draw) -> Schedule {
 pub fn new_backups(draw: &mut Draw, takeovers: f64, crashes: f64) -> Schedule {
     const VIEW_MS: u64 = 500;
     let mut plan = Builder::new(&mut draw.random, 2 + draw.index as usize % 2, !draw.index.is_multiple_of(3));
-    plan.habits.astray = 0.0;
+    plan.profile.misdirected = 0.0;
     let views = plan.within(2..=4);
     for until_ms in (1..=views).map(|nth| nth * VIEW_MS) {
         let from_ms = until_ms - VIEW_MS + 1;
@@ -93,11 +93,11 @@ pub fn replaced(draw: &mut Draw) -> Schedule {
         let ppm = plan.random.pick(&[-850_000, -950_000]);
         plan.fault(Fault::Drift { node: old, ppm });
     }
-    plan.habits.astray = 0.0;
+    plan.profile.misdirected = 0.0;
     let (put, get) = (Operation::Put { key: key.clone(), value: "x".to_owned() }, Operation::Get { key: key.clone() });
     plan.ask(1, put.clone(), at_ms - 50);
     plan.ask(2, get.clone(), at_ms - 25);
-    plan.wish(old, Wish::Behind(RUN_MS), at_ms - 1);
+    plan.add_action(old, Action::Behind(RUN_MS), at_ms - 1);
     let backup = (moves_on || plan.maybe(0.4)).then_some(third);
     plan.change(at_ms, true, backup);
     if moves_on {
@@ -106,13 +106,13 @@ pub fn replaced(draw: &mut Draw) -> Schedule {
         }
         replay_to_restarted(&mut plan, heir, at_ms + 70, at_ms + 70, RUN_MS);
         plan.change(at_ms + 65, true, None);
-        plan.wish(heir, Wish::Remind(2), at_ms + 80);
+        plan.add_action(heir, Action::Remind(2), at_ms + 80);
     }
     at_ms += plan.random.pick(&[1, 10, 70, 110]);
     let probes = [get.clone(), get.clone(), put, plan.operation(&key)];
     let probe = plan.random.pick(&probes);
     for turn in 0..6 {
-        let value = plan.fresh();
+        let value = plan.unique_value();
         plan.ask(1, Operation::Append { key: key.clone(), value }, at_ms);
         plan.ask_server(old, 3 + turn, probe.clone(), at_ms + 25);
         plan.ask(2, get.clone(), at_ms + 50);
@@ -124,7 +124,7 @@ pub fn replaced(draw: &mut Draw) -> Schedule {
 /// As [`replaced`], but without its first request. So the old primary has never heard of the key.
 pub fn replaced_while_empty(draw: &mut Draw) -> Schedule {
     let mut schedule = replaced(draw);
-    let first = schedule.entries.iter().position(|entry| matches!(entry, Entry::Ask { ask: Wish::Ask(_), .. }));
+    let first = schedule.entries.iter().position(|entry| matches!(entry, Entry::Ask { ask: Action::Ask(_), .. }));
     schedule.entries.remove(first.expect("a client writes before the takeover"));
     schedule
 }

@@ -61,7 +61,7 @@ pub struct Settings {
 
 /// What happens to a server.
 #[derive(Clone, Debug)]
-pub enum Wish {
+pub enum Action {
     /// A client sends the server a request.
     Ask(Request),
     /// A copy of an answered request arrives, which was in flight all the time.
@@ -84,27 +84,27 @@ pub enum Wish {
     Watch,
 }
 
-impl fmt::Display for Wish {
+impl fmt::Display for Action {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Wish::Ask(request) => request.fmt(out),
-            Wish::Late(request) => write!(out, "{request}, once more"),
-            Wish::Change { takeover, backup } => {
+            Action::Ask(request) => request.fmt(out),
+            Action::Late(request) => write!(out, "{request}, once more"),
+            Action::Change { takeover, backup } => {
                 let primary = if *takeover { "the backup takes over" } else { "the primary stays" };
                 let backup = backup.map_or("no backup".to_owned(), |backup| format!("new backup {backup}"));
                 write!(out, "is the first to hear of a new view ({primary}, {backup})")
             }
-            Wish::Remind(0) | Wish::Hear(_) => out.write_str("is told the latest view"),
-            Wish::Remind(_) => out.write_str("is told an old view"),
-            Wish::Behind(for_ms) => write!(out, "falls behind the view service for {} ms", thousands(*for_ms)),
-            Wish::Watch => out.write_str("is watched by the view service"),
+            Action::Remind(0) | Action::Hear(_) => out.write_str("is told the latest view"),
+            Action::Remind(_) => out.write_str("is told an old view"),
+            Action::Behind(for_ms) => write!(out, "falls behind the view service for {} ms", thousands(*for_ms)),
+            Action::Watch => out.write_str("is watched by the view service"),
         }
     }
 }
 
 /// What clients and the view service remember of a run.
 #[derive(Default)]
-struct Known {
+struct ClientsAndViews {
     clients: Memories,
     service: ViewService,
     /// How often each request was sent.
@@ -113,7 +113,7 @@ struct Known {
     crashed_ms: u64,
 }
 
-impl Tally<Replicating> for Known {
+impl Tally<Replicating> for ClientsAndViews {
     fn see(&mut self, noted: &TimedFact<Replicating>) {
         match &noted.fact {
             Fact::Asked(Input::Request(request)) => {
@@ -128,7 +128,7 @@ impl Tally<Replicating> for Known {
     }
 }
 
-impl Known {
+impl ClientsAndViews {
     /// A client asks this server, and retries at the primary of the latest view. Every third client is slow to learn
     /// of views, and asks the first server three times.
     fn ask(&self, request: &Request, first: NodeId, history: &History<Replicating>) -> Step<Replicating> {
@@ -144,19 +144,20 @@ impl Known {
         }
     }
 
-    /// The view that a [`Wish::Change`] leads to, as soon as the contract allows it.
+    /// The view that an [`Action::Change`] leads to, as soon as the contract allows it.
     fn change(&self, node: NodeId, takeover: bool, backup: Option<NodeId>) -> Step<Replicating> {
         let Some(latest) = self.service.latest() else { return Step::Wait };
         let Some(primary) = (if takeover { latest.backup } else { Some(latest.primary) }) else { return Step::Skip };
         if takeover && !self.service.is_ready {
             return Step::Wait;
         }
-        self.tell(node, Some(View { number: latest.number + 1, primary, backup }))
+        self.announce(node, Some(View { number: latest.number + 1, primary, backup }))
     }
 
     /// Tells the server of this view, if the contract allows that.
-    fn tell(&self, node: NodeId, view: Option<View>) -> Step<Replicating> {
-        view.filter(|view| self.service.may_tell(node, *view)).map_or(Step::Skip, |view| Step::Ask(Input::View(view)))
+    fn announce(&self, node: NodeId, view: Option<View>) -> Step<Replicating> {
+        view.filter(|view| self.service.may_announce(node, *view))
+            .map_or(Step::Skip, |view| Step::Ask(Input::View(view)))
     }
 
     /// Brings a server up to date, as soon as it is in none of these spans.
@@ -173,21 +174,21 @@ impl Known {
         let primary = if service.is_intact(latest.primary) {
             latest.backup.filter(|backup| !service.is_intact(*backup)).and(Some(latest.primary))?
         } else {
-            service.heir()?
+            service.successor()?
         };
         let backup = history.nodes().find(|node| *node != primary && service.is_up(*node));
         Some((self.crashed_ms + notice_ms, primary, View { number: latest.number + 1, primary, backup }))
     }
 
     /// The step of an entry that lasts for the whole run, given when it wants to tell which server of which view.
-    fn keep_telling(&self, news: Option<(u64, NodeId, View)>) -> Step<Replicating> {
-        let news = news.filter(|(_, node, view)| self.service.may_tell(*node, *view));
+    fn keep_announcing(&self, news: Option<(u64, NodeId, View)>) -> Step<Replicating> {
+        let news = news.filter(|(_, node, view)| self.service.may_announce(*node, *view));
         news.map_or(Step::Wait, |(at_ms, node, view)| Step::Repeat { at_ms, node, request: Input::View(view) })
     }
 }
 
 impl Workload for Replicating {
-    type Ask = Wish;
+    type Ask = Action;
     type Extra = Settings;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
@@ -200,28 +201,30 @@ impl Workload for Replicating {
 
     fn played(schedule: &Schedule<Self>) -> Cow<'_, Schedule<Self>> {
         let mut played = schedule.clone();
-        played.entries.push(Entry::Ask { node: NodeId::new(0), ask: Wish::Watch, at_ms: 0 });
+        played.entries.push(Entry::Ask { node: NodeId::new(0), ask: Action::Watch, at_ms: 0 });
         for server in (0..schedule.setup.nodes).map(NodeId::new) {
             let behind = schedule.entries.iter().filter_map(|entry| match entry {
-                Entry::Ask { node, ask: Wish::Behind(for_ms), at_ms } if *node == server => {
+                Entry::Ask { node, ask: Action::Behind(for_ms), at_ms } if *node == server => {
                     Some(*at_ms..at_ms + for_ms)
                 }
                 _ => None,
             });
-            played.entries.push(Entry::Ask { node: server, ask: Wish::Hear(behind.collect()), at_ms: 0 });
+            played.entries.push(Entry::Ask { node: server, ask: Action::Hear(behind.collect()), at_ms: 0 });
         }
         Cow::Owned(played)
     }
 
-    fn step(wish: &Wish, node: NodeId, history: &History<Self>) -> Step<Self> {
-        history.tally(|known: &Known| match wish {
-            Wish::Ask(request) => known.ask(request, node, history),
-            Wish::Late(request) if known.clients.is_answered(request.id) => Step::Ask(Input::Request(request.clone())),
-            Wish::Late(_) | Wish::Behind(_) => Step::Skip,
-            Wish::Change { takeover, backup } => known.change(node, *takeover, *backup),
-            Wish::Remind(older) => known.tell(node, known.service.views.iter().rev().nth(*older).copied()),
-            Wish::Hear(behind) => known.keep_telling(known.hear(node, behind, history.now_ms)),
-            Wish::Watch => known.keep_telling(known.watch(history)),
+    fn step(action: &Action, node: NodeId, history: &History<Self>) -> Step<Self> {
+        history.tally(|known: &ClientsAndViews| match action {
+            Action::Ask(request) => known.ask(request, node, history),
+            Action::Late(request) if known.clients.is_answered(request.id) => {
+                Step::Ask(Input::Request(request.clone()))
+            }
+            Action::Late(_) | Action::Behind(_) => Step::Skip,
+            Action::Change { takeover, backup } => known.change(node, *takeover, *backup),
+            Action::Remind(older) => known.announce(node, known.service.views.iter().rev().nth(*older).copied()),
+            Action::Hear(behind) => known.keep_announcing(known.hear(node, behind, history.now_ms)),
+            Action::Watch => known.keep_announcing(known.watch(history)),
         })
     }
 
@@ -231,7 +234,9 @@ impl Workload for Replicating {
 
     /// The primary, but only while its backup may take over. So a crash that is aimed at it never ends the store.
     fn leader(history: &History<Self>) -> Option<NodeId> {
-        history.tally(|known: &Known| known.service.heir().and(known.service.latest()).map(|view| view.primary))
+        history.tally(|known: &ClientsAndViews| {
+            known.service.successor().and(known.service.latest()).map(|view| view.primary)
+        })
     }
 }
 

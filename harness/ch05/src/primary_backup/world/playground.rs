@@ -5,7 +5,7 @@ use harness::processes::{Allow, Menu, Playground, Run, Schedule};
 use store::{Operation, Request, RequestId};
 
 use super::super::contract::{CLIENTS, RUN_MS, View};
-use super::{Replicating, Settings, Wish};
+use super::{Action, Replicating, Settings};
 
 const FAULTS: &[Allow] = &[
     Allow::Loss,
@@ -32,15 +32,15 @@ pub fn playground() -> Playground<Replicating> {
     }
 }
 
-fn menu(menu: &Menu<'_, Replicating>) -> Vec<(&'static str, Wish)> {
+fn menu(menu: &Menu<'_, Replicating>) -> Vec<(&'static str, Action)> {
     let mut items = vec![
-        ("make it the backup", Wish::Change { takeover: false, backup: Some(menu.node) }),
-        ("let the backup take over", Wish::Change { takeover: true, backup: None }),
-        ("keep new views from it for 1 s", Wish::Behind(1_000)),
+        ("make it the backup", Action::Change { takeover: false, backup: Some(menu.node) }),
+        ("let the backup take over", Action::Change { takeover: true, backup: None }),
+        ("keep new views from it for 1 s", Action::Behind(1_000)),
     ];
-    let client = |wish: &Wish| if let Wish::Ask(request) = wish { Some(request.id.client) } else { None };
+    let client = |action: &Action| if let Action::Ask(request) = action { Some(request.id.client) } else { None };
     if let Some((client, number)) = menu.client(CLIENTS, client) {
-        let ask = |operation| Wish::Ask(Request { id: RequestId { client, number }, operation });
+        let ask = |operation| Action::Ask(Request { id: RequestId { client, number }, operation });
         let (key, value) = ("a".to_owned(), format!("{} ", menu.fresh()));
         items.push(("get a", ask(Operation::Get { key: key.clone() })));
         items.push(("append to a", ask(Operation::Append { key, value })));

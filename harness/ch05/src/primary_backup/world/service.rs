@@ -88,7 +88,7 @@ impl ViewService {
     }
 
     /// The backup, if it may take over now.
-    pub fn heir(&self) -> Option<NodeId> {
+    pub fn successor(&self) -> Option<NodeId> {
         self.latest()?.backup.filter(|backup| self.is_ready && self.is_intact(*backup))
     }
 
@@ -99,14 +99,14 @@ impl ViewService {
     }
 
     /// Whether the contract allows that this server hears of this view now. The view may be a new one.
-    pub fn may_tell(&self, node: NodeId, view: View) -> bool {
+    pub fn may_announce(&self, node: NodeId, view: View) -> bool {
         let Some(server) = self.up.get(&node) else { return false };
         if let Some(index) = self.views.iter().rposition(|begun| *begun == view) {
             return index >= server.missed;
         }
         let follows = self.latest().map_or(view.number == 1 && view.primary == node, |latest| {
             let stays = view.primary == latest.primary && self.is_intact(view.primary);
-            view.number > latest.number && (stays || self.heir() == Some(view.primary))
+            view.number > latest.number && (stays || self.successor() == Some(view.primary))
         });
         follows && view.backup.is_none_or(|backup| backup != view.primary && self.is_up(backup))
     }
@@ -123,7 +123,7 @@ mod tests {
         let mut service = ViewService::default();
         service.see(n1, &Fact::Shows(Ready(None)));
         service.see(n2, &Fact::Shows(Ready(None)));
-        assert!(service.may_tell(n1, first) && !service.may_tell(n2, first));
+        assert!(service.may_announce(n1, first) && !service.may_announce(n2, first));
         service.see(n1, &Fact::Asked(Input::View(first)));
         (service, [n1, n2], first, View { number: 2, primary: n2, backup: None })
     }
@@ -133,12 +133,12 @@ mod tests {
         let (mut service, [n1, n2], first, takeover) = in_the_first_view();
         service.see(n1, &Fact::Shows(Ready(Some(7))));
         service.see(n2, &Fact::Shows(Ready(Some(1))));
-        assert!(!service.may_tell(n2, takeover));
-        assert!(service.may_tell(n2, View { number: 2, ..first }));
+        assert!(!service.may_announce(n2, takeover));
+        assert!(service.may_announce(n2, View { number: 2, ..first }));
         service.see(n1, &Fact::Shows(Ready(Some(1))));
         service.see(n1, &Fact::Crashed);
-        assert!(service.may_tell(n2, takeover));
-        assert!(!service.may_tell(n2, View { number: 2, ..first }));
+        assert!(service.may_announce(n2, takeover));
+        assert!(!service.may_announce(n2, View { number: 2, ..first }));
     }
 
     #[test]
@@ -147,7 +147,7 @@ mod tests {
         service.see(n1, &Fact::Shows(Ready(Some(1))));
         service.see(n2, &Fact::Crashed);
         service.see(n2, &Fact::Shows(Ready(None)));
-        assert!(!service.may_tell(n2, first) && !service.may_tell(n2, takeover));
-        assert!(service.may_tell(n2, View { number: 2, ..first }));
+        assert!(!service.may_announce(n2, first) && !service.may_announce(n2, takeover));
+        assert!(service.may_announce(n2, View { number: 2, ..first }));
     }
 }

@@ -7,9 +7,9 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, When};
 
-use super::general::{anything, longest};
+use super::general::{any_size, longest};
 use super::outages::{self, Outage};
-use super::{Schedule, calm, schedule, size};
+use super::{Schedule, cluster_size, no_faults, schedule};
 
 /// How long messages are counted at least, in milliseconds.
 const USUAL_MS: u64 = 10_000;
@@ -21,34 +21,34 @@ const LONG_MS: u64 = 60_000;
 /// Many requests and no faults. The largest cluster comes first, because all-to-all messages cost most there.
 pub fn busy(draw: &mut Draw) -> Schedule {
     let nodes = 5 - draw.index as usize % 3;
-    counted(schedule(draw, nodes, 60, 500, 0, Vec::new()), draw.index, USUAL_MS)
+    for_counting(schedule(draw, nodes, 60, 500, 0, Vec::new()), draw.index, USUAL_MS)
 }
 
 /// A long time with almost nothing to do.
 pub fn idle(draw: &mut Draw) -> Schedule {
-    counted(calm(draw, 2, 500), draw.index, LONG_MS)
+    for_counting(no_faults(draw, 2, 500), draw.index, LONG_MS)
 }
 
 /// Many requests, while one node is down for good.
 pub fn one_node_down(draw: &mut Draw) -> Schedule {
-    let (nodes, dead) = (size(draw), NodeId::new(draw.random.random_range(0..3)));
+    let (nodes, dead) = (cluster_size(draw), NodeId::new(draw.random.random_range(0..3)));
     let dies = Fault::Crash { node: dead, when: When::At(0), back_after_ms: None, keep: Keep::Nothing };
-    counted(schedule(draw, nodes, 60, 1_000, 1_000, vec![dies]), draw.index, USUAL_MS)
+    for_counting(schedule(draw, nodes, 60, 1_000, 1_000, vec![dies]), draw.index, USUAL_MS)
 }
 
 /// See [`outages::outage`].
 pub fn outage(draw: &mut Draw, outage: Outage) -> Schedule {
-    counted(outages::outage(draw, outage), draw.index, USUAL_MS)
+    for_counting(outages::outage(draw, outage), draw.index, USUAL_MS)
 }
 
 /// Hundreds of requests while one node is down, and then a long silence.
 pub fn most_requests(draw: &mut Draw) -> Schedule {
-    counted(outages::most_requests(draw, 5_000), draw.index, LONG_MS)
+    for_counting(outages::most_requests(draw, 5_000), draw.index, LONG_MS)
 }
 
 /// Any faults but crashes.
 pub fn no_crashes(draw: &mut Draw) -> Schedule {
-    without_crashes(anything(draw, usize::MAX))
+    without_crashes(any_size(draw, usize::MAX))
 }
 
 /// The longest outage, with any faults but crashes.
@@ -64,7 +64,7 @@ fn without_crashes(mut schedule: Schedule) -> Schedule {
 
 /// The schedule goes on until `end_ms` at least. Some runs get a fast network, on which there is time for many messages
 /// while a request waits.
-fn counted(schedule: Schedule, index: u64, end_ms: u64) -> Schedule {
+fn for_counting(schedule: Schedule, index: u64, end_ms: u64) -> Schedule {
     let latency_us = if index % 8 < 4 { (1_000, 5_000) } else { schedule.setup.latency_us };
     Schedule { setup: Run { end_ms: schedule.setup.end_ms.max(end_ms), latency_us, ..schedule.setup }, ..schedule }
 }

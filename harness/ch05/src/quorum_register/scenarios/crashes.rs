@@ -9,7 +9,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::super::contract::{Operation, PROMPT_MS, Request, RequestId};
-use super::{Schedule, size};
+use super::{Schedule, cluster_size};
 
 /// The turns of a long run with crashes: about 640 requests.
 pub const MOST_TURNS: u64 = 230;
@@ -52,7 +52,7 @@ pub fn two_lives(draw: &mut Draw) -> Schedule {
 pub fn writer_crashes(draw: &mut Draw) -> Schedule {
     const TURN_MS: u64 = 220;
     const TURNS: u64 = 8;
-    let count = size(draw);
+    let count = cluster_size(draw);
     let random = &mut draw.random;
     let mut nodes: Vec<NodeId> = (0..count).map(NodeId::new).collect();
     let mut entries = Vec::new();

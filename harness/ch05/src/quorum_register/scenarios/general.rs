@@ -15,13 +15,13 @@ use super::super::contract::{Operation, Request, RequestId};
 use super::Schedule;
 
 /// A node, what it is asked, and when, in milliseconds.
-type Asked = (NodeId, Operation, u64);
+type TimedRequest = (NodeId, Operation, u64);
 
 /// The nodes, the network and the times of a run.
 type Setup = Run<Option<(u64, Vec<NodeId>)>>;
 
 /// Schedules of all sizes take turns. Two of sixteen are at a limit of the contract.
-pub fn anything(draw: &mut Draw, most_writes: usize) -> Schedule {
+pub fn any_size(draw: &mut Draw, most_writes: usize) -> Schedule {
     match draw.index % 16 {
         6 => busiest(draw, most_writes),
         13 => longest(draw, most_writes),
@@ -37,7 +37,7 @@ pub fn moderate(draw: &mut Draw, most_writes: usize) -> Schedule {
         9 | 10 => (6, 12_000),
         _ => (draw.random.pick(&[8, 24, 40]), 700),
     };
-    sized(draw, count, calm_ms, most_writes)
+    general_schedule(draw, count, calm_ms, most_writes)
 }
 
 /// The busiest schedule and the longest one take turns.
@@ -47,17 +47,17 @@ pub fn longest_or_busiest(draw: &mut Draw, most_writes: usize) -> Schedule {
 
 /// A few requests wait through the longest outage.
 pub fn longest(draw: &mut Draw, most_writes: usize) -> Schedule {
-    sized(draw, 5, LONGEST_OUTAGE_MS, most_writes)
+    general_schedule(draw, 5, LONGEST_OUTAGE_MS, most_writes)
 }
 
 /// A crowd of requests waits through a short outage.
 fn busiest(draw: &mut Draw, most_writes: usize) -> Schedule {
-    sized(draw, 200, 700, most_writes)
+    general_schedule(draw, 200, 700, most_writes)
 }
 
 /// A schedule with `count` requests and a read at each node, in which a majority works from `calm_ms` on. Checking
 /// linearizability takes exponential time in the number of concurrent writes, so that check sets `most_writes` low.
-pub fn sized(draw: &mut Draw, count: usize, calm_ms: u64, most_writes: usize) -> Schedule {
+pub fn general_schedule(draw: &mut Draw, count: usize, calm_ms: u64, most_writes: usize) -> Schedule {
     let random = &mut draw.random;
     let mut nodes: Vec<NodeId> = (0..random.random_range(3..=5)).map(NodeId::new).collect();
     nodes.shuffle(random);
@@ -90,7 +90,7 @@ pub fn sized(draw: &mut Draw, count: usize, calm_ms: u64, most_writes: usize) ->
     for _ in 0..random.pick(if calm_ms > 3_000 { &[0, 0, 1] } else { &[1, 3, 6] }) {
         let (node, _, at_ms) = random.pick(&asked);
         let from_ms = (at_ms + random.random_range(0..=2 * trip_ms)).min(calm_ms - 10);
-        faults.extend(strike(random, &nodes, node, Span::new(from_ms, calm_ms)));
+        faults.extend(random_fault(random, &nodes, node, Span::new(from_ms, calm_ms)));
     }
     if random.random_bool(0.5) {
         faults.extend(wrong_clocks(&nodes, &[span.from_ms + trip_ms, calm_ms - 1], random));
@@ -123,13 +123,13 @@ pub fn sized(draw: &mut Draw, count: usize, calm_ms: u64, most_writes: usize) ->
 /// One node gets most of `count` requests, and crashes after every `life` of them. All that a second node sends to it
 /// is delayed to the end. It arrives while the node reads a value that it has missed, and hears nothing else. So if the
 /// name of a question is ever used again, an old answer fits.
-pub fn echoes(draw: &mut Draw, count: u64, life: u64) -> Schedule {
+pub fn stale_answers(draw: &mut Draw, count: u64, life: u64) -> Schedule {
     const TURN_MS: u64 = 30;
     let random = &mut draw.random;
     let mut nodes = [0, 1, 2].map(NodeId::new);
     nodes.shuffle(random);
     let ([to, late, other], busy_ms) = (nodes, count * TURN_MS);
-    let (mut asked, mut faults): (Vec<Asked>, _) = (Vec::new(), Vec::new());
+    let (mut asked, mut faults): (Vec<TimedRequest>, _) = (Vec::new(), Vec::new());
     for turn in 1..=count {
         let operation = if random.random_bool(0.5) { Operation::Write(random.random()) } else { Operation::Read };
         asked.push((if turn % 8 == 0 { random.pick(&[late, other]) } else { to }, operation, (turn - 1) * TURN_MS));
@@ -147,7 +147,7 @@ pub fn echoes(draw: &mut Draw, count: u64, life: u64) -> Schedule {
     let (span, heal_ms) = (Span::new(busy_ms, busy_ms + 700), busy_ms + 1_400);
     faults.extend([late, other].map(|from| Fault::SlowLink { from, to, by_ms: 700, span }));
     let setup = Run { latency_us: (1_000, 5_000), ..Run::of(3, heal_ms, heal_ms + PROMPT_MS) };
-    in_turns(setup, asked, 9, faults)
+    with_clients_in_turn(setup, asked, 9, faults)
 }
 
 /// A node misses a write in a partition. Then it gets as many requests as may wait at once, and the partition ends.
@@ -167,14 +167,14 @@ pub fn crowd(draw: &mut Draw, writes: usize) -> Schedule {
     asked.extend(nodes.iter().map(|node| (*node, Operation::Read, last_ms)));
     asked.shuffle(random);
     asked.sort_by_key(|ask| ask.2);
-    let mut faults = strike(random, &nodes[1..], nodes[1], Span::new(from_ms, calm_ms));
+    let mut faults = random_fault(random, &nodes[1..], nodes[1], Span::new(from_ms, calm_ms));
     faults.push(Fault::Partition { side: vec![nodes[0]], span: Span::new(0, calm_ms) });
     let run = Run { latency_us: (1_000, 50_000), ..Run::of(nodes.len(), calm_ms, last_ms + PROMPT_MS) };
-    in_turns(any_network(run, random), asked, random.pick(&[1, 9]), faults)
+    with_clients_in_turn(any_network(run, random), asked, random.pick(&[1, 9]), faults)
 }
 
 /// A schedule in which `clients` clients take turns to make the requests.
-fn in_turns(setup: Setup, asked: Vec<Asked>, clients: u32, faults: Vec<Fault>) -> Schedule {
+fn with_clients_in_turn(setup: Setup, asked: Vec<TimedRequest>, clients: u32, faults: Vec<Fault>) -> Schedule {
     let entries = (0..).zip(asked).map(|(index, (node, operation, at_ms))| {
         let id = RequestId { client: 1 + (index % clients) as u16, number: 1 + index / clients };
         Entry::Ask { node, ask: Request { id, operation }, at_ms }
@@ -183,7 +183,7 @@ fn in_turns(setup: Setup, asked: Vec<Asked>, clients: u32, faults: Vec<Fault>) -
 }
 
 /// Requests in the order of their times: most at the beginning, and the others just before `calm_ms`.
-fn requests(random: &mut Random, nodes: &[NodeId], count: usize, calm_ms: u64, mut writes: usize) -> Vec<Asked> {
+fn requests(random: &mut Random, nodes: &[NodeId], count: usize, calm_ms: u64, mut writes: usize) -> Vec<TimedRequest> {
     let (grain_ms, share, repeats) =
         (random.pick(&[1, 1, 100]), random.pick(&[0.3, 0.6, 0.9]), random.random_bool(0.3));
     let request = |index| {
@@ -194,7 +194,7 @@ fn requests(random: &mut Random, nodes: &[NodeId], count: usize, calm_ms: u64, m
         let node = if random.random_bool(0.3) { nodes[0] } else { random.pick(nodes) };
         (node, if is_write { Operation::Write(value) } else { Operation::Read }, at_ms)
     };
-    let mut asked: Vec<Asked> = (0..count).map(request).collect();
+    let mut asked: Vec<TimedRequest> = (0..count).map(request).collect();
     asked.sort_by_key(|ask| ask.2);
     asked
 }
@@ -209,7 +209,7 @@ fn partition(random: &mut Random, side: &[NodeId], others: &[NodeId], span: Span
 }
 
 /// Something happens to a node or to all nodes. It begins with the span `within`, and is over by its end.
-fn strike(random: &mut Random, nodes: &[NodeId], node: NodeId, within: Span) -> Vec<Fault> {
+fn random_fault(random: &mut Random, nodes: &[NodeId], node: NodeId, within: Span) -> Vec<Fault> {
     let Span { from_ms, until_ms } = within;
     let for_ms = random.pick(&[1, 30, 200, u64::MAX]).min(until_ms - from_ms - 1);
     let (span, keep) = (Span::new(from_ms, from_ms + for_ms), random.pick(&[Keep::Nothing, Keep::FirstThenTorn(1)]));

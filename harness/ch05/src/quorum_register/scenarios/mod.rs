@@ -26,10 +26,10 @@ type Schedule = processes::Schedule<Registering>;
 const HEAL_MS: u64 = 700;
 
 /// The most writes in a general schedule whose linearizability is checked.
-pub const WRITES: usize = 11;
+pub const CHECKED_WRITES: usize = 11;
 
 /// This client reads at every node in the end. The clients before it take turns.
-const LAST: u32 = 9;
+const FINAL_READER: u32 = 9;
 
 /// A schedule with `count` requests to random nodes before `until_ms`, and then a read at each node. The run ends when
 /// all requests must have been answered.
@@ -60,32 +60,32 @@ fn schedule(draw: &mut Draw, nodes: usize, count: u32, until_ms: u64, heal_ms: u
         }
         let value = values.choose(random).copied().unwrap_or(count);
         let operation = if random.random_bool(0.5) { Operation::Write(value) } else { Operation::Read };
-        let (turn, client) = (count / (LAST - 1), count % (LAST - 1));
+        let (turn, client) = (count / (FINAL_READER - 1), count % (FINAL_READER - 1));
         ask(client as u16 + 1, turn, operation, place.0, place.1);
     }
     let mut asked_ms = until_ms;
     for (node, turn) in (0..nodes).chain([0]).zip(0..) {
         asked_ms += 50;
-        ask(LAST as u16, turn, Operation::Read, node, asked_ms);
+        ask(FINAL_READER as u16, turn, Operation::Read, node, asked_ms);
     }
     entries.extend(faults.into_iter().map(Entry::Fault));
     Schedule { setup: Run::of(nodes, heal_ms, heal_ms.max(asked_ms) + PROMPT_MS), entries }
 }
 
 /// How many nodes there are.
-fn size(draw: &mut Draw) -> usize {
+fn cluster_size(draw: &mut Draw) -> usize {
     draw.random.random_range(3..=5)
 }
 
 /// Nothing goes wrong while `count` requests are made within `within_ms`.
-pub fn calm(draw: &mut Draw, count: u32, within_ms: u64) -> Schedule {
-    let nodes = size(draw);
+pub fn no_faults(draw: &mut Draw, count: u32, within_ms: u64) -> Schedule {
+    let nodes = cluster_size(draw);
     schedule(draw, nodes, count, within_ms, 0, Vec::new())
 }
 
 /// Faults of these kinds, or of three of them, happen while clients make requests.
-pub fn trouble(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
-    let nodes = size(draw);
+pub fn with_faults(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
+    let nodes = cluster_size(draw);
     let swarm = Swarm::of(nodes, kinds, HEAL_MS);
     // Two faults of each kind, so that they almost always have an effect.
     let kinds: Vec<Kind> = kinds.sample(&mut draw.random, 3).copied().collect();
@@ -95,8 +95,8 @@ pub fn trouble(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
 
 /// One node is cut off, and messages are lost, duplicated and delayed, for longer than a node may wait before it begins
 /// to work on a request. So even the slowest node meets these faults.
-pub fn lasting(draw: &mut Draw) -> Schedule {
-    let (nodes, span) = (size(draw), Span::new(0, HEAL_MS + PROMPT_MS));
+pub fn lasting_faults(draw: &mut Draw) -> Schedule {
+    let (nodes, span) = (cluster_size(draw), Span::new(0, HEAL_MS + PROMPT_MS));
     let faults = vec![
         Fault::Partition { side: vec![NodeId::new(draw.random.random_range(0..nodes))], span },
         Fault::Lossy { percent: 30, span },
@@ -126,5 +126,5 @@ pub fn faults_among_few_writes() -> Allowed<Registering> {
 pub fn has_few_writes(schedule: &Schedule) -> bool {
     let is_write =
         |entry: &&Entry<Request>| matches!(entry, Entry::Ask { ask, .. } if ask.operation != Operation::Read);
-    schedule.entries.iter().filter(is_write).count() <= WRITES
+    schedule.entries.iter().filter(is_write).count() <= CHECKED_WRITES
 }

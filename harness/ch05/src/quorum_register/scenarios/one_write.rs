@@ -8,7 +8,7 @@ use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
 
 use super::super::contract::{Operation, PROMPT_MS, Request, RequestId};
-use super::{Schedule, size};
+use super::{Schedule, cluster_size};
 
 /// By this time even the slowest node has answered a request from the beginning of a run, in milliseconds.
 const ANSWERED_MS: u64 = PROMPT_MS + 100;
@@ -62,7 +62,7 @@ pub fn two_sides(draw: &mut Draw) -> Schedule {
 pub fn half_written(draw: &mut Draw) -> Schedule {
     const TURN_MS: u64 = 60;
     const TURNS: u32 = 10;
-    let count = size(draw);
+    let count = cluster_size(draw);
     let mut nodes = shuffled(draw, count);
     let random = &mut draw.random;
     let heal_ms = u64::from(TURNS + 1) * TURN_MS;
@@ -81,7 +81,7 @@ pub fn half_written(draw: &mut Draw) -> Schedule {
 }
 
 /// The same schedule, but its first request writes and all others read.
-pub fn only(mut schedule: Schedule) -> Schedule {
+pub fn with_one_write(mut schedule: Schedule) -> Schedule {
     let mut write = Some(Operation::Write(1));
     for entry in &mut schedule.entries {
         if let Entry::Ask { ask, .. } = entry {

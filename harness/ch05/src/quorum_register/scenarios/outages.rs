@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Span, Swarm, When};
 
 use super::super::contract::{LONGEST_OUTAGE_MS, PROMPT_MS};
-use super::{HEAL_MS, Schedule, schedule, size};
+use super::{HEAL_MS, Schedule, cluster_size, schedule};
 
 /// The settings of an [`outage`]. Long waits come with few requests, because each request keeps retrying.
 #[derive(Clone, Copy)]
@@ -63,7 +63,7 @@ impl Outage {
 /// others suffer further faults. In the end a majority is available.
 pub fn outage(draw: &mut Draw, outage: Outage) -> Schedule {
     let Outage { requests: count, asked_until_ms: until_ms, heal_ms, latency_us, is_lonely, power_fails } = outage;
-    let nodes = if is_lonely { 5 } else { size(draw) };
+    let nodes = if is_lonely { 5 } else { cluster_size(draw) };
     let mut schedule = schedule(draw, nodes, count, until_ms, heal_ms, Vec::new());
     schedule.setup.latency_us = latency_us.unwrap_or(schedule.setup.latency_us);
     let random = &mut draw.random;

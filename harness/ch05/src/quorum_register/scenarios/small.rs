@@ -48,12 +48,12 @@ pub fn two_readers() -> Small<Registering> {
 
 /// The writer's node gets a read, and then a node that has not heard of the write.
 pub fn writer_reads() -> Small<Registering> {
-    five(N3)
+    five_nodes(N3)
 }
 
 /// Another node than the writer's gets the first read.
 pub fn another_reads() -> Small<Registering> {
-    five(N1)
+    five_nodes(N1)
 }
 
 /// Two of five nodes answer twice.
@@ -123,7 +123,7 @@ pub fn resumed_read() -> Small<Registering> {
 
 /// Five nodes. Two are not a majority, so a write can reach some nodes and not others, and so can a reader's
 /// write-back.
-fn five(reader: At) -> Small<Registering> {
+fn five_nodes(reader: At) -> Small<Registering> {
     let small = small(5, &[(N3, ONE), (reader, READ), (ANY, READ)], Partitions, 0);
     Small { bounds: Bounds { ragged: true, ..small.bounds }, ..small }
 }

@@ -8,7 +8,7 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use sim::{Fault, Span};
 
 use super::super::contract::{Operation, PROMPT_MS, Request, RequestId};
-use super::{Schedule, schedule, size};
+use super::{Schedule, cluster_size, schedule};
 
 /// Repeatedly, two nodes are asked to write at once. They are often the first and the last, whose ids collide if too
 /// few bits are kept. Their writes reach each other, but reach the other nodes only after the reads.
@@ -52,7 +52,7 @@ pub fn two_writers(draw: &mut Draw) -> Schedule {
 pub fn stale_writer(draw: &mut Draw) -> Schedule {
     const TURN_MS: u64 = 180;
     const TURNS: u64 = 8;
-    let nodes = size(draw);
+    let nodes = cluster_size(draw);
     let random = &mut draw.random;
     let offset = |node| Fault::Offset { node: NodeId::new(node), by_ms: random.random_range(-3_600_000..=3_600_000) };
     let mut entries: Vec<Entry<Request>> = (0..nodes).map(offset).map(Entry::Fault).collect();
@@ -88,7 +88,7 @@ pub fn stale_writer(draw: &mut Draw) -> Schedule {
 /// In the middle of a write, a node is partitioned or stops receiving messages. The others continue, and so does the
 /// node when it is back.
 pub fn half_done(draw: &mut Draw) -> Schedule {
-    let (nodes, heal_ms) = (size(draw), if draw.random.random_bool(0.7) { 1_000 } else { 3_000 });
+    let (nodes, heal_ms) = (cluster_size(draw), if draw.random.random_bool(0.7) { 1_000 } else { 3_000 });
     let mut schedule = schedule(draw, nodes, 40, heal_ms + 300, heal_ms, Vec::new());
     // Most values of the register should be read.
     for entry in &mut schedule.entries {

@@ -24,11 +24,13 @@ use harness::serve::Service;
 use search::look;
 use sim::Local;
 
-use rules::{Agreement, CONTRADICTED, DELIVERED, Delivery, NoForgery, Once, OneVote};
-use scenarios::attacks::{any_lies, flood, outsider, relapse, relapse_after_a_flood, turncoats};
-use scenarios::decoys::{self, ambush, any_ambush, exposed_thresholds, framed, latecomer, siege, straggler};
+use rules::{Agreement, CONTRADICTED, DELIVERED, DeliveredOnce, Delivery, NoForgery, OneVote};
+use scenarios::attacks::{any_lies, changing_votes, flood, late_support, late_support_after_flood, outsider};
+use scenarios::decoys::{
+    self, any_distracted_node, distracted_node, exposed_thresholds, framed, latecomer, near_miss_votes, straggler,
+};
 use scenarios::small::{self, CORRECT};
-use scenarios::{Origin, among, changed, duplicated, often_duplicated, silenced, watched};
+use scenarios::{Origin, among, changed, duplicated, no_copies_to_liars, often_duplicated, silenced};
 use scenarios::{figure, loads, short};
 use world::Broadcasting;
 
@@ -110,14 +112,14 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .search("false_names", look(nodes, small::false_names, no_forgery))
             .search("unheard_of", look(nodes, small::unheard_of, no_forgery)),
 
-        promise(DELIVERED_ONCE, rules::keeps::<Once>, &[DELIVERED, DUPLICATED])
+        promise(DELIVERED_ONCE, rules::keeps::<DeliveredOnce>, &[DELIVERED, DUPLICATED])
             .played()
             .scripted("disorder", runs(1), short::disorder)
             .random("slow_network", runs(8), short::slow_network_with_duplicates),
 
         promise(VOTES_ONCE, rules::keeps::<OneVote>, &[CONTRADICTED])
             .played_by(rules::one_vote_in_play)
-            .random("rumours", runs(12), changed(watched, short::rumours)),
+            .random("rumours", runs(12), changed(no_copies_to_liars, short::rumours)),
 
         check("the_earlier_promises_hold_among_liars", &[DELIVERED])
             .testing(VALIDITY)
@@ -127,53 +129,53 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
                 .search("false_names", look(nodes, small::false_names, delivery))
             .testing(DELIVERED_ONCE)
                 .random("rumours", runs(8), changed(duplicated, short::rumours))
-                .search("half_truths", look(nodes, small::half_truths, Once::default)),
+                .search("half_truths", look(nodes, small::half_truths, DeliveredOnce::default)),
 
         check("every_promise_holds_at_the_limits", &[DELIVERED])
             .testing(VALIDITY)
                 .scripted("no_rest", runs(1), loads::no_rest)
                 .scripted("backlog", runs(1), loads::backlog)
-                .scripted("rush", runs(1), loads::rush)
+                .scripted("rush", runs(1), loads::flood_then_requests)
                 .scripted("latecomer", runs(1), |draw| latecomer(draw, Origin::Correct))
                 .scripted("largest_flood", runs(1), |draw| flood(draw, Origin::Correct, 1_290))
-                .scripted("ambush_of_four", runs(1), |draw| ambush(among(1, 1), &mut draw.random, 329, 60))
-                .scripted("ambush_of_seven", runs(1), |draw| ambush(among(2, 2), &mut draw.random, 199, 60))
+                .scripted("ambush_of_four", runs(1), |draw| distracted_node(among(1, 1), &mut draw.random, 329, 60))
+                .scripted("ambush_of_seven", runs(1), |draw| distracted_node(among(2, 2), &mut draw.random, 199, 60))
                 .scripted("framed", runs(2), framed)
-                .scripted("ambush", runs(4), any_ambush)
-                .scripted("relapse", runs(2), relapse)
+                .scripted("ambush", runs(4), any_distracted_node)
+                .scripted("relapse", runs(2), late_support)
                 .random("outsider", runs(16), outsider)
                 .random("any_lies", runs(43), any_lies)
             .testing(SILENT_NODES)
                 .scripted("straggler", runs(2), straggler)
                 .scripted("stream", runs(1), decoys::stream)
                 .scripted("framed", runs(0), changed(silenced, framed))
-                .scripted("ambush", runs(0), changed(silenced, any_ambush))
-                .scripted("relapse", runs(0), changed(silenced, relapse))
+                .scripted("ambush", runs(0), changed(silenced, any_distracted_node))
+                .scripted("relapse", runs(0), changed(silenced, late_support))
                 .random("outsider", runs(0), changed(silenced, outsider))
                 .random("any_lies", runs(29), changed(silenced, any_lies))
             .testing(AGREEMENT)
-                .scripted("twins", runs(9), decoys::twins)
-                .scripted("turncoats", runs(5), turncoats)
+                .scripted("twins", runs(9), decoys::similar_value_pairs)
+                .scripted("turncoats", runs(5), changing_votes)
                 .scripted("exposed", runs(6), exposed_thresholds)
-                .scripted("siege", runs(2), siege)
+                .scripted("siege", runs(2), near_miss_votes)
                 .scripted("flood", runs(1), |draw| flood(draw, Origin::Correct, 300))
                 .scripted("framed", runs(2), framed)
-                .scripted("ambush", runs(6), any_ambush)
-                .scripted("relapse", runs(2), relapse)
+                .scripted("ambush", runs(6), any_distracted_node)
+                .scripted("relapse", runs(2), late_support)
                 .random("outsider", runs(16), outsider)
                 .random("any_lies", runs(16), any_lies)
             .testing(TOTALITY)
-                .scripted("nagged", runs(1), |_| decoys::nagged())
+                .scripted("nagged", runs(1), |_| decoys::constant_votes())
                 .scripted("latecomer", runs(1), |draw| latecomer(draw, Origin::Liar))
-                .scripted("babel", runs(4), decoys::babel)
+                .scripted("babel", runs(4), decoys::conflicting_values)
                 .scripted("largest_flood", runs(1), |draw| flood(draw, Origin::Liar, 1_290))
-                .scripted("turncoats", runs(5), turncoats)
+                .scripted("turncoats", runs(5), changing_votes)
                 .scripted("exposed", runs(5), exposed_thresholds)
-                .scripted("siege", runs(2), siege)
+                .scripted("siege", runs(2), near_miss_votes)
                 .scripted("flood", runs(0), |draw| flood(draw, Origin::Correct, 300))
                 .scripted("framed", runs(2), framed)
-                .scripted("ambush", runs(6), any_ambush)
-                .scripted("relapse", runs(2), relapse)
+                .scripted("ambush", runs(6), any_distracted_node)
+                .scripted("relapse", runs(2), late_support)
                 .random("outsider", runs(16), outsider)
                 .random("any_lies", runs(12), any_lies)
                 .extremes(&scenarios::allowed(), Counts::USUAL)
@@ -181,36 +183,36 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .testing(NO_FORGERY)
                 .random("impostors", runs(12), decoys::impostors)
                 .scripted("straggler", runs(1), straggler)
-                .scripted("turncoats", runs(5), turncoats)
+                .scripted("turncoats", runs(5), changing_votes)
                 .scripted("exposed", runs(5), exposed_thresholds)
-                .scripted("siege", runs(2), siege)
+                .scripted("siege", runs(2), near_miss_votes)
                 .scripted("flood", runs(1), |draw| flood(draw, Origin::Correct, 300))
                 .scripted("framed", runs(2), framed)
-                .scripted("ambush", runs(6), any_ambush)
-                .scripted("relapse", runs(2), relapse)
+                .scripted("ambush", runs(6), any_distracted_node)
+                .scripted("relapse", runs(2), late_support)
                 .random("outsider", runs(4), outsider)
                 .random("any_lies", runs(16), any_lies)
             .testing(DELIVERED_ONCE)
                 .scripted("crowded", runs(1), changed(often_duplicated, loads::crowded))
-                .scripted("siege", runs(1), changed(often_duplicated, siege))
-                .scripted("turncoats", runs(5), changed(often_duplicated, turncoats))
+                .scripted("siege", runs(1), changed(often_duplicated, near_miss_votes))
+                .scripted("turncoats", runs(5), changed(often_duplicated, changing_votes))
                 .scripted("straggler", runs(2), changed(often_duplicated, straggler))
-                .scripted("relapse_after_a_flood", runs(1), changed(often_duplicated, relapse_after_a_flood))
+                .scripted("relapse_after_a_flood", runs(1), changed(often_duplicated, late_support_after_flood))
                 .scripted("framed", runs(2), changed(often_duplicated, framed))
-                .scripted("ambush", runs(6), changed(often_duplicated, any_ambush))
-                .scripted("relapse", runs(2), changed(often_duplicated, relapse))
+                .scripted("ambush", runs(6), changed(often_duplicated, any_distracted_node))
+                .scripted("relapse", runs(2), changed(often_duplicated, late_support))
                 .random("outsider", runs(16), changed(often_duplicated, outsider))
                 .random("any_lies", runs(46), changed(often_duplicated, any_lies))
             .testing(VOTES_ONCE)
-                .scripted("crowded", runs(1), changed(watched, loads::crowded))
-                .scripted("siege", runs(1), changed(watched, siege))
-                .scripted("turncoats", runs(5), changed(watched, turncoats))
-                .scripted("straggler", runs(2), changed(watched, straggler))
-                .scripted("relapse_after_a_flood", runs(1), changed(watched, relapse_after_a_flood))
-                .scripted("framed", runs(2), changed(watched, framed))
-                .scripted("ambush", runs(6), changed(watched, any_ambush))
-                .scripted("relapse", runs(2), changed(watched, relapse))
-                .random("outsider", runs(16), changed(watched, outsider))
-                .random("any_lies", runs(42), changed(watched, any_lies)),
+                .scripted("crowded", runs(1), changed(no_copies_to_liars, loads::crowded))
+                .scripted("siege", runs(1), changed(no_copies_to_liars, near_miss_votes))
+                .scripted("turncoats", runs(5), changed(no_copies_to_liars, changing_votes))
+                .scripted("straggler", runs(2), changed(no_copies_to_liars, straggler))
+                .scripted("relapse_after_a_flood", runs(1), changed(no_copies_to_liars, late_support_after_flood))
+                .scripted("framed", runs(2), changed(no_copies_to_liars, framed))
+                .scripted("ambush", runs(6), changed(no_copies_to_liars, any_distracted_node))
+                .scripted("relapse", runs(2), changed(no_copies_to_liars, late_support))
+                .random("outsider", runs(16), changed(no_copies_to_liars, outsider))
+                .random("any_lies", runs(42), changed(no_copies_to_liars, any_lies)),
     ]
 }

@@ -76,8 +76,8 @@ impl Workload for Broadcasting {
             Action::Babble { to, about, origin, times } => {
                 let step = usize::from(origin.index() >= seen.run.nodes);
                 let name = |time| NodeId::new(origin.index() + step * time as usize);
-                let messages =
-                    (0..*times as u32).flat_map(|time| Message::babble(name(time), *about, seen.lies.len(), time));
+                let messages = (0..*times as u32)
+                    .flat_map(|time| Message::made_up_votes(name(time), *about, seen.lies.len(), time));
                 Step::Lie(messages.flat_map(|message| to.iter().map(move |to| (node, *to, message))).collect())
             }
             Action::Begin(to, numbers, kinds) => {
@@ -114,7 +114,7 @@ impl Message {
 
     /// Votes that are new after `earlier` lies: for another value of `about`, and for another broadcast of `origin`.
     /// Every fourth of these broadcasts begins with an `Init`.
-    fn babble(origin: NodeId, about: Broadcast, earlier: usize, time: u32) -> impl Iterator<Item = Message> {
+    fn made_up_votes(origin: NodeId, about: Broadcast, earlier: usize, time: u32) -> impl Iterator<Item = Message> {
         let number = 5_000 + earlier as u32 + time;
         let made_up = Message::all(Broadcast { origin, number }, Value(number));
         let made_up = made_up.into_iter().skip(usize::from(!time.is_multiple_of(4)));

@@ -28,13 +28,13 @@ use sim::Local;
 use sim::swarm::Kind::{self, Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
 use store::patient::Answered;
 
-use rules::{MOVED, Once, READ, REPEATED, SHARED, Serializable, Whole};
+use rules::{MOVED, Once, READ, REPEATED, SHARED, Serializable, SerializableAndOnce};
 use scenarios::links::long_silence;
-use scenarios::moves::to_the_end;
-use scenarios::years::{OtherClients, for_years};
+use scenarios::moves::until_settled;
+use scenarios::years::{OtherClients, long_history};
 use scenarios::{AT_ONCE, CROWDED, MINUTE_MS, Mix, NARROW, WIDE, unreplicated};
 use scenarios::{crowds, leaders, links, moves, small, years};
-use scenarios::{on_real_logs, once_more, run, with_wrong_clocks, without_copies};
+use scenarios::{on_real_logs, run, with_late_copies, with_wrong_clocks, without_copies};
 use world::{Given, Serving, View};
 
 pub use contract::{Answer, Assignment, Cluster, CoherentStore, Group, Operation, Outcome, Request, Task};
@@ -87,7 +87,7 @@ const ANSWERED: &str = "everybody_is_answered_after_the_last_fault";
 fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
     let promise = promise::<Clients<Serving>>;
     vec![
-        promise(READS, rules::whole, &[READ])
+        promise(READS, rules::serializable_and_answered, &[READ])
             .random("each_request_once", runs(4), |draw| without_copies(run(draw, &NARROW, 0, &[]))),
 
         promise("one_group_looks_like_one_machine", rules::one_machine, &[READ, REPEATED, RESTARTED])
@@ -101,10 +101,10 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .played_by(|seen, _| seen.keeps(Once::default()))
             .random("clients_go_on", runs(3), |draw| links::going_on(draw, &unreplicated(4)))
             .random("lost_answers", runs(6), |draw| {
-                once_more(run(draw, &Mix { reads: 30, ..WIDE }, 0, &[Loss, OneWay, Pause, Crash, SlowNode]))
+                with_late_copies(run(draw, &Mix { reads: 30, ..WIDE }, 0, &[Loss, OneWay, Pause, Crash, SlowNode]))
             }),
 
-        promise(GROUP_ALONE, rules::alone, &[READ])
+        promise(GROUP_ALONE, rules::groups_are_independent, &[READ])
             .random("no_faults", runs(2), |draw| run(draw, &NARROW, 0, &[]))
             .random("lost_leaders", runs(2), |draw| leaders::lost_leaders(draw, &NARROW)),
 
@@ -112,42 +112,44 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .played_by(|seen, _| rules::serializable(seen))
             .random("no_faults", runs(6), |draw| run(draw, &Mix { narrow: 1.0, ..unreplicated(24) }, 0, &[])),
 
-        promise(NOBODY_WAITS, rules::soon, &[READ])
+        promise(NOBODY_WAITS, rules::answered_soon, &[READ])
             .random("crossing_circles", runs(4), crowds::crossing_circles)
             .random("circles", runs(1), crowds::calm_circles)
             .scripted("crowd", runs(1), crowds::crowd)
             .scripted("all_clients_at_once", runs(1), crowds::rush)
             .random("few_transactions", runs(1), |draw| run(draw, &Mix { count: 8, ..WIDE }, 0, &[])),
 
-        promise(DATA_MOVES, rules::taken_along, &[READ, REPEATED, MOVED])
+        promise(DATA_MOVES, rules::serializable_and_once, &[READ, REPEATED, MOVED])
             .random("moves", runs(26), |draw| {
                 run(draw, &WIDE, 4, &[Loss, Delay, Duplication, Crash, Partition, Pause])
             }),
 
         promise(PLACED, rules::placed, &[MOVED])
             .played_by(|seen, _| rules::exclusive(seen))
-            .scripted("unheard_news", runs(1), |draw| to_the_end(moves::unheard_news(draw)))
-            .random("back_again", runs(10), |draw| to_the_end(moves::back_again(draw)))
-            .scripted("silence", runs(2), |draw| to_the_end(long_silence(draw, &unreplicated(3), 4, 7_000)))
+            .scripted("unheard_news", runs(1), |draw| until_settled(moves::unlogged_assignment(draw)))
+            .random("back_again", runs(10), |draw| until_settled(moves::back_again(draw)))
+            .scripted("silence", runs(2), |draw| until_settled(long_silence(draw, &unreplicated(3), 4, 7_000)))
             .scripted("leader_without_its_log", runs(3), |draw| {
-                to_the_end(leaders::unheard(draw, draw.index as usize % 2, 5))
+                until_settled(leaders::leader_without_log(draw, draw.index as usize % 2, 5))
             })
-            .scripted("successors", runs(2), |draw| to_the_end(leaders::successors(draw, draw.index as usize % 2, 5)))
-            .random("any_faults", runs(8), |draw| to_the_end(run(draw, &Mix { count: 10, ..WIDE }, 4, &Kind::ANY))),
+            .scripted("successors", runs(2), |draw| {
+                until_settled(leaders::successors(draw, draw.index as usize % 2, 5))
+            })
+            .random("any_faults", runs(8), |draw| until_settled(run(draw, &Mix { count: 10, ..WIDE }, 4, &Kind::ANY))),
 
-        promise("it_lives_for_years", rules::kept, &[READ])
-            .scripted("many_requests", runs(1), |draw| for_years(draw, 14, 48, 1, 0))
+        promise("it_lives_for_years", rules::small_states, &[READ])
+            .scripted("many_requests", runs(1), |draw| long_history(draw, 14, 48, 1, 0))
             .scripted("many_assignments", runs(1), |_| years::many_assignments())
             .scripted("long_queue", runs(1), |_| years::long_queue(OtherClients::Idle))
             .scripted("long_queue_in_a_state", runs(1), |_| years::long_queue(OtherClients::Busy))
             .scripted("many_transactions", runs(1), |_| years::many_transactions())
-            .scripted("entries_without_news", runs(1), years::no_news)
+            .scripted("entries_without_news", runs(1), years::entries_without_effect)
             .random("few_transactions", runs(5), |draw| run(draw, &Mix { count: 4, ..NARROW }, 0, &[])),
 
         promise("all_replicas_of_a_group_are_alike", rules::alike, &[READ])
             .played_by(|seen, _| rules::same_states(seen))
             .random("restart_from_a_state", runs(2), |draw| {
-                let schedule = for_years(draw, 19, 12, 3, 60);
+                let schedule = long_history(draw, 19, 12, 3, 60);
                 with_wrong_clocks(draw, schedule)
             })
             .random("all_at_once", runs(6), |draw| {
@@ -155,8 +157,8 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
                 with_wrong_clocks(draw, schedule)
             }),
 
-        promise(ANSWERED, rules::whole, &[READ, REPEATED])
-            .scripted("leader_without_its_log", runs(1), |draw| leaders::unheard(draw, 1, 0))
+        promise(ANSWERED, rules::serializable_and_answered, &[READ, REPEATED])
+            .scripted("leader_without_its_log", runs(1), |draw| leaders::leader_without_log(draw, 1, 0))
             .random("clients_go_on", runs(2), |draw| links::going_on(draw, &unreplicated(4)))
             .random("echoes", runs(1), |draw| {
                 links::echoes(draw, &Mix { clients: 3, count: 12, several: 100, narrow: 1.0, ..WIDE })
@@ -164,7 +166,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .scripted("silence", runs(1), |draw| long_silence(draw, &unreplicated(12), 0, 7_000))
             .scripted("successors", runs(3), |draw| leaders::successors(draw, draw.index as usize % 2, 0)),
 
-        promise("it_works_on_real_logs", rules::whole, &[READ, REPEATED])
+        promise("it_works_on_real_logs", rules::serializable_and_answered, &[READ, REPEATED])
             .random("any_faults", runs(4), on_real_logs),
 
         check("transactions_stay_whole_through_faults", &[READ, REPEATED, RESTARTED, SHARED])
@@ -175,23 +177,23 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
 
         check("the_earlier_promises_hold_while_shards_move", &[READ, MOVED])
             .testing(GROUP_ALONE)
-                .random("another_shard_moves", runs(2), |draw| moves::narrow_news(draw, &NARROW))
+                .random("another_shard_moves", runs(2), |draw| moves::another_shard_moves(draw, &NARROW))
             .testing(NOBODY_WAITS)
-                .random("circles_and_late_news", runs(2), crowds::circles_of_news)
+                .random("circles_and_late_news", runs(2), crowds::circles_with_late_assignment)
             .testing(ANSWERED)
-                .scripted("moves_without_a_log", runs(1), |draw| leaders::unheard(draw, 0, 5))
+                .scripted("moves_without_a_log", runs(1), |draw| leaders::leader_without_log(draw, 0, 5))
                 .random("replicas_stay_down", runs(3), |draw| leaders::with_losses(draw, &WIDE, 2, &Kind::ANY)),
 
         check("every_promise_holds_in_hard_runs", &[READ])
             .testing(ONCE)
-                .scripted("most_clients", runs(2), |draw| for_years(draw, 97, 2, 3, 0))
+                .scripted("most_clients", runs(2), |draw| long_history(draw, 97, 2, 3, 0))
                 .search("retry", look(nodes, small::retry, Once::default))
             .testing(ATOMIC)
                 .scripted("silent_minute", runs(1), |draw| long_silence(draw, &unreplicated(0), 0, MINUTE_MS))
                 .search("two_writers", look(nodes, small::two_writers, Serializable::default))
             .testing(DATA_MOVES)
-                .search("second_shard_moves", look(nodes, small::second_shard_moves, Whole::default))
-                .search("first_shard_moves", look(nodes, small::first_shard_moves, Whole::default))
+                .search("second_shard_moves", look(nodes, small::second_shard_moves, SerializableAndOnce::default))
+                .search("first_shard_moves", look(nodes, small::first_shard_moves, SerializableAndOnce::default))
             .testing(PLACED)
                 .triggered(&scenarios::allowed(), 10, Schedules::Own)
             .testing(ANSWERED)

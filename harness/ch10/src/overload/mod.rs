@@ -22,7 +22,7 @@ use rules::{GIVEN_UP, HIDDEN, Ledger, REFUSED, RETRIED, SERVED};
 use scenarios::Severity::{Moderate, Worst};
 use scenarios::figure;
 use world::node::Node;
-use world::{Part, Service};
+use world::{Role, Service};
 
 pub use contract::{
     Answer, BACKOFF_MS, CAPACITY_PER_S, Client, Config, DECISION_MS, Gate, Job, Message, PATIENCE_MS, PROMPT_MS,
@@ -44,7 +44,7 @@ pub fn serve<G: Gate, C: Client>() -> Box<dyn harness::serve::Service> {
     processes::serve(nodes::<G, C>)
 }
 
-fn nodes<G: Gate, C: Client>(configs: Vec<Part>) -> Local<Service, Node<G, C>> {
+fn nodes<G: Gate, C: Client>(configs: Vec<Role>) -> Local<Service, Node<G, C>> {
     Local::new(configs, |node| node.heard)
 }
 
@@ -67,19 +67,19 @@ const FAILURE_HIDDEN: &str = "a_single_failure_is_hidden";
 fn table() -> Vec<Spec<Clients<Service>>> {
     let promise = promise::<Clients<Service>>;
     vec![
-        promise("light_load_is_served_promptly", rules::prompt, &[SERVED])
+        promise("light_load_is_served_promptly", rules::served_promptly, &[SERVED])
             .random("naive_gate", runs(2), scenarios::light_with_the_naive_gate)
             .random("light_load", runs(12), scenarios::light),
 
         promise(ONE_ANSWER, rules::answers, &[SERVED, GIVEN_UP])
-            .played_by(|seen, _| rules::true_answers(&Ledger::of(seen)))
+            .played_by(|seen, _| rules::answers_are_valid(&Ledger::of(seen)))
             .scripted("failed_calls", runs(3), scenarios::failed_calls)
             .random("naive_gate", runs(3), scenarios::trouble_with_the_naive_gate)
             .random("trouble", runs(11), |draw| scenarios::mixed(draw, Moderate)),
 
         promise(QUICK_DECISIONS, rules::quick_decisions, &[SERVED, REFUSED])
             .scripted("one_stall", runs(1), scenarios::one_stall)
-            .random("trouble", runs(15), |draw| scenarios::waits(draw, Moderate)),
+            .random("trouble", runs(15), |draw| scenarios::gate_trouble(draw, Moderate)),
 
         promise(GOODPUT, rates::goodput, &[OVERLOADED])
             .random("overload", runs(9), |draw| scenarios::overload(draw, Moderate)),
@@ -98,7 +98,7 @@ fn table() -> Vec<Spec<Clients<Service>>> {
             .random("naive_gate", runs(3), scenarios::outages_with_the_naive_gate)
             .random("outages", runs(32), scenarios::outages),
 
-        promise("the_service_recovers_by_itself", rules::prompt, &[SERVED])
+        promise("the_service_recovers_by_itself", rules::served_promptly, &[SERVED])
             .scripted("naive_gate_stalls", runs(3), scenarios::stall_of_the_naive_gate)
             .random("recovery", runs(46), scenarios::recovery)
             .extreme("any_lengths", 7, |draw, _| scenarios::any_lengths(draw)),
@@ -107,7 +107,7 @@ fn table() -> Vec<Spec<Clients<Service>>> {
             .testing(ONE_ANSWER)
                 .random("worst_trouble", runs(7), |draw| scenarios::mixed(draw, Worst))
             .testing(QUICK_DECISIONS)
-                .random("worst_trouble", runs(10), |draw| scenarios::waits(draw, Worst))
+                .random("worst_trouble", runs(10), |draw| scenarios::gate_trouble(draw, Worst))
             .testing(GOODPUT)
                 .random("worst_trouble", runs(6), |draw| scenarios::overload(draw, Worst))
             .testing(IMPORTANT_FIRST)

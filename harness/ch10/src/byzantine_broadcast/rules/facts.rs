@@ -98,11 +98,11 @@ impl Rule<Broadcasting> for NoForgery {
 
 /// No node delivers a broadcast twice.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Once {
+pub struct DeliveredOnce {
     delivered: BTreeMap<(NodeId, Broadcast), Value>,
 }
 
-impl Rule<Broadcasting> for Once {
+impl Rule<Broadcasting> for DeliveredOnce {
     fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
         let Fact::Told(Deliver { broadcast, value }) = fact else { return Ok(()) };
         let Some(first) = self.delivered.insert((node, *broadcast), *value) else { return Ok(()) };

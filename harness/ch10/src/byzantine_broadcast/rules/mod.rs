@@ -15,7 +15,7 @@ use super::contract::{Broadcast, SOON_MS, Value};
 use super::world::{Broadcasting, correct};
 use facts::OneReady;
 
-pub use facts::{Agreement, Delivery, NoForgery, Once, OneVote};
+pub use facts::{Agreement, DeliveredOnce, Delivery, NoForgery, OneVote};
 
 pub const DELIVERED: &str = "a correct node delivers";
 pub const CONTRADICTED: &str = "a correct node delivers a broadcast for which a liar has sent a different value";
@@ -23,7 +23,7 @@ pub const CONTRADICTED: &str = "a correct node delivers a broadcast for which a 
 type History = processes::History<Broadcasting>;
 
 /// Counts the evidence in a run.
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     for (_, told) in seen.answers() {
         evidence.count(DELIVERED);
         let mut claims = seen.lies.iter().map(|(.., message)| message.claim());
@@ -33,52 +33,52 @@ fn count(seen: &History, evidence: &mut Evidence) {
 }
 
 pub fn keeps<R: Rule<Broadcasting> + Default>(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(R::default())
 }
 
 pub fn agreement(seen: &History, evidence: &mut Evidence) -> Verdict {
     let verdict = keeps::<Agreement>(seen, evidence).and_then(|()| seen.keeps(OneReady::default()));
-    verdict.map_err(|breach| Breach { actual: format!("{} ({})", breach.actual, cluster(seen)), ..breach })
+    verdict.map_err(|breach| Breach { actual: format!("{} ({})", breach.actual, describe_cluster(seen)), ..breach })
 }
 
 /// The numbers that quorums are made from.
-fn cluster(seen: &History) -> String {
+fn describe_cluster(seen: &History) -> String {
     format!("{}, f = {}", plural(seen.run.nodes as u64, "node"), (seen.run.nodes - 1) / 3)
 }
 
 pub fn no_forgery(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(NoForgery::despite(&seen.run.extra))
 }
 
 /// Messages that multiply would go on forever.
-fn is_frugal(seen: &History) -> Verdict {
+fn within_message_limit(seen: &History) -> Verdict {
     let expected = "at most one Init, one Echo and one Ready of a broadcast from each correct node to each node";
     seen.is_frugal().map_err(|breach| Breach { expected: expected.to_owned(), ..breach }.of_promise(VOTES_ONCE))
 }
 
 /// If a correct node is asked to broadcast, all correct nodes deliver in time.
 pub fn validity(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    is_frugal(seen)?;
+    count_evidence(seen, evidence);
+    within_message_limit(seen)?;
     seen.requests().try_for_each(|(_, noted, ask)| {
-        in_time(seen, noted, (ask.broadcast(noted.node), ask.value), "was asked to broadcast")
+        delivered_in_time(seen, noted, (ask.broadcast(noted.node), ask.value), "was asked to broadcast")
     })
 }
 
 /// If one correct node delivers, all do.
 pub fn totality(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    is_frugal(seen)?;
+    count_evidence(seen, evidence);
+    within_message_limit(seen)?;
     // The first delivery of a broadcast sets the earliest deadline.
     let mut known = BTreeSet::new();
     let mut firsts = seen.answers().filter(|(_, told)| known.insert(told.broadcast));
-    firsts.try_for_each(|(noted, told)| in_time(seen, noted, (told.broadcast, told.value), "delivered"))
+    firsts.try_for_each(|(noted, told)| delivered_in_time(seen, noted, (told.broadcast, told.value), "delivered"))
 }
 
 /// Whether all correct nodes deliver a value of a broadcast soon after a node was asked for it or delivered it.
-fn in_time(
+fn delivered_in_time(
     seen: &History,
     first: &TimedFact<Broadcasting>,
     (broadcast, value): (Broadcast, Value),
@@ -110,7 +110,7 @@ fn in_time(
         format!(
             "delivered by every correct node ({} of {}) within {SOON_MS} ms after {since}",
             correct.len(),
-            cluster(seen)
+            describe_cluster(seen)
         ),
         actual,
     )

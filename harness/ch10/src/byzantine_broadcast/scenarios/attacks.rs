@@ -8,9 +8,9 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Random, Span};
 
-use super::decoys::{encore, exposed, threshold};
+use super::decoys::{repeat_votes, threshold, with_decoys};
 use super::{CALM_MS, Entries, FAULTY_MS, LATEST_MS, Load, Origin, Run, Schedule};
-use super::{any_cluster, lies, lies_about, requests, slowly};
+use super::{any_cluster, lies, lies_about, requests, with_slow_network};
 use crate::byzantine_broadcast::contract::{Ask, Broadcast, Message, Value};
 use crate::byzantine_broadcast::world::{Action, correct};
 
@@ -34,7 +34,7 @@ pub(super) fn general(draw: &mut Draw, load: Load) -> Schedule {
     let late_ms = if is_worst { LATEST_MS } else { random.pick(&[0, 0, 100, 2_000, 70_000, LATEST_MS]) };
     let (origin, to) = (random.pick(&nodes), random.pick(&nodes));
     let ask = Ask { number: random.random_range(1 << 31..u32::MAX - 1), value: Value(random.random()) };
-    let (about, at_ms) = (ask.broadcast(origin), moment(random, late_ms));
+    let (about, at_ms) = (ask.broadcast(origin), random_time_ms(random, late_ms));
     entries.push(Entry::Ask { node: origin, ask: Action::Ask(ask), at_ms });
     if is_worst {
         let (again, told) = (Action::Ask(Ask { number: ask.number + 1, ..ask }), vec![(7, 0..3); nodes.len()]);
@@ -52,17 +52,17 @@ pub(super) fn general(draw: &mut Draw, load: Load) -> Schedule {
         let (last, told) = (Broadcast { origin, number: u32::MAX - 1 }, vec![(8, 0..3); nodes.len()]);
         entries.extend(lies_about(&run, last, &told, FAULTY_MS));
     }
-    let faults = lateness(random, &nodes, to, late_ms, is_worst);
+    let faults = delay_faults(random, &nodes, to, late_ms, is_worst);
     let is_slow = random.random_bool(0.4);
     run.heal_ms = if is_slow || !faults.is_empty() { CALM_MS + late_ms } else { 0 };
     run.end_ms += late_ms;
     entries.extend(faults.into_iter().map(Entry::Fault));
     let schedule = Schedule { setup: run, entries };
-    if is_slow { slowly(schedule, draw) } else { schedule }
+    if is_slow { with_slow_network(schedule, draw) } else { schedule }
 }
 
 /// A moment of a run: mostly at its start, sometimes during its faults, and sometimes `late_ms` after them.
-fn moment(random: &mut Random, late_ms: u64) -> u64 {
+fn random_time_ms(random: &mut Random, late_ms: u64) -> u64 {
     let (early_ms, any_ms) = (random.random_range(5..40), random.random_range(5..FAULTY_MS));
     random.pick(&[early_ms, early_ms, early_ms, early_ms, any_ms, FAULTY_MS + late_ms])
 }
@@ -82,7 +82,7 @@ fn attack(random: &mut Random, run: &Run, (broadcast, value): (Broadcast, Value)
         let count = random.pick(counts);
         let rest = if is_two_faced { random.pick(&[count, count, count, 0, all]) } else { all };
         for (value, receivers) in [(value, &nodes[..count]), (other, &nodes[rest..])] {
-            let (message, at_ms) = (Message::all(broadcast, value)[kind], moment(random, late_ms));
+            let (message, at_ms) = (Message::all(broadcast, value)[kind], random_time_ms(random, late_ms));
             let liars = run.extra.iter().skip(usize::from(random.random_bool(0.1)));
             for &node in liars.filter(|liar| kind > 0 || **liar == broadcast.origin || **liar == run.extra[0]) {
                 let lie = |&to| Entry::Ask { node, ask: Action::Lie(to, vec![message]), at_ms };
@@ -117,7 +117,7 @@ fn attacks(random: &mut Random, run: &Run, asked: (Broadcast, Value), late_ms: u
 /// Faults that make one node hear things `late_ms` late: some of its messages, or duplicates of its first messages.
 /// Wall clocks may be wrong too. In the worst case all of these happen, and the node's first broadcasts are not
 /// delayed.
-fn lateness(random: &mut Random, nodes: &[NodeId], to: NodeId, late_ms: u64, is_worst: bool) -> Vec<Fault> {
+fn delay_faults(random: &mut Random, nodes: &[NodeId], to: NodeId, late_ms: u64, is_worst: bool) -> Vec<Fault> {
     let (mut others, mut faults) = (Vec::from_iter(nodes.iter().copied().filter(|node| *node != to)), Vec::new());
     others.shuffle(random);
     if is_worst || random.random_bool(0.2) {
@@ -189,13 +189,13 @@ fn leave_one_out(random: &mut Random, faults: usize, origin: Origin, times: u64)
 }
 
 /// One liar or two [resume old broadcasts](resume_broadcasts), in turn.
-pub fn relapse(draw: &mut Draw) -> Schedule {
+pub fn late_support(draw: &mut Draw) -> Schedule {
     let faults = 1 + draw.index as usize % 2;
     resume_broadcasts(draw, faults, 0)
 }
 
 /// One liar [resumes old broadcasts](resume_broadcasts) after a flood of lies.
-pub fn relapse_after_a_flood(draw: &mut Draw) -> Schedule {
+pub fn late_support_after_flood(draw: &mut Draw) -> Schedule {
     resume_broadcasts(draw, 1, 1_250)
 }
 
@@ -212,7 +212,7 @@ fn resume_broadcasts(draw: &mut Draw, faults: usize, times: u64) -> Schedule {
         let groups = stage.iter().zip([1, faults, faults]);
         let told: Vec<_> = groups.flat_map(|(kinds, count)| vec![(7, kinds.clone()); count]).collect();
         entries.extend(lies_about(&run, Broadcast { origin, number }, &told, 10));
-        entries.extend(encore(&run, Broadcast { origin, number }, later, late_ms));
+        entries.extend(repeat_votes(&run, Broadcast { origin, number }, later, late_ms));
     }
     let flood = Action::Babble { to: vec![nodes[0]], about: Broadcast { origin, number: 6 }, origin, times };
     entries.extend((times > 0).then_some(Entry::Ask { node: origin, ask: flood, at_ms: 100 }));
@@ -222,11 +222,11 @@ fn resume_broadcasts(draw: &mut Draw, faults: usize, times: u64) -> Schedule {
 
 /// Liars vote up to a [`threshold`], and only then show that they lie. Later they change their value, and change it
 /// back.
-pub fn turncoats(Draw { index, random }: &mut Draw) -> Schedule {
+pub fn changing_votes(Draw { index, random }: &mut Draw) -> Schedule {
     let (faults, late_ms) = (random.pick(&[1, 2]), random.pick(&[2_000, LATEST_MS]));
-    let Schedule { setup, mut entries } = exposed(random, threshold(faults, *index as usize % 5), false);
+    let Schedule { setup, mut entries } = with_decoys(random, threshold(faults, *index as usize % 5), false);
     for origin in [0, 3 * faults].map(NodeId::new) {
-        entries.extend(encore(&setup, Broadcast { origin, number: 1 }, &[9, 7], late_ms));
+        entries.extend(repeat_votes(&setup, Broadcast { origin, number: 1 }, &[9, 7], late_ms));
     }
     Schedule { setup: Run { end_ms: setup.end_ms + late_ms, ..setup }, entries }
 }

@@ -34,7 +34,7 @@ pub fn thresholds(draw: &mut Draw) -> Schedule<Broadcasting> {
 /// Some cases of a [`threshold`] in small clusters, in which n1 knows the liars before they vote.
 pub fn exposed_thresholds(draw: &mut Draw) -> Schedule<Broadcasting> {
     let turn = draw.index as usize;
-    exposed(&mut draw.random, threshold(1 + turn % 2, 2 * (turn % 3)), true)
+    with_decoys(&mut draw.random, threshold(1 + turn % 2, 2 * (turn % 3)), true)
 }
 
 /// The votes end exactly at a threshold, or one vote below it. Random runs of large clusters rarely do that.
@@ -60,7 +60,11 @@ pub fn threshold(faults: usize, case: usize) -> Schedule<Broadcasting> {
 
 /// Adds decoys to a [`threshold`] schedule, so that n1 learns who lies just after it gets their votes. If it
 /// `is_warned`, it also learns that before the votes.
-pub fn exposed(random: &mut Random, mut schedule: Schedule<Broadcasting>, is_warned: bool) -> Schedule<Broadcasting> {
+pub fn with_decoys(
+    random: &mut Random,
+    mut schedule: Schedule<Broadcasting>,
+    is_warned: bool,
+) -> Schedule<Broadcasting> {
     let (first, last) = (NodeId::new(0), NodeId::new(schedule.setup.nodes - 1));
     for (origin, number, at_ms) in [(first, 2, 0), (last, 1, 11)].into_iter().skip(usize::from(!is_warned)) {
         schedule.entries.extend(decoys(random, &schedule.setup.extra, first, Broadcast { origin, number }, at_ms));
@@ -69,15 +73,15 @@ pub fn exposed(random: &mut Random, mut schedule: Schedule<Broadcasting>, is_war
 }
 
 /// All liars send all correct nodes every kind of message for each of these values, one value after the other.
-pub fn encore(run: &Run<Vec<NodeId>>, about: Broadcast, values: &[u32], at_ms: u64) -> Vec<Entry<Action>> {
+pub fn repeat_votes(run: &Run<Vec<NodeId>>, about: Broadcast, values: &[u32], at_ms: u64) -> Vec<Entry<Action>> {
     let round = |(value, nth): (&u32, u64)| lies_about(run, about, &vec![(*value, 0..3); run.nodes], at_ms + 50 * nth);
     values.iter().zip(0..).flat_map(round).collect()
 }
 
-/// An [`ambush`] with decoys, in clusters of each size in turn. In two of six runs the requests come very late.
-pub fn any_ambush(draw: &mut Draw) -> Schedule<Broadcasting> {
+/// A [`distracted_node`] with decoys, in clusters of each size in turn. In two of six runs the requests come very late.
+pub fn any_distracted_node(draw: &mut Draw) -> Schedule<Broadcasting> {
     let at_ms = if draw.index % 6 < 4 { 60 } else { LATEST_MS };
-    ambush(cluster_in_turn(draw), &mut draw.random, 0, at_ms)
+    distracted_node(cluster_in_turn(draw), &mut draw.random, 0, at_ms)
 }
 
 /// Any cluster with liars. Their numbers, from one to four, take turns.
@@ -87,7 +91,7 @@ fn cluster_in_turn(draw: &mut Draw) -> Run<Vec<NodeId>> {
 
 /// One node gets `begun` broadcasts of a liar that no other node gets, or decoys if `begun` is 0. The requests come at
 /// `at_ms`. No vote of a correct node can be spared. In small clusters a liar also broadcasts to all other nodes.
-pub fn ambush(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32, at_ms: u64) -> Schedule<Broadcasting> {
+pub fn distracted_node(setup: Run<Vec<NodeId>>, random: &mut Random, begun: u32, at_ms: u64) -> Schedule<Broadcasting> {
     let (nodes, liar, faults) = (Vec::from_iter(correct(&setup)), setup.extra[0], setup.extra.len());
     let (to, other, ask) = (random.pick(&nodes), random.pick(&nodes), Ask { number: random.random(), value: Value(9) });
     let origins = if faults == 1 { nodes.clone() } else { vec![if begun > 0 { to } else { other }] };
@@ -126,12 +130,12 @@ pub fn framed(draw: &mut Draw) -> Schedule<Broadcasting> {
 
 /// n2 needs one more vote of either kind to be ready, and the liar tries everything on it: similar values, names
 /// similar to its own, and perhaps one forged vote many times. n2 must still deliver the liar's next broadcast.
-pub fn siege(draw: &mut Draw) -> Schedule<Broadcasting> {
+pub fn near_miss_votes(draw: &mut Draw) -> Schedule<Broadcasting> {
     let repeats = draw.index.is_multiple_of(2);
     let random = &mut draw.random;
     let (setup, liar, to, value) = (among(1, 1), NodeId::new(3), NodeId::new(1), random.random());
     let mut entries = lies(&setup, liar, &[(value, 0..2), (value, 0..1)], 10);
-    let mut claims: Vec<_> = look_alikes(value).into_iter().map(|other| (liar.index(), other)).collect();
+    let mut claims: Vec<_> = similar_values(value).into_iter().map(|other| (liar.index(), other)).collect();
     claims.shuffle(random);
     claims.extend([setup.nodes, 1 << 8, 1 << 15].map(|apart| (liar.index() + apart, value)));
     claims.extend([0, to.index(), setup.nodes, u16::MAX.into()].map(|name| (name, value)));
@@ -148,13 +152,13 @@ pub fn siege(draw: &mut Draw) -> Schedule<Broadcasting> {
     Schedule::<Broadcasting> { setup, entries }
 }
 
-/// The liar broadcasts pairs of similar values, one ninth of the [`look_alikes`] in each run. Each pair has its own
+/// The liar broadcasts pairs of similar values, one ninth of the [`similar_values`] in each run. Each pair has its own
 /// broadcasts, because code may count only the first vote of a node. The similar value comes first, or it comes last.
-pub fn twins(draw: &mut Draw) -> Schedule<Broadcasting> {
+pub fn similar_value_pairs(draw: &mut Draw) -> Schedule<Broadcasting> {
     let part = draw.index as usize % 9;
     let random = &mut draw.random;
     let (setup, value, mut entries) = (among(1, 1), random.random(), Vec::new());
-    for (other, number) in look_alikes(value).into_iter().skip(part).step_by(9).zip(1..) {
+    for (other, number) in similar_values(value).into_iter().skip(part).step_by(9).zip(1..) {
         let [first, last] = [number, 10 + number].map(|number| Broadcast { origin: setup.extra[0], number });
         entries.extend(lies_about(&setup, first, &[(other, 0..3)], 0));
         entries.extend(lies_about(&setup, first, &[(value, 0..0), (value, 0..3), (value, 0..3)], 25));
@@ -183,7 +187,7 @@ pub fn impostors(draw: &mut Draw) -> Schedule<Broadcasting> {
 
 /// One node delivers, and the others need the Ready of the last correct node. A liar sends that node a vote every
 /// millisecond.
-pub fn nagged() -> Schedule<Broadcasting> {
+pub fn constant_votes() -> Schedule<Broadcasting> {
     let (mut schedule, origin) = (threshold(1, 3), NodeId::new(3));
     let votes = [8, 9].into_iter().flat_map(|value| Message::all(Broadcast { origin, number: 1 }, Value(value)));
     for (vote, at_ms) in votes.filter(|vote| !matches!(vote, Message::Init(..))).zip(10..) {
@@ -195,7 +199,7 @@ pub fn nagged() -> Schedule<Broadcasting> {
 
 /// One node first hears a different value from every node that can be spared: f correct nodes and all liars. Then, or
 /// much later, the other f + 1 nodes get ready for yet another value, and one of them delivers it.
-pub fn babel(draw: &mut Draw) -> Schedule<Broadcasting> {
+pub fn conflicting_values(draw: &mut Draw) -> Schedule<Broadcasting> {
     let run = cluster_in_turn(draw);
     let faults = run.extra.len();
     let random = &mut draw.random;
@@ -254,7 +258,7 @@ pub fn latecomer(draw: &mut Draw, origin: Origin) -> Schedule<Broadcasting> {
 }
 
 /// Other values that code may mistake for this value if it keeps only a part or a checksum.
-fn look_alikes(value: u32) -> Vec<u32> {
+fn similar_values(value: u32) -> Vec<u32> {
     let flipped = (0..32).map(|bit| value ^ (1 << bit));
     let added = [1_000, 1_000_000, 1_000_000_000].map(|step| value.wrapping_add(step));
     let mixed = [value.rotate_left(8), value.rotate_left(16), value.swap_bytes(), value.wrapping_neg(), !value];

@@ -25,7 +25,7 @@ pub fn backlog(draw: &mut Draw) -> Schedule {
 
 /// A liar floods two nodes, because the Ready of two nodes would hide an Echo that the third has lost. Then all correct
 /// nodes are asked. The network is stable, so a node may neither drop their messages nor let them wait behind the lies.
-pub fn rush(draw: &mut Draw) -> Schedule {
+pub fn flood_then_requests(draw: &mut Draw) -> Schedule {
     let (setup, to) = (Run { latency_us: (5_000, 5_000), ..among(1, 1) }, NodeId::new(draw.random.random_range(0..3)));
     let (about, victims) = (Broadcast { origin: to, number: 1 }, vec![to, NodeId::new((to.index() + 1) % 3)]);
     let flood = Action::Babble { to: victims, about, origin: to, times: 1_100 };

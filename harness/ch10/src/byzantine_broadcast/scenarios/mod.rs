@@ -64,7 +64,7 @@ pub enum Origin {
 
 /// If code packs a broadcast's origin and number into one number, a broadcast of n1 may look like the first one of n2:
 /// the 257th, say, or the 10,001st.
-const APART: [u32; 8] = [1 << 8, 1 << 16, 1 << 24, 100, 1_000, 10_000, 100_000, 1_000_000];
+const NUMBER_STRIDES: [u32; 8] = [1 << 8, 1 << 16, 1 << 24, 100, 1_000, 10_000, 100_000, 1_000_000];
 
 /// Correct nodes are asked, one of them perhaps more than once, and perhaps for the same value.
 fn requests(draw: &mut Draw, run: &Run, load: Load) -> Entries {
@@ -74,7 +74,7 @@ fn requests(draw: &mut Draw, run: &Run, load: Load) -> Entries {
     nodes.truncate(if is_heavy { 3 } else { draw.random.random_range(1..=2) });
     nodes.sort_unstable();
     let distance = (nodes[nodes.len() - 1].index() - nodes[0].index()).max(1) as u32;
-    let alike = APART.map(|apart| 1 + distance * apart);
+    let alike = NUMBER_STRIDES.map(|apart| 1 + distance * apart);
     let again = match draw.random.random_range(0..16) {
         _ if is_heavy => {
             let one_bit_off = (7..32).map(|bit| 1 + (1 << bit));
@@ -121,7 +121,7 @@ pub fn any_cluster(random: &mut Random, faults: usize) -> Run {
 }
 
 /// Links and nodes are slow, and messages are duplicated. Nothing is lost.
-fn slowly(mut schedule: Schedule, draw: &mut Draw) -> Schedule {
+fn with_slow_network(mut schedule: Schedule, draw: &mut Draw) -> Schedule {
     let kinds = [Kind::Delay, Kind::Duplication, Kind::Pause, Kind::SlowNode];
     let faults = Swarm::of(schedule.setup.nodes, &kinds, FAULTY_MS).draw(&mut draw.random);
     schedule.entries.extend(faults.into_iter().map(Entry::Fault));
@@ -161,7 +161,7 @@ pub fn often_duplicated(schedule: Schedule, draw: &Draw) -> Schedule {
 }
 
 /// No message to a liar is duplicated. Votes are counted there, and a duplicate would look like a second vote.
-pub fn watched(Schedule { setup, mut entries }: Schedule, _: &Draw) -> Schedule {
+pub fn no_copies_to_liars(Schedule { setup, mut entries }: Schedule, _: &Draw) -> Schedule {
     entries.retain(|entry| match entry {
         Entry::Fault(Fault::Duplicate { to, .. }) => !setup.extra.contains(to),
         _ => !matches!(entry, Entry::Fault(Fault::Duplicating { .. })),

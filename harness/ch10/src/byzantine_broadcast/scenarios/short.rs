@@ -8,7 +8,7 @@ use rand::seq::SliceRandom;
 use sim::{Fault, Pick, Span};
 
 use super::{CALM_MS, Entries, FAULTY_MS, Load, Run, Schedule};
-use super::{among, any_cluster, duplicated, lies, lies_about, often_duplicated, requests, slowly};
+use super::{among, any_cluster, duplicated, lies, lies_about, often_duplicated, requests, with_slow_network};
 use crate::byzantine_broadcast::contract::{Ask, Broadcast, PAUSE_MS, SOON_MS, Value};
 use crate::byzantine_broadcast::world::{Action, correct};
 
@@ -61,7 +61,7 @@ fn two_slow_requests(setup: Run, draw: &mut Draw) -> Schedule {
         Entry::Ask { node: draw.random.pick(&nodes), ask, at_ms: draw.random.random_range(10..100) }
     };
     let entries = [1, 2].map(ask).into();
-    slowly(Schedule { setup, entries }, draw)
+    with_slow_network(Schedule { setup, entries }, draw)
 }
 
 /// Four nodes without faults. Liars send messages about their own broadcast or about one of n1, which may have been
@@ -71,18 +71,18 @@ pub fn rumours(draw: &mut Draw) -> Schedule {
     // Only a deep check gets as far as this run. Its tokens name the run, so it keeps its load.
     let load = if draw.index == 34 { Load::Heavy } else { Load::Light };
     let mut entries = requests(draw, &setup, load);
-    entries.extend(gossip(draw, &setup, NodeId::new(if draw.index.is_multiple_of(2) { 3 } else { 0 })));
+    entries.extend(random_lies(draw, &setup, NodeId::new(if draw.index.is_multiple_of(2) { 3 } else { 0 })));
     Schedule { setup, entries }
 }
 
 /// [`rumours`] on a slow network.
 pub fn slow_rumours(draw: &mut Draw) -> Schedule {
-    slowly(rumours(draw), draw)
+    with_slow_network(rumours(draw), draw)
 }
 
 /// Liars send messages about a broadcast once or more, and tell each node what they like. Now and then they tell all
 /// nodes the same about the next broadcast.
-fn gossip(draw: &mut Draw, run: &Run, origin: NodeId) -> Entries {
+fn random_lies(draw: &mut Draw, run: &Run, origin: NodeId) -> Entries {
     let (values, mut entries) = ([[7, 8], [7, 8], [0, 8]][draw.random.random_range(0..3)], Vec::new());
     for _ in 0..draw.random.random_range(1..=3) {
         let told = correct(run).map(|_| (values[draw.random.random_range(0..2)], 0..draw.random.random_range(0..=3)));

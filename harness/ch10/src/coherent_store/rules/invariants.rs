@@ -50,7 +50,7 @@ impl Log {
     }
 
     /// The worst evidence that transactions did not run one after another, in words.
-    fn flaw(&self) -> Option<Breach> {
+    fn find_anomaly(&self) -> Option<Breach> {
         let mut lists = Transactions::<&str, u32>::new();
         for (at, entry) in (0..).zip(&self.entries) {
             match entry {
@@ -83,7 +83,7 @@ impl Log {
         let anomaly = found.first()?;
         let name = |id: OperationId| format!("{:?}", self.names[id.0]);
         let doubled = anomaly.transactions.iter().find_map(|(id, _)| {
-            let number = lists.operation(*id).output()?.iter().find_map(|list| twice(list))?;
+            let number = lists.operation(*id).output()?.iter().find_map(|list| duplicate_in(list))?;
             Some(format!("{} has read a list that contains {number} twice", name(*id)))
         });
         let about = |(id, _): &(OperationId, _)| {
@@ -112,7 +112,7 @@ impl Log {
 }
 
 /// A number that is in a list more than once.
-fn twice(list: &[u32]) -> Option<u32> {
+fn duplicate_in(list: &[u32]) -> Option<u32> {
     let mut sorted = list.to_vec();
     sorted.sort_unstable();
     sorted.windows(2).find(|pair| pair[0] == pair[1]).map(|pair| pair[0])
@@ -122,7 +122,7 @@ fn twice(list: &[u32]) -> Option<u32> {
 fn with_its_attempts(breach: Breach, seen: &[Seen<'_, Serving>]) -> Breach {
     let doubled = |seen: &Seen<'_, Serving>| match seen.fact {
         Fact::Shows(View { lists, .. }) | Fact::Told(Answer { outcome: Outcome::Done(lists), .. }) => {
-            lists.iter().find_map(|list| twice(list))
+            lists.iter().find_map(|list| duplicate_in(list))
         }
         _ => None,
     };
@@ -154,7 +154,7 @@ impl Rule<Serving> for Serializable {
         self.log.see(fact);
         match fact {
             // Nothing is known before a client is answered.
-            Fact::Told(Answer { outcome: Outcome::Done(_), .. }) => self.log.flaw().map_or(Ok(()), Err),
+            Fact::Told(Answer { outcome: Outcome::Done(_), .. }) => self.log.find_anomaly().map_or(Ok(()), Err),
             _ => Ok(()),
         }
     }
@@ -168,7 +168,7 @@ impl Rule<Serving> for Serializable {
 pub fn serializable(seen: &History<Serving>) -> Verdict {
     let mut log = Log::default();
     seen.facts.iter().for_each(|noted| log.see(&noted.fact));
-    seen.keeps(Serializable { is_trusted: log.flaw().is_none(), log: Log::default() })
+    seen.keeps(Serializable { is_trusted: log.find_anomaly().is_none(), log: Log::default() })
 }
 
 /// A retry gets the same answer, and nothing is appended twice.
@@ -192,7 +192,7 @@ impl Rule<Serving> for Once {
             }
             Fact::Shows(View { lists, .. }) => {
                 for (list, key) in lists.iter().zip(KEYS) {
-                    if let Some(number) = twice(list) {
+                    if let Some(number) = duplicate_in(list) {
                         return Err(Breach::new(
                             format!("{node} holds {number} twice under {key}, in a list of {} numbers", list.len()),
                             "each transaction takes effect once, however often it is asked for",
@@ -214,9 +214,9 @@ impl Rule<Serving> for Once {
 
 /// [`Serializable`] and [`Once`].
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Whole(Serializable, Once);
+pub struct SerializableAndOnce(Serializable, Once);
 
-impl Rule<Serving> for Whole {
+impl Rule<Serving> for SerializableAndOnce {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         self.0.see(node, fact)?;
         self.1.see(node, fact)
@@ -304,7 +304,7 @@ impl Rule<Serving> for Alike {
 
 /// The log after the last kept state stays short, and states stay small.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Kept {
+pub struct SmallStates {
     /// For each client, the size of its largest answer in bytes, and the shards with its keys.
     answers: BTreeMap<u16, (usize, BTreeSet<Shard>)>,
     /// For each transaction: in how many places it may be stored while in progress, and with how many bytes in each.
@@ -325,11 +325,11 @@ const NUMBER_BYTES: usize = 5;
 /// Enough bytes for the name of a request, or for the length of a list.
 const HEAD_BYTES: usize = 8;
 
-fn weight(lists: &[Vec<u32>]) -> usize {
+fn size_bytes(lists: &[Vec<u32>]) -> usize {
     HEAD_BYTES + lists.iter().map(|list| NUMBER_BYTES * list.len() + 2).sum::<usize>()
 }
 
-impl Kept {
+impl SmallStates {
     /// How many bytes the last answers and the transactions in progress may take. Each client has at most one such
     /// transaction, stored wherever it has keys.
     fn memory(&self, kept: Index) -> usize {
@@ -359,7 +359,7 @@ impl Kept {
     }
 }
 
-impl Rule<Serving> for Kept {
+impl Rule<Serving> for SmallStates {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         let view @ View { lists, handed, kept: (kept, bytes), .. } = match fact {
             Fact::Asked(Request { id, task: Task::Run(operations) }) => {
@@ -371,9 +371,9 @@ impl Rule<Serving> for Kept {
             }
             Fact::Told(Answer { id, outcome: Outcome::Done(lists) }) => {
                 let (most, _) = self.answers.entry(id.client).or_default();
-                *most = (*most).max(weight(lists));
+                *most = (*most).max(size_bytes(lists));
                 if let Some((_, bytes, answered @ None)) = self.asked.get_mut(id) {
-                    *bytes += weight(lists);
+                    *bytes += size_bytes(lists);
                     *answered = Some(self.seen.get(&node).map_or(0, |(handed, _)| *handed));
                 }
                 return Ok(());
@@ -396,14 +396,14 @@ impl Rule<Serving> for Kept {
             return Ok(());
         }
         let memory = self.memory(*kept) + leaving;
-        let most = weight(lists) + memory + SPARE_BYTES;
+        let most = size_bytes(lists) + memory + SPARE_BYTES;
         if *bytes > most {
             return Err(Breach::new(
                 format!("the state that {node} has kept at index {kept} has {} bytes", thousands(*bytes as u64)),
                 format!(
                     "at most {} bytes: {} for lists, {} for last answers and what is in progress, {} spare",
                     thousands(most as u64),
-                    thousands(weight(lists) as u64),
+                    thousands(size_bytes(lists) as u64),
                     thousands(memory as u64),
                     thousands(SPARE_BYTES as u64)
                 ),

@@ -17,10 +17,10 @@ use super::contract::{
     SEVERAL_GROUPS_MS, SPARE_MESSAGES, Task,
 };
 use super::world::{KEYS, Serving};
-use invariants::{Alike, Exclusive, Kept};
+use invariants::{Alike, Exclusive, SmallStates};
 use stuck::{answered, unserved};
 
-pub use invariants::{Once, Serializable, Whole, serializable};
+pub use invariants::{Once, Serializable, SerializableAndOnce, serializable};
 
 pub const READ: &str = "a transaction reads what another one has appended";
 pub const REPEATED: &str = "a client retries a request that has no answer";
@@ -29,7 +29,7 @@ pub const SHARED: &str = "a transaction of several groups is answered";
 
 type History = processes::History<Serving>;
 
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     let (mut asked, first) = (BTreeMap::new(), BTreeSet::from([seen.run.extra.first()]));
     let mut served = [None; store::SHARDS];
     for noted in &seen.facts {
@@ -55,7 +55,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
 
 /// The first check of each run. A run with too many messages was stopped, and shows nothing else.
 fn within_budget(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     let (requests, clients) = seen.run.extra.asked;
     let told = |breach: Breach| Breach {
         happened: format!("{} have been sent within {} ms", breach.actual, thousands(seen.run.end_ms)),
@@ -83,7 +83,7 @@ fn reads_are_right(seen: &History) -> Verdict {
 }
 
 /// The store looks like one machine, and every client is answered.
-pub fn whole(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn serializable_and_answered(seen: &History, evidence: &mut Evidence) -> Verdict {
     within_budget(seen, evidence)?;
     reads_are_right(seen)?;
     answered(seen)
@@ -96,15 +96,15 @@ pub fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// The store looks like one machine, also to a client that retries.
-pub fn taken_along(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn serializable_and_once(seen: &History, evidence: &mut Evidence) -> Verdict {
     one_machine(seen, evidence)?;
     seen.keeps(Once::default())
 }
 
 /// States are kept often and are small, and nothing is lost by that.
-pub fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn small_states(seen: &History, evidence: &mut Evidence) -> Verdict {
     within_budget(seen, evidence)?;
-    seen.keeps(Kept::default())?;
+    seen.keeps(SmallStates::default())?;
     reads_are_right(seen)?;
     answered(seen)
 }
@@ -121,14 +121,14 @@ pub fn same_states(seen: &History) -> Verdict {
 }
 
 /// A transaction, from its first request to its first answer.
-struct Life<'a> {
+struct Transaction<'a> {
     asked: &'a TimedFact<Serving>,
     operations: &'a [Operation],
     end_ms: Option<u64>,
 }
 
-impl Life<'_> {
-    fn meets(&self, other: &Life<'_>) -> bool {
+impl Transaction<'_> {
+    fn conflicts_with(&self, other: &Transaction<'_>) -> bool {
         let (begin, other_begin) = (self.asked.at_ms(), other.asked.at_ms());
         let shares = |operation: &Operation| other.operations.iter().any(|theirs| theirs.key() == operation.key());
         // Keys may stay locked for a moment after the answer.
@@ -138,20 +138,22 @@ impl Life<'_> {
     }
 }
 
-fn lives(seen: &History) -> BTreeMap<RequestId, Life<'_>> {
-    let mut lives = BTreeMap::<RequestId, Life<'_>>::new();
+fn transactions(seen: &History) -> BTreeMap<RequestId, Transaction<'_>> {
+    let mut transactions = BTreeMap::<RequestId, Transaction<'_>>::new();
     for noted in &seen.facts {
         match &noted.fact {
             Fact::Asked(Request { id, task: Task::Run(operations) }) => {
-                lives.entry(*id).or_insert(Life { asked: noted, operations, end_ms: None });
+                transactions.entry(*id).or_insert(Transaction { asked: noted, operations, end_ms: None });
             }
             Fact::Told(Answer { id, outcome: Outcome::Done(_) }) => {
-                lives.entry(*id).and_modify(|life| life.end_ms = life.end_ms.or(Some(noted.at_ms())));
+                transactions
+                    .entry(*id)
+                    .and_modify(|transaction| transaction.end_ms = transaction.end_ms.or(Some(noted.at_ms())));
             }
             _ => {}
         }
     }
-    lives
+    transactions
 }
 
 /// All assignments of the run, with the last one at the end.
@@ -173,30 +175,39 @@ fn is_wide(operations: &[Operation], assignments: &BTreeSet<Assignment>) -> bool
 
 /// The slow transactions, and all that may have to wait for one of them, directly or through others that want the same
 /// keys.
-fn entangled(lives: &BTreeMap<RequestId, Life<'_>>, is_slow: impl Fn(&[Operation]) -> bool) -> BTreeSet<RequestId> {
+fn slow_or_blocked(
+    transactions: &BTreeMap<RequestId, Transaction<'_>>,
+    is_slow: impl Fn(&[Operation]) -> bool,
+) -> BTreeSet<RequestId> {
     let mut entangled = BTreeSet::new();
-    let slow = lives.iter().filter(|(_, life)| is_slow(life.operations));
+    let slow = transactions.iter().filter(|(_, transaction)| is_slow(transaction.operations));
     let mut new: Vec<RequestId> = slow.map(|(id, _)| *id).collect();
     while let Some(id) = new.pop() {
         if entangled.insert(id) {
-            let waits = |(other, life): &(&RequestId, &Life<'_>)| !entangled.contains(other) && life.meets(&lives[&id]);
-            new.extend(lives.iter().filter(waits).map(|(other, _)| *other));
+            let waits = |(other, transaction): &(&RequestId, &Transaction<'_>)| {
+                !entangled.contains(other) && transaction.conflicts_with(&transactions[&id])
+            };
+            new.extend(transactions.iter().filter(waits).map(|(other, _)| *other));
         }
     }
     entangled
 }
 
 /// Checks that no transaction took longer than its limit.
-fn in_time(lives: &BTreeMap<RequestId, Life<'_>>, most_ms: impl Fn(&RequestId, &Life<'_>) -> u64) -> Verdict {
-    for (id, life) in lives {
-        let (began_ms, most_ms) = (life.asked.at_ms(), most_ms(id, life));
-        if life.end_ms.is_none_or(|end_ms| end_ms > began_ms + most_ms) {
-            let Fact::Asked(request) = &life.asked.fact else { unreachable!("it begins with a request") };
-            let took = life.end_ms.map_or("it never answered".to_owned(), |end_ms| {
+fn in_time(
+    transactions: &BTreeMap<RequestId, Transaction<'_>>,
+    most_ms: impl Fn(&RequestId, &Transaction<'_>) -> u64,
+) -> Verdict {
+    for (id, transaction) in transactions {
+        let (began_ms, most_ms) = (transaction.asked.at_ms(), most_ms(id, transaction));
+        if transaction.end_ms.is_none_or(|end_ms| end_ms > began_ms + most_ms) {
+            let Fact::Asked(request) = &transaction.asked.fact else { unreachable!("it begins with a request") };
+            let took = transaction.end_ms.map_or("it never answered".to_owned(), |end_ms| {
                 format!("it took {} ms", thousands(end_ms - began_ms))
             });
             let happened = format!("the store {request}, in a fault-free run, and {took}");
-            let rivals = lives.iter().filter(|(other, theirs)| *other != id && life.meets(theirs));
+            let rivals =
+                transactions.iter().filter(|(other, theirs)| *other != id && transaction.conflicts_with(theirs));
             let rivals: Vec<String> = rivals.map(|(other, _)| format!("{other:?}")).collect();
             let actual = match rivals.len() {
                 0 => took,
@@ -205,25 +216,25 @@ fn in_time(lives: &BTreeMap<RequestId, Life<'_>>, most_ms: impl Fn(&RequestId, &
             };
             let expected =
                 format!("an answer within {} ms of the request at {} ms", thousands(most_ms), thousands(began_ms));
-            let (lane, words) = (Lane(life.asked.node.index() as u16), format!("{id:?} has no answer"));
+            let (lane, words) = (Lane(transaction.asked.node.index() as u16), format!("{id:?} has no answer"));
             let breach = Breach::new(happened, expected, actual);
-            return Err(breach.noted(began_ms + most_ms, lane, words).because(life.asked.event));
+            return Err(breach.noted(began_ms + most_ms, lane, words).because(transaction.asked.event));
         }
     }
     Ok(())
 }
 
 /// A transaction of one group is answered soon, and the other groups hear nothing of it.
-pub fn alone(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn groups_are_independent(seen: &History, evidence: &mut Evidence) -> Verdict {
     within_budget(seen, evidence)?;
     if seen.faults.is_empty() {
-        let mut lives = lives(seen);
+        let mut transactions = transactions(seen);
         let assignments = assignments(seen);
-        let entangled = entangled(&lives, |operations| is_wide(operations, &assignments));
-        lives.retain(|id, _| !entangled.contains(id));
-        in_time(&lives, |_, _| ONE_GROUP_MS)?;
+        let entangled = slow_or_blocked(&transactions, |operations| is_wide(operations, &assignments));
+        transactions.retain(|id, _| !entangled.contains(id));
+        in_time(&transactions, |_, _| ONE_GROUP_MS)?;
     }
-    silent(seen)
+    no_needless_messages(seen)
 }
 
 /// From when on no client asks or waits, in milliseconds. A client waits until the first `Done` for its request.
@@ -238,7 +249,7 @@ fn clients_rest_ms(facts: &[TimedFact<Serving>]) -> u64 {
 }
 
 /// Groups that have nothing to do together send each other nothing, or soon stop.
-fn silent(seen: &History) -> Verdict {
+fn no_needless_messages(seen: &History) -> Verdict {
     let assignments = assignments(seen);
     let is_shared = |request: &Request| match &request.task {
         Task::Assign(_) => true,
@@ -277,19 +288,19 @@ fn silent(seen: &History) -> Verdict {
 /// A transaction without conflicts is answered soon, and sooner still if its keys are in one group. With conflicts, no
 /// transaction waits forever. There is no time limit for a transaction on a shard that moves, or for those that wait
 /// for it.
-pub fn soon(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn answered_soon(seen: &History, evidence: &mut Evidence) -> Verdict {
     within_budget(seen, evidence)?;
     reads_are_right(seen)?;
-    let (mut lives, assignments) = (lives(seen), assignments(seen));
+    let (mut transactions, assignments) = (transactions(seen), assignments(seen));
     let moves = |operation: &Operation| is_wide(std::slice::from_ref(operation), &assignments);
-    let patient = entangled(&lives, |operations| operations.iter().any(moves));
-    lives.retain(|id, _| !patient.contains(id));
-    let entangled = entangled(&lives, |operations| is_wide(operations, &assignments));
-    in_time(&lives, |id, life| {
-        let meets = |other: &Life<'_>| !std::ptr::eq(other, life) && life.meets(other);
+    let patient = slow_or_blocked(&transactions, |operations| operations.iter().any(moves));
+    transactions.retain(|id, _| !patient.contains(id));
+    let entangled = slow_or_blocked(&transactions, |operations| is_wide(operations, &assignments));
+    in_time(&transactions, |id, transaction| {
+        let meets = |other: &Transaction<'_>| !std::ptr::eq(other, transaction) && transaction.conflicts_with(other);
         match entangled.contains(id) {
             false => ONE_GROUP_MS,
-            true if lives.values().any(meets) => CROWD_MS,
+            true if transactions.values().any(meets) => CROWD_MS,
             true => SEVERAL_GROUPS_MS,
         }
     })?;
@@ -346,7 +357,7 @@ pub fn placed(seen: &History, evidence: &mut Evidence) -> Verdict {
             ));
         }
     }
-    silent(seen)
+    no_needless_messages(seen)
 }
 
 #[cfg(test)]

@@ -7,10 +7,10 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use store::{RequestId, SHARDS, shard_of};
 
-use super::moves::late_news;
-use super::{Entries, LAST, LED_MS, Schedule, append_and_read, layout, own_key, schedule};
+use super::moves::with_late_assignment;
+use super::{ELECTED_MS, Entries, LAST, Schedule, append_and_read, layout, own_key, schedule};
 use crate::coherent_store::contract::{CROWD_MS, Operation, Request, Task};
-use crate::coherent_store::world::{KEYS, Layout, Wish};
+use crate::coherent_store::world::{Action, KEYS, Layout};
 
 /// Keys of four shards.
 const FEW: [&str; 4] = ["ann", "joe", "hal", "cat"];
@@ -20,13 +20,13 @@ const FEW: [&str; 4] = ["ann", "joe", "hal", "cat"];
 pub fn crowd(draw: &mut Draw) -> Schedule {
     let layout = layout(draw, &[1]);
     // Long enough for a client to starve for longer than is allowed.
-    let times_ms = (2 * LED_MS..2 * LED_MS + CROWD_MS + 300).step_by(140);
-    let mut entries = eager(draw, layout, (1..).zip(times_ms), &FEW, 4);
+    let times_ms = (2 * ELECTED_MS..2 * ELECTED_MS + CROWD_MS + 300).step_by(140);
+    let mut entries = competing_requests(draw, layout, (1..).zip(times_ms), &FEW, 4);
     for (client, key) in [(9, "dan"), (10, "leo")] {
         let group = usize::from(layout.first().owner(shard_of(key)).0);
-        for (number, at_ms) in (1..=4).zip((3 * LED_MS..).step_by(250)) {
+        for (number, at_ms) in (1..=4).zip((3 * ELECTED_MS..).step_by(250)) {
             let task = Task::Run(vec![Operation::Read { key: key.to_owned() }]);
-            let ask = Wish::Ask(Request { id: RequestId { client, number }, task });
+            let ask = Action::Ask(Request { id: RequestId { client, number }, task });
             entries.push(Entry::Ask { node: NodeId::new(group * layout.replicas), ask, at_ms });
         }
     }
@@ -39,8 +39,8 @@ pub fn rush(draw: &mut Draw) -> Schedule {
     let ask = |client| {
         let keys = [1, 0].map(|shard| own_key(client, shard));
         let keys = &keys.each_ref().map(String::as_str)[usize::from(client % 2)..];
-        let ask = Wish::Ask(append_and_read(RequestId { client, number: 1 }, keys));
-        Entry::Ask { node: NodeId::new(0), ask, at_ms: 2 * LED_MS }
+        let ask = Action::Ask(append_and_read(RequestId { client, number: 1 }, keys));
+        Entry::Ask { node: NodeId::new(0), ask, at_ms: 2 * ELECTED_MS }
     };
     schedule(layout, (1..LAST).map(ask).collect(), 0, true)
 }
@@ -59,23 +59,23 @@ pub fn crossing_circles(draw: &mut Draw) -> Schedule {
 
 /// [Circles](circles), while the first of three groups does not know that its first shard is assigned to the last
 /// group. Code that orders shards by their current owner then has two different orders.
-pub fn circles_of_news(draw: &mut Draw) -> Schedule {
+pub fn circles_with_late_assignment(draw: &mut Draw) -> Schedule {
     let layout = Layout { groups: 3, ..layout(draw, &[1, 3]) };
     let schedule = circles(draw, layout, &FEW, 2);
-    late_news(draw, schedule, 0, 2, [2_000, 0, 0])
+    with_late_assignment(draw, schedule, 0, 2, [2_000, 0, 0])
 }
 
 /// Eight clients want overlapping sets of keys at the same time. Later each wants at least the given number of these
 /// keys.
 fn circles(draw: &mut Draw, layout: Layout, keys: &[&str], least: usize) -> Schedule {
-    let mut entries = eager(draw, layout, [(1, 2 * LED_MS)], &FEW, 2);
-    entries.extend(eager(draw, layout, [(2, 2 * LED_MS + CROWD_MS / 2)], keys, least));
+    let mut entries = competing_requests(draw, layout, [(1, 2 * ELECTED_MS)], &FEW, 2);
+    entries.extend(competing_requests(draw, layout, [(2, 2 * ELECTED_MS + CROWD_MS / 2)], keys, least));
     schedule(layout, entries, 0, true)
 }
 
 /// Eight clients each want at least the given number of these keys, in requests with these numbers, at these times in
 /// milliseconds.
-fn eager(
+fn competing_requests(
     draw: &mut Draw,
     layout: Layout,
     turns: impl IntoIterator<Item = (u32, u64)>,
@@ -95,7 +95,7 @@ fn eager(
             };
             let task = Task::Run(keys.into_iter().enumerate().map(operation).collect());
             let node = NodeId::new(draw.random.random_range(0..layout.servers()));
-            entries.push(Entry::Ask { node, ask: Wish::Ask(Request { id, task }), at_ms });
+            entries.push(Entry::Ask { node, ask: Action::Ask(Request { id, task }), at_ms });
         }
     }
     entries

@@ -10,11 +10,11 @@ use store::{RequestId, shard_of};
 
 use super::moves::moves;
 use super::{
-    Entries, HOT, LED_MS, MINUTE_MS, Mix, Schedule, append_and_read, layout, number, once_more, owned, schedule,
-    transactions, with_wrong_clocks,
+    ELECTED_MS, Entries, HOT, MINUTE_MS, Mix, Schedule, append_and_read, layout, number, owned, schedule, transactions,
+    with_late_copies, with_wrong_clocks,
 };
 use crate::coherent_store::contract::{Operation, Request, Task};
-use crate::coherent_store::world::{Layout, Wish};
+use crate::coherent_store::world::{Action, Layout};
 
 /// A group does not hear another group for the given time, starting when they have much to do together. Code that takes
 /// the other group for dead, and its transactions for aborted, is wrong.
@@ -23,7 +23,7 @@ pub fn long_silence(draw: &mut Draw, mix: &Mix, assignments: u32, for_ms: u64) -
     let mut entries = transactions(draw, layout, mix);
     entries.extend(moves(draw, layout, assignments));
     let random = &mut draw.random;
-    let begin_ms = random.random_range(2 * LED_MS..600);
+    let begin_ms = random.random_range(2 * ELECTED_MS..600);
     let from = random.random_range(0..layout.groups);
     let to = (from + random.random_range(1..layout.groups)) % layout.groups;
     // Each client retries ten times a second for the whole silence, and that is most of the cost of such a run.
@@ -34,7 +34,7 @@ pub fn long_silence(draw: &mut Draw, mix: &Mix, assignments: u32, for_ms: u64) -
         let node = NodeId::new(usize::from(layout.first().owner(shard).0) * layout.replicas);
         // One client is halfway through when the silence begins, and the other comes too late for the same keys.
         for (client, early_ms) in [(first, random.random_range(20..=45)), (first + 1, 0)] {
-            let ask = Wish::Ask(append_and_read(RequestId { client, number: 1 }, &keys));
+            let ask = Action::Ask(append_and_read(RequestId { client, number: 1 }, &keys));
             entries.push(Entry::Ask { node, ask, at_ms: begin_ms - early_ms });
         }
     }
@@ -55,7 +55,7 @@ pub fn going_on(draw: &mut Draw, mix: &Mix) -> Schedule {
     let layout = layout(draw, mix.replicas);
     let mut entries = transactions(draw, layout, mix);
     let heal_ms = 2_800;
-    for (client, begin_ms) in (mix.clients + 1..).zip((2 * LED_MS..heal_ms - 200).step_by(200)) {
+    for (client, begin_ms) in (mix.clients + 1..).zip((2 * ELECTED_MS..heal_ms - 200).step_by(200)) {
         let random = &mut draw.random;
         let mut pairs = [["ann", "dan"], ["cat", "leo"]];
         pairs.iter_mut().for_each(|pair| pair.shuffle(random));
@@ -63,7 +63,7 @@ pub fn going_on(draw: &mut Draw, mix: &Mix) -> Schedule {
         let (at_ms, count) = (begin_ms - random.random_range(25..=75), *[1, 3].choose(random).expect("there are some"));
         for (number, keys) in (1..).zip([vec![one, far], vec![other], vec![next]]).take(count) {
             let id = RequestId { client, number };
-            let ask = Wish::Ask(append_and_read(id, &keys));
+            let ask = Action::Ask(append_and_read(id, &keys));
             entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms });
         }
         let mut sides = [0, 1].map(|group| layout.members(group).collect());
@@ -71,7 +71,7 @@ pub fn going_on(draw: &mut Draw, mix: &Mix) -> Schedule {
         let ([from, to], span) = (sides, Span::new(begin_ms, begin_ms + 150));
         entries.push(Fault::OneWay { from, to, span }.into());
     }
-    once_more(schedule(layout, entries, heal_ms, true))
+    with_late_copies(schedule(layout, entries, heal_ms, true))
 }
 
 /// Duplicates the given number of first messages in each direction between two groups of one replica. The copies arrive
@@ -104,13 +104,13 @@ pub fn far_apart(draw: &mut Draw, busy: usize) -> Schedule {
     let (mut entries, mut clients) = (Entries::new(), 1..);
     let mut ask = |group, operations: &dyn Fn(RequestId) -> Vec<Operation>, at_ms| {
         let id = RequestId { client: clients.next().expect("numbers have no end"), number: 1 };
-        let ask = Wish::Ask(Request { id, task: Task::Run(operations(id)) });
+        let ask = Action::Ask(Request { id, task: Task::Run(operations(id)) });
         entries.push(Entry::Ask { node: NodeId::new(group), ask, at_ms });
     };
     let append = |id, group: usize| Operation::Append { key: keys[group].to_owned(), number: number(id, group) };
-    (0..16).for_each(|_| ask(busy, &|id| vec![append(id, busy)], LED_MS));
-    ask(0, &|id| vec![append(id, 0), append(id, 1)], 2 * LED_MS);
-    for at_ms in (3 * LED_MS..heal_ms - 200).step_by(70) {
+    (0..16).for_each(|_| ask(busy, &|id| vec![append(id, busy)], ELECTED_MS));
+    ask(0, &|id| vec![append(id, 0), append(id, 1)], 2 * ELECTED_MS);
+    for at_ms in (3 * ELECTED_MS..heal_ms - 200).step_by(70) {
         for (group, key) in keys.iter().enumerate() {
             let at_ms = at_ms + draw.random.random_range(0..20);
             ask(group, &|_| vec![Operation::Read { key: key.to_string() }], at_ms);

@@ -22,17 +22,17 @@ use sim::{Fault, Span, Swarm};
 use store::{RequestId, shard_of};
 
 use super::contract::{Operation, PATIENCE_MS, Request, Task};
-use super::world::{KEYS, Layout, Serving, Wish};
+use super::world::{Action, KEYS, Layout, Serving};
 use moves::moves;
 
 type Schedule = processes::Schedule<Serving>;
-type Entries = Vec<Entry<Wish>>;
+type Entries = Vec<Entry<Action>>;
 
 /// When the faults of most schedules end.
 const HEAL_MS: u64 = 1_000;
 
 /// By this time every replica knows a leader, if nothing goes wrong.
-const LED_MS: u64 = 150;
+const ELECTED_MS: u64 = 150;
 
 /// Clients with numbers above this one make requests when shards move.
 const MOVED: u16 = 80;
@@ -74,7 +74,7 @@ pub struct Mix {
 
 /// Clients that want transactions of one group each.
 pub const NARROW: Mix =
-    Mix { clients: 6, count: 24, times_ms: (LED_MS, 900), several: 0, reads: 50, narrow: 0.5, replicas: &[1, 3] };
+    Mix { clients: 6, count: 24, times_ms: (ELECTED_MS, 900), several: 0, reads: 50, narrow: 0.5, replicas: &[1, 3] };
 
 /// Clients that all want keys of the first group.
 pub const CROWDED: Mix = Mix { narrow: 1.0, ..NARROW };
@@ -84,7 +84,7 @@ pub const WIDE: Mix = Mix { several: 60, ..NARROW };
 
 /// Many clients want the same keys at once, before the groups have heard from each other.
 pub const AT_ONCE: Mix =
-    Mix { clients: 12, count: 14, times_ms: (LED_MS, 300), several: 100, narrow: 1.0, replicas: &[3], ..WIDE };
+    Mix { clients: 12, count: 14, times_ms: (ELECTED_MS, 300), several: 100, narrow: 1.0, replicas: &[3], ..WIDE };
 
 /// This many transactions of all kinds, in groups of one replica.
 pub fn unreplicated(count: u32) -> Mix {
@@ -161,9 +161,9 @@ fn transactions(draw: &mut Draw, layout: Layout, mix: &Mix) -> Entries {
         if draw.random.random_bool(0.2) {
             let at_ms = at_ms + draw.random.random_range(100..=500);
             let node = NodeId::new(draw.random.random_range(0..layout.servers()));
-            entries.push(Entry::Ask { node, ask: Wish::Late(request.clone()), at_ms });
+            entries.push(Entry::Ask { node, ask: Action::Late(request.clone()), at_ms });
         }
-        entries.push(Entry::Ask { node, ask: Wish::Ask(request), at_ms });
+        entries.push(Entry::Ask { node, ask: Action::Ask(request), at_ms });
     }
     entries
 }
@@ -179,7 +179,7 @@ fn schedule(layout: Layout, mut entries: Entries, heal_ms: u64, at_once: bool) -
     for (group, keys) in keys.into_iter().enumerate() {
         let reads = keys.into_iter().map(|key| Operation::Read { key: key.to_owned() }).collect();
         let id = RequestId { client: LAST - group as u16, number: 1 };
-        let ask = Wish::Ask(Request { id, task: Task::Run(reads) });
+        let ask = Action::Ask(Request { id, task: Task::Run(reads) });
         entries.push(Entry::Ask { node: NodeId::new(group * layout.replicas), ask, at_ms });
     }
     let layout = Layout { read_ms: at_ms, ..layout };
@@ -197,7 +197,7 @@ fn bad_network(draw: &mut Draw, until_ms: u64) -> [Fault; 3] {
 }
 
 /// Faults of three of these kinds happen until the given time, or the network is bad all the time.
-fn trouble(draw: &mut Draw, layout: Layout, until_ms: u64, kinds: &[Kind]) -> Entries {
+fn random_faults(draw: &mut Draw, layout: Layout, until_ms: u64, kinds: &[Kind]) -> Entries {
     if !kinds.is_empty() && draw.random.random_bool(0.2) {
         return bad_network(draw, until_ms).map(Entry::Fault).into();
     }
@@ -230,21 +230,21 @@ fn run_in(draw: &mut Draw, layout: Layout, mix: &Mix, assignments: u32, kinds: &
         entries.extend(moves(draw, layout, count));
     }
     let heal_ms = if kinds.is_empty() { 0 } else { HEAL_MS };
-    entries.extend(trouble(draw, layout, HEAL_MS, kinds));
+    entries.extend(random_faults(draw, layout, HEAL_MS, kinds));
     schedule(layout, entries, heal_ms, mix.several > 0)
 }
 
 /// Adds to a schedule: after the last fault, every replica gets another copy of each client's last requests.
-pub fn once_more(mut schedule: Schedule) -> Schedule {
+pub fn with_late_copies(mut schedule: Schedule) -> Schedule {
     let layout = schedule.setup.extra;
-    let wishes = schedule.entries.iter().filter_map(|entry| match entry {
-        Entry::Ask { ask: Wish::Ask(request), .. } if request.id.client < LAST => Some((request.id, request.clone())),
+    let requests = schedule.entries.iter().filter_map(|entry| match entry {
+        Entry::Ask { ask: Action::Ask(request), .. } if request.id.client < LAST => Some((request.id, request.clone())),
         _ => None,
     });
-    let wishes: BTreeMap<RequestId, Request> = wishes.collect();
-    let is_last = |id: &RequestId| !wishes.contains_key(&RequestId { number: id.number + 2, ..*id });
-    let copies = wishes.values().filter(|request| is_last(&request.id)).flat_map(|request| {
-        let ask = move |node| Entry::Ask { node, ask: Wish::Late(request.clone()), at_ms: layout.read_ms - 50 };
+    let requests: BTreeMap<RequestId, Request> = requests.collect();
+    let is_last = |id: &RequestId| !requests.contains_key(&RequestId { number: id.number + 2, ..*id });
+    let copies = requests.values().filter(|request| is_last(&request.id)).flat_map(|request| {
+        let ask = move |node| Entry::Ask { node, ask: Action::Late(request.clone()), at_ms: layout.read_ms - 50 };
         (0..layout.servers()).map(NodeId::new).map(ask)
     });
     schedule.entries.extend(copies);
@@ -253,7 +253,7 @@ pub fn once_more(mut schedule: Schedule) -> Schedule {
 
 /// The same schedule, without late copies of requests.
 pub fn without_copies(mut schedule: Schedule) -> Schedule {
-    schedule.entries.retain(|entry| !matches!(entry, Entry::Ask { ask: Wish::Late(_), .. }));
+    schedule.entries.retain(|entry| !matches!(entry, Entry::Ask { ask: Action::Late(_), .. }));
     schedule
 }
 
@@ -286,5 +286,5 @@ pub fn allowed() -> Allowed<Serving> {
 
 /// A client that is several requests behind leaves some out. The controller must not, however long a fault lasts.
 fn has_few_assignments(schedule: &Schedule) -> bool {
-    schedule.entries.iter().filter(|entry| matches!(entry, Entry::Ask { ask: Wish::Publish(..), .. })).count() <= 3
+    schedule.entries.iter().filter(|entry| matches!(entry, Entry::Ask { ask: Action::Publish(..), .. })).count() <= 3
 }

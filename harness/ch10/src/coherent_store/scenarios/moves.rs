@@ -10,14 +10,14 @@ use sim::fault::When;
 use sim::{Fault, Span};
 use store::{RequestId, SHARDS, shard_of};
 
-use super::{Entries, HEAL_MS, LED_MS, MOVED, Mix, Schedule, append_and_read, own_key, run, schedule};
+use super::{ELECTED_MS, Entries, HEAL_MS, MOVED, Mix, Schedule, append_and_read, own_key, run, schedule};
 use crate::coherent_store::contract::{Assignment, Group, MOVED_MS};
-use crate::coherent_store::world::{KEYS, Layout, Wish};
+use crate::coherent_store::world::{Action, KEYS, Layout};
 
 /// The given number of assignments, one after another. Each group hears of each at a different time.
 pub(super) fn moves(draw: &mut Draw, layout: Layout, count: u32) -> Entries {
     let (mut entries, mut owners) = (Entries::new(), layout.first().owners);
-    let mut published_ms = LED_MS;
+    let mut published_ms = ELECTED_MS;
     // In some runs all groups hear of it at once.
     let most_ms = *[1, 1, 200, 2_000].choose(&mut draw.random).expect("there are some");
     for number in 2..2 + count {
@@ -35,7 +35,7 @@ pub(super) fn moves(draw: &mut Draw, layout: Layout, count: u32) -> Entries {
             }
         }
         let late_ms: [u64; 3] = std::array::from_fn(|_| draw.random.random_range(0..most_ms));
-        let ask = Wish::Publish(Assignment { number, owners }, late_ms);
+        let ask = Action::Publish(Assignment { number, owners }, late_ms);
         entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms: published_ms });
         let group = draw.random.random_range(0..layout.groups);
         let heard_ms = published_ms + late_ms[group];
@@ -46,7 +46,7 @@ pub(super) fn moves(draw: &mut Draw, layout: Layout, count: u32) -> Entries {
         keys.shuffle(&mut draw.random);
         keys.truncate(6);
         if !keys.is_empty() {
-            let ask = Wish::Ask(append_and_read(RequestId { client: MOVED + number as u16, number: 1 }, &keys));
+            let ask = Action::Ask(append_and_read(RequestId { client: MOVED + number as u16, number: 1 }, &keys));
             let node = layout.members(group).next().expect("there are replicas");
             entries.push(Entry::Ask { node, ask, at_ms: heard_ms + draw.random.random_range(0..60) });
         }
@@ -76,7 +76,7 @@ pub(super) fn moves(draw: &mut Draw, layout: Layout, count: u32) -> Entries {
 
 /// Adds to a schedule: this group is assigned a shard of another group. Each group hears of that after its given delay
 /// in milliseconds. Clients that don't use that shard should not notice, whether their keys are in one group or in two.
-pub(super) fn late_news(
+pub(super) fn with_late_assignment(
     draw: &mut Draw,
     mut schedule: Schedule,
     moved: usize,
@@ -86,32 +86,32 @@ pub(super) fn late_news(
     let layout = schedule.setup.extra;
     let mut owners = layout.first().owners;
     owners[moved] = Group(to as u8);
-    let ask = Wish::Publish(Assignment { number: 2, owners }, late_ms);
-    schedule.entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms: LED_MS });
+    let ask = Action::Publish(Assignment { number: 2, owners }, late_ms);
+    schedule.entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms: ELECTED_MS });
     // A shard and the next one are in different groups.
     let wanted = (0..SHARDS).map(|shard| shard..=shard).chain((1..SHARDS).map(|shard| shard - 1..=shard));
     for (client, shards) in (MOVED..).zip(wanted.filter(|shards| !shards.contains(&moved))) {
         let node = NodeId::new(shards.start() % layout.groups * layout.replicas);
         let keys: Vec<String> = shards.map(|shard| own_key(client, shard)).collect();
         let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
-        let ask = Wish::Ask(append_and_read(RequestId { client, number: 1 }, &keys));
-        schedule.entries.push(Entry::Ask { node, ask, at_ms: draw.random.random_range(2 * LED_MS..HEAL_MS) });
+        let ask = Action::Ask(append_and_read(RequestId { client, number: 1 }, &keys));
+        schedule.entries.push(Entry::Ask { node, ask, at_ms: draw.random.random_range(2 * ELECTED_MS..HEAL_MS) });
     }
     schedule
 }
 
 /// Clients want keys of one group each, and for two seconds only the old owner of a shard knows that it is to leave, or
 /// only the new one.
-pub fn narrow_news(draw: &mut Draw, mix: &Mix) -> Schedule {
+pub fn another_shard_moves(draw: &mut Draw, mix: &Mix) -> Schedule {
     let schedule = run(draw, &Mix { narrow: 0.0, ..*mix }, 0, &[]);
     let late_ms = if draw.index.is_multiple_of(2) { [0, 2_000, 0] } else { [2_000, 0, 0] };
-    late_news(draw, schedule, 1, 0, late_ms)
+    with_late_assignment(draw, schedule, 1, 0, late_ms)
 }
 
 /// Extends a schedule until all shards have to be where they belong.
-pub fn to_the_end(mut schedule: Schedule) -> Schedule {
-    let heard_ms = |entry: &Entry<Wish>| match entry {
-        Entry::Ask { ask: Wish::Publish(_, late_ms), at_ms, .. } => at_ms + late_ms.iter().max().unwrap_or(&0),
+pub fn until_settled(mut schedule: Schedule) -> Schedule {
+    let heard_ms = |entry: &Entry<Action>| match entry {
+        Entry::Ask { ask: Action::Publish(_, late_ms), at_ms, .. } => at_ms + late_ms.iter().max().unwrap_or(&0),
         _ => 0,
     };
     let heard_ms = schedule.entries.iter().map(heard_ms).max().unwrap_or(0);
@@ -123,12 +123,12 @@ pub fn to_the_end(mut schedule: Schedule) -> Schedule {
 
 /// The groups take turns to give all their shards to the next group, the given number of times. The group that had no
 /// shards before gets its first shards back.
-pub(super) fn leaving_groups(layout: Layout, count: u32) -> impl Iterator<Item = Entry<Wish>> {
-    (2..2 + count).zip((2 * LED_MS..).step_by(480)).map(move |(number, at_ms)| {
+pub(super) fn leaving_groups(layout: Layout, count: u32) -> impl Iterator<Item = Entry<Action>> {
+    (2..2 + count).zip((2 * ELECTED_MS..).step_by(480)).map(move |(number, at_ms)| {
         let leaves = number as usize % layout.groups;
         let next = Group(((leaves + 1) % layout.groups) as u8);
         let owners = layout.first().owners.map(|group| if usize::from(group.0) == leaves { next } else { group });
-        let ask = Wish::Publish(Assignment { number, owners }, [0; 3]);
+        let ask = Action::Publish(Assignment { number, owners }, [0; 3]);
         Entry::Ask { node: NodeId::new(0), ask, at_ms }
     })
 }
@@ -140,12 +140,12 @@ pub(super) fn to_and_fro(first: usize, count: u32, every_ms: u64, faults: impl I
     let mut owners = layout.first().owners;
     let assignment = |(number, at_ms)| {
         owners[first..].iter_mut().for_each(|Group(owner)| *owner = 1 - *owner);
-        let ask = Wish::Publish(Assignment { number, owners }, [0; 3]);
+        let ask = Action::Publish(Assignment { number, owners }, [0; 3]);
         Entry::Ask { node: NodeId::new(0), ask, at_ms }
     };
-    let mut entries: Entries = (2..2 + count).zip((LED_MS..).step_by(every_ms as usize)).map(assignment).collect();
+    let mut entries: Entries = (2..2 + count).zip((ELECTED_MS..).step_by(every_ms as usize)).map(assignment).collect();
     entries.extend(faults.into_iter().map(Entry::Fault));
-    schedule(layout, entries, LED_MS + every_ms * u64::from(count), false)
+    schedule(layout, entries, ELECTED_MS + every_ms * u64::from(count), false)
 }
 
 /// A shard is soon back where it was. Messages of its last move are duplicated, and many messages of the next move are
@@ -162,7 +162,7 @@ pub fn back_again(draw: &mut Draw) -> Schedule {
                 after_ms: random.random_range(100..=600),
             };
         }
-        let from_ms = random.random_range(LED_MS..HEAL_MS);
+        let from_ms = random.random_range(ELECTED_MS..HEAL_MS);
         Fault::OneWay { from: vec![from], to: vec![to], span: Span::new(from_ms, from_ms + 250) }
     };
     let faults: Vec<Fault> = (0..12).map(fault).collect();
@@ -172,7 +172,7 @@ pub fn back_again(draw: &mut Draw) -> Schedule {
 
 /// When the last assignment comes, no leader reaches its log, for so long that copies of the assignment are wasted,
 /// too. Then the leaders crash, and only the controller still knows the assignment.
-pub fn unheard_news(draw: &mut Draw) -> Schedule {
+pub fn unlogged_assignment(draw: &mut Draw) -> Schedule {
     let (count, every_ms) = (draw.random.random_range(1..=2), 500);
     let mut schedule = to_and_fro(SHARDS - 1, count, every_ms, []);
     let (layout, heal_ms) = (schedule.setup.extra, schedule.setup.heal_ms);

@@ -12,9 +12,9 @@ use store::{RequestId, shard_of};
 
 use super::links::copies;
 use super::moves::to_and_fro;
-use super::{Entries, LED_MS, MINUTE_MS, Schedule, append_and_read, once_more, own_key, owned, schedule};
+use super::{ELECTED_MS, Entries, MINUTE_MS, Schedule, append_and_read, own_key, owned, schedule, with_late_copies};
 use crate::coherent_store::contract::{Assignment, Group, Operation, Request, Task};
-use crate::coherent_store::world::{Layout, Wish};
+use crate::coherent_store::world::{Action, Layout};
 
 /// What the clients do that are not in a [`long_queue`].
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -31,15 +31,15 @@ pub fn long_queue(other_clients: OtherClients) -> Schedule {
     let layout = Layout::new(3, 3);
     let ask = |client| {
         let keys = [0, 1, 2].map(|shard| own_key(client, shard));
-        let ask = Wish::Ask(append_and_read(RequestId { client, number: 1 }, &keys.each_ref().map(String::as_str)));
-        Entry::Ask { node: NodeId::new(0), ask, at_ms: 2 * LED_MS }
+        let ask = Action::Ask(append_and_read(RequestId { client, number: 1 }, &keys.each_ref().map(String::as_str)));
+        Entry::Ask { node: NodeId::new(0), ask, at_ms: 2 * ELECTED_MS }
     };
     let mut entries: Entries = (1..=12).map(ask).collect();
     let others = if others_go_on { 16 } else { 0 };
     for client in 13..13 + others {
         let key = own_key(client, 0);
-        for (number, at_ms) in (1..=11).zip((2 * LED_MS..).step_by(100)) {
-            let ask = Wish::Ask(append_and_read(RequestId { client, number }, &[&key]));
+        for (number, at_ms) in (1..=11).zip((2 * ELECTED_MS..).step_by(100)) {
+            let ask = Action::Ask(append_and_read(RequestId { client, number }, &[&key]));
             entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms });
         }
     }
@@ -58,18 +58,18 @@ pub fn long_queue(other_clients: OtherClients) -> Schedule {
 /// the given percentage. Soon a shard leaves that group. If the group has three replicas, each crashes once, so that
 /// all have restarted from a state in the end. If it has one, that replica leads several times, does not reach the
 /// other group, and crashes.
-pub fn for_years(draw: &mut Draw, clients: u16, count: u32, replicas: usize, several: u32) -> Schedule {
+pub fn long_history(draw: &mut Draw, clients: u16, count: u32, replicas: usize, several: u32) -> Schedule {
     // The total rate of requests does not depend on the number of clients.
     let every_ms = u64::from(clients) * 5 / 2;
     let layout = Layout::new(2, replicas);
     let (mut entries, near, far) = (Entries::new(), owned(layout, 0), owned(layout, 1));
-    let until_ms = LED_MS + every_ms * u64::from(count);
+    let until_ms = ELECTED_MS + every_ms * u64::from(count);
     let heal_ms = until_ms + if replicas == 1 { 0 } else { 600 };
     let is_elsewhere = |key: &String| shard_of(key) == shard_of(near[4]);
     for client in 1..=clients {
         // Some clients soon go silent, so only a kept state knows about them.
         let times = if client % 4 == 0 { count.div_ceil(4) } else { count };
-        let begin_ms = LED_MS + draw.random.random_range(0..every_ms);
+        let begin_ms = ELECTED_MS + draw.random.random_range(0..every_ms);
         let long = |number: u32| format!("{:0300}", u32::from(client) * 1_000 + number);
         let long = (0..).map(long).find(is_elsewhere).expect("each shard has keys");
         for (number, at_ms) in (1..=times).zip((begin_ms..).step_by(every_ms as usize)) {
@@ -95,16 +95,16 @@ pub fn for_years(draw: &mut Draw, clients: u16, count: u32, replicas: usize, sev
             let request = Request { id, task: Task::Run(keys.into_iter().enumerate().map(operation).collect()) };
             // Copies of old appends reach the current leader, which knows of them only from a kept state.
             if !is_read {
-                let ask = Act::Ask { ask: Wish::Late(request.clone()), times: 1, every_ms: 0 };
+                let ask = Act::Ask { ask: Action::Late(request.clone()), times: 1, every_ms: 0 };
                 entries.push(Entry::Aimed(Aimed { at_ms: heal_ms - 10, who: Who::Leader, act: ask }));
             }
-            entries.push(Entry::Ask { node: NodeId::new(0), ask: Wish::Ask(request), at_ms });
+            entries.push(Entry::Ask { node: NodeId::new(0), ask: Action::Ask(request), at_ms });
         }
     }
     let mut owners = layout.first().owners;
     owners[usize::from(shard_of(near[3]).0)] = Group(1);
-    let leaves = Wish::Publish(Assignment { number: 2, owners }, [0; 3]);
-    entries.push(Entry::Ask { node: NodeId::new(0), ask: leaves, at_ms: LED_MS });
+    let leaves = Action::Publish(Assignment { number: 2, owners }, [0; 3]);
+    entries.push(Entry::Ask { node: NodeId::new(0), ask: leaves, at_ms: ELECTED_MS });
     let crash = |(node, at_ms)| {
         let (node, when) = (NodeId::new(node), When::At(at_ms));
         Entry::Fault(Fault::Crash { node, when, keep: Keep::Nothing, back_after_ms: Some(100) })
@@ -118,8 +118,8 @@ pub fn for_years(draw: &mut Draw, clients: u16, count: u32, replicas: usize, sev
             // wants.
             for (client, keys) in (clients + 1..).zip([[near[1], far[4]], [near[4], far[0]]]) {
                 let id = RequestId { client, number: 1 };
-                let ask = Wish::Ask(append_and_read(id, &keys));
-                entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms: LED_MS });
+                let ask = Action::Ask(append_and_read(id, &keys));
+                entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms: ELECTED_MS });
             }
             let (side, span) = (vec![NodeId::new(0), NodeId::new(2)], Span::new(0, until_ms));
             entries.push(Fault::Partition { side, span }.into());
@@ -138,26 +138,27 @@ pub fn many_assignments() -> Schedule {
 /// The first group's log holds only the beginnings of leaders' terms, more than are allowed after a state. The other
 /// group gets many duplicate requests, so many of its entries change nothing. Then the groups have something to do
 /// together. All is quiet until copies of requests and messages arrive that are up to a minute old.
-pub fn no_news(draw: &mut Draw) -> Schedule {
+pub fn entries_without_effect(draw: &mut Draw) -> Schedule {
     let (layout, until_ms) = (Layout::new(2, 1), 22_000);
     let (replica, other) = (NodeId::new(0), NodeId::new(1));
-    let mut entries: Entries =
-        vec![Fault::OneWay { from: vec![replica], to: vec![layout.log(0)], span: Span::new(LED_MS, until_ms) }.into()];
+    let mut entries: Entries = vec![
+        Fault::OneWay { from: vec![replica], to: vec![layout.log(0)], span: Span::new(ELECTED_MS, until_ms) }.into(),
+    ];
     for client in 1..=4 {
-        for (number, at_ms) in (1..).zip((2 * LED_MS..until_ms).step_by(250)) {
+        for (number, at_ms) in (1..).zip((2 * ELECTED_MS..until_ms).step_by(250)) {
             let id = RequestId { client, number };
             let append = Operation::Append { key: "joe".to_owned(), number: super::number(id, 0) };
             let request = Request { id, task: Task::Run(vec![append]) };
             if draw.random.random_bool(0.7) {
-                entries.push(Entry::Ask { node: other, ask: Wish::Copy(request.clone()), at_ms: at_ms + 5 });
+                entries.push(Entry::Ask { node: other, ask: Action::Copy(request.clone()), at_ms: at_ms + 5 });
             }
-            entries.push(Entry::Ask { node: other, ask: Wish::Ask(request), at_ms });
+            entries.push(Entry::Ask { node: other, ask: Action::Ask(request), at_ms });
         }
     }
-    let ask = Wish::Ask(append_and_read(RequestId { client: 5, number: 1 }, &["ann", "cat"]));
+    let ask = Action::Ask(append_and_read(RequestId { client: 5, number: 1 }, &["ann", "cat"]));
     entries.push(Entry::Ask { node: replica, ask, at_ms: until_ms + 300 });
     entries.extend(copies(draw, 4, MINUTE_MS - until_ms - 1_500));
-    once_more(schedule(layout, entries, MINUTE_MS, false))
+    with_late_copies(schedule(layout, entries, MINUTE_MS, false))
 }
 
 /// There are more transactions of both groups than a byte can count, and a shard with much data leaves permanently.
@@ -166,26 +167,26 @@ pub fn many_transactions() -> Schedule {
     let mut entries = Entries::new();
     for client in 1..=4 {
         let both = [2, 3].map(|shard| own_key(client, shard));
-        for (number, at_ms) in (65_500..65_675).zip((LED_MS..).step_by(70)) {
+        for (number, at_ms) in (65_500..65_675).zip((ELECTED_MS..).step_by(70)) {
             let id = RequestId { client, number };
             let append = |place| Operation::Append { key: "ann".to_owned(), number: super::number(id, place) };
             let operations = match number {
                 ..65_508 => (0..12).map(append).collect(),
                 _ => both.clone().map(|key| Operation::Read { key }).to_vec(),
             };
-            let ask = Wish::Ask(Request { id, task: Task::Run(operations) });
+            let ask = Action::Ask(Request { id, task: Task::Run(operations) });
             entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms });
         }
     }
     let mut owners = layout.first().owners;
     owners[usize::from(shard_of("ann").0)] = Group(1);
-    let leaves = Wish::Publish(Assignment { number: 2, owners }, [0; 3]);
+    let leaves = Action::Publish(Assignment { number: 2, owners }, [0; 3]);
     entries.push(Entry::Ask { node: NodeId::new(0), ask: leaves, at_ms: 2_000 });
     let mut schedule = schedule(layout, entries, 0, false);
     // The result of a read takes room in a state, too, while the transaction is in progress. So no client reads the
     // long list.
     for entry in &mut schedule.entries {
-        if let Entry::Ask { ask: Wish::Ask(Request { task: Task::Run(operations), .. }), .. } = entry {
+        if let Entry::Ask { ask: Action::Ask(Request { task: Task::Run(operations), .. }), .. } = entry {
             operations.retain(|operation| operation.key() != "ann" || matches!(operation, Operation::Append { .. }));
         }
     }

@@ -27,7 +27,7 @@ pub const KEYS: [&str; 10] = ["ann", "dan", "joe", "hal", "fay", "bob", "eve", "
 pub const CONTROLLER: u16 = 101;
 
 /// What the controller is called in a story.
-const FIRST: &str = "controller";
+const CONTROLLER_NAME: &str = "controller";
 
 /// The logs that replicas use by default.
 pub type Given<R> = Either<<R as shared_log::Replica>::Entry, <R as shared_log::Replica>::State>;
@@ -164,7 +164,7 @@ sim::codec!(Request, Answer, View);
 
 /// What a client does.
 #[derive(Clone, Debug)]
-pub enum Wish {
+pub enum Action {
     /// The client sends a request.
     Ask(Request),
     /// The client sends a request once its previous request is answered. The first assignment that it reports does not
@@ -183,14 +183,14 @@ pub enum Wish {
     Reassign(Assignment),
 }
 
-impl fmt::Display for Wish {
+impl fmt::Display for Action {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Wish::Ask(request) | Wish::InTurn(request) => request.fmt(out),
-            Wish::Late(request) | Wish::Copy(request) => write!(out, "{request}, once more"),
-            Wish::Lag(ms) => write!(out, "is handed entries up to {ms} ms after it knows that they are committed,"),
-            Wish::Reassign(assignment) => write!(out, "and all others hear of assignment {assignment:?}"),
-            Wish::Publish(assignment, late_ms) => {
+            Action::Ask(request) | Action::InTurn(request) => request.fmt(out),
+            Action::Late(request) | Action::Copy(request) => write!(out, "{request}, once more"),
+            Action::Lag(ms) => write!(out, "is handed entries up to {ms} ms after it knows that they are committed,"),
+            Action::Reassign(assignment) => write!(out, "and all others hear of assignment {assignment:?}"),
+            Action::Publish(assignment, late_ms) => {
                 let most_ms = late_ms.iter().max().expect("there are groups");
                 write!(
                     out,
@@ -202,19 +202,113 @@ impl fmt::Display for Wish {
 }
 
 impl Workload for Serving {
-    type Ask = Wish;
+    type Ask = Action;
     type Extra = Layout;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &[
-        FIRST, "c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "c10", "c11", "c12", "c13", "c14", "c15", "c16",
-        "c17", "c18", "c19", "c20", "c21", "c22", "c23", "c24", "c25", "c26", "c27", "c28", "c29", "c30", "c31", "c32",
-        "c33", "c34", "c35", "c36", "c37", "c38", "c39", "c40", "c41", "c42", "c43", "c44", "c45", "c46", "c47", "c48",
-        "c49", "c50", "c51", "c52", "c53", "c54", "c55", "c56", "c57", "c58", "c59", "c60", "c61", "c62", "c63", "c64",
-        "c65", "c66", "c67", "c68", "c69", "c70", "c71", "c72", "c73", "c74", "c75", "c76", "c77", "c78", "c79", "c80",
-        "c81", "c82", "c83", "c84", "c85", "c86", "c87", "c88", "c89", "c90", "c91", "c92", "c93", "c94", "c95", "c96",
-        "c97", "c98", "c99", "c100",
+        CONTROLLER_NAME,
+        "c1",
+        "c2",
+        "c3",
+        "c4",
+        "c5",
+        "c6",
+        "c7",
+        "c8",
+        "c9",
+        "c10",
+        "c11",
+        "c12",
+        "c13",
+        "c14",
+        "c15",
+        "c16",
+        "c17",
+        "c18",
+        "c19",
+        "c20",
+        "c21",
+        "c22",
+        "c23",
+        "c24",
+        "c25",
+        "c26",
+        "c27",
+        "c28",
+        "c29",
+        "c30",
+        "c31",
+        "c32",
+        "c33",
+        "c34",
+        "c35",
+        "c36",
+        "c37",
+        "c38",
+        "c39",
+        "c40",
+        "c41",
+        "c42",
+        "c43",
+        "c44",
+        "c45",
+        "c46",
+        "c47",
+        "c48",
+        "c49",
+        "c50",
+        "c51",
+        "c52",
+        "c53",
+        "c54",
+        "c55",
+        "c56",
+        "c57",
+        "c58",
+        "c59",
+        "c60",
+        "c61",
+        "c62",
+        "c63",
+        "c64",
+        "c65",
+        "c66",
+        "c67",
+        "c68",
+        "c69",
+        "c70",
+        "c71",
+        "c72",
+        "c73",
+        "c74",
+        "c75",
+        "c76",
+        "c77",
+        "c78",
+        "c79",
+        "c80",
+        "c81",
+        "c82",
+        "c83",
+        "c84",
+        "c85",
+        "c86",
+        "c87",
+        "c88",
+        "c89",
+        "c90",
+        "c91",
+        "c92",
+        "c93",
+        "c94",
+        "c95",
+        "c96",
+        "c97",
+        "c98",
+        "c99",
+        "c100",
     ];
 
     /// Each second that has begun counts in full: nodes may spend its messages at any time in it.
@@ -226,7 +320,7 @@ impl Workload for Serving {
     fn configs(schedule: &Schedule<Serving>) -> Vec<Config<Cluster>> {
         let mut configs = schedule.setup.extra.configs();
         for entry in &schedule.entries {
-            if let Entry::Ask { node, ask: Wish::Lag(ms), .. } = entry {
+            if let Entry::Ask { node, ask: Action::Lag(ms), .. } = entry {
                 configs[node.index()].group.lag_ms = *ms;
             }
         }
@@ -235,8 +329,8 @@ impl Workload for Serving {
 
     fn played(schedule: &Schedule<Serving>) -> Cow<'_, Schedule<Serving>> {
         let (mut played, layout) = (schedule.clone(), schedule.setup.extra);
-        let number = |entry: &Entry<Wish>| match entry {
-            Entry::Ask { ask: Wish::Publish(assignment, _), .. } => assignment.number,
+        let number = |entry: &Entry<Action>| match entry {
+            Entry::Ask { ask: Action::Publish(assignment, _), .. } => assignment.number,
             _ => 0,
         };
         let last = schedule.entries.iter().map(number).max();
@@ -245,26 +339,26 @@ impl Workload for Serving {
             task: Task::Assign(assignment.clone()),
         };
         for entry in &schedule.entries {
-            if let Entry::Ask { ask: Wish::Reassign(assignment), at_ms, .. } = entry {
+            if let Entry::Ask { ask: Action::Reassign(assignment), at_ms, .. } = entry {
                 played.entries.extend((0..layout.groups).map(|group| Entry::Ask {
                     node: NodeId::new(group * layout.replicas),
-                    ask: Wish::InTurn(assign(assignment, group)),
+                    ask: Action::InTurn(assign(assignment, group)),
                     at_ms: *at_ms,
                 }));
             }
-            let Entry::Ask { ask: Wish::Publish(assignment, late_ms), at_ms, .. } = entry else { continue };
+            let Entry::Ask { ask: Action::Publish(assignment, late_ms), at_ms, .. } = entry else { continue };
             for (group, late_ms) in (0..layout.groups).zip(late_ms) {
                 let request = assign(assignment, group);
                 let (node, at_ms) = (NodeId::new(group * layout.replicas), at_ms + late_ms);
-                played.entries.push(Entry::Ask { node, ask: Wish::Ask(request.clone()), at_ms });
+                played.entries.push(Entry::Ask { node, ask: Action::Ask(request.clone()), at_ms });
                 // A copy was in flight while other assignments came. The copy of the last assignment comes sooner, or
                 // it would repair the damage done by older copies.
                 let at_ms = at_ms + if Some(assignment.number) == last { 300 } else { 700 };
-                played.entries.push(Entry::Ask { node, ask: Wish::Late(request), at_ms });
+                played.entries.push(Entry::Ask { node, ask: Action::Late(request), at_ms });
             }
         }
         let asked = played.entries.iter().filter_map(|entry| match entry {
-            Entry::Ask { ask: Wish::Ask(request), .. } => Some(request.id),
+            Entry::Ask { ask: Action::Ask(request), .. } => Some(request.id),
             _ => None,
         });
         let asked: BTreeSet<RequestId> = asked.collect();
@@ -273,19 +367,19 @@ impl Workload for Serving {
         Cow::Owned(played)
     }
 
-    fn step(wish: &Wish, first: NodeId, history: &History<Serving>) -> Step<Serving> {
-        match wish {
-            Wish::InTurn(Request { id, .. })
+    fn step(action: &Action, first: NodeId, history: &History<Serving>) -> Step<Serving> {
+        match action {
+            Action::InTurn(Request { id, .. })
                 if patient::answered(id.client, history).map_or(1, |last| last.number) + 1 < id.number =>
             {
                 Step::Wait
             }
-            Wish::Ask(request) | Wish::InTurn(request) => patient::ask(request.clone(), first, history),
-            Wish::Late(request) => patient::late(request, history),
-            Wish::Copy(request) if history.requests().any(|(_, _, asked)| asked.id == request.id) => {
+            Action::Ask(request) | Action::InTurn(request) => patient::ask(request.clone(), first, history),
+            Action::Late(request) => patient::late(request, history),
+            Action::Copy(request) if history.requests().any(|(_, _, asked)| asked.id == request.id) => {
                 Step::Ask(request.clone())
             }
-            Wish::Copy(_) | Wish::Lag(_) | Wish::Publish(..) | Wish::Reassign(_) => Step::Skip,
+            Action::Copy(_) | Action::Lag(_) | Action::Publish(..) | Action::Reassign(_) => Step::Skip,
         }
     }
 
@@ -360,18 +454,18 @@ pub fn playground() -> Playground<Serving> {
 }
 
 /// At first `ann` is in the first group, and `joe` in the second.
-fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, Wish)> {
+fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, Action)> {
     let layout = menu.start.setup.extra;
-    let client = |wish: &Wish| match wish {
-        Wish::Ask(request) => Some(request.id.client),
-        Wish::Publish(..) => Some(CONTROLLER),
+    let client = |action: &Action| match action {
+        Action::Ask(request) => Some(request.id.client),
+        Action::Publish(..) => Some(CONTROLLER),
         _ => None,
     };
     let id = menu.client(CONTROLLER - 1, client).map(|(client, number)| RequestId { client, number });
     let Some(id) = id.filter(|_| menu.node.index() < layout.servers()) else { return Vec::new() };
     let read = |key: &str| Operation::Read { key: key.to_owned() };
     let append = |key: &str, second: u32| Operation::Append { key: key.to_owned(), number: 2 * menu.fresh() + second };
-    let run = |operations| Wish::Ask(Request { id, task: Task::Run(operations) });
+    let run = |operations| Action::Ask(Request { id, task: Task::Run(operations) });
     let mut items = vec![
         ("read ann", run(vec![read("ann")])),
         ("append to ann", run(vec![append("ann", 0)])),
@@ -380,10 +474,10 @@ fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, Wish)> {
     ];
     // There is only one controller, and the schedule may already be using it.
     if menu.scheduled().filter_map(client).all(|client| client < CONTROLLER) {
-        let moves = menu.earlier.iter().filter(|wish| matches!(wish, Wish::Reassign(_))).count() + 1;
+        let moves = menu.earlier.iter().filter(|action| matches!(action, Action::Reassign(_))).count() + 1;
         let mut owners = layout.first().owners;
         owners[0] = Group((moves % layout.groups) as u8);
-        items.push(("move the shard of ann", Wish::Reassign(Assignment { number: moves as u32 + 1, owners })));
+        items.push(("move the shard of ann", Action::Reassign(Assignment { number: moves as u32 + 1, owners })));
     }
     items
 }

@@ -11,7 +11,7 @@ use super::super::world::{Heard, History, Input, Output, Service, gate, machine}
 
 /// Something that was seen, with its time and its event.
 #[derive(Clone, Copy)]
-pub struct At<T> {
+pub struct Timed<T> {
     /// The time, in microseconds.
     pub us: u64,
     /// The event that shows it.
@@ -20,9 +20,9 @@ pub struct At<T> {
     pub what: T,
 }
 
-impl<T> At<T> {
+impl<T> Timed<T> {
     fn new(noted: &TimedFact<Service>, what: T) -> Self {
-        At { us: noted.at_us, event: noted.event, what }
+        Timed { us: noted.at_us, event: noted.event, what }
     }
 
     /// The time, in milliseconds.
@@ -45,34 +45,35 @@ pub fn is_within(us: u64, limit_ms: u64) -> bool {
 #[derive(Default)]
 pub struct Record {
     /// The request.
-    pub asked: Option<At<Request>>,
+    pub asked: Option<Timed<Request>>,
     /// The client's answers.
-    pub answers: Vec<At<Option<Value>>>,
+    pub answers: Vec<Timed<Option<Value>>>,
     /// The calls, when they reached the gate.
-    pub calls: Vec<At<Request>>,
+    pub calls: Vec<Timed<Request>>,
     /// The gate's `Start`, `Refused` and `Done` that have arrived, when they were sent.
-    pub decisions: Vec<At<Message>>,
+    pub decisions: Vec<Timed<Message>>,
     /// The values that were computed.
-    pub values: Vec<At<Value>>,
+    pub values: Vec<Timed<Value>>,
     /// The calls that the unreliable gate has failed.
-    pub failures: Vec<At<()>>,
+    pub failures: Vec<Timed<()>>,
 }
 
 impl Record {
     /// Whether this value was computed for the request.
-    pub fn is_true(&self, value: Value) -> bool {
+    pub fn was_computed(&self, value: Value) -> bool {
         self.values.iter().any(|computed| computed.what == value)
     }
 
     /// The gate's `Start`s.
-    pub fn starts(&self) -> impl Iterator<Item = &At<Message>> {
+    pub fn starts(&self) -> impl Iterator<Item = &Timed<Message>> {
         self.decisions.iter().filter(|it| matches!(it.what, Message::Start(_)))
     }
 
     /// Whether the answer has a true value and came within this time.
     pub fn is_served_within(&self, limit_ms: u64) -> bool {
         let (Some(asked), Some(answer)) = (self.asked, self.answers.first()) else { return false };
-        answer.what.is_some_and(|value| self.is_true(value)) && is_within(answer.us.saturating_sub(asked.us), limit_ms)
+        answer.what.is_some_and(|value| self.was_computed(value))
+            && is_within(answer.us.saturating_sub(asked.us), limit_ms)
     }
 
     /// Whether the request was served.
@@ -90,7 +91,7 @@ pub struct Ledger<'a> {
 }
 
 /// A request and its record.
-pub type Line<'a> = (Job, At<Request>, &'a Record);
+pub type RequestEntry<'a> = (Job, Timed<Request>, &'a Record);
 
 impl<'a> Ledger<'a> {
     /// Sorts the facts of a run by request.
@@ -99,14 +100,14 @@ impl<'a> Ledger<'a> {
         for noted in &seen.facts {
             let own = |id| Job { client: noted.node, id };
             match noted.fact {
-                Fact::Asked(Input::Request(it)) => ledger.record(own(it.id)).asked = Some(At::new(noted, it)),
-                Fact::Told(Output::Answer(it)) => ledger.record(own(it.id)).answers.push(At::new(noted, it.value)),
-                Fact::Told(Output::Computed(job, value)) => ledger.record(job).values.push(At::new(noted, value)),
-                Fact::Told(Output::Failed(job, _)) => ledger.record(job).failures.push(At::new(noted, ())),
+                Fact::Asked(Input::Request(it)) => ledger.record(own(it.id)).asked = Some(Timed::new(noted, it)),
+                Fact::Told(Output::Answer(it)) => ledger.record(own(it.id)).answers.push(Timed::new(noted, it.value)),
+                Fact::Told(Output::Computed(job, value)) => ledger.record(job).values.push(Timed::new(noted, value)),
+                Fact::Told(Output::Failed(job, _)) => ledger.record(job).failures.push(Timed::new(noted, ())),
                 // A node's view is noted again after each output, also if no message has arrived since.
                 Fact::Shows(Heard { count, last: Some((from, message)) }) if count > heard[noted.node.index()] => {
                     heard[noted.node.index()] = count;
-                    ledger.hear(noted, from, message);
+                    ledger.record_message(noted, from, message);
                 }
                 _ => {}
             }
@@ -118,19 +119,19 @@ impl<'a> Ledger<'a> {
         self.records.entry(job).or_default()
     }
 
-    fn hear(&mut self, noted: &TimedFact<Service>, from: NodeId, message: Message) {
+    fn record_message(&mut self, noted: &TimedFact<Service>, from: NodeId, message: Message) {
         let to = noted.node;
         let job = match message {
             _ if from == to => return,
             Message::Call(call) if to == gate() => {
-                return self.record(Job { client: from, id: call.id }).calls.push(At::new(noted, call));
+                return self.record(Job { client: from, id: call.id }).calls.push(Timed::new(noted, call));
             }
             Message::Start(job) if (from, to) == (gate(), machine()) => job,
             Message::Refused(id) | Message::Done(id, _) if from == gate() => Job { client: to, id },
             _ => return,
         };
         let us = noted.at_us.saturating_sub(self.latency_us(to));
-        self.record(job).decisions.push(At { us, event: noted.event, what: message });
+        self.record(job).decisions.push(Timed { us, event: noted.event, what: message });
     }
 
     /// How long a message takes between the gate and this node. That is fixed for a run, and the same in both
@@ -141,7 +142,7 @@ impl<'a> Ledger<'a> {
     }
 
     /// All requests, in the order in which they were made.
-    pub fn requests(&self) -> Vec<Line<'_>> {
+    pub fn requests(&self) -> Vec<RequestEntry<'_>> {
         let mut lines: Vec<_> = self.records.iter().filter_map(|(job, it)| Some((*job, it.asked?, it))).collect();
         lines.sort_by_key(|(_, asked, _)| (asked.us, asked.event));
         lines

@@ -16,8 +16,8 @@ use sim::{Lane, Span};
 
 use super::ONE_ANSWER;
 use super::contract::{BACKOFF_MS, DECISION_MS, Job, Message, PATIENCE_MS, PROMPT_MS, Request};
-use super::world::{History, Part, gate, machine};
-use ledger::{At, Line, Record, is_within};
+use super::world::{History, Role, gate, machine};
+use ledger::{Record, RequestEntry, Timed, is_within};
 
 pub use ledger::Ledger;
 
@@ -42,16 +42,16 @@ const REQUESTS_PER_RETRY: i64 = 10;
 pub const GOOD_REQUESTS: usize = 30;
 
 /// The breach that comes first in time, among those that `flaw` finds in the records.
-fn earliest(ledger: &Ledger<'_>, flaw: impl Fn(Job, &Record) -> Option<(u64, Breach)>) -> Verdict {
+fn earliest_violation(ledger: &Ledger<'_>, flaw: impl Fn(Job, &Record) -> Option<(u64, Breach)>) -> Verdict {
     let flaws = ledger.records.iter().filter_map(|(job, record)| flaw(*job, record));
     flaws.min_by_key(|(at_us, _)| *at_us).map_or(Ok(()), |(_, breach)| Err(breach))
 }
 
 /// No request has two answers, and no answer has a wrong value. Nor has a `Done` for one of the course's clients. This
 /// needs no exact times.
-pub fn true_answers(ledger: &Ledger<'_>) -> Verdict {
-    let has_own_clients = ledger.seen.run.extra.clients == Part::Client;
-    earliest(ledger, |job, record| {
+pub fn answers_are_valid(ledger: &Ledger<'_>) -> Verdict {
+    let has_own_clients = ledger.seen.run.extra.clients == Role::Client;
+    earliest_violation(ledger, |job, record| {
         let is_passed_on = |value| record.answers.iter().any(|answer| answer.what == Some(value));
         let sent = record.decisions.iter().filter_map(|it| match it.what {
             // What the learner's halves tell each other is up to them, unless it reaches the application.
@@ -61,7 +61,7 @@ pub fn true_answers(ledger: &Ledger<'_>) -> Verdict {
             _ => None,
         });
         let got = record.answers.iter().filter_map(|it| Some(("the application got", it.what?, it.us, it.event)));
-        if let Some((who, value, us, event)) = sent.chain(got).find(|(_, value, ..)| !record.is_true(*value)) {
+        if let Some((who, value, us, event)) = sent.chain(got).find(|(_, value, ..)| !record.was_computed(*value)) {
             let computed: Vec<String> = record.values.iter().map(|value| format!("{:?}", value.what)).collect();
             let computed = if computed.is_empty() { "no value".to_owned() } else { computed.join(" and ") };
             let happened = format!("{who} {value:?} for {job}, but {computed} was computed for that request");
@@ -88,15 +88,15 @@ pub fn true_answers(ledger: &Ledger<'_>) -> Verdict {
 }
 
 /// The ledger of a run. No promise is kept with wrong values, or by doing nothing.
-pub fn true_ledger<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Ledger<'a>, Breach> {
+pub fn checked_ledger<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Ledger<'a>, Breach> {
     let ledger = Ledger::of(seen);
     evidence.count_many(SERVED, ledger.records.values().any(Record::is_served).into());
-    true_answers(&ledger).map(|()| ledger)
+    answers_are_valid(&ledger).map(|()| ledger)
 }
 
 /// Every request has one true answer in time.
 pub fn answers(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &true_ledger(seen, evidence)?;
+    let ledger = &checked_ledger(seen, evidence)?;
     for (job, asked, record) in ledger.requests() {
         let answer = record.answers.first();
         evidence.count_many(GIVEN_UP, answer.is_some_and(|answer| answer.what.is_none()).into());
@@ -109,16 +109,16 @@ pub fn answers(seen: &History, evidence: &mut Evidence) -> Verdict {
             let breach = Breach::new(
                 format!("{job} was made at {} ms, and had no answer by {due_ms} ms", asked.ms()),
                 format!("an answer within {PATIENCE_MS} ms, with a value or without"),
-                format!("{got}; {}; {} had {open} at {due_ms} ms", calls(record), job.client),
+                format!("{got}; {}; {} had {open} at {due_ms} ms", describe_calls(record), job.client),
             );
-            return Err(shown_at(breach, (job, asked, record)));
+            return Err(at_end_of_request(breach, (job, asked, record)));
         }
     }
     Ok(())
 }
 
 /// The breach, shown at the end of a request that was not served as promised.
-pub fn shown_at(breach: Breach, (job, asked, record): Line<'_>) -> Breach {
+pub fn at_end_of_request(breach: Breach, (job, asked, record): RequestEntry<'_>) -> Breach {
     let breach = record.calls.iter().take(1).fold(breach, |breach, call| breach.because(call.event));
     let (lane, words) = (Lane(job.client.index() as u16), format!("no answer to request {}", job.id));
     match record.answers.first() {
@@ -128,14 +128,19 @@ pub fn shown_at(breach: Breach, (job, asked, record): Line<'_>) -> Breach {
 }
 
 /// The calls for a request, in words.
-fn calls(record: &Record) -> String {
+fn describe_calls(record: &Record) -> String {
     let Some(last) = record.calls.last() else { return "no call reached the gate".to_owned() };
     let which = if record.calls.len() > 1 { ", the last" } else { "" };
     format!("{} reached the gate{which} at {} ms", plural(record.calls.len() as u64, "call"), last.ms())
 }
 
 /// The breach of a request that was not served within this time. `although` says why it should have been.
-fn not_served(ledger: &Ledger<'_>, line @ (job, asked, record): Line<'_>, limit_ms: u64, although: &str) -> Breach {
+fn not_served(
+    ledger: &Ledger<'_>,
+    line @ (job, asked, record): RequestEntry<'_>,
+    limit_ms: u64,
+    although: &str,
+) -> Breach {
     let ms = record.answers.first().map_or(0, |answer| answer.ms().saturating_sub(asked.ms()));
     let fate = match record.answers.first().map(|answer| answer.what) {
         None => "was never answered".to_owned(),
@@ -153,13 +158,14 @@ fn not_served(ledger: &Ledger<'_>, line @ (job, asked, record): Line<'_>, limit_
         }
         None => format!("no {noun} of {} came before it", job.client),
     };
-    let breach = Breach::new(happened, format!("a value within {limit_ms} ms"), format!("{}; {before}", calls(record)));
-    shown_at(record.decisions.last().iter().fold(breach, |breach, it| breach.because(it.event)), line)
+    let breach =
+        Breach::new(happened, format!("a value within {limit_ms} ms"), format!("{}; {before}", describe_calls(record)));
+    at_end_of_request(record.decisions.last().iter().fold(breach, |breach, it| breach.because(it.event)), line)
 }
 
 /// Every request in the judged time is served promptly: from the start of the run, or after recovery.
-pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &true_ledger(seen, evidence)?;
+pub fn served_promptly(seen: &History, evidence: &mut Evidence) -> Verdict {
+    let ledger = &checked_ledger(seen, evidence)?;
     let (requests, judged) = (ledger.requests(), seen.run.extra.judged);
     // Shrinking may have removed the requests that clients need to recover.
     let is_warm = requests.iter().any(|it| (1..=500).contains(&judged.from_ms.saturating_sub(it.1.ms())));
@@ -171,17 +177,17 @@ pub fn prompt(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// The gate decides about every call in time.
 pub fn quick_decisions(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &true_ledger(seen, evidence)?;
+    let ledger = &checked_ledger(seen, evidence)?;
     let mut decisions = ledger.records.values().flat_map(|record| &record.decisions);
     evidence.count_many(REFUSED, decisions.any(|it| matches!(it.what, Message::Refused(_))).into());
-    earliest(ledger, |job, record| {
-        let next = |call: &At<Request>| record.decisions.iter().map(|it| it.us).filter(|us| *us >= call.us).min();
-        let is_running = |call: &At<Request>| {
+    earliest_violation(ledger, |job, record| {
+        let next = |call: &Timed<Request>| record.decisions.iter().map(|it| it.us).filter(|us| *us >= call.us).min();
+        let is_running = |call: &Timed<Request>| {
             let started = record.starts().filter(|it| it.us <= call.us);
             let finished = record.values.iter().filter(|it| it.us + ledger.latency_us(machine()) < call.us);
             started.count() > finished.count()
         };
-        let is_late = |call: &&At<Request>| next(call).is_none_or(|us| !is_within(us - call.us, DECISION_MS));
+        let is_late = |call: &&Timed<Request>| next(call).is_none_or(|us| !is_within(us - call.us, DECISION_MS));
         let call = record.calls.iter().filter(is_late).find(|call| !is_running(call))?;
         let (at_ms, due_ms) = (call.ms(), call.ms() + DECISION_MS);
         let got =
@@ -205,9 +211,9 @@ pub fn quick_decisions(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Calls are for open requests, unchanged, and not too close together.
-fn polite_calls(ledger: &Ledger<'_>) -> Verdict {
-    earliest(ledger, |job, record| {
-        let sent_us = |call: &At<Request>| call.us - ledger.latency_us(job.client);
+fn calls_are_valid(ledger: &Ledger<'_>) -> Verdict {
+    earliest_violation(ledger, |job, record| {
+        let sent_us = |call: &Timed<Request>| call.us - ledger.latency_us(job.client);
         if let Some(call) = record.calls.iter().find(|call| record.asked.is_none_or(|asked| asked.what != call.what)) {
             let got = record.asked.map_or("no such request".to_owned(), |asked| format!("Request({:?})", asked.what));
             let sent = format!("Call({:?})", call.what);
@@ -230,7 +236,7 @@ fn polite_calls(ledger: &Ledger<'_>) -> Verdict {
 }
 
 /// The first period with too many retries, as indices of `instants`. Each instant has its requests and its retries.
-fn overspent(instants: &[(i64, i64)]) -> Option<RangeInclusive<usize>> {
+fn period_over_budget(instants: &[(i64, i64)]) -> Option<RangeInclusive<usize>> {
     // The period that ends here with the greatest debt begins where the debt was last zero.
     let (mut first, mut debt) = (0, 0);
     for (last, (requests, retries)) in instants.iter().enumerate() {
@@ -247,8 +253,8 @@ fn overspent(instants: &[(i64, i64)]) -> Option<RangeInclusive<usize>> {
 
 /// Calls are polite, and no client sends more retries than its budget allows, in any period.
 pub fn retries(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &true_ledger(seen, evidence)?;
-    polite_calls(ledger)?;
+    let ledger = &checked_ledger(seen, evidence)?;
+    calls_are_valid(ledger)?;
     for client in seen.nodes() {
         let (mut by_us, mut events) = (BTreeMap::<u64, (i64, i64)>::new(), BTreeMap::new());
         for (_, record) in ledger.records.iter().filter(|(job, _)| job.client == client) {
@@ -261,7 +267,7 @@ pub fn retries(seen: &History, evidence: &mut Evidence) -> Verdict {
             }
         }
         let (times_us, instants): (Vec<u64>, Vec<(i64, i64)>) = by_us.into_iter().unzip();
-        let Some(period) = overspent(&instants) else { continue };
+        let Some(period) = period_over_budget(&instants) else { continue };
         let (first_us, last_us) = (times_us[*period.start()], times_us[*period.end()]);
         let sum = |some: &[(i64, i64)]| some.iter().fold((0, 0), |sum, it| (sum.0 + it.0, sum.1 + it.1));
         let (before, (requests, retries)) = (sum(&instants[..*period.start()]), sum(&instants[period]));
@@ -280,14 +286,14 @@ pub fn retries(seen: &History, evidence: &mut Evidence) -> Verdict {
 
 /// A client that has been served for a while hides one failed call.
 pub fn hidden_failures(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &true_ledger(seen, evidence)?;
+    let ledger = &checked_ledger(seen, evidence)?;
     let requests = ledger.requests();
     // Load is not light where six requests come within 100 ms.
     let crowds: Vec<_> = requests.windows(6).filter(|it| it[5].1.ms() - it[0].1.ms() < 100).collect();
     let is_light = |span: Span| !crowds.iter().any(|it| it[5].1.ms() >= span.from_ms && it[0].1.ms() < span.until_ms);
     for client in seen.nodes() {
-        let own: Vec<Line<'_>> = requests.iter().filter(|(job, ..)| job.client == client).copied().collect();
-        let failures: Vec<&At<()>> = own.iter().flat_map(|(.., record)| &record.failures).collect();
+        let own: Vec<RequestEntry<'_>> = requests.iter().filter(|(job, ..)| job.client == client).copied().collect();
+        let failures: Vec<&Timed<()>> = own.iter().flat_map(|(.., record)| &record.failures).collect();
         for lines in own.windows(GOOD_REQUESTS + 1) {
             let line @ (_, asked, record) = lines[GOOD_REQUESTS];
             let span = Span::new(lines[0].1.ms(), asked.ms() + PATIENCE_MS + 1);

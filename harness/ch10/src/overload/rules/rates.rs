@@ -8,8 +8,8 @@ use sim::Span;
 
 use super::super::contract::CAPACITY_PER_S;
 use super::super::world::{History, Input, client};
-use super::ledger::{At, Ledger, Line};
-use super::{shown_at, true_ledger};
+use super::ledger::{Ledger, RequestEntry, Timed};
+use super::{at_end_of_request, checked_ledger};
 
 /// Evidence: goodput was measured.
 pub const OVERLOADED: &str = "there are more requests than the machine can do";
@@ -32,7 +32,10 @@ const WASTE_PERCENT: u64 = 5;
 const LOSS_PERCENT: usize = 10;
 
 /// The periods within the judged time, one every 100 ms, each with the requests that were made in it.
-fn periods<'a, 'b>(seen: &History, requests: &'a [Line<'b>]) -> impl Iterator<Item = (Span, &'a [Line<'b>])> {
+fn periods<'a, 'b>(
+    seen: &History,
+    requests: &'a [RequestEntry<'b>],
+) -> impl Iterator<Item = (Span, &'a [RequestEntry<'b>])> {
     let (judged, length_ms) = (seen.run.extra.judged, PERIOD_S * 1_000);
     let before = move |at_ms| requests.partition_point(|(_, asked, _)| asked.ms() < at_ms);
     let starts_ms = (judged.from_ms..=judged.until_ms - length_ms).step_by(100);
@@ -41,7 +44,7 @@ fn periods<'a, 'b>(seen: &History, requests: &'a [Line<'b>]) -> impl Iterator<It
 
 /// Enough requests are served, and few jobs are wasted.
 pub fn goodput(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let ledger = &true_ledger(seen, evidence)?;
+    let ledger = &checked_ledger(seen, evidence)?;
     let percent = seen.requests().find_map(|(_, noted, input)| match *input {
         Input::Slow { percent, for_ms } if noted.at_ms() + for_ms > seen.run.extra.judged.from_ms => Some(percent),
         _ => None,
@@ -49,7 +52,7 @@ pub fn goodput(seen: &History, evidence: &mut Evidence) -> Verdict {
     let (capacity, jobs) = (CAPACITY_PER_S * PERIOD_S * percent.unwrap_or(100) / 100, jobs(ledger));
     for (period, made) in periods(seen, &ledger.requests()).filter(|(_, made)| made.len() >= OVERLOAD) {
         evidence.count(OVERLOADED);
-        let finished: Vec<&At<bool>> = jobs.iter().filter(|job| job.is_in(period)).collect();
+        let finished: Vec<&Timed<bool>> = jobs.iter().filter(|job| job.is_in(period)).collect();
         let wasted: Vec<_> = finished.iter().filter(|job| job.what).collect();
         let work = format!("the machine finished {} ({} wasted)", plural(finished.len() as u64, "job"), wasted.len());
         let (asked, count, least) = (made.len(), ledger.served_in(period), capacity * GOODPUT_PERCENT / 100);
@@ -66,7 +69,7 @@ pub fn goodput(seen: &History, evidence: &mut Evidence) -> Verdict {
                 format!("{count} served; {waited}"),
             );
             let lost = made.iter().find(|(.., record)| !record.is_served());
-            return Err(lost.into_iter().fold(breach, |breach, line| shown_at(breach, *line)));
+            return Err(lost.into_iter().fold(breach, |breach, line| at_end_of_request(breach, *line)));
         }
         if let Some(first) = wasted.iter().min_by_key(|job| job.us)
             && 100 * wasted.len() as u64 > WASTE_PERCENT * finished.len() as u64
@@ -93,19 +96,23 @@ pub fn goodput(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Each finished job, and whether it was wasted.
-fn jobs(ledger: &Ledger<'_>) -> Vec<At<bool>> {
+fn jobs(ledger: &Ledger<'_>) -> Vec<Timed<bool>> {
     let jobs = ledger.records.values().flat_map(|record| {
         let useful = record.values.iter().position(|it| record.is_served() && Some(it.what) == record.answers[0].what);
-        (0..).zip(&record.values).map(move |(nth, &At { us, event, .. })| At { us, event, what: Some(nth) != useful })
+        (0..).zip(&record.values).map(move |(nth, &Timed { us, event, .. })| Timed {
+            us,
+            event,
+            what: Some(nth) != useful,
+        })
     });
     jobs.collect()
 }
 
 /// Nearly all important requests are served. No schedule has more of them than the contract allows.
 pub fn important_first(seen: &History, evidence: &mut Evidence) -> Verdict {
-    for (period, made) in periods(seen, &true_ledger(seen, evidence)?.requests()) {
-        let is_own = |(_, asked, _): &Line<'_>| asked.what.important;
-        preferred(made, is_own, evidence, &format!("important requests {period}")).map_err(|breach| {
+    for (period, made) in periods(seen, &checked_ledger(seen, evidence)?.requests()) {
+        let is_own = |(_, asked, _): &RequestEntry<'_>| asked.what.important;
+        few_are_lost(made, is_own, evidence, &format!("important requests {period}")).map_err(|breach| {
             let own = made.iter().filter(|line| is_own(line)).count();
             let load = format!("{} important and {} ordinary requests a second", per_s(own), per_s(made.len() - own));
             Breach { actual: format!("{}, under a load of {load}", breach.actual), ..breach }
@@ -118,16 +125,16 @@ pub fn important_first(seen: &History, evidence: &mut Evidence) -> Verdict {
 pub fn fairness(seen: &History, evidence: &mut Evidence) -> Verdict {
     let clients = seen.run.nodes - 2;
     let share = (CAPACITY_PER_S * PERIOD_S) as usize / clients;
-    let ledger = &true_ledger(seen, evidence)?;
+    let ledger = &checked_ledger(seen, evidence)?;
     for (period, made) in periods(seen, &ledger.requests()) {
         for client in (0..clients).map(client) {
-            let is_own = |(job, ..): &Line<'_>| job.client == client;
+            let is_own = |(job, ..): &RequestEntry<'_>| job.client == client;
             if 4 * made.iter().filter(|line| is_own(line)).count() <= 3 * share {
-                preferred(made, is_own, evidence, &format!("requests of {client} {period}")).map_err(|breach| {
+                few_are_lost(made, is_own, evidence, &format!("requests of {client} {period}")).map_err(|breach| {
                     let share = format!("{} a second ({CAPACITY_PER_S} ÷ {clients} clients)", per_s(share));
                     let expected =
                         format!("{}: {client} asks for at most 3/4 of its share of {share}", breach.expected);
-                    Breach { expected, actual: loads(ledger, period, made, client), ..breach }
+                    Breach { expected, actual: describe_loads(ledger, period, made, client), ..breach }
                 })?;
             }
         }
@@ -141,7 +148,7 @@ fn per_s(requests: usize) -> f64 {
 }
 
 /// What each client asked for in the period, and what the victim and the busiest client had been served before it.
-fn loads(ledger: &Ledger<'_>, period: Span, made: &[Line<'_>], victim: NodeId) -> String {
+fn describe_loads(ledger: &Ledger<'_>, period: Span, made: &[RequestEntry<'_>], victim: NodeId) -> String {
     let asked = |client: &NodeId| made.iter().filter(|(job, ..)| job.client == *client).count();
     let clients = (0..ledger.seen.run.nodes - 2).map(client);
     let loads = Vec::from_iter(clients.clone().map(|client| format!("{client} {}", per_s(asked(&client)))));
@@ -155,8 +162,13 @@ fn loads(ledger: &Ledger<'_>, period: Span, made: &[Line<'_>], victim: NodeId) -
 }
 
 /// Few of the requests that `is_own` selects are lost. `words` names them.
-fn preferred(made: &[Line<'_>], is_own: impl Fn(&Line<'_>) -> bool, evidence: &mut Evidence, words: &str) -> Verdict {
-    let (own, others): (Vec<Line<'_>>, Vec<Line<'_>>) = made.iter().partition(|line| is_own(line));
+fn few_are_lost(
+    made: &[RequestEntry<'_>],
+    is_own: impl Fn(&RequestEntry<'_>) -> bool,
+    evidence: &mut Evidence,
+    words: &str,
+) -> Verdict {
+    let (own, others): (Vec<RequestEntry<'_>>, Vec<RequestEntry<'_>>) = made.iter().partition(|line| is_own(line));
     let lost: Vec<_> = own.iter().filter(|(.., record)| !record.is_served()).collect();
     let most = (own.len() * LOSS_PERCENT).div_ceil(100);
     let others_served = others.iter().filter(|(.., record)| record.is_served()).count();
@@ -175,5 +187,5 @@ fn preferred(made: &[Line<'_>], is_own: impl Fn(&Line<'_>) -> bool, evidence: &m
     let open = record.calls.first().zip(record.answers.first()).map_or(0..0, |(call, answer)| call.us..answer.us);
     let starts = others.iter().flat_map(|(.., record)| record.starts()).filter(|start| open.contains(&start.us));
     let breach = starts.min_by_key(|start| start.us).iter().fold(breach, |breach, start| breach.because(start.event));
-    Err(shown_at(breach, *lost[0]))
+    Err(at_end_of_request(breach, *lost[0]))
 }

@@ -9,19 +9,19 @@ use sim::Choice;
 
 use super::super::contract::{Answer, Client, Config, Gate, Value};
 use super::super::nodes;
-use super::super::world::{Ask, Input, Service, client, empty};
+use super::super::world::{Ask, Input, Service, client, empty_schedule};
 use super::*;
 
 #[test]
 fn ten_requests_pay_for_one_retry_beyond_the_first_ten() {
-    assert_eq!(overspent(&[(0, 10), (10, 1)]), None);
-    assert_eq!(overspent(&[(0, 10), (9, 1)]), Some(0..=1));
+    assert_eq!(period_over_budget(&[(0, 10), (10, 1)]), None);
+    assert_eq!(period_over_budget(&[(0, 10), (9, 1)]), Some(0..=1));
 }
 
 #[test]
 fn requests_pay_for_retries_of_their_instant_and_for_no_later_period() {
-    assert_eq!(overspent(&[(10, 11)]), None);
-    assert_eq!(overspent(&[(500, 0), (0, 11)]), Some(1..=1));
+    assert_eq!(period_over_budget(&[(10, 11)]), None);
+    assert_eq!(period_over_budget(&[(500, 0), (0, 11)]), Some(1..=1));
 }
 
 /// The value with which [`Acknowledging`] says that a call has arrived.
@@ -95,28 +95,28 @@ impl<const UNDERSTANDS: bool> Process for Caller<UNDERSTANDS> {
 impl<const UNDERSTANDS: bool> Client for Caller<UNDERSTANDS> {}
 
 /// What is wrong with the values of one request that goes through [`Acknowledging`], with `C` as the learner's client.
-fn flaw<C: Client>(clients: Part) -> Option<String> {
-    let mut schedule = empty(Part::Gate, clients, &[5]);
+fn flaw<C: Client>(clients: Role) -> Option<String> {
+    let mut schedule = empty_schedule(Role::Gate, clients, &[5]);
     let ask = Ask::Once(Input::Request(Request { id: 1, important: false }));
     schedule.entries.push(Entry::Ask { node: client(0), ask, at_ms: 0 });
     schedule.setup.end_ms = PATIENCE_MS;
     let world = Clients::<Service> { nodes: |configs| Box::new(nodes::<Acknowledging, C>(configs)) };
     let played = world.play(Choice::new(1), &schedule);
-    true_answers(&Ledger::of(played.seen().expect("it comes to its end"))).err().map(|breach| breach.happened)
+    answers_are_valid(&Ledger::of(played.seen().expect("it comes to its end"))).err().map(|breach| breach.happened)
 }
 
 #[test]
 fn a_gate_may_send_its_own_client_any_value_that_is_not_passed_on() {
-    assert_eq!(flaw::<Caller<true>>(Part::Client), None);
+    assert_eq!(flaw::<Caller<true>>(Role::Client), None);
 }
 
 #[test]
 fn a_false_value_that_reaches_the_application_is_traced_to_the_gate() {
-    assert!(flaw::<Caller<false>>(Part::Client).is_some_and(|flaw| flaw.starts_with("the gate sent value 0")));
+    assert!(flaw::<Caller<false>>(Role::Client).is_some_and(|flaw| flaw.starts_with("the gate sent value 0")));
 }
 
 #[test]
 fn a_client_of_the_course_gets_only_true_values() {
-    let flaw = flaw::<Caller<true>>(Part::Rude { retries: 0 });
+    let flaw = flaw::<Caller<true>>(Role::Rude { retries: 0 });
     assert!(flaw.is_some_and(|flaw| flaw.starts_with("the gate sent value 0")));
 }

@@ -7,7 +7,7 @@ use sim::{Choice, Span};
 
 use super::super::contract::CAPACITY_PER_S;
 use super::super::rules::Ledger;
-use super::super::world::{Ask, Part, Service, Stream, client, empty};
+use super::super::world::{Ask, Role, Service, Stream, client, empty_schedule};
 
 /// The loads that are measured, in requests per second.
 const LOADS_PER_S: [u64; 11] = [0, 25, 50, 75, 90, 105, 120, 150, 200, 250, 300];
@@ -27,7 +27,7 @@ pub fn draw(cluster: &Clients<Service>) -> Result<Chart, String> {
     let curve = |gate| -> Result<Vec<(f64, f64)>, String> {
         LOADS_PER_S.iter().map(|load| Ok((*load as f64, goodput(cluster, gate, *load)?))).collect()
     };
-    let (open, own) = (curve(Part::Naive { slots: usize::MAX })?, curve(Part::Gate)?);
+    let (open, own) = (curve(Role::Naive { slots: usize::MAX })?, curve(Role::Gate)?);
     let last = LOADS_PER_S.len() - 1;
     let ((most, with), (_, without), capacity) = (own[last], open[last], CAPACITY_PER_S as f64);
     Ok(Chart {
@@ -46,8 +46,8 @@ pub fn draw(cluster: &Clients<Service>) -> Result<Chart, String> {
 }
 
 /// The requests per second that are served with this gate at this load.
-fn goodput(cluster: &Clients<Service>, gate: Part, per_s: u64) -> Result<f64, String> {
-    let mut schedule = empty(gate, Part::Rude { retries: 3 }, &[5; CLIENTS]);
+fn goodput(cluster: &Clients<Service>, gate: Role, per_s: u64) -> Result<f64, String> {
+    let mut schedule = empty_schedule(gate, Role::Rude { retries: 3 }, &[5; CLIENTS]);
     let stream = Stream::even(CLIENTS, per_s, MEASURED.until_ms, false);
     schedule.entries.push(Entry::Ask { node: client(0), ask: Ask::Stream(stream), at_ms: 0 });
     schedule.setup.end_ms = MEASURED.until_ms;

@@ -10,48 +10,48 @@ use sim::Pick;
 
 use super::contract::{CAPACITY_PER_S, PATIENCE_MS, SLOTS};
 use super::rules::GOOD_REQUESTS;
-use super::world::{Failure, Input, Part, Schedule};
+use super::world::{Failure, Input, Role, Schedule};
 use script::{MOST_PER_S, Script};
 
 pub use script::Severity;
 
 /// The naive gate of the contract.
-const NAIVE: Part = Part::Naive { slots: SLOTS };
+const NAIVE: Role = Role::Naive { slots: SLOTS };
 
 /// The time and the requests that the contract leaves for trouble, if a recovery follows.
 const MOST_MS: u64 = 15_000;
 const MOST_REQUESTS: u64 = 1_800;
 
 /// The learner's gate with at least this many rude clients.
-fn of_gate(draw: &mut Draw, least: usize) -> Script<'_> {
+fn testing_the_gate(draw: &mut Draw, least: usize) -> Script<'_> {
     let (retries, count) = (draw.random.pick(&[0, 0, 0, 1, 3]), draw.random.pick(&[1, 2, 3, 4, 5, 8, 10, 10]));
-    Script::new(draw, Part::Gate, Part::Rude { retries }, count.max(least))
+    Script::new(draw, Role::Gate, Role::Rude { retries }, count.max(least))
 }
 
 /// This many of the learner's clients with the unreliable gate.
-fn of_client(draw: &mut Draw, count: usize) -> Script<'_> {
+fn testing_the_client(draw: &mut Draw, count: usize) -> Script<'_> {
     let takes_ms = draw.random.pick(&[1, 40, 100, 100]);
-    Script::new(draw, Part::Unreliable { takes_ms }, Part::Client, count)
+    Script::new(draw, Role::Unreliable { takes_ms }, Role::Client, count)
 }
 
 /// Each half alone, or both together. They take turns, so that every seed has them all.
-fn of_any(draw: &mut Draw) -> Script<'_> {
+fn testing_any_half(draw: &mut Draw) -> Script<'_> {
     let count = draw.random.pick(&[1, 1, 2, 5, 10, 10]);
     match draw.index % 7 {
-        0 | 3 | 5 => of_gate(draw, 1),
-        1 | 4 | 6 => of_client(draw, count),
-        _ => Script::new(draw, Part::Gate, Part::Client, count),
+        0 | 3 | 5 => testing_the_gate(draw, 1),
+        1 | 4 | 6 => testing_the_client(draw, count),
+        _ => Script::new(draw, Role::Gate, Role::Client, count),
     }
 }
 
 /// Light load of all shapes, for each half alone and for both together.
 pub fn light(draw: &mut Draw) -> Schedule {
-    light_phases(of_any(draw))
+    light_phases(testing_any_half(draw))
 }
 
 /// Light load for two clients of the naive gate.
 pub fn light_with_the_naive_gate(draw: &mut Draw) -> Schedule {
-    light_phases(Script::new(draw, NAIVE, Part::Client, 2))
+    light_phases(Script::new(draw, NAIVE, Role::Client, 2))
 }
 
 fn light_phases(mut script: Script<'_>) -> Schedule {
@@ -65,18 +65,18 @@ fn light_phases(mut script: Script<'_>) -> Schedule {
 
 /// Trouble for each half alone, and for both together.
 pub fn mixed(draw: &mut Draw, severity: Severity) -> Schedule {
-    of_any(draw).limited_to(severity).troubled()
+    testing_any_half(draw).limited_to(severity).troubled()
 }
 
 /// Trouble for one client of the naive gate.
 pub fn trouble_with_the_naive_gate(draw: &mut Draw) -> Schedule {
-    Script::new(draw, NAIVE, Part::Client, 1).troubled()
+    Script::new(draw, NAIVE, Role::Client, 1).troubled()
 }
 
 /// The machine stalls while a few calls come.
 pub fn one_stall(draw: &mut Draw) -> Schedule {
-    let mut script = Script::new(draw, Part::Gate, Part::Rude { retries: 0 }, 1);
-    script.tell(0, Input::Slow { percent: 0, for_ms: 400 });
+    let mut script = Script::new(draw, Role::Gate, Role::Rude { retries: 0 }, 1);
+    script.inject_fault(0, Input::Slow { percent: 0, for_ms: 400 });
     script.phase(50, 1, 200);
     script.judged_from(0)
 }
@@ -84,26 +84,26 @@ pub fn one_stall(draw: &mut Draw) -> Schedule {
 /// For a moment the unreliable gate ignores all calls, refuses them, or answers them too late.
 pub fn failed_calls(draw: &mut Draw) -> Schedule {
     let how = [Failure::Ignore, Failure::Refuse(0), Failure::Late(PATIENCE_MS + 20)][draw.index as usize % 3];
-    let mut script = of_client(draw, 1);
-    script.tell(0, Input::Outage { how: Some(how), percent: 100, for_ms: 2 * PATIENCE_MS });
+    let mut script = testing_the_client(draw, 1);
+    script.inject_fault(0, Input::Outage { how: Some(how), percent: 100, for_ms: 2 * PATIENCE_MS });
     script.phase(10, 1, 200);
     script.judged_from(0)
 }
 
 /// Trouble for the gate.
-pub fn waits(draw: &mut Draw, severity: Severity) -> Schedule {
+pub fn gate_trouble(draw: &mut Draw, severity: Severity) -> Schedule {
     let (retries, count) = (draw.random.pick(&[0, 1, 1, 1, 3]), draw.random.pick(&[1, 2, 4, 10]));
-    Script::new(draw, Part::Gate, Part::Rude { retries }, count).limited_to(severity).troubled()
+    Script::new(draw, Role::Gate, Role::Rude { retries }, count).limited_to(severity).troubled()
 }
 
 /// Trouble for one client, which may first have had time to save.
 pub fn outages(draw: &mut Draw) -> Schedule {
-    after_saving(of_client(draw, 1))
+    after_saving(testing_the_client(draw, 1))
 }
 
 /// As [`outages`], with the naive gate.
 pub fn outages_with_the_naive_gate(draw: &mut Draw) -> Schedule {
-    after_saving(Script::new(draw, NAIVE, Part::Client, 1))
+    after_saving(Script::new(draw, NAIVE, Role::Client, 1))
 }
 
 fn after_saving(mut script: Script<'_>) -> Schedule {
@@ -115,7 +115,7 @@ fn after_saving(mut script: Script<'_>) -> Schedule {
 /// More requests than the machine can do, in one stream or two.
 pub fn overload(draw: &mut Draw, severity: Severity) -> Schedule {
     let percent = if draw.index % 3 == 2 { 50 } else { 100 };
-    let mut script = of_gate(draw, 1).limited_to(severity);
+    let mut script = testing_the_gate(draw, 1).limited_to(severity);
     let per_s = script.random.pick(&[120, 120, 120, 150, 200, MOST_PER_S]);
     let parts = script.random.pick(&[[per_s, 0], [per_s - 10, 10], [per_s - 60, 60]]);
     let streams = parts.map(|per_s| (script.group(), per_s, script.random.random()));
@@ -125,7 +125,7 @@ pub fn overload(draw: &mut Draw, severity: Severity) -> Schedule {
 /// Important requests among too many others.
 pub fn important(draw: &mut Draw, severity: Severity) -> Schedule {
     let (percent, is_alone) = (if draw.index % 3 == 2 { 50 } else { 100 }, draw.index % 2 == 1);
-    let mut script = of_gate(draw, if is_alone { 10 } else { 1 }).limited_to(severity);
+    let mut script = testing_the_gate(draw, if is_alone { 10 } else { 1 }).limited_to(severity);
     // One client with important requests among many busy clients is where fairness and importance disagree most.
     let groups = if is_alone { [(0, 10), (script.victim, 1)] } else { [script.group(), script.group()] };
     let others = (groups[0], script.random.pick(&[80, 120, 150, 200, MOST_PER_S - 40]), false);
@@ -135,7 +135,7 @@ pub fn important(draw: &mut Draw, severity: Severity) -> Schedule {
 
 /// Up to three clients ask for too much, some for 3/4 of their share, and the others for their share or for nothing.
 pub fn greedy(draw: &mut Draw, severity: Severity) -> Schedule {
-    let script = of_gate(draw, 2).limited_to(severity);
+    let script = testing_the_gate(draw, 2).limited_to(severity);
     let (clients, first, important) = (script.clients, script.victim, script.random.random());
     let greedy = script.random.pick(&[1, 1, 2, 3]).min(clients - 1);
     let modest = script.random.pick(&[1, clients - greedy, clients - greedy]);
@@ -151,7 +151,7 @@ pub fn greedy(draw: &mut Draw, severity: Severity) -> Schedule {
 
 /// One client has the whole machine to itself. Then it asks for little, and another one for too much.
 pub fn swapped_roles(draw: &mut Draw) -> Schedule {
-    let mut script = Script::new(draw, Part::Gate, Part::Rude { retries: 0 }, 2);
+    let mut script = Script::new(draw, Role::Gate, Role::Rude { retries: 0 }, 2);
     script.phase_of_the_victim(CAPACITY_PER_S, 4_000);
     let streams =
         [((script.victim, 1), CAPACITY_PER_S / 4, false), ((script.victim + 1, 1), 2 * CAPACITY_PER_S, false)];
@@ -160,7 +160,7 @@ pub fn swapped_roles(draw: &mut Draw) -> Schedule {
 
 /// Single calls fail, as often as the contract allows, and as soon after trouble.
 pub fn hiccups(draw: &mut Draw, severity: Severity) -> Schedule {
-    let mut script = of_client(draw, 1).limited_to(severity);
+    let mut script = testing_the_client(draw, 1).limited_to(severity);
     let (per_s, at_once) = script.random.pick(&[(50, 1), (50, 1), (50, 1), (50, 5), (50, 5), (10, 1), (2, 1)]);
     let (one_ms, good_ms) = (at_once * 1_000 / per_s, GOOD_REQUESTS as u64 * 1_000 / per_s);
     if script.random.random_bool(0.7) {
@@ -173,7 +173,7 @@ pub fn hiccups(draw: &mut Draw, severity: Severity) -> Schedule {
         script.phase(per_s, at_once, good_ms);
         let (how, spare_ms) = (Failure::any(script.random), script.random.pick(&[one_ms, u64::MAX, u64::MAX]));
         script.pause(spare_ms);
-        script.tell(0, Input::Hiccup(how));
+        script.inject_fault(0, Input::Hiccup(how));
         script.phase(per_s, at_once, one_ms);
     }
     script.judged_from(0)
@@ -181,7 +181,7 @@ pub fn hiccups(draw: &mut Draw, severity: Severity) -> Schedule {
 
 /// Trouble ends, and light load follows: for each half alone, and for both together.
 pub fn recovery(draw: &mut Draw) -> Schedule {
-    let mut script = of_any(draw);
+    let mut script = testing_any_half(draw);
     script.trouble(4_000, 200);
     let (healed_ms, clients) = (script.now_ms, script.clients as u64);
     // Most often each client gets as few requests as the contract allows.
@@ -198,8 +198,8 @@ pub fn recovery(draw: &mut Draw) -> Schedule {
 /// The longest stall behind the naive gate, under the heaviest light load.
 pub fn stall_of_the_naive_gate(draw: &mut Draw) -> Schedule {
     let (count, at_once, from_ms) = draw.random.pick(&[(1, 1, 1_000), (5, 1, 5_000), (5, 5, 100), (2, 5, 3_000)]);
-    let mut script = Script::new(draw, NAIVE, Part::Client, count);
-    script.tell(from_ms, Input::Slow { percent: 0, for_ms: 3_000 });
+    let mut script = Script::new(draw, NAIVE, Role::Client, count);
+    script.inject_fault(from_ms, Input::Slow { percent: 0, for_ms: 3_000 });
     script.phase(50, at_once, from_ms + 14_000);
     script.judged_from(from_ms + 13_000)
 }
@@ -208,8 +208,8 @@ pub fn stall_of_the_naive_gate(draw: &mut Draw) -> Schedule {
 pub fn any_lengths(draw: &mut Draw) -> Schedule {
     let for_ms = any_length(&mut draw.random, 200, MOST_MS);
     let per_s = any_length(&mut draw.random, 16, MOST_PER_S.min(MOST_REQUESTS * 1_000 / for_ms));
-    let mut script = of_any(draw);
-    script.rough(for_ms, per_s, true);
+    let mut script = testing_any_half(draw);
+    script.random_phase(for_ms, per_s, true);
     let clients = script.clients as u64;
     script.phase(2 * clients, clients.div_ceil(5), 3_000);
     let recovered_ms = script.now_ms;

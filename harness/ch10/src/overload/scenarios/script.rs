@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::{Pick, Random, Span};
 
 use super::super::contract::{DECISION_MS, PATIENCE_MS};
-use super::super::world::{Ask, Failure, Input, Part, Schedule, Stream, client, empty, gate, machine};
+use super::super::world::{Ask, Failure, Input, Role, Schedule, Stream, client, empty_schedule, gate, machine};
 
 /// How long a run goes on after its last request, in milliseconds.
 const TAIL_MS: u64 = PATIENCE_MS + 2 * DECISION_MS;
@@ -65,9 +65,10 @@ pub struct Script<'a> {
 
 impl<'a> Script<'a> {
     /// A script with this gate, and this many clients of one kind.
-    pub fn new(Draw { index, random }: &'a mut Draw, gate: Part, clients: Part, count: usize) -> Self {
-        let choices_ms: &[u64] = if gate == (Part::Unreliable { takes_ms: 100 }) { &[10] } else { &[1, 1, 4, 10, 10] };
-        let mut schedule = empty(gate, clients, &(0..count).map(|_| random.pick(choices_ms)).collect::<Vec<_>>());
+    pub fn new(Draw { index, random }: &'a mut Draw, gate: Role, clients: Role, count: usize) -> Self {
+        let choices_ms: &[u64] = if gate == (Role::Unreliable { takes_ms: 100 }) { &[10] } else { &[1, 1, 4, 10, 10] };
+        let mut schedule =
+            empty_schedule(gate, clients, &(0..count).map(|_| random.pick(choices_ms)).collect::<Vec<_>>());
         // The first schedules find most bugs, and their stories are easier to read with small ids.
         schedule.setup.extra.id_step = if *index < 3 { 1 } else { ID_STEPS[(*index + *index / 5) as usize % 5] };
         let victim = random.random_range(0..count);
@@ -122,7 +123,7 @@ impl<'a> Script<'a> {
     }
 
     /// Gives the machine or the gate some trouble, this long after the current phase begins.
-    pub fn tell(&mut self, after_ms: u64, input: Input) {
+    pub fn inject_fault(&mut self, after_ms: u64, input: Input) {
         let node = if matches!(input, Input::Slow { .. }) { machine() } else { gate() };
         self.schedule.entries.push(Entry::Ask { node, ask: Ask::Once(input), at_ms: self.now_ms + after_ms });
     }
@@ -145,7 +146,7 @@ impl<'a> Script<'a> {
     }
 
     /// A phase of random load, with a random fault if `is_faulty`.
-    pub fn rough(&mut self, for_ms: u64, per_s: u64, is_faulty: bool) {
+    pub fn random_phase(&mut self, for_ms: u64, per_s: u64, is_faulty: bool) {
         let shape = self.shape();
         let per_s = per_s.min(self.requests_left * 1_000 / for_ms);
         let streams = self.random.pick(&[1, 1, 2, if shape == Shape::Heaviest { 1 } else { 10 }]);
@@ -168,8 +169,8 @@ impl<'a> Script<'a> {
         let (percent, speed) = (self.random.pick(&[20, 60, 100, 100, 100]), self.random.pick(&[0, 0, 0, 50]));
         match self.schedule.setup.extra.gate {
             _ if !is_faulty => {}
-            Part::Unreliable { .. } => self.tell(0, Input::Outage { how, percent, for_ms }),
-            _ => self.tell(0, Input::Slow { percent: speed, for_ms }),
+            Role::Unreliable { .. } => self.inject_fault(0, Input::Outage { how, percent, for_ms }),
+            _ => self.inject_fault(0, Input::Slow { percent: speed, for_ms }),
         }
         self.now_ms += for_ms;
     }
@@ -199,7 +200,7 @@ impl<'a> Script<'a> {
                 Shape::Heaviest => (self.requests_left * 1_000 / MOST_PER_S, MOST_PER_S, self.random.random_bool(0.7)),
             };
             if room_ms(self) >= 100 {
-                self.rough((for_ms + more_ms).clamp(100, room_ms(self)), per_s, is_faulty);
+                self.random_phase((for_ms + more_ms).clamp(100, room_ms(self)), per_s, is_faulty);
             }
             self.pause(if shape == Shape::FewPhases && left > 0 { spare_ms + 6_000 } else { u64::MAX });
             self.now_ms += if shape == Shape::LongSilence && left > 0 { room_ms(self).saturating_sub(600) } else { 0 };
@@ -227,7 +228,7 @@ impl<'a> Script<'a> {
             self.stream(after_ms, first, Stream::even(clients, per_s, for_ms, important));
         }
         if percent < 100 {
-            self.tell(0, Input::Slow { percent, for_ms: for_ms + PATIENCE_MS });
+            self.inject_fault(0, Input::Slow { percent, for_ms: for_ms + PATIENCE_MS });
         }
         let from_ms = self.now_ms + 1_000;
         self.now_ms += for_ms;

@@ -6,9 +6,9 @@ use harness::{NodeId, Process};
 use rand::RngExt;
 
 use super::super::contract::{Answer, Job, Message, PATIENCE_MS, Request, SLOTS, Value};
-use super::{Failure, Input, Output, Part, gate, machine};
+use super::{Failure, Input, Output, Role, gate, machine};
 
-type Context<'a> = harness::Context<'a, Actor>;
+type Context<'a> = harness::Context<'a, CourseNode>;
 
 /// How long a rude client retries after it got a request, in milliseconds. A value for its last call can then still
 /// come in time, even at half speed and after the longest wait at the gate.
@@ -19,7 +19,7 @@ const FULL_PACE: u64 = 1_000_000;
 
 /// A node of the course.
 #[derive(Clone, Hash)]
-pub enum Actor {
+pub enum CourseNode {
     /// The machine.
     Machine(Machine),
     /// A gate that queues every call.
@@ -45,37 +45,39 @@ pub enum Timer {
     GiveUp(u64),
 }
 
-impl Process for Actor {
+impl Process for CourseNode {
     type Message = Message;
     type Timer = Timer;
-    type Config = Part;
+    type Config = Role;
     type Input = Input;
     type Output = Output;
 
     fn boot(context: &mut Context<'_>) -> Self {
         match *context.config() {
-            Part::Machine => Actor::Machine(Machine { percent: 100, ..Machine::default() }),
-            Part::Naive { slots } => Actor::Naive { free: slots, queue: VecDeque::new() },
-            Part::Unreliable { takes_ms } => Actor::Unreliable(Unreliable { takes_ms, ..Unreliable::default() }),
-            Part::Rude { retries } => Actor::Rude(Rude { retries, open: BTreeMap::new() }),
-            Part::Gate | Part::Client => unreachable!("these parts are the learner's"),
+            Role::Machine => CourseNode::Machine(Machine { percent: 100, ..Machine::default() }),
+            Role::Naive { slots } => CourseNode::Naive { free: slots, queue: VecDeque::new() },
+            Role::Unreliable { takes_ms } => CourseNode::Unreliable(Unreliable { takes_ms, ..Unreliable::default() }),
+            Role::Rude { retries } => CourseNode::Rude(Rude { retries, open: BTreeMap::new() }),
+            Role::Gate | Role::Client => unreachable!("these parts are the learner's"),
         }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_>) {
         match (&mut *self, message) {
-            (Actor::Machine(it), Message::Start(job)) if from == gate() => it.start(job, context),
-            (Actor::Naive { queue, .. }, Message::Call(call)) => queue.push_back(Job { client: from, id: call.id }),
-            (Actor::Naive { free, .. }, Message::Finished(job, value)) if from == machine() => {
+            (CourseNode::Machine(it), Message::Start(job)) if from == gate() => it.start(job, context),
+            (CourseNode::Naive { queue, .. }, Message::Call(call)) => {
+                queue.push_back(Job { client: from, id: call.id })
+            }
+            (CourseNode::Naive { free, .. }, Message::Finished(job, value)) if from == machine() => {
                 *free += 1;
                 context.send(job.client, Message::Done(job.id, value));
             }
-            (Actor::Unreliable(it), Message::Call(call)) => it.take(Job { client: from, id: call.id }, context),
-            (Actor::Rude(it), Message::Refused(id)) => it.refused(id, context),
-            (Actor::Rude(it), Message::Done(id, value)) => it.answer(id, Some(value), context),
+            (CourseNode::Unreliable(it), Message::Call(call)) => it.take(Job { client: from, id: call.id }, context),
+            (CourseNode::Rude(it), Message::Refused(id)) => it.refused(id, context),
+            (CourseNode::Rude(it), Message::Done(id, value)) => it.answer(id, Some(value), context),
             _ => {}
         }
-        if let Actor::Naive { free: free @ 1.., queue } = self
+        if let CourseNode::Naive { free: free @ 1.., queue } = self
             && let Some(job) = queue.pop_front()
         {
             *free -= 1;
@@ -85,23 +87,23 @@ impl Process for Actor {
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_>) {
         match (self, timer) {
-            (Actor::Machine(it), Timer::JobDone) => it.run_at(it.percent, context),
-            (Actor::Machine(it), Timer::BackToNormal) => it.run_at(100, context),
-            (Actor::Unreliable(it), Timer::BackToNormal) => it.outage = None,
+            (CourseNode::Machine(it), Timer::JobDone) => it.run_at(it.percent, context),
+            (CourseNode::Machine(it), Timer::BackToNormal) => it.run_at(100, context),
+            (CourseNode::Unreliable(it), Timer::BackToNormal) => it.outage = None,
             (_, Timer::Reply { job, is_refused: true, .. }) => context.send(job.client, Message::Refused(job.id)),
             (_, Timer::Reply { job, .. }) => compute(job, job.client, |value| Message::Done(job.id, value), context),
-            (Actor::Rude(it), Timer::Impatient(id)) => it.impatient(id, context),
-            (Actor::Rude(it), Timer::GiveUp(id)) => it.answer(id, None, context),
+            (CourseNode::Rude(it), Timer::Impatient(id)) => it.impatient(id, context),
+            (CourseNode::Rude(it), Timer::GiveUp(id)) => it.answer(id, None, context),
             _ => unreachable!("a node's timers are of its own kind"),
         }
     }
 
     fn on_input(&mut self, input: Input, context: &mut Context<'_>) {
         match (self, input) {
-            (Actor::Machine(it), Input::Slow { percent, .. }) => it.run_at(percent, context),
-            (Actor::Unreliable(it), Input::Outage { how, percent, .. }) => it.outage = Some((how, percent)),
-            (Actor::Unreliable(it), Input::Hiccup(how)) => it.hiccup = Some(how),
-            (Actor::Rude(it), Input::Request(request)) => it.ask(request, context),
+            (CourseNode::Machine(it), Input::Slow { percent, .. }) => it.run_at(percent, context),
+            (CourseNode::Unreliable(it), Input::Outage { how, percent, .. }) => it.outage = Some((how, percent)),
+            (CourseNode::Unreliable(it), Input::Hiccup(how)) => it.next_failure = Some(how),
+            (CourseNode::Rude(it), Input::Request(request)) => it.ask(request, context),
             _ => unreachable!("a schedule tells a node only what its kind is told"),
         }
         if let Input::Slow { for_ms, .. } | Input::Outage { for_ms, .. } = input {
@@ -174,14 +176,14 @@ pub struct Unreliable {
     /// How calls fail now, and which percentage of them.
     outage: Option<(Option<Failure>, u32)>,
     /// How the next call fails.
-    hiccup: Option<Failure>,
+    next_failure: Option<Failure>,
 }
 
 impl Unreliable {
     fn take(&mut self, job: Job, context: &mut Context<'_>) {
         let struck = self.outage.filter(|(_, percent)| context.random().random_ratio(*percent, 100));
         let failure =
-            self.hiccup.take().or(struck.map(|(how, _)| how.unwrap_or_else(|| Failure::any(context.random()))));
+            self.next_failure.take().or(struck.map(|(how, _)| how.unwrap_or_else(|| Failure::any(context.random()))));
         if let Some(how) = failure {
             context.output(Output::Failed(job, how));
         }

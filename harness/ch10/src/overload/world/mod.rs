@@ -44,7 +44,7 @@ pub fn client(nth: usize) -> NodeId {
 
 /// The code that runs on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Part {
+pub enum Role {
     /// The learner's gate.
     Gate,
     /// The learner's client.
@@ -63,9 +63,9 @@ pub enum Part {
 #[derive(Clone, Debug)]
 pub struct Cast {
     /// The code of the gate.
-    pub gate: Part,
+    pub gate: Role,
     /// The code of all clients.
-    pub clients: Part,
+    pub clients: Role,
     /// The [`Stream::id_step`] with which the streams were drawn.
     pub id_step: u64,
     /// The time in which rates or prompt service are judged. All trouble has ended long enough before it.
@@ -116,10 +116,10 @@ pub struct Heard {
     pub last: Option<(NodeId, Message)>,
 }
 
-sim::codec!(Part, Input, Output, Heard);
+sim::codec!(Role, Input, Output, Heard);
 
 impl Protocol for Service {
-    type Config = Part;
+    type Config = Role;
     type Input = Input;
     type Output = Output;
     type View = Heard;
@@ -182,9 +182,9 @@ impl Workload for Service {
         if let Ask::Stream(stream) = ask { vec![&mut stream.id_step] } else { Vec::new() }
     }
 
-    fn configs(schedule: &Schedule) -> Vec<Part> {
+    fn configs(schedule: &Schedule) -> Vec<Role> {
         let Cast { gate, clients, .. } = schedule.setup.extra;
-        [gate, Part::Machine].into_iter().chain([clients].into_iter().cycle()).take(schedule.setup.nodes).collect()
+        [gate, Role::Machine].into_iter().chain([clients].into_iter().cycle()).take(schedule.setup.nodes).collect()
     }
 
     /// Adds the single requests of each stream. A story names only the streams.
@@ -226,19 +226,19 @@ impl Workload for Service {
 
     fn role(schedule: &Schedule, node: NodeId) -> &'static str {
         match Service::configs(schedule)[node.index()] {
-            Part::Gate => "gate",
-            Part::Client => "client",
-            Part::Machine => "machine",
-            Part::Naive { .. } => "naive gate",
-            Part::Unreliable { .. } => "unreliable gate",
-            Part::Rude { .. } => "rude client",
+            Role::Gate => "gate",
+            Role::Client => "client",
+            Role::Machine => "machine",
+            Role::Naive { .. } => "naive gate",
+            Role::Unreliable { .. } => "unreliable gate",
+            Role::Rude { .. } => "rude client",
         }
     }
 }
 
 /// A run without entries, with one client for each of these latencies to the gate.
-pub fn empty(gate_part: Part, clients: Part, latencies_ms: &[u64]) -> Schedule {
-    let cast = Cast { gate: gate_part, clients, id_step: 1, judged: Span::new(0, 0) };
+pub fn empty_schedule(gate_role: Role, clients: Role, latencies_ms: &[u64]) -> Schedule {
+    let cast = Cast { gate: gate_role, clients, id_step: 1, judged: Span::new(0, 0) };
     // Gate and machine are 100 microseconds apart, and the links of clients add to that.
     let links = latencies_ms.iter().enumerate().map(|(nth, ms)| (client(nth), ms * 1_000 - 100));
     let longer_us = links.flat_map(|(node, by_us)| [(node, gate(), by_us), (gate(), node, by_us)]).collect();
@@ -249,7 +249,7 @@ pub fn empty(gate_part: Part, clients: Part, latencies_ms: &[u64]) -> Schedule {
 /// The gate, the machine, and two clients. The table says which promises judge a play.
 pub fn playground() -> Playground<Service> {
     Playground {
-        start: || empty(Part::Gate, Part::Client, &[5, 5]),
+        start: || empty_schedule(Role::Gate, Role::Client, &[5, 5]),
         menu,
         allows: |_, _| &[],
         limits: "No message gets lost, and no node crashes. The trouble here is load, and a slow machine.",
@@ -280,7 +280,7 @@ impl Failure {
     }
 
     /// What the gate does to these calls.
-    fn of(self, calls: impl fmt::Display) -> String {
+    fn describe(self, calls: impl fmt::Display) -> String {
         match self {
             Failure::Refuse(_) => format!("refuses {calls}"),
             Failure::Ignore => format!("ignores {calls}"),
@@ -297,10 +297,10 @@ impl fmt::Display for Input {
             Input::Slow { percent, for_ms } => write!(out, "slows to {percent} % of its speed for {for_ms} ms"),
             Input::Outage { how, percent, for_ms } => {
                 let calls = format!("{percent} % of all calls");
-                let fails = how.map_or_else(|| format!("fails {calls} in various ways"), |how| how.of(&calls));
+                let fails = how.map_or_else(|| format!("fails {calls} in various ways"), |how| how.describe(&calls));
                 write!(out, "{fails} for {for_ms} ms, beginning")
             }
-            Input::Hiccup(how) => out.write_str(&how.of("the next call")),
+            Input::Hiccup(how) => out.write_str(&how.describe("the next call")),
         }
     }
 }
@@ -311,7 +311,7 @@ impl fmt::Display for Output {
             Output::Answer(Answer { id, value: Some(value) }) => write!(out, "answers request {id}: {value:?}"),
             Output::Answer(Answer { id, value: None }) => write!(out, "gives up request {id}"),
             Output::Computed(job, value) => write!(out, "{value:?} for {job}"),
-            Output::Failed(job, how) => out.write_str(&how.of(job)),
+            Output::Failed(job, how) => out.write_str(&how.describe(job)),
         }
     }
 }

@@ -7,8 +7,8 @@ use harness::Either::{self, First, Second};
 use harness::{Context, NodeId, Process};
 
 use super::super::contract::{Client, Config, Gate, Message};
-use super::cast::{self, Actor};
-use super::{Heard, Input, Output, Part, gate, machine};
+use super::cast::{self, CourseNode};
+use super::{Heard, Input, Output, Role, gate, machine};
 
 /// A node, and the last message that it has received.
 #[derive(Clone, Hash)]
@@ -22,22 +22,22 @@ pub struct Node<G, C> {
 enum Code<G, C> {
     Gate(G),
     Client(C),
-    Actor(Actor),
+    CourseNode(CourseNode),
 }
 
 impl<G: Gate, C: Client> Process for Node<G, C> {
     type Message = Message;
     type Timer = Either<Either<G::Timer, C::Timer>, cast::Timer>;
-    type Config = Part;
+    type Config = Role;
     type Input = Input;
     type Output = Output;
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let mut code = None;
         match context.config() {
-            Part::Gate => Self::gate(context, |context| code = Some(Code::Gate(G::boot(context)))),
-            Part::Client => Self::client(context, |context| code = Some(Code::Client(C::boot(context)))),
-            _ => Self::actor(context, |context| code = Some(Code::Actor(Actor::boot(context)))),
+            Role::Gate => Self::gate(context, |context| code = Some(Code::Gate(G::boot(context)))),
+            Role::Client => Self::client(context, |context| code = Some(Code::Client(C::boot(context)))),
+            _ => Self::course_node(context, |context| code = Some(Code::CourseNode(CourseNode::boot(context)))),
         }
         Node { code: code.expect("one of the three has booted"), heard: Heard::default() }
     }
@@ -47,7 +47,7 @@ impl<G: Gate, C: Client> Process for Node<G, C> {
         match &mut self.code {
             Code::Gate(it) => Self::gate(context, |context| it.on_message(from, message, context)),
             Code::Client(it) => Self::client(context, |context| it.on_message(from, message, context)),
-            Code::Actor(it) => Self::actor(context, |context| it.on_message(from, message, context)),
+            Code::CourseNode(it) => Self::course_node(context, |context| it.on_message(from, message, context)),
         }
     }
 
@@ -55,7 +55,7 @@ impl<G: Gate, C: Client> Process for Node<G, C> {
         match (&mut self.code, timer) {
             (Code::Gate(it), First(First(timer))) => Self::gate(context, |context| it.on_timer(timer, context)),
             (Code::Client(it), First(Second(timer))) => Self::client(context, |context| it.on_timer(timer, context)),
-            (Code::Actor(it), Second(timer)) => Self::actor(context, |context| it.on_timer(timer, context)),
+            (Code::CourseNode(it), Second(timer)) => Self::course_node(context, |context| it.on_timer(timer, context)),
             _ => unreachable!("a node's timers are of its own kind"),
         }
     }
@@ -63,7 +63,7 @@ impl<G: Gate, C: Client> Process for Node<G, C> {
     fn on_input(&mut self, input: Input, context: &mut Context<'_, Self>) {
         match (&mut self.code, input) {
             (Code::Client(it), Input::Request(asked)) => Self::client(context, |context| it.on_input(asked, context)),
-            (Code::Actor(it), _) => Self::actor(context, |context| it.on_input(input, context)),
+            (Code::CourseNode(it), _) => Self::course_node(context, |context| it.on_input(input, context)),
             _ => unreachable!("a schedule tells a node only what its kind is told"),
         }
     }
@@ -72,7 +72,7 @@ impl<G: Gate, C: Client> Process for Node<G, C> {
         match &self.code {
             Code::Gate(it) => it.show_state_parts(show),
             Code::Client(it) => it.show_state_parts(show),
-            Code::Actor(it) => it.show_state_parts(show),
+            Code::CourseNode(it) => it.show_state_parts(show),
         }
     }
 }
@@ -91,7 +91,7 @@ impl<G: Gate, C: Client> Node<G, C> {
     }
 
     /// Runs a step of one of the course's nodes.
-    fn actor(context: &mut Context<'_, Self>, step: impl FnOnce(&mut Context<'_, Actor>)) {
+    fn course_node(context: &mut Context<'_, Self>, step: impl FnOnce(&mut Context<'_, CourseNode>)) {
         let outputs = context.within(context.config(), identity, Second, step);
         outputs.into_iter().for_each(|output| context.output(output));
     }

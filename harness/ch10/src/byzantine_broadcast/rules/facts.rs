@@ -114,20 +114,39 @@ impl Rule<Broadcasting> for DeliveredOnce {
     }
 }
 
+/// The kind of a [`Message`], without what it claims.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum MessageKind {
+    Init,
+    Echo,
+    Ready,
+}
+
+impl MessageKind {
+    fn of(message: Message) -> Self {
+        match message {
+            Message::Init(..) => MessageKind::Init,
+            Message::Echo(..) => MessageKind::Echo,
+            Message::Ready(..) => MessageKind::Ready,
+        }
+    }
+}
+
 /// No correct node sends a liar two messages of a kind for one broadcast.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct OneVote {
-    votes: BTreeMap<(NodeId, NodeId, Broadcast, &'static str), Message>,
+    votes: BTreeMap<(NodeId, NodeId, Broadcast, MessageKind), Message>,
 }
 
 impl Rule<Broadcasting> for OneVote {
     fn see(&mut self, node: NodeId, fact: &Fact<Broadcasting>) -> Verdict {
         let Fact::Heard { from, message } = fact else { return Ok(()) };
-        let (kind, (broadcast, _)) = (message.kind(), message.claim());
+        let (broadcast, _) = message.claim();
+        let kind = MessageKind::of(*message);
         let Some(before) = self.votes.insert((*from, node, broadcast, kind), *message) else { return Ok(()) };
         Err(Breach::new(
             format!("{from} sent {node} {before:?}, and then {message:?}"),
-            format!("at most one {kind} of {broadcast} from {from} to each node"),
+            format!("at most one {} of {broadcast} from {from} to each node", message.kind()),
             format!("{before:?} and {message:?}"),
         ))
     }

@@ -26,7 +26,7 @@ use crate::joins::DIFFERENT;
 use crate::remote;
 use crate::replicas::pairs::{self, last_changes, old_replies};
 use crate::replicas::promises::{ALONE, ANSWERS, AnswersAlone, IDLE, answers_alone, is_answered};
-use crate::replicas::schedules::{late_crash, long_partition, one_crash_after_another, slow_trouble};
+use crate::replicas::schedules::{Faults, late_crash, long_partition, one_crash_after_another, slow_trouble};
 use crate::replicas::small::values;
 use crate::replicas::{Ask, WATCH_MS, mixed};
 
@@ -103,8 +103,8 @@ fn table(play: Play, nodes: Nodes<Listing>) -> (Vec<Check>, Vec<Spec<Clients<Lis
             .played_by(|seen, _| is_answered(seen)),
 
         Cases::of(promise(AGREE, rules::all_agree, &[AGREED, LOST, DUPLICATED, CUT_OFF]), 95)
-            .scripted("last_changes", 0..4, |draw| last_changes(draw, few, false, None))
-            .scripted("old_replies", 0..4, |draw| old_replies(draw, few, false))
+            .scripted("last_changes", 0..4, |draw| last_changes(draw, few, Faults::Network, None))
+            .scripted("old_replies", 0..4, |draw| old_replies(draw, few, Faults::Network))
             .random("stories", 0..16, |draw| story(draw, Theme::Links))
             .random("any_network", 0..7, |draw| mixed::without_crashes(draw, &CHANGES))
             .scripted("known_to_all", ONCE, scripted::known_to_all)
@@ -125,7 +125,7 @@ fn table(play: Play, nodes: Nodes<Listing>) -> (Vec<Check>, Vec<Spec<Clients<Lis
             .scripted("one_leaves_a_full_set", ONCE, late_changes::one_leaves_a_full_house).under(LIMITS)
             .random("large_states", 0..5, limits::agreement).under(LIMITS)
             .end()
-            .scripted("unread_after_a_partition", runs(1), |draw| last_changes(draw, few, false, Some(12_001)))
+            .scripted("unread_after_a_partition", runs(1), |draw| last_changes(draw, few, Faults::Network, Some(12_001)))
             .search("partitions", values::<_, Right>(nodes, small::partitions))
             .search("walks", links.about(&[AGREE])),
 
@@ -143,8 +143,10 @@ fn table(play: Play, nodes: Nodes<Listing>) -> (Vec<Check>, Vec<Spec<Clients<Lis
 
         Cases::of(promise(CRASH, rules::nothing_is_lost, &[SURVIVED, RESTARTED]), 135)
             .each(scripted::read_after_restarts)
-            .scripted("last_changes", 18..30, |draw| with_clocks_reset(last_changes(draw, few, true, None), draw.index))
-            .scripted("old_replies", 0..3, |draw| old_replies(draw, few, true))
+            .scripted("last_changes", 18..30, |draw| {
+                with_clocks_reset(last_changes(draw, few, Faults::Crashes, None), draw.index)
+            })
+            .scripted("old_replies", 0..3, |draw| old_replies(draw, few, Faults::Crashes))
             .random("stories", 0..32, |draw| story(draw, Theme::Crashes))
             .scripted("torn_in_a_row", 0..6, scripted::torn_in_a_row)
             .random("any_faults", 0..7, scripted::any_faults)
@@ -156,7 +158,8 @@ fn table(play: Play, nodes: Nodes<Listing>) -> (Vec<Check>, Vec<Spec<Clients<Lis
             .scripted("lookalikes", ONCE, |_| late_changes::lookalikes(1, ",", true))
             .scripted("one_of_two_is_removed", 0..2, late_changes::one_of_two_is_removed)
             .random("ordeals", MEETINGS..2 * MEETINGS, limits::ordeals).under(LIMITS)
-            .scripted("longest_partition", 16..17, |draw| last_changes(draw, few, true, Some(62_501))).under(LIMITS)
+            .scripted("longest_partition", 16..17, |draw| last_changes(draw, few, Faults::Crashes, Some(62_501)))
+                .under(LIMITS)
             .scripted("outages", 3..10, limits::outages).under(LIMITS)
             .scripted("busy_lives", ONCE, |_| scripted::busy_lives()).under(LIMITS)
             .scripted("two_waves_of_restarts", 8..9, |draw| pairs::two_waves_of_restarts(draw, few)).under(LIMITS)

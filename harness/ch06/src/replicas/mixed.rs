@@ -1,8 +1,7 @@
 //! The general generator: any workload together with any faults, up to the limits of the contracts.
 //!
-//! Requests come in up to three busy periods, and faults are placed where the requests are. The size of a run follows
-//! from its number, so that every seed reaches the limits at about the same cost. Everything else is drawn
-//! independently.
+//! Requests come in up to three busy periods, and faults are placed where the requests are. The sizes take turns, so
+//! that every seed reaches the limits at about the same cost. Everything else is drawn independently.
 
 use harness::NodeId;
 use harness::exercise::Draw;
@@ -35,6 +34,30 @@ const SIZES: [(u64, u64); 12] = [
     (LONGEST_MS, 20),
 ];
 
+/// What is not random about a run.
+#[derive(Clone, Copy)]
+pub struct Size {
+    /// When the faults end.
+    heal_ms: u64,
+    /// How many changes the burst has.
+    burst: u64,
+    /// Whether the run is sure to have a partition.
+    has_partition: bool,
+}
+
+impl Size {
+    /// The size whose turn it is in the run with this number.
+    pub fn nth(index: u64) -> Self {
+        let (heal_ms, burst) = SIZES[index as usize % SIZES.len()];
+        Size { heal_ms, burst, has_partition: index.is_multiple_of(2) }
+    }
+
+    /// The size whose faults last for more than a minute.
+    pub fn longest() -> Self {
+        Size::nth(SIZES.len() as u64 - 1)
+    }
+}
+
 /// The changes that clients ask for.
 pub struct Changes<C> {
     /// Draws a single change.
@@ -43,21 +66,29 @@ pub struct Changes<C> {
     pub series: fn(&mut Random) -> Ask<C>,
 }
 
-/// Any requests, network faults and wrong clocks.
+/// Any requests, network faults and wrong clocks, with each size in turn.
 pub fn without_crashes<C: Clone>(draw: &mut Draw, changes: &Changes<C>) -> Schedule<C> {
-    let is_even = draw.index.is_multiple_of(2);
-    let mut draft = Draft::with_work(draw, changes);
-    draft.outage(is_even);
+    sized_without_crashes(&mut draw.random, changes, Size::nth(draw.index))
+}
+
+/// Any requests, network faults, wrong clocks and crashes, with each size in turn.
+pub fn with_crashes<C: Clone>(draw: &mut Draw, changes: &Changes<C>) -> Schedule<C> {
+    sized_with_crashes(&mut draw.random, changes, Size::nth(draw.index))
+}
+
+/// As [`without_crashes`], with this size.
+pub fn sized_without_crashes<C: Clone>(random: &mut Random, changes: &Changes<C>, size: Size) -> Schedule<C> {
+    let mut draft = Draft::with_work(random, changes, size);
+    draft.outage(size.has_partition);
     draft.finish()
 }
 
-/// Any requests, network faults, wrong clocks and crashes.
-pub fn with_crashes<C: Clone>(draw: &mut Draw, changes: &Changes<C>) -> Schedule<C> {
-    let is_even = draw.index.is_multiple_of(2);
-    let mut draft = Draft::with_work(draw, changes);
+/// As [`with_crashes`], with this size.
+pub fn sized_with_crashes<C: Clone>(random: &mut Random, changes: &Changes<C>, size: Size) -> Schedule<C> {
+    let mut draft = Draft::with_work(random, changes, size);
     let is_longest = draft.heal_ms == LONGEST_MS;
-    if is_even || !is_longest && draft.random.random_bool(0.5) {
-        draft.outage(is_even);
+    if size.has_partition || !is_longest && draft.random.random_bool(0.5) {
+        draft.outage(size.has_partition);
     }
     if is_longest || draft.random.random_bool(0.15) {
         draft.many_restarts();
@@ -88,8 +119,7 @@ struct Draft<'a, C> {
 
 impl<'a, C: Clone> Draft<'a, C> {
     /// A draft with the requests of its busy periods.
-    fn with_work(draw: &'a mut Draw, changes: &Changes<C>) -> Self {
-        let ((heal_ms, burst), random) = (SIZES[draw.index as usize % SIZES.len()], &mut draw.random);
+    fn with_work(random: &'a mut Random, changes: &Changes<C>, Size { heal_ms, burst, .. }: Size) -> Self {
         let is_expensive = heal_ms > 4_001 || burst >= 300;
         let count = if is_expensive { random.pick(&[2, 2, 3]) } else { random.pick(&[2, 3, 4, 5, 5]) };
         let nodes = (0..count).map(n).collect();

@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
-use super::schedules::{self, Entry, Schedule, n};
+use super::schedules::{self, Entry, Faults, Schedule, n};
 use super::{Ask, WATCH_MS};
 
 /// Draws the four changes of the run with this number. n2 makes the second, and n1 makes the others. The last one must
@@ -27,11 +27,11 @@ fn crash(node: usize, when: When, keep: Keep) -> Fault {
 /// Two nodes make a few changes, and the faults come around the last two. No later change repairs a mistake here, as it
 /// often does in a busy run. The run's number picks the faults, so that every seed has their combinations. An outage
 /// hides the last change until `outage_ms`, if that is given.
-pub fn last_changes<C>(draw: &mut Draw, few: Few<C>, with_crashes: bool, outage_ms: Option<u64>) -> Schedule<C> {
+pub fn last_changes<C>(draw: &mut Draw, few: Few<C>, kinds: Faults, outage_ms: Option<u64>) -> Schedule<C> {
     let (index, random) = (draw.index, &mut draw.random);
     let step_ms = if index % 8 >= 6 { 1_600 } else { 300 };
     let (crash_ms, calm_ms) = (2 * step_ms - 20, 3 * step_ms + 50);
-    let last_ms = if with_crashes { random.pick(&[crash_ms + 3, calm_ms]) } else { calm_ms };
+    let last_ms = if kinds == Faults::Crashes { random.pick(&[crash_ms + 3, calm_ms]) } else { calm_ms };
     let heal_ms = outage_ms.unwrap_or(calm_ms + 30);
     let mut entries = requests(few(index, random), step_ms, last_ms);
     let mut faults = Vec::new();
@@ -41,7 +41,7 @@ pub fn last_changes<C>(draw: &mut Draw, few: Few<C>, with_crashes: bool, outage_
     if index % 4 >= 2 || outage_ms.is_some() {
         faults.push(Fault::Partition { side: vec![n(0)], span: Span::new(last_ms, heal_ms) });
     }
-    if with_crashes {
+    if kinds == Faults::Crashes {
         faults.extend(random.pick(&[0..1, 1..2, 0..2]).map(|node| crash(node, When::At(crash_ms), Keep::Nothing)));
         if index % 3 == 2 {
             // The second crash hits a node that repairs what the first crash has torn.
@@ -58,7 +58,7 @@ pub fn last_changes<C>(draw: &mut Draw, few: Few<C>, with_crashes: bool, outage_
 
 /// All replies to a node's earlier messages arrive after its last change, while its new messages are lost. So an old
 /// acknowledgement must not count for a new change, also if the node has restarted in between.
-pub fn old_replies<C>(draw: &mut Draw, few: Few<C>, with_crash: bool) -> Schedule<C> {
+pub fn old_replies<C>(draw: &mut Draw, few: Few<C>, kinds: Faults) -> Schedule<C> {
     let step_ms = if draw.index % 4 == 2 { 1_600 } else { 300 };
     let (last_ms, heal_ms) = (2 * step_ms, 4 * step_ms + 20);
     let mut entries = requests(few(draw.index, &mut draw.random), step_ms, last_ms);
@@ -66,7 +66,7 @@ pub fn old_replies<C>(draw: &mut Draw, few: Few<C>, with_crash: bool) -> Schedul
         Fault::SlowLink { from: n(1), to: n(0), by_ms: last_ms, span: Span::new(0, last_ms) },
         Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span: Span::new(last_ms, heal_ms) },
     ];
-    let restart = with_crash.then(|| crash(0, When::At(last_ms - 3), Keep::Nothing));
+    let restart = (kinds == Faults::Crashes).then(|| crash(0, When::At(last_ms - 3), Keep::Nothing));
     entries.extend(faults.into_iter().chain(restart).map(Entry::Fault));
     schedules::until(heal_ms, 2, entries)
 }

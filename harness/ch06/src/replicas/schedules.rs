@@ -22,6 +22,15 @@ pub const BUSY_MS: u64 = 600;
 /// The time by which the workload and the faults are over in slow runs.
 const SLOW_MS: u64 = 8_000;
 
+/// The kinds of faults that a run has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Faults {
+    /// Messages are lost or late, but no node crashes.
+    Network,
+    /// Nodes crash, too.
+    Crashes,
+}
+
 /// Draws a change.
 pub type Draws<C> = fn(&mut Random) -> C;
 

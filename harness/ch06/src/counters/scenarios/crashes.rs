@@ -6,14 +6,25 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
-use super::{CHANGES, Schedule, TORN, change, crash, down, halfway};
+use super::{CHANGES, Schedule, TORN, change, crash, down, halfway, larger_size};
 use crate::counters::world::By;
+use crate::replicas::Ask;
+use crate::replicas::mixed::{self, Size};
 use crate::replicas::schedules::{self, Entry, n};
-use crate::replicas::{Ask, mixed};
 
 /// Any requests, network faults, wrong clocks and crashes.
 pub fn any_faults(draw: &mut Draw) -> Schedule {
     mixed::with_crashes(draw, &CHANGES)
+}
+
+/// As [`any_faults`], in the longest run.
+pub fn any_faults_for_a_minute(draw: &mut Draw) -> Schedule {
+    mixed::sized_with_crashes(&mut draw.random, &CHANGES, Size::longest())
+}
+
+/// As [`any_faults`], beginning with the larger sizes.
+pub fn any_size(draw: &mut Draw) -> Schedule {
+    mixed::sized_with_crashes(&mut draw.random, &CHANGES, larger_size(draw.index))
 }
 
 /// A node is heard, and then restarts with its wall clock set back. Its next change must still count as the newer one.

@@ -52,21 +52,29 @@ pub fn backlog_with_a_pause(random: &mut Random) -> Schedule {
 
 /// Five nodes share as many changes as there may be, whose sum needs all 63 bits. No message arrives until the last
 /// change. Then n1, which has made more than a byte can count, is read all the time while it spreads its changes.
-pub fn backlogs_among_reads(sign: i64) -> Schedule {
-    let ask = Ask::Change(By(sign * LARGE));
+pub fn backlogs_among_reads(draw: &mut Draw) -> Schedule {
+    let ask = Ask::Change(By(draw.random.pick(&[1, -1]) * LARGE));
     let all = Aimed { at_ms: 3, who: Who::Everybody, act: Act::Ask { ask: ask.clone(), times: 200, every_ms: 1 } };
     let lost = Entry::Fault(Fault::Lossy { percent: 100, span: Span::new(0, 301) });
     schedules::until(301, 5, vec![Entry::Aimed(all), often(ask, 193, 100, 1), often(Ask::Read, 294, 500, 4), lost])
 }
 
+/// What a partition hides.
+#[derive(Clone, Copy)]
+pub enum Hidden {
+    /// 1,024 changes of n1.
+    Changes,
+    /// 256 restarts of n2.
+    Restarts,
+}
+
 /// n2 hears of a huge sum of n1. Then a partition hides a round number of n1's changes or of n2's restarts. So a count
 /// of either looks unchanged in its low bits, and the sum looks unchanged in a float.
-pub fn round_number(of_restarts: bool, random: &mut Random) -> Schedule {
+pub fn round_number(Draw { random, .. }: &mut Draw, hidden: Hidden) -> Schedule {
     let (sign, span) = (random.pick(&[1, -1]), Span::new(2_000, 3_030));
-    let hidden = if of_restarts {
-        Entry::Fault(down(n(1), When::Every(3, Span::new(2_002, 2_001 + 3 * 256)), 1))
-    } else {
-        often(Ask::Change(By(sign)), 2_002, 1_024, 1)
+    let hidden = match hidden {
+        Hidden::Changes => often(Ask::Change(By(sign)), 2_002, 1_024, 1),
+        Hidden::Restarts => Entry::Fault(down(n(1), When::Every(3, Span::new(2_002, 2_001 + 3 * 256)), 1)),
     };
     let alone = Entry::Fault(Fault::Partition { side: vec![n(1)], span });
     schedules::until(span.until_ms, 2, vec![often(Ask::Change(By(sign << 53)), 3, 76, 1), hidden, alone])

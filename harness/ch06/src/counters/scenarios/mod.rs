@@ -11,7 +11,6 @@ pub mod network;
 pub mod scripts;
 pub mod small;
 
-use harness::exercise::Draw;
 use harness::processes::{Act, Aimed, Who};
 use rand::RngExt;
 use sim::disk::Keep;
@@ -19,7 +18,7 @@ use sim::{Fault, NodeId, Pick, Random, When};
 
 use super::world::By;
 use crate::replicas::Ask;
-use crate::replicas::mixed::Changes;
+use crate::replicas::mixed::{Changes, Size};
 use crate::replicas::schedules::{self, Entry, n};
 
 type Schedule = schedules::Schedule<By>;
@@ -80,8 +79,8 @@ fn halfway(node: NodeId, at_ms: u64) -> Fault {
     Fault::Crash { node, when: When::Halfway(at_ms), back_after_ms: Some(1), keep: Keep::First(1) }
 }
 
-/// The general generator takes the size of a run from its index. This skips the three smallest sizes, which the
-/// numbered runs have, and reaches every size in a deep check.
-pub fn larger(draw: &Draw) -> Draw {
-    Draw { index: draw.index + 3, random: draw.random.clone() }
+/// Each size in turn, beginning after the three small ones that other scenarios have. A deep check reaches all sizes.
+fn larger_size(index: u64) -> Size {
+    const SMALL_SIZES: u64 = 3;
+    Size::nth(SMALL_SIZES + index)
 }

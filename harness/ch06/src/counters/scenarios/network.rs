@@ -5,9 +5,9 @@ use harness::processes::{Run, variety};
 use rand::RngExt;
 use sim::{Fault, Pick, Span, When};
 
-use super::{CHANGES, Schedule, change, down};
+use super::{CHANGES, Schedule, change, down, larger_size};
 use crate::counters::world::By;
-use crate::replicas::schedules::{self, Entry, n};
+use crate::replicas::schedules::{self, Entry, Faults, n};
 use crate::replicas::{Ask, mixed};
 
 /// Two nodes never hear of each other. Each counts up, down and by any amount, and is read after each change.
@@ -29,10 +29,15 @@ pub fn any_faults(draw: &mut Draw) -> Schedule {
     mixed::without_crashes(draw, &CHANGES)
 }
 
+/// As [`any_faults`], beginning with the larger sizes.
+pub fn any_size(draw: &mut Draw) -> Schedule {
+    mixed::sized_without_crashes(&mut draw.random, &CHANGES, larger_size(draw.index))
+}
+
 /// Any node makes three changes, and the last overtakes the second and often undoes it. Before the second change the
 /// nodes may be idle until `late_ms`, and then the first message arrives again after a minute. Nodes may restart before
 /// the last change, and before or after it is heard.
-pub fn overtaken(draw: &mut Draw, late_ms: u64, with_crashes: bool) -> Schedule {
+pub fn overtaken(draw: &mut Draw, late_ms: u64, kinds: Faults) -> Schedule {
     let (index, random) = (draw.index, &mut draw.random);
     let nodes: Vec<_> = (0..if index % 4 == 1 { 3 } else { 2 }).map(n).collect();
     let step_ms = if late_ms > 0 { 100 } else { [300, 300, 1_900, 300][index as usize % 4] };
@@ -45,7 +50,7 @@ pub fn overtaken(draw: &mut Draw, late_ms: u64, with_crashes: bool) -> Schedule 
     let mut faults = vec![Fault::SlowLink { from: n(changer), to, by_ms: 2 * step_ms, span }];
     faults.extend((late_ms > 0).then_some(Fault::Duplicate { from: n(changer), to, nth: 1, after_ms: 60_000 }));
     faults.extend(variety::wrong_clocks(&nodes, &[last_ms - 2], random));
-    for at_ms in [last_ms - 2, last_ms + step_ms - 2, heal_ms - 2].into_iter().filter(|_| with_crashes) {
+    for at_ms in [last_ms - 2, last_ms + step_ms - 2, heal_ms - 2].into_iter().filter(|_| kinds == Faults::Crashes) {
         faults.push(down(random.pick(&nodes), When::At(at_ms), 1));
     }
     let changes = changes.map(|(by, at_ms)| schedules::change(changer, by, at_ms));

@@ -10,34 +10,38 @@ use sim::{Fault, Pick, Span, When};
 use super::scripted::{self, Entry, FULL, GUESTS, SETTLED_MS, Schedule, add, guest_by_number, restart, series};
 use crate::or_set::world::{Change, ODD_NAMES};
 use crate::replicas::Ask;
-use crate::replicas::schedules::{change, n, read_until, until};
+use crate::replicas::schedules::{Faults, change, n, read_until, until};
 
 /// From `from_ms` on, n1 is cut off for half a second. n1 and n2 are read, and then each makes its `last` changes.
-fn parted(count: usize, mut entries: Vec<Entry>, from_ms: u64, last: [Vec<Change>; 2], with_crashes: bool) -> Schedule {
+fn parted(count: usize, mut entries: Vec<Entry>, from_ms: u64, last: [Vec<Change>; 2], faults: Faults) -> Schedule {
     let heal_ms = from_ms + 500;
     for (node, changes) in last.into_iter().enumerate() {
         entries.push(Entry::Ask { node: n(node), ask: Ask::Read, at_ms: from_ms + 1 });
         entries.extend(changes.into_iter().zip(from_ms + 2..).map(|(what, at_ms)| change(node, what, at_ms)));
     }
     entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(from_ms, heal_ms) }));
-    entries.extend((0..count).filter(|_| with_crashes).map(|node| restart(node, When::At(heal_ms - 5), Keep::Nothing)));
+    entries.extend(
+        (0..count)
+            .filter(|_| faults == Faults::Crashes)
+            .map(|node| restart(node, When::At(heal_ms - 5), Keep::Nothing)),
+    );
     until(heal_ms, count, entries)
 }
 
 /// Two nodes remove different guests, and a careless digest can't tell their sets apart. The names that are left give
 /// the same text when they are joined. The numbers of their additions are equal, or have the same sum and the same XOR.
 /// n1 adds two of these guests, and the node `other` adds the rest. `between` is the separator of the joined names.
-pub fn lookalikes(other: usize, between: &str, with_crashes: bool) -> Schedule {
+pub fn lookalikes(other: usize, between: &str, faults: Faults) -> Schedule {
     let (ab, bc) = (format!("a{between}b"), format!("b{between}c"));
     let mut entries: Vec<_> = (3..6).flat_map(|at_ms| [add(0, "yan", at_ms), add(1, "zoe", at_ms)]).collect();
     entries.extend([add(0, &ab, 6), add(other, "a", 7), add(other, &bc, 8), add(0, "c", 9)]);
     let last = [[&ab, "c"], ["a", &bc]].map(|guests| guests.map(Change::remove).to_vec());
-    parted(2, entries, SETTLED_MS, last, with_crashes)
+    parted(2, entries, SETTLED_MS, last, faults)
 }
 
 /// A node makes almost all the changes that it may during a first partition, all of them additions, and may then
 /// crash. In the second partition it repeats the last one, while the other node removes the last two.
-pub fn after_many_additions(with_crashes: bool) -> Schedule {
+pub fn after_many_additions(faults: Faults) -> Schedule {
     // The additions of a guest come in a row, so that no later one repairs their loss. The first row is long, so that
     // hundreds of replaced additions lie between two that still count.
     const FIRST_ROW: usize = 520;
@@ -47,10 +51,10 @@ pub fn after_many_additions(with_crashes: bool) -> Schedule {
     let mut entries = vec![series(Who::Node(n(0)), 15, 1_080, "must add another guest", comes)];
     entries.extend(ODD_NAMES.iter().zip(2..).map(|(guest, at_ms)| add(0, guest, at_ms)));
     entries.extend([add(0, "bob", heal_ms - 7), add(0, "ann", heal_ms - 6)]);
-    entries.extend(with_crashes.then(|| restart(0, When::At(heal_ms - 5), Keep::Nothing)));
+    entries.extend((faults == Faults::Crashes).then(|| restart(0, When::At(heal_ms - 5), Keep::Nothing)));
     entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, heal_ms) }));
     let last = [vec![Change::add("ann")], vec![Change::remove("ann"), Change::remove("bob")]];
-    parted(2, entries, heal_ms + SETTLED_MS, last, false)
+    parted(2, entries, heal_ms + SETTLED_MS, last, Faults::Network)
 }
 
 /// The other node hears of a very long life. The next life has only one change, which must still count as newer.
@@ -74,7 +78,7 @@ pub fn one_leaves_a_full_house(draw: &mut Draw) -> Schedule {
         series(Who::Everybody, 1, times, "must add a guest", comes),
         Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, times + 2) }),
     ];
-    parted(2, entries, last_ms, [vec![Change::remove(guest)], vec![]], false)
+    parted(2, entries, last_ms, [vec![Change::remove(guest)], vec![]], Faults::Network)
 }
 
 /// All guests leave a full house, and as many others come. So two full sets with nothing in common are joined. The new
@@ -93,7 +97,7 @@ pub fn new_house(draw: &mut Draw) -> Schedule {
         series(who, 10, times, "must add another guest", next),
         series(who, SETTLED_MS + 10, 2 * times, "must remove an old guest, or add a new one", next),
     ];
-    parted(2, entries, SETTLED_MS, [vec![], vec![]], false)
+    parted(2, entries, SETTLED_MS, [vec![], vec![]], Faults::Network)
 }
 
 /// All nodes of the largest cluster add the same guest at once, and one of them removes all five additions.
@@ -103,7 +107,7 @@ pub fn one_against_four(draw: &mut Draw) -> Schedule {
     let (node, from_ms) = (draw.random.random_range(0..5), draw.random.random_range(calm_ms));
     let mut entries: Vec<_> = (0..5).map(|node| add(node, "ann", 3)).collect();
     entries.push(change(node, Change::remove("ann"), from_ms + 499));
-    parted(5, entries, from_ms, [vec![], vec![]], false)
+    parted(5, entries, from_ms, [vec![], vec![]], Faults::Network)
 }
 
 /// All nodes add the same guests and later remove them. Their old messages cross these removals, and their new messages

@@ -10,6 +10,7 @@ use sim::Pick;
 use super::phases::PhaseBuilder;
 use super::scripted::{IDLE_MS, Schedule, watched};
 use crate::replicas::WATCH_MS;
+use crate::replicas::schedules::Faults;
 
 type Phase = for<'a> fn(PhaseBuilder<'a>) -> PhaseBuilder<'a>;
 
@@ -43,13 +44,13 @@ const LAST: [Phase; 4] =
     [|run| run.everybody_leaves(), |run| run.each_removes_one(), |run| run.duel(), |run| run.newcomer()];
 
 /// The number of runs in which each ordeal of one list meets each last change, in both orders.
-pub const MEETINGS: u64 = (2 * OF_LINKS.len() * LAST.len()) as u64;
+const MEETINGS: u64 = (2 * OF_LINKS.len() * LAST.len()) as u64;
 
 /// Nodes agree on a few guests, perhaps after a first ordeal. Then they are partitioned, and a last change comes before or
-/// after an ordeal. The first [`MEETINGS`] runs have no crashes, and the next have.
-pub fn ordeals(draw: &mut Draw) -> Schedule {
+/// after an ordeal. It takes [`MEETINGS`] runs to have every combination.
+pub fn ordeals(draw: &mut Draw, faults: Faults) -> Schedule {
     let (index, random) = (draw.index as usize, &mut draw.random);
-    let has_crashes = draw.index >= MEETINGS;
+    let has_crashes = faults == Faults::Crashes;
     let list = if has_crashes { OF_CRASHES } else { OF_LINKS };
     let ((limit, ordeal), change) = (list[index % 4], index / 8 % LAST.len());
     let (used, earlier) = random.pick(&[list, OF_LINKS].concat());
@@ -70,27 +71,41 @@ pub fn ordeals(draw: &mut Draw) -> Schedule {
     .end()
 }
 
-/// A full set meets the last changes that leave two copies equally large, at each of its four ends. From the fifth run on,
-/// nodes crash after these changes.
-pub fn full_sets(Draw { index, random }: &mut Draw) -> Schedule {
-    let trouble: Phase = if *index < 4 { |run| run } else { |run| run.blackout() };
+/// All [`ordeals`] without crashes, and then all with crashes.
+pub fn any_ordeals(draw: &mut Draw) -> Schedule {
+    let faults = [Faults::Network, Faults::Crashes][(draw.index / MEETINGS % 2) as usize];
+    ordeals(draw, faults)
+}
+
+/// A full set meets the last changes that leave two copies equally large, at each of its four ends. If nodes crash,
+/// they do so after these changes.
+pub fn full_sets(Draw { index, random }: &mut Draw, faults: Faults) -> Schedule {
+    let trouble: Phase = if faults == Faults::Network { |run| run } else { |run| run.blackout() };
     let run = PhaseBuilder::of(2, random).fill::<150>(1).calm().at_end(*index as usize % 4);
     trouble(trouble(run.duel()).calm().each_removes_one()).end()
 }
 
-/// The longest outages and lives, with little after them that could remind a node of its work. From the fourth on, nodes crash.
+/// The longest outages, with little after them that could remind a node of its work.
 pub fn outages(Draw { index, random }: &mut Draw) -> Schedule {
     let run = PhaseBuilder::of(2, random).party(2);
-    match index {
+    match *index % 3 {
         0 => run.outage(),
         1 => run.calm().each_removes_one().outage(),
-        2 => run.one_way(true, IDLE_MS + 5_500).newcomer(),
-        3 => run.all_down(IDLE_MS + 5_500),
-        4 => run.calm().restarts(1).outage(),
-        5 => run.calm().next_host().restarts(1).outage(),
-        6 => run.calm().everybody_leaves().calm().next_host().restarts(1).outage(),
-        7 => run.calm_for(IDLE_MS + 5_500).restarts(1).newcomer(),
-        8 => run.calm_for(IDLE_MS + 5_500).each_removes_one().blackout(),
+        _ => run.one_way(true, IDLE_MS + 5_500).newcomer(),
+    }
+    .end()
+}
+
+/// As [`outages`], but nodes crash, also after the longest lives.
+pub fn outages_with_crashes(Draw { index, random }: &mut Draw) -> Schedule {
+    let run = PhaseBuilder::of(2, random).party(2);
+    match *index % 7 {
+        0 => run.all_down(IDLE_MS + 5_500),
+        1 => run.calm().restarts(1).outage(),
+        2 => run.calm().next_host().restarts(1).outage(),
+        3 => run.calm().everybody_leaves().calm().next_host().restarts(1).outage(),
+        4 => run.calm_for(IDLE_MS + 5_500).restarts(1).newcomer(),
+        5 => run.calm_for(IDLE_MS + 5_500).each_removes_one().blackout(),
         _ => run.calm().each_removes_one().blackout().outage(),
     }
     .end()

@@ -4,9 +4,7 @@
 //! - `stories` draws short runs of nodes; `scripted` and `late_changes` are written out.
 //! - `limits`: runs that reach the limits of the contract; `phases`: how they are built.
 //! - `small`: small clusters whose runs are all explored; `walks`: many random runs of small clusters.
-//! - `cases`: how the scenarios of a promise share its numbered runs.
 
-pub mod cases;
 pub mod late_changes;
 pub mod limits;
 mod phases;

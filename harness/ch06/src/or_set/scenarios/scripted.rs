@@ -8,7 +8,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
 use crate::or_set::world::{Change, ODD_NAMES};
-use crate::replicas::mixed::{self, Changes};
+use crate::replicas::mixed::{self, Changes, Size};
 use crate::replicas::schedules::{self, BUSY_MS, n, until};
 use crate::replicas::{AGREED_MS, Ask, WATCH_MS};
 
@@ -80,6 +80,11 @@ fn any_series(random: &mut Random) -> Ask<Change> {
 
 pub fn any_faults(draw: &mut Draw) -> Schedule {
     mixed::with_crashes(draw, &CHANGES)
+}
+
+/// As [`any_faults`], in the longest run.
+pub fn any_faults_for_a_minute(draw: &mut Draw) -> Schedule {
+    mixed::sized_with_crashes(&mut draw.random, &CHANGES, Size::longest())
 }
 
 /// Three nodes stop hearing each other for over a minute, and each makes a change. Their outages begin at different
@@ -223,7 +228,8 @@ pub const LONGEST_LIFE: u64 = 1_090;
 
 /// A node makes many changes that nobody hears of, and then restarts. This is a cheap run in which to follow up a
 /// compaction that waits for many records.
-pub fn long_life(times: u64) -> Schedule {
+pub fn long_life(draw: &mut Draw) -> Schedule {
+    let times = [140, 300, LONGEST_LIFE][draw.index as usize % 3];
     let entries = vec![
         series(Who::Node(n(0)), 1, times, "must add a guest or remove an earlier one", passes_through),
         Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, times + 10) }),
@@ -361,10 +367,11 @@ pub fn crash_when_all_have_left(draw: &mut Draw) -> Schedule {
     until(crash_ms + 5, 3, entries)
 }
 
-/// The first nodes crash in the compaction that follows their last change, and keep this many of its writes. If only
+/// The first nodes crash in the compaction that follows their last change, and keep a few of its writes. If only
 /// one node makes changes, it never hears news. Then only the restart can remind it to finish that work.
-pub fn last_compaction(kept: &[usize]) -> Schedule {
+pub fn last_compaction(draw: &mut Draw) -> Schedule {
     const TIMES: u64 = 94;
+    let kept = [&[0, 1, 2][..], &[1], &[2]][draw.index as usize % 3];
     let mut entries = Vec::new();
     for (node, &writes) in kept.iter().enumerate() {
         entries.push(series(Who::Node(n(node)), 1, TIMES, VISIT, visit));
@@ -418,11 +425,15 @@ pub fn visits(draw: &mut Draw) -> Schedule {
     apart(draw, series(Who::Everybody, 10, 350, VISIT, visit), 41)
 }
 
-/// Nodes are read when they restart, unless they do that hundreds of times.
-pub fn read_after_restarts(mut schedule: Schedule) -> Schedule {
-    if !schedule.entries.iter().any(|entry| matches!(entry, Entry::Fault(Fault::Crash { when: When::Every(..), .. }))) {
-        let read = |node| Entry::Ask { node: n(node), ask: Ask::ReadAfterRestarts, at_ms: 0 };
-        schedule.entries.extend((0..schedule.setup.nodes).map(read));
+/// The runs of a scenario, in which nodes are also read when they restart, unless they do that hundreds of times.
+pub fn with_reads(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
+    move |draw| {
+        let mut schedule = scenario(draw);
+        let is_crash_loop = |entry: &Entry| matches!(entry, Entry::Fault(Fault::Crash { when: When::Every(..), .. }));
+        if !schedule.entries.iter().any(is_crash_loop) {
+            let read = |node| Entry::Ask { node: n(node), ask: Ask::ReadAfterRestarts, at_ms: 0 };
+            schedule.entries.extend((0..schedule.setup.nodes).map(read));
+        }
+        schedule
     }
-    schedule
 }

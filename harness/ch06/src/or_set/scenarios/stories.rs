@@ -13,7 +13,7 @@ use sim::{Fault, Pick, Random, Span, When};
 use super::scripted::{Entry, SETTLED_MS, Schedule, one_way, restart};
 use crate::or_set::world::Change;
 use crate::replicas::Ask;
-use crate::replicas::schedules::{change, n, until};
+use crate::replicas::schedules::{Faults, change, n, until};
 
 /// The number of nodes in successive runs. Two nodes have nobody who repairs their mistakes, and cost the least.
 const NODES: [usize; 16] = [2, 3, 3, 2, 3, 2, 3, 4, 2, 3, 3, 2, 3, 2, 3, 5];
@@ -21,17 +21,8 @@ const NODES: [usize; 16] = [2, 3, 3, 2, 3, 2, 3, 4, 2, 3, 3, 2, 3, 2, 3, 5];
 /// The changes and restarts of an act are over after this many milliseconds.
 const OPENING_MS: u64 = 50;
 
-/// What a story is about.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Theme {
-    /// No node crashes.
-    Links,
-    /// Nodes crash, too.
-    Crashes,
-}
-
 /// Draws a story.
-pub fn story(draw: &mut Draw, theme: Theme) -> Schedule {
+pub fn story(draw: &mut Draw, faults: Faults) -> Schedule {
     let (nodes, random) = (NODES[draw.index as usize % NODES.len()], &mut draw.random);
     // In the shortest acts, what is sent at once arrives before any timer can repair it.
     let paces_ms = [OPENING_MS, OPENING_MS, 250, 450, 450, 1_100, SETTLED_MS];
@@ -41,7 +32,7 @@ pub fn story(draw: &mut Draw, theme: Theme) -> Schedule {
     let end_ms = (acts - 1) * act_ms + random.pick(&[OPENING_MS, act_ms, act_ms]);
     let starts_ms: Vec<u64> = (0..acts).map(|act| act * act_ms).collect();
     let (visits, fates) = (visits(&starts_ms, random), vec![Fate::Arrives; nodes * (nodes - 1)]);
-    let mut story = Story { random, theme, nodes, visits, fates, end_ms, heal_ms: end_ms + 5, entries: Vec::new() };
+    let mut story = Story { random, faults, nodes, visits, fates, end_ms, heal_ms: end_ms + 5, entries: Vec::new() };
     for &from_ms in &starts_ms {
         story.act(Span::new(from_ms, end_ms.min(from_ms + act_ms)));
     }
@@ -82,7 +73,7 @@ enum Fate {
 
 struct Story<'a> {
     random: &'a mut Random,
-    theme: Theme,
+    faults: Faults,
     nodes: usize,
     visits: Vec<Visit>,
     /// The fate of each link in the current act.
@@ -108,7 +99,7 @@ impl Story<'_> {
         }
         self.cast().for_each(|node| self.changes(node, span.from_ms));
         self.restarts(0.15, span.from_ms + OPENING_MS - 10);
-        if self.theme != Theme::Links && self.random.random_bool(0.25) {
+        if self.faults == Faults::Crashes && self.random.random_bool(0.25) {
             for node in self.cast() {
                 let keep = self.random.pick(&[Keep::First(1), Keep::First(1), Keep::First(2), Keep::FirstThenTorn(0)]);
                 self.entries.push(restart(node, When::Halfway(span.from_ms + OPENING_MS - 10), keep));
@@ -163,7 +154,7 @@ impl Story<'_> {
     }
 
     fn restarts(&mut self, chance: f64, at_ms: u64) {
-        if self.theme != Theme::Links && self.random.random_bool(chance) {
+        if self.faults == Faults::Crashes && self.random.random_bool(chance) {
             for node in self.cast() {
                 let keep = self.random.pick(&[Keep::Nothing, Keep::Nothing, Keep::First(1), Keep::Everything]);
                 self.entries.push(restart(node, When::At(at_ms), keep));

@@ -142,17 +142,26 @@ pub fn one_difference(nth: u64, random: &mut Random) -> Shape {
     Shape { twins, ..shape }
 }
 
-/// Many keys have twins, or one replica lacks all keys, or has a newer version of each.
+/// Two replicas differ in a large part of the largest table.
 pub fn many_differences(round: u64, random: &mut Random) -> Shape {
+    Shape { nodes: 2, ..widely_different(MOST_KEYS, round, random) }
+}
+
+/// Four replicas differ in a large part of a small table.
+pub fn dozens_differ(round: u64, random: &mut Random) -> Shape {
+    Shape { nodes: 4, ..widely_different(100, round, random) }
+}
+
+/// Of `count` keys, many have twins, or one replica lacks all, or has a newer version of each.
+fn widely_different(count: u64, round: u64, random: &mut Random) -> Shape {
     let mut shape = Shape::still(random);
     let node = Some(NodeId::new(round as usize / 4 % 2));
-    let count = if round < 8 { MOST_KEYS } else { 100 };
     match round % 4 {
         0 => shape.backups = Backups { count, empty: node, ..shape.backups },
         2 => shape.backups = Backups { count, ahead: node, uniform: random.random(), ..shape.backups },
         _ => shape.twins = Shape::twins(&shape.backups, count / 5, random),
     }
-    Shape { nodes: if round < 8 { 2 } else { 4 }, ..shape }
+    shape
 }
 
 /// Writes do not pause for as long as a repair may take, and old differences must be repaired meanwhile.
@@ -205,7 +214,7 @@ pub fn survivors(nth: u64, random: &mut Random) -> Shape {
 }
 
 /// The same shape, with the pattern of keys whose turn it is.
-pub fn patterned(index: u64, shape: Shape) -> Shape {
+fn patterned(index: u64, shape: Shape) -> Shape {
     let (first, stride) = PATTERNS[index as usize % PATTERNS.len()];
     Shape { backups: Backups { first, stride, ..shape.backups }, ..shape }
 }
@@ -246,7 +255,7 @@ pub fn series_of_writes(nth: u64, random: &mut Random) -> Shape {
     let backups = Backups { count: MOST_KEYS - 20, ..Backups::default() };
     let shape = Shape { backups, writes, keys: writes, written_ms, is_steady: true, ..without_faults(random) };
     let shape = Shape { repeating: 0.0, confusing: 0.0, isolates: true, ..shape };
-    Shape { heal_ms: if nth < 12 { 0 } else { written_ms + 1 }, ..shape }
+    patterned(nth, Shape { heal_ms: if nth < 12 { 0 } else { written_ms + 1 }, ..shape })
 }
 
 /// A replica may be tempted to send its whole table, although that still costs too much: many keys differ, or the same

@@ -38,6 +38,22 @@ pub const LONG_MS: u64 = LAST_MS - LATE_MS - 100;
 /// The requests that a large run gets before its faults are drawn. The rest is for edits that go with faults.
 pub const LARGE: u64 = MOST_REQUESTS as u64 - 10;
 
+/// How many requests a run gets.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Size {
+    /// Mostly a few dozen.
+    Usual,
+    /// As many as the contract allows.
+    Large,
+}
+
+impl Size {
+    /// Every fourth run is large.
+    pub fn in_turn(index: u64) -> Self {
+        if index % 4 == 3 { Size::Large } else { Size::Usual }
+    }
+}
+
 /// A schedule while it is drawn.
 pub struct Builder<'a> {
     /// The source of all choices.
@@ -65,7 +81,8 @@ pub struct Builder<'a> {
 
 impl<'a> Builder<'a> {
     /// A run without entries, whose moments lie within one of these times.
-    pub fn new(draw: &'a mut Draw, busy_ms: &[u64], is_large: bool) -> Self {
+    pub fn new(draw: &'a mut Draw, busy_ms: &[u64], size: Size) -> Self {
+        let is_large = size == Size::Large;
         let busy_ms = busy_ms[draw.index as usize % busy_ms.len()];
         let random = &mut draw.random;
         // Most large or long runs have few nodes, because they are expensive to play.
@@ -93,7 +110,7 @@ impl<'a> Builder<'a> {
 
     /// A run of this many nodes in a random order, which make a few edits in the first 100 ms.
     pub fn begun(draw: &'a mut Draw, sizes: &[usize]) -> Self {
-        let mut run = Builder::new(draw, &[100], false);
+        let mut run = Builder::new(draw, &[100], Size::Usual);
         run.nodes = (0..run.random.pick(sizes)).map(NodeId::new).collect();
         run.nodes.shuffle(run.random);
         run.repeat(run.nodes[0], Ask::Type(Place::End), 0, 3, 0);

@@ -16,6 +16,8 @@ use super::contract::{AGREED_MS, LONGEST_DELAY_MS, LONGEST_MS, MOST_CRASHES, MOS
 use super::world::{Ask, Editing, Place};
 use builder::{Builder, LARGE, LAST_MS, LONG_MS, Schedule};
 
+pub use builder::Size;
+
 /// The faults of the extreme scenarios.
 pub fn extreme_faults() -> Allowed<Editing> {
     Allowed { delay_ms: LONGEST_DELAY_MS, pause_ms: 0, crashes: MOST_CRASHES, ..Allowed::within(LONGEST_MS) }
@@ -42,8 +44,8 @@ pub fn lasting(draw: &mut Draw) -> Schedule {
 }
 
 /// Edits on a bad network. Some of them are beyond the end of the text.
-pub fn edits(draw: &mut Draw, is_large: bool) -> Schedule {
-    let mut run = Builder::new(draw, &[100, 600, 2_000, 600, 8_000], is_large);
+pub fn edits(draw: &mut Draw, size: Size) -> Schedule {
+    let mut run = Builder::new(draw, &[100, 600, 2_000, 600, 8_000], size);
     run.edits();
     run.beyond_the_end();
     run.short_bursts(25);
@@ -53,15 +55,15 @@ pub fn edits(draw: &mut Draw, is_large: bool) -> Schedule {
 
 /// Many edits in a short text, so that most of them are next to each other and to deleted characters.
 pub fn crowded(draw: &mut Draw) -> Schedule {
-    let mut run = Builder::new(draw, &[60, 600, 2_500], false);
+    let mut run = Builder::new(draw, &[60, 600, 2_500], Size::Usual);
     run.short_bursts(30);
     run.network();
     run.finish(0)
 }
 
 /// Nodes only type. Sometimes they delete in the end, before all words have met.
-pub fn words(draw: &mut Draw, is_large: bool) -> Schedule {
-    let mut run = Builder::new(draw, &[60, 600, 2_500, 600, 60, 2_500, 12_000], is_large);
+pub fn words(draw: &mut Draw, size: Size) -> Schedule {
+    let mut run = Builder::new(draw, &[60, 600, 2_500, 600, 60, 2_500, 12_000], size);
     run.deleting = 0.0;
     run.edits();
     for _ in 0..run.random.pick(&[0, 0, 4]) {
@@ -138,7 +140,7 @@ pub fn compactions(draw: &mut Draw) -> Schedule {
 
 /// One node restarts as often as a run allows, within one of these times. Then there is something to repair.
 fn restarts<'a>(draw: &'a mut Draw, busy_ms: &[u64]) -> Builder<'a> {
-    let mut run = Builder::new(draw, busy_ms, false);
+    let mut run = Builder::new(draw, busy_ms, Size::Usual);
     run.edits();
     run.network();
     let victim = run.node();
@@ -154,7 +156,7 @@ pub fn most_restarts(draw: &mut Draw) -> Schedule {
 
 /// Nodes crash on a bad network, and go on editing.
 pub fn crashes(draw: &mut Draw) -> Schedule {
-    let mut run = Builder::new(draw, &[100, 600, 2_000, 600, 100, 2_000, LONG_MS], draw.index % 4 == 3);
+    let mut run = Builder::new(draw, &[100, 600, 2_000, 600, 100, 2_000, LONG_MS], Size::in_turn(draw.index));
     run.deleting *= run.random.pick(&[0.0, 1.0, 1.0, 1.0]);
     run.edits();
     run.faults(0.1, 1.0);
@@ -165,7 +167,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
 /// Any faults or none, for a short time or for a whole run. Sometimes the typing never pauses after the last fault.
 pub fn anything(draw: &mut Draw) -> Schedule {
     let never_pauses = draw.index % 12 == 11;
-    let mut run = Builder::new(draw, &[100, 2_000, 600, 7_000, LONG_MS], draw.index % 4 == 3);
+    let mut run = Builder::new(draw, &[100, 2_000, 600, 7_000, LONG_MS], Size::in_turn(draw.index));
     if never_pauses {
         run.short_bursts(10);
     } else {
@@ -188,7 +190,7 @@ pub fn anything(draw: &mut Draw) -> Schedule {
 pub fn long_texts(draw: &mut Draw) -> Schedule {
     let kind = draw.index % 6;
     let busy_ms = [600, 2_000, 100, 600, 7_000];
-    let mut run = if kind == 5 { restarts(draw, &busy_ms) } else { Builder::new(draw, &busy_ms, true) };
+    let mut run = if kind == 5 { restarts(draw, &busy_ms) } else { Builder::new(draw, &busy_ms, Size::Large) };
     match kind {
         0..4 => run.edits(),
         // With slow typing, the start of the text no longer counts for the budget of its end.

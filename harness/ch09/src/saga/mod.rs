@@ -13,7 +13,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, promise, runs, when};
+use harness::exercise::table::{Spec, promise, runs, with_released_runs};
 use harness::processes::evidence::{DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
@@ -53,101 +53,154 @@ where
 }
 
 fn with(nodes: Nodes<Agency>) -> Exercise {
-    Exercise::from_node_table("ch09", "saga", nodes, table(nodes), world::playground())
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch09", "saga", nodes, table, world::playground())
 }
 
-type Row = Spec<Clients<Agency>>;
+// The promises that are named in more than one place.
+const NO_WAITING: &str = "no_trip_waits_for_another";
 
-// The checks under which scenarios of other promises count.
-const ANY_CRASH: &str = "a_crash_of_any_node_breaks_no_promise";
-const EVERYTHING: &str = "all_of_this_holds_whatever_fails";
-
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 ///
-/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
+/// A scenario with `runs(0)` is there for old tokens from deep checks, which may name it.
 #[rustfmt::skip]
-fn table(nodes: Nodes<Agency>) -> Vec<Row> {
+fn table(nodes: Nodes<Agency>) -> Vec<Spec<Clients<Agency>>> {
     let promise = promise::<Clients<Agency>>;
     let both_ways = &[BOOKED, CANCELLED, ANSWERED];
     let with_restarts = &[BOOKED, CANCELLED, ANSWERED, RESTARTED];
+    let everything = || Ledger::new(ALL);
+    let once = || Ledger::new(&[Property::Once]);
+    let order = || Ledger::new(&[Property::Order]);
+    let pivot = || Ledger::new(&[Property::Pivot]);
+    let truth = || Ledger::new(&[Property::Truth]);
+    let end = || Ledger::new(&[Property::End]);
     // Each small agency is searched once for all promises.
-    let refused = Runs::new(nodes, small::refused, || Ledger::new(ALL));
-    let in_stock = Runs::new(nodes, small::in_stock, || Ledger::new(ALL));
-    let searched = |row: Row, part: fn() -> Ledger| row
-        .search("refused", refused.about(part)).under(EVERYTHING)
-        .search("in_stock", in_stock.about(part)).under(EVERYTHING);
-
-    let unless_refused = promise(rules::UNLESS_REFUSED, rules::nobody_waits, &[PROMPT])
-        .scripted("one_refusal", runs(1), first_steps::one_refusal)
-        .numbered(40)
-        .random("last_seat", when(|index| index % 3 == 2), scenarios::last_seat)
-        .random("no_faults", 0.., scenarios::fault_free);
-
-    let no_waiting = promise("no_trip_waits_for_another", rules::nobody_waits, &[PROMPT])
-        .random("stuck_without_crashes", runs(12), without_crashes(scenarios::stuck))
-        .scripted("backlog_without_crashes", runs(16), without_crashes(scenarios::backlog))
-        .numbered(60)
-        .scripted("backlog", when(|index| index % 5 == 4), scenarios::backlog).under(EVERYTHING)
-        .random("stuck", 0..20, scenarios::stuck).under(ANY_CRASH)
-        .random("stuck_again", 20.., scenarios::stuck).under(EVERYTHING);
-
-    let once = promise(rules::ONCE, rules::once, &[BOOKED, CANCELLED, DUPLICATED])
-        .scripted("lost_replies", runs(1), first_steps::lost_replies)
-        .scripted("one_refusal", runs(1), first_steps::one_refusal)
-        .random("no_crashes", runs(8), without_crashes(scenarios::anything))
-        .numbered(90)
-        .random("duplicates", when(|index| index % 3 == 1), scenarios::duplicates);
-
-    let order = promise(rules::ORDER, rules::order, both_ways)
-        .scripted("one_refusal", runs(4), first_steps::one_refusal)
-        .random("no_faults", runs(4), scenarios::fault_free)
-        .numbered(30);
-
-    let pivot = promise(rules::PIVOT, rules::pivot, both_ways)
-        .scripted("lost_replies", runs(3), first_steps::lost_replies)
-        .scripted("failing_service", runs(3), first_steps::failing_service)
-        .scripted("one_refusal", runs(1), first_steps::one_refusal)
-        .random("no_crashes", runs(8), without_crashes(scenarios::anything))
-        .numbered(50);
-
-    let answers = promise(rules::ANSWERS, rules::answers, both_ways)
-        .scripted("failing_service", runs(3), first_steps::failing_service)
-        .scripted("one_refusal", runs(1), first_steps::one_refusal)
-        .scripted("slow_turn_back", runs(2), first_steps::slow_turn_back)
-        .random("no_crashes", runs(8), without_crashes(scenarios::anything))
-        .numbered(60)
-        .scripted("slow_links", when(|index| index % 8 == 1), scenarios::slow_links)
-        .random("jam", when(|index| index % 8 == 2), scenarios::jam).under(ANY_CRASH);
-
-    let ends = promise(rules::ENDS, rules::ends, both_ways)
-        .scripted("lost_request", runs(1), first_steps::lost_request)
-        .scripted("lost_replies", runs(3), first_steps::lost_replies)
-        .scripted("failing_cancellation", runs(1), first_steps::failing_cancellation)
-        .scripted("late_request", runs(1), first_steps::late_request)
-        .random("no_crashes", runs(20), without_crashes(scenarios::anything))
-        .numbered(80);
-
-    let disks = promise(rules::DISKS, rules::disks, with_restarts)
-        .numbered(40)
-        .scripted("crash_loop", when(|index| index % 5 == 4), scenarios::crash_loop)
-        .random("crowd", 0.., scenarios::crowd);
-
-    let everything = promise(EVERYTHING, rules::everything, with_restarts)
-        .numbered(800);
-
+    let refused = Runs::new(nodes, small::refused, everything);
+    let in_stock = Runs::new(nodes, small::in_stock, everything);
     vec![
-        unless_refused,
-        no_waiting,
-        searched(with_any_faults(once, ANY_CRASH), || Ledger::new(&[Property::Once])).played(),
-        searched(with_any_faults(order, ANY_CRASH), || Ledger::new(&[Property::Order])).played(),
-        searched(with_any_faults(pivot, EVERYTHING), || Ledger::new(&[Property::Pivot])).played(),
-        searched(with_any_faults(answers, ANY_CRASH), || Ledger::new(&[Property::Truth])).played().timed(),
-        searched(with_any_faults(ends, ANY_CRASH), || Ledger::new(&[Property::End])).played().timed(),
-        disks,
-        searched(with_any_faults(everything, EVERYTHING), || Ledger::new(ALL))
+        promise(rules::UNLESS_REFUSED, rules::nobody_waits, &[PROMPT])
+            .scripted("one_refusal", runs(1), first_steps::one_refusal)
+            .random("last_seat", runs(13), scenarios::last_seat)
+            .random("no_faults", runs(27), scenarios::fault_free),
+
+        promise(NO_WAITING, rules::nobody_waits, &[PROMPT])
+            .random("stuck_without_crashes", runs(12), without_crashes(scenarios::stuck))
+            .scripted("backlog_without_crashes", runs(16), without_crashes(scenarios::backlog)),
+
+        promise(rules::ONCE, rules::once, &[BOOKED, CANCELLED, DUPLICATED])
+            .played()
+            .scripted("lost_replies", runs(1), first_steps::lost_replies)
+            .scripted("one_refusal", runs(1), first_steps::one_refusal)
+            .random("no_crashes", runs(8), without_crashes(scenarios::anything))
+            .random("duplicates", runs(30), scenarios::duplicates),
+
+        promise(rules::ORDER, rules::order, both_ways)
+            .played()
+            .scripted("one_refusal", runs(4), first_steps::one_refusal)
+            .random("no_faults", runs(4), scenarios::fault_free),
+
+        promise(rules::PIVOT, rules::pivot, both_ways)
+            .played()
+            .scripted("lost_replies", runs(3), first_steps::lost_replies)
+            .scripted("failing_service", runs(3), first_steps::failing_service)
+            .scripted("one_refusal", runs(1), first_steps::one_refusal)
+            .random("no_crashes", runs(8), without_crashes(scenarios::anything)),
+
+        promise(rules::ANSWERS, rules::answers, both_ways)
+            .played()
+            .timed()
+            .scripted("failing_service", runs(3), first_steps::failing_service)
+            .scripted("one_refusal", runs(1), first_steps::one_refusal)
+            .scripted("slow_turn_back", runs(2), first_steps::slow_turn_back)
+            .random("no_crashes", runs(8), without_crashes(scenarios::anything))
+            .scripted("slow_links", runs(8), scenarios::slow_links),
+
+        promise(rules::ENDS, rules::ends, both_ways)
+            .played()
+            .timed()
+            .scripted("lost_request", runs(1), first_steps::lost_request)
+            .scripted("lost_replies", runs(3), first_steps::lost_replies)
+            .scripted("failing_cancellation", runs(1), first_steps::failing_cancellation)
+            .scripted("late_request", runs(1), first_steps::late_request)
+            .random("no_crashes", runs(20), without_crashes(scenarios::anything)),
+
+        promise(rules::DISKS, rules::disks, with_restarts)
+            .scripted("crash_loop", runs(8), scenarios::crash_loop)
+            .random("crowd", runs(32), scenarios::crowd),
+
+        promise("all_of_this_holds_whatever_fails", rules::everything, with_restarts)
+            .scripted("crash_loop", runs(20), scenarios::crash_loop)
+            .random("crowd", runs(80), scenarios::crowd)
+            .scripted("backlog", runs(20), scenarios::backlog)
+            .random("stuck", runs(80), scenarios::stuck)
+            .scripted("lockstep", runs(50), scenarios::lockstep)
+            .scripted("straggler", runs(50), scenarios::straggler)
+            .scripted("stale_refusal", runs(50), scenarios::stale_refusal)
+            .scripted("stale_acknowledgement", runs(25), scenarios::stale_acknowledgement)
+            .random("any_faults", runs(425), scenarios::anything)
+            .search("refused", refused.about(everything))
+            .search("in_stock", in_stock.about(everything))
             .extremes(&scenarios::allowed(), Counts::USUAL)
-            .triggered(&scenarios::allowed(), 200, Schedules::Own),
+            .triggered(&scenarios::allowed(), 200, Schedules::Own)
+            .testing(NO_WAITING)
+                .scripted("backlog", runs(12), scenarios::backlog)
+                .random("stuck_again", runs(32), scenarios::stuck)
+            .testing(rules::ONCE)
+                .scripted("crash_loop", runs(1), scenarios::crash_loop)
+                .random("crowd", runs(6), scenarios::crowd)
+                .scripted("backlog", runs(1), scenarios::backlog)
+                .random("stuck", runs(7), scenarios::stuck)
+                .scripted("lockstep", runs(4), scenarios::lockstep)
+                .scripted("straggler", runs(3), scenarios::straggler)
+                .scripted("stale_refusal", runs(4), scenarios::stale_refusal)
+                .scripted("stale_acknowledgement", runs(2), scenarios::stale_acknowledgement)
+                .search("refused", refused.about(once))
+                .search("in_stock", in_stock.about(once))
+            .testing(rules::ORDER)
+                .scripted("crash_loop", runs(0), scenarios::crash_loop)
+                .random("crowd", runs(3), scenarios::crowd)
+                .scripted("backlog", runs(1), scenarios::backlog)
+                .random("stuck", runs(3), scenarios::stuck)
+                .scripted("lockstep", runs(2), scenarios::lockstep)
+                .scripted("straggler", runs(2), scenarios::straggler)
+                .scripted("stale_refusal", runs(1), scenarios::stale_refusal)
+                .scripted("stale_acknowledgement", runs(1), scenarios::stale_acknowledgement)
+                .search("refused", refused.about(order))
+                .search("in_stock", in_stock.about(order))
+            .testing(rules::PIVOT)
+                .scripted("crash_loop", runs(1), scenarios::crash_loop)
+                .random("crowd", runs(5), scenarios::crowd)
+                .scripted("backlog", runs(1), scenarios::backlog)
+                .random("stuck", runs(5), scenarios::stuck)
+                .scripted("lockstep", runs(3), scenarios::lockstep)
+                .scripted("straggler", runs(3), scenarios::straggler)
+                .scripted("stale_refusal", runs(3), scenarios::stale_refusal)
+                .scripted("stale_acknowledgement", runs(1), scenarios::stale_acknowledgement)
+                .random("any_faults", runs(28), scenarios::anything)
+                .search("refused", refused.about(pivot))
+                .search("in_stock", in_stock.about(pivot))
+            .testing(rules::ANSWERS)
+                .scripted("crash_loop", runs(1), scenarios::crash_loop)
+                .random("crowd", runs(6), scenarios::crowd)
+                .scripted("backlog", runs(2), scenarios::backlog)
+                .random("stuck", runs(6), scenarios::stuck)
+                .scripted("lockstep", runs(0), scenarios::lockstep)
+                .scripted("straggler", runs(3), scenarios::straggler)
+                .scripted("stale_refusal", runs(3), scenarios::stale_refusal)
+                .scripted("stale_acknowledgement", runs(2), scenarios::stale_acknowledgement)
+                .search("refused", refused.about(truth))
+                .search("in_stock", in_stock.about(truth))
+            .testing(rules::ENDS)
+                .scripted("crash_loop", runs(2), scenarios::crash_loop)
+                .random("crowd", runs(8), scenarios::crowd)
+                .scripted("backlog", runs(2), scenarios::backlog)
+                .random("stuck", runs(8), scenarios::stuck)
+                .scripted("lockstep", runs(5), scenarios::lockstep)
+                .scripted("straggler", runs(5), scenarios::straggler)
+                .scripted("stale_refusal", runs(5), scenarios::stale_refusal)
+                .scripted("stale_acknowledgement", runs(2), scenarios::stale_acknowledgement)
+                .search("refused", refused.about(end))
+                .search("in_stock", in_stock.about(end)),
 
         promise("a_trip_is_booked_leg_by_leg", rules::leg_by_leg, &[PROMPT])
             .scripted("one_trip", runs(3), first_steps::one_trip)
@@ -164,23 +217,18 @@ fn table(nodes: Nodes<Agency>) -> Vec<Row> {
             .scripted("stale_refusal", runs(6), scenarios::stale_refusal)
             .random("any_faults", runs(12), with_crashes_of_guards(scenarios::anything)),
 
-        promise(ANY_CRASH, rules::all_but_disks, with_restarts)
-            .scripted("crash_before_a_sync", runs(5), first_steps::crash_before_a_sync),
+        promise("a_crash_of_any_node_breaks_no_promise", rules::all_but_disks, with_restarts)
+            .scripted("crash_before_a_sync", runs(5), first_steps::crash_before_a_sync)
+            .testing(NO_WAITING)
+                .random("stuck", runs(16), scenarios::stuck)
+            .testing(rules::ONCE)
+                .random("any_faults", runs(32), scenarios::anything)
+            .testing(rules::ORDER)
+                .random("any_faults", runs(17), scenarios::anything)
+            .testing(rules::ANSWERS)
+                .random("jam", runs(8), scenarios::jam)
+                .random("any_faults", runs(21), scenarios::anything)
+            .testing(rules::ENDS)
+                .random("any_faults", runs(43), scenarios::anything),
     ]
-}
-
-/// Gives the numbered runs that are left to the scenarios with all kinds of faults. The general one counts for `check`,
-/// and those with the most trips or the longest faults for the last stage.
-#[rustfmt::skip]
-fn with_any_faults(row: Row, check: &'static str) -> Row {
-    row.scripted("crash_loop", when(|index| index % 8 == 7 && index % 5 == 4), scenarios::crash_loop).under(EVERYTHING)
-        .random("crowd", when(|index| index % 8 == 7), scenarios::crowd).under(EVERYTHING)
-        .scripted("backlog", when(|index| index % 8 == 3 && index % 5 == 4), scenarios::backlog).under(EVERYTHING)
-        .random("stuck", when(|index| index % 8 == 3), scenarios::stuck).under(EVERYTHING)
-        .scripted("lockstep", when(|index| index % 16 == 9), scenarios::lockstep).under(EVERYTHING)
-        .scripted("straggler", when(|index| index % 16 == 13), scenarios::straggler).under(EVERYTHING)
-        .scripted("stale_refusal", when(|index| index % 16 == 14), scenarios::stale_refusal).under(EVERYTHING)
-        .scripted("stale_acknowledgement", when(|index| index % 32 == 22), scenarios::stale_acknowledgement)
-            .under(EVERYTHING)
-        .random("any_faults", 0.., scenarios::anything).under(check)
 }

@@ -44,7 +44,7 @@ pub fn all_refused(_: &mut Draw, _: NodeId) -> Schedule {
 /// All transfers come at once. A branch crashes while it remembers them, or is in doubt about all of them.
 pub fn burst(draw: &mut Draw, branch: NodeId) -> Schedule {
     let restart = crash(branch, When::At(10_000 + draw.random.random_range(100..=1_900)), 100, Keep::Nothing);
-    let absence = (draw.index == 4).then(|| crash(coordinator(), When::At(10_001), 2_000, Keep::Nothing));
+    let absence = (draw.index % 2 == 1).then(|| crash(coordinator(), When::At(10_001), 2_000, Keep::Nothing));
     schedule(2, 12_000, transfers(0, 60, 10_000, 0).chain([restart]).chain(absence).collect())
 }
 

@@ -45,10 +45,11 @@ pub fn overtaken(Draw { index, random }: &mut Draw) -> Schedule {
     schedule(2, 100 + by_ms, entries)
 }
 
-/// Of 300 transfers, one branch hears only the requests to vote, and the other can send only its votes. With restarts,
-/// each node then crashes in the middle of a larger write, if it makes one, and once more with the whole backlog.
-/// Without restarts, no node gets back from its disk what it has dropped from its state.
-pub fn backlog(has_restarts: bool) -> Schedule {
+/// Of 300 transfers, one branch hears only the requests to vote, and the other can send only its votes. In every
+/// second run, each node then crashes in the middle of a larger write, if it makes one, and once more with the whole
+/// backlog. In the others, no node gets back from its disk what it has dropped from its state.
+pub fn backlog(draw: &mut Draw) -> Schedule {
+    let has_restarts = draw.index % 2 == 1;
     let (all, at_ms, heal_ms) = (first(2), |burst: u64| 50 + 340 * burst, if has_restarts { 2_800 } else { 1_900 });
     let mut entries: Vec<_> = (0..300).map(|nth| transfer(0, 101, at_ms(nth / 50), &all)).collect();
     for burst in 0..6 {
@@ -113,16 +114,30 @@ pub fn short_contacts(Draw { index, random }: &mut Draw) -> Schedule {
     schedule(all.len(), at_ms, entries)
 }
 
+/// What happens to the votes of a branch that has lost contact.
+#[derive(Clone, Copy)]
+pub enum Votes {
+    /// They arrive, because only messages to the branch are lost.
+    Arrive,
+    /// They are lost in a partition.
+    Lost,
+}
+
+/// As [`one_after_another`]. Each branch has enough records that it must still cut its log after the last retry.
+pub fn last_retry(draw: &mut Draw) -> Schedule {
+    one_after_another([Votes::Arrive, Votes::Lost][draw.index as usize % 2], 9, 11_000)
+}
+
 /// Branches lose contact one after another, each in its own transfers, until the given time. So if the pauses
-/// between retries grow too long, one such pause begins just before the end. The votes may still arrive.
-pub fn one_after_another(votes_arrive: bool, transfers: usize, heal_ms: u64) -> Schedule {
+/// between retries grow too long, one such pause begins just before the end.
+pub fn one_after_another(votes: Votes, transfers: usize, heal_ms: u64) -> Schedule {
     let all = first(11);
     let lose_contact = |(nth, &branch): (u32, &NodeId)| {
         let at_ms = 5 + 600 * u64::from(nth);
         let span = Span::new(at_ms + 1, heal_ms);
-        let fault = match votes_arrive {
-            true => Fault::OneWay { from: vec![coordinator()], to: vec![branch], span },
-            false => Fault::Partition { side: vec![branch], span },
+        let fault = match votes {
+            Votes::Arrive => Fault::OneWay { from: vec![coordinator()], to: vec![branch], span },
+            Votes::Lost => Fault::Partition { side: vec![branch], span },
         };
         std::iter::repeat_n(transfer(0, 101 + nth, at_ms, &[all[0], branch]), transfers).chain([fault.into()])
     };

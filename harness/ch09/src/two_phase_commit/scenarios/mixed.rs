@@ -12,28 +12,40 @@ use super::{Schedule, first};
 use crate::two_phase_commit::contract::{ANSWER_MS, LAST_HEAL_MS, MESSAGE_LIFE_MS, MOST_BRANCHES, SETTLE_MS, Transfer};
 use crate::two_phase_commit::world::{Ask, calm_ms, coordinator, frozen};
 
+/// The greatest number of transfers in a run.
+const MOST_TRANSFERS: usize = 300;
+
 /// Nothing goes wrong, and some transfers are refused.
 pub fn calm(draw: &mut Draw) -> Schedule {
-    bank(draw, 0)
+    bank(&mut draw.random, transfers_in_turn(draw.index, MOST_TRANSFERS), 0)
+}
+
+/// As [`calm`], with as many transfers as there may be.
+pub fn most_transfers(draw: &mut Draw) -> Schedule {
+    bank(&mut draw.random, MOST_TRANSFERS, 0)
 }
 
 /// Any kind of fault may happen.
 pub fn anything(draw: &mut Draw) -> Schedule {
     let faults = draw.random.random_range(1..=5);
-    bank(draw, faults)
+    bank(&mut draw.random, transfers_in_turn(draw.index, 12), faults)
 }
 
-/// A bank of any size, with any transfers and this many faults. Some transfers may come after the last fault. The run
-/// ends exactly when everything must be settled.
-fn bank(Draw { index, random }: &mut Draw, faults: usize) -> Schedule {
-    let count = [2, 4, 1, 8, 70, 3, 20, 4, 8, 2, 40, if faults == 0 { 300 } else { 12 }][*index as usize % 12];
+/// How many transfers the run with this number has. Every twelfth run has `twelfth` of them.
+fn transfers_in_turn(index: u64, twelfth: usize) -> usize {
+    [2, 4, 1, 8, 70, 3, 20, 4, 8, 2, 40, twelfth][index as usize % 12]
+}
+
+/// A bank of any size, with `count` transfers and this many faults. More transfers may come after the last fault. The
+/// run ends exactly when everything must be settled.
+fn bank(random: &mut Random, count: usize, faults: usize) -> Schedule {
     let branches = random.pick(&[2, 2, 3, 4, 9, MOST_BRANCHES]);
     let mut run = variety::any_network(Run::of(branches + 1, 0, 0), random);
     if random.random_bool(0.2) {
         (run.latency_us, run.longer_us) = ((1_000, 1_000), Vec::new());
     }
     let later = if faults == 0 { 0 } else { random.pick(&[0, 0, 1, 3]) };
-    let transfers = workload(random, branches, (count + later).min(300));
+    let transfers = workload(random, branches, (count + later).min(MOST_TRANSFERS));
     let early = transfers.len() - later;
     let every_ms = if count > 70 { 7 } else { random.pick(&[0, 0, 7, 40, 400, 2_100]).min(20_000 / count as u64) };
     let first_ms = random.pick(&[5, 50, 50, 10_000]);

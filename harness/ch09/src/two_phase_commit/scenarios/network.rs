@@ -37,20 +37,53 @@ pub fn missing_votes(draw: &mut Draw) -> Schedule {
     with_zero(schedule(branches, HEAL_MS, entries), is_zero.then_some(others[0]))
 }
 
-/// A transfer is replayed to a branch. Its first vote may be lost, so that it is asked again. Before the replay, either
-/// node may restart, and there is a newer transfer. In later schedules the other branch can't acknowledge, so the
-/// coordinator still knows of the commit when the replay arrives.
-pub fn replayed(draw: &mut Draw) -> Schedule {
+/// The nodes that restart before a replay.
+#[derive(Clone, Copy)]
+pub enum Restarts {
+    /// Both nodes stay up.
+    Nobody,
+    /// The coordinator, whose messages are replayed.
+    Coordinator,
+    /// The branch that gets the replay.
+    Branch,
+    /// The coordinator and that branch.
+    Both,
+}
+
+/// A transfer is replayed to a branch, after a newer transfer and these restarts.
+pub fn replayed(draw: &mut Draw, restarts: Restarts) -> Schedule {
+    replayed_after(draw, restarts, 0)
+}
+
+/// The four cases of [`replayed`], with each choice of restarts in turn.
+pub fn replayed_after_any_restarts(draw: &mut Draw) -> Schedule {
+    let choices = [Restarts::Nobody, Restarts::Coordinator, Restarts::Branch, Restarts::Both];
+    replayed(draw, choices[draw.index as usize / 4 % choices.len()])
+}
+
+/// As [`replayed`]. So many transfers come in between that a node may compact its log because of its length.
+pub fn replayed_after_many_transfers(draw: &mut Draw) -> Schedule {
+    replayed_after(draw, Restarts::Both, 130)
+}
+
+/// A replay after `between` more transfers. Four cases take turns. The branch's first vote may be lost, so that it is
+/// asked again. And the other branch may be unable to acknowledge, so that the coordinator still knows of the commit
+/// when the replay arrives.
+fn replayed_after(draw: &mut Draw, restarts: Restarts, between: u64) -> Schedule {
+    let is_vote_lost = draw.index % 2 == 1;
+    let is_acknowledged = draw.index % 4 < 2;
     let (branch, at_ms) = (one_of(draw, 2), draw.random.random_range(1_100..1_900));
     let mut entries = vec![transfer(0, 101, 100, &first(2)), transfer(0, 102, at_ms + 50, &first(2))];
-    entries.extend((draw.index & 1 != 0).then(|| Fault::Lose { from: branch, to: coordinator(), nth: 1 }.into()));
-    for (bit, node) in [(2, coordinator()), (4, branch)] {
-        entries.extend((draw.index & bit != 0).then(|| crash(node, When::At(at_ms), 10, Keep::Nothing)));
-    }
-    // So many transfers come in between that a node may compact its log because of its length.
-    let between = if draw.index == 46 { 130 } else { 0 };
+    entries.extend(is_vote_lost.then(|| Fault::Lose { from: branch, to: coordinator(), nth: 1 }.into()));
+    let victims = match restarts {
+        Restarts::Nobody => Vec::new(),
+        Restarts::Coordinator => vec![coordinator()],
+        Restarts::Branch => vec![branch],
+        Restarts::Both => vec![coordinator(), branch],
+    };
+    entries.extend(victims.into_iter().map(|node| crash(node, When::At(at_ms), 10, Keep::Nothing)));
     entries.extend((0..between).map(|nth| transfer(1, 201, 150 + 7 * nth, &first(2))));
-    if draw.index < 48 {
+    if is_acknowledged {
         return with_replay(schedule(2, 2_000, entries), branch);
     }
     entries.push(one_way(coordinator(), NodeId::new(3 - branch.index()), 101, 4_000));

@@ -40,10 +40,10 @@ pub fn busy_life(_: &mut Draw) -> Schedule {
     schedule(2, HEAL_MS, asks.chain([crash(coordinator(), When::At(1_000), 10, Keep::Nothing)]).collect())
 }
 
-/// The coordinator crashes after it has asked for votes, and stays down for a long time. A branch may restart, too:
+/// The coordinator crashes after it has asked for votes, and stays down for `away_ms`. A branch may restart, too:
 /// soon after its vote, and later. Some runs have three equal transfers.
-pub fn long_absences(draw: &mut Draw) -> Schedule {
-    let (branches, away_ms) = (draw.random.random_range(2..=3), [60_000, 3_000, 3_000, 3_000][draw.index as usize % 4]);
+pub fn long_absences(draw: &mut Draw, away_ms: u64) -> Schedule {
+    let branches = draw.random.random_range(2..=3);
     let when = match draw.index.checked_sub(12) {
         None => When::At(draw.random.random_range(102..=112)),
         // A coordinator may ask late, so the last schedules count its messages. Each allows for one more of another
@@ -59,9 +59,9 @@ pub fn long_absences(draw: &mut Draw) -> Schedule {
 }
 
 /// One of many branches votes and then hears nothing, up to the longest outage. Meanwhile the coordinator restarts up
-/// to twice, in one schedule just after its decision. The indices begin at 11.
+/// to twice, in one schedule just after its decision.
 pub fn unheard_commits(draw: &mut Draw) -> Schedule {
-    let turn = draw.index as usize - 11;
+    let turn = draw.index as usize;
     let branch = if turn < 3 { NodeId::new(MOST_BRANCHES) } else { one_of(draw, MOST_BRANCHES) };
     let heal_ms = [LAST_HEAL_MS, HEAL_MS][turn % 2];
     let restarts = [if turn == 1 { 30 } else { 1_100 }, 2_900]

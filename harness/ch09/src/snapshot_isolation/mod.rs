@@ -14,7 +14,7 @@ mod world;
 
 use harness::Either;
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{DUPLICATED, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
@@ -59,18 +59,19 @@ fn last_call<S: SnapshotIsolation>(node: &Pair<Coordinators, Shard<S>>) -> Optio
 }
 
 fn with(nodes: Nodes<Store>) -> Exercise {
-    Exercise::from_node_table("ch09", "snapshot_isolation", nodes, table(nodes), world::playground())
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch09", "snapshot_isolation", nodes, table, world::playground())
 }
 
-// The checks under which scenarios of other promises count.
+// The promises that are named in more than one place.
 const WHOLE: &str = "nobody_sees_half_a_transaction";
-const DEATHS: &str = "the_earlier_promises_hold_whoever_dies";
-const HARD: &str = "every_promise_holds_in_hard_runs";
+const STAYS_ABORTED: &str = "what_is_aborted_stays_aborted";
+const NO_NEEDLESS_WAIT: &str = "readers_wait_only_for_who_began_earlier";
+const DEAD_STOP_NOBODY: &str = "the_dead_stop_nobody";
+const CRASHES: &str = "a_crash_loses_nothing";
+const LATE_COPIES: &str = "late_copies_change_nothing";
 
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
-///
-/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
     let promise = promise::<Clients<Store>>;
@@ -84,100 +85,104 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
     let any_faults = &[Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode];
     vec![
         promise(rules::READS, rules::all_of_it, &[READ])
-            .random("no_lock_is_met", runs(4), turns::no_lock_is_met)
-            .numbered(10)
-            .scripted("similar_keys", [9], turns::called_alike).under(HARD)
-            .random("one_after_another", 0.., |draw| turns::one_after_another(draw, 0..1)).under(DEATHS),
+            .random("no_lock_is_met", runs(4), turns::no_lock_is_met),
 
         promise(rules::NOT_REFUSED, rules::not_refused, &[READ])
+            .played()
+            .timed()
             .random("rivals", runs(4), move |draw| calm(draw, 24, &writers(2)))
             .random("locks_at_once", runs(8), |draw| without_sweeps(turns::all_at_once(draw, 200)))
-            .numbered(24)
-            .scripted("similar_keys", [10, 22], turns::called_alike).under(HARD)
-            .scripted("after_many_aborts", [11, 23], turns::after_many)
-            .random("one_after_another", when(|index| index % 3 == 0), |draw| turns::one_after_another(draw, 0..300))
-                .under(DEATHS)
-            .random("all_at_once", 0.., |draw| turns::all_at_once(draw, 300)).under(HARD)
-            .played().timed(),
+            .scripted("after_many_aborts", runs(2), turns::after_many),
 
         promise(rules::NO_LOST_UPDATE, rules::no_lost_update, &[READ, ABORTED])
+            .played()
             .random("locks_at_once", runs(8), |draw| without_sweeps(turns::all_at_once(draw, 200)))
-            .numbered(36)
-            .random("writers_of_one_key", when(|index| index % 6 == 0), move |draw| calm(draw, 24, &writers(1)))
-            .random("writers_of_two_keys", when(|index| index % 6 == 3), move |draw| calm(draw, 24, &writers(2)))
-            .random("a_minute_apart", when(|index| index % 6 == 5), |draw| turns::all_at_once(draw, 60 * PATIENCE_MS))
-                .under(HARD)
-            .random("all_at_once", 0.., |draw| turns::all_at_once(draw, 1_500)).under(HARD)
-            .search("two_writers", isolated(small::two_writers)).under(HARD)
-            .played(),
+            .random("writers_of_one_key", runs(6), move |draw| calm(draw, 24, &writers(1)))
+            .random("writers_of_two_keys", runs(6), move |draw| calm(draw, 24, &writers(2))),
 
         promise(WHOLE, rules::one_moment, &[READ])
+            .played()
             .random("one_writer_at_a_time", runs(6), turns::one_writer_at_a_time)
-            .numbered(30)
-            .random("all_at_once", when(|index| index % 3 == 2), |draw| turns::all_at_once(draw, 1_000)).under(HARD)
-            .random("some_die", 0.., move |draw| calm(draw, 24, &some_die)).under(DEATHS)
-            .search("write_and_read", isolated(|| small::write_and_read(About::Partitions))).under(HARD)
-            .played(),
+            // That rule judges each status, by which a reader commits or aborts the other half.
+            .testing(DEAD_STOP_NOBODY)
+                .random("one_writer_at_a_time", runs(2), turns::one_writer_at_a_time),
 
-        promise("what_is_aborted_stays_aborted", rules::stays_aborted, &[READ, ABORTED])
-            .random("deaths", runs(12), move |draw| without_sweeps(calm(draw, 24, &many_die)))
-            .numbered(30)
-            .random("deaths_and_sweeps", 0.., move |draw| calm(draw, 24, &many_die)).under(HARD)
-            .search("slow_writer", decided_once(small::slow_writer)).under(HARD)
-            .played(),
+        promise(STAYS_ABORTED, rules::stays_aborted, &[READ, ABORTED])
+            .played()
+            .random("deaths", runs(12), move |draw| without_sweeps(calm(draw, 24, &many_die))),
 
-        promise("readers_wait_only_for_who_began_earlier", rules::no_needless_wait, &[READ, MET])
-            .random("one_writer_at_a_time", runs(4), turns::one_writer_at_a_time)
-            .numbered(10)
-            .random("slow_coordinators", 0.., move |draw| calm(draw, 30, &slow)).under(DEATHS)
-            .played().timed(),
+        promise(NO_NEEDLESS_WAIT, rules::no_needless_wait, &[READ, MET])
+            .played()
+            .timed()
+            .random("one_writer_at_a_time", runs(4), turns::one_writer_at_a_time),
 
         promise("the_living_are_left_alone", rules::young_are_spared, &[READ, MET])
-            .numbered(20)
-            .random("nearly_too_slow", 0.., |draw| turns::one_after_another(draw, 300..440))
-            .played().timed(),
+            .played()
+            .timed()
+            .random("nearly_too_slow", runs(20), |draw| turns::one_after_another(draw, 300..440)),
 
-        promise("the_dead_stop_nobody", rules::nobody_waits_long, &[READ, MET])
-            // This rule judges each status, by which a reader commits or aborts the other half.
-            .random("one_writer_at_a_time", runs(2), turns::one_writer_at_a_time).under(WHOLE)
-            .numbered(20)
-            .random("many_die", 0.., |draw| calm(draw, 24, &Mix { dying: 30, ..HEALTHY }))
-            .played_by(rules::old_are_aborted).timed(),
+        promise(DEAD_STOP_NOBODY, rules::nobody_waits_long, &[READ, MET])
+            .played_by(rules::old_are_aborted)
+            .timed()
+            .random("many_die", runs(20), |draw| calm(draw, 24, &Mix { dying: 30, ..HEALTHY })),
 
-        promise("a_crash_loses_nothing", rules::all_of_it, &[READ, RESTARTED])
+        promise(CRASHES, rules::all_of_it, &[READ, RESTARTED])
             .random("crashes", runs(16), move |draw| without_sweeps(trouble(draw, &swept, &[Crash, Crash, Delay])))
-            .numbered(40)
-            .random("crashes_and_sweeps", 0.., move |draw| trouble(draw, &swept, &[Crash, Crash, Delay])).under(HARD)
-            .search("write_and_read", isolated(|| small::write_and_read(About::Crashes)))
-            .search("crash_in_a_sweep", isolated(small::crash_in_a_sweep)).under(HARD),
+            .search("write_and_read", isolated(|| small::write_and_read(About::Crashes))),
 
-        promise("late_copies_change_nothing", rules::nothing_comes_back, &[READ, ABORTED, DUPLICATED])
+        promise(LATE_COPIES, rules::nothing_comes_back, &[READ, ABORTED, DUPLICATED])
             .random("copies", runs(12), |draw| without_sweeps(late::latecomers(draw)))
-            .numbered(40)
-            .scripted("status_of_the_forgotten", when(|index| index % 8 == 3), late::asked_late).under(HARD)
-            .scripted("a_day_later", when(|index| index % 8 == 5), late::a_day_later).under(HARD)
-            .random("copies_and_sweeps", 0.., late::latecomers).under(HARD)
-            .search("late_lock", decided_once(small::late_lock)).under(HARD)
-            .search("lock_after_abort", decided_once(small::lock_after_abort))
-            .search("lock_after_crash", decided_once(small::lock_after_crash)).under(HARD)
-            .search("lock_after_sweep", look(nodes, small::lock_after_sweep, || Isolated::from(&[], &[Odd::Forgotten])))
-                .under(HARD),
+            .search("lock_after_abort", decided_once(small::lock_after_abort)),
 
         promise("what_is_old_is_forgotten", rules::nothing_old, &[READ, SWEPT])
-            .numbered(6)
-            .scripted("long_read", [1], |draw| late::for_years(draw, Life::LongRead))
-            .scripted("many_keys", [4], |draw| late::for_years(draw, Life::ManyKeys))
-            .scripted("only_aborts", when(|index| index % 3 == 2), |draw| late::for_years(draw, Life::InVain))
-            .random("many_transactions", 0.., |draw| late::for_years(draw, Life::Mixed)),
+            .scripted("long_read", runs(1), |draw| late::for_years(draw, Life::LongRead))
+            .scripted("many_keys", runs(1), |draw| late::for_years(draw, Life::ManyKeys))
+            .scripted("only_aborts", runs(2), |draw| late::for_years(draw, Life::InVain))
+            .random("many_transactions", runs(2), |draw| late::for_years(draw, Life::Mixed)),
 
         promise(rules::ISOLATED, rules::isolated_and_answered, &[READ, ABORTED, RESTARTED])
-            .numbered(60)
-            .random("any_faults", 0.., |draw| trouble(draw, &MORTAL, any_faults))
-            .extremes(&scenarios::allowed(), Counts::USUAL).under(HARD)
-            .triggered(&scenarios::allowed(), 52, Schedules::Own).under(HARD)
-            .played_by(rules::all_of_it),
+            .played_by(rules::all_of_it)
+            .random("any_faults", runs(60), |draw| trouble(draw, &MORTAL, any_faults)),
 
-        gathered(DEATHS, &[READ]),
-        gathered(HARD, &[READ, ABORTED, SWEPT, DUPLICATED, RESTARTED]),
+        check("the_earlier_promises_hold_whoever_dies", &[READ])
+            .testing(rules::READS)
+                .random("one_after_another", runs(9), |draw| turns::one_after_another(draw, 0..1))
+            .testing(rules::NOT_REFUSED)
+                .random("one_after_another", runs(8), |draw| turns::one_after_another(draw, 0..300))
+            .testing(WHOLE)
+                .random("some_die", runs(20), move |draw| calm(draw, 24, &some_die))
+            .testing(NO_NEEDLESS_WAIT)
+                .random("slow_coordinators", runs(10), move |draw| calm(draw, 30, &slow)),
+
+        check("every_promise_holds_in_hard_runs", &[READ, ABORTED, SWEPT, DUPLICATED, RESTARTED])
+            .testing(rules::READS)
+                .scripted("similar_keys", runs(1), turns::called_alike)
+            .testing(rules::NOT_REFUSED)
+                .scripted("similar_keys", runs(2), turns::called_alike)
+                .random("all_at_once", runs(12), |draw| turns::all_at_once(draw, 300))
+            .testing(rules::NO_LOST_UPDATE)
+                .random("a_minute_apart", runs(6), |draw| turns::all_at_once(draw, 60 * PATIENCE_MS))
+                .random("all_at_once", runs(18), |draw| turns::all_at_once(draw, 1_500))
+                .search("two_writers", isolated(small::two_writers))
+            .testing(WHOLE)
+                .random("all_at_once", runs(10), |draw| turns::all_at_once(draw, 1_000))
+                .search("write_and_read", isolated(|| small::write_and_read(About::Partitions)))
+            .testing(STAYS_ABORTED)
+                .random("deaths_and_sweeps", runs(30), move |draw| calm(draw, 24, &many_die))
+                .search("slow_writer", decided_once(small::slow_writer))
+            .testing(CRASHES)
+                .random("crashes_and_sweeps", runs(40), move |draw| trouble(draw, &swept, &[Crash, Crash, Delay]))
+                .search("crash_in_a_sweep", isolated(small::crash_in_a_sweep))
+            .testing(LATE_COPIES)
+                .scripted("status_of_the_forgotten", runs(5), late::asked_late)
+                .scripted("a_day_later", runs(5), late::a_day_later)
+                .random("copies_and_sweeps", runs(30), late::latecomers)
+                .search("late_lock", decided_once(small::late_lock))
+                .search("lock_after_crash", decided_once(small::lock_after_crash))
+                .search("lock_after_sweep",
+                    look(nodes, small::lock_after_sweep, || Isolated::from(&[], &[Odd::Forgotten])))
+            .testing(rules::ISOLATED)
+                .extremes(&scenarios::allowed(), Counts::USUAL)
+                .triggered(&scenarios::allowed(), 52, Schedules::Own),
     ]
 }

@@ -72,7 +72,7 @@ fn counts_on(step: &str, next: &str) -> bool {
 
 /// A change, and how often it is made. That is usually once, but in every fourth script sometimes often enough to wrap
 /// a byte around.
-pub fn often<C: Clone + fmt::Debug + 'static>(
+pub fn with_repetitions<C: Clone + fmt::Debug + 'static>(
     index: u64,
     change: impl Strategy<Value = C> + 'static,
 ) -> BoxedStrategy<(C, u64)> {
@@ -175,7 +175,7 @@ impl LawOfJoins {
     const ALL: [LawOfJoins; 4] =
         [LawOfJoins::Commutative, LawOfJoins::Associative, LawOfJoins::Idempotent, LawOfJoins::Absorbing];
 
-    fn told(self) -> &'static str {
+    fn description(self) -> &'static str {
         match self {
             LawOfJoins::Commutative => "n1 joined with n2 and n2 joined with n1 (joining is commutative)",
             LawOfJoins::Associative => "(n1 with n2) with n5 and n1 with (n2 with n5) (joining is associative)",
@@ -245,7 +245,7 @@ pub fn keeps_the_laws<C, V: fmt::Display + PartialEq>(
     match outcome.laws.into_iter().find(|(_, equal, [one, other])| !equal || one != other) {
         None => Ok(()),
         Some((law, _, [one, other])) => Err(Breach::new(
-            format!("these two are not equal: {}", law.told()),
+            format!("these two are not equal: {}", law.description()),
             "the same on both sides: equal (`==`), and with the same value".to_owned(),
             format!(
                 "the values are {one} and {other}{}",

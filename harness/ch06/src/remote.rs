@@ -37,12 +37,12 @@ where
 
 /// Hosts each node in a process of its own.
 pub fn nodes<X: Protocol>(configs: Vec<X::Config>) -> Box<dyn Host<X>> {
-    fn hire_node() -> Box<dyn sim::remote::Line> {
+    fn spawn_node() -> Box<dyn sim::remote::Line> {
         let mut line = spawn();
         let () = line.ask(&Order::<()>::Node);
         Box::new(line)
     }
-    Box::new(Remote::new(&configs, Spawner { spawn: hire_node, ..remote::SPAWNER }))
+    Box::new(Remote::new(&configs, Spawner { spawn: spawn_node, ..remote::SPAWNER }))
 }
 
 /// The service that each process of a remote exercise runs.

@@ -27,16 +27,16 @@ use crate::joins::DIFFERENT;
 use crate::remote;
 use crate::replicas::Seen;
 use crate::replicas::pairs::{last_changes, old_replies};
-use crate::replicas::promises::{ALONE, ANSWERS, AnswersAlone, IDLE, answers_alone, is_answered, judged};
+use crate::replicas::promises::{ALONE, ANSWERS, AnswersAlone, IDLE, answers_alone, check_values, is_answered};
 use crate::replicas::schedules::{Faults, late_crash, long_partition, slow_trouble};
 use crate::replicas::small::values;
 
 use contract::{LAST_FAULT_MS, LONGEST_RUN_MS};
 use rules::laws::{CHANGED, counts_what_it_knows, laws_of_both_types};
-use rules::{AGREED, Agreed, Kept, Possible, READ, SURVIVED, all_agree, is_possible, nothing_is_lost, rests};
+use rules::{AGREED, Agreed, Kept, Possible, READ, SURVIVED, all_agree, is_possible, nothing_is_lost, stays_idle};
 use scenarios::limits::{self, Hidden};
 use scenarios::scripts::{both_ways, nearly_equal, upwards};
-use scenarios::{change, crashes, few, idle, network, scripts, small};
+use scenarios::{change, crashes, four_changes, idle, network, scripts, small};
 use world::{By, Counting, Play};
 
 pub use contract::{Answer, Counters, GrowOnly, Request, UpAndDown};
@@ -124,7 +124,7 @@ fn node_table(nodes: Nodes<Counting>) -> Vec<Spec<Clients<Counting>>> {
                 .random("cut_off", runs(3), network::cut_off),
 
         promise(rules::POSSIBLE, is_possible, &[READ, DUPLICATED])
-            .played_by(|seen, _| judged::<_, Possible>(&Seen::of(seen)))
+            .played_by(|seen, _| check_values::<_, Possible>(&Seen::of(seen)))
             .random("slow_trouble", runs(1), |draw| slow_trouble(draw, change))
             .random("any_network", runs(2), network::any_faults)
             .search("late", values::<_, Possible>(nodes, small::late)),
@@ -132,12 +132,12 @@ fn node_table(nodes: Nodes<Counting>) -> Vec<Spec<Clients<Counting>>> {
         promise(rules::AGREE, all_agree, &[AGREED, LOST, DUPLICATED, CUT_OFF])
             .scripted("overtaken", runs(4), |draw| network::overtaken(draw, 0, Faults::Network))
             .random("long_partition", runs(1), |draw| long_partition(draw, change))
-            .scripted("old_replies", runs(1), |draw| old_replies(draw, few, Faults::Network))
+            .scripted("old_replies", runs(1), |draw| old_replies(draw, four_changes, Faults::Network))
             .random("slow_trouble", runs(1), |draw| slow_trouble(draw, change))
-            .scripted("last_changes", runs(8), |draw| last_changes(draw, few, Faults::Network, None))
+            .scripted("last_changes", runs(8), |draw| last_changes(draw, four_changes, Faults::Network, None))
             .random("any_network", runs(3), network::any_faults)
             .scripted("unread_after_a_partition", runs(1), |draw| {
-                last_changes(draw, few, Faults::Network, Some(12_001))
+                last_changes(draw, four_changes, Faults::Network, Some(12_001))
             })
             .search("partitions", values::<_, Agreed>(nodes, small::partitions)),
 
@@ -145,9 +145,9 @@ fn node_table(nodes: Nodes<Counting>) -> Vec<Spec<Clients<Counting>>> {
             .scripted("five_streams", runs(1), crashes::five_streams)
             .scripted("three_cross", runs(2), |draw| crashes::crossing(draw, 3, 900))
             .scripted("overtaken", runs(4), |draw| network::overtaken(draw, 0, Faults::Crashes))
-            .scripted("last_changes", runs(13), |draw| last_changes(draw, few, Faults::Crashes, None))
+            .scripted("last_changes", runs(13), |draw| last_changes(draw, four_changes, Faults::Crashes, None))
             .scripted("unheard_at_a_restart", runs(4), crashes::unheard_at_a_restart)
-            .scripted("old_replies", runs(2), |draw| old_replies(draw, few, Faults::Crashes))
+            .scripted("old_replies", runs(2), |draw| old_replies(draw, four_changes, Faults::Crashes))
             .scripted("torn_twice", runs(1), |_| crashes::torn_twice())
             .scripted("two_cross", runs(4), |draw| crashes::crossing(draw, 2, 900))
             .scripted("late_replies", runs(7), |draw| crashes::replies_across_restarts(draw.index, &mut draw.random))
@@ -161,7 +161,7 @@ fn node_table(nodes: Nodes<Counting>) -> Vec<Spec<Clients<Counting>>> {
                 .random("any_faults", runs(3), crashes::any_faults)
                 .search("crashes", look(nodes, small::crashes, AnswersAlone::default)),
 
-        promise(SILENCE, rests, &[IDLE])
+        promise(SILENCE, stays_idle, &[IDLE])
             .scripted("five_cross", runs(1), idle::after_crossing)
             .scripted("at_zero", runs(1), idle::at_zero)
             .scripted("late_replies", runs(1), idle::after_late_replies)
@@ -175,7 +175,7 @@ fn node_table(nodes: Nodes<Counting>) -> Vec<Spec<Clients<Counting>>> {
                 .scripted("backlog_overtaken", runs(1), limits::backlog_overtaken)
                 .scripted("backlogs_among_reads", runs(1), limits::backlogs_among_reads)
                 .scripted("longest_partition", runs(1), |draw| {
-                    last_changes(draw, few, Faults::Network, Some(LAST_FAULT_MS))
+                    last_changes(draw, four_changes, Faults::Network, Some(LAST_FAULT_MS))
                 })
                 .scripted("backlog_with_a_pause", runs(1), |draw| limits::backlog_with_a_pause(&mut draw.random))
                 .scripted("too_small_for_a_float", runs(1), |draw| limits::hard_to_see(1, &mut draw.random))
@@ -188,7 +188,9 @@ fn node_table(nodes: Nodes<Counting>) -> Vec<Spec<Clients<Counting>>> {
                 .random("any_faults_for_a_minute", runs(1), crashes::any_faults_for_a_minute)
                 .scripted("backlog_with_a_torn_record", runs(1), limits::backlog_with_a_torn_record)
                 .scripted("most_restarts", runs(1), |draw| limits::restarts_with_a_pause(&mut draw.random))
-                .scripted("longest_partition", runs(1), |draw| last_changes(draw, few, Faults::Crashes, Some(62_501)))
+                .scripted("longest_partition", runs(1), |draw| {
+                    last_changes(draw, four_changes, Faults::Crashes, Some(62_501))
+                })
                 .scripted("blackout", runs(1), |draw| limits::blackout(&mut draw.random))
                 .scripted("torn_often", runs(1), |draw| limits::torn_often(&mut draw.random))
                 .random("any_size", runs(1), crashes::any_size)

@@ -74,9 +74,9 @@ impl Workload for Counting {
             return replicas::step(ask, node, seen);
         }
         // Longer runs count with reversed bits: numbers go up and down, and are equal in their low bits.
-        let last = seen.last_request(|request| Some(Self::wanted(request).0));
+        let last = seen.last_request(|request| Some(Self::request_parts(request).0));
         let number = last.map_or(u32::MAX, |last| last.reverse_bits().wrapping_add(1).reverse_bits());
-        replicas::numbered(number, ask, node, seen)
+        replicas::step_with_number(number, ask, node, seen)
     }
 }
 
@@ -95,7 +95,7 @@ impl Replicated for Counting {
         Request::Read { number }
     }
 
-    fn wanted(request: &Request) -> (u32, Option<By>) {
+    fn request_parts(request: &Request) -> (u32, Option<By>) {
         match *request {
             Request::Up { number, by } => (number, Some(By(by as i64))),
             Request::Down { number, by } => (number, Some(By(-(by as i64)))),
@@ -103,7 +103,7 @@ impl Replicated for Counting {
         }
     }
 
-    fn said(answer: &Answer) -> (u32, Option<i64>) {
+    fn answer_parts(answer: &Answer) -> (u32, Option<i64>) {
         match *answer {
             Answer::Done { number } => (number, None),
             Answer::Value { number, value } => (number, Some(value)),

@@ -67,7 +67,7 @@ fn table(nodes: Nodes<Syncing>) -> Vec<Spec<Clients<Syncing>>> {
             .played()
             .random("rewrites", runs(6), of(scenarios::rewrites)),
 
-        promise(rules::NEVER_BACK, rules::sound, &[LEARNT, DUPLICATED])
+        promise(rules::NEVER_BACK, rules::safe_and_answered, &[LEARNT, DUPLICATED])
             .played_by(rules::safe)
             .random("old_messages", runs(16), without_crashes(scenarios::old_messages)),
 
@@ -105,7 +105,7 @@ fn table(nodes: Nodes<Syncing>) -> Vec<Spec<Clients<Syncing>>> {
             .random("idle", runs(8), of(scenarios::idle))
             .scripted("nothing_new", runs(4), of(scenarios::nothing_new)),
 
-        promise(rules::SHOWS, rules::sound, &[ANSWERED])
+        promise(rules::SHOWS, rules::safe_and_answered, &[ANSWERED])
             .random("rewrites", runs(9), of(scenarios::rewrites)),
 
         check("the_earlier_promises_hold_through_crashes", &[REPAIRED, RESTARTED, LOST])

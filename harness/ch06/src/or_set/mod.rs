@@ -35,8 +35,10 @@ use crate::replicas::{Ask, WATCH_MS, mixed};
 
 use contract::LAST_FAULT_MS;
 use rules::ledger::{self, AGREE, CRASH, DISK, OLD};
-use rules::{AGREED, GONE, MANY, NobodyComesBack, Right, SURVIVED, laws};
-use scenarios::scripted::{self, CHANGES, VISIT, change, few, visit, watched, with_clocks_reset, with_reads};
+use rules::{AGREED, CorrectSets, GONE, MANY, NobodyComesBack, SURVIVED, laws};
+use scenarios::scripted::{
+    self, CHANGES, VISIT, change, four_changes, then_idle, visit, with_clocks_reset, with_reads,
+};
 use scenarios::stories::story;
 use scenarios::{late_changes, limits, scripts, small, walks};
 use world::{Change, Listing, Play};
@@ -124,8 +126,8 @@ fn node_table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
             .random("any_network", runs(3), |draw| mixed::without_crashes(draw, &CHANGES)),
 
         promise(AGREE, rules::all_agree, &[AGREED, LOST, DUPLICATED, CUT_OFF])
-            .scripted("last_changes", runs(4), |draw| last_changes(draw, few, Faults::Network, None))
-            .scripted("old_replies", runs(4), |draw| old_replies(draw, few, Faults::Network))
+            .scripted("last_changes", runs(4), |draw| last_changes(draw, four_changes, Faults::Network, None))
+            .scripted("old_replies", runs(4), |draw| old_replies(draw, four_changes, Faults::Network))
             .random("stories", runs(16), |draw| story(draw, Faults::Network))
             .random("any_network", runs(7), |draw| mixed::without_crashes(draw, &CHANGES))
             .scripted("known_to_all", runs(1), scripted::known_to_all)
@@ -139,9 +141,9 @@ fn node_table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
             .random("long_partition", runs(2), |draw| long_partition(draw, change))
             .random("slow_trouble", runs(1), |draw| slow_trouble(draw, change))
             .scripted("unread_after_a_partition", runs(1), |draw| {
-                last_changes(draw, few, Faults::Network, Some(12_001))
+                last_changes(draw, four_changes, Faults::Network, Some(12_001))
             })
-            .search("partitions", values::<_, Right>(nodes, small::partitions))
+            .search("partitions", values::<_, CorrectSets>(nodes, small::partitions))
             .search("walks", links.about(&[AGREE])),
 
         promise(OLD, rules::nothing_comes_back, &[GONE, DUPLICATED])
@@ -154,9 +156,10 @@ fn node_table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
 
         promise(CRASH, rules::nothing_is_lost, &[SURVIVED, RESTARTED])
             .played_by(rules::nothing_is_lost_in_a_play)
-            .scripted("last_changes", runs(12),
-                with_reads(|draw| with_clocks_reset(last_changes(draw, few, Faults::Crashes, None), draw.index)))
-            .scripted("old_replies", runs(3), with_reads(|draw| old_replies(draw, few, Faults::Crashes)))
+            .scripted("last_changes", runs(12), with_reads(|draw| {
+                with_clocks_reset(last_changes(draw, four_changes, Faults::Crashes, None), draw.index)
+            }))
+            .scripted("old_replies", runs(3), with_reads(|draw| old_replies(draw, four_changes, Faults::Crashes)))
             .random("stories", runs(32), with_reads(|draw| story(draw, Faults::Crashes)))
             .scripted("torn_in_a_row", runs(6), with_reads(scripted::torn_in_a_row))
             .random("any_faults", runs(7), with_reads(scripted::any_faults))
@@ -168,9 +171,9 @@ fn node_table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
             .scripted("lookalikes", runs(1), with_reads(|_| late_changes::lookalikes(1, ",", Faults::Crashes)))
             .scripted("one_of_two_is_removed", runs(2), with_reads(late_changes::one_of_two_is_removed))
             .scripted("five_additions", runs(5), with_reads(limits::five_additions))
-            .search("crashes", values::<_, Right>(nodes, small::crashes))
-            .search("removed_by_another", values::<_, Right>(nodes, small::removed_by_another))
-            .search("long_life", values::<_, Right>(nodes, small::long_life))
+            .search("crashes", values::<_, CorrectSets>(nodes, small::crashes))
+            .search("removed_by_another", values::<_, CorrectSets>(nodes, small::removed_by_another))
+            .search("long_life", values::<_, CorrectSets>(nodes, small::long_life))
             // A wrong set fails this check even if it needs no crash. No other check sees these walks' sets.
             .search("walks", disks.about(&[CRASH, AGREE, OLD]))
             .testing(ANSWERS)
@@ -190,14 +193,14 @@ fn node_table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
             .scripted("removed_by_others", runs(1), scripted::removed_by_others)
             .scripted("one_against_four", runs(1), late_changes::one_against_four)
             .scripted("crossing", runs(1), |draw| late_changes::crossing(draw, 15))
-            .scripted("all_leave_at_once", runs(4), late_changes::house_has_left)
+            .scripted("all_leave_at_once", runs(4), late_changes::all_leave_at_once)
             .scripted("some_leave", runs(2), scripted::some_leave)
             .search("walks", disks.about(&[DISK])),
 
         promise(SILENCE, rules::is_silent, &[IDLE])
             .random("any_faults", runs(2), |draw| mixed::then_idle(draw, &CHANGES))
-            .scripted("crossing", runs(1), |draw| watched(late_changes::crossing(draw, 1), WATCH_MS))
-            .random("stories", runs(8), |draw| watched(story(draw, Faults::Crashes), WATCH_MS)),
+            .scripted("crossing", runs(1), |draw| then_idle(late_changes::crossing(draw, 1), WATCH_MS))
+            .random("stories", runs(8), |draw| then_idle(story(draw, Faults::Crashes), WATCH_MS)),
 
         check(LIMITS, &[AGREED, RESTARTED])
             .testing(AGREE)
@@ -205,10 +208,10 @@ fn node_table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
                 .scripted("outages", runs(3), limits::outages)
                 .scripted("longest_outage", runs(1), scripted::longest_outage)
                 .scripted("full_sets", runs(4), |draw| limits::full_sets(draw, Faults::Network))
-                .scripted("all_are_replaced", runs(2), late_changes::new_house)
+                .scripted("all_are_replaced", runs(2), late_changes::all_are_replaced)
                 .scripted("most_additions", runs(1), |_| late_changes::after_many_additions(Faults::Network))
                 .scripted("full_of_gaps", runs(1), scripted::full_of_gaps)
-                .scripted("one_leaves_a_full_set", runs(1), late_changes::one_leaves_a_full_house)
+                .scripted("one_leaves_a_full_set", runs(1), late_changes::one_leaves_a_full_set)
                 .random("large_states", runs(5), limits::agreement)
             .testing(OLD)
                 .scripted("oldest_message", runs(2), scripted::oldest_message)
@@ -216,10 +219,11 @@ fn node_table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
                 .random("any_faults_for_a_minute", runs(1), with_reads(scripted::any_faults_for_a_minute))
                 .random("ordeals", runs(32), with_reads(|draw| limits::ordeals(draw, Faults::Crashes)))
                 .scripted("longest_partition", runs(1),
-                    with_reads(|draw| last_changes(draw, few, Faults::Crashes, Some(62_501))))
+                    with_reads(|draw| last_changes(draw, four_changes, Faults::Crashes, Some(62_501))))
                 .scripted("outages", runs(7), with_reads(limits::outages_with_crashes))
                 .scripted("busy_lives", runs(1), with_reads(|_| scripted::busy_lives()))
-                .scripted("two_waves_of_restarts", runs(1), with_reads(|draw| pairs::two_waves_of_restarts(draw, few)))
+                .scripted("two_waves_of_restarts", runs(1),
+                    with_reads(|draw| pairs::two_waves_of_restarts(draw, four_changes)))
                 .scripted("replies_to_a_late_life", runs(1), with_reads(|_| scripted::replies_to_earlier_lives(300, 1)))
                 .scripted("replies_many_lives_later", runs(1),
                     with_reads(|_| scripted::replies_to_earlier_lives(1, 256)))
@@ -239,8 +243,8 @@ fn node_table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
                 .scripted("most_restarts", runs(1), |_| pairs::many_lives(Ask::Next(VISIT, visit)))
                 .random("large_states", runs(4), limits::disks)
             .testing(SILENCE)
-                .random("ordeals", runs(4), |draw| watched(limits::ordeals(draw, Faults::Network), WATCH_MS))
-                .random("more_ordeals", runs(12), |draw| watched(limits::any_ordeals(draw), WATCH_MS))
+                .random("ordeals", runs(4), |draw| then_idle(limits::ordeals(draw, Faults::Network), WATCH_MS))
+                .random("more_ordeals", runs(12), |draw| then_idle(limits::any_ordeals(draw), WATCH_MS))
                 .scripted("most_restarts", runs(1), |_| pairs::idle_after_many_lives(Ask::Next(VISIT, visit)))
                 .random("large_states", runs(4), limits::silence)
                 .triggered(&allowed, 20, Schedules::Own),

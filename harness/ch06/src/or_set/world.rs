@@ -156,7 +156,7 @@ impl Replicated for Listing {
         Request::Read { number: swapped(number) }
     }
 
-    fn wanted(request: &Request) -> (u32, Option<Change>) {
+    fn request_parts(request: &Request) -> (u32, Option<Change>) {
         match request {
             Request::Add { number, element } => (swapped(*number), Some(Change::add(element))),
             Request::Remove { number, element } => (swapped(*number), Some(Change::remove(element))),
@@ -164,7 +164,7 @@ impl Replicated for Listing {
         }
     }
 
-    fn said(answer: &Answer) -> (u32, Option<Elements>) {
+    fn answer_parts(answer: &Answer) -> (u32, Option<Elements>) {
         match answer {
             Answer::Done { number } => (swapped(*number), None),
             Answer::Elements { number, elements } => (swapped(*number), Some(Elements(elements.clone()))),

@@ -11,7 +11,7 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
-use super::schedules::{BUSY_MS, Draws, Entry, Schedule, n, until};
+use super::schedules::{BUSY_MS, ChangeGenerator, Entry, Schedule, n, until};
 use super::{Ask, WATCH_MS};
 
 /// The time of the last fault in the longest runs, in milliseconds.
@@ -61,7 +61,7 @@ impl Size {
 /// The changes that clients ask for.
 pub struct Changes<C> {
     /// Draws a single change.
-    pub single: Draws<C>,
+    pub single: ChangeGenerator<C>,
     /// Draws the series of changes for a burst.
     pub series: fn(&mut Random) -> Ask<C>,
 }

@@ -43,10 +43,10 @@ pub trait Replicated: Workload<Ask = Ask<Self::Change>, Config = (), Extra = (),
     fn read(number: u32) -> Self::Input;
 
     /// The number of a request, and its change if it asks for one.
-    fn wanted(request: &Self::Input) -> (u32, Option<Self::Change>);
+    fn request_parts(request: &Self::Input) -> (u32, Option<Self::Change>);
 
     /// The number of the request that an answer is for, and the value if the answer has one.
-    fn said(answer: &Self::Output) -> (u32, Option<Self::Value>);
+    fn answer_parts(answer: &Self::Output) -> (u32, Option<Self::Value>);
 }
 
 /// What a client asks for.
@@ -88,12 +88,12 @@ impl<C: fmt::Display> fmt::Display for Ask<C> {
 
 /// Requests are numbered in the order in which they are made.
 pub fn step<X: Replicated>(ask: &Ask<X::Change>, node: NodeId, seen: &History<X>) -> Step<X> {
-    let number = seen.last_request(|request| Some(X::wanted(request).0)).unwrap_or(0) + 1;
-    numbered(number, ask, node, seen)
+    let number = seen.last_request(|request| Some(X::request_parts(request).0)).unwrap_or(0) + 1;
+    step_with_number(number, ask, node, seen)
 }
 
 /// The request for what a client asks, with the given number.
-pub fn numbered<X: Replicated>(number: u32, ask: &Ask<X::Change>, node: NodeId, seen: &History<X>) -> Step<X> {
+pub fn step_with_number<X: Replicated>(number: u32, ask: &Ask<X::Change>, node: NodeId, seen: &History<X>) -> Step<X> {
     Step::Ask(match ask {
         Ask::Change(change) => X::change(number, change),
         Ask::Next(_, change) => {
@@ -113,7 +113,7 @@ fn has_just_crashed<X: Replicated>(node: NodeId, seen: &History<X>) -> bool {
     const MOMENT_MS: u64 = 6;
     let recent = seen.since(seen.now_ms.saturating_sub(MOMENT_MS)).iter().rev().filter(|noted| noted.node == node);
     recent
-        .take_while(|noted| !matches!(&noted.fact, Fact::Asked(request) if X::wanted(request).1.is_none()))
+        .take_while(|noted| !matches!(&noted.fact, Fact::Asked(request) if X::request_parts(request).1.is_none()))
         .any(|noted| matches!(noted.fact, Fact::Crashed))
 }
 
@@ -173,12 +173,12 @@ impl<C, V: Clone> Known<C, V> {
     {
         match fact {
             Fact::Asked(request) => {
-                if let (number, Some(what)) = X::wanted(request) {
+                if let (number, Some(what)) = X::request_parts(request) {
                     let saw = self.shown.get(&node).cloned();
                     self.changes.insert(number, Change { node, what, at_ms, at, done: false, saw });
                 }
             }
-            Fact::Told(answer) => match X::said(answer) {
+            Fact::Told(answer) => match X::answer_parts(answer) {
                 (number, None) => {
                     if let Some(change) = self.changes.get_mut(&number) {
                         change.done |= change.node == node;

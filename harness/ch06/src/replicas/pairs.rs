@@ -11,7 +11,7 @@ use super::{Ask, WATCH_MS};
 
 /// Draws the four changes of the run with this number. n2 makes the second, and n1 makes the others. The last one must
 /// change the value.
-pub type Few<C> = fn(u64, &mut Random) -> [C; 4];
+pub type FourChanges<C> = fn(u64, &mut Random) -> [C; 4];
 
 /// The requests for four changes: two at the start, and two at the given times.
 fn requests<C>(changes: [C; 4], third_ms: u64, last_ms: u64) -> Vec<Entry<C>> {
@@ -27,7 +27,7 @@ fn crash(node: usize, when: When, keep: Keep) -> Fault {
 /// Two nodes make a few changes, and the faults come around the last two. No later change repairs a mistake here, as it
 /// often does in a busy run. The run's number picks the faults, so that every seed has their combinations. An outage
 /// hides the last change until `outage_ms`, if that is given.
-pub fn last_changes<C>(draw: &mut Draw, few: Few<C>, kinds: Faults, outage_ms: Option<u64>) -> Schedule<C> {
+pub fn last_changes<C>(draw: &mut Draw, few: FourChanges<C>, kinds: Faults, outage_ms: Option<u64>) -> Schedule<C> {
     let (index, random) = (draw.index, &mut draw.random);
     let step_ms = if index % 8 >= 6 { 1_600 } else { 300 };
     let (crash_ms, calm_ms) = (2 * step_ms - 20, 3 * step_ms + 50);
@@ -58,7 +58,7 @@ pub fn last_changes<C>(draw: &mut Draw, few: Few<C>, kinds: Faults, outage_ms: O
 
 /// All replies to a node's earlier messages arrive after its last change, while its new messages are lost. So an old
 /// acknowledgement must not count for a new change, also if the node has restarted in between.
-pub fn old_replies<C>(draw: &mut Draw, few: Few<C>, kinds: Faults) -> Schedule<C> {
+pub fn old_replies<C>(draw: &mut Draw, few: FourChanges<C>, kinds: Faults) -> Schedule<C> {
     let step_ms = if draw.index % 4 == 2 { 1_600 } else { 300 };
     let (last_ms, heal_ms) = (2 * step_ms, 4 * step_ms + 20);
     let mut entries = requests(few(draw.index, &mut draw.random), step_ms, last_ms);
@@ -80,7 +80,7 @@ pub fn many_lives<C>(ask: Ask<C>) -> Schedule<C> {
 
 /// A node restarts almost as often as a byte can count, lives long enough for even a slow node to be heard, and
 /// restarts many more times. Then it makes the last change.
-pub fn two_waves_of_restarts<C>(draw: &mut Draw, few: Few<C>) -> Schedule<C> {
+pub fn two_waves_of_restarts<C>(draw: &mut Draw, few: FourChanges<C>) -> Schedule<C> {
     let until_ms = 2_600 + 2 * draw.random.random_range(20..=60);
     let mut entries = requests(few(draw.index, &mut draw.random), 600, until_ms + 5);
     let waves = [Span::new(10, 510), Span::new(2_600, until_ms)];

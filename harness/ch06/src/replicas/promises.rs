@@ -18,7 +18,7 @@ pub const ALONE: &str = "a node gets a request during a partition";
 pub const IDLE: &str = "all changes are made and there is time to fall silent";
 
 /// A promise about the values that nodes show.
-pub trait Judged<X: Replicated>: Clone + Default + Eq + Hash + 'static {
+pub trait ValueRule<X: Replicated>: Clone + Default + Eq + Hash + 'static {
     /// Checks that a node may show this value, whatever the faults.
     fn now(_past: &Past<'_, X::Change, X::Value>, _read: &Read<X::Value>) -> Verdict {
         Ok(())
@@ -31,7 +31,7 @@ pub trait Judged<X: Replicated>: Clone + Default + Eq + Hash + 'static {
 }
 
 /// Judges every value that was seen.
-pub fn judged<X: Replicated, J: Judged<X>>(seen: &Seen<'_, X>) -> Verdict {
+pub fn check_values<X: Replicated, J: ValueRule<X>>(seen: &Seen<'_, X>) -> Verdict {
     let past = seen.past();
     seen.reads.iter().chain(&seen.last_reads).try_for_each(|read| J::now(&past, read))?;
     J::in_the_end(&past, &seen.last_reads)
@@ -60,8 +60,8 @@ pub fn all_show_the_same<V: PartialEq + Display>(reads: &[Read<V>]) -> Verdict {
 
 /// Judges every value that was seen, in a run in which all requests were answered. A missing answer could hide a wrong
 /// value.
-pub fn answered_and_judged<X: Replicated, J: Judged<X>>(seen: &Seen<'_, X>) -> Verdict {
-    judged::<X, J>(seen)?;
+pub fn check_values_and_answers<X: Replicated, J: ValueRule<X>>(seen: &Seen<'_, X>) -> Verdict {
+    check_values::<X, J>(seen)?;
     is_answered(seen.run)
 }
 
@@ -89,9 +89,9 @@ pub fn is_answered<X: Replicated>(seen: &History<X>) -> Verdict {
         match &noted.fact {
             Fact::Asked(request) => open.push((noted, request)),
             Fact::Told(answer) => {
-                let (node, (number, value)) = (noted.node, X::said(answer));
+                let (node, (number, value)) = (noted.node, X::answer_parts(answer));
                 let Some(index) = open.iter().position(|(asked, request)| {
-                    let (wanted, change) = X::wanted(request);
+                    let (wanted, change) = X::request_parts(request);
                     asked.node == node && wanted == number && change.is_none() == value.is_some()
                 }) else {
                     let happened =
@@ -131,11 +131,11 @@ impl<X: Replicated> Rule<X> for AnswersAlone {
         match fact {
             Fact::Asked(request) => {
                 self.is_answered(node)?;
-                let (number, change) = X::wanted(request);
+                let (number, change) = X::request_parts(request);
                 self.open.insert(node, (number, change.is_none()));
             }
             Fact::Told(answer) => {
-                let (number, value) = X::said(answer);
+                let (number, value) = X::answer_parts(answer);
                 if self.open.remove(&node) != Some((number, value.is_some())) {
                     let happened = format!(
                         "{node} answered `{answer}`, which does not match the request that it had just received"

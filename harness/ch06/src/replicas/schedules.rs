@@ -32,7 +32,7 @@ pub enum Faults {
 }
 
 /// Draws a change.
-pub type Draws<C> = fn(&mut Random) -> C;
+pub type ChangeGenerator<C> = fn(&mut Random) -> C;
 
 /// A schedule whose faults end when the workload ends.
 pub fn nodes<C>(nodes: usize, entries: Vec<Entry<C>>) -> Schedule<C> {
@@ -67,11 +67,17 @@ pub fn n(index: usize) -> NodeId {
 
 /// Changes and a few reads, at different times for every node. Sometimes all nodes make the same change at once, and
 /// perhaps again in the next milliseconds.
-pub fn work<C>(draw: &mut Draw, count: usize, steps: usize, change: Draws<C>) -> Vec<Entry<C>> {
+pub fn work<C>(draw: &mut Draw, count: usize, steps: usize, change: ChangeGenerator<C>) -> Vec<Entry<C>> {
     work_until(BUSY_MS, draw, count, steps, change)
 }
 
-fn work_until<C>(busy_ms: u64, draw: &mut Draw, count: usize, steps: usize, change: Draws<C>) -> Vec<Entry<C>> {
+fn work_until<C>(
+    busy_ms: u64,
+    draw: &mut Draw,
+    count: usize,
+    steps: usize,
+    change: ChangeGenerator<C>,
+) -> Vec<Entry<C>> {
     let step = |place| {
         let node = n(draw.random.random_range(0..count));
         let at_ms = 1 + place as u64 * (busy_ms - 100) / steps as u64;
@@ -90,7 +96,7 @@ fn work_until<C>(busy_ms: u64, draw: &mut Draw, count: usize, steps: usize, chan
 
 /// The last changes come at the beginning of a partition. This catches a node that spreads its changes only for a
 /// while, only when a client asks, or only when no client asks.
-pub fn long_partition<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
+pub fn long_partition<C>(draw: &mut Draw, change: ChangeGenerator<C>) -> Schedule<C> {
     let (seconds, reads, much) = match draw.index % 3 {
         0 => (1..=8, 51, false),
         1 => (11..=15, 1, false),
@@ -114,7 +120,7 @@ pub fn long_partition<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
 }
 
 /// Faults of all kinds that last long enough to affect nodes that gossip only every second or two.
-pub fn slow_trouble<C>(draw: &mut Draw, change: Draws<C>) -> Schedule<C> {
+pub fn slow_trouble<C>(draw: &mut Draw, change: ChangeGenerator<C>) -> Schedule<C> {
     let count = draw.random.random_range(2..=3);
     let mut entries = work_until(SLOW_MS, draw, count, 14, change);
     let span = Span::new(0, SLOW_MS);

@@ -11,7 +11,7 @@ use harness::processes::{Fact, Nodes, Rule, Seen};
 use search::{About, At, Bounds, Calm, Poll, Small, look};
 use sim::EventId;
 
-use super::promises::Judged;
+use super::promises::ValueRule;
 use super::{AGREED_MS, Known, Past, Replicated};
 
 /// The times after the last fault at which all nodes are read, in milliseconds. Most solutions agree long before they
@@ -49,7 +49,7 @@ pub fn long_life<X: Replicated>(changes: impl IntoIterator<Item = X::Change>) ->
 }
 
 /// Looks for values that `J` does not allow.
-pub fn values<X: Replicated, J: Judged<X>>(nodes: Nodes<X>, small: fn() -> Small<X>) -> impl SearchEngine {
+pub fn values<X: Replicated, J: ValueRule<X>>(nodes: Nodes<X>, small: fn() -> Small<X>) -> impl SearchEngine {
     look(nodes, small, Values::<X::Change, X::Value, J>::default)
 }
 
@@ -74,14 +74,14 @@ impl<C, V: Clone, J> Values<C, V, J> {
     fn take<X>(&mut self, at_ms: u64, at: EventId, node: NodeId, fact: &Fact<X>) -> Verdict
     where
         X: Replicated<Change = C, Value = V>,
-        J: Judged<X>,
+        J: ValueRule<X>,
     {
         let read = self.known.take(at_ms, at, node, fact);
         read.map_or(Ok(()), |read| J::now(&self.past(), &read))
     }
 }
 
-impl<X: Replicated, J: Judged<X>> Rule<X> for Values<X::Change, X::Value, J> {
+impl<X: Replicated, J: ValueRule<X>> Rule<X> for Values<X::Change, X::Value, J> {
     /// Changes are identified by their order instead of their time.
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
         self.take(self.known.changes.len() as u64, EventId(0), node, fact)

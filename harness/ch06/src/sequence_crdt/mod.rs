@@ -22,7 +22,7 @@ use search::look;
 use sim::Local;
 
 use rules::{ANSWERED, CHARACTERS, EDITS, MERGED, ORDER, WORDS, agrees, is_cheap, keeps, survives, survives_in_play};
-use scenarios::{Size, calm, extreme_faults, figure, lasting, small, without_crashes};
+use scenarios::{Size, calm, extreme_faults, figure, lasting_faults, small, without_crashes};
 use scenarios::{anything, compactions, crashes, crowded, edits, handovers, long_texts, most_restarts, silence, words};
 use world::{Editing, Text};
 
@@ -86,7 +86,7 @@ fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
             .search("crashes", look(nodes, small::crashes, small::rule::<ORDER, 2>)),
 
         promise(rules::TOGETHER, agrees::<ORDER>, &[MERGED, LOST, CUT_OFF])
-            .scripted("lasting_faults", runs(2), lasting)
+            .scripted("lasting_faults", runs(2), lasting_faults)
             .random("crowded", runs(42), crowded)
             .random("no_crashes", runs(12), |draw| without_crashes(anything(draw)))
             .search("late", look(nodes, small::late, small::rule::<ORDER, 2>)),

@@ -35,7 +35,7 @@ fn joins_and_equality(play: &Play, script: &Script, evidence: &mut Evidence) -> 
 }
 
 /// The replica that counts in this step, and its total for the step.
-fn all_of(script: &Script, place: usize) -> (usize, i64) {
+fn total_of_step(script: &Script, place: usize) -> (usize, i64) {
     match &script.0[place] {
         Step::Change { replica, change, times } => (*replica, change.0 * *times as i64),
         Step::Join { .. } => unreachable!("nothing is counted by joining"),
@@ -45,7 +45,7 @@ fn all_of(script: &Script, place: usize) -> (usize, i64) {
 pub fn counts_what_it_knows(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
     let outcome = play(script);
     for (replica, known) in script.knowledge().known.iter().enumerate() {
-        let changes: Vec<(usize, i64)> = known.iter().map(|place| all_of(script, *place)).collect();
+        let changes: Vec<(usize, i64)> = known.iter().map(|place| total_of_step(script, *place)).collect();
         if changes.iter().any(|(changer, _)| *changer != replica) {
             evidence.count(CHANGED);
         }

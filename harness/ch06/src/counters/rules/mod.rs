@@ -9,7 +9,7 @@ use harness::processes::{self, Fact};
 use sim::{Fault, Lane};
 
 use super::world::{By, Counting};
-use crate::replicas::promises::{Judged, all_show_the_same, answered_and_judged, falls_silent, judged};
+use crate::replicas::promises::{ValueRule, all_show_the_same, check_values, check_values_and_answers, falls_silent};
 use crate::replicas::{self, AGREED_MS, Change};
 
 type History = processes::History<Counting>;
@@ -54,7 +54,7 @@ fn listed(changes: &[i64]) -> String {
 
 /// The breach of a value that should have been about `sum`. It says how far off the value is, and points to one of
 /// these changes: the last that is as large as the difference, or else the last of all.
-fn wrong<'a>(
+fn wrong_value<'a>(
     (happened, expected): (String, String),
     read: &Read,
     sum: i64,
@@ -70,10 +70,10 @@ fn wrong<'a>(
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Possible;
 
-impl Judged<Counting> for Possible {
+impl ValueRule<Counting> for Possible {
     fn now(past: &Past<'_>, read: &Read) -> Verdict {
         let own: i64 = read.done.iter().map(|number| past.changes[number].what.0).sum();
-        let rest = others(past, read);
+        let rest = unconfirmed_changes(past, read);
         if is_a_sum(read.value, own, &rest) {
             return Ok(());
         }
@@ -83,12 +83,12 @@ impl Judged<Counting> for Possible {
             format!("{own}, the sum of its own changes, plus any of these others, each once: {}", listed(&rest))
         };
         let happened = format!("{} answered {} at {} ms", read.node, read.value, read.at_ms);
-        Err(wrong((happened, expected), read, own, read.done.iter().map(|number| &past.changes[number])))
+        Err(wrong_value((happened, expected), read, own, read.done.iter().map(|number| &past.changes[number])))
     }
 }
 
 /// The non-zero changes that were requested by the time of the read, and that this node has not answered as done.
-fn others(past: &Past<'_>, read: &Read) -> Vec<i64> {
+fn unconfirmed_changes(past: &Past<'_>, read: &Read) -> Vec<i64> {
     let may = |change: &Change<By, i64>| change.at_ms <= read.at_ms && change.what.0 != 0;
     let rest = past.changes.iter().filter(|(number, change)| read.done.binary_search(number).is_err() && may(change));
     rest.map(|(_, change)| change.what.0).collect()
@@ -97,7 +97,7 @@ fn others(past: &Past<'_>, read: &Read) -> Vec<i64> {
 pub fn is_possible(seen: &History, evidence: &mut Evidence) -> Verdict {
     let seen = Seen::of(seen);
     let past = seen.past();
-    for _ in seen.reads.iter().filter(|read| !others(&past, read).is_empty()) {
+    for _ in seen.reads.iter().filter(|read| !unconfirmed_changes(&past, read).is_empty()) {
         evidence.count(READ);
     }
     seen.reads.iter().try_for_each(|read| Possible::now(&past, read))
@@ -107,7 +107,7 @@ pub fn is_possible(seen: &History, evidence: &mut Evidence) -> Verdict {
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Agreed;
 
-impl Judged<Counting> for Agreed {
+impl ValueRule<Counting> for Agreed {
     fn in_the_end(past: &Past<'_>, reads: &[Read]) -> Verdict {
         reads.iter().try_for_each(|read| is_exact(past, read))?;
         all_show_the_same(reads)
@@ -118,7 +118,7 @@ impl Judged<Counting> for Agreed {
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Kept;
 
-impl Judged<Counting> for Kept {
+impl ValueRule<Counting> for Kept {
     fn now(past: &Past<'_>, read: &Read) -> Verdict {
         Possible::now(past, read)
     }
@@ -142,13 +142,13 @@ fn is_exact(past: &Past<'_>, read: &Read) -> Verdict {
     };
     let happened = format!("{} s after the last fault {} answered {}", AGREED_MS / 1000, read.node, read.value);
     let expected = format!("{done}: the sum of all changes that were answered as done{maybe}");
-    Err(wrong((happened, expected), read, done, past.changes.values()))
+    Err(wrong_value((happened, expected), read, done, past.changes.values()))
 }
 
 /// Judges every value, and names the promise that a wrong one breaks.
 fn is_kept(seen: &Seen<'_>) -> Verdict {
-    let promise = || if judged::<_, Possible>(seen).is_err() { POSSIBLE } else { AGREE };
-    answered_and_judged::<_, Kept>(seen).map_err(|breach| breach.of_promise(promise()))
+    let promise = || if check_values::<_, Possible>(seen).is_err() { POSSIBLE } else { AGREE };
+    check_values_and_answers::<_, Kept>(seen).map_err(|breach| breach.of_promise(promise()))
 }
 
 pub fn all_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -188,7 +188,7 @@ fn keeps_trying(seen: &Seen<'_>) -> Verdict {
 }
 
 /// Idle nodes send little, and keep their value. No other run reads a node long after the last fault.
-pub fn rests(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn stays_idle(seen: &History, evidence: &mut Evidence) -> Verdict {
     falls_silent(seen, evidence).map_err(|breach| breach.by_fine_print("Counting messages"))?;
     is_kept(&Seen::of(seen))
 }
@@ -200,5 +200,5 @@ pub fn nothing_is_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
         evidence.count(SURVIVED);
     }
     let has_crash = seen.run.facts.iter().any(|noted| matches!(noted.fact, Fact::Crashed));
-    if has_crash { answered_and_judged::<_, Kept>(&seen) } else { is_kept(&seen) }
+    if has_crash { check_values_and_answers::<_, Kept>(&seen) } else { is_kept(&seen) }
 }

@@ -6,7 +6,7 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
-use super::{CHANGES, Schedule, TORN, change, crash, down, halfway, larger_size};
+use super::{CHANGES, Schedule, TORN, change, crash, crash_during_sync, crash_for, larger_size};
 use crate::counters::world::By;
 use crate::replicas::Ask;
 use crate::replicas::mixed::{self, Size};
@@ -30,8 +30,11 @@ pub fn any_size(draw: &mut Draw) -> Schedule {
 /// A node is heard, and then restarts with its wall clock set back. Its next change must still count as the newer one.
 pub fn clock_set_back(_: &mut Draw) -> Schedule {
     let (node, at_ms, by_ms) = (n(0), 2_100, variety::FORWARD_MS);
-    let faults =
-        [Fault::Offset { node, by_ms }, Fault::Jump { node, at_ms, by_ms: -by_ms }, down(node, When::At(at_ms), 1)];
+    let faults = [
+        Fault::Offset { node, by_ms },
+        Fault::Jump { node, at_ms, by_ms: -by_ms },
+        crash_for(node, When::At(at_ms), 1),
+    ];
     let changes = [(5, 3), (100, at_ms + 5)].map(|(by, at_ms)| schedules::change(0, By(by), at_ms));
     schedules::until(at_ms + 10, 2, faults.map(Entry::Fault).into_iter().chain(changes).collect())
 }
@@ -59,7 +62,7 @@ pub fn replies_across_restarts(index: u64, random: &mut Random) -> Schedule {
     ];
     let victims = if index % 7 == 6 { vec![from, to] } else { vec![[from, to][index as usize % 2]] };
     let when = When::Every(3, Span::new(crash_ms, crash_ms + random.pick(&[1, 4])));
-    faults.extend(victims.iter().map(|node| down(*node, when, 1)));
+    faults.extend(victims.iter().map(|node| crash_for(*node, when, 1)));
     faults.extend(variety::wrong_clocks(&victims, &[crash_ms], random));
     let changes = [(changer, change(random), 3), (other, By(1_000), 4), (changer, By(-100), step_ms)];
     let changes = changes.map(|(node, by, at_ms)| schedules::change(node, by, at_ms));
@@ -78,7 +81,7 @@ pub fn unheard_at_a_restart(draw: &mut Draw) -> Schedule {
     entries.push(schedules::change(1 - changer, By(theirs), 4));
     let span = Span::new(last_ms, last_ms + random.pick(&[20, 300]));
     let victims = [changer].into_iter().chain(random.random_bool(0.3).then_some(1 - changer));
-    let crashes = victims.map(|node| down(n(node), When::At(span.until_ms - 15), 1));
+    let crashes = victims.map(|node| crash_for(n(node), When::At(span.until_ms - 15), 1));
     entries.extend(crashes.chain([Fault::Partition { side: vec![n(changer)], span }]).map(Entry::Fault));
     schedules::read_until(span.until_ms, 2, entries, 1)
 }
@@ -89,7 +92,7 @@ pub fn crossing(draw: &mut Draw, nodes: usize, calm_ms: u64) -> Schedule {
     let (index, random) = (draw.index as usize, &mut draw.random);
     let (early, victim) = (n(index / 2 % nodes), n(index % nodes));
     let heal_ms = calm_ms + random.pick(&[5, 5, 1_300]);
-    let mut faults = vec![down(early, When::At(20), 1), down(victim, When::At(calm_ms), 1)];
+    let mut faults = vec![crash_for(early, When::At(20), 1), crash_for(victim, When::At(calm_ms), 1)];
     faults.push(Fault::Partition { side: vec![victim], span: Span::new(calm_ms, heal_ms) });
     let (from, span) = (n((index + 1) % nodes), Span::new(0, random.pick(&[calm_ms / 2, calm_ms])));
     // The victim may first hear of a change in a reply, or from a third node.
@@ -123,9 +126,9 @@ pub(super) fn stream(
     faults.extend(variety::wrong_clocks(&all, &[times / 2, calm_ms], random));
     if with_crashes {
         let moments_ms = [times / 10, times * 11 / 20];
-        faults.extend(all.iter().flat_map(|node| moments_ms.map(|at_ms| halfway(*node, at_ms))));
+        faults.extend(all.iter().flat_map(|node| moments_ms.map(|at_ms| crash_during_sync(*node, at_ms))));
         let victims = if random.random_bool(0.5) { &all[..] } else { &all[nodes - 1..] };
-        faults.extend(victims.iter().map(|node| down(*node, When::At(calm_ms), 1)));
+        faults.extend(victims.iter().map(|node| crash_for(*node, When::At(calm_ms), 1)));
     }
     let changes = Entry::Aimed(Aimed { at_ms: 3, who, act: Act::Ask { ask, times, every_ms: 1 } });
     let last = (0..nodes).map(|node| schedules::change(node, By(7), times + 3));

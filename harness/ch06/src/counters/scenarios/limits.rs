@@ -7,7 +7,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
 use super::crashes::stream;
-use super::{Schedule, TORN, change, crash, down, halfway, often};
+use super::{Schedule, TORN, change, crash, crash_during_sync, crash_for, repeat_at_n1};
 use crate::counters::contract::MOST_CHANGES;
 use crate::counters::world::By;
 use crate::replicas::Ask;
@@ -20,7 +20,7 @@ const LARGE: i64 = i64::MAX / MOST_CHANGES as i64;
 fn backlog(sign: i64, nodes: usize, heal_ms: u64, faults: &[Fault]) -> Schedule {
     let (by, alone) = (By(sign * LARGE), Fault::Partition { side: vec![n(1)], span: Span::new(0, heal_ms) });
     let mut entries =
-        vec![schedules::change(0, by, 3), often(Ask::Change(by), 600, MOST_CHANGES - 1, 1), Entry::Fault(alone)];
+        vec![schedules::change(0, by, 3), repeat_at_n1(Ask::Change(by), 600, MOST_CHANGES - 1, 1), Entry::Fault(alone)];
     entries.extend(faults.iter().cloned().map(Entry::Fault));
     schedules::until(heal_ms, nodes, entries)
 }
@@ -47,7 +47,11 @@ pub fn backlog_with_a_torn_record(draw: &mut Draw) -> Schedule {
 pub fn backlog_with_a_pause(random: &mut Random) -> Schedule {
     let (ask, span) = (Ask::Change(By(random.pick(&[1, -1]))), Span::new(0, 3_401));
     let alone = Entry::Fault(Fault::Partition { side: vec![n(1)], span });
-    schedules::until(span.until_ms, 3, vec![often(ask.clone(), 3, 1_020, 1), often(ask, 3_320, 80, 1), alone])
+    schedules::until(
+        span.until_ms,
+        3,
+        vec![repeat_at_n1(ask.clone(), 3, 1_020, 1), repeat_at_n1(ask, 3_320, 80, 1), alone],
+    )
 }
 
 /// Five nodes share as many changes as there may be, whose sum needs all 63 bits. No message arrives until the last
@@ -56,7 +60,11 @@ pub fn backlogs_among_reads(draw: &mut Draw) -> Schedule {
     let ask = Ask::Change(By(draw.random.pick(&[1, -1]) * LARGE));
     let all = Aimed { at_ms: 3, who: Who::Everybody, act: Act::Ask { ask: ask.clone(), times: 200, every_ms: 1 } };
     let lost = Entry::Fault(Fault::Lossy { percent: 100, span: Span::new(0, 301) });
-    schedules::until(301, 5, vec![Entry::Aimed(all), often(ask, 193, 100, 1), often(Ask::Read, 294, 500, 4), lost])
+    schedules::until(
+        301,
+        5,
+        vec![Entry::Aimed(all), repeat_at_n1(ask, 193, 100, 1), repeat_at_n1(Ask::Read, 294, 500, 4), lost],
+    )
 }
 
 /// What a partition hides.
@@ -73,17 +81,17 @@ pub enum Hidden {
 pub fn round_number(Draw { random, .. }: &mut Draw, hidden: Hidden) -> Schedule {
     let (sign, span) = (random.pick(&[1, -1]), Span::new(2_000, 3_030));
     let hidden = match hidden {
-        Hidden::Changes => often(Ask::Change(By(sign)), 2_002, 1_024, 1),
-        Hidden::Restarts => Entry::Fault(down(n(1), When::Every(3, Span::new(2_002, 2_001 + 3 * 256)), 1)),
+        Hidden::Changes => repeat_at_n1(Ask::Change(By(sign)), 2_002, 1_024, 1),
+        Hidden::Restarts => Entry::Fault(crash_for(n(1), When::Every(3, Span::new(2_002, 2_001 + 3 * 256)), 1)),
     };
     let alone = Entry::Fault(Fault::Partition { side: vec![n(1)], span });
-    schedules::until(span.until_ms, 2, vec![often(Ask::Change(By(sign << 53)), 3, 76, 1), hidden, alone])
+    schedules::until(span.until_ms, 2, vec![repeat_at_n1(Ask::Change(By(sign << 53)), 3, 76, 1), hidden, alone])
 }
 
 /// A large sum is heard, and then a last change that a float or 32 bits would miss.
 pub fn hard_to_see(by: i64, random: &mut Random) -> Schedule {
     let sign = random.pick(&[1, -1]);
-    let large = often(Ask::Change(By(sign << 53)), 3, 8, 1);
+    let large = repeat_at_n1(Ask::Change(By(sign << 53)), 3, 8, 1);
     schedules::until(910, 2, vec![large, schedules::change(0, By(sign * by), 900)])
 }
 
@@ -96,10 +104,10 @@ pub fn longest_stream(draw: &mut Draw) -> Schedule {
 /// before a count of lives of up to eight bits would wrap around. After the pause all wall clocks are set back.
 pub fn restarts_with_a_pause(random: &mut Random) -> Schedule {
     let (changer, waves_ms) = (random.random_range(0..2), [6, 3_600]);
-    let waves = waves_ms.map(|ms| down(n(changer), When::Every(6, Span::new(ms, ms + 1_497)), 1));
+    let waves = waves_ms.map(|ms| crash_for(n(changer), When::Every(6, Span::new(ms, ms + 1_497)), 1));
     let ahead = [n(0), n(1)].map(|node| Fault::Offset { node, by_ms: variety::FORWARD_MS });
     let back = [n(0), n(1)].map(|node| Fault::Jump { node, at_ms: waves_ms[1], by_ms: -variety::FORWARD_MS });
-    let listener = halfway(n(1 - changer), 1_000);
+    let listener = crash_during_sync(n(1 - changer), 1_000);
     let faults = [waves, ahead, back].into_iter().flatten().chain([listener]).map(Entry::Fault);
     let act = Act::Ask { ask: Ask::Change(By(1)), times: 250, every_ms: 6 };
     let changes =
@@ -112,7 +120,7 @@ pub fn torn_often(random: &mut Random) -> Schedule {
     let torn = (2..=400).filter(|_| random.random_bool(0.75));
     let torn = torn.map(|nth| crash(When::BeforeSync(nth), TORN));
     let faults = torn.chain([crash(When::At(830), Keep::Nothing)]).map(Entry::Fault);
-    schedules::until(840, 2, faults.chain([often(Ask::Change(By(1)), 3, 410, 2)]).collect())
+    schedules::until(840, 2, faults.chain([repeat_at_n1(Ask::Change(By(1)), 3, 410, 2)]).collect())
 }
 
 /// Both nodes count down, and n1 can't reach n2 for more than a minute.
@@ -121,9 +129,10 @@ pub fn long_outage(random: &mut Random) -> Schedule {
     let outage = random.pick(&[
         Fault::Partition { side: vec![n(0)], span },
         Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span },
-        down(n(1), When::At(5), 65_980),
+        crash_for(n(1), When::At(5), 65_980),
     ]);
-    let entries = vec![schedules::change(1, By(-5), 3), often(Ask::Change(By(-1)), 10, 70, 1), Entry::Fault(outage)];
+    let entries =
+        vec![schedules::change(1, By(-5), 3), repeat_at_n1(Ask::Change(By(-1)), 10, 70, 1), Entry::Fault(outage)];
     schedules::until(span.until_ms, 2, entries)
 }
 
@@ -132,17 +141,17 @@ pub fn long_outage(random: &mut Random) -> Schedule {
 pub fn slow_restarts(random: &mut Random) -> Schedule {
     let node = n(random.random_range(0..2));
     let waves = [(1_100, Span::new(1_100, 33_000)), (260, Span::new(33_000, 65_000))];
-    let crashes = waves.map(|(ms, span)| Entry::Fault(down(node, When::Every(ms, span), 1)));
+    let crashes = waves.map(|(ms, span)| Entry::Fault(crash_for(node, When::Every(ms, span), 1)));
     let act = Act::Ask { ask: Ask::Change(change(random)), times: 30, every_ms: 2_000 };
     let changes = [Entry::Aimed(Aimed { at_ms: 3, who: Who::Everybody, act }), schedules::change(0, By(100), 9)];
-    let other = Entry::Fault(halfway(n(1 - node.index()), 31_000));
+    let other = Entry::Fault(crash_during_sync(n(1 - node.index()), 31_000));
     schedules::until(65_010, 2, crashes.into_iter().chain(changes).chain([other]).collect())
 }
 
 /// All nodes count, and then all are down for a minute. One of them is back a few seconds before the others.
 pub fn blackout(random: &mut Random) -> Schedule {
     let (nodes, first) = ([0, 1, 2].map(n), n(random.random_range(0..3)));
-    let crashes = nodes.map(|node| down(node, When::At(300), if node == first { 60_500 } else { 65_600 }));
+    let crashes = nodes.map(|node| crash_for(node, When::At(300), if node == first { 60_500 } else { 65_600 }));
     let faults = crashes.into_iter().chain(variety::wrong_clocks(&nodes, &[400], random)).map(Entry::Fault);
     let changes = [(0, 1, 3), (1, -10, 4), (2, 100, 299)].map(|(node, by, ms)| schedules::change(node, By(by), ms));
     schedules::until(65_910, 3, faults.chain(changes).collect())

@@ -53,14 +53,14 @@ fn series(random: &mut Random) -> Ask<By> {
 
 /// The changes of a short run. The third counts nothing, undoes the first, or is any change. The last may bring
 /// n1's sum back to zero, or to what it was after the first.
-pub fn few(index: u64, random: &mut Random) -> [By; 4] {
+pub fn four_changes(index: u64, random: &mut Random) -> [By; 4] {
     let third = [By(0), By(-5), change(random)][index as usize % 3];
     let last = [-5 - third.0, -third.0, 100, 100, 100][index as usize % 5];
     [By(5), change(random), third, By(if last == 0 { 100 } else { last })]
 }
 
 /// Repeated requests at n1.
-fn often(ask: Ask<By>, at_ms: u64, times: u64, every_ms: u64) -> Entry<By> {
+fn repeat_at_n1(ask: Ask<By>, at_ms: u64, times: u64, every_ms: u64) -> Entry<By> {
     Entry::Aimed(Aimed { at_ms, who: Who::Node(n(0)), act: Act::Ask { ask, times, every_ms } })
 }
 
@@ -70,12 +70,12 @@ fn crash(when: When, keep: Keep) -> Fault {
 }
 
 /// A node crashes, loses its unsynced writes, and is down for this long.
-fn down(node: NodeId, when: When, down_ms: u64) -> Fault {
+fn crash_for(node: NodeId, when: When, down_ms: u64) -> Fault {
     Fault::Crash { node, when, back_after_ms: Some(down_ms), keep: Keep::Nothing }
 }
 
 /// A node crashes in its first sync of several writes after `at_ms`, keeps the first write, and restarts at once.
-fn halfway(node: NodeId, at_ms: u64) -> Fault {
+fn crash_during_sync(node: NodeId, at_ms: u64) -> Fault {
     Fault::Crash { node, when: When::Halfway(at_ms), back_after_ms: Some(1), keep: Keep::First(1) }
 }
 

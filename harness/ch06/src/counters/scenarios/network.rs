@@ -5,7 +5,7 @@ use harness::processes::{Run, variety};
 use rand::RngExt;
 use sim::{Fault, Pick, Span, When};
 
-use super::{CHANGES, Schedule, change, down, larger_size};
+use super::{CHANGES, Schedule, change, crash_for, larger_size};
 use crate::counters::world::By;
 use crate::replicas::schedules::{self, Entry, Faults, n};
 use crate::replicas::{Ask, mixed};
@@ -51,7 +51,7 @@ pub fn overtaken(draw: &mut Draw, late_ms: u64, kinds: Faults) -> Schedule {
     faults.extend((late_ms > 0).then_some(Fault::Duplicate { from: n(changer), to, nth: 1, after_ms: 60_000 }));
     faults.extend(variety::wrong_clocks(&nodes, &[last_ms - 2], random));
     for at_ms in [last_ms - 2, last_ms + step_ms - 2, heal_ms - 2].into_iter().filter(|_| kinds == Faults::Crashes) {
-        faults.push(down(random.pick(&nodes), When::At(at_ms), 1));
+        faults.push(crash_for(random.pick(&nodes), When::At(at_ms), 1));
     }
     let changes = changes.map(|(by, at_ms)| schedules::change(changer, by, at_ms));
     schedules::until(heal_ms, nodes.len(), faults.into_iter().map(Entry::Fault).chain(changes).collect())

@@ -25,13 +25,16 @@ pub fn long(sign: i64) -> BoxedStrategy<Script> {
 pub fn upwards(index: u64) -> BoxedStrategy<Script> {
     // The first cases are the easiest to read without changes by zero.
     let least = i64::from(index < 8);
-    joins::scripts(index, prop_oneof![8 => joins::often(index, (least..=9).prop_map(By)), 1 => Just((By(LARGE), 1))])
+    joins::scripts(
+        index,
+        prop_oneof![8 => joins::with_repetitions(index, (least..=9).prop_map(By)), 1 => Just((By(LARGE), 1))],
+    )
 }
 
 /// Any script that counts up and down.
 pub fn both_ways(index: u64) -> BoxedStrategy<Script> {
     let large = prop_oneof![Just(LARGE), Just(-LARGE)].prop_map(|by| (By(by), 1));
-    joins::scripts(index, prop_oneof![4 => joins::often(index, (-9..=9_i64).prop_map(By)), 1 => large])
+    joins::scripts(index, prop_oneof![4 => joins::with_repetitions(index, (-9..=9_i64).prop_map(By)), 1 => large])
 }
 
 /// Two replicas independently change their copies by the same amount: the values are equal, the counters are not.

@@ -13,7 +13,7 @@ use sim::Lane;
 
 use super::contract::{AGREED_MS, Answer, DIFFERENCE_BYTES, HEADER_BYTES, IDLE_BYTES, REPAIR_BYTES, Request, Table};
 use super::world::Syncing;
-use tables::{Answers, Tables, first_lacking, has_all, in_time};
+use tables::{Answers, Tables, deadline_clause, first_lacking, has_all};
 
 type History = processes::History<Syncing>;
 
@@ -98,13 +98,13 @@ pub fn safe_after_a_crash(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Every request is answered, and no replica goes back.
-pub fn sound(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn safe_and_answered(seen: &History, evidence: &mut Evidence) -> Verdict {
     answers_alone(seen, evidence)?;
     safe(seen, evidence)
 }
 
 /// Few bytes count only if they do the work. Replicas that send nothing at all get no verdict.
-fn works(seen: &History, evidence: &mut Evidence) -> Verdict {
+fn does_its_work(seen: &History, evidence: &mut Evidence) -> Verdict {
     if seen.sent() == 0 { Ok(()) } else { agree(seen, evidence) }
 }
 
@@ -119,7 +119,7 @@ pub fn agree(seen: &History, evidence: &mut Evidence) -> Verdict {
     }
     let last = last_tables(seen);
     for ((noted, table), (other, theirs)) in last.iter().zip(last.iter().cycle().skip(1)) {
-        let source = || format!("was shown by {}, {}", other.node, in_time());
+        let source = || format!("was shown by {}, {}", other.node, deadline_clause());
         has_all(noted.node, table, theirs, source)
             .map_err(|breach| breach.because(other.event).at(noted.event).of_promise(AGREE))?;
     }
@@ -130,7 +130,9 @@ pub fn agree(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// Checks that a table has the backups and the old enough writes of all replicas that do not stay down.
 fn knows_all(seen: &History, backups: &[Table], noted: &TimedFact<Syncing>, table: &Table) -> Verdict {
     for other in seen.nodes().filter(|other| seen.up[other.index()] && *other != noted.node) {
-        has_all(noted.node, table, &backups[other.index()], || format!("is in the backup of {other}, {}", in_time()))?;
+        has_all(noted.node, table, &backups[other.index()], || {
+            format!("is in the backup of {other}, {}", deadline_clause())
+        })?;
     }
     for (place, asked, request) in seen.requests() {
         let Request::Write { number, key, entry } = request else { continue };
@@ -140,7 +142,7 @@ fn knows_all(seen: &History, backups: &[Table], noted: &TimedFact<Syncing>, tabl
         }
         let end = seen.end_of(place, |answer| answer.number() == *number);
         if end.is_some_and(|end| matches!(end.fact, Fact::Told(_))) {
-            let source = || format!("was written at {} at {} ms, {}", asked.node, asked.at_ms(), in_time());
+            let source = || format!("was written at {} at {} ms, {}", asked.node, asked.at_ms(), deadline_clause());
             let wanted = Table::from([(*key, *entry)]);
             has_all(noted.node, table, &wanted, source).map_err(|breach| breach.because(asked.event))?;
         }
@@ -192,7 +194,7 @@ pub fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
     let (keys, written) = (differing(&backups), writes(seen).count() as u64);
     let most = REPAIR_BYTES + DIFFERENCE_BYTES * (keys + written);
     let worst = pairs.into_iter().max_by_key(|(_, sent)| *sent).filter(|(_, (bytes, _))| *bytes > most);
-    let Some(((one, other), (bytes, count))) = worst else { return works(seen, evidence) };
+    let Some(((one, other), (bytes, count))) = worst else { return does_its_work(seen, evidence) };
     let happened = format!(
         "{one} and {other} sent each other {bytes} bytes in {} in the {} s from {from_ms} ms on, for {} and backups \
          that differed in {keys} of about {} keys",
@@ -239,5 +241,5 @@ pub fn say_little(seen: &History, evidence: &mut Evidence) -> Verdict {
             ));
         }
     }
-    works(seen, evidence)
+    does_its_work(seen, evidence)
 }

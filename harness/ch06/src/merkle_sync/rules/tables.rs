@@ -12,7 +12,7 @@ use crate::merkle_sync::contract::{AGREED_MS, Answer, Entry, Request, Table};
 use crate::merkle_sync::world::Syncing;
 
 /// An entry, or the lack of one, as a story names it.
-pub fn words(entry: Option<&Entry>) -> String {
+pub fn describe_entry(entry: Option<&Entry>) -> String {
     entry.map_or_else(|| "no entry".to_owned(), Entry::to_string)
 }
 
@@ -28,13 +28,13 @@ pub fn first_lacking(table: &Table, wanted: &Table) -> Option<(u64, Entry)> {
 /// Checks that a replica's table has the `wanted` entries or newer ones. `source` says where those come from.
 pub fn has_all(node: NodeId, table: &Table, wanted: &Table, source: impl FnOnce() -> String) -> Verdict {
     let Some((key, entry)) = first_lacking(table, wanted) else { return Ok(()) };
-    let shown = words(table.get(&key));
+    let shown = describe_entry(table.get(&key));
     let happened = format!("{node} showed {shown} for key {key}, although {entry} {}", source());
     Err(Breach::new(happened, format!("{entry}, or a newer entry"), shown))
 }
 
 /// The end of a sentence about something that a replica had time to learn.
-pub fn in_time() -> String {
+pub fn deadline_clause() -> String {
     format!("and there had been {} s without faults", AGREED_MS / 1_000)
 }
 
@@ -117,7 +117,7 @@ impl Rule<Syncing> for Tables {
         let tables: Vec<_> = tables.filter_map(|(node, table)| Some((NodeId::new(node), table.as_ref()?))).collect();
         for (node, table) in &tables {
             for (other, theirs) in &tables {
-                has_all(*node, table, theirs, || format!("was shown by {other}, {}", in_time()))?;
+                has_all(*node, table, theirs, || format!("was shown by {other}, {}", deadline_clause()))?;
             }
         }
         Ok(())

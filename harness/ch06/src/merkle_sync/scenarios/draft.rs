@@ -157,7 +157,7 @@ impl Draft<'_> {
     }
 
     /// One of these ways to crash: the one that the shape aims at, or any.
-    fn aimed<T: Copy>(&mut self, ways: &[T]) -> T {
+    fn choose_crash<T: Copy>(&mut self, ways: &[T]) -> T {
         self.shape.aim.map_or_else(|| self.random.pick(ways), |aim| ways[aim as usize % ways.len()])
     }
 
@@ -173,7 +173,7 @@ impl Draft<'_> {
                 let [lost, kept] = [Keep::Nothing, Keep::Everything].map(|keep| (When::BeforeSync(nth), keep));
                 let (synced, output) =
                     ((When::AfterSync(nth), Keep::Nothing), (When::BeforeOutput(nth), Keep::Nothing));
-                let way = self.aimed(&[after, torn, lost, after, synced, torn, output, kept]);
+                let way = self.choose_crash(&[after, torn, lost, after, synced, torn, output, kept]);
                 let is_long = index + 3 >= writes.len() && self.random.random_bool(0.7);
                 self.crash(node, way, at_ms + 1, if is_long { heal_ms } else { 1 });
             }
@@ -192,7 +192,7 @@ impl Draft<'_> {
             self.crash(node, (when, keep), at_ms, 1);
         }
         for nth in 0..self.shape.halfway {
-            let keep = self.aimed(&[Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1), Keep::First(3)]);
+            let keep = self.choose_crash(&[Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1), Keep::First(3)]);
             let when = When::Halfway(heal_ms * nth / self.shape.halfway);
             self.fault(Fault::Crash { node: self.victim, when, back_after_ms: Some(1), keep });
         }

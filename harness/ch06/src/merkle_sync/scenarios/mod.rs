@@ -47,7 +47,7 @@ pub fn without_crashes(shape: fn(u64, &mut Random) -> Shape) -> impl Fn(&mut Dra
 
 /// A few keys are written again and again, mostly at one replica, and there are no faults. Many writes are old.
 pub fn rewrites(index: u64, random: &mut Random) -> Shape {
-    let shape = Shape { updates: 2, written_ms: 200, focus: 0.7, repeating: 0.3, ..Shape::still(random) };
+    let shape = Shape { updates: 2, written_ms: 200, focus: 0.7, repeating: 0.3, ..Shape::without_activity(random) };
     let (writes, keys, confusing) = [(8, 1, 0.0), (20, 4, 0.0), (40, 40, 1.0)][index as usize % 3];
     Shape { writes, keys, confusing, removing: 0.3, is_watched: true, ..shape }
 }
@@ -80,25 +80,25 @@ fn crashing(random: &mut Random) -> Shape {
 }
 
 /// The same writes, spread over as long a time as there is.
-fn slow(shape: Shape) -> Shape {
+fn spread_out(shape: Shape) -> Shape {
     Shape { heal_ms: LATEST_MS, written_ms: LATEST_MS - 20, is_steady: true, ..shape }
 }
 
 /// No other replica can bring back what this one loses, and no earlier crash delays a compaction. `round` says how the
 /// crashes hit.
-fn alone(round: u64, shape: Shape) -> Shape {
+fn isolated(round: u64, shape: Shape) -> Shape {
     let rising = Shape { writes: MOST_WRITES, focus: 1.0, repeating: 0.0, confusing: 0.0, ..shape };
     Shape { isolates: true, crashing: 0.0, surprises: 0, halfway: 4, restarting: 1.0, aim: Some(round), ..rising }
 }
 
 /// Crashes hit a long log.
 pub fn long_log(round: u64, random: &mut Random) -> Shape {
-    alone(round, crashing(random))
+    isolated(round, crashing(random))
 }
 
 /// Crashes follow writes of entries that the replica has already learned from another.
 pub fn repeated_writes(_: u64, random: &mut Random) -> Shape {
-    let shape = slow(crashing(random));
+    let shape = spread_out(crashing(random));
     Shape { writes: 24, keys: 24, repeating: 0.5, isolates: false, crashing: 0.8, aim: Some(0), ..shape }
 }
 
@@ -109,12 +109,12 @@ pub fn twin_writes(_: u64, random: &mut Random) -> Shape {
 
 /// Crashes hit a replica that has been up for a long time.
 pub fn long_uptime(round: u64, random: &mut Random) -> Shape {
-    Shape { nodes: 2, writes: 12, keys: 12, ..alone(round, slow(crashing(random))) }
+    Shape { nodes: 2, writes: 12, keys: 12, ..isolated(round, spread_out(crashing(random))) }
 }
 
 /// Crashes follow writes that are like the entries of the backup.
 pub fn twins_of_the_backup(round: u64, random: &mut Random) -> Shape {
-    Shape { keys: MOST_WRITES, confusing: 1.0, confuses_backup: true, halfway: 0, ..alone(round, crashing(random)) }
+    Shape { keys: MOST_WRITES, confusing: 1.0, confuses_backup: true, halfway: 0, ..isolated(round, crashing(random)) }
 }
 
 /// Crashes hit few or most of many writes.
@@ -125,13 +125,13 @@ pub fn any_crashes(_: u64, random: &mut Random) -> Shape {
 
 /// The backups differ in one number, at an edge of its range.
 pub fn at_edge(kind: u64, random: &mut Random) -> Shape {
-    let shape = Shape::still(random);
+    let shape = Shape::without_activity(random);
     Shape { twins: vec![(shape.backups.key(shape.backups.count), twins::at_edge(kind, random))], ..shape }
 }
 
 /// The backups have one difference that is easy to miss. Any other difference could start a repair that finds it.
 pub fn one_difference(nth: u64, random: &mut Random) -> Shape {
-    let shape = Shape::still(random);
+    let shape = Shape::without_activity(random);
     let (key, kind) = (shape.backups.key(shape.backups.count), nth % (KINDS + 2 * CROSSED_KINDS));
     let twins = if kind < KINDS {
         vec![(key, twins::twins(kind, random))]
@@ -154,7 +154,7 @@ pub fn dozens_differ(round: u64, random: &mut Random) -> Shape {
 
 /// Of `count` keys, many have twins, or one replica lacks all, or has a newer version of each.
 fn widely_different(count: u64, round: u64, random: &mut Random) -> Shape {
-    let mut shape = Shape::still(random);
+    let mut shape = Shape::without_activity(random);
     let node = Some(NodeId::new(round as usize / 4 % 2));
     match round % 4 {
         0 => shape.backups = Backups { count, empty: node, ..shape.backups },
@@ -166,14 +166,15 @@ fn widely_different(count: u64, round: u64, random: &mut Random) -> Shape {
 
 /// Writes do not pause for as long as a repair may take, and old differences must be repaired meanwhile.
 pub fn endless_writes(_: u64, random: &mut Random) -> Shape {
-    let shape = Shape { nodes: random.pick(&[2, 2, 3]), updates: 4, is_steady: true, ..Shape::still(random) };
+    let shape =
+        Shape { nodes: random.pick(&[2, 2, 3]), updates: 4, is_steady: true, ..Shape::without_activity(random) };
     Shape { writes: MOST_WRITES, written_ms: AGREED_MS + random.pick(&[50, 2_000]), ..shape }
 }
 
 /// One write comes soon after the start, or after the replicas have been equal for a long time.
 pub fn late_write(round: u64, random: &mut Random) -> Shape {
     let written_ms = if round.is_multiple_of(4) { 50 } else { LATEST_MS - random.random_range(0..6_000) };
-    Shape { writes: 1, written_ms, nodes: random.pick(&[2, 2, 3]), ..Shape::still(random) }
+    Shape { writes: 1, written_ms, nodes: random.pick(&[2, 2, 3]), ..Shape::without_activity(random) }
 }
 
 /// A write waits behind a long partition. A backoff misses the deadline only if the partition ends just after a retry,
@@ -197,7 +198,7 @@ pub fn recurring_faults(nth: u64, random: &mut Random) -> Shape {
 
 /// Two equal replicas that get no faults, even if the caller sets a time for faults.
 fn without_faults(random: &mut Random) -> Shape {
-    let shape = Shape { crashing: 0.0, surprises: 0, halfway: 0, restarting: 0.0, ..Shape::still(random) };
+    let shape = Shape { crashing: 0.0, surprises: 0, halfway: 0, restarting: 0.0, ..Shape::without_activity(random) };
     Shape { network: Network::Sound, isolates: false, is_watched: false, ..shape }
 }
 
@@ -214,7 +215,7 @@ pub fn survivors(nth: u64, random: &mut Random) -> Shape {
 }
 
 /// The same shape, with the pattern of keys whose turn it is.
-fn patterned(index: u64, shape: Shape) -> Shape {
+fn with_key_pattern(index: u64, shape: Shape) -> Shape {
     let (first, stride) = PATTERNS[index as usize % PATTERNS.len()];
     Shape { backups: Backups { first, stride, ..shape.backups }, ..shape }
 }
@@ -224,7 +225,7 @@ pub fn large_tables(index: u64, random: &mut Random) -> Shape {
     let sizes = [(2, 8), (4, 1), (2, 25), (2, 2), (2, 8), (2, 2), (2, 2), (3, 2), (2, 1)];
     let (nodes, updates) = sizes[index as usize % sizes.len()];
     let backups = Backups { count: LARGE, uniform: random.random_bool(0.2), ..Backups::default() };
-    patterned(index, Shape { nodes, updates, backups, ..Shape::still(random) })
+    with_key_pattern(index, Shape { nodes, updates, backups, ..Shape::without_activity(random) })
 }
 
 /// Large tables differ in few keys, after faults that leave the bound on bytes in force.
@@ -244,7 +245,7 @@ pub fn few_writes(index: u64, random: &mut Random) -> Shape {
         lingers: false,
         ..shape
     };
-    patterned(index, shape)
+    with_key_pattern(index, shape)
 }
 
 /// Each comparison finds a new difference, or the writes pile up behind a partition. The whole table still costs too
@@ -255,7 +256,7 @@ pub fn series_of_writes(nth: u64, random: &mut Random) -> Shape {
     let backups = Backups { count: MOST_KEYS - 20, ..Backups::default() };
     let shape = Shape { backups, writes, keys: writes, written_ms, is_steady: true, ..without_faults(random) };
     let shape = Shape { repeating: 0.0, confusing: 0.0, isolates: true, ..shape };
-    patterned(nth, Shape { heal_ms: if nth < 12 { 0 } else { written_ms + 1 }, ..shape })
+    with_key_pattern(nth, Shape { heal_ms: if nth < 12 { 0 } else { written_ms + 1 }, ..shape })
 }
 
 /// A replica may be tempted to send its whole table, although that still costs too much: many keys differ, or the same

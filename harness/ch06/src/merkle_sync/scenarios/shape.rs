@@ -142,7 +142,7 @@ impl Shape {
     }
 
     /// A run of two replicas without faults, writes or differences.
-    pub fn still(random: &mut Random) -> Self {
+    pub fn without_activity(random: &mut Random) -> Self {
         let shape = Shape { nodes: 2, updates: 0, twins: Vec::new(), writes: 0, ..Shape::any(random) };
         Shape { heal_ms: 0, written_ms: 0, lingers: false, ..shape }
     }

@@ -17,7 +17,7 @@ pub const AGAIN: &str = "an element is added, removed and added again, and other
 pub const GONE: &str = "an element that one replica has added and another one removed is gone";
 
 /// What a copy knows about an element at the end of a script.
-struct About<'a> {
+struct ElementHistory<'a> {
     script: &'a Script,
     knowledge: &'a Knowledge,
     element: &'a str,
@@ -28,7 +28,7 @@ struct About<'a> {
     shown: bool,
 }
 
-impl<'a> About<'a> {
+impl<'a> ElementHistory<'a> {
     fn of(script: &'a Script, knowledge: &'a Knowledge, element: &'a str, replica: usize) -> Self {
         let about = |adds| {
             let known = knowledge.known[replica].iter().copied();
@@ -37,7 +37,7 @@ impl<'a> About<'a> {
             })
         };
         let (additions, removals) = (about(true).collect(), about(false).collect());
-        About { script, knowledge, element, replica, additions, removals, shown: false }
+        ElementHistory { script, knowledge, element, replica, additions, removals, shown: false }
     }
 
     fn knew(&self, later: usize, earlier: usize) -> bool {
@@ -56,14 +56,18 @@ impl<'a> About<'a> {
         self.removals.iter().copied().find(apart)
     }
 
-    fn told(&self, change: usize) -> String {
+    fn describe_step(&self, change: usize) -> String {
         let (replica, what) = self.script.change(change);
         format!("step {} ({}: {what})", change + 1, name(replica))
     }
 }
 
 /// Judges every element of every copy.
-fn each(play: &Play, script: &Script, mut judge: impl FnMut(&About<'_>, bool) -> Result<(), String>) -> Verdict {
+fn check_each_element(
+    play: &Play,
+    script: &Script,
+    mut judge: impl FnMut(&ElementHistory<'_>, bool) -> Result<(), String>,
+) -> Verdict {
     let (outcome, knowledge) = (play(script), script.knowledge());
     let shown = outcome.values.iter().any(|Elements(elements)| !elements.is_empty());
     for (replica, Elements(elements)) in outcome.values.iter().enumerate() {
@@ -73,7 +77,7 @@ fn each(play: &Play, script: &Script, mut judge: impl FnMut(&About<'_>, bool) ->
             Step::Join { .. } => None,
         }));
         for element in named {
-            let about = About { shown, ..About::of(script, &knowledge, element, replica) };
+            let about = ElementHistory { shown, ..ElementHistory::of(script, &knowledge, element, replica) };
             let there = elements.contains(element);
             judge(&about, there).map_err(|expected| {
                 let not = if there { "" } else { "not " };
@@ -105,7 +109,7 @@ pub fn joins_and_compares(play: &Play, script: &Script, evidence: &mut Evidence)
 }
 
 pub fn addition_wins(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
-    each(play, script, |about, there| {
+    check_each_element(play, script, |about, there| {
         let Some(addition) = about.alive() else { return Ok(()) };
         let Some(removal) = about.concurrent_with(addition) else { return Ok(()) };
         if there {
@@ -115,14 +119,14 @@ pub fn addition_wins(play: &Play, script: &Script, evidence: &mut Evidence) -> V
         Err(format!(
             "{} is there: it was added in {}, and the removal in {} did not know of that",
             Name(about.element),
-            about.told(addition),
-            about.told(removal)
+            about.describe_step(addition),
+            about.describe_step(removal)
         ))
     })
 }
 
 pub fn can_come_back(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
-    each(play, script, |about, there| {
+    check_each_element(play, script, |about, there| {
         let Some(addition) = about.alive() else { return Ok(()) };
         if about.concurrent_with(addition).is_some() {
             return Ok(());
@@ -135,10 +139,10 @@ pub fn can_come_back(play: &Play, script: &Script, evidence: &mut Evidence) -> V
             }
             return Ok(());
         }
-        let told = about.told(addition);
+        let told = about.describe_step(addition);
         Err(match removal {
             Some(removal) => {
-                let removed = about.told(*removal);
+                let removed = about.describe_step(*removal);
                 format!("{} is there: added in {told}, after its removal in {removed}", Name(about.element))
             }
             None => format!("{} is there: added in {told}, and nobody has removed it", Name(about.element)),
@@ -147,7 +151,7 @@ pub fn can_come_back(play: &Play, script: &Script, evidence: &mut Evidence) -> V
 }
 
 pub fn is_gone(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict {
-    each(play, script, |about, there| {
+    check_each_element(play, script, |about, there| {
         if about.alive().is_some() {
             return Ok(());
         }
@@ -165,7 +169,7 @@ pub fn is_gone(play: &Play, script: &Script, evidence: &mut Evidence) -> Verdict
             Some(removal) => format!(
                 "{} is not there: this copy knows that all its additions were removed, the last in {}",
                 Name(about.element),
-                about.told(*removal)
+                about.describe_step(*removal)
             ),
         })
     })

@@ -154,7 +154,7 @@ impl Oracle for Ledger {
     const CALM_MS: u64 = AGREED_MS;
 
     fn numbered(request: Request, number: u32) -> Request {
-        Listing::wanted(&request).1.map_or(Listing::read(number), |change| Listing::change(number, &change))
+        Listing::request_parts(&request).1.map_or(Listing::read(number), |change| Listing::change(number, &change))
     }
 
     fn asked(&mut self, node: u8, which: u8) {

@@ -18,7 +18,7 @@ use render::explain::plural;
 use super::contract::{DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, Name};
 use super::world::{Elements, Listing};
 use crate::replicas::AGREED_MS;
-use crate::replicas::promises::{Judged, all_show_the_same, answered_and_judged, falls_silent, judged};
+use crate::replicas::promises::{ValueRule, all_show_the_same, check_values, check_values_and_answers, falls_silent};
 use certainty::{Certainty, Past};
 
 type History = processes::History<Listing>;
@@ -34,22 +34,22 @@ pub const MANY: &str = "a hundred elements are added and removed, and one that w
 const MOST_LISTED: usize = 6;
 
 /// The set that a node has shown, and what it had to show.
-struct Shown<'a> {
+struct ShownSet<'a> {
     read: &'a Read,
     past: &'a Past<'a>,
     certainty: Certainty<'a>,
     when: String,
 }
 
-impl<'a> Shown<'a> {
+impl<'a> ShownSet<'a> {
     fn now(past: &'a Past<'a>, read: &'a Read) -> Self {
         let when = format!("at {} ms", read.at_ms);
-        Shown { read, past, certainty: Certainty::at(past, read.node, read.at_ms), when }
+        ShownSet { read, past, certainty: Certainty::at(past, read.node, read.at_ms), when }
     }
 
     fn last(past: &'a Past<'a>, read: &'a Read) -> Self {
         let when = format!("{} s after the last fault", AGREED_MS / 1000);
-        Shown { read, past, certainty: Certainty::in_the_end(past), when }
+        ShownSet { read, past, certainty: Certainty::in_the_end(past), when }
     }
 
     /// The set is wrong about this element. Nobody could find it in a long list, so a large set is only described.
@@ -109,15 +109,15 @@ fn elements<'a>(past: &Past<'a>) -> impl Iterator<Item = &'a str> + use<'a> {
 
 /// Nodes show what they must, and at the end all show the same.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Right;
+pub struct CorrectSets;
 
-impl Judged<Listing> for Right {
+impl ValueRule<Listing> for CorrectSets {
     fn now(past: &Past<'_>, read: &Read) -> Verdict {
-        Shown::now(past, read).is_right()
+        ShownSet::now(past, read).is_right()
     }
 
     fn in_the_end(past: &Past<'_>, reads: &[Read]) -> Verdict {
-        reads.iter().try_for_each(|read| Shown::last(past, read).is_right())?;
+        reads.iter().try_for_each(|read| ShownSet::last(past, read).is_right())?;
         all_show_the_same(reads)
     }
 }
@@ -127,9 +127,9 @@ impl Judged<Listing> for Right {
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct NobodyComesBack;
 
-impl Judged<Listing> for NobodyComesBack {
+impl ValueRule<Listing> for NobodyComesBack {
     fn now(past: &Past<'_>, read: &Read) -> Verdict {
-        Shown::now(past, read).shows_nobody_else()
+        ShownSet::now(past, read).shows_nobody_else()
     }
 }
 
@@ -147,7 +147,7 @@ pub fn all_agree(seen: &History, evidence: &mut Evidence) -> Verdict {
     if changers.len() > 1 && something_is_there(&seen) {
         evidence.count(AGREED);
     }
-    answered_and_judged::<_, Right>(&seen)
+    check_values_and_answers::<_, CorrectSets>(&seen)
 }
 
 pub fn nothing_comes_back(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -158,7 +158,7 @@ pub fn nothing_comes_back(seen: &History, evidence: &mut Evidence) -> Verdict {
     for _ in now.chain(seen.last_reads.iter().map(|_| Certainty::in_the_end(&past))).filter(gone) {
         evidence.count(GONE);
     }
-    judged::<_, NobodyComesBack>(&seen)
+    check_values::<_, NobodyComesBack>(&seen)
 }
 
 pub fn nothing_is_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -167,7 +167,7 @@ pub fn nothing_is_lost(seen: &History, evidence: &mut Evidence) -> Verdict {
     if something_is_there(&seen) {
         evidence.count(SURVIVED);
     }
-    answered_and_judged::<_, Right>(&seen)
+    check_values_and_answers::<_, CorrectSets>(&seen)
 }
 
 pub fn leaves_nothing_behind(seen: &History, evidence: &mut Evidence) -> Verdict {
@@ -206,7 +206,7 @@ pub fn leaves_nothing_behind(seen: &History, evidence: &mut Evidence) -> Verdict
         }
     }
     // The allowed space depends on the set that a node shows, and losing elements is no way to save space.
-    Right::in_the_end(&past, &seen.last_reads).map_err(|breach| breach.of_promise(ledger::AGREE))
+    CorrectSets::in_the_end(&past, &seen.last_reads).map_err(|breach| breach.of_promise(ledger::AGREE))
 }
 
 /// Idle nodes send little.
@@ -222,11 +222,11 @@ pub fn nothing_comes_back_in_a_play(seen: &History, _: &mut Evidence) -> Verdict
 /// In a play, every set that is shown after the first crash is right.
 pub fn nothing_is_lost_in_a_play(seen: &History, _: &mut Evidence) -> Verdict {
     let crash = seen.facts.iter().find(|noted| matches!(noted.fact, Fact::Crashed));
-    crash.map_or(Ok(()), |crash| shown::<Right>(seen, crash.at_ms()))
+    crash.map_or(Ok(()), |crash| shown::<CorrectSets>(seen, crash.at_ms()))
 }
 
 /// Judges the sets that were shown from `from_ms` on, without knowing the faults.
-fn shown<J: Judged<Listing>>(seen: &History, from_ms: u64) -> Verdict {
+fn shown<J: ValueRule<Listing>>(seen: &History, from_ms: u64) -> Verdict {
     let Seen { mut known, reads, last_reads, .. } = Seen::of(seen);
     // Changes are identified by their millisecond. After two changes in the same one, what a node has shown may be due
     // to either.

@@ -13,7 +13,13 @@ use crate::replicas::Ask;
 use crate::replicas::schedules::{Faults, change, n, read_until, until};
 
 /// From `from_ms` on, n1 is cut off for half a second. n1 and n2 are read, and then each makes its `last` changes.
-fn parted(count: usize, mut entries: Vec<Entry>, from_ms: u64, last: [Vec<Change>; 2], faults: Faults) -> Schedule {
+fn ending_in_a_partition(
+    count: usize,
+    mut entries: Vec<Entry>,
+    from_ms: u64,
+    last: [Vec<Change>; 2],
+    faults: Faults,
+) -> Schedule {
     let heal_ms = from_ms + 500;
     for (node, changes) in last.into_iter().enumerate() {
         entries.push(Entry::Ask { node: n(node), ask: Ask::Read, at_ms: from_ms + 1 });
@@ -36,7 +42,7 @@ pub fn lookalikes(other: usize, between: &str, faults: Faults) -> Schedule {
     let mut entries: Vec<_> = (3..6).flat_map(|at_ms| [add(0, "yan", at_ms), add(1, "zoe", at_ms)]).collect();
     entries.extend([add(0, &ab, 6), add(other, "a", 7), add(other, &bc, 8), add(0, "c", 9)]);
     let last = [[&ab, "c"], ["a", &bc]].map(|guests| guests.map(Change::remove).to_vec());
-    parted(2, entries, SETTLED_MS, last, faults)
+    ending_in_a_partition(2, entries, SETTLED_MS, last, faults)
 }
 
 /// A node makes almost all the changes that it may during a first partition, all of them additions, and may then
@@ -54,7 +60,7 @@ pub fn after_many_additions(faults: Faults) -> Schedule {
     entries.extend((faults == Faults::Crashes).then(|| restart(0, When::At(heal_ms - 5), Keep::Nothing)));
     entries.push(Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, heal_ms) }));
     let last = [vec![Change::add("ann")], vec![Change::remove("ann"), Change::remove("bob")]];
-    parted(2, entries, heal_ms + SETTLED_MS, last, Faults::Network)
+    ending_in_a_partition(2, entries, heal_ms + SETTLED_MS, last, Faults::Network)
 }
 
 /// The other node hears of a very long life. The next life has only one change, which must still count as newer.
@@ -71,19 +77,19 @@ pub fn after_a_long_life() -> Schedule {
 
 /// Two nodes add each guest of a full house twice, so there is a gap before every addition that counts. When they
 /// agree, one guest leaves, far down the list. A digest that is too coarse misses that, and so does a capped message.
-pub fn one_leaves_a_full_house(draw: &mut Draw) -> Schedule {
+pub fn one_leaves_a_full_set(draw: &mut Draw) -> Schedule {
     let (times, comes) = (2 * FULL as u64, |_, nth| Change::add(guest_by_number(nth / 2)));
     let (guest, last_ms) = (guest_by_number(draw.random.random_range(130..140)), times + SETTLED_MS);
     let entries = vec![
         series(Who::Everybody, 1, times, "must add a guest", comes),
         Entry::Fault(Fault::Partition { side: vec![n(0)], span: Span::new(0, times + 2) }),
     ];
-    parted(2, entries, last_ms, [vec![Change::remove(guest)], vec![]], Faults::Network)
+    ending_in_a_partition(2, entries, last_ms, [vec![Change::remove(guest)], vec![]], Faults::Network)
 }
 
 /// All guests leave a full house, and as many others come. So two full sets with nothing in common are joined. The new
 /// names sort after the old ones, or before them.
-pub fn new_house(draw: &mut Draw) -> Schedule {
+pub fn all_are_replaced(draw: &mut Draw) -> Schedule {
     fn turnover<const OLD: usize, const NEW: usize>(_: NodeId, earlier: usize) -> Change {
         match earlier / FULL {
             0 => Change::add(guest_by_number(OLD + earlier)),
@@ -97,7 +103,7 @@ pub fn new_house(draw: &mut Draw) -> Schedule {
         series(who, 10, times, "must add another guest", next),
         series(who, SETTLED_MS + 10, 2 * times, "must remove an old guest, or add a new one", next),
     ];
-    parted(2, entries, SETTLED_MS, [vec![], vec![]], Faults::Network)
+    ending_in_a_partition(2, entries, SETTLED_MS, [vec![], vec![]], Faults::Network)
 }
 
 /// All nodes of the largest cluster add the same guest at once, and one of them removes all five additions.
@@ -107,7 +113,7 @@ pub fn one_against_four(draw: &mut Draw) -> Schedule {
     let (node, from_ms) = (draw.random.random_range(0..5), draw.random.random_range(calm_ms));
     let mut entries: Vec<_> = (0..5).map(|node| add(node, "ann", 3)).collect();
     entries.push(change(node, Change::remove("ann"), from_ms + 499));
-    parted(5, entries, from_ms, [vec![], vec![]], Faults::Network)
+    ending_in_a_partition(5, entries, from_ms, [vec![], vec![]], Faults::Network)
 }
 
 /// All nodes add the same guests and later remove them. Their old messages cross these removals, and their new messages
@@ -170,7 +176,7 @@ pub fn all_have_news(draw: &mut Draw) -> Schedule {
 
 /// n2 has a full house on its disk, perhaps in many pieces, and then hears all at once that all have left. It hears
 /// that twice, or it crashes when only some pieces are freed. There are four cases.
-pub fn house_has_left(draw: &mut Draw) -> Schedule {
+pub fn all_leave_at_once(draw: &mut Draw) -> Schedule {
     const CROWD: usize = FULL - 1;
     const STEP_MS: u64 = 600;
     let (who, times, news_ms) = (Who::Node(n(0)), CROWD as u64, STEP_MS + CROWD as u64 + 27);

@@ -136,13 +136,13 @@ impl<'a> PhaseBuilder<'a> {
     }
 
     /// The host restarts after each of many removals, so it loads a set of each size.
-    pub fn stumble(mut self, times: u64) -> Self {
+    pub fn restart_after_each_removal(mut self, times: u64) -> Self {
         self.ask(self.host, Ask::Next("must remove a guest", any_leaves), 0, times, 4);
         self.ask(self.host, Ask::Read, 3, times / 4, 16);
         self.restart_every(4, times).read()
     }
 
-    pub fn blackout(self) -> Self {
+    pub fn restart_all(self) -> Self {
         self.all_down(1)
     }
 
@@ -176,7 +176,7 @@ impl<'a> PhaseBuilder<'a> {
     }
 
     /// The nodes take turns at adding a few guests.
-    pub fn party(self, guests: usize) -> Self {
+    pub fn add_guests(self, guests: usize) -> Self {
         PhaseBuilder { guests, ..self }.each(Change::Add, (0..guests).map(|number| (number, number)))
     }
 
@@ -191,7 +191,7 @@ impl<'a> PhaseBuilder<'a> {
         self.each(Change::Add, [(0, number)])
     }
 
-    /// The host removes the guests of a party.
+    /// The host removes all guests that have come.
     pub fn everybody_leaves(self) -> Self {
         let guests = 0..self.guests;
         self.read().each(Change::Remove, guests.map(|number| (0, number)))
@@ -289,7 +289,7 @@ impl<'a> PhaseBuilder<'a> {
     }
 
     /// The partition ends, and the next one begins after this time.
-    fn reunite(mut self, ms: u64) -> Self {
+    fn heal(mut self, ms: u64) -> Self {
         let span = Span::new(self.apart_ms, self.now_ms);
         let sides = (1..self.nodes).filter(|_| span.from_ms < span.until_ms);
         self.entries.extend(sides.map(|node| Entry::Fault(Fault::Partition { side: vec![n(node)], span })));
@@ -305,7 +305,7 @@ impl<'a> PhaseBuilder<'a> {
             let to: Vec<_> = to.iter().copied().filter(|to| *to != from).collect();
             self.entries.extend((!to.is_empty()).then(|| Entry::Fault(Fault::OneWay { from: vec![from], to, span })));
         }
-        self.reunite(ms)
+        self.heal(ms)
     }
 
     /// The host hears the others, and they hear nobody.
@@ -319,15 +319,15 @@ impl<'a> PhaseBuilder<'a> {
     }
 
     /// One side may hear the other before it is heard itself.
-    pub fn uneven_reunion(self) -> Self {
+    pub fn heal_unevenly(self) -> Self {
         let ways: [fn(Self) -> Self; 3] = [Self::gather, Self::scatter, |run| run];
         self.random.pick(&ways)(self)
     }
 
     /// Each node crashes while it stores the news of the others, if that takes several writes.
-    pub fn torn_reunion(mut self) -> Self {
+    pub fn heal_with_torn_writes(mut self) -> Self {
         self.entries.extend((0..self.nodes).map(|node| restart(node, When::Halfway(self.now_ms), Keep::First(1))));
-        self.reunite(ONE_WAY_MS)
+        self.heal(ONE_WAY_MS)
     }
 
     /// The nodes have time to agree, and show that they do.
@@ -336,7 +336,7 @@ impl<'a> PhaseBuilder<'a> {
     }
 
     pub fn calm_for(self, ms: u64) -> Self {
-        self.reunite(ms).read().after(1)
+        self.heal(ms).read().after(1)
     }
 
     pub fn end(mut self) -> Schedule {
@@ -346,7 +346,7 @@ impl<'a> PhaseBuilder<'a> {
             let clocks = variety::wrong_clocks(&nodes, &[last_ms.min(self.apart_ms + 1), last_ms], self.random);
             self.entries.extend(clocks.into_iter().map(Entry::Fault));
         }
-        let PhaseBuilder { now_ms, nodes, entries, random, .. } = self.reunite(0);
+        let PhaseBuilder { now_ms, nodes, entries, random, .. } = self.heal(0);
         let Schedule { setup, entries } = read_until(now_ms, nodes, entries, 1);
         Schedule { setup: variety::any_network(setup, random), entries }
     }

@@ -35,7 +35,7 @@ pub fn change(random: &mut Random) -> Change {
 
 /// The changes of a short run. The third repeats the first, undoes it, or removes the other node's guest. The last adds
 /// a new guest, or reverses what has happened to the first guest.
-pub fn few(index: u64, random: &mut Random) -> [Change; 4] {
+pub fn four_changes(index: u64, random: &mut Random) -> [Change; 4] {
     let (comes, leaves) = (Change::add("ann"), Change::remove("ann"));
     let (third, reverse) = match index % 3 {
         0 => (comes.clone(), leaves),
@@ -330,7 +330,7 @@ pub const VISIT: &str = "must add a guest or remove the last";
 
 /// Most of these changes are made during a partition. One more guest comes and stays. Then all nodes are read `reads`
 /// times, which must not postpone a compaction.
-pub fn apart(draw: &mut Draw, changes: Entry, reads: u64) -> Schedule {
+pub fn during_a_partition(draw: &mut Draw, changes: Entry, reads: u64) -> Schedule {
     let partition = Fault::Partition { side: vec![n(0)], span: Span::new(100, BUSY_MS) };
     let entries = vec![changes, add(0, "cleo", 400), Entry::Fault(partition)];
     schedules::read_until(BUSY_MS, draw.random.random_range(2..=3), entries, reads)
@@ -405,7 +405,7 @@ pub fn some_leave(draw: &mut Draw) -> Schedule {
 
 /// The run goes on idly for this long after the nodes have agreed, but not beyond the limit. A client reads often when that
 /// period begins, and before it ends. In a long period that lasts until a few extra messages a second add up.
-pub fn watched(mut schedule: Schedule, idle_ms: u64) -> Schedule {
+pub fn then_idle(mut schedule: Schedule, idle_ms: u64) -> Schedule {
     let Run { heal_ms, end_ms, nodes, .. } = schedule.setup;
     schedule.setup.end_ms = (end_ms + idle_ms).min(heal_ms + IDLE_MS);
     let (who, times) = if idle_ms > WATCH_MS { (Who::Everybody, 220) } else { (Who::Node(n(nodes - 1)), 25) };
@@ -417,12 +417,12 @@ pub fn watched(mut schedule: Schedule, idle_ms: u64) -> Schedule {
 
 /// All nodes add ann, hundreds of times.
 pub fn same_guest(draw: &mut Draw) -> Schedule {
-    apart(draw, series(Who::Everybody, 10, 200, "must add ann", |_, _| Change::add("ann")), 2)
+    during_a_partition(draw, series(Who::Everybody, 10, 200, "must add ann", |_, _| Change::add("ann")), 2)
 }
 
 /// Hundreds of guests come and leave at each node, and the nodes are read often.
 pub fn visits(draw: &mut Draw) -> Schedule {
-    apart(draw, series(Who::Everybody, 10, 350, VISIT, visit), 41)
+    during_a_partition(draw, series(Who::Everybody, 10, 350, VISIT, visit), 41)
 }
 
 /// The runs of a scenario, in which nodes are also read when they restart, unless they do that hundreds of times.

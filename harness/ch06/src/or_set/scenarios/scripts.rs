@@ -14,7 +14,7 @@ pub fn any(index: u64) -> BoxedStrategy<Script> {
     let element = prop_oneof![9 => Just("ann"), 2 => Just("anna"), 2 => prop::sample::select(&ODD_NAMES[..])];
     let change = (prop::bool::weighted(0.6), element);
     let change = change.prop_map(|(add, element)| if add { Change::add(element) } else { Change::remove(element) });
-    joins::scripts(index, joins::often(index, change))
+    joins::scripts(index, joins::with_repetitions(index, change))
 }
 
 /// The shortest scripts in which two replicas know different things, each in turn.

@@ -31,7 +31,7 @@ pub fn story(draw: &mut Draw, faults: Faults) -> Schedule {
     // Either there is time to spread and store the last changes, or there is none.
     let end_ms = (acts - 1) * act_ms + random.pick(&[OPENING_MS, act_ms, act_ms]);
     let starts_ms: Vec<u64> = (0..acts).map(|act| act * act_ms).collect();
-    let (visits, fates) = (visits(&starts_ms, random), vec![Fate::Arrives; nodes * (nodes - 1)]);
+    let (visits, fates) = (visits(&starts_ms, random), vec![Delivery::Arrives; nodes * (nodes - 1)]);
     let mut story = Story { random, faults, nodes, visits, fates, end_ms, heal_ms: end_ms + 5, entries: Vec::new() };
     for &from_ms in &starts_ms {
         story.act(Span::new(from_ms, end_ms.min(from_ms + act_ms)));
@@ -64,7 +64,7 @@ fn visits(starts_ms: &[u64], random: &mut Random) -> Vec<Visit> {
 
 /// What happens to the messages on a link during an act.
 #[derive(Clone, Copy)]
-enum Fate {
+enum Delivery {
     Arrives,
     Lost,
     InTheNextAct,
@@ -77,7 +77,7 @@ struct Story<'a> {
     nodes: usize,
     visits: Vec<Visit>,
     /// The fate of each link in the current act.
-    fates: Vec<Fate>,
+    fates: Vec<Delivery>,
     /// When the last act ends.
     end_ms: u64,
     /// When all messages that were held back have arrived.
@@ -87,7 +87,7 @@ struct Story<'a> {
 
 impl Story<'_> {
     /// One node, or sometimes all.
-    fn cast(&mut self) -> std::ops::Range<usize> {
+    fn one_or_all_nodes(&mut self) -> std::ops::Range<usize> {
         let node = self.random.random_range(0..self.nodes);
         if self.random.random_bool(0.5) { 0..self.nodes } else { node..node + 1 }
     }
@@ -97,10 +97,10 @@ impl Story<'_> {
         if span.from_ms > 0 {
             self.restarts(0.3, span.from_ms + 11);
         }
-        self.cast().for_each(|node| self.changes(node, span.from_ms));
+        self.one_or_all_nodes().for_each(|node| self.changes(node, span.from_ms));
         self.restarts(0.15, span.from_ms + OPENING_MS - 10);
         if self.faults == Faults::Crashes && self.random.random_bool(0.25) {
-            for node in self.cast() {
+            for node in self.one_or_all_nodes() {
                 let keep = self.random.pick(&[Keep::First(1), Keep::First(1), Keep::First(2), Keep::FirstThenTorn(0)]);
                 self.entries.push(restart(node, When::Halfway(span.from_ms + OPENING_MS - 10), keep));
             }
@@ -109,7 +109,7 @@ impl Story<'_> {
 
     /// All links recover, or each may get a new fate. So a link can stay bad while others carry several changes.
     fn links(&mut self, span: Span) {
-        use Fate::{AfterTheLastAct, Arrives, InTheNextAct, Lost};
+        use Delivery::{AfterTheLastAct, Arrives, InTheNextAct, Lost};
         let (nodes, is_first) = (self.nodes, span.from_ms == 0);
         let (all_recover, unrest) = (self.random.random_bool(0.2), self.random.pick(&[0.0, 0.5, 1.0]));
         let links = (0..nodes).flat_map(|from| (1..nodes).map(move |way| (from, (from + way) % nodes)));
@@ -155,7 +155,7 @@ impl Story<'_> {
 
     fn restarts(&mut self, chance: f64, at_ms: u64) {
         if self.faults == Faults::Crashes && self.random.random_bool(chance) {
-            for node in self.cast() {
+            for node in self.one_or_all_nodes() {
                 let keep = self.random.pick(&[Keep::Nothing, Keep::Nothing, Keep::First(1), Keep::Everything]);
                 self.entries.push(restart(node, When::At(at_ms), keep));
             }

@@ -21,15 +21,15 @@ const SHAPES: [&[(u8, u8)]; 4] = [
 
 /// The walks without crashes, each with its share of the work.
 pub const OF_LINKS: &[WalkKind<Ledger>] = &[
-    WalkKind { nodes: 2, calls: 6_000, lead: |walk| few(walk, false) },
-    WalkKind { nodes: 3, calls: 4_000, lead: |walk| few(walk, false) },
+    WalkKind { nodes: 2, calls: 6_000, lead: |walk| few_guests(walk, false) },
+    WalkKind { nodes: 3, calls: 4_000, lead: |walk| few_guests(walk, false) },
     WalkKind { nodes: 2, calls: 2_500, lead: lookalikes },
 ];
 
 /// The walks with crashes.
 pub const OF_DISKS: &[WalkKind<Ledger>] = &[
-    WalkKind { nodes: 2, calls: 12_000, lead: |walk| few(walk, true) },
-    WalkKind { nodes: 3, calls: 16_000, lead: |walk| few(walk, true) },
+    WalkKind { nodes: 2, calls: 12_000, lead: |walk| few_guests(walk, true) },
+    WalkKind { nodes: 3, calls: 16_000, lead: |walk| few_guests(walk, true) },
     WalkKind { nodes: 2, calls: 1_500, lead: late_reply },
     WalkKind { nodes: 2, calls: 2_500, lead: asked_again },
     WalkKind { nodes: 2, calls: 3_000, lead: crowd },
@@ -37,7 +37,7 @@ pub const OF_DISKS: &[WalkKind<Ledger>] = &[
 ];
 
 /// What may happen in one walk. Each walk leaves much out, so that the rest happens often.
-struct Plot {
+struct WalkOptions {
     guests: u8,
     links: &'static [(u8, u8)],
     crashes: bool,
@@ -45,7 +45,7 @@ struct Plot {
     is_wild: bool,
 }
 
-fn anybody(walk: &mut Walk<'_>) -> u8 {
+fn any_node(walk: &mut Walk<'_>) -> u8 {
     walk.random.random_range(0..walk.nodes)
 }
 
@@ -62,24 +62,24 @@ fn ask(walk: &mut Walk<'_>, node: u8, guest: u8, adds: bool) -> WalkResult {
 }
 
 /// One to three guests. A walk opens with additions: concurrent ones, or several in a row.
-fn few(walk: &mut Walk<'_>, crashes: bool) -> WalkResult {
+fn few_guests(walk: &mut Walk<'_>, crashes: bool) -> WalkResult {
     let (guests, links) = match walk.nodes {
         2 => (walk.random.pick(&[1, 1, 2, 2, 3]), &[(0, 1), (1, 0)][..walk.random.pick(&[1, 2, 2])]),
         _ => (walk.random.pick(&[1, 1, 1, 2]), walk.random.pick(&SHAPES)),
     };
-    let plot = Plot { guests, links, crashes, is_wild: walk.one_in(6) };
+    let options = WalkOptions { guests, links, crashes, is_wild: walk.one_in(6) };
     (0..walk.random.random_range(1..=guests)).try_for_each(|guest| ask(walk, 0, guest, true))?;
-    plot.publish(walk, 0)?;
+    options.publish(walk, 0)?;
     if walk.one_in(2) {
         ask(walk, 1, 0, true)?;
-        plot.publish(walk, 1)?;
+        options.publish(walk, 1)?;
     }
     if walk.one_in(5) {
         walk.calm()?;
     }
-    for _ in 0..walk.random.random_range(2..=if plot.is_wild { 8 } else { 2 + walk.nodes }) {
+    for _ in 0..walk.random.random_range(2..=if options.is_wild { 8 } else { 2 + walk.nodes }) {
         let (before, states) = (walk.oracle().clone(), [0, 1, 2].map(|node| walk.state(node)));
-        let node = plot.step(walk)?;
+        let node = options.step(walk)?;
         let (now, state) = (walk.oracle(), states[usize::from(node)]);
         let (has_learnt, shown) = (now.news(node) != before.news(node), now.shown(node));
         // News that changes nothing visible is the most likely to be neither saved nor passed on.
@@ -90,34 +90,34 @@ fn few(walk: &mut Walk<'_>, crashes: bool) -> WalkResult {
             (true, false) => 2,
             (false, _) => walk.one_in(if is_hidden { 1 } else { 3 }).into(),
         };
-        (0..detours).try_for_each(|_: u8| walk.detour(|walk| plot.exploit(walk, node)))?;
+        (0..detours).try_for_each(|_: u8| walk.detour(|walk| options.probe(walk, node)))?;
     }
-    if crashes && !plot.is_wild { Ok(()) } else { walk.finish() }
+    if crashes && !options.is_wild { Ok(()) } else { walk.finish() }
 }
 
 /// A node says what it knows, and restarts before the reply comes. That reply may rely on what the node has forgotten.
 fn late_reply(walk: &mut Walk<'_>) -> WalkResult {
-    let plot = Plot { guests: 2, links: &[(0, 1)], crashes: true, is_wild: false };
+    let options = WalkOptions { guests: 2, links: &[(0, 1)], crashes: true, is_wild: false };
     for _ in 0..walk.random.random_range(1..=3) {
-        plot.change(walk, 0)?;
+        options.change(walk, 0)?;
         walk.calm()?;
     }
-    plot.change(walk, 0)?;
+    options.change(walk, 0)?;
     walk.rest(1, true)?;
     walk.echo(1, 0, 0)?;
-    speak(walk, 0, 1)?;
+    let_send(walk, 0, 1)?;
     walk.restart(1)?;
-    haunt(walk, 1)
+    replay_old_messages(walk, 1)
 }
 
 /// A node is asked for a change that it has already heard of, and restarts. The request changes nothing that the node shows,
 /// but now the node must not forget it. What the node has stored by then depends on how it has heard.
 fn asked_again(walk: &mut Walk<'_>) -> WalkResult {
     let spread = |walk: &mut Walk<'_>, from: u8| match walk.random.random_range(0..4) {
-        0 => speak(walk, from, 1 - from),
-        1 => tell(walk, from, 1 - from, 1),
-        2 => tell(walk, from, 1 - from, 1).and_then(|()| walk.rest(1 - from, true)),
-        _ => speak(walk, from, 1 - from).and_then(|()| walk.calm()),
+        0 => let_send(walk, from, 1 - from),
+        1 => inform(walk, from, 1 - from, 1),
+        2 => inform(walk, from, 1 - from, 1).and_then(|()| walk.rest(1 - from, true)),
+        _ => let_send(walk, from, 1 - from).and_then(|()| walk.calm()),
     };
     let (adds, first) = (walk.one_in(4), walk.random.pick(&[0, 0, 1]));
     if walk.one_in(2) {
@@ -134,7 +134,7 @@ fn asked_again(walk: &mut Walk<'_>) -> WalkResult {
     }
     ask(walk, 1, 0, adds)?;
     walk.restart(1)?;
-    haunt(walk, 1)?;
+    replay_old_messages(walk, 1)?;
     ask(walk, 0, 0, false)?;
     walk.finish()
 }
@@ -148,7 +148,7 @@ fn lookalikes(walk: &mut Walk<'_>) -> WalkResult {
     walk.calm()?;
     for guest in LOOKALIKES {
         if !walk.one_in(3) {
-            let node = anybody(walk);
+            let node = any_node(walk);
             ask(walk, node, guest, false)?;
         }
     }
@@ -159,7 +159,7 @@ fn lookalikes(walk: &mut Walk<'_>) -> WalkResult {
 fn crowd(walk: &mut Walk<'_>) -> WalkResult {
     let party = CROWD.start..CROWD.start + 5 * walk.nodes;
     walk.ask(0, places(party.clone(), true))?;
-    let remover = anybody(walk);
+    let remover = any_node(walk);
     if remover != 0 || !walk.one_in(3) {
         walk.calm()?;
     }
@@ -169,13 +169,13 @@ fn crowd(walk: &mut Walk<'_>) -> WalkResult {
     }
     perhaps_torn(walk, remover, 5, |walk| walk.ask(remover, places(party, false)))?;
     for _ in 0..walk.random.random_range(1..=4) {
-        let node = anybody(walk);
+        let node = any_node(walk);
         let from = peer(walk, node);
         match walk.random.random_range(0..6) {
             0 => walk.restart(node),
             1 | 2 => perhaps_torn(walk, node, 2, |walk| walk.rest(node, true)),
-            3 => any_echo(walk, node),
-            _ => perhaps_torn(walk, node, 4, |walk| tell(walk, from, node, usize::MAX)),
+            3 => deliver_any_old_message(walk, node),
+            _ => perhaps_torn(walk, node, 4, |walk| inform(walk, from, node, usize::MAX)),
         }?;
     }
     walk.finish()
@@ -186,7 +186,7 @@ fn perhaps_torn(walk: &mut Walk<'_>, node: u8, odds: u32, go: impl FnOnce(&mut W
 }
 
 /// A node gets the chance to send what it knows, whether it does that at once, from a timer, or to one peer at a time.
-fn speak(walk: &mut Walk<'_>, from: u8, to: u8) -> WalkResult {
+fn let_send(walk: &mut Walk<'_>, from: u8, to: u8) -> WalkResult {
     for _ in 1..walk.nodes {
         if !walk.is_fresh(from, to) {
             walk.rest(from, true)?;
@@ -196,12 +196,12 @@ fn speak(walk: &mut Walk<'_>, from: u8, to: u8) -> WalkResult {
 }
 
 /// One node informs another, with the last `most` of its messages. Only answers travel back, unless it has to be asked.
-fn tell(walk: &mut Walk<'_>, from: u8, to: u8, most: usize) -> WalkResult {
+fn inform(walk: &mut Walk<'_>, from: u8, to: u8, most: usize) -> WalkResult {
     let (before, sent) = (walk.state(to), walk.sent(to, from));
-    speak(walk, from, to)?;
+    let_send(walk, from, to)?;
     walk.hear(from, to, most)?;
     if walk.state(to) == before {
-        speak(walk, to, from)?;
+        let_send(walk, to, from)?;
         walk.echo(to, from, 0)?;
     } else {
         walk.hear(to, from, walk.sent(to, from) - sent)?;
@@ -210,7 +210,7 @@ fn tell(walk: &mut Walk<'_>, from: u8, to: u8, most: usize) -> WalkResult {
 }
 
 /// Any message that was ever sent to the node arrives.
-fn any_echo(walk: &mut Walk<'_>, node: u8) -> WalkResult {
+fn deliver_any_old_message(walk: &mut Walk<'_>, node: u8) -> WalkResult {
     let from = peer(walk, node);
     let sent = walk.sent(from, node).max(1);
     let newer = walk.random.random_range(0..sent);
@@ -218,7 +218,7 @@ fn any_echo(walk: &mut Walk<'_>, node: u8) -> WalkResult {
 }
 
 /// Tries each old message on the node, and goes on if one of them changes what it shows.
-fn haunt(walk: &mut Walk<'_>, node: u8) -> WalkResult {
+fn replay_old_messages(walk: &mut Walk<'_>, node: u8) -> WalkResult {
     let shown = walk.oracle().shown(node);
     for from in (0..walk.nodes).filter(|from| *from != node) {
         for newer in 0..walk.sent(from, node).min(6) {
@@ -231,22 +231,22 @@ fn haunt(walk: &mut Walk<'_>, node: u8) -> WalkResult {
     Ok(())
 }
 
-impl Plot {
+impl WalkOptions {
     /// Something happens. Returns the node at which it does.
     fn step(&self, walk: &mut Walk<'_>) -> Result<u8, Suspect> {
         let has_news = |(from, to): &(u8, u8)| walk.oracle().news(*from) & !walk.oracle().news(*to) != 0;
         let busy: Vec<_> = self.links.iter().copied().filter(has_news).collect();
         if self.is_wild && walk.one_in(2) {
-            let node = anybody(walk);
-            return self.mishap(walk, node).map(|()| node);
+            let node = any_node(walk);
+            return self.any_event(walk, node).map(|()| node);
         }
         if self.crashes && walk.one_in(10) {
-            let node = anybody(walk);
+            let node = any_node(walk);
             return walk.restart(node).map(|()| node);
         }
         if !busy.is_empty() && !walk.one_in(3) {
             let ((from, to), most) = (walk.random.pick(&busy), walk.random.pick(&[1, 1, usize::MAX]));
-            return tell(walk, from, to, most).map(|()| to);
+            return inform(walk, from, to, most).map(|()| to);
         }
         let (node, _) = walk.random.pick(self.links);
         self.change(walk, node)?;
@@ -254,10 +254,10 @@ impl Plot {
     }
 
     /// A step of a wild walk.
-    fn mishap(&self, walk: &mut Walk<'_>, node: u8) -> WalkResult {
+    fn any_event(&self, walk: &mut Walk<'_>, node: u8) -> WalkResult {
         let (from, all) = (peer(walk, node), walk.one_in(2));
         let go = |walk: &mut Walk<'_>| match walk.random.random_range(0..8) {
-            0 | 1 => any_echo(walk, node),
+            0 | 1 => deliver_any_old_message(walk, node),
             2 | 3 => self.change(walk, node),
             4 => walk.rest(node, all),
             5 => walk.calm(),
@@ -271,7 +271,7 @@ impl Plot {
         if self.is_wild && walk.one_in(2) {
             return Ok(());
         }
-        speak(walk, node, (node + 1) % walk.nodes)
+        let_send(walk, node, (node + 1) % walk.nodes)
     }
 
     /// Mostly a change that shows.
@@ -282,15 +282,15 @@ impl Plot {
     }
 
     /// Removes all that a node shows. That uncovers an addition that has hidden behind another.
-    fn sweep(&self, walk: &mut Walk<'_>, node: u8) -> WalkResult {
+    fn remove_all(&self, walk: &mut Walk<'_>, node: u8) -> WalkResult {
         (0..self.guests)
             .try_for_each(|guest| if shows(walk, node, guest) { ask(walk, node, guest, false) } else { Ok(()) })
     }
 
     /// The node may act on what it knows, save it and restart. Then old messages and last changes put that to the test.
-    fn exploit(&self, walk: &mut Walk<'_>, node: u8) -> WalkResult {
+    fn probe(&self, walk: &mut Walk<'_>, node: u8) -> WalkResult {
         if walk.one_in(3) {
-            self.sweep(walk, node)?;
+            self.remove_all(walk, node)?;
         }
         if self.crashes {
             if walk.one_in(3) {
@@ -299,16 +299,16 @@ impl Plot {
             walk.restart(node)?;
         }
         match walk.random.random_range(0..7) {
-            0 | 1 => return haunt(walk, node),
+            0 | 1 => return replay_old_messages(walk, node),
             2 => {
                 self.change(walk, node)?;
                 // An old answer may be taken for an answer to this change.
                 if walk.one_in(2) {
                     self.publish(walk, node)?;
-                    any_echo(walk, node)?;
+                    deliver_any_old_message(walk, node)?;
                 }
             }
-            3 | 4 => (1..walk.nodes).try_for_each(|way| self.sweep(walk, (node + way) % walk.nodes))?,
+            3 | 4 => (1..walk.nodes).try_for_each(|way| self.remove_all(walk, (node + way) % walk.nodes))?,
             5 => {
                 let other = peer(walk, node);
                 self.change(walk, other)?;

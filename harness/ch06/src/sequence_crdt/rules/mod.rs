@@ -10,7 +10,7 @@ use super::contract::Edit;
 use super::world::Editing;
 use timing::{answers_at_once, costs_little, grow_together};
 
-pub use texts::{CHARACTERS, EDITS, ORDER, UpTo, WORDS};
+pub use texts::{CHARACTERS, EDITS, ORDER, TextRules, WORDS};
 pub use timing::text_at;
 
 type History = processes::History<Editing>;
@@ -39,7 +39,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
 pub fn keeps<const LEVEL: u8>(seen: &History, evidence: &mut Evidence) -> Verdict {
     count(seen, evidence);
     answers_at_once(seen).map_err(|breach| breach.of_promise(AT_ONCE))?;
-    seen.keeps(UpTo::<LEVEL>::among(seen.run.nodes))
+    seen.keeps(TextRules::<LEVEL>::among(seen.run.nodes))
 }
 
 /// The texts keep the rules up to this level, and agree in time.

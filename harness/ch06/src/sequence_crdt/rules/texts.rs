@@ -24,14 +24,14 @@ pub const ORDER: u8 = 2;
 pub const WORDS: u8 = 3;
 
 /// A vector clock: for each node, how many of its insertions somebody has heard of.
-type Heard = BTreeMap<NodeId, u32>;
+type VectorClock = BTreeMap<NodeId, u32>;
 
 /// A character that was inserted before the first deletion.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Typed {
     node: NodeId,
     /// What its node had heard of, the character itself included.
-    heard: Heard,
+    heard: VectorClock,
     /// The node's previous character, if this one was put directly after it.
     continues: Option<char>,
 }
@@ -46,12 +46,12 @@ struct Editor {
     open: Vec<Request>,
     /// The edit that it has answered in the current handler. `text` has it already.
     answered: Option<Edit>,
-    heard: Heard,
+    heard: VectorClock,
     last_typed: Option<char>,
 }
 
 /// A breach, and where to look for the earlier text that it contradicts.
-enum Flaw {
+enum Violation {
     /// The breach needs no earlier text.
     Plain(Box<Breach>),
     /// The breach contradicts the last text in which the same node showed this character.
@@ -65,7 +65,7 @@ fn breach(happened: String, expected: impl Into<String>, actual: String) -> Box<
 }
 
 /// A text in quotes, or its part around this character.
-fn around(text: &[char], character: char) -> String {
+fn quote_around(text: &[char], character: char) -> String {
     quote(text, text.iter().position(|it| *it == character).unwrap_or(0))
 }
 
@@ -88,7 +88,7 @@ impl Texts {
         self.editors.entry(node).or_default()
     }
 
-    fn take(&mut self, node: NodeId, fact: &Fact<Editing>) -> Result<(), Flaw> {
+    fn take(&mut self, node: NodeId, fact: &Fact<Editing>) -> Result<(), Violation> {
         match fact {
             Fact::Asked(request) => {
                 self.are_words_over |= matches!(request.edit, Edit::Delete { .. });
@@ -104,7 +104,9 @@ impl Texts {
                         let position = first_difference(&text, &editor.text);
                         let (shown, right) = (quote(&text, position), quote(&editor.text, position));
                         let happened = format!("{node} answered `{edit}`, and then showed {shown} instead of {right}");
-                        return Err(Flaw::Plain(Box::new(Breach::new(happened, right, shown).of_promise(AT_ONCE))));
+                        return Err(Violation::Plain(Box::new(
+                            Breach::new(happened, right, shown).of_promise(AT_ONCE),
+                        )));
                     }
                 }
             }
@@ -120,11 +122,11 @@ impl Texts {
         Ok(())
     }
 
-    fn answer(&mut self, node: NodeId, done: Done) -> Result<(), Flaw> {
+    fn answer(&mut self, node: NodeId, done: Done) -> Result<(), Violation> {
         let open = &mut self.editor(node).open;
         let Some(index) = open.iter().position(|request| request.number == done.0) else {
             let happened = format!("{node} answered `{done}`, and no such request was waiting there");
-            return Err(Flaw::Plain(breach(happened, "one answer to each request", done.to_string())));
+            return Err(Violation::Plain(breach(happened, "one answer to each request", done.to_string())));
         };
         let edit = open.remove(index).edit;
         let text = self.edit(node, edit);
@@ -155,7 +157,7 @@ impl Texts {
         text
     }
 
-    fn show(&mut self, node: NodeId, text: Vec<char>) -> Result<(), Flaw> {
+    fn show(&mut self, node: NodeId, text: Vec<char>) -> Result<(), Violation> {
         let before = std::mem::take(&mut self.editor(node).text);
         if self.level >= CHARACTERS && text != before {
             let (old, new) = changed(&before, &text);
@@ -178,10 +180,10 @@ impl Texts {
         node: NodeId,
         (before, text): (&[char], &[char]),
         (old, new): (&[char], &[char]),
-    ) -> Result<(), Flaw> {
+    ) -> Result<(), Violation> {
         let mut distinct = BTreeSet::new();
         if let Some(character) = new.iter().find(|character| !distinct.insert(**character)) {
-            return Err(twice(node, *character, text));
+            return Err(shown_twice(node, *character, text));
         }
         let Some(lost) = old.iter().find(|it| !distinct.contains(it) && !self.deleted.contains(it)) else {
             return Ok(());
@@ -189,23 +191,23 @@ impl Texts {
         let position = before.iter().position(|it| it == lost).unwrap_or(0);
         let (before, text) = (quote(before, position), quote(text, position));
         let happened = format!("{node} went from {before} to {text}, although no node was asked to delete {lost:?}");
-        Err(Flaw::Showed(breach(happened, format!("a text with {lost:?}"), text), *lost))
+        Err(Violation::Showed(breach(happened, format!("a text with {lost:?}"), text), *lost))
     }
 
-    fn appear(&mut self, node: NodeId, character: char, text: &[char]) -> Result<(), Flaw> {
+    fn appear(&mut self, node: NodeId, character: char, text: &[char]) -> Result<(), Violation> {
         let editor = self.editors.entry(node).or_default();
         let wrong = |why: &str| {
-            let shown = around(text, character);
+            let shown = quote_around(text, character);
             let happened = format!("{node} showed {shown}, although {character:?} {why}");
             breach(happened, format!("a text without {character:?}"), shown)
         };
         if !self.inserted.contains(&character) {
-            return Err(Flaw::Plain(wrong("is from no insertion that was answered or interrupted by a crash")));
+            return Err(Violation::Plain(wrong("is from no insertion that was answered or interrupted by a crash")));
         }
         if !editor.met.insert(character) {
             let is_twice = text.iter().filter(|it| **it == character).count() > 1;
-            let returned = || Flaw::Showed(wrong("had already been deleted from its text"), character);
-            return Err(if is_twice { twice(node, character, text) } else { returned() });
+            let returned = || Violation::Showed(wrong("had already been deleted from its text"), character);
+            return Err(if is_twice { shown_twice(node, character, text) } else { returned() });
         }
         for (writer, count) in self.typed.get(&character).iter().flat_map(|typed| &typed.heard) {
             let heard = editor.heard.entry(*writer).or_default();
@@ -214,18 +216,18 @@ impl Texts {
         Ok(())
     }
 
-    fn keeps_order(&mut self, node: NodeId, text: &[char], new: &[char]) -> Result<(), Flaw> {
+    fn keeps_order(&mut self, node: NodeId, text: &[char], new: &[char]) -> Result<(), Violation> {
         if self.level < ORDER {
             return Ok(());
         }
         let Err(Conflict::Reversed(chain)) = self.order.see(new) else { return Ok(()) };
         let (first, last) = (chain[0], chain[chain.len() - 1]);
-        let shown = around(text, first);
+        let shown = quote_around(text, first);
         let happened = format!("{node} showed {shown}, with {last:?} before {first:?}");
-        Err(Flaw::Reversed(breach(happened, format!("{first:?} before {last:?}"), shown), chain))
+        Err(Violation::Reversed(breach(happened, format!("{first:?} before {last:?}"), shown), chain))
     }
 
-    fn keeps_words(&self, node: NodeId, text: &[char]) -> Result<(), Flaw> {
+    fn keeps_words(&self, node: NodeId, text: &[char]) -> Result<(), Violation> {
         for (end, second) in text.iter().enumerate() {
             let Some(first) = self.typed.get(second).and_then(|typed| typed.continues) else { continue };
             let Some(start) = text[..end].iter().rposition(|it| *it == first) else { continue };
@@ -239,7 +241,7 @@ impl Texts {
                     );
                     let expected = format!("{between:?} before {first:?} or after {second:?}");
                     let mixed = Breach::new(happened, expected, shown).by_fine_print("Heard of");
-                    return Err(Flaw::Plain(Box::new(mixed.of_promise(NOT_MIXED))));
+                    return Err(Violation::Plain(Box::new(mixed.of_promise(NOT_MIXED))));
                 }
             }
         }
@@ -247,9 +249,9 @@ impl Texts {
     }
 }
 
-fn twice(node: NodeId, character: char, text: &[char]) -> Flaw {
-    let shown = around(text, character);
-    Flaw::Plain(breach(format!("{node} showed {shown}, with {character:?} twice"), "each character once", shown))
+fn shown_twice(node: NodeId, character: char, text: &[char]) -> Violation {
+    let shown = quote_around(text, character);
+    Violation::Plain(breach(format!("{node} showed {shown}, with {character:?} twice"), "each character once", shown))
 }
 
 /// Checks that these nodes, which have had time to agree, show the same text.
@@ -267,22 +269,22 @@ pub fn are_equal(texts: &[(NodeId, Vec<char>)]) -> Verdict {
 
 /// The rule for texts, up to this level. It is settled when all texts are equal.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct UpTo<const LEVEL: u8>(Texts);
+pub struct TextRules<const LEVEL: u8>(Texts);
 
-impl<const LEVEL: u8> UpTo<LEVEL> {
+impl<const LEVEL: u8> TextRules<LEVEL> {
     /// The rule for this many nodes.
     pub fn among(nodes: usize) -> Self {
         let editors = (0..nodes).map(|node| (NodeId::new(node), Editor::default())).collect();
-        UpTo(Texts { level: LEVEL, editors, ..Texts::default() })
+        TextRules(Texts { level: LEVEL, editors, ..Texts::default() })
     }
 }
 
-impl<const LEVEL: u8> Rule<Editing> for UpTo<LEVEL> {
+impl<const LEVEL: u8> Rule<Editing> for TextRules<LEVEL> {
     fn see(&mut self, node: NodeId, fact: &Fact<Editing>) -> Verdict {
         self.0.take(node, fact).map_err(|flaw| match flaw {
-            Flaw::Plain(breach) => *breach,
-            Flaw::Showed(breach, _) => breach.of_promise(NONE_LOST),
-            Flaw::Reversed(breach, _) => breach.of_promise(IN_ORDER),
+            Violation::Plain(breach) => *breach,
+            Violation::Showed(breach, _) => breach.of_promise(NONE_LOST),
+            Violation::Reversed(breach, _) => breach.of_promise(IN_ORDER),
         })
     }
 
@@ -305,12 +307,12 @@ fn explain(mut texts: Texts, mut breach: Breach, seen: &[Seen<'_, Editing>]) -> 
     };
     let earlier: Vec<_> = seen[..index].iter().filter_map(shown).collect();
     let mut chain = match &flaw {
-        Flaw::Plain(_) => return breach,
-        Flaw::Showed(_, character) => {
+        Violation::Plain(_) => return breach,
+        Violation::Showed(_, character) => {
             let last = earlier.iter().rfind(|(node, _, text)| *node == seen[index].node && text.contains(character));
             return last.into_iter().fold(breach, |breach, (_, event, _)| breach.because(*event));
         }
-        Flaw::Reversed(_, chain) => &chain[..],
+        Violation::Reversed(_, chain) => &chain[..],
     };
     let mut reasons = Vec::new();
     while let [first, next, ..] = *chain {
@@ -322,7 +324,7 @@ fn explain(mut texts: Texts, mut breach: Breach, seen: &[Seen<'_, Editing>]) -> 
             chain = &chain[1..];
             continue;
         };
-        reasons.push(format!("{node} had shown {}", around(text, first)));
+        reasons.push(format!("{node} had shown {}", quote_around(text, first)));
         (breach, chain) = (breach.because(*event), &chain[end..]);
     }
     breach.happened += &format!(", although {}", reasons.join(" and "));

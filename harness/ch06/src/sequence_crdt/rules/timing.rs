@@ -35,21 +35,21 @@ pub fn text_at(seen: &History, node: NodeId, at_us: u64) -> Vec<char> {
 }
 
 /// When a character appeared in the text of a node, and when it disappeared.
-struct Stay<'a> {
+struct Presence<'a> {
     came: &'a TimedFact<Editing>,
     went: Option<&'a TimedFact<Editing>>,
 }
 
 /// For each character, its stay at each node that has shown it.
-fn stays(seen: &History) -> BTreeMap<char, BTreeMap<NodeId, Stay<'_>>> {
-    let mut stays: BTreeMap<char, BTreeMap<NodeId, Stay<'_>>> = BTreeMap::new();
+fn stays(seen: &History) -> BTreeMap<char, BTreeMap<NodeId, Presence<'_>>> {
+    let mut stays: BTreeMap<char, BTreeMap<NodeId, Presence<'_>>> = BTreeMap::new();
     let mut texts = vec![Vec::new(); seen.run.nodes];
     for noted in &seen.facts {
         let Fact::Shows(text) = &noted.fact else { continue };
         let before = std::mem::replace(&mut texts[noted.node.index()], text.characters());
         let (old, new) = changed(&before, &texts[noted.node.index()]);
         for character in new {
-            stays.entry(*character).or_default().entry(noted.node).or_insert(Stay { came: noted, went: None });
+            stays.entry(*character).or_default().entry(noted.node).or_insert(Presence { came: noted, went: None });
         }
         for character in old.iter().filter(|character| !new.contains(character)) {
             stays.entry(*character).or_default().entry(noted.node).and_modify(|stay| stay.went = Some(noted));
@@ -69,13 +69,13 @@ pub fn grow_together(seen: &History) -> Verdict {
         if let Some(came) = came.filter(|came| gone().all(|went| went.at_us > due_us(came))) {
             let is_late = |node: &&NodeId| stays.get(node).is_none_or(|stay| stay.came.at_us > due_us(came));
             if let Some(node) = up.iter().find(is_late) {
-                return Err(late(seen, *node, character, came, due_us(came), true));
+                return Err(late_breach(seen, *node, character, came, due_us(came), true));
             }
         }
         if let Some(went) = gone().filter(counts).min_by_key(|noted| noted.at_us) {
-            let lingers = |stay: &Stay<'_>| stay.went.is_none_or(|here| here.at_us > due_us(went));
+            let lingers = |stay: &Presence<'_>| stay.went.is_none_or(|here| here.at_us > due_us(went));
             if let Some(node) = up.iter().find(|node| stays.get(node).is_some_and(lingers)) {
-                return Err(late(seen, *node, character, went, due_us(went).max(stays[node].came.at_us), false));
+                return Err(late_breach(seen, *node, character, went, due_us(went).max(stays[node].came.at_us), false));
             }
         }
     }
@@ -86,7 +86,14 @@ pub fn grow_together(seen: &History) -> Verdict {
 }
 
 /// The breach of a node that still lacks a character at `at_us`, or still shows it. `first` is the step that it missed.
-fn late(seen: &History, node: NodeId, character: char, first: &TimedFact<Editing>, at_us: u64, lacks: bool) -> Breach {
+fn late_breach(
+    seen: &History,
+    node: NodeId,
+    character: char,
+    first: &TimedFact<Editing>,
+    at_us: u64,
+    lacks: bool,
+) -> Breach {
     let text = text_at(seen, node, at_us);
     let shown = quote(&text, text.iter().position(|it| *it == character).unwrap_or(text.len()));
     let (step, wanted, words) =

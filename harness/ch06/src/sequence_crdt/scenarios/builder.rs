@@ -109,7 +109,7 @@ impl<'a> Builder<'a> {
     }
 
     /// A run of this many nodes in a random order, which make a few edits in the first 100 ms.
-    pub fn begun(draw: &'a mut Draw, sizes: &[usize]) -> Self {
+    pub fn with_first_edits(draw: &'a mut Draw, sizes: &[usize]) -> Self {
         let mut run = Builder::new(draw, &[100], Size::Usual);
         run.nodes = (0..run.random.pick(sizes)).map(NodeId::new).collect();
         run.nodes.shuffle(run.random);
@@ -184,7 +184,7 @@ impl<'a> Builder<'a> {
     }
 
     /// Most edits of the run from this time on, in a shape that makes one count large.
-    pub fn bulk(&mut self, at_ms: u64, every_ms: u64) {
+    pub fn bulk_edits(&mut self, at_ms: u64, every_ms: u64) {
         let (node, place, size) = (self.node(), self.place(), if self.is_large { LARGE - 10 } else { 60 });
         let other = self.nodes[(node.index() + 1) % self.nodes.len()];
         match self.random.random_range(0..if self.deleting > 0.0 { 7 } else { 3 }) {
@@ -234,7 +234,7 @@ impl<'a> Builder<'a> {
         }
         if self.random.random_bool(if self.is_large { 0.85 } else { 0.06 }) {
             let (at_ms, every_ms) = (self.random.pick(&self.moments[..2]), self.random.pick(&[0, 0, 1, 2, 10]));
-            self.bulk(at_ms, every_ms);
+            self.bulk_edits(at_ms, every_ms);
         }
         let few = self.random.pick(&[5, 12, 25, 40]);
         self.short_bursts(if self.is_large { LARGE.saturating_sub(self.requests) } else { few });
@@ -396,7 +396,7 @@ impl<'a> Builder<'a> {
     }
 
     /// A few single edits, this long after the last fault and the last request.
-    pub fn afterwards(&mut self, after_ms: u64) {
+    pub fn later_edits(&mut self, after_ms: u64) {
         let from_ms = self.heal_ms.max(self.last_request_ms) + after_ms;
         for nth in 0..self.random.random_range(1..=3) {
             let (node, place, deletes) = (self.node(), self.place(), self.random.random_bool(self.deleting));

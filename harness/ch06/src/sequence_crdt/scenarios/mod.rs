@@ -31,8 +31,8 @@ pub fn without_crashes(mut schedule: Schedule) -> Schedule {
 
 /// One node is cut off and messages are lost, for longer than a node may be silent. So even the slowest node meets
 /// these faults.
-pub fn lasting(draw: &mut Draw) -> Schedule {
-    let mut run = Builder::begun(draw, &[4]);
+pub fn lasting_faults(draw: &mut Draw) -> Schedule {
+    let mut run = Builder::with_first_edits(draw, &[4]);
     let span = Span::new(0, 2 * AGREED_MS + 500);
     for node in run.nodes.clone() {
         run.repeat(node, Ask::Type(Place::End), 200, 2, AGREED_MS);
@@ -78,7 +78,7 @@ pub fn words(draw: &mut Draw, size: Size) -> Schedule {
 ///
 /// Nodes crash when they first leave a write unsynced, and often restart before they can pass an edit on.
 pub fn handovers(draw: &mut Draw) -> Schedule {
-    let mut run = Builder::begun(draw, &[3, 4, 4, 5, 5]);
+    let mut run = Builder::with_first_edits(draw, &[3, 4, 4, 5, 5]);
     let (nodes, turn_ms) = (run.nodes.clone(), run.random.pick(&[800, 1_500, AGREED_MS]));
     let (hops, mut at_ms) = ((nodes.len() - run.random.pick(&[2, 2, 2, 3])).max(1), turn_ms);
     for hop in 0..hops {
@@ -108,7 +108,7 @@ pub fn handovers(draw: &mut Draw) -> Schedule {
 
 /// After a long silence, the first messages about an edit are lost.
 pub fn silence(draw: &mut Draw) -> Schedule {
-    let mut run = Builder::begun(draw, &[3, 5]);
+    let mut run = Builder::with_first_edits(draw, &[3, 5]);
     // Restarts make the timers of the nodes fire at different times.
     for node in run.nodes.clone().split_off(2) {
         let at_ms = run.random.random_range(200..4_000);
@@ -125,7 +125,7 @@ pub fn silence(draw: &mut Draw) -> Schedule {
 /// Edits arrive one by one, so that several writes before one sync probably are a compaction. Each node crashes in it,
 /// and keeps a different number of those writes.
 pub fn compactions(draw: &mut Draw) -> Schedule {
-    let mut run = Builder::begun(draw, &[3]);
+    let mut run = Builder::with_first_edits(draw, &[3]);
     let from_ms = run.random.pick(&[1_000, 1_000, 2_200]);
     run.repeat(run.nodes[0], Ask::Type(Place::End), 1_000, MOST_REQUESTS.into(), 12);
     for (index, node) in run.nodes.clone().into_iter().enumerate() {
@@ -160,7 +160,7 @@ pub fn crashes(draw: &mut Draw) -> Schedule {
     run.deleting *= run.random.pick(&[0.0, 1.0, 1.0, 1.0]);
     run.edits();
     run.faults(0.1, 1.0);
-    run.afterwards(0);
+    run.later_edits(0);
     run.finish(0)
 }
 
@@ -181,7 +181,7 @@ pub fn anything(draw: &mut Draw) -> Schedule {
         run.repeat(node, Ask::Type(Place::Cursor), run.heal_ms, LARGE, every_ms);
     } else if run.random.random_bool(0.4) {
         let after_ms = run.random.pick(&[0, 0, 3_500, 3_500, LONG_MS]);
-        run.afterwards(after_ms);
+        run.later_edits(after_ms);
     }
     run.finish(0)
 }
@@ -195,7 +195,7 @@ pub fn long_texts(draw: &mut Draw) -> Schedule {
         0..4 => run.edits(),
         // With slow typing, the start of the text no longer counts for the budget of its end.
         4 => {
-            run.bulk(1, 50);
+            run.bulk_edits(1, 50);
             run.short_bursts(5);
         }
         _ => {}
@@ -203,6 +203,6 @@ pub fn long_texts(draw: &mut Draw) -> Schedule {
     if matches!(kind, 1 | 3) {
         run.faults(0.0, 0.7);
     }
-    run.afterwards(2 * AGREED_MS + 100);
+    run.later_edits(2 * AGREED_MS + 100);
     run.finish(if kind < 2 { LONGEST_MS } else { AGREED_MS })
 }

@@ -3,12 +3,12 @@
 use search::{About, At, Bounds, Calm, Small};
 
 use super::super::contract::{AGREED_MS, Edit, Request};
-use super::super::rules::UpTo;
+use super::super::rules::TextRules;
 use super::super::world::Editing;
 
 /// The rule for a cluster of this size.
-pub fn rule<const LEVEL: u8, const NODES: usize>() -> UpTo<LEVEL> {
-    UpTo::among(NODES)
+pub fn rule<const LEVEL: u8, const NODES: usize>() -> TextRules<LEVEL> {
+    TextRules::among(NODES)
 }
 
 fn insert(position: usize, character: char) -> Edit {

@@ -26,10 +26,10 @@ use sim::{Local, Pair};
 
 use contract::PATIENCE_MS;
 use rules::{ABORTED, ALL, Isolated, MET, READ, SWEPT};
-use scenarios::late::{self, Life};
-use scenarios::{HEALTHY, MORTAL, Mix, calm, small, trouble, turns, without_sweeps};
+use scenarios::late::{self, HistoryKind};
+use scenarios::{HEALTHY, MORTAL, Mix, small, turns, with_faults, without_faults, without_sweeps};
 use world::Store;
-use world::clients::Odd;
+use world::clients::ForbiddenAnswer;
 use world::coordinators::{Config, Coordinators};
 use world::messages::{Call, Shard};
 
@@ -75,8 +75,8 @@ const LATE_COPIES: &str = "late_copies_change_nothing";
 #[rustfmt::skip]
 fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
     let promise = promise::<Clients<Store>>;
-    let isolated = |small| look(nodes, small, || Isolated::from(ALL, &[Odd::Back]));
-    let decided_once = |small| look(nodes, small, || Isolated::from(&[], &[Odd::Revived]));
+    let isolated = |small| look(nodes, small, || Isolated::from(ALL, &[ForbiddenAnswer::Back]));
+    let decided_once = |small| look(nodes, small, || Isolated::from(&[], &[ForbiddenAnswer::Revived]));
     let writers = |keys| Mix { keys, readers: 20, ..HEALTHY };
     let slow = Mix { sleeping: (40, 50, 400), ..HEALTHY };
     let some_die = Mix { dying: 10, sleeping: (15, 400, 900), ..HEALTHY };
@@ -90,15 +90,15 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
         promise(rules::NOT_REFUSED, rules::not_refused, &[READ])
             .played()
             .timed()
-            .random("rivals", runs(4), move |draw| calm(draw, 24, &writers(2)))
+            .random("rivals", runs(4), move |draw| without_faults(draw, 24, &writers(2)))
             .random("locks_at_once", runs(8), |draw| without_sweeps(turns::all_at_once(draw, 200)))
-            .scripted("after_many_aborts", runs(2), turns::after_many),
+            .scripted("after_many_aborts", runs(2), turns::after_many_aborts),
 
         promise(rules::NO_LOST_UPDATE, rules::no_lost_update, &[READ, ABORTED])
             .played()
             .random("locks_at_once", runs(8), |draw| without_sweeps(turns::all_at_once(draw, 200)))
-            .random("writers_of_one_key", runs(6), move |draw| calm(draw, 24, &writers(1)))
-            .random("writers_of_two_keys", runs(6), move |draw| calm(draw, 24, &writers(2))),
+            .random("writers_of_one_key", runs(6), move |draw| without_faults(draw, 24, &writers(1)))
+            .random("writers_of_two_keys", runs(6), move |draw| without_faults(draw, 24, &writers(2))),
 
         promise(WHOLE, rules::one_moment, &[READ])
             .played()
@@ -109,7 +109,7 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
 
         promise(STAYS_ABORTED, rules::stays_aborted, &[READ, ABORTED])
             .played()
-            .random("deaths", runs(12), move |draw| without_sweeps(calm(draw, 24, &many_die))),
+            .random("deaths", runs(12), move |draw| without_sweeps(without_faults(draw, 24, &many_die))),
 
         promise(NO_NEEDLESS_WAIT, rules::no_needless_wait, &[READ, MET])
             .played()
@@ -124,25 +124,25 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
         promise(DEAD_STOP_NOBODY, rules::nobody_waits_long, &[READ, MET])
             .played_by(rules::old_are_aborted)
             .timed()
-            .random("many_die", runs(20), |draw| calm(draw, 24, &Mix { dying: 30, ..HEALTHY })),
+            .random("many_die", runs(20), |draw| without_faults(draw, 24, &Mix { dying: 30, ..HEALTHY })),
 
         promise(CRASHES, rules::all_of_it, &[READ, RESTARTED])
-            .random("crashes", runs(16), move |draw| without_sweeps(trouble(draw, &swept, &[Crash, Crash, Delay])))
+            .random("crashes", runs(16), move |draw| without_sweeps(with_faults(draw, &swept, &[Crash, Crash, Delay])))
             .search("write_and_read", isolated(|| small::write_and_read(About::Crashes))),
 
         promise(LATE_COPIES, rules::nothing_comes_back, &[READ, ABORTED, DUPLICATED])
-            .random("copies", runs(12), |draw| without_sweeps(late::latecomers(draw)))
+            .random("copies", runs(12), |draw| without_sweeps(late::late_copies(draw)))
             .search("lock_after_abort", decided_once(small::lock_after_abort)),
 
         promise("what_is_old_is_forgotten", rules::nothing_old, &[READ, SWEPT])
-            .scripted("long_read", runs(1), |draw| late::for_years(draw, Life::LongRead))
-            .scripted("many_keys", runs(1), |draw| late::for_years(draw, Life::ManyKeys))
-            .scripted("only_aborts", runs(2), |draw| late::for_years(draw, Life::InVain))
-            .random("many_transactions", runs(2), |draw| late::for_years(draw, Life::Mixed)),
+            .scripted("long_read", runs(1), |draw| late::long_history(draw, HistoryKind::LongRead))
+            .scripted("many_keys", runs(1), |draw| late::long_history(draw, HistoryKind::ManyKeys))
+            .scripted("only_aborts", runs(2), |draw| late::long_history(draw, HistoryKind::OnlyAborts))
+            .random("many_transactions", runs(2), |draw| late::long_history(draw, HistoryKind::Mixed)),
 
         promise(rules::ISOLATED, rules::isolated_and_answered, &[READ, ABORTED, RESTARTED])
             .played_by(rules::all_of_it)
-            .random("any_faults", runs(60), |draw| trouble(draw, &MORTAL, any_faults)),
+            .random("any_faults", runs(60), |draw| with_faults(draw, &MORTAL, any_faults)),
 
         check("the_earlier_promises_hold_whoever_dies", &[READ])
             .testing(rules::READS)
@@ -150,15 +150,15 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
             .testing(rules::NOT_REFUSED)
                 .random("one_after_another", runs(8), |draw| turns::one_after_another(draw, 0..300))
             .testing(WHOLE)
-                .random("some_die", runs(20), move |draw| calm(draw, 24, &some_die))
+                .random("some_die", runs(20), move |draw| without_faults(draw, 24, &some_die))
             .testing(NO_NEEDLESS_WAIT)
-                .random("slow_coordinators", runs(10), move |draw| calm(draw, 30, &slow)),
+                .random("slow_coordinators", runs(10), move |draw| without_faults(draw, 30, &slow)),
 
         check("every_promise_holds_in_hard_runs", &[READ, ABORTED, SWEPT, DUPLICATED, RESTARTED])
             .testing(rules::READS)
-                .scripted("similar_keys", runs(1), turns::called_alike)
+                .scripted("similar_keys", runs(1), turns::similar_keys)
             .testing(rules::NOT_REFUSED)
-                .scripted("similar_keys", runs(2), turns::called_alike)
+                .scripted("similar_keys", runs(2), turns::similar_keys)
                 .random("all_at_once", runs(12), |draw| turns::all_at_once(draw, 300))
             .testing(rules::NO_LOST_UPDATE)
                 .random("a_minute_apart", runs(6), |draw| turns::all_at_once(draw, 60 * PATIENCE_MS))
@@ -168,19 +168,19 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
                 .random("all_at_once", runs(10), |draw| turns::all_at_once(draw, 1_000))
                 .search("write_and_read", isolated(|| small::write_and_read(About::Partitions)))
             .testing(STAYS_ABORTED)
-                .random("deaths_and_sweeps", runs(30), move |draw| calm(draw, 24, &many_die))
+                .random("deaths_and_sweeps", runs(30), move |draw| without_faults(draw, 24, &many_die))
                 .search("slow_writer", decided_once(small::slow_writer))
             .testing(CRASHES)
-                .random("crashes_and_sweeps", runs(40), move |draw| trouble(draw, &swept, &[Crash, Crash, Delay]))
+                .random("crashes_and_sweeps", runs(40), move |draw| with_faults(draw, &swept, &[Crash, Crash, Delay]))
                 .search("crash_in_a_sweep", isolated(small::crash_in_a_sweep))
             .testing(LATE_COPIES)
-                .scripted("status_of_the_forgotten", runs(5), late::asked_late)
+                .scripted("status_of_the_forgotten", runs(5), late::status_of_the_forgotten)
                 .scripted("a_day_later", runs(5), late::a_day_later)
-                .random("copies_and_sweeps", runs(30), late::latecomers)
+                .random("copies_and_sweeps", runs(30), late::late_copies)
                 .search("late_lock", decided_once(small::late_lock))
                 .search("lock_after_crash", decided_once(small::lock_after_crash))
                 .search("lock_after_sweep",
-                    look(nodes, small::lock_after_sweep, || Isolated::from(&[], &[Odd::Forgotten])))
+                    look(nodes, small::lock_after_sweep, || Isolated::from(&[], &[ForbiddenAnswer::Forgotten])))
             .testing(rules::ISOLATED)
                 .extremes(&scenarios::allowed(), Counts::USUAL)
                 .triggered(&scenarios::allowed(), 52, Schedules::Own),

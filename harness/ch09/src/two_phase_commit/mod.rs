@@ -28,10 +28,10 @@ use rules::{ABORTED, AFTER_CRASH, ALL_IN_DOUBT, Books, COMMITTED, MANY, Property
 use rules::{ATOMIC, COMMIT, DOUBT_ENDS, ONCE, REFUSAL, TRUTH};
 use scenarios::clean_up::{self, at_a_branch};
 use scenarios::leftovers::{self, Votes};
-use scenarios::mixed::{anything, calm, most_transfers};
+use scenarios::mixed::{any_faults, most_transfers, no_faults};
 use scenarios::network::{self, Restarts, replayed};
 use scenarios::small::{self, BRANCHES, COORDINATOR};
-use scenarios::values::{self, with_extremes};
+use scenarios::values::{self, with_extreme_amounts};
 use scenarios::{first_steps, restarts};
 use world::{Banking, BranchView};
 
@@ -102,13 +102,13 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
         // not, so each of the four checks tests that promise too.
         promise(COMMIT, rules::all_commit, &[COMMITTED])
             .scripted("one_transfer", runs(1), first_steps::one_transfer)
-            .random("no_faults", runs(9), calm)
+            .random("no_faults", runs(9), no_faults)
             .testing(NETWORK)
                 .scripted("commit_is_heard", runs(1), first_steps::one_transfer),
 
         promise(REFUSAL, rules::unanimity, &[ABORTED, COMMITTED])
             .scripted("one_branch_refuses", runs(3), first_steps::one_refusal)
-            .random("no_faults", runs(9), calm)
+            .random("no_faults", runs(9), no_faults)
             .testing(NETWORK)
                 .scripted("abort_is_heard", runs(1), first_steps::one_refusal),
 
@@ -150,12 +150,12 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
             .scripted("replayed", runs(4), |draw| replayed(draw, Restarts::Nobody)),
 
         promise(TORN_RECORD, rules::everything, &[AFTER_CRASH, WRITE_LOST])
-            .random("torn_records", runs(24), with_extremes(restarts::torn_records))
-            .scripted("branches_return", runs(4), with_extremes(leftovers::returns)),
+            .random("torn_records", runs(24), with_extreme_amounts(restarts::torn_records))
+            .scripted("branches_return", runs(4), with_extreme_amounts(leftovers::branches_return)),
 
         promise(LOG_KEPT, rules::safety, &[COMMITTED, RESTARTED])
             .scripted("restart_with_an_open_commit", runs(1), first_steps::restart_with_an_open_commit)
-            .scripted("unheard_commits", runs(5), with_extremes(restarts::unheard_commits))
+            .scripted("unheard_commits", runs(5), with_extreme_amounts(restarts::unheard_commits))
             .search("two_transfers", look(nodes, || small::two(COORDINATOR, 2), atomicity))
             .testing(NETWORK)
                 .scripted("last_branch_is_told", runs(1), first_steps::restart_with_an_open_commit),
@@ -186,8 +186,8 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
 
         promise(ATOMIC, rules::everything, &[COMMITTED, RESTARTED])
             .played_by(|seen, counts| in_play(seen, counts, Property::Atomicity))
-            .random("any_faults", runs(27), anything)
-            .random("short_contacts", runs(12), with_extremes(leftovers::short_contacts))
+            .random("any_faults", runs(27), any_faults)
+            .random("short_contacts", runs(12), with_extreme_amounts(leftovers::short_contacts))
             .scripted("overtaken", runs(16), leftovers::overtaken)
             .search("one_transfer", look(nodes, small::one_transfer, atomicity))
             .extremes(&scenarios::allowed(), Counts::USUAL)
@@ -224,20 +224,20 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
                 .scripted("odd_values", runs(1), values::odd_values)
                 .scripted("largest_burst", runs(1), values::largest_burst)
             .testing(YES_SURVIVES)
-                .random("any_faults", runs(4), anything)
+                .random("any_faults", runs(4), any_faults)
             .testing(NO_GUESSING)
                 .random("down_for_a_minute", runs(4), |draw| restarts::long_absences(draw, 60_000))
             .testing(DOUBT_ENDS)
-                .random("any_faults", runs(11), anything)
+                .random("any_faults", runs(11), any_faults)
                 .scripted("longest_doubts", runs(1), |_| leftovers::one_after_another(Votes::Lost, 1, LAST_HEAL_MS))
             .testing(ONCE)
-                .random("any_faults", runs(11), anything)
+                .random("any_faults", runs(11), any_faults)
                 .scripted("replayed_after_many_transfers", runs(1), network::replayed_after_many_transfers)
             .testing(TORN_RECORD)
-                .random("many_lives", runs(18), with_extremes(restarts::many_lives))
+                .random("many_lives", runs(18), with_extreme_amounts(restarts::many_lives))
             .testing(LOG_KEPT)
-                .scripted("wide_backlog", runs(1), with_extremes(leftovers::wide_backlog))
-                .random("any_faults", runs(10), with_extremes(anything))
+                .scripted("wide_backlog", runs(1), with_extreme_amounts(leftovers::wide_backlog))
+                .random("any_faults", runs(10), with_extreme_amounts(any_faults))
             .testing(LOG_CUT)
                 .scripted("one_account", runs(1), at_a_branch(clean_up::one_account))
                 .scripted("piled_doubts", runs(1), at_a_branch(|_, branch| leftovers::piled_doubts(branch)))
@@ -249,7 +249,7 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
                 .scripted("one_commit_stays", runs(1), at_a_branch(clean_up::one_commit_stays))
                 .scripted("longest_doubts", runs(1),
                     at_a_branch(|_, _| leftovers::one_after_another(Votes::Arrive, 1, LAST_HEAL_MS)))
-                .random("any_faults", runs(5), at_a_branch(|draw, _| anything(draw)))
+                .random("any_faults", runs(5), at_a_branch(|draw, _| any_faults(draw)))
             .testing(NEW_TRANSFER)
                 .scripted("most_lives", runs(1), restarts::most_lives)
                 .scripted("busy_life", runs(1), restarts::busy_life)

@@ -11,7 +11,7 @@ use super::super::world::calls::{Action, Outage};
 use super::super::world::journal::{LAST_SEAT, SOLD_OUT};
 use super::super::world::{Agency, coordinator};
 use super::causes::{answer, calls, with_causes};
-use super::ledger::{ENDED, Known, Ledger};
+use super::ledger::{ENDED, Ledger, TripState};
 use super::{ANSWERS, DISKS, ENDS, UNLESS_REFUSED};
 
 /// The evidence that [`nobody_waits`] counts.
@@ -20,12 +20,12 @@ pub const PROMPT: &str = "a trip that meets no fault is booked";
 type History = processes::History<Agency>;
 
 /// A trip at the moment of a deadline.
-struct Due<'a> {
+struct TripAtDeadline<'a> {
     seen: &'a History,
     /// What has been seen of the agency by then.
     ledger: &'a Ledger,
     /// What has been seen of the trip by then.
-    known: &'a Known,
+    known: &'a TripState,
     /// The index of the trip's request among the facts.
     place: usize,
     /// The trip's request.
@@ -33,7 +33,7 @@ struct Due<'a> {
     due_ms: u64,
 }
 
-impl Due<'_> {
+impl TripAtDeadline<'_> {
     /// A breach that is shown at the deadline, on the lane of the node that had to act.
     fn missed(&self, node: NodeId, happened: String, expected: impl Into<String>) -> Breach {
         let (lane, words) = (Lane(node.index() as u16), format!("time is up for trip {}", self.known.trip.id));
@@ -69,7 +69,7 @@ fn facts_until(seen: &History, until_ms: u64) -> Vec<Seen<'_, Agency>> {
 fn at_deadlines(
     seen: &History,
     due_ms: impl Fn(u64) -> u64,
-    mut judge: impl FnMut(&Due<'_>) -> Verdict,
+    mut judge: impl FnMut(&TripAtDeadline<'_>) -> Verdict,
 ) -> Result<Ledger, Breach> {
     let (mut ledger, mut facts) = (Ledger::new(&[]), seen.facts.iter().peekable());
     for (place, asked, request) in seen.requests() {
@@ -79,7 +79,7 @@ fn at_deadlines(
             ledger.see(noted.node, &noted.fact)?;
         }
         if due_ms < seen.run.end_ms {
-            judge(&Due { seen, ledger: &ledger, known: &ledger.trips[&trip.id], place, asked, due_ms })?;
+            judge(&TripAtDeadline { seen, ledger: &ledger, known: &ledger.trips[&trip.id], place, asked, due_ms })?;
         }
     }
     facts.try_for_each(|noted| ledger.see(noted.node, &noted.fact))?;
@@ -90,7 +90,7 @@ fn at_deadlines(
 pub fn trips_end(seen: &History) -> Verdict {
     let heal_ms = seen.run.extra.iter().map(|outage| outage.until_ms).fold(seen.run.heal_ms, u64::max);
     let (end_ms, mut ended) = (thousands(END_MS), Vec::new());
-    let at_its_end = |due: &Due<'_>| {
+    let at_its_end = |due: &TripAtDeadline<'_>| {
         let id = due.known.trip.id;
         ended.push((id, due.known.counts.clone(), due.due_ms));
         let Some((node, why)) = due.known.unfinished() else { return Ok(()) };
@@ -112,8 +112,8 @@ pub fn trips_end(seen: &History) -> Verdict {
 
 /// A client does not wait long for a leg before the pivot.
 pub fn gives_up(seen: &History) -> Verdict {
-    let in_time = |due: &Due<'_>| {
-        let Known { trip, told: None, is_cut_off: false, .. } = due.known else { return Ok(()) };
+    let in_time = |due: &TripAtDeadline<'_>| {
+        let TripState { trip, told: None, is_cut_off: false, .. } = due.known else { return Ok(()) };
         let mut missing = due.known.legs(|leg| leg.booked == 0);
         let Some(leg) = missing.find(|leg| leg.index < trip.pivot && due.ledger.is_sure(leg)) else { return Ok(()) };
         let (id, index, answer_ms) = (trip.id, leg.index, thousands(ANSWER_MS));
@@ -131,7 +131,7 @@ pub fn gives_up(seen: &History) -> Verdict {
 /// Every trip that meets no fault ends soon, and is booked unless a service refuses it.
 pub fn nobody_waits(seen: &History, counts: &mut Evidence) -> Verdict {
     let absences = absences(seen);
-    let in_time = |due: &Due<'_>| {
+    let in_time = |due: &TripAtDeadline<'_>| {
         if meets_a_fault(seen, &absences, due) {
             return Ok(());
         }
@@ -151,7 +151,7 @@ pub fn nobody_waits(seen: &History, counts: &mut Evidence) -> Verdict {
 }
 
 /// Whether the item of a leg was sold out at some time between the request and the deadline.
-fn may_be_refused(seen: &History, due: &Due<'_>, leg: &Leg) -> bool {
+fn may_be_refused(seen: &History, due: &TripAtDeadline<'_>, leg: &Leg) -> bool {
     let Some(Some(Service(before))) = seen.view(leg.guard, due.place) else { return true };
     due.ledger.journals[&leg.guard].may_have_refused(leg, before)
 }
@@ -168,7 +168,7 @@ fn absences(seen: &History) -> Vec<(NodeId, Span)> {
 }
 
 /// Whether a fault may have hit a trip before its deadline.
-fn meets_a_fault(seen: &History, absences: &[(NodeId, Span)], due: &Due<'_>) -> bool {
+fn meets_a_fault(seen: &History, absences: &[(NodeId, Span)], due: &TripAtDeadline<'_>) -> bool {
     let (legs, asked_ms) = (&due.known.trip.legs, due.asked.at_ms());
     let needs = |node: &NodeId| *node == coordinator() || legs.iter().any(|leg| leg.guard == *node);
     let overlaps = |span: &Span| span.from_ms <= due.due_ms && asked_ms <= span.until_ms;

@@ -47,7 +47,7 @@ fn is_held(leg: Counts) -> bool {
 
 /// What has been seen of a trip.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Known {
+pub struct TripState {
     /// The trip as it was asked for.
     pub trip: Trip,
     /// The calls for each leg.
@@ -58,7 +58,7 @@ pub struct Known {
     pub is_cut_off: bool,
 }
 
-impl Known {
+impl TripState {
     /// The legs whose counts pass a test, in order.
     pub fn legs(&self, test: fn(Counts) -> bool) -> impl DoubleEndedIterator<Item = &Leg> {
         self.trip.legs.iter().filter(move |leg| test(self.counts[leg.index]))
@@ -102,7 +102,7 @@ impl Known {
 pub struct Ledger {
     properties: &'static [Property],
     /// The trips, by their ids.
-    pub trips: BTreeMap<u64, Known>,
+    pub trips: BTreeMap<u64, TripState>,
     /// What each service has shown last.
     pub journals: BTreeMap<NodeId, Journal>,
     /// The nodes that crashed in the middle of a handler, and are not back yet. Their disks may hold calls that were
@@ -115,7 +115,7 @@ impl Rule<Agency> for Ledger {
         match fact {
             Fact::Asked(Either::First(trip)) => {
                 let counts = vec![Counts::default(); trip.legs.len()];
-                self.trips.insert(trip.id, Known { trip: trip.clone(), counts, told: None, is_cut_off: false });
+                self.trips.insert(trip.id, TripState { trip: trip.clone(), counts, told: None, is_cut_off: false });
             }
             Fact::Told(Either::First(answer)) => self.answer(answer)?,
             Fact::Shows(Some(Service(journal))) => self.show(node, journal)?,
@@ -230,18 +230,18 @@ impl Ledger {
     }
 
     /// Whether the state of a trip is one that the contract allows.
-    fn is_sound(&self, known: &Known) -> Verdict {
+    fn is_sound(&self, known: &TripState) -> Verdict {
         let flaw = |property: &Property| match property {
-            Property::Order => self.disorder(known).map(|breach| breach.of_promise(ORDER)),
+            Property::Order => self.wrong_order(known).map(|breach| breach.of_promise(ORDER)),
             Property::Pivot => turning_back(known).map(|breach| breach.of_promise(PIVOT)),
-            Property::Truth => self.untruth(known).map(|breach| breach.of_promise(ANSWERS)),
+            Property::Truth => self.false_answer(known).map(|breach| breach.of_promise(ANSWERS)),
             Property::Once | Property::End => None,
         };
         self.properties.iter().find_map(flaw).map_or(Ok(()), Err)
     }
 
     /// The breach if a leg was booked or cancelled out of turn.
-    fn disorder(&self, known: &Known) -> Option<Breach> {
+    fn wrong_order(&self, known: &TripState) -> Option<Breach> {
         let last = known.legs(|leg| leg.booked > 0).next_back()?;
         if let Some(gap) = known.legs(|leg| leg.booked == 0).find(|leg| leg.index < last.index && self.is_sure(leg)) {
             let happened = format!("{} has booked {last}, but leg {} is not booked", last.guard, gap.index);
@@ -254,7 +254,7 @@ impl Ledger {
     }
 
     /// The breach if the answer does not match the pivot.
-    fn untruth(&self, known: &Known) -> Option<Breach> {
+    fn false_answer(&self, known: &TripState) -> Option<Breach> {
         let (pivot, told) = (&known.trip.legs[known.trip.pivot], known.told?);
         let (verb, expected) = match (told, known.counts[pivot.index].booked) {
             (Outcome::Booked, 0) if self.is_sure(pivot) => ("has not booked", "Booked only when the pivot is booked"),
@@ -267,7 +267,7 @@ impl Ledger {
 }
 
 /// The breach if a leg is cancelled although the pivot was booked.
-fn turning_back(known: &Known) -> Option<Breach> {
+fn turning_back(known: &TripState) -> Option<Breach> {
     let pivot = known.legs(|leg| leg.booked > 0).find(|leg| leg.index == known.trip.pivot)?;
     let leg = known.legs(|leg| leg.cancelled > 0).next()?;
     let happened = format!("{leg} is cancelled at {}, although {} has booked the pivot", leg.guard, pivot.guard);

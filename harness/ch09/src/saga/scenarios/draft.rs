@@ -152,7 +152,7 @@ impl Draft {
     }
 
     /// One trip takes the last seat and gives it back. Another trip wants the seat meanwhile.
-    pub fn contest(&mut self, at_ms: u64) {
+    pub fn compete_for_last_seat(&mut self, at_ms: u64) {
         let (mut holder, seat) = (self.longest(SOLD_OUT), (self.focus, LAST_SEAT));
         holder.0[0] = seat;
         self.ask(at_ms, &holder);

@@ -89,7 +89,7 @@ pub fn slow_turn_back(draw: &mut Draw) -> Schedule {
 /// The requests for the first leg, which is the pivot, are lost for a moment.
 pub fn lost_request(draw: &mut Draw) -> Schedule {
     let mut draft = three_legs(draw, 0);
-    draft.deafen(NodeId::new(1), MOMENT);
+    draft.drop_messages_to(NodeId::new(1), MOMENT);
     draft.done()
 }
 
@@ -98,7 +98,7 @@ pub fn lost_request(draw: &mut Draw) -> Schedule {
 pub fn late_request(draw: &mut Draw) -> Schedule {
     let (mut draft, guard) = (three_legs(draw, GUARDS - 1), NodeId::new(2));
     draft.fault(Fault::SlowLink { from: coordinator(), to: guard, by_ms: draft.slack_ms, span: MOMENT });
-    draft.deafen(guard, Span::new(MOMENT.until_ms, START_MS + ANSWER_MS));
+    draft.drop_messages_to(guard, Span::new(MOMENT.until_ms, START_MS + ANSWER_MS));
     draft.lasts_until(MOMENT.until_ms + draft.slack_ms);
     draft.done()
 }
@@ -114,15 +114,15 @@ pub fn crash_before_a_sync(draw: &mut Draw) -> Schedule {
 
 /// The runs of a scenario, with no crashes.
 pub fn without_crashes(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
-    move |draw| sparing(scenario(draw), |_| true)
+    move |draw| without_crashes_of(scenario(draw), |_| true)
 }
 
 /// The runs of a scenario, with no crashes of the coordinator.
 pub fn with_crashes_of_guards(scenario: fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
-    move |draw| sparing(scenario(draw), |node| node == coordinator())
+    move |draw| without_crashes_of(scenario(draw), |node| node == coordinator())
 }
 
-fn sparing(mut schedule: Schedule, is_spared: fn(NodeId) -> bool) -> Schedule {
+fn without_crashes_of(mut schedule: Schedule, is_spared: fn(NodeId) -> bool) -> Schedule {
     schedule.entries.retain(|entry| !matches!(entry, Entry::Fault(Fault::Crash { node, .. }) if is_spared(*node)));
     schedule
 }

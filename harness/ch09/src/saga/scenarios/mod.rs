@@ -26,22 +26,22 @@ use draft::{Draft, Schedule};
 const START_MS: u64 = 10;
 
 /// A kind of fault, and the probability that a run has it.
-type Trouble = (fn(&mut Draft), f64);
+type FaultKind = (fn(&mut Draft), f64);
 
 /// The kinds of faults that may come in any order. A kind that is listed twice may come twice.
-const TROUBLES: [Trouble; 12] = [
-    (Draft::silence, 0.4),
-    (Draft::silence, 0.2),
+const FAULT_KINDS: [FaultKind; 12] = [
+    (Draft::unreachable_node, 0.4),
+    (Draft::unreachable_node, 0.2),
     (Draft::outage, 0.3),
     (Draft::outage, 0.1),
-    (Draft::slowness, 0.35),
-    (Draft::crawl, 0.1),
-    (Draft::tears, 0.15),
-    (Draft::amnesia, 0.25),
+    (Draft::slow_node, 0.35),
+    (Draft::slow_coordinator, 0.1),
+    (Draft::torn_writes, 0.15),
+    (Draft::crashes_before_syncs, 0.25),
     (Draft::restarts, 0.45),
     (Draft::restarts, 0.2),
-    (Draft::interruptions, 0.45),
-    (Draft::interruptions, 0.15),
+    (Draft::crashes_in_handlers, 0.45),
+    (Draft::crashes_in_handlers, 0.15),
 ];
 
 /// Nothing goes wrong but wall clocks, and some trips are refused.
@@ -51,7 +51,7 @@ pub fn fault_free(draw: &mut Draw) -> Schedule {
 
 /// Nothing goes wrong but wall clocks, and two trips want the last seat.
 pub fn last_seat(draw: &mut Draw) -> Schedule {
-    beside_a_long_trip(draw, |draft, _| draft.contest(START_MS))
+    beside_a_long_trip(draw, |draft, _| draft.compete_for_last_seat(START_MS))
 }
 
 /// A long trip, and the trips that `others` adds. It is told how many it may add.
@@ -113,7 +113,7 @@ fn aftermath(draw: &mut Draw) -> Schedule {
 pub fn jam(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2);
     let count = draft.random.pick(&[1, 2, 4, TRIPS - 1]);
-    let action = stick(&mut draft, count);
+    let action = add_stuck_trips(&mut draft, count);
     let from_ms = draft.busy_ms();
     draft.wave(from_ms, 3);
     if draft.random.random_bool(0.3) {
@@ -128,7 +128,7 @@ pub fn jam(draw: &mut Draw) -> Schedule {
 pub fn crowd(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 1);
     draft.use_long_ids();
-    let action = draft.random.random_bool(0.3).then(|| stick(&mut draft, 1));
+    let action = draft.random.random_bool(0.3).then(|| add_stuck_trips(&mut draft, 1));
     let (mut route, gap_ms) = (draft.route(), draft.random.pick(&[0, 0, 0, 1, 30]));
     if draft.random.random_bool(0.2) {
         route = (vec![(draft.focus, IN_STOCK); LEGS], route.1);
@@ -139,13 +139,13 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
         0 => {
             // The first guard has done its part, and then hears nothing for as long as a fault can last.
             let span = Span::new(draft.asked_ms + draft.random.pick(&[1, 1, 30]), FAULTS_END_MS);
-            draft.deafen(NodeId::new(route.0[0].0), span);
+            draft.drop_messages_to(NodeId::new(route.0[0].0), span);
             return finish(draft);
         }
-        1 => draft.ambushes(),
+        1 => draft.crashes_during_syncs(),
         _ => draft.restarts(),
     }
-    troubled(draft, action)
+    with_faults(draft, action)
 }
 
 /// A node crashes at the same point again and again, while trips come one by one. What each crash leaves on the disk
@@ -168,7 +168,7 @@ pub fn crash_loop(draw: &mut Draw) -> Schedule {
 pub fn slow_links(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 1);
     draft.wave(START_MS, 1);
-    draft.crawl();
+    draft.slow_coordinator();
     finish(draft)
 }
 
@@ -176,7 +176,7 @@ pub fn slow_links(draw: &mut Draw) -> Schedule {
 pub fn duplicates(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 1);
     draft.wave(START_MS, 4);
-    draft.echoes();
+    draft.late_duplicates();
     finish(draft)
 }
 
@@ -184,13 +184,13 @@ pub fn duplicates(draw: &mut Draw) -> Schedule {
 /// guard crashes. An older trip stays open all the time.
 pub fn straggler(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 2);
-    let action = stick(&mut draft, 1);
+    let action = add_stuck_trips(&mut draft, 1);
     let (to, span) = (NodeId::new(draft.focus), Span::new(200, 200 + ANSWER_MS));
     let route = (vec![(draft.focus, IN_STOCK); 2], draft.random.pick(&[0, 0, 1]));
     draft.ask(span.from_ms, &route);
     draft.fault(Fault::SlowLink { from: coordinator(), to, by_ms: draft.slack_ms, span });
     draft.lasts_until(span.until_ms + draft.slack_ms);
-    draft.amnesia();
+    draft.crashes_before_syncs();
     if draft.random.random_bool(0.5) {
         draft.restarts();
     }
@@ -235,8 +235,8 @@ pub fn stale_acknowledgement(draw: &mut Draw) -> Schedule {
     let (route, from_ms) = ((vec![(draft.focus, IN_STOCK)], 0), draft.random.random_range(200..ANSWER_MS));
     draft.ask(START_MS, &route);
     (1..TRIPS).for_each(|_| draft.ask(from_ms, &route));
-    draft.deafen(NodeId::new(draft.focus), Span::new(from_ms + 1, from_ms + MESSAGE_LIFE_MS));
-    draft.echoes();
+    draft.drop_messages_to(NodeId::new(draft.focus), Span::new(from_ms + 1, from_ms + MESSAGE_LIFE_MS));
+    draft.late_duplicates();
     draft.done()
 }
 
@@ -260,7 +260,7 @@ pub fn lockstep(draw: &mut Draw) -> Schedule {
     match draft.random.random_range(0..4) {
         0 => draft.cut_off(guard, span),
         1 => draft.crash(coordinator(), When::At(from_ms), span.until_ms - from_ms, Keep::Nothing),
-        _ => draft.deafen(coordinator(), span),
+        _ => draft.drop_messages_to(coordinator(), span),
     }
     draft.lasts_until(span.until_ms);
     draft.done()
@@ -269,14 +269,14 @@ pub fn lockstep(draw: &mut Draw) -> Schedule {
 /// Any trips meet any faults.
 pub fn anything(draw: &mut Draw) -> Schedule {
     let mut draft = Draft::new(draw, 1);
-    let action = draft.random.random_bool(0.3).then(|| stick(&mut draft, 1));
+    let action = draft.random.random_bool(0.3).then(|| add_stuck_trips(&mut draft, 1));
     let (from_ms, count) = (start_ms(&mut draft, 0.1), draft.random.pick(&[1, 2, 3, 4, 6]));
     if draft.random.random_bool(0.2) {
-        draft.contest(from_ms);
+        draft.compete_for_last_seat(from_ms);
     } else {
         draft.wave(from_ms, count);
     }
-    troubled(draft, action)
+    with_faults(draft, action)
 }
 
 /// The faults of the extreme scenarios: repeated, as long as the contract allows, or of any length.
@@ -298,10 +298,11 @@ fn start_ms(draft: &mut Draft, late_share: f64) -> u64 {
 }
 
 /// Adds faults of many kinds, or of a few. If trips are to be stuck, `action` is the call that they wait for.
-fn troubled(mut draft: Draft, action: Option<Action>) -> Schedule {
-    let (mut kinds, strength) = (TROUBLES, draft.random.pick(&[0.4, 1.0, 1.0, 1.5]));
+fn with_faults(mut draft: Draft, action: Option<Action>) -> Schedule {
+    let (mut kinds, strength) = (FAULT_KINDS, draft.random.pick(&[0.4, 1.0, 1.0, 1.5]));
     kinds.shuffle(&mut draft.random);
-    let (first, last): (Trouble, [Trouble; 2]) = ((Draft::noise, 0.12), [(Draft::ambushes, 0.4), (Draft::echoes, 0.6)]);
+    let (first, last): (FaultKind, [FaultKind; 2]) =
+        ((Draft::bad_links, 0.12), [(Draft::crashes_during_syncs, 0.4), (Draft::late_duplicates, 0.6)]);
     for (trouble, probability) in [first].into_iter().chain(kinds).chain(last) {
         if draft.random.random_bool(probability * strength) {
             trouble(&mut draft);
@@ -315,7 +316,7 @@ fn troubled(mut draft: Draft, action: Option<Action>) -> Schedule {
 
 /// The first trips of a run, which [`block`] keeps open at the last guard: before the pivot, at it, after it, or on
 /// their way back. Later trips avoid that guard if it does not book. Returns the call that the first trips wait for.
-fn stick(draft: &mut Draft, count: usize) -> Action {
+fn add_stuck_trips(draft: &mut Draft, count: usize) -> Action {
     let last = draft.run.nodes - 1;
     let action =
         if last == 1 { Action::Cancel } else { draft.random.pick(&[Action::Book, Action::Book, Action::Cancel]) };

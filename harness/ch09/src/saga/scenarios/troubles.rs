@@ -33,7 +33,7 @@ impl Draft {
     }
 
     /// All messages to a node are lost. It can still send.
-    pub fn deafen(&mut self, node: NodeId, span: Span) {
+    pub fn drop_messages_to(&mut self, node: NodeId, span: Span) {
         let from = (0..self.run.nodes).map(NodeId::new).filter(|other| *other != node).collect();
         self.fault(Fault::OneWay { from, to: vec![node], span });
         self.lasts_until(span.until_ms);
@@ -47,7 +47,7 @@ impl Draft {
     }
 
     /// A node is out of reach for a while.
-    pub fn silence(&mut self) {
+    pub fn unreachable_node(&mut self) {
         let (span, node) = (self.span(), self.node(0.2));
         self.cut_off(node, span);
     }
@@ -60,7 +60,7 @@ impl Draft {
     }
 
     /// For a while, messages to or from a node are slow. Later messages overtake them.
-    pub fn slowness(&mut self) {
+    pub fn slow_node(&mut self) {
         let (span, node, hits_requests) = (self.span(), self.node(0.3), self.random.random_bool(0.7));
         let any_ms = self.random.random_range(0..=self.slack_ms);
         let by_ms = self.random.pick(&[any_ms, self.slack_ms, self.slack_ms]);
@@ -74,7 +74,7 @@ impl Draft {
     }
 
     /// The coordinator's messages are a little slow while a long trip runs, so that many short waits add up.
-    pub fn crawl(&mut self) {
+    pub fn slow_coordinator(&mut self) {
         let (from_ms, route) = (self.busy_ms(), self.longest(IN_STOCK));
         let span = Span::new(from_ms, (from_ms + ANSWER_MS).min(FAULTS_END_MS));
         let by_ms = self.random.random_range(300..ANSWER_MS / 2).min(self.slack_ms);
@@ -86,7 +86,7 @@ impl Draft {
     }
 
     /// Messages are lost, duplicated and reordered on all links. It uses up slack, so it comes before other delays.
-    pub fn noise(&mut self) {
+    pub fn bad_links(&mut self) {
         /// How long after its original a duplicate can come, in milliseconds.
         const DUPLICATE_MS: u64 = 20;
         let (percent, span) = (self.random.random_range(10..=70), self.span());
@@ -110,7 +110,7 @@ impl Draft {
     }
 
     /// A node crashes between two effects, several times. Each restart reads what the crash before has left.
-    pub fn interruptions(&mut self) {
+    pub fn crashes_in_handlers(&mut self) {
         let node = self.node(0.5);
         let steps = self.trips as u32 * if node == coordinator() { 8 } else { 3 };
         let (any, stride) = (self.random.random_range(0..steps), self.random.pick(&[1, 2, 3, 6]));
@@ -125,11 +125,11 @@ impl Draft {
             let for_ms = self.random.pick(&[1, 1, 1, 20, 300]);
             self.crash(node, when, for_ms, if tears { FirstThenTorn(0) } else { keep });
         }
-        self.linger();
+        self.prolong_faults();
     }
 
     /// An early write of a node is torn. Later the node restarts in the middle of a new trip, whose records it needs.
-    pub fn tears(&mut self) {
+    pub fn torn_writes(&mut self) {
         let (node, nth) = (self.node(0.6), self.random.random_range(2..=4));
         self.crash(node, BeforeSync(nth), 1, FirstThenTorn(0));
         let (at_ms, route) = (self.busy_ms(), self.longest(IN_STOCK));
@@ -140,17 +140,17 @@ impl Draft {
     }
 
     /// Guards crash before every second or third sync. So they lose whatever they meant to store with a later write.
-    pub fn amnesia(&mut self) {
+    pub fn crashes_before_syncs(&mut self) {
         for guard in (1..=self.in_use).map(NodeId::new) {
             let (first, stride) = (self.random.random_range(1..=3), self.random.pick(&[2, 2, 3]));
             (0..4).for_each(|nth| self.crash(guard, BeforeSync(first + nth * stride), 1, Nothing));
         }
-        self.linger();
+        self.prolong_faults();
     }
 
     /// Nodes crash when they leave a write unsynced, or are in the middle of several writes. So a rare operation, such
     /// as the compaction of a log, is hit whenever it comes.
-    pub fn ambushes(&mut self) {
+    pub fn crashes_during_syncs(&mut self) {
         for node in (0..self.run.nodes).map(NodeId::new) {
             for nth in 1..=self.random.pick(&[1, 2, 4]) {
                 let keep = self.random.pick(&[First(1), FirstThenTorn(1), First(2), First(3)]);
@@ -160,12 +160,12 @@ impl Draft {
                 self.crash(node, Unsynced(nth + late), 1, Nothing);
             }
         }
-        self.linger();
+        self.prolong_faults();
     }
 
     /// Many messages are duplicated, and some are delayed or lost instead. If all duplicates are as late as they can
     /// be, the past repeats in its order. This takes the slack that is left on each link, so it comes last.
-    pub fn echoes(&mut self) {
+    pub fn late_duplicates(&mut self) {
         let (count, others) = (self.random.pick(&[6, 16, 40]), self.random.pick(&[0.0, 0.0, 0.15, 0.4]));
         let (least, most) = self.random.pick(&[(100, 100), (100, 100), (50, 100), (0, 100), (0, 10)]);
         let nodes = self.run.nodes;
@@ -185,11 +185,11 @@ impl Draft {
                 self.fault(if is_other { other } else { Fault::Duplicate { from, to, nth, after_ms } });
             }
         }
-        self.linger();
+        self.prolong_faults();
     }
 
     /// Some faults wait for an action and not for a time. This gives them a while after the last trip.
-    fn linger(&mut self) {
+    fn prolong_faults(&mut self) {
         let until_ms = self.busy_ms().max(self.asked_ms) + self.random.pick(&[200, 200, 1_200, 2_500]);
         self.lasts_until(until_ms);
     }

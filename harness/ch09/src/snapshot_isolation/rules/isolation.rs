@@ -11,8 +11,8 @@ use harness::processes::{Fact, History, Rule, Seen, TimedFact};
 use super::causes::{with_changes, with_statuses};
 use super::{ISOLATED, NO_LOST_UPDATE};
 use crate::snapshot_isolation::contract::{PATIENCE_MS, Time};
-use crate::snapshot_isolation::world::clients::{Fate, Odd, Report, Wish};
-use crate::snapshot_isolation::world::{Store, told};
+use crate::snapshot_isolation::world::clients::{ClientRequest, Fate, ForbiddenAnswer, Report};
+use crate::snapshot_isolation::world::{Store, report_of};
 
 /// What clients asked for and were told, as far as it shows which transaction read what. Every transaction appends its
 /// start to the values that it has read, so the values are append-only lists.
@@ -30,8 +30,8 @@ enum Entry {
 
 impl Log {
     fn see(&mut self, fact: &Fact<Store>) {
-        match told(fact) {
-            Some(Report::Began(start, Wish::Transaction { reads, writes, adds, .. })) => {
+        match report_of(fact) {
+            Some(Report::Began(start, ClientRequest::Transaction { reads, writes, adds, .. })) => {
                 let written = if *adds { writes.len() } else { 0 };
                 self.entries.push(Entry::Began(*start, [&reads[..], writes].concat(), written));
             }
@@ -42,7 +42,7 @@ impl Log {
     }
 
     /// The worst anomaly of these kinds, in words.
-    fn flaw(&self, kinds: &[Kind]) -> Option<Breach> {
+    fn worst_anomaly(&self, kinds: &[Kind]) -> Option<Breach> {
         let (mut lists, mut starts) = (Transactions::<String, String>::new(), Vec::new());
         for (at, entry) in (0..).zip(&self.entries) {
             match entry {
@@ -96,7 +96,7 @@ impl Log {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Isolated {
     kinds: &'static [Kind],
-    odd: &'static [Odd],
+    odd: &'static [ForbiddenAnswer],
     log: Log,
 }
 
@@ -116,7 +116,7 @@ pub const ALL: &[Kind] = &[
 
 impl Isolated {
     /// A rule that forbids these kinds of anomalies and answers.
-    pub fn from(kinds: &'static [Kind], odd: &'static [Odd]) -> Self {
+    pub fn from(kinds: &'static [Kind], odd: &'static [ForbiddenAnswer]) -> Self {
         assert!(kinds.iter().all(|kind| Isolation::Snapshot.forbids(*kind)));
         Isolated { kinds, odd, log: Log::default() }
     }
@@ -126,20 +126,28 @@ impl Rule<Store> for Isolated {
     fn see(&mut self, _: NodeId, fact: &Fact<Store>) -> Verdict {
         self.log.see(fact);
         // Nothing is known before a transaction has read something.
-        match told(fact) {
-            Some(Report::Committed(..)) if !self.kinds.is_empty() => self.log.flaw(self.kinds).map_or(Ok(()), Err),
+        match report_of(fact) {
+            Some(Report::Committed(..)) if !self.kinds.is_empty() => {
+                self.log.worst_anomaly(self.kinds).map_or(Ok(()), Err)
+            }
             Some(told @ Report::Odd(odd, ..)) if self.odd.contains(odd) => {
                 let (expected, actual) = match odd {
-                    Odd::Later => (
+                    ForbiddenAnswer::Later => (
                         "a value: a transaction that began later can't be committed before the time of the read",
                         "a lock",
                     ),
-                    Odd::Forgotten => ("no lock for a transaction that is forgotten", "a lock"),
-                    Odd::Revived => ("one decision forever: aborted, or committed at one time", "two statuses"),
-                    Odd::Back => ("no lock for a transaction that was committed or aborted there", "a lock"),
-                    Odd::Granted => ("`false` for a transaction that was committed or aborted there", "`true`"),
-                    Odd::Spared => ("`Aborted`, from 500 ms on", "`Alive`"),
-                    Odd::Young => ("`Alive`, as long as only its coordinator may abort it", "`Aborted`"),
+                    ForbiddenAnswer::Forgotten => ("no lock for a transaction that is forgotten", "a lock"),
+                    ForbiddenAnswer::Revived => {
+                        ("one decision forever: aborted, or committed at one time", "two statuses")
+                    }
+                    ForbiddenAnswer::Back => {
+                        ("no lock for a transaction that was committed or aborted there", "a lock")
+                    }
+                    ForbiddenAnswer::Granted => {
+                        ("`false` for a transaction that was committed or aborted there", "`true`")
+                    }
+                    ForbiddenAnswer::Spared => ("`Aborted`, from 500 ms on", "`Alive`"),
+                    ForbiddenAnswer::Young => ("`Alive`, as long as only its coordinator may abort it", "`Aborted`"),
                 };
                 Err(Breach::new(told.to_string(), expected, actual))
             }
@@ -148,8 +156,8 @@ impl Rule<Store> for Isolated {
     }
 
     fn explain(breach: Breach, seen: &[Seen<'_, Store>]) -> Breach {
-        match seen.last().and_then(|noted| told(noted.fact)) {
-            Some(Report::Odd(Odd::Revived, start, ..)) => with_statuses(breach, *start, seen),
+        match seen.last().and_then(|noted| report_of(noted.fact)) {
+            Some(Report::Odd(ForbiddenAnswer::Revived, start, ..)) => with_statuses(breach, *start, seen),
             Some(Report::Odd(_, start, _, key)) => with_changes(breach, (key, *start), seen),
             _ => breach,
         }
@@ -157,10 +165,10 @@ impl Rule<Store> for Isolated {
 }
 
 /// Judges a whole run at once. A long run is checked step by step only if something is wrong.
-pub fn isolated(seen: &History<Store>, kinds: &'static [Kind], odd: &'static [Odd]) -> Verdict {
+pub fn isolated(seen: &History<Store>, kinds: &'static [Kind], odd: &'static [ForbiddenAnswer]) -> Verdict {
     let mut log = Log::default();
     seen.facts.iter().for_each(|noted| log.see(&noted.fact));
-    seen.keeps(Isolated::from(if log.flaw(kinds).is_some() { kinds } else { &[] }, odd))
+    seen.keeps(Isolated::from(if log.worst_anomaly(kinds).is_some() { kinds } else { &[] }, odd))
 }
 
 /// Every transaction whose coordinator lives is reported as committed or aborted.
@@ -171,8 +179,8 @@ pub struct Answered {
 
 impl Rule<Store> for Answered {
     fn see(&mut self, _: NodeId, fact: &Fact<Store>) -> Verdict {
-        match told(fact) {
-            Some(Report::Began(_, Wish::Transaction { fate: Fate::Dies(_), .. })) => {}
+        match report_of(fact) {
+            Some(Report::Began(_, ClientRequest::Transaction { fate: Fate::Dies(_), .. })) => {}
             Some(Report::Began(start, _)) => self.open.push(*start),
             Some(Report::Committed(start, _) | Report::Aborted(start)) => self.open.retain(|open| open != start),
             _ => {}
@@ -192,7 +200,7 @@ impl Rule<Store> for Answered {
 
 /// The beginning of each transaction of a run.
 pub fn beginnings(seen: &History<Store>) -> BTreeMap<Time, &TimedFact<Store>> {
-    let began = seen.facts.iter().filter_map(|noted| match told(&noted.fact) {
+    let began = seen.facts.iter().filter_map(|noted| match report_of(&noted.fact) {
         Some(Report::Began(start, _)) => Some((*start, noted)),
         _ => None,
     });

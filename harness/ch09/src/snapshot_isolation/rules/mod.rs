@@ -14,11 +14,11 @@ use harness::processes::{self, Fact};
 use render::explain::thousands;
 
 use super::contract::{BYTES_EACH, PATIENCE_MS};
-use super::world::clients::{KEYS, Odd, Report, Wish, place};
+use super::world::clients::{ClientRequest, ForbiddenAnswer, KEYS, Report, place};
 use super::world::messages::{Answer, Call};
-use super::world::{Store, told};
+use super::world::{Store, report_of};
 use isolation::{Answered, beginnings, isolated};
-use model::{ANY, Flaw, Shards};
+use model::{ANY, Shards, WrongAnswer};
 
 pub use isolation::{ALL, Isolated};
 
@@ -40,7 +40,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
         evidence
             .count_many(MET, matches!(noted.fact, Fact::Shows(Some(Call { answer: Answer::Locked(_), .. }))).into());
     }
-    for told in seen.facts.iter().filter_map(|noted| told(&noted.fact)) {
+    for told in seen.facts.iter().filter_map(|noted| report_of(&noted.fact)) {
         match told {
             Report::Committed(_, values) => {
                 evidence.count_many(READ, values.iter().any(|value| !value.is_empty()).into())
@@ -57,8 +57,8 @@ fn judged(
     seen: &History,
     evidence: &mut Evidence,
     kinds: &'static [Anomaly],
-    odd: &'static [Odd],
-    flaws: &'static [Flaw],
+    odd: &'static [ForbiddenAnswer],
+    flaws: &'static [WrongAnswer],
 ) -> Verdict {
     count(seen, evidence);
     isolated(seen, kinds, odd)?;
@@ -67,48 +67,60 @@ fn judged(
 
 /// No anomaly that snapshot isolation forbids, and no wrong answer of a shard.
 pub fn all_of_it(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence, ALL, &[Odd::Back], ANY)
+    judged(seen, evidence, ALL, &[ForbiddenAnswer::Back], ANY)
 }
 
 /// No lock and no commit is refused without a reason.
 pub fn not_refused(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence, &[], &[], &[Flaw::Refused])
+    judged(seen, evidence, &[], &[], &[WrongAnswer::Refused])
 }
 
 /// Of two transactions that overlap and write the same key, at most one is committed.
 pub fn no_lost_update(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence, &[Anomaly::LostUpdate, Anomaly::DirtyWrite, Anomaly::TwoOrders], &[], &[Flaw::Granted])
+    judged(
+        seen,
+        evidence,
+        &[Anomaly::LostUpdate, Anomaly::DirtyWrite, Anomaly::TwoOrders],
+        &[],
+        &[WrongAnswer::Granted],
+    )
 }
 
 /// All reads of a transaction show one moment.
 pub fn one_moment(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence, &[Anomaly::ReadSkew, Anomaly::LongFork, Anomaly::Internal], &[], &[Flaw::Read])
+    judged(seen, evidence, &[Anomaly::ReadSkew, Anomaly::LongFork, Anomaly::Internal], &[], &[WrongAnswer::Read])
 }
 
 /// An aborted transaction gets no lock and no other status, and nobody reads what it wrote.
 pub fn stays_aborted(seen: &History, evidence: &mut Evidence) -> Verdict {
-    let odd = &[Odd::Revived, Odd::Back, Odd::Granted];
-    judged(seen, evidence, &[Anomaly::AbortedRead, Anomaly::Garbage], odd, &[Flaw::Status, Flaw::Granted])
+    let odd = &[ForbiddenAnswer::Revived, ForbiddenAnswer::Back, ForbiddenAnswer::Granted];
+    judged(seen, evidence, &[Anomaly::AbortedRead, Anomaly::Garbage], odd, &[WrongAnswer::Status, WrongAnswer::Granted])
 }
 
 /// No reader waits without a reason.
 pub fn no_needless_wait(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence, &[], &[Odd::Later], &[Flaw::Waits])
+    judged(seen, evidence, &[], &[ForbiddenAnswer::Later], &[WrongAnswer::Waits])
 }
 
 /// A young transaction is aborted only by its coordinator.
 pub fn young_are_spared(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence, &[], &[Odd::Young], &[Flaw::Refused])
+    judged(seen, evidence, &[], &[ForbiddenAnswer::Young], &[WrongAnswer::Refused])
 }
 
 /// An old transaction is not reported as alive.
 pub fn old_are_aborted(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence, &[], &[Odd::Spared], &[])
+    judged(seen, evidence, &[], &[ForbiddenAnswer::Spared], &[])
 }
 
 /// No anomaly and no wrong answer, and a transaction that has ended never comes back.
 pub fn nothing_comes_back(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence, ALL, &[Odd::Forgotten, Odd::Revived, Odd::Back, Odd::Granted], ANY)
+    judged(
+        seen,
+        evidence,
+        ALL,
+        &[ForbiddenAnswer::Forgotten, ForbiddenAnswer::Revived, ForbiddenAnswer::Back, ForbiddenAnswer::Granted],
+        ANY,
+    )
 }
 
 /// No anomaly and no wrong answer, and every live transaction ends.
@@ -119,11 +131,11 @@ pub fn isolated_and_answered(seen: &History, evidence: &mut Evidence) -> Verdict
 
 /// Every live transaction gets its answer in time, although some coordinators have died.
 pub fn nobody_waits_long(seen: &History, evidence: &mut Evidence) -> Verdict {
-    judged(seen, evidence, &[], &[Odd::Spared], &[Flaw::Status])?;
+    judged(seen, evidence, &[], &[ForbiddenAnswer::Spared], &[WrongAnswer::Status])?;
     seen.settles(Answered::default())?;
     let began = beginnings(seen);
     for noted in &seen.facts {
-        let Some(Report::Committed(start, _) | Report::Aborted(start)) = told(&noted.fact) else { continue };
+        let Some(Report::Committed(start, _) | Report::Aborted(start)) = report_of(&noted.fact) else { continue };
         let took_ms = noted.at_ms() - began[start].at_ms();
         if took_ms > PATIENCE_MS {
             return Err(Breach::new(
@@ -145,7 +157,7 @@ pub fn nobody_waits_long(seen: &History, evidence: &mut Evidence) -> Verdict {
 pub fn nothing_old(seen: &History, evidence: &mut Evidence) -> Verdict {
     all_of_it(seen, evidence)?;
     // A transaction has read everything, and then everything old was forgotten.
-    let mut last = seen.facts.iter().rev().filter_map(|noted| told(&noted.fact));
+    let mut last = seen.facts.iter().rev().filter_map(|noted| report_of(&noted.fact));
     let (Some(Report::Swept(before)), Some(Report::Committed(start, values))) = (last.next(), last.next()) else {
         return Ok(());
     };
@@ -154,7 +166,7 @@ pub fn nothing_old(seen: &History, evidence: &mut Evidence) -> Verdict {
     }
     let (mut read, mut written) = (&Vec::new(), BTreeSet::new());
     for noted in &seen.facts {
-        if let Some(Report::Began(other, Wish::Transaction { reads, writes, .. })) = told(&noted.fact) {
+        if let Some(Report::Began(other, ClientRequest::Transaction { reads, writes, .. })) = report_of(&noted.fact) {
             written.extend(writes);
             read = if other == start { reads } else { read };
         }

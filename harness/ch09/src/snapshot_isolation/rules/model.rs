@@ -19,7 +19,7 @@ use crate::snapshot_isolation::world::messages::{Answer, Call, Request};
 
 /// The kind of a wrong answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Flaw {
+pub enum WrongAnswer {
     /// A reader gets the wrong string, or does not wait.
     Read,
     /// A reader waits without a reason.
@@ -33,7 +33,8 @@ pub enum Flaw {
 }
 
 /// All kinds of wrong answers.
-pub const ANY: &[Flaw] = &[Flaw::Read, Flaw::Waits, Flaw::Refused, Flaw::Granted, Flaw::Status];
+pub const ANY: &[WrongAnswer] =
+    &[WrongAnswer::Read, WrongAnswer::Waits, WrongAnswer::Refused, WrongAnswer::Granted, WrongAnswer::Status];
 
 /// The state of one key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -66,7 +67,7 @@ struct Shard {
 /// The rule that no shard gives a wrong answer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Shards {
-    flaws: &'static [Flaw],
+    flaws: &'static [WrongAnswer],
     /// The model of each shard. Nothing is known of an interrupted shard: its last request may or may not have taken
     /// effect.
     shards: BTreeMap<NodeId, Option<Shard>>,
@@ -74,7 +75,7 @@ pub struct Shards {
 
 impl Shards {
     /// A rule that judges only these kinds of wrong answers.
-    pub fn without(flaws: &'static [Flaw]) -> Self {
+    pub fn without(flaws: &'static [WrongAnswer]) -> Self {
         Shards { flaws, shards: BTreeMap::new() }
     }
 }
@@ -87,13 +88,13 @@ impl Rule<Store> for Shards {
                 let Some(shard) = self.shards.entry(node).or_insert_with(|| Some(Shard::default())) else {
                     return Ok(());
                 };
-                if let Some((flaw, expected)) = shard.hear(request, answer)
+                if let Some((flaw, expected)) = shard.record_call(request, answer)
                     && self.flaws.contains(&flaw)
                 {
                     let what = format!("{node} is asked: {request:?}. The answer: {answer:?}");
                     let promise = match flaw {
-                        Flaw::Refused => Some(NOT_REFUSED),
-                        Flaw::Read if !shard.must_wait(request) => Some(READS),
+                        WrongAnswer::Refused => Some(NOT_REFUSED),
+                        WrongAnswer::Read if !shard.must_wait(request) => Some(READS),
                         _ => None,
                     };
                     return Err(Breach { promise, ..Breach::new(what, expected, format!("{answer:?}")) });
@@ -142,7 +143,7 @@ impl Row {
 
 impl Shard {
     /// Records a call. If the answer is wrong, returns the kind of flaw and the right answer.
-    fn hear(&mut self, request: &Request, answer: &Answer) -> Option<(Flaw, String)> {
+    fn record_call(&mut self, request: &Request, answer: &Answer) -> Option<(WrongAnswer, String)> {
         self.now = self.now.max(match request {
             Request::Read(..) | Request::Abort(..) => Time(0),
             Request::Lock(_, _, Lock { start: time, .. })
@@ -201,7 +202,7 @@ impl Shard {
     }
 
     /// The right answer, if this answer is wrong. Answers to forgotten transactions do not matter.
-    fn wrong(&self, request: &Request, answer: &Answer) -> Option<(Flaw, String)> {
+    fn wrong(&self, request: &Request, answer: &Answer) -> Option<(WrongAnswer, String)> {
         let nothing = Row::default();
         let row = |key: &String| self.rows.get(key).unwrap_or(&nothing);
         let (flaw, expected, why) = match request {
@@ -214,10 +215,11 @@ impl Shard {
                     Some(Locked { lock, .. }) if lock.start < *at => {
                         let why =
                             format!(", since {} began earlier and may still be committed before {at}", lock.start);
-                        (Flaw::Read, Answer::Locked(lock.clone()), why)
+                        (WrongAnswer::Read, Answer::Locked(lock.clone()), why)
                     }
                     _ => {
-                        let flaw = if matches!(answer, Answer::Locked(_)) { Flaw::Waits } else { Flaw::Read };
+                        let flaw =
+                            if matches!(answer, Answer::Locked(_)) { WrongAnswer::Waits } else { WrongAnswer::Read };
                         let why = match latest {
                             Some((at, (writer, _))) => format!(", which {writer} has written as of {at}"),
                             None => ", since nobody had written anything by then".to_owned(),
@@ -234,7 +236,7 @@ impl Shard {
                     Some(Locked { lock, .. }) => Some(format!(", since {} has the lock", lock.start)),
                     None => row.end(*start).or(later.map(|at| format!(", since there is a version committed at {at}"))),
                 };
-                let flaw = if reason.is_some() { Flaw::Granted } else { Flaw::Refused };
+                let flaw = if reason.is_some() { WrongAnswer::Granted } else { WrongAnswer::Refused };
                 let why = if row.has_lock(*start) {
                     ", since it has that lock already"
                 } else {
@@ -245,9 +247,9 @@ impl Shard {
             Request::Commit(key, start, _) if *start >= self.forgotten => {
                 let row = row(key);
                 if row.has_lock(*start) || row.committed(*start).is_some() {
-                    (Flaw::Refused, Answer::Whether(true), format!(", since {start} was not aborted"))
+                    (WrongAnswer::Refused, Answer::Whether(true), format!(", since {start} was not aborted"))
                 } else {
-                    (Flaw::Granted, Answer::Whether(false), row.end(*start)?)
+                    (WrongAnswer::Granted, Answer::Whether(false), row.end(*start)?)
                 }
             }
             Request::Status(key, start, now) if *start >= self.forgotten => {
@@ -258,7 +260,7 @@ impl Shard {
                     _ if now.0 >= start.0 + LOCK_MS => (Status::Aborted, format!(", from {LOCK_MS} ms on")),
                     _ => (Status::Alive, format!(", at an age of {} ms", now.0.saturating_sub(start.0))),
                 };
-                (Flaw::Status, Answer::Status(status), why)
+                (WrongAnswer::Status, Answer::Status(status), why)
             }
             _ => return None,
         };
@@ -292,7 +294,7 @@ mod tests {
 
     fn may_grant(shard: &mut Shard, key: &str, start: u64) -> bool {
         let lock = Lock { start: Time(start), primary: "x".to_owned() };
-        shard.hear(&Request::Lock(key.to_owned(), String::new(), lock), &Answer::Whether(true)).is_none()
+        shard.record_call(&Request::Lock(key.to_owned(), String::new(), lock), &Answer::Whether(true)).is_none()
     }
 
     #[test]
@@ -304,7 +306,7 @@ mod tests {
         assert!(!may_grant(&mut shard.clone(), "y", LOCK_MS), "it is too young");
         assert!(may_grant(&mut shard, "y", 1 + LOCK_MS));
         let commit = Request::Commit("x".to_owned(), Time(1), Time(2 + LOCK_MS));
-        assert!(shard.hear(&commit, &Answer::Whether(true)).is_some(), "it was aborted at its primary too");
+        assert!(shard.record_call(&commit, &Answer::Whether(true)).is_some(), "it was aborted at its primary too");
     }
 
     #[test]

@@ -8,15 +8,15 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, Span, When};
 
-use super::{Entry, HEAL_MS, HEALTHY, MORTAL, Mix, Schedule, schedule, size, transactions, trouble};
+use super::{Entry, HEAL_MS, HEALTHY, MORTAL, Mix, Schedule, schedule, shard_count, transactions, with_faults};
 use crate::snapshot_isolation::contract::PATIENCE_MS;
-use crate::snapshot_isolation::world::clients::{Fate, KEYS, Wish};
+use crate::snapshot_isolation::world::clients::{ClientRequest, Fate, KEYS};
 
 /// Many requests are duplicated long after they were answered, when their transactions are forgotten or shards have
 /// crashed.
-pub fn latecomers(draw: &mut Draw) -> Schedule {
+pub fn late_copies(draw: &mut Draw) -> Schedule {
     let mix = Mix { keys: 1 + draw.index as usize % 2, sweeps: 20, sleeping: (40, 600, 1_500), ..MORTAL };
-    let mut plan = trouble(draw, &mix, &[Kind::Delay, Kind::Duplication, Kind::Crash]);
+    let mut plan = with_faults(draw, &mix, &[Kind::Delay, Kind::Duplication, Kind::Crash]);
     let clients = NodeId::new(plan.setup.nodes - 1);
     for _ in 0..20 {
         let to = NodeId::new(draw.random.random_range(0..clients.index()));
@@ -27,7 +27,7 @@ pub fn latecomers(draw: &mut Draw) -> Schedule {
     let mut plan = swept(plan);
     // More copies arrive after shards have crashed. Each transaction brings one copy.
     for turn in 0..12 {
-        let (ask, at_ms) = (Wish::transaction(&[0], &[], Fate::Lives), plan.setup.end_ms + 10 * turn);
+        let (ask, at_ms) = (ClientRequest::transaction(&[0], &[], Fate::Lives), plan.setup.end_ms + 10 * turn);
         plan.entries.push(Entry::Ask { node: clients, ask, at_ms });
     }
     plan.setup.end_ms += PATIENCE_MS;
@@ -36,13 +36,15 @@ pub fn latecomers(draw: &mut Draw) -> Schedule {
 
 /// Some readers meet a lock, and can't ask for its owner's status until the owner is forgotten. The owner was
 /// committed, but another transaction has written its primary since. So the answer may be that it was aborted.
-pub fn asked_late(draw: &mut Draw) -> Schedule {
+pub fn status_of_the_forgotten(draw: &mut Draw) -> Schedule {
     let [first, second, clients] = [0, 1, 2].map(NodeId::new);
-    let reader = |turn: u64| (220 + 10 * turn, Wish::transaction(&[1], &[], Fate::Lives));
-    let writers =
-        [(10, Wish::transaction(&[], &[0, 1], Fate::Lives)), (100, Wish::transaction(&[], &[0], Fate::Lives))];
-    let wishes = writers.into_iter().chain((0..4).map(reader)).chain([(701, Wish::Sweep)]);
-    let mut entries: Vec<Entry> = wishes.map(|(at_ms, ask)| Entry::Ask { node: clients, ask, at_ms }).collect();
+    let reader = |turn: u64| (220 + 10 * turn, ClientRequest::transaction(&[1], &[], Fate::Lives));
+    let writers = [
+        (10, ClientRequest::transaction(&[], &[0, 1], Fate::Lives)),
+        (100, ClientRequest::transaction(&[], &[0], Fate::Lives)),
+    ];
+    let requests = writers.into_iter().chain((0..4).map(reader)).chain([(701, ClientRequest::Sweep)]);
+    let mut entries: Vec<Entry> = requests.map(|(at_ms, ask)| Entry::Ask { node: clients, ask, at_ms }).collect();
     // The second key stays locked for a while after the commit of the primary.
     entries.extend((3..=8).map(|nth| Fault::Lose { from: clients, to: second, nth }.into()));
     entries.push(Fault::OneWay { from: vec![clients], to: vec![first], span: Span::new(220, 700) }.into());
@@ -52,14 +54,14 @@ pub fn asked_late(draw: &mut Draw) -> Schedule {
 /// Copies arrive a day later, after another transaction was aborted at that key. Shards that don't sync their aborts
 /// have crashed.
 pub fn a_day_later(draw: &mut Draw) -> Schedule {
-    let shards = size(draw);
-    let (key, mut entries) = in_vain(draw, shards);
+    let shards = shard_count(draw);
+    let (key, mut entries) = aborted_transactions(draw, shards);
     let day_ms = 100_000_000;
     let mut ask = |ask, at_ms| entries.push(Entry::Ask { node: NodeId::new(shards), ask, at_ms });
-    ask(Wish::transaction(&[], &[key], Fate::Dies(2)), day_ms);
-    ask(Wish::transaction(&[key], &[], Fate::Lives), day_ms + 600);
+    ask(ClientRequest::transaction(&[], &[key], Fate::Dies(2)), day_ms);
+    ask(ClientRequest::transaction(&[key], &[], Fate::Lives), day_ms + 600);
     for turn in 0..30 {
-        ask(Wish::transaction(&[(key + 1) % KEYS.len()], &[], Fate::Lives), day_ms + 700 + 10 * turn);
+        ask(ClientRequest::transaction(&[(key + 1) % KEYS.len()], &[], Fate::Lives), day_ms + 700 + 10 * turn);
     }
     let when = When::Unsynced(draw.random.random_range(20..=50));
     for node in (0..shards).map(NodeId::new) {
@@ -72,21 +74,22 @@ pub fn a_day_later(draw: &mut Draw) -> Schedule {
 
 /// Many transactions want the same lock at once. One gets it, and is aborted after a reader has waited for it, so the
 /// key is never written. Also returns the key.
-fn in_vain(draw: &mut Draw, shards: usize) -> (usize, Vec<Entry>) {
+fn aborted_transactions(draw: &mut Draw, shards: usize) -> (usize, Vec<Entry>) {
     let key = draw.random.random_range(0..KEYS.len());
     let count = *[60, 60, 150].choose(&mut draw.random).expect("there are some");
-    let writer = (10, Wish::transaction(&[], &[key], Fate::Sleeps(800)));
-    let reader =
-        |turn: usize| (600 + 20 * turn as u64, Wish::transaction(&[(key + turn) % KEYS.len()], &[], Fate::Lives));
+    let writer = (10, ClientRequest::transaction(&[], &[key], Fate::Sleeps(800)));
+    let reader = |turn: usize| {
+        (600 + 20 * turn as u64, ClientRequest::transaction(&[(key + turn) % KEYS.len()], &[], Fate::Lives))
+    };
     let entry = |(at_ms, ask)| Entry::Ask { node: NodeId::new(shards), ask, at_ms };
     (key, std::iter::repeat_n(writer, count).chain((0..20).map(reader)).map(entry).collect())
 }
 
 /// Every seat is sold four times, and has a long name.
-fn sold(shards: usize) -> Vec<Entry> {
+fn many_keys(shards: usize) -> Vec<Entry> {
     let entry = |turn: u64| {
         let seat = format!("seat {} of the late show on Friday, in the small hall behind the main station", turn % 60);
-        let ask = Wish::about(&[], &[&seat], Fate::Lives);
+        let ask = ClientRequest::about(&[], &[&seat], Fate::Lives);
         Entry::Ask { node: NodeId::new(shards), ask, at_ms: 10 + 20 * turn }
     };
     (0..240).map(entry).collect()
@@ -94,19 +97,19 @@ fn sold(shards: usize) -> Vec<Entry> {
 
 /// One transaction reads for a long time while others write the same key in turn. Meanwhile something is forgotten.
 fn long_read(shards: usize) -> Vec<Entry> {
-    let writer = |turn: u64| (10 + 80 * turn, Wish::transaction(&[], &[0], Fate::Lives));
-    let others = [(70, Wish::transaction(&[0, 0], &[], Fate::Sleeps(9_200))), (9_000, Wish::Sweep)];
+    let writer = |turn: u64| (10 + 80 * turn, ClientRequest::transaction(&[], &[0], Fate::Lives));
+    let others = [(70, ClientRequest::transaction(&[0, 0], &[], Fate::Sleeps(9_200))), (9_000, ClientRequest::Sweep)];
     let entry = |(at_ms, ask)| Entry::Ask { node: NodeId::new(shards), ask, at_ms };
     (0..110).map(writer).chain(others).map(entry).collect()
 }
 
 /// What a long life consists of.
 #[derive(Clone, Copy)]
-pub enum Life {
+pub enum HistoryKind {
     /// Random transactions on three keys.
     Mixed,
     /// Transactions that are all aborted.
-    InVain,
+    OnlyAborts,
     /// One long reader among many writers.
     LongRead,
     /// Many keys with long names.
@@ -114,16 +117,16 @@ pub enum Life {
 }
 
 /// Much is written, and forgotten in the end.
-pub fn for_years(draw: &mut Draw, life: Life) -> Schedule {
+pub fn long_history(draw: &mut Draw, life: HistoryKind) -> Schedule {
     let mix = Mix { keys: 3, sweeps: 5, dying: 10, ..HEALTHY };
-    let shards = size(draw);
+    let shards = shard_count(draw);
     // These are drawn for every life, because the later random numbers of a released run depend on that.
     let mixed = transactions(draw, shards, 200, (10, 2_000), &mix);
     let entries = match life {
-        Life::Mixed => mixed,
-        Life::InVain => in_vain(draw, shards).1,
-        Life::LongRead => long_read(shards),
-        Life::ManyKeys => sold(shards),
+        HistoryKind::Mixed => mixed,
+        HistoryKind::OnlyAborts => aborted_transactions(draw, shards).1,
+        HistoryKind::LongRead => long_read(shards),
+        HistoryKind::ManyKeys => many_keys(shards),
     };
     let mut plan = schedule(draw, shards, entries, 0);
     // Large times need more room.
@@ -156,7 +159,7 @@ fn crashed(mut plan: Schedule, before_ms: u64) -> Schedule {
 fn swept(mut plan: Schedule) -> Schedule {
     let node = NodeId::new(plan.setup.nodes - 1);
     let at_ms = plan.setup.end_ms;
-    plan.entries.push(Entry::Ask { node, ask: Wish::Sweep, at_ms });
+    plan.entries.push(Entry::Ask { node, ask: ClientRequest::Sweep, at_ms });
     plan.setup.end_ms += PATIENCE_MS;
     plan
 }

@@ -17,10 +17,10 @@ use sim::{Fault, Swarm};
 
 use super::contract::PATIENCE_MS;
 use super::world::Store;
-use super::world::clients::{Fate, KEYS, Wish};
+use super::world::clients::{ClientRequest, Fate, KEYS};
 
 type Schedule = processes::Schedule<Store>;
-type Entry = processes::Entry<Wish>;
+type Entry = processes::Entry<ClientRequest>;
 
 /// When the faults of most schedules end.
 const HEAL_MS: u64 = 1_500;
@@ -73,17 +73,18 @@ fn transactions(draw: &mut Draw, shards: usize, count: u32, (from_ms, until_ms):
             }
             _ => Fate::Lives,
         };
-        let ask = Wish::transaction(&reads, writes, fate);
+        let ask = ClientRequest::transaction(&reads, writes, fate);
         let ask = if random.random_bool(0.1) { ask.that_adds_nothing() } else { ask };
         let sweep = random.random_range(0..100) < mix.sweeps;
-        let sweep = sweep.then_some(Entry::Ask { node: NodeId::new(shards), ask: Wish::Sweep, at_ms: at_ms + 100 });
+        let sweep =
+            sweep.then_some(Entry::Ask { node: NodeId::new(shards), ask: ClientRequest::Sweep, at_ms: at_ms + 100 });
         [Some(Entry::Ask { node: NodeId::new(shards), ask, at_ms }), sweep].into_iter().flatten()
     };
     (0..count).flat_map(&mut entry).collect()
 }
 
 /// How many shards there are.
-fn size(draw: &mut Draw) -> usize {
+fn shard_count(draw: &mut Draw) -> usize {
     *[1, 2, 2, 2, 2, 3].choose(&mut draw.random).expect("there are some")
 }
 
@@ -92,13 +93,13 @@ fn schedule(draw: &mut Draw, shards: usize, mut entries: Vec<Entry>, heal_ms: u6
     let asked_ms = entries.iter().map(|entry| if let Entry::Ask { at_ms, .. } = entry { *at_ms } else { 0 }).max();
     let at_ms = heal_ms.max(asked_ms.unwrap_or(0)) + PATIENCE_MS;
     let written = entries.iter().filter_map(|entry| match entry {
-        Entry::Ask { ask: Wish::Transaction { writes, .. }, .. } => Some(writes),
+        Entry::Ask { ask: ClientRequest::Transaction { writes, .. }, .. } => Some(writes),
         _ => None,
     });
     let written: BTreeSet<&str> = written.flatten().map(String::as_str).collect();
     let are_usual = written.iter().all(|key| KEYS.contains(key));
     let keys = if are_usual { KEYS.to_vec() } else { written.into_iter().collect() };
-    let ask = Wish::about(&keys, &[], Fate::Lives);
+    let ask = ClientRequest::about(&keys, &[], Fate::Lives);
     entries.push(Entry::Ask { node: NodeId::new(shards), ask, at_ms });
     // Stories with large numbers are hard to read, so they come in late runs.
     let epoch = match draw.index % 8 {
@@ -110,15 +111,15 @@ fn schedule(draw: &mut Draw, shards: usize, mut entries: Vec<Entry>, heal_ms: u6
 }
 
 /// Only coordinators fail.
-pub fn calm(draw: &mut Draw, count: u32, mix: &Mix) -> Schedule {
-    let shards = size(draw);
+pub fn without_faults(draw: &mut Draw, count: u32, mix: &Mix) -> Schedule {
+    let shards = shard_count(draw);
     let entries = transactions(draw, shards, count, (10, 10 + 25 * u64::from(count)), mix);
     schedule(draw, shards, entries, 0)
 }
 
 /// Faults of these kinds, or of three of them, happen meanwhile.
-pub fn trouble(draw: &mut Draw, mix: &Mix, kinds: &[Kind]) -> Schedule {
-    let shards = size(draw);
+pub fn with_faults(draw: &mut Draw, mix: &Mix, kinds: &[Kind]) -> Schedule {
+    let shards = shard_count(draw);
     let clients = NodeId::new(shards);
     let swarm = Swarm::of(shards + 1, kinds, HEAL_MS);
     let kinds: Vec<Kind> = kinds.sample(&mut draw.random, 3).copied().collect();
@@ -131,7 +132,7 @@ pub fn trouble(draw: &mut Draw, mix: &Mix, kinds: &[Kind]) -> Schedule {
 
 /// The same schedule, but shards are never told to forget.
 pub fn without_sweeps(mut schedule: Schedule) -> Schedule {
-    schedule.entries.retain(|entry| !matches!(entry, Entry::Ask { ask: Wish::Sweep, .. }));
+    schedule.entries.retain(|entry| !matches!(entry, Entry::Ask { ask: ClientRequest::Sweep, .. }));
     schedule
 }
 

@@ -3,7 +3,7 @@
 use harness::Either;
 use search::{About, At, Bounds, Small};
 
-use crate::snapshot_isolation::world::clients::{Fate, Wish};
+use crate::snapshot_isolation::world::clients::{ClientRequest, Fate};
 use crate::snapshot_isolation::world::coordinators::Config;
 use crate::snapshot_isolation::world::{Store, configs};
 
@@ -13,24 +13,24 @@ const BOTH: &[usize] = &[0, 1];
 /// Each retry advances the time by enough to make a lock old.
 const AGAIN_MS: u64 = 600;
 
-fn store(wishes: &[Wish], about: About, troubles: u8) -> Small<Store> {
-    let requests = wishes.iter().map(|wish| (At::Node(2), Either::First(wish.clone()))).collect();
+fn store(requests: &[ClientRequest], about: About, troubles: u8) -> Small<Store> {
+    let requests = requests.iter().map(|asked| (At::Node(2), Either::First(asked.clone()))).collect();
     let bounds = Bounds { times: 1, mortal: 0b011, ..Bounds::of(about, troubles, 200_000) };
     let configs = configs(Config { shards: 2, epoch: 0, again_ms: AGAIN_MS, copies: false }, false);
     Small { roles: &["", "", "clients"], ..Small::new(configs, requests, bounds) }
 }
 
-fn write(keys: &[usize]) -> Wish {
-    Wish::transaction(&[], keys, Fate::Lives)
+fn write(keys: &[usize]) -> ClientRequest {
+    ClientRequest::transaction(&[], keys, Fate::Lives)
 }
 
-fn read(keys: &[usize]) -> Wish {
-    Wish::transaction(keys, &[], Fate::Lives)
+fn read(keys: &[usize]) -> ClientRequest {
+    ClientRequest::transaction(keys, &[], Fate::Lives)
 }
 
 /// A writer that commits long after the others have stopped waiting for it.
-fn sleeper(keys: &[usize]) -> Wish {
-    Wish::transaction(&[], keys, Fate::Sleeps(2 * AGAIN_MS))
+fn sleeper(keys: &[usize]) -> ClientRequest {
+    ClientRequest::transaction(&[], keys, Fate::Sleeps(2 * AGAIN_MS))
 }
 
 /// One transaction writes both keys, and another reads them.
@@ -45,7 +45,7 @@ pub fn two_writers() -> Small<Store> {
 
 /// A shard crashes while it forgets.
 pub fn crash_in_a_sweep() -> Small<Store> {
-    store(&[write(&[0]), Wish::Sweep, read(&[0])], About::Crashes, 1)
+    store(&[write(&[0]), ClientRequest::Sweep, read(&[0])], About::Crashes, 1)
 }
 
 /// A reader meets the second lock of a writer that commits too late.
@@ -71,6 +71,6 @@ pub fn lock_after_crash() -> Small<Store> {
 
 /// A transaction dies while its lock is in flight, and is forgotten. Then the lock arrives again.
 pub fn lock_after_sweep() -> Small<Store> {
-    let dying = Wish::transaction(&[], &[0], Fate::Dies(2));
-    store(&[dying, Wish::Sweep, read(&[0])], About::Late, 2)
+    let dying = ClientRequest::transaction(&[], &[0], Fate::Dies(2));
+    store(&[dying, ClientRequest::Sweep, read(&[0])], About::Late, 2)
 }

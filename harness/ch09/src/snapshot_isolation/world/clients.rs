@@ -36,7 +36,7 @@ pub enum Fate {
 
 /// What clients ask for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Wish {
+pub enum ClientRequest {
     /// A transaction that reads some keys, and then appends its start to the values of other keys.
     Transaction {
         /// The keys that are read, one after another.
@@ -57,7 +57,7 @@ pub enum Wish {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Report {
     /// This transaction begins, under this name.
-    Began(Time, Wish),
+    Began(Time, ClientRequest),
     /// The transaction is committed, and has read these values. The values of the keys that it writes come last.
     Committed(Time, Vec<String>),
     /// The transaction is aborted, because one of its requests was refused.
@@ -65,12 +65,12 @@ pub enum Report {
     /// Everything from before this time is forgotten.
     Swept(Time),
     /// A shard gave a forbidden answer: about this transaction, at (or as of) that time, and at this key.
-    Odd(Odd, Time, Time, String),
+    Odd(ForbiddenAnswer, Time, Time, String),
 }
 
 /// The answers that a shard must never give.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Odd {
+pub enum ForbiddenAnswer {
     /// A reader as of that time is told to wait for this transaction, which began later.
     Later,
     /// All transactions that began before that time are forgotten, and this transaction has a lock.
@@ -88,31 +88,31 @@ pub enum Odd {
     Young,
 }
 
-impl Wish {
+impl ClientRequest {
     /// A transaction that reads and writes the keys at these indices.
-    pub fn transaction(reads: &[usize], writes: &[usize], fate: Fate) -> Wish {
+    pub fn transaction(reads: &[usize], writes: &[usize], fate: Fate) -> ClientRequest {
         let keys = |places: &[usize]| places.iter().map(|place| KEYS[*place]).collect::<Vec<_>>();
-        Wish::about(&keys(reads), &keys(writes), fate)
+        ClientRequest::about(&keys(reads), &keys(writes), fate)
     }
 
     /// A transaction that reads and writes keys of any name.
-    pub fn about(reads: &[&str], writes: &[&str], fate: Fate) -> Wish {
+    pub fn about(reads: &[&str], writes: &[&str], fate: Fate) -> ClientRequest {
         let keys = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
-        Wish::Transaction { reads: keys(reads), writes: keys(writes), adds: true, fate }
+        ClientRequest::Transaction { reads: keys(reads), writes: keys(writes), adds: true, fate }
     }
 
     /// A transaction that writes what it has read.
-    pub fn that_adds_nothing(mut self) -> Wish {
-        if let Wish::Transaction { adds, .. } = &mut self {
+    pub fn that_adds_nothing(mut self) -> ClientRequest {
+        if let ClientRequest::Transaction { adds, .. } = &mut self {
             *adds = false;
         }
         self
     }
 }
 
-impl fmt::Display for Wish {
+impl fmt::Display for ClientRequest {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Wish::Transaction { reads, writes, adds, fate } = self else {
+        let ClientRequest::Transaction { reads, writes, adds, fate } = self else {
             return out.write_str("tells the shards to forget what nobody needs");
         };
         let quoted = |keys: &[String]| {
@@ -156,22 +156,26 @@ impl fmt::Display for Report {
             Report::Odd(odd, start, time, key) => {
                 let age_ms = time.0.saturating_sub(start.0);
                 match odd {
-                    Odd::Later => write!(out, "a reader as of {time} is told to wait for {start}, which began later"),
-                    Odd::Forgotten => {
+                    ForbiddenAnswer::Later => {
+                        write!(out, "a reader as of {time} is told to wait for {start}, which began later")
+                    }
+                    ForbiddenAnswer::Forgotten => {
                         write!(out, "{start} gets the lock at \"{key}\", although it was already forgotten")
                     }
-                    Odd::Revived => {
+                    ForbiddenAnswer::Revived => {
                         write!(out, "{start} was already decided, and now a different status is reported for it")
                     }
-                    Odd::Back => write!(out, "{start} has the lock at \"{key}\", although it had already ended there"),
-                    Odd::Granted => {
+                    ForbiddenAnswer::Back => {
+                        write!(out, "{start} has the lock at \"{key}\", although it had already ended there")
+                    }
+                    ForbiddenAnswer::Granted => {
                         write!(
                             out,
                             "{start} is told that it has the lock at \"{key}\", although it had already ended there"
                         )
                     }
-                    Odd::Spared => write!(out, "{start} is reported as alive at an age of {age_ms} ms"),
-                    Odd::Young => {
+                    ForbiddenAnswer::Spared => write!(out, "{start} is reported as alive at an age of {age_ms} ms"),
+                    ForbiddenAnswer::Young => {
                         write!(out, "{start} is aborted at an age of {age_ms} ms, and its coordinator is alive")
                     }
                 }

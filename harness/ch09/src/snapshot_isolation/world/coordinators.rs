@@ -7,7 +7,7 @@ use harness::{Context, NodeId, Process};
 use rand::RngExt;
 use serde::{Deserialize, Serialize};
 
-use super::clients::{Fate, Odd, Report, Wish, place};
+use super::clients::{ClientRequest, Fate, ForbiddenAnswer, Report, place};
 use super::messages::{Answer, Message, Request};
 use crate::snapshot_isolation::contract::{LOCK_MS, Lock, Status, Time};
 
@@ -61,7 +61,7 @@ struct Running {
 
 impl Running {
     /// Whether the coordinator pauses now, before it locks.
-    fn thinks(&mut self, by: Time, context: &mut Host<'_>) -> bool {
+    fn pauses_before_locking(&mut self, by: Time, context: &mut Host<'_>) -> bool {
         let Fate::Thinks(for_ms, then_ms) = self.fate else { return false };
         (self.fate, self.phase) = (Fate::Sleeps(then_ms), Phase::Thinking);
         context.set_timer(Timer::Awake(by), for_ms);
@@ -69,7 +69,7 @@ impl Running {
     }
 
     /// Whether the coordinator pauses now. It does so only once.
-    fn sleeps(&mut self, by: Time, context: &mut Host<'_>) -> bool {
+    fn pauses_once(&mut self, by: Time, context: &mut Host<'_>) -> bool {
         let Fate::Sleeps(for_ms) = self.fate else { return false };
         (self.fate, self.phase) = (Fate::Lives, Phase::Sleeping);
         context.set_timer(Timer::Awake(by), for_ms);
@@ -133,7 +133,7 @@ impl Process for Coordinators {
     type Message = Message;
     type Timer = Timer;
     type Config = Config;
-    type Input = Wish;
+    type Input = ClientRequest;
     type Output = Report;
 
     fn boot(context: &mut Host<'_>) -> Self {
@@ -144,21 +144,21 @@ impl Process for Coordinators {
         Coordinators { last, forgotten, forgetting, running, dead, decided, over, past, open, requests: 0 }
     }
 
-    fn on_input(&mut self, wish: Wish, context: &mut Host<'_>) {
+    fn on_input(&mut self, asked: ClientRequest, context: &mut Host<'_>) {
         let start = self.next(context);
-        if wish != Wish::Sweep {
-            context.output(Report::Began(start, wish.clone()));
+        if asked != ClientRequest::Sweep {
+            context.output(Report::Began(start, asked.clone()));
         }
-        let (phase, reads, writes, adds, fate) = match wish {
-            Wish::Transaction { reads, writes, adds, fate } => (Phase::Reading, reads, writes, adds, fate),
-            Wish::Sweep => {
+        let (phase, reads, writes, adds, fate) = match asked {
+            ClientRequest::Transaction { reads, writes, adds, fate } => (Phase::Reading, reads, writes, adds, fate),
+            ClientRequest::Sweep => {
                 let before = self.running.keys().next().copied().unwrap_or(start);
                 (Phase::Clearing(before), Vec::new(), Vec::new(), false, Fate::Lives)
             }
         };
         let running = Running { phase, reads, writes, adds, fate, values: Vec::new(), met: None, sent: 0 };
         self.running.insert(start, running);
-        self.go_on(start, context);
+        self.next_step(start, context);
         if !self.past.is_empty() {
             let place = context.random().random_range(0..self.past.len());
             let (of, request) = self.past[place].clone();
@@ -175,7 +175,7 @@ impl Process for Coordinators {
             open.is_answered = true;
             self.judge(number, &answer, context);
             if now.0 >= start.0 + LOCK_MS && start >= self.forgetting {
-                context.output(Report::Odd(Odd::Spared, start, now, key));
+                context.output(Report::Odd(ForbiddenAnswer::Spared, start, now, key));
             } else if by != NOBODY {
                 // Asks again at the very moment when the transaction has to be aborted.
                 let after_ms = (start.0 + LOCK_MS).saturating_sub(now.0).max(1).min(context.config().again_ms);
@@ -187,9 +187,9 @@ impl Process for Coordinators {
         let open = self.open.remove(&number).expect("it was there just now");
         let by = open.by;
         if by != NOBODY {
-            self.hear(open, answer, context);
+            self.on_answer(open, answer, context);
             if self.open.values().all(|open| open.by != by) {
-                self.go_on(by, context);
+                self.next_step(by, context);
             }
         }
     }
@@ -199,7 +199,7 @@ impl Process for Coordinators {
             Timer::Awake(start) => match self.running.get_mut(&start) {
                 Some(running) if running.writes.is_empty() => {
                     running.phase = Phase::Reading;
-                    self.go_on(start, context);
+                    self.next_step(start, context);
                 }
                 Some(running) if running.phase == Phase::Thinking => self.lock(start, context),
                 _ => self.commit(start, context),
@@ -271,9 +271,10 @@ impl Coordinators {
         match (request, answer) {
             (Request::Read(key, _), Answer::Locked(Lock { start, .. }))
             | (Request::Lock(key, _, Lock { start, .. }), Answer::Whether(true)) => {
-                let odd = if matches!(answer, Answer::Locked(_)) { Odd::Back } else { Odd::Granted };
+                let odd =
+                    if matches!(answer, Answer::Locked(_)) { ForbiddenAnswer::Back } else { ForbiddenAnswer::Granted };
                 if start < forgotten {
-                    context.output(Report::Odd(Odd::Forgotten, *start, *forgotten, key.clone()));
+                    context.output(Report::Odd(ForbiddenAnswer::Forgotten, *start, *forgotten, key.clone()));
                 } else if is_over(key, *start) {
                     context.output(Report::Odd(odd, *start, now, key.clone()));
                 }
@@ -281,7 +282,7 @@ impl Coordinators {
             (Request::Status(key, start, _), Answer::Status(status)) if *start >= self.forgetting => {
                 match self.decided.get(start) {
                     Some((word, before)) if *before < number && word != status => {
-                        context.output(Report::Odd(Odd::Revived, *start, now, key.clone()));
+                        context.output(Report::Odd(ForbiddenAnswer::Revived, *start, now, key.clone()));
                     }
                     None if *status != Status::Alive => drop(self.decided.insert(*start, (*status, requests))),
                     _ => {}
@@ -294,7 +295,7 @@ impl Coordinators {
         }
     }
 
-    fn hear(&mut self, Open { by, request, .. }: Open, answer: Answer, context: &mut Host<'_>) {
+    fn on_answer(&mut self, Open { by, request, .. }: Open, answer: Answer, context: &mut Host<'_>) {
         let now = self.now(context);
         let running = self.running.get_mut(&by).expect("nothing is open that a dead coordinator has asked");
         match (request, answer) {
@@ -302,7 +303,7 @@ impl Coordinators {
             (Request::Read(key, at), Answer::Locked(lock)) => {
                 running.met = Some(key);
                 if lock.start > at {
-                    context.output(Report::Odd(Odd::Later, lock.start, at, lock.primary.clone()));
+                    context.output(Report::Odd(ForbiddenAnswer::Later, lock.start, at, lock.primary.clone()));
                 }
                 self.ask(by, &lock.primary, Request::Status(lock.primary.clone(), lock.start, now), context);
             }
@@ -311,7 +312,7 @@ impl Coordinators {
                 let is_undecided = |other: &Running| !matches!(other.phase, Phase::Reading | Phase::Ending);
                 let age_ms = now.0.saturating_sub(other.0);
                 if status == Status::Aborted && age_ms < LOCK_MS && self.running.get(&other).is_some_and(is_undecided) {
-                    context.output(Report::Odd(Odd::Young, other, now, key.clone()));
+                    context.output(Report::Odd(ForbiddenAnswer::Young, other, now, key.clone()));
                 }
                 let request = match status {
                     Status::Committed(at) => Request::Commit(key.clone(), other, at),
@@ -332,22 +333,24 @@ impl Coordinators {
     }
 
     /// Takes the next step, since no request is open any more.
-    fn go_on(&mut self, by: Time, context: &mut Host<'_>) {
+    fn next_step(&mut self, by: Time, context: &mut Host<'_>) {
         let Some(running) = self.running.get_mut(&by) else { return };
         match running.phase {
             Phase::Reading => {
                 let next = running.reads.iter().chain(&running.writes).nth(running.values.len()).cloned();
                 match next {
                     Some(_)
-                        if running.writes.is_empty() && running.values.len() == 1 && running.sleeps(by, context) => {}
+                        if running.writes.is_empty()
+                            && running.values.len() == 1
+                            && running.pauses_once(by, context) => {}
                     Some(key) => self.ask(by, &key, Request::Read(key.clone(), by), context),
                     None if running.writes.is_empty() => self.committed(by, context),
-                    None if running.thinks(by, context) => {}
+                    None if running.pauses_before_locking(by, context) => {}
                     None => self.lock(by, context),
                 }
             }
             Phase::Locking => {
-                if !running.sleeps(by, context) {
+                if !running.pauses_once(by, context) {
                     self.commit(by, context);
                 }
             }
@@ -398,7 +401,7 @@ impl Coordinators {
         context.output(Report::Committed(by, running.values.clone()));
         if let Some((Status::Aborted, _)) = self.decided.get(&by) {
             let primary = running.writes.first().cloned().unwrap_or_default();
-            context.output(Report::Odd(Odd::Revived, by, self.last, primary));
+            context.output(Report::Odd(ForbiddenAnswer::Revived, by, self.last, primary));
         }
         let others = running.writes.iter().skip(1).cloned().collect();
         match std::mem::replace(&mut running.phase, Phase::Ending) {

@@ -11,7 +11,7 @@ use harness::processes::{Allow, Data, Fact, History, Menu, Playground, Run, Sche
 use harness::{Either, NodeId};
 use sim::Protocol;
 
-use clients::{Fate, Report, Wish};
+use clients::{ClientRequest, Fate, Report};
 use coordinators::Config;
 use messages::Call;
 
@@ -21,14 +21,14 @@ pub struct Store;
 
 impl Protocol for Store {
     type Config = Either<Config, bool>;
-    type Input = Either<Wish, Infallible>;
+    type Input = Either<ClientRequest, Infallible>;
     type Output = Either<Report, Infallible>;
     /// The last call of a shard.
     type View = Option<Call>;
     type Wire = ();
 }
 
-sim::codec!(Config, Wish, Report, Call);
+sim::codec!(Config, ClientRequest, Report, Call);
 
 /// The configuration of all nodes: that of the coordinators, and whether the calls of shards are visible.
 pub fn configs(config: Config, is_seen: bool) -> Vec<Either<Config, bool>> {
@@ -36,7 +36,7 @@ pub fn configs(config: Config, is_seen: bool) -> Vec<Either<Config, bool>> {
 }
 
 impl Workload for Store {
-    type Ask = Wish;
+    type Ask = ClientRequest;
     /// The other settings of a run: a time before all its times, and whether late copies arrive all the time.
     type Extra = (u64, bool);
 
@@ -48,8 +48,8 @@ impl Workload for Store {
         configs(Config { shards: schedule.setup.nodes - 1, epoch, again_ms: 50, copies }, true)
     }
 
-    fn step(wish: &Wish, _: NodeId, _: &History<Store>) -> Step<Store> {
-        Step::Ask(Either::First(wish.clone()))
+    fn step(asked: &ClientRequest, _: NodeId, _: &History<Store>) -> Step<Store> {
+        Step::Ask(Either::First(asked.clone()))
     }
 
     fn role(schedule: &Schedule<Store>, node: NodeId) -> &'static str {
@@ -58,7 +58,7 @@ impl Workload for Store {
 }
 
 /// What clients were told in a fact.
-pub fn told(fact: &Fact<Store>) -> Option<&Report> {
+pub fn report_of(fact: &Fact<Store>) -> Option<&Report> {
     if let Fact::Told(Either::First(told)) = fact { Some(told) } else { None }
 }
 
@@ -74,13 +74,13 @@ pub fn playground() -> Playground<Store> {
     }
 }
 
-fn menu(menu: &Menu<'_, Store>) -> Vec<(&'static str, Wish)> {
+fn menu(menu: &Menu<'_, Store>) -> Vec<(&'static str, ClientRequest)> {
     let items = [
-        ("read x and y", Wish::transaction(&[0, 1], &[], Fate::Lives)),
-        ("write x and y", Wish::transaction(&[], &[0, 1], Fate::Lives)),
-        ("read y, write x", Wish::transaction(&[1], &[0], Fate::Lives)),
-        ("write x and y, and die with the locks", Wish::transaction(&[], &[0, 1], Fate::Dies(4))),
-        ("forget what nobody needs", Wish::Sweep),
+        ("read x and y", ClientRequest::transaction(&[0, 1], &[], Fate::Lives)),
+        ("write x and y", ClientRequest::transaction(&[], &[0, 1], Fate::Lives)),
+        ("read y, write x", ClientRequest::transaction(&[1], &[0], Fate::Lives)),
+        ("write x and y, and die with the locks", ClientRequest::transaction(&[], &[0, 1], Fate::Dies(4))),
+        ("forget what nobody needs", ClientRequest::Sweep),
     ];
     items.into_iter().filter(|_| menu.node.index() + 1 == menu.start.setup.nodes).collect()
 }

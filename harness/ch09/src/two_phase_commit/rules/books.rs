@@ -32,7 +32,7 @@ pub enum Property {
 }
 
 /// Whether the balances of a run show which transfers were applied. Properties about single transfers need that.
-pub fn is_legible(seen: &History<Banking>) -> bool {
+pub fn balances_show_transfers(seen: &History<Banking>) -> bool {
     let mut accounts: BTreeMap<_, (bool, Vec<i64>)> = BTreeMap::new();
     for (.., request) in seen.requests() {
         let Either::First(Transfer { postings, .. }) = request else { continue };
@@ -65,7 +65,7 @@ fn changed_accounts(before: &BranchView, now: &BranchView) -> Vec<u32> {
 
 /// A transfer, as its client knows it.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Known {
+struct TransferState {
     transfer: Transfer,
     told: Option<Outcome>,
     /// Whether the coordinator has crashed before it answered.
@@ -81,7 +81,7 @@ pub struct Books {
     property: Property,
     /// The first transfer that is judged by the property, counted from zero.
     from: usize,
-    transfers: Vec<Known>,
+    transfers: Vec<TransferState>,
     views: BTreeMap<NodeId, BranchView>,
 }
 
@@ -91,7 +91,7 @@ impl Rule<Banking> for Books {
             Fact::Asked(Either::First(transfer)) => {
                 let doubtful = self.views.iter().filter(|(_, view)| view.in_doubt > 0).map(|(branch, _)| *branch);
                 let voters = doubtful.filter(|_| self.property == Property::Unanimity).collect();
-                self.transfers.push(Known { transfer: transfer.clone(), told: None, cut_off: false, voters });
+                self.transfers.push(TransferState { transfer: transfer.clone(), told: None, cut_off: false, voters });
             }
             Fact::Told(Either::First(answer)) => self.answer(answer)?,
             Fact::Shows(Some(view)) => {
@@ -151,10 +151,10 @@ impl Books {
 
     /// Records an answer.
     fn answer(&mut self, Answer { client, reference, outcome }: &Answer) -> Verdict {
-        let name = |known: &Known| (known.transfer.client, known.transfer.reference);
+        let name = |known: &TransferState| (known.transfer.client, known.transfer.reference);
         let mut open = self.transfers.iter_mut().filter(|known| !known.cut_off);
         let why = match open.rfind(|known| name(known) == (*client, *reference)) {
-            Some(Known { told: told @ None, .. }) => {
+            Some(TransferState { told: told @ None, .. }) => {
                 *told = Some(*outcome);
                 return Ok(());
             }
@@ -210,7 +210,7 @@ impl Books {
         let balances = self.views.iter().flat_map(|(branch, view)| view.balances.keys().map(|key| (*branch, *key)));
         let mut ranges: BTreeMap<_, (i64, i64)> = balances.map(|account| (account, (0, 0))).collect();
         let mut unanswered: BTreeMap<_, Vec<(usize, i64)>> = BTreeMap::new();
-        for (place, Known { transfer, told, .. }) in self.transfers.iter().enumerate() {
+        for (place, TransferState { transfer, told, .. }) in self.transfers.iter().enumerate() {
             match (transfer.postings.iter().any(Posting::is_refused), *told == Some(Outcome::Committed)) {
                 (true, true) => {
                     return Err(self
@@ -271,7 +271,7 @@ impl Books {
 
     /// Whether a transfer is correct if nothing more happens.
     fn is_sound(&self, place: usize) -> Verdict {
-        let Known { transfer, told, voters, .. } = &self.transfers[place];
+        let TransferState { transfer, told, voters, .. } = &self.transfers[place];
         let lacks_yes = |posting: &Posting| posting.is_refused() || !voters.contains(&posting.branch);
         // Unanimity is judged after every fact, so its usual case has to be quick.
         if self.property == Property::Unanimity && !transfer.postings.iter().any(lacks_yes) {
@@ -338,7 +338,8 @@ impl Books {
 
     /// A breach about one transfer, with all that is known of it.
     fn breach(&self, place: usize, happened: &str, expected: &str) -> Breach {
-        let Known { transfer: Transfer { client, reference, postings }, told, cut_off, .. } = &self.transfers[place];
+        let TransferState { transfer: Transfer { client, reference, postings }, told, cut_off, .. } =
+            &self.transfers[place];
         // Of many branches, one stands for all that are in the same state.
         let mut states = BTreeSet::new();
         let state = |posting: &Posting| self.views.get(&posting.branch).map(|it| (it.times(posting), it.in_doubt > 0));

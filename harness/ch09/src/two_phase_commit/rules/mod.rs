@@ -13,7 +13,7 @@ use sim::{Fault, Lane};
 use super::contract::{ANSWER_MS, Answer, Outcome, Posting, Transfer};
 use super::contract::{SETTLE_MS, SETTLED_BYTES, SETTLED_BYTES_AN_ACCOUNT, SETTLED_RECORDS};
 use super::world::{Banking, BranchView, calm_ms, coordinator};
-use books::is_legible;
+use books::balances_show_transfers;
 
 pub use books::{Books, Property};
 
@@ -45,7 +45,7 @@ fn judge(seen: &History, counts: &mut Evidence, property: Property, from: usize)
         let is_later = crash.is_some_and(|crash| crash.at_us < noted.at_us);
         counts.count_many(AFTER_CRASH, (is_committed && is_later).into());
     }
-    if property == Property::Termination || is_legible(seen) {
+    if property == Property::Termination || balances_show_transfers(seen) {
         seen.settles(Books::new(property, from))?;
     }
     let calm_ms = calm_ms(&seen.faults, seen.run.heal_ms);
@@ -59,7 +59,7 @@ pub fn atomicity(seen: &History, counts: &mut Evidence) -> Verdict {
 
 /// Each transfer is applied once or never, at all of its branches alike, and as its client was told.
 pub fn safety(seen: &History, counts: &mut Evidence) -> Verdict {
-    if is_legible(seen) {
+    if balances_show_transfers(seen) {
         seen.keeps(Books::new(Property::ExactlyOnce, 0))?;
     }
     atomicity(seen, counts)
@@ -90,7 +90,7 @@ fn may_disturb(seen: &History, fault: &Fault, from_ms: u64, until_ms: u64) -> bo
 fn commits_between_faults(seen: &History) -> Verdict {
     for (place, asked, request) in seen.requests() {
         let Either::First(transfer @ Transfer { client, reference, postings }) = request else { continue };
-        let Some(end) = end_of(seen, place, transfer).filter(|end| is_abort(end)) else { continue };
+        let Some(end) = answer_or_crash(seen, place, transfer).filter(|end| is_abort(end)) else { continue };
         let is_disturbed = |fault| may_disturb(seen, fault, asked.at_ms(), end.at_ms());
         if !postings.iter().any(Posting::is_refused) && !seen.faults.iter().any(is_disturbed) {
             let happened = format!(
@@ -143,7 +143,7 @@ pub fn later_ones_commit(seen: &History, counts: &mut Evidence) -> Verdict {
 }
 
 /// The answer to the transfer at this index of the facts, or the crash that came before an answer.
-fn end_of<'a>(seen: &'a History, place: usize, transfer: &Transfer) -> Option<&'a TimedFact<Banking>> {
+fn answer_or_crash<'a>(seen: &'a History, place: usize, transfer: &Transfer) -> Option<&'a TimedFact<Banking>> {
     let name = (transfer.client, transfer.reference);
     seen.end_of(place, |told| matches!(told, Either::First(answer) if (answer.client, answer.reference) == name))
 }
@@ -152,7 +152,7 @@ fn end_of<'a>(seen: &'a History, place: usize, transfer: &Transfer) -> Option<&'
 fn in_time(seen: &History) -> Verdict {
     for (place, asked, request) in seen.requests() {
         let Either::First(transfer @ Transfer { client, reference, .. }) = request else { continue };
-        let end = end_of(seen, place, transfer).map(|end| end.at_ms() - asked.at_ms());
+        let end = answer_or_crash(seen, place, transfer).map(|end| end.at_ms() - asked.at_ms());
         if end.is_none_or(|after_ms| after_ms > ANSWER_MS) {
             let to_the_end_ms = seen.run.end_ms.saturating_sub(asked.at_ms());
             let breach = Breach::new(
@@ -210,7 +210,7 @@ fn changed_accounts(seen: &History, node: NodeId) -> usize {
     let mut postings: Vec<&Posting> = Vec::new();
     for (place, _, request) in seen.requests() {
         let Either::First(transfer) = request else { continue };
-        if !end_of(seen, place, transfer).is_some_and(is_abort) {
+        if !answer_or_crash(seen, place, transfer).is_some_and(is_abort) {
             postings.extend(transfer.postings.iter().filter(|posting| posting.branch == node));
         }
     }
@@ -240,7 +240,7 @@ pub fn logs_are_cut(seen: &History, counts: &mut Evidence) -> Verdict {
 
 /// Judges a play. Until everything has had time to settle, a branch may still apply a missing part.
 pub fn in_play(seen: &History, counts: &mut Evidence, property: Property) -> Verdict {
-    if !is_legible(seen) {
+    if !balances_show_transfers(seen) {
         return no_verdict(counts);
     }
     let asked_ms = seen.requests().last().map_or(0, |(_, asked, _)| asked.at_ms());

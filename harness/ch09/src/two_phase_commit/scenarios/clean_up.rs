@@ -7,15 +7,15 @@ use rand::RngExt;
 use sim::When;
 use sim::disk::Keep;
 
-use super::values::with_extremes;
-use super::{HEAL_MS, Schedule, crash, first, one_of, one_way, schedule, transfer, with_replay};
+use super::values::with_extreme_amounts;
+use super::{HEAL_MS, Schedule, any_branch, crash, first_branches, one_way, schedule, transfer, with_replay};
 use crate::two_phase_commit::contract::MESSAGE_LIFE_MS;
 use crate::two_phase_commit::world::{Ask, coordinator};
 
 /// Draws the branch that the faults of a scenario hit. Half of the runs get extreme amounts.
 pub fn at_a_branch(scenario: fn(&mut Draw, NodeId) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
-    with_extremes(move |draw| {
-        let branch = one_of(draw, 2);
+    with_extreme_amounts(move |draw| {
+        let branch = any_branch(draw, 2);
         scenario(draw, branch)
     })
 }
@@ -24,7 +24,7 @@ pub fn at_a_branch(scenario: fn(&mut Draw, NodeId) -> Schedule) -> impl Fn(&mut 
 fn transfers(client: u16, count: u32, from_ms: u64, every_ms: u64) -> impl Iterator<Item = Entry<Ask>> {
     // Account 3 is frozen at one of the branches.
     let account = move |nth| [101, 102, 103, 3][nth as usize % 4] + 100 * u32::from(client);
-    (0..count).map(move |nth| transfer(client, account(nth), from_ms + u64::from(nth) * every_ms, &first(2)))
+    (0..count).map(move |nth| transfer(client, account(nth), from_ms + u64::from(nth) * every_ms, &first_branches(2)))
 }
 
 /// A branch does its part of some commits, and can't acknowledge them until no message about them is in flight.
@@ -38,7 +38,7 @@ pub fn late_acknowledgements(draw: &mut Draw, branch: NodeId) -> Schedule {
 
 /// All transfers are refused. No later transfer cleans up the disk as a side effect.
 pub fn all_refused(_: &mut Draw, _: NodeId) -> Schedule {
-    schedule(2, 0, (1..=12).map(|nth| transfer(0, 3, 100 * nth, &first(2))).collect())
+    schedule(2, 0, (1..=12).map(|nth| transfer(0, 3, 100 * nth, &first_branches(2))).collect())
 }
 
 /// All transfers come at once. A branch crashes while it remembers them, or is in doubt about all of them.
@@ -60,7 +60,7 @@ pub fn torn_again_and_again(draw: &mut Draw, branch: NodeId) -> Schedule {
 
 /// All transfers use one account. A branch hears the first ones again, and restarts after the last one.
 pub fn one_account(_: &mut Draw, branch: NodeId) -> Schedule {
-    let asks = (0..300).map(|nth| transfer(0, 101, 10_000 + 7 * nth, &first(2)));
+    let asks = (0..300).map(|nth| transfer(0, 101, 10_000 + 7 * nth, &first_branches(2)));
     let restart = crash(branch, When::At(12_200), 10, Keep::Nothing);
     with_replay(schedule(2, 12_300, asks.chain([restart]).collect()), branch)
 }
@@ -69,7 +69,7 @@ pub fn one_account(_: &mut Draw, branch: NodeId) -> Schedule {
 /// an abort.
 pub fn lost_votes(_: &mut Draw, branch: NodeId) -> Schedule {
     let at_ms = |nth: u64| if nth < 140 { 50 + nth / 70 * 20 } else { 100 + 7 * nth };
-    let ask = |nth: u32| transfer(0, (1 << 31) + nth.min(140), at_ms(nth.into()), &first(2));
+    let ask = |nth: u32| transfer(0, (1 << 31) + nth.min(140), at_ms(nth.into()), &first_branches(2));
     let faults = [one_way(branch, coordinator(), 0, 2_150), crash(branch, When::At(85), 1, Keep::Everything)];
     schedule(2, 2_150, (0..300).map(ask).chain(faults).collect())
 }
@@ -77,7 +77,7 @@ pub fn lost_votes(_: &mut Draw, branch: NodeId) -> Schedule {
 /// A branch does not hear of the first commit. All other transfers go past it, and then every node restarts.
 /// Before that, crashes interrupt the compaction of a short log and of a long log.
 pub fn one_commit_stays(_: &mut Draw, _: NodeId) -> Schedule {
-    let all = first(3);
+    let all = first_branches(3);
     let ask = |nth: u32| transfer(0, !400 + nth, 5 + 7 * u64::from(nth), &all[nth.min(1) as usize..][..2]);
     let times = || [When::Halfway(100), When::Halfway(1_700), When::At(2_900)];
     let crashes = (0..4).flat_map(|node| times().map(|when| crash(NodeId::new(node), when, 1, Keep::First(1))));

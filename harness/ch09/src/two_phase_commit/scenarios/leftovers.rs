@@ -7,14 +7,14 @@ use rand::{RngExt, seq::SliceRandom};
 use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
-use super::{Schedule, crash, first, one_way, schedule, transfer};
+use super::{Schedule, crash, first_branches, one_way, schedule, transfer};
 use crate::two_phase_commit::contract::{MESSAGE_LIFE_MS, MOST_BRANCHES};
 use crate::two_phase_commit::world::{coordinator, frozen};
 
 /// The coordinator restarts between two transfers, and a branch may restart too. All messages about the first transfer
 /// arrive again while the second waits for a vote, or for acknowledgements. The first may have been refused.
 pub fn echoes(Draw { index, random }: &mut Draw) -> Schedule {
-    let (all, [one, other]) = (first(2), random.pick(&[[1, 2], [2, 1]]).map(NodeId::new));
+    let (all, [one, other]) = (first_branches(2), random.pick(&[[1, 2], [2, 1]]).map(NodeId::new));
     let account = if *index & 1 == 0 { 101 } else { frozen(one)[1] };
     let mut entries = vec![transfer(0, account, 100, &all), transfer(0, 102, 1_500, &all)];
     let restarts = [coordinator(), other].into_iter().take(if *index & 4 == 0 { 1 } else { 2 });
@@ -30,7 +30,7 @@ pub fn echoes(Draw { index, random }: &mut Draw) -> Schedule {
 /// An abort overtakes the request to vote. Its cause is a refusal, a restart of the coordinator, or the missing vote.
 /// Before the request arrives, either node may restart, and there may be a newer transfer.
 pub fn overtaken(Draw { index, random }: &mut Draw) -> Schedule {
-    let (all, [late, other]) = (first(2), random.pick(&[[1, 2], [2, 1]]).map(NodeId::new));
+    let (all, [late, other]) = (first_branches(2), random.pick(&[[1, 2], [2, 1]]).map(NodeId::new));
     let (cause, restarts) = (*index as usize % 4, *index / 4);
     // A request may carry a deadline, so some are only a little late.
     let by_ms = [90, random.random_range(200..900), 90, MESSAGE_LIFE_MS - 20][cause];
@@ -50,7 +50,8 @@ pub fn overtaken(Draw { index, random }: &mut Draw) -> Schedule {
 /// backlog. In the others, no node gets back from its disk what it has dropped from its state.
 pub fn backlog(draw: &mut Draw) -> Schedule {
     let has_restarts = draw.index % 2 == 1;
-    let (all, at_ms, heal_ms) = (first(2), |burst: u64| 50 + 340 * burst, if has_restarts { 2_800 } else { 1_900 });
+    let (all, at_ms, heal_ms) =
+        (first_branches(2), |burst: u64| 50 + 340 * burst, if has_restarts { 2_800 } else { 1_900 });
     let mut entries: Vec<_> = (0..300).map(|nth| transfer(0, 101, at_ms(nth / 50), &all)).collect();
     for burst in 0..6 {
         let until_ms = if burst < 5 { at_ms(burst + 1) } else { heal_ms };
@@ -72,7 +73,7 @@ pub fn backlog(draw: &mut Draw) -> Schedule {
 /// The coordinator crashes after each of four bursts, and a branch can't ask about them. Then that branch restarts.
 /// A fifth burst comes just after the last fault, while the branch is still in doubt.
 pub fn piled_doubts(branch: NodeId) -> Schedule {
-    let asks = (0..280).map(|nth| transfer(0, 101, 50 + 505 * (nth / 66), &first(2)));
+    let asks = (0..280).map(|nth| transfer(0, 101, 50 + 505 * (nth / 66), &first_branches(2)));
     let restarts = [51, 556, 1_061, 1_566].map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
     let faults = [one_way(branch, coordinator(), 0, 2_010), crash(branch, When::At(1_990), 10, Keep::Nothing)];
     schedule(2, 2_010, asks.chain(restarts).chain(faults).collect())
@@ -80,7 +81,7 @@ pub fn piled_doubts(branch: NodeId) -> Schedule {
 
 /// All 600 postings are open at once. The last branch hears only the requests to vote, and the coordinator restarts.
 pub fn wide_backlog(draw: &mut Draw) -> Schedule {
-    let mut all = first(MOST_BRANCHES);
+    let mut all = first_branches(MOST_BRANCHES);
     let faults =
         [one_way(coordinator(), all[all.len() - 1], 6, 400), crash(coordinator(), When::At(26), 10, Keep::Nothing)];
     all.shuffle(&mut draw.random);
@@ -90,7 +91,7 @@ pub fn wide_backlog(draw: &mut Draw) -> Schedule {
 /// Links work only for a moment at each transfer, and each branch gets a different part of its messages through. So
 /// new transfers finish while old ones stay open, across many restarts. Messages may also arrive again much later.
 pub fn short_contacts(Draw { index, random }: &mut Draw) -> Schedule {
-    let (all, count, mut at_ms, mut entries) = (first(3), [5, 8, 14][*index as usize % 3], 50, Vec::new());
+    let (all, count, mut at_ms, mut entries) = (first_branches(3), [5, 8, 14][*index as usize % 3], 50, Vec::new());
     for nth in 1..=count {
         let next_ms = at_ms + if nth == count { 2_600 } else { random.pick(&[90, 90, 270, 830]) };
         let account = if random.random_bool(0.1) { frozen(all[0])[1] } else { 100 + nth };
@@ -131,7 +132,7 @@ pub fn last_retry(draw: &mut Draw) -> Schedule {
 /// Branches lose contact one after another, each in its own transfers, until the given time. So if the pauses
 /// between retries grow too long, one such pause begins just before the end.
 pub fn one_after_another(votes: Votes, transfers: usize, heal_ms: u64) -> Schedule {
-    let all = first(11);
+    let all = first_branches(11);
     let lose_contact = |(nth, &branch): (u32, &NodeId)| {
         let at_ms = 5 + 600 * u64::from(nth);
         let span = Span::new(at_ms + 1, heal_ms);
@@ -146,8 +147,8 @@ pub fn one_after_another(votes: Votes, transfers: usize, heal_ms: u64) -> Schedu
 
 /// Each commit waits for a different branch, and a crash tears a record among them. The branches return one by one, and
 /// the coordinator restarts after each. So it reads a log that it has cut only in part, around the torn record.
-pub fn returns(Draw { index, random }: &mut Draw) -> Schedule {
-    let (all, mut back_ms) = (first(5), [500, 2_000, 3_500, 5_000]);
+pub fn branches_return(Draw { index, random }: &mut Draw) -> Schedule {
+    let (all, mut back_ms) = (first_branches(5), [500, 2_000, 3_500, 5_000]);
     back_ms[1..].shuffle(random);
     let mut entries = vec![crash(coordinator(), When::BeforeSync(2 + *index as u32 % 4), 10, Keep::FirstThenTorn(0))];
     for ((nth, &branch), back_ms) in (0..).zip(&all[1..]).zip(back_ms) {

@@ -8,7 +8,7 @@ use rand::seq::IndexedRandom;
 use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
-use super::{Schedule, first};
+use super::{Schedule, first_branches};
 use crate::two_phase_commit::contract::{ANSWER_MS, LAST_HEAL_MS, MESSAGE_LIFE_MS, MOST_BRANCHES, SETTLE_MS, Transfer};
 use crate::two_phase_commit::world::{Ask, calm_ms, coordinator, frozen};
 
@@ -16,17 +16,17 @@ use crate::two_phase_commit::world::{Ask, calm_ms, coordinator, frozen};
 const MOST_TRANSFERS: usize = 300;
 
 /// Nothing goes wrong, and some transfers are refused.
-pub fn calm(draw: &mut Draw) -> Schedule {
+pub fn no_faults(draw: &mut Draw) -> Schedule {
     bank(&mut draw.random, transfers_in_turn(draw.index, MOST_TRANSFERS), 0)
 }
 
-/// As [`calm`], with as many transfers as there may be.
+/// As [`no_faults`], with as many transfers as there may be.
 pub fn most_transfers(draw: &mut Draw) -> Schedule {
     bank(&mut draw.random, MOST_TRANSFERS, 0)
 }
 
 /// Any kind of fault may happen.
-pub fn anything(draw: &mut Draw) -> Schedule {
+pub fn any_faults(draw: &mut Draw) -> Schedule {
     let faults = draw.random.random_range(1..=5);
     bank(&mut draw.random, transfers_in_turn(draw.index, 12), faults)
 }
@@ -50,7 +50,7 @@ fn bank(random: &mut Random, count: usize, faults: usize) -> Schedule {
     let every_ms = if count > 70 { 7 } else { random.pick(&[0, 0, 7, 40, 400, 2_100]).min(20_000 / count as u64) };
     let first_ms = random.pick(&[5, 50, 50, 10_000]);
     let mut asked: Vec<_> = (0..).map(|nth| first_ms + nth * every_ms).zip(transfers).collect();
-    let faults = troubles(random, &mut run, &asked[..early], faults);
+    let faults = draw_faults(random, &mut run, &asked[..early], faults);
     let calm_ms = calm_ms(&faults, run.heal_ms);
     let later_ms = calm_ms.max(asked[early - 1].0 + 500);
     asked[early..].iter_mut().for_each(|(at_ms, _)| *at_ms = later_ms);
@@ -72,7 +72,7 @@ fn workload(random: &mut Random, branches: usize, count: usize) -> Vec<Transfer>
     let transfer = |nth: usize| {
         if nth.is_multiple_of(group) {
             let width = random.random_range(2..=2 * widest).min(widest);
-            involved = first(branches).sample(random, width).copied().collect();
+            involved = first_branches(branches).sample(random, width).copied().collect();
         }
         let cents = if equal.is_empty() { unit * 10_i64.pow((nth % group) as u32) } else { random.pick(equal) };
         let mut transfer =
@@ -94,7 +94,7 @@ fn workload(random: &mut Random, branches: usize, count: usize) -> Vec<Transfer>
 }
 
 /// Faults that hit the nodes of a transfer while they vote, decide or clean up. Sets the time at which they are over.
-fn troubles(random: &mut Random, run: &mut Run, asked: &[(u64, Transfer)], count: usize) -> Vec<Fault> {
+fn draw_faults(random: &mut Random, run: &mut Run, asked: &[(u64, Transfer)], count: usize) -> Vec<Fault> {
     // Every open posting causes retries while a fault lasts, so long faults are only for small runs.
     let postings: usize = asked.iter().map(|(_, transfer)| transfer.postings.len()).sum();
     let longest_ms = if postings <= 16 { 60_000 } else { 600_000 / postings.max(100) as u64 };

@@ -48,12 +48,12 @@ fn schedule(branches: usize, heal_ms: u64, entries: Entries) -> Schedule {
 }
 
 /// All branches of a bank of this size.
-fn first(branches: usize) -> Vec<NodeId> {
+fn first_branches(branches: usize) -> Vec<NodeId> {
     (1..=branches).map(NodeId::new).collect()
 }
 
 /// A random branch.
-fn one_of(draw: &mut Draw, branches: usize) -> NodeId {
+fn any_branch(draw: &mut Draw, branches: usize) -> NodeId {
     NodeId::new(draw.random.random_range(1..=branches))
 }
 
@@ -74,7 +74,7 @@ fn one_way(from: NodeId, to: NodeId, from_ms: u64, until_ms: u64) -> Entry<Ask> 
 }
 
 /// A branch is down, or partitioned.
-fn away(draw: &mut Draw, branch: NodeId, from_ms: u64, for_ms: u64) -> Entry<Ask> {
+fn unreachable_branch(draw: &mut Draw, branch: NodeId, from_ms: u64, for_ms: u64) -> Entry<Ask> {
     match draw.random.random_bool(0.5) {
         true => crash(branch, When::At(from_ms), for_ms, Keep::Nothing),
         false => Fault::Partition { side: vec![branch], span: Span::new(from_ms, from_ms + for_ms) }.into(),

@@ -8,7 +8,10 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::values::with_zero;
-use super::{Entries, HEAL_MS, Schedule, away, crash, first, one_of, one_way, schedule, transfer, with_replay};
+use super::{
+    Entries, HEAL_MS, Schedule, any_branch, crash, first_branches, one_way, schedule, transfer, unreachable_branch,
+    with_replay,
+};
 use crate::two_phase_commit::contract::{ANSWER_MS, MESSAGE_LIFE_MS, MOST_BRANCHES};
 use crate::two_phase_commit::world::coordinator;
 
@@ -17,7 +20,7 @@ use crate::two_phase_commit::world::coordinator;
 pub fn missing_votes(draw: &mut Draw) -> Schedule {
     let random = &mut draw.random;
     let branches = [2, 3, MOST_BRANCHES][random.random_range(0..3)];
-    let mut others = first(branches);
+    let mut others = first_branches(branches);
     others.shuffle(random);
     let span = Span::new(0, 2_500);
     let is_zero = draw.index % 3 == 2;
@@ -26,14 +29,15 @@ pub fn missing_votes(draw: &mut Draw) -> Schedule {
         true => (random.random_range(1..=4), 0),
         false => (8, random.random_range(150..=250)),
     };
-    let mut entries: Entries =
-        (0..count).map(|nth| transfer(0, 101 + nth, 100 + every_ms * u64::from(nth), &first(branches))).collect();
+    let mut entries: Entries = (0..count)
+        .map(|nth| transfer(0, 101 + nth, 100 + every_ms * u64::from(nth), &first_branches(branches)))
+        .collect();
     entries.push(Fault::Duplicating { percent: 100, span }.into());
     for branch in &others[1..] {
         let by_ms = random.random_range(0..slowest_ms);
         entries.push(Fault::SlowLink { from: *branch, to: coordinator(), by_ms, span }.into());
     }
-    entries.push(away(draw, others[0], 50, 2_450));
+    entries.push(unreachable_branch(draw, others[0], 50, 2_450));
     with_zero(schedule(branches, HEAL_MS, entries), is_zero.then_some(others[0]))
 }
 
@@ -72,8 +76,8 @@ pub fn replayed_after_many_transfers(draw: &mut Draw) -> Schedule {
 fn replayed_after(draw: &mut Draw, restarts: Restarts, between: u64) -> Schedule {
     let is_vote_lost = draw.index % 2 == 1;
     let is_acknowledged = draw.index % 4 < 2;
-    let (branch, at_ms) = (one_of(draw, 2), draw.random.random_range(1_100..1_900));
-    let mut entries = vec![transfer(0, 101, 100, &first(2)), transfer(0, 102, at_ms + 50, &first(2))];
+    let (branch, at_ms) = (any_branch(draw, 2), draw.random.random_range(1_100..1_900));
+    let mut entries = vec![transfer(0, 101, 100, &first_branches(2)), transfer(0, 102, at_ms + 50, &first_branches(2))];
     entries.extend(is_vote_lost.then(|| Fault::Lose { from: branch, to: coordinator(), nth: 1 }.into()));
     let victims = match restarts {
         Restarts::Nobody => Vec::new(),
@@ -82,7 +86,7 @@ fn replayed_after(draw: &mut Draw, restarts: Restarts, between: u64) -> Schedule
         Restarts::Both => vec![coordinator(), branch],
     };
     entries.extend(victims.into_iter().map(|node| crash(node, When::At(at_ms), 10, Keep::Nothing)));
-    entries.extend((0..between).map(|nth| transfer(1, 201, 150 + 7 * nth, &first(2))));
+    entries.extend((0..between).map(|nth| transfer(1, 201, 150 + 7 * nth, &first_branches(2))));
     if is_acknowledged {
         return with_replay(schedule(2, 2_000, entries), branch);
     }
@@ -96,9 +100,10 @@ pub fn old_copies(draw: &mut Draw) -> Schedule {
     let random = &mut draw.random;
     let (branches, count) = (random.random_range(2..=3), random.random_range(1..=4));
     let every_ms = if random.random_bool(0.5) { 0 } else { random.random_range(100..=500) };
-    let mut others = first(branches);
+    let mut others = first_branches(branches);
     others.shuffle(random);
-    let transfers = (0..count).map(|nth| transfer(0, 101 + nth, 100 + every_ms * u64::from(nth), &first(branches)));
+    let transfers =
+        (0..count).map(|nth| transfer(0, 101 + nth, 100 + every_ms * u64::from(nth), &first_branches(branches)));
     let mut entries: Entries = transfers.collect();
     for nth in 1..=2 * count {
         // The duplicate may arrive at the last possible moment.
@@ -114,6 +119,6 @@ pub fn old_copies(draw: &mut Draw) -> Schedule {
         entries.push(crash(others[0], when, 10, Keep::Nothing));
     }
     let silent_ms = last_ms + random.random_range(4..=20);
-    entries.push(away(draw, others[1], silent_ms, 2_500));
+    entries.push(unreachable_branch(draw, others[1], silent_ms, 2_500));
     schedule(branches, last_ms + 3_000, entries)
 }

@@ -10,7 +10,7 @@ use sim::swarm::Kind;
 use sim::{Pick, Swarm, When};
 
 use super::values::with_zero;
-use super::{HEAL_MS, Schedule, crash, first, one_of, one_way, schedule, transfer, with_replay};
+use super::{HEAL_MS, Schedule, any_branch, crash, first_branches, one_way, schedule, transfer, with_replay};
 use crate::two_phase_commit::contract::{LAST_HEAL_MS, MOST_BRANCHES, Transfer};
 use crate::two_phase_commit::world::{Ask, coordinator};
 
@@ -21,7 +21,7 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
     let mortal = Swarm { mortal: vec![coordinator()], ..Swarm::of(branches + 1, &[Kind::Crash], 300) };
     let crash = mortal.one(Kind::Crash, &mut draw.random).into();
     let at_ms = [&[100; 3][draw.random.random_range(0..3)..], &[1_000, 1_900]].concat();
-    let transfers = (101..).zip(at_ms).map(|(account, at_ms)| transfer(0, account, at_ms, &first(branches)));
+    let transfers = (101..).zip(at_ms).map(|(account, at_ms)| transfer(0, account, at_ms, &first_branches(branches)));
     let again = When::At(1_000 + draw.random.random_range(4..=400));
     let again = draw.random.random_bool(0.5).then(|| super::crash(coordinator(), again, 10, Keep::Nothing));
     schedule(branches, HEAL_MS, transfers.chain([crash]).chain(again).collect())
@@ -29,14 +29,14 @@ pub fn new_lives(draw: &mut Draw) -> Schedule {
 
 /// The coordinator crashes 25 times, with a transfer in each life.
 pub fn most_lives(_: &mut Draw) -> Schedule {
-    let asks = (0..26).map(|nth| transfer(0, 101 + nth, 50 + 60 * u64::from(nth), &first(2)));
+    let asks = (0..26).map(|nth| transfer(0, 101 + nth, 50 + 60 * u64::from(nth), &first_branches(2)));
     let crashes = (0..25).map(|nth| crash(coordinator(), When::At(90 + 60 * nth), 10, Keep::Nothing));
     schedule(2, HEAL_MS, asks.chain(crashes).collect())
 }
 
 /// The coordinator crashes after 130 transfers, which the branches still remember.
 pub fn busy_life(_: &mut Draw) -> Schedule {
-    let asks = (0..130).chain(160..163).map(|nth| transfer(0, 101 + nth, 50 + 7 * u64::from(nth), &first(2)));
+    let asks = (0..130).chain(160..163).map(|nth| transfer(0, 101 + nth, 50 + 7 * u64::from(nth), &first_branches(2)));
     schedule(2, HEAL_MS, asks.chain([crash(coordinator(), When::At(1_000), 10, Keep::Nothing)]).collect())
 }
 
@@ -50,11 +50,14 @@ pub fn long_absences(draw: &mut Draw, away_ms: u64) -> Schedule {
         // kind.
         Some(others) => When::BeforeSend(branches as u32 + 1 + others as u32),
     };
-    let mut entries = vec![transfer(0, 101, 100, &first(branches)), crash(coordinator(), when, away_ms, Keep::Nothing)];
-    let branch = one_of(draw, branches);
+    let mut entries =
+        vec![transfer(0, 101, 100, &first_branches(branches)), crash(coordinator(), when, away_ms, Keep::Nothing)];
+    let branch = any_branch(draw, branches);
     let restarts = if draw.index % 3 == 2 { 2 } else { draw.random.random_range(0..2) };
     entries.extend([1_500, 200][..restarts].iter().map(|at_ms| crash(branch, When::At(*at_ms), 10, Keep::Nothing)));
-    entries.extend((0..2).filter(|_| matches!(draw.index, 5..8)).map(|_| transfer(1, 101, 100, &first(branches))));
+    entries.extend(
+        (0..2).filter(|_| matches!(draw.index, 5..8)).map(|_| transfer(1, 101, 100, &first_branches(branches))),
+    );
     with_zero(schedule(branches, away_ms, entries), (draw.index % 3 == 2).then_some(branch))
 }
 
@@ -62,25 +65,26 @@ pub fn long_absences(draw: &mut Draw, away_ms: u64) -> Schedule {
 /// to twice, in one schedule just after its decision.
 pub fn unheard_commits(draw: &mut Draw) -> Schedule {
     let turn = draw.index as usize;
-    let branch = if turn < 3 { NodeId::new(MOST_BRANCHES) } else { one_of(draw, MOST_BRANCHES) };
+    let branch = if turn < 3 { NodeId::new(MOST_BRANCHES) } else { any_branch(draw, MOST_BRANCHES) };
     let heal_ms = [LAST_HEAL_MS, HEAL_MS][turn % 2];
     let restarts = [if turn == 1 { 30 } else { 1_100 }, 2_900]
         .map(|at_ms| crash(coordinator(), When::At(at_ms), 10, Keep::Nothing));
-    let entries = [transfer(0, 101, 5, &first(MOST_BRANCHES)), one_way(coordinator(), branch, 6, heal_ms)].into_iter();
+    let entries =
+        [transfer(0, 101, 5, &first_branches(MOST_BRANCHES)), one_way(coordinator(), branch, 6, heal_ms)].into_iter();
     schedule(MOST_BRANCHES, heal_ms, entries.chain(restarts.into_iter().take(turn % 3)).collect())
 }
 
 /// A crash tears a record. When all is quiet again there is another transfer. Then the same node crashes again, and has
 /// to read past the torn record. If that node is the coordinator, a branch may not have heard of the commit.
 pub fn torn_records(draw: &mut Draw) -> Schedule {
-    let branch = one_of(draw, 2);
+    let branch = any_branch(draw, 2);
     let torn = if draw.index.is_multiple_of(2) { branch } else { coordinator() };
     let nth = 1 + (draw.index / 2 % 4) as u32;
     let again = When::At(draw.random.random_range(3_600..=4_400));
     let mut entries = vec![
-        transfer(0, 101, 100, &first(2)),
+        transfer(0, 101, 100, &first_branches(2)),
         crash(torn, When::BeforeSync(nth), 10, Keep::FirstThenTorn(0)),
-        transfer(1, 201, 3_200, &first(2)),
+        transfer(1, 201, 3_200, &first_branches(2)),
         crash(torn, again, 100, Keep::Everything),
     ];
     if torn == coordinator() {
@@ -95,7 +99,7 @@ pub fn torn_records(draw: &mut Draw) -> Schedule {
 /// Of each transfer, a branch hears only the request to vote, or it can send only its vote. So open transfers pile up.
 /// Meanwhile it, the coordinator or both crash up to 25 times. Two more transfers follow the last fault.
 pub fn many_lives(Draw { index, random }: &mut Draw) -> Schedule {
-    let (mut all, count, every_ms) = (first(3), random.pick(&[6, 12, 24]), random.pick(&[60, 60, 200]));
+    let (mut all, count, every_ms) = (first_branches(3), random.pick(&[6, 12, 24]), random.pick(&[60, 60, 200]));
     all.shuffle(random);
     let (first_ms, is_deaf) = (random.pick(&[100, 100, 55_000]), random.random_bool(0.8));
     let (at_ms, branch, mut entries) = (|nth| first_ms + every_ms * u64::from(nth), all[0], Vec::new());

@@ -6,13 +6,13 @@ use harness::{NodeId, exercise::Draw, processes::Entry};
 use rand::{RngExt, seq::SliceRandom};
 use sim::{Pick, Span, When, disk::Keep};
 
-use super::{Schedule, crash, first, schedule, transfer};
+use super::{Schedule, crash, first_branches, schedule, transfer};
 use crate::two_phase_commit::contract::{MOST_BRANCHES, Transfer};
 use crate::two_phase_commit::world::{Ask, coordinator, frozen};
 
 /// Each frozen account of a branch, and accounts that differ from it in one bit. Every amount comes at every position.
 pub fn odd_values(Draw { random, .. }: &mut Draw) -> Schedule {
-    let (mut all, mut entries) = (first(3), Vec::new());
+    let (mut all, mut entries) = (first_branches(3), Vec::new());
     all.shuffle(random);
     for (nth, bit) in (0..).zip([0, 0, 0, 0, 0, 1, 1 << 8, 1 << 16, 1 << 24, 1 << 31].repeat(3)) {
         let (mut transfer, turn) = (Transfer::over(0, 1_000 + nth as u32, 0, &all), nth / 10);
@@ -27,7 +27,8 @@ pub fn odd_values(Draw { random, .. }: &mut Draw) -> Schedule {
 
 /// The largest burst on the slowest network. Its first and last transfers involve every branch of the largest bank.
 pub fn largest_burst(_: &mut Draw) -> Schedule {
-    let ask = |nth: u32| transfer(0, 101 + nth, 5, &first(if matches!(nth, 0 | 69) { MOST_BRANCHES } else { 2 }));
+    let ask =
+        |nth: u32| transfer(0, 101 + nth, 5, &first_branches(if matches!(nth, 0 | 69) { MOST_BRANCHES } else { 2 }));
     let mut schedule = schedule(MOST_BRANCHES, 0, (0..70).map(ask).collect());
     schedule.setup.latency_us = (10_000, 10_000);
     schedule
@@ -37,7 +38,7 @@ pub fn largest_burst(_: &mut Draw) -> Schedule {
 /// so balances return to 0 or -1. Each transfer has a twin that only its last branch refuses.
 pub fn there_and_back(Draw { index, random }: &mut Draw) -> Schedule {
     let (rounds, every_ms, branches) = [(4, 14_000, 2), (8, 2_600, 3), (26, 1_150, MOST_BRANCHES)][*index as usize % 3];
-    let (all, mut entries) = (first(branches), Vec::new());
+    let (all, mut entries) = (first_branches(branches), Vec::new());
     for round in 0..rounds {
         let (nth, at_ms, next_ms) =
             (round % (rounds / 2), 100 + every_ms * round as u64, every_ms * (round as u64 + 1));
@@ -71,7 +72,7 @@ pub fn with_zero(mut schedule: Schedule, branch: Option<NodeId>) -> Schedule {
 
 /// Half of the schedules of a generator get extreme amounts, so that they meet its faults. Only accounts
 /// with a single posting get a new amount, so every balance still fits.
-pub fn with_extremes(generator: impl Fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
+pub fn with_extreme_amounts(generator: impl Fn(&mut Draw) -> Schedule) -> impl Fn(&mut Draw) -> Schedule {
     move |draw| {
         let (mut schedule, mut accounts) = (generator(draw), BTreeMap::<_, Vec<_>>::new());
         let is_extreme = draw.random.random_bool(0.5);

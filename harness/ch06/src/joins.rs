@@ -45,10 +45,10 @@ pub fn name(replica: usize) -> NodeId {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Script<C>(pub Vec<Step<C>>);
 
-impl<C: fmt::Display> fmt::Display for Script<C> {
+impl<C: Abridge + fmt::Display> fmt::Display for Script<C> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let steps: Vec<(usize, String)> = (1..).zip(self.0.iter().map(Step::to_string)).collect();
-        let numbered = |(place, step): &(usize, String)| format!("({place}) {step}");
+        let steps: Vec<(usize, &Step<C>)> = (1..).zip(&self.0).collect();
+        let numbered = |(place, step): &(usize, &Step<C>)| format!("({place}) {step}");
         let rows = steps.chunk_by(|(_, step), (_, next)| counts_on(step, next)).map(|row| match row {
             [first, second, _, _, .., last] => {
                 format!("{}; {}; and so on up to {}", numbered(first), numbered(second), numbered(last))
@@ -64,10 +64,20 @@ impl<C: fmt::Display> fmt::Display for Script<C> {
     }
 }
 
-/// Whether two steps differ only in their last word, which is a number and goes up by one.
-fn counts_on(step: &str, next: &str) -> bool {
-    let Some((words, number)) = step.rsplit_once(' ') else { return false };
-    number.parse::<u32>().is_ok_and(|number| next == format!("{words} {}", u64::from(number) + 1))
+/// Says which changes form a series. A script that is displayed leaves out the middle of a long series.
+pub trait Abridge {
+    /// Whether `next` comes right after this change in a series.
+    fn is_followed_by(&self, next: &Self) -> bool;
+}
+
+/// Whether one replica makes two single changes of a series.
+fn counts_on<C: Abridge>(step: &Step<C>, next: &Step<C>) -> bool {
+    match (step, next) {
+        (Step::Change { replica, change, times: 1 }, Step::Change { replica: other, change: next, times: 1 }) => {
+            replica == other && change.is_followed_by(next)
+        }
+        _ => false,
+    }
 }
 
 /// A change, and how often it is made. That is usually once, but in every fourth script sometimes often enough to wrap
@@ -259,9 +269,23 @@ pub fn keeps_the_laws<C, V: fmt::Display + PartialEq>(
 mod tests {
     use super::*;
 
+    struct Add(u32);
+
+    impl fmt::Display for Add {
+        fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+            write!(out, "add {}", self.0)
+        }
+    }
+
+    impl Abridge for Add {
+        fn is_followed_by(&self, next: &Self) -> bool {
+            next.0 == self.0 + 1
+        }
+    }
+
     #[test]
     fn a_long_row_of_steps_is_abridged_only_as_far_as_it_counts_on() {
-        let step = |guest| Step::Change { replica: 0, change: format!("add {guest}"), times: 1 };
+        let step = |guest| Step::Change { replica: 0, change: Add(guest), times: 1 };
         assert_eq!(
             Script((3..=9).chain([11, 12]).map(step).collect()).to_string(),
             "three copies, and then: (1) n1: add 3; (2) n1: add 4; and so on up to (7) n1: add 9; (8) n1: add 11; (9) n1: add 12"

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use sim::Protocol;
 
 use super::contract::{Answer, GrowOnly, MOST_CRASHES, Request, UpAndDown};
-use crate::joins::{self, Outcome};
+use crate::joins::{self, Abridge, Outcome};
 use crate::replicas::{self, Ask, Replicated, schedules::BUSY_MS};
 
 pub type Script = joins::Script<By>;
@@ -50,6 +50,13 @@ pub struct By(pub i64);
 impl fmt::Display for By {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "count {} {}", self.0.unsigned_abs(), if self.0 < 0 { "down" } else { "up" })
+    }
+}
+
+impl Abridge for By {
+    /// Every amount matters for the sum, so none is left out.
+    fn is_followed_by(&self, _: &Self) -> bool {
+        false
     }
 }
 

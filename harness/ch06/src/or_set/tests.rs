@@ -1,4 +1,4 @@
-//! Tests of the table.
+//! Tests of the schedules and scripts that the tables name.
 
 use harness::exercise::table::{check, with_released_runs};
 use harness::exercise::{Exercise, Spec};
@@ -8,7 +8,8 @@ use sim::{Fault, When};
 use super::contract::{LAST_FAULT_MS, MOST_CHANGES, MOST_CRASHES};
 use super::node_table;
 use super::scenarios::scripted::{Entry, IDLE_MS, Schedule};
-use super::world::Listing;
+use super::world::{Change, Crowd, Listing};
+use crate::joins::{Script, Step};
 use crate::remote;
 use crate::replicas::Ask;
 use crate::replicas::schedules::n;
@@ -72,6 +73,17 @@ fn no_schedule_goes_beyond_the_limits_of_the_contract() {
         }
     }
     assert!(draws > 0 && draws == expected_draws, "{draws} schedules were drawn, of {expected_draws}");
+}
+
+#[test]
+fn a_script_shows_only_the_ends_of_a_crowd() {
+    let changes = Crowd::Guests.members().take(6).map(Change::Add).chain([Change::remove("guest 6")]);
+    let script = Script(changes.map(|change| Step::Change { replica: 0, change, times: 1 }).collect());
+    assert_eq!(
+        script.to_string(),
+        "three copies, and then: (1) n1: add guest 0; (2) n1: add guest 1; and so on up to (6) n1: add guest 5; \
+         (7) n1: remove guest 6"
+    );
 }
 
 fn exercise(table: Vec<Spec<Clients<Listing>>>) -> Exercise {

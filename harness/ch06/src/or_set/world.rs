@@ -1,7 +1,8 @@
 //! How the data type plays a script, how the simulated world runs the nodes, and what a player may do in it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::sync::LazyLock;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
@@ -9,7 +10,8 @@ use serde::{Deserialize, Serialize};
 use sim::Protocol;
 
 use super::contract::{Answer, MOST_CRASHES, Name, ObservedRemove, Request, listed};
-use crate::joins::{self, Outcome};
+use super::scenarios::scripted::FULL;
+use crate::joins::{self, Abridge, Outcome};
 use crate::replicas::{self, Ask, Replicated};
 
 pub type Script = joins::Script<Change>;
@@ -94,6 +96,39 @@ impl fmt::Display for Change {
         write!(out, "{what} {}", Name(self.element()))
     }
 }
+
+impl Abridge for Change {
+    /// A crowd is added or removed in the order of its members.
+    fn is_followed_by(&self, next: &Self) -> bool {
+        self.adds() == next.adds() && NEXT_IN_CROWD.get(self.element()).is_some_and(|member| member == next.element())
+    }
+}
+
+/// The names that a full set has in a script. Each of the two crowds fills it.
+#[derive(Clone, Copy)]
+pub enum Crowd {
+    /// "guest 0", "guest 1", and so on.
+    Guests,
+    /// "visitor 0", "visitor 1", and so on.
+    Visitors,
+}
+
+impl Crowd {
+    /// The names of its members, in order.
+    pub fn members(self) -> impl Iterator<Item = String> {
+        let name = match self {
+            Crowd::Guests => "guest",
+            Crowd::Visitors => "visitor",
+        };
+        (0..FULL).map(move |number| format!("{name} {number}"))
+    }
+}
+
+/// For each member of a crowd, the one that comes after it.
+static NEXT_IN_CROWD: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
+    let pairs = |crowd: Crowd| crowd.members().zip(crowd.members().skip(1));
+    [Crowd::Guests, Crowd::Visitors].into_iter().flat_map(pairs).collect()
+});
 
 /// The elements of a set.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

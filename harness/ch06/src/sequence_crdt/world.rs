@@ -63,16 +63,39 @@ pub(super) fn first_difference(one: &[char], other: &[char]) -> usize {
     one.iter().zip(other).take_while(|(one, other)| one == other).count()
 }
 
+/// A short text, or the part of a long one that is shown. It is displayed in quotes.
+#[derive(PartialEq, Eq)]
+pub(super) struct Excerpt {
+    characters: Vec<char>,
+    has_more_before: bool,
+    has_more_after: bool,
+}
+
+impl Excerpt {
+    /// The part of a text around this position.
+    pub(super) fn around(text: &[char], position: usize) -> Self {
+        const MOST: usize = 20;
+        let from = position.saturating_sub(MOST / 2).min(text.len().saturating_sub(MOST));
+        let until = text.len().min(from + MOST);
+        Excerpt {
+            characters: text[from..until].to_vec(),
+            has_more_before: from > 0,
+            has_more_after: until < text.len(),
+        }
+    }
+}
+
+impl fmt::Display for Excerpt {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let dots = |is_cut: bool| is_cut.then_some(&'…');
+        let shown = dots(self.has_more_before).into_iter().chain(&self.characters).chain(dots(self.has_more_after));
+        out.pad(&format!("{:?}", shown.collect::<String>()))
+    }
+}
+
 /// A text in quotes. Of a long text, only the part around this position is shown.
 pub(super) fn quote(text: &[char], position: usize) -> String {
-    const MOST: usize = 20;
-    let from = position.saturating_sub(MOST / 2).min(text.len().saturating_sub(MOST));
-    let until = text.len().min(from + MOST);
-    let dots = |is_cut: bool| is_cut.then_some(&'…');
-    format!(
-        "{:?}",
-        dots(from > 0).into_iter().chain(&text[from..until]).chain(dots(until < text.len())).collect::<String>()
-    )
+    Excerpt::around(text, position).to_string()
 }
 
 /// The characters for the first requests of a run, one for each. It also decides how requests are numbered.

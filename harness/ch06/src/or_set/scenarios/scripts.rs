@@ -3,9 +3,8 @@
 use proptest::prelude::*;
 use proptest::strategy::BoxedStrategy;
 
-use super::scripted::FULL;
 use crate::joins::{self, Step};
-use crate::or_set::world::{Change, ODD_NAMES, Script};
+use crate::or_set::world::{Change, Crowd, ODD_NAMES, Script};
 
 type Steps = Vec<Step<Change>>;
 
@@ -38,15 +37,15 @@ pub fn shortest(index: u64) -> Just<Script> {
 
 /// Scripts with as many changes or as many elements as the contract allows, each in turn.
 pub fn longest_and_fullest(index: u64) -> Just<Script> {
-    let crowd_of = |name, change: fn(String) -> Change| {
-        (0..FULL).map(move |it| Step::Change { replica: 0, change: change(format!("{name} {it}")), times: 1 })
+    let crowd_of = |crowd: Crowd, change: fn(String) -> Change| {
+        crowd.members().map(move |member| Step::Change { replica: 0, change: change(member), times: 1 })
     };
     let openings = [
         // The next addition wraps a counter of up to twelve bits around.
         vec![add(0, "ann", (1 << 12) - 1), join(1, 0)],
         // The addition is as old as it can be, and the other replica is as far behind.
         vec![add(0, "ann", 1), join(1, 0), add(0, "bob", 4_997)],
-        crowd_of("guest", Change::Add).skip(2).chain([add(0, "bob", 1), add(0, "ann", 1), join(1, 0)]).collect(),
+        crowd_of(Crowd::Guests, Change::Add).skip(2).chain([add(0, "bob", 1), add(0, "ann", 1), join(1, 0)]).collect(),
     ];
     let turnover = |old, new| {
         let replaced = crowd_of(old, Change::Remove).chain(crowd_of(new, Change::Add));
@@ -57,8 +56,8 @@ pub fn longest_and_fullest(index: u64) -> Just<Script> {
         // Removed concurrently with the very last addition.
         vec![add(0, "ann", 4_999), join(1, 0), remove(1, "ann"), add(0, "ann", 1), join(1, 0)],
         // Two full copies with nothing in common, in both orders of their names.
-        turnover("guest", "visitor"),
-        turnover("visitor", "guest"),
+        turnover(Crowd::Guests, Crowd::Visitors),
+        turnover(Crowd::Visitors, Crowd::Guests),
     ]);
     in_turn(scripts, index)
 }

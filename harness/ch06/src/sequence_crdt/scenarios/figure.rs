@@ -10,7 +10,7 @@ use sim::{Choice, Fault, Span};
 
 use super::super::contract::AGREED_MS;
 use super::super::rules::text_at;
-use super::super::world::{Alphabet, Ask, Editing, Place, quote};
+use super::super::world::{Alphabet, Ask, Editing, Excerpt, Place, quote};
 
 /// The characters in the order in which they are typed: a greeting, and then two names in turns.
 const TYPED: Alphabet = "Hi !TLoumcy";
@@ -32,7 +32,7 @@ pub fn draw(cluster: &Clients<Editing>) -> Result<Chart, String> {
     let times = || (0..=seen.run.end_ms).step_by(STEP_MS as usize);
     let (mut table, mut last) = (format!("{:>5}  {:<16}n2", "ms", "n1"), None);
     for at_ms in times() {
-        let texts = [0, 1].map(|node| quote(&text(node, at_ms), 0));
+        let texts = [0, 1].map(|node| Excerpt::around(&text(node, at_ms), 0));
         let note = match at_ms {
             _ if at_ms == APART.from_ms => "a partition begins",
             _ if at_ms == APART.until_ms => "the partition ends",

@@ -40,10 +40,8 @@ pub fn with_causes(breach: Breach, trip: &Trip, seen: &[Seen<'_, Agency>]) -> Br
     call.into_iter().chain(answer(trip.id, seen).map(|noted| noted.event)).fold(breach, Breach::because)
 }
 
-/// The trip that a breach speaks of. A rule's state has no room for it, so it is read from the words.
-pub fn trip_of<'a>(breach: &Breach, seen: &[Seen<'a, Agency>]) -> Option<&'a Trip> {
-    let (_, rest) = breach.happened.split_once("trip ")?;
-    let id: u64 = rest.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok()?;
+/// The trip with this id, as its client asked for it.
+pub fn request<'a>(id: u64, seen: &[Seen<'a, Agency>]) -> Option<&'a Trip> {
     seen.iter().find_map(|noted| match noted.fact {
         Fact::Asked(Either::First(trip)) if trip.id == id => Some(trip),
         _ => None,

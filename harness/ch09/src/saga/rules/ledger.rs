@@ -10,7 +10,7 @@ use render::explain::{plural, thousands};
 use super::super::contract::{Answer, END_MS, Journal, Leg, Outcome, Service, Trip};
 use super::super::world::calls::Action;
 use super::super::world::{Agency, coordinator};
-use super::causes::{trip_of, with_causes};
+use super::causes::{request, with_causes};
 use super::{ANSWERS, ENDS, ONCE, ORDER, PIVOT};
 
 /// A part of the contract that needs no clock.
@@ -110,37 +110,48 @@ pub struct Ledger {
     unsure: BTreeSet<NodeId>,
 }
 
+/// A breach, and the id of the trip that it is about.
+struct Violation {
+    trip: u64,
+    breach: Breach,
+}
+
+fn about(trip: u64) -> impl FnOnce(Breach) -> Violation {
+    move |breach| Violation { trip, breach }
+}
+
 impl Rule<Agency> for Ledger {
     fn see(&mut self, node: NodeId, fact: &Fact<Agency>) -> Verdict {
-        match fact {
-            Fact::Asked(Either::First(trip)) => {
-                let counts = vec![Counts::default(); trip.legs.len()];
-                self.trips.insert(trip.id, TripState { trip: trip.clone(), counts, told: None, is_cut_off: false });
-            }
-            Fact::Told(Either::First(answer)) => self.answer(answer)?,
-            Fact::Shows(Some(Service(journal))) => self.show(node, journal)?,
-            Fact::Crashed if node == coordinator() => {
-                self.trips.values_mut().for_each(|known| known.is_cut_off |= known.told.is_none());
-            }
-            Fact::Interrupted if node != coordinator() => self.unsure.extend([node]),
-            _ => {}
-        }
-        Ok(())
+        self.record(node, fact).map_err(|violation| violation.breach)
     }
 
     fn settled(&self) -> Verdict {
-        let mut trips = self.trips.values().filter(|_| self.judges(Property::End));
-        let Some((known, (_, why))) = trips.find_map(|known| Some((known, known.unfinished()?))) else { return Ok(()) };
-        let (id, end_ms) = (known.trip.id, thousands(END_MS));
-        Err(known
-            .breach(format!("trip {id} has not ended {end_ms} ms after the last fault: {why}"), ENDED)
-            .of_promise(ENDS))
+        self.all_have_ended().map_err(|violation| violation.breach)
     }
 
     fn explain(breach: Breach, seen: &[Seen<'_, Agency>]) -> Breach {
-        let Some(trip) = trip_of(&breach, seen) else { return breach };
+        let Some(trip) = trip_of(&breach, seen).and_then(|id| request(id, seen)) else { return breach };
         with_causes(breach, trip, seen)
     }
+}
+
+/// The id of the trip that a breach is about. A breach has no room for it, so the facts are judged again, by the one
+/// property that the breach belongs to.
+fn trip_of(breach: &Breach, seen: &[Seen<'_, Agency>]) -> Option<u64> {
+    let (last, earlier) = seen.split_last()?;
+    let mut ledger = Ledger::new(&[]);
+    earlier.iter().try_for_each(|noted| ledger.see(noted.node, noted.fact)).ok()?;
+    ledger.properties = match breach.promise {
+        Some(ORDER) => &[Property::Order],
+        Some(PIVOT) => &[Property::Pivot],
+        Some(ANSWERS) => &[Property::Truth],
+        Some(ENDS) => &[Property::End],
+        // A search has breaches of its own, such as a run that never ends. They are not shown at the last fact.
+        None if breach.focus.is_some_and(|event| event != last.event) => return None,
+        _ => &[Property::Once],
+    };
+    let violation = ledger.record(last.node, last.fact).and_then(|()| ledger.all_have_ended()).err()?;
+    Some(violation.trip)
 }
 
 /// What is expected of a trip that has ended.
@@ -161,6 +172,33 @@ impl Ledger {
         self.properties.contains(&property)
     }
 
+    /// Records a fact.
+    fn record(&mut self, node: NodeId, fact: &Fact<Agency>) -> Result<(), Violation> {
+        match fact {
+            Fact::Asked(Either::First(trip)) => {
+                let counts = vec![Counts::default(); trip.legs.len()];
+                self.trips.insert(trip.id, TripState { trip: trip.clone(), counts, told: None, is_cut_off: false });
+            }
+            Fact::Told(Either::First(answer)) => self.answer(answer).map_err(about(answer.trip))?,
+            Fact::Shows(Some(Service(journal))) => self.show(node, journal)?,
+            Fact::Crashed if node == coordinator() => {
+                self.trips.values_mut().for_each(|known| known.is_cut_off |= known.told.is_none());
+            }
+            Fact::Interrupted if node != coordinator() => self.unsure.extend([node]),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Checks that every trip has ended, if that is judged.
+    fn all_have_ended(&self) -> Result<(), Violation> {
+        let mut trips = self.trips.values().filter(|_| self.judges(Property::End));
+        let Some((known, (_, why))) = trips.find_map(|known| Some((known, known.unfinished()?))) else { return Ok(()) };
+        let (id, end_ms) = (known.trip.id, thousands(END_MS));
+        let breach = known.breach(format!("trip {id} has not ended {end_ms} ms after the last fault: {why}"), ENDED);
+        Err(Violation { trip: id, breach: breach.of_promise(ENDS) })
+    }
+
     /// Records an answer.
     fn answer(&mut self, Answer { trip, outcome }: &Answer) -> Verdict {
         let is_judged = self.judges(Property::Truth);
@@ -179,7 +217,7 @@ impl Ledger {
     }
 
     /// Records what the service of a guard shows.
-    fn show(&mut self, guard: NodeId, now: &Journal) -> Verdict {
+    fn show(&mut self, guard: NodeId, now: &Journal) -> Result<(), Violation> {
         let before = self.journals.insert(guard, now.clone()).unwrap_or_default();
         let kept = before.0.iter().zip(&now.0).take_while(|(old, new)| old == new).count();
         for (action, leg) in &before.0[kept..] {
@@ -188,16 +226,17 @@ impl Ledger {
                 let actual =
                     format!("it shows {kept} of the {} that it had shown", plural(before.0.len() as u64, "call"));
                 let breach = Breach::new(happened, "a service keeps every call that it has shown", actual);
-                return Err(breach.by_fine_print("Shown calls"));
+                return Err(Violation { trip: leg.trip, breach: breach.by_fine_print("Shown calls") });
             }
             self.count(guard, *action, leg).into_iter().for_each(|count| *count -= 1);
         }
         for (action, leg) in &now.0[kept..] {
-            self.call(guard, *action, leg)?;
+            self.call(guard, *action, leg).map_err(about(leg.trip))?;
         }
         // While this guard was down, its legs could not be judged.
         let is_back = self.unsure.remove(&guard);
-        self.trips.values().filter(|_| is_back).try_for_each(|known| self.is_sound(known))
+        let mut trips = self.trips.values().filter(|_| is_back);
+        trips.try_for_each(|known| self.is_sound(known).map_err(about(known.trip.id)))
     }
 
     /// The count that a call changes; `None` if no trip has such a leg at this guard.
@@ -272,4 +311,37 @@ fn turning_back(known: &TripState) -> Option<Breach> {
     let leg = known.legs(|leg| leg.cancelled > 0).next()?;
     let happened = format!("{leg} is cancelled at {}, although {} has booked the pivot", leg.guard, pivot.guard);
     Some(known.breach(happened, "no cancellation in a trip whose pivot is booked"))
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::EventId;
+
+    use super::*;
+
+    #[test]
+    fn a_breach_is_explained_by_the_trip_that_breaks_its_property() {
+        let guard = NodeId::new(1);
+        let [one, two] = [1, 2].map(|id| Trip::over(id, &[(1, 7), (1, 7)], 1));
+        // The last fact shows a leg of trip 1 that is booked out of order, and a leg of trip 2 that is booked twice.
+        let calls = [one.legs[1], two.legs[0], two.legs[0]].map(|leg| (Action::Book, leg));
+        let facts: [(NodeId, Fact<Agency>); 3] = [
+            (coordinator(), Fact::Asked(Either::First(one))),
+            (coordinator(), Fact::Asked(Either::First(two))),
+            (guard, Fact::Shows(Some(Service(Journal(calls.to_vec()))))),
+        ];
+        let seen: Vec<_> = (0..)
+            .zip(&facts)
+            .map(|(event, (node, fact))| Seen { at_us: 0, node: *node, event: EventId(event), fact })
+            .collect();
+        let blamed = |properties| {
+            let mut ledger = Ledger::new(properties);
+            let verdict = seen.iter().try_for_each(|noted| ledger.see(noted.node, noted.fact));
+            trip_of(&verdict.and_then(|()| ledger.settled()).unwrap_err(), &seen)
+        };
+        assert_eq!(blamed(ALL), Some(1));
+        assert_eq!(blamed(&[Property::Once]), Some(2));
+        assert_eq!(blamed(&[Property::End]), Some(1));
+        assert_eq!(trip_of(&Breach::new("trip 1 is in the words", "", "").at(EventId(9)), &seen), None);
+    }
 }

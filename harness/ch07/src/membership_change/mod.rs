@@ -15,7 +15,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{CUT_OFF, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
@@ -27,10 +27,11 @@ use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, RECOVERED,
 use crate::raft::judges::{another_leads, elected_and_stays, recovers};
 use crate::raft::laws::{Law, only};
 use crate::raft::names;
+use crate::raft::schedules::{elections, replication};
 use rules::{ADDED, CHANGED, Named, OneByOne, REMOVED};
 use scenarios::small::{self, All, Searches, all};
-use scenarios::{busy_changes, calm, coming, crashes, everybody_asked, going, late_faults, lonely_changes};
-use scenarios::{lost_leaders, nearly_calm, second_reigns, skip_first, strays};
+use scenarios::{busy_changes, coming, crashes, going, late_faults, lonely_changes, second_reigns};
+use scenarios::{stray_logs, without_changes};
 use world::{Changing, View, playground};
 
 pub use crate::raft::{Command, Index, Output, Role, Term};
@@ -56,15 +57,11 @@ fn nodes<R: MembershipChange>(configs: Vec<Config>) -> Local<Changing, R> {
 }
 
 fn with(nodes: Nodes<Changing>) -> Exercise {
-    let table = table(&Searches::of(nodes));
+    let table = with_released_runs(table(&Searches::of(nodes)), include_str!("released_runs.txt"));
     Exercise::from_node_table("ch07", "membership_change", nodes, table, playground::playground())
 }
 
 type World = Clients<Changing>;
-
-// The checks under which scenarios of other promises count.
-const NEWCOMER: &str = "a_newcomer_becomes_a_member";
-const HARD_RUNS: &str = "the_earlier_promises_hold_in_hard_runs";
 
 // The promises that a rule may name as the title of its story.
 const APPLIES: &str = "a_command_is_applied_by_every_member";
@@ -83,167 +80,161 @@ macro_rules! laws {
     ($($law:ident),+) => { |seen, counts| rules::keeps_laws(seen, counts, &[$(Law::$law),+]) };
 }
 
-/// Every promise, with its rule, its evidence, and its scenarios and searches. `exercise.toml` gives each its stage.
+/// Every check, with its rule, its evidence, and its scenarios and searches. `exercise.toml` gives each its stage.
 ///
-/// Rows with "slow" in their name give every election and every change all the time that it may take. Nodes with long
-/// timeouts get their evidence there.
+/// Scenarios with "slow" in their name give every election and every change all the time that it may take. Nodes with
+/// long timeouts get their evidence there.
 fn table(searches: &Searches) -> Vec<Spec<World>> {
     let parts = [fixed_members, changes, agreement, comings_and_goings];
     parts.into_iter().flat_map(|part| part(searches)).collect()
 }
 
+/// What holds while the members stay the same.
 #[rustfmt::skip]
 fn fixed_members(_: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>(names::STAYS, elected_and_stays, &[ELECTED])
-            .numbered(8)
-            .scripted("long_calm", [2], scenarios::long_calm).under(HARD_RUNS)
-            .random("no_faults", 0..4, calm)
-            .random("minority_down", 4.., calm),
-        promise::<World>(names::NEW_LEADER, another_leads, &[SUCCEEDED])
-            .numbered(8)
-            .random("only_strangers_left", when(|index| index % 4 == 3), coming::only_strangers_left).under(HARD_RUNS)
-            .random("long_outage", [4, 5], lost_leaders).under(HARD_RUNS)
-            .random("leader_lost", 0.., lost_leaders),
-        promise::<World>(APPLIES, rules::serves, &[APPLIED, ASKED_FOLLOWER])
-            .numbered(8)
-            .random("everybody_asked", when(|index| index % 4 == 2), |draw| everybody_asked(skip_first(draw)))
-            .random("few_commands", 0.., |draw| nearly_calm(skip_first(draw))),
+        promise(names::STAYS, elected_and_stays, &[ELECTED])
+            .random("no_faults", runs(3), |draw| without_changes(draw, elections::short_calm))
+            .random("minority_down", runs(4), scenarios::minority_down),
+
+        promise(names::NEW_LEADER, another_leads, &[SUCCEEDED])
+            .random("leader_lost", runs(4), |draw| without_changes(draw, elections::leader_lost)),
+
+        promise(APPLIES, rules::serves, &[APPLIED, ASKED_FOLLOWER])
+            .random("few_commands", runs(6), |draw| without_changes(draw, replication::few_commands))
+            .random("everybody_asked", runs(2), scenarios::everybody_asked),
     ]
 }
 
+/// How the members are changed.
 #[rustfmt::skip]
 fn changes(Searches { leaves, .. }: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>(NAMED, rules::named, APART)
-            .numbered(11)
-            .scripted("settled_long_ago", [9], scenarios::settled_long_ago).under(HARD_RUNS)
-            .scripted("slow_change", [10], late_faults)
-            .random("lonely_changes", when(|index| index % 2 == 0), lonely_changes)
-            .random("stray_logs", 0.., strays)
-            .search("removal", leaves.about(small::named::<3>))
-            .played_by(|seen, _| seen.keeps(Named(seen.run.extra))),
-        promise::<World>("one_change_follows_another", rules::one_by_one, APART)
-            .numbered(16)
-            .random("crowds", 14.., scenarios::crowds)
-            .random("busy_changes", when(|index| index % 4 == 1), busy_changes)
-            .random("stray_logs", when(|index| index % 4 == 3), strays)
-            .random("lonely_changes", 0.., lonely_changes)
-            .search("removal", leaves.about(small::changes::<3>))
-            .played_by(|seen, _| seen.keeps(OneByOne::of(seen.run.nodes, seen.run.extra))),
-        promise::<World>(IN_TIME, rules::changes_in_time, &[ADDED, REMOVED])
-            .numbered(15)
-            .random("addition_under_load", [0], coming::addition_under_load).under(NEWCOMER)
-            .scripted("removal_under_load", [6], going::removal_under_load)
-            .scripted("leads_again", [7], scenarios::leads_again)
-            .random("after_faults", 8..12, scenarios::changes_after_faults)
-            .scripted("abandoned_newcomer", [13], coming::abandoned_newcomer)
-            .random("unheard_newcomer", 12.., coming::unheard_newcomers).under(NEWCOMER)
-            .random("two_changes", 0.., scenarios::changes),
-        promise::<World>("a_leader_that_is_removed_makes_way", rules::makes_way, &[REMOVED])
-            .numbered(11)
-            .scripted("one_of_two_majorities", [4, 5], going::one_of_two_majorities)
-            .scripted("removed_heir", [6], going::removed_heir)
-            .scripted("unanswered", 8.., going::unanswered)
-            .random("leader_leaves", 0.., going::leaving_leaders),
+        promise(NAMED, rules::named, APART)
+            .played_by(|seen, _| seen.keeps(Named(seen.run.extra)))
+            .random("lonely_changes", runs(5), lonely_changes)
+            .random("stray_logs", runs(4), stray_logs)
+            .scripted("slow_change", runs(1), late_faults)
+            .search("removal", leaves.about(small::named::<3>)),
+
+        promise("one_change_follows_another", rules::one_by_one, APART)
+            .played_by(|seen, _| seen.keeps(OneByOne::of(seen.run.nodes, seen.run.extra)))
+            .random("lonely_changes", runs(7), lonely_changes)
+            .random("busy_changes", runs(4), busy_changes)
+            .random("stray_logs", runs(3), stray_logs)
+            .random("crowds", runs(2), scenarios::crowds)
+            .search("removal", leaves.about(small::changes::<3>)),
+
+        promise(IN_TIME, rules::changes_in_time, &[ADDED, REMOVED])
+            .random("two_changes", runs(5), scenarios::changes)
+            .scripted("removal_under_load", runs(1), going::removal_under_load)
+            .scripted("leads_again", runs(1), scenarios::leads_again)
+            .random("after_faults", runs(4), scenarios::changes_after_faults)
+            .scripted("abandoned_newcomer", runs(1), coming::abandoned_newcomer),
+
+        promise("a_leader_that_is_removed_makes_way", rules::makes_way, &[REMOVED])
+            .random("leader_leaves", runs(5), going::leaving_leaders)
+            .scripted("one_of_two_majorities", runs(2), going::one_of_two_majorities)
+            .scripted("removed_heir", runs(1), going::removed_heir)
+            .scripted("unanswered", runs(3), going::unanswered),
     ]
 }
 
+/// What holds for votes and logs while the members change.
 #[rustfmt::skip]
 fn agreement(Searches { leaves, comes }: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>(
-            VOTES,
-            laws!(OneVote, Votes, OneLeader),
-            APART_UNDER_TWO_LEADERS,
-        )
-        .numbered(11)
-        .scripted("votes_of_the_removed", 7..10, going::votes_of_the_removed)
-        .scripted("slow_change", [10], late_faults)
-        .random("stray_logs", 0.., strays)
-        .search("removal", leaves.about(all!(Votes, OneLeader)))
-        .played_by(only!(OneVote, Votes, OneLeader)),
-        promise::<World>(
-            MAJORITY,
-            laws!(Majority, Committed),
-            &[CHANGED, APPLIED],
-        )
-        .numbered(20)
-        .scripted("one_of_two_majorities", [14, 15], going::one_of_two_majorities)
-        .scripted("slow_change", [18], late_faults)
-        .scripted("unanswered", [19], going::unanswered)
-        .random("busy_changes", when(|index| index % 3 == 0), busy_changes)
-        .scripted("late_answers", when(|index| index % 6 == 1), scenarios::late_answers)
-        .random("stray_logs", when(|index| index % 6 == 4), strays)
-        .random("lonely_changes", 0.., lonely_changes)
-        .search("removal", leaves.about(all!(Majority, Committed)))
-        .played_by(only!(Majority, Committed)),
-        promise::<World>(MEMORY, rules::named, &[CHANGED, LOG_BACK])
-            .numbered(9)
-            .scripted("slow_change", [8], late_faults)
-            .random("crashes", 0.., crashes)
-            .search("addition", comes.about(small::named::<2>))
-            .played_by(only!(Memory)),
-        promise::<World>(
+        promise(VOTES, laws!(OneVote, Votes, OneLeader), APART_UNDER_TWO_LEADERS)
+            .played_by(only!(OneVote, Votes, OneLeader))
+            .random("stray_logs", runs(7), stray_logs)
+            .scripted("votes_of_the_removed", runs(3), going::votes_of_the_removed)
+            .scripted("slow_change", runs(1), late_faults)
+            .search("removal", leaves.about(all!(Votes, OneLeader))),
+
+        promise(MAJORITY, laws!(Majority, Committed), &[CHANGED, APPLIED])
+            .played_by(only!(Majority, Committed))
+            .random("busy_changes", runs(5), busy_changes)
+            .scripted("late_answers", runs(3), scenarios::late_answers)
+            .random("lonely_changes", runs(5), lonely_changes)
+            .random("stray_logs", runs(3), stray_logs)
+            .scripted("one_of_two_majorities", runs(2), going::one_of_two_majorities)
+            .scripted("slow_change", runs(1), late_faults)
+            .scripted("unanswered", runs(1), going::unanswered)
+            .search("removal", leaves.about(all!(Majority, Committed))),
+
+        promise(MEMORY, rules::named, &[CHANGED, LOG_BACK])
+            .played_by(only!(Memory))
+            .random("crashes", runs(8), crashes)
+            .scripted("slow_change", runs(1), late_faults)
+            .search("addition", comes.about(small::named::<2>)),
+
+        promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
             laws!(Memory, Votes, OneLeader, Majority, Complete, OneCommand),
             &[CHANGED, RESTARTED, SECOND_LEADER],
         )
-        .numbered(18)
-        .scripted("slow_change", [12], late_faults)
-        .random("stray_logs", [17], strays)
-        .scripted("votes_of_strangers", 13.., coming::votes_of_strangers)
-        .random("crashes", when(|index| index % 2 == 0), crashes)
-        .random("all_crash", 0.., scenarios::crashes_of_all)
-        .search("addition", comes.about(all!(Memory, Votes, OneLeader, Complete, Majority, OneCommand))),
-        promise::<World>(
-            names::ONE_COMMAND,
-            laws!(Complete, Kept, Matching, OneCommand, Order),
-            APART_UNDER_TWO_LEADERS,
-        )
-        .numbered(21)
-        .scripted("slow_change", [19], late_faults)
-        .scripted("there_and_back", [20], going::there_and_back)
-        .random("second_reigns", when(|index| index % 3 == 0), second_reigns)
-        .random("stray_logs", 0.., strays)
-        .search("removal", leaves.about(all!(Complete, OneCommand)))
-        .played_by(only!(Complete, Kept, Matching, OneCommand, Order)),
+            .random("crashes", runs(6), crashes)
+            .random("all_crash", runs(6), scenarios::all_crash)
+            .scripted("slow_change", runs(1), late_faults)
+            .scripted("votes_of_strangers", runs(4), coming::votes_of_strangers)
+            .random("stray_logs", runs(1), stray_logs)
+            .search("addition", comes.about(all!(Memory, Votes, OneLeader, Complete, Majority, OneCommand))),
+
+        promise(names::ONE_COMMAND, laws!(Complete, Kept, Matching, OneCommand, Order), APART_UNDER_TWO_LEADERS)
+            .played_by(only!(Complete, Kept, Matching, OneCommand, Order))
+            .random("second_reigns", runs(7), second_reigns)
+            .random("stray_logs", runs(12), stray_logs)
+            .scripted("slow_change", runs(1), late_faults)
+            .scripted("there_and_back", runs(1), going::there_and_back)
+            .search("removal", leaves.about(all!(Complete, OneCommand))),
     ]
 }
 
+/// What a node that comes or goes may cost the others, and the hardest runs.
 #[rustfmt::skip]
 fn comings_and_goings(_: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>("who_was_removed_disturbs_nobody", rules::undisturbed, &[ELECTED, RESTARTED])
-            .numbered(10)
-            .scripted("removed_leader", [3], going::removed_leader)
-            .random("removed_unheard", 0..8, going::strangers)
-            .random("one_yes_is_enough", 8.., going::one_yes_is_enough),
-        promise::<World>("who_is_added_holds_up_nobody", rules::held_up_by_nobody, &[APPLIED])
-            .numbered(7)
-            .random("late_newcomer", 0..4, coming::late_newcomers)
-            .scripted("silent_newcomer", [4], coming::silent_newcomer)
-            .random("gone_newcomer", 5.., coming::gone_newcomer),
-        promise::<World>("who_was_removed_can_come_back", rules::counts_again, &[ADDED])
-            .numbered(8)
-            .random("removed_unheard", 0..4, going::returning_members)
-            .scripted("takes_turns", [4], going::takes_turns)
-            .random("back_at_once", 5.., going::back_at_once),
-        promise::<World>(
-            names::RECOVERS,
-            |seen, counts| recovers(seen, counts, &[]),
-            &[RECOVERED, RESTARTED, SECOND_LEADER],
-        )
-        .numbered(24)
-        .random("second_reigns", when(|index| index % 4 == 0), second_reigns)
-        .random("replaced_members", when(|index| index % 8 == 5), scenarios::replaced_members)
-        .random("last_to_know", when(|index| index % 8 == 1), going::last_to_know)
-        .scripted("newly_needed", when(|index| index % 4 == 2), coming::newly_needed)
-        .random("any_faults", 0.., scenarios::swarms)
-        .extremes(&scenarios::any_faults(), Counts::USUAL)
-        .triggered(&scenarios::any_faults(), 64, Schedules::Own),
-        promise::<World>(NEWCOMER, rules::changes_in_time, &[ADDED])
-            .random("slow_addition", runs(2), coming::slow_addition),
-        gathered(HARD_RUNS, &[ELECTED]),
+        promise("who_was_removed_disturbs_nobody", rules::undisturbed, &[ELECTED, RESTARTED])
+            .random("removed_unheard", runs(7), going::strangers)
+            .scripted("removed_leader", runs(1), going::removed_leader)
+            .random("one_yes_is_enough", runs(2), going::one_yes_is_enough),
+
+        promise("who_is_added_holds_up_nobody", rules::held_up_by_nobody, &[APPLIED])
+            .random("late_newcomer", runs(4), coming::late_newcomers)
+            .scripted("silent_newcomer", runs(1), coming::silent_newcomer)
+            .random("gone_newcomer", runs(2), coming::gone_newcomer),
+
+        promise("who_was_removed_can_come_back", rules::counts_again, &[ADDED])
+            .random("removed_unheard", runs(4), going::returning_members)
+            .scripted("takes_turns", runs(1), going::takes_turns)
+            .random("back_at_once", runs(3), going::back_at_once),
+
+        promise(names::RECOVERS, |seen, counts| recovers(seen, counts, &[]), &[RECOVERED, RESTARTED, SECOND_LEADER])
+            .random("second_reigns", runs(6), second_reigns)
+            .random("last_to_know", runs(3), going::last_to_know)
+            .scripted("newly_needed", runs(6), coming::newly_needed)
+            .random("any_faults", runs(6), scenarios::mixed_faults)
+            .random("replaced_members", runs(3), scenarios::replaced_members)
+            .extremes(&scenarios::any_faults(), Counts::USUAL)
+            .triggered(&scenarios::any_faults(), 64, Schedules::Own),
+
+        promise("a_newcomer_becomes_a_member", rules::changes_in_time, &[ADDED])
+            .random("slow_addition", runs(2), coming::slow_addition)
+            .testing(IN_TIME)
+                .random("addition_under_load", runs(1), coming::addition_under_load)
+                .random("unheard_newcomer", runs(2), coming::unheard_newcomers),
+
+        check("the_earlier_promises_hold_in_hard_runs", &[ELECTED])
+            .testing(names::STAYS)
+                .scripted("long_calm", runs(1), scenarios::long_calm)
+            .testing(names::NEW_LEADER)
+                .random("only_strangers_left", runs(2), coming::only_strangers_left)
+                .random("long_outage", runs(2), |draw| without_changes(draw, elections::long_outage))
+            .testing(NAMED)
+                .scripted("settled_long_ago", runs(1), scenarios::settled_long_ago),
     ]
 }

@@ -1,7 +1,7 @@
 //! **A log in common.** Several nodes keep the same log through crashes, partitions and delayed messages: Raft.
 //!
 //! - [`contract`]: what you implement ([`Raft`]), the times you are given ([`Config`]), entries and answers.
-//! - This file: the table of promises, each with its rule, its evidence and its runs.
+//! - This file: the table of checks, each with its rule, its evidence, its scenarios and its searches.
 //! - `names`: the promises that rules refer to.
 //! - `rules`: what must hold; `scenarios`: the runs; `world`: what is seen of a node, and what clients ask for.
 //!
@@ -23,7 +23,7 @@ pub(crate) use self::scenarios::schedules;
 pub(crate) use self::world as workload;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, OVERTAKEN, RESTARTED, WRITE_LOST};
 use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
@@ -38,13 +38,9 @@ use self::judges::{
 use self::laws::{Law, Laws, only};
 use self::rules::{flows, goes_on, is_sound, keeps_up, leads_and_stays};
 use self::scenarios::early;
-use self::scenarios::mixed::{self, anywhere};
+use self::scenarios::mixed::{self, on_any_network};
 use self::scenarios::{Searches, among, any_faults, small_runs};
-use self::schedules::{
-    anything, calm, crash_in_a_later_term, crashes, crashes_and_conflicts, crashes_of_all, everybody_asked,
-    long_conflict, lost_leaders, nearly_calm, old_entries, returning_leaders, second_reigns, slow_crashes, slow_strays,
-    strays, troublemaker,
-};
+use self::schedules::{elections, replication, restarts};
 use self::workload::{Consensus, View};
 
 pub use contract::{Command, Config, Entry, Index, Output, Raft, Role, Term};
@@ -69,15 +65,14 @@ fn nodes<R: Raft>(configs: Vec<Config>) -> Local<Consensus, R> {
 }
 
 fn with(nodes: Nodes<Consensus>) -> Exercise {
-    Exercise::from_node_table("ch07", "raft", nodes, table(&Searches::of(nodes)), world::playground())
+    let table = with_released_runs(table(&Searches::of(nodes)), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch07", "raft", nodes, table, world::playground())
 }
 
 type World = Clients<Consensus>;
 
-/// The checks that gather the runs of earlier promises which have commands, restarts, or extreme values.
-const WITH_COMMANDS: &str = "elections_also_work_with_commands";
-const WITH_RESTARTS: &str = "the_earlier_promises_hold_through_crashes";
-const AT_THE_LIMITS: &str = "the_earlier_promises_hold_at_the_limits";
+/// A promise that is named in more than one place. Those that rules name too are in [`names`].
+const SURVIVE: &str = "commands_survive_a_crash_of_every_node";
 
 /// The evidence that logs have diverged on a bad network.
 const STRAYED: &[&str] = &[APPLIED, PARTED, CUT_OFF, DUPLICATED, OVERTAKEN];
@@ -95,236 +90,259 @@ macro_rules! soundly {
     };
 }
 
-/// Every promise of the contract. `exercise.toml` gives each its stage.
+/// Every check. `exercise.toml` gives each its stage.
 ///
-/// Rows with "slow" in their name give every election all the time that it may take. Nodes with long timeouts get their
-/// evidence there.
+/// Scenarios with "slow" in their name give every election all the time that it may take. Nodes with long timeouts get
+/// their evidence there.
 fn table(searches: &Searches) -> Vec<Spec<World>> {
-    let parts = [elections, commands, agreement, disks, successions, recovery];
-    let promises = parts.into_iter().flat_map(|part| part(searches));
-    let promises = promises.chain([
-        gathered(WITH_COMMANDS, STRAYED),
-        gathered(WITH_RESTARTS, &[APPLIED, RESTARTED]),
-        gathered(AT_THE_LIMITS, &[APPLIED]),
-    ]);
-    promises.collect()
+    let parts = [leaders, commands, agreement, disks, successions, recovery, under_later_faults];
+    parts.into_iter().flat_map(|part| part(searches)).collect()
 }
 
+/// Who leads. These runs have no commands and no restarts.
 #[rustfmt::skip]
-fn elections(Searches { votes, plots, .. }: &Searches) -> Vec<Spec<World>> {
-    let voting = |name, rule| {
-        promise::<World>(name, rule, &[SECOND_LEADER, CUT_OFF, DUPLICATED])
+fn leaders(Searches { votes, .. }: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
+    vec![
+        promise(names::STAYS, leads_and_stays, &[ELECTED])
+            .random("no_faults", runs(4), elections::no_faults)
+            .scripted("minority_down", runs(1), elections::minority_down)
+            .random("minority_down_on_any_network", runs(1), |draw| on_any_network(draw, elections::minority_down))
+            .random("wrong_clocks", runs(2), |draw| on_any_network(draw, elections::wrong_clocks))
+            .scripted("one_never_starts", runs(3), early::one_never_starts),
+
+        promise(names::VOTES, laws!(Votes), &[SECOND_LEADER, CUT_OFF, DUPLICATED])
+            .played_by(only!(Votes))
             .random("stray_votes", runs(2), early::stray_votes)
             .scripted("slow_stray_votes", runs(1), early::slow_stray_votes)
-            .numbered(5)
-            .random("stray_logs", 0..4, strays).under(WITH_COMMANDS)
-            .scripted("slow_stray_logs", 4.., slow_strays).under(WITH_COMMANDS)
-    };
-    vec![
-        promise::<World>(names::STAYS, leads_and_stays, &[ELECTED])
-            .numbered(12)
-            .random("no_faults", 0..4, calm)
-            .scripted("minority_down", [4], calm)
-            .scripted("one_never_starts", runs(3), early::one_never_starts)
-            .random("minority_down_on_any_network", [5], |draw| anywhere(draw, calm))
-            .random("minority_restarts", 6..10, |draw| anywhere(draw, calm)).under(WITH_RESTARTS)
-            .random("wrong_clocks", 10.., |draw| anywhere(draw, calm)),
-        voting(names::VOTES, laws!(Votes))
-            .search("late_votes", votes.about(among!(5: Votes)))
-            .search("directed", plots.keep(&[Law::Votes])).under(WITH_RESTARTS)
-            .played_by(only!(Votes)),
-        voting(names::ONE_LEADER, laws!(OneLeader, OneVote))
-            .search("late_votes", votes.about(among!(5: OneVote, OneLeader)))
-            .search("directed", plots.keep(&[Law::OneLeader, Law::OneVote])).under(WITH_RESTARTS)
-            .played_by(only!(OneLeader, OneVote)),
-        promise::<World>(names::NEW_LEADER, another_leads, &[SUCCEEDED])
+            .search("late_votes", votes.about(among!(5: Votes))),
+
+        promise(names::ONE_LEADER, laws!(OneLeader, OneVote), &[SECOND_LEADER, CUT_OFF, DUPLICATED])
+            .played_by(only!(OneLeader, OneVote))
+            .random("stray_votes", runs(2), early::stray_votes)
+            .scripted("slow_stray_votes", runs(1), early::slow_stray_votes)
+            .search("late_votes", votes.about(among!(5: OneVote, OneLeader))),
+
+        promise(names::NEW_LEADER, another_leads, &[SUCCEEDED])
             .random("lost_elections", runs(1), early::lost_elections)
-            .numbered(10)
-            .random("short_outage", 0..2, lost_leaders)
-            .random("two_lost", [7], lost_leaders)
-            .random("two_lost_on_any_network", [3], |draw| anywhere(draw, lost_leaders))
-            .random("asked_meanwhile", [2], lost_leaders).under(WITH_COMMANDS)
-            .random("asked_on_any_network", [6], |draw| anywhere(draw, lost_leaders)).under(WITH_COMMANDS)
-            .random("long_outage", 4.., lost_leaders).under(AT_THE_LIMITS),
-        promise::<World>(names::STEPS_DOWN, steps_down, &[DEPOSED])
-            .numbered(6)
-            .random("leader_returns", 0..2, returning_leaders)
-            .random("leader_returns_on_any_network", 2.., |draw| anywhere(draw, returning_leaders)),
+            .random("short_outage", runs(2), elections::short_outage)
+            .random("two_lost", runs(1), elections::two_lost)
+            .random("two_lost_on_any_network", runs(1), |draw| on_any_network(draw, elections::two_lost)),
+
+        promise(names::STEPS_DOWN, steps_down, &[DEPOSED])
+            .random("leader_returns", runs(2), elections::leader_returns)
+            .random("leader_returns_on_any_network", runs(4), mixed::leader_returns_on_any_network),
     ]
 }
 
+/// What becomes of a client's command.
 #[rustfmt::skip]
 fn commands(_: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>(names::APPLIES, keeps_up, &[ELECTED, APPLIED])
+        promise(names::APPLIES, keeps_up, &[ELECTED, APPLIED])
             .scripted("slow_start", runs(1), early::slow_start)
-            .numbered(12)
-            .random("few_commands", 2..6, nearly_calm)
-            .random("every_link_loses_one", [0, 7, 9], mixed::lossy_load)
-            .random("hundreds_at_once", [8], mixed::lossy_load).under(AT_THE_LIMITS)
-            .scripted("steady_load", [1], |draw| mixed::steady_load(draw, 200, 4)).under(AT_THE_LIMITS)
-            .scripted("dense_load", [11], |draw| mixed::steady_load(draw, 300, 1)).under(AT_THE_LIMITS)
-            .scripted("long_reign", [6], mixed::long_reign).under(AT_THE_LIMITS)
-            .random("few_commands_on_any_network", 10.., |draw| anywhere(draw, nearly_calm)),
-        promise::<World>(names::ONLY_THE_LEADER, takes_or_names_the_leader, &[ASKED_FOLLOWER])
+            .random("few_commands", runs(4), replication::few_commands)
+            .random("every_link_loses_one", runs(3), mixed::every_link_loses_one)
+            .random("few_commands_on_any_network", runs(1), |draw| on_any_network(draw, replication::few_commands)),
+
+        promise(names::ONLY_THE_LEADER, takes_or_names_the_leader, &[ASKED_FOLLOWER])
+            .played_by(refusals_stand)
             .random("split_vote", runs(4), early::split_vote)
-            .numbered(8)
-            .scripted("everybody_asked", [0], everybody_asked)
-            .random("rivals_boot_late", [2, 3], mixed::rivals).under(WITH_RESTARTS)
-            .scripted("late_words_after_a_restart", [1], mixed::late_words).under(WITH_RESTARTS)
-            .scripted("late_words", [4, 5], mixed::late_words)
-            .random("asked_after_a_return", 6.., mixed::asked_after_a_return)
-            .played_by(refusals_stand),
+            .scripted("everybody_asked", runs(1), replication::everybody_asked)
+            .scripted("late_words", runs(2), mixed::late_words)
+            .random("asked_after_a_return", runs(2), mixed::asked_after_a_return),
     ]
 }
 
+/// What holds for logs that have diverged.
 #[rustfmt::skip]
-fn agreement(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
+fn agreement(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>(names::ORDER, laws!(Order), STRAYED)
-            .numbered(5)
-            .random("stray_logs", 0..4, strays)
-            .scripted("slow_stray_logs", 4.., slow_strays)
-            .search("partitions", logs.about(among!(3: Order)))
-            .search("directed", plots.keep(&[Law::Order])).under(WITH_RESTARTS)
-            .played_by(only!(Order)),
-        promise::<World>(names::MATCHING, laws!(Matching), STRAYED)
-            .numbered(5)
-            .random("stray_logs", 0..4, strays)
-            .scripted("slow_stray_logs", 4.., slow_strays)
-            .search("partitions", logs.about(among!(3: Matching)))
-            .search("directed", plots.keep(&[Law::Matching])).under(WITH_RESTARTS)
-            .played_by(only!(Matching)),
-        promise::<World>(names::MAJORITY, laws!(Majority), STRAYED)
-            .numbered(6)
-            .random("stray_logs", [0, 2, 4], second_reigns)
-            .random("second_reign", [1, 3], second_reigns).under(WITH_RESTARTS)
-            .scripted("slow_stray_logs", 5.., slow_strays)
-            .search("partitions", logs.about(among!(3: Majority)))
-            .search("directed", plots.keep(&[Law::Majority])).under(WITH_RESTARTS)
-            .played_by(only!(Majority)),
-        promise::<World>(names::ONE_COMMAND, laws!(OneCommand), STRAYED)
-            .numbered(7)
-            .random("stray_logs", 0..6, strays)
-            .scripted("slow_stray_logs", 6.., slow_strays)
-            .search("partitions", logs.about(among!(3: OneCommand)))
-            .search("directed", plots.keep(&[Law::OneCommand])).under(WITH_RESTARTS)
-            .played_by(only!(OneCommand)),
+        promise(names::ORDER, laws!(Order), STRAYED)
+            .played_by(only!(Order))
+            .random("stray_logs", runs(4), replication::stray_logs)
+            .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+            .search("partitions", logs.about(among!(3: Order))),
+
+        promise(names::MATCHING, laws!(Matching), STRAYED)
+            .played_by(only!(Matching))
+            .random("stray_logs", runs(4), replication::stray_logs)
+            .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+            .search("partitions", logs.about(among!(3: Matching))),
+
+        promise(names::MAJORITY, laws!(Majority), STRAYED)
+            .played_by(only!(Majority))
+            .random("stray_logs", runs(3), replication::stray_logs)
+            .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+            .search("partitions", logs.about(among!(3: Majority))),
+
+        promise(names::ONE_COMMAND, laws!(OneCommand), STRAYED)
+            .played_by(only!(OneCommand))
+            .random("stray_logs", runs(6), replication::stray_logs)
+            .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+            .search("partitions", logs.about(among!(3: OneCommand))),
     ]
 }
 
+/// What a crash leaves.
 #[rustfmt::skip]
-fn disks(Searches { crashes: small, plots, .. }: &Searches) -> Vec<Spec<World>> {
+fn disks(Searches { crashes, plots, .. }: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>(
-            names::MEMORY,
-            laws!(Memory),
-            &[VOTER_BACK, LOG_BACK, SECOND_LEADER],
-        )
-        .numbered(7)
-        .scripted("slow_later_term", [6], crash_in_a_later_term)
-        .random("crashes", 0.., crashes)
-        .search("any_crash", small.about(among!(3: Memory)))
-        .search("directed", plots.keep(&[Law::Memory]))
-        .played_by(only!(Memory)),
-        promise::<World>(
+        promise(names::MEMORY, laws!(Memory), &[VOTER_BACK, LOG_BACK, SECOND_LEADER])
+            .played_by(only!(Memory))
+            .random("crashes", runs(6), restarts::crashes)
+            .scripted("slow_later_term", runs(1), restarts::slow_later_term)
+            .search("any_crash", crashes.about(among!(3: Memory)))
+            .search("directed", plots.keep(&[Law::Memory])),
+
+        promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
             laws!(Votes, OneLeader, Majority, OneCommand, Kept, Matching, Whole),
             &[APPLIED, RESTARTED, SECOND_LEADER],
         )
-        .numbered(11)
-        .random("crashes", 0..6, crashes_and_conflicts)
-        .scripted("slow_later_term", [10], crash_in_a_later_term)
-        .random("crash_in_a_repair", 6.., crashes_and_conflicts)
-        .search("any_crash", small.about(among!(3: Votes, OneLeader, Majority, OneCommand, Kept)))
-        .search("directed", plots.keep(&[Law::Whole])),
-        promise::<World>("after_a_crash_the_log_is_applied_from_the_beginning", laws!(Order), &[APPLIED_AGAIN])
-            .numbered(7)
-            .random("crashes", 0..6, crashes)
-            .scripted("slow_crashes", 6.., slow_crashes),
-        promise::<World>(
-            "commands_survive_a_crash_of_every_node",
-            soundly!(recovers, &[]),
-            &[APPLIED_AGAIN, WRITE_LOST],
-        )
-        .numbered(19)
-        .random("long_logs", [6], |draw| mixed::old_disks(draw, 0)).under(AT_THE_LIMITS)
-        .scripted("long_logs_after_many_terms", [8], |draw| mixed::old_disks(draw, 82_000)).under(AT_THE_LIMITS)
-        .random("crash_in_a_repair", [5, 7, 9, 11, 13], crashes_of_all)
-        .random("torn_records", 0..14, crashes_of_all)
-        .random("many_torn_records", [16], mixed::worn_disks)
-        .random("crash_in_a_compaction", 14..18, mixed::worn_disks).under(AT_THE_LIMITS)
-        .scripted("slow_crashes", 18.., slow_crashes),
+            .random("crashes", runs(6), restarts::crashes)
+            .random("crash_in_a_repair", runs(4), restarts::crash_in_the_first_of_two_repairs)
+            .scripted("slow_later_term", runs(1), restarts::slow_later_term)
+            .search("any_crash", crashes.about(among!(3: Votes, OneLeader, Majority, OneCommand, Kept)))
+            .search("directed", plots.keep(&[Law::Whole])),
+
+        promise("after_a_crash_the_log_is_applied_from_the_beginning", laws!(Order), &[APPLIED_AGAIN])
+            .random("crashes", runs(6), restarts::crashes)
+            .scripted("slow_crashes", runs(1), restarts::slow_crashes),
+
+        promise(SURVIVE, soundly!(recovers, &[]), &[APPLIED_AGAIN, WRITE_LOST])
+            .random("torn_records", runs(7), restarts::torn_records)
+            .random("crash_in_a_repair", runs(5), restarts::crash_in_a_repair)
+            .random("many_torn_records", runs(1), mixed::many_torn_records)
+            .scripted("slow_crashes", runs(1), restarts::slow_crashes),
     ]
 }
 
+/// What a leader owes to the leaders before it.
 #[rustfmt::skip]
-fn successions(Searches { logs, plots, .. }: &Searches) -> Vec<Spec<World>> {
+fn successions(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>(names::COMMITTED, laws!(Committed), &[PARTED])
+        promise(names::COMMITTED, laws!(Committed), &[PARTED])
+            .played_by(only!(Committed))
             .random("leader_wins_again", runs(4), early::leader_wins_again)
-            .numbered(9)
-            .random("stray_logs", 0..2, old_entries)
-            .random("leader_restarts_and_wins_again", 2..8, old_entries).under(WITH_RESTARTS)
-            .scripted("slow_stray_logs", 8.., slow_strays)
-            .search("partitions", logs.about(among!(3: Committed)))
-            .search("directed", plots.keep(&[Law::Committed])).under(WITH_RESTARTS)
-            .played_by(only!(Committed)),
-        promise::<World>(names::COMPLETE, laws!(Complete), STRAYED)
-            .numbered(5)
-            .random("stray_logs", 0..4, strays)
-            .scripted("slow_stray_logs", 4.., slow_strays)
-            .search("partitions", logs.about(among!(3: Complete)))
-            .search("directed", plots.keep(&[Law::Complete])).under(WITH_RESTARTS)
-            .played_by(only!(Complete)),
-        promise::<World>(names::KEPT, laws!(Kept), STRAYED)
-            .numbered(9)
-            .random("stray_logs", [0, 2, 4, 6], second_reigns)
-            .random("second_reign", [1, 3, 5, 7], second_reigns).under(WITH_RESTARTS)
-            .scripted("slow_stray_logs", 8.., slow_strays)
-            .search("partitions", logs.about(among!(3: Kept)))
-            .search("directed", plots.keep(&[Law::Kept])).under(WITH_RESTARTS)
-            .played_by(only!(Kept)),
+            .random("stray_logs", runs(2), replication::stray_logs)
+            .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+            .search("partitions", logs.about(among!(3: Committed))),
+
+        promise(names::COMPLETE, laws!(Complete), STRAYED)
+            .played_by(only!(Complete))
+            .random("stray_logs", runs(4), replication::stray_logs)
+            .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+            .search("partitions", logs.about(among!(3: Complete))),
+
+        promise(names::KEPT, laws!(Kept), STRAYED)
+            .played_by(only!(Kept))
+            .random("stray_logs", runs(4), replication::stray_logs)
+            .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+            .search("partitions", logs.about(among!(3: Kept))),
     ]
 }
 
+/// How soon the nodes go on after faults.
+#[rustfmt::skip]
 fn recovery(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>("a_node_that_cannot_win_keeps_nobody_from_winning", soundly!(another_leads), &[CRASHED])
-            .numbered(12)
-            .random("first_nodes_cannot_win", [4, 7], mixed::first_troublemakers)
-            .random("heir_of_an_earlier_term", [1], troublemaker)
-            .random("heir_on_any_network", [5], |draw| anywhere(draw, troublemaker))
-            .random("heir_with_a_short_log", [3], troublemaker)
-            .random("deaf_troublemaker", [6], mixed::deaf_troublemaker)
-            .random("fast_troublemaker", 0..8, troublemaker)
-            .random("lonely_heir", 8.., mixed::lonely_heir),
-        promise::<World>("a_long_conflict_is_mended_in_time", goes_on, &[MENDED, SECOND_LEADER])
-            .numbered(13)
-            .scripted("conflict_at_the_highest_latency", [0], mixed::slow_conflict)
-            .scripted("long_gap", [1], long_conflict)
-            .scripted("reelected", [9], mixed::reelected)
-            .scripted("long_absence", [10], mixed::long_absence)
-            .scripted("many_reigns", [12], mixed::many_reigns)
-            .random("busy_return", [8, 11], mixed::busy_return)
-            .random("minority_lost", 2.., mixed::outage),
-        promise::<World>("what_has_arrived_is_not_sent_again", soundly!(flows), &[APPLIED]).numbered(2).scripted(
-            "narrow_links",
-            0..,
-            mixed::narrow_succession,
-        ),
-        promise::<World>(names::RECOVERS, soundly!(recovers, &[]), &[RECOVERED, RESTARTED, SECOND_LEADER])
-            .numbered(21)
-            .random("stray_logs", [0], anything)
-            .random("second_reign", [1], anything)
-            .scripted("uneven_logs", [2, 3], mixed::uneven_logs)
-            .scripted("alone_for_a_minute", [4], anything)
-            .random("turmoil", 5..15, mixed::turmoil)
-            .scripted("stranded_leader", [15, 16], mixed::stranded)
-            .random("long_repair", 17.., mixed::long_repair)
+        promise("a_node_that_cannot_win_keeps_nobody_from_winning", soundly!(another_leads), &[CRASHED])
+            .random("fast_troublemaker", runs(2), elections::fast_troublemaker)
+            .random("deaf_troublemaker", runs(1), mixed::deaf_troublemaker)
+            .random("first_nodes_cannot_win", runs(2), mixed::first_nodes_cannot_win)
+            .random("heir_of_an_earlier_term", runs(1), elections::heir_of_an_earlier_term)
+            .random("heir_on_any_network", runs(1), |draw| on_any_network(draw, elections::heir_of_an_earlier_term))
+            .random("heir_with_a_short_log", runs(1), elections::heir_with_a_short_log)
+            .random("lonely_heir", runs(4), mixed::lonely_heir),
+
+        promise("a_long_conflict_is_mended_in_time", goes_on, &[MENDED, SECOND_LEADER])
+            .scripted("conflict_at_the_highest_latency", runs(1), mixed::conflict_at_the_highest_latency)
+            .scripted("long_gap", runs(1), replication::long_gap)
+            .scripted("reelected", runs(1), mixed::reelected)
+            .scripted("long_absence", runs(1), mixed::long_absence)
+            .scripted("many_reigns", runs(1), mixed::many_reigns)
+            .random("busy_return", runs(2), mixed::busy_return)
+            .random("minority_lost", runs(6), mixed::minority_lost),
+
+        promise("what_has_arrived_is_not_sent_again", soundly!(flows), &[APPLIED])
+            .scripted("narrow_links", runs(2), mixed::narrow_succession),
+
+        promise(names::RECOVERS, soundly!(recovers, &[]), &[RECOVERED, RESTARTED, SECOND_LEADER])
+            .random("stray_logs", runs(1), replication::stray_logs)
+            .random("second_reign", runs(1), replication::second_reign)
+            .scripted("uneven_logs", runs(2), mixed::uneven_logs)
+            .scripted("alone_for_a_minute", runs(1), restarts::alone_for_a_minute)
+            .random("turmoil", runs(10), mixed::turmoil)
+            .scripted("stranded_leader", runs(2), mixed::stranded_leader)
+            .random("long_repair", runs(4), mixed::long_repair)
             .search("directed", plots.go_on())
             .extremes(&any_faults(), Counts { bad_network: 0, ..Counts::USUAL })
             .extremes(&small_runs(), Counts { bad_network: 60, ..Counts::NONE })
             .triggered(&any_faults(), 60, Schedules::Own),
+    ]
+}
+
+/// The promises of earlier stages, in runs that have commands, restarts, or extreme values.
+#[rustfmt::skip]
+fn under_later_faults(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
+    let check = check::<World>;
+    vec![
+        check("elections_also_work_with_commands", STRAYED)
+            .testing(names::VOTES)
+                .random("stray_logs", runs(4), replication::stray_logs)
+                .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+            .testing(names::ONE_LEADER)
+                .random("stray_logs", runs(4), replication::stray_logs)
+                .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+            .testing(names::NEW_LEADER)
+                .random("asked_meanwhile", runs(1), elections::asked_meanwhile)
+                .random("asked_on_any_network", runs(1), |draw| on_any_network(draw, elections::asked_meanwhile)),
+
+        check("the_earlier_promises_hold_through_crashes", &[APPLIED, RESTARTED])
+            .testing(names::STAYS)
+                .random("minority_restarts", runs(4), |draw| on_any_network(draw, elections::minority_restarts))
+            .testing(names::VOTES)
+                .search("directed", plots.keep(&[Law::Votes]))
+            .testing(names::ONE_LEADER)
+                .search("directed", plots.keep(&[Law::OneLeader, Law::OneVote]))
+            .testing(names::ONLY_THE_LEADER)
+                .random("rivals_boot_late", runs(2), mixed::rivals_boot_late)
+                .scripted("late_words_after_a_restart", runs(1), mixed::late_words_after_a_restart)
+            .testing(names::ORDER)
+                .search("directed", plots.keep(&[Law::Order]))
+            .testing(names::MATCHING)
+                .search("directed", plots.keep(&[Law::Matching]))
+            .testing(names::MAJORITY)
+                .random("second_reign", runs(2), replication::second_reign)
+                .search("directed", plots.keep(&[Law::Majority]))
+            .testing(names::ONE_COMMAND)
+                .search("directed", plots.keep(&[Law::OneCommand]))
+            .testing(names::COMMITTED)
+                .random("leader_restarts_and_wins_again", runs(6), replication::leader_restarts_and_wins_again)
+                .search("directed", plots.keep(&[Law::Committed]))
+            .testing(names::COMPLETE)
+                .search("directed", plots.keep(&[Law::Complete]))
+            .testing(names::KEPT)
+                .random("second_reign", runs(4), replication::second_reign)
+                .search("directed", plots.keep(&[Law::Kept])),
+
+        check("the_earlier_promises_hold_at_the_limits", &[APPLIED])
+            .testing(names::NEW_LEADER)
+                .random("long_outage", runs(4), elections::long_outage)
+            .testing(names::APPLIES)
+                .random("hundreds_at_once", runs(1), mixed::hundreds_at_once)
+                .scripted("steady_load", runs(1), |draw| mixed::steady_load(draw, 200, 4))
+                .scripted("dense_load", runs(1), |draw| mixed::steady_load(draw, 300, 1))
+                .scripted("long_reign", runs(1), mixed::long_reign)
+            .testing(SURVIVE)
+                .random("long_logs", runs(1), |draw| mixed::long_logs(draw, 0))
+                .scripted("long_logs_after_many_terms", runs(1), |draw| mixed::long_logs(draw, 82_000))
+                .random("crash_in_a_compaction", runs(3), mixed::crash_in_a_compaction),
     ]
 }

@@ -15,10 +15,8 @@ mod rules;
 mod scenarios;
 mod world;
 
-use std::ops::Range;
-
 use harness::exercise::Exercise;
-use harness::exercise::table::{Runs, Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{DUPLICATED, OVERTAKEN, RESTARTED, WRITE_LOST};
 use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
@@ -31,10 +29,11 @@ use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, MENDED, PA
 use crate::raft::judges::{SUCCEEDED, another_leads, elected_and_stays};
 use crate::raft::laws::{Law, only};
 use crate::raft::names;
+use crate::raft::schedules::{elections, replication, restarts};
 use rules::{All, CONFIRMED, CUT, InOrder, SENT_STATE};
+use scenarios::leases::{self, OnReturn, returning_candidates};
 use scenarios::small::{self, Searches, all};
-use scenarios::{anything, calm, crashes, crashes_of_all, everybody_asked, lost_leaders, nearly_calm, old_entries};
-use scenarios::{disks, leases, second_reigns, strays, tails, transfers, troublemaker, uncut};
+use scenarios::{disks, early, lost_leader, mixed_in_old_tokens, tails, transfers, with_snapshots};
 use world::{Habits, OnTop, Played, View, playground};
 
 pub use crate::raft::{Role, Term};
@@ -62,14 +61,14 @@ fn nodes<R: RaftSnapshot>(configs: Vec<Config<Habits>>) -> Local<OnTop, Node<R, 
 }
 
 fn with(nodes: Nodes<OnTop>) -> Exercise {
-    Exercise::from_node_table("ch07", "raft_snapshot", nodes, table(&Searches::of(nodes)), playground::playground())
+    let table = with_released_runs(table(&Searches::of(nodes)), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch07", "raft_snapshot", nodes, table, playground::playground())
 }
 
 type World = Clients<OnTop>;
 
-// The checks that gather the runs of earlier promises which have snapshots, or are long.
-const WITH_SNAPSHOTS: &str = "the_earlier_promises_hold_with_snapshots";
-const LONG_RUNS: &str = "the_earlier_promises_hold_in_long_runs";
+// A promise that the table names in more than one place.
+const LEASE: &str = "nobody_else_is_elected_during_a_lease";
 
 // The promises that a rule may name as the title of its story.
 const IN_ORDER: &str = "the_service_is_told_each_entry_once_and_in_order";
@@ -82,181 +81,195 @@ macro_rules! laws {
     ($($law:ident),+) => { |seen, counts| rules::keeps_laws(seen, counts, &[$(Law::$law),+]) };
 }
 
-/// The numbered runs whose index has one of these remainders.
-fn cycle(period: u64, remainders: Range<u64>) -> Runs {
-    when(move |index| remainders.contains(&(index % period)))
-}
-
-/// Every promise, with its rule, its evidence, and its scenarios and searches. `exercise.toml` gives each its stage.
+/// Every check, with its rule, its evidence, and its scenarios and searches. `exercise.toml` gives each its stage.
 fn table(searches: &Searches) -> Vec<Spec<World>> {
-    let parts = [service, lease, disk, boundary, transfer];
+    let parts = [service, lease, disk, boundary, transfer, in_later_stages];
     parts.into_iter().flat_map(|part| part(searches)).collect()
 }
 
+/// What the service is told, before it takes any snapshot.
 #[rustfmt::skip]
-fn service(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
+fn service(_: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>(names::STAYS, elected_and_stays, &[ELECTED])
-            .random("no_snapshots", runs(4), |draw| uncut(draw, calm, &[0, 5, 6, 11]))
-            .numbered(12)
-            .scripted("long_calm", [2], calm).under(LONG_RUNS)
-            .random("no_faults", 0..4, calm).under(WITH_SNAPSHOTS)
-            .random("minority_down", 4..10, calm).under(WITH_SNAPSHOTS)
-            .random("wrong_clocks", 10.., calm).under(WITH_SNAPSHOTS),
-        promise::<World>(names::NEW_LEADER, another_leads, &[SUCCEEDED])
-            .random("no_snapshots", runs(4), |draw| uncut(draw, lost_leaders, &[0, 1, 2, 3]))
-            .random("troublemaker_and_no_snapshots", runs(4), |draw| uncut(draw, troublemaker, &[0, 1, 2, 3]))
-            .numbered(14)
-            .random("long_outage", [4, 5, 8, 9], lost_leaders).under(LONG_RUNS)
-            .random("leader_lost", 0..10, lost_leaders).under(WITH_SNAPSHOTS)
-            .random("troublemaker", 10.., troublemaker).under(WITH_SNAPSHOTS),
-        promise::<World>(names::APPLIES, rules::applied_soon, &[APPLIED])
-            .random("no_snapshots", runs(3), |draw| uncut(draw, nearly_calm, &[1, 2, 3]))
-            .scripted("slow_start", runs(1), scenarios::slow_start)
-            .numbered(8)
-            .scripted("hundreds_of_commands", [0], nearly_calm).under(LONG_RUNS)
-            .random("few_commands", 1.., nearly_calm).under(WITH_SNAPSHOTS),
-        promise::<World>(IN_ORDER, rules::in_order, &[APPLIED, RESTARTED])
-            .random("no_snapshots", runs(3), |draw| uncut(draw, crashes, &[0, 2, 3]))
-            .random("overtaken_and_no_snapshots", runs(1), |draw| uncut(draw, transfers::overtaken, &[1]))
-            .numbered(14)
-            .random("follower_restarts", [0, 2, 4, 6], disks::mended_disks).under(WITH_SNAPSHOTS)
-            .random("overtaken", 0.., transfers::overtaken).under(WITH_SNAPSHOTS)
-            .search("partitions", logs.about(small::in_order)).under(WITH_SNAPSHOTS)
-            .played_by(|seen, _| seen.keeps(InOrder::of(seen.run.nodes))),
-        promise::<World>(TRUTH, rules::truthful, &[ASKED_FOLLOWER])
-            .random("no_snapshots", runs(4), |draw| uncut(draw, everybody_asked, &[0, 3, 4, 5]))
-            .scripted("deposed_leader", runs(2), scenarios::deposed_leader)
-            .scripted("slow_start", runs(1), scenarios::slow_start)
-            .numbered(12)
-            .random("everybody_asked", 0.., everybody_asked).under(WITH_SNAPSHOTS)
-            .search("partitions", logs.about(small::truth)).under(WITH_SNAPSHOTS)
-            .played_by(|seen, _| rules::is_true(seen)),
+        promise(names::STAYS, elected_and_stays, &[ELECTED])
+            .random("no_snapshots", runs(4), early::leader_stays),
+
+        promise(names::NEW_LEADER, another_leads, &[SUCCEEDED])
+            .random("no_snapshots", runs(4), early::leader_lost)
+            .random("troublemaker_and_no_snapshots", runs(4), early::troublemaker),
+
+        promise(names::APPLIES, rules::applied_soon, &[APPLIED])
+            .random("no_snapshots", runs(3), early::few_commands)
+            .scripted("slow_start", runs(1), early::slow_start),
+
+        promise(IN_ORDER, rules::in_order, &[APPLIED, RESTARTED])
+            .played_by(|seen, _| seen.keeps(InOrder::of(seen.run.nodes)))
+            .random("no_snapshots", runs(3), early::crashes)
+            .random("overtaken_and_no_snapshots", runs(1), early::overtaken),
+
+        promise(TRUTH, rules::truthful, &[ASKED_FOLLOWER])
+            .played_by(|seen, _| rules::is_true(seen))
+            .random("no_snapshots", runs(4), early::everybody_asked)
+            .scripted("deposed_leader", runs(2), early::deposed_leader)
+            .scripted("slow_start", runs(1), early::slow_start),
     ]
 }
 
+/// What a confirmed leader may rely on.
 #[rustfmt::skip]
 fn lease(_: &Searches) -> Vec<Spec<World>> {
     vec![
-        promise::<World>("nobody_else_is_elected_during_a_lease", rules::leases, &[CONFIRMED, SECOND_LEADER])
-            .numbered(41)
-            .scripted("long_reign", [2], scenarios::long_reign).under(LONG_RUNS)
-            .scripted("stray_logs", [40], strays)
-            .scripted("no_faults", 0..4, calm)
-            .scripted("minority_down", [4], calm)
-            .random("sleepers", when(|index| matches!(index % 20, 0 | 14)), leases::sleepers)
-            .random("voters_restart", cycle(20, 1..2), |draw| leases::returning_candidates(draw, true))
-            .random("cut_links", cycle(20, 2..4), leases::cut_links)
-            .random("short_absences", cycle(20, 4..6), leases::short_absences)
-            .random("second_lives", cycle(20, 6..8), leases::second_lives)
-            .random("late_answers", cycle(20, 8..10), leases::late_answers)
-            .random("close_elections", cycle(20, 10..12), leases::close_elections)
-            .random("few_voters", cycle(20, 12..14), leases::few_voters)
-            .random("one_follower_left", cycle(20, 15..16), |draw| leases::returning_candidates(draw, false))
-            .random("last_words", cycle(20, 16..18), leases::last_words)
-            .random("late_promises", 0.., leases::late_promises)
+        promise::<World>(LEASE, rules::leases, &[CONFIRMED, SECOND_LEADER])
             .played_by(rules::leases_in_a_play)
-            .timed(),
+            .timed()
+            .scripted("no_faults", runs(3), |draw| with_snapshots(draw, elections::short_calm))
+            .scripted("minority_down", runs(1), |draw| with_snapshots(draw, elections::minority_down))
+            .scripted("stray_logs", runs(1), |draw| with_snapshots(draw, replication::stray_logs))
+            .random("sleepers", runs(3), leases::sleepers)
+            .random("voters_restart", runs(1), |draw| returning_candidates(draw, OnReturn::VotersRestart))
+            .random("one_follower_left", runs(2), |draw| returning_candidates(draw, OnReturn::OneFollowerLeft))
+            .random("cut_links", runs(2), leases::cut_links)
+            .random("short_absences", runs(3), leases::short_absences)
+            .random("second_lives", runs(4), leases::second_lives)
+            .random("late_answers", runs(4), leases::late_answers)
+            .random("close_elections", runs(4), leases::close_elections)
+            .random("few_voters", runs(4), leases::few_voters)
+            .random("last_words", runs(4), leases::last_words)
+            .random("late_promises", runs(4), leases::late_promises),
     ]
 }
 
+/// What a disk holds, and what a crash leaves of it.
 #[rustfmt::skip]
-fn disk(Searches { crashes: any_crash, .. }: &Searches) -> Vec<Spec<World>> {
+fn disk(Searches { crashes, .. }: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>("the_log_is_cut", rules::is_cut, &[CUT, RESTARTED])
-            .numbered(3)
-            .random("crashes_in_a_transfer", [0], disks::half_lives)
-            .random("long_life", [1], disks::long_life)
-            .scripted("many_elections", 2.., disks::many_elections),
-        promise::<World>(MEMORY, laws!(Memory), &[CUT, LOG_BACK])
-            .numbered(11)
-            .random("crashes", cycle(11, 0..5), crashes)
-            .random("follower_restarts", cycle(11, 5..10), disks::mended_disks)
-            .random("news_of_a_term", 0.., disks::news_of_a_term).under(WITH_SNAPSHOTS)
-            .search("any_crash", any_crash.about(all!(Memory)))
-            .played_by(only!(Memory)),
-        promise::<World>(
+        promise("the_log_is_cut", rules::is_cut, &[CUT, RESTARTED])
+            .random("crashes_in_a_transfer", runs(1), disks::half_lives)
+            .random("long_life", runs(1), disks::long_life)
+            .scripted("many_elections", runs(1), disks::many_elections),
+
+        promise(MEMORY, laws!(Memory), &[CUT, LOG_BACK])
+            .played_by(only!(Memory))
+            .random("crashes", runs(5), |draw| with_snapshots(draw, restarts::crashes))
+            .random("follower_restarts", runs(5), disks::mended_disks)
+            .search("any_crash", crashes.about(all!(Memory))),
+
+        promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
             laws!(Votes, OneLeader, Majority, Committed, Complete, OneCommand, Kept, Matching),
             &[CUT, RESTARTED, WRITE_LOST, SECOND_LEADER],
         )
-        .numbered(20)
-        .random("crashes", 0..3, crashes)
-        .random("all_crash", 3..6, crashes_of_all)
-        .random("crash_in_a_compaction", cycle(3, 0..1), disks::half_cut)
-        .random("crash_in_a_repair", 0.., disks::half_put_right)
-        .search("any_crash", any_crash.about(all!(Majority, Committed, Complete, OneCommand, Kept, Matching))),
+            .random("crashes", runs(3), |draw| with_snapshots(draw, restarts::crashes))
+            .random("all_crash", runs(3), scenarios::all_crash)
+            .random("crash_in_a_compaction", runs(5), disks::half_cut)
+            .random("crash_in_a_repair", runs(9), disks::half_put_right)
+            .search("any_crash", crashes.about(all!(Majority, Committed, Complete, OneCommand, Kept, Matching))),
     ]
 }
 
+/// What holds where a snapshot ends and the log begins.
 #[rustfmt::skip]
 fn boundary(Searches { logs, late, .. }: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>(MATCHING, laws!(Matching), &[CUT, PARTED])
-            .numbered(12)
-            .random("stray_logs", cycle(5, 0..1), strays)
-            .random("stray_tails", cycle(5, 1..2), tails::stray_tails)
-            .random("second_reigns", cycle(5, 2..3), second_reigns)
-            .random("later_tails", 0.., tails::later_tails)
-            .search("partitions", logs.about(all!(Matching)))
-            .played_by(only!(Matching)),
-        promise::<World>("what_was_cut_counts_in_elections", laws!(Complete), &[CUT, PARTED])
-            .numbered(8)
-            .random("stray_logs", 0.., strays)
-            .search("partitions", logs.about(all!(Complete)))
-            .played_by(only!(Complete)),
-        promise::<World>("what_comes_late_takes_nothing_back", laws!(Kept), &[SENT_STATE, DUPLICATED, OVERTAKEN])
-            .numbered(12)
-            .random("old_entries_twice", cycle(3, 2..3), scenarios::old_entries_twice)
-            .random("late_snapshots", 0.., transfers::late_states)
-            .search("late_messages", late.about(all!(Kept)))
-            .played_by(only!(Kept)),
-        promise::<World>(names::ONE_COMMAND, rules::is_sound, &[CUT, PARTED])
-            .numbered(42)
-            .random("kept_tails", 40.., tails::kept_tails)
-            .random("short_reigns", 20.., scenarios::short_reigns)
-            .random("unaware_tails", cycle(5, 0..1), tails::unaware_tails)
-            .random("old_mates", cycle(5, 1..2), tails::old_mates)
-            .random("half_a_batch", cycle(5, 2..3), disks::half_a_batch)
-            .random("old_entries", cycle(5, 3..4), old_entries)
-            .random("stray_tails", cycle(2, 1..2), tails::stray_tails)
-            .random("late_snapshots", 0.., transfers::late_states)
-            .search("partitions", logs.about(all!(Majority, Committed, OneCommand)))
-            .played_by(only!(Committed, Majority, OneCommand, OneVote, Votes, OneLeader)),
+        promise(MATCHING, laws!(Matching), &[CUT, PARTED])
+            .played_by(only!(Matching))
+            .random("stray_logs", runs(3), |draw| with_snapshots(draw, replication::stray_logs))
+            .random("stray_tails", runs(3), tails::stray_tails)
+            .random("second_reigns", runs(2), scenarios::second_reigns)
+            .random("later_tails", runs(4), tails::later_tails)
+            .search("partitions", logs.about(all!(Matching))),
+
+        promise("what_was_cut_counts_in_elections", laws!(Complete), &[CUT, PARTED])
+            .played_by(only!(Complete))
+            .random("stray_logs", runs(8), |draw| with_snapshots(draw, replication::stray_logs))
+            .search("partitions", logs.about(all!(Complete))),
+
+        promise("what_comes_late_takes_nothing_back", laws!(Kept), &[SENT_STATE, DUPLICATED, OVERTAKEN])
+            .played_by(only!(Kept))
+            .random("late_snapshots", runs(8), transfers::late_states)
+            .random("old_entries_twice", runs(4), scenarios::old_entries_twice)
+            .search("late_messages", late.about(all!(Kept))),
+
+        promise(names::ONE_COMMAND, rules::is_sound, &[CUT, PARTED])
+            .played_by(only!(Committed, Majority, OneCommand, OneVote, Votes, OneLeader))
+            .random("unaware_tails", runs(4), tails::unaware_tails)
+            .random("old_mates", runs(4), tails::old_mates)
+            .random("half_a_batch", runs(4), disks::half_a_batch)
+            .random("old_entries", runs(4), scenarios::old_entries)
+            .random("late_snapshots", runs(2), transfers::late_states)
+            .random("stray_tails", runs(2), tails::stray_tails)
+            .random("short_reigns", runs(20), scenarios::short_reigns)
+            .random("kept_tails", runs(2), tails::kept_tails)
+            .search("partitions", logs.about(all!(Majority, Committed, OneCommand))),
     ]
 }
 
+/// How soon a follower that needs a snapshot has it.
 #[rustfmt::skip]
 fn transfer(_: &Searches) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     vec![
-        promise::<World>("who_is_far_behind_catches_up", rules::is_mended, &[MENDED])
-            .numbered(3)
-            .random("long_conflict", cycle(3, 0..2), transfers::long_conflict)
-            .scripted("two_in_need", 0.., transfers::two_in_need),
-        promise::<World>("a_state_is_not_sent_over_and_over", rules::flows, &[SENT_STATE])
-            .numbered(5)
-            .scripted("long_silence", [2], transfers::long_silence)
-            .scripted("nobody_behind", [4], transfers::nobody_behind)
-            .random("narrow_links", 0.., transfers::narrow_links),
-        promise::<World>(
-            names::RECOVERS,
-            rules::recovers_soundly,
-            &[RECOVERED, RESTARTED, SECOND_LEADER],
-        )
-        .numbered(42)
-        .random("second_reigns", cycle(42, 0..4), anything)
-        .scripted("alone_for_a_minute", cycle(42, 4..6), anything)
-        .random("any_faults", cycle(42, 6..12), anything)
-        .random("unheard_follower", cycle(42, 12..16), transfers::unheard)
-        .scripted("lost_snapshot", cycle(42, 16..18), transfers::lost_states)
-        .scripted("newer_snapshot", cycle(42, 18..20), transfers::newer_states)
-        .scripted("lost_answer", cycle(42, 20..22), transfers::lost_answers)
-        .random("late_refusal", cycle(42, 22..26), transfers::late_refusals)
-        .random("fault_in_a_transfer", cycle(42, 26..40), transfers::troubled_states)
-        .scripted("snapshots_in_vain", 0.., transfers::vain_states)
-        .extremes(&scenarios::any_faults(), Counts::USUAL)
-        .triggered(&scenarios::any_faults(), 52, Schedules::Own),
-        gathered(WITH_SNAPSHOTS, &[CUT]),
-        gathered(LONG_RUNS, &[ELECTED]),
+        promise("who_is_far_behind_catches_up", rules::is_mended, &[MENDED])
+            .random("long_conflict", runs(2), transfers::long_conflict)
+            .scripted("two_in_need", runs(1), transfers::two_in_need),
+
+        promise("a_state_is_not_sent_over_and_over", rules::flows, &[SENT_STATE])
+            .random("narrow_links", runs(3), transfers::narrow_links)
+            .scripted("long_silence", runs(1), transfers::long_silence)
+            .scripted("nobody_behind", runs(1), transfers::nobody_behind),
+
+        promise(names::RECOVERS, rules::recovers_soundly, &[RECOVERED, RESTARTED, SECOND_LEADER])
+            .random("second_reigns", runs(4), |draw| mixed_in_old_tokens(draw, scenarios::second_reigns))
+            .scripted("alone_for_a_minute", runs(2), |draw| mixed_in_old_tokens(draw, scenarios::alone_for_a_minute))
+            .random("any_faults", runs(6), scenarios::mixed_faults)
+            .random("unheard_follower", runs(4), transfers::unheard)
+            .scripted("lost_snapshot", runs(2), transfers::lost_states)
+            .scripted("newer_snapshot", runs(2), transfers::newer_states)
+            .scripted("lost_answer", runs(2), transfers::lost_answers)
+            .random("late_refusal", runs(4), transfers::late_refusals)
+            .random("fault_in_a_transfer", runs(14), transfers::troubled_states)
+            .scripted("snapshots_in_vain", runs(2), transfers::vain_states)
+            .extremes(&scenarios::any_faults(), Counts::USUAL)
+            .triggered(&scenarios::any_faults(), 52, Schedules::Own),
+    ]
+}
+
+/// The promises of earlier stages, in runs that have snapshots, or are long.
+#[rustfmt::skip]
+fn in_later_stages(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
+    let check = check::<World>;
+    vec![
+        check("the_earlier_promises_hold_with_snapshots", &[CUT])
+            .testing(names::STAYS)
+                .random("no_faults", runs(3), |draw| with_snapshots(draw, elections::short_calm))
+                .random("minority_down", runs(6), scenarios::minority_down)
+                .random("wrong_clocks", runs(2), |draw| with_snapshots(draw, elections::wrong_clocks))
+            .testing(names::NEW_LEADER)
+                .random("leader_lost", runs(6), |draw| lost_leader(draw, elections::leader_lost))
+                .random("troublemaker", runs(4), scenarios::troublemaker)
+            .testing(names::APPLIES)
+                .random("few_commands", runs(7), |draw| with_snapshots(draw, replication::few_commands))
+            .testing(IN_ORDER)
+                .random("follower_restarts", runs(4), disks::mended_disks)
+                .random("overtaken", runs(10), transfers::overtaken)
+                .search("partitions", logs.about(small::in_order))
+            .testing(TRUTH)
+                .random("everybody_asked", runs(12), scenarios::everybody_asked)
+                .search("partitions", logs.about(small::truth))
+            .testing(MEMORY)
+                .random("news_of_a_term", runs(1), disks::news_of_a_term),
+
+        check("the_earlier_promises_hold_in_long_runs", &[ELECTED])
+            .testing(names::STAYS)
+                .scripted("long_calm", runs(1), |draw| with_snapshots(draw, elections::long_calm))
+            .testing(names::NEW_LEADER)
+                .random("long_outage", runs(4), |draw| lost_leader(draw, elections::long_outage))
+            .testing(names::APPLIES)
+                .scripted("hundreds_of_commands", runs(1), scenarios::hundreds_of_commands)
+            .testing(LEASE)
+                .scripted("long_reign", runs(1), scenarios::long_reign),
     ]
 }

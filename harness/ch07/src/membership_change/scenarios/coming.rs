@@ -65,7 +65,7 @@ pub fn addition_under_load(draw: &mut Draw) -> Schedule {
 
 /// A sole member needs the vote of a node that does not know that it was added.
 pub fn newly_needed(draw: &mut Draw) -> Schedule {
-    unheard_addition(draw.index / 4, Vec::new())
+    unheard_addition(draw.index, Vec::new())
 }
 
 /// Like `newly_needed`, but the node that gave that vote crashes during the term.

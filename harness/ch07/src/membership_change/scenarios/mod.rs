@@ -14,11 +14,13 @@ use rand::RngExt;
 use sim::{Fault, NodeId, Span};
 
 use super::world::{Changing, Wish};
-use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, n};
+use crate::raft::schedules::restarts::{self, SecondCrash};
+use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, elections, n, replication};
 use crate::raft::voters::Voters;
 use crate::raft::workload::{Consensus, Next};
 
 type Schedule = processes::Schedule<Changing>;
+type RaftSchedule = processes::Schedule<Consensus>;
 type Entry = processes::Entry<Wish>;
 
 /// How many nodes there are, members or not.
@@ -34,7 +36,7 @@ pub fn any_faults() -> Allowed<Changing> {
 }
 
 /// Turns a schedule of `raft` into one with these initial members.
-fn with(members: Voters, schedule: processes::Schedule<Consensus>) -> Schedule {
+fn with(members: Voters, schedule: RaftSchedule) -> Schedule {
     let act = |act| match act {
         Act::Ask { times, every_ms, .. } => Act::Ask { ask: Wish::Command, times, every_ms },
         Act::Lose { loss, for_ms } => Act::Lose { loss, for_ms },
@@ -75,7 +77,7 @@ fn other_members(draw: &mut Draw, members: Voters) -> Voters {
 
 /// While the faults last, members are added and removed, some before earlier changes are committed. Sometimes one is
 /// added while another is removed.
-fn restless(draw: &mut Draw, first: Voters, schedule: processes::Schedule<Consensus>) -> Schedule {
+fn restless(draw: &mut Draw, first: Voters, schedule: RaftSchedule) -> Schedule {
     let (mut members, mut at_ms) = (first, about(draw, 500, 900));
     let mut schedule = with(first, schedule);
     while at_ms + 100 < schedule.setup.heal_ms.min(schedule.setup.end_ms) {
@@ -129,43 +131,67 @@ pub fn late_faults(draw: &mut Draw) -> Schedule {
     schedule
 }
 
-/// Defines these schedules of `raft` with membership changes added.
-macro_rules! restless {
-    ($($name:ident)+) => { $(
-        pub fn $name(draw: &mut Draw) -> Schedule {
-            let schedule = raft::$name(draw);
-            restless(draw, Voters::everybody(schedule.setup.nodes), schedule)
-        }
-    )+ };
+/// A schedule of `raft`, with membership changes added.
+fn with_changes(draw: &mut Draw, generator: fn(&mut Draw) -> RaftSchedule) -> Schedule {
+    let schedule = generator(draw);
+    restless(draw, Voters::everybody(schedule.setup.nodes), schedule)
 }
 
-restless!(strays second_reigns crashes_of_all swarms);
+/// Logs diverge during changes.
+pub fn stray_logs(draw: &mut Draw) -> Schedule {
+    with_changes(draw, replication::stray_logs)
+}
+
+/// Logs diverge during changes, and in every other run a node leads for the second time.
+pub fn second_reigns(draw: &mut Draw) -> Schedule {
+    let generator = if draw.index.is_multiple_of(2) { replication::stray_logs } else { replication::second_reign };
+    with_changes(draw, generator)
+}
+
+/// Nodes crash while they write, during changes. In two runs of six that tears records, and otherwise it interrupts a
+/// repair.
+pub fn all_crash(draw: &mut Draw) -> Schedule {
+    with_changes(draw, |draw| match draw.index % 6 {
+        0 | 1 => restarts::torn_records_then(draw, SecondCrash::Soon),
+        _ => restarts::crash_in_a_repair(draw),
+    })
+}
+
+/// Faults of all kinds during changes.
+pub fn mixed_faults(draw: &mut Draw) -> Schedule {
+    with_changes(draw, raft::mixed_faults)
+}
 
 /// Crashes during changes. In the first schedules a long log is replaced by a short one, and the members don't change.
 /// Another schedule starts with a sole member.
 pub fn crashes(draw: &mut Draw) -> Schedule {
-    let schedule = raft::crashes(draw);
+    let schedule = restarts::crashes(draw);
     let first = Voters::everybody(if draw.index == 4 { 1 } else { schedule.setup.nodes });
     if draw.index < 2 { with(first, schedule) } else { restless(draw, first, schedule) }
 }
 
-/// Defines these schedules of `raft` with extra nodes that are not members.
-macro_rules! settled {
-    ($($name:ident)+) => { $(
-        pub fn $name(draw: &mut Draw) -> Schedule {
-            let schedule = raft::$name(draw);
-            with(Voters::everybody(schedule.setup.nodes), schedule)
-        }
-    )+ };
+/// A schedule of `raft`, with extra nodes that are not members.
+pub fn without_changes(draw: &mut Draw, generator: fn(&mut Draw) -> RaftSchedule) -> Schedule {
+    let schedule = generator(draw);
+    with(Voters::everybody(schedule.setup.nodes), schedule)
 }
 
-settled!(calm nearly_calm everybody_asked lost_leaders);
+/// A minority of the members is down from the beginning: permanently in the first two runs, and then on and off.
+pub fn minority_down(draw: &mut Draw) -> Schedule {
+    without_changes(draw, |draw| match draw.index {
+        0..2 => elections::minority_down(draw),
+        2..6 => elections::minority_restarts(draw),
+        // Only old tokens of deep checks name these numbers.
+        _ => elections::wrong_clocks(draw),
+    })
+}
 
-/// The draw of the next run. The first of `raft`'s nearly fault-free runs has a long log: other promises already have
-/// such runs, and they are slow.
-pub fn skip_first(draw: &mut Draw) -> &mut Draw {
-    draw.index += 1;
-    draw
+/// Every member is asked for commands: at first while the cluster is stable, and then when the leader has just
+/// been lost.
+pub fn everybody_asked(draw: &mut Draw) -> Schedule {
+    let generator =
+        if draw.index < 2 { replication::everybody_asked } else { replication::everybody_asked_after_a_loss };
+    without_changes(draw, generator)
 }
 
 /// Two members stay up for more milliseconds than 16 bits can count.
@@ -233,7 +259,7 @@ pub fn leads_again(draw: &mut Draw) -> Schedule {
 
 /// Whatever the faults were, the members can be changed afterwards.
 pub fn changes_after_faults(draw: &mut Draw) -> Schedule {
-    let mut schedule = if draw.random.random_bool(0.5) { second_reigns(draw) } else { swarms(draw) };
+    let mut schedule = if draw.random.random_bool(0.5) { second_reigns(draw) } else { mixed_faults(draw) };
     let Run { heal_ms, .. } = schedule.setup;
     let for_ms = 2 * ELECTION_MS + 2_000;
     schedule.setup.end_ms = heal_ms + for_ms + 100;

@@ -5,7 +5,8 @@ use harness::processes::{Act, Aimed, Entry, Loss, Schedule, Who};
 use sim::disk::Keep;
 use sim::{Fault, NodeId, Span, When};
 
-use super::schedules::{FOR_GOOD_MS, about, ask, asks, crash, lose, schedule, shuffled, slow_strays, strays};
+use super::schedules::replication::{Network, slow_stray_logs, stray_logs_on};
+use super::schedules::{FOR_GOOD_MS, about, ask, asks, crash, lose, schedule, shuffled};
 use crate::raft::contract::{APPLY_MS, ELECTION_MS};
 use crate::raft::world::Consensus;
 
@@ -18,14 +19,12 @@ fn without_commands(mut plan: Schedule<Consensus>) -> Schedule<Consensus> {
 
 /// One leader is cut off and the next one is paused, while messages are lost, duplicated and reordered.
 pub fn stray_votes(draw: &mut Draw) -> Schedule<Consensus> {
-    // The first two of these runs have a good network.
-    draw.index += 2;
-    without_commands(strays(draw))
+    without_commands(stray_logs_on(draw, Network::Bad))
 }
 
 /// A leader is cut off, and each election gets all the time that the contract allows.
 pub fn slow_stray_votes(draw: &mut Draw) -> Schedule<Consensus> {
-    without_commands(slow_strays(draw))
+    without_commands(slow_stray_logs(draw))
 }
 
 /// Each of three nodes in turn is down from the start, so that none of them can be a leader by birth.

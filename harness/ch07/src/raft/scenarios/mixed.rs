@@ -7,9 +7,11 @@ use sim::disk::Keep;
 use sim::swarm::Kind;
 use sim::{Fault, NodeId, Pick, Span, Swarm, When};
 
+use super::schedules::elections::{leader_returns, leader_returns_late, troublemaker};
+use super::schedules::replication::{everybody_asked_after_a_loss, long_conflict, narrow_links};
 use super::schedules::{
-    ELECTION_MS, FOR_GOOD_MS, MEND_MS, about, ask, asks, crash, everybody_asked, first_leads, healed, long_conflict,
-    lose, n, narrow_links, returning_leaders, schedule, shuffled, three_or_five, troublemaker,
+    ELECTION_MS, FOR_GOOD_MS, MEND_MS, about, ask, asks, crash, first_leads, healed, lose, n, schedule, shuffled,
+    three_or_five,
 };
 use crate::raft::contract::{MOST_BUSY_MS, MOST_COMMANDS, MOST_DELAY_MS};
 use crate::raft::world::Consensus;
@@ -25,13 +27,19 @@ fn varied(draw: &mut Draw, mut plan: Schedule<Consensus>, commands: u64, jumps_m
 }
 
 /// A run with few commands, on any network. Wall clocks may jump while a leader is at work.
-pub fn anywhere(draw: &mut Draw, plan: fn(&mut Draw) -> Schedule<Consensus>) -> Schedule<Consensus> {
+pub fn on_any_network(draw: &mut Draw, plan: fn(&mut Draw) -> Schedule<Consensus>) -> Schedule<Consensus> {
     let plan = plan(draw);
     varied(draw, plan, 0, &[1_100, 2_200])
 }
 
+/// The leader is cut off and comes back, on any network. After the first two runs it comes back late.
+pub fn leader_returns_on_any_network(draw: &mut Draw) -> Schedule<Consensus> {
+    let plan = if draw.index < 2 { leader_returns } else { leader_returns_late };
+    on_any_network(draw, plan)
+}
+
 /// Two nodes ask for votes in the first term, and one follower votes for the loser. Later every node is asked.
-pub fn rivals(draw: &mut Draw) -> Schedule<Consensus> {
+pub fn rivals_boot_late(draw: &mut Draw) -> Schedule<Consensus> {
     let order = shuffled(draw, 5);
     let apart = Fault::Partition { side: vec![order[0], order[4]], span: Span::new(0, 305) };
     let mut entries = vec![apart.into(), ask(1_500, Who::Everybody, 1, 0), ask(3_500, Who::Everybody, 1, 0)];
@@ -40,16 +48,16 @@ pub fn rivals(draw: &mut Draw) -> Schedule<Consensus> {
 }
 
 /// A [`troublemaker`] comes back, and at first it hears nothing. So the leader learns of the later term from a request
-/// for a vote, not from an answer. If the other follower is lost, this leader has to win again.
+/// for a vote, not from an answer. The other follower is lost, so this leader has to win again.
 pub fn deaf_troublemaker(draw: &mut Draw) -> Schedule<Consensus> {
-    let mut plan = troublemaker(draw);
+    let mut plan = troublemaker(draw, Who::Follower);
     plan.entries.push(Fault::OneWay { from: vec![n(1), n(2)], to: vec![n(3)], span: Span::new(0, 1_800) }.into());
     schedule(3, 1_900 + ELECTION_MS, plan.entries)
 }
 
 /// The largest minority, with the lowest numbers, has missed a command. It comes back when as many others are lost, so
 /// the only node that can win needs every vote. In a cluster of three, the clock of n1 runs twice as fast.
-pub fn first_troublemakers(draw: &mut Draw) -> Schedule<Consensus> {
+pub fn first_nodes_cannot_win(draw: &mut Draw) -> Schedule<Consensus> {
     let (nodes, back_ms) = (three_or_five(draw), about(draw, 1_200, 1_400));
     let apart = Fault::Partition { side: (1..=nodes / 2).map(n).collect(), span: Span::new(0, back_ms) };
     let fast = Fault::Drift { node: n(1), ppm: 1_000_000 };
@@ -59,7 +67,7 @@ pub fn first_troublemakers(draw: &mut Draw) -> Schedule<Consensus> {
 }
 
 /// A [`long_conflict`] in which every message is as slow as it may be. So the commands do not come at once.
-pub fn slow_conflict(draw: &mut Draw) -> Schedule<Consensus> {
+pub fn conflict_at_the_highest_latency(draw: &mut Draw) -> Schedule<Consensus> {
     let mut plan = long_conflict(draw);
     plan.setup.latency_us.0 = plan.setup.latency_us.1;
     for entry in &mut plan.entries {
@@ -71,7 +79,7 @@ pub fn slow_conflict(draw: &mut Draw) -> Schedule<Consensus> {
 }
 
 /// A minority is lost while the others go on. One node may come back, soon or late. Nothing else fails.
-pub fn outage(draw: &mut Draw) -> Schedule<Consensus> {
+pub fn minority_lost(draw: &mut Draw) -> Schedule<Consensus> {
     // After a round number of seconds, the node would be back just in time for a leader's rare retries.
     let long_ms = 12_000 - 130 * (draw.index % 16);
     let (nodes, for_ms) = (three_or_five(draw), [FOR_GOOD_MS, 1_800, long_ms][draw.index as usize % 3]);
@@ -95,16 +103,24 @@ pub fn outage(draw: &mut Draw) -> Schedule<Consensus> {
 
 /// A leader is cut off for long enough to step down by itself. Every node is asked for a command after its return.
 pub fn asked_after_a_return(draw: &mut Draw) -> Schedule<Consensus> {
-    let mut plan = returning_leaders(draw);
+    let mut plan = leader_returns_late(draw);
     plan.entries.push(ask(plan.setup.end_ms - 100, Who::Everybody, 1, 0));
     plan
 }
 
-/// The first messages of every link arrive again, long after the next election, while every node is asked for commands.
-/// The first leader is lost for good, or it restarts late enough for nodes that are slow to elect one.
+/// The first leader is lost for good, and [old messages arrive again](with_late_copies).
 pub fn late_words(draw: &mut Draw) -> Schedule<Consensus> {
-    let restarts = || schedule(3, 4_700, vec![crash(1_600, Who::Leader, 20)]);
-    let mut plan = if draw.index < 4 { restarts() } else { everybody_asked(draw) };
+    with_late_copies(everybody_asked_after_a_loss(draw))
+}
+
+/// The first leader restarts, late enough for nodes that are slow to elect one, and
+/// [old messages arrive again](with_late_copies).
+pub fn late_words_after_a_restart(_: &mut Draw) -> Schedule<Consensus> {
+    with_late_copies(schedule(3, 4_700, vec![crash(1_600, Who::Leader, 20)]))
+}
+
+/// The first messages of every link arrive again, long after the next election, while every node is asked for commands.
+fn with_late_copies(mut plan: Schedule<Consensus>) -> Schedule<Consensus> {
     for (from, to) in links(plan.setup.nodes) {
         plan.entries
             .extend((1..=8).map(|nth| Entry::from(Fault::Duplicate { from, to, nth, after_ms: MOST_DELAY_MS })));
@@ -137,12 +153,39 @@ pub fn long_absence(draw: &mut Draw) -> Schedule<Consensus> {
     schedule(3, back_ms + MEND_MS + 600, entries)
 }
 
-/// Commands come alone, steadily or all at once, and every link loses one message at about that time. Of five nodes,
-/// two may be down, so that every loss holds up a commit.
-pub fn lossy_load(draw: &mut Draw) -> Schedule<Consensus> {
-    let (nodes, (times, every_ms)) = (three_or_five(draw), [(70, 12), (1, 0), (300, 0)][draw.index as usize % 3]);
+/// How commands come.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Load {
+    /// There is only one.
+    Single,
+    /// Dozens come one after another.
+    Steady,
+    /// Hundreds come at the same moment.
+    Burst,
+}
+
+/// Commands come steadily, or in one run of three there is only one. Every link loses a message at about that time.
+pub fn every_link_loses_one(draw: &mut Draw) -> Schedule<Consensus> {
+    let load = if draw.index % 3 == 1 { Load::Single } else { Load::Steady };
+    lossy_load(draw, load)
+}
+
+/// Hundreds of commands come at once, and every link loses a message at about that time.
+pub fn hundreds_at_once(draw: &mut Draw) -> Schedule<Consensus> {
+    lossy_load(draw, Load::Burst)
+}
+
+/// Every link loses one message under this load. If it is steady, two of five nodes are down, so that every loss holds
+/// up a commit.
+fn lossy_load(draw: &mut Draw, load: Load) -> Schedule<Consensus> {
+    let nodes = three_or_five(draw);
+    let (times, every_ms) = match load {
+        Load::Single => (1, 0),
+        Load::Steady => (70, 12),
+        Load::Burst => (300, 0),
+    };
     let mut entries = vec![asks(1_000, times, every_ms)];
-    if nodes == 5 && draw.index.is_multiple_of(3) {
+    if nodes == 5 && load == Load::Steady {
         entries.extend([700, 701].map(|at_ms| crash(at_ms, Who::Follower, FOR_GOOD_MS)));
     }
     for (from, to) in links(nodes) {
@@ -190,34 +233,44 @@ pub fn busy_return(draw: &mut Draw) -> Schedule<Consensus> {
     schedule(three_or_five(draw), back_ms + MEND_MS + 100, entries)
 }
 
-/// Every node crashes in the middle of several writes while its log grows long, as in a compaction. Or each node has
-/// many lives, of which several end in a torn record. Messages from earlier lives arrive again.
-pub fn worn_disks(draw: &mut Draw) -> Schedule<Consensus> {
-    let (kept, is_long) = (draw.index as usize % 4, !draw.index.is_multiple_of(4));
-    let (asked, last_ms) = if is_long { (asks(700, 270, 3), 1_700) } else { (asks(200, 100, 40), 4_800) };
-    let mut entries = vec![asked, crash(last_ms, Who::Everybody, 40)];
-    // A log that has had torn records diverges, and is cut back.
-    let cuts = [2_900, 3_900].map(|at_ms| lose(at_ms, Who::Leader, Loss::CutOff(0), 600));
-    entries.extend(cuts.into_iter().filter(|_| !is_long));
+/// Every node crashes in the middle of several writes while its log grows long, as in a compaction. One, two or three
+/// of these writes survive. Messages from earlier lives arrive again.
+pub fn crash_in_a_compaction(draw: &mut Draw) -> Schedule<Consensus> {
+    let last_ms = 1_700;
+    let keep = Keep::First(1 + draw.index as usize % 3);
+    let mut entries = vec![asks(700, 270, 3), crash(last_ms, Who::Everybody, 40)];
     for (node, to) in [(n(1), n(2)), (n(2), n(3)), (n(3), n(1))] {
-        let dies = |when, keep| Entry::from(Fault::Crash { node, when, back_after_ms: Some(5), keep });
-        if is_long {
-            entries.push(dies(When::Halfway(700), Keep::First(kept)));
-        } else {
-            let first = about(draw, 4, 8) as u32;
-            // A node may sync for each heartbeat, which tears nothing. So commands come from the start.
-            entries.extend([0, 11, 12, 25].map(|more| dies(When::BeforeSync(first + more), Keep::FirstThenTorn(0))));
-            entries.push(dies(When::Every(10, Span::new(last_ms - 200, last_ms)), Keep::Nothing));
-        }
-        let (nth, after_ms) = (about(draw, 1, 10) as u32, (last_ms - 600).min(MOST_DELAY_MS));
-        entries.push(Fault::Duplicate { from: node, to, nth, after_ms }.into());
+        entries.push(Fault::Crash { node, when: When::Halfway(700), back_after_ms: Some(5), keep }.into());
+        entries.push(early_message_again(draw, node, to, last_ms - 600).into());
     }
     healed(3, last_ms + 100, entries)
 }
 
+/// Each node has many lives, of which several end in a torn record. Messages from earlier lives arrive again.
+pub fn many_torn_records(draw: &mut Draw) -> Schedule<Consensus> {
+    let last_ms = 4_800;
+    // A node may sync for each heartbeat, which tears nothing. So commands come from the start.
+    let mut entries = vec![asks(200, 100, 40), crash(last_ms, Who::Everybody, 40)];
+    // A log that has had torn records diverges, and is cut back.
+    entries.extend([2_900, 3_900].map(|at_ms| lose(at_ms, Who::Leader, Loss::CutOff(0), 600)));
+    for (node, to) in [(n(1), n(2)), (n(2), n(3)), (n(3), n(1))] {
+        let dies = |when, keep| Entry::from(Fault::Crash { node, when, back_after_ms: Some(5), keep });
+        let first = about(draw, 4, 8) as u32;
+        entries.extend([0, 11, 12, 25].map(|more| dies(When::BeforeSync(first + more), Keep::FirstThenTorn(0))));
+        entries.push(dies(When::Every(10, Span::new(last_ms - 200, last_ms)), Keep::Nothing));
+        entries.push(early_message_again(draw, node, to, MOST_DELAY_MS).into());
+    }
+    healed(3, last_ms + 100, entries)
+}
+
+/// One of the first messages of a link arrives again, this much later.
+fn early_message_again(draw: &mut Draw, from: NodeId, to: NodeId, after_ms: u64) -> Fault {
+    Fault::Duplicate { from, to, nth: about(draw, 1, 10) as u32, after_ms }
+}
+
 /// Each node has had a torn record, and perhaps hundreds of terms. Then the log grows long. A crash interrupts the next
 /// compaction, and a follower reads its disk every few dozen entries.
-pub fn old_disks(draw: &mut Draw, idle_ms: u64) -> Schedule<Consensus> {
+pub fn long_logs(draw: &mut Draw, idle_ms: u64) -> Schedule<Consensus> {
     let (idle, start_ms) = (Fault::Lossy { percent: 100, span: Span::new(1_200, 1_200 + idle_ms) }, 2_000 + idle_ms);
     let mut entries = vec![asks(700, 8, 40), idle.into(), asks(start_ms, 270, 3)];
     entries.extend((1..7).map(|life| crash(start_ms + 130 * life, Who::Follower, 5)));
@@ -231,7 +284,7 @@ pub fn old_disks(draw: &mut Draw, idle_ms: u64) -> Schedule<Consensus> {
 }
 
 /// A leader has no majority for a long time, and clients keep asking it. It may restart before the others are back.
-pub fn stranded(draw: &mut Draw) -> Schedule<Consensus> {
+pub fn stranded_leader(draw: &mut Draw) -> Schedule<Consensus> {
     let (nodes, for_ms) = (three_or_five(draw), draw.random.pick(&[12_000, 20_000]));
     let mut entries: Vec<_> = (0..=nodes as u64 / 2).map(|nth| crash(900 + nth, Who::Follower, for_ms)).collect();
     entries.extend([asks(700, 2, 0), asks(920, 260, 0), asks(1_000, 20, for_ms / 21)]);

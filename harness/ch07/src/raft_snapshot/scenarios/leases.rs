@@ -9,9 +9,17 @@ use sim::{Fault, NodeId, Span, When};
 use super::{Entry, Habits, SMALL, Schedule, jumps, narrow, often, with};
 use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, lose, n, three_or_five};
 
+/// What happens when a node that has been losing elections comes back.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum OnReturn {
+    /// All other nodes restart.
+    VotersRestart,
+    /// The leader is cut off with a single follower.
+    OneFollowerLeft,
+}
+
 /// Repeatedly, a node that has been losing elections comes back while the others have just heard from their leader.
-/// Then the others `restart`, or else the leader has a single follower left.
-pub fn returning_candidates(draw: &mut Draw, restart: bool) -> Schedule {
+pub fn returning_candidates(draw: &mut Draw, on_return: OnReturn) -> Schedule {
     let nodes = three_or_five(draw);
     let mut entries = vec![asks(500, 3, 10)];
     for from_ms in (700..3_500).step_by(700) {
@@ -20,12 +28,12 @@ pub fn returning_candidates(draw: &mut Draw, restart: bool) -> Schedule {
         entries.push(lose(at_ms, Who::Node(who), Loss::CutOff(0), back_ms - at_ms));
         for node in (0..nodes).map(NodeId::new).filter(|node| *node != who) {
             let then_ms = about(draw, back_ms, back_ms + 60);
-            if restart {
+            if on_return == OnReturn::VotersRestart {
                 // They forget which leader they have heard from, or when.
                 entries.push(crash(then_ms, Who::Node(node), 2));
             }
         }
-        if !restart {
+        if on_return == OnReturn::OneFollowerLeft {
             entries.push(lose(back_ms, Who::Leader, Loss::CutOff(1), 500));
         }
     }

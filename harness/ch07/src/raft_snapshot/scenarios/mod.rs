@@ -1,10 +1,12 @@
 //! The runs that the table names. Many are those of `raft`, with a service that takes snapshots all the time.
 //!
+//! - `early`: runs for the first stages, in which the service takes no snapshots.
 //! - `tails`: stale entries after a snapshot; `disks`: crashes between two writes, and long lives.
 //! - `transfers`: a follower needs a snapshot; `leases`: a node asks for votes during a lease.
 //! - `small`: small clusters whose runs are all explored.
 
 pub mod disks;
+pub mod early;
 pub mod leases;
 pub mod small;
 pub mod tails;
@@ -18,11 +20,13 @@ use sim::disk::Keep;
 use sim::{Fault, NodeId, Span, When};
 
 use super::world::{Habits, OnTop};
-use crate::raft::contract::{APPLY_MS, ELECTION_MS, STABLE_MS};
+use crate::raft::schedules::restarts::{self, SecondCrash};
 use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, healed, lose, n};
+use crate::raft::schedules::{elections, replication};
 use crate::raft::workload::{Consensus, Next};
 
 type Schedule = processes::Schedule<OnTop>;
+type RaftSchedule = processes::Schedule<Consensus>;
 type Entry = processes::Entry<Next>;
 
 /// The service's habits in long runs.
@@ -31,16 +35,13 @@ const SELDOM: Habits = Habits { every: 20, size_bytes: 400, command_bytes: 0, ap
 /// Snapshots and commands that are no larger than their names.
 const SMALL: Habits = Habits { every: 8, size_bytes: 0, command_bytes: 0, apart: false };
 
-/// No run has so many entries that the service takes a snapshot.
-const NEVER: Habits = Habits { every: 1_000_000, ..SMALL };
-
 /// The faults of the shared extreme scenarios.
 pub fn any_faults() -> Allowed<OnTop> {
     // The contract has no limits of its own for a run and its crashes. These are the ones of `raft`.
     Allowed { delay_ms: 3_000, crashes: 25, ..Allowed::within(16_000) }
 }
 
-fn with(extra: Habits, schedule: processes::Schedule<Consensus>) -> Schedule {
+fn with(extra: Habits, schedule: RaftSchedule) -> Schedule {
     let Run { nodes, heal_ms, end_ms, .. } = schedule.setup;
     Schedule { setup: Run::with(nodes, heal_ms, end_ms, extra), entries: schedule.entries }
 }
@@ -50,47 +51,84 @@ fn often(draw: &mut Draw) -> Habits {
     Habits { every: about(draw, 2, 12), apart: true, ..SMALL }
 }
 
-/// Defines these schedules of `raft` with many snapshots. In some runs there is a snapshot before anything else
-/// happens.
-macro_rules! often {
-    ($($name:ident)+) => { $(
-        pub fn $name(draw: &mut Draw) -> Schedule {
-            let mut schedule = raft::$name(draw);
-            schedule.entries.push(asks(500, about(draw, 0, 9), 10));
-            with(often(draw), schedule)
-        }
-    )+ };
-}
-
-often!(calm nearly_calm strays second_reigns old_entries crashes crashes_of_all troublemaker anything);
-
-/// A run of `generator` in which the service never hands over a snapshot. The runs take turns with these indices.
-pub fn uncut(draw: &mut Draw, generator: fn(&mut Draw) -> Schedule, indices: &[u64]) -> Schedule {
-    draw.index = indices[draw.index as usize % indices.len()];
-    let mut schedule = generator(draw);
-    schedule.setup.extra = NEVER;
+/// Adds a few early commands, so that in some runs there is a snapshot before anything else happens.
+fn with_early_commands(draw: &mut Draw, mut schedule: RaftSchedule) -> RaftSchedule {
+    schedule.entries.push(asks(500, about(draw, 0, 9), 10));
     schedule
 }
 
-/// There are no snapshots. Commands come only when even the slowest nodes have a leader, and then every node is asked.
-pub fn slow_start(_: &mut Draw) -> Schedule {
-    let stable_ms = ELECTION_MS + STABLE_MS + 200;
-    let entries = vec![asks(ELECTION_MS + 100, 3, 60), raft::ask(stable_ms, Who::Everybody, 1, 0)];
-    with(NEVER, raft::schedule(3, stable_ms + APPLY_MS + 100, entries))
+/// A schedule of `raft`, with many snapshots.
+pub fn with_snapshots(draw: &mut Draw, generator: fn(&mut Draw) -> RaftSchedule) -> Schedule {
+    let schedule = generator(draw);
+    let schedule = with_early_commands(draw, schedule);
+    with(often(draw), schedule)
 }
 
-/// There are no snapshots. A leader was cut off, and comes back when the next one has just crashed. So it hears of a later
-/// term, but of no other leader.
-pub fn deposed_leader(draw: &mut Draw) -> Schedule {
-    let back_ms = about(draw, 1_900, 2_000);
-    let away = lose(800, Who::Leader, Loss::CutOff(0), back_ms - 800);
-    with(NEVER, raft::schedule(3, back_ms + 600, vec![away, crash(back_ms - 20, Who::Leader, FOR_GOOD_MS)]))
+/// A minority is down from the beginning: permanently in two runs of six, and otherwise on and off.
+pub fn minority_down(draw: &mut Draw) -> Schedule {
+    let generator = if draw.index % 6 < 2 { elections::minority_down } else { elections::minority_restarts };
+    with_snapshots(draw, generator)
+}
+
+/// Of the two nodes that remain, one can't win an election. The reasons take turns.
+fn one_cannot_win(draw: &mut Draw) -> RaftSchedule {
+    match draw.index % 4 {
+        0 => elections::troublemaker(draw, Who::Leader),
+        1 => elections::heir_of_an_earlier_term(draw),
+        2 => elections::troublemaker(draw, Who::Follower),
+        _ => elections::heir_with_a_short_log(draw),
+    }
+}
+
+/// [One node can't win](one_cannot_win), and there are many snapshots.
+pub fn troublemaker(draw: &mut Draw) -> Schedule {
+    with_snapshots(draw, one_cannot_win)
+}
+
+/// There are no faults, and more commands than a byte can count.
+pub fn hundreds_of_commands(draw: &mut Draw) -> Schedule {
+    with_snapshots(draw, |_| raft::schedule(3, 2_500, vec![asks(1_000, 280, 3)]))
+}
+
+/// All nodes crash, some of them while they write. The moments take turns.
+pub fn all_crash(draw: &mut Draw) -> Schedule {
+    with_snapshots(draw, |draw| match draw.index % 3 {
+        0 => restarts::torn_records_then(draw, SecondCrash::Soon),
+        1 => restarts::torn_records_then(draw, SecondCrash::AfterARepair),
+        _ => restarts::crash_in_a_repair(draw),
+    })
+}
+
+/// Logs diverge, and in every other run a node leads for the second time.
+pub fn second_reigns(draw: &mut Draw) -> Schedule {
+    let generator = if draw.index.is_multiple_of(2) { replication::stray_logs } else { replication::second_reign };
+    with_snapshots(draw, generator)
+}
+
+/// Faults of all kinds in a short run.
+pub fn mixed_faults(draw: &mut Draw) -> Schedule {
+    with_snapshots(draw, raft::mixed_faults)
+}
+
+/// For a minute or more only one node is up.
+pub fn alone_for_a_minute(draw: &mut Draw) -> Schedule {
+    with_snapshots(draw, restarts::alone_for_a_minute)
+}
+
+/// A run of `generator`. Only old tokens of deep checks name the higher numbers, and they stand for [`mixed_faults`].
+pub fn mixed_in_old_tokens(draw: &mut Draw, generator: fn(&mut Draw) -> Schedule) -> Schedule {
+    if draw.index < 42 { generator(draw) } else { mixed_faults(draw) }
+}
+
+/// A leader that was cut off with commands restarts, and is elected again.
+pub fn old_entries(draw: &mut Draw) -> Schedule {
+    with_snapshots(draw, replication::leader_restarts_and_wins_again)
 }
 
 /// Like [`old_entries`], but a leader has several old entries when it is elected again, and all messages are
 /// duplicated. In some runs no message is delayed, so the duplicate arrives after later messages have arrived.
 pub fn old_entries_twice(draw: &mut Draw) -> Schedule {
-    let mut schedule = old_entries(&mut Draw { index: 2, random: draw.random.clone() });
+    let mut schedule = old_entries(&mut Draw { index: draw.index, random: draw.random.clone() });
     schedule.entries.extend((700..3_500).step_by(1_200).map(|from_ms| asks(from_ms + 20, about(draw, 2, 9), 0)));
     let span = Span::new(600, FOR_GOOD_MS);
     schedule.entries.push(Fault::Duplicating { percent: 100, span }.into());
@@ -148,21 +186,32 @@ pub fn short_reigns(draw: &mut Draw) -> Schedule {
     with(often(draw), healed(nodes, 3_300, entries))
 }
 
-/// A leader is lost. In some runs there is a snapshot after each entry, so no node has any entries left then.
-pub fn lost_leaders(draw: &mut Draw) -> Schedule {
-    let mut schedule = raft::lost_leaders(draw);
-    schedule.entries.push(asks(500, about(draw, 0, 9), 10));
+/// A schedule of `raft` in which a leader is lost. In some runs there is a snapshot after each entry, so no node has any
+/// entries left then.
+pub fn lost_leader(draw: &mut Draw, generator: fn(&mut Draw) -> RaftSchedule) -> Schedule {
+    let schedule = generator(draw);
+    let schedule = with_early_commands(draw, schedule);
     let habits = if draw.index.is_multiple_of(3) { Habits { every: 1, ..SMALL } } else { often(draw) };
     with(habits, schedule)
 }
 
-/// Every node is asked, after a follower has restarted. One leader has led for so long that no node has the first entry
-/// of its term any more, not even for a follower that is a little behind.
+/// Every node is asked, after a follower has restarted: in the first four runs while the cluster is stable, and then
+/// when the leader has just been lost. One leader has led for so long that no node has the first entry of its term any
+/// more, not even for a follower that is a little behind.
 pub fn everybody_asked(draw: &mut Draw) -> Schedule {
-    let mut schedule = raft::everybody_asked(draw);
-    schedule.entries.push(crash(about(draw, 700, 900), Who::Follower, 10));
+    let mut schedule = if draw.index < 4 {
+        replication::everybody_asked(draw)
+    } else {
+        replication::everybody_asked_after_a_loss(draw)
+    };
+    schedule.entries.push(follower_restarts(draw));
     schedule.entries.push(asks(500, if draw.index == 1 { 40 } else { about(draw, 0, 9) }, 10));
     with(often(draw), schedule)
+}
+
+/// A follower restarts soon after the first election.
+fn follower_restarts(draw: &mut Draw) -> Entry {
+    crash(about(draw, 700, 900), Who::Follower, 10)
 }
 
 /// A leader leads for more milliseconds than 16 bits can count.

@@ -9,12 +9,13 @@ use sim::{Fault, NodeId, Span, When};
 
 use super::{Entry, Habits, SELDOM, SMALL, Schedule, jumps, narrow, often, with};
 use crate::raft::schedules::{
-    self as raft, FOR_GOOD_MS, NARROW_FROM_MS, about, asks, crash, healed, lose, n, swarm, three_or_five,
+    self as raft, FOR_GOOD_MS, NARROW_FROM_MS, about, asks, crash, healed, lose, n, replication, swarm, three_or_five,
 };
 
 /// A log is replaced by a long one, or lacks many entries, and no node has those entries any more.
 pub fn long_conflict(draw: &mut Draw) -> Schedule {
-    with(SELDOM, raft::long_conflict(draw))
+    let generator = if draw.index.is_multiple_of(2) { replication::long_conflict } else { replication::long_gap };
+    with(SELDOM, generator(draw))
 }
 
 /// Two nodes lack everything. One of them comes back, and crashes permanently when it is about to get a snapshot. Then

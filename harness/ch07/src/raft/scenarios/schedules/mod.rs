@@ -1,0 +1,113 @@
+//! Schedules that test the promises. The targeted ones pick nodes by their role at the time.
+//! The exercises that build on Raft use them too.
+//!
+//! This file has the pieces from which the schedules are built.
+
+pub mod elections;
+pub mod replication;
+pub mod restarts;
+
+use harness::NodeId;
+use harness::exercise::Draw;
+use harness::processes::{self, Act, Aimed, Loss, Run, Who};
+use rand::RngExt;
+use rand::seq::SliceRandom;
+use sim::disk::Keep;
+use sim::swarm::Kind;
+use sim::{Fault, Span, Swarm, When};
+
+pub use crate::raft::contract::{ELECTION_MS, MEND_MS};
+use crate::raft::world::{Consensus, Next};
+
+type Schedule = processes::Schedule<Consensus>;
+type Entry = processes::Entry<Next>;
+
+/// A duration longer than any run.
+pub const FOR_GOOD_MS: u64 = 100_000;
+
+/// When links become narrow, in milliseconds.
+pub const NARROW_FROM_MS: u64 = 1_300;
+
+/// A run whose faults never heal.
+pub fn schedule(nodes: usize, end_ms: u64, entries: Vec<Entry>) -> Schedule {
+    Schedule { setup: Run::of(nodes, end_ms + 1, end_ms), entries }
+}
+
+/// A run whose faults heal at `heal_ms`. Then clients ask for commands until every node has applied one.
+pub fn healed(nodes: usize, heal_ms: u64, mut entries: Vec<Entry>) -> Schedule {
+    entries.push(asks(heal_ms, ELECTION_MS / 50, 50));
+    Schedule { setup: Run::of(nodes, heal_ms, heal_ms + ELECTION_MS + 500), entries }
+}
+
+/// Asks these nodes for commands, one after another or all at once.
+pub fn ask(at_ms: u64, who: Who, times: u64, every_ms: u64) -> Entry {
+    Entry::Aimed(Aimed { at_ms, who, act: Act::Ask { ask: Next, times, every_ms } })
+}
+
+/// Asks the current leader for commands, one after another or all at once.
+pub fn asks(at_ms: u64, times: u64, every_ms: u64) -> Entry {
+    ask(at_ms, Who::Leader, times, every_ms)
+}
+
+pub fn lose<A>(at_ms: u64, who: Who, loss: Loss, for_ms: u64) -> processes::Entry<A> {
+    processes::Entry::Aimed(Aimed { at_ms, who, act: Act::Lose { loss, for_ms } })
+}
+
+pub fn crash<A>(at_ms: u64, who: Who, for_ms: u64) -> processes::Entry<A> {
+    lose(at_ms, who, Loss::Crash(Keep::Nothing), for_ms)
+}
+
+fn cut_off_leader(at_ms: u64, for_ms: u64) -> Entry {
+    lose(at_ms, Who::Leader, Loss::CutOff(0), for_ms)
+}
+
+pub fn n(number: usize) -> NodeId {
+    NodeId::new(number - 1)
+}
+
+/// Three nodes in even schedules, five in odd ones.
+pub fn three_or_five(draw: &Draw) -> usize {
+    if draw.index.is_multiple_of(2) { 3 } else { 5 }
+}
+
+/// Faults of these kinds before `until_ms`.
+pub fn swarm(draw: &mut Draw, nodes: usize, kinds: &[Kind], until_ms: u64) -> Vec<Entry> {
+    let swarm = Swarm::of(nodes, kinds, until_ms);
+    swarm.draw(&mut draw.random).into_iter().map(Entry::Fault).collect()
+}
+
+/// A random time in this range of milliseconds.
+pub fn about(draw: &mut Draw, from_ms: u64, until_ms: u64) -> u64 {
+    draw.random.random_range(from_ms..until_ms)
+}
+
+/// Makes the first of these nodes the leader: it is up while the others still boot, so it starts the first election.
+pub fn first_leads(order: &[NodeId]) -> impl Iterator<Item = Entry> {
+    order[1..].iter().map(|node| away(*node, 0, 140))
+}
+
+fn away(node: NodeId, at_ms: u64, for_ms: u64) -> Entry {
+    Fault::Crash { node, when: When::At(at_ms), back_after_ms: Some(for_ms), keep: Keep::Nothing }.into()
+}
+
+fn cut_off(side: Vec<NodeId>, from_ms: u64, until_ms: u64) -> Entry {
+    Fault::Partition { side, span: Span::new(from_ms, until_ms) }.into()
+}
+
+/// The first `nodes` nodes, in random order.
+pub fn shuffled(draw: &mut Draw, nodes: usize) -> Vec<NodeId> {
+    let mut order: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();
+    order.shuffle(&mut draw.random);
+    order
+}
+
+/// Faults of all kinds in a short run. Only the exercises that build on Raft have it.
+#[cfg(any(feature = "raft_snapshot", feature = "membership_change"))]
+pub fn mixed_faults(draw: &mut Draw) -> Schedule {
+    let nodes = three_or_five(draw);
+    let mut entries = vec![asks(500, 20, 50)];
+    entries.extend(swarm(draw, nodes, &Kind::ANY, 1_900));
+    entries.push(cut_off_leader(about(draw, 700, 1_200), 500));
+    entries.push(crash(about(draw, 700, 1_800), Who::Follower, 300));
+    healed(nodes, 2_000, entries)
+}

@@ -13,7 +13,7 @@ mod world;
 
 use harness::NodeId;
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::{CRASHED, CUT_OFF, DUPLICATED, LOST, OVERTAKEN, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
@@ -26,9 +26,13 @@ use sim::swarm::Kind;
 use contract::LONGEST_RUN_MS;
 use rules::{AFTER_CRASH, ANSWERED_LATE, DECIDED, LEARNT, RIVALS};
 use rules::{Agreement, Everybody, Validity, answered, learnt, safe};
+use scenarios::crashes::{self, Asked, Stale};
+use scenarios::mixed::{self, Outage};
 use scenarios::openings::{OF_FIVE, OF_THREE};
-use scenarios::{CUTS, DISORDER, FAULTY_MS, LAST_MS, MISHAPS, SILENCE_MS};
-use scenarios::{alone, anything, crashes, disks, learners, outages, rivals, short, small};
+use scenarios::outages::Survivors::{Restart, StayUp};
+use scenarios::outages::{self, Sleeper};
+use scenarios::{CUTS, DISORDER, FAULTY_MS, LAST_MS, MISHAPS};
+use scenarios::{alone, disks, learners, rivals, short, small};
 use world::Deciding;
 
 pub use contract::{Decided, Paxos, Propose, Value};
@@ -53,177 +57,193 @@ fn nodes<N: Paxos>(configs: Vec<()>) -> Local<Deciding, N> {
 }
 
 fn with(nodes: Nodes<Deciding>) -> Exercise {
-    Exercise::from_node_table("ch07", "paxos", nodes, table(nodes), world::playground())
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch07", "paxos", nodes, table, world::playground())
 }
 
-// The checks under which scenarios of other promises count.
+type World = Clients<Deciding>;
+
+// The promises that are named in more than one place: in the table, or by a rule as the title of its story.
 const AGREEMENT: &str = "rivals_decide_the_same";
 const LATE: &str = "late_and_repeated_messages_change_nothing";
-const DUELS: &str = "rivals_come_to_an_end";
-const CRASHES: &str = "the_earlier_promises_hold_through_crashes";
-const LIMITS: &str = "every_promise_holds_at_the_limits";
-
-// With `AGREEMENT`, the promises that a rule may name as the title of its story.
+const DURABLE: &str = "a_decision_outlives_every_crash";
 const VALIDITY: &str = "only_a_proposed_value_is_decided";
 const MINORITY: &str = "a_minority_decides_nothing";
 const SINGLE: &str = "a_single_request_is_answered";
 const ANSWERED: &str = "a_request_is_answered_once_messages_get_through";
 const MAJORITY: &str = "a_majority_is_enough";
+const LEARNING: &str = "everybody_learns_the_decision";
 
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 ///
-/// A new scenario says how many `runs` it has. The `numbered` ones share indices like the arms of a `match`: tokens
-/// contain those, so they never change. A scenario with the faults of a later stage counts `under` that stage's check.
+/// `exercise.toml` gives each check its stage. A scenario with the faults of a later stage belongs to a check of that
+/// stage, after `testing` and the promise that judges it.
+fn table(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
+    [safety(nodes), liveness(nodes), under_later_faults()].into_iter().flatten().collect()
+}
+
+/// What must never happen.
 #[rustfmt::skip]
-fn table(nodes: Nodes<Deciding>) -> Vec<Spec<Clients<Deciding>>> {
-    let promise = promise::<Clients<Deciding>>;
+fn safety(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
     let adversary = |small, openings| contest(nodes, small, openings, Agreement::default);
-    let is_odd = |index| index % 2 == 1;
-    let ends_in_4_or_8 = |index| matches!(index % 10, 4 | 8);
     vec![
         promise(AGREEMENT, safe, &[RIVALS, CUT_OFF])
+            .played_by(|seen, _| seen.keeps(Agreement::default()))
             .random("both_sides_asked", runs(3), rivals::both_sides)
             .random("duel", runs(8), rivals::duel)
-            .numbered(80)
-            .random("strangers", when(ends_in_4_or_8), rivals::strangers)
-            .scripted("lasting_faults", [16], |draw| outages::lasting(draw, 0)).under(LATE)
-            .random("turns", when(|index| index >= 20 && index % 5 != 0), crashes::short_ballots).under(CRASHES)
-            .random("moving_majorities", when(is_odd), |draw| rivals::moving_majorities(draw, CUTS))
-            .random("asked_together", 0.., |draw| rivals::together(draw, CUTS))
+            .random("strangers", runs(16), rivals::strangers)
+            .random("moving_majorities", runs(16), |draw| rivals::moving_majorities(draw, CUTS))
+            .random("asked_together", runs(11), |draw| rivals::together(draw, CUTS))
             .search("three_nodes", look(nodes, small::rivals, Agreement::default))
             .search("adversary_of_five", adversary(|| small::contested(5, About::Partitions, 8_000), &[]))
             .search("adversary_of_four", adversary(|| small::contested(4, About::Partitions, 3_000), &[]))
-            .played_by(|seen, _| seen.keeps(Agreement::default())),
+            .testing(VALIDITY)
+                .random("strangers", runs(2), rivals::strangers),
 
         promise(LATE, safe, &[RIVALS, OVERTAKEN, DUPLICATED])
-            .numbered(48)
             // A node that starts late sends few messages during faults, so it takes several runs to reorder two.
-            .random("lasting_faults", 14..21, |draw| outages::lasting(draw, 0))
-            .scripted("old_acceptance", 21..25, |draw| crashes::old_acceptance(draw.index - 21, draw)).under(LIMITS)
-            .random("turns", 25..40, crashes::short_ballots).under(CRASHES)
-            .scripted("echo_after_a_restart", [42, 43], crashes::echo).under(CRASHES)
-            .scripted("echo_from_long_ago", 40.., crashes::echo).under(LIMITS)
-            .random("strangers", when(ends_in_4_or_8), rivals::strangers)
-            .random("moving_majorities", when(is_odd), |draw| rivals::moving_majorities(draw, DISORDER))
-            .random("asked_together", 0.., |draw| rivals::together(draw, DISORDER))
+            .random("lasting_faults", runs(7), |draw| outages::lasting(draw, 0))
+            .random("strangers", runs(2), rivals::strangers)
+            .random("moving_majorities", runs(7), |draw| rivals::moving_majorities(draw, DISORDER))
+            .random("asked_together", runs(5), |draw| rivals::together(draw, DISORDER))
             .search("three_nodes", look(nodes, small::late, Agreement::default))
             .search("adversary_of_three", adversary(|| small::contested(3, About::Late, 8_000), OF_THREE))
-            .search("adversary_of_five", adversary(|| small::contested(5, About::Late, 12_000), OF_FIVE)),
+            .search("adversary_of_five", adversary(|| small::contested(5, About::Late, 12_000), OF_FIVE))
+            .testing(AGREEMENT)
+                .scripted("lasting_faults", runs(1), |draw| outages::lasting(draw, 0)),
 
-        promise("a_decision_outlives_every_crash", safe, &[AFTER_CRASH, RESTARTED])
-            .numbered(133)
-            .scripted("all_restart", 1..=4, crashes::long_ago)
-            .scripted("compaction_keeps_writes", 13..=15, |draw| disks::keeps_several(draw.index - 13, draw))
-                .under(LIMITS)
-            .scripted("rounds_far_apart", 17..21, |draw| disks::far_apart(draw.index - 17, draw)).under(LIMITS)
-            .scripted("acceptance_after_promises", 24..56, |draw| disks::close_calls(draw.index - 3, 0, draw))
-            .scripted("old_or_high_ballots", 21..68, |draw| disks::close_calls(draw.index - 3, 0, draw)).under(LIMITS)
-            .scripted("rounds_above_255", 68..71, |draw| disks::close_calls(6 * (draw.index - 68), 255, draw))
-                .under(LIMITS)
-            .scripted("full_log", 71..=78, |draw| disks::full_log(draw.index - 71, draw)).under(LIMITS)
-            .scripted("witnesses_of_many_lives", [84, 88, 92, 93], crashes::witnesses).under(LIMITS)
-            .random("witnesses", 80..94, crashes::witnesses)
-            .scripted("compaction_keeps_one_write", 94..97, |draw| disks::interrupted(draw.index - 94, 1, draw))
-                .under(LIMITS)
-            .scripted("long_rest", [97, 98], |draw| disks::last_word(0, SILENCE_MS, draw)).under(LIMITS)
-            .scripted("worn_disks_and_silence", [107, 108], |draw| disks::close_calls(draw.index - 89, 9, draw))
-                .under(LIMITS)
-            .scripted("worn_disks", 99..109, |draw| disks::close_calls(draw.index - 89, 9, draw))
-            .scripted("torn_records", 109..112, |draw| disks::close_calls(21, 3 * (draw.index - 108), draw))
-            .scripted("promise_fills_the_log", 112..129, |draw| disks::nearly_full(draw.index - 112, draw))
-                .under(LIMITS)
-            .random("turns_on_worn_disks", 129.., |draw| short(crashes::ballots(draw, 6)))
-            .scripted("strangers", [8], rivals::strangers)
-            .scripted("lasting_faults", [16], |draw| outages::lasting(draw, 0))
-            .random("turns", [79], crashes::short_ballots)
-            .random("moving_majorities", when(is_odd), |draw| rivals::moving_majorities(draw, &[Kind::Crash]))
-            .random("asked_together", 0.., |draw| rivals::together(draw, &[Kind::Crash]))
+        promise(DURABLE, safe, &[AFTER_CRASH, RESTARTED])
+            .scripted("all_restart", runs(4), crashes::long_ago)
+            .scripted("acceptance_after_promises", runs(32), disks::acceptance_after_promises)
+            .random("witnesses", runs(10), crashes::witnesses)
+            .scripted("worn_disks", runs(8), disks::worn_disks)
+            .scripted("torn_records", runs(3), disks::torn_records)
+            .random("turns_on_worn_disks", runs(4), |draw| short(crashes::ballots(draw, 6)))
+            .scripted("strangers", runs(1), rivals::strangers)
+            .scripted("lasting_faults", runs(1), |draw| outages::lasting(draw, 0))
+            .random("turns", runs(1), crashes::short_ballots)
+            .random("moving_majorities", runs(4), |draw| rivals::moving_majorities(draw, &[Kind::Crash]))
+            .random("asked_together", runs(4), |draw| rivals::together(draw, &[Kind::Crash]))
             .search("three_nodes", look(nodes, small::crashes, Agreement::default))
             .search("adversary_of_three", adversary(|| small::contested(3, About::Anything, 20_000), OF_THREE))
             .search("adversary_of_five", adversary(|| small::contested(5, About::Anything, 8_000), OF_FIVE)),
 
         promise(MINORITY, safe, &[CUT_OFF, DECIDED])
             .scripted("no_faults", runs(1), alone::quiet)
-            .scripted("cut_off", runs(5), alone::in_a_minority)
-            .numbered(20)
-            .scripted("most_requests", [18], outages::besieged_minority).under(LIMITS)
-            .random("any_faults", 0.., |draw| anything(draw, true)).under(LIMITS),
+            .scripted("cut_off", runs(5), alone::in_a_minority),
 
         promise(VALIDITY, safe, &[DECIDED])
+            .played_by(|seen, _| seen.keeps(Validity::default()))
             .scripted("no_faults", runs(3), alone::quiet)
-            .random("proposer_cut_off", runs(6), alone::cut_short)
-            .numbered(20)
-            .scripted("duel", [19], rivals::duel).under(DUELS)
-            .random("proposer_crashes", when(|index| index % 4 == 0), crashes::orphans).under(CRASHES)
-            .random("strangers", when(ends_in_4_or_8), rivals::strangers).under(AGREEMENT)
-            .random("moving_majorities", when(is_odd), |draw| rivals::moving_majorities(draw, MISHAPS)).under(CRASHES)
-            .random("asked_together", 0.., |draw| rivals::together(draw, MISHAPS)).under(CRASHES)
-            .played_by(|seen, _| seen.keeps(Validity::default())),
+            .random("proposer_cut_off", runs(6), alone::cut_short),
+    ]
+}
 
+/// What must happen in time.
+#[rustfmt::skip]
+fn liveness(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
+    let promise = promise::<World>;
+    vec![
         promise(ANSWERED, answered, &[ANSWERED_LATE, LOST, CUT_OFF])
             .random("asked_during_and_after_faults", runs(8), outages::passing_faults)
-            .numbered(40)
-            .scripted("impatient_client", [4], |draw| outages::impatience(draw, 0))
-            .scripted("impatient_client_cut_off", [5, 6], |draw| outages::impatience(draw, FAULTY_MS))
-            .scripted("decision_forgotten", 7..10, crashes::forgotten).under(CRASHES)
-            .scripted("old_ballots_trickle_in", [10, 11], |draw| crashes::trickle(draw, false)).under(LIMITS)
-            .scripted("isolated", [12], |draw| outages::isolated(draw, 1, 6_000))
-            .scripted("isolated_for_long", [13], |draw| outages::isolated(draw, 1, 40_000))
-            .scripted("all_isolated", [14], |draw| outages::isolated(draw, 5, 10_000))
-            .scripted("no_answers", 0..16, |draw| outages::unanswered(draw, 6_000 + 250 * draw.index, false))
-            .scripted("no_answers_for_minutes", [22], |draw| outages::unanswered(draw, LAST_MS, false)).under(LIMITS)
-            .scripted("answers_3_s_late", [27], |draw| outages::lasting(draw, 3_000))
-            .scripted("answers_7_s_late", [28], |draw| outages::lasting(draw, 7_000))
-            .scripted("proposer_oversleeps", [29], |draw| outages::overslept(draw, false)).under(LIMITS)
-            .scripted("left_behind", when(|index| index >= 32 && index % 8 < 4), outages::left_behind)
-            .scripted("left_behind_by_restarts", 32.., outages::left_behind).under(CRASHES)
-            .random("any_faults", 0.., |draw| anything(draw, false)).under(LIMITS)
-            .extremes(&Allowed::within(LONGEST_RUN_MS), Counts::USUAL).under(LIMITS)
-            .triggered(&Allowed::within(LONGEST_RUN_MS), 250, Schedules::Any(|_| contract::DECISION_MS + 100)).under(LIMITS),
+            .scripted("impatient_client", runs(1), |draw| outages::impatience(draw, 0))
+            .scripted("impatient_client_cut_off", runs(2), |draw| outages::impatience(draw, FAULTY_MS))
+            .scripted("isolated", runs(1), |draw| outages::isolated(draw, 1, 6_000))
+            .scripted("isolated_for_long", runs(1), |draw| outages::isolated(draw, 1, 40_000))
+            .scripted("all_isolated", runs(1), |draw| outages::isolated(draw, 5, 10_000))
+            .scripted("no_answers", runs(5), outages::no_answers)
+            .scripted("answers_3_s_late", runs(1), |draw| outages::lasting(draw, 3_000))
+            .scripted("answers_7_s_late", runs(1), |draw| outages::lasting(draw, 7_000))
+            .scripted("left_behind", runs(4), |draw| outages::left_behind(draw, StayUp)),
 
         promise(MAJORITY, answered, &[DECIDED, CRASHED])
-            .random("minority_dies", runs(12), outages::minority_dies)
-            .numbered(55)
-            .random("turns", 0..8, |draw| crashes::ballots(draw, 0)).under(CRASHES)
-            .scripted("stalled_in_30_lives", 8..12, |draw| outages::stalled(draw, 30, 500)).under(LIMITS)
-            .scripted("stalled_for_6_s", [12], |draw| outages::stalled(draw, 0, 6_000)).under(CRASHES)
-            .scripted("stalled_for_1_s", [13], |draw| outages::stalled(draw, 0, 1_000)).under(CRASHES)
-            .scripted("stalled_for_70_s", [14], |draw| outages::stalled(draw, 0, 70_000)).under(LIMITS)
-            .scripted("stalled_for_130_s", [15], |draw| outages::stalled(draw, 0, 130_000)).under(LIMITS)
-            .scripted("most_lives", [16, 17], |draw| outages::unanswered(draw, 15_000 * (draw.index - 15), true))
-                .under(LIMITS)
-            .scripted("proposer_oversleeps", [18], |draw| outages::overslept(draw, false)).under(LIMITS)
-            .scripted("most_lives_and_minutes", [19], |draw| outages::unanswered(draw, LAST_MS - 10, true))
-                .under(LIMITS)
-            .scripted("stalled_to_the_end", [29], |draw| outages::stalled(draw, 0, LAST_MS - 100)).under(LIMITS)
-            .scripted("high_ballot_inherited", 34..37, outages::inherited).under(LIMITS)
-            .random("proposers_die", 39.., |draw| crashes::succession(draw, draw.index % 4 != 0)).under(CRASHES)
-            .random("any_faults", 0.., |draw| anything(draw, false)).under(LIMITS),
+            .random("minority_dies", runs(12), outages::minority_dies),
 
-        promise(DUELS, answered, &[RIVALS])
-            .numbered(12)
-            .random("duel", 0.., rivals::duel),
+        promise("rivals_come_to_an_end", answered, &[RIVALS])
+            .random("duel", runs(12), rivals::duel)
+            .testing(VALIDITY)
+                .scripted("duel", runs(1), rivals::duel),
 
-        promise("everybody_learns_the_decision", learnt, &[LEARNT])
-            .numbered(50)
-            .scripted("late_announcement", 0..4, learners::late_announcement)
-            .random("duel", [10, 11], rivals::duel)
-            .random("turns", 20..23, |draw| crashes::ballots(draw, 0))
-            .scripted("announcements_trickle_in", [23], |draw| crashes::trickle(draw, true))
-            .scripted("impatient_client", [24], |draw| outages::impatience(draw, 0))
-            .scripted("old_ballots_trickle_in", [25], |draw| crashes::trickle(draw, false)).under(LIMITS)
-            .scripted("most_lives", [26], |draw| outages::unanswered(draw, 15_000, true)).under(LIMITS)
-            .scripted("learner_oversleeps", [27], |draw| outages::overslept(draw, true)).under(LIMITS)
-            .scripted("cut_off_for_minutes", 30..34, |draw| learners::missed(draw, true)).under(LIMITS)
-            .scripted("learners_crash", 34..40, |draw| learners::missed(draw, false))
-            .random("proposers_die", 40.., |draw| crashes::succession(draw, false))
-            .random("any_faults", 0.., |draw| anything(draw, draw.index % 4 == 1)).under(LIMITS)
+        promise(LEARNING, learnt, &[LEARNT])
+            .scripted("late_announcement", runs(4), learners::late_announcement)
+            .random("duel", runs(2), rivals::duel)
+            .random("turns", runs(3), |draw| crashes::ballots(draw, 0))
+            .scripted("announcements_trickle_in", runs(1), |draw| crashes::trickle(draw, Stale::Announcements))
+            .scripted("impatient_client", runs(1), |draw| outages::impatience(draw, 0))
+            .scripted("learners_crash", runs(6), learners::learners_crash)
+            .random("proposers_die", runs(10), |draw| crashes::succession(draw, Asked::Last))
             .search("three_nodes", look(nodes, small::calm, || Everybody::of((0..3).map(NodeId::new)))),
 
         promise(SINGLE, answered, &[DECIDED])
             .random("no_faults", runs(9), alone::quiet),
+    ]
+}
 
-        gathered(CRASHES, &[DECIDED, RESTARTED]),
-        gathered(LIMITS, &[DECIDED]),
+/// The promises of earlier stages, in runs that have restarts or extreme values.
+#[rustfmt::skip]
+fn under_later_faults() -> Vec<Spec<World>> {
+    let check = check::<World>;
+    vec![
+        check("the_earlier_promises_hold_through_crashes", &[DECIDED, RESTARTED])
+            .testing(AGREEMENT)
+                .random("turns", runs(36), crashes::short_ballots)
+            .testing(LATE)
+                .random("turns", runs(15), crashes::short_ballots)
+                .scripted("echo_after_a_restart", runs(2), crashes::echo_after_a_restart)
+            .testing(VALIDITY)
+                .random("proposer_crashes", runs(5), crashes::orphans)
+                .random("moving_majorities", runs(9), |draw| rivals::moving_majorities(draw, MISHAPS))
+                .random("asked_together", runs(3), |draw| rivals::together(draw, MISHAPS))
+            .testing(ANSWERED)
+                .scripted("decision_forgotten", runs(3), crashes::forgotten)
+                .scripted("left_behind_by_restarts", runs(4), |draw| outages::left_behind(draw, Restart))
+            .testing(MAJORITY)
+                .random("turns", runs(8), |draw| crashes::ballots(draw, 0))
+                .scripted("stalled_for_6_s", runs(1), |draw| outages::stalled(draw, 0, 6_000))
+                .scripted("stalled_for_1_s", runs(1), |draw| outages::stalled(draw, 0, 1_000))
+                .random("proposers_die", runs(16), crashes::proposers_die),
+
+        check("every_promise_holds_at_the_limits", &[DECIDED])
+            .testing(LATE)
+                .scripted("old_acceptance", runs(4), crashes::old_acceptance)
+                .scripted("echo_from_long_ago", runs(6), crashes::echo_from_long_ago)
+            .testing(DURABLE)
+                .scripted("compaction_keeps_writes", runs(3), disks::compaction_keeps_writes)
+                .scripted("rounds_far_apart", runs(4), disks::rounds_far_apart)
+                .scripted("old_or_high_ballots", runs(15), disks::old_or_high_ballots)
+                .scripted("rounds_above_255", runs(3), disks::rounds_above_255)
+                .scripted("full_log", runs(8), disks::full_log)
+                .scripted("witnesses_of_many_lives", runs(4), crashes::witnesses_of_many_lives)
+                .scripted("compaction_keeps_one_write", runs(3), disks::compaction_keeps_one_write)
+                .scripted("long_rest", runs(2), disks::long_rest)
+                .scripted("worn_disks_and_silence", runs(2), disks::worn_disks_and_silence)
+                .scripted("promise_fills_the_log", runs(17), disks::promise_fills_the_log)
+            .testing(MINORITY)
+                .scripted("most_requests", runs(1), outages::besieged_minority)
+                .random("any_faults", runs(19), |draw| mixed::any_faults(draw, Outage::MinorityCutOff))
+            .testing(ANSWERED)
+                .scripted("old_ballots_trickle_in", runs(2), |draw| crashes::trickle(draw, Stale::Ballots))
+                .scripted("no_answers_for_minutes", runs(1), |draw| outages::unanswered(draw, LAST_MS, StayUp))
+                .scripted("proposer_oversleeps", runs(1), |draw| outages::overslept(draw, Sleeper::Proposer))
+                .random("any_faults", runs(12), |draw| mixed::any_faults(draw, Outage::Any))
+                .extremes(&Allowed::within(LONGEST_RUN_MS), Counts::USUAL)
+                .triggered(&Allowed::within(LONGEST_RUN_MS), 250, Schedules::Any(|_| contract::DECISION_MS + 100))
+            .testing(MAJORITY)
+                .scripted("stalled_in_30_lives", runs(4), |draw| outages::stalled(draw, 30, 500))
+                .scripted("stalled_for_70_s", runs(1), |draw| outages::stalled(draw, 0, 70_000))
+                .scripted("stalled_for_130_s", runs(1), |draw| outages::stalled(draw, 0, 130_000))
+                .scripted("most_lives", runs(2), outages::most_lives)
+                .scripted("proposer_oversleeps", runs(1), |draw| outages::overslept(draw, Sleeper::Proposer))
+                .scripted("most_lives_and_minutes", runs(1), |draw| outages::unanswered(draw, LAST_MS - 10, Restart))
+                .scripted("stalled_to_the_end", runs(1), |draw| outages::stalled(draw, 0, LAST_MS - 100))
+                .scripted("high_ballot_inherited", runs(3), outages::inherited)
+                .random("any_faults", runs(15), |draw| mixed::any_faults(draw, Outage::Any))
+            .testing(LEARNING)
+                .scripted("old_ballots_trickle_in", runs(1), |draw| crashes::trickle(draw, Stale::Ballots))
+                .scripted("most_lives", runs(1), outages::most_lives)
+                .scripted("learner_oversleeps", runs(1), |draw| outages::overslept(draw, Sleeper::Learner))
+                .scripted("cut_off_for_minutes", runs(4), learners::cut_off_for_minutes)
+                .random("any_faults", runs(16), learners::any_faults),
     ]
 }

@@ -71,16 +71,27 @@ pub fn orphans(draw: &mut Draw) -> Schedule {
     schedule(nodes.len(), FAULTY_MS, vec![propose(nodes[0], 7, 10), crash(nodes[0], at_ms, back_after_ms)])
 }
 
+/// [Only witnesses know](only_witnesses_know) the decision, and they crash a few times.
+pub fn witnesses(draw: &mut Draw) -> Schedule {
+    only_witnesses_know(draw, None)
+}
+
+/// [Only witnesses know](only_witnesses_know) the decision, and they crash so often that a count of lives may wrap, and
+/// a log of lives may be compacted.
+pub fn witnesses_of_many_lives(draw: &mut Draw) -> Schedule {
+    let crashes = [64, 255, 256, MOST_CRASHES - 1][draw.index as usize % 4];
+    only_witnesses_know(draw, Some(crashes))
+}
+
 /// A bare majority decides, and later a majority that overlaps it as little as possible is asked. In between, the nodes
 /// in both majorities hear ballots that they can't answer, and crash repeatedly. One crash comes between two writes,
-/// which may be during a restart. So the decision depends on what these nodes read from their disks.
-pub fn witnesses(draw: &mut Draw) -> Schedule {
+/// which may be during a restart. So the decision depends on what these nodes read from their disks. They crash
+/// `many` times, or else up to three.
+fn only_witnesses_know(draw: &mut Draw, many: Option<u64>) -> Schedule {
     let nodes = some_nodes(draw);
     let majority = nodes.len() / 2 + 1;
     let ((first, rest), second) = (nodes.split_at(majority), &nodes[nodes.len() - majority..]);
     let (decided_ms, value) = (150, [0, u32::MAX, 7][draw.index as usize % 3]);
-    // A count of lives may wrap, and a log of lives may be compacted.
-    let many = [(84, 64), (88, 255), (92, 256), (93, MOST_CRASHES - 1)].into_iter().find(|(at, _)| *at == draw.index);
     let wait_ms = many.map_or(draw.random.pick(&[100, 100, 1_000, 20_000]), |_| 7_000);
     let change_ms = decided_ms + wait_ms;
     let heal_ms = change_ms + 1_500;
@@ -93,7 +104,7 @@ pub fn witnesses(draw: &mut Draw) -> Schedule {
     ];
     for &node in first.iter().filter(|node| second.contains(node)) {
         entries.push(halfway(node, decided_ms, &mut draw.random));
-        let crashes = many.map_or(draw.random.random_range(1..=3), |(_, crashes)| crashes);
+        let crashes = many.unwrap_or(draw.random.random_range(1..=3));
         entries.extend((1..=crashes).map(|nth| crash(node, change_ms - 20 * nth, Some(5))));
     }
     // Mostly, only the proposer learns the decision. A decision on the disk would hide a lost acceptance.
@@ -129,15 +140,29 @@ pub fn forgotten(draw: &mut Draw) -> Schedule {
     schedule(nodes.len(), back_ms(lives), entries)
 }
 
+/// When the node is asked that has to finish the work of dead proposers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Asked {
+    /// Before them, so it is waiting when they die.
+    First,
+    /// After the last fault.
+    Last,
+}
+
+/// A [`succession`] whose heir is asked first, or in one run of four last.
+pub fn proposers_die(draw: &mut Draw) -> Schedule {
+    let asked = if draw.index.is_multiple_of(4) { Asked::Last } else { Asked::First };
+    succession(draw, asked)
+}
+
 /// One or two proposers die forever, each just after a prepare, an accept or an announcement that may reach only one
-/// node. The last node has to finish their work. With `is_waiting` it was asked before them, and otherwise a node is
-/// asked after the last fault. The survivors may have torn records, and may restart or be paused.
-pub fn succession(draw: &mut Draw, is_waiting: bool) -> Schedule {
+/// node. Another node has to finish their work. The survivors may have torn records, and may restart or be paused.
+pub fn succession(draw: &mut Draw, asked: Asked) -> Schedule {
     let (nodes, random) = (some_nodes(draw), &mut draw.random);
     let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
     let (heir, mut entries, mut asks) = (nodes[nodes.len() - 1], Entries::new(), Vec::new());
     let mut at_ms = wear(&nodes, random.pick(&[0, 0, 6]), &mut entries, &mut asks);
-    asks.extend(is_waiting.then_some((at_ms, heir)));
+    asks.extend((asked == Asked::First).then_some((at_ms, heir)));
     for &node in dead {
         // The proposer has just heard the ballot before its own, so it overtakes that ballot.
         let asked_ms = at_ms + MESSAGE_MS + 1;
@@ -154,22 +179,47 @@ pub fn succession(draw: &mut Draw, is_waiting: bool) -> Schedule {
         entries.push(if restarts { crash(node, heal_ms - 2, Some(1)) } else { Fault::Pause { node, span }.into() });
     }
     let late_ms = random.pick(&[1, 1, 2 * MESSAGE_MS, 60_000]);
-    asks.extend((!is_waiting).then(|| (heal_ms + late_ms, random.pick(alive))));
+    asks.extend((asked == Asked::Last).then(|| (heal_ms + late_ms, random.pick(alive))));
     entries.extend(with_values(asks, random));
     slowest(schedule(nodes.len(), heal_ms, entries))
 }
 
-/// A promise or an accept arrives up to minutes late, when others have decided and its proposer has a later ballot.
-pub fn echo(draw: &mut Draw) -> Schedule {
-    let (nodes, nth) = (some_nodes(draw), draw.index as usize);
+/// The message that arrives late in an [`echo`].
+#[derive(Clone, Copy)]
+enum Late {
+    /// A promise, on its way to the proposer.
+    Promise,
+    /// An accept, on its way from the proposer.
+    Accept,
+}
+
+/// An [`echo`] arrives soon after its proposer has restarted once.
+pub fn echo_after_a_restart(draw: &mut Draw) -> Schedule {
+    let late = if draw.index.is_multiple_of(2) { Late::Promise } else { Late::Accept };
+    echo(draw, late, 1, 500)
+}
+
+/// An [`echo`] arrives after up to hundreds of restarts, and in half of the runs after minutes.
+pub fn echo_from_long_ago(draw: &mut Draw) -> Schedule {
+    let cases = [(Late::Promise, 256), (Late::Accept, 256), (Late::Promise, 1), (Late::Accept, 1), (Late::Promise, 64)];
+    let (late, restarts) = cases[draw.index as usize % 5];
+    let back_ms = if draw.index % 10 < 5 { 500 } else { SILENCE_MS };
+    echo(draw, late, restarts, back_ms)
+}
+
+/// A message arrives when others have decided and its proposer has a later ballot. The proposer is down until `back_ms`,
+/// and restarts this many times.
+fn echo(draw: &mut Draw, late: Late, restarts: u64, back_ms: u64) -> Schedule {
+    let nodes = some_nodes(draw);
     let (old, quorum) = (nodes[0], &nodes[..=nodes.len() / 2]);
-    let (restarts, is_promise) = [(256, true), (256, false), (1, true), (1, false), (64, true)][nth % 5];
-    let back_ms = if nth % 10 < 5 { 500 } else { SILENCE_MS };
     let last_ms = back_ms + 3 * restarts;
     let mut entries =
         vec![partition(quorum, 0, 40), partition(&[old], 40, last_ms), crash(old, 40, Some(back_ms - 40))];
     for &node in &quorum[1..] {
-        let (from, to, sent_ms) = if is_promise { (node, old, 10 + HOP_MS) } else { (old, node, 10 + 2 * HOP_MS) };
+        let (from, to, sent_ms) = match late {
+            Late::Promise => (node, old, 10 + HOP_MS),
+            Late::Accept => (old, node, 10 + 2 * HOP_MS),
+        };
         let (by_ms, span) = (last_ms + 1 - sent_ms - HOP_MS, Span::new(sent_ms - 2, 40));
         entries.push(Fault::SlowLink { from, to, by_ms, span }.into());
     }
@@ -182,8 +232,8 @@ pub fn echo(draw: &mut Draw) -> Schedule {
 /// An acceptance arrives in a much later attempt of its proposer, which is one acceptance short of a majority. In the
 /// end a rival's value is chosen, because its ballot lies between the two. The checker can't know how long a proposer
 /// waits before it retries. So the proposer is paused until its retry is overdue, or it restarts and is asked again.
-pub fn old_acceptance(nth: u64, draw: &mut Draw) -> Schedule {
-    let (nth, random) = (nth as usize, &mut draw.random);
+pub fn old_acceptance(draw: &mut Draw) -> Schedule {
+    let (nth, random) = (draw.index as usize % 4, &mut draw.random);
     let mut nodes: Vec<NodeId> = (0..[3, 5][nth % 2]).map(NodeId::new).collect();
     nodes.shuffle(random);
     let (quorum, rivals) = nodes.split_at(nodes.len() / 2 + 1);
@@ -216,10 +266,19 @@ pub fn old_acceptance(nth: u64, draw: &mut Draw) -> Schedule {
     short(in_hops(nodes.len(), heal_ms, entries))
 }
 
-/// Old messages of the first node keep arriving for longer than a request may wait. They are its ballots of earlier
-/// lives, all below one that everybody has heard. With `is_decided`, they are its announcements, and the last node has
-/// missed them all. Either the first node is asked again, or it dies and the second node is asked.
-pub fn trickle(draw: &mut Draw, is_decided: bool) -> Schedule {
+/// The old messages that [`trickle`] in.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Stale {
+    /// The first node's ballots of earlier lives, all below one that everybody has heard.
+    Ballots,
+    /// The first node's announcements of the decision. The last node has missed them all.
+    Announcements,
+}
+
+/// Old messages of the first node keep arriving for longer than a request may wait. Either the first node is asked
+/// again, or it dies and the second node is asked.
+pub fn trickle(draw: &mut Draw, stale: Stale) -> Schedule {
+    let is_decided = stale == Stale::Announcements;
     let (nodes, mut entries, mut asks) = (some_nodes(draw), Entries::new(), Vec::new());
     let until_ms = wear(&nodes[..1], if is_decided { 0 } else { 60 }, &mut entries, &mut asks).max(200) + 200;
     let (span, heal_ms) = (Span::new(if is_decided { 200 } else { 0 }, until_ms), until_ms + 2 * MESSAGE_MS);

@@ -7,6 +7,9 @@ use rand::seq::SliceRandom;
 use sim::disk::Keep;
 use sim::{Fault, Random, Span, When};
 
+use self::Remembered::{
+    AcceptanceAfter, HighAcceptance, HighPromise, NewBallot, OldPromise, PromiseAfterAcceptance, PromiseAfterPromise,
+};
 use super::super::contract::MOST_REQUESTS;
 use super::{
     Entries, HOP_MS, SILENCE_MS, Schedule, crash, in_hops, one_way, partition, short, tear, wear, with_values,
@@ -15,40 +18,96 @@ use super::{
 /// A proposer, its partner, and how many ballots the proposer uses up before its turn.
 type Turn = (NodeId, NodeId, u64);
 
+/// The one fact that an acceptor must remember in a [`close_call`].
+#[derive(Clone, Copy)]
+enum Remembered {
+    /// It has accepted an old value again, with a new ballot.
+    NewBallot,
+    /// It has made a promise after another promise.
+    PromiseAfterPromise,
+    /// It has made a promise after an acceptance.
+    PromiseAfterAcceptance,
+    /// It has made a promise minutes ago.
+    OldPromise,
+    /// It has promised a very high ballot.
+    HighPromise,
+    /// It has accepted a very high ballot.
+    HighAcceptance,
+    /// It has accepted a value after this many promises.
+    AcceptanceAfter(u64),
+}
+
+/// The ways to give three roles to three nodes. They matter because node names often order ballots.
+const ROLES: [[usize; 3]; 6] = [[0, 1, 2], [2, 1, 0], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1]];
+
+/// Other roles for each run of a scenario.
+fn roles_in_turn(draw: &Draw) -> [usize; 3] {
+    ROLES[draw.index as usize % ROLES.len()]
+}
+
 /// Three nodes take turns, each with one partner. Only the last ballot can succeed, and its proposer then dies. So one
-/// fact that an acceptor must remember settles the outcome. The roles rotate, because node names often order ballots.
-/// Before the first turn, `worn` ballots are used up. Then the acceptor also crashes during a silence.
-pub fn close_calls(nth: u64, worn: u64, draw: &mut Draw) -> Schedule {
-    let (nth, random) = (nth as usize, &mut draw.random);
-    let [a, b, c] = [[0, 1, 2], [2, 1, 0], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1]][nth % 6].map(NodeId::new);
-    let (turns, silence_ms) = match nth {
-        // The fact is a new ballot for an old value, a promise after a promise, or a promise after an acceptance.
-        0..6 => (vec![(a, c, 0), (b, c, 0), (c, a, 0)], 0),
-        6..12 => (vec![(c, c, 0), (b, c, 0), (a, c, 0)], 0),
-        12..18 => (vec![(c, a, 0), (b, a, 0), (b, c, 0), (a, c, 0)], 0),
-        // The fact is a very old promise, or a very high ballot that was accepted or promised.
-        18 | 19 => (vec![(b, c, 0), (a, c, 0)], SILENCE_MS),
-        20 => (vec![(b, c, 25), (a, c, MOST_REQUESTS - 30)], 0),
-        57 => (vec![(b, c, MOST_REQUESTS - 30), (a, c, 25)], 0),
-        // The fact is an acceptance after any number of promises, because any write may be the one that compacts a log.
-        21..53 => (vec![(a, c, nth as u64 - 21)], 0),
-        // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 32, 64, 100, 128 or
-        // 256, or the next one. A design may or may not count the torn record.
-        53..57 => (vec![(a, c, [62, 63, 98, 99][nth % 4])], 0),
-        _ => (vec![(a, c, [32, 64, 100, 126, 127, 254, 255][nth - 58])], 0),
+/// `fact` that an acceptor must remember settles the outcome. Before the first turn, `worn` ballots are used up. Then
+/// the acceptor also crashes during a silence.
+fn close_call(draw: &mut Draw, fact: Remembered, roles: [usize; 3], worn: u64) -> Schedule {
+    let [a, b, c] = roles.map(NodeId::new);
+    let (turns, silence_ms) = match fact {
+        NewBallot => (vec![(a, c, 0), (b, c, 0), (c, a, 0)], 0),
+        PromiseAfterPromise => (vec![(c, c, 0), (b, c, 0), (a, c, 0)], 0),
+        PromiseAfterAcceptance => (vec![(c, a, 0), (b, a, 0), (b, c, 0), (a, c, 0)], 0),
+        OldPromise => (vec![(b, c, 0), (a, c, 0)], SILENCE_MS),
+        HighPromise => (vec![(b, c, MOST_REQUESTS - 30), (a, c, 25)], 0),
+        HighAcceptance => (vec![(b, c, 25), (a, c, MOST_REQUESTS - 30)], 0),
+        AcceptanceAfter(promises) => (vec![(a, c, promises)], 0),
     };
-    short(in_turns(&turns, silence_ms, [a, b, c], worn, random))
+    short(in_turns(&turns, silence_ms, [a, b, c], worn, &mut draw.random))
+}
+
+/// An acceptance follows any number of promises up to 32, because any write may be the one that compacts a log.
+pub fn acceptance_after_promises(draw: &mut Draw) -> Schedule {
+    close_call(draw, AcceptanceAfter(draw.index % 33), roles_in_turn(draw), 0)
+}
+
+/// A promise is very old, a ballot is very high, or an acceptance comes late in a long log.
+pub fn old_or_high_ballots(draw: &mut Draw) -> Schedule {
+    let mut facts = vec![OldPromise, OldPromise, HighAcceptance, HighPromise];
+    // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 32, 64, 100, 128 or 256, or
+    // the next one. A design may or may not count the torn record.
+    facts.extend([32, 63, 98, 99, 62, 254, 255, 64, 100, 126, 127].map(AcceptanceAfter));
+    close_call(draw, facts[draw.index as usize % facts.len()], roles_in_turn(draw), 0)
+}
+
+/// A close call in rounds that a byte can't count.
+pub fn rounds_above_255(draw: &mut Draw) -> Schedule {
+    let fact = [NewBallot, PromiseAfterPromise, PromiseAfterAcceptance][draw.index as usize % 3];
+    close_call(draw, fact, ROLES[0], 255)
+}
+
+/// A promise is written after several torn records. In the first six runs it follows an acceptance.
+pub fn worn_disks(draw: &mut Draw) -> Schedule {
+    let fact = if draw.index < 6 { PromiseAfterAcceptance } else { PromiseAfterPromise };
+    close_call(draw, fact, roles_in_turn(draw), 9)
+}
+
+/// A promise is written after several torn records, and is needed minutes later.
+pub fn worn_disks_and_silence(draw: &mut Draw) -> Schedule {
+    close_call(draw, OldPromise, roles_in_turn(draw), 9)
+}
+
+/// An acceptance is written after one, two or three torn records.
+pub fn torn_records(draw: &mut Draw) -> Schedule {
+    close_call(draw, AcceptanceAfter(0), ROLES[3], [3, 6, 9][draw.index as usize % 3])
 }
 
 /// A promise follows an acceptance, about as many writes into the log as a usual limit allows.
-pub fn nearly_full(nth: u64, draw: &mut Draw) -> Schedule {
+pub fn promise_fills_the_log(draw: &mut Draw) -> Schedule {
+    let nth = draw.index % 17;
     let worn = if nth < 16 { [32, 64, 100, 16][nth as usize % 4] - 2 - nth / 4 } else { 252 };
-    close_calls(14, worn, draw)
+    close_call(draw, PromiseAfterAcceptance, ROLES[2], worn)
 }
 
 /// An acceptor or a proposer has to order two ballots whose rounds differ in their number of digits or bits.
-pub fn far_apart(nth: u64, draw: &mut Draw) -> Schedule {
-    let (nth, random) = (nth as usize, &mut draw.random);
+pub fn rounds_far_apart(draw: &mut Draw) -> Schedule {
+    let (nth, random) = (draw.index as usize % 4, &mut draw.random);
     let mut nodes = [0, 1, 2].map(NodeId::new);
     nodes.shuffle(random);
     let ([a, b, c], wasted) = (nodes, [[4, 17], [17, 4], [50, 135], [135, 50]][nth]);
@@ -84,14 +143,28 @@ fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, rand
     in_hops(3, at_ms, entries)
 }
 
+/// How many ballots an acceptor has heard when its compaction is [`interrupted`].
+#[derive(Clone, Copy)]
+enum LogLength {
+    /// More than 64.
+    Dozens,
+    /// More than a byte can count.
+    Hundreds,
+    /// As many as a proposer uses that retries for minutes.
+    Longest,
+}
+
 /// A proposer decides and dies. Its partner never learns the decision, so the outcome depends on its acceptance. It
 /// hears many ballots that it can't answer, and restarts. It crashes between two writes, before and in the restart.
 /// Each of these crashes keeps the first `kept` writes, because a compaction may share its sync with other writes.
-pub fn interrupted(nth: u64, kept: usize, draw: &mut Draw) -> Schedule {
-    let (nth, random) = (nth as usize, &mut draw.random);
-    let [node, partner, third] = [0, 1, 2].map(|role| NodeId::new((role + nth) % 3));
-    // In the last schedule the third node retries for minutes, which makes the longest log.
-    let (ballots, wait_ms) = [(70, 0), (260, 0), (1, SILENCE_MS)][nth];
+fn interrupted(draw: &mut Draw, log: LogLength, kept: usize) -> Schedule {
+    // Each length has another node as its proposer, because node names often order ballots.
+    let (first, ballots, wait_ms) = match log {
+        LogLength::Dozens => (0, 70, 0),
+        LogLength::Hundreds => (1, 260, 0),
+        LogLength::Longest => (2, 1, SILENCE_MS),
+    };
+    let [node, partner, third] = [0, 1, 2].map(|role| NodeId::new((role + first) % 3));
     let restart_ms = 50 + 3 * ballots + wait_ms;
     let heal_ms = restart_ms + 10;
     let mut entries = vec![partition(&[third], 0, 40), partition(&[node], 27, 40), crash(node, 36, None)];
@@ -101,18 +174,26 @@ pub fn interrupted(nth: u64, kept: usize, draw: &mut Draw) -> Schedule {
         entries.push(Fault::Crash { node: partner, when, back_after_ms: Some(1), keep: Keep::First(kept) }.into());
     }
     let asks = (0..ballots).map(|nth| (40 + 3 * nth, third)).chain([(10, node), (heal_ms + 1, partner)]);
-    entries.extend(with_values(asks.collect(), random));
+    entries.extend(with_values(asks.collect(), &mut draw.random));
     short(in_hops(3, heal_ms, entries))
 }
 
-/// As [`interrupted`], with crashes that keep two or three writes.
-pub fn keeps_several(nth: u64, draw: &mut Draw) -> Schedule {
-    interrupted(u64::from(nth == 1), [2, 2, 3][nth as usize], draw)
+/// A compaction is [`interrupted`] by crashes that keep one write.
+pub fn compaction_keeps_one_write(draw: &mut Draw) -> Schedule {
+    let log = [LogLength::Dozens, LogLength::Hundreds, LogLength::Longest][draw.index as usize % 3];
+    interrupted(draw, log, 1)
+}
+
+/// A compaction is [`interrupted`] by crashes that keep two or three writes.
+pub fn compaction_keeps_writes(draw: &mut Draw) -> Schedule {
+    let (log, kept) =
+        [(LogLength::Dozens, 2), (LogLength::Hundreds, 2), (LogLength::Dozens, 3)][draw.index as usize % 3];
+    interrupted(draw, log, kept)
 }
 
 /// An acceptance after `promises` promises settles the outcome. The acceptor's crash keeps its unsynced writes, such as
 /// a removal of records. Then the acceptor is idle for `rest_ms`, or down in every second schedule.
-pub fn last_word(promises: u64, rest_ms: u64, draw: &mut Draw) -> Schedule {
+fn last_word(draw: &mut Draw, promises: u64, rest_ms: u64) -> Schedule {
     let (nodes, is_down) = ([0, 1, 2].map(NodeId::new), rest_ms > 0 && draw.index.is_multiple_of(2));
     let Schedule { setup, mut entries } = in_turns(&[(nodes[0], nodes[2], promises)], 0, nodes, 0, &mut draw.random);
     for entry in &mut entries {
@@ -128,6 +209,11 @@ pub fn last_word(promises: u64, rest_ms: u64, draw: &mut Draw) -> Schedule {
 }
 
 /// The [`last_word`] comes when a log of a usual size is full.
-pub fn full_log(nth: u64, draw: &mut Draw) -> Schedule {
-    last_word([15, 16, 31, 32, 63, 64, 127, 255][nth as usize], 0, draw)
+pub fn full_log(draw: &mut Draw) -> Schedule {
+    last_word(draw, [15, 16, 31, 32, 63, 64, 127, 255][draw.index as usize % 8], 0)
+}
+
+/// The [`last_word`] is needed minutes later.
+pub fn long_rest(draw: &mut Draw) -> Schedule {
+    last_word(draw, 0, SILENCE_MS)
 }

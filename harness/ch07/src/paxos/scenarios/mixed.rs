@@ -12,9 +12,18 @@ use sim::{Fault, Pick, Random, Span, Swarm, When};
 use super::super::contract::{MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS};
 use super::{Entries, LAST_MS, Schedule, crash, halfway, one_way, partition, pause, schedule, some_nodes, with_values};
 
-/// A short or long outage, other faults, and requests before and after the last fault, on any network. With
-/// `is_cut_off`, the outage is a partition since the beginning, and a node of the minority is asked.
-pub fn anything(draw: &mut Draw, is_cut_off: bool) -> Schedule {
+/// How nodes lose contact with each other in a run with [`any_faults`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Outage {
+    /// In any way, from the beginning or from some step of the first attempt.
+    Any,
+    /// A minority is cut off from the beginning, and one of its nodes is asked.
+    MinorityCutOff,
+}
+
+/// A short or long outage, other faults, and requests before and after the last fault, on any network.
+pub fn any_faults(draw: &mut Draw, kind: Outage) -> Schedule {
+    let is_cut_off = kind == Outage::MinorityCutOff;
     let (mut nodes, random) = (some_nodes(draw), &mut draw.random);
     let (count, last_ms) = (nodes.len(), LAST_MS);
     let heal_ms = match draw.index % 10 {

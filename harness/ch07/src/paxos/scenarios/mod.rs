@@ -4,7 +4,7 @@ pub mod alone;
 pub mod crashes;
 pub mod disks;
 pub mod learners;
-mod mixed;
+pub mod mixed;
 pub mod openings;
 pub mod outages;
 pub mod rivals;
@@ -22,8 +22,6 @@ use sim::{Fault, Pick, Random, Span, When};
 use super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, Propose, Value};
 use super::world::Deciding;
 
-pub use mixed::anything;
-
 /// A schedule of this exercise.
 pub type Schedule = processes::Schedule<Deciding>;
 
@@ -40,7 +38,7 @@ const FAULTY: Span = Span { from_ms: 0, until_ms: FAULTY_MS };
 pub const LAST_MS: u64 = LONGEST_RUN_MS - DECISION_MS;
 
 /// The longest silence that leaves time for a decision before and after it, in milliseconds.
-pub const SILENCE_MS: u64 = LONGEST_RUN_MS - 2 * DECISION_MS;
+const SILENCE_MS: u64 = LONGEST_RUN_MS - 2 * DECISION_MS;
 
 /// The latency in a schedule [`in_hops`], in milliseconds.
 const HOP_MS: u64 = 5;

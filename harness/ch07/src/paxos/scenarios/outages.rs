@@ -70,17 +70,36 @@ pub fn impatience(draw: &mut Draw, heal_ms: u64) -> Schedule {
     slowest(schedule(nodes.len(), heal_ms, entries))
 }
 
+/// Whether nodes restart just before the last fault ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Survivors {
+    /// They keep what they have in memory.
+    StayUp,
+    /// They keep only what they have on their disks.
+    Restart,
+}
+
+/// The proposer is [`unanswered`] for six seconds, and with each run for a quarter of a second more.
+pub fn no_answers(draw: &mut Draw) -> Schedule {
+    unanswered(draw, 6_000 + 250 * draw.index, Survivors::StayUp)
+}
+
+/// The proposer is [`unanswered`] for 15 or 30 seconds, and restarts.
+pub fn most_lives(draw: &mut Draw) -> Schedule {
+    unanswered(draw, [15_000, 30_000][draw.index as usize % 2], Survivors::Restart)
+}
+
 /// The only proposer gets no answers until `heal_ms`, so backoff and ballots have time to grow. In every second
-/// schedule the others hear its ballots. Then as many nodes as allowed die. With `restarts`, the node forgets its
+/// schedule the others hear its ballots. Then as many nodes as allowed die. If the proposer restarts, it forgets its
 /// request, and the next request has to overcome its ballots. It goes to a node that has crashed as often as allowed.
-pub fn unanswered(draw: &mut Draw, heal_ms: u64, restarts: bool) -> Schedule {
+pub fn unanswered(draw: &mut Draw, heal_ms: u64, survivors: Survivors) -> Schedule {
     let nodes = some_nodes(draw);
     let (lonely, is_heard) = (nodes[0], draw.index.is_multiple_of(2));
     let deaf = Fault::OneWay { from: nodes[1..].to_vec(), to: vec![lonely], span: Span::new(0, heal_ms) };
     let mut entries =
         vec![propose(lonely, 7, 10), if is_heard { deaf.into() } else { partition(&[lonely], 0, heal_ms) }];
     entries.extend(nodes[nodes.len() / 2 + 1..].iter().map(|node| crash(*node, heal_ms - 20, None)));
-    if restarts {
+    if survivors == Survivors::Restart {
         let next = if is_heard { lonely } else { nodes[1] };
         entries.extend([crash(lonely, heal_ms - 20, Some(10)), propose(next, 8, heal_ms + 10)]);
         entries.extend((1..MOST_CRASHES).map(|before| crash(next, heal_ms - 20 - 2 * before, Some(1))));
@@ -88,10 +107,19 @@ pub fn unanswered(draw: &mut Draw, heal_ms: u64, restarts: bool) -> Schedule {
     schedule(nodes.len(), heal_ms, entries)
 }
 
-/// The only proposer is paused in its first attempt, for nearly the whole run. So the answers that it gets are minutes
-/// old. It is cut off for a few more attempts, so a timeout that has adapted to these answers has to expire.
-/// With `is_learner`, another node gets the request, and one more after the last fault.
-pub fn overslept(draw: &mut Draw, is_learner: bool) -> Schedule {
+/// The node that has [`overslept`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Sleeper {
+    /// The only node that gets a request.
+    Proposer,
+    /// A node that gets no request. Another one does, and gets one more after the last fault.
+    Learner,
+}
+
+/// A node is paused during the first attempt, for nearly the whole run. So the messages that it gets are minutes old. It
+/// is cut off for a few more attempts, so a timeout that has adapted to these messages has to expire.
+pub fn overslept(draw: &mut Draw, sleeper: Sleeper) -> Schedule {
+    let is_learner = sleeper == Sleeper::Learner;
     let (nodes, heal_ms) = (some_nodes(draw), LAST_MS);
     let (node, span) = (nodes[0], Span::new(11, heal_ms - DECISION_MS));
     let (asked, cut_ms) = if is_learner { (nodes[1], 0) } else { (node, 1_000) };
@@ -153,14 +181,16 @@ pub fn stalled(draw: &mut Draw, lives: u32, outage_ms: u64) -> Schedule {
 
 /// A proposer is cut off at one of the four steps of its attempt, and the others decide without it. Their proposer may
 /// die, and the rest may restart. No further request comes, so the first proposer has to find the decision by itself.
-pub fn left_behind(draw: &mut Draw) -> Schedule {
+pub fn left_behind(draw: &mut Draw, survivors: Survivors) -> Schedule {
     let nodes = some_nodes(draw);
     let cut_ms = 9 + draw.index % 4 * MESSAGE_MS;
     let heal_ms = cut_ms + DECISION_MS;
     let mut entries = with_values(vec![(10, nodes[0]), (cut_ms + MESSAGE_MS, nodes[1])], &mut draw.random);
     entries.push(partition(&nodes[..1], cut_ms, heal_ms));
     entries.extend(draw.random.random_bool(0.5).then(|| crash(nodes[1], heal_ms - 1, None)));
-    entries.extend(nodes[2..].iter().filter(|_| draw.index % 8 >= 4).map(|node| crash(*node, heal_ms - 9, Some(1))));
+    if survivors == Survivors::Restart {
+        entries.extend(nodes[2..].iter().map(|node| crash(*node, heal_ms - 9, Some(1))));
+    }
     slowest(schedule(nodes.len(), heal_ms, entries))
 }
 

@@ -15,7 +15,7 @@ mod scenarios;
 mod world;
 
 use harness::exercise::Exercise;
-use harness::exercise::table::{Spec, gathered, promise, runs, when};
+use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::evidence::RESTARTED;
 use harness::processes::extremes::Counts;
 use harness::processes::linearizable::Linearizable;
@@ -64,111 +64,100 @@ fn nodes<L: Log<R>, R: ReplicatedKv>(configs: Vec<Config<()>>) -> Local<Serving,
 }
 
 fn with(nodes: Nodes<Serving>) -> Exercise {
-    Exercise::from_node_table("ch07", "replicated_kv", nodes, table(nodes), playground::playground())
-        .with_store(redis::STORE)
+    let table = with_released_runs(table(nodes), include_str!("released_runs.txt"));
+    Exercise::from_node_table("ch07", "replicated_kv", nodes, table, playground::playground()).with_store(redis::STORE)
 }
 
-// The checks under which scenarios of other promises count.
-const LATE_COPIES: &str = "the_earlier_promises_hold_with_late_copies";
+// The promises that are named in more than one place: in the table, or by a rule as the title of its story.
+const READS: &str = "a_read_returns_what_was_written";
+const REDIRECTS: &str = "who_does_not_lead_says_so";
+const FRESH_READS: &str = "no_read_is_out_of_date";
 const ANY_FAULTS: &str = "every_history_is_linearizable";
-const REAL_LOG: &str = "it_works_on_a_real_log";
-
-// Besides `ANY_FAULTS`, the promises that a breach may name, whichever check has found it.
 const ALIKE: &str = "all_replicas_are_alike";
 const ANSWERED: &str = "everybody_is_answered_after_the_last_fault";
 
-/// Every promise, with its rule, its evidence, and its scenarios and searches.
-///
-/// A scenario with the faults of a later stage counts `under` a check of that stage.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
     use Kind::{Clock, Crash, Delay, Drift, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
+    const OUTAGES: &[Kind] = &[Crash, Pause, Partition, OneWay, Loss, Duplication];
     let promise = promise::<Clients<Serving>>;
     let in_order = |small| look(nodes, small, Linearizable::default);
-    let is_even = |index| index % 2 == 0;
     vec![
-        promise("a_read_returns_what_was_written", linearizable, &[READ])
-            .random("no_faults", runs(8), |draw| without_copies(calm(draw, 30, 1_500, 50)))
-            .numbered(8)
-            .random("late_copies", 0.., |draw| calm(draw, 30, 1_500, 50)).under(LATE_COPIES),
+        promise(READS, linearizable, &[READ])
+            .random("no_faults", runs(8), |draw| without_copies(calm(draw, 30, 1_500, 50))),
 
-        promise("who_does_not_lead_says_so", says_so, &[])
-            .random("no_faults", runs(4), |draw| without_copies(scenarios::early(draw)))
-            .numbered(12)
-            .random("late_copies", when(is_even), scenarios::early).under(LATE_COPIES)
-            .random("real_log", 0.., |draw| trouble(draw, Real, &[Partition, OneWay, Loss])).under(REAL_LOG),
+        promise(REDIRECTS, says_so, &[])
+            .random("no_faults", runs(4), |draw| without_copies(scenarios::early(draw))),
 
         promise(ALIKE, alike, &[READ])
-            .numbered(16)
-            .random("crashes_and_clocks", 0.., |draw| trouble(draw, Played, &[Clock, Crash, Delay, Drift]))
-            .search("crashes", look(nodes, small::crashes, Alike::default))
-            .played_by(|seen, _| seen.keeps(Alike::default())),
+            .played_by(|seen, _| seen.keeps(Alike::default()))
+            .random("crashes_and_clocks", runs(16), |draw| trouble(draw, Played, &[Clock, Crash, Delay, Drift]))
+            .search("crashes", look(nodes, small::crashes, Alike::default)),
 
         promise("a_request_takes_effect_once", once, &[READ, REPEATED])
-            .numbered(30)
-            .random("retries", 0.., |draw| trouble(draw, Played, &[Loss, OneWay, Pause, Crash, SlowNode]))
+            .played_by(|seen, _| seen.keeps(Once::default()))
+            .random("retries", runs(30), |draw| trouble(draw, Played, &[Loss, OneWay, Pause, Crash, SlowNode]))
             .search("retried", look(nodes, small::retried, Once::default))
-            .search("late_copy", look(nodes, small::late, InTurn::<Once, 2>::default))
-            .played_by(|seen, _| seen.keeps(Once::default())),
+            .search("late_copy", look(nodes, small::late, InTurn::<Once, 2>::default)),
 
         promise("nothing_is_answered_before_it_is_committed", linearizable, &[READ, NEW_LEADER])
-            .numbered(20)
-            .random("partitions", 0.., |draw| trouble(draw, Played, &[Partition, OneWay, Loss]))
+            .random("partitions", runs(20), |draw| trouble(draw, Played, &[Partition, OneWay, Loss]))
             .search("index_reused", look(nodes, small::mistaken, InTurn::<Linearizable<Serving>, 1>::default)),
 
-        promise("no_read_is_out_of_date", linearizable, &[READ, NEW_LEADER])
-            .numbered(50)
-            .random("late_entries", when(|index| index % 5 < 2), scenarios::late_entries)
-            .random("unaware_leader", 0.., scenarios::unaware)
+        promise(FRESH_READS, linearizable, &[READ, NEW_LEADER])
+            .random("late_entries", runs(20), scenarios::late_entries)
+            .random("unaware_leader", runs(30), scenarios::unaware)
             .search("late_commit", in_order(small::read_at_the_writer))
             .search("late_leader", in_order(|| small::read_at_the_old_leader(About::Late)))
-            .search("leader_cut_off", in_order(|| small::read_at_the_old_leader(About::Partitions)))
-            .extremes(&scenarios::any_faults(), Counts::USUAL).under(ANY_FAULTS)
-            .extreme("late_news", 30, |draw, _| scenarios::late_news(draw)).under(ANY_FAULTS),
+            .search("leader_cut_off", in_order(|| small::read_at_the_old_leader(About::Partitions))),
 
         promise(ANY_FAULTS, linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
-            .numbered(60)
-            .random("any_faults", 0.., |draw| trouble(draw, Played, &Kind::ANY))
+            .played_by(|seen, _| seen.is_linearizable())
+            .random("any_faults", runs(60), |draw| trouble(draw, Played, &Kind::ANY))
             .search("overwritten", look(nodes, small::overwritten, InTurn::<Linearizable<Serving>, 2>::default))
-            .played_by(|seen, _| seen.is_linearizable()),
+            .testing(FRESH_READS)
+                .extremes(&scenarios::any_faults(), Counts::USUAL)
+                .extreme("late_news", 30, |draw, _| scenarios::late_news(draw))
+            .testing(ANSWERED)
+                .triggered(&scenarios::few_requests(), 50, Schedules::Any(scenarios::recovery_ms)),
 
-        promise(REAL_LOG, whole, &[READ, REPEATED, NEW_LEADER, RESTARTED])
-            .numbered(24)
-            .random("lost_leaders", when(is_even), |draw| lost_leaders(draw, Real, 60))
-            .random("any_faults", 0.., |draw| trouble(draw, Real, &Kind::ANY)),
+        promise("it_works_on_a_real_log", whole, &[READ, REPEATED, NEW_LEADER, RESTARTED])
+            .random("lost_leaders", runs(12), |draw| lost_leaders(draw, Real, 60))
+            .random("any_faults", runs(12), |draw| trouble(draw, Real, &Kind::ANY))
+            .testing(REDIRECTS)
+                .random("real_log", runs(6), |draw| trouble(draw, Real, &[Partition, OneWay, Loss])),
 
         promise("a_leader_answers_soon", soon, &[READ])
-            .numbered(8)
-            .random("no_faults", when(is_even), |draw| calm(draw, 40, 1_500, 50))
-            .random("mostly_reads", when(|index| index % 4 == 1), |draw| calm(draw, 80, 1_500, 90))
-            .random("crowds", 0.., scenarios::crowds),
+            .random("no_faults", runs(4), |draw| calm(draw, 40, 1_500, 50))
+            .random("mostly_reads", runs(2), |draw| calm(draw, 80, 1_500, 90))
+            .random("crowds", runs(2), scenarios::crowds),
 
         promise("reads_add_nothing_to_the_log", frugal, &[READ])
-            .numbered(6)
-            .random("no_faults", when(|index| index % 3 == 0), |draw| calm(draw, 200, 3_000, 98))
-            .random("lost_leaders", when(|index| index % 3 == 1), |draw| lost_leaders(draw, Played, 98))
-            .random("short_reigns", 0.., |draw| short_reigns(draw, 1_500)),
+            .random("no_faults", runs(2), |draw| calm(draw, 200, 3_000, 98))
+            .random("lost_leaders", runs(2), |draw| lost_leaders(draw, Played, 98))
+            .random("short_reigns", runs(2), |draw| short_reigns(draw, 1_500)),
 
         promise("the_log_does_not_grow_for_ever", kept, &[READ])
-            .numbered(8)
-            .scripted("long_life", [0], |draw| long_life(draw, 0))
-            .scripted("many_keys_and_clients", [1], scenarios::everybody_everywhere)
-            .scripted("short_reigns", [7], |draw| short_reigns(draw, 7_000))
-            .random("many_writes", 0.., many_writes)
-            .played_by(|seen, _| seen.keeps(Kept::default())),
+            .played_by(|seen, _| seen.keeps(Kept::default()))
+            .scripted("long_life", runs(1), |draw| long_life(draw, 0))
+            .scripted("many_keys_and_clients", runs(1), scenarios::everybody_everywhere)
+            .scripted("short_reigns", runs(1), |draw| short_reigns(draw, 7_000))
+            .random("many_writes", runs(5), many_writes),
 
         promise("a_replica_lives_on_from_a_state", restored, &[READ, RESTARTED, RESTORED])
-            .numbered(10)
-            .random("long_life", when(|index| index % 5 == 0), |draw| long_life(draw, 100))
-            .random("many_writes", 0.., many_writes),
+            .random("long_life", runs(2), |draw| long_life(draw, 100))
+            .random("many_writes", runs(8), many_writes),
 
         promise(ANSWERED, answered, &[READ, NEW_LEADER])
-            .numbered(30)
-            .random("lost_leaders", when(is_even), |draw| lost_leaders(draw, Played, 60))
-            .random("faults", 0.., |draw| trouble(draw, Played, &[Crash, Pause, Partition, OneWay, Loss, Duplication]))
-            .search("partitions", look(nodes, small::calm, Answered::default))
-            .triggered(&scenarios::few_requests(), 50, Schedules::Any(scenarios::recovery_ms)).under(ANY_FAULTS),
+            .random("lost_leaders", runs(15), |draw| lost_leaders(draw, Played, 60))
+            .random("faults", runs(15), |draw| trouble(draw, Played, OUTAGES))
+            .search("partitions", look(nodes, small::calm, Answered::default)),
 
-        gathered(LATE_COPIES, &[READ, REPEATED]),
+        check("the_earlier_promises_hold_with_late_copies", &[READ, REPEATED])
+            .testing(READS)
+                .random("late_copies", runs(8), |draw| calm(draw, 30, 1_500, 50))
+            .testing(REDIRECTS)
+                .random("late_copies", runs(6), scenarios::early),
     ]
 }

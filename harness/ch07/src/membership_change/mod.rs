@@ -6,8 +6,8 @@
 //! - `scenarios`: the runs, and the small clusters that are searched.
 //! - `world`: what clients ask for, what can be seen of a node, and the playground.
 //!
-//! Most schedules, laws and judges are those of [`raft`](crate::raft). They count majorities among the nodes that each
-//! node believes to be the members.
+//! Most schedules, invariants and judges are those of [`raft`](crate::raft). They count majorities among the nodes that
+//! each node believes to be the members.
 
 pub mod contract;
 mod rules;
@@ -23,14 +23,14 @@ use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use sim::Local;
 
+use crate::raft::invariants::{Invariant, only};
 use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, RECOVERED, SECOND_LEADER, SUCCEEDED};
 use crate::raft::judges::{another_leads, elected_and_stays, recovers};
-use crate::raft::laws::{Law, only};
 use crate::raft::names;
 use crate::raft::schedules::{elections, replication};
-use rules::{ADDED, CHANGED, Named, OneByOne, REMOVED};
-use scenarios::small::{self, All, Searches, all};
-use scenarios::{busy_changes, coming, crashes, going, late_faults, lonely_changes, second_reigns};
+use rules::{ADDED, CHANGED, MembersMatchLog, OneChangeAtATime, REMOVED};
+use scenarios::small::{self, AllRules, Searches, all};
+use scenarios::{additions, busy_changes, crashes, lonely_changes, removals, second_reigns, slow_change};
 use scenarios::{stray_logs, without_changes};
 use world::{Changing, View, playground};
 
@@ -75,9 +75,9 @@ const MEMORY: &str = "a_crash_changes_neither_log_nor_members";
 const APART: &[&str] = &[CHANGED, APPLIED, CUT_OFF];
 const APART_UNDER_TWO_LEADERS: &[&str] = &[CHANGED, APPLIED, CUT_OFF, SECOND_LEADER];
 
-/// A rule that checks only the given laws.
-macro_rules! laws {
-    ($($law:ident),+) => { |seen, counts| rules::keeps_laws(seen, counts, &[$(Law::$law),+]) };
+/// A rule that checks only the given invariants.
+macro_rules! invariants {
+    ($($invariant:ident),+) => { |seen, counts| rules::keeps_invariants(seen, counts, &[$(Invariant::$invariant),+]) };
 }
 
 /// Every check, with its rule, its evidence, and its scenarios and searches. `exercise.toml` gives each its stage.
@@ -85,7 +85,7 @@ macro_rules! laws {
 /// Scenarios with "slow" in their name give every election and every change all the time that it may take. Nodes with
 /// long timeouts get their evidence there.
 fn table(searches: &Searches) -> Vec<Spec<World>> {
-    let parts = [fixed_members, changes, agreement, comings_and_goings];
+    let parts = [fixed_members, changes, agreement, additions_and_removals];
     parts.into_iter().flat_map(|part| part(searches)).collect()
 }
 
@@ -109,130 +109,130 @@ fn fixed_members(_: &Searches) -> Vec<Spec<World>> {
 
 /// How the members are changed.
 #[rustfmt::skip]
-fn changes(Searches { leaves, .. }: &Searches) -> Vec<Spec<World>> {
+fn changes(Searches { removal, .. }: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
-        promise(NAMED, rules::named, APART)
-            .played_by(|seen, _| seen.keeps(Named(seen.run.extra)))
+        promise(NAMED, rules::members_match_log, APART)
+            .played_by(|seen, _| seen.keeps(MembersMatchLog(seen.run.extra)))
             .random("lonely_changes", runs(5), lonely_changes)
             .random("stray_logs", runs(4), stray_logs)
-            .scripted("slow_change", runs(1), late_faults)
-            .search("removal", leaves.about(small::named::<3>)),
+            .scripted("slow_change", runs(1), slow_change)
+            .search("removal", removal.about(small::members_match_log::<3>)),
 
-        promise("one_change_follows_another", rules::one_by_one, APART)
-            .played_by(|seen, _| seen.keeps(OneByOne::of(seen.run.nodes, seen.run.extra)))
+        promise("one_change_follows_another", rules::one_change_at_a_time, APART)
+            .played_by(|seen, _| seen.keeps(OneChangeAtATime::of(seen.run.nodes, seen.run.extra)))
             .random("lonely_changes", runs(7), lonely_changes)
             .random("busy_changes", runs(4), busy_changes)
             .random("stray_logs", runs(3), stray_logs)
             .random("crowds", runs(2), scenarios::crowds)
-            .search("removal", leaves.about(small::changes::<3>)),
+            .search("removal", removal.about(small::changes::<3>)),
 
         promise(IN_TIME, rules::changes_in_time, &[ADDED, REMOVED])
             .random("two_changes", runs(5), scenarios::changes)
-            .scripted("removal_under_load", runs(1), going::removal_under_load)
+            .scripted("removal_under_load", runs(1), removals::removal_under_load)
             .scripted("leads_again", runs(1), scenarios::leads_again)
             .random("after_faults", runs(4), scenarios::changes_after_faults)
-            .scripted("abandoned_newcomer", runs(1), coming::abandoned_newcomer),
+            .scripted("abandoned_newcomer", runs(1), additions::abandoned_newcomer),
 
         promise("a_leader_that_is_removed_makes_way", rules::makes_way, &[REMOVED])
-            .random("leader_leaves", runs(5), going::leaving_leaders)
-            .scripted("one_of_two_majorities", runs(2), going::one_of_two_majorities)
-            .scripted("removed_heir", runs(1), going::removed_heir)
-            .scripted("unanswered", runs(3), going::unanswered),
+            .random("leader_leaves", runs(5), removals::leaving_leaders)
+            .scripted("one_of_two_majorities", runs(2), removals::one_of_two_majorities)
+            .scripted("removed_heir", runs(1), removals::removed_heir)
+            .scripted("unanswered", runs(3), removals::unanswered),
     ]
 }
 
 /// What holds for votes and logs while the members change.
 #[rustfmt::skip]
-fn agreement(Searches { leaves, comes }: &Searches) -> Vec<Spec<World>> {
+fn agreement(Searches { removal, addition }: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
-        promise(VOTES, laws!(OneVote, Votes, OneLeader), APART_UNDER_TWO_LEADERS)
+        promise(VOTES, invariants!(OneVote, Votes, OneLeader), APART_UNDER_TWO_LEADERS)
             .played_by(only!(OneVote, Votes, OneLeader))
             .random("stray_logs", runs(7), stray_logs)
-            .scripted("votes_of_the_removed", runs(3), going::votes_of_the_removed)
-            .scripted("slow_change", runs(1), late_faults)
-            .search("removal", leaves.about(all!(Votes, OneLeader))),
+            .scripted("votes_of_the_removed", runs(3), removals::votes_of_the_removed)
+            .scripted("slow_change", runs(1), slow_change)
+            .search("removal", removal.about(all!(Votes, OneLeader))),
 
-        promise(MAJORITY, laws!(Majority, Committed), &[CHANGED, APPLIED])
+        promise(MAJORITY, invariants!(Majority, Committed), &[CHANGED, APPLIED])
             .played_by(only!(Majority, Committed))
             .random("busy_changes", runs(5), busy_changes)
             .scripted("late_answers", runs(3), scenarios::late_answers)
             .random("lonely_changes", runs(5), lonely_changes)
             .random("stray_logs", runs(3), stray_logs)
-            .scripted("one_of_two_majorities", runs(2), going::one_of_two_majorities)
-            .scripted("slow_change", runs(1), late_faults)
-            .scripted("unanswered", runs(1), going::unanswered)
-            .search("removal", leaves.about(all!(Majority, Committed))),
+            .scripted("one_of_two_majorities", runs(2), removals::one_of_two_majorities)
+            .scripted("slow_change", runs(1), slow_change)
+            .scripted("unanswered", runs(1), removals::unanswered)
+            .search("removal", removal.about(all!(Majority, Committed))),
 
-        promise(MEMORY, rules::named, &[CHANGED, LOG_BACK])
+        promise(MEMORY, rules::members_match_log, &[CHANGED, LOG_BACK])
             .played_by(only!(Memory))
             .random("crashes", runs(8), crashes)
-            .scripted("slow_change", runs(1), late_faults)
-            .search("addition", comes.about(small::named::<2>)),
+            .scripted("slow_change", runs(1), slow_change)
+            .search("addition", addition.about(small::members_match_log::<2>)),
 
         promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
-            laws!(Memory, Votes, OneLeader, Majority, Complete, OneCommand),
+            invariants!(Memory, Votes, OneLeader, Majority, Complete, OneCommand),
             &[CHANGED, RESTARTED, SECOND_LEADER],
         )
             .random("crashes", runs(6), crashes)
             .random("all_crash", runs(6), scenarios::all_crash)
-            .scripted("slow_change", runs(1), late_faults)
-            .scripted("votes_of_strangers", runs(4), coming::votes_of_strangers)
+            .scripted("slow_change", runs(1), slow_change)
+            .scripted("votes_of_strangers", runs(4), additions::votes_of_strangers)
             .random("stray_logs", runs(1), stray_logs)
-            .search("addition", comes.about(all!(Memory, Votes, OneLeader, Complete, Majority, OneCommand))),
+            .search("addition", addition.about(all!(Memory, Votes, OneLeader, Complete, Majority, OneCommand))),
 
-        promise(names::ONE_COMMAND, laws!(Complete, Kept, Matching, OneCommand, Order), APART_UNDER_TWO_LEADERS)
+        promise(names::ONE_COMMAND, invariants!(Complete, Kept, Matching, OneCommand, Order), APART_UNDER_TWO_LEADERS)
             .played_by(only!(Complete, Kept, Matching, OneCommand, Order))
             .random("second_reigns", runs(7), second_reigns)
             .random("stray_logs", runs(12), stray_logs)
-            .scripted("slow_change", runs(1), late_faults)
-            .scripted("there_and_back", runs(1), going::there_and_back)
-            .search("removal", leaves.about(all!(Complete, OneCommand))),
+            .scripted("slow_change", runs(1), slow_change)
+            .scripted("there_and_back", runs(1), removals::there_and_back)
+            .search("removal", removal.about(all!(Complete, OneCommand))),
     ]
 }
 
 /// What a node that comes or goes may cost the others, and the hardest runs.
 #[rustfmt::skip]
-fn comings_and_goings(_: &Searches) -> Vec<Spec<World>> {
+fn additions_and_removals(_: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
         promise("who_was_removed_disturbs_nobody", rules::undisturbed, &[ELECTED, RESTARTED])
-            .random("removed_unheard", runs(7), going::strangers)
-            .scripted("removed_leader", runs(1), going::removed_leader)
-            .random("one_yes_is_enough", runs(2), going::one_yes_is_enough),
+            .random("removed_unheard", runs(7), removals::strangers)
+            .scripted("removed_leader", runs(1), removals::removed_leader)
+            .random("one_yes_is_enough", runs(2), removals::one_yes_is_enough),
 
         promise("who_is_added_holds_up_nobody", rules::held_up_by_nobody, &[APPLIED])
-            .random("late_newcomer", runs(4), coming::late_newcomers)
-            .scripted("silent_newcomer", runs(1), coming::silent_newcomer)
-            .random("gone_newcomer", runs(2), coming::gone_newcomer),
+            .random("late_newcomer", runs(4), additions::late_newcomers)
+            .scripted("silent_newcomer", runs(1), additions::silent_newcomer)
+            .random("gone_newcomer", runs(2), additions::gone_newcomer),
 
         promise("who_was_removed_can_come_back", rules::counts_again, &[ADDED])
-            .random("removed_unheard", runs(4), going::returning_members)
-            .scripted("takes_turns", runs(1), going::takes_turns)
-            .random("back_at_once", runs(3), going::back_at_once),
+            .random("removed_unheard", runs(4), removals::returning_members)
+            .scripted("takes_turns", runs(1), removals::takes_turns)
+            .random("back_at_once", runs(3), removals::back_at_once),
 
         promise(names::RECOVERS, |seen, counts| recovers(seen, counts, &[]), &[RECOVERED, RESTARTED, SECOND_LEADER])
             .random("second_reigns", runs(6), second_reigns)
-            .random("last_to_know", runs(3), going::last_to_know)
-            .scripted("newly_needed", runs(6), coming::newly_needed)
+            .random("last_to_know", runs(3), removals::last_to_know)
+            .scripted("newly_needed", runs(6), additions::newly_needed)
             .random("any_faults", runs(6), scenarios::mixed_faults)
             .random("replaced_members", runs(3), scenarios::replaced_members)
             .extremes(&scenarios::any_faults(), Counts::USUAL)
             .triggered(&scenarios::any_faults(), 64, Schedules::Own),
 
         promise("a_newcomer_becomes_a_member", rules::changes_in_time, &[ADDED])
-            .random("slow_addition", runs(2), coming::slow_addition)
+            .random("slow_addition", runs(2), additions::slow_addition)
             .testing(IN_TIME)
-                .random("addition_under_load", runs(1), coming::addition_under_load)
-                .random("unheard_newcomer", runs(2), coming::unheard_newcomers),
+                .random("addition_under_load", runs(1), additions::addition_under_load)
+                .random("unheard_newcomer", runs(2), additions::unheard_newcomers),
 
         check("the_earlier_promises_hold_in_hard_runs", &[ELECTED])
             .testing(names::STAYS)
                 .scripted("long_calm", runs(1), scenarios::long_calm)
             .testing(names::NEW_LEADER)
-                .random("only_strangers_left", runs(2), coming::only_strangers_left)
+                .random("only_strangers_left", runs(2), additions::only_strangers_left)
                 .random("long_outage", runs(2), |draw| without_changes(draw, elections::long_outage))
             .testing(NAMED)
                 .scripted("settled_long_ago", runs(1), scenarios::settled_long_ago),

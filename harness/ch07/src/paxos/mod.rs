@@ -25,14 +25,14 @@ use sim::swarm::Kind;
 
 use contract::LONGEST_RUN_MS;
 use rules::{AFTER_CRASH, ANSWERED_LATE, DECIDED, LEARNT, RIVALS};
-use rules::{Agreement, Everybody, Validity, answered, learnt, safe};
+use rules::{Agreement, AllDecide, Validity, answered, learnt, safe};
 use scenarios::crashes::{self, Asked, Stale};
 use scenarios::mixed::{self, Outage};
 use scenarios::openings::{OF_FIVE, OF_THREE};
 use scenarios::outages::Survivors::{Restart, StayUp};
 use scenarios::outages::{self, Sleeper};
-use scenarios::{CUTS, DISORDER, FAULTY_MS, LAST_MS, MISHAPS};
-use scenarios::{alone, disks, learners, rivals, short, small};
+use scenarios::{DISORDER, FAULTY_MS, LAST_MS, LOSSES, SINGLE_FAULTS};
+use scenarios::{alone, disks, learners, rivals, shortened, small};
 use world::Deciding;
 
 pub use contract::{Decided, Paxos, Propose, Value};
@@ -93,8 +93,8 @@ fn safety(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
             .random("both_sides_asked", runs(3), rivals::both_sides)
             .random("duel", runs(8), rivals::duel)
             .random("strangers", runs(16), rivals::strangers)
-            .random("moving_majorities", runs(16), |draw| rivals::moving_majorities(draw, CUTS))
-            .random("asked_together", runs(11), |draw| rivals::together(draw, CUTS))
+            .random("moving_majorities", runs(16), |draw| rivals::moving_majorities(draw, LOSSES))
+            .random("asked_together", runs(11), |draw| rivals::asked_together(draw, LOSSES))
             .search("three_nodes", look(nodes, small::rivals, Agreement::default))
             .search("adversary_of_five", adversary(|| small::contested(5, About::Partitions, 8_000), &[]))
             .search("adversary_of_four", adversary(|| small::contested(4, About::Partitions, 3_000), &[]))
@@ -103,40 +103,40 @@ fn safety(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
 
         promise(LATE, safe, &[RIVALS, OVERTAKEN, DUPLICATED])
             // A node that starts late sends few messages during faults, so it takes several runs to reorder two.
-            .random("lasting_faults", runs(7), |draw| outages::lasting(draw, 0))
+            .random("lasting_faults", runs(7), |draw| outages::lasting_faults(draw, 0))
             .random("strangers", runs(2), rivals::strangers)
             .random("moving_majorities", runs(7), |draw| rivals::moving_majorities(draw, DISORDER))
-            .random("asked_together", runs(5), |draw| rivals::together(draw, DISORDER))
+            .random("asked_together", runs(5), |draw| rivals::asked_together(draw, DISORDER))
             .search("three_nodes", look(nodes, small::late, Agreement::default))
             .search("adversary_of_three", adversary(|| small::contested(3, About::Late, 8_000), OF_THREE))
             .search("adversary_of_five", adversary(|| small::contested(5, About::Late, 12_000), OF_FIVE))
             .testing(AGREEMENT)
-                .scripted("lasting_faults", runs(1), |draw| outages::lasting(draw, 0)),
+                .scripted("lasting_faults", runs(1), |draw| outages::lasting_faults(draw, 0)),
 
         promise(DURABLE, safe, &[AFTER_CRASH, RESTARTED])
-            .scripted("all_restart", runs(4), crashes::long_ago)
+            .scripted("all_restart", runs(4), crashes::all_restart)
             .scripted("acceptance_after_promises", runs(32), disks::acceptance_after_promises)
             .random("witnesses", runs(10), crashes::witnesses)
             .scripted("worn_disks", runs(8), disks::worn_disks)
             .scripted("torn_records", runs(3), disks::torn_records)
-            .random("turns_on_worn_disks", runs(4), |draw| short(crashes::ballots(draw, 6)))
+            .random("turns_on_worn_disks", runs(4), |draw| shortened(crashes::turns(draw, 6)))
             .scripted("strangers", runs(1), rivals::strangers)
-            .scripted("lasting_faults", runs(1), |draw| outages::lasting(draw, 0))
-            .random("turns", runs(1), crashes::short_ballots)
+            .scripted("lasting_faults", runs(1), |draw| outages::lasting_faults(draw, 0))
+            .random("turns", runs(1), crashes::short_turns)
             .random("moving_majorities", runs(4), |draw| rivals::moving_majorities(draw, &[Kind::Crash]))
-            .random("asked_together", runs(4), |draw| rivals::together(draw, &[Kind::Crash]))
+            .random("asked_together", runs(4), |draw| rivals::asked_together(draw, &[Kind::Crash]))
             .search("three_nodes", look(nodes, small::crashes, Agreement::default))
             .search("adversary_of_three", adversary(|| small::contested(3, About::Anything, 20_000), OF_THREE))
             .search("adversary_of_five", adversary(|| small::contested(5, About::Anything, 8_000), OF_FIVE)),
 
         promise(MINORITY, safe, &[CUT_OFF, DECIDED])
-            .scripted("no_faults", runs(1), alone::quiet)
+            .scripted("no_faults", runs(1), alone::no_faults)
             .scripted("cut_off", runs(5), alone::in_a_minority),
 
         promise(VALIDITY, safe, &[DECIDED])
             .played_by(|seen, _| seen.keeps(Validity::default()))
-            .scripted("no_faults", runs(3), alone::quiet)
-            .random("proposer_cut_off", runs(6), alone::cut_short),
+            .scripted("no_faults", runs(3), alone::no_faults)
+            .random("proposer_cut_off", runs(6), alone::proposer_cut_off),
     ]
 }
 
@@ -147,14 +147,14 @@ fn liveness(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
     vec![
         promise(ANSWERED, answered, &[ANSWERED_LATE, LOST, CUT_OFF])
             .random("asked_during_and_after_faults", runs(8), outages::passing_faults)
-            .scripted("impatient_client", runs(1), |draw| outages::impatience(draw, 0))
-            .scripted("impatient_client_cut_off", runs(2), |draw| outages::impatience(draw, FAULTY_MS))
+            .scripted("impatient_client", runs(1), |draw| outages::impatient_client(draw, 0))
+            .scripted("impatient_client_cut_off", runs(2), |draw| outages::impatient_client(draw, FAULTY_MS))
             .scripted("isolated", runs(1), |draw| outages::isolated(draw, 1, 6_000))
             .scripted("isolated_for_long", runs(1), |draw| outages::isolated(draw, 1, 40_000))
             .scripted("all_isolated", runs(1), |draw| outages::isolated(draw, 5, 10_000))
             .scripted("no_answers", runs(5), outages::no_answers)
-            .scripted("answers_3_s_late", runs(1), |draw| outages::lasting(draw, 3_000))
-            .scripted("answers_7_s_late", runs(1), |draw| outages::lasting(draw, 7_000))
+            .scripted("answers_3_s_late", runs(1), |draw| outages::lasting_faults(draw, 3_000))
+            .scripted("answers_7_s_late", runs(1), |draw| outages::lasting_faults(draw, 7_000))
             .scripted("left_behind", runs(4), |draw| outages::left_behind(draw, StayUp)),
 
         promise(MAJORITY, answered, &[DECIDED, CRASHED])
@@ -168,15 +168,15 @@ fn liveness(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
         promise(LEARNING, learnt, &[LEARNT])
             .scripted("late_announcement", runs(4), learners::late_announcement)
             .random("duel", runs(2), rivals::duel)
-            .random("turns", runs(3), |draw| crashes::ballots(draw, 0))
+            .random("turns", runs(3), |draw| crashes::turns(draw, 0))
             .scripted("announcements_trickle_in", runs(1), |draw| crashes::trickle(draw, Stale::Announcements))
-            .scripted("impatient_client", runs(1), |draw| outages::impatience(draw, 0))
+            .scripted("impatient_client", runs(1), |draw| outages::impatient_client(draw, 0))
             .scripted("learners_crash", runs(6), learners::learners_crash)
             .random("proposers_die", runs(10), |draw| crashes::succession(draw, Asked::Last))
-            .search("three_nodes", look(nodes, small::calm, || Everybody::of((0..3).map(NodeId::new)))),
+            .search("three_nodes", look(nodes, small::calm, || AllDecide::of((0..3).map(NodeId::new)))),
 
         promise(SINGLE, answered, &[DECIDED])
-            .random("no_faults", runs(9), alone::quiet),
+            .random("no_faults", runs(9), alone::no_faults),
     ]
 }
 
@@ -187,19 +187,19 @@ fn under_later_faults() -> Vec<Spec<World>> {
     vec![
         check("the_earlier_promises_hold_through_crashes", &[DECIDED, RESTARTED])
             .testing(AGREEMENT)
-                .random("turns", runs(36), crashes::short_ballots)
+                .random("turns", runs(36), crashes::short_turns)
             .testing(LATE)
-                .random("turns", runs(15), crashes::short_ballots)
+                .random("turns", runs(15), crashes::short_turns)
                 .scripted("echo_after_a_restart", runs(2), crashes::echo_after_a_restart)
             .testing(VALIDITY)
-                .random("proposer_crashes", runs(5), crashes::orphans)
-                .random("moving_majorities", runs(9), |draw| rivals::moving_majorities(draw, MISHAPS))
-                .random("asked_together", runs(3), |draw| rivals::together(draw, MISHAPS))
+                .random("proposer_crashes", runs(5), crashes::proposer_crashes)
+                .random("moving_majorities", runs(9), |draw| rivals::moving_majorities(draw, SINGLE_FAULTS))
+                .random("asked_together", runs(3), |draw| rivals::asked_together(draw, SINGLE_FAULTS))
             .testing(ANSWERED)
-                .scripted("decision_forgotten", runs(3), crashes::forgotten)
+                .scripted("decision_forgotten", runs(3), crashes::decision_forgotten)
                 .scripted("left_behind_by_restarts", runs(4), |draw| outages::left_behind(draw, Restart))
             .testing(MAJORITY)
-                .random("turns", runs(8), |draw| crashes::ballots(draw, 0))
+                .random("turns", runs(8), |draw| crashes::turns(draw, 0))
                 .scripted("stalled_for_6_s", runs(1), |draw| outages::stalled(draw, 0, 6_000))
                 .scripted("stalled_for_1_s", runs(1), |draw| outages::stalled(draw, 0, 1_000))
                 .random("proposers_die", runs(16), crashes::proposers_die),
@@ -220,7 +220,7 @@ fn under_later_faults() -> Vec<Spec<World>> {
                 .scripted("worn_disks_and_silence", runs(2), disks::worn_disks_and_silence)
                 .scripted("promise_fills_the_log", runs(17), disks::promise_fills_the_log)
             .testing(MINORITY)
-                .scripted("most_requests", runs(1), outages::besieged_minority)
+                .scripted("most_requests", runs(1), outages::most_requests)
                 .random("any_faults", runs(19), |draw| mixed::any_faults(draw, Outage::MinorityCutOff))
             .testing(ANSWERED)
                 .scripted("old_ballots_trickle_in", runs(2), |draw| crashes::trickle(draw, Stale::Ballots))
@@ -237,7 +237,7 @@ fn under_later_faults() -> Vec<Spec<World>> {
                 .scripted("proposer_oversleeps", runs(1), |draw| outages::overslept(draw, Sleeper::Proposer))
                 .scripted("most_lives_and_minutes", runs(1), |draw| outages::unanswered(draw, LAST_MS - 10, Restart))
                 .scripted("stalled_to_the_end", runs(1), |draw| outages::stalled(draw, 0, LAST_MS - 100))
-                .scripted("high_ballot_inherited", runs(3), outages::inherited)
+                .scripted("high_ballot_inherited", runs(3), outages::high_ballot_inherited)
                 .random("any_faults", runs(15), |draw| mixed::any_faults(draw, Outage::Any))
             .testing(LEARNING)
                 .scripted("old_ballots_trickle_in", runs(1), |draw| crashes::trickle(draw, Stale::Ballots))

@@ -18,7 +18,7 @@ mod scenarios;
 pub(crate) mod world;
 
 // The paths by which other exercises know the shared parts.
-pub(crate) use self::rules::{judges, laws, reigns, voters};
+pub(crate) use self::rules::{invariants, judges, reigns, voters};
 pub(crate) use self::scenarios::schedules;
 pub(crate) use self::world as workload;
 
@@ -31,12 +31,12 @@ use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use sim::Local;
 
+use self::invariants::{Invariant, Invariants, only};
 use self::judges::{
-    APPLIED, APPLIED_AGAIN, ASKED_FOLLOWER, DEPOSED, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SECOND_LEADER,
+    APPLIED, APPLIED_AGAIN, ASKED_FOLLOWER, DEPOSED, ELECTED, LOG_BACK, LOGS_DIFFER, MENDED, RECOVERED, SECOND_LEADER,
     SUCCEEDED, VOTER_BACK, another_leads, keeps, recovers, refusals_stand, steps_down, takes_or_names_the_leader,
 };
-use self::laws::{Law, Laws, only};
-use self::rules::{flows, goes_on, is_sound, keeps_up, leads_and_stays};
+use self::rules::{applies_in_time, applies_over_narrow_links, is_safe, leads_and_stays, meets_every_deadline};
 use self::scenarios::early;
 use self::scenarios::mixed::{self, on_any_network};
 use self::scenarios::{Searches, among, any_faults, small_runs};
@@ -75,18 +75,18 @@ type World = Clients<Consensus>;
 const SURVIVE: &str = "commands_survive_a_crash_of_every_node";
 
 /// The evidence that logs have diverged on a bad network.
-const STRAYED: &[&str] = &[APPLIED, PARTED, CUT_OFF, DUPLICATED, OVERTAKEN];
+const DIVERGED: &[&str] = &[APPLIED, LOGS_DIFFER, CUT_OFF, DUPLICATED, OVERTAKEN];
 
-/// A rule that checks only the given laws.
-macro_rules! laws {
-    ($($law:ident),+) => { |seen, counts| keeps(seen, counts, &[$(Law::$law),+]) };
+/// A rule that checks only the given invariants.
+macro_rules! invariants {
+    ($($invariant:ident),+) => { |seen, counts| keeps(seen, counts, &[$(Invariant::$invariant),+]) };
 }
 
 /// The given rule, followed by everything that holds under any faults. Only later promises use it, so that a half-built
 /// Raft passes the earlier ones.
-macro_rules! soundly {
+macro_rules! and_safety {
     ($judge:ident $(, $more:expr)*) => {
-        |seen, counts| $judge(seen, counts $(, $more)*).and_then(|()| is_sound(seen, counts))
+        |seen, counts| $judge(seen, counts $(, $more)*).and_then(|()| is_safe(seen, counts))
     };
 }
 
@@ -111,13 +111,13 @@ fn leaders(Searches { votes, .. }: &Searches) -> Vec<Spec<World>> {
             .random("wrong_clocks", runs(2), |draw| on_any_network(draw, elections::wrong_clocks))
             .scripted("one_never_starts", runs(3), early::one_never_starts),
 
-        promise(names::VOTES, laws!(Votes), &[SECOND_LEADER, CUT_OFF, DUPLICATED])
+        promise(names::VOTES, invariants!(Votes), &[SECOND_LEADER, CUT_OFF, DUPLICATED])
             .played_by(only!(Votes))
             .random("stray_votes", runs(2), early::stray_votes)
             .scripted("slow_stray_votes", runs(1), early::slow_stray_votes)
             .search("late_votes", votes.about(among!(5: Votes))),
 
-        promise(names::ONE_LEADER, laws!(OneLeader, OneVote), &[SECOND_LEADER, CUT_OFF, DUPLICATED])
+        promise(names::ONE_LEADER, invariants!(OneLeader, OneVote), &[SECOND_LEADER, CUT_OFF, DUPLICATED])
             .played_by(only!(OneLeader, OneVote))
             .random("stray_votes", runs(2), early::stray_votes)
             .scripted("slow_stray_votes", runs(1), early::slow_stray_votes)
@@ -140,7 +140,7 @@ fn leaders(Searches { votes, .. }: &Searches) -> Vec<Spec<World>> {
 fn commands(_: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
-        promise(names::APPLIES, keeps_up, &[ELECTED, APPLIED])
+        promise(names::APPLIES, applies_in_time, &[ELECTED, APPLIED])
             .scripted("slow_start", runs(1), early::slow_start)
             .random("few_commands", runs(4), replication::few_commands)
             .random("every_link_loses_one", runs(3), mixed::every_link_loses_one)
@@ -160,25 +160,25 @@ fn commands(_: &Searches) -> Vec<Spec<World>> {
 fn agreement(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
-        promise(names::ORDER, laws!(Order), STRAYED)
+        promise(names::ORDER, invariants!(Order), DIVERGED)
             .played_by(only!(Order))
             .random("stray_logs", runs(4), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
             .search("partitions", logs.about(among!(3: Order))),
 
-        promise(names::MATCHING, laws!(Matching), STRAYED)
+        promise(names::MATCHING, invariants!(Matching), DIVERGED)
             .played_by(only!(Matching))
             .random("stray_logs", runs(4), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
             .search("partitions", logs.about(among!(3: Matching))),
 
-        promise(names::MAJORITY, laws!(Majority), STRAYED)
+        promise(names::MAJORITY, invariants!(Majority), DIVERGED)
             .played_by(only!(Majority))
             .random("stray_logs", runs(3), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
             .search("partitions", logs.about(among!(3: Majority))),
 
-        promise(names::ONE_COMMAND, laws!(OneCommand), STRAYED)
+        promise(names::ONE_COMMAND, invariants!(OneCommand), DIVERGED)
             .played_by(only!(OneCommand))
             .random("stray_logs", runs(6), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
@@ -188,32 +188,32 @@ fn agreement(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
 
 /// What a crash leaves.
 #[rustfmt::skip]
-fn disks(Searches { crashes, plots, .. }: &Searches) -> Vec<Spec<World>> {
+fn disks(Searches { crashes, directed, .. }: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
-        promise(names::MEMORY, laws!(Memory), &[VOTER_BACK, LOG_BACK, SECOND_LEADER])
+        promise(names::MEMORY, invariants!(Memory), &[VOTER_BACK, LOG_BACK, SECOND_LEADER])
             .played_by(only!(Memory))
             .random("crashes", runs(6), restarts::crashes)
             .scripted("slow_later_term", runs(1), restarts::slow_later_term)
             .search("any_crash", crashes.about(among!(3: Memory)))
-            .search("directed", plots.keep(&[Law::Memory])),
+            .search("directed", directed.checking(&[Invariant::Memory])),
 
         promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
-            laws!(Votes, OneLeader, Majority, OneCommand, Kept, Matching, Whole),
+            invariants!(Votes, OneLeader, Majority, OneCommand, Kept, Matching, Whole),
             &[APPLIED, RESTARTED, SECOND_LEADER],
         )
             .random("crashes", runs(6), restarts::crashes)
             .random("crash_in_a_repair", runs(4), restarts::crash_in_the_first_of_two_repairs)
             .scripted("slow_later_term", runs(1), restarts::slow_later_term)
             .search("any_crash", crashes.about(among!(3: Votes, OneLeader, Majority, OneCommand, Kept)))
-            .search("directed", plots.keep(&[Law::Whole])),
+            .search("directed", directed.checking(&[Invariant::Whole])),
 
-        promise("after_a_crash_the_log_is_applied_from_the_beginning", laws!(Order), &[APPLIED_AGAIN])
+        promise("after_a_crash_the_log_is_applied_from_the_beginning", invariants!(Order), &[APPLIED_AGAIN])
             .random("crashes", runs(6), restarts::crashes)
             .scripted("slow_crashes", runs(1), restarts::slow_crashes),
 
-        promise(SURVIVE, soundly!(recovers, &[]), &[APPLIED_AGAIN, WRITE_LOST])
+        promise(SURVIVE, and_safety!(recovers, &[]), &[APPLIED_AGAIN, WRITE_LOST])
             .random("torn_records", runs(7), restarts::torn_records)
             .random("crash_in_a_repair", runs(5), restarts::crash_in_a_repair)
             .random("many_torn_records", runs(1), mixed::many_torn_records)
@@ -226,20 +226,20 @@ fn disks(Searches { crashes, plots, .. }: &Searches) -> Vec<Spec<World>> {
 fn successions(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
-        promise(names::COMMITTED, laws!(Committed), &[PARTED])
+        promise(names::COMMITTED, invariants!(Committed), &[LOGS_DIFFER])
             .played_by(only!(Committed))
             .random("leader_wins_again", runs(4), early::leader_wins_again)
             .random("stray_logs", runs(2), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
             .search("partitions", logs.about(among!(3: Committed))),
 
-        promise(names::COMPLETE, laws!(Complete), STRAYED)
+        promise(names::COMPLETE, invariants!(Complete), DIVERGED)
             .played_by(only!(Complete))
             .random("stray_logs", runs(4), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
             .search("partitions", logs.about(among!(3: Complete))),
 
-        promise(names::KEPT, laws!(Kept), STRAYED)
+        promise(names::KEPT, invariants!(Kept), DIVERGED)
             .played_by(only!(Kept))
             .random("stray_logs", runs(4), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
@@ -249,10 +249,10 @@ fn successions(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
 
 /// How soon the nodes go on after faults.
 #[rustfmt::skip]
-fn recovery(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
+fn recovery(Searches { directed, .. }: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
-        promise("a_node_that_cannot_win_keeps_nobody_from_winning", soundly!(another_leads), &[CRASHED])
+        promise("a_node_that_cannot_win_keeps_nobody_from_winning", and_safety!(another_leads), &[CRASHED])
             .random("fast_troublemaker", runs(2), elections::fast_troublemaker)
             .random("deaf_troublemaker", runs(1), mixed::deaf_troublemaker)
             .random("first_nodes_cannot_win", runs(2), mixed::first_nodes_cannot_win)
@@ -261,7 +261,7 @@ fn recovery(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
             .random("heir_with_a_short_log", runs(1), elections::heir_with_a_short_log)
             .random("lonely_heir", runs(4), mixed::lonely_heir),
 
-        promise("a_long_conflict_is_mended_in_time", goes_on, &[MENDED, SECOND_LEADER])
+        promise("a_long_conflict_is_mended_in_time", meets_every_deadline, &[MENDED, SECOND_LEADER])
             .scripted("conflict_at_the_highest_latency", runs(1), mixed::conflict_at_the_highest_latency)
             .scripted("long_gap", runs(1), replication::long_gap)
             .scripted("reelected", runs(1), mixed::reelected)
@@ -270,10 +270,10 @@ fn recovery(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
             .random("busy_return", runs(2), mixed::busy_return)
             .random("minority_lost", runs(6), mixed::minority_lost),
 
-        promise("what_has_arrived_is_not_sent_again", soundly!(flows), &[APPLIED])
+        promise("what_has_arrived_is_not_sent_again", and_safety!(applies_over_narrow_links), &[APPLIED])
             .scripted("narrow_links", runs(2), mixed::narrow_succession),
 
-        promise(names::RECOVERS, soundly!(recovers, &[]), &[RECOVERED, RESTARTED, SECOND_LEADER])
+        promise(names::RECOVERS, and_safety!(recovers, &[]), &[RECOVERED, RESTARTED, SECOND_LEADER])
             .random("stray_logs", runs(1), replication::stray_logs)
             .random("second_reign", runs(1), replication::second_reign)
             .scripted("uneven_logs", runs(2), mixed::uneven_logs)
@@ -281,7 +281,7 @@ fn recovery(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
             .random("turmoil", runs(10), mixed::turmoil)
             .scripted("stranded_leader", runs(2), mixed::stranded_leader)
             .random("long_repair", runs(4), mixed::long_repair)
-            .search("directed", plots.go_on())
+            .search("directed", directed.checking_progress())
             .extremes(&any_faults(), Counts { bad_network: 0, ..Counts::USUAL })
             .extremes(&small_runs(), Counts { bad_network: 60, ..Counts::NONE })
             .triggered(&any_faults(), 60, Schedules::Own),
@@ -290,10 +290,10 @@ fn recovery(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
 
 /// The promises of earlier stages, in runs that have commands, restarts, or extreme values.
 #[rustfmt::skip]
-fn under_later_faults(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
+fn under_later_faults(Searches { directed, .. }: &Searches) -> Vec<Spec<World>> {
     let check = check::<World>;
     vec![
-        check("elections_also_work_with_commands", STRAYED)
+        check("elections_also_work_with_commands", DIVERGED)
             .testing(names::VOTES)
                 .random("stray_logs", runs(4), replication::stray_logs)
                 .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
@@ -308,29 +308,29 @@ fn under_later_faults(Searches { plots, .. }: &Searches) -> Vec<Spec<World>> {
             .testing(names::STAYS)
                 .random("minority_restarts", runs(4), |draw| on_any_network(draw, elections::minority_restarts))
             .testing(names::VOTES)
-                .search("directed", plots.keep(&[Law::Votes]))
+                .search("directed", directed.checking(&[Invariant::Votes]))
             .testing(names::ONE_LEADER)
-                .search("directed", plots.keep(&[Law::OneLeader, Law::OneVote]))
+                .search("directed", directed.checking(&[Invariant::OneLeader, Invariant::OneVote]))
             .testing(names::ONLY_THE_LEADER)
                 .random("rivals_boot_late", runs(2), mixed::rivals_boot_late)
                 .scripted("late_words_after_a_restart", runs(1), mixed::late_words_after_a_restart)
             .testing(names::ORDER)
-                .search("directed", plots.keep(&[Law::Order]))
+                .search("directed", directed.checking(&[Invariant::Order]))
             .testing(names::MATCHING)
-                .search("directed", plots.keep(&[Law::Matching]))
+                .search("directed", directed.checking(&[Invariant::Matching]))
             .testing(names::MAJORITY)
                 .random("second_reign", runs(2), replication::second_reign)
-                .search("directed", plots.keep(&[Law::Majority]))
+                .search("directed", directed.checking(&[Invariant::Majority]))
             .testing(names::ONE_COMMAND)
-                .search("directed", plots.keep(&[Law::OneCommand]))
+                .search("directed", directed.checking(&[Invariant::OneCommand]))
             .testing(names::COMMITTED)
                 .random("leader_restarts_and_wins_again", runs(6), replication::leader_restarts_and_wins_again)
-                .search("directed", plots.keep(&[Law::Committed]))
+                .search("directed", directed.checking(&[Invariant::Committed]))
             .testing(names::COMPLETE)
-                .search("directed", plots.keep(&[Law::Complete]))
+                .search("directed", directed.checking(&[Invariant::Complete]))
             .testing(names::KEPT)
                 .random("second_reign", runs(4), replication::second_reign)
-                .search("directed", plots.keep(&[Law::Kept])),
+                .search("directed", directed.checking(&[Invariant::Kept])),
 
         check("the_earlier_promises_hold_at_the_limits", &[APPLIED])
             .testing(names::NEW_LEADER)

@@ -11,7 +11,7 @@ use sim::{Protocol, Tone};
 use super::contract::{
     Command, Config, Entry, Index, MESSAGES_PER_S, MOST_CRASHES, MOST_MESSAGES, Output, Raft, Role, SHORT_RUN_MS, Term,
 };
-use super::laws::Law;
+use super::invariants::Invariant;
 use super::names;
 use super::voters::Voters;
 
@@ -24,8 +24,8 @@ pub trait Elected: Workload {
     /// The promise that a command is applied in time.
     const APPLIES: &str = names::APPLIES;
 
-    /// The promise whose sentence a node breaks if it breaks this law between these two views, if there is one.
-    fn promise(law: Law, before: &View, now: &View) -> Option<&'static str>;
+    /// The promise whose sentence a node breaks if it breaks this invariant between these two views, if there is one.
+    fn promise(invariant: Invariant, before: &View, now: &View) -> Option<&'static str>;
 
     /// The breach of the limit on messages, as this exercise tells it.
     fn too_many_messages(breach: Breach) -> Breach {
@@ -174,7 +174,7 @@ impl Log {
     pub fn in_short(&self) -> String {
         match (self.cut.0, self.entries.last()) {
             (0, Some(last)) if self.last() > 2 => {
-                format!("{} entries to {}", self.last(), self.told(self.last(), last))
+                format!("{} entries to {}", self.last(), self.describe(self.last(), last))
             }
             (cut @ 1.., Some(last)) => format!("snapshot to {cut}, log to {}/{}", self.last(), last.term),
             (cut @ 1.., None) => format!("snapshot to {cut}/{}", self.cut.1),
@@ -183,7 +183,7 @@ impl Log {
     }
 
     /// An entry of this log, or the configuration that it stands for.
-    fn told(&self, index: Index, entry: &Entry) -> String {
+    fn describe(&self, index: Index, entry: &Entry) -> String {
         match self.voters.iter().find(|(at, _)| *at == index) {
             Some((_, voters)) => format!("{voters}/{}", entry.term),
             None => entry.to_string(),
@@ -202,7 +202,7 @@ impl fmt::Display for Log {
         if skipped > 0 {
             write!(out, "({skipped} more) ")?;
         }
-        let told = |(place, entry)| self.told(self.cut.0 + place as Index + 1, entry);
+        let told = |(place, entry)| self.describe(self.cut.0 + place as Index + 1, entry);
         let entries: Vec<String> = self.entries.iter().enumerate().skip(skipped).map(told).collect();
         write!(out, "[{}]", entries.join(" "))
     }
@@ -232,18 +232,18 @@ impl Protocol for Consensus {
 }
 
 impl Elected for Consensus {
-    fn promise(law: Law, _: &View, _: &View) -> Option<&'static str> {
-        Some(match law {
-            Law::Memory => names::MEMORY,
-            Law::OneVote | Law::OneLeader => names::ONE_LEADER,
-            Law::Votes => names::VOTES,
-            Law::Complete => names::COMPLETE,
-            Law::Kept => names::KEPT,
-            Law::Matching | Law::Whole => names::MATCHING,
-            Law::Order => names::ORDER,
-            Law::Majority => names::MAJORITY,
-            Law::Committed => names::COMMITTED,
-            Law::OneCommand => names::ONE_COMMAND,
+    fn promise(invariant: Invariant, _: &View, _: &View) -> Option<&'static str> {
+        Some(match invariant {
+            Invariant::Memory => names::MEMORY,
+            Invariant::OneVote | Invariant::OneLeader => names::ONE_LEADER,
+            Invariant::Votes => names::VOTES,
+            Invariant::Complete => names::COMPLETE,
+            Invariant::Kept => names::KEPT,
+            Invariant::Matching | Invariant::Whole => names::MATCHING,
+            Invariant::Order => names::ORDER,
+            Invariant::Majority => names::MAJORITY,
+            Invariant::Committed => names::COMMITTED,
+            Invariant::OneCommand => names::ONE_COMMAND,
         })
     }
 
@@ -375,7 +375,7 @@ pub fn recoveries<X: Elected>(seen: &History<X>) -> Vec<(NodeId, Option<u64>)> {
     keepers(seen, seen.facts.len()).into_iter().map(|node| (node, applied(node))).collect()
 }
 
-/// A playground with three nodes. No law depends on time, so every fault is allowed.
+/// A playground with three nodes. No invariant depends on time, so every fault is allowed.
 pub fn playground() -> Playground<Consensus> {
     Playground {
         start: || Schedule::<Consensus> { setup: Run::of(3, 0, 0), entries: Vec::new() },

@@ -7,8 +7,8 @@
 //! - `world`: the simulated service on top of the log, what can be seen of a node, and the playground.
 //! - [`Below`]: a node of this exercise as the log of any replica.
 //!
-//! The service runs on [`shared_log`]'s own node, as every replica does. Clients, schedules, laws and judges are those
-//! of [`raft`](crate::raft), which can handle compacted logs.
+//! The service runs on [`shared_log`]'s own node, as every replica does. Clients, schedules, invariants and judges are
+//! those of [`raft`](crate::raft), which can handle compacted logs.
 
 pub mod contract;
 mod rules;
@@ -25,16 +25,16 @@ use harness::serve::Service;
 use shared_log::{Config, Node};
 use sim::Local;
 
-use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, MENDED, PARTED, RECOVERED, SECOND_LEADER};
+use crate::raft::invariants::{Invariant, only};
+use crate::raft::judges::{APPLIED, ASKED_FOLLOWER, ELECTED, LOG_BACK, LOGS_DIFFER, MENDED, RECOVERED, SECOND_LEADER};
 use crate::raft::judges::{SUCCEEDED, another_leads, elected_and_stays};
-use crate::raft::laws::{Law, only};
 use crate::raft::names;
 use crate::raft::schedules::{elections, replication, restarts};
-use rules::{All, CONFIRMED, CUT, InOrder, SENT_STATE};
+use rules::{AllRules, CONFIRMED, CUT, InOrder, SENT_SNAPSHOT};
 use scenarios::leases::{self, OnReturn, returning_candidates};
 use scenarios::small::{self, Searches, all};
 use scenarios::{disks, early, lost_leader, mixed_in_old_tokens, tails, transfers, with_snapshots};
-use world::{Habits, OnTop, Played, View, playground};
+use world::{Habits, OnTop, SimulatedService, View, playground};
 
 pub use crate::raft::{Role, Term};
 pub use contract::{Bytes, Entry, RaftSnapshot};
@@ -56,7 +56,7 @@ pub fn serve<R: RaftSnapshot>() -> Box<dyn Service> {
     processes::serve(nodes::<R>)
 }
 
-fn nodes<R: RaftSnapshot>(configs: Vec<Config<Habits>>) -> Local<OnTop, Node<R, Played>> {
+fn nodes<R: RaftSnapshot>(configs: Vec<Config<Habits>>) -> Local<OnTop, Node<R, SimulatedService>> {
     Local::new(configs, View::of)
 }
 
@@ -76,9 +76,9 @@ const TRUTH: &str = "the_service_is_told_the_truth";
 const MEMORY: &str = "a_crash_changes_neither_state_nor_log";
 const MATCHING: &str = "logs_are_compared_beyond_what_was_cut";
 
-/// A rule that checks only the given laws.
-macro_rules! laws {
-    ($($law:ident),+) => { |seen, counts| rules::keeps_laws(seen, counts, &[$(Law::$law),+]) };
+/// A rule that checks only the given invariants.
+macro_rules! invariants {
+    ($($invariant:ident),+) => { |seen, counts| rules::keeps_invariants(seen, counts, &[$(Invariant::$invariant),+]) };
 }
 
 /// Every check, with its rule, its evidence, and its scenarios and searches. `exercise.toml` gives each its stage.
@@ -146,25 +146,25 @@ fn disk(Searches { crashes, .. }: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
         promise("the_log_is_cut", rules::is_cut, &[CUT, RESTARTED])
-            .random("crashes_in_a_transfer", runs(1), disks::half_lives)
+            .random("crashes_in_a_transfer", runs(1), disks::crashes_in_a_transfer)
             .random("long_life", runs(1), disks::long_life)
             .scripted("many_elections", runs(1), disks::many_elections),
 
-        promise(MEMORY, laws!(Memory), &[CUT, LOG_BACK])
+        promise(MEMORY, invariants!(Memory), &[CUT, LOG_BACK])
             .played_by(only!(Memory))
             .random("crashes", runs(5), |draw| with_snapshots(draw, restarts::crashes))
-            .random("follower_restarts", runs(5), disks::mended_disks)
+            .random("follower_restarts", runs(5), disks::follower_restarts)
             .search("any_crash", crashes.about(all!(Memory))),
 
         promise(
             "nobody_hears_of_anything_before_it_is_on_the_disk",
-            laws!(Votes, OneLeader, Majority, Committed, Complete, OneCommand, Kept, Matching),
+            invariants!(Votes, OneLeader, Majority, Committed, Complete, OneCommand, Kept, Matching),
             &[CUT, RESTARTED, WRITE_LOST, SECOND_LEADER],
         )
             .random("crashes", runs(3), |draw| with_snapshots(draw, restarts::crashes))
             .random("all_crash", runs(3), scenarios::all_crash)
-            .random("crash_in_a_compaction", runs(5), disks::half_cut)
-            .random("crash_in_a_repair", runs(9), disks::half_put_right)
+            .random("crash_in_a_compaction", runs(5), disks::crash_in_a_compaction)
+            .random("crash_in_a_repair", runs(9), disks::crash_in_a_repair)
             .search("any_crash", crashes.about(all!(Majority, Committed, Complete, OneCommand, Kept, Matching))),
     ]
 }
@@ -174,7 +174,7 @@ fn disk(Searches { crashes, .. }: &Searches) -> Vec<Spec<World>> {
 fn boundary(Searches { logs, late, .. }: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
-        promise(MATCHING, laws!(Matching), &[CUT, PARTED])
+        promise(MATCHING, invariants!(Matching), &[CUT, LOGS_DIFFER])
             .played_by(only!(Matching))
             .random("stray_logs", runs(3), |draw| with_snapshots(draw, replication::stray_logs))
             .random("stray_tails", runs(3), tails::stray_tails)
@@ -182,24 +182,24 @@ fn boundary(Searches { logs, late, .. }: &Searches) -> Vec<Spec<World>> {
             .random("later_tails", runs(4), tails::later_tails)
             .search("partitions", logs.about(all!(Matching))),
 
-        promise("what_was_cut_counts_in_elections", laws!(Complete), &[CUT, PARTED])
+        promise("what_was_cut_counts_in_elections", invariants!(Complete), &[CUT, LOGS_DIFFER])
             .played_by(only!(Complete))
             .random("stray_logs", runs(8), |draw| with_snapshots(draw, replication::stray_logs))
             .search("partitions", logs.about(all!(Complete))),
 
-        promise("what_comes_late_takes_nothing_back", laws!(Kept), &[SENT_STATE, DUPLICATED, OVERTAKEN])
+        promise("what_comes_late_takes_nothing_back", invariants!(Kept), &[SENT_SNAPSHOT, DUPLICATED, OVERTAKEN])
             .played_by(only!(Kept))
-            .random("late_snapshots", runs(8), transfers::late_states)
+            .random("late_snapshots", runs(8), transfers::late_snapshots)
             .random("old_entries_twice", runs(4), scenarios::old_entries_twice)
             .search("late_messages", late.about(all!(Kept))),
 
-        promise(names::ONE_COMMAND, rules::is_sound, &[CUT, PARTED])
+        promise(names::ONE_COMMAND, rules::is_safe, &[CUT, LOGS_DIFFER])
             .played_by(only!(Committed, Majority, OneCommand, OneVote, Votes, OneLeader))
             .random("unaware_tails", runs(4), tails::unaware_tails)
             .random("old_mates", runs(4), tails::old_mates)
             .random("half_a_batch", runs(4), disks::half_a_batch)
             .random("old_entries", runs(4), scenarios::old_entries)
-            .random("late_snapshots", runs(2), transfers::late_states)
+            .random("late_snapshots", runs(2), transfers::late_snapshots)
             .random("stray_tails", runs(2), tails::stray_tails)
             .random("short_reigns", runs(20), scenarios::short_reigns)
             .random("kept_tails", runs(2), tails::kept_tails)
@@ -212,26 +212,26 @@ fn boundary(Searches { logs, late, .. }: &Searches) -> Vec<Spec<World>> {
 fn transfer(_: &Searches) -> Vec<Spec<World>> {
     let promise = promise::<World>;
     vec![
-        promise("who_is_far_behind_catches_up", rules::is_mended, &[MENDED])
+        promise("who_is_far_behind_catches_up", rules::catches_up_unless_gone, &[MENDED])
             .random("long_conflict", runs(2), transfers::long_conflict)
             .scripted("two_in_need", runs(1), transfers::two_in_need),
 
-        promise("a_state_is_not_sent_over_and_over", rules::flows, &[SENT_STATE])
+        promise("a_state_is_not_sent_over_and_over", rules::works_over_narrow_links, &[SENT_SNAPSHOT])
             .random("narrow_links", runs(3), transfers::narrow_links)
             .scripted("long_silence", runs(1), transfers::long_silence)
             .scripted("nobody_behind", runs(1), transfers::nobody_behind),
 
-        promise(names::RECOVERS, rules::recovers_soundly, &[RECOVERED, RESTARTED, SECOND_LEADER])
+        promise(names::RECOVERS, rules::recovers_safely, &[RECOVERED, RESTARTED, SECOND_LEADER])
             .random("second_reigns", runs(4), |draw| mixed_in_old_tokens(draw, scenarios::second_reigns))
             .scripted("alone_for_a_minute", runs(2), |draw| mixed_in_old_tokens(draw, scenarios::alone_for_a_minute))
             .random("any_faults", runs(6), scenarios::mixed_faults)
-            .random("unheard_follower", runs(4), transfers::unheard)
-            .scripted("lost_snapshot", runs(2), transfers::lost_states)
-            .scripted("newer_snapshot", runs(2), transfers::newer_states)
+            .random("unheard_follower", runs(4), transfers::unheard_follower)
+            .scripted("lost_snapshot", runs(2), transfers::lost_snapshot)
+            .scripted("newer_snapshot", runs(2), transfers::newer_snapshot)
             .scripted("lost_answer", runs(2), transfers::lost_answers)
             .random("late_refusal", runs(4), transfers::late_refusals)
-            .random("fault_in_a_transfer", runs(14), transfers::troubled_states)
-            .scripted("snapshots_in_vain", runs(2), transfers::vain_states)
+            .random("fault_in_a_transfer", runs(14), transfers::fault_in_a_transfer)
+            .scripted("snapshots_in_vain", runs(2), transfers::snapshots_in_vain)
             .extremes(&scenarios::any_faults(), Counts::USUAL)
             .triggered(&scenarios::any_faults(), 52, Schedules::Own),
     ]
@@ -253,7 +253,7 @@ fn in_later_stages(Searches { logs, .. }: &Searches) -> Vec<Spec<World>> {
             .testing(names::APPLIES)
                 .random("few_commands", runs(7), |draw| with_snapshots(draw, replication::few_commands))
             .testing(IN_ORDER)
-                .random("follower_restarts", runs(4), disks::mended_disks)
+                .random("follower_restarts", runs(4), disks::follower_restarts)
                 .random("overtaken", runs(10), transfers::overtaken)
                 .search("partitions", logs.about(small::in_order))
             .testing(TRUTH)

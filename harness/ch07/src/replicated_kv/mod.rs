@@ -28,12 +28,15 @@ use sim::Local;
 use sim::swarm::Kind;
 use store::patient::Answered;
 
-use rules::{Alike, Kept, NEW_LEADER, Once, READ, REPEATED, RESTORED};
-use rules::{alike, answered, frugal, kept, linearizable, once, restored, says_so, soon, whole};
+use rules::{Alike, NEW_LEADER, Once, READ, REPEATED, RESTORED, SnapshotsKept};
+use rules::{
+    alike, answered, answered_and_linearizable, answers_in_time, kept, linearizable, once, proposes_only_writes,
+    refuses_unless_leading, restored,
+};
 use scenarios::small::{self, InTurn};
-use scenarios::{calm, long_life, lost_leaders, many_writes, short_reigns, trouble, without_copies};
+use scenarios::{long_life, lost_leaders, many_writes, no_faults, random_faults, short_reigns, without_copies};
 use world::Log::{Played, Real};
-use world::{Given, Serving, View, playground, redis};
+use world::{DefaultLog, Serving, View, playground, redis};
 
 pub use contract::{Answer, Outcome, ReplicatedKv};
 pub use shared_log::{Context, Index, LEASE_MS, Replica, Standing};
@@ -41,7 +44,7 @@ pub use store::{Operation, Request, RequestId};
 
 /// The exercise, with `R` as the replicas.
 pub fn exercise<R: ReplicatedKv>() -> Exercise {
-    on_log::<Given<R>, R>()
+    on_log::<DefaultLog<R>, R>()
 }
 
 /// The exercise, with `L` as the underlying log. If `L` has no simulated mode, only one promise can be kept.
@@ -56,7 +59,7 @@ pub fn remote() -> Exercise {
 
 /// The service that each process of the remote exercise runs, with `R` as every replica.
 pub fn serve<R: ReplicatedKv>() -> Box<dyn Service> {
-    processes::serve(nodes::<Given<R>, R>)
+    processes::serve(nodes::<DefaultLog<R>, R>)
 }
 
 fn nodes<L: Log<R>, R: ReplicatedKv>(configs: Vec<Config<()>>) -> Local<Serving, Node<L, R>> {
@@ -85,36 +88,36 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
     let in_order = |small| look(nodes, small, Linearizable::default);
     vec![
         promise(READS, linearizable, &[READ])
-            .random("no_faults", runs(8), |draw| without_copies(calm(draw, 30, 1_500, 50))),
+            .random("no_faults", runs(8), |draw| without_copies(no_faults(draw, 30, 1_500, 50))),
 
-        promise(REDIRECTS, says_so, &[])
-            .random("no_faults", runs(4), |draw| without_copies(scenarios::early(draw))),
+        promise(REDIRECTS, refuses_unless_leading, &[])
+            .random("no_faults", runs(4), |draw| without_copies(scenarios::early_requests(draw))),
 
         promise(ALIKE, alike, &[READ])
             .played_by(|seen, _| seen.keeps(Alike::default()))
-            .random("crashes_and_clocks", runs(16), |draw| trouble(draw, Played, &[Clock, Crash, Delay, Drift]))
+            .random("crashes_and_clocks", runs(16), |draw| random_faults(draw, Played, &[Clock, Crash, Delay, Drift]))
             .search("crashes", look(nodes, small::crashes, Alike::default)),
 
         promise("a_request_takes_effect_once", once, &[READ, REPEATED])
             .played_by(|seen, _| seen.keeps(Once::default()))
-            .random("retries", runs(30), |draw| trouble(draw, Played, &[Loss, OneWay, Pause, Crash, SlowNode]))
+            .random("retries", runs(30), |draw| random_faults(draw, Played, &[Loss, OneWay, Pause, Crash, SlowNode]))
             .search("retried", look(nodes, small::retried, Once::default))
             .search("late_copy", look(nodes, small::late, InTurn::<Once, 2>::default)),
 
         promise("nothing_is_answered_before_it_is_committed", linearizable, &[READ, NEW_LEADER])
-            .random("partitions", runs(20), |draw| trouble(draw, Played, &[Partition, OneWay, Loss]))
-            .search("index_reused", look(nodes, small::mistaken, InTurn::<Linearizable<Serving>, 1>::default)),
+            .random("partitions", runs(20), |draw| random_faults(draw, Played, &[Partition, OneWay, Loss]))
+            .search("index_reused", look(nodes, small::index_reused, InTurn::<Linearizable<Serving>, 1>::default)),
 
         promise(FRESH_READS, linearizable, &[READ, NEW_LEADER])
             .random("late_entries", runs(20), scenarios::late_entries)
-            .random("unaware_leader", runs(30), scenarios::unaware)
+            .random("unaware_leader", runs(30), scenarios::unaware_leader)
             .search("late_commit", in_order(small::read_at_the_writer))
             .search("late_leader", in_order(|| small::read_at_the_old_leader(About::Late)))
             .search("leader_cut_off", in_order(|| small::read_at_the_old_leader(About::Partitions))),
 
         promise(ANY_FAULTS, linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
             .played_by(|seen, _| seen.is_linearizable())
-            .random("any_faults", runs(60), |draw| trouble(draw, Played, &Kind::ANY))
+            .random("any_faults", runs(60), |draw| random_faults(draw, Played, &Kind::ANY))
             .search("overwritten", look(nodes, small::overwritten, InTurn::<Linearizable<Serving>, 2>::default))
             .testing(FRESH_READS)
                 .extremes(&scenarios::any_faults(), Counts::USUAL)
@@ -122,26 +125,26 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
             .testing(ANSWERED)
                 .triggered(&scenarios::few_requests(), 50, Schedules::Any(scenarios::recovery_ms)),
 
-        promise("it_works_on_a_real_log", whole, &[READ, REPEATED, NEW_LEADER, RESTARTED])
+        promise("it_works_on_a_real_log", answered_and_linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
             .random("lost_leaders", runs(12), |draw| lost_leaders(draw, Real, 60))
-            .random("any_faults", runs(12), |draw| trouble(draw, Real, &Kind::ANY))
+            .random("any_faults", runs(12), |draw| random_faults(draw, Real, &Kind::ANY))
             .testing(REDIRECTS)
-                .random("real_log", runs(6), |draw| trouble(draw, Real, &[Partition, OneWay, Loss])),
+                .random("real_log", runs(6), |draw| random_faults(draw, Real, &[Partition, OneWay, Loss])),
 
-        promise("a_leader_answers_soon", soon, &[READ])
-            .random("no_faults", runs(4), |draw| calm(draw, 40, 1_500, 50))
-            .random("mostly_reads", runs(2), |draw| calm(draw, 80, 1_500, 90))
+        promise("a_leader_answers_soon", answers_in_time, &[READ])
+            .random("no_faults", runs(4), |draw| no_faults(draw, 40, 1_500, 50))
+            .random("mostly_reads", runs(2), |draw| no_faults(draw, 80, 1_500, 90))
             .random("crowds", runs(2), scenarios::crowds),
 
-        promise("reads_add_nothing_to_the_log", frugal, &[READ])
-            .random("no_faults", runs(2), |draw| calm(draw, 200, 3_000, 98))
+        promise("reads_add_nothing_to_the_log", proposes_only_writes, &[READ])
+            .random("no_faults", runs(2), |draw| no_faults(draw, 200, 3_000, 98))
             .random("lost_leaders", runs(2), |draw| lost_leaders(draw, Played, 98))
             .random("short_reigns", runs(2), |draw| short_reigns(draw, 1_500)),
 
         promise("the_log_does_not_grow_for_ever", kept, &[READ])
-            .played_by(|seen, _| seen.keeps(Kept::default()))
+            .played_by(|seen, _| seen.keeps(SnapshotsKept::default()))
             .scripted("long_life", runs(1), |draw| long_life(draw, 0))
-            .scripted("many_keys_and_clients", runs(1), scenarios::everybody_everywhere)
+            .scripted("many_keys_and_clients", runs(1), scenarios::many_keys_and_clients)
             .scripted("short_reigns", runs(1), |draw| short_reigns(draw, 7_000))
             .random("many_writes", runs(5), many_writes),
 
@@ -151,13 +154,13 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
 
         promise(ANSWERED, answered, &[READ, NEW_LEADER])
             .random("lost_leaders", runs(15), |draw| lost_leaders(draw, Played, 60))
-            .random("faults", runs(15), |draw| trouble(draw, Played, OUTAGES))
+            .random("faults", runs(15), |draw| random_faults(draw, Played, OUTAGES))
             .search("partitions", look(nodes, small::calm, Answered::default)),
 
         check("the_earlier_promises_hold_with_late_copies", &[READ, REPEATED])
             .testing(READS)
-                .random("late_copies", runs(8), |draw| calm(draw, 30, 1_500, 50))
+                .random("late_copies", runs(8), |draw| no_faults(draw, 30, 1_500, 50))
             .testing(REDIRECTS)
-                .random("late_copies", runs(6), scenarios::early),
+                .random("late_copies", runs(6), scenarios::early_requests),
     ]
 }

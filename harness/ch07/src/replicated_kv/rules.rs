@@ -26,26 +26,26 @@ type History = processes::History<Serving>;
 
 /// The replicas look like one store.
 pub fn linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.is_linearizable()
 }
 
 /// Replicas that have applied the same entries are [`Alike`].
 pub fn alike(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(Alike::default())
 }
 
 /// Each write takes effect [`Once`].
 pub fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(Once::default())
 }
 
-/// Snapshots are [`Kept`] often, and are small.
+/// Snapshots are [kept](SnapshotsKept) often, and are small.
 pub fn kept(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
-    seen.keeps(Kept::default())
+    count_evidence(seen, evidence);
+    seen.keeps(SnapshotsKept::default())
 }
 
 /// The replicas are alike, and look like one store.
@@ -55,19 +55,19 @@ pub fn restored(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// The replicas look like one store, and every client is answered.
-pub fn whole(seen: &History, evidence: &mut Evidence) -> Verdict {
+pub fn answered_and_linearizable(seen: &History, evidence: &mut Evidence) -> Verdict {
     answered(seen, evidence).map_err(|breach| breach.of_promise(ANSWERED))?;
     seen.is_linearizable().map_err(|breach| breach.of_promise(ANY_FAULTS))
 }
 
 /// Every client has its answer in the end.
 pub fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.settles(Answered::default())
 }
 
 /// Counts the evidence of a run.
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     let (mut asked, mut leaders) = (BTreeSet::new(), BTreeSet::new());
     for noted in &seen.facts {
         match &noted.fact {
@@ -87,8 +87,8 @@ fn count(seen: &History, evidence: &mut Evidence) {
 }
 
 /// A leader accepts requests. Any other replica says immediately that it does not lead.
-pub fn says_so(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+pub fn refuses_unless_leading(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count_evidence(seen, evidence);
     for (place, asked, request) in seen.requests() {
         let leads = seen.view(asked.node, place).is_some_and(|view| view.leads_since.is_some());
         let is_answer = |answer: &Answer| answer.id == request.id;
@@ -129,8 +129,8 @@ fn is_late(seen: &History, place: usize, id: RequestId) -> bool {
 }
 
 /// A leader answers in time.
-pub fn soon(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+pub fn answers_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count_evidence(seen, evidence);
     for (place, asked, request) in seen.requests() {
         let leads = seen.view(asked.node, place).is_some_and(|view| view.leads_since.is_some());
         if !leads || is_late(seen, place, request.id) {
@@ -152,8 +152,8 @@ pub fn soon(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Replicas propose entries for writes, and almost nothing else.
-pub fn frugal(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+pub fn proposes_only_writes(seen: &History, evidence: &mut Evidence) -> Verdict {
+    count_evidence(seen, evidence);
     let is_write = |operation: &Operation| !matches!(operation, Operation::Get { .. });
     let writes = seen.requests().filter(|(_, _, request)| is_write(&request.operation)).count() as u64;
     let reads = seen.requests().count() as u64 - writes;
@@ -273,7 +273,7 @@ impl Once {
 
 /// The log after the last kept snapshot stays short, and snapshots stay small.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Kept {
+pub struct SnapshotsKept {
     /// The largest total size that all strings have ever had, in bytes.
     strings: usize,
     clients: BTreeSet<u16>,
@@ -282,7 +282,7 @@ pub struct Kept {
     seen: BTreeMap<NodeId, Index>,
 }
 
-impl Rule<Serving> for Kept {
+impl Rule<Serving> for SnapshotsKept {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         let View { strings, handed, kept: (kept, bytes), leads_since, .. } = match fact {
             Fact::Asked(Request { id, operation }) => {

@@ -7,16 +7,16 @@ use sim::NodeId;
 use super::super::NAMED;
 use super::super::contract::Request;
 use super::super::world::Changing;
-use crate::raft::laws::Laws;
+use crate::raft::invariants::Invariants;
 use crate::raft::voters::Voters;
 use crate::raft::workload::Log;
 use crate::raft::{Entry, Index, Role};
 
 /// A node's members are the ones that its log names.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Named(pub Voters);
+pub struct MembersMatchLog(pub Voters);
 
-impl Rule<Changing> for Named {
+impl Rule<Changing> for MembersMatchLog {
     fn see(&mut self, node: NodeId, fact: &Fact<Changing>) -> Verdict {
         let Fact::Shows(view) = fact else { return Ok(()) };
         let log = &view.raft.log;
@@ -40,9 +40,9 @@ impl Rule<Changing> for Named {
 
 /// Leaders make one change at a time, and only when the previous change is committed.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct OneByOne {
+pub struct OneChangeAtATime {
     /// Tracks what is committed.
-    known: Laws,
+    known: Invariants,
     first: Voters,
     /// The last index of each node's log when the node was last seen.
     seen: Vec<Index>,
@@ -50,10 +50,10 @@ pub struct OneByOne {
     asked: [Voters; 2],
 }
 
-impl OneByOne {
+impl OneChangeAtATime {
     /// The rule for a cluster of `nodes` nodes with these initial members.
     pub fn of(nodes: usize, first: Voters) -> Self {
-        OneByOne { known: Laws::of(&[], nodes), first, seen: vec![0; nodes], asked: Default::default() }
+        OneChangeAtATime { known: Invariants::of(&[], nodes), first, seen: vec![0; nodes], asked: Default::default() }
     }
 
     /// Checks a configuration that a leader has appended.
@@ -100,7 +100,7 @@ impl OneByOne {
     }
 }
 
-impl Rule<Changing> for OneByOne {
+impl Rule<Changing> for OneChangeAtATime {
     fn see(&mut self, node: NodeId, fact: &Fact<Changing>) -> Verdict {
         self.known.see(node, fact)?;
         let [added, removed] = &mut self.asked;

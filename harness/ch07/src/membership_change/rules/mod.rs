@@ -8,18 +8,18 @@ use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History, Rule, Run, TimedFact};
 use sim::{Fault, NodeId, Span};
 
-pub use self::configurations::{Named, OneByOne};
+pub use self::configurations::{MembersMatchLog, OneChangeAtATime};
 use super::contract::{CHANGE_MS, GO_MS, Request, SILENT_MS};
 use super::world::Changing;
 use super::{APPLIES, IN_TIME};
 use crate::raft::Role;
 use crate::raft::contract::APPLY_MS;
+use crate::raft::invariants::{Invariant, Invariants};
 use crate::raft::judges::{
     another_leads, applied_in_time, elected_and_stays, keeps, stays, steps_down, takes_or_names_the_leader,
 };
-use crate::raft::laws::{Law, Laws};
 use crate::raft::reigns::{Answer, Reign, answers, applied, highest, last_trouble_ms, reigns};
-use crate::raft::reigns::{lane, standing, standing_at};
+use crate::raft::reigns::{describe_nodes, describe_nodes_at, lane};
 use crate::raft::schedules::ELECTION_MS;
 use crate::raft::voters::Voters;
 use crate::raft::workload::{commands, keepers, leader};
@@ -34,10 +34,14 @@ pub const ADDED: &str = "a node is added";
 pub const REMOVED: &str = "a node is removed";
 pub const CHANGED: &str = "a configuration is in a log";
 
-/// No node breaks these laws.
-pub fn keeps_laws(seen: &History<Changing>, evidence: &mut Evidence, laws: &'static [Law]) -> Verdict {
-    count(seen, evidence);
-    keeps(seen, evidence, laws)
+/// No node breaks these invariants.
+pub fn keeps_invariants(
+    seen: &History<Changing>,
+    evidence: &mut Evidence,
+    invariants: &'static [Invariant],
+) -> Verdict {
+    count_changes(seen, evidence);
+    keeps(seen, evidence, invariants)
 }
 
 /// Only a leader takes a command, and all members apply it in time.
@@ -46,16 +50,16 @@ pub fn serves(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
     applied_soon(seen, evidence)
 }
 
-/// A crash changes no log, and the members are [`Named`] by it.
-pub fn named(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
-    keeps_laws(seen, evidence, &[Law::Memory])?;
-    seen.keeps(Named(seen.run.extra))
+/// A crash changes no log, and [the members match it](MembersMatchLog).
+pub fn members_match_log(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+    keeps_invariants(seen, evidence, &[Invariant::Memory])?;
+    seen.keeps(MembersMatchLog(seen.run.extra))
 }
 
-/// Changes are made [`OneByOne`].
-pub fn one_by_one(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
-    keeps_laws(seen, evidence, &[])?;
-    seen.keeps(OneByOne::of(seen.run.nodes, seen.run.extra))
+/// Changes are made [one at a time](OneChangeAtATime).
+pub fn one_change_at_a_time(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
+    keeps_invariants(seen, evidence, &[])?;
+    seen.keeps(OneChangeAtATime::of(seen.run.nodes, seen.run.extra))
 }
 
 /// Each change is made in time, and costs the members neither their leader nor a command.
@@ -73,12 +77,12 @@ pub fn changes_in_time(seen: &History<Changing>, evidence: &mut Evidence) -> Ver
 pub fn makes_way(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
     takes_or_names_the_leader(seen, evidence)?;
     holds_in_time(seen, evidence)?;
-    goes_in_time(seen)?;
-    gives_up_in_time(seen)
+    removed_leader_steps_down(seen)?;
+    isolated_leader_steps_down(seen)
 }
 
 /// Counts changes.
-fn count(seen: &History<Changing>, evidence: &mut Evidence) {
+fn count_changes(seen: &History<Changing>, evidence: &mut Evidence) {
     let has_changed = |node| seen.view(node, seen.facts.len()).is_some_and(|view| !view.raft.log.voters.is_empty());
     evidence.count_many(CHANGED, seen.nodes().filter(|node| has_changed(*node)).count() as u64);
 }
@@ -171,7 +175,7 @@ fn holds_in_time(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
                 "within {} ms all members have the change, and have applied what was applied before",
                 by_ms - at_ms
             ),
-            standing_at(seen, by_ms),
+            describe_nodes_at(seen, by_ms),
         );
         let breach = breach.by_fine_print("In time").noted(by_ms, lane(late), "the change is overdue");
         return Err(breach.because(first.event).of_promise(IN_TIME));
@@ -189,8 +193,8 @@ pub fn counts_again(seen: &History<Changing>, evidence: &mut Evidence) -> Verdic
 }
 
 /// A leader steps down if a committed configuration has removed it, however that happened.
-fn goes_in_time(seen: &History<Changing>) -> Verdict {
-    let mut known = Laws::of(&[], seen.run.nodes);
+fn removed_leader_steps_down(seen: &History<Changing>) -> Verdict {
+    let mut known = Invariants::of(&[], seen.run.nodes);
     // Each node's view, and since when it should step down.
     let mut nodes = vec![(None, None); seen.run.nodes];
     let is_late = |since: Option<u64>, at_ms| since.is_some_and(|since_ms| since_ms + GO_MS + LATENCY_MS < at_ms);
@@ -198,7 +202,7 @@ fn goes_in_time(seen: &History<Changing>) -> Verdict {
         Breach::new(
             format!("{node} led, although a configuration without it had been committed more than {GO_MS} ms before"),
             format!("it steps down within {GO_MS} ms of that commit, no matter which leader removed it"),
-            standing(seen),
+            describe_nodes(seen),
         )
     };
     for noted in &seen.facts {
@@ -224,7 +228,7 @@ fn goes_in_time(seen: &History<Changing>) -> Verdict {
 }
 
 /// A leader that hears from no majority steps down.
-fn gives_up_in_time(seen: &History<Changing>) -> Verdict {
+fn isolated_leader_steps_down(seen: &History<Changing>) -> Verdict {
     let reigns = reigns(seen);
     for fault in &seen.faults {
         let (Fault::Partition { span, .. } | Fault::OneWay { span, .. }) = fault else { continue };
@@ -254,7 +258,7 @@ fn gives_up_in_time(seen: &History<Changing>) -> Verdict {
                     "it steps down within {GO_MS} ms of the last answer: the others may have a new leader, and may \
                      have removed it"
                 ),
-                standing_at(seen, by_ms),
+                describe_nodes_at(seen, by_ms),
             );
             return Err(breach.noted(by_ms, lane(*node), "still leads"));
         }
@@ -275,7 +279,7 @@ fn loses_nothing(seen: &History<Changing>) -> Verdict {
                 asked.at_ms()
             ),
             "every member applies it, whichever nodes are added or removed",
-            standing(seen),
+            describe_nodes(seen),
         );
         let breach = seen.missing(breach, *lacks, format!("has not applied {command}"));
         return Err(breach.because(asked.event).of_promise(APPLIES));
@@ -320,7 +324,7 @@ fn waits_for_nobody(seen: &History<Changing>, evidence: &mut Evidence) -> Verdic
                 "a node that has not answered for {SILENT_MS} ms is not added while the others would need it for a \
                  majority"
             ),
-            standing(seen),
+            describe_nodes(seen),
         );
         return Err(breach.at(added.event));
     }

@@ -1,10 +1,10 @@
 //! The runs that the table names. Many are those of `raft`, with membership changes added.
 //!
-//! - `coming`: a node is being added; `going`: a node is being removed.
+//! - `additions`: a node is being added; `removals`: a node is being removed.
 //! - `small`: small clusters whose runs are all explored.
 
-pub mod coming;
-pub mod going;
+pub mod additions;
+pub mod removals;
 pub mod small;
 
 use harness::exercise::Draw;
@@ -13,15 +13,17 @@ use harness::processes::{self, Act, Aimed, Loss, Run, Who};
 use rand::RngExt;
 use sim::{Fault, NodeId, Span};
 
-use super::world::{Changing, Wish};
+use super::world::{Changing, ClientRequest};
 use crate::raft::schedules::restarts::{self, SecondCrash};
-use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, elections, n, replication};
+use crate::raft::schedules::{
+    self as raft, ELECTION_MS, FOR_GOOD_MS, ask_leader, between, crash, elections, n, replication,
+};
 use crate::raft::voters::Voters;
 use crate::raft::workload::{Consensus, Next};
 
 type Schedule = processes::Schedule<Changing>;
 type RaftSchedule = processes::Schedule<Consensus>;
-type Entry = processes::Entry<Wish>;
+type Entry = processes::Entry<ClientRequest>;
 
 /// How many nodes there are, members or not.
 const NODES: usize = 5;
@@ -38,11 +40,11 @@ pub fn any_faults() -> Allowed<Changing> {
 /// Turns a schedule of `raft` into one with these initial members.
 fn with(members: Voters, schedule: RaftSchedule) -> Schedule {
     let act = |act| match act {
-        Act::Ask { times, every_ms, .. } => Act::Ask { ask: Wish::Command, times, every_ms },
+        Act::Ask { times, every_ms, .. } => Act::Ask { ask: ClientRequest::Command, times, every_ms },
         Act::Lose { loss, for_ms } => Act::Lose { loss, for_ms },
     };
     let entry = |entry| match entry {
-        processes::Entry::Ask { node, at_ms, .. } => Entry::Ask { node, ask: Wish::Command, at_ms },
+        processes::Entry::Ask { node, at_ms, .. } => Entry::Ask { node, ask: ClientRequest::Command, at_ms },
         processes::Entry::Aimed(aimed) => {
             Entry::Aimed(Aimed { at_ms: aimed.at_ms, who: aimed.who, act: act(aimed.act) })
         }
@@ -53,12 +55,12 @@ fn with(members: Voters, schedule: RaftSchedule) -> Schedule {
     Schedule { setup: Run::with(NODES, heal_ms, end_ms, members), entries }
 }
 
-/// Asks the current leader for `wish`, repeatedly for `for_ms`.
-fn wish(wish: Wish, at_ms: u64, for_ms: u64) -> Entry {
-    hasty(wish, at_ms, for_ms, 50)
+/// Asks the current leader for `request`, repeatedly for `for_ms`.
+fn keep_asking(request: ClientRequest, at_ms: u64, for_ms: u64) -> Entry {
+    ask_every(request, at_ms, for_ms, 50)
 }
 
-fn hasty(ask: Wish, at_ms: u64, for_ms: u64, every_ms: u64) -> Entry {
+fn ask_every(ask: ClientRequest, at_ms: u64, for_ms: u64, every_ms: u64) -> Entry {
     let act = Act::Ask { ask, times: for_ms.div_ceil(every_ms), every_ms };
     Entry::Aimed(Aimed { at_ms, who: Who::Leader, act })
 }
@@ -77,17 +79,17 @@ fn other_members(draw: &mut Draw, members: Voters) -> Voters {
 
 /// While the faults last, members are added and removed, some before earlier changes are committed. Sometimes one is
 /// added while another is removed.
-fn restless(draw: &mut Draw, first: Voters, schedule: RaftSchedule) -> Schedule {
-    let (mut members, mut at_ms) = (first, about(draw, 500, 900));
+fn add_random_changes(draw: &mut Draw, first: Voters, schedule: RaftSchedule) -> Schedule {
+    let (mut members, mut at_ms) = (first, between(draw, 500, 900));
     let mut schedule = with(first, schedule);
     while at_ms + 100 < schedule.setup.heal_ms.min(schedule.setup.end_ms) {
-        let for_ms = about(draw, 100, 500).min(schedule.setup.heal_ms - at_ms);
+        let for_ms = between(draw, 100, 500).min(schedule.setup.heal_ms - at_ms);
         members = other_members(draw, members);
         if draw.random.random_bool(0.3) {
             members = other_members(draw, members);
         }
-        schedule.entries.push(hasty(
-            Wish::Members(members),
+        schedule.entries.push(ask_every(
+            ClientRequest::Members(members),
             at_ms,
             for_ms,
             if for_ms.is_multiple_of(2) { 50 } else { 7 },
@@ -100,41 +102,45 @@ fn restless(draw: &mut Draw, first: Voters, schedule: RaftSchedule) -> Schedule 
 /// There are no faults. Members are added and removed while commands are in flight.
 pub fn busy_changes(draw: &mut Draw) -> Schedule {
     let nodes = draw.random.random_range(2..=NODES);
-    let every_ms = about(draw, 5, 30);
-    restless(draw, Voters::everybody(nodes), raft::schedule(nodes, 2_500, vec![asks(600, 60, every_ms)]))
+    let every_ms = between(draw, 5, 30);
+    add_random_changes(
+        draw,
+        Voters::everybody(nodes),
+        raft::schedule(nodes, 2_500, vec![ask_leader(600, 60, every_ms)]),
+    )
 }
 
 /// There are no faults, and many nodes are added at once. Then most of them are removed, and others are added.
 pub fn crowds(draw: &mut Draw) -> Schedule {
     let first = Voters::everybody(draw.random.random_range(1..=2));
-    let mut schedule = with(first, raft::schedule(NODES, 2_300, vec![asks(600, 40, 40)]));
+    let mut schedule = with(first, raft::schedule(NODES, 2_300, vec![ask_leader(600, 40, 40)]));
     let few = Voters::everybody(NODES).toggled(n(2)).toggled(n(3)).toggled(n(draw.random.random_range(4..=NODES)));
     let others = few.toggled(n(2)).toggled(n(3)).toggled(n(1));
     for (members, at_ms) in [(Voters::everybody(NODES), 500), (few, 1_100), (others, 1_700)] {
-        let members = Wish::Members(members);
-        schedule.entries.extend([hasty(members, at_ms, 20, 1), wish(members, at_ms + 20, 580)]);
+        let members = ClientRequest::Members(members);
+        schedule.entries.extend([ask_every(members, at_ms, 20, 1), keep_asking(members, at_ms + 20, 580)]);
     }
     schedule
 }
 
 /// A change gets all the time that it may take. Then the leader is cut off with some commands, and all nodes crash.
-pub fn late_faults(draw: &mut Draw) -> Schedule {
+pub fn slow_change(draw: &mut Draw) -> Schedule {
     let entries = vec![
-        asks(CHANGE_MS, 1, 0),
-        raft::lose(CHANGE_MS + 20, Who::Leader, Loss::CutOff(0), about(draw, 400, 500)),
-        asks(CHANGE_MS + 30, 3, 0),
-        asks(CHANGE_MS + 450, 2, 0),
+        ask_leader(CHANGE_MS, 1, 0),
+        raft::lose(CHANGE_MS + 20, Who::Leader, Loss::CutOff(0), between(draw, 400, 500)),
+        ask_leader(CHANGE_MS + 30, 3, 0),
+        ask_leader(CHANGE_MS + 450, 2, 0),
         crash(CHANGE_MS + 550, Who::Everybody, 20),
     ];
     let mut schedule = with(Voters::everybody(3), raft::healed(NODES, CHANGE_MS + 600, entries));
-    schedule.entries.push(wish(Wish::Members(Voters::everybody(4)), 100, CHANGE_MS - 100));
+    schedule.entries.push(keep_asking(ClientRequest::Members(Voters::everybody(4)), 100, CHANGE_MS - 100));
     schedule
 }
 
 /// A schedule of `raft`, with membership changes added.
 fn with_changes(draw: &mut Draw, generator: fn(&mut Draw) -> RaftSchedule) -> Schedule {
     let schedule = generator(draw);
-    restless(draw, Voters::everybody(schedule.setup.nodes), schedule)
+    add_random_changes(draw, Voters::everybody(schedule.setup.nodes), schedule)
 }
 
 /// Logs diverge during changes.
@@ -167,7 +173,7 @@ pub fn mixed_faults(draw: &mut Draw) -> Schedule {
 pub fn crashes(draw: &mut Draw) -> Schedule {
     let schedule = restarts::crashes(draw);
     let first = Voters::everybody(if draw.index == 4 { 1 } else { schedule.setup.nodes });
-    if draw.index < 2 { with(first, schedule) } else { restless(draw, first, schedule) }
+    if draw.index < 2 { with(first, schedule) } else { add_random_changes(draw, first, schedule) }
 }
 
 /// A schedule of `raft`, with extra nodes that are not members.
@@ -207,12 +213,12 @@ pub fn long_calm(_: &mut Draw) -> Schedule {
 pub fn changes(draw: &mut Draw) -> Schedule {
     let (is_replaced, is_undone) = (draw.index % 5 == 4, draw.index == 2);
     let first = Voters::everybody(if is_replaced || is_undone { 1 } else { draw.random.random_range(1..NODES) });
-    let (mut members, mut at_ms) = (first, about(draw, 1_000, 1_200));
+    let (mut members, mut at_ms) = (first, between(draw, 1_000, 1_200));
     let last_words = [at_ms, at_ms + CHANGE_MS].map(|at_ms| {
-        let commands = about(draw, 1, 4);
-        asks(at_ms + 1 - commands, commands, 1)
+        let commands = between(draw, 1, 4);
+        ask_leader(at_ms + 1 - commands, commands, 1)
     });
-    let asked = [asks(700, about(draw, 1, 50), 0)].into_iter().chain(last_words).collect();
+    let asked = [ask_leader(700, between(draw, 1, 50), 0)].into_iter().chain(last_words).collect();
     let mut schedule = with(first, raft::schedule(NODES, 0, asked));
     for nth in 0..2 {
         let before = members;
@@ -222,12 +228,13 @@ pub fn changes(draw: &mut Draw) -> Schedule {
             _ if is_replaced => successor().toggled(n(draw.random.random_range(3..=NODES))),
             _ => other_members(draw, before),
         };
-        schedule.entries.push(wish(Wish::Members(members), at_ms, CHANGE_MS));
+        schedule.entries.push(keep_asking(ClientRequest::Members(members), at_ms, CHANGE_MS));
         if draw.index % 2 == 1 {
             // A newcomer needs the log first, and a change may take two steps.
             let comes = members.nodes().len() > before.nodes().len();
-            let after_ms = if comes { about(draw, 15, 40) } else { about(draw, 1, 9) } + nth * about(draw, 20, 70);
-            schedule.entries.push(crash(at_ms + after_ms, Who::Leader, about(draw, 5, 300)));
+            let after_ms =
+                if comes { between(draw, 15, 40) } else { between(draw, 1, 9) } + nth * between(draw, 20, 70);
+            schedule.entries.push(crash(at_ms + after_ms, Who::Leader, between(draw, 5, 300)));
         }
         at_ms += CHANGE_MS;
     }
@@ -240,10 +247,10 @@ pub fn changes(draw: &mut Draw) -> Schedule {
 /// change. Finally it is lost, and no node is elected without the nodes that were removed and added again.
 pub fn leads_again(draw: &mut Draw) -> Schedule {
     let (first, all) = (Voters::everybody(1), Voters::everybody(NODES));
-    let back_ms = about(draw, 2_500, 2_600);
+    let back_ms = between(draw, 2_500, 2_600);
     let alone = Fault::Partition { side: vec![n(1)], span: Span::new(1_200, back_ms) };
-    let mut schedule = with(first, raft::schedule(NODES, 12_800, vec![alone.into(), asks(600, 5, 20)]));
-    let wishes = [
+    let mut schedule = with(first, raft::schedule(NODES, 12_800, vec![alone.into(), ask_leader(600, 5, 20)]));
+    let requests = [
         (Voters::everybody(4), 450, 700),
         (first.toggled(n(4)), 1_205, 110),
         (Voters::everybody(3), 1_800, 700),
@@ -253,7 +260,9 @@ pub fn leads_again(draw: &mut Draw) -> Schedule {
         (Voters::everybody(3), 7_700, 5_000),
     ];
     schedule.entries.push(crash(7_705, Who::Node(n(1)), FOR_GOOD_MS));
-    schedule.entries.extend(wishes.map(|(members, at_ms, for_ms)| wish(Wish::Members(members), at_ms, for_ms)));
+    schedule
+        .entries
+        .extend(requests.map(|(members, at_ms, for_ms)| keep_asking(ClientRequest::Members(members), at_ms, for_ms)));
     schedule
 }
 
@@ -263,16 +272,16 @@ pub fn changes_after_faults(draw: &mut Draw) -> Schedule {
     let Run { heal_ms, .. } = schedule.setup;
     let for_ms = 2 * ELECTION_MS + 2_000;
     schedule.setup.end_ms = heal_ms + for_ms + 100;
-    schedule.entries.push(wish(Wish::Another, heal_ms, for_ms));
+    schedule.entries.push(keep_asking(ClientRequest::Another, heal_ms, for_ms));
     schedule
 }
 
 /// One of two members is removed, and more commands follow than a byte can count. So the last configuration is far back
 /// in the log.
 pub fn settled_long_ago(draw: &mut Draw) -> Schedule {
-    let asked = vec![asks(1_500, about(draw, 270, 300), 0)];
+    let asked = vec![ask_leader(1_500, between(draw, 270, 300), 0)];
     let mut schedule = with(Voters::everybody(2), raft::schedule(NODES, 1_600, asked));
-    schedule.entries.push(wish(Wish::Members(Voters::everybody(1)), 500, 900));
+    schedule.entries.push(keep_asking(ClientRequest::Members(Voters::everybody(1)), 500, 900));
     schedule
 }
 
@@ -284,17 +293,17 @@ pub fn late_answers(_: &mut Draw) -> Schedule {
     let entries = vec![
         late.into(),
         apart(vec![n(1), n(2)], 800, 1_300),
-        asks(805, 15, 10),
+        ask_leader(805, 15, 10),
         apart(vec![n(2)], 1_300, 2_400),
         // The next leader sends its last command only to the first leader, so no other remaining node can win.
         raft::lose(1_500, Who::Leader, Loss::CutOff(1), 20),
-        asks(1_501, 1, 0),
+        ask_leader(1_501, 1, 0),
         crash(1_520, Who::Leader, FOR_GOOD_MS),
-        asks(2_280, 9, 10),
+        ask_leader(2_280, 9, 10),
     ];
     // The first leader is certainly n1, because it starts as the sole member.
     let mut schedule = with(Voters::everybody(1), raft::healed(NODES, 2_400, entries));
-    schedule.entries.push(wish(Wish::Members(Voters::everybody(NODES)), 400, 390));
+    schedule.entries.push(keep_asking(ClientRequest::Members(Voters::everybody(NODES)), 400, 390));
     schedule
 }
 
@@ -309,9 +318,10 @@ fn slow_links(nodes: usize) -> impl Iterator<Item = processes::Entry<Next>> {
 /// are long out of date.
 pub fn replaced_members(draw: &mut Draw) -> Schedule {
     let members = if draw.random.random_bool(0.5) { successor() } else { successor().toggled(n(3)) };
-    let entries = vec![asks(600, 5, 10), crash(about(draw, 1_900, 2_100), Who::Everybody, about(draw, 5, 150))];
+    let entries =
+        vec![ask_leader(600, 5, 10), crash(between(draw, 1_900, 2_100), Who::Everybody, between(draw, 5, 150))];
     let mut schedule = with(Voters::everybody(1), raft::healed(NODES, 2_250, entries));
-    schedule.entries.push(wish(Wish::Members(members), 700, 1_100));
+    schedule.entries.push(keep_asking(ClientRequest::Members(members), 700, 1_100));
     schedule
 }
 
@@ -323,23 +333,26 @@ pub fn lonely_changes(draw: &mut Draw) -> Schedule {
     let strangers = draw.index as usize / 2 % 3;
     let first = (0..strangers).fold(all, |members, node| members.toggled(NodeId::new(node)));
     let crashes = draw.index.is_multiple_of(4);
-    let alone = raft::lose(800, Who::Leader, Loss::CutOff(strangers), about(draw, 600, 1_200));
+    let alone = raft::lose(800, Who::Leader, Loss::CutOff(strangers), between(draw, 600, 1_200));
     // A command comes before the isolated change, so that more than the change is undone.
-    let asked = vec![alone, asks(700, 1, 0), asks(801, 5, 20), asks(1_500, 3, 100)];
+    let asked = vec![alone, ask_leader(700, 1, 0), ask_leader(801, 5, 20), ask_leader(1_500, 3, 100)];
     let before = if crashes { first.toggled(last) } else { first };
     let mut schedule = with(before, raft::healed(NODES, 2_800, asked));
-    let act = Act::Ask { ask: Wish::Members(before.toggled(last)), times: 1, every_ms: 0 };
+    let act = Act::Ask { ask: ClientRequest::Members(before.toggled(last)), times: 1, every_ms: 0 };
     schedule.entries.push(Entry::Aimed(Aimed { at_ms: 100, who: Who::Everybody, act }));
     if crashes {
-        schedule.entries.push(wish(Wish::Members(first), 450, 340));
-        schedule.entries.push(crash(905, Who::Leader, about(draw, 5, 40)));
+        schedule.entries.push(keep_asking(ClientRequest::Members(first), 450, 340));
+        schedule.entries.push(crash(905, Who::Leader, between(draw, 5, 40)));
     }
     // If the leader is cut off with a non-member, that node is to be added. Before it has the log, another is to be
     // removed.
     let alone = if strangers > 0 { all.toggled(last) } else { other_members(draw, first) };
     let others = other_members(draw, first);
     // After a crash, a node must not confuse the members before the change with those before its last boot.
-    let at_ms = if crashes { 2_050 } else { about(draw, 1_000, 1_200) };
-    schedule.entries.extend([hasty(Wish::Members(alone), 801, 100, 7), wish(Wish::Members(others), at_ms, 1_000)]);
+    let at_ms = if crashes { 2_050 } else { between(draw, 1_000, 1_200) };
+    schedule.entries.extend([
+        ask_every(ClientRequest::Members(alone), 801, 100, 7),
+        keep_asking(ClientRequest::Members(others), at_ms, 1_000),
+    ]);
     schedule
 }

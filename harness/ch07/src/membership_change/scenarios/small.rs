@@ -6,10 +6,10 @@ use search::{About, At, Bounds, Runs, Small};
 use sim::NodeId;
 
 use super::super::contract::Request;
-use super::super::rules::{Named, OneByOne};
+use super::super::rules::{MembersMatchLog, OneChangeAtATime};
 use super::super::world::{Changing, configs};
 use crate::raft::Command;
-use crate::raft::laws::{Law, Laws};
+use crate::raft::invariants::{Invariant, Invariants};
 use crate::raft::voters::Voters;
 use crate::raft::workload::CONFIG;
 
@@ -27,62 +27,65 @@ fn small(members: usize, requests: [Request; 2], about: About, situations: usize
 
 /// The rules for logs and for members.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct All {
-    laws: Laws,
-    named: Option<Named>,
-    changes: Option<OneByOne>,
+pub struct AllRules {
+    invariants: Invariants,
+    named: Option<MembersMatchLog>,
+    changes: Option<OneChangeAtATime>,
 }
 
-impl Rule<Changing> for All {
+impl Rule<Changing> for AllRules {
     fn see(&mut self, node: NodeId, fact: &Fact<Changing>) -> Verdict {
         self.named.as_mut().map_or(Ok(()), |named| named.see(node, fact))?;
         self.changes.as_mut().map_or(Ok(()), |changes| changes.see(node, fact))?;
-        self.laws.see(node, fact)
+        self.invariants.see(node, fact)
     }
 }
 
-impl All {
-    /// Checks only these laws.
-    pub fn laws(laws: &'static [Law]) -> Self {
-        All { laws: Laws::of(laws, NODES), named: None, changes: None }
+impl AllRules {
+    /// Checks only these invariants.
+    pub fn invariants(invariants: &'static [Invariant]) -> Self {
+        AllRules { invariants: Invariants::of(invariants, NODES), named: None, changes: None }
     }
 }
 
-/// A rule for a search that checks only these laws.
+/// A rule for a search that checks only these invariants.
 macro_rules! all {
-    ($($law:ident),*) => { || All::laws(&[$(Law::$law),*]) };
+    ($($invariant:ident),*) => { || AllRules::invariants(&[$(Invariant::$invariant),*]) };
 }
 pub(crate) use all;
 
 /// Checks only that a node's members are the ones that its log names.
-pub fn named<const MEMBERS: usize>() -> All {
-    All { named: Some(Named(Voters::everybody(MEMBERS))), ..all!()() }
+pub fn members_match_log<const MEMBERS: usize>() -> AllRules {
+    AllRules { named: Some(MembersMatchLog(Voters::everybody(MEMBERS))), ..all!()() }
 }
 
 /// Checks only that changes are made one at a time.
-pub fn changes<const MEMBERS: usize>() -> All {
-    All { changes: Some(OneByOne::of(NODES, Voters::everybody(MEMBERS))), ..all!()() }
+pub fn changes<const MEMBERS: usize>() -> AllRules {
+    AllRules { changes: Some(OneChangeAtATime::of(NODES, Voters::everybody(MEMBERS))), ..all!()() }
 }
 
 /// Checks all that the checks of a search report.
-fn everything<const MEMBERS: usize>() -> All {
-    let laws = all!(Memory, Votes, OneLeader, Complete, Majority, Committed, OneCommand)();
-    All { named: named::<MEMBERS>().named, changes: changes::<MEMBERS>().changes, ..laws }
+fn everything<const MEMBERS: usize>() -> AllRules {
+    let invariants = all!(Memory, Votes, OneLeader, Complete, Majority, Committed, OneCommand)();
+    AllRules { named: members_match_log::<MEMBERS>().named, changes: changes::<MEMBERS>().changes, ..invariants }
 }
 
 /// The searches that the checks share.
 pub struct Searches {
     /// One of three members is removed, and there are partitions.
-    pub leaves: Runs<Changing, All>,
+    pub removal: Runs<Changing, AllRules>,
     /// A node is added to two members, and nodes crash between any two effects.
-    pub comes: Runs<Changing, All>,
+    pub addition: Runs<Changing, AllRules>,
 }
 
 impl Searches {
     /// Prepares the searches without running them.
     pub fn of(nodes: Nodes<Changing>) -> Self {
-        let leaves = || small(3, [Request::Remove(NodeId::new(0)), COMMAND], About::Partitions, 7_000);
-        let comes = || small(2, [Request::Add(NodeId::new(2)), COMMAND], About::Crashes, 6_000);
-        Searches { leaves: Runs::new(nodes, leaves, everything::<3>), comes: Runs::new(nodes, comes, everything::<2>) }
+        let removal = || small(3, [Request::Remove(NodeId::new(0)), COMMAND], About::Partitions, 7_000);
+        let addition = || small(2, [Request::Add(NodeId::new(2)), COMMAND], About::Crashes, 6_000);
+        Searches {
+            removal: Runs::new(nodes, removal, everything::<3>),
+            addition: Runs::new(nodes, addition, everything::<2>),
+        }
     }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 
 use super::contract::{Config, Content, Members, MembershipChange, Request};
-use crate::raft::laws::Law;
+use crate::raft::invariants::Invariant;
 use crate::raft::names;
 use crate::raft::voters::Voters;
 use crate::raft::workload::{CONFIG, Elected, Log, View as Raft, leader, most_messages, next, recovered_ms};
@@ -81,12 +81,12 @@ impl Elected for Changing {
     const KEEPER: &str = "member";
     const APPLIES: &str = super::APPLIES;
 
-    fn promise(law: Law, before: &Raft, now: &Raft) -> Option<&'static str> {
-        match law {
-            Law::Memory if before.log != now.log => Some(super::MEMORY),
-            Law::Votes => Some(super::VOTES),
-            Law::Majority => Some(super::MAJORITY),
-            Law::OneCommand => Some(names::ONE_COMMAND),
+    fn promise(invariant: Invariant, before: &Raft, now: &Raft) -> Option<&'static str> {
+        match invariant {
+            Invariant::Memory if before.log != now.log => Some(super::MEMORY),
+            Invariant::Votes => Some(super::VOTES),
+            Invariant::Majority => Some(super::MAJORITY),
+            Invariant::OneCommand => Some(names::ONE_COMMAND),
             _ => None,
         }
     }
@@ -112,9 +112,9 @@ impl Elected for Changing {
     }
 }
 
-/// The client's request, if this wish has one.
+/// What clients ask the leader for.
 #[derive(Clone, Copy, Debug)]
-pub enum Wish {
+pub enum ClientRequest {
     /// Apply the next command.
     Command,
     /// Reach these members. Each request asks for one of the steps that lead there.
@@ -126,13 +126,13 @@ pub enum Wish {
     Another,
 }
 
-impl fmt::Display for Wish {
+impl fmt::Display for ClientRequest {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Wish::Command => out.write_str("is asked for a command"),
-            Wish::Members(members) => write!(out, "is asked to make the members {members}"),
-            Wish::Without => out.write_str("is asked to remove itself"),
-            Wish::Another => out.write_str("is asked to add or remove a member"),
+            ClientRequest::Command => out.write_str("is asked for a command"),
+            ClientRequest::Members(members) => write!(out, "is asked to make the members {members}"),
+            ClientRequest::Without => out.write_str("is asked to remove itself"),
+            ClientRequest::Another => out.write_str("is asked to add or remove a member"),
         }
     }
 }
@@ -149,7 +149,7 @@ pub fn configs(nodes: usize, members: Voters) -> Vec<Config> {
 }
 
 impl Workload for Changing {
-    type Ask = Wish;
+    type Ask = ClientRequest;
     type Extra = Voters;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
@@ -163,11 +163,11 @@ impl Workload for Changing {
         configs(schedule.setup.nodes, schedule.setup.extra)
     }
 
-    fn step(wish: &Wish, node: NodeId, history: &History<Changing>) -> Step<Changing> {
+    fn step(request: &ClientRequest, node: NodeId, history: &History<Changing>) -> Step<Changing> {
         let members = history.view(node, history.facts.len()).map_or(history.run.extra, |view| view.members);
-        let request = match wish {
-            Wish::Command => Some(Request::Command(next(history))),
-            Wish::Members(wanted) => {
+        let request = match request {
+            ClientRequest::Command => Some(Request::Command(next(history))),
+            ClientRequest::Members(wanted) => {
                 let mut steps = members.steps_to(*wanted);
                 // A request may have to wait. Whichever requests take effect, some member must remain.
                 let stays = |node: &NodeId| {
@@ -179,12 +179,12 @@ impl Workload for Changing {
                 let step = steps.get(history.requests().count() % steps.len().max(1));
                 step.map(|(node, comes)| if *comes { Request::Add(*node) } else { Request::Remove(*node) })
             }
-            Wish::Without => {
+            ClientRequest::Without => {
                 let asked = |request: &Request| if let Request::Remove(node) = request { Some(*node) } else { None };
                 let goes = history.last_request(asked).unwrap_or(node);
                 members.contains(goes).then_some(Request::Remove(goes))
             }
-            Wish::Another => {
+            ClientRequest::Another => {
                 let others = || history.nodes().filter(|other| *other != node);
                 let comes = || others().find(|other| !members.contains(*other)).map(Request::Add);
                 let request =

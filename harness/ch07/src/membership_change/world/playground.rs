@@ -3,7 +3,7 @@
 use harness::NodeId;
 use harness::processes::{Allow, Menu, Playground, Run, Schedule};
 
-use super::{Changing, Wish};
+use super::{Changing, ClientRequest};
 use crate::raft::voters::Voters;
 
 /// A playground with three members, and a fourth node that waits. No checked promise depends on time, so every fault is
@@ -19,16 +19,17 @@ pub fn playground() -> Playground<Changing> {
 }
 
 /// The last member must never be removed. So n2 stays, and if the schedule changes the members, the player can't.
-fn menu(menu: &Menu<'_, Changing>) -> Vec<(&'static str, Wish)> {
+fn menu(menu: &Menu<'_, Changing>) -> Vec<(&'static str, ClientRequest)> {
     let Run { nodes, extra: first, .. } = menu.start.setup;
-    let is_free =
-        nodes > 3 && first.contains(NodeId::new(1)) && menu.scheduled().all(|wish| matches!(wish, Wish::Command));
-    let members = |nodes: std::ops::Range<usize>| Wish::Members(Voters::of(nodes.map(NodeId::new), []));
+    let is_free = nodes > 3
+        && first.contains(NodeId::new(1))
+        && menu.scheduled().all(|request| matches!(request, ClientRequest::Command));
+    let members = |nodes: std::ops::Range<usize>| ClientRequest::Members(Voters::of(nodes.map(NodeId::new), []));
     let changes = [
         ("a step towards n1 n2 n3 n4", members(0..4)),
         ("a step towards n2 n3 n4", members(1..4)),
         ("a step towards n1 n2 n3", members(0..3)),
         ("a step towards n1 n2", members(0..2)),
     ];
-    [("a command", Wish::Command)].into_iter().chain(changes.into_iter().filter(|_| is_free)).collect()
+    [("a command", ClientRequest::Command)].into_iter().chain(changes.into_iter().filter(|_| is_free)).collect()
 }

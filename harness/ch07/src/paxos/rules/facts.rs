@@ -70,18 +70,18 @@ impl Rule<Deciding> for Validity {
 
 /// Every node has output a decision, before or after its last crash.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Everybody {
+pub struct AllDecide {
     /// The nodes that have not output a decision yet.
     silent: BTreeSet<NodeId>,
 }
 
-impl Everybody {
+impl AllDecide {
     pub fn of(nodes: impl IntoIterator<Item = NodeId>) -> Self {
-        Everybody { silent: nodes.into_iter().collect() }
+        AllDecide { silent: nodes.into_iter().collect() }
     }
 }
 
-impl Rule<Deciding> for Everybody {
+impl Rule<Deciding> for AllDecide {
     fn see(&mut self, node: NodeId, fact: &Fact<Deciding>) -> Verdict {
         if let Fact::Told(_) = fact {
             self.silent.remove(&node);

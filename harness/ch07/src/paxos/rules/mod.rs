@@ -12,7 +12,7 @@ use super::contract::{DECISION_MS, Decided, Propose};
 use super::world::Deciding;
 use super::{ANSWERED, MAJORITY, MINORITY, SINGLE};
 
-pub use facts::{Agreement, Everybody, Validity};
+pub use facts::{Agreement, AllDecide, Validity};
 
 pub const DECIDED: &str = "a node outputs a decision";
 pub const RIVALS: &str = "two nodes are asked for different values and output a decision";
@@ -23,7 +23,7 @@ pub const LEARNT: &str = "a node learns after the last fault what others have de
 type History = processes::History<Deciding>;
 
 /// Counts the evidence that a run provides.
-fn count(seen: &History, evidence: &mut Evidence) {
+fn count_evidence(seen: &History, evidence: &mut Evidence) {
     let Some((first, _)) = seen.answers().next() else { return };
     evidence.count(DECIDED);
     evidence.count_many(RIVALS, u64::from(seen.requests().count() > 1));
@@ -37,7 +37,7 @@ fn count(seen: &History, evidence: &mut Evidence) {
 
 /// Nothing happens that must never happen. Every run is judged by this: a wrong decision is not progress either.
 pub fn safe(seen: &History, evidence: &mut Evidence) -> Verdict {
-    count(seen, evidence);
+    count_evidence(seen, evidence);
     seen.keeps(Agreement::default())?;
     seen.keeps(Validity::default())?;
     majority_needed(seen)?;
@@ -81,11 +81,11 @@ pub fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
                     asked.at_ms()
                 ),
                 format!("a decision within {DECISION_MS} ms of the request, or of {stable_ms} ms (stable since then)"),
-                format!("{}; {}", decisions(seen, due_ms), traffic(seen, node, due_ms)),
+                format!("{}; {}", describe_decisions(seen, due_ms), describe_traffic(seen, node, due_ms)),
             );
             let words = format!("still no answer to the request for {value}");
             let breach = breach.noted(due_ms.min(seen.run.end_ms), sim::Lane(node.index() as u16), words);
-            return Err(breach.because(asked.event).of_promise(unanswered(seen)));
+            return Err(breach.because(asked.event).of_promise(promise_of_an_answer(seen)));
         }
         let late = asked.at_ms() < seen.run.heal_ms && end.is_some_and(|end| end.at_ms() >= seen.run.heal_ms);
         evidence.count_many(ANSWERED_LATE, late.into());
@@ -94,7 +94,7 @@ pub fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// The promise that a missing answer breaks in this run.
-fn unanswered(seen: &History) -> &'static str {
+fn promise_of_an_answer(seen: &History) -> &'static str {
     match seen.up.contains(&false) {
         true => MAJORITY,
         false if seen.faults.is_empty() && seen.requests().count() == 1 => SINGLE,
@@ -151,13 +151,13 @@ pub fn learnt(seen: &History, evidence: &mut Evidence) -> Verdict {
     let breach = Breach::new(
         format!("{node} had output no decision by {due_ms} ms, although {} was asked at {asked_ms} ms", asked.node),
         format!("every node that is up outputs the decision within {DECISION_MS} ms of a request after the last fault"),
-        format!("{}; {}", decisions(seen, due_ms), traffic(seen, node, due_ms)),
+        format!("{}; {}", describe_decisions(seen, due_ms), describe_traffic(seen, node, due_ms)),
     );
     Err(seen.missing(breach, node, "has output no decision in time").because(asked.event))
 }
 
 /// Which nodes had decided by that time.
-fn decisions(seen: &History, by_ms: u64) -> String {
+fn describe_decisions(seen: &History, by_ms: u64) -> String {
     let told = || seen.answers().map(|(noted, _)| noted).take_while(|noted| noted.at_ms() <= by_ms);
     let Some(first) = told().next() else { return "nobody has decided".to_owned() };
     let nodes: Vec<NodeId> = seen.nodes().filter(|node| told().any(|noted| noted.node == *node)).collect();
@@ -166,7 +166,7 @@ fn decisions(seen: &History, by_ms: u64) -> String {
 
 /// Tells whether a node gave up or was ignored: when it last sent something, and which nodes that are up sent it
 /// nothing in the time for a decision.
-fn traffic(seen: &History, node: NodeId, due_ms: u64) -> String {
+fn describe_traffic(seen: &History, node: NodeId, due_ms: u64) -> String {
     let sends = || seen.sends.iter().map(|sent| (sent, sent.at_us / 1_000)).filter(|(_, at_ms)| *at_ms <= due_ms);
     let last = sends().rfind(|(sent, _)| sent.from == node);
     let own = last.map_or("has sent nothing".to_owned(), |(_, at_ms)| format!("last sent at {at_ms} ms"));

@@ -6,10 +6,10 @@ use rand::seq::SliceRandom;
 use sim::Pick;
 
 use super::super::contract::{DECISION_MS, MESSAGE_MS};
-use super::{FAULTY_MS, Schedule, partition, propose, schedule, slowest, some_nodes};
+use super::{FAULTY_MS, Schedule, partition, propose, schedule, some_nodes, with_most_latency};
 
 /// There are no faults. The clusters have 3, 4 and 5 nodes in turn.
-pub fn quiet(draw: &mut Draw) -> Schedule {
+pub fn no_faults(draw: &mut Draw) -> Schedule {
     let nodes = shuffled(3 + draw.index as usize % 3, draw);
     schedule(nodes.len(), 0, vec![propose(nodes[0], draw.random.pick(&[7, 8, 42]), 10)])
 }
@@ -22,10 +22,14 @@ pub fn in_a_minority(draw: &mut Draw) -> Schedule {
 }
 
 /// The node is cut off just after its first, second or third round of messages, so the others are left waiting.
-pub fn cut_short(draw: &mut Draw) -> Schedule {
+pub fn proposer_cut_off(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let cut_ms = 11 + draw.index % 3 * 2 * MESSAGE_MS;
-    slowest(schedule(nodes.len(), FAULTY_MS, vec![propose(nodes[0], 7, 10), partition(&nodes[..1], cut_ms, FAULTY_MS)]))
+    with_most_latency(schedule(
+        nodes.len(),
+        FAULTY_MS,
+        vec![propose(nodes[0], 7, 10), partition(&nodes[..1], cut_ms, FAULTY_MS)],
+    ))
 }
 
 /// This many nodes, in random order.

@@ -8,19 +8,19 @@ use sim::{Fault, Pick, Span};
 
 use super::super::contract::{DECISION_MS, MESSAGE_MS, MOST_CRASHES};
 use super::{
-    Entries, FAULTY_MS, HOP_MS, LAST_MS, SILENCE_MS, Schedule, crash, halfway, in_hops, one_way, partition, pause,
-    propose, schedule, short, slowest, some_nodes, wear, with_values,
+    Entries, FAULTY_MS, HOP_MS, LAST_MS, SILENCE_MS, Schedule, crash, crash_between_writes, fill_disks, one_way,
+    partition, pause, propose, schedule, shortened, some_nodes, with_fixed_latency, with_most_latency, with_values,
 };
 
 /// Proposers take turns, each with a bare majority. One ballot succeeds, and only its proposer knows. The others are
 /// accepted by too few nodes. Nodes crash in and between the turns. In the end only a bare majority is up.
 /// Before the first turn, `worn` ballots are used up.
-pub fn ballots(draw: &mut Draw, worn: u64) -> Schedule {
+pub fn turns(draw: &mut Draw, worn: u64) -> Schedule {
     let (mut nodes, random) = (some_nodes(draw), &mut draw.random);
     nodes.retain(|node| node.index() < 3 || draw.index.is_multiple_of(3));
     let (majority, success) = (nodes.len() / 2 + 1, random.pick(&[0, 1, 2, 2, 2, 3]));
     let (mut entries, mut asks) = (Entries::new(), Vec::new());
-    let mut at_ms = wear(&nodes, worn, &mut entries, &mut asks);
+    let mut at_ms = fill_disks(&nodes, worn, &mut entries, &mut asks);
     for turn in 0..=success + random.pick(&[0, 0, 1, 2]) {
         let (quorum, until_ms) = (&nodes[..majority], at_ms + 6 * HOP_MS);
         // A node that is still busy with an earlier request may not begin a new ballot.
@@ -37,7 +37,7 @@ pub fn ballots(draw: &mut Draw, worn: u64) -> Schedule {
             let (from, by_ms) = (quorum[0], random.random_range(4..=20) * HOP_MS);
             entries.extend(quorum[reached..].iter().map(|&to| Fault::SlowLink { from, to, by_ms, span }.into()));
         } else if turn > success && random.random_bool(0.6) {
-            entries.extend(quorum[1..].iter().map(|node| halfway(*node, span.from_ms, random)));
+            entries.extend(quorum[1..].iter().map(|node| crash_between_writes(*node, span.from_ms, random)));
         } else {
             entries.push(partition(&quorum[..reached], span.from_ms, until_ms));
         }
@@ -55,16 +55,16 @@ pub fn ballots(draw: &mut Draw, worn: u64) -> Schedule {
     entries
         .extend(random.random_bool(0.2).then(|| Fault::Duplicating { percent: 50, span: Span::new(0, at_ms) }.into()));
     entries.extend(with_values(asks, random));
-    in_hops(nodes.len(), at_ms, entries)
+    with_fixed_latency(nodes.len(), at_ms, entries)
 }
 
-/// [`ballots`] on fresh disks, in a run that does not wait for the last answer.
-pub fn short_ballots(draw: &mut Draw) -> Schedule {
-    short(ballots(draw, 0))
+/// [`turns`] on fresh disks, in a run that does not wait for the last answer.
+pub fn short_turns(draw: &mut Draw) -> Schedule {
+    shortened(turns(draw, 0))
 }
 
 /// Only one node is asked, and it crashes in the middle of its attempt. Then there are no requests for a while.
-pub fn orphans(draw: &mut Draw) -> Schedule {
+pub fn proposer_crashes(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let at_ms = draw.random.random_range(10..=40);
     let back_after_ms = draw.random.random_bool(0.5).then_some(500);
@@ -103,18 +103,18 @@ fn only_witnesses_know(draw: &mut Draw, many: Option<u64>) -> Schedule {
         partition(second, decided_ms, heal_ms),
     ];
     for &node in first.iter().filter(|node| second.contains(node)) {
-        entries.push(halfway(node, decided_ms, &mut draw.random));
+        entries.push(crash_between_writes(node, decided_ms, &mut draw.random));
         let crashes = many.unwrap_or(draw.random.random_range(1..=3));
         entries.extend((1..=crashes).map(|nth| crash(node, change_ms - 20 * nth, Some(5))));
     }
     // Mostly, only the proposer learns the decision. A decision on the disk would hide a lost acceptance.
     entries.extend((!draw.index.is_multiple_of(5)).then(|| partition(&first[..1], 27, decided_ms)));
-    short(in_hops(nodes.len(), heal_ms, entries))
+    shortened(with_fixed_latency(nodes.len(), heal_ms, entries))
 }
 
 /// Long after a decision, with nothing to do in between, all nodes crash, and one is asked for another value.
 /// The run lasts until the answer is due, so that even the slowest correct code decides again.
-pub fn long_ago(draw: &mut Draw) -> Schedule {
+pub fn all_restart(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let at_ms = [1_000, 3_000, 10_000, 60_000][draw.index as usize % 4] + draw.random.random_range(0..=1_000);
     let asked = [propose(nodes[0], 7, 10), propose(nodes[1], 8, at_ms + 20)];
@@ -125,7 +125,7 @@ pub fn long_ago(draw: &mut Draw) -> Schedule {
 /// Everybody learns the decision, and as many nodes as allowed die. Then one node restarts and is asked, in one life or
 /// in several. It may have forgotten the decision, while the others remember that it knew. The first requests go
 /// to the other survivors, to this node, or to all.
-pub fn forgotten(draw: &mut Draw) -> Schedule {
+pub fn decision_forgotten(draw: &mut Draw) -> Schedule {
     let nodes = some_nodes(draw);
     let (alive, dead) = nodes.split_at(nodes.len() / 2 + 1);
     let (asked, lives) = [(&alive[1..], 1), (&alive[..1], 3), (&nodes[..], 12)][draw.index as usize % 3];
@@ -161,7 +161,7 @@ pub fn succession(draw: &mut Draw, asked: Asked) -> Schedule {
     let (nodes, random) = (some_nodes(draw), &mut draw.random);
     let (dead, alive) = nodes.split_at((nodes.len() - 1) / 2);
     let (heir, mut entries, mut asks) = (nodes[nodes.len() - 1], Entries::new(), Vec::new());
-    let mut at_ms = wear(&nodes, random.pick(&[0, 0, 6]), &mut entries, &mut asks);
+    let mut at_ms = fill_disks(&nodes, random.pick(&[0, 0, 6]), &mut entries, &mut asks);
     asks.extend((asked == Asked::First).then_some((at_ms, heir)));
     for &node in dead {
         // The proposer has just heard the ballot before its own, so it overtakes that ballot.
@@ -181,7 +181,7 @@ pub fn succession(draw: &mut Draw, asked: Asked) -> Schedule {
     let late_ms = random.pick(&[1, 1, 2 * MESSAGE_MS, 60_000]);
     asks.extend((asked == Asked::Last).then(|| (heal_ms + late_ms, random.pick(alive))));
     entries.extend(with_values(asks, random));
-    slowest(schedule(nodes.len(), heal_ms, entries))
+    with_most_latency(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// The message that arrives late in an [`echo`].
@@ -207,8 +207,8 @@ pub fn echo_from_long_ago(draw: &mut Draw) -> Schedule {
     echo(draw, late, restarts, back_ms)
 }
 
-/// A message arrives when others have decided and its proposer has a later ballot. The proposer is down until `back_ms`,
-/// and restarts this many times.
+/// A message arrives when others have decided and its proposer has a later ballot. The proposer is down until
+/// `back_ms`, and restarts this many times.
 fn echo(draw: &mut Draw, late: Late, restarts: u64, back_ms: u64) -> Schedule {
     let nodes = some_nodes(draw);
     let (old, quorum) = (nodes[0], &nodes[..=nodes.len() / 2]);
@@ -226,7 +226,7 @@ fn echo(draw: &mut Draw, late: Late, restarts: u64, back_ms: u64) -> Schedule {
     entries.extend((1..restarts).map(|nth| crash(old, back_ms + 3 * nth + 1, Some(1))));
     let asks = (1..=restarts).map(|nth| (back_ms + 3 * nth, old)).chain([(10, old), (50, nodes[1])]);
     entries.extend(with_values(asks.collect(), &mut draw.random));
-    short(in_hops(nodes.len(), last_ms + 1, entries))
+    shortened(with_fixed_latency(nodes.len(), last_ms + 1, entries))
 }
 
 /// An acceptance arrives in a much later attempt of its proposer, which is one acceptance short of a majority. In the
@@ -263,7 +263,7 @@ pub fn old_acceptance(draw: &mut Draw) -> Schedule {
     entries.push(partition(&[node], retry_ms + 3 * HOP_MS + 2, heal_ms));
     entries.extend(quorum.iter().filter(|other| **other != slow).map(|other| crash(*other, heal_ms - 4, None)));
     entries.extend(with_values(asks, random));
-    short(in_hops(nodes.len(), heal_ms, entries))
+    shortened(with_fixed_latency(nodes.len(), heal_ms, entries))
 }
 
 /// The old messages that [`trickle`] in.
@@ -280,7 +280,7 @@ pub enum Stale {
 pub fn trickle(draw: &mut Draw, stale: Stale) -> Schedule {
     let is_decided = stale == Stale::Announcements;
     let (nodes, mut entries, mut asks) = (some_nodes(draw), Entries::new(), Vec::new());
-    let until_ms = wear(&nodes[..1], if is_decided { 0 } else { 60 }, &mut entries, &mut asks).max(200) + 200;
+    let until_ms = fill_disks(&nodes[..1], if is_decided { 0 } else { 60 }, &mut entries, &mut asks).max(200) + 200;
     let (span, heal_ms) = (Span::new(if is_decided { 200 } else { 0 }, until_ms), until_ms + 2 * MESSAGE_MS);
     entries.push(Fault::Jittery { up_to_ms: DECISION_MS + 1_000, span }.into());
     entries.extend(is_decided.then(|| partition(&nodes[nodes.len() - 1..], 0, heal_ms)));
@@ -288,5 +288,5 @@ pub fn trickle(draw: &mut Draw, stale: Stale) -> Schedule {
     entries.push(crash(nodes[0], heal_ms - 4, draw.index.is_multiple_of(2).then_some(1)));
     asks.extend([(until_ms + 1, nodes[0]), (heal_ms + 1, nodes[draw.index as usize % 2])]);
     entries.extend(with_values(asks, &mut draw.random));
-    slowest(schedule(nodes.len(), heal_ms, entries))
+    with_most_latency(schedule(nodes.len(), heal_ms, entries))
 }

@@ -12,7 +12,8 @@ use self::Remembered::{
 };
 use super::super::contract::MOST_REQUESTS;
 use super::{
-    Entries, HOP_MS, SILENCE_MS, Schedule, crash, in_hops, one_way, partition, short, tear, wear, with_values,
+    Entries, HOP_MS, SILENCE_MS, Schedule, crash, fill_disks, one_way, partition, shortened, torn_write,
+    with_fixed_latency, with_values,
 };
 
 /// A proposer, its partner, and how many ballots the proposer uses up before its turn.
@@ -59,7 +60,7 @@ fn close_call(draw: &mut Draw, fact: Remembered, roles: [usize; 3], worn: u64) -
         HighAcceptance => (vec![(b, c, 25), (a, c, MOST_REQUESTS - 30)], 0),
         AcceptanceAfter(promises) => (vec![(a, c, promises)], 0),
     };
-    short(in_turns(&turns, silence_ms, [a, b, c], worn, &mut draw.random))
+    shortened(in_turns(&turns, silence_ms, [a, b, c], worn, &mut draw.random))
 }
 
 /// An acceptance follows any number of promises up to 32, because any write may be the one that compacts a log.
@@ -70,8 +71,8 @@ pub fn acceptance_after_promises(draw: &mut Draw) -> Schedule {
 /// A promise is very old, a ballot is very high, or an acceptance comes late in a long log.
 pub fn old_or_high_ballots(draw: &mut Draw) -> Schedule {
     let mut facts = vec![OldPromise, OldPromise, HighAcceptance, HighPromise];
-    // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 32, 64, 100, 128 or 256, or
-    // the next one. A design may or may not count the torn record.
+    // Longer logs are expensive, so only the usual limits are tried: the acceptance is write 32, 64, 100, 128 or 256,
+    // or the next one. A design may or may not count the torn record.
     facts.extend([32, 63, 98, 99, 62, 254, 255, 64, 100, 126, 127].map(AcceptanceAfter));
     close_call(draw, facts[draw.index as usize % facts.len()], roles_in_turn(draw), 0)
 }
@@ -111,14 +112,14 @@ pub fn rounds_far_apart(draw: &mut Draw) -> Schedule {
     let mut nodes = [0, 1, 2].map(NodeId::new);
     nodes.shuffle(random);
     let ([a, b, c], wasted) = (nodes, [[4, 17], [17, 4], [50, 135], [135, 50]][nth]);
-    short(in_turns(&[(b, c, wasted[0]), (a, c, wasted[1])], 0, nodes, 0, random))
+    shortened(in_turns(&[(b, c, wasted[0]), (a, c, wasted[1])], 0, nodes, 0, random))
 }
 
 /// Plays these turns among three nodes, with a silence before the last turn, and then asks the second node.
 /// A partner hears the ballots that a turn uses up only if there is no other turn. Then it tears its first record.
 fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, random: &mut Random) -> Schedule {
     let (mut entries, mut asks) = (Entries::new(), Vec::new());
-    let mut at_ms = wear(&nodes, worn, &mut entries, &mut asks);
+    let mut at_ms = fill_disks(&nodes, worn, &mut entries, &mut asks);
     for (turn, &(node, partner, wasted)) in turns.iter().enumerate() {
         let (is_last, down_ms) = (turn + 1 == turns.len(), if node < partner { 2 } else { silence_ms });
         at_ms += if is_last { silence_ms } else { 0 };
@@ -128,7 +129,7 @@ fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, rand
             let when = When::Every(3, Span::new(at_ms + 1, at_ms + 3 * wasted));
             entries.push(Fault::Crash { node, when, back_after_ms: Some(1), keep: Keep::Nothing }.into());
             entries.push(partition(if turns.len() == 1 { &side } else { &side[..1] }, at_ms, at_ms + 3 * wasted - 1));
-            entries.extend((turns.len() == 1).then(|| tear(partner, 1).into()));
+            entries.extend((turns.len() == 1).then(|| torn_write(partner, 1).into()));
         }
         asks.extend((0..=wasted).map(|nth| (at_ms + 3 * nth, node)));
         at_ms += 3 * wasted;
@@ -140,7 +141,7 @@ fn in_turns(turns: &[Turn], silence_ms: u64, nodes: [NodeId; 3], worn: u64, rand
     }
     asks.push((at_ms + 1, nodes[1]));
     entries.extend(with_values(asks, random));
-    in_hops(3, at_ms, entries)
+    with_fixed_latency(3, at_ms, entries)
 }
 
 /// How many ballots an acceptor has heard when its compaction is [`interrupted`].
@@ -175,7 +176,7 @@ fn interrupted(draw: &mut Draw, log: LogLength, kept: usize) -> Schedule {
     }
     let asks = (0..ballots).map(|nth| (40 + 3 * nth, third)).chain([(10, node), (heal_ms + 1, partner)]);
     entries.extend(with_values(asks.collect(), &mut draw.random));
-    short(in_hops(3, heal_ms, entries))
+    shortened(with_fixed_latency(3, heal_ms, entries))
 }
 
 /// A compaction is [`interrupted`] by crashes that keep one write.
@@ -193,7 +194,7 @@ pub fn compaction_keeps_writes(draw: &mut Draw) -> Schedule {
 
 /// An acceptance after `promises` promises settles the outcome. The acceptor's crash keeps its unsynced writes, such as
 /// a removal of records. Then the acceptor is idle for `rest_ms`, or down in every second schedule.
-fn last_word(draw: &mut Draw, promises: u64, rest_ms: u64) -> Schedule {
+fn deciding_acceptance(draw: &mut Draw, promises: u64, rest_ms: u64) -> Schedule {
     let (nodes, is_down) = ([0, 1, 2].map(NodeId::new), rest_ms > 0 && draw.index.is_multiple_of(2));
     let Schedule { setup, mut entries } = in_turns(&[(nodes[0], nodes[2], promises)], 0, nodes, 0, &mut draw.random);
     for entry in &mut entries {
@@ -205,15 +206,15 @@ fn last_word(draw: &mut Draw, promises: u64, rest_ms: u64) -> Schedule {
             _ => {}
         }
     }
-    short(in_hops(3, setup.heal_ms + rest_ms, entries))
+    shortened(with_fixed_latency(3, setup.heal_ms + rest_ms, entries))
 }
 
-/// The [`last_word`] comes when a log of a usual size is full.
+/// The [`deciding_acceptance`] comes when a log of a usual size is full.
 pub fn full_log(draw: &mut Draw) -> Schedule {
-    last_word(draw, [15, 16, 31, 32, 63, 64, 127, 255][draw.index as usize % 8], 0)
+    deciding_acceptance(draw, [15, 16, 31, 32, 63, 64, 127, 255][draw.index as usize % 8], 0)
 }
 
-/// The [`last_word`] is needed minutes later.
+/// The [`deciding_acceptance`] is needed minutes later.
 pub fn long_rest(draw: &mut Draw) -> Schedule {
-    last_word(draw, 0, SILENCE_MS)
+    deciding_acceptance(draw, 0, SILENCE_MS)
 }

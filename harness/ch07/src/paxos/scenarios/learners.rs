@@ -7,7 +7,9 @@ use sim::{Fault, When};
 
 use super::super::contract::{DECISION_MS, MOST_REQUESTS};
 use super::mixed::{self, Outage};
-use super::{FAULTY, FAULTY_MS, LAST_MS, Schedule, partition, propose, schedule, slowest, some_nodes, with_values};
+use super::{
+    FAULTY, FAULTY_MS, LAST_MS, Schedule, partition, propose, schedule, some_nodes, with_most_latency, with_values,
+};
 
 /// One node misses the decision. Another is asked after the last fault, and gets the decision in a message from before.
 pub fn late_announcement(draw: &mut Draw) -> Schedule {
@@ -33,7 +35,7 @@ pub fn cut_off_for_minutes(draw: &mut Draw) -> Schedule {
     entries.push(partition(&nodes[nodes.len() / 2 + 1..], 0, heal_ms));
     // The proposer has called the minority in vain hundreds of times when it decides.
     entries.extend((case == 3).then(|| partition(&nodes[..1], 0, heal_ms - 2 * DECISION_MS)));
-    slowest(schedule(nodes.len(), heal_ms, entries))
+    with_most_latency(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// The proposer stays up, and each of the other nodes crashes at another step of accepting or learning. Then a request
@@ -54,7 +56,7 @@ pub fn learners_crash(draw: &mut Draw) -> Schedule {
     for (&node, &when) in nodes[1..].iter().zip(steps.iter().cycle().skip(nth)) {
         entries.push(Fault::Crash { node, when, back_after_ms: Some(5), keep: Keep::Nothing }.into());
     }
-    slowest(schedule(nodes.len(), heal_ms, entries))
+    with_most_latency(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// Faults of all kinds. In one run of four, a minority is cut off from the beginning.

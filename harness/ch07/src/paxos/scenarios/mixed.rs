@@ -10,7 +10,10 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm, When};
 
 use super::super::contract::{MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS};
-use super::{Entries, LAST_MS, Schedule, crash, halfway, one_way, partition, pause, schedule, some_nodes, with_values};
+use super::{
+    Entries, LAST_MS, Schedule, crash, crash_between_writes, one_way, partition, pause, schedule, some_nodes,
+    with_values,
+};
 
 /// How nodes lose contact with each other in a run with [`any_faults`].
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -43,7 +46,7 @@ pub fn any_faults(draw: &mut Draw, kind: Outage) -> Schedule {
         let any_ms = random.random_range(first_ms..heal_ms);
         asks.push((random.pick(&[first_ms, within_ms, any_ms]), random.pick(&nodes)));
     }
-    entries.extend(mishaps(&nodes, first_ms, heal_ms, random));
+    entries.extend(other_faults(&nodes, first_ms, heal_ms, random));
     nodes.shuffle(random);
     let (dead, alive) = nodes.split_at(random.pick(&[0, (count - 1) / 2]));
     entries.extend(dead.iter().map(|node| crash(*node, heal_ms - 1, None)));
@@ -81,7 +84,7 @@ fn outage(few: &[NodeId], many: &[NodeId], span: Span, random: &mut Random) -> E
 }
 
 /// Faults besides the outage: around the first request, and just before the system becomes stable.
-fn mishaps(nodes: &[NodeId], first_ms: u64, heal_ms: u64, random: &mut Random) -> Entries {
+fn other_faults(nodes: &[NodeId], first_ms: u64, heal_ms: u64, random: &mut Random) -> Entries {
     let kinds = [Kind::Loss, Kind::Duplication, Kind::Delay, Kind::Flapping, Kind::Crash, Kind::Crash];
     let mut faults = Swarm { most: 3, ..Swarm::of(nodes.len(), &kinds, first_ms + 140) }.draw(random);
     let (node, to, nth) = (nodes[0], random.pick(&nodes[1..]), random.random_range(1..=3));
@@ -97,7 +100,7 @@ fn mishaps(nodes: &[NodeId], first_ms: u64, heal_ms: u64, random: &mut Random) -
         _ => {}
     }
     let mut entries: Entries = faults.into_iter().map(Into::into).collect();
-    entries.push(halfway(random.pick(nodes), random.pick(&[first_ms, first_ms + 140]), random));
+    entries.push(crash_between_writes(random.pick(nodes), random.pick(&[first_ms, first_ms + 140]), random));
     let share = random.pick(&[0.0, 0.0, 0.4, 1.0]);
     entries.extend(nodes.iter().filter(|_| random.random_bool(share)).map(|node| crash(*node, heal_ms - 9, Some(5))));
     entries

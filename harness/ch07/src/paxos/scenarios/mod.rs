@@ -40,17 +40,18 @@ pub const LAST_MS: u64 = LONGEST_RUN_MS - DECISION_MS;
 /// The longest silence that leaves time for a decision before and after it, in milliseconds.
 const SILENCE_MS: u64 = LONGEST_RUN_MS - 2 * DECISION_MS;
 
-/// The latency in a schedule [`in_hops`], in milliseconds.
+/// The latency in a schedule [`with_fixed_latency`], in milliseconds.
 const HOP_MS: u64 = 5;
 
 /// Faults that lose messages.
-pub const CUTS: &[Kind] = &[Kind::Partition, Kind::OneWay, Kind::Flapping, Kind::Loss];
+pub const LOSSES: &[Kind] = &[Kind::Partition, Kind::OneWay, Kind::Flapping, Kind::Loss];
 
 /// Faults that delay, repeat or lose single messages.
 pub const DISORDER: &[Kind] = &[Kind::Delay, Kind::Duplication, Kind::Loss];
 
 /// Faults of single messages and of nodes. They leave the clocks correct.
-pub const MISHAPS: &[Kind] = &[Kind::Loss, Kind::Duplication, Kind::Delay, Kind::Crash, Kind::Pause, Kind::SlowNode];
+pub const SINGLE_FAULTS: &[Kind] =
+    &[Kind::Loss, Kind::Duplication, Kind::Delay, Kind::Crash, Kind::Pause, Kind::SlowNode];
 
 /// A schedule that runs until every request must have been answered.
 fn schedule(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
@@ -60,19 +61,19 @@ fn schedule(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
 }
 
 /// Shortens a schedule so that it ends soon after its faults.
-pub fn short(schedule: Schedule) -> Schedule {
+pub fn shortened(schedule: Schedule) -> Schedule {
     let setup = Run { end_ms: schedule.setup.heal_ms + 1_500, ..schedule.setup };
     Schedule { setup, ..schedule }
 }
 
 /// Makes every message of a schedule take the maximum time.
-fn slowest(mut schedule: Schedule) -> Schedule {
+fn with_most_latency(mut schedule: Schedule) -> Schedule {
     schedule.setup.latency_us = (1_000 * MESSAGE_MS, 1_000 * MESSAGE_MS);
     schedule
 }
 
 /// A schedule in which every message takes exactly [`HOP_MS`].
-fn in_hops(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
+fn with_fixed_latency(nodes: usize, heal_ms: u64, entries: Entries) -> Schedule {
     let mut schedule = schedule(nodes, heal_ms, entries);
     schedule.setup.latency_us = (1_000 * HOP_MS, 1_000 * HOP_MS);
     schedule
@@ -124,24 +125,24 @@ fn crash(node: NodeId, at_ms: u64, back_after_ms: Option<u64>) -> Entry<Propose>
 }
 
 /// A crash between two writes, the first time from `from_ms` on that the node makes several.
-fn halfway(node: NodeId, from_ms: u64, random: &mut Random) -> Entry<Propose> {
+fn crash_between_writes(node: NodeId, from_ms: u64, random: &mut Random) -> Entry<Propose> {
     let keep = random.pick(&[Keep::First(1), Keep::First(1), Keep::First(2), Keep::FirstThenTorn(1)]);
     Fault::Crash { node, when: When::Halfway(from_ms), back_after_ms: Some(5), keep }.into()
 }
 
 /// A crash just before the node's nth sync. If the node was appending to a log, the record is torn.
-fn tear(node: NodeId, nth: u32) -> Fault {
+fn torn_write(node: NodeId, nth: u32) -> Fault {
     Fault::Crash { node, when: When::BeforeSync(nth), back_after_ms: Some(1), keep: Keep::FirstThenTorn(0) }
 }
 
 /// A start that fills the disks. The first node uses up this many ballots, one in each life, and all nodes hear them.
 /// Except in the longest starts, the others tear up to three records, each in another life. Returns when it is over.
-fn wear(nodes: &[NodeId], ballots: u64, entries: &mut Entries, asks: &mut Vec<(u64, NodeId)>) -> u64 {
+fn fill_disks(nodes: &[NodeId], ballots: u64, entries: &mut Entries, asks: &mut Vec<(u64, NodeId)>) -> u64 {
     asks.extend((0..ballots).map(|nth| (10 + 3 * nth, nodes[0])));
     entries.extend((0..ballots).map(|nth| crash(nodes[0], 11 + 3 * nth, Some(1))));
     let tears = if ballots < 10 { ballots as u32 / 3 } else { u32::from(ballots < 200) };
     for nth in 1..=tears {
-        entries.extend(nodes[1..].iter().map(|&node| tear(node, 2 * nth).into()));
+        entries.extend(nodes[1..].iter().map(|&node| torn_write(node, 2 * nth).into()));
     }
     if ballots == 0 { 10 } else { 10 + 3 * ballots + 3 * HOP_MS }
 }

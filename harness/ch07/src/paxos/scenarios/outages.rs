@@ -10,7 +10,7 @@ use sim::{Fault, Span, Swarm};
 use super::super::contract::{DECISION_MS, LONGEST_RUN_MS, MESSAGE_MS, MOST_CRASHES, MOST_REQUESTS};
 use super::rivals;
 use super::{
-    Entries, FAULTY_MS, LAST_MS, Schedule, crash, one_way, partition, propose, schedule, slowest, some_nodes,
+    Entries, FAULTY_MS, LAST_MS, Schedule, crash, one_way, partition, propose, schedule, some_nodes, with_most_latency,
     with_values,
 };
 
@@ -36,12 +36,12 @@ pub fn minority_dies(draw: &mut Draw) -> Schedule {
     asks.extend(dead.iter().filter(|_| are_rivals).map(|node| (rival_ms, *node)));
     let mut entries = with_values(asks, random);
     entries.extend(dead.iter().map(|node| crash(*node, death_ms, None)));
-    slowest(schedule(nodes.len(), death_ms + 1, entries))
+    with_most_latency(schedule(nodes.len(), death_ms + 1, entries))
 }
 
 /// Two nodes are asked. One is cut off, and messages to the other are `late_ms` late. Some are also lost, duplicated
 /// and reordered. The faults outlast any wait before a first attempt, and an adaptive timeout has time to grow.
-pub fn lasting(draw: &mut Draw, late_ms: u64) -> Schedule {
+pub fn lasting_faults(draw: &mut Draw, late_ms: u64) -> Schedule {
     let nodes = some_nodes(draw);
     let span = Span::new(0, DECISION_MS + 5 * late_ms / 2);
     let mut entries = rivals::requests(draw, &nodes[..2], 60);
@@ -57,7 +57,7 @@ pub fn lasting(draw: &mut Draw, late_ms: u64) -> Schedule {
 /// A node is asked repeatedly, faster than it can decide. Messages take the maximum time, and all are lost until
 /// `heal_ms`. Then the first of the other nodes is down forever. Code may treat n1 as special, so it is asked in every
 /// second schedule.
-pub fn impatience(draw: &mut Draw, heal_ms: u64) -> Schedule {
+pub fn impatient_client(draw: &mut Draw, heal_ms: u64) -> Schedule {
     let mut nodes = some_nodes(draw);
     nodes.sort();
     nodes.swap(0, draw.index as usize % 2);
@@ -67,7 +67,7 @@ pub fn impatience(draw: &mut Draw, heal_ms: u64) -> Schedule {
     if heal_ms > 0 {
         entries.extend([partition(&nodes[..1], 0, heal_ms), crash(nodes[1], heal_ms - 1, None)]);
     }
-    slowest(schedule(nodes.len(), heal_ms, entries))
+    with_most_latency(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// Whether nodes restart just before the last fault ends.
@@ -116,8 +116,8 @@ pub enum Sleeper {
     Learner,
 }
 
-/// A node is paused during the first attempt, for nearly the whole run. So the messages that it gets are minutes old. It
-/// is cut off for a few more attempts, so a timeout that has adapted to these messages has to expire.
+/// A node is paused during the first attempt, for nearly the whole run. So the messages that it gets are minutes old.
+/// It is cut off for a few more attempts, so a timeout that has adapted to these messages has to expire.
 pub fn overslept(draw: &mut Draw, sleeper: Sleeper) -> Schedule {
     let is_learner = sleeper == Sleeper::Learner;
     let (nodes, heal_ms) = (some_nodes(draw), LAST_MS);
@@ -133,11 +133,11 @@ pub fn overslept(draw: &mut Draw, sleeper: Sleeper) -> Schedule {
 pub fn isolated(draw: &mut Draw, asked: usize, heal_ms: u64) -> Schedule {
     let nodes = some_nodes(draw);
     let each = |(&node, value): (&NodeId, u32)| [propose(node, value, 10), partition(&[node], 0, heal_ms)];
-    slowest(schedule(nodes.len(), heal_ms, nodes.iter().take(asked).zip(7..).flat_map(each).collect()))
+    with_most_latency(schedule(nodes.len(), heal_ms, nodes.iter().take(asked).zip(7..).flat_map(each).collect()))
 }
 
 /// A minority is cut off from the beginning, and gets as many requests as allowed.
-pub fn besieged_minority(_: &mut Draw) -> Schedule {
+pub fn most_requests(_: &mut Draw) -> Schedule {
     let few = [0, 4].map(NodeId::new);
     let asks = (0..MOST_REQUESTS).map(|nth| propose(few[usize::from(nth % 50 == 49)], nth as u32, 10 + 15 * nth));
     let entries = asks.chain([partition(&few, 0, DECISION_MS)]);
@@ -176,7 +176,7 @@ pub fn stalled(draw: &mut Draw, lives: u32, outage_ms: u64) -> Schedule {
     entries.extend(restarted.map(|other| crash(*other, heal_ms - 40, Some(1))));
     entries.extend([dying].iter().chain(nodes.get(4)).map(|dead| crash(*dead, heal_ms - 1, None)));
     entries.extend(with_values(asks, &mut draw.random));
-    slowest(schedule(nodes.len(), heal_ms, entries))
+    with_most_latency(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// A proposer is cut off at one of the four steps of its attempt, and the others decide without it. Their proposer may
@@ -191,12 +191,12 @@ pub fn left_behind(draw: &mut Draw, survivors: Survivors) -> Schedule {
     if survivors == Survivors::Restart {
         entries.extend(nodes[2..].iter().map(|node| crash(*node, heal_ms - 9, Some(1))));
     }
-    slowest(schedule(nodes.len(), heal_ms, entries))
+    with_most_latency(schedule(nodes.len(), heal_ms, entries))
 }
 
 /// For minutes, only the messages of one proposer arrive. Then it dies, and another node has to outbid it, although a
 /// counter or a timestamp in the ballots may have wrapped. The roles rotate, because node names often order ballots.
-pub fn inherited(draw: &mut Draw) -> Schedule {
+pub fn high_ballot_inherited(draw: &mut Draw) -> Schedule {
     let [node, heir, third] = [0, 1, 2].map(|role| NodeId::new((role + draw.index as usize) % 3));
     let heal_ms = draw.random.random_range(LONGEST_RUN_MS / 2..LAST_MS);
     let span = Span::new(0, heal_ms);

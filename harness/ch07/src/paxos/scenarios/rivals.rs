@@ -9,7 +9,9 @@ use sim::swarm::Kind;
 use sim::{Fault, Span, Swarm};
 
 use super::super::contract::{DECISION_MS, MESSAGE_MS};
-use super::{Entries, FAULTY, FAULTY_MS, Schedule, partition, propose, schedule, short, slowest, some_nodes};
+use super::{
+    Entries, FAULTY, FAULTY_MS, Schedule, partition, propose, schedule, shortened, some_nodes, with_most_latency,
+};
 
 /// The first of the values to ask for. 0 is a value like any other, and so is one that needs all 32 bits.
 fn first_value(draw: &mut Draw) -> u32 {
@@ -29,13 +31,13 @@ pub fn requests(draw: &mut Draw, nodes: &[NodeId], within_ms: u64) -> Entries {
 }
 
 /// Nodes are asked together, or one after another, during faults of these kinds.
-pub fn together(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
+pub fn asked_together(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
     let nodes = some_nodes(draw);
     let asked = &nodes[..draw.random.random_range(2..=nodes.len())];
     let mut entries = requests(draw, asked, 60);
     let faults = Swarm::of(nodes.len(), kinds, FAULTY_MS / 2).draw(&mut draw.random);
     entries.extend(faults.into_iter().map(Entry::Fault));
-    short(schedule(nodes.len(), FAULTY_MS, entries))
+    shortened(schedule(nodes.len(), FAULTY_MS, entries))
 }
 
 /// A node on each side of a partition is asked, and the one in the minority again when the partition is over. Each
@@ -62,7 +64,7 @@ pub fn strangers(draw: &mut Draw) -> Schedule {
     if has_failed {
         entries.push(Fault::Partition { side: vec![early], span: Span::new(0, 100) }.into());
     }
-    slowest(short(schedule(last + 1, FAULTY_MS, entries)))
+    with_most_latency(shortened(schedule(last + 1, FAULTY_MS, entries)))
 }
 
 /// A node that can reach a bare majority is asked. Then the same or another node is asked, with a different majority,
@@ -89,7 +91,7 @@ pub fn moving_majorities(draw: &mut Draw, kinds: &[Kind]) -> Schedule {
     }
     let faults = Swarm { most: 2, ..Swarm::of(nodes.len(), kinds, at_ms) }.draw(&mut draw.random);
     entries.extend(faults.into_iter().map(Entry::Fault));
-    short(schedule(nodes.len(), at_ms, entries))
+    shortened(schedule(nodes.len(), at_ms, entries))
 }
 
 /// Nodes are asked at nearly the same time, without faults. Messages take the maximum time, or two nodes are so close

@@ -6,9 +6,9 @@ use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History, TimedFact};
 use sim::{Fault, Lane, NodeId, Span};
 
-use super::laws::{Law, Laws};
+use super::invariants::{Invariant, Invariants};
 use super::reigns::{Answer, Change, Reign, answers, applied, changes, highest, last_trouble_ms, reigns};
-use super::reigns::{lane, standing, standing_at};
+use super::reigns::{describe_nodes, describe_nodes_at, lane};
 use crate::raft::contract::{Command, ELECTION_MS, MEND_MS, Role, SETTLED_MS, STABLE_MS, STEP_DOWN_MS};
 use crate::raft::names;
 use crate::raft::world::{Elected, Log, commands, keepers, leader, recovered_ms, recoveries};
@@ -17,7 +17,7 @@ pub const ELECTED: &str = "a leader is elected";
 pub const SECOND_LEADER: &str = "a node other than the first leader is elected";
 pub const APPLIED: &str = "a command is applied";
 pub const APPLIED_AGAIN: &str = "a node applies a command again after a crash";
-pub const PARTED: &str = "the logs of two nodes have different entries at one index";
+pub const LOGS_DIFFER: &str = "the logs of two nodes have different entries at one index";
 pub const VOTER_BACK: &str = "a node that has voted comes back";
 pub const LOG_BACK: &str = "a node with entries in its log comes back";
 pub const DEPOSED: &str = "a leader comes back after another was elected";
@@ -26,8 +26,8 @@ pub const ASKED_FOLLOWER: &str = "a follower of a known leader is asked for a co
 pub const MENDED: &str = "a leader whose log has diverged comes back";
 pub const RECOVERED: &str = "every node applies a new command after the last fault";
 
-/// Checks that no node breaks these laws, and counts the evidence in the run.
-pub fn keeps<X: Elected>(seen: &History<X>, evidence: &mut Evidence, laws: &'static [Law]) -> Verdict {
+/// Checks that no node breaks these invariants, and counts the evidence in the run.
+pub fn keeps<X: Elected>(seen: &History<X>, evidence: &mut Evidence, invariants: &'static [Invariant]) -> Verdict {
     let mut logs: Vec<Option<&Log>> = vec![None; seen.run.nodes];
     for Change { noted, before, boots, now } in changes(seen) {
         evidence.count_many(VOTER_BACK, (boots && before.vote.is_some()).into());
@@ -39,7 +39,7 @@ pub fn keeps<X: Elected>(seen: &History<X>, evidence: &mut Evidence, laws: &'sta
             let both = one.len().min(other.len());
             one[..both] != other[..both]
         };
-        evidence.count_many(PARTED, logs.iter().flatten().any(parts).into());
+        evidence.count_many(LOGS_DIFFER, logs.iter().flatten().any(parts).into());
     }
     let reigns = reigns(seen);
     evidence.count_many(ELECTED, reigns.len() as u64);
@@ -52,7 +52,7 @@ pub fn keeps<X: Elected>(seen: &History<X>, evidence: &mut Evidence, laws: &'sta
         *last = index.max(*last);
     }
     seen.is_frugal().map_err(X::too_many_messages)?;
-    if laws.is_empty() { Ok(()) } else { seen.keeps(Laws::of(laws, seen.run.nodes)) }
+    if invariants.is_empty() { Ok(()) } else { seen.keeps(Invariants::of(invariants, seen.run.nodes)) }
 }
 
 /// Every node applies what was appended at or after `from_ms` within `bound_ms`.
@@ -78,7 +78,7 @@ pub fn applied_in_time<X: Elected>(seen: &History<X>, evidence: &mut Evidence, f
         let breach = Breach::new(
             format!("{node}, which leads, appended {command} at {at_ms} ms, and {late} {when}"),
             format!("every {} applies it within {bound_ms} ms, by {by_ms} ms", X::KEEPER),
-            format!("{in_time} of {} did; {}", applied.len(), standing_at(seen, by_ms)),
+            format!("{in_time} of {} did; {}", applied.len(), describe_nodes_at(seen, by_ms)),
         );
         let breach = breach.noted(by_ms, lane(late), format!("has not applied {command}"));
         return Err(breach.because(asked.event).of_promise(X::APPLIES));
@@ -87,10 +87,10 @@ pub fn applied_in_time<X: Elected>(seen: &History<X>, evidence: &mut Evidence, f
 }
 
 /// After the last fault, every node applies a new command in time.
-pub fn recovers<X: Elected>(seen: &History<X>, evidence: &mut Evidence, laws: &'static [Law]) -> Verdict {
+pub fn recovers<X: Elected>(seen: &History<X>, evidence: &mut Evidence, invariants: &'static [Invariant]) -> Verdict {
     let (heal_ms, recovered_ms, reigns) = (seen.run.heal_ms, recovered_ms(seen), reigns(seen));
     evidence.count_many(RECOVERED, recovered_ms.is_some().into());
-    keeps(seen, evidence, laws)?;
+    keeps(seen, evidence, invariants)?;
     // If there had been a leader, it would have been asked.
     let is_asked = commands(seen).any(|(_, asked, _)| asked.at_ms() >= heal_ms)
         || reigns.iter().all(|reign| reign.until_ms.is_some_and(|until_ms| until_ms <= heal_ms));
@@ -105,7 +105,7 @@ pub fn recovers<X: Elected>(seen: &History<X>, evidence: &mut Evidence, laws: &'
     let breach = Breach::new(
         format!("all faults were over at {heal_ms} ms, and {when}"),
         format!("every {} applies a new command within {ELECTION_MS} ms, by {by_ms} ms", X::KEEPER),
-        standing_at(seen, recovered_ms.map_or(seen.run.end_ms, |_| by_ms)),
+        describe_nodes_at(seen, recovered_ms.map_or(seen.run.end_ms, |_| by_ms)),
     )
     .of_promise(names::RECOVERS);
     let last = recoveries(seen).into_iter().rev().max_by_key(|(_, at_ms)| at_ms.unwrap_or(u64::MAX));
@@ -155,7 +155,7 @@ pub fn another_leads<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> 
         let breach = Breach::new(
             format!("{node}, which led in term {}, was lost at {lost_ms} ms, and {when}", reign.term),
             format!("another leader by {by_ms} ms: a majority can communicate for {ELECTION_MS} ms before that"),
-            standing(seen),
+            describe_nodes(seen),
         )
         .of_promise(names::NEW_LEADER);
         // If the election was only late, no leader is missing at the end.
@@ -169,7 +169,7 @@ pub fn another_leads<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> 
         let breach = Breach::new(
             format!("a majority is up and can communicate, and after {ELECTION_MS} ms nobody leads"),
             "a leader that stays",
-            standing(seen),
+            describe_nodes(seen),
         );
         return Err(no_leader(seen, breach).of_promise(names::STAYS));
     }
@@ -199,7 +199,7 @@ pub fn elected_and_stays<X: Elected>(seen: &History<X>, evidence: &mut Evidence)
         let breach = Breach::new(
             format!("a majority is up, messages arrive, and {ELECTION_MS} ms after the start nobody leads"),
             format!("a leader by {ELECTION_MS} ms"),
-            standing_at(seen, ELECTION_MS),
+            describe_nodes_at(seen, ELECTION_MS),
         );
         return Err(breach
             .noted(ELECTION_MS.min(seen.run.end_ms), Lane::WORLD, "nobody leads")
@@ -239,7 +239,7 @@ pub fn stays<X: Elected>(seen: &History<X>, first: &Reign, from_ms: u64) -> Verd
                 first.from_ms
             ),
             format!("no new term from {since_ms} ms on"),
-            last_word(seen, &reigns, noted, now.role),
+            describe_last_contact(seen, &reigns, noted, now.role),
         )
         .at(noted.event));
     }
@@ -247,14 +247,19 @@ pub fn stays<X: Elected>(seen: &History<X>, first: &Reign, from_ms: u64) -> Verd
     let breach = Breach::new(
         format!("{node} stepped down at {until_ms} ms, although nothing failed after its election in term {term}"),
         "a leader that stays",
-        standing(seen),
+        describe_nodes(seen),
     );
     let end = seen.since(until_ms).iter().take_while(|noted| noted.at_ms() == until_ms).filter(|it| it.node == node);
     Err(Breach { focus: end.last().map(|noted| noted.event), ..breach })
 }
 
 /// Says in which role a node entered a new term, and for how long the last leader had sent it nothing.
-fn last_word<X: Elected>(seen: &History<X>, reigns: &[Reign], entered: &TimedFact<X>, role: Role) -> String {
+fn describe_last_contact<X: Elected>(
+    seen: &History<X>,
+    reigns: &[Reign],
+    entered: &TimedFact<X>,
+    role: Role,
+) -> String {
     let (node, at_us) = (entered.node, entered.at_us);
     let last = highest(reigns.iter().filter(|reign| reign.event < entered.event));
     let Some(Reign { node: leader, term, .. }) = last else { return format!("{node} is a {role}") };
@@ -292,7 +297,7 @@ pub fn steps_down<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Ver
                     span.until_ms, reign.term
                 ),
                 format!("it steps down by {by_ms} ms: a message of a later term ends every role of an earlier term"),
-                standing_at(seen, by_ms),
+                describe_nodes_at(seen, by_ms),
             )
             .noted(by_ms, lane(node), "still leads")
             .because(later.event));
@@ -342,7 +347,7 @@ pub fn takes_or_names_the_leader<X: Elected>(seen: &History<X>, evidence: &mut E
             return Err(Breach::new(
                 format!("{node} refused {command} at {at_ms} ms, and appended it later, when it led"),
                 "a node never appends a command that it has refused: the client has gone elsewhere",
-                standing(seen),
+                describe_nodes(seen),
             )
             .at(asked.event));
         }
@@ -395,7 +400,7 @@ fn in_words(answer: &Answer) -> String {
 }
 
 /// A node whose log has diverged applies in time what it missed.
-pub fn mended<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
+pub fn catches_up_in_time<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Verdict {
     keeps(seen, evidence, &[])?;
     let (losses, reigns) = (seen.losses(), reigns(seen));
     let Some((node, span)) = losses.first() else { return Ok(()) };
@@ -432,7 +437,7 @@ pub fn mended<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Verdict
             missed.len()
         ),
         format!("all of them by {by_ms} ms; {hint}"),
-        standing_at(seen, by_ms),
+        describe_nodes_at(seen, by_ms),
     );
     Err(breach.noted(by_ms, lane(*node), "still lacks commands"))
 }

@@ -1,11 +1,12 @@
 //! What must hold in the history of a run. The rules in this file are for this exercise only. The exercises that build
 //! on Raft share the others:
 //!
-//! - `laws`: the invariants, checked one fact after another; `voters`: which nodes count towards a majority.
+//! - `invariants`: what holds under any faults, checked one fact after another; `voters`: which nodes count towards a
+//!   majority.
 //! - `reigns`: who led when; `judges`: the deadlines, and the evidence.
 
+pub(crate) mod invariants;
 pub(crate) mod judges;
-pub(crate) mod laws;
 pub(crate) mod reigns;
 pub(crate) mod voters;
 
@@ -13,18 +14,20 @@ use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History};
 use sim::{Fault, Lane};
 
-use self::judges::{applied_in_time, elected_and_stays, mended, refusals_stand, steps_down, takes_or_names_the_leader};
-use self::laws::{Law, Laws};
-use self::reigns::{Answer, Reign, answers, reigns, standing_at};
+use self::invariants::{Invariant, Invariants};
+use self::judges::{
+    applied_in_time, catches_up_in_time, elected_and_stays, refusals_stand, steps_down, takes_or_names_the_leader,
+};
+use self::reigns::{Answer, Reign, answers, describe_nodes_at, reigns};
 use super::contract::{APPLY_MS, ELECTION_MS, MEND_MS, NARROW_APPLY_MS};
 use super::names;
 use super::schedules::NARROW_FROM_MS;
 use super::world::{Consensus, commands};
 
-/// Checks everything that holds under any faults: all laws, and the answers to commands.
-pub fn is_sound(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+/// Checks everything that holds under any faults: all invariants, and the answers to commands.
+pub fn is_safe(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     let is_interrupted = seen.facts.iter().any(|noted| matches!(noted.fact, Fact::Interrupted));
-    seen.keeps(Laws::of(Law::all(is_interrupted), seen.run.nodes))?;
+    seen.keeps(Invariants::of(Invariant::all(is_interrupted), seen.run.nodes))?;
     let reigns = reigns(seen);
     // A run may end between a request and its handler.
     for (place, asked, command) in commands(seen).filter(|(_, asked, _)| asked.at_ms() < seen.run.end_ms) {
@@ -43,7 +46,8 @@ pub fn is_sound(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
             _ => "answered more than once",
         };
         let asked_for = format!("{node} was asked for {command} at {at_ms} ms, and {happened}");
-        let breach = Breach::new(asked_for, "a leader appends it, any other node refuses it", standing_at(seen, at_ms));
+        let breach =
+            Breach::new(asked_for, "a leader appends it, any other node refuses it", describe_nodes_at(seen, at_ms));
         return Err(breach.at(asked.event).of_promise(names::ONLY_THE_LEADER));
     }
     refusals_stand(seen, evidence).map_err(|it| it.of_promise(names::ONLY_THE_LEADER))
@@ -67,27 +71,27 @@ pub fn leads_and_stays(seen: &History<Consensus>, evidence: &mut Evidence) -> Ve
 }
 
 /// Commands are applied in time over narrow links. An early leader stays: elections must not excuse a full link.
-pub fn flows(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+pub fn applies_over_narrow_links(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     applied_in_time(seen, evidence, NARROW_FROM_MS, NARROW_APPLY_MS).map_err(|it| cite(it, "Narrow links"))?;
     reigns(seen).first().filter(|first| first.from_ms < 700).map_or(Ok(()), |first| stays(seen, first, 0))
 }
 
 /// Commands are applied in time. If no message is lost, the leader stays: an election must not excuse a late command.
-pub fn keeps_up(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+pub fn applies_in_time(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     applied_in_time(seen, evidence, 0, APPLY_MS)?;
     let is_calm = !seen.faults.iter().any(|fault| matches!(fault, Fault::Lose { .. }));
     reigns(seen).first().filter(|_| is_calm).map_or(Ok(()), |first| stays(seen, first, 0))
 }
 
 /// Checks every deadline that applies while a minority is lost, and after its return.
-pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
+pub fn meets_every_deadline(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     let (losses, reigns, end_ms) = (seen.losses(), reigns(seen), seen.run.end_ms);
-    let Some(&(first, span)) = losses.first() else { return is_sound(seen, evidence) };
+    let Some(&(first, span)) = losses.first() else { return is_safe(seen, evidence) };
     let is_back = losses.iter().all(|(node, span)| *node != first || span.until_ms < end_ms);
     if is_back
         && !reigns.iter().any(|reign| reign.node == first && reign.from_ms > span.from_ms && !reign.is_stale(&reigns))
     {
-        mended(seen, evidence)?;
+        catches_up_in_time(seen, evidence)?;
         steps_down(seen, evidence).map_err(|it| it.of_promise(names::STEPS_DOWN))?;
     }
     let last_ms = losses.iter().map(|(_, span)| span.from_ms).max().unwrap_or(0);
@@ -98,7 +102,7 @@ pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     let by_ms = calm_ms + ELECTION_MS;
     if by_ms <= end_ms && !reigns.iter().any(|it| it.from_ms <= by_ms && it.until_ms.is_none_or(|ms| ms > calm_ms)) {
         let happened = format!("a majority could communicate from {calm_ms} ms on, and nobody led in time");
-        let breach = Breach::new(happened, format!("a leader by {by_ms} ms"), standing_at(seen, by_ms));
+        let breach = Breach::new(happened, format!("a leader by {by_ms} ms"), describe_nodes_at(seen, by_ms));
         return Err(breach.noted(by_ms, Lane::WORLD, "nobody leads").of_promise(names::STAYS));
     }
     applied_in_time(seen, evidence, last_ms.max(back_ms) + MEND_MS, APPLY_MS)?;
@@ -112,5 +116,5 @@ pub fn goes_on(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
         let next = reigns.iter().find(|reign| reign.until_ms.is_none_or(|until_ms| until_ms > since_ms));
         next.map_or(Ok(()), |reign| stays(seen, reign, if since_ms > last_ms { since_ms } else { 0 }))?;
     }
-    is_sound(seen, evidence)
+    is_safe(seen, evidence)
 }

@@ -159,12 +159,12 @@ pub fn lane(node: NodeId) -> Lane {
 }
 
 /// Describes the state of each node at the end.
-pub fn standing<X: Elected>(seen: &History<X>) -> String {
-    standing_at(seen, seen.run.end_ms)
+pub fn describe_nodes<X: Elected>(seen: &History<X>) -> String {
+    describe_nodes_at(seen, seen.run.end_ms)
 }
 
 /// Describes the state of each node at that time. Nodes in the same state share their words.
-pub fn standing_at<X: Elected>(seen: &History<X>, at_ms: u64) -> String {
+pub fn describe_nodes_at<X: Elected>(seen: &History<X>, at_ms: u64) -> String {
     let facts = seen.facts.partition_point(|noted| noted.at_ms() <= at_ms);
     let keepers = keepers(seen, facts);
     let mut groups: Vec<(String, String)> = Vec::new();

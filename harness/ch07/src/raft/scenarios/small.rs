@@ -1,14 +1,14 @@
 //! What is checked in all runs of a small cluster.
 //!
 //! A search adds more and more faults until it reaches its limit. Several checks share one search. If it ends at a
-//! broken law, the checks of the other laws search again on their own.
+//! broken invariant, the checks of the other invariants search again on their own.
 
 use harness::processes::Nodes;
 use search::{About, At, Bounds, Runs, Small};
 
-use super::directed::Plots;
+use super::directed::DirectedRuns;
 use crate::raft::contract::Command;
-use crate::raft::laws::{Law, Laws};
+use crate::raft::invariants::{Invariant, Invariants};
 use crate::raft::world::{CONFIG, Consensus};
 
 /// A cluster of `nodes` nodes that is asked for `commands` commands, at any node.
@@ -20,22 +20,22 @@ fn small(nodes: usize, commands: u32, about: About, situations: usize) -> Small<
     Small::new(vec![CONFIG; nodes], requests, bounds)
 }
 
-/// These laws, for a cluster of the given size.
+/// These invariants, for a cluster of the given size.
 macro_rules! among {
-    ($nodes:literal: $($law:ident),+) => { || Laws::of(&[$(Law::$law),+], $nodes) };
+    ($nodes:literal: $($invariant:ident),+) => { || Invariants::of(&[$(Invariant::$invariant),+], $nodes) };
 }
 pub(crate) use among;
 
 /// The searches that the checks share. Each runs once in a process, when the first check needs it.
 pub struct Searches {
     /// Five nodes without commands; votes are delayed or duplicated.
-    pub votes: Runs<Consensus, Laws>,
+    pub votes: Runs<Consensus, Invariants>,
     /// Three nodes with two commands; there are partitions between leaders.
-    pub logs: Runs<Consensus, Laws>,
+    pub logs: Runs<Consensus, Invariants>,
     /// Three nodes with two commands; they crash between any two effects.
-    pub crashes: Runs<Consensus, Laws>,
+    pub crashes: Runs<Consensus, Invariants>,
     /// Runs whose faults wait for what the nodes do. Nodes restart in all of them.
-    pub plots: Plots,
+    pub directed: DirectedRuns,
 }
 
 impl Searches {
@@ -53,7 +53,7 @@ impl Searches {
                 || small(3, 2, About::Crashes, 9_000),
                 among!(3: Memory, Votes, OneLeader, Majority, OneCommand, Kept),
             ),
-            plots: Plots::of(nodes),
+            directed: DirectedRuns::of(nodes),
         }
     }
 }

@@ -10,8 +10,8 @@ use sim::{Fault, When};
 use super::super::contract::FRESH_MS;
 use super::super::world::OnTop;
 use crate::raft::Role;
+use crate::raft::invariants::Invariant;
 use crate::raft::judges::keeps;
-use crate::raft::laws::Law;
 use crate::raft::reigns::{Reign, reigns};
 
 pub const CONFIRMED: &str = "a leader is confirmed";
@@ -19,7 +19,7 @@ pub const CONFIRMED: &str = "a leader is confirmed";
 /// No other node is elected for some time after a leader was confirmed. While a majority is up and nothing else fails,
 /// the leader is confirmed regularly. Clocks may be a thousandth off, and show whole milliseconds.
 pub fn leases(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
-    keeps(seen, evidence, &[Law::Votes])?;
+    keeps(seen, evidence, &[Invariant::Votes])?;
     let is_down = |fault: &Fault| matches!(fault, Fault::Crash { when: When::At(0), back_after_ms: None, .. });
     leases_hold(seen, evidence, seen.faults.iter().all(is_down))
 }
@@ -33,12 +33,12 @@ pub fn leases_in_a_play(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdi
 /// No node votes or is elected during a lease. If the run `is_calm`, a leader always has a lease.
 fn leases_hold(seen: &History<OnTop>, evidence: &mut Evidence, is_calm: bool) -> Verdict {
     confirmed(seen, evidence, is_calm)?;
-    loyal(seen)
+    waits_before_voting(seen)
 }
 
 /// A node does not vote for some time after its boot, after it heard from a leader, or after it was confirmed as the
 /// leader. That time may last beyond the moment at which it learns that it no longer leads.
-fn loyal(seen: &History<OnTop>) -> Verdict {
+fn waits_before_voting(seen: &History<OnTop>) -> Verdict {
     // For each node that is up: its last vote, its last `confirmed_ms`, its last index, and since when it has to wait,
     // and why.
     let mut known = vec![None; seen.run.nodes];

@@ -1,4 +1,4 @@
-//! The rules that the table names. The laws of [`raft`](crate::raft) say what must hold for the nodes.
+//! The rules that the table names. The invariants of [`raft`](crate::raft) say what must hold for the nodes.
 //!
 //! - `service`: what the service is told.
 //! - `leases`: when a leader is confirmed, and when a node may vote.
@@ -10,32 +10,32 @@ use explore::{Breach, Evidence, Verdict};
 use harness::processes::{Fact, History};
 
 pub use self::leases::{CONFIRMED, leases, leases_in_a_play};
-pub use self::service::{All, InOrder, True, is_true};
+pub use self::service::{AllRules, InOrder, Truthful, is_true};
 use super::contract::{CATCH_UP_MS, MOST_BYTES};
 use super::world::{OnTop, Output};
 use crate::raft::contract::{APPLY_MS, MEND_MS, NARROW_APPLY_MS};
-use crate::raft::judges::{applied_in_time, keeps, mended, recovers, takes_or_names_the_leader};
-use crate::raft::laws::Law;
-use crate::raft::reigns::{Change, changes, highest, lane, reigns, standing, standing_at};
+use crate::raft::invariants::Invariant;
+use crate::raft::judges::{applied_in_time, catches_up_in_time, keeps, recovers, takes_or_names_the_leader};
+use crate::raft::reigns::{Change, changes, describe_nodes, describe_nodes_at, highest, lane, reigns};
 
 pub const CUT: &str = "a node compacts its log";
-pub const SENT_STATE: &str = "a node restores a snapshot that it was sent";
+pub const SENT_SNAPSHOT: &str = "a node restores a snapshot that it was sent";
 
-/// No node breaks these laws.
-pub fn keeps_laws(seen: &History<OnTop>, evidence: &mut Evidence, laws: &'static [Law]) -> Verdict {
-    count_states(seen, evidence);
-    keeps(seen, evidence, laws)
+/// No node breaks these invariants.
+pub fn keeps_invariants(seen: &History<OnTop>, evidence: &mut Evidence, invariants: &'static [Invariant]) -> Verdict {
+    count_snapshots(seen, evidence);
+    keeps(seen, evidence, invariants)
 }
 
 /// Every node applies a command in time.
 pub fn applied_soon(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
-    count_states(seen, evidence);
+    count_snapshots(seen, evidence);
     applied_in_time(seen, evidence, 0, APPLY_MS)
 }
 
 /// The service is told the entries [`InOrder`].
 pub fn in_order(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
-    keeps_laws(seen, evidence, &[])?;
+    keeps_invariants(seen, evidence, &[])?;
     seen.keeps(InOrder::of(seen.run.nodes))
 }
 
@@ -46,48 +46,52 @@ pub fn truthful(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
 }
 
 /// A node that was away applies in time what it has missed.
-pub fn is_mended(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
+pub fn catches_up_unless_gone(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
     match seen.losses().first() {
         // A node that is gone permanently can't catch up.
         Some((node, _)) if !seen.up[node.index()] => keeps(seen, evidence, &[]),
-        _ => mended(seen, evidence),
+        _ => catches_up_in_time(seen, evidence),
     }
 }
 
 /// Narrow links are enough: for a node that comes back, and for commands if no node was away.
-pub fn flows(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
+pub fn works_over_narrow_links(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
     catches_up(seen, evidence)?;
     if seen.losses().is_empty() { applied_in_time(seen, evidence, 0, NARROW_APPLY_MS) } else { Ok(()) }
 }
 
-/// Every node applies a new command after the last fault, and the run [is sound](is_sound).
-pub fn recovers_soundly(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
+/// Every node applies a new command after the last fault, and the run [is safe](is_safe).
+pub fn recovers_safely(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
     recovers(seen, evidence, &[])?;
-    is_sound(seen, evidence)
+    is_safe(seen, evidence)
 }
 
 /// Checks logs, votes, and what the service is told, whatever the run is about.
-pub fn is_sound(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
-    keeps_laws(seen, evidence, &[])?;
+pub fn is_safe(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
+    keeps_invariants(seen, evidence, &[])?;
     let nodes = seen.run.nodes;
-    let laws = &[
-        Law::Committed,
-        Law::Majority,
-        Law::OneCommand,
-        Law::Memory,
-        Law::OneVote,
-        Law::Votes,
-        Law::OneLeader,
-        Law::Complete,
-        Law::Kept,
-        Law::Matching,
+    let invariants = &[
+        Invariant::Committed,
+        Invariant::Majority,
+        Invariant::OneCommand,
+        Invariant::Memory,
+        Invariant::OneVote,
+        Invariant::Votes,
+        Invariant::OneLeader,
+        Invariant::Complete,
+        Invariant::Kept,
+        Invariant::Matching,
     ];
-    seen.keeps(All { order: Some(InOrder::of(nodes)), truth: Some(True::of(nodes)), ..All::laws(laws, nodes) })
+    seen.keeps(AllRules {
+        order: Some(InOrder::of(nodes)),
+        truth: Some(Truthful::of(nodes)),
+        ..AllRules::invariants(invariants, nodes)
+    })
 }
 
 /// No disk holds more than it may.
 pub fn is_cut(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
-    keeps_laws(seen, evidence, &[])?;
+    keeps_invariants(seen, evidence, &[])?;
     let fullest = seen.nodes().zip(&seen.disks).max_by_key(|(_, (_, bytes))| *bytes);
     match fullest {
         Some((node, (_, bytes))) if *bytes > MOST_BYTES => Err(Breach::new(
@@ -96,7 +100,7 @@ pub fn is_cut(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                 "at most {MOST_BYTES} bytes: one snapshot of {} bytes, and the entries after it",
                 seen.run.extra.size_bytes
             ),
-            standing(seen),
+            describe_nodes(seen),
         )
         .by_fine_print("The size of a disk")
         .noted(seen.run.end_ms, lane(node), format!("has {bytes} bytes on its disk"))
@@ -107,7 +111,7 @@ pub fn is_cut(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
 
 /// The node that comes back last catches up in time, and the others keep their leader.
 fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
-    keeps_laws(seen, evidence, &[])?;
+    keeps_invariants(seen, evidence, &[])?;
     let back = seen.losses().into_iter().map(|(node, span)| (span.until_ms, node)).max();
     let Some((back_ms, node)) = back.filter(|(back_ms, _)| back_ms + CATCH_UP_MS <= seen.run.end_ms) else {
         return Ok(());
@@ -125,7 +129,7 @@ fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                 noted.at_ms()
             ),
             "no node starts an election: there is a leader, and every node hears from it in time",
-            standing_at(seen, noted.at_ms()),
+            describe_nodes_at(seen, noted.at_ms()),
         )
         .by_fine_print("Narrow links")
         .at(noted.event));
@@ -140,7 +144,7 @@ fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                     "{node} came back at {back_ms} ms, and at {by_ms} ms its service was told of the log up to index {has}"
                 ),
                 format!("at least what others were told of at {known_ms} ms, which is up to index {wanted}"),
-                standing_at(seen, by_ms),
+                describe_nodes_at(seen, by_ms),
             )
             .by_fine_print("Narrow links")
             .noted(by_ms, lane(node), "is still behind"));
@@ -150,7 +154,7 @@ fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Counts how often logs were compacted, and how often a node was sent a snapshot.
-fn count_states(seen: &History<OnTop>, evidence: &mut Evidence) {
+fn count_snapshots(seen: &History<OnTop>, evidence: &mut Evidence) {
     let is_cut = |change: &Change<'_, OnTop>| change.now.log.cut.0 > change.before.log.cut.0;
     evidence.count_many(CUT, changes(seen).iter().filter(|change| is_cut(change)).count() as u64);
     // For each node that is up, the index of its snapshot at boot. The service may be told of a later snapshot at any
@@ -161,7 +165,9 @@ fn count_states(seen: &History<OnTop>, evidence: &mut Evidence) {
         match &noted.fact {
             Fact::Crashed => *booted = None,
             Fact::Shows(view) => *booted = booted.or(Some(view.raft.log.cut.0)),
-            Fact::Told(Output::State(index, _)) if booted.is_some_and(|own| own < *index) => evidence.count(SENT_STATE),
+            Fact::Told(Output::State(index, _)) if booted.is_some_and(|own| own < *index) => {
+                evidence.count(SENT_SNAPSHOT)
+            }
             _ => {}
         }
     }

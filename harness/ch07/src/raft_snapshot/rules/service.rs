@@ -10,8 +10,8 @@ use sim::NodeId;
 
 use super::super::world::{OnTop, Output, View};
 use super::super::{IN_ORDER, TRUTH};
-use crate::raft::laws::{Law, Laws};
-use crate::raft::reigns::standing;
+use crate::raft::invariants::{Invariant, Invariants};
+use crate::raft::reigns::describe_nodes;
 use crate::raft::workload::View as Raft;
 use crate::raft::{Command, Role};
 
@@ -68,11 +68,11 @@ struct Known {
 
 /// What the service is told is true after each handler.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct True(Vec<Known>);
+pub struct Truthful(Vec<Known>);
 
-impl True {
+impl Truthful {
     pub fn of(nodes: usize) -> Self {
-        True(vec![Known::default(); nodes])
+        Truthful(vec![Known::default(); nodes])
     }
 
     /// What happened, what was expected, and the node's actual state; `None` if all is well.
@@ -130,7 +130,7 @@ impl True {
     }
 }
 
-impl Rule<OnTop> for True {
+impl Rule<OnTop> for Truthful {
     fn see(&mut self, node: NodeId, fact: &Fact<OnTop>) -> Verdict {
         let known = &mut self.0[node.index()];
         match fact {
@@ -154,22 +154,22 @@ impl Rule<OnTop> for True {
 
 /// The rules that must hold in every run, or some of them.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct All {
-    pub laws: Laws,
+pub struct AllRules {
+    pub invariants: Invariants,
     pub order: Option<InOrder>,
-    pub truth: Option<True>,
+    pub truth: Option<Truthful>,
 }
 
-impl All {
-    /// Checks only these laws.
-    pub fn laws(laws: &'static [Law], nodes: usize) -> Self {
-        All { laws: Laws::of(laws, nodes), order: None, truth: None }
+impl AllRules {
+    /// Checks only these invariants.
+    pub fn invariants(invariants: &'static [Invariant], nodes: usize) -> Self {
+        AllRules { invariants: Invariants::of(invariants, nodes), order: None, truth: None }
     }
 
     /// Whether the log is committed as far as the service was told.
     fn is_committed(&self, node: NodeId, view: &View) -> Verdict {
         let told = view.standing.committed;
-        match self.laws.committed() {
+        match self.invariants.committed() {
             Some(committed) if committed < told => Err(Breach::new(
                 format!("{node} told its service that the log is committed up to {told}"),
                 format!(
@@ -184,11 +184,11 @@ impl All {
     }
 }
 
-impl Rule<OnTop> for All {
+impl Rule<OnTop> for AllRules {
     fn see(&mut self, node: NodeId, fact: &Fact<OnTop>) -> Verdict {
         self.order.as_mut().map_or(Ok(()), |order| order.see(node, fact))?;
         self.truth.as_mut().map_or(Ok(()), |truth| truth.see(node, fact))?;
-        self.laws.see(node, fact)?;
+        self.invariants.see(node, fact)?;
         match fact {
             Fact::Shows(view) if self.truth.is_some() => self.is_committed(node, view),
             _ => Ok(()),
@@ -198,7 +198,7 @@ impl Rule<OnTop> for All {
 
 /// What the service is told is true, and a command that a node has refused does not get into any log in another way.
 pub fn is_true(seen: &History<OnTop>) -> Verdict {
-    seen.keeps(All { truth: Some(True::of(seen.run.nodes)), ..All::laws(&[], seen.run.nodes) })?;
+    seen.keeps(AllRules { truth: Some(Truthful::of(seen.run.nodes)), ..AllRules::invariants(&[], seen.run.nodes) })?;
     let mut refused = BTreeMap::new();
     for (noted, output) in seen.answers() {
         match output {
@@ -210,7 +210,7 @@ pub fn is_true(seen: &History<OnTop>) -> Verdict {
                 return Err(Breach::new(
                     format!("{node} did not lead when it was asked for {command}, which is at index {index} now"),
                     format!("{command} in no log: the client has gone elsewhere"),
-                    standing(seen),
+                    describe_nodes(seen),
                 )
                 .at(noted.event)
                 .because(*refusal));

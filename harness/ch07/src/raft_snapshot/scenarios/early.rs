@@ -1,15 +1,16 @@
-//! Runs for the first stages, in which the service never hands over a snapshot. Most take turns among schedules of `raft`.
+//! Runs for the first stages, in which the service never hands over a snapshot. Most take turns among schedules of
+//! `raft`.
 
 use harness::exercise::Draw;
 use harness::processes::{Loss, Who};
 use sim::When;
 
 use super::{
-    Habits, RaftSchedule, SMALL, Schedule, follower_restarts, one_cannot_win, transfers, with, with_early_commands,
+    Habits, RaftSchedule, SMALL, Schedule, early_follower_restart, one_cannot_win, transfers, with, with_early_commands,
 };
 use crate::raft::contract::{APPLY_MS, ELECTION_MS, STABLE_MS};
 use crate::raft::schedules::replication::{self, Network};
-use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, elections, lose, restarts};
+use crate::raft::schedules::{self as raft, FOR_GOOD_MS, ask_leader, between, crash, elections, lose, restarts};
 
 /// No run has so many entries that the service takes a snapshot.
 const NEVER: Habits = Habits { every: 1_000_000, ..SMALL };
@@ -74,21 +75,21 @@ pub fn everybody_asked(draw: &mut Draw) -> Schedule {
         0 | 1 => replication::everybody_asked(draw),
         _ => replication::everybody_asked_after_a_loss(draw),
     };
-    schedule.entries.push(follower_restarts(draw));
+    schedule.entries.push(early_follower_restart(draw));
     without_snapshots(draw, schedule)
 }
 
 /// Commands come only when even the slowest nodes have a leader, and then every node is asked.
 pub fn slow_start(_: &mut Draw) -> Schedule {
     let stable_ms = ELECTION_MS + STABLE_MS + 200;
-    let entries = vec![asks(ELECTION_MS + 100, 3, 60), raft::ask(stable_ms, Who::Everybody, 1, 0)];
+    let entries = vec![ask_leader(ELECTION_MS + 100, 3, 60), raft::ask(stable_ms, Who::Everybody, 1, 0)];
     with(NEVER, raft::schedule(3, stable_ms + APPLY_MS + 100, entries))
 }
 
-/// A leader was cut off, and comes back when the next one has just crashed. So it hears of a later term, but of no other
-/// leader.
+/// A leader was cut off, and comes back when the next one has just crashed. So it hears of a later term, but of no
+/// other leader.
 pub fn deposed_leader(draw: &mut Draw) -> Schedule {
-    let back_ms = about(draw, 1_900, 2_000);
+    let back_ms = between(draw, 1_900, 2_000);
     let away = lose(800, Who::Leader, Loss::CutOff(0), back_ms - 800);
     with(NEVER, raft::schedule(3, back_ms + 600, vec![away, crash(back_ms - 20, Who::Leader, FOR_GOOD_MS)]))
 }

@@ -21,7 +21,7 @@ use sim::{Fault, NodeId, Span, When};
 
 use super::world::{Habits, OnTop};
 use crate::raft::schedules::restarts::{self, SecondCrash};
-use crate::raft::schedules::{self as raft, FOR_GOOD_MS, about, asks, crash, healed, lose, n};
+use crate::raft::schedules::{self as raft, FOR_GOOD_MS, ask_leader, between, crash, healed, lose, n};
 use crate::raft::schedules::{elections, replication};
 use crate::raft::workload::{Consensus, Next};
 
@@ -30,7 +30,7 @@ type RaftSchedule = processes::Schedule<Consensus>;
 type Entry = processes::Entry<Next>;
 
 /// The service's habits in long runs.
-const SELDOM: Habits = Habits { every: 20, size_bytes: 400, command_bytes: 0, apart: false };
+const RARE_SNAPSHOTS: Habits = Habits { every: 20, size_bytes: 400, command_bytes: 0, apart: false };
 
 /// Snapshots and commands that are no larger than their names.
 const SMALL: Habits = Habits { every: 8, size_bytes: 0, command_bytes: 0, apart: false };
@@ -47,13 +47,13 @@ fn with(extra: Habits, schedule: RaftSchedule) -> Schedule {
 }
 
 /// A snapshot after every few entries, so that a short run has many.
-fn often(draw: &mut Draw) -> Habits {
-    Habits { every: about(draw, 2, 12), apart: true, ..SMALL }
+fn frequent_snapshots(draw: &mut Draw) -> Habits {
+    Habits { every: between(draw, 2, 12), apart: true, ..SMALL }
 }
 
 /// Adds a few early commands, so that in some runs there is a snapshot before anything else happens.
 fn with_early_commands(draw: &mut Draw, mut schedule: RaftSchedule) -> RaftSchedule {
-    schedule.entries.push(asks(500, about(draw, 0, 9), 10));
+    schedule.entries.push(ask_leader(500, between(draw, 0, 9), 10));
     schedule
 }
 
@@ -61,7 +61,7 @@ fn with_early_commands(draw: &mut Draw, mut schedule: RaftSchedule) -> RaftSched
 pub fn with_snapshots(draw: &mut Draw, generator: fn(&mut Draw) -> RaftSchedule) -> Schedule {
     let schedule = generator(draw);
     let schedule = with_early_commands(draw, schedule);
-    with(often(draw), schedule)
+    with(frequent_snapshots(draw), schedule)
 }
 
 /// A minority is down from the beginning: permanently in two runs of six, and otherwise on and off.
@@ -87,7 +87,7 @@ pub fn troublemaker(draw: &mut Draw) -> Schedule {
 
 /// There are no faults, and more commands than a byte can count.
 pub fn hundreds_of_commands(draw: &mut Draw) -> Schedule {
-    with_snapshots(draw, |_| raft::schedule(3, 2_500, vec![asks(1_000, 280, 3)]))
+    with_snapshots(draw, |_| raft::schedule(3, 2_500, vec![ask_leader(1_000, 280, 3)]))
 }
 
 /// All nodes crash, some of them while they write. The moments take turns.
@@ -129,7 +129,9 @@ pub fn old_entries(draw: &mut Draw) -> Schedule {
 /// duplicated. In some runs no message is delayed, so the duplicate arrives after later messages have arrived.
 pub fn old_entries_twice(draw: &mut Draw) -> Schedule {
     let mut schedule = old_entries(&mut Draw { index: draw.index, random: draw.random.clone() });
-    schedule.entries.extend((700..3_500).step_by(1_200).map(|from_ms| asks(from_ms + 20, about(draw, 2, 9), 0)));
+    schedule
+        .entries
+        .extend((700..3_500).step_by(1_200).map(|from_ms| ask_leader(from_ms + 20, between(draw, 2, 9), 0)));
     let span = Span::new(600, FOR_GOOD_MS);
     schedule.entries.push(Fault::Duplicating { percent: 100, span }.into());
     if draw.index.is_multiple_of(2) {
@@ -141,8 +143,8 @@ pub fn old_entries_twice(draw: &mut Draw) -> Schedule {
 /// Wall clocks jump from time to time.
 fn jumps(draw: &mut Draw, nodes: usize, times: usize, span: Span) -> Vec<Entry> {
     let jump = |place| {
-        let by_ms = about(draw, 300, 100_000) as i64 * if draw.random.random_bool(0.5) { 1 } else { -1 };
-        let at_ms = about(draw, span.from_ms, span.until_ms);
+        let by_ms = between(draw, 300, 100_000) as i64 * if draw.random.random_bool(0.5) { 1 } else { -1 };
+        let at_ms = between(draw, span.from_ms, span.until_ms);
         Fault::Jump { node: NodeId::new(place % nodes), at_ms, by_ms }.into()
     };
     (0..nodes * times).map(jump).collect()
@@ -155,43 +157,43 @@ pub fn short_reigns(draw: &mut Draw) -> Schedule {
     let nodes = if draw.index % 4 == 3 { 5 } else { 3 };
     let mut entries = jumps(draw, nodes, 1, Span::new(500, 3_000));
     for from_ms in [500, 1_500, 2_500] {
-        let lost_ms = from_ms + about(draw, 8, 60);
-        entries.push(asks(from_ms, about(draw, 2, 11), 0));
+        let lost_ms = from_ms + between(draw, 8, 60);
+        entries.push(ask_leader(from_ms, between(draw, 2, 11), 0));
         let is_down = draw.random.random_bool(0.7);
         entries.push(if is_down {
-            crash(lost_ms, Who::Leader, about(draw, 2, 300))
+            crash(lost_ms, Who::Leader, between(draw, 2, 300))
         } else {
-            lose(lost_ms, Who::Leader, Loss::CutOff(0), about(draw, 300, 900))
+            lose(lost_ms, Who::Leader, Loss::CutOff(0), between(draw, 300, 900))
         });
-        entries.push(asks(lost_ms + 1, about(draw, 1, 5), 0));
+        entries.push(ask_leader(lost_ms + 1, between(draw, 1, 5), 0));
         if draw.random.random_bool(0.7) {
-            entries.push(lose(lost_ms + 2, Who::Leader, Loss::CutOff(0), about(draw, 400, 900)));
-            entries.push(asks(lost_ms + 3, about(draw, 1, 5), 0));
+            entries.push(lose(lost_ms + 2, Who::Leader, Loss::CutOff(0), between(draw, 400, 900)));
+            entries.push(ask_leader(lost_ms + 3, between(draw, 1, 5), 0));
         }
-        entries.push(asks(from_ms + about(draw, 600, 800), about(draw, 1, 4), 5));
+        entries.push(ask_leader(from_ms + between(draw, 600, 800), between(draw, 1, 4), 5));
     }
     if draw.random.random_bool(0.5) {
         entries.push(Fault::Duplicating { percent: 100, span: Span::new(0, 3_000) }.into());
-        entries.push(Fault::Jittery { up_to_ms: about(draw, 5, 40), span: Span::new(0, 3_000) }.into());
+        entries.push(Fault::Jittery { up_to_ms: between(draw, 5, 40), span: Span::new(0, 3_000) }.into());
     }
     for node in 0..nodes {
         let when = match draw.random.random_range(0..4) {
             0 => When::BeforeSync(draw.random.random_range(3..40)),
             1 => When::BeforeSend(draw.random.random_range(10..200)),
-            _ => When::Halfway(about(draw, 500, 3_000)),
+            _ => When::Halfway(between(draw, 500, 3_000)),
         };
-        let (back_after_ms, keep) = (Some(about(draw, 2, 60)), Keep::First(draw.random.random_range(1..3)));
+        let (back_after_ms, keep) = (Some(between(draw, 2, 60)), Keep::First(draw.random.random_range(1..3)));
         entries.push(Fault::Crash { node: NodeId::new(node), when, back_after_ms, keep }.into());
     }
-    with(often(draw), healed(nodes, 3_300, entries))
+    with(frequent_snapshots(draw), healed(nodes, 3_300, entries))
 }
 
-/// A schedule of `raft` in which a leader is lost. In some runs there is a snapshot after each entry, so no node has any
-/// entries left then.
+/// A schedule of `raft` in which a leader is lost. In some runs there is a snapshot after each entry, so no node has
+/// any entries left then.
 pub fn lost_leader(draw: &mut Draw, generator: fn(&mut Draw) -> RaftSchedule) -> Schedule {
     let schedule = generator(draw);
     let schedule = with_early_commands(draw, schedule);
-    let habits = if draw.index.is_multiple_of(3) { Habits { every: 1, ..SMALL } } else { often(draw) };
+    let habits = if draw.index.is_multiple_of(3) { Habits { every: 1, ..SMALL } } else { frequent_snapshots(draw) };
     with(habits, schedule)
 }
 
@@ -204,19 +206,19 @@ pub fn everybody_asked(draw: &mut Draw) -> Schedule {
     } else {
         replication::everybody_asked_after_a_loss(draw)
     };
-    schedule.entries.push(follower_restarts(draw));
-    schedule.entries.push(asks(500, if draw.index == 1 { 40 } else { about(draw, 0, 9) }, 10));
-    with(often(draw), schedule)
+    schedule.entries.push(early_follower_restart(draw));
+    schedule.entries.push(ask_leader(500, if draw.index == 1 { 40 } else { between(draw, 0, 9) }, 10));
+    with(frequent_snapshots(draw), schedule)
 }
 
 /// A follower restarts soon after the first election.
-fn follower_restarts(draw: &mut Draw) -> Entry {
-    crash(about(draw, 700, 900), Who::Follower, 10)
+fn early_follower_restart(draw: &mut Draw) -> Entry {
+    crash(between(draw, 700, 900), Who::Follower, 10)
 }
 
 /// A leader leads for more milliseconds than 16 bits can count.
 pub fn long_reign(draw: &mut Draw) -> Schedule {
-    with(often(draw), raft::schedule(3, 66_000, vec![asks(500, 3, 10), asks(65_460, 30, 12)]))
+    with(frequent_snapshots(draw), raft::schedule(3, 66_000, vec![ask_leader(500, 3, 10), ask_leader(65_460, 30, 12)]))
 }
 
 /// The links of three nodes carry few bytes a second.

@@ -4,10 +4,10 @@ use harness::processes::Nodes;
 use search::{About, At, Bounds, Runs, Small};
 use shared_log::LEASE_MS;
 
-use super::super::rules::{All, InOrder, True};
+use super::super::rules::{AllRules, InOrder, Truthful};
 use super::super::world::{Habits, OnTop};
 use crate::raft::Command;
-use crate::raft::laws::Law;
+use crate::raft::invariants::Invariant;
 
 /// A cluster of three nodes that is asked for `commands` commands, at any node.
 fn small(commands: u32, about: About, situations: usize) -> Small<OnTop> {
@@ -17,38 +17,38 @@ fn small(commands: u32, about: About, situations: usize) -> Small<OnTop> {
     Small::new(Habits { every: 2, size_bytes: 0, command_bytes: 0, apart: false }.configs(3), requests, bounds)
 }
 
-/// Checks only these laws.
+/// Checks only these invariants.
 macro_rules! all {
-    ($($law:ident),*) => { || All::laws(&[$(Law::$law),*], 3) };
+    ($($invariant:ident),*) => { || AllRules::invariants(&[$(Invariant::$invariant),*], 3) };
 }
 pub(crate) use all;
 
 /// Checks only that the service is told the entries in order.
-pub fn in_order() -> All {
-    All { order: Some(InOrder::of(3)), ..all!()() }
+pub fn in_order() -> AllRules {
+    AllRules { order: Some(InOrder::of(3)), ..all!()() }
 }
 
 /// Checks only that the service is told the truth.
-pub fn truth() -> All {
-    All { truth: Some(True::of(3)), ..all!()() }
+pub fn truth() -> AllRules {
+    AllRules { truth: Some(Truthful::of(3)), ..all!()() }
 }
 
 /// The searches that the checks share. A search stops at its first finding, so it looks only for what they report.
 pub struct Searches {
     /// Two commands, and partitions between leaders.
-    pub logs: Runs<OnTop, All>,
+    pub logs: Runs<OnTop, AllRules>,
     /// One command, and crashes between any two effects.
-    pub crashes: Runs<OnTop, All>,
+    pub crashes: Runs<OnTop, AllRules>,
     /// One command, and messages that are delayed or duplicated.
-    pub late: Runs<OnTop, All>,
+    pub late: Runs<OnTop, AllRules>,
 }
 
 impl Searches {
     /// Prepares the searches without running them.
     pub fn of(nodes: Nodes<OnTop>) -> Self {
-        let of_logs = || All {
+        let of_logs = || AllRules {
             order: Some(InOrder::of(3)),
-            truth: Some(True::of(3)),
+            truth: Some(Truthful::of(3)),
             ..all!(Complete, Matching, Majority, Committed, OneCommand)()
         };
         let of_crashes = all!(Memory, Complete, Kept, Matching, Majority, Committed, OneCommand);

@@ -7,14 +7,15 @@ use sim::disk::Keep;
 use sim::{Fault, NodeId, Span, When};
 
 use super::{Habits, SMALL, Schedule, with};
-use crate::raft::schedules::{about, asks, crash, healed, lose, three_or_five};
+use crate::raft::schedules::{ask_leader, between, crash, healed, lose, three_or_five};
 
 /// An old leader comes back with stale entries, right after a snapshot that all nodes have. With five nodes, a follower
 /// was cut off with it, and switches to the new leader without ever having been without one.
 pub fn stray_tails(draw: &mut Draw) -> Schedule {
     let nodes = three_or_five(draw);
-    let mut entries = vec![asks(500, about(draw, 8, 11), 5), lose(750, Who::Leader, Loss::CutOff(nodes / 4), 700)];
-    entries.extend([asks(770, about(draw, 1, 6), 0), asks(1_300, about(draw, 1, 3), 0)]);
+    let mut entries =
+        vec![ask_leader(500, between(draw, 8, 11), 5), lose(750, Who::Leader, Loss::CutOff(nodes / 4), 700)];
+    entries.extend([ask_leader(770, between(draw, 1, 6), 0), ask_leader(1_300, between(draw, 1, 3), 0)]);
     with(SMALL, healed(nodes, 1_500, entries))
 }
 
@@ -22,18 +23,18 @@ pub fn stray_tails(draw: &mut Draw) -> Schedule {
 /// snapshot by the time the second is back. The second one's entries are of a later term than those in the snapshot.
 pub fn later_tails(draw: &mut Draw) -> Schedule {
     let entries = vec![
-        asks(500, about(draw, 2, 5), 10),
+        ask_leader(500, between(draw, 2, 5), 10),
         // This follower lacks a command, so the other of the two remaining nodes is elected,
         crash(600, Who::Follower, 500),
-        asks(650, 1, 0),
+        ask_leader(650, 1, 0),
         lose(800, Who::Leader, Loss::CutOff(0), 11),
-        asks(801, about(draw, 6, 12), 0),
+        ask_leader(801, between(draw, 6, 12), 0),
         crash(810, Who::Leader, 1_140),
         // and is cut off immediately.
         lose(820, Who::Leader, Loss::CutOff(0), 1_400),
-        asks(821, 15, 0),
+        ask_leader(821, 15, 0),
     ];
-    with(Habits { every: about(draw, 2, 5), ..SMALL }, healed(3, 3_000, entries))
+    with(Habits { every: between(draw, 2, 5), ..SMALL }, healed(3, 3_000, entries))
 }
 
 /// Like [`stray_tails`], but the old leader does not know that the entries in the snapshot were committed, so it has no
@@ -41,16 +42,16 @@ pub fn later_tails(draw: &mut Draw) -> Schedule {
 pub fn unaware_tails(draw: &mut Draw) -> Schedule {
     let entries = vec![
         lose(640, Who::Leader, Loss::Behind(3_000), 110),
-        asks(645, about(draw, 7, 9), 12),
+        ask_leader(645, between(draw, 7, 9), 12),
         lose(750, Who::Leader, Loss::CutOff(0), 1_250),
-        asks(770, about(draw, 3, 7), 0),
-        asks(1_300, 1, 0),
+        ask_leader(770, between(draw, 3, 7), 0),
+        ask_leader(1_300, 1, 0),
         crash(1_400, Who::Leader, 30),
         // One of these is the old leader, and one is not.
         crash(1_960, Who::Follower, 300),
-        asks(1_970, 1, 0),
+        ask_leader(1_970, 1, 0),
         crash(2_200, Who::Follower, 400),
-        asks(2_210, 1, 0),
+        ask_leader(2_210, 1, 0),
     ];
     with(SMALL, healed(3, 2_700, entries))
 }
@@ -61,16 +62,16 @@ pub fn unaware_tails(draw: &mut Draw) -> Schedule {
 pub fn kept_tails(draw: &mut Draw) -> Schedule {
     let entries = vec![
         // With the blank entry, that is one entry fewer than a snapshot needs.
-        asks(500, SMALL.every - 2, 5),
+        ask_leader(500, SMALL.every - 2, 5),
         lose(700, Who::Leader, Loss::Behind(3_000), 60),
-        asks(701, 1, 0),
+        ask_leader(701, 1, 0),
         lose(760, Who::Leader, Loss::CutOff(0), 30),
-        asks(765, about(draw, 4, 8), 0),
+        ask_leader(765, between(draw, 4, 8), 0),
         crash(780, Who::Leader, 1_320),
-        asks(1_300, 1, 0),
+        ask_leader(1_300, 1, 0),
         crash(1_400, Who::Leader, 30),
         crash(2_060, Who::Follower, 300),
-        asks(2_070, 5, 0),
+        ask_leader(2_070, 5, 0),
     ];
     with(SMALL, healed(3, 2_400, entries))
 }
@@ -90,22 +91,22 @@ pub fn old_mates(draw: &mut Draw) -> Schedule {
     let alone = |side, from_ms, until_ms| Fault::Partition { side, span: Span::new(from_ms, until_ms) }.into();
     let entries = vec![
         // The first reign: these two have missed everything so far.
-        asks(500, about(draw, 2, 5), 10),
+        ask_leader(500, between(draw, 2, 5), 10),
         away(mate, 0, 1_000),
         away(one, 0, 1_000),
         away(two, 1_000, 1_900),
         away(three, 1_000, 1_900),
         alone(vec![first, mate], 1_700, 2_500),
-        asks(1_720, about(draw, 5, 40), 0),
+        ask_leader(1_720, between(draw, 5, 40), 0),
         // The others go on without those two, and then with `first`.
-        asks(2_450, about(draw, 1, 4), 5),
+        ask_leader(2_450, between(draw, 1, 4), 5),
         alone(vec![mate], 2_499, 3_000),
         away(three, 2_610, 3_000),
-        asks(2_750, about(draw, 1, 4), 10),
+        ask_leader(2_750, between(draw, 1, 4), 10),
         // The second reign.
         away(one, 3_000, 4_300),
         away(two, 3_000, 4_300),
-        asks(3_700, 3, 20),
+        ask_leader(3_700, 3, 20),
     ];
-    with(Habits { every: about(draw, 2, 5), ..SMALL }, healed(5, 4_300, entries))
+    with(Habits { every: between(draw, 2, 5), ..SMALL }, healed(5, 4_300, entries))
 }

@@ -15,7 +15,7 @@ use shared_log::{Config, Context, Group, Index, Node, Replica, Standing};
 use sim::{Protocol, Tone};
 
 use super::contract::{Bytes, RaftSnapshot};
-use crate::raft::laws::Law;
+use crate::raft::invariants::Invariant;
 use crate::raft::names;
 use crate::raft::workload::{Elected, Log, Next, View as Raft, leader, next, recovered_ms};
 use crate::raft::{Command, Entry};
@@ -34,7 +34,7 @@ pub struct Habits {
 }
 
 /// A name, padded to the given size. The padding repeats `of`, so every part shows what it belongs to.
-fn filled(name: &str, of: u64, size_bytes: usize) -> Bytes {
+fn padded(name: &str, of: u64, size_bytes: usize) -> Bytes {
     let more = format!(".{of}");
     let mut text = name.to_owned() + &more.repeat(size_bytes.saturating_sub(name.len()).div_ceil(more.len()));
     text.truncate(size_bytes.max(name.len()));
@@ -48,7 +48,7 @@ impl Habits {
         if self.size_bytes == 0 && index % 4 == 2 {
             return Bytes::default();
         }
-        filled(&format!("state {index}"), index, self.size_bytes)
+        padded(&format!("state {index}"), index, self.size_bytes)
     }
 
     /// The bytes of a command in the log. One command is empty, which is not the same as no command.
@@ -56,7 +56,7 @@ impl Habits {
         if number == EMPTY {
             Bytes::default()
         } else {
-            filled(&format!("c{number}"), number.into(), self.command_bytes)
+            padded(&format!("c{number}"), number.into(), self.command_bytes)
         }
     }
 
@@ -70,7 +70,7 @@ impl Habits {
 /// The simulated service. It remembers only how old the last `confirmed_ms` was when it was told of it, in
 /// milliseconds.
 #[derive(Clone, Hash)]
-pub struct Played(Option<i64>);
+pub struct SimulatedService(Option<i64>);
 
 /// What the service outputs to clients and to the checker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,7 +99,7 @@ fn command(Bytes(bytes): &Bytes) -> Command {
     Command(number.unwrap_or(u32::MAX))
 }
 
-impl Replica for Played {
+impl Replica for SimulatedService {
     type Entry = Bytes;
     type State = Bytes;
     type Message = ();
@@ -109,7 +109,7 @@ impl Replica for Played {
     type Output = Output;
 
     fn boot(_: &mut Context<'_, Self>) -> Self {
-        Played(None)
+        SimulatedService(None)
     }
 
     fn on_entry(&mut self, index: Index, entry: Option<Bytes>, context: &mut Context<'_, Self>) {
@@ -157,7 +157,7 @@ pub struct View {
 
 impl View {
     /// Reads the view of this node.
-    pub fn of<R: RaftSnapshot>(node: &Node<R, Played>) -> Self {
+    pub fn of<R: RaftSnapshot>(node: &Node<R, SimulatedService>) -> Self {
         let log = node.log();
         let cut = log.state();
         let mut entries = Vec::with_capacity(64);
@@ -196,11 +196,11 @@ impl Protocol for OnTop {
 sim::codec!(Output, View);
 
 impl Elected for OnTop {
-    fn promise(law: Law, before: &Raft, now: &Raft) -> Option<&'static str> {
-        match law {
-            Law::Memory if before.log != now.log => Some(super::MEMORY),
-            Law::Matching if now.log.cut.0 > 0 => Some(super::MATCHING),
-            Law::OneCommand => Some(names::ONE_COMMAND),
+    fn promise(invariant: Invariant, before: &Raft, now: &Raft) -> Option<&'static str> {
+        match invariant {
+            Invariant::Memory if before.log != now.log => Some(super::MEMORY),
+            Invariant::Matching if now.log.cut.0 > 0 => Some(super::MATCHING),
+            Invariant::OneCommand => Some(names::ONE_COMMAND),
             _ => None,
         }
     }

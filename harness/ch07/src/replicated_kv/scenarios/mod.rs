@@ -17,19 +17,19 @@ use sim::{Fault, Span, Swarm};
 use store::{Operation, Request, RequestId};
 
 use super::contract::PATIENCE_MS;
-use super::world::{KEYS, Log, Serving, Wish};
+use super::world::{ClientAction, KEYS, Log, Serving};
 
 type Schedule = processes::Schedule<Serving>;
-type Entries = Vec<Entry<Wish>>;
+type Entries = Vec<Entry<ClientAction>>;
 
 /// When the faults of most schedules end.
 const HEAL_MS: u64 = 1_500;
 
 /// The time by which there is a leader, if there are no faults.
-const LED_MS: u64 = 100;
+const LEADER_BY_MS: u64 = 100;
 
 /// The last client, which reads every key at the end. The clients before it ask during the faults.
-const LAST: u16 = 9;
+const LAST_CLIENT: u16 = 9;
 
 /// The faults of the shared extreme scenarios.
 pub fn any_faults() -> Allowed<Serving> {
@@ -41,8 +41,8 @@ pub fn any_faults() -> Allowed<Serving> {
 pub fn few_requests() -> Allowed<Serving> {
     let fits = |schedule: &Schedule| {
         schedule.entries.iter().all(|entry| match entry {
-            Entry::Ask { ask, .. } => !matches!(ask, Wish::Series(..) | Wish::Tour(..)),
-            Entry::Aimed(Aimed { act, .. }) => !matches!(act, Act::Ask { ask: Wish::Ask(_), .. }),
+            Entry::Ask { ask, .. } => !matches!(ask, ClientAction::Series(..) | ClientAction::Tour(..)),
+            Entry::Aimed(Aimed { act, .. }) => !matches!(act, Act::Ask { ask: ClientAction::Ask(_), .. }),
             Entry::Fault(_) => true,
         })
     };
@@ -55,7 +55,7 @@ pub fn recovery_ms<E>(_: &Run<E>) -> u64 {
 }
 
 /// How many replicas there are.
-fn size(draw: &mut Draw) -> usize {
+fn replica_count(draw: &mut Draw) -> usize {
     if draw.random.random_bool(0.7) { 3 } else { 5 }
 }
 
@@ -81,8 +81,8 @@ fn requests(
     // In some runs most writes repeat a current or earlier value, and many requests are duplicated.
     let is_monotonous = count < 100 && random.random_bool(0.25);
     let (alike, late) = if is_monotonous { (0.9, 0.5) } else { (0.2, 0.2) };
-    let mut numbers = [earlier; LAST as usize];
-    let wish = |(place, at_ms): (u32, u64)| {
+    let mut numbers = [earlier; LAST_CLIENT as usize];
+    let action = |(place, at_ms): (u32, u64)| {
         let client = random.random_range(1..=clients);
         numbers[usize::from(client)] += 1;
         let key = (*keys.choose(random).expect("there are keys")).to_owned();
@@ -96,7 +96,7 @@ fn requests(
         };
         let id = RequestId { client, number: numbers[usize::from(client)] };
         let request = Request { id, operation };
-        let (ask, copy) = (Wish::Ask(request.clone()), Wish::Late(request));
+        let (ask, copy) = (ClientAction::Ask(request.clone()), ClientAction::Late(request));
         let node = NodeId::new(random.random_range(0..replicas));
         let (late_ms, again) = (at_ms + random.random_range(100..=600), Act::Ask { ask: copy, times: 1, every_ms: 0 });
         // Some copies are still on their way to the next leader long after the request was answered.
@@ -104,7 +104,7 @@ fn requests(
         let late = random.random_bool(late).then_some(Aimed { at_ms: late_ms, who, act: again });
         [Some(Entry::Ask { node, ask, at_ms }), late.map(Entry::Aimed)].into_iter().flatten()
     };
-    (0..).zip(times).flat_map(wish).collect()
+    (0..).zip(times).flat_map(action).collect()
 }
 
 /// A schedule in which a client reads every key at the end.
@@ -113,7 +113,7 @@ fn schedule(log: Log, replicas: usize, mut entries: Entries, heal_ms: u64) -> Sc
     let at_ms = heal_ms.max(asked_ms.unwrap_or(0)) + 300;
     for (number, key) in (1..).zip(KEYS) {
         let operation = Operation::Get { key: key.to_owned() };
-        let ask = Wish::Ask(Request { id: RequestId { client: LAST, number }, operation });
+        let ask = ClientAction::Ask(Request { id: RequestId { client: LAST_CLIENT, number }, operation });
         entries.push(Entry::Ask { node: NodeId::new(0), ask, at_ms });
     }
     Schedule { setup: Run::with(log.nodes(replicas), heal_ms, at_ms + PATIENCE_MS, log), entries }
@@ -121,37 +121,38 @@ fn schedule(log: Log, replicas: usize, mut entries: Entries, heal_ms: u64) -> Sc
 
 /// The same run, but no copy of a request arrives after its answer.
 pub fn without_copies(mut schedule: Schedule) -> Schedule {
-    let is_copy = |entry: &_| matches!(entry, Entry::Aimed(Aimed { act: Act::Ask { ask: Wish::Late(_), .. }, .. }));
+    let is_copy =
+        |entry: &_| matches!(entry, Entry::Aimed(Aimed { act: Act::Ask { ask: ClientAction::Late(_), .. }, .. }));
     schedule.entries.retain(|entry| !is_copy(entry));
     schedule
 }
 
 /// There are no faults, and clients don't wait until there is a leader.
-pub fn early(draw: &mut Draw) -> Schedule {
-    let replicas = size(draw);
-    let asked = requests(draw, (replicas, LAST - 1), 40, (0, 400), 50);
+pub fn early_requests(draw: &mut Draw) -> Schedule {
+    let replicas = replica_count(draw);
+    let asked = requests(draw, (replicas, LAST_CLIENT - 1), 40, (0, 400), 50);
     schedule(Log::Played, replicas, asked, 0)
 }
 
 /// A fault-free run.
-pub fn calm(draw: &mut Draw, count: u32, until_ms: u64, reads: u32) -> Schedule {
-    let replicas = size(draw);
-    let asked = requests(draw, (replicas, LAST - 1), count, (LED_MS, until_ms), reads);
+pub fn no_faults(draw: &mut Draw, count: u32, until_ms: u64, reads: u32) -> Schedule {
+    let replicas = replica_count(draw);
+    let asked = requests(draw, (replicas, LAST_CLIENT - 1), count, (LEADER_BY_MS, until_ms), reads);
     schedule(Log::Played, replicas, asked, 0)
 }
 
 /// There are no faults, and clients come in bursts: all at once, and then in quick succession.
 pub fn crowds(draw: &mut Draw) -> Schedule {
-    let replicas = size(draw);
+    let replicas = replica_count(draw);
     let mut entries = Entries::new();
-    for (number, at_ms) in (1..=3).zip((LED_MS + 50..).step_by(300)) {
+    for (number, at_ms) in (1..=3).zip((LEADER_BY_MS + 50..).step_by(300)) {
         let random = &mut draw.random;
         for place in 1..=random.random_range(80..=120) {
-            let (client, at_ms) = (LAST + place, at_ms + u64::from(place) * u64::from(number - 1));
+            let (client, at_ms) = (LAST_CLIENT + place, at_ms + u64::from(place) * u64::from(number - 1));
             let (key, value) = (KEYS[0].to_owned(), format!("{client} "));
             let operation =
                 if random.random_bool(0.5) { Operation::Get { key } } else { Operation::Put { key, value } };
-            let ask = Wish::Ask(Request { id: RequestId { client, number }, operation });
+            let ask = ClientAction::Ask(Request { id: RequestId { client, number }, operation });
             entries.push(Entry::Ask { node: NodeId::new(random.random_range(0..replicas)), ask, at_ms });
         }
     }
@@ -160,11 +161,11 @@ pub fn crowds(draw: &mut Draw) -> Schedule {
 
 /// There are no faults, and each of many clients writes under each of many keys. The strings are empty, so all bytes of
 /// a snapshot are about keys and clients.
-pub fn everybody_everywhere(draw: &mut Draw) -> Schedule {
-    let replicas = size(draw);
+pub fn many_keys_and_clients(draw: &mut Draw) -> Schedule {
+    let replicas = replica_count(draw);
     let tour = |client| {
-        let ask = Wish::Tour(RequestId { client, number: u32::MAX - 100 }, 22);
-        Entry::Ask { node: NodeId::new(draw.random.random_range(0..replicas)), ask, at_ms: LED_MS }
+        let ask = ClientAction::Tour(RequestId { client, number: u32::MAX - 100 }, 22);
+        Entry::Ask { node: NodeId::new(draw.random.random_range(0..replicas)), ask, at_ms: LEADER_BY_MS }
     };
     let entries = (u16::MAX - 21..=u16::MAX).map(tour).collect();
     // By then they have written everything.
@@ -173,12 +174,12 @@ pub fn everybody_everywhere(draw: &mut Draw) -> Schedule {
 
 /// One leader after another crashes, and each new leader gets a request as soon as it leads. There are few writes.
 pub fn short_reigns(draw: &mut Draw, until_ms: u64) -> Schedule {
-    let replicas = size(draw);
-    let mut entries = requests(draw, (replicas, 1), 3, (LED_MS, 2 * LED_MS), 0);
-    for (number, at_ms) in (1..).zip((3 * LED_MS..until_ms).step_by(80)) {
+    let replicas = replica_count(draw);
+    let mut entries = requests(draw, (replicas, 1), 3, (LEADER_BY_MS, 2 * LEADER_BY_MS), 0);
+    for (number, at_ms) in (1..).zip((3 * LEADER_BY_MS..until_ms).step_by(80)) {
         let (client, key) = (2 + number as u16 % 6, KEYS[0].to_owned());
         let request = Request { id: RequestId { client, number }, operation: Operation::Get { key } };
-        let act = Act::Ask { ask: Wish::Ask(request), times: 1, every_ms: 0 };
+        let act = Act::Ask { ask: ClientAction::Ask(request), times: 1, every_ms: 0 };
         let loss = Act::Lose { loss: Loss::Crash(Keep::Nothing), for_ms: draw.random.random_range(5..=25) };
         entries.push(Entry::Aimed(Aimed { at_ms, who: Who::Leader, act: loss }));
         entries.push(Entry::Aimed(Aimed { at_ms: at_ms + 1, who: Who::Leader, act }));
@@ -187,12 +188,12 @@ pub fn short_reigns(draw: &mut Draw, until_ms: u64) -> Schedule {
 }
 
 /// Faults of these kinds, or of three of them, happen while clients ask.
-pub fn trouble(draw: &mut Draw, log: Log, kinds: &[Kind]) -> Schedule {
-    let replicas = size(draw);
+pub fn random_faults(draw: &mut Draw, log: Log, kinds: &[Kind]) -> Schedule {
+    let replicas = replica_count(draw);
     let swarm = Swarm { clock_error_ms: 10_000_000, ..Swarm::of(log.nodes(replicas), kinds, HEAL_MS) };
     let kinds: Vec<Kind> = kinds.sample(&mut draw.random, 3).copied().collect();
     let faults: Vec<Fault> = kinds.iter().chain(&kinds).map(|kind| swarm.one(*kind, &mut draw.random)).collect();
-    let mut entries = requests(draw, (replicas, LAST - 1), 24, (0, HEAL_MS), 50);
+    let mut entries = requests(draw, (replicas, LAST_CLIENT - 1), 24, (0, HEAL_MS), 50);
     // The keeper is not a real machine: faults hit its messages, but never the keeper itself.
     entries.extend(faults.into_iter().filter(|fault| fault.victim() != Some(NodeId::new(replicas))).map(Entry::Fault));
     schedule(log, replicas, entries, HEAL_MS)
@@ -200,10 +201,10 @@ pub fn trouble(draw: &mut Draw, log: Log, kinds: &[Kind]) -> Schedule {
 
 /// The leader is lost repeatedly. Clients ask all the time, most of them for what was just written.
 pub fn lost_leaders(draw: &mut Draw, log: Log, reads: u32) -> Schedule {
-    let replicas = size(draw);
+    let replicas = replica_count(draw);
     // With few clients, a lost proposal and the entry that replaces it often come from the same client.
-    let clients = if draw.random.random_bool(0.3) { 2 } else { LAST - 1 };
-    let mut entries = requests(draw, (replicas, clients), 60, (LED_MS, HEAL_MS), reads);
+    let clients = if draw.random.random_bool(0.3) { 2 } else { LAST_CLIENT - 1 };
+    let mut entries = requests(draw, (replicas, clients), 60, (LEADER_BY_MS, HEAL_MS), reads);
     // Some replicas get all news late, even the news that they lead.
     for node in (0..replicas).map(NodeId::new) {
         let (from, by_ms) = (NodeId::new(log.nodes(replicas) - 1), draw.random.random_range(100..=350));
@@ -211,7 +212,7 @@ pub fn lost_leaders(draw: &mut Draw, log: Log, reads: u32) -> Schedule {
             entries.push(Fault::SlowLink { from, to: node, by_ms, span: Span::new(0, HEAL_MS) }.into());
         }
     }
-    let mut at_ms = LED_MS;
+    let mut at_ms = LEADER_BY_MS;
     while at_ms < HEAL_MS - 400 {
         at_ms += draw.random.random_range(50..=200);
         let losses = [Loss::CutOff(0), Loss::CutOff(1), Loss::Mute, Loss::Pause, Loss::Crash(Keep::Nothing)];
@@ -243,7 +244,7 @@ pub fn late_entries(draw: &mut Draw) -> Schedule {
     if draw.random.random_bool(0.4) {
         for node in (0..Log::Played.replicas(schedule.setup.nodes)).map(NodeId::new) {
             if draw.random.random_bool(0.5) {
-                let ask = Wish::Lag(draw.random.random_range(20..=100));
+                let ask = ClientAction::Lag(draw.random.random_range(20..=100));
                 schedule.entries.push(Entry::Ask { node, ask, at_ms: 0 });
             }
         }
@@ -254,18 +255,18 @@ pub fn late_entries(draw: &mut Draw) -> Schedule {
 /// A leader's messages no longer get through, and it may not know for a while that another replica leads. Clients keep
 /// asking it first, and it answers them when the new leader has accepted their requests. The new leader is handed
 /// entries late.
-pub fn unaware(draw: &mut Draw) -> Schedule {
+pub fn unaware_leader(draw: &mut Draw) -> Schedule {
     let replicas = 3;
     let first = draw.random.random_range(0..replicas);
     let others: Vec<NodeId> = (0..replicas).filter(|node| *node != first).map(NodeId::new).collect();
     let act = Act::Lose { loss: Loss::Mute, for_ms: 600 };
     let mut entries = vec![
         // This replica leads first, because no other one reaches the log then.
-        Fault::Partition { side: others.clone(), span: Span::new(0, LED_MS) }.into(),
+        Fault::Partition { side: others.clone(), span: Span::new(0, LEADER_BY_MS) }.into(),
         Entry::Aimed(Aimed { at_ms: draw.random.random_range(300..=400), who: Who::Node(NodeId::new(first)), act }),
     ];
     for node in &others {
-        let ask = Wish::Lag(draw.random.random_range(60..=100));
+        let ask = ClientAction::Lag(draw.random.random_range(60..=100));
         entries.push(Entry::Ask { node: *node, ask, at_ms: 0 });
     }
     for client in 1..=5 {
@@ -275,7 +276,7 @@ pub fn unaware(draw: &mut Draw) -> Schedule {
             _ => (others[usize::from(client) % 2], Operation::Get { key }),
         };
         let request = Request { id: RequestId { client, number: 1 }, operation };
-        entries.push(Entry::Ask { node, ask: Wish::Series(request, 40), at_ms: 250 });
+        entries.push(Entry::Ask { node, ask: ClientAction::Series(request, 40), at_ms: 250 });
     }
     schedule(Log::Played, replicas, entries, 1_200)
 }
@@ -286,35 +287,35 @@ pub fn late_news(draw: &mut Draw) -> Schedule {
     let (replicas, by_ms) = (3, draw.random.random_range(2 * LEASE_MS..=5 * LEASE_MS));
     let (leader, mute_ms) = (NodeId::new(draw.random.random_range(0..replicas)), draw.random.random_range(350..=450));
     let others: Vec<NodeId> = (0..replicas).map(NodeId::new).filter(|node| *node != leader).collect();
-    let mut entries = requests(draw, (replicas, LAST - 1), 40, (2 * LED_MS, mute_ms + by_ms), 70);
+    let mut entries = requests(draw, (replicas, LAST_CLIENT - 1), 40, (2 * LEADER_BY_MS, mute_ms + by_ms), 70);
     let mut copies = Entries::new();
     for entry in &mut entries {
-        if let Entry::Ask { node, ask: Wish::Ask(request), at_ms } = entry
+        if let Entry::Ask { node, ask: ClientAction::Ask(request), at_ms } = entry
             && matches!(request.operation, Operation::Get { .. })
         {
             *node = leader;
             for _ in 0..2 {
                 let at_ms = *at_ms + by_ms - LEASE_MS / 5 + draw.random.random_range(0..=2 * LEASE_MS / 5);
-                copies.push(Entry::Ask { node: leader, ask: Wish::Late(request.clone()), at_ms });
+                copies.push(Entry::Ask { node: leader, ask: ClientAction::Late(request.clone()), at_ms });
             }
         }
     }
     let lose =
         |at_ms, loss| Entry::Aimed(Aimed { at_ms, who: Who::Node(leader), act: Act::Lose { loss, for_ms: 600 } });
     // This replica leads first, because no other one reaches the log then.
-    entries.push(Fault::Partition { side: others, span: Span::new(0, LED_MS) }.into());
-    entries.extend([lose(2 * LED_MS, Loss::Behind(by_ms)), lose(mute_ms, Loss::Mute)]);
+    entries.push(Fault::Partition { side: others, span: Span::new(0, LEADER_BY_MS) }.into());
+    entries.extend([lose(2 * LEADER_BY_MS, Loss::Behind(by_ms)), lose(mute_ms, Loss::Mute)]);
     schedule(Log::Played, replicas, [entries, copies].concat(), mute_ms + 600 + by_ms)
 }
 
 /// There are so many writes that no replica can start from the first entry any more, and [replicas crash](crashes). One
 /// client has been silent since before that, and then a copy of its last request arrives.
 pub fn many_writes(draw: &mut Draw) -> Schedule {
-    let replicas = size(draw);
+    let replicas = replica_count(draw);
     // In some runs the log is so slow that clients retry, and many requests are in it twice.
     let is_slow = draw.index % 3 == 1;
     let count = if is_slow { 120 } else { 320 };
-    let mut entries = requests(draw, (replicas, LAST - 1), count, (LED_MS, 3_000), 10);
+    let mut entries = requests(draw, (replicas, LAST_CLIENT - 1), count, (LEADER_BY_MS, 3_000), 10);
     if is_slow {
         let keeper = NodeId::new(replicas);
         let slow = |to| Fault::SlowLink { from: keeper, to: NodeId::new(to), by_ms: 110, span: Span::new(0, 3_000) };
@@ -334,13 +335,15 @@ pub fn many_writes(draw: &mut Draw) -> Schedule {
         }
     }
     entries.extend(crashes(draw, replicas).0);
-    let his = |entry: &Entry<Wish>| match entry {
-        Entry::Ask { ask: Wish::Ask(request), at_ms, .. } if request.id.client == 1 => Some((*at_ms, request.clone())),
+    let his = |entry: &Entry<ClientAction>| match entry {
+        Entry::Ask { ask: ClientAction::Ask(request), at_ms, .. } if request.id.client == 1 => {
+            Some((*at_ms, request.clone()))
+        }
         _ => None,
     };
     entries.retain(|entry| his(entry).is_none_or(|(at_ms, _)| at_ms < 900));
     if let Some((_, request)) = entries.iter().rev().find_map(his) {
-        entries.push(late(request, 2_900));
+        entries.push(late_copy(request, 2_900));
     }
     schedule(Log::Played, replicas, entries, 3_000)
 }
@@ -365,25 +368,25 @@ pub fn long_life(draw: &mut Draw, others: u16) -> Schedule {
         let operation = Operation::Append { key: KEYS[0].to_owned(), value: format!("{client} ") };
         Request { id: RequestId { client, number }, operation }
     };
-    for (number, at_ms) in (1..=3).zip((LED_MS..).step_by(50)) {
-        entries.push(Entry::Ask { node: NodeId::new(0), ask: Wish::Ask(append(1, number)), at_ms });
-        entries.push(late(append(1, number), 2_950));
+    for (number, at_ms) in (1..=3).zip((LEADER_BY_MS..).step_by(50)) {
+        entries.push(Entry::Ask { node: NodeId::new(0), ask: ClientAction::Ask(append(1, number)), at_ms });
+        entries.push(late_copy(append(1, number), 2_950));
     }
     let mut ask = |client, number, operation, at_ms| {
         let request = Request { id: RequestId { client, number }, operation };
-        entries.push(Entry::Ask { node: NodeId::new(0), ask: Wish::Ask(request), at_ms });
+        entries.push(Entry::Ask { node: NodeId::new(0), ask: ClientAction::Ask(request), at_ms });
     };
     for place in 1..=others {
         let operation = Operation::Append { key: KEYS[1].to_owned(), value: format!("{place} ") };
-        ask(LAST + place, 1, operation, 1_000 + 10 * u64::from(place));
+        ask(LAST_CLIENT + place, 1, operation, 1_000 + 10 * u64::from(place));
     }
     let key = || KEYS[2].to_owned();
-    ask(4, 1, Operation::Put { key: key(), value: "4 ".to_owned() }, 3 * LED_MS);
-    ask(4, 2, Operation::Get { key: key() }, 4 * LED_MS);
+    ask(4, 1, Operation::Put { key: key(), value: "4 ".to_owned() }, 3 * LEADER_BY_MS);
+    ask(4, 2, Operation::Get { key: key() }, 4 * LEADER_BY_MS);
     ask(4, 3, Operation::Put { key: key(), value: String::new() }, 1_600);
     for client in [2, 3] {
         let node = NodeId::new(draw.random.random_range(0..replicas));
-        entries.push(Entry::Ask { node, ask: Wish::Series(append(client, 1), 350), at_ms: 3 * LED_MS });
+        entries.push(Entry::Ask { node, ask: ClientAction::Series(append(client, 1), 350), at_ms: 3 * LEADER_BY_MS });
     }
     let mut schedule = schedule(Log::Played, replicas, entries, 3_000);
     schedule.setup.latency_us = (100, 500);
@@ -406,7 +409,7 @@ fn crashes(draw: &mut Draw, replicas: usize) -> (Entries, NodeId) {
 }
 
 /// A copy of an old request arrives at the current leader.
-fn late(request: Request, at_ms: u64) -> Entry<Wish> {
-    let act = Act::Ask { ask: Wish::Late(request), times: 1, every_ms: 0 };
+fn late_copy(request: Request, at_ms: u64) -> Entry<ClientAction> {
+    let act = Act::Ask { ask: ClientAction::Late(request), times: 1, every_ms: 0 };
     Entry::Aimed(Aimed { at_ms, who: Who::Leader, act })
 }

@@ -62,7 +62,7 @@ pub fn late() -> Small<Serving> {
 
 /// A client sends its second request twice, and a copy of the first arrives at the current leader. That copy may get
 /// the index that the second request should have had.
-pub fn mistaken() -> Small<Serving> {
+pub fn index_reused() -> Small<Serving> {
     small(vec![append(1, N1), second(), second(), append(1, N2), get(2, N2)], About::Partitions, 3)
 }
 

@@ -26,7 +26,7 @@ pub const KEYS: [&str; 3] =
 const NEXT_MS: u64 = 4;
 
 /// The default log of the replicas.
-pub type Given<R> = Either<<R as shared_log::Replica>::Entry, <R as shared_log::Replica>::State>;
+pub type DefaultLog<R> = Either<<R as shared_log::Replica>::Entry, <R as shared_log::Replica>::State>;
 
 /// What can be seen of a replica. The keeper shows nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -126,7 +126,7 @@ sim::codec!(Answer, View);
 
 /// What happens to a replica.
 #[derive(Clone, Debug)]
-pub enum Wish {
+pub enum ClientAction {
     /// A client makes a request.
     Ask(Request),
     /// A client makes a series of similar requests with consecutive numbers, each after the answer to the previous one.
@@ -142,24 +142,30 @@ pub enum Wish {
     Lag(u64),
 }
 
-impl Wish {
-    /// The client's request, if this wish has one.
+impl ClientAction {
+    /// The client's request, if this action has one.
     pub fn request(&mut self) -> Option<&mut Request> {
         match self {
-            Wish::Ask(request) | Wish::Series(request, _) | Wish::Late(request) => Some(request),
-            Wish::Tour(..) | Wish::Lag(_) => None,
+            ClientAction::Ask(request) | ClientAction::Series(request, _) | ClientAction::Late(request) => {
+                Some(request)
+            }
+            ClientAction::Tour(..) | ClientAction::Lag(_) => None,
         }
     }
 }
 
-impl fmt::Display for Wish {
+impl fmt::Display for ClientAction {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Wish::Ask(request) => request.fmt(out),
-            Wish::Series(request, times) => write!(out, "{request}, {times} times, one after another,"),
-            Wish::Tour(id, keys) => write!(out, "is asked ({id:?}): put \"\" under {keys} keys, one after another,"),
-            Wish::Late(request) => write!(out, "{request}, once more"),
-            Wish::Lag(ms) => write!(out, "is handed entries up to {ms} ms after it knows that they are committed,"),
+            ClientAction::Ask(request) => request.fmt(out),
+            ClientAction::Series(request, times) => write!(out, "{request}, {times} times, one after another,"),
+            ClientAction::Tour(id, keys) => {
+                write!(out, "is asked ({id:?}): put \"\" under {keys} keys, one after another,")
+            }
+            ClientAction::Late(request) => write!(out, "{request}, once more"),
+            ClientAction::Lag(ms) => {
+                write!(out, "is handed entries up to {ms} ms after it knows that they are committed,")
+            }
         }
     }
 }
@@ -187,7 +193,7 @@ fn one_after_another(
 }
 
 impl Workload for Serving {
-    type Ask = Wish;
+    type Ask = ClientAction;
     type Extra = Log;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
@@ -197,33 +203,33 @@ impl Workload for Serving {
     fn configs(schedule: &Schedule<Serving>) -> Vec<Config<()>> {
         let mut configs = schedule.setup.extra.configs(schedule.setup.nodes);
         for entry in &schedule.entries {
-            if let Entry::Ask { node, ask: Wish::Lag(ms), .. } = entry {
+            if let Entry::Ask { node, ask: ClientAction::Lag(ms), .. } = entry {
                 configs[node.index()].group.lag_ms = *ms;
             }
         }
         configs
     }
 
-    fn count(wish: &mut Wish) -> Option<&mut u64> {
-        match wish {
-            Wish::Series(_, times) | Wish::Tour(_, times) => Some(times),
-            Wish::Ask(_) | Wish::Late(_) | Wish::Lag(_) => None,
+    fn count(action: &mut ClientAction) -> Option<&mut u64> {
+        match action {
+            ClientAction::Series(_, times) | ClientAction::Tour(_, times) => Some(times),
+            ClientAction::Ask(_) | ClientAction::Late(_) | ClientAction::Lag(_) => None,
         }
     }
 
-    fn step(wish: &Wish, first: NodeId, history: &History<Serving>) -> Step<Serving> {
-        match wish {
-            Wish::Lag(_) => Step::Skip,
-            Wish::Late(request) => patient::late(request, history),
-            Wish::Ask(request) => patient::ask(request.clone(), first, history),
-            Wish::Series(Request { id, operation }, times) => {
+    fn step(action: &ClientAction, first: NodeId, history: &History<Serving>) -> Step<Serving> {
+        match action {
+            ClientAction::Lag(_) => Step::Skip,
+            ClientAction::Late(request) => patient::late(request, history),
+            ClientAction::Ask(request) => patient::ask(request.clone(), first, history),
+            ClientAction::Series(Request { id, operation }, times) => {
                 let like_it = |place: u32| match operation.clone() {
                     Operation::Append { key, value } => Operation::Append { key, value: format!("{value}{place} ") },
                     operation => operation,
                 };
                 one_after_another(*id, *times, like_it, first, history)
             }
-            Wish::Tour(id, keys) => {
+            ClientAction::Tour(id, keys) => {
                 let put = |place: u32| Operation::Put { key: place.to_string(), value: String::new() };
                 one_after_another(*id, *keys, put, first, history)
             }

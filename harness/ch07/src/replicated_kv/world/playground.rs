@@ -3,7 +3,7 @@
 use harness::processes::{Allow, Menu, Playground, Run, Schedule};
 use store::{Operation, Request, RequestId};
 
-use super::{KEYS, Log, Serving, Wish};
+use super::{ClientAction, KEYS, Log, Serving};
 
 /// A playground with three replicas that keep their log themselves.
 pub fn playground() -> Playground<Serving> {
@@ -20,19 +20,23 @@ pub fn playground() -> Playground<Serving> {
     }
 }
 
-fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, Wish)> {
-    let client = |wish: &Wish| match wish {
-        Wish::Ask(Request { id, .. }) | Wish::Series(Request { id, .. }, _) | Wish::Tour(id, _) => Some(id.client),
-        Wish::Late(_) | Wish::Lag(_) => None,
+fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, ClientAction)> {
+    let client = |action: &ClientAction| match action {
+        ClientAction::Ask(Request { id, .. })
+        | ClientAction::Series(Request { id, .. }, _)
+        | ClientAction::Tour(id, _) => Some(id.client),
+        ClientAction::Late(_) | ClientAction::Lag(_) => None,
     };
     let id = menu.client(u16::MAX, client).map(|(client, number)| RequestId { client, number });
     let Run { nodes, extra: log, .. } = menu.start.setup;
     let Some(id) = id.filter(|_| menu.node.index() < log.replicas(nodes)) else { return Vec::new() };
     let (key, value) = (|| KEYS[0].to_owned(), || format!("{} ", menu.fresh()));
-    let ask = |operation| Wish::Ask(Request { id, operation });
+    let ask = |operation| ClientAction::Ask(Request { id, operation });
     let is_write = |request: &&Request| !matches!(request.operation, Operation::Get { .. });
-    let earlier =
-        menu.earlier.iter().filter_map(|wish| if let Wish::Ask(request) = wish { Some(request) } else { None });
+    let earlier = menu
+        .earlier
+        .iter()
+        .filter_map(|action| if let ClientAction::Ask(request) = action { Some(request) } else { None });
     let last = earlier.rev().find(is_write).cloned();
     vec![
         ("get x", ask(Operation::Get { key: key() })),
@@ -40,7 +44,7 @@ fn menu(menu: &Menu<'_, Serving>) -> Vec<(&'static str, Wish)> {
         ("append to x", ask(Operation::Append { key: key(), value: value() })),
         (
             "the last write once more, if it was answered",
-            Wish::Late(last.unwrap_or(Request { id, operation: Operation::Get { key: key() } })),
+            ClientAction::Late(last.unwrap_or(Request { id, operation: Operation::Get { key: key() } })),
         ),
     ]
 }

@@ -1,4 +1,4 @@
-//! Carries out cues. The laws hold throughout, and any majority that is left alone has to apply a new command.
+//! Carries out cues. The invariants hold throughout, and any majority that is left alone has to apply a new command.
 
 use explore::{Breach, Verdict};
 use harness::processes::{Fact, Rule};
@@ -8,10 +8,10 @@ use sim::{Fault, Happening, Lane, NodeId, Span, What, When, World};
 
 use super::plots::Cue;
 use crate::raft::contract::{Command, ELECTION_MS, MOST_BUSY_MS, MOST_CRASHES, MOST_DELAY_MS, Output, Role};
-use crate::raft::laws::{Law, Laws};
+use crate::raft::invariants::{Invariant, Invariants};
 use crate::raft::world::{Consensus, View, most_messages};
 
-/// Less than the contract allows. That leaves room for blank entries, and for the commands of [`Cue::Settle`].
+/// Less than the contract allows. That leaves room for blank entries, and for the commands of [`Cue::AwaitProgress`].
 const MOST_COMMANDS: u32 = 130;
 
 /// After this long a majority counts as stuck. Schedules test the deadline itself: among so many elections, slow nodes
@@ -20,24 +20,28 @@ const STUCK_MS: u64 = 2 * ELECTION_MS;
 
 /// What a run is judged by.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub struct Demands {
-    /// [`Law::OneVote`] comes last, if it is among them.
-    pub laws: &'static [Law],
+pub struct Requirements {
+    /// [`Invariant::OneVote`] comes last, if it is among them.
+    pub invariants: &'static [Invariant],
     /// Whether a majority that is stuck fails the run.
     pub progress: bool,
 }
 
 /// Plays the cues one after another, until a promise is broken or time is up.
-pub fn direct(cues: &[Cue], demands: Demands, world: &mut World<Consensus>) -> Verdict {
+pub fn direct(cues: &[Cue], requirements: Requirements, world: &mut World<Consensus>) -> Verdict {
     world.allow_messages(most_messages(MOST_BUSY_MS));
     let nodes = world.nodes().count();
-    let is_interrupted = cues.iter().any(|cue| matches!(cue, Cue::Ambush(..)));
-    // See `Law::all`.
-    let laws = demands.laws.strip_suffix(&[Law::OneVote]).filter(|_| is_interrupted).unwrap_or(demands.laws);
+    let is_interrupted = cues.iter().any(|cue| matches!(cue, Cue::CrashOnSync(..)));
+    // See `Invariant::all`.
+    let invariants = requirements
+        .invariants
+        .strip_suffix(&[Invariant::OneVote])
+        .filter(|_| is_interrupted)
+        .unwrap_or(requirements.invariants);
     let mut director = Director {
         world,
-        laws: Laws::of(laws, nodes),
-        needs_progress: demands.progress,
+        invariants: Invariants::of(invariants, nodes),
+        needs_progress: requirements.progress,
         verdict: Ok(()),
         views: vec![View::UNBORN; nodes],
         applied: vec![None; nodes],
@@ -56,7 +60,7 @@ pub fn direct(cues: &[Cue], demands: Demands, world: &mut World<Consensus>) -> V
 
 struct Director<'a> {
     world: &'a mut World<Consensus>,
-    laws: Laws,
+    invariants: Invariants,
     needs_progress: bool,
     verdict: Verdict,
     /// For each node: how it was last seen, the last command that it applied, and how many crashes it was dealt.
@@ -78,17 +82,17 @@ impl Director<'_> {
     fn follow(&mut self, cue: &Cue) {
         let now_ms = self.world.now_ms();
         match *cue {
-            Cue::Stand(node, ref voters) => {
+            Cue::RunForElection(node, ref voters) => {
                 let term = self.view(node).term;
-                self.favour(node, voters, |view| view.term > term && view.vote == Some(node));
+                self.help_in_election(node, voters, |view| view.term > term && view.vote == Some(node));
             }
-            Cue::Elect(node, ref voters) => self.favour(node, voters, |view| view.role == Role::Leader),
+            Cue::Elect(node, ref voters) => self.help_in_election(node, voters, |view| view.role == Role::Leader),
             Cue::Reach(node, ref others) => self.connect(&[node], others),
             Cue::Ask(node, count) => self.ask_for(node, count),
-            Cue::DrawLevel(node, other) => {
+            Cue::AskUntilLevel(node, other) => {
                 self.ask_for(node, self.view(other).log.last().saturating_sub(self.view(node).log.last()));
             }
-            Cue::Spread(node, other) => _ = self.wait(500, |it| it.view(node).log == it.view(other).log),
+            Cue::AwaitReplication(node, other) => _ = self.wait(500, |it| it.view(node).log == it.view(other).log),
             Cue::HoldTo(node) => self.hold(|act| matches!(act, Act::Hold { to, .. } if *to == number(node))),
             Cue::HoldFrom(node) => self.hold(|act| matches!(act, Act::Hold { from, .. } if *from == number(node))),
             Cue::Release => self.act_all(|act| matches!(act, Act::Release { .. })),
@@ -97,25 +101,25 @@ impl Director<'_> {
                 self.crash(node);
                 self.boot(&[node]);
             }
-            Cue::Ambush(node, keep) => {
+            Cue::CrashOnSync(node, keep) => {
                 if self.may_crash(node) {
                     self.world.inject(Fault::Crash { node, when: When::Halfway(now_ms), back_after_ms: Some(5), keep });
                 }
             }
-            Cue::Jumble => {
+            Cue::DuplicateAndReorder => {
                 let (span, up_to_ms) = (Span::new(now_ms + 1, now_ms + 200), 60);
                 self.world.inject(Fault::Jittery { up_to_ms, span });
                 self.world.inject(Fault::Duplicating { percent: 50, span });
                 self.calm_ms = span.until_ms + up_to_ms;
             }
             Cue::Rest(for_ms) => self.rest(for_ms),
-            Cue::Settle(ref group) => self.settle(group),
+            Cue::AwaitProgress(ref group) => self.await_progress(group),
         }
     }
 
     /// Helps a node to get this far in an election, whatever the timeouts are. If a voter runs for election first, the
     /// voters are down until the node sends something.
-    fn favour(&mut self, node: NodeId, voters: &[NodeId], goal: impl Fn(&View) -> bool) {
+    fn help_in_election(&mut self, node: NodeId, voters: &[NodeId], goal: impl Fn(&View) -> bool) {
         self.connect(&[node], voters);
         let term = |it: &Self| voters.iter().map(|voter| it.view(*voter).term).max().unwrap_or(0);
         let is_there = |it: &Self| goal(it.view(node)) && it.view(node).term >= term(it);
@@ -138,7 +142,7 @@ impl Director<'_> {
 
     /// Leaves a majority alone, and asks each of its leaders for a command. Only a command that comes [`ELECTION_MS`]
     /// after the last fault has to be applied, so a leader is asked again then.
-    fn settle(&mut self, group: &[NodeId]) {
+    fn await_progress(&mut self, group: &[NodeId]) {
         self.connect(group, group);
         self.calm_ms = self.calm_ms.max(self.world.now_ms());
         let (new, mut term) = (Some(Command(self.asked)), 0);
@@ -282,7 +286,7 @@ impl Director<'_> {
             What::Booted | What::Stepped => self.world.view(node).map_or(Fact::Interrupted, Fact::Shows),
             _ => return Ok(()),
         };
-        let verdict = self.laws.see(node, &fact);
+        let verdict = self.invariants.see(node, &fact);
         if let Fact::Shows(view) = fact {
             for (tone, words) in view.news(Some(self.view(node))) {
                 event = self.world.note(node, tone, words);

@@ -20,9 +20,9 @@ use harness::processes::{Cluster, Nodes};
 use sim::host::Host;
 use sim::{Choice, World};
 
-use crate::raft::laws::Law;
+use crate::raft::invariants::Invariant;
 use crate::raft::world::{CONFIG, Consensus};
-use director::Demands;
+use director::Requirements;
 use plots::{Cue, Plot, plot};
 
 /// How many plots a check plays, and a deep one.
@@ -30,60 +30,68 @@ const PLOTS: u64 = 160;
 const DEEP_PLOTS: u64 = 8_000;
 
 /// The directed runs of an exercise. Each check reports the first plot in which its own promise is broken.
-pub struct Plots {
+pub struct DirectedRuns {
     nodes: Nodes<Consensus>,
     shared: Arc<Mutex<Shared>>,
 }
 
-impl Plots {
+impl DirectedRuns {
     /// Prepares the runs without playing them.
     pub fn of(nodes: Nodes<Consensus>) -> Self {
-        let rest = Demands { laws: Law::all(false), progress: true };
-        Plots {
+        let rest = Requirements { invariants: Invariant::all(false), progress: true };
+        DirectedRuns {
             nodes,
             shared: Arc::new(Mutex::new(Shared { checks: Vec::new(), played: 0, broken: Vec::new(), rest })),
         }
     }
 
-    /// The runs for a check of these laws.
-    pub fn keep(&self, laws: &'static [Law]) -> impl SearchEngine + use<> {
-        self.demanding(Demands { laws, progress: false })
+    /// The runs for a check of these invariants.
+    pub fn checking(&self, invariants: &'static [Invariant]) -> impl SearchEngine + use<> {
+        self.requiring(Requirements { invariants, progress: false })
     }
 
     /// The runs for the check that no majority gets stuck.
-    pub fn go_on(&self) -> impl SearchEngine + use<> {
-        self.demanding(Demands { laws: &[], progress: true })
+    pub fn checking_progress(&self) -> impl SearchEngine + use<> {
+        self.requiring(Requirements { invariants: &[], progress: true })
     }
 
-    fn demanding(&self, demands: Demands) -> Directed {
-        self.shared.lock().expect("nothing has run yet").checks.push(demands);
-        Directed { nodes: self.nodes, demands, shared: Arc::clone(&self.shared) }
+    fn requiring(&self, requirements: Requirements) -> Directed {
+        self.shared.lock().expect("nothing has run yet").checks.push(requirements);
+        Directed { nodes: self.nodes, requirements, shared: Arc::clone(&self.shared) }
     }
 }
 
 /// What the plots have shown so far. A plot is played once for all checks that have not failed yet.
 struct Shared {
-    /// The demands of every check that has directed runs.
-    checks: Vec<Demands>,
+    /// The requirements of every check that has directed runs.
+    checks: Vec<Requirements>,
     /// How many plots were played.
     played: u64,
-    /// The demands of each check that has failed, and the number of the plot.
-    broken: Vec<(Demands, u64)>,
-    /// The demands of all other checks together.
-    rest: Demands,
+    /// The requirements of each check that has failed, and the number of the plot.
+    broken: Vec<(Requirements, u64)>,
+    /// The requirements of all other checks together.
+    rest: Requirements,
 }
 
 impl Shared {
-    fn broken_in(&self, demands: Demands) -> Option<u64> {
-        self.broken.iter().find(|(broken, _)| *broken == demands).map(|(_, number)| *number)
+    fn broken_in(&self, requirements: Requirements) -> Option<u64> {
+        self.broken.iter().find(|(broken, _)| *broken == requirements).map(|(_, number)| *number)
     }
 
-    /// Notes that the current plot breaks these demands. They end no later run, or they would hide other breaches.
-    fn set_aside(&mut self, demands: Demands) {
-        self.broken.push((demands, self.played));
-        let laws: Vec<Law> = self.rest.laws.iter().copied().filter(|law| !demands.laws.contains(law)).collect();
-        // Laws are static, because a search copies them all the time. This leaks a few bytes, once for each check.
-        self.rest = Demands { laws: laws.leak(), progress: self.rest.progress && !demands.progress };
+    /// Notes that the current plot breaks these requirements. They end no later run, or they would hide other breaches.
+    fn set_aside(&mut self, requirements: Requirements) {
+        self.broken.push((requirements, self.played));
+        let invariants: Vec<Invariant> = self
+            .rest
+            .invariants
+            .iter()
+            .copied()
+            .filter(|invariant| !requirements.invariants.contains(invariant))
+            .collect();
+        // Invariants are static, because a search copies them all the time. This leaks a few bytes, once for each
+        // check.
+        self.rest =
+            Requirements { invariants: invariants.leak(), progress: self.rest.progress && !requirements.progress };
     }
 }
 
@@ -91,7 +99,7 @@ impl Shared {
 #[derive(Clone)]
 struct Directed {
     nodes: Nodes<Consensus>,
-    demands: Demands,
+    requirements: Requirements,
     shared: Arc<Mutex<Shared>>,
 }
 
@@ -110,7 +118,7 @@ impl Cluster for Directed {
     }
 
     fn script(&self, plot: &Plot, world: &mut World<Consensus>) -> Verdict {
-        director::direct(&plot.entries, self.demands, world)
+        director::direct(&plot.entries, self.requirements, world)
     }
 }
 
@@ -132,23 +140,23 @@ impl Directed {
     /// The first of so many plots in which this check's promise is broken.
     fn first_to_fail(&self, plots: u64, at: &mut dyn FnMut(RunProgress)) -> Option<u64> {
         let mut shared = self.shared.lock().expect("a run catches the panics of its nodes");
-        while shared.played < plots && shared.broken_in(self.demands).is_none() {
+        while shared.played < plots && shared.broken_in(self.requirements).is_none() {
             let number = shared.played;
             let all = Vec::from_iter(0..plot(number).entries.len());
-            let mut fails = |demands| {
+            let mut fails = |requirements| {
                 at(RunProgress::Aside);
-                Directed { demands, ..self.clone() }.run(number, &all, false).0 != Outcome::Kept
+                Directed { requirements, ..self.clone() }.run(number, &all, false).0 != Outcome::Kept
             };
             if fails(shared.rest) {
-                for demands in shared.checks.clone() {
-                    if shared.broken_in(demands).is_none() && fails(demands) {
-                        shared.set_aside(demands);
+                for requirements in shared.checks.clone() {
+                    if shared.broken_in(requirements).is_none() && fails(requirements) {
+                        shared.set_aside(requirements);
                     }
                 }
             }
             shared.played += 1;
         }
-        shared.broken_in(self.demands).filter(|number| *number < plots)
+        shared.broken_in(self.requirements).filter(|number| *number < plots)
     }
 
     /// The shrunk failure of a plot, if it fails.
@@ -203,15 +211,19 @@ mod tests {
     #[test]
     fn every_number_draws_the_plot_that_was_released() {
         let digests: Vec<u32> = (0..8_000).map(|number| plot(number).digest()).collect();
-        assert_eq!(explore::data::digest(&digests), 0x9287_ae5d, "new plots need new numbers");
+        assert_eq!(explore::data::digest(&digests), 0x1499_2053, "new plots need new numbers");
     }
 
     #[test]
     fn every_law_that_ends_the_runs_is_reported_by_a_check() {
         let searches = Searches::of(harness::processes::remote);
         crate::raft::table(&searches);
-        let checks = &searches.plots.shared.lock().unwrap().checks;
-        assert!(Law::all(false).iter().all(|law| checks.iter().any(|check| check.laws.contains(law))));
+        let checks = &searches.directed.shared.lock().unwrap().checks;
+        assert!(
+            Invariant::all(false)
+                .iter()
+                .all(|invariant| checks.iter().any(|check| check.invariants.contains(invariant)))
+        );
         assert!(checks.iter().any(|check| check.progress));
     }
 }

@@ -12,47 +12,50 @@ use sim::{Choice, NodeId, Pick, Random};
 /// The number of nodes, and the cues. Any list of cues is within the contract, so a plot can be shrunk.
 pub type Plot = Plan<usize, Cue>;
 
-/// One step of a run; its `Display` says what happens. A cue that waits in vain is given up, except for `Settle`.
+/// One step of a run; its `Display` says what happens. A cue that waits in vain is given up, except for
+/// `AwaitProgress`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cue {
-    Stand(NodeId, Vec<NodeId>),
+    RunForElection(NodeId, Vec<NodeId>),
     Elect(NodeId, Vec<NodeId>),
     Reach(NodeId, Vec<NodeId>),
     Ask(NodeId, u64),
-    DrawLevel(NodeId, NodeId),
-    Spread(NodeId, NodeId),
+    AskUntilLevel(NodeId, NodeId),
+    AwaitReplication(NodeId, NodeId),
     HoldTo(NodeId),
     HoldFrom(NodeId),
     Release,
     Crash(NodeId),
     Restart(NodeId),
-    Ambush(NodeId, Keep),
-    Jumble,
+    CrashOnSync(NodeId, Keep),
+    DuplicateAndReorder,
     Rest(u64),
-    Settle(Vec<NodeId>),
+    AwaitProgress(Vec<NodeId>),
 }
 
 impl fmt::Display for Cue {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Cue::Stand(node, voters) | Cue::Elect(node, voters) => {
-                let goal = if matches!(self, Cue::Stand(..)) { "runs for election" } else { "leads" };
+            Cue::RunForElection(node, voters) | Cue::Elect(node, voters) => {
+                let goal = if matches!(self, Cue::RunForElection(..)) { "runs for election" } else { "leads" };
                 write!(out, "{node} reaches only {} until it {goal}; rivals are restarted", list_in_words(voters))
             }
             Cue::Reach(_, others) if others.is_empty() => write!(out, "all links go down"),
             Cue::Reach(node, others) => write!(out, "only the links of {node} with {} work", list_in_words(others)),
             Cue::Ask(node, count) => write!(out, "{node} is asked for {}", plural(*count, "command")),
-            Cue::DrawLevel(node, other) => write!(out, "{node} is asked for enough commands to be level with {other}"),
-            Cue::Spread(node, other) => write!(out, "time passes until {other} has the log of {node}"),
+            Cue::AskUntilLevel(node, other) => {
+                write!(out, "{node} is asked for enough commands to be level with {other}")
+            }
+            Cue::AwaitReplication(node, other) => write!(out, "time passes until {other} has the log of {node}"),
             Cue::HoldTo(node) => write!(out, "the next messages to {node} are held back"),
             Cue::HoldFrom(node) => write!(out, "the next messages from {node} are held back"),
             Cue::Release => write!(out, "the messages that were held back arrive"),
             Cue::Crash(node) => write!(out, "{node} crashes, and is down until it gets a link again"),
             Cue::Restart(node) => write!(out, "{node} crashes and restarts"),
-            Cue::Ambush(node, _) => write!(out, "{node} will crash when it next syncs one of several writes"),
-            Cue::Jumble => write!(out, "for a moment, messages are duplicated and reordered"),
+            Cue::CrashOnSync(node, _) => write!(out, "{node} will crash when it next syncs one of several writes"),
+            Cue::DuplicateAndReorder => write!(out, "for a moment, messages are duplicated and reordered"),
             Cue::Rest(for_ms) => write!(out, "{for_ms} ms pass"),
-            Cue::Settle(group) => {
+            Cue::AwaitProgress(group) => {
                 write!(out, "{} reach each other until they have applied a new command", list_in_words(group))
             }
         }
@@ -98,13 +101,19 @@ impl Draft {
     /// Adds these cues, and now and then one that nobody has planned.
     fn add(&mut self, cues: impl IntoIterator<Item = Cue>) {
         for mut cue in cues {
-            if let Cue::Settle(group) = &mut cue {
+            if let Cue::AwaitProgress(group) = &mut cue {
                 group.sort_unstable();
             }
             self.cues.push(cue);
             if self.random.random_bool(0.08) {
                 let (node, for_ms) = (self.random.pick(&self.cast), self.random.pick(&[10, 60, 700]));
-                let others = [Cue::Restart(node), self.ambush(node), Cue::Ask(node, 1), Cue::Jumble, Cue::Rest(for_ms)];
+                let others = [
+                    Cue::Restart(node),
+                    self.crash_on_sync(node),
+                    Cue::Ask(node, 1),
+                    Cue::DuplicateAndReorder,
+                    Cue::Rest(for_ms),
+                ];
                 self.cues.push(self.random.pick(&others));
             }
         }
@@ -116,9 +125,9 @@ impl Draft {
         }
     }
 
-    fn ambush(&mut self, node: NodeId) -> Cue {
+    fn crash_on_sync(&mut self, node: NodeId) -> Cue {
         let kept = self.random.pick(&[1, 1, 2, 3]);
-        Cue::Ambush(node, self.random.pick(&[Keep::First(kept), Keep::First(kept), Keep::FirstThenTorn(kept - 1)]))
+        Cue::CrashOnSync(node, self.random.pick(&[Keep::First(kept), Keep::First(kept), Keep::FirstThenTorn(kept - 1)]))
     }
 
     /// None, a few, or more than fit into a batch or a page.
@@ -130,7 +139,7 @@ impl Draft {
     fn elect(&mut self, node: NodeId, voters: &[NodeId]) {
         if self.cues.is_empty() && self.random.random_bool(0.4) {
             for voter in voters {
-                self.add([Cue::Stand(node, voters.to_vec()), Cue::Reach(node, vec![*voter])]);
+                self.add([Cue::RunForElection(node, voters.to_vec()), Cue::Reach(node, vec![*voter])]);
                 let is_late = self.delays && *voter == voters[0];
                 self.add([if is_late { Cue::HoldTo(node) } else { Cue::Rest(30) }]);
             }
@@ -144,19 +153,19 @@ impl Draft {
         let (first, _, voters, rival) = self.roles();
         let others = self.cast[..self.cast.len() - 1].to_vec();
         self.elect(first, &voters);
-        self.add([Cue::Settle(self.cast.clone())]);
+        self.add([Cue::AwaitProgress(self.cast.clone())]);
         // The sooner the rival runs, the less likely the leader steps down by itself. A restart may end a loyalty.
         let ahead_ms = self.random.random_range(0..400);
         self.add([Cue::Reach(first, others[1..].to_vec()), Cue::Rest(ahead_ms)]);
         self.maybe(0.5, voters.iter().copied().map(Cue::Restart));
-        self.add([Cue::Stand(rival, voters.clone())]);
+        self.add([Cue::RunForElection(rival, voters.clone())]);
         self.add(self.delays.then_some(Cue::HoldFrom(rival)));
         self.add([Cue::Reach(first, others[1..].to_vec()), Cue::Rest(60)]);
-        self.maybe(0.7, [Cue::Settle(others)]);
+        self.maybe(0.7, [Cue::AwaitProgress(others)]);
         if self.delays {
             self.add([Cue::Reach(rival, voters), Cue::Release, Cue::Rest(30)]);
         }
-        self.add([Cue::Settle(self.cast.clone())]);
+        self.add([Cue::AwaitProgress(self.cast.clone())]);
     }
 
     /// A leader's last entries reach no majority. Returns how many commands they hold.
@@ -164,11 +173,11 @@ impl Draft {
         let ((first, mates, voters, _), stale) = (self.roles(), self.commands());
         self.elect(first, &voters);
         let common = self.random.pick(&[0, 0, 2, 14, 30]);
-        self.maybe(0.7, [Cue::Ask(first, common), Cue::Settle(self.cast.clone()), Cue::Elect(first, voters)]);
+        self.maybe(0.7, [Cue::Ask(first, common), Cue::AwaitProgress(self.cast.clone()), Cue::Elect(first, voters)]);
         self.add([Cue::Reach(first, mates.clone()), Cue::Ask(first, stale)]);
         for mate in mates {
             let late = self.random.pick(&[Cue::HoldTo(first), Cue::HoldTo(first), Cue::HoldFrom(first)]);
-            self.add([Cue::Spread(first, mate), if self.delays { late } else { Cue::Rest(30) }]);
+            self.add([Cue::AwaitReplication(first, mate), if self.delays { late } else { Cue::Rest(30) }]);
             // If the mate runs for election meanwhile, its return ends a reign.
             self.maybe(0.7, [Cue::Crash(mate)]);
         }
@@ -178,22 +187,22 @@ impl Draft {
     /// A rival appends other entries. They reach nobody, or the voters, or the first leader as well.
     fn rival_reign(&mut self) {
         let ((first, _, voters, rival), count) = (self.roles(), self.commands());
-        let ask = self.random.pick(&[Cue::Ask(rival, count), Cue::Ask(rival, 1), Cue::DrawLevel(rival, first)]);
+        let ask = self.random.pick(&[Cue::Ask(rival, count), Cue::Ask(rival, 1), Cue::AskUntilLevel(rival, first)]);
         self.elect(rival, &voters);
         if self.random.random_bool(0.2) {
             return self.add([Cue::Reach(rival, Vec::new()), ask]);
         }
-        self.add([ask, Cue::Spread(rival, voters[0])]);
+        self.add([ask, Cue::AwaitReplication(rival, voters[0])]);
         if self.random.random_bool(0.2) {
             // The voters need the vote of a node with a stale log.
-            return self.add([Cue::Settle([&[first], &voters[..]].concat())]);
+            return self.add([Cue::AwaitProgress([&[first], &voters[..]].concat())]);
         }
         // What a node remembers of its own reign matters only if it does not crash.
         let crashes = !self.delays && self.random.random_bool(0.6);
-        let ambushes = [self.ambush(first), self.ambush(first)];
-        self.maybe(if crashes { 0.7 } else { 0.0 }, ambushes);
-        self.maybe(0.2, [Cue::Jumble]);
-        self.add([Cue::Reach(rival, [&[first], &voters[..]].concat()), Cue::Spread(rival, first)]);
+        let on_sync = [self.crash_on_sync(first), self.crash_on_sync(first)];
+        self.maybe(if crashes { 0.7 } else { 0.0 }, on_sync);
+        self.maybe(0.2, [Cue::DuplicateAndReorder]);
+        self.add([Cue::Reach(rival, [&[first], &voters[..]].concat()), Cue::AwaitReplication(rival, first)]);
         self.add(crashes.then_some(Cue::Restart(first)));
     }
 
@@ -202,12 +211,12 @@ impl Draft {
         let (first, _, voters, _) = self.roles();
         self.elect(first, &voters);
         if self.delays || self.random.random_bool(0.4) {
-            self.maybe(0.5, [Cue::Spread(first, voters[0])]);
+            self.maybe(0.5, [Cue::AwaitReplication(first, voters[0])]);
             self.add([Cue::Reach(first, voters[1..].to_vec()), Cue::Ask(first, stale.min(9))]);
             self.add(self.delays.then_some(Cue::Release).into_iter().chain([Cue::Rest(80)]));
         }
         self.cast.shuffle(&mut self.random);
-        self.maybe(0.5, [Cue::Settle(self.cast[..=voters.len()].to_vec())]);
-        self.add([Cue::Settle(self.cast.clone())]);
+        self.maybe(0.5, [Cue::AwaitProgress(self.cast[..=voters.len()].to_vec())]);
+        self.add([Cue::AwaitProgress(self.cast.clone())]);
     }
 }

@@ -9,8 +9,8 @@ use sim::swarm::Kind;
 use sim::{Fault, Span, When};
 
 use super::{
-    ELECTION_MS, FOR_GOOD_MS, Schedule, about, ask, asks, away, crash, cut_off, cut_off_leader, first_leads, lose, n,
-    schedule, shuffled, swarm, three_or_five,
+    ELECTION_MS, FOR_GOOD_MS, Schedule, ask, ask_leader, away, between, crash, cut_off, cut_off_leader, first_leads,
+    lose, n, schedule, shuffled, swarm, three_or_five,
 };
 
 /// How long a run lasts in which the first leader has no reason to go, in milliseconds.
@@ -42,7 +42,7 @@ pub fn minority_down(draw: &mut Draw) -> Schedule {
 pub fn minority_restarts(draw: &mut Draw) -> Schedule {
     let nodes = three_or_five(draw);
     let order = shuffled(draw, nodes);
-    let back_ms = about(draw, 2_000, 4_000);
+    let back_ms = between(draw, 2_000, 4_000);
     let when = When::Every(200, Span::new(back_ms + 200, 4_900));
     let again = |node| Fault::Crash { node, when, back_after_ms: Some(40), keep: Keep::Nothing }.into();
     let entries = order.into_iter().take(nodes / 2).flat_map(|node| [away(node, 0, back_ms), again(node)]);
@@ -81,21 +81,21 @@ fn lost_leader(draw: &mut Draw, after: AfterLoss) -> Schedule {
         AfterLoss::SecondLoss => 5,
     };
     let way = draw.index as usize / 2;
-    let at_ms = about(draw, 700, 900);
+    let at_ms = between(draw, 700, 900);
     let mut entries = vec![lose(at_ms, Who::Leader, LOSSES[way % 4], FOR_GOOD_MS)];
     if matches!(draw.index % 4, 1 | 2) {
-        let by_ms = if draw.index == 9 { 1 } else { -1 } * about(draw, 5_000, 60_000) as i64;
+        let by_ms = if draw.index == 9 { 1 } else { -1 } * between(draw, 5_000, 60_000) as i64;
         let jump = |node| Fault::Jump { node: NodeId::new(node), at_ms: at_ms + 60, by_ms }.into();
         entries.extend((0..nodes).map(jump));
     }
     // In an outage a candidate is not elected, and has to try again.
     let outage = |until_ms| (Fault::Lossy { percent: 100, span: Span::new(1_000, until_ms) }.into(), until_ms + 3_700);
     let (next, end_ms) = match after {
-        AfterLoss::ShortOutage => outage(about(draw, 1_400, 1_800)),
-        AfterLoss::LongOutage => outage(about(draw, 15_000, 25_000)),
+        AfterLoss::ShortOutage => outage(between(draw, 1_400, 1_800)),
+        AfterLoss::LongOutage => outage(between(draw, 15_000, 25_000)),
         AfterLoss::Requests => (ask(at_ms, Who::Everybody, 40, 90), 5_500),
         AfterLoss::SecondLoss => {
-            (lose(about(draw, 2_000, 2_200), Who::Leader, LOSSES[(way + 1) % 4], FOR_GOOD_MS), 5_500)
+            (lose(between(draw, 2_000, 2_200), Who::Leader, LOSSES[(way + 1) % 4], FOR_GOOD_MS), 5_500)
         }
     };
     entries.push(next);
@@ -132,7 +132,7 @@ pub fn leader_lost(draw: &mut Draw) -> Schedule {
 
 /// The leader is cut off for about a second, in which another is elected, and then comes back.
 pub fn leader_returns(draw: &mut Draw) -> Schedule {
-    leader_away(draw, |draw| about(draw, 900, 1_200))
+    leader_away(draw, |draw| between(draw, 900, 1_200))
 }
 
 /// The leader is cut off for all the time that an election may take, as it does with long timeouts.
@@ -145,7 +145,7 @@ fn leader_away(draw: &mut Draw, absence_ms: fn(&mut Draw) -> u64) -> Schedule {
     let nodes = three_or_five(draw);
     let with = if nodes == 5 { draw.random.random_range(0..=1) } else { 0 };
     let for_ms = absence_ms(draw);
-    let entries = vec![lose(about(draw, 700, 900), Who::Leader, Loss::CutOff(with), for_ms)];
+    let entries = vec![lose(between(draw, 700, 900), Who::Leader, Loss::CutOff(with), for_ms)];
     schedule(nodes, 2_000 + for_ms, entries)
 }
 
@@ -155,11 +155,11 @@ pub fn heir_of_an_earlier_term(draw: &mut Draw) -> Schedule {
     let order = shuffled(draw, 3);
     let [first, heir, other] = order[..] else { unreachable!("there are three") };
     // Messages from `first` to `other` are slow, so that there is time between a vote and the command.
-    let (again_ms, dies_ms) = (900, about(draw, 1_350, 1_750));
+    let (again_ms, dies_ms) = (900, between(draw, 1_350, 1_750));
     let slow = Fault::SlowLink { from: first, to: other, by_ms: 100, span: Span::new(again_ms, dies_ms) }.into();
     let mut entries = vec![
         cut_off(vec![other], 600, again_ms),
-        asks(700, 1, 0),
+        ask_leader(700, 1, 0),
         cut_off(vec![heir], again_ms, dies_ms + 10),
         away(first, again_ms, 1),
         slow,
@@ -172,13 +172,13 @@ pub fn heir_of_an_earlier_term(draw: &mut Draw) -> Schedule {
 /// A leader that was cut off with some commands comes back when the next leader is gone permanently. Of the two
 /// remaining nodes, only the other one can win, although its log is shorter.
 pub fn heir_with_a_short_log(draw: &mut Draw) -> Schedule {
-    let back_ms = about(draw, 1_600, 1_900);
+    let back_ms = between(draw, 1_600, 1_900);
     let entries = vec![
-        asks(700, 1, 0),
+        ask_leader(700, 1, 0),
         cut_off_leader(800, back_ms - 800),
         // Enough that blank entries of later leaders don't make up the difference.
-        asks(820, about(draw, 5, 9), 0),
-        asks(1_500, 1, 0),
+        ask_leader(820, between(draw, 5, 9), 0),
+        ask_leader(1_500, 1, 0),
         crash(back_ms - 5, Who::Leader, FOR_GOOD_MS),
     ];
     schedule(3, back_ms + ELECTION_MS + 100, entries)
@@ -190,14 +190,14 @@ pub fn fast_troublemaker(draw: &mut Draw) -> Schedule {
     troublemaker(draw, lost)
 }
 
-/// A node has missed a command, and its clock runs twice as fast. Then one of the others is `lost`. Of the two remaining
-/// nodes, only the other one can win.
+/// A node has missed a command, and its clock runs twice as fast. Then one of the others is `lost`. Of the two
+/// remaining nodes, only the other one can win.
 pub fn troublemaker(draw: &mut Draw, lost: Who) -> Schedule {
-    let back_ms = about(draw, 1_200, 1_400);
+    let back_ms = between(draw, 1_200, 1_400);
     let entries = vec![
         Fault::Partition { side: vec![n(3)], span: Span::new(0, back_ms) }.into(),
         Fault::Drift { node: n(3), ppm: 1_000_000 }.into(),
-        asks(800, 1, 0),
+        ask_leader(800, 1, 0),
         crash(back_ms - 10, lost, FOR_GOOD_MS),
     ];
     schedule(3, back_ms + ELECTION_MS + 100, entries)

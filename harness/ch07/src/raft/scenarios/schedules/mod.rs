@@ -35,7 +35,7 @@ pub fn schedule(nodes: usize, end_ms: u64, entries: Vec<Entry>) -> Schedule {
 
 /// A run whose faults heal at `heal_ms`. Then clients ask for commands until every node has applied one.
 pub fn healed(nodes: usize, heal_ms: u64, mut entries: Vec<Entry>) -> Schedule {
-    entries.push(asks(heal_ms, ELECTION_MS / 50, 50));
+    entries.push(ask_leader(heal_ms, ELECTION_MS / 50, 50));
     Schedule { setup: Run::of(nodes, heal_ms, heal_ms + ELECTION_MS + 500), entries }
 }
 
@@ -45,7 +45,7 @@ pub fn ask(at_ms: u64, who: Who, times: u64, every_ms: u64) -> Entry {
 }
 
 /// Asks the current leader for commands, one after another or all at once.
-pub fn asks(at_ms: u64, times: u64, every_ms: u64) -> Entry {
+pub fn ask_leader(at_ms: u64, times: u64, every_ms: u64) -> Entry {
     ask(at_ms, Who::Leader, times, every_ms)
 }
 
@@ -77,7 +77,7 @@ pub fn swarm(draw: &mut Draw, nodes: usize, kinds: &[Kind], until_ms: u64) -> Ve
 }
 
 /// A random time in this range of milliseconds.
-pub fn about(draw: &mut Draw, from_ms: u64, until_ms: u64) -> u64 {
+pub fn between(draw: &mut Draw, from_ms: u64, until_ms: u64) -> u64 {
     draw.random.random_range(from_ms..until_ms)
 }
 
@@ -105,9 +105,9 @@ pub fn shuffled(draw: &mut Draw, nodes: usize) -> Vec<NodeId> {
 #[cfg(any(feature = "raft_snapshot", feature = "membership_change"))]
 pub fn mixed_faults(draw: &mut Draw) -> Schedule {
     let nodes = three_or_five(draw);
-    let mut entries = vec![asks(500, 20, 50)];
+    let mut entries = vec![ask_leader(500, 20, 50)];
     entries.extend(swarm(draw, nodes, &Kind::ANY, 1_900));
-    entries.push(cut_off_leader(about(draw, 700, 1_200), 500));
-    entries.push(crash(about(draw, 700, 1_800), Who::Follower, 300));
+    entries.push(cut_off_leader(between(draw, 700, 1_200), 500));
+    entries.push(crash(between(draw, 700, 1_800), Who::Follower, 300));
     healed(nodes, 2_000, entries)
 }

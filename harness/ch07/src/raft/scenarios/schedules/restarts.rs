@@ -9,8 +9,8 @@ use sim::swarm::Kind;
 use sim::{Fault, When};
 
 use super::{
-    ELECTION_MS, Entry, Schedule, about, asks, crash, cut_off, cut_off_leader, first_leads, healed, lose, n, shuffled,
-    swarm, three_or_five,
+    ELECTION_MS, Entry, Schedule, ask_leader, between, crash, cut_off, cut_off_leader, first_leads, healed, lose, n,
+    shuffled, swarm, three_or_five,
 };
 
 /// Nodes crash and restart: in the first two runs after a repair, and then at random.
@@ -32,8 +32,8 @@ fn each_crashes(nodes: usize, when: When) -> Vec<Entry> {
 /// A long log is replaced by a short one, and must not come back when all nodes crash.
 pub fn crash_after_a_repair(draw: &mut Draw, nodes: usize) -> Schedule {
     let mut entries = each_crashes(nodes, When::Unsynced(1));
-    entries.extend([asks(700, 1, 0), cut_off_leader(800, 650), asks(820, 20, 0), asks(1_350, 1, 0)]);
-    entries.push(crash(about(draw, 1_550, 1_650), Who::Everybody, 40));
+    entries.extend([ask_leader(700, 1, 0), cut_off_leader(800, 650), ask_leader(820, 20, 0), ask_leader(1_350, 1, 0)]);
+    entries.push(crash(between(draw, 1_550, 1_650), Who::Everybody, 40));
     healed(nodes, 1_700, entries)
 }
 
@@ -41,12 +41,12 @@ pub fn crash_after_a_repair(draw: &mut Draw, nodes: usize) -> Schedule {
 /// data that is not synced.
 pub fn random_crashes(draw: &mut Draw, nodes: usize, when: When) -> Schedule {
     let mut entries = each_crashes(nodes, when);
-    entries.push(asks(700, 12, 30));
+    entries.push(ask_leader(700, 12, 30));
     for who in [Who::Leader, Who::Follower, Who::Everybody] {
-        entries.push(crash(about(draw, 300, 1_200), who, about(draw, 5, 300)));
+        entries.push(crash(between(draw, 300, 1_200), who, between(draw, 5, 300)));
     }
     // A node that has lost elections meanwhile tells the leader of a later term.
-    entries.push(lose(about(draw, 650, 750), Who::Follower, Loss::CutOff(0), about(draw, 350, 600)));
+    entries.push(lose(between(draw, 650, 750), Who::Follower, Loss::CutOff(0), between(draw, 350, 600)));
     entries.extend(swarm(draw, nodes, &[Kind::Loss, Kind::Delay, Kind::Partition, Kind::Crash], 1_400));
     healed(nodes, 1_500, entries)
 }
@@ -57,7 +57,7 @@ pub fn slow_crashes(draw: &mut Draw) -> Schedule {
     let (node, elected_ms) = (n(draw.random.random_range(1..=3)), 2 * ELECTION_MS + 100);
     let entries = vec![
         Fault::Crash { node, when: When::BeforeSync(1), back_after_ms: Some(5), keep: Keep::Nothing }.into(),
-        asks(elected_ms, 3, 40),
+        ask_leader(elected_ms, 3, 40),
         crash(elected_ms + 600, Who::Everybody, 40),
     ];
     healed(3, elected_ms + 700, entries)
@@ -68,10 +68,10 @@ pub fn slow_crashes(draw: &mut Draw) -> Schedule {
 pub fn slow_later_term(draw: &mut Draw) -> Schedule {
     let elected_ms = 800 + ELECTION_MS;
     let entries = vec![
-        asks(700, 1, 0),
+        ask_leader(700, 1, 0),
         crash(800, Who::Leader, ELECTION_MS),
-        asks(elected_ms, 2, 40),
-        crash(elected_ms + about(draw, 40, 150), Who::Everybody, 40),
+        ask_leader(elected_ms, 2, 40),
+        crash(elected_ms + between(draw, 40, 150), Who::Everybody, 40),
     ];
     healed(3, elected_ms + 200, entries)
 }
@@ -81,25 +81,26 @@ pub fn slow_later_term(draw: &mut Draw) -> Schedule {
 pub fn crash_in_a_repair(draw: &mut Draw) -> Schedule {
     let (nth, keep) = (4 + draw.index as u32 % 5, Keep::First(1));
     let half = |node| Fault::Crash { node: n(node), when: When::BeforeSync(nth), back_after_ms: Some(20), keep }.into();
-    let (alone, others) = (about(draw, 1, 3), about(draw, 1, 3));
-    let asked = [asks(700, 1, 0), cut_off_leader(800, 650), asks(820, alone, 0), asks(1_350, others, 0)];
+    let (alone, others) = (between(draw, 1, 3), between(draw, 1, 3));
+    let asked =
+        [ask_leader(700, 1, 0), cut_off_leader(800, 650), ask_leader(820, alone, 0), ask_leader(1_350, others, 0)];
     healed(3, 1_600, asked.into_iter().chain((1..=3).map(half)).collect())
 }
 
-/// A leader was cut off with a follower and some commands, and its log is repaired before the follower's. A crash during
-/// the repair leaves only the first write, which may contradict what the follower still has. With each run the crash
-/// comes one sync later.
+/// A leader was cut off with a follower and some commands, and its log is repaired before the follower's. A crash
+/// during the repair leaves only the first write, which may contradict what the follower still has. With each run the
+/// crash comes one sync later.
 pub fn crash_in_the_first_of_two_repairs(draw: &mut Draw) -> Schedule {
     let order = shuffled(draw, 5);
-    let (first, mate, alone) = (order[0], order[1], about(draw, 2, 4));
+    let (first, mate, alone) = (order[0], order[1], between(draw, 2, 4));
     // It has synced its vote, the command that all nodes have, and the stale commands. Next come a term and the repair.
     let when = When::BeforeSync((3 + alone + draw.index) as u32);
     let half = Fault::Crash { node: first, when, back_after_ms: Some(5), keep: Keep::First(1) }.into();
     let mut entries = vec![
-        asks(700, 1, 0),
+        ask_leader(700, 1, 0),
         cut_off(vec![first, mate], 800, 1_450),
-        asks(820, alone, 0),
-        asks(1_350, about(draw, 1, 4), 0),
+        ask_leader(820, alone, 0),
+        ask_leader(1_350, between(draw, 1, 4), 0),
         cut_off(vec![mate], 1_449, 1_700),
         half,
     ];
@@ -127,13 +128,13 @@ pub fn torn_records(draw: &mut Draw) -> Schedule {
 pub fn torn_records_then(draw: &mut Draw, second: SecondCrash) -> Schedule {
     let keep = Keep::FirstThenTorn(0);
     let again_ms = match second {
-        SecondCrash::Soon => about(draw, 1_400, 1_600),
-        SecondCrash::AfterARepair => about(draw, 1_900, 2_000),
+        SecondCrash::Soon => between(draw, 1_400, 1_600),
+        SecondCrash::AfterARepair => between(draw, 1_900, 2_000),
     };
-    let mut entries = vec![asks(700, 35, 40)];
+    let mut entries = vec![ask_leader(700, 35, 40)];
     for node in 1..=3 {
         let when = When::BeforeSync(draw.random.random_range(3..8));
-        entries.push(Fault::Crash { node: n(node), when, back_after_ms: Some(about(draw, 5, 40)), keep }.into());
+        entries.push(Fault::Crash { node: n(node), when, back_after_ms: Some(between(draw, 5, 40)), keep }.into());
     }
     if second == SecondCrash::AfterARepair {
         // By then the leader's log has had a torn record, and others after it.
@@ -146,11 +147,11 @@ pub fn torn_records_then(draw: &mut Draw, second: SecondCrash) -> Schedule {
 /// For a minute or more only one node is up. It may have started hundreds of elections by the time the others are back.
 pub fn alone_for_a_minute(draw: &mut Draw) -> Schedule {
     let nodes = three_or_five(draw);
-    let (alone, for_ms) = (draw.random.random_range(0..nodes), about(draw, 60_000, 80_000));
+    let (alone, for_ms) = (draw.random.random_range(0..nodes), between(draw, 60_000, 80_000));
     let away = |node| {
         let (when, back_after_ms) = (When::At(700), Some(for_ms));
         Entry::Fault(Fault::Crash { node: NodeId::new(node), when, back_after_ms, keep: Keep::Nothing })
     };
     let entries = (0..nodes).filter(|node| *node != alone).map(away);
-    healed(nodes, 700 + for_ms, entries.chain([asks(500, 3, 50)]).collect())
+    healed(nodes, 700 + for_ms, entries.chain([ask_leader(500, 3, 50)]).collect())
 }

@@ -1,9 +1,9 @@
-//! The laws that need to know only one node, before and after a handler.
+//! The invariants that need to know only one node, before and after a handler.
 
 use explore::{Breach, Verdict};
 use sim::NodeId;
 
-use super::{Index, Known, Step};
+use super::{Index, NodeRecord, Step};
 
 /// Terms only grow, and a vote stands as long as its term lasts.
 pub(super) fn keeps_its_ballot(Step { node, before, view, .. }: &Step<'_>) -> Verdict {
@@ -18,7 +18,7 @@ pub(super) fn keeps_its_ballot(Step { node, before, view, .. }: &Step<'_>) -> Ve
     if view.term > old.term || old.vote.is_none() || view.vote == old.vote {
         return Ok(());
     }
-    let (first, then) = (told(old.vote), told(view.vote));
+    let (first, then) = (describe_vote(old.vote), describe_vote(view.vote));
     Err(Breach::new(
         format!("{node} had voted for {first} in term {}, and {when} its vote is {then}", view.term),
         format!(
@@ -30,7 +30,9 @@ pub(super) fn keeps_its_ballot(Step { node, before, view, .. }: &Step<'_>) -> Ve
 }
 
 /// What was in the log is still there after a boot.
-pub(super) fn keeps_its_log(Step { node, before: Known { view: old, unsure, .. }, view, .. }: &Step<'_>) -> Verdict {
+pub(super) fn keeps_its_log(
+    Step { node, before: NodeRecord { view: old, unsure, .. }, view, .. }: &Step<'_>,
+) -> Verdict {
     if *unsure || view.log == old.log {
         return Ok(());
     }
@@ -50,7 +52,7 @@ pub(super) fn keeps_its_log(Step { node, before: Known { view: old, unsure, .. }
     ))
 }
 
-fn told(vote: Option<NodeId>) -> String {
+fn describe_vote(vote: Option<NodeId>) -> String {
     vote.map_or("nobody".to_owned(), |node| node.to_string())
 }
 

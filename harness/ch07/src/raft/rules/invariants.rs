@@ -25,7 +25,7 @@ use crate::raft::world::{Elected, Log, View};
 
 /// An invariant of Raft.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Law {
+pub enum Invariant {
     /// A crash changes nothing that is on the disk.
     Memory,
     /// One vote per term, and terms only grow.
@@ -53,30 +53,33 @@ pub enum Law {
     OneCommand,
 }
 
-impl Law {
-    /// The laws that hold under any faults. If crashes interrupt handlers, [`Law::OneVote`] is not among them: a
-    /// candidate may ask for votes before it saves its term.
-    pub fn all(is_interrupted: bool) -> &'static [Law] {
-        use Law::{Committed, Complete, Kept, Majority, Matching, Memory, OneCommand};
-        use Law::{OneLeader, OneVote, Order, Votes, Whole};
-        const ALL: &[Law] = &[
+impl Invariant {
+    /// The invariants that hold under any faults. If crashes interrupt handlers, [`Invariant::OneVote`] is not among
+    /// them: a candidate may ask for votes before it saves its term.
+    pub fn all(is_interrupted: bool) -> &'static [Invariant] {
+        use Invariant::{Committed, Complete, Kept, Majority, Matching, Memory, OneCommand};
+        use Invariant::{OneLeader, OneVote, Order, Votes, Whole};
+        const ALL: &[Invariant] = &[
             Memory, Votes, OneLeader, Complete, Kept, Matching, Whole, Order, Majority, Committed, OneCommand, OneVote,
         ];
         &ALL[..ALL.len() - usize::from(is_interrupted)]
     }
 }
 
-/// A judge of a whole run that checks only these laws, and not the number of messages.
+/// A judge of a whole run that checks only these invariants, and not the number of messages.
 macro_rules! only {
-    ($($law:ident),+) => {
-        |seen, _| seen.keeps($crate::raft::laws::Laws::of(&[$($crate::raft::laws::Law::$law),+], seen.run.nodes))
+    ($($invariant:ident),+) => {
+        |seen, _| {
+            use $crate::raft::invariants::{Invariant, Invariants};
+            seen.keeps(Invariants::of(&[$(Invariant::$invariant),+], seen.run.nodes))
+        }
     };
 }
 pub(crate) use only;
 
 /// What is known of a node.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Known {
+struct NodeRecord {
     view: View,
     /// The nodes whose votes and logs count, according to this node's log.
     voters: Voters,
@@ -92,7 +95,7 @@ struct Known {
 
 /// What was seen in a term.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct TermNotes {
+struct TermRecord {
     /// The vote of each node.
     votes: Vec<Option<NodeId>>,
     /// For each node, the greatest length of its log that ended in an entry of this term while the node was in this
@@ -104,28 +107,28 @@ struct TermNotes {
 
 /// What was applied at an index.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Done {
+struct AppliedEntry {
     command: Command,
     /// The term of the entry and the term in which it was applied, if they were seen.
     terms: Option<(Term, Term)>,
 }
 
-/// Some of the laws, and the state needed to check them. Terms that all nodes have left are forgotten.
+/// Some of the invariants, and the state needed to check them. Terms that all nodes have left are forgotten.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Laws {
-    judged: &'static [Law],
-    nodes: Vec<Rc<Known>>,
-    terms: BTreeMap<Term, Rc<TermNotes>>,
+pub struct Invariants {
+    judged: &'static [Invariant],
+    nodes: Vec<Rc<NodeRecord>>,
+    terms: BTreeMap<Term, Rc<TermRecord>>,
     /// Logs that a majority has held in full while in the term of their last entry. If all is well, there is only one
     /// such log, and it grows.
     committed: Rc<Vec<Log>>,
-    applied: Rc<BTreeMap<Index, Done>>,
+    applied: Rc<BTreeMap<Index, AppliedEntry>>,
 }
 
 /// A node's state before and after one handler.
 struct Step<'a> {
     node: NodeId,
-    before: &'a Known,
+    before: &'a NodeRecord,
     view: &'a View,
     voters: Voters,
 }
@@ -136,16 +139,17 @@ impl Step<'_> {
         self.view.role == Role::Leader && !(led && self.before.view.term == self.view.term)
     }
 
-    /// The breach of a law, under the promise that it breaks. A log that comes back damaged is a matter of the disk,
-    /// whichever law notices it.
-    fn titled<X: Elected>(&self, law: Law, mut breach: Breach) -> Breach {
-        let Known { view: before, crashed, unsure, .. } = self.before;
-        let is_damaged =
-            *crashed && before.log != self.view.log && matches!(law, Law::Kept | Law::Matching | Law::Whole);
+    /// The breach of an invariant, under the promise that it breaks. A log that comes back damaged is a matter of the
+    /// disk, whichever invariant notices it.
+    fn titled<X: Elected>(&self, invariant: Invariant, mut breach: Breach) -> Breach {
+        let NodeRecord { view: before, crashed, unsure, .. } = self.before;
+        let is_damaged = *crashed
+            && before.log != self.view.log
+            && matches!(invariant, Invariant::Kept | Invariant::Matching | Invariant::Whole);
         if is_damaged && *unsure {
             breach.happened.insert_str(0, "after a crash inside a handler, ");
         }
-        let promise = X::promise(if is_damaged { Law::Memory } else { law }, before, self.view);
+        let promise = X::promise(if is_damaged { Invariant::Memory } else { invariant }, before, self.view);
         promise.into_iter().fold(breach, Breach::of_promise)
     }
 
@@ -159,7 +163,7 @@ impl Step<'_> {
     }
 }
 
-impl<X: Elected> Rule<X> for Laws {
+impl<X: Elected> Rule<X> for Invariants {
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
         let everybody = Voters::everybody(self.nodes.len());
         let known = &mut self.nodes[node.index()];
@@ -169,7 +173,7 @@ impl<X: Elected> Rule<X> for Laws {
                 let Some((index, command)) = X::applied(output) else { return Ok(()) };
                 Rc::make_mut(known).told.push((index, command));
                 if !self.applied.contains_key(&index) {
-                    Rc::make_mut(&mut self.applied).insert(index, Done { command, terms: None });
+                    Rc::make_mut(&mut self.applied).insert(index, AppliedEntry { command, terms: None });
                 }
             }
             Fact::Crashed => {
@@ -187,7 +191,7 @@ impl<X: Elected> Rule<X> for Laws {
                 // A node that starts an election right after its boot has left the term in which it crashed.
                 let unsure = known.unsure && view.role == Role::Candidate;
                 let applied = known.told.last().map_or(known.applied, |(index, _)| *index);
-                let now = Known { view: view.clone(), voters, crashed: false, unsure, applied, told: Vec::new() };
+                let now = NodeRecord { view: view.clone(), voters, crashed: false, unsure, applied, told: Vec::new() };
                 let before = std::mem::replace(known, Rc::new(now));
                 self.step::<X>(&Step { node, before: &before, view, voters })?;
             }
@@ -197,13 +201,14 @@ impl<X: Elected> Rule<X> for Laws {
 }
 
 /// Bookkeeping.
-impl Laws {
-    /// These laws, for a cluster of `nodes` nodes.
-    pub fn of(judged: &'static [Law], nodes: usize) -> Self {
+impl Invariants {
+    /// These invariants, for a cluster of `nodes` nodes.
+    pub fn of(judged: &'static [Invariant], nodes: usize) -> Self {
         let voters = Voters::everybody(nodes);
-        let known = Known { view: View::UNBORN, voters, crashed: true, unsure: false, applied: 0, told: Vec::new() };
+        let known =
+            NodeRecord { view: View::UNBORN, voters, crashed: true, unsure: false, applied: 0, told: Vec::new() };
         let known = Rc::new(known);
-        Laws {
+        Invariants {
             judged,
             nodes: (0..nodes).map(|_| known.clone()).collect(),
             terms: BTreeMap::new(),
@@ -214,7 +219,9 @@ impl Laws {
 
     fn step<X: Elected>(&mut self, step: &Step<'_>) -> Verdict {
         self.before_judging(step);
-        self.judged.iter().try_for_each(|law| self.judge(*law, step).map_err(|it| step.titled::<X>(*law, it)))?;
+        self.judged
+            .iter()
+            .try_for_each(|invariant| self.judge(*invariant, step).map_err(|it| step.titled::<X>(*invariant, it)))?;
         self.after_judging(step);
         Ok(())
     }
@@ -223,7 +230,7 @@ impl Laws {
     fn before_judging(&mut self, step: &Step<'_>) {
         let Step { node, view, .. } = step;
         let (node, nodes) = (node.index(), self.nodes.len());
-        let new = || Rc::new(TermNotes { votes: vec![None; nodes], held: vec![0; nodes], leader: None });
+        let new = || Rc::new(TermRecord { votes: vec![None; nodes], held: vec![0; nodes], leader: None });
         let notes = self.terms.entry(view.term).or_insert_with(new);
         if view.vote.is_some() && notes.votes[node] != view.vote {
             Rc::make_mut(notes).votes[node] = view.vote;
@@ -246,10 +253,10 @@ impl Laws {
             }
         }
         for (index, command) in &before.told {
-            let is_first = |done: &Done| done.command == *command && done.terms.is_none();
+            let is_first = |done: &AppliedEntry| done.command == *command && done.terms.is_none();
             let entry = step.applied(*index, *command).filter(|entry| entry.command == Some(*command));
             if let Some(entry) = entry.filter(|_| is_first(&self.applied[index])) {
-                let done = Done { command: *command, terms: Some((entry.term, view.term)) };
+                let done = AppliedEntry { command: *command, terms: Some((entry.term, view.term)) };
                 Rc::make_mut(&mut self.applied).insert(*index, done);
             }
         }
@@ -307,29 +314,29 @@ impl Laws {
     }
 
     /// All nodes for which `is_one` is true.
-    fn those(&self, is_one: impl Fn(usize, &Known) -> bool) -> Vec<NodeId> {
+    fn those(&self, is_one: impl Fn(usize, &NodeRecord) -> bool) -> Vec<NodeId> {
         let nodes = self.nodes.iter().enumerate();
         nodes.filter(|(place, known)| is_one(*place, known)).map(|(place, _)| NodeId::new(place)).collect()
     }
 }
 
 /// The checks.
-impl Laws {
-    fn judge(&self, law: Law, step: &Step<'_>) -> Verdict {
-        match law {
-            Law::Memory if step.before.crashed => keeps_its_ballot(step).and_then(|()| keeps_its_log(step)),
-            Law::Whole if step.before.unsure => self.matches_the_others(step, true),
-            Law::Memory | Law::Whole => Ok(()),
-            Law::OneVote if step.before.crashed => self.votes_for_who_stands(step),
-            Law::OneVote => keeps_its_ballot(step).and_then(|()| self.votes_for_who_stands(step)),
-            Law::Votes => self.has_votes(step),
-            Law::OneLeader => self.leads_alone(step),
-            Law::Complete => self.is_complete(step),
-            Law::Kept => self.keeps(step),
-            Law::Matching => self.matches_the_others(step, !step.before.unsure),
-            Law::Order => applies_in_order(step),
-            Law::Majority | Law::Committed => self.applies_what_is_committed(step, law),
-            Law::OneCommand => self.applies_the_same(step),
+impl Invariants {
+    fn judge(&self, invariant: Invariant, step: &Step<'_>) -> Verdict {
+        match invariant {
+            Invariant::Memory if step.before.crashed => keeps_its_ballot(step).and_then(|()| keeps_its_log(step)),
+            Invariant::Whole if step.before.unsure => self.matches_the_others(step, true),
+            Invariant::Memory | Invariant::Whole => Ok(()),
+            Invariant::OneVote if step.before.crashed => self.votes_for_who_stands(step),
+            Invariant::OneVote => keeps_its_ballot(step).and_then(|()| self.votes_for_who_stands(step)),
+            Invariant::Votes => self.has_votes(step),
+            Invariant::OneLeader => self.leads_alone(step),
+            Invariant::Complete => self.is_complete(step),
+            Invariant::Kept => self.keeps(step),
+            Invariant::Matching => self.matches_the_others(step, !step.before.unsure),
+            Invariant::Order => applies_in_order(step),
+            Invariant::Majority | Invariant::Committed => self.applies_what_is_committed(step, invariant),
+            Invariant::OneCommand => self.applies_the_same(step),
         }
     }
 
@@ -510,17 +517,17 @@ impl Laws {
 
     /// Checks that a majority has held an applied entry in its own term, or one and the same later entry in that
     /// entry's term (§5.4.2).
-    fn applies_what_is_committed(&self, step: &Step<'_>, law: Law) -> Verdict {
+    fn applies_what_is_committed(&self, step: &Step<'_>, invariant: Invariant) -> Verdict {
         let Some((index, entry, holders)) = self.applied_too_early(step) else { return Ok(()) };
         let voters = self.counted_by(step);
         let (node, enough, held_by) = (step.node, voters.enough(), list_in_words(&holders));
-        match law {
-            Law::Majority if !voters.have_majority(&holders) => Err(Breach::new(
+        match invariant {
+            Invariant::Majority if !voters.have_majority(&holders) => Err(Breach::new(
                 format!("{node} applied {entry} at index {index}, which no majority holds"),
                 format!("{enough} hold it, or an entry after it, safe on their disks"),
                 format!("it is held by {held_by}; {node} is a {} in term {}", step.view.role, step.view.term),
             )),
-            Law::Committed if voters.have_majority(&holders) => Err(Breach::new(
+            Invariant::Committed if voters.have_majority(&holders) => Err(Breach::new(
                 format!("{node} applied {entry} at index {index}, and it could still be lost"),
                 format!(
                     "{enough} held it while in its term, {}, or held a later entry while in that entry's term",

@@ -7,32 +7,33 @@ use rand::RngExt;
 use sim::disk::Keep;
 use sim::{Fault, Span, When};
 
-use super::{CHANGE_MS, NODES, Schedule, Wish, hasty, slow_links, wish, with};
-use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, about, asks, crash, n};
+use super::{CHANGE_MS, ClientRequest, NODES, Schedule, ask_every, keep_asking, slow_links, with};
+use crate::raft::schedules::{self as raft, ELECTION_MS, FOR_GOOD_MS, ask_leader, between, crash, n};
 use crate::raft::voters::Voters;
 use crate::raft::workload::Next;
 
 /// There are no faults. A node is to be added when even the slowest members have a leader, and some commands.
 pub fn slow_addition(draw: &mut Draw) -> Schedule {
-    let (first, at_ms) = (if draw.index.is_multiple_of(2) { 3 } else { 1 }, ELECTION_MS + about(draw, 400, 500));
-    let asked = vec![asks(ELECTION_MS + 100, 3, 60)];
+    let (first, at_ms) = (if draw.index.is_multiple_of(2) { 3 } else { 1 }, ELECTION_MS + between(draw, 400, 500));
+    let asked = vec![ask_leader(ELECTION_MS + 100, 3, 60)];
     let mut schedule = with(Voters::everybody(first), raft::schedule(NODES, at_ms + 2_300, asked));
-    schedule.entries.push(wish(Wish::Members(Voters::everybody(first + 1)), at_ms, 2_050));
+    schedule.entries.push(keep_asking(ClientRequest::Members(Voters::everybody(first + 1)), at_ms, 2_050));
     schedule
 }
 
 /// A newcomer is unreachable while it gets the log, briefly or for longer. The leader stays and has nothing else to
 /// send, and clients keep asking.
 pub fn unheard_newcomers(draw: &mut Draw) -> Schedule {
-    let (at_ms, new) = (about(draw, 900, 1_000), n(NODES));
-    let from_ms = at_ms + about(draw, 0, 15);
-    let away_ms = if draw.index % 3 == 2 { 1_500 } else { about(draw, 25, 50) };
+    let (at_ms, new) = (between(draw, 900, 1_000), n(NODES));
+    let from_ms = at_ms + between(draw, 0, 15);
+    let away_ms = if draw.index % 3 == 2 { 1_500 } else { between(draw, 25, 50) };
     let away = Fault::Partition { side: vec![new], span: Span::new(from_ms, from_ms + away_ms) };
     let (members, heal_ms) = (Voters::everybody(draw.random.random_range(1..=3)), from_ms + away_ms + 5);
-    let mut schedule = with(members, raft::schedule(NODES, heal_ms + CHANGE_MS, vec![away.into(), asks(600, 5, 20)]));
+    let mut schedule =
+        with(members, raft::schedule(NODES, heal_ms + CHANGE_MS, vec![away.into(), ask_leader(600, 5, 20)]));
     schedule.setup.heal_ms = heal_ms;
-    let members = Wish::Members(members.toggled(new));
-    schedule.entries.extend([wish(members, at_ms, heal_ms - at_ms), wish(members, heal_ms, CHANGE_MS)]);
+    let members = ClientRequest::Members(members.toggled(new));
+    schedule.entries.extend([keep_asking(members, at_ms, heal_ms - at_ms), keep_asking(members, heal_ms, CHANGE_MS)]);
     schedule
 }
 
@@ -41,25 +42,26 @@ pub fn unheard_newcomers(draw: &mut Draw) -> Schedule {
 pub fn abandoned_newcomer(draw: &mut Draw) -> Schedule {
     let (three, four, dead) = (Voters::everybody(3), Voters::everybody(4), n(NODES));
     let down = Fault::Crash { node: dead, when: When::At(0), back_after_ms: None, keep: Keep::Nothing };
-    let mut wishes = vec![wish(Wish::Members(three), 450, 800)];
+    let mut requests = vec![keep_asking(ClientRequest::Members(three), 450, 800)];
     let mut at_ms = 1_300;
     for (members, wanted) in [(three, four), (four, four.toggled(n(2)))] {
-        let (in_vain_ms, for_ms) = (about(draw, 60, 300), 2_050);
-        wishes.push(wish(Wish::Members(members.toggled(dead)), at_ms, in_vain_ms));
-        wishes.push(wish(Wish::Members(wanted), at_ms + in_vain_ms, for_ms));
+        let (in_vain_ms, for_ms) = (between(draw, 60, 300), 2_050);
+        requests.push(keep_asking(ClientRequest::Members(members.toggled(dead)), at_ms, in_vain_ms));
+        requests.push(keep_asking(ClientRequest::Members(wanted), at_ms + in_vain_ms, for_ms));
         at_ms += in_vain_ms + for_ms;
     }
-    let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, at_ms, vec![down.into(), asks(600, 5, 20)]));
-    schedule.entries.extend(wishes);
+    let mut schedule =
+        with(Voters::everybody(1), raft::schedule(NODES, at_ms, vec![down.into(), ask_leader(600, 5, 20)]));
+    schedule.entries.extend(requests);
     schedule
 }
 
 /// A node is added while the log is long, and while there are always commands in flight that it lacks.
 pub fn addition_under_load(draw: &mut Draw) -> Schedule {
-    let (first, at_ms) = (draw.random.random_range(1..=3), about(draw, 800, 900));
-    let entries = slow_links(first + 1).chain([asks(600, 150, 0), asks(at_ms, 205, 10)]).collect();
+    let (first, at_ms) = (draw.random.random_range(1..=3), between(draw, 800, 900));
+    let entries = slow_links(first + 1).chain([ask_leader(600, 150, 0), ask_leader(at_ms, 205, 10)]).collect();
     let mut schedule = with(Voters::everybody(first), raft::schedule(NODES, at_ms + 2_300, entries));
-    schedule.entries.push(wish(Wish::Members(Voters::everybody(first + 1)), at_ms + 10, 2_050));
+    schedule.entries.push(keep_asking(ClientRequest::Members(Voters::everybody(first + 1)), at_ms + 10, 2_050));
     schedule
 }
 
@@ -78,9 +80,9 @@ fn unheard_addition(nth: u64, later: Vec<processes::Entry<Next>>) -> Schedule {
     // Before that it syncs a vote and a command, and perhaps one or two more entries.
     let when = When::AfterSync(3 + (nth % 4) as u32);
     let silent = Fault::Crash { node: n(1), when, back_after_ms: Some(20), keep: Keep::Nothing }.into();
-    let entries = [asks(600, 1, 0), silent].into_iter().chain(later).collect();
+    let entries = [ask_leader(600, 1, 0), silent].into_iter().chain(later).collect();
     let mut schedule = with(Voters::everybody(1), raft::healed(NODES, 2_100, entries));
-    schedule.entries.push(wish(Wish::Members(Voters::everybody(2)), 700, 1_000));
+    schedule.entries.push(keep_asking(ClientRequest::Members(Voters::everybody(2)), 700, 1_000));
     schedule
 }
 
@@ -89,14 +91,14 @@ fn unheard_addition(nth: u64, later: Vec<processes::Entry<Next>>) -> Schedule {
 pub fn only_strangers_left(draw: &mut Draw) -> Schedule {
     // A node that keeps losing elections meanwhile is soon in a later term than all others, and they have to catch up
     // first.
-    let lost_ms = about(draw, 1_900, 2_000);
-    let away = Fault::Partition { side: vec![n(3)], span: Span::new(about(draw, 900, 1_000), lost_ms + 100) };
+    let lost_ms = between(draw, 1_900, 2_000);
+    let away = Fault::Partition { side: vec![n(3)], span: Span::new(between(draw, 900, 1_000), lost_ms + 100) };
     let lost = [1, 2].map(|node| {
         Fault::Crash { node: n(node), when: When::At(lost_ms), back_after_ms: None, keep: Keep::Nothing }.into()
     });
-    let entries = [away.into(), asks(600, 5, 20)].into_iter().chain(lost).collect();
+    let entries = [away.into(), ask_leader(600, 5, 20)].into_iter().chain(lost).collect();
     let mut schedule = with(Voters::everybody(3), raft::schedule(NODES, lost_ms + 3_300, entries));
-    schedule.entries.push(wish(Wish::Members(Voters::everybody(NODES)), 1_000, 800));
+    schedule.entries.push(keep_asking(ClientRequest::Members(Voters::everybody(NODES)), 1_000, 800));
     schedule
 }
 
@@ -109,39 +111,44 @@ pub fn late_newcomers(draw: &mut Draw) -> Schedule {
         1 => Fault::Partition { side: vec![new], span: Span::new(850, FOR_GOOD_MS) },
         _ => Fault::Narrow { node: new, bytes_per_s: 2_000, span: Span::new(0, FOR_GOOD_MS) },
     };
-    let commands = if draw.index == 3 { about(draw, 0, 8) } else { 150 };
-    let entries =
-        vec![far.into(), asks(700, commands, 0), crash(900, Who::Follower, FOR_GOOD_MS), asks(1_300, 28, 100)];
+    let commands = if draw.index == 3 { between(draw, 0, 8) } else { 150 };
+    let entries = vec![
+        far.into(),
+        ask_leader(700, commands, 0),
+        crash(900, Who::Follower, FOR_GOOD_MS),
+        ask_leader(1_300, 28, 100),
+    ];
     let mut schedule = with(Voters::everybody(3), raft::schedule(NODES, 4_600, entries));
-    schedule.entries.push(wish(Wish::Members(Voters::everybody(4)), 1_250, 3_000));
+    schedule.entries.push(keep_asking(ClientRequest::Members(Voters::everybody(4)), 1_250, 3_000));
     schedule
 }
 
 /// An unreachable node is to be added to a sole member, which needs no other node.
 pub fn silent_newcomer(draw: &mut Draw) -> Schedule {
-    let silent = Fault::Partition { side: vec![n(2)], span: Span::new(about(draw, 700, 1_300), FOR_GOOD_MS) };
+    let silent = Fault::Partition { side: vec![n(2)], span: Span::new(between(draw, 700, 1_300), FOR_GOOD_MS) };
     let mut schedule =
-        with(Voters::everybody(1), raft::schedule(NODES, 3_300, vec![silent.into(), asks(1_350, 15, 90)]));
-    schedule.entries.push(wish(Wish::Members(Voters::everybody(2)), 1_310, 1_900));
+        with(Voters::everybody(1), raft::schedule(NODES, 3_300, vec![silent.into(), ask_leader(1_350, 15, 90)]));
+    schedule.entries.push(keep_asking(ClientRequest::Members(Voters::everybody(2)), 1_310, 1_900));
     schedule
 }
 
 /// One of four members is down, one is to be removed, and another node is to be added. The newcomer gets the log before
 /// that change is made, but is gone by then. Once added, it would be needed for a majority.
 pub fn gone_newcomer(draw: &mut Draw) -> Schedule {
-    let (at_ms, new) = (about(draw, 1_700, 1_750), n(NODES));
+    let (at_ms, new) = (between(draw, 1_700, 1_750), n(NODES));
     // The leader needs this node's answer, and keeps hearing from it.
     let slow = Fault::SlowLink { from: n(2), to: n(1), by_ms: 200, span: Span::new(at_ms - 10, at_ms + 500) };
-    let lost = [(n(3), 1_500), (new, at_ms + about(draw, 40, 50))].map(|(node, at_ms)| {
+    let lost = [(n(3), 1_500), (new, at_ms + between(draw, 40, 50))].map(|(node, at_ms)| {
         Fault::Crash { node, when: When::At(at_ms), back_after_ms: None, keep: Keep::Nothing }.into()
     });
-    let entries = [slow.into(), asks(600, 5, 20), asks(at_ms + 600, 10, 50)].into_iter().chain(lost).collect();
+    let entries =
+        [slow.into(), ask_leader(600, 5, 20), ask_leader(at_ms + 600, 10, 50)].into_iter().chain(lost).collect();
     let mut schedule = with(Voters::everybody(1), raft::schedule(NODES, at_ms + 1_700, entries));
     let left = Voters::everybody(3);
     schedule.entries.extend([
-        wish(Wish::Members(Voters::everybody(4)), 450, 1_000),
-        hasty(Wish::Members(left), at_ms, 1, 1),
-        hasty(Wish::Members(left.toggled(new)), at_ms + 1, 35, 7),
+        keep_asking(ClientRequest::Members(Voters::everybody(4)), 450, 1_000),
+        ask_every(ClientRequest::Members(left), at_ms, 1, 1),
+        ask_every(ClientRequest::Members(left.toggled(new)), at_ms + 1, 35, 7),
     ]);
     schedule
 }

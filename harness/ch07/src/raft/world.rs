@@ -170,23 +170,26 @@ impl Log {
         index <= self.cut.0 || self.entry(index) == Some(entry)
     }
 
-    /// The log in a few words: all of a short one, or else its length and its end.
-    pub fn in_short(&self) -> String {
-        match (self.cut.0, self.entries.last()) {
-            (0, Some(last)) if self.last() > 2 => {
-                format!("{} entries to {}", self.last(), self.describe(self.last(), last))
-            }
-            (cut @ 1.., Some(last)) => format!("snapshot to {cut}, log to {}/{}", self.last(), last.term),
-            (cut @ 1.., None) => format!("snapshot to {cut}/{}", self.cut.1),
-            (0, _) => format!("log {self}"),
+    /// The log in brief: all of a short one, or else its length and its end.
+    pub fn summary(&self) -> LogSummary {
+        let last = self.last();
+        match (self.cut, self.entries.last()) {
+            ((0, _), Some(entry)) if last > 2 => LogSummary::Long { last, entry: self.shown(last, *entry) },
+            ((0, _), _) => LogSummary::Short(self.shown_entries().collect()),
+            ((cut, _), Some(entry)) => LogSummary::AfterSnapshot { cut, last, term: entry.term },
+            ((cut, term), None) => LogSummary::OnlySnapshot { cut, term },
         }
     }
 
-    /// An entry of this log, or the configuration that it stands for.
-    fn describe(&self, index: Index, entry: &Entry) -> String {
+    /// The entries after the snapshot, as they are shown.
+    fn shown_entries(&self) -> impl Iterator<Item = ShownEntry> {
+        self.entries.iter().zip(self.cut.0 + 1..).map(|(entry, index)| self.shown(index, *entry))
+    }
+
+    fn shown(&self, index: Index, entry: Entry) -> ShownEntry {
         match self.voters.iter().find(|(at, _)| *at == index) {
-            Some((_, voters)) => format!("{voters}/{}", entry.term),
-            None => entry.to_string(),
+            Some((_, voters)) => ShownEntry::Configuration(*voters, entry.term),
+            None => ShownEntry::Plain(entry),
         }
     }
 }
@@ -202,9 +205,57 @@ impl fmt::Display for Log {
         if skipped > 0 {
             write!(out, "({skipped} more) ")?;
         }
-        let told = |(place, entry)| self.describe(self.cut.0 + place as Index + 1, entry);
-        let entries: Vec<String> = self.entries.iter().enumerate().skip(skipped).map(told).collect();
-        write!(out, "[{}]", entries.join(" "))
+        write_entries(out, self.shown_entries().skip(skipped))
+    }
+}
+
+/// An entry of a log, or the configuration that it stands for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum ShownEntry {
+    /// A command, or a blank entry.
+    Plain(Entry),
+    /// A configuration, and the term of its entry.
+    Configuration(Voters, Term),
+}
+
+fn write_entries(out: &mut fmt::Formatter<'_>, entries: impl Iterator<Item = ShownEntry>) -> fmt::Result {
+    let entries: Vec<String> = entries.map(|entry| entry.to_string()).collect();
+    write!(out, "[{}]", entries.join(" "))
+}
+
+impl fmt::Display for ShownEntry {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            ShownEntry::Plain(entry) => write!(out, "{entry}"),
+            ShownEntry::Configuration(voters, term) => write!(out, "{voters}/{term}"),
+        }
+    }
+}
+
+/// As much of a log as a line about several nodes has room for.
+#[derive(PartialEq, Eq)]
+pub enum LogSummary {
+    /// All entries of a log that has at most two.
+    Short(Vec<ShownEntry>),
+    /// The last entry of a longer log, and its index.
+    Long { last: Index, entry: ShownEntry },
+    /// The index of the snapshot, and the index and the term of the last entry after it.
+    AfterSnapshot { cut: Index, last: Index, term: Term },
+    /// The index and the term of a snapshot that no entry follows.
+    OnlySnapshot { cut: Index, term: Term },
+}
+
+impl fmt::Display for LogSummary {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            LogSummary::Short(entries) => {
+                out.write_str("log ")?;
+                write_entries(out, entries.iter().copied())
+            }
+            LogSummary::Long { last, entry } => write!(out, "{last} entries to {entry}"),
+            LogSummary::AfterSnapshot { cut, last, term } => write!(out, "snapshot to {cut}, log to {last}/{term}"),
+            LogSummary::OnlySnapshot { cut, term } => write!(out, "snapshot to {cut}/{term}"),
+        }
     }
 }
 
@@ -383,5 +434,36 @@ pub fn playground() -> Playground<Consensus> {
         allows: |_, _| Allow::ALL,
         limits: "",
         promises: Vec::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn log(cut: (Index, Term), commands: &[u32]) -> Log {
+        let entries = commands.iter().map(|number| Entry { term: 2, command: Some(Command(*number)) }).collect();
+        Log { cut, entries, voters: Vec::new() }
+    }
+
+    #[test]
+    fn a_summary_has_all_of_a_short_log_and_the_end_of_any_other() {
+        let changed = Log { voters: vec![(2, Voters::everybody(2))], ..log((0, 0), &[7, 8]) };
+        let cases = [
+            (log((0, 0), &[]), "log []"),
+            (changed, "log [c7/2 {n1 n2}/2]"),
+            (log((0, 0), &[7, 8, 9]), "3 entries to c9/2"),
+            (log((4, 1), &[7]), "snapshot to 4, log to 5/2"),
+            (log((4, 1), &[]), "snapshot to 4/1"),
+        ];
+        for (log, words) in cases {
+            assert_eq!(log.summary().to_string(), words);
+        }
+    }
+
+    #[test]
+    fn logs_that_differ_only_in_what_is_left_out_have_the_same_summary() {
+        assert!(log((0, 0), &[7, 8, 9]).summary() == log((0, 0), &[5, 6, 9]).summary());
+        assert!(log((0, 0), &[8, 9]).summary() != log((0, 0), &[6, 9]).summary());
     }
 }

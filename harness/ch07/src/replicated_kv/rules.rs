@@ -223,51 +223,62 @@ impl Rule<Serving> for Alike {
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Once(BTreeMap<String, BTreeSet<RequestId>>);
 
+/// A value that a string holds more often than it was requested.
+struct Surplus<'a> {
+    key: &'static str,
+    string: &'a str,
+    value: &'a str,
+    times: usize,
+    requests: usize,
+}
+
 impl Rule<Serving> for Once {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
-        match fact {
-            Fact::Asked(Request { id, operation: Operation::Put { value, .. } | Operation::Append { value, .. } }) => {
-                self.0.entry(value.clone()).or_default().insert(*id);
-            }
-            Fact::Shows(View { strings, .. }) => {
-                for (string, key) in strings.iter().zip(KEYS) {
-                    self.look(node, key, string)?;
-                }
-            }
-            _ => {}
-        }
-        Ok(())
+        let Some(Surplus { key, string, value, times, requests }) = self.surplus_after(fact) else { return Ok(()) };
+        let (times, requests) = (plural(times as u64, "time"), plural(requests as u64, "request"));
+        Err(Breach::new(
+            format!("{node} holds \"{value}\" {times} under {key}, after {requests} to write it"),
+            "each request takes effect once, however often it is retried",
+            format!("\"{}\"", Short(string)),
+        ))
     }
 
     /// Shows the first and the last attempt to write the value that is there too often.
     fn explain(breach: Breach, seen: &[Seen<'_, Serving>]) -> Breach {
-        let mut attempts = seen.iter().filter(|seen| match seen.fact {
-            Fact::Asked(Request {
-                operation: Operation::Put { value, .. } | Operation::Append { value, .. }, ..
-            }) => breach.happened.contains(&format!("\"{value}\"")),
-            _ => false,
-        });
+        let mut once = Once::default();
+        let Some(surplus) = seen.iter().find_map(|seen| once.surplus_after(seen.fact)) else { return breach };
+        let mut attempts = seen.iter().filter(|seen| write(seen.fact).is_some_and(|(_, value)| value == surplus.value));
         let ends = [attempts.next(), attempts.next_back()];
         ends.into_iter().flatten().fold(breach, |breach, attempt| breach.because(attempt.event))
     }
 }
 
 impl Once {
-    /// Every written value ends with a space.
-    fn look(&self, node: NodeId, key: &str, string: &str) -> Verdict {
-        for piece in string.split_inclusive(' ') {
-            let times = string.split_inclusive(' ').filter(|other| *other == piece).count();
-            let asked = self.0.get(piece).map_or(0, BTreeSet::len);
-            if times > asked {
-                let (times, asked) = (plural(times as u64, "time"), plural(asked as u64, "request"));
-                return Err(Breach::new(
-                    format!("{node} holds \"{piece}\" {times} under {key}, after {asked} to write it"),
-                    "each request takes effect once, however often it is retried",
-                    format!("\"{}\"", Short(string)),
-                ));
-            }
+    /// Takes note of a fact. If it shows a replica's strings, returns the first value that is there too often.
+    fn surplus_after<'a>(&mut self, fact: &'a Fact<Serving>) -> Option<Surplus<'a>> {
+        if let Some((id, value)) = write(fact) {
+            self.0.entry(value.to_owned()).or_default().insert(id);
         }
-        Ok(())
+        let Fact::Shows(View { strings, .. }) = fact else { return None };
+        strings.iter().zip(KEYS).find_map(|(string, key)| {
+            // Every written value ends with a space.
+            let values = || string.split_inclusive(' ');
+            values().find_map(|value| {
+                let times = values().filter(|other| *other == value).count();
+                let requests = self.0.get(value).map_or(0, BTreeSet::len);
+                (times > requests).then_some(Surplus { key, string, value, times, requests })
+            })
+        })
+    }
+}
+
+/// The id and the value of a request to write, if the fact is one.
+fn write(fact: &Fact<Serving>) -> Option<(RequestId, &str)> {
+    match fact {
+        Fact::Asked(Request { id, operation: Operation::Put { value, .. } | Operation::Append { value, .. } }) => {
+            Some((*id, value))
+        }
+        _ => None,
     }
 }
 
@@ -321,5 +332,31 @@ impl Rule<Serving> for SnapshotsKept {
             .by_fine_print("The size of a snapshot"));
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::EventId;
+
+    use super::*;
+
+    #[test]
+    fn a_repeated_write_is_explained_by_its_first_and_last_attempt() {
+        let append = |client, value: &str| {
+            let operation = Operation::Append { key: KEYS[0].to_owned(), value: value.to_owned() };
+            Fact::Asked(Request { id: RequestId { client, number: 1 }, operation })
+        };
+        let shows = Fact::Shows(View { strings: vec!["b a a ".to_owned()], ..View::default() });
+        let facts = [append(2, "b "), append(1, "a "), append(1, "a "), append(1, "a "), append(2, "b "), shows];
+        let node = NodeId::new(0);
+        let seen: Vec<_> =
+            facts.iter().zip(0..).map(|(fact, event)| Seen { at_us: 0, node, event: EventId(event), fact }).collect();
+
+        let mut once = Once::default();
+        let breach = facts.iter().try_for_each(|fact| once.see(node, fact)).unwrap_err();
+        assert_eq!(breach.happened, "n1 holds \"a \" 2 times under x, after 1 request to write it");
+        // The words play no part.
+        assert_eq!(*Once::explain(Breach::default(), &seen).because, [EventId(1), EventId(3)]);
     }
 }

@@ -53,9 +53,10 @@ pub fn is_safe(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     refusals_stand(seen, evidence).map_err(|it| it.of_promise(names::ONLY_THE_LEADER))
 }
 
-/// The breach, with this item of the fine print unless it already cites one.
-fn cite(breach: Breach, title: &str) -> Breach {
-    if report::fine_print::cited(&breach.expected).is_some() { breach } else { breach.by_fine_print(title) }
+/// The breach, with this item of the fine print. A run with too many messages fails for that before anything else, and
+/// its breach cites an item of its own.
+fn cite(seen: &History<Consensus>, breach: Breach, title: &str) -> Breach {
+    if seen.is_frugal().is_ok() { breach.by_fine_print(title) } else { breach }
 }
 
 /// See [`judges::stays`].
@@ -67,12 +68,13 @@ fn stays(seen: &History<Consensus>, first: &Reign, from_ms: u64) -> Verdict {
 /// A leader is elected in time, and stays.
 pub fn leads_and_stays(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
     let is_elected = || reigns(seen).first().is_some_and(|first| first.from_ms <= ELECTION_MS);
-    elected_and_stays(seen, evidence).map_err(|it| if is_elected() { cite(it, "A leader that stays") } else { it })
+    elected_and_stays(seen, evidence)
+        .map_err(|it| if is_elected() { cite(seen, it, "A leader that stays") } else { it })
 }
 
 /// Commands are applied in time over narrow links. An early leader stays: elections must not excuse a full link.
 pub fn applies_over_narrow_links(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
-    applied_in_time(seen, evidence, NARROW_FROM_MS, NARROW_APPLY_MS).map_err(|it| cite(it, "Narrow links"))?;
+    applied_in_time(seen, evidence, NARROW_FROM_MS, NARROW_APPLY_MS).map_err(|it| cite(seen, it, "Narrow links"))?;
     reigns(seen).first().filter(|first| first.from_ms < 700).map_or(Ok(()), |first| stays(seen, first, 0))
 }
 

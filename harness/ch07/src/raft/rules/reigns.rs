@@ -7,7 +7,7 @@ use harness::processes::{Fact, History, TimedFact};
 use sim::{EventId, Lane};
 
 use crate::raft::contract::{Command, Role, Term};
-use crate::raft::world::{Elected, Log, View, keepers};
+use crate::raft::world::{Elected, Log, LogSummary, View, keepers};
 
 /// A change in a node's view since the node was last seen.
 pub struct Change<'a, X: Elected> {
@@ -163,21 +163,34 @@ pub fn describe_nodes<X: Elected>(seen: &History<X>) -> String {
     describe_nodes_at(seen, seen.run.end_ms)
 }
 
+/// What a description says about a node.
+#[derive(PartialEq, Eq)]
+struct NodeSummary {
+    is_keeper: bool,
+    /// `None` if the node is down.
+    state: Option<(Role, Term, LogSummary)>,
+}
+
 /// Describes the state of each node at that time. Nodes in the same state share their words.
 pub fn describe_nodes_at<X: Elected>(seen: &History<X>, at_ms: u64) -> String {
     let facts = seen.facts.partition_point(|noted| noted.at_ms() <= at_ms);
     let keepers = keepers(seen, facts);
-    let mut groups: Vec<(String, String)> = Vec::new();
+    let mut groups: Vec<(Vec<NodeId>, NodeSummary)> = Vec::new();
     for node in seen.nodes() {
-        let outside = if keepers.contains(&node) { String::new() } else { format!(" (not a {})", X::KEEPER) };
-        let state = match seen.view(node, facts).map(X::raft) {
-            Some(View { role, term, log, .. }) => format!("{outside}: {role} in term {term}, {}", log.in_short()),
-            None => format!("{outside}: down"),
-        };
-        match groups.iter_mut().find(|(_, same)| *same == state) {
-            Some((nodes, _)) => *nodes = format!("{nodes}, {node}"),
-            None => groups.push((node.to_string(), state)),
+        let state = seen.view(node, facts).map(X::raft).map(|view| (view.role, view.term, view.log.summary()));
+        let summary = NodeSummary { is_keeper: keepers.contains(&node), state };
+        match groups.iter_mut().find(|(_, same)| *same == summary) {
+            Some((nodes, _)) => nodes.push(node),
+            None => groups.push((vec![node], summary)),
         }
     }
-    groups.into_iter().map(|(nodes, state)| nodes + &state).collect::<Vec<_>>().join("; ")
+    let describe = |(nodes, NodeSummary { is_keeper, state }): (Vec<NodeId>, NodeSummary)| {
+        let nodes = nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ");
+        let outside = if is_keeper { String::new() } else { format!(" (not a {})", X::KEEPER) };
+        match state {
+            Some((role, term, log)) => format!("{nodes}{outside}: {role} in term {term}, {log}"),
+            None => format!("{nodes}{outside}: down"),
+        }
+    };
+    groups.into_iter().map(describe).collect::<Vec<_>>().join("; ")
 }

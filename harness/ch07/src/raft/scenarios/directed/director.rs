@@ -171,7 +171,7 @@ impl Director<'_> {
         let (all, calm_ms, now_ms) = (list_in_words(group), self.calm_ms, self.world.now_ms());
         let told = |node: &NodeId| {
             let View { role, term, log, .. } = self.view(*node);
-            format!("{node}: {role} in term {term}, {}", log.in_short())
+            format!("{node}: {role} in term {term}, {}", log.summary())
         };
         Breach::new(
             format!("{all} could communicate from {calm_ms} ms on, and by {now_ms} ms {node} had applied nothing new"),

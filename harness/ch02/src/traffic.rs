@@ -88,7 +88,7 @@ pub(crate) enum EventAnswer<S> {
 const STAMPS_BEFORE_A_CRASH: usize = 16;
 
 /// What a schedule asks a node to do.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum Ask<R> {
     /// The next event happens.
     Happen,

@@ -29,6 +29,8 @@ pub struct Sim<X: Workload, N> {
     /// Whether a failure is shrunk before it is reported.
     pub(super) shrinks: bool,
     has_whole_story: bool,
+    /// Whether the test has planned anything.
+    has_planned: bool,
 }
 
 impl<X: Workload, N: Any + Clone> Sim<X, N> {
@@ -44,10 +46,24 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         let playable = playable.and_then(|playable| (playable as Box<dyn Any>).downcast::<Steerable<X>>().ok());
         let exercise: Rc<Steerable<X>> = playable.expect("the exercise has nodes with this workload").into();
         let mut schedule = (exercise.playground.start)();
+        // What the playground plans by itself may name any of its nodes.
+        if nodes < schedule.setup.nodes {
+            schedule.entries.clear();
+        }
         schedule.setup.nodes = nodes;
         let choice = Choice::new(report::USUAL_SEED);
         let script = Script { choice, schedule, moves: Vec::new(), invariants: Vec::new(), until_us: 0 };
-        Sim { chapter, id, exercise, script, execution: None, random: None, shrinks: false, has_whole_story: false }
+        Sim {
+            chapter,
+            id,
+            exercise,
+            script,
+            execution: None,
+            random: None,
+            shrinks: false,
+            has_whole_story: false,
+            has_planned: false,
+        }
     }
 
     /// Another seed. It decides the latency of each message, the nodes' random numbers, and [`random`](Sim::random).
@@ -79,6 +95,13 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         self
     }
 
+    /// Leaves out what the exercise plans by itself in a play and in a test, such as the wrong clocks of `hybrid_clock`.
+    #[must_use]
+    pub fn with_empty_schedule(mut self) -> Self {
+        self.edit().schedule.entries.clear();
+        self
+    }
+
     /// The story of a failure shows every event, as `cargo xtask replay` does.
     #[must_use]
     pub fn with_whole_story(self) -> Self {
@@ -107,9 +130,10 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     pub fn at_ms(&mut self, at_ms: u64) -> At<'_, X> {
         let now_ms = self.now_ms();
         assert!(self.script.until_us == 0 || at_ms > now_ms, "{at_ms} ms is not in the future: it is {now_ms} ms now");
+        let is_first = !std::mem::replace(&mut self.has_planned, true);
         let schedule = &mut self.edit().schedule;
-        // The playground's faults are over from the start, because it has none.
-        if schedule.setup.heal_ms == 0 && schedule.entries.is_empty() {
+        // In the playground, faults are over from the start.
+        if is_first {
             schedule.setup.heal_ms = NEVER_MS;
         }
         At::new(schedule, at_ms)

@@ -12,7 +12,6 @@ use sim::disk::Keep;
 use sim::{Fault, NodeId, Span, When};
 
 use super::source::{Printer, literal};
-use super::timeline::NEVER_MS;
 use crate::exercise::{Ask, Exercise};
 use crate::play::{self, Printable};
 use crate::processes::{self, Aimed, Entry, Loss, Run, Schedule, Who, Workload};
@@ -43,6 +42,7 @@ pub struct Printed {
     setup: Run<String>,
     /// The set-up that a test has unless it says otherwise.
     usual: Run<String>,
+    has_usual_entries: bool,
     entries: Vec<Entry<String>>,
     /// What each move that is an [`Act::Ask`] asks for.
     asks: Vec<String>,
@@ -63,6 +63,7 @@ impl Printed {
             let longer_us = run.longer_us.clone();
             Some(Run { latency_us: run.latency_us, longer_us, ..Run::with(run.nodes, run.heal_ms, run.end_ms, extra) })
         };
+        let has_usual_entries = !usual.entries.is_empty();
         let usual = setup(&Printer::default(), &usual.setup)?;
         let mut own = setup(&Printer::default(), &schedule.setup)?;
         if own.extra != usual.extra {
@@ -86,7 +87,7 @@ impl Printed {
         };
         let entries = schedule.entries.iter().map(entry).collect::<Option<_>>()?;
         let asks = asks.iter().map(ask).collect::<Option<_>>()?;
-        Some(Printed { printer, seed, setup: own, usual, entries, asks })
+        Some(Printed { printer, seed, setup: own, usual, has_usual_entries, entries, asks })
     }
 
     /// The statement that makes the cluster. `sim` is the exercise's function, with the learner's types.
@@ -101,6 +102,7 @@ impl Printed {
             calls.push(format!(".with_extra_latency_us{}", printer.print(link)?));
         }
         calls.extend((setup.extra != usual.extra).then(|| format!(".with_settings({})", setup.extra)));
+        calls.extend(self.has_usual_entries.then(|| ".with_empty_schedule()".to_owned()));
         Ok(calls.join(if calls.len() > 2 { "\n        " } else { "" }) + ";")
     }
 
@@ -109,10 +111,8 @@ impl Printed {
         let Run { heal_ms, end_ms, .. } = self.setup;
         let mut verbs = self.entries.iter().map(|entry| verb(&self.printer, entry)).collect::<Result<Vec<_>, _>>()?;
         if !verbs.is_empty() || (heal_ms, end_ms) != (self.usual.heal_ms, self.usual.end_ms) {
-            let mut ends = vec![(end_ms, "end_run()".to_owned()), (heal_ms, "end_faults()".to_owned())];
-            // `end_faults` comes last among equal times, because planning anything else would undo one at time 0.
-            ends.retain(|(at_ms, _)| *at_ms != NEVER_MS);
-            ends.sort_by_key(|(at_ms, _)| if *at_ms == 0 { u64::MAX } else { *at_ms });
+            let mut ends = [(heal_ms, "end_faults()".to_owned()), (end_ms, "end_run()".to_owned())];
+            ends.sort_by_key(|(at_ms, _)| *at_ms);
             verbs.extend(ends);
         }
         Ok(verbs.into_iter().map(|(at_ms, verb)| format!("sim.at_ms({}).{verb};", literal(at_ms))).collect())

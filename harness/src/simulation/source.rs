@@ -3,10 +3,12 @@
 use std::any::type_name;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::fmt::{self, Display};
 
 use serde::Serialize;
 use serde::ser::{self, Serializer};
+use sim::Either;
 
 /// How the requests and the settings of an exercise are written in a [printed test](super).
 ///
@@ -20,6 +22,22 @@ pub struct Source<A, E> {
 impl<A: Serialize, E: Serialize> Source<A, E> {
     /// The value of [`Workload::SOURCE`](crate::processes::Workload::SOURCE) for such types.
     pub const BY_SERDE: Option<Self> = Some(Source { ask: Printer::print, settings: Printer::print });
+}
+
+impl<E: Serialize> Source<Infallible, E> {
+    /// As [`BY_SERDE`](Source::BY_SERDE), for nodes that get no requests.
+    pub const WITHOUT_REQUESTS: Option<Self> = Some(Source { ask: |_, ask| match *ask {}, settings: Printer::print });
+}
+
+impl<A: Serialize, E: Serialize> Source<Either<Infallible, A>, E> {
+    /// As [`BY_SERDE`](Source::BY_SERDE), where the first kind of node gets no requests.
+    pub const BY_SERDE_OF_SECOND: Option<Self> = Some(Source {
+        ask: |printer, ask| match ask {
+            Either::First(never) => match *never {},
+            Either::Second(ask) => printer.print(&Either::<(), _>::Second(ask)),
+        },
+        settings: Printer::print,
+    });
 }
 
 /// Prints values, and remembers the names that they need to have imported.

@@ -19,6 +19,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use sim::Local;
 
 use crate::traffic::{self, Crashes, STAMPED, Traffic};
@@ -33,6 +34,17 @@ type World = Clients<Hybrid>;
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: HybridClock>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: HybridClock>(nodes: usize) -> Sim<Hybrid, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Config, Request, Stamp};
+    pub use crate::traffic::Ask;
 }
 
 /// The exercise, with every node in its own process.

@@ -22,6 +22,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 use sim::disk::Keep;
@@ -46,6 +47,17 @@ const ONE_ORDER: &str = "all_nodes_sort_events_into_one_order";
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: LamportClock>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: LamportClock>(nodes: usize) -> Sim<Lamport, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Request, Stamp};
+    pub use crate::traffic::Ask;
 }
 
 /// The exercise, with every node in its own process.

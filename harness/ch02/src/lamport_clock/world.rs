@@ -4,6 +4,7 @@ use std::fmt;
 
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, Data, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use harness::{NodeId, Random};
 use sim::Protocol;
 
@@ -29,6 +30,7 @@ impl Workload for Lamport {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &[SURVIVES_CRASHES];
 

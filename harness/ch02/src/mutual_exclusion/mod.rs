@@ -19,6 +19,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -43,6 +44,17 @@ const FEW_MESSAGES: &str = "messages_are_few";
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: MutualExclusion>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: MutualExclusion>(nodes: usize) -> Sim<Locking, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::Request;
+    pub use super::world::{Ask, Times};
 }
 
 /// The exercise, with every node in a process of its own.

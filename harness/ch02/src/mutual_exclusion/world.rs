@@ -7,6 +7,8 @@ use std::fmt;
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
 use harness::processes::{self, Allow, Data, Entry, Fact, Menu, Playground, Run, Step, Tally, TimedFact, Workload};
+use harness::simulation::Source;
+use serde::Serialize;
 use sim::{Fault, Protocol};
 
 use super::contract::{Answer, LATEST_MS, Request};
@@ -34,7 +36,7 @@ pub type History = processes::History<Locking>;
 pub type Schedule = processes::Schedule<Locking>;
 
 /// What the client of a node wants.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub enum Ask {
     /// The client makes this request once, as soon as the contract allows it.
     Once(Request),
@@ -50,7 +52,7 @@ pub enum Ask {
 }
 
 /// The times that are fixed for a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct Times {
     /// When each node starts, in milliseconds. A node beyond the end of the list starts at 0.
     pub starts_ms: Vec<u64>,
@@ -119,6 +121,7 @@ impl Workload for Locking {
     type Extra = Times;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
 
     fn count(ask: &mut Ask) -> Option<&mut u64> {

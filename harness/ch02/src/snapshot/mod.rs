@@ -18,6 +18,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -49,6 +50,16 @@ pub fn exercise<N: Snapshots>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
 }
 
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: Snapshots>(nodes: usize) -> Sim<Banking, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Request, Transfer};
+}
+
 /// The exercise, with every node in its own process.
 pub fn remote() -> Exercise {
     with(processes::remote)
@@ -68,8 +79,7 @@ fn with(nodes: Nodes<Banking>) -> Exercise {
     Exercise::from_node_table("ch02", "snapshot", nodes, table, world::playground())
 }
 
-/// Every check, with its rule, the evidence that it needs, its scenarios and its searches. No check draws a scenario
-/// with `runs(0)`: only a token can name it.
+/// Every check, with its rule, the evidence that it needs, its scenarios and its searches.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Banking>) -> Vec<Spec<World>> {
     let promise = promise::<World>;
@@ -107,11 +117,9 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<World>> {
             .random("usual", runs(22), usual)
             .scripted("steady_flow", runs(1), |_| steady_flow(1)),
 
-        // This check has the usual runs with several snapshots, of every promise.
+        // This check has the usual runs with several snapshots, also those of other promises.
         promise(NO_MIXING, |seen, found| keeps(CONSERVATION, seen, found), &[COMPLETE, OVERLAP])
             .played()
-            .scripted("alone", runs(0), alone)
-            .random("usual", runs(0), usual)
             .scripted("alone_with_several", runs(4), alone_with_several)
             .random("usual_with_several", runs(29), usual_with_several)
             .scripted("steady_flow", runs(1), |_| steady_flow(20))
@@ -122,15 +130,6 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<World>> {
             .testing(TAKEN_ONCE)
                 .scripted("alone_with_several", runs(2), alone_with_several)
                 .random("usual_with_several", runs(14), usual_with_several)
-            .testing(CONSISTENT)
-                .scripted("alone_with_several", runs(0), alone_with_several)
-                .random("usual_with_several", runs(0), usual_with_several)
-            .testing(BALANCE)
-                .scripted("alone_with_several", runs(0), alone_with_several)
-                .random("usual_with_several", runs(0), usual_with_several)
-            .testing(IN_TRANSIT)
-                .scripted("alone_with_several", runs(0), alone_with_several)
-                .random("usual_with_several", runs(0), usual_with_several)
             .testing(IN_TIME)
                 .scripted("alone_with_several", runs(1), alone_with_several)
                 .random("usual_with_several", runs(11), usual_with_several)

@@ -19,6 +19,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, History, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::{Runs, look};
 use sim::Local;
 
@@ -40,6 +41,17 @@ type Search = Runs<Vectors, Stamps<Vector>>;
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: VectorClock>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: VectorClock>(nodes: usize) -> Sim<Vectors, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Request, Vector};
+    pub use crate::traffic::Ask;
 }
 
 /// The exercise, with every node in its own process.

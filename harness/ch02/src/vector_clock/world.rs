@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, Data, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use harness::{NodeId, Random};
 use rand::RngExt;
 use sim::Protocol;
@@ -32,6 +33,7 @@ impl Workload for Vectors {
     type Extra = Option<(Range<usize>, u64)>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &[SURVIVES_CRASHES];
 

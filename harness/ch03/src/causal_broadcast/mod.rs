@@ -21,6 +21,7 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::{Runs, look};
 use sim::Local;
 
@@ -35,6 +36,16 @@ pub use contract::{Broadcast, CausalBroadcast, Delivered};
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: CausalBroadcast>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: CausalBroadcast>(nodes: usize) -> Sim<Broadcasting, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::Ask;
 }
 
 /// The exercise, with every node in its own process.

@@ -4,6 +4,8 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
+use serde::Serialize;
 use sim::Protocol;
 
 use super::contract::{Broadcast, Delivered, MOST_DELAY_MS, MOST_REQUESTS, budget};
@@ -22,7 +24,7 @@ impl Protocol for Broadcasting {
 sim::codec!(Broadcast, Delivered);
 
 /// What a schedule makes clients ask for.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub enum Ask {
     /// Broadcast this value.
     Value(u64),
@@ -36,6 +38,7 @@ impl Workload for Broadcasting {
     type Extra = u64;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const FEWER_NODES: &[usize] = &[1, 2, 3, 4, 5, 6, 7];
 

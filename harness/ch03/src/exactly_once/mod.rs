@@ -20,6 +20,7 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use harness::{Either, NodeId, Process};
 use search::look;
 use sim::{Local, Pair};
@@ -45,6 +46,21 @@ where
     C: CommandClient + Process<Message = S::Message>,
 {
     with(|configs| Box::new(nodes::<S, C>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<S, C>(nodes: usize) -> Sim<Bank, S>
+where
+    S: CommandServer,
+    C: CommandClient + Process<Message = S::Message>,
+{
+    Sim::new(exercise::<S, C>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::Account;
+    pub use super::world::Deposits;
 }
 
 /// The exercise, with every node in its own process.

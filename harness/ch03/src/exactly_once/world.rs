@@ -5,7 +5,9 @@ use std::ops::Range;
 use std::{fmt, iter};
 
 use harness::processes::{Allow, Data, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use harness::{Either, NodeId};
+use serde::Serialize;
 use sim::{Protocol, Tone};
 
 use super::ANSWERS_SURVIVE;
@@ -44,7 +46,7 @@ pub fn configs(nodes: usize, window: u32) -> Vec<Either<Config, Config>> {
 }
 
 /// Asks a client for deposits of these amounts, one after another, as soon as its window allows.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub struct Deposits(pub Account, pub Range<u64>);
 
 impl fmt::Display for Deposits {
@@ -63,6 +65,7 @@ impl Workload for Bank {
     type Extra = u32;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const WEIGHS_DISKS: bool = true;
     const DURABLE: &[&str] = &[ANSWERS_SURVIVE];

@@ -18,6 +18,7 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::{About, look};
 use sim::Local;
 
@@ -34,6 +35,17 @@ pub use contract::{Aim, Answer, Config, Gossip, Request};
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: Gossip>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: Gossip>(nodes: usize) -> Sim<Gossiping, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::Aim;
+    pub use super::world::Ask;
 }
 
 /// The exercise, with every node in its own process.

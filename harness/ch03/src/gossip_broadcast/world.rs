@@ -4,6 +4,8 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
+use serde::Serialize;
 use sim::Protocol;
 
 use super::VALUES_SURVIVE;
@@ -23,7 +25,7 @@ impl Protocol for Gossiping {
 sim::codec!(Config, Request, Answer);
 
 /// What a schedule makes clients do.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub enum Ask {
     /// Hand in this value.
     Broadcast(u64),
@@ -40,6 +42,7 @@ impl Workload for Gossiping {
     type Extra = Aim;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_NODES: &[usize] = &[2, 3, 4, 5, 6, 7];
     const DURABLE: &[&str] = &[VALUES_SURVIVE];
 

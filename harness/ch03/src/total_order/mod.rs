@@ -18,6 +18,7 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -33,6 +34,17 @@ pub use contract::{Delivered, Multicast, TotalOrder};
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: TotalOrder>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: TotalOrder>(nodes: usize) -> Sim<Multicasting, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::Multicast;
+    pub use super::world::Ask;
 }
 
 /// The exercise, with every node in a process of its own.
@@ -161,9 +173,7 @@ fn through_faults(nodes: Nodes<Multicasting>) -> Spec<Clients<Multicasting>> {
             .search("three_in_a_row", look(nodes, small::one_sender, SendersOrder::default))
         .testing(ONLY_PARTICIPANTS)
             .random("sparse", runs(6), scenarios::sparse_with_faults)
-            .scripted("afterthought", runs(0), watched(own_faults(scenarios::afterthought)))
             .random("straggler", runs(3), watched(own_faults(scenarios::straggler)))
-            .scripted("slow_ring", runs(0), watched(own_faults(scenarios::slow_ring)))
             .random("long_pause", runs(2), watched(faulty(scenarios::long_pause)))
             .random("one_sender", runs(2), watched(faulty(scenarios::one_sender)))
             .random("few_of_many", runs(0), watched(faulty(scenarios::few_of_many)))
@@ -192,7 +202,6 @@ fn at_the_limits() -> Spec<Clients<Multicasting>> {
             .scripted("many_senders_twice", runs(1), own_faults(scenarios::many_senders_twice))
             .scripted("many_senders", runs(0), faulty(scenarios::many_senders))
             .scripted("crowd", runs(1), faulty(scenarios::crowd))
-            .scripted("hundreds", runs(0), faulty(scenarios::hundreds))
             .scripted("silence", runs(1), faulty(scenarios::silence))
         .testing(NO_CYCLE)
             .scripted("hundreds_twice", runs(1), own_faults(scenarios::hundreds_twice))
@@ -201,7 +210,6 @@ fn at_the_limits() -> Spec<Clients<Multicasting>> {
             .scripted("many_senders_twice", runs(1), own_faults(scenarios::many_senders_twice))
             .scripted("many_senders", runs(2), faulty(scenarios::many_senders))
             .scripted("crowd", runs(8), faulty(scenarios::crowd))
-            .scripted("hundreds", runs(0), faulty(scenarios::hundreds))
             .scripted("silence", runs(8), faulty(scenarios::silence))
         .testing(SENDERS_ORDER)
             .scripted("hundreds_twice", runs(1), own_faults(scenarios::hundreds_twice))
@@ -210,7 +218,6 @@ fn at_the_limits() -> Spec<Clients<Multicasting>> {
             .scripted("many_senders_twice", runs(1), own_faults(scenarios::many_senders_twice))
             .scripted("many_senders", runs(1), faulty(scenarios::many_senders))
             .scripted("crowd", runs(3), faulty(scenarios::crowd))
-            .scripted("hundreds", runs(0), faulty(scenarios::hundreds))
             .scripted("silence", runs(3), faulty(scenarios::silence))
         .testing(NOT_STUCK)
             .scripted("backlog", runs(1), own_faults(|draw| scenarios::backlog(draw, 700)))
@@ -221,7 +228,6 @@ fn at_the_limits() -> Spec<Clients<Multicasting>> {
             .scripted("many_senders_twice", runs(1), own_faults(scenarios::many_senders_twice))
             .scripted("many_senders", runs(1), faulty(scenarios::many_senders))
             .scripted("crowd", runs(3), faulty(scenarios::crowd))
-            .scripted("hundreds", runs(0), faulty(scenarios::hundreds))
             .scripted("silence", runs(3), faulty(scenarios::silence))
             .extremes(&allowed, Counts::USUAL)
             .triggered(&allowed, 80, Schedules::Any(|_| 2 * LATE_MS))
@@ -231,7 +237,5 @@ fn at_the_limits() -> Spec<Clients<Multicasting>> {
             .scripted("hundreds_paused", runs(0), watched(own_faults(scenarios::hundreds_paused)))
             .scripted("many_senders_twice", runs(1), watched(own_faults(scenarios::many_senders_twice)))
             .scripted("many_senders", runs(0), watched(faulty(scenarios::many_senders)))
-            .scripted("crowd", runs(0), watched(faulty(scenarios::crowd)))
-            .scripted("hundreds", runs(0), watched(faulty(scenarios::hundreds)))
             .scripted("silence", runs(1), watched(faulty(scenarios::silence)))
 }

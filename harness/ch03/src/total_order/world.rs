@@ -5,6 +5,8 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
+use serde::Serialize;
 use sim::Protocol;
 
 use super::contract::{Delivered, LATE_MS, MOST_MESSAGES, Multicast, names};
@@ -23,7 +25,7 @@ impl Protocol for Multicasting {
 sim::codec!(Multicast, Delivered);
 
 /// What a schedule makes clients do.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum Ask {
     /// Ask for this multicast.
     This(Multicast),
@@ -36,6 +38,7 @@ impl Workload for Multicasting {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
 
     fn values(ask: &mut Ask) -> Vec<&mut u64> {

@@ -20,6 +20,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Limited, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -43,6 +44,16 @@ const CRASHES: &str = "a_crash_breaks_no_promise";
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: UniqueIds>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: UniqueIds>(nodes: usize) -> Sim<Generating, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::Generate;
 }
 
 /// The exercise, with every node in a process of its own.

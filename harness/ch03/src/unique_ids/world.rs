@@ -7,6 +7,7 @@ use harness::NodeId;
 use harness::processes::{
     Allow, Data, Fact, History, Limited, Limits, NO_PAUSES, Playground, Run, Schedule, Step, Workload, no_verdict,
 };
+use harness::simulation::Source;
 use sim::Protocol;
 
 use super::contract::{Generate, Ids, LATEST_CLOCK_MS, LONGEST_RUN_MS, MOST_CRASHES, MOST_IDS, MOST_REQUESTS};
@@ -29,6 +30,7 @@ impl Workload for Generating {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const FEWER_NODES: &[usize] = &[1, 2, 3, 4, 5, 6, 7];
 

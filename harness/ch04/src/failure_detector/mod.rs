@@ -18,6 +18,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use sim::Local;
 
 use rules::{ALL_NOTICED, NOTICED, RETURNED, SUSPECTED_ALIVE, SUSPECTED_IN_PAUSE, every_promise, never_itself};
@@ -34,6 +35,16 @@ pub use contract::{
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: FailureDetector>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: FailureDetector>(nodes: usize) -> Sim<Detection, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::Extra;
 }
 
 /// The exercise, with every node in its own process.

@@ -5,6 +5,8 @@ use std::convert::Infallible;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
+use serde::Serialize;
 use sim::{Protocol, Tone};
 
 use super::contract::{MESSAGES_A_WINDOW, WINDOW_MS};
@@ -37,7 +39,7 @@ impl Protocol for Detection {
 }
 
 /// Further settings of a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct Extra {
     /// How long after each node the next one boots, in milliseconds.
     pub apart_ms: u64,
@@ -51,6 +53,7 @@ impl Workload for Detection {
     type Extra = Extra;
 
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::WITHOUT_REQUESTS;
     const FEWER_REPETITIONS: bool = true;
     const FEWER_NODES: &[usize] = &[3, 4, 5];
 

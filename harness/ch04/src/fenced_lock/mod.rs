@@ -20,6 +20,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes, Schedule};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use sim::{Local, Pair, Process};
 
 use rules::evidence::{CRASHED, KEPT, PASSED_ON, REFUSED, RELEASED, TAKEN_OVER, TOO_LATE, WRITTEN};
@@ -47,6 +48,23 @@ where
     S: Storage + Process<Message = L::Message>,
 {
     with(|configs| Box::new(nodes::<L, C, S>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<L, C, S>(nodes: usize) -> Sim<Locks, L>
+where
+    L: LockService,
+    C: Client + Process<Message = L::Message>,
+    S: Storage + Process<Message = L::Message>,
+{
+    Sim::new(exercise::<L, C, S>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Request, Token, Write};
+    pub use super::world::nodes::Lease;
+    pub use harness::Either;
 }
 
 /// The exercise, with every node in its own process.

@@ -18,6 +18,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -38,6 +39,17 @@ const FEW_MESSAGES: &str = "few_messages_are_enough";
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: Membership>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: Membership>(nodes: usize) -> Sim<Listing, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::Leave;
+    pub use super::world::Starts;
 }
 
 /// The exercise, with every node in its own process.

@@ -6,7 +6,9 @@ use std::fmt;
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, Data, Fact, History, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use render::explain::list_in_words;
+use serde::Serialize;
 use sim::{Protocol, Tone};
 
 use super::contract::{Contact, JOIN_MS, LATE_MS, Leave, Left, MOST_MESSAGES_A_SECOND, MOST_RESTARTS, RUN_MS};
@@ -43,7 +45,7 @@ impl Protocol for Listing {
 sim::codec!(Contact, Leave, Left);
 
 /// How the nodes of a run start. Without entries, all nodes boot at once and join through n1.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct Starts {
     /// The contact of each node.
     pub contacts: Vec<NodeId>,
@@ -68,6 +70,7 @@ impl Workload for Listing {
     type Extra = Starts;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
 
     fn most_messages(run: &Run<Starts>) -> u64 {

@@ -18,6 +18,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -34,6 +35,17 @@ pub use contract::{Answer, CausalContext, Config, DynamoQuorum, Key, Operation, 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: DynamoQuorum>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: DynamoQuorum>(nodes: usize) -> Sim<Storing, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::RequestId;
+    pub use super::world::{Ask, Layout};
 }
 
 /// The exercise, with every node in its own process.

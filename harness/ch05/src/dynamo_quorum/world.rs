@@ -4,6 +4,8 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
+use serde::Serialize;
 use sim::Protocol;
 
 use super::contract::{Answer, Config, DELAY_MS, Key, Operation, Outcome, Request, RequestId, Value};
@@ -19,14 +21,14 @@ pub const LATENCY_MS: u64 = 10;
 pub struct Storing;
 
 /// What is fixed for a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct Layout {
     /// The homes of each key.
     pub homes: Vec<[NodeId; 3]>,
 }
 
 /// A request as a schedule describes it. The context of a put is known only during the run.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub struct Ask {
     /// The id of the request.
     pub id: RequestId,
@@ -53,6 +55,7 @@ impl Workload for Storing {
     type Extra = Layout;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
 
     fn values(ask: &mut Ask) -> Vec<&mut u64> {

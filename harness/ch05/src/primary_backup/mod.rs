@@ -18,6 +18,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::{About, look};
 use sim::Local;
 
@@ -34,6 +35,18 @@ pub use store::{Operation, Request, RequestId};
 /// The exercise, with `S` as the servers.
 pub fn exercise<S: PrimaryBackup>() -> Exercise {
     with(|configs| Box::new(nodes::<S>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<S: PrimaryBackup>(nodes: usize) -> Sim<Replicating, S> {
+    Sim::new(exercise::<S>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::View;
+    pub use super::world::{Action, Settings};
+    pub use store::{Operation, Request, RequestId};
 }
 
 /// The exercise, with every node in a process of its own.

@@ -20,6 +20,7 @@ use harness::processes::linearizable::Linearizable;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 use sim::swarm::Kind::{self, Clock, Crash, Delay, Duplication, Loss, OneWay, Partition};
@@ -39,6 +40,16 @@ pub use contract::{Answer, Config, Operation, Outcome, QuorumRegister, Request, 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: QuorumRegister>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: QuorumRegister>(nodes: usize) -> Sim<Registering, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Operation, Request, RequestId};
 }
 
 /// The exercise, with every node in its own process.

@@ -6,6 +6,7 @@ use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::NodeId;
 use harness::processes::linearizable::Served;
 use harness::processes::{Allow, Data, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use sim::Protocol;
 
 use super::contract::{Answer, Config, Operation, Outcome, Request, RequestId};
@@ -35,6 +36,7 @@ impl Workload for Registering {
     type Extra = Option<(u64, Vec<NodeId>)>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
     const DURABLE: &[&str] = &["what_was_acknowledged_survives_crashes"];

@@ -20,6 +20,7 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -44,6 +45,17 @@ pub use contract::{Answer, Counters, GrowOnly, Request, UpAndDown};
 /// The exercise, with `G` and `P` as the data types and `N` as the nodes.
 pub fn exercise<G: GrowOnly, P: UpAndDown, N: Counters>() -> Exercise {
     with([world::play_growing::<G>, world::play_both::<P>], |configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<G: GrowOnly, P: UpAndDown, N: Counters>(nodes: usize) -> Sim<Counting, N> {
+    Sim::new(exercise::<G, P, N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::By;
+    pub use crate::replicas::Ask;
 }
 
 /// The exercise for a judge: every node, and every script for a data type, runs in a process of its own.

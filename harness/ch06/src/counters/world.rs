@@ -4,6 +4,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
 
@@ -65,6 +66,7 @@ impl Workload for Counting {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_crash_loses_nothing"];
 

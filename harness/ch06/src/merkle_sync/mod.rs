@@ -18,6 +18,7 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -31,6 +32,17 @@ pub use contract::{Answer, Config, Entry, MerkleSync, Request, Table};
 /// The exercise, with `N` as the replicas.
 pub fn exercise<N: MerkleSync>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: MerkleSync>(nodes: usize) -> Sim<Syncing, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::Entry;
+    pub use super::world::{Ask, Backups};
 }
 
 /// The exercise, with every replica in a process of its own.

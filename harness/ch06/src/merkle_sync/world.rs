@@ -6,6 +6,8 @@ use std::hash::{Hash, Hasher};
 
 use harness::NodeId;
 use harness::processes::{self, Allow, Data, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
+use serde::Serialize;
 use sim::Protocol;
 
 use super::contract::{Answer, Config, Entry, LATE_MS, Request, Table};
@@ -33,7 +35,7 @@ impl Hash for Entry {
 }
 
 /// A step of the workload.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum Ask {
     /// The replica's backup has this entry for this key. As a step, it can be left out when a failure is shrunk.
     Backup(u64, Entry),
@@ -54,7 +56,7 @@ impl fmt::Display for Ask {
 }
 
 /// A recipe for the backups of a run.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct Backups {
     /// How many keys the common part of the backups has.
     pub count: u64,
@@ -120,6 +122,7 @@ impl Workload for Syncing {
     type Extra = Backups;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const WEIGHS_MESSAGES: bool = true;
 

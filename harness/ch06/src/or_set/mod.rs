@@ -22,6 +22,7 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::{RandomWalks, look};
 use sim::Local;
 
@@ -48,6 +49,17 @@ pub use contract::{Answer, GuestList, ObservedRemove, Request};
 /// The exercise, with `S` as the data type and `N` as the nodes.
 pub fn exercise<S: ObservedRemove, N: GuestList>() -> Exercise {
     with(world::play::<S>, |configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<S: ObservedRemove, N: GuestList>(nodes: usize) -> Sim<Listing, N> {
+    Sim::new(exercise::<S, N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::Change;
+    pub use crate::replicas::Ask;
 }
 
 /// The exercise for a judge: every node, and every script for the data type, runs in a process of its own.

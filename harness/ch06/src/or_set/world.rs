@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
 
@@ -145,6 +146,7 @@ impl Workload for Listing {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_crash_loses_nothing", "what_is_gone_leaves_nothing_behind"];
 

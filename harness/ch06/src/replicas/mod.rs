@@ -18,6 +18,7 @@ use std::rc::Rc;
 
 use harness::NodeId;
 use harness::processes::{Fact, History, Step, Workload};
+use serde::Serialize;
 use sim::{EventId, Fault};
 
 /// How long after the last fault all nodes must agree, in milliseconds.
@@ -50,12 +51,13 @@ pub trait Replicated: Workload<Ask = Ask<Self::Change>, Config = (), Extra = (),
 }
 
 /// What a client asks for.
-#[derive(Clone)]
+#[derive(Clone, Serialize)]
 pub enum Ask<C> {
     /// Make this change.
     Change(C),
     /// One of a series of changes: a description, and a function that picks the change from the node and its number of
     /// earlier requests.
+    #[serde(skip)]
     Next(&'static str, fn(NodeId, usize) -> C),
     /// Read the value.
     Read,

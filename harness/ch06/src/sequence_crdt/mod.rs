@@ -18,6 +18,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -31,6 +32,16 @@ pub use contract::{Done, Edit, Request, SharedText};
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: SharedText>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: SharedText>(nodes: usize) -> Sim<Editing, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::{Ask, Place};
 }
 
 /// The exercise, with every node in a process of its own.

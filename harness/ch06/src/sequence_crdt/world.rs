@@ -6,6 +6,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, Fact, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 
@@ -108,7 +109,7 @@ pub const LETTERS: Alphabet = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVW
 pub const REVERSED: Alphabet = "zyxwvutsrqponmlkjihgfedcba";
 
 /// A place in the text of a node.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub enum Place {
     /// The start of the text.
     Start,
@@ -127,7 +128,7 @@ pub enum Place {
 }
 
 /// A step of the workload.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub enum Ask {
     /// A client inserts a new character.
     Type(Place),
@@ -178,6 +179,7 @@ impl Workload for Editing {
     type Extra = Alphabet;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const WEIGHS_MESSAGES: bool = true;
     const FEWER_NODES: &[usize] = &[2, 3, 4];

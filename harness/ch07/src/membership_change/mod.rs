@@ -21,6 +21,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use sim::Local;
 
 use crate::raft::invariants::{Invariant, only};
@@ -40,6 +41,17 @@ pub use contract::{Config, Content, Entry, Members, MembershipChange, Request};
 /// The exercise, with `R` as the nodes.
 pub fn exercise<R: MembershipChange>() -> Exercise {
     with(|configs| Box::new(nodes::<R>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<R: MembershipChange>(nodes: usize) -> Sim<Changing, R> {
+    Sim::new(exercise::<R>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::ClientRequest;
+    pub use crate::raft::voters::Voters;
 }
 
 /// The exercise, with every node in a process of its own.

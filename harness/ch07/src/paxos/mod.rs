@@ -19,6 +19,7 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::{About, contest, look};
 use sim::Local;
 use sim::swarm::Kind;
@@ -40,6 +41,16 @@ pub use contract::{Decided, Paxos, Propose, Value};
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: Paxos>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: Paxos>(nodes: usize) -> Sim<Deciding, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Propose, Value};
 }
 
 /// The exercise, with every node in a process of its own.

@@ -4,6 +4,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use sim::Protocol;
 
 use super::contract::{Decided, MORE_MESSAGES_A_SECOND, MOST_CRASHES, MOST_MESSAGES, Propose, Value};
@@ -26,6 +27,7 @@ impl Workload for Deciding {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_decision_outlives_every_crash"];
 

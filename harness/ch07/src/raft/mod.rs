@@ -29,6 +29,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use sim::Local;
 
 use self::invariants::{Invariant, Invariants, only};
@@ -48,6 +49,16 @@ pub use contract::{Command, Config, Entry, Index, Output, Raft, Role, Term};
 /// The exercise, with `R` as the nodes.
 pub fn exercise<R: Raft>() -> Exercise {
     with(|configs| Box::new(nodes::<R>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<R: Raft>(nodes: usize) -> Sim<Consensus, R> {
+    Sim::new(exercise::<R>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::Next;
 }
 
 /// The exercise, with every node in a process of its own.

@@ -4,6 +4,7 @@ use std::fmt;
 
 use explore::Breach;
 use harness::processes::{Allow, Data, Fact, History, Playground, Run, Schedule, Step, TimedFact, Workload};
+use harness::simulation::Source;
 use harness::{NodeId, panics};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
@@ -327,7 +328,7 @@ impl Elected for Consensus {
 sim::codec!(Config, Command, Output, View);
 
 /// A client asks for the next command.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub struct Next;
 
 impl fmt::Display for Next {
@@ -341,6 +342,7 @@ impl Workload for Consensus {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const CLIENTS: &[&str] = &["clients"];
     const DURABLE: &[&str] = &["commands_survive_a_crash_of_every_node"];
 

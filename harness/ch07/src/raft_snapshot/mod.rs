@@ -22,6 +22,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use shared_log::{Config, Node};
 use sim::Local;
 
@@ -44,6 +45,17 @@ pub use world::below::Below;
 /// The exercise, with `R` as the nodes.
 pub fn exercise<R: RaftSnapshot>() -> Exercise {
     with(|configs| Box::new(nodes::<R>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<R: RaftSnapshot>(nodes: usize) -> Sim<OnTop, R> {
+    Sim::new(exercise::<R>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::Habits;
+    pub use crate::raft::world::Next;
 }
 
 /// The exercise, with every node in a process of its own.

@@ -22,6 +22,7 @@ use harness::processes::linearizable::Linearizable;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::{About, look};
 use shared_log::{Config, Log, Node};
 use sim::Local;
@@ -45,6 +46,17 @@ pub use store::{Operation, Request, RequestId};
 /// The exercise, with `R` as the replicas.
 pub fn exercise<R: ReplicatedKv>() -> Exercise {
     on_log::<DefaultLog<R>, R>()
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<R: ReplicatedKv>(nodes: usize) -> Sim<Serving, R> {
+    Sim::new(exercise::<R>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::{ClientAction, Log};
+    pub use store::{Operation, Request, RequestId};
 }
 
 /// The exercise, with `L` as the underlying log. If `L` has no simulated mode, only one promise can be kept.

@@ -19,6 +19,7 @@ use harness::processes::linearizable::Linearizable;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::{About, look};
 use sim::Local;
 use sim::swarm::Kind::{self, Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
@@ -35,6 +36,17 @@ pub use store::{Assignment, Operation, Request, RequestId, Shard, shard_of};
 /// The exercise, with `G` as the groups.
 pub fn exercise<G: ShardMigration>() -> Exercise {
     with(|configs| Box::new(nodes::<G>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<G: ShardMigration>(nodes: usize) -> Sim<Moving, G> {
+    Sim::new(exercise::<G>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::Event;
+    pub use store::{Assignment, Operation, Request, RequestId, Shard};
 }
 
 /// The exercise, with every node in a process of its own.

@@ -7,6 +7,7 @@ use std::ops::Range;
 use harness::NodeId;
 use harness::processes::{Act, Aimed, Data, Entry, Fact, History, Loss, Run, Schedule, Step, Who, Workload};
 use harness::processes::{Allow, Menu, Playground};
+use harness::simulation::Source;
 use render::explain::{list_in_words, thousands};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
@@ -67,7 +68,7 @@ impl Protocol for Moving {
 sim::codec!(Input, Answer, View);
 
 /// What happens to a group.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum Event {
     /// A client sends the group a request.
     Ask(Request),
@@ -167,6 +168,7 @@ impl Workload for Moving {
     type Extra = Option<u64>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
 

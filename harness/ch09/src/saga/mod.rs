@@ -18,6 +18,7 @@ use harness::processes::evidence::{DUPLICATED, LOST, RESTARTED};
 use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
+use harness::simulation::Sim;
 use harness::{Either, Process, serve};
 use search::Runs;
 use sim::{Local, Pair};
@@ -32,6 +33,18 @@ pub use contract::*;
 /// The exercise, with `C` as the coordinator and `G` as every guard.
 pub fn exercise<C: SagaCoordinator, G: SagaGuard + Process<Message = C::Message>>() -> Exercise {
     with(|configs| Box::new(nodes::<C, G>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<C: SagaCoordinator, G: SagaGuard + Process<Message = C::Message>>(nodes: usize) -> Sim<Agency, C> {
+    Sim::new(exercise::<C, G>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Leg, Trip};
+    pub use super::world::Ask;
+    pub use super::world::calls::{Action, Outage};
 }
 
 /// The exercise, with every node in a process of its own.
@@ -184,7 +197,6 @@ fn table(nodes: Nodes<Agency>) -> Vec<Spec<Clients<Agency>>> {
                 .random("crowd", runs(6), scenarios::crowd)
                 .scripted("backlog", runs(2), scenarios::backlog)
                 .random("stuck", runs(6), scenarios::stuck)
-                .scripted("lockstep", runs(0), scenarios::lockstep)
                 .scripted("straggler", runs(3), scenarios::straggler)
                 .scripted("stale_refusal", runs(3), scenarios::stale_refusal)
                 .scripted("stale_acknowledgement", runs(2), scenarios::stale_acknowledgement)

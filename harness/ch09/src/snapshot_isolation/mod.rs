@@ -20,6 +20,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::{About, look};
 use sim::swarm::Kind::{Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
 use sim::{Local, Pair};
@@ -38,6 +39,16 @@ pub use contract::{LOCK_MS, Lock, SnapshotIsolation, Status, Time};
 /// The exercise, with `S` as the shards.
 pub fn exercise<S: SnapshotIsolation>() -> Exercise {
     with(|configs| Box::new(nodes::<S>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<S: SnapshotIsolation>(nodes: usize) -> Sim<Store, S> {
+    Sim::new(exercise::<S>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::world::clients::{ClientRequest, Fate};
 }
 
 /// The exercise, with every node in a process of its own.

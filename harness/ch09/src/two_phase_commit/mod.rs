@@ -19,6 +19,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use harness::{Either, Process};
 use search::look;
 use sim::{Local, Pair};
@@ -47,6 +48,21 @@ where
     P: CommitParticipant + Process<Message = C::Message>,
 {
     with(|configs| Box::new(nodes::<C, P>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<C, P>(nodes: usize) -> Sim<Banking, C>
+where
+    C: CommitCoordinator,
+    P: CommitParticipant + Process<Message = C::Message>,
+{
+    Sim::new(exercise::<C, P>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Posting, Transfer};
+    pub use super::world::Ask;
 }
 
 /// The exercise, with every node in a process of its own.

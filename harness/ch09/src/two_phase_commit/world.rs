@@ -5,6 +5,7 @@ use std::convert::Infallible;
 use std::fmt;
 
 use harness::processes::{Allow, Data, Entry, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use harness::{Either, NodeId};
 use render::explain::list_in_words;
 use serde::{Deserialize, Serialize};
@@ -92,7 +93,7 @@ impl Posting {
 }
 
 /// A transfer that a client will ask for, with its next reference.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub struct Ask(pub Transfer);
 
 impl fmt::Display for Ask {
@@ -108,6 +109,7 @@ impl Workload for Banking {
     type Extra = ();
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["client 1", "client 2"];
 

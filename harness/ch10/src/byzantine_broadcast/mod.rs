@@ -21,6 +21,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use sim::Local;
 
@@ -39,6 +40,17 @@ pub use contract::{Ask, Broadcast, ByzantineBroadcast, Config, Deliver, Message,
 /// The exercise, with `N` as the correct nodes.
 pub fn exercise<N: ByzantineBroadcast>() -> Exercise {
     with(|configs| Box::new(nodes::<N>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<N: ByzantineBroadcast>(nodes: usize) -> Sim<Broadcasting, N> {
+    Sim::new(exercise::<N>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Ask, Broadcast, Message, Value};
+    pub use super::world::Action;
 }
 
 /// The exercise, with every node in a process of its own.
@@ -172,7 +184,6 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
                 .scripted("turncoats", runs(5), changing_votes)
                 .scripted("exposed", runs(5), exposed_thresholds)
                 .scripted("siege", runs(2), near_miss_votes)
-                .scripted("flood", runs(0), |draw| flood(draw, Origin::Correct, 300))
                 .scripted("framed", runs(2), framed)
                 .scripted("ambush", runs(6), any_distracted_node)
                 .scripted("relapse", runs(2), late_support)

@@ -5,7 +5,9 @@ use std::ops::Range;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use render::explain::list_in_words;
+use serde::Serialize;
 use sim::Protocol;
 
 use super::contract::{Ask, Broadcast, Config, Deliver, Message, Value};
@@ -24,7 +26,7 @@ impl Protocol for Broadcasting {
 sim::codec!(Config, Ask, Deliver, Message);
 
 /// What a schedule makes a node do.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum Action {
     /// The node is correct, and is asked to broadcast.
     Ask(Ask),
@@ -52,6 +54,7 @@ impl Workload for Broadcasting {
     type Extra = Vec<NodeId>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
 
     /// More messages than nodes that vote once can send in any run, whatever liars tell them.

@@ -22,6 +22,7 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
+use harness::simulation::Sim;
 use search::look;
 use shared_log::{Config, Log, Node};
 use sim::Local;
@@ -45,6 +46,18 @@ pub use store::{RequestId, SHARDS, Shard, shard_of};
 /// The exercise, with `R` as the replicas.
 pub fn exercise<R: CoherentStore>() -> Exercise {
     on_log::<Given<R>, R>()
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<R: CoherentStore>(nodes: usize) -> Sim<Serving, R> {
+    Sim::new(exercise::<R>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::{Assignment, Group, Operation, Request, Task};
+    pub use super::world::{Action, Layout};
+    pub use store::RequestId;
 }
 
 /// The exercise, with `L` as the underlying log. If that log can't be played, only one promise can be kept.

@@ -15,6 +15,7 @@ mod world;
 use harness::exercise::Exercise;
 use harness::exercise::table::{Spec, check, promise, runs, with_released_runs};
 use harness::processes::{self, Clients, Nodes};
+use harness::simulation::Sim;
 use sim::Local;
 
 use rules::rates::{self, OVERLOADED, PREFERRED};
@@ -32,6 +33,17 @@ pub use contract::{
 /// The exercise, with `G` as the gate and `C` as the clients.
 pub fn exercise<G: Gate, C: Client>() -> Exercise {
     with(|configs| Box::new(nodes::<G, C>(configs)))
+}
+
+/// This many nodes in a simulated world, for a [test with faults](harness::simulation).
+pub fn sim<G: Gate, C: Client>(nodes: usize) -> Sim<Service, G> {
+    Sim::new(exercise::<G, C>(), nodes)
+}
+
+/// What the requests and the settings of a schedule are made of, for a test with [`sim()`].
+pub mod schedule {
+    pub use super::contract::Request;
+    pub use super::world::{Ask, Cast, Failure, Input, Role, Stream};
 }
 
 /// The exercise, with every node in a process of its own.

@@ -28,7 +28,7 @@ fn schedules_stay_within_the_limit_of_news() {
 }
 
 /// This is a flaw. It shows when two instances depart and both departures also follow duplicates of old news. Tokens
-/// name these schedules, so it is the limit that has to change.
+/// name these schedules, and a contract may not ask for more, so it is among the known gaps.
 #[test]
 fn much_news_exceeds_the_limit_of_news_by_at_most_28() {
     assert_eq!(most_news(|draw| departures(draw, Departure::AfterMuchNews)), MOST_NEWS + 28);

@@ -5,6 +5,7 @@ pub mod links;
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, Data, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use sim::Protocol;
 
 use super::contract::{Account, LONGEST_RUN_MS, Request, Transfer};
@@ -29,6 +30,7 @@ impl Workload for Banking {
     type Extra = Vec<i64>;
 
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
 
     fn values(ask: &mut Request) -> Vec<&mut u64> {

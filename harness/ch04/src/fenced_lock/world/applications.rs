@@ -4,6 +4,7 @@ use std::convert::Infallible;
 
 use harness::NodeId;
 use harness::processes::{self, Data, Schedule, Step, Workload};
+use harness::simulation::Source;
 use sim::Either::{First, Second};
 
 use super::super::contract::{Config, NOTICE_MS, Request, Write};
@@ -16,6 +17,7 @@ impl Workload for Locks {
     type Extra = Lease;
 
     const ASK_DATA: Data<Self::Ask> = std::fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE_OF_SECOND;
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &[SERVICE_RESTART, TOKENS_GROW, OLDER_TOKEN];
 

@@ -58,9 +58,11 @@ impl Protocol for Locks {
 }
 
 /// The lease settings of the nodes.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub struct Lease {
+    /// How long a lease lasts.
     pub lease_ms: u64,
+    /// How much a clock may drift, in parts per million.
     pub drift_ppm: u64,
     /// Whether clients are asked to write in the very millisecond in which their lease ends by their own clock. Only
     /// for runs in which no client crashes and the clients' clocks do not drift.

@@ -12,6 +12,7 @@ use check::objects::{Map, MapInput, MapOutput};
 use harness::NodeId;
 use harness::processes::linearizable::Served;
 use harness::processes::{Data, Entry, Fact, History, Schedule, Step, Tally, TimedFact, Workload};
+use harness::simulation::Source;
 use render::explain::thousands;
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
@@ -51,7 +52,7 @@ impl Protocol for Replicating {
 sim::codec!(Input, Answer, Ready);
 
 /// What is fixed for a run.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub struct Settings {
     /// The first view.
     pub first: View,
@@ -60,7 +61,7 @@ pub struct Settings {
 }
 
 /// What happens to a server.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum Action {
     /// A client sends the server a request.
     Ask(Request),
@@ -192,6 +193,7 @@ impl Workload for Replicating {
     type Extra = Settings;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"];
 

@@ -6,6 +6,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Data, Fact, History, Run, Schedule, Step, TimedFact, Workload};
+use harness::simulation::Source;
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
 
@@ -113,7 +114,7 @@ impl Elected for Changing {
 }
 
 /// What clients ask the leader for.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize)]
 pub enum ClientRequest {
     /// Apply the next command.
     Command,
@@ -153,6 +154,7 @@ impl Workload for Changing {
     type Extra = Voters;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const CLIENTS: &[&str] = &["clients"];
 
     fn most_messages(run: &Run<Voters>) -> u64 {

@@ -12,8 +12,10 @@ use crate::raft::contract::Index;
 /// needed too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Voters {
-    now: u8,
-    before: u8,
+    /// The voters.
+    pub now: u8,
+    /// In a joint configuration, the voters that they replace; otherwise none.
+    pub before: u8,
 }
 
 impl Voters {

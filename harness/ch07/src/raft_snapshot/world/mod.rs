@@ -10,6 +10,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Data, History, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Context, Group, Index, Node, Replica, Standing};
 use sim::{Protocol, Tone};
@@ -245,6 +246,7 @@ impl Workload for OnTop {
     type Extra = Habits;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const CLIENTS: &[&str] = &["clients"];
 
     fn most_messages(run: &Run<Habits>) -> u64 {

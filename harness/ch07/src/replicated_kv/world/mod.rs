@@ -10,6 +10,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Data, Entry, History, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Either, Group, Index, Node};
 use sim::{Protocol, Tone};
@@ -65,7 +66,7 @@ impl View {
 }
 
 /// Which nodes keep the log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Log {
     /// The last node, which has no replica, simulates the log.
     Played,
@@ -125,7 +126,7 @@ impl Protocol for Serving {
 sim::codec!(Answer, View);
 
 /// What happens to a replica.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum ClientAction {
     /// A client makes a request.
     Ask(Request),
@@ -197,6 +198,7 @@ impl Workload for Serving {
     type Extra = Log;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "others"];
 

@@ -8,7 +8,9 @@ use std::convert::Infallible;
 use std::fmt;
 
 use harness::processes::{Allow, Data, Entry, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use harness::{Either, NodeId};
+use serde::Serialize;
 use sim::{Protocol, Tone};
 
 use super::contract::{Answer, GuardConfig, Leg, MESSAGE_LIFE_MS, Service, Trip};
@@ -62,7 +64,7 @@ impl Trip {
 }
 
 /// An entry of a schedule that is not a fault of a node or of the network.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum Ask {
     /// A client asks for a trip.
     Trip(Trip),
@@ -75,6 +77,7 @@ impl Workload for Agency {
     type Extra = Vec<Outage>;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
 
     fn configs(schedule: &Schedule<Agency>) -> Vec<Self::Config> {

@@ -8,6 +8,7 @@ use std::convert::Infallible;
 use std::fmt;
 
 use harness::processes::{Allow, Data, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use harness::{Either, NodeId};
 use sim::Protocol;
 
@@ -41,6 +42,7 @@ impl Workload for Store {
     type Extra = (u64, bool);
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
 
     fn configs(schedule: &Schedule<Store>) -> Vec<Either<Config, bool>> {

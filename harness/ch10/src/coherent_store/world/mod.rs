@@ -9,6 +9,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Data, Entry, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::simulation::Source;
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Either, Index, Log, Node};
 use sim::{Protocol, Tone};
@@ -62,7 +63,7 @@ impl View {
 }
 
 /// Which nodes there are.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Layout {
     /// The number of groups.
     pub groups: usize,
@@ -163,7 +164,7 @@ impl Protocol for Serving {
 sim::codec!(Request, Answer, View);
 
 /// What a client does.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum Action {
     /// The client sends a request.
     Ask(Request),
@@ -206,6 +207,7 @@ impl Workload for Serving {
     type Extra = Layout;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &[
         CONTROLLER_NAME,

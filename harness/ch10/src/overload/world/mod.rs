@@ -11,6 +11,7 @@ use std::ops::Range;
 
 use harness::NodeId;
 use harness::processes::{self, Data, Entry, Menu, Playground, Run, Step, Workload};
+use harness::simulation::Source;
 use rand::RngExt;
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
@@ -52,15 +53,24 @@ pub enum Role {
     /// The machine.
     Machine,
     /// A gate that queues every call, and has up to this many jobs in the machine.
-    Naive { slots: usize },
+    Naive {
+        /// How many jobs.
+        slots: usize,
+    },
     /// A gate that makes values itself, this many milliseconds after a call, and fails calls when it is told to.
-    Unreliable { takes_ms: u64 },
+    Unreliable {
+        /// How long a value takes.
+        takes_ms: u64,
+    },
     /// A client that retries at once, up to this many times.
-    Rude { retries: u8 },
+    Rude {
+        /// How often.
+        retries: u8,
+    },
 }
 
 /// What is fixed for a run.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub struct Cast {
     /// The code of the gate.
     pub gate: Role,
@@ -89,9 +99,21 @@ pub enum Input {
     /// A client gets a request.
     Request(Request),
     /// The machine runs at this percentage of its speed for a while.
-    Slow { percent: u64, for_ms: u64 },
+    Slow {
+        /// The speed.
+        percent: u64,
+        /// For how long.
+        for_ms: u64,
+    },
     /// The unreliable gate fails this percentage of all calls for a while. Without `how`, each fails in its own way.
-    Outage { how: Option<Failure>, percent: u32, for_ms: u64 },
+    Outage {
+        /// How the calls fail.
+        how: Option<Failure>,
+        /// How many of them.
+        percent: u32,
+        /// For how long.
+        for_ms: u64,
+    },
     /// The unreliable gate fails the next call.
     Hiccup(Failure),
 }
@@ -127,7 +149,7 @@ impl Protocol for Service {
 }
 
 /// Evenly spaced requests, for which some clients take turns.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Serialize)]
 pub struct Stream {
     /// How many clients take turns, from the node of the entry on. After the last client comes the first.
     pub clients: usize,
@@ -153,7 +175,7 @@ impl fmt::Debug for Stream {
 }
 
 /// An entry of a schedule.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize)]
 pub enum Ask {
     /// The node gets this input.
     Once(Input),
@@ -175,6 +197,7 @@ impl Workload for Service {
     type Extra = Cast;
 
     const ASK_DATA: Data<Self::Ask> = fmt::Debug::fmt;
+    const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE;
     const FEWER_REPETITIONS: bool = true;
 
     /// With a step of 1, each client's ids are 0, 1, 2 and so on.

@@ -8,11 +8,14 @@ use rand::SeedableRng;
 use report::text::sentence;
 use sim::{Choice, NodeId, Random};
 
-use super::execution::{self, Execution, Judged, Nodes, Script, watched};
+use super::execution::{self, Execution, Judged, Move, Nodes, Script, watched};
 use super::timeline::{At, NEVER_MS};
 use crate::exercise::Exercise;
 use crate::processes::{self, Steerable, Workload};
 use crate::tell::{self, Medium, Ran};
+
+const BY_HAND: &str =
+    "This test makes requests by hand. Correct code may fail too if the contract does not allow them.\n";
 
 /// Nodes of your own in a simulated world. Time is virtual, and passes only when the test says so. The same test with the
 /// same seed always makes the same run.
@@ -28,6 +31,8 @@ pub struct Sim<X: Workload, N> {
     pub(super) random: Option<Random>,
     /// Whether a failure is shrunk before it is reported.
     pub(super) shrinks: bool,
+    /// Whether a move that has no effect is skipped. Otherwise it fails the test.
+    pub(super) has_optional_moves: bool,
     has_whole_story: bool,
     /// Whether the test has planned anything.
     has_planned: bool,
@@ -61,6 +66,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             execution: None,
             random: None,
             shrinks: false,
+            has_optional_moves: false,
             has_whole_story: false,
             has_planned: false,
         }
@@ -100,6 +106,13 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     pub fn with_empty_schedule(mut self) -> Self {
         self.edit().schedule.entries.clear();
         self
+    }
+
+    /// A move that has no effect, such as holding a message that has arrived, is skipped with a note. Without this it fails
+    /// the test, which would otherwise pass without having tested anything.
+    #[must_use]
+    pub fn with_optional_moves(self) -> Self {
+        Sim { has_optional_moves: true, ..self }
     }
 
     /// The story of a failure shows every event, as `cargo xtask replay` does.
@@ -273,6 +286,8 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         result.replay = None;
         let replay =
             if self.has_whole_story { "" } else { "For a replay with all events, add `.with_whole_story()`.\n" };
-        format!("{}\n{}{replay}", sentence(promise), tell::as_plain_text(&result, ""))
+        let has_requests = self.script.moves.iter().any(|(_, made)| matches!(**made, Move::Request(..)));
+        let caution = if has_requests { BY_HAND } else { "" };
+        format!("{}\n{}{caution}{replay}", sentence(promise), tell::as_plain_text(&result, ""))
     }
 }

@@ -229,7 +229,7 @@ impl<X: Workload> Move<X> {
     pub fn text(&self) -> String {
         match self {
             Move::Act(act) => sim::in_words(act),
-            Move::Request(node, input) => format!("{node} gets the request \"{input}\""),
+            Move::Request(node, input) => format!("{node}: {input}"),
             Move::Ask(node, ask) => format!("{node} {ask}"),
         }
     }

@@ -91,7 +91,7 @@ impl Printed {
     }
 
     /// The statement that makes the cluster. `sim` is the exercise's function, with the learner's types.
-    fn cluster(&self, sim: &str) -> Result<String, Error> {
+    fn cluster(&self, sim: &str, is_play: bool) -> Result<String, Error> {
         let Printed { printer, seed, setup, usual, .. } = self;
         let mut calls = vec![format!("let mut sim = {sim}({})", setup.nodes)];
         calls.extend((*seed != report::USUAL_SEED).then(|| format!(".with_seed({seed})")));
@@ -103,6 +103,8 @@ impl Printed {
         }
         calls.extend((setup.extra != usual.extra).then(|| format!(".with_settings({})", setup.extra)));
         calls.extend(self.has_usual_entries.then(|| ".with_empty_schedule()".to_owned()));
+        // Once the bug is fixed, the run is different, and a move may miss its message.
+        calls.extend(is_play.then(|| ".with_optional_moves()".to_owned()));
         Ok(calls.join(if calls.len() > 2 { "\n        " } else { "" }) + ";")
     }
 
@@ -262,7 +264,7 @@ fn with_verbs(exercise: &Exercise, token: &Token, sim: &str) -> Option<(Printer,
     let start = play.as_ref().map_or(Some(token), |play| play.start.as_ref());
     let moves = play.as_ref().map_or(&[][..], |play| &play.moves);
     let printed = exercise.playable.as_ref()?.start(start).ok()?.printed(moves)?;
-    let mut lines = vec![printed.cluster(sim).ok()?];
+    let mut lines = vec![printed.cluster(sim, play.is_some()).ok()?];
     lines.extend(printed.planned().ok()?);
     match &play {
         Some(play) => lines.extend(printed.moves(play).ok()?.into_iter().chain(["sim.assert_promises();".to_owned()])),

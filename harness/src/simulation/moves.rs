@@ -16,8 +16,8 @@ pub(super) fn number(node: NodeId) -> u16 {
     node.index() as u16
 }
 
-/// A move that the contract does not allow ends the test with a panic. One that has no effect, such as the restart of a
-/// node that is running, is skipped with a note: with another seed, or once a bug is fixed, that is bound to happen.
+/// A move that the contract does not allow fails the test. So does one that has no effect, such as the restart of a node
+/// that is running, unless moves are [optional](Sim::with_optional_moves).
 impl<X: Workload, N: Any + Clone> Sim<X, N> {
     /// This input reaches the node now, once. Nobody retries it. Keep to what the contract says of clients.
     #[track_caller]
@@ -153,7 +153,9 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     fn make(&mut self, made: Move<X>) {
         let text = made.text();
         if let Err(why) = self.try_to_make(made) {
-            eprintln!("note: \"{text}\" ({}) has no effect at {} ms: {why}.", Location::caller(), self.now_ms());
+            let problem = format!("\"{text}\" has no effect at {} ms: {why}", self.now_ms());
+            assert!(self.has_optional_moves, "{problem}. If that is expected, add `.with_optional_moves()`");
+            eprintln!("note: {problem} ({}).", Location::caller());
         }
     }
 

@@ -95,7 +95,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
                 breach.focus = Some(event);
                 trial.outcome = Outcome::Broken(breach);
             }
-            panic!("{}", self.story("the_nodes_make_progress", trial, steps))
+            panic!("{}", self.story("what_the_test_waits_for_happens", trial, steps))
         };
         found
     }

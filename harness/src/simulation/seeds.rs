@@ -22,14 +22,17 @@ struct RunningSeed(u64);
 impl Drop for RunningSeed {
     fn drop(&mut self) {
         if std::thread::panicking() {
-            eprintln!("The test has failed with seed {0}. `with_seed({0})` makes that run alone.", self.0);
+            eprintln!(
+                "The test has failed with seed {0}. `.with_seed({0}).with_optional_moves()` makes that run alone.",
+                self.0
+            );
         }
     }
 }
 
 impl<X: Workload, N: Any + Clone> Sim<X, N> {
     /// Runs `test` with each seed from 1 to `seeds`, each time in a fresh copy of this cluster, and then
-    /// [asserts the promises](Sim::assert_promises).
+    /// [asserts the promises](Sim::assert_promises). Moves are [optional](Sim::with_optional_moves) here.
     ///
     /// # Panics
     ///
@@ -39,7 +42,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     pub fn check_seeds(self, seeds: u64, mut test: impl FnMut(&mut Self)) {
         for seed in 1..=seeds {
             let _running = RunningSeed(seed);
-            let mut sim = self.copy_with_seed(seed);
+            let mut sim = self.copy_with_seed(seed).with_optional_moves();
             sim.shrinks = true;
             test(&mut sim);
             sim.assert_promises();

@@ -228,8 +228,9 @@ fn a_panic_of_a_node_and_a_wait_in_vain_have_a_story() {
 
 #[test]
 fn a_mistake_of_the_test_is_named() {
-    let mistakes: [(fn(&mut Sim<Counting, Counter<true>>), &str); 6] = [
+    let mistakes: [(fn(&mut Sim<Counting, Counter<true>>), &str); 7] = [
         (|sim| sim.pause(n(1)), "the contract does not allow that at n1. No node is paused."),
+        (|sim| sim.restart(n(1)), "\"n1 restarts\" has no effect at 0 ms: n1 is running"),
         (|sim| sim.request(n(4), 1), "n4 is not one of the 3 nodes"),
         (|sim| sim.assert_as_in_check("grows"), "has no promise `grows` about nodes. It has:\ncounts_grow"),
         (|sim| sim.run_until(|nodes| nodes[&n(9)].0 > 0), "the test's own code has panicked"),
@@ -305,7 +306,7 @@ fn counts_grow() {
     use ch02::counter::schedule::Add;
     use harness::simulation::{message, n};
 
-    let mut sim = ch02::counter::sim::<Node>(3);
+    let mut sim = ch02::counter::sim::<Node>(3).with_optional_moves();
     sim.run_until_us(1_500);
     sim.ask(n(1), Add(1));
     sim.hold(message(n(1), n(2), 1));

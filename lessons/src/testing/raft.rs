@@ -41,10 +41,14 @@ fn a_late_vote_changes_nothing() {
 // ANCHOR: seeds
 #[test]
 fn there_is_a_leader_again_after_any_faults() {
+    use ch07::raft::schedule::Next;
+    use harness::simulation::Who;
+
     ch07::raft::sim::<Node>(3).check_seeds(20, |sim| {
         sim.always("a leader has voted for itself", |nodes| {
             nodes.iter().all(|(id, node)| node.role() != Role::Leader || node.vote() == Some(*id))
         });
+        sim.at_ms(500).ask_repeatedly(Who::Everybody, Next, 20, 100); // 20 commands, 100 ms apart
         sim.run_with_random_faults_ms(3_000);
         sim.recover();
         sim.run_until_some(|node| node.role() == Role::Leader);

@@ -8,7 +8,7 @@ use sim::crash_point::CrashPoint;
 use sim::{Choice, Trace};
 
 use crate::follow_up::{FollowUp, FollowUps};
-use crate::least::{Part, least};
+use crate::minimize::{Reduction, minimize};
 use crate::plan::Plan;
 use crate::token::{RunId, Token, TokenError, digest};
 use crate::trial::{Breach, Detail, Evidence, Experiment, Outcome, Resolved, RunProgress, Trial};
@@ -86,20 +86,20 @@ pub struct Failure {
     pub trace: Trace,
 }
 
-/// Which schedule of a check is run.
-pub(crate) struct Nth {
+/// Identifies one schedule of a check, with the crashes that a follow-up adds to it.
+pub(crate) struct RunKey {
     pub seed: u64,
     pub index: u64,
     pub crashes: Vec<CrashPoint>,
     pub choice: Choice,
 }
 
-impl Nth {
+impl RunKey {
     pub fn new(seed: u64, check: &str, index: u64) -> Self {
-        Nth { seed, index, crashes: Vec::new(), choice: Choice::new(seed).part(check, index) }
+        RunKey { seed, index, crashes: Vec::new(), choice: Choice::new(seed).part(check, index) }
     }
 
-    pub fn named(&self, kept: Option<Vec<usize>>, digest: u32) -> RunId {
+    pub fn run_id(&self, kept: Option<Vec<usize>>, digest: u32) -> RunId {
         RunId::Drawn {
             seed: self.seed,
             index: self.index,
@@ -129,11 +129,11 @@ pub fn examine<X: Experiment>(
     experiment: &X,
     check: &str,
     options: Options,
-    mut at: impl FnMut(RunProgress),
+    mut on_progress: impl FnMut(RunProgress),
 ) -> (Finding, u64) {
     let indices: Vec<u64> = (0..options.schedules(experiment.schedules())).collect();
     let mut evidence = Evidence::default();
-    match examine_these(experiment, check, options.seed, &indices, &mut evidence, &mut at) {
+    match examine_schedules(experiment, check, options.seed, &indices, &mut evidence, &mut on_progress) {
         (Finding::Holds, schedules) => (Finding::given(&evidence, experiment.needs()), schedules),
         found => found,
     }
@@ -141,21 +141,21 @@ pub fn examine<X: Experiment>(
 
 /// Tests a promise in the schedules with these numbers and in their follow-ups, and adds to the evidence. Also returns
 /// how many of these schedules were run.
-pub fn examine_these<X: Experiment>(
+pub fn examine_schedules<X: Experiment>(
     experiment: &X,
     check: &str,
     seed: u64,
     indices: &[u64],
     evidence: &mut Evidence,
-    at: &mut dyn FnMut(RunProgress),
+    on_progress: &mut dyn FnMut(RunProgress),
 ) -> (Finding, u64) {
     let mut schedules = 0;
-    let finding = sweep(experiment, check, seed, indices, evidence, |nth, plan, trial| {
-        let is_drawn = nth.crashes.is_empty();
+    let finding = run_until_found(experiment, check, seed, indices, evidence, |key, plan, trial| {
+        let is_drawn = key.crashes.is_empty();
         let is_repeated = is_drawn && is_repeated(schedules);
         schedules += u64::from(is_drawn);
-        at(if is_drawn { RunProgress::Schedule(schedules) } else { RunProgress::Aside });
-        judge(experiment, nth, plan, trial, is_repeated, at)
+        on_progress(if is_drawn { RunProgress::Schedule(schedules) } else { RunProgress::Aside });
+        confirm_and_shrink(experiment, key, plan, trial, is_repeated, on_progress)
     });
     (finding.unwrap_or(Finding::Holds), schedules)
 }
@@ -167,12 +167,12 @@ pub fn probe<X: Experiment>(
     seed: u64,
     indices: &[u64],
     has_follow_ups: bool,
-    at: &mut dyn FnMut(RunProgress),
+    on_progress: &mut dyn FnMut(RunProgress),
 ) -> (bool, Evidence) {
     let mut evidence = Evidence::default();
-    let fails = sweep(experiment, check, seed, indices, &mut evidence, |nth, _, trial| {
-        at(RunProgress::Aside);
-        if nth.crashes.is_empty() || has_follow_ups {
+    let fails = run_until_found(experiment, check, seed, indices, &mut evidence, |key, _, trial| {
+        on_progress(RunProgress::Aside);
+        if key.crashes.is_empty() || has_follow_ups {
             (trial.outcome != Outcome::Kept).then_some(true)
         } else {
             Some(false)
@@ -182,45 +182,45 @@ pub fn probe<X: Experiment>(
 }
 
 /// Runs these schedules and then their follow-ups, until `found` makes something of a run.
-fn sweep<X: Experiment, T>(
+fn run_until_found<X: Experiment, T>(
     experiment: &X,
     check: &str,
     seed: u64,
     indices: &[u64],
     evidence: &mut Evidence,
-    mut found: impl FnMut(&Nth, &Plan<X::Setup, X::Entry>, &Trial) -> Option<T>,
+    mut found: impl FnMut(&RunKey, &Plan<X::Setup, X::Entry>, &Trial) -> Option<T>,
 ) -> Option<T> {
     let mut follow_ups = FollowUps::default();
     let mut drawn = indices.iter().map(|&index| FollowUp { index, crashes: Vec::new() });
     while let Some(run) = drawn.next().or_else(|| follow_ups.next()) {
-        let nth = Nth { crashes: run.crashes.clone(), ..Nth::new(seed, check, run.index) };
-        let plan = nth.plan(experiment);
-        let trial = experiment.run(nth.choice, &plan, Detail::Verdict);
-        if let Some(found) = found(&nth, &plan, &trial) {
+        let key = RunKey { crashes: run.crashes.clone(), ..RunKey::new(seed, check, run.index) };
+        let plan = key.plan(experiment);
+        let trial = experiment.run(key.choice, &plan, Detail::Verdict);
+        if let Some(found) = found(&key, &plan, &trial) {
             return Some(found);
         }
         evidence.add(&trial.evidence);
-        follow_ups.see(&run, &trial, |point| experiment.crash(&plan, point).is_some());
+        follow_ups.record_run(&run, &trial, |point| experiment.crash(&plan, point).is_some());
     }
     None
 }
 
 /// Tests a promise in the schedules with these numbers, without asking for evidence and without follow-ups. Also returns
 /// how many were run.
-pub fn examine_each<X: Experiment>(
+pub fn examine_without_follow_ups<X: Experiment>(
     experiment: &X,
     check: &str,
     seed: u64,
     indices: impl Iterator<Item = u64>,
-    at: &mut dyn FnMut(RunProgress),
+    on_progress: &mut dyn FnMut(RunProgress),
 ) -> (Finding, u64) {
     let mut schedules = 0;
-    for nth in indices.map(|index| Nth::new(seed, check, index)) {
-        let plan = nth.plan(experiment);
-        let trial = experiment.run(nth.choice, &plan, Detail::Verdict);
+    for key in indices.map(|index| RunKey::new(seed, check, index)) {
+        let plan = key.plan(experiment);
+        let trial = experiment.run(key.choice, &plan, Detail::Verdict);
         schedules += 1;
-        at(RunProgress::Aside);
-        if let Some(finding) = judge(experiment, &nth, &plan, &trial, false, at) {
+        on_progress(RunProgress::Aside);
+        if let Some(finding) = confirm_and_shrink(experiment, &key, &plan, &trial, false, on_progress) {
             return (finding, schedules);
         }
     }
@@ -235,39 +235,39 @@ pub fn examine_each<X: Experiment>(
 pub fn replay<X: Experiment>(
     experiment: &X,
     token: &Token,
-    mut at: impl FnMut(RunProgress),
+    mut on_progress: impl FnMut(RunProgress),
 ) -> Result<Finding, TokenError> {
-    Ok(meant(experiment, token)?.told(&mut at))
+    Ok(resolve_token(experiment, token)?.report(&mut on_progress))
 }
 
 /// Whether the promise is kept in the schedule of a token. If it is not, or if there is no such schedule, [`replay`]
 /// says why.
 pub fn is_kept<X: Experiment>(experiment: &X, token: &Token) -> bool {
-    meant(experiment, token).is_ok_and(|case| case.run(Detail::Verdict).outcome == Outcome::Kept)
+    resolve_token(experiment, token).is_ok_and(|case| case.run(Detail::Verdict).outcome == Outcome::Kept)
 }
 
 /// A schedule of an experiment, and the source of all randomness in its run.
-pub type Drawn<X> = (Choice, Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>);
+pub type DrawnSchedule<X> = (Choice, Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>);
 
 /// The schedule that a token stands for.
 ///
 /// # Errors
 ///
 /// If this version of the course generates a different schedule than the token was made from.
-pub fn plan_of<X: Experiment>(experiment: &X, token: &Token) -> Result<Drawn<X>, TokenError> {
-    meant(experiment, token).map(|case| (case.choice, case.plan))
+pub fn plan_of<X: Experiment>(experiment: &X, token: &Token) -> Result<DrawnSchedule<X>, TokenError> {
+    resolve_token(experiment, token).map(|case| (case.choice, case.plan))
 }
 
-/// The name of the schedule with this number, and how many entries it has.
-pub fn name_of<X: Experiment>(experiment: &X, check: &str, seed: u64, index: u64) -> (RunId, usize) {
-    let nth = Nth::new(seed, check, index);
-    let plan = experiment.draw(nth.choice, index);
-    (nth.named(None, experiment.digest(&plan)), plan.entries.len())
+/// The id of the schedule with this number, and how many entries it has.
+pub fn run_id_of<X: Experiment>(experiment: &X, check: &str, seed: u64, index: u64) -> (RunId, usize) {
+    let key = RunKey::new(seed, check, index);
+    let plan = experiment.draw(key.choice, index);
+    (key.run_id(None, experiment.digest(&plan)), plan.entries.len())
 }
 
 /// The digest of the schedule with this number.
 pub fn digest_of<X: Experiment>(experiment: &X, check: &str, seed: u64, index: u64) -> u32 {
-    Nth::new(seed, check, index).digest(experiment)
+    RunKey::new(seed, check, index).digest(experiment)
 }
 
 /// A part of a generated schedule, ready to be run and reported.
@@ -275,19 +275,19 @@ struct Case<'a, X: Experiment> {
     experiment: &'a X,
     choice: Choice,
     plan: Plan<X::Setup, X::Entry>,
-    name: RunId,
+    run_id: RunId,
     entries_before: usize,
 }
 
 impl<'a, X: Experiment> Case<'a, X> {
-    /// `None` if `whole` has no such part.
-    fn new(experiment: &'a X, nth: &Nth, whole: &Plan<X::Setup, X::Entry>, part: Part) -> Option<Self> {
-        let (plan, entries_before) = (part.of(experiment, whole)?, whole.entries.len());
-        let Nth { seed, index, ref crashes, choice } = *nth;
-        let kept = Some(part.kept).filter(|kept| kept.len() < entries_before);
-        let (crashes, digest) = (crashes.clone(), nth.digest(experiment));
-        let name = RunId::Drawn { seed, index, crashes, kept, digest, lowered: part.lowered };
-        Some(Case { experiment, choice, plan, name, entries_before })
+    /// `None` if `whole` lacks an entry or a number of the reduction.
+    fn new(experiment: &'a X, key: &RunKey, whole: &Plan<X::Setup, X::Entry>, reduction: Reduction) -> Option<Self> {
+        let (plan, entries_before) = (reduction.of(experiment, whole)?, whole.entries.len());
+        let RunKey { seed, index, ref crashes, choice } = *key;
+        let kept = Some(reduction.kept).filter(|kept| kept.len() < entries_before);
+        let (crashes, digest) = (crashes.clone(), key.digest(experiment));
+        let run_id = RunId::Drawn { seed, index, crashes, kept, digest, lowered: reduction.lowered };
+        Some(Case { experiment, choice, plan, run_id, entries_before })
     }
 
     fn run(&self, detail: Detail) -> Trial {
@@ -295,9 +295,9 @@ impl<'a, X: Experiment> Case<'a, X> {
     }
 
     /// The finding for this run, which is made twice.
-    fn told(&self, at: &mut dyn FnMut(RunProgress)) -> Finding {
+    fn report(&self, on_progress: &mut dyn FnMut(RunProgress)) -> Finding {
         let trial = self.run(Detail::Story);
-        at(RunProgress::Story);
+        on_progress(RunProgress::Story);
         let again = self.run(Detail::Story);
         if !again.outcome.same_kind(&trial.outcome) || again.trace.fingerprint() != trial.trace.fingerprint() {
             return Finding::NotDeterministic(self.failure(trial.trace));
@@ -319,21 +319,22 @@ impl<'a, X: Experiment> Case<'a, X> {
         let mut steps: Vec<(u64, String)> = self.plan.entries.iter().map(step).collect();
         steps.sort_by_key(|(start_ms, _)| *start_ms);
         let entries = steps.into_iter().map(|(_, text)| text).collect();
-        Failure { entries, schedule: self.name.clone(), entries_before: self.entries_before, trace }
+        Failure { entries, schedule: self.run_id.clone(), entries_before: self.entries_before, trace }
     }
 }
 
-fn meant<'a, X: Experiment>(experiment: &'a X, token: &Token) -> Result<Case<'a, X>, TokenError> {
+/// The run that a token stands for.
+fn resolve_token<'a, X: Experiment>(experiment: &'a X, token: &Token) -> Result<Case<'a, X>, TokenError> {
     let RunId::Drawn { seed, index, crashes, kept, digest: drawn, lowered } = &token.schedule else {
         return Err(TokenError::OtherVersion);
     };
-    let nth = Nth { crashes: crashes.clone(), ..Nth::new(*seed, &token.check, *index) };
-    let plan = nth.plan(experiment);
-    if nth.digest(experiment) != *drawn && digest(&plan) != *drawn {
+    let key = RunKey { crashes: crashes.clone(), ..RunKey::new(*seed, &token.check, *index) };
+    let plan = key.plan(experiment);
+    if key.digest(experiment) != *drawn && digest(&plan) != *drawn {
         return Err(TokenError::OtherVersion);
     }
     let kept = kept.clone().unwrap_or_else(|| (0..plan.entries.len()).collect());
-    Case::new(experiment, &nth, &plan, Part { kept, lowered: lowered.clone() }).ok_or(TokenError::OtherVersion)
+    Case::new(experiment, &key, &plan, Reduction { kept, lowered: lowered.clone() }).ok_or(TokenError::OtherVersion)
 }
 
 /// Whether a run that kept its promise is repeated to check that it is deterministic: the first, the 9th, the 65th, and
@@ -344,13 +345,13 @@ pub(crate) fn is_repeated(index: u64) -> bool {
 }
 
 /// `None` if the promise is kept; otherwise the finding, confirmed and shrunk.
-fn judge<X: Experiment>(
+fn confirm_and_shrink<X: Experiment>(
     experiment: &X,
-    nth: &Nth,
+    key: &RunKey,
     plan: &Plan<X::Setup, X::Entry>,
     trial: &Trial,
     is_repeated: bool,
-    at: &mut dyn FnMut(RunProgress),
+    on_progress: &mut dyn FnMut(RunProgress),
 ) -> Option<Finding> {
     if let Outcome::NotImplemented(message) = &trial.outcome {
         return Some(Finding::NotImplemented(message.clone()));
@@ -359,19 +360,19 @@ fn judge<X: Experiment>(
     if !(failed || is_repeated) {
         return None;
     }
-    let case = |part| Case::new(experiment, nth, plan, part).expect("it is a part of this schedule");
-    let again = experiment.run(nth.choice, plan, Detail::Verdict);
-    at(RunProgress::Aside);
+    let case = |reduction| Case::new(experiment, key, plan, reduction).expect("it is a part of this schedule");
+    let again = experiment.run(key.choice, plan, Detail::Verdict);
+    on_progress(RunProgress::Aside);
     if !again.outcome.same_kind(&trial.outcome) || again.trace.fingerprint() != trial.trace.fingerprint() {
-        return Some(case(Part::all(plan.entries.len())).not_deterministic());
+        return Some(case(Reduction::all(plan.entries.len())).not_deterministic());
     }
     if !failed {
         return None;
     }
-    let least = case(least(experiment, nth.choice, plan, &again, at));
-    Some(match least.told(at) {
+    let shrunk = case(minimize(experiment, key.choice, plan, &again, on_progress));
+    Some(match shrunk.report(on_progress) {
         // Code that fails twice and then passes is not correct: it keeps state between runs.
-        Finding::Holds => least.not_deterministic(),
+        Finding::Holds => shrunk.not_deterministic(),
         finding => finding,
     })
 }

@@ -43,7 +43,7 @@ pub(crate) struct FollowUps {
 
 impl FollowUps {
     /// Takes note of a run that kept its promise.
-    pub fn see(&mut self, run: &FollowUp, trial: &Trial, is_allowed: impl Fn(CrashPoint) -> bool) {
+    pub fn record_run(&mut self, run: &FollowUp, trial: &Trial, is_allowed: impl Fn(CrashPoint) -> bool) {
         let last = run.crashes.last();
         if last.is_none() {
             self.budget += MOST_COST * trial.cost;
@@ -105,37 +105,37 @@ mod tests {
     #[test]
     fn a_kind_is_tried_once_in_its_cheapest_run() {
         let mut follow_ups = FollowUps::default();
-        follow_ups.see(&run(0, &[]), &trial(900, &[(1, 7), (50, 8)]), |_| true);
-        follow_ups.see(&run(1, &[]), &trial(10, &[(2, 7)]), |_| true);
+        follow_ups.record_run(&run(0, &[]), &trial(900, &[(1, 7), (50, 8)]), |_| true);
+        follow_ups.record_run(&run(1, &[]), &trial(10, &[(2, 7)]), |_| true);
         assert_eq!(std::iter::from_fn(|| follow_ups.next()).collect::<Vec<_>>(), [run(1, &[2]), run(0, &[50])]);
     }
 
     #[test]
     fn a_chain_of_crashes_does_not_crowd_out_a_single_one() {
         let mut follow_ups = FollowUps::default();
-        follow_ups.see(&run(0, &[]), &trial(100, &[(1, 1), (2, 2), (3, 3)]), |_| true);
+        follow_ups.record_run(&run(0, &[]), &trial(100, &[(1, 1), (2, 2), (3, 3)]), |_| true);
         assert_eq!(follow_ups.next(), Some(run(0, &[1])));
-        follow_ups.see(&run(0, &[1]), &trial(99, &[(4, 4)]), |_| true);
+        follow_ups.record_run(&run(0, &[1]), &trial(99, &[(4, 4)]), |_| true);
         assert_eq!(follow_ups.next(), Some(run(0, &[1, 4])));
-        follow_ups.see(&run(0, &[1, 4]), &trial(98, &[(5, 5)]), |_| true);
+        follow_ups.record_run(&run(0, &[1, 4]), &trial(98, &[(5, 5)]), |_| true);
         assert_eq!(std::iter::from_fn(|| follow_ups.next()).collect::<Vec<_>>(), [run(0, &[2])]);
     }
 
     #[test]
     fn a_crash_that_the_contract_forbids_is_not_tried() {
         let mut follow_ups = FollowUps::default();
-        follow_ups.see(&run(0, &[]), &trial(10, &[(1, 7)]), |_| false);
+        follow_ups.record_run(&run(0, &[]), &trial(10, &[(1, 7)]), |_| false);
         assert_eq!(follow_ups.next(), None);
     }
 
     #[test]
     fn what_is_new_after_a_crash_is_followed_up_while_the_budget_lasts() {
         let mut follow_ups = FollowUps::default();
-        follow_ups.see(&run(0, &[]), &trial(100, &[(5, 1)]), |_| true);
+        follow_ups.record_run(&run(0, &[]), &trial(100, &[(5, 1)]), |_| true);
         assert_eq!(follow_ups.next(), Some(run(0, &[5])));
-        follow_ups.see(&run(0, &[5]), &trial(80, &[(4, 2), (6, 3)]), |_| true);
+        follow_ups.record_run(&run(0, &[5]), &trial(80, &[(4, 2), (6, 3)]), |_| true);
         assert_eq!(follow_ups.next(), Some(run(0, &[5, 6])));
-        follow_ups.see(&run(0, &[5, 6]), &trial(80, &[(7, 4)]), |_| true);
+        follow_ups.record_run(&run(0, &[5, 6]), &trial(80, &[(7, 4)]), |_| true);
         assert_eq!(follow_ups.next(), None);
     }
 }

@@ -2,16 +2,18 @@
 //!
 //! - [`examine`]: tests one promise and returns the result ([`Finding`]).
 //! - `follow_up`: runs schedules again, with a crash where the code under test does something new with its disk.
-//! - [`shrink`]: removes entries from a failing schedule until no more can be removed; `least`: then lowers its numbers.
+//! - [`shrink`]: removes entries from a failing schedule until no more can be removed.
+//! - `minimize`: does that, and then lowers the numbers of the schedule.
 //! - [`token`]: a failing schedule as a short text that runs it again; [`data`]: the digest in it.
 //! - [`property`]: tests plain functions, with generated values instead of schedules.
 //!
 //! Start at [`Experiment`].
 
+mod compat;
 pub mod data;
 mod examine;
 mod follow_up;
-mod least;
+mod minimize;
 mod plan;
 pub mod property;
 pub mod shrink;
@@ -19,8 +21,8 @@ pub mod token;
 mod trial;
 
 pub use examine::{
-    Drawn, Failure, Finding, Options, digest_of, examine, examine_each, examine_these, is_kept, name_of, plan_of,
-    probe, replay,
+    DrawnSchedule, Failure, Finding, Options, digest_of, examine, examine_schedules, examine_without_follow_ups,
+    is_kept, plan_of, probe, replay, run_id_of,
 };
 pub use plan::Plan;
 pub use report::token::{Lowered, Quantity};
@@ -29,20 +31,13 @@ pub use trial::{
     Breach, Detail, Evidence, Experiment, Intervals, Outcome, Remark, Resolved, RunProgress, Trial, Verdict,
 };
 
-// The names of version 0.2.0.
 #[doc(hidden)]
-pub use self::RunId as Schedule;
-#[doc(hidden)]
-pub use self::RunProgress as Step;
-#[doc(hidden)]
-pub use self::SearchEngine as Look;
-#[doc(hidden)]
-pub use self::SearchResult as Looked;
+pub use compat::{Drawn, Look, Looked, Schedule, Step, examine_each, examine_these, name_of};
 
 /// Another way to look for a failure of the same promise.
 pub trait SearchEngine: Send + Sync + 'static {
     /// Runs the whole search, or a deeper one. A failure that it finds is named by [`RunId::Spelled`].
-    fn examine(&self, deep: bool, at: &mut dyn FnMut(RunProgress)) -> SearchResult;
+    fn examine(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SearchResult;
 
     /// Runs the schedule that such a name spells out, and returns the run whether it fails or not.
     ///

@@ -10,10 +10,13 @@ use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use sim::{Choice, Trace};
 
 use crate::data;
-use crate::examine::{Failure, Finding, Nth, Options, is_repeated};
+use crate::examine::{Failure, Finding, Options, RunKey, is_repeated};
 use crate::plan::Plan;
 use crate::token::{RunId, Token, TokenError, digest};
 use crate::trial::{Evidence, Outcome, RunProgress, Trial, Verdict};
+
+#[doc(hidden)]
+pub use crate::compat::property::{chosen_first, examine_these};
 
 /// A promise about plain functions.
 pub trait Property {
@@ -58,14 +61,14 @@ impl<P: Property> PropertyRun<'_, P> {
     }
 
     /// `None` if the promise is kept; otherwise the confirmed finding for the simplest failing value.
-    fn case(
+    fn examine_case(
         &self,
-        nth: &Nth,
+        key: &RunKey,
         is_repeated: bool,
         evidence: &mut Evidence,
-        at: &mut dyn FnMut(RunProgress),
+        on_progress: &mut dyn FnMut(RunProgress),
     ) -> Option<Finding> {
-        let Nth { choice, index, .. } = *nth;
+        let RunKey { choice, index, .. } = *key;
         let strategy = self.property.strategy(index);
         let first = value(&strategy, choice);
         let trial = self.trial(&first);
@@ -76,19 +79,19 @@ impl<P: Property> PropertyRun<'_, P> {
         let failed = trial.outcome != Outcome::Kept;
         if (failed || is_repeated) && self.trial(&first).outcome != trial.outcome {
             let drawn = Simplified { value: value(&strategy, choice), kept: Vec::new() };
-            return Some(Finding::NotDeterministic(self.failure(nth, &first, &drawn)));
+            return Some(Finding::NotDeterministic(self.failure(key, &first, &drawn)));
         }
         if !failed {
             return None;
         }
-        let least = simplest(&strategy, choice, |value| {
+        let simplified = simplest(&strategy, choice, |value| {
             let fails = self.trial(value).outcome.same_kind(&trial.outcome);
-            at(RunProgress::Aside);
+            on_progress(RunProgress::Aside);
             fails
         });
-        at(RunProgress::Story);
-        let failure = self.failure(nth, &first, &least);
-        Some(match self.told(&least.value, failure.clone()) {
+        on_progress(RunProgress::Story);
+        let failure = self.failure(key, &first, &simplified);
+        Some(match self.report(&simplified.value, failure.clone()) {
             // Code that fails twice and then passes is not correct: it keeps state between runs.
             Finding::Holds => Finding::NotDeterministic(failure),
             finding => finding,
@@ -96,7 +99,7 @@ impl<P: Property> PropertyRun<'_, P> {
     }
 
     /// The finding for one value. It uses `failure` if the value fails.
-    fn told(&self, value: &Value<P>, failure: Failure) -> Finding {
+    fn report(&self, value: &Value<P>, failure: Failure) -> Finding {
         match self.trial(value).outcome {
             Outcome::Kept => Finding::Holds,
             Outcome::Broken(breach) => Finding::Broken(breach, failure),
@@ -105,14 +108,14 @@ impl<P: Property> PropertyRun<'_, P> {
         }
     }
 
-    fn digest_of_words(&self, drawn: &Value<P>) -> u32 {
+    fn digest_of_text(&self, drawn: &Value<P>) -> u32 {
         digest(&Plan { setup: (), entries: vec![self.property.describe(drawn)] })
     }
 
-    fn failure(&self, nth: &Nth, drawn: &Value<P>, least: &Simplified<Value<P>>) -> Failure {
+    fn failure(&self, key: &RunKey, drawn: &Value<P>, simplified: &Simplified<Value<P>>) -> Failure {
         Failure {
-            schedule: nth.named((!least.kept.is_empty()).then(|| least.kept.clone()), data::digest(drawn)),
-            entries: vec![self.property.describe(&least.value)],
+            schedule: key.run_id((!simplified.kept.is_empty()).then(|| simplified.kept.clone()), data::digest(drawn)),
+            entries: vec![self.property.describe(&simplified.value)],
             entries_before: 1,
             trace: Trace::default(),
         }
@@ -124,28 +127,28 @@ pub fn examine<P: Property>(
     run: &PropertyRun<'_, P>,
     check: &str,
     options: Options,
-    mut at: impl FnMut(RunProgress),
+    mut on_progress: impl FnMut(RunProgress),
 ) -> (Finding, u64) {
     let mut evidence = Evidence::default();
     let indices: Vec<u64> = (0..options.schedules(run.property.cases())).collect();
-    match examine_these(run, check, options.seed, &indices, &mut evidence, &mut at) {
+    match examine_schedules(run, check, options.seed, &indices, &mut evidence, &mut on_progress) {
         (Finding::Holds, cases) => (Finding::given(&evidence, run.property.needs()), cases),
         found => found,
     }
 }
 
 /// Tests a property with the cases of these numbers, and adds to the evidence. Also returns how many of them were run.
-pub fn examine_these<P: Property>(
+pub fn examine_schedules<P: Property>(
     run: &PropertyRun<'_, P>,
     check: &str,
     seed: u64,
     indices: &[u64],
     evidence: &mut Evidence,
-    at: &mut dyn FnMut(RunProgress),
+    on_progress: &mut dyn FnMut(RunProgress),
 ) -> (Finding, u64) {
     for (done, index) in (0..).zip(indices) {
-        let finding = run.case(&Nth::new(seed, check, *index), is_repeated(done), evidence, at);
-        at(RunProgress::Schedule(done + 1));
+        let finding = run.examine_case(&RunKey::new(seed, check, *index), is_repeated(done), evidence, on_progress);
+        on_progress(RunProgress::Schedule(done + 1));
         if let Some(finding) = finding {
             return (finding, done + 1);
         }
@@ -161,26 +164,26 @@ pub fn examine_these<P: Property>(
 pub fn replay<P: Property>(
     run: &PropertyRun<'_, P>,
     token: &Token,
-    mut at: impl FnMut(RunProgress),
+    mut on_progress: impl FnMut(RunProgress),
 ) -> Result<Finding, TokenError> {
     let RunId::Drawn { seed, index, kept, digest, .. } = &token.schedule else {
         return Err(TokenError::OtherVersion);
     };
-    let nth = Nth::new(*seed, &token.check, *index);
+    let key = RunKey::new(*seed, &token.check, *index);
     let strategy = run.property.strategy(*index);
-    let drawn = value(&strategy, nth.choice);
-    if data::digest(&drawn) != *digest && run.digest_of_words(&drawn) != *digest {
+    let drawn = value(&strategy, key.choice);
+    if data::digest(&drawn) != *digest && run.digest_of_text(&drawn) != *digest {
         return Err(TokenError::OtherVersion);
     }
     let kept = kept.as_deref().unwrap_or_default();
-    let least = again(&strategy, nth.choice, kept).ok_or(TokenError::OtherVersion)?;
-    at(RunProgress::Story);
-    Ok(run.told(&least.value, run.failure(&nth, &drawn, &least)))
+    let simplified = replay_simplifications(&strategy, key.choice, kept).ok_or(TokenError::OtherVersion)?;
+    on_progress(RunProgress::Story);
+    Ok(run.report(&simplified.value, run.failure(&key, &drawn, &simplified)))
 }
 
 /// The digest of the value with this number.
 pub fn digest_of<P: Property>(property: &P, check: &str, seed: u64, index: u64) -> u32 {
-    data::digest(&value(&property.strategy(index), Nth::new(seed, check, index).choice))
+    data::digest(&value(&property.strategy(index), RunKey::new(seed, check, index).choice))
 }
 
 /// The strategy of a case. Scripted cases have the first numbers, one each. The cases after them are generated from
@@ -188,13 +191,13 @@ pub fn digest_of<P: Property>(property: &P, check: &str, seed: u64, index: u64) 
 ///
 /// A scripted case is a value that random generation would not find: an edge case, or the value that triggers the
 /// classic bug. It is not shrunk.
-pub fn chosen_first<V: Clone + fmt::Debug + 'static>(
+pub fn scripted_first<V: Clone + fmt::Debug + 'static>(
     index: u64,
-    pieces: Vec<V>,
+    scripted: Vec<V>,
     rest: impl FnOnce() -> BoxedStrategy<V>,
 ) -> BoxedStrategy<V> {
-    match usize::try_from(index).ok().and_then(|index| pieces.into_iter().nth(index)) {
-        Some(piece) => Just(piece).boxed(),
+    match usize::try_from(index).ok().and_then(|index| scripted.into_iter().nth(index)) {
+        Some(value) => Just(value).boxed(),
         None => rest(),
     }
 }
@@ -204,7 +207,7 @@ const MAX_SHRINK_STEPS: usize = 2_000;
 
 /// The value that `strategy` generates for this choice.
 pub fn value<S: Strategy>(strategy: &S, choice: Choice) -> S::Value {
-    tree(strategy, choice).current()
+    value_tree(strategy, choice).current()
 }
 
 /// A simplified value.
@@ -223,8 +226,8 @@ pub fn simplest<S: Strategy>(
     choice: Choice,
     mut fails: impl FnMut(&S::Value) -> bool,
 ) -> Simplified<S::Value> {
-    let mut tree = tree(strategy, choice);
-    let mut least = Simplified { value: tree.current(), kept: Vec::new() };
+    let mut tree = value_tree(strategy, choice);
+    let mut simplified = Simplified { value: tree.current(), kept: Vec::new() };
     let mut moved = tree.simplify();
     for nth in 0..MAX_SHRINK_STEPS {
         if !moved {
@@ -232,27 +235,27 @@ pub fn simplest<S: Strategy>(
         }
         let candidate = tree.current();
         if fails(&candidate) {
-            least.value = candidate;
-            least.kept.push(nth);
+            simplified.value = candidate;
+            simplified.kept.push(nth);
             moved = tree.simplify();
         } else {
             moved = tree.complicate();
         }
     }
-    least
+    simplified
 }
 
 /// The value that these simplifications lead to; `None` if there are not that many simplifications. The values on the
 /// way are not built, because there may be thousands of large ones.
-fn again<S: Strategy>(strategy: &S, choice: Choice, kept: &[usize]) -> Option<Simplified<S::Value>> {
-    let mut tree = tree(strategy, choice);
+fn replay_simplifications<S: Strategy>(strategy: &S, choice: Choice, kept: &[usize]) -> Option<Simplified<S::Value>> {
+    let mut tree = value_tree(strategy, choice);
     let steps = kept.last().map_or(0, |last| last.saturating_add(1));
     let step = |nth: usize| if nth == 0 || kept.contains(&(nth - 1)) { tree.simplify() } else { tree.complicate() };
     let is_possible = steps <= MAX_SHRINK_STEPS && kept.is_sorted_by(|one, next| one < next) && (0..steps).all(step);
     is_possible.then(|| Simplified { value: tree.current(), kept: kept.to_vec() })
 }
 
-fn tree<S: Strategy>(strategy: &S, choice: Choice) -> S::Tree {
+fn value_tree<S: Strategy>(strategy: &S, choice: Choice) -> S::Tree {
     let mut seed = [0; 32];
     for (part, chunk) in seed.chunks_mut(8).enumerate() {
         chunk.copy_from_slice(&choice.part("property", part as u64).seed().to_le_bytes());
@@ -274,8 +277,8 @@ mod tests {
     }
 
     #[test]
-    fn set_pieces_come_first_and_then_what_is_drawn() {
-        let case = |index| chosen_first(index, vec![7u32, 8], || (100u32..200).boxed());
+    fn scripted_cases_come_first_and_then_what_is_drawn() {
+        let case = |index| scripted_first(index, vec![7u32, 8], || (100u32..200).boxed());
         let drawn: Vec<u32> = (0..3).map(|index| value(&case(index), Choice::new(1))).collect();
         assert_eq!(drawn[..2], [7, 8]);
         assert!((100..200).contains(&drawn[2]));
@@ -284,16 +287,16 @@ mod tests {
     #[test]
     fn a_failing_value_is_made_as_simple_as_it_can_be() {
         let strategy = proptest::collection::vec(0u32..1000, 5..20);
-        let least = simplest(&strategy, Choice::new(3), |values| values.iter().any(|value| *value >= 10));
-        assert_eq!(least.value.iter().filter(|value| **value == 10).count(), 1);
-        assert_eq!(least.value.len(), 5);
-        assert_eq!(again(&strategy, Choice::new(3), &least.kept), Some(least));
+        let simplified = simplest(&strategy, Choice::new(3), |values| values.iter().any(|value| *value >= 10));
+        assert_eq!(simplified.value.iter().filter(|value| **value == 10).count(), 1);
+        assert_eq!(simplified.value.len(), 5);
+        assert_eq!(replay_simplifications(&strategy, Choice::new(3), &simplified.kept), Some(simplified));
     }
 
     #[test]
     fn simplifications_that_were_never_made_lead_nowhere() {
         for kept in [&[500][..], &[1, 0], &[usize::MAX]] {
-            assert_eq!(again(&(0u32..1000), Choice::new(3), kept), None);
+            assert_eq!(replay_simplifications(&(0u32..1000), Choice::new(3), kept), None);
         }
     }
 }

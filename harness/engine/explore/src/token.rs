@@ -17,6 +17,9 @@ use sim::crash_point::CrashPoint;
 
 use crate::plan::Plan;
 
+#[doc(hidden)]
+pub use crate::compat::Schedule;
+
 /// `exercise/check@schedule`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token {
@@ -55,7 +58,7 @@ pub enum RunId {
 impl Token {
     /// The token of the run that has the same numbers in this version, given the digest for a seed and an index. A
     /// token that spells out its run stays as it is.
-    pub fn by_numbers(&self, digest_of: impl FnOnce(u64, u64) -> u32) -> Token {
+    pub fn with_current_digest(&self, digest_of: impl FnOnce(u64, u64) -> u32) -> Token {
         let mut token = self.clone();
         if let RunId::Drawn { seed, index, digest, .. } = &mut token.schedule {
             *digest = digest_of(*seed, *index);
@@ -108,7 +111,7 @@ impl fmt::Display for Token {
         let kept = match kept.as_deref() {
             None => "all".to_owned(),
             Some([]) => "none".to_owned(),
-            Some(kept) => write_places(kept),
+            Some(kept) => format_indices(kept),
         };
         let crashes: String = crash_numbers(crashes).iter().map(|number| format!("-{number}")).collect();
         write!(out, "{seed}.{index}{crashes}.{kept}.{digest:08x}")?;
@@ -129,9 +132,14 @@ fn parse(text: &str) -> Option<Token> {
     let Parts { exercise, check, schedule } = grammar::parts(text)?;
     let schedule = match schedule {
         grammar::Schedule::Spelled(steps) => RunId::Spelled(steps.to_owned()),
-        grammar::Schedule::Drawn { seed, index, crashes, kept, digest, lowered } => {
-            RunId::Drawn { seed, index, crashes: crashes.into_iter().map(point).collect(), kept, digest, lowered }
-        }
+        grammar::Schedule::Drawn { seed, index, crashes, kept, digest, lowered } => RunId::Drawn {
+            seed,
+            index,
+            crashes: crashes.into_iter().map(to_crash_point).collect(),
+            kept,
+            digest,
+            lowered,
+        },
     };
     Some(Token { exercise: exercise.to_owned(), check: check.to_owned(), schedule })
 }
@@ -144,15 +152,15 @@ pub fn crash_numbers(crashes: &[CrashPoint]) -> Vec<u64> {
 
 /// The crashes that have these [numbers](crash_numbers); `None` if there are none such.
 pub fn crashes_of(numbers: &[u64]) -> Option<Vec<CrashPoint>> {
-    Some(grammar::crashes(numbers)?.into_iter().map(point).collect())
+    Some(grammar::crashes(numbers)?.into_iter().map(to_crash_point).collect())
 }
 
-fn point(Crash { node, sync, halves }: Crash) -> CrashPoint {
+fn to_crash_point(Crash { node, sync, halves }: Crash) -> CrashPoint {
     CrashPoint { node: NodeId::new(node.into()), sync, whole: halves / 2, tears: halves % 2 == 1 }
 }
 
-fn write_places(places: &[usize]) -> String {
-    let in_a_row = places.chunk_by(|one, next| one + 1 == *next);
+fn format_indices(indices: &[usize]) -> String {
+    let in_a_row = indices.chunk_by(|one, next| one + 1 == *next);
     let write = |row: &[usize]| match row {
         [first, _, .., last] => format!("{first}_{last}"),
         few => few.iter().map(usize::to_string).collect::<Vec<_>>().join("-"),
@@ -160,7 +168,7 @@ fn write_places(places: &[usize]) -> String {
     in_a_row.map(write).collect::<Vec<_>>().join("-")
 }
 
-/// Identifies a schedule by its words. The tokens of 6fc8994c and c841401 have this digest.
+/// Identifies a schedule by its text. The tokens of 6fc8994c and c841401 have this digest.
 pub fn digest<S: fmt::Debug, E: fmt::Display>(plan: &Plan<S, E>) -> u32 {
     let mut hash = Fnv::new();
     hash.bytes(format!("{:?}", plan.setup).as_bytes());
@@ -171,10 +179,6 @@ pub fn digest<S: fmt::Debug, E: fmt::Display>(plan: &Plan<S, E>) -> u32 {
     (hash.finish() >> 32) as u32
 }
 
-// Its name in version 0.2.0.
-#[doc(hidden)]
-pub use self::RunId as Schedule;
-
 #[cfg(test)]
 mod tests {
     use proptest::collection::vec;
@@ -184,8 +188,8 @@ mod tests {
 
     use super::*;
 
-    fn read_places(places: &str) -> Option<Vec<usize>> {
-        let RunId::Drawn { kept, .. } = parse(&format!("a/b@1.2.{places}.00"))?.schedule else { return None };
+    fn parse_indices(indices: &str) -> Option<Vec<usize>> {
+        let RunId::Drawn { kept, .. } = parse(&format!("a/b@1.2.{indices}.00"))?.schedule else { return None };
         kept
     }
 
@@ -199,7 +203,8 @@ mod tests {
     }
 
     fn any_token() -> impl Strategy<Value = Token> {
-        let crash = any::<(u8, u32, usize)>().prop_map(|(node, sync, halves)| point(Crash { node, sync, halves }));
+        let crash =
+            any::<(u8, u32, usize)>().prop_map(|(node, sync, halves)| to_crash_point(Crash { node, sync, halves }));
         let kept = proptest::option::of(vec(prop_oneof![9 => 0..5_usize, 1 => 0..grammar::MOST_PLACES], 0..20));
         let lowered = (select(grammar::Quantity::ALL.to_vec()), any::<(usize, u64)>())
             .prop_map(|(what, (place, to))| Lowered { what, place, to });
@@ -257,9 +262,9 @@ mod tests {
 
     #[test]
     fn a_token_is_bounded_in_its_length_and_in_what_its_ranges_stand_for() {
-        assert_eq!(read_places("0_99999").map(|places| places.len()), Some(grammar::MOST_PLACES));
-        assert_eq!(read_places("0_99999-0"), None);
-        assert_eq!(read_places("7_3"), None);
+        assert_eq!(parse_indices("0_99999").map(|indices| indices.len()), Some(grammar::MOST_PLACES));
+        assert_eq!(parse_indices("0_99999-0"), None);
+        assert_eq!(parse_indices("7_3"), None);
         assert_eq!(parse(&format!("a/b@={}", "0".repeat(grammar::MOST_BYTES))), None);
     }
 
@@ -270,9 +275,9 @@ mod tests {
             let crashes = (0..kept.as_ref().map_or(0, Vec::len)).map(crash).collect();
             RunId::Drawn { seed: 7, index: 41, crashes, kept, digest: 0xab, lowered: Vec::new() }
         };
-        let places =
+        let indices =
             [None, Some(vec![]), Some(vec![3]), Some(vec![0, 12, 7]), Some(vec![0, 1, 3, 4, 5, 6, 8])].map(drawn);
-        for schedule in places.into_iter().chain([RunId::Spelled("1q0g7r2-2x".to_owned())]) {
+        for schedule in indices.into_iter().chain([RunId::Spelled("1q0g7r2-2x".to_owned())]) {
             let exercise = "flaky_rpc".to_owned();
             let check = "final_errors_are_not_retried".to_owned();
             let token = Token { exercise, check, schedule };
@@ -281,10 +286,10 @@ mod tests {
     }
 
     #[test]
-    fn places_in_a_row_are_written_short_and_read_either_way() {
-        assert_eq!(write_places(&[0, 1, 3, 4, 5, 6, 8]), "0-1-3_6-8");
-        assert_eq!(read_places("0_1-3-4-5_6-8"), Some(vec![0, 1, 3, 4, 5, 6, 8]));
-        assert_eq!(read_places("0_99999999999"), None);
+    fn consecutive_indices_are_written_short_and_read_either_way() {
+        assert_eq!(format_indices(&[0, 1, 3, 4, 5, 6, 8]), "0-1-3_6-8");
+        assert_eq!(parse_indices("0_1-3-4-5_6-8"), Some(vec![0, 1, 3, 4, 5, 6, 8]));
+        assert_eq!(parse_indices("0_99999999999"), None);
     }
 
     #[test]

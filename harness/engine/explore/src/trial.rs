@@ -230,19 +230,19 @@ impl Breach {
     }
 
     /// Shows the breach at the end of the run: something should have happened on this lane, and did not.
-    pub fn at_the_end(mut self, at_us: u64, lane: Lane, words: impl Into<String>) -> Self {
+    pub fn with_remark_at_us(mut self, at_us: u64, lane: Lane, words: impl Into<String>) -> Self {
         self.remark = Some(Box::new(Remark { by_us: at_us, lane, words: words.into(), is_brief: false }));
         self
     }
 
     /// Ends the story at this time, with a line of its own on `lane` that says what is wrong. On [`Lane::WORLD`] the
     /// line is about all lanes. The words become part of the trace, so they must be the same in every run of a schedule.
-    pub fn noted(self, at_ms: u64, lane: Lane, words: impl Into<String>) -> Self {
-        self.at_the_end(at_ms.saturating_mul(1_000), lane, words)
+    pub fn with_remark_at_ms(self, at_ms: u64, lane: Lane, words: impl Into<String>) -> Self {
+        self.with_remark_at_us(at_ms.saturating_mul(1_000), lane, words)
     }
 
     /// Draws only a few rows before the remark. That suits a total, such as the size of a disk: no event explains it.
-    pub fn briefly(mut self) -> Self {
+    pub fn with_brief_diagram(mut self) -> Self {
         self.remark.iter_mut().for_each(|remark| remark.is_brief = true);
         self
     }

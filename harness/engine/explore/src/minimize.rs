@@ -1,4 +1,4 @@
-//! The least schedule that fails: fewer entries, and then smaller numbers.
+//! The smallest schedule that fails: fewer entries, and then smaller numbers.
 //!
 //! A number is lowered only to a round value, so that few runs are needed and a story is easy to read. Which numbers may
 //! change at all is up to the experiment, because right code has to pass the smaller schedule too.
@@ -24,25 +24,26 @@ type Schedule<X> = Plan<<X as Experiment>::Setup, <X as Experiment>::Entry>;
 
 /// What is left of a generated schedule.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Part {
+pub(crate) struct Reduction {
     /// The indices of the entries that count.
     pub kept: Vec<usize>,
     pub lowered: Vec<Lowered>,
 }
 
-impl Part {
+impl Reduction {
     pub fn all(entries: usize) -> Self {
-        Part { kept: (0..entries).collect(), lowered: Vec::new() }
+        Reduction { kept: (0..entries).collect(), lowered: Vec::new() }
     }
 
-    /// This part of a schedule; `None` if the schedule lacks one of its entries or numbers.
+    /// The reduced schedule; `None` if the schedule lacks one of its entries or numbers.
     pub fn of<X: Experiment>(&self, experiment: &X, whole: &Schedule<X>) -> Option<Schedule<X>> {
         let entries = self.kept.iter().map(|place| whole.entries.get(*place).cloned()).collect::<Option<_>>()?;
         let kept = Plan { setup: whole.setup.clone(), entries };
-        self.lowered.iter().try_fold(kept, |plan, number| experiment.lowered(&plan, self.among_the_kept(*number)?))
+        self.lowered.iter().try_fold(kept, |plan, number| experiment.lowered(&plan, self.reindex(*number)?))
     }
 
-    fn among_the_kept(&self, number: Lowered) -> Option<Lowered> {
+    /// The number with the index that its entry has among the kept ones.
+    fn reindex(&self, number: Lowered) -> Option<Lowered> {
         if !number.what.is_of_an_entry() {
             return Some(number);
         }
@@ -50,63 +51,64 @@ impl Part {
     }
 
     /// Some of its entries, by their indices among the kept ones.
-    fn only(&self, some: &[usize]) -> Part {
-        let mut part = Part { kept: some.iter().map(|nth| self.kept[*nth]).collect(), lowered: Vec::new() };
-        part.lowered = self.lowered.iter().copied().filter(|it| part.among_the_kept(*it).is_some()).collect();
-        part
+    fn subset(&self, some: &[usize]) -> Reduction {
+        let mut reduction = Reduction { kept: some.iter().map(|nth| self.kept[*nth]).collect(), lowered: Vec::new() };
+        reduction.lowered = self.lowered.iter().copied().filter(|it| reduction.reindex(*it).is_some()).collect();
+        reduction
     }
 
-    fn with(&self, number: Lowered) -> Part {
-        Part { kept: self.kept.clone(), lowered: [&self.lowered[..], &[number]].concat() }
+    fn with_lowered(&self, number: Lowered) -> Reduction {
+        Reduction { kept: self.kept.clone(), lowered: [&self.lowered[..], &[number]].concat() }
     }
 }
 
-/// The least part of a schedule that fails in the way of `failed`, the trial of the whole.
-pub(crate) fn least<X: Experiment>(
+/// The smallest reduction of a schedule that fails in the way of `failed`, the trial of the whole.
+pub(crate) fn minimize<X: Experiment>(
     experiment: &X,
     choice: Choice,
     whole: &Schedule<X>,
     failed: &Trial,
-    at: &mut dyn FnMut(RunProgress),
-) -> Part {
-    let (part, events) = (Part::all(whole.entries.len()), events_to_the_breach(failed));
-    let mut search = Search { experiment, choice, whole, outcome: &failed.outcome, at, spent: 0, part, events };
-    search.remove_idle_entries(failed);
-    search.remove_entries();
-    search.spent = search.spent.min(SHRINKING_COST - NUMBERS_COST);
-    let has_few_entries = search.part.kept.len() <= FEW_ENTRIES;
+    on_progress: &mut dyn FnMut(RunProgress),
+) -> Reduction {
+    let (reduction, events) = (Reduction::all(whole.entries.len()), events_to_the_breach(failed));
+    let mut minimizer =
+        Minimizer { experiment, choice, whole, outcome: &failed.outcome, on_progress, spent: 0, reduction, events };
+    minimizer.remove_idle_entries(failed);
+    minimizer.remove_entries();
+    minimizer.spent = minimizer.spent.min(SHRINKING_COST - NUMBERS_COST);
+    let has_few_entries = minimizer.reduction.kept.len() <= FEW_ENTRIES;
     Quantity::ALL
         .into_iter()
         .filter(|what| has_few_entries || !what.is_of_an_entry())
-        .for_each(|what| search.lower_each(what));
+        .for_each(|what| minimizer.lower_each(what));
     // An entry may have been needed only for the larger numbers.
-    if !search.part.lowered.is_empty() {
-        search.remove_entries();
+    if !minimizer.reduction.lowered.is_empty() {
+        minimizer.remove_entries();
     }
-    search.part
+    minimizer.reduction
 }
 
-struct Search<'a, X: Experiment> {
+struct Minimizer<'a, X: Experiment> {
     experiment: &'a X,
     choice: Choice,
     whole: &'a Schedule<X>,
     outcome: &'a Outcome,
-    at: &'a mut dyn FnMut(RunProgress),
+    on_progress: &'a mut dyn FnMut(RunProgress),
     spent: u64,
-    /// The least part that is known to fail, and how many events it has up to the breach.
-    part: Part,
+    /// The smallest reduction that is known to fail, and how many events it has up to the breach.
+    reduction: Reduction,
     events: u32,
 }
 
-impl<X: Experiment> Search<'_, X> {
-    /// How many events a part has up to its breach; `None` unless it fails as the whole does.
-    fn fails(&mut self, part: &Part) -> Option<u32> {
+impl<X: Experiment> Minimizer<'_, X> {
+    /// How many events a reduction has up to its breach; `None` unless it fails as the whole does.
+    fn events_if_failing(&mut self, reduction: &Reduction) -> Option<u32> {
         if self.spent > SHRINKING_COST {
             return None;
         }
-        let trial = self.experiment.run(self.choice, &part.of(self.experiment, self.whole)?, Detail::Verdict);
+        let trial = self.experiment.run(self.choice, &reduction.of(self.experiment, self.whole)?, Detail::Verdict);
         self.spent += trial.cost;
-        (self.at)(RunProgress::Aside);
+        (self.on_progress)(RunProgress::Aside);
         trial.outcome.same_kind(self.outcome).then(|| events_to_the_breach(&trial))
     }
 
@@ -120,24 +122,24 @@ impl<X: Experiment> Search<'_, X> {
                 Some(Resolved::Fired { is_ignored, .. }) => keeps_ignored || !is_ignored,
                 None => true,
             };
-            let part = Part { kept: (0..resolved.len()).filter(is_kept).collect(), lowered: Vec::new() };
-            if let Some(events) = (part != self.part).then(|| self.fails(&part)).flatten() {
-                (self.part, self.events) = (part, events);
+            let reduction = Reduction { kept: (0..resolved.len()).filter(is_kept).collect(), lowered: Vec::new() };
+            if let Some(events) = (reduction != self.reduction).then(|| self.events_if_failing(&reduction)).flatten() {
+                (self.reduction, self.events) = (reduction, events);
                 return;
             }
         }
     }
 
     fn remove_entries(&mut self) {
-        let before = self.part.clone();
+        let before = self.reduction.clone();
         let kept = shrink(before.kept.len(), |some| {
-            self.fails(&before.only(some)).inspect(|events| self.events = *events).is_some()
+            self.events_if_failing(&before.subset(some)).inspect(|events| self.events = *events).is_some()
         });
-        self.part = before.only(&kept);
+        self.reduction = before.subset(&kept);
     }
 
     fn lower_each(&mut self, what: Quantity) {
-        let mut places = if what.is_of_an_entry() { self.part.kept.clone() } else { vec![0] };
+        let mut places = if what.is_of_an_entry() { self.reduction.kept.clone() } else { vec![0] };
         // An entry can move up only after those before it have.
         places.sort_by_key(|place| self.whole.entries.get(*place).and_then(|entry| self.experiment.start_ms(entry)));
         places.into_iter().for_each(|place| self.lower(what, place));
@@ -145,22 +147,23 @@ impl<X: Experiment> Search<'_, X> {
 
     /// A binary search among the round values that the number can have.
     fn lower(&mut self, what: Quantity, place: usize) {
-        let before = self.part.clone();
+        let before = self.reduction.clone();
         let plan = before.of(self.experiment, self.whole).expect("this part has been run");
         let is_possible = |number: &Lowered| {
-            before.among_the_kept(*number).and_then(|number| self.experiment.lowered(&plan, number)).is_some()
+            before.reindex(*number).and_then(|number| self.experiment.lowered(&plan, number)).is_some()
         };
-        let mut numbers: Vec<Lowered> = round(what).map(|to| Lowered { what, place, to }).filter(is_possible).collect();
+        let mut numbers: Vec<Lowered> =
+            round_values(what).map(|to| Lowered { what, place, to }).filter(is_possible).collect();
         // Another time is no gain in itself, only a shorter story is.
         let is_a_time = matches!(what, Quantity::Start | Quantity::Length);
         let longest = if is_a_time { self.events } else { u32::MAX };
         while !numbers.is_empty() {
             let middle = numbers.len() / 2;
-            let part = before.with(numbers[middle]);
-            match self.fails(&part).filter(|events| *events <= longest) {
+            let reduction = before.with_lowered(numbers[middle]);
+            match self.events_if_failing(&reduction).filter(|events| *events <= longest) {
                 Some(events) => {
                     if !is_a_time || events < self.events {
-                        (self.part, self.events) = (part, events);
+                        (self.reduction, self.events) = (reduction, events);
                     }
                     numbers.truncate(middle);
                 }
@@ -176,7 +179,7 @@ fn events_to_the_breach(trial: &Trial) -> u32 {
 }
 
 /// The values that are tried, in ascending order: 1, 2, 3, 5, 10, 20 and so on.
-fn round(what: Quantity) -> impl Iterator<Item = u64> {
+fn round_values(what: Quantity) -> impl Iterator<Item = u64> {
     let (digits, powers): (&[u64], u32) = match what {
         Quantity::Nodes => (&[1, 2, 3, 4, 5, 6, 7], 1),
         Quantity::Values => (&[1], 1),

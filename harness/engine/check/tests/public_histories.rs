@@ -46,7 +46,7 @@ fn every_public_history_gets_its_known_verdict() {
         let (name, expected) = line.rsplit_once(' ').unwrap_or_else(|| panic!("verdicts.txt: `{line}`"));
         match (judge(&folder, name), expected) {
             (Verdict::Linearizable(_), "linearizable") => {}
-            (Verdict::NotLinearizable(why), "not") => assert!(why.shortest, "{name}: {}", why.in_words()),
+            (Verdict::NotLinearizable(why), "not") => assert!(why.shortest, "{name}: {}", why.describe()),
             (verdict, _) => panic!("{name} is {expected}, but: {verdict:?}"),
         }
         judged += 1;

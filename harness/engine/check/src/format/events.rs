@@ -86,7 +86,7 @@ pub fn read<I, O>(
 }
 
 /// Whether the text begins with the map of an event.
-pub fn begin(text: &str) -> bool {
+pub fn starts_with_event(text: &str) -> bool {
     let first = after_brackets(text);
     let map = first.strip_prefix('#').map_or(first, |tag| tag.trim_start_matches(|c| c != '{' && !edn::is_blank(c)));
     edn::after_blanks(map).strip_prefix('{').is_some_and(|fields| edn::after_blanks(fields).starts_with(':'))
@@ -109,8 +109,8 @@ fn after_nemesis(text: &str) -> Option<&str> {
     let is_alone = process.starts_with([',', ' ', '\t', '}'])
         && !process.contains(":process")
         && line.matches(":type").count() == 1;
-    let is_whole = begin(line)
+    let is_whole = starts_with_event(line)
         && line.trim_end_matches(|c| edn::is_blank(c) || c == ']' || c == ')').ends_with('}')
-        && (after_brackets(after).is_empty() || begin(after));
+        && (after_brackets(after).is_empty() || starts_with_event(after));
     (is_alone && is_whole).then_some(after)
 }

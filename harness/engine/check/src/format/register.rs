@@ -24,7 +24,7 @@ type RegisterReader = Reader<RegisterInput<i64>, RegisterOutput<i64>>;
 pub fn register(text: &str) -> Result<History<RegisterInput<i64>, RegisterOutput<i64>>, FormatError> {
     let mut reader = Reader::new();
     // A log, too, may begin with a map: the settings of its test.
-    if events::begin(text) && !lines(text).any(|line| matches!(Log::default().line(line), Ok(Some(_)))) {
+    if events::starts_with_event(text) && !lines(text).any(|line| matches!(Log::default().line(line), Ok(Some(_)))) {
         events::read(text, &mut reader, of_map)?;
         return reader.finish("{:process 0, :type :invoke, :f :write, :value 3}");
     }

@@ -23,9 +23,9 @@ use crate::transactions::{Step, Transactions};
 /// that gets one element. A write that is missing from the file counts as made by an unknown client at an unknown time.
 pub fn transactions(text: &str) -> Result<Transactions<String, String>, FormatError> {
     let mut registers = Registers::default();
-    let history = transactions_behind(&[], text, &mut registers)?;
+    let history = read_after_writes(&[], text, &mut registers)?;
     let lacking: Vec<_> = registers.read.iter().filter(|(key, _)| !registers.written.contains_key(*key)).collect();
-    if lacking.is_empty() { Ok(history) } else { transactions_behind(&lacking, text, &mut Registers::default()) }
+    if lacking.is_empty() { Ok(history) } else { read_after_writes(&lacking, text, &mut Registers::default()) }
 }
 
 /// The values that registers have held, by key: those that were read, and those that were written.
@@ -36,7 +36,7 @@ struct Registers {
 }
 
 /// Reads transactions, after adding the `lacking` writes to registers as transactions with an unknown outcome.
-fn transactions_behind(
+fn read_after_writes(
     lacking: &[(&String, &String)],
     text: &str,
     registers: &mut Registers,

@@ -48,11 +48,11 @@ impl Counterexample {
     }
 
     /// What is wrong, in half a sentence.
-    pub fn in_words(&self) -> String {
-        const TOLD: usize = 5;
+    pub fn describe(&self) -> String {
+        const MAX_LISTED: usize = 5;
         let Interval { client, label, .. } = self.culprit();
         let told: Vec<_> = self.order.iter().filter(|place| **place != self.culprit).collect();
-        let left_out = told.len().saturating_sub(TOLD);
+        let left_out = told.len().saturating_sub(MAX_LISTED);
         let label = shortened(label);
         let told: Vec<String> =
             told[left_out..].iter().map(|place| format!("`{}`", shortened(&self.operations[**place].label))).collect();
@@ -67,14 +67,14 @@ impl Counterexample {
 
 /// A label, shortened for a sentence if it is long.
 pub fn shortened(label: &str) -> String {
-    const ROOM: usize = 48;
+    const MAX_CHARS: usize = 48;
     let length = label.chars().count();
-    if length <= ROOM {
+    if length <= MAX_CHARS {
         return label.to_owned();
     }
     // Two long strings most often differ at the end.
-    let head: String = label.chars().take(ROOM / 2).collect();
-    let tail: String = label.chars().skip(length - ROOM / 2 + 1).collect();
+    let head: String = label.chars().take(MAX_CHARS / 2).collect();
+    let tail: String = label.chars().skip(length - MAX_CHARS / 2 + 1).collect();
     format!("{head}…{tail}")
 }
 
@@ -164,16 +164,16 @@ impl<M: Model> Narrowing<'_, M> {
         let (end, culprit) = returns[high];
         let (progress, search) = self.search(end);
         let order = if progress == Progress::Found { search.order() } else { Vec::new() };
-        let order = self.without_the_needless(order, end);
+        let order = self.without_unneeded(order, end);
         Narrowed { culprit, end, order, exact: self.exact && progress == Progress::Found }
     }
 
     /// The order without the operations of unknown outcome that it does not need, so that the explanation stays short.
-    fn without_the_needless(&self, mut order: Vec<OperationId>, end: usize) -> Vec<OperationId> {
+    fn without_unneeded(&self, mut order: Vec<OperationId>, end: usize) -> Vec<OperationId> {
         for place in (0..order.len()).rev() {
             if self.output(order[place], end).is_none() {
                 let id = order.remove(place);
-                if !self.is_right(&order, end) {
+                if !self.is_valid_order(&order, end) {
                     order.insert(place, id);
                 }
             }
@@ -182,7 +182,7 @@ impl<M: Model> Narrowing<'_, M> {
     }
 
     /// Whether every answer before `end` is right if operations take effect in this order.
-    fn is_right(&self, order: &[OperationId], end: usize) -> bool {
+    fn is_valid_order(&self, order: &[OperationId], end: usize) -> bool {
         let mut state = self.model.init();
         order.iter().all(|&id| {
             let next = self.model.step(&state, &self.history.operation(id).input, self.output(id, end));

@@ -23,7 +23,7 @@
 //! match linearizability::check(&Register::default(), &history, Limits::default()) {
 //!     Verdict::NotLinearizable(why) => {
 //!         assert_eq!(why.culprit().label, "read → nil");
-//!         assert_eq!(why.in_words(), "c2's `read → nil` fits nowhere after `write 1`");
+//!         assert_eq!(why.describe(), "c2's `read → nil` fits nowhere after `write 1`");
 //!     }
 //!     verdict => panic!("{verdict:?}"),
 //! }
@@ -36,9 +36,9 @@ pub(crate) mod intern;
 mod monitor;
 mod race;
 mod search;
-mod seen;
 #[cfg(test)]
 pub(crate) mod tests;
+mod visited;
 
 use std::collections::BTreeMap;
 

@@ -14,7 +14,7 @@
 use std::cell::Cell;
 
 use super::intern::Interner;
-use super::seen::{Bits, Configuration, Seen};
+use super::visited::{Bits, Configuration, Visited};
 use crate::history::{History, OperationId, Outcome};
 use crate::model::{Ahead, Model};
 
@@ -67,7 +67,7 @@ pub(super) enum Progress {
 }
 
 /// How many small comparisons count as one step.
-const LOOKS_A_STEP: u64 = 16;
+const COMPARISONS_PER_STEP: u64 = 16;
 
 /// The search over one key, up to some position in the history.
 pub(super) struct Search<'a, M: Model> {
@@ -92,7 +92,7 @@ pub(super) struct Search<'a, M: Model> {
     guessing: bool,
     states: Interner<M::State>,
     sets: Interner<Bits>,
-    seen: Seen,
+    visited: Visited,
     /// The furthest front that the search has reached.
     reached: u32,
     steps: u64,
@@ -153,7 +153,7 @@ impl<'a, M: Model> Search<'a, M> {
             guessing: false,
             states,
             sets: Interner::new(),
-            seen: Seen::default(),
+            visited: Visited::default(),
             reached: 0,
             steps: 0,
             heap_bytes: 0,
@@ -228,7 +228,7 @@ impl<'a, M: Model> Search<'a, M> {
         let sets = self.sets.len()
             * (PER_VALUE + 2 * size_of::<Bits>() + self.open.heap_bytes().max(self.guesses.heap_bytes()));
         let fixed = self.entries.len() * PER_ENTRY + self.ops.len() * size_of::<Op<'a, M>>();
-        self.seen.len() * PER_CONFIGURATION + states + sets + fixed + self.heap_bytes
+        self.visited.len() * PER_CONFIGURATION + states + sets + fixed + self.heap_bytes
     }
 
     /// Places `number` next, if it may come next and that is worth a try.
@@ -292,7 +292,7 @@ impl<'a, M: Model> Search<'a, M> {
                 }
                 at = self.next[at as usize];
             };
-        self.steps += looked_at / LOOKS_A_STEP;
+        self.steps += looked_at / COMPARISONS_PER_STEP;
         noticed
     }
 
@@ -300,7 +300,7 @@ impl<'a, M: Model> Search<'a, M> {
     fn is_hopeless(&mut self, state: &M::State) -> bool {
         let looked_at = Cell::new(0);
         let hopeless = self.model.hopeless(state, &mut self.ahead().inspect(|_| looked_at.set(looked_at.get() + 1)));
-        self.steps += looked_at.get() / LOOKS_A_STEP;
+        self.steps += looked_at.get() / COMPARISONS_PER_STEP;
         hopeless
     }
 
@@ -330,8 +330,8 @@ impl<'a, M: Model> Search<'a, M> {
         self.reached = self.reached.max(front);
         self.now.open = self.sets.number_of(&self.open);
         self.now.guesses = self.sets.number_of(&self.guesses);
-        let (new, compared) = self.seen.insert(self.now, &self.sets);
-        self.steps += compared / LOOKS_A_STEP;
+        let (new, compared) = self.visited.insert(self.now, &self.sets);
+        self.steps += compared / COMPARISONS_PER_STEP;
         self.cursor = self.next[0];
         self.guessing = false;
         new

@@ -7,7 +7,7 @@ use super::{Anomaly, Because, Kind};
 use crate::history::OperationId;
 
 /// The kinds of cycles. They differ in where a transaction [has not seen](Because::DidNotSee) what the next one did.
-const CIRCLES: [Kind; 5] =
+const CYCLE_KINDS: [Kind; 5] =
     [Kind::DirtyWrite, Kind::CircularInformation, Kind::ReadSkew, Kind::LongFork, Kind::WriteSkew];
 
 /// What is known about the path so far: whether its last step is an anti-dependency, and whether it has had two of
@@ -18,7 +18,7 @@ type State = u8;
 const STATES: usize = 4;
 
 /// The state after the first step of a cycle, if a cycle of this kind can begin with that step.
-fn begin(kind: Kind, because: Because) -> Option<State> {
+fn first_state(kind: Kind, because: Because) -> Option<State> {
     match (kind, because) {
         (Kind::DirtyWrite, Because::Appended | Because::WasOver) => Some(0),
         (Kind::DirtyWrite, _) => None,
@@ -28,9 +28,9 @@ fn begin(kind: Kind, because: Because) -> Option<State> {
 }
 
 /// The state after another step.
-fn go_on(kind: Kind, state: State, because: Because) -> Option<State> {
+fn next_state(kind: Kind, state: State, because: Because) -> Option<State> {
     match (kind, because) {
-        (Kind::DirtyWrite | Kind::CircularInformation, _) => begin(kind, because),
+        (Kind::DirtyWrite | Kind::CircularInformation, _) => first_state(kind, because),
         (Kind::ReadSkew, _) => (because != Because::DidNotSee).then_some(0),
         // No two anti-dependencies in a row.
         (Kind::LongFork, Because::DidNotSee) => (state % 2 == 1).then_some(2),
@@ -40,7 +40,7 @@ fn go_on(kind: Kind, state: State, because: Because) -> Option<State> {
 }
 
 /// Whether the cycle may end in this state.
-fn ends(kind: Kind, state: State) -> bool {
+fn may_end_in(kind: Kind, state: State) -> bool {
     match kind {
         Kind::LongFork => state == 3,
         // Two anti-dependencies in a row: the last step and the first.
@@ -57,13 +57,14 @@ pub(super) fn find(graph: &Graph) -> Vec<Anomaly> {
         if (is_strict && graph.len() == graph.transactions) || Components::of(graph, is_known).circular.is_empty() {
             continue;
         }
-        for kind in CIRCLES {
+        for kind in CYCLE_KINDS {
             if found.iter().any(|anomaly| anomaly.kind == kind) {
                 continue;
             }
             // If these steps never lead back, there is no cycle of this kind.
-            let is_step =
-                |because| is_known(because) && (begin(kind, because).is_some() || kind > Kind::CircularInformation);
+            let is_step = |because| {
+                is_known(because) && (first_state(kind, because).is_some() || kind > Kind::CircularInformation)
+            };
             let components = Components::of(graph, is_step);
             let mut search = Search::new(graph, kind, is_strict, &components);
             components.circular.iter().for_each(|node| search.from(*node));
@@ -100,7 +101,7 @@ impl Components {
                     next += 1;
                     open.push(*node);
                 }
-                if let Some((to, because)) = graph.behind(*node).get(*edge as usize) {
+                if let Some((to, because)) = graph.successors(*node).get(*edge as usize) {
                     *edge += 1;
                     if !is_step(*because) {
                         continue;
@@ -136,7 +137,7 @@ impl Components {
     }
 }
 
-type Circle = Vec<(OperationId, Option<Because>)>;
+type Cycle = Vec<(OperationId, Option<Because>)>;
 
 /// Looks for a cycle of one kind.
 struct Search<'a> {
@@ -144,7 +145,7 @@ struct Search<'a> {
     kind: Kind,
     is_strict: bool,
     components: &'a Components,
-    shortest: Option<Circle>,
+    shortest: Option<Cycle>,
     /// By node and state, in which search it was reached last, from where, and why.
     reached: Vec<(u32, u32, Because)>,
     searches: u32,
@@ -164,8 +165,8 @@ impl<'a> Search<'a> {
         }
         self.searches += 1;
         let mut ahead = VecDeque::new();
-        for (to, because) in self.graph.behind(start) {
-            if let Some(state) = begin(self.kind, *because) {
+        for (to, because) in self.graph.successors(start) {
+            if let Some(state) = first_state(self.kind, *because) {
                 self.reach(start, *because, u32::MAX, (*to, state, 1), &mut ahead);
             }
         }
@@ -174,10 +175,10 @@ impl<'a> Search<'a> {
                 break;
             }
             let from = node * STATES as u32 + u32::from(state);
-            for (to, because) in self.graph.behind(node) {
-                let Some(state) = go_on(self.kind, state, *because) else { continue };
-                if *to == start && ends(self.kind, state) && (self.is_strict || *because != Because::WasOver) {
-                    self.shortest = Some(self.circle(start, from, *because));
+            for (to, because) in self.graph.successors(node) {
+                let Some(state) = next_state(self.kind, state, *because) else { continue };
+                if *to == start && may_end_in(self.kind, state) && (self.is_strict || *because != Because::WasOver) {
+                    self.shortest = Some(self.cycle(start, from, *because));
                     return;
                 }
                 self.reach(start, *because, from, (*to, state, length), &mut ahead);
@@ -211,17 +212,17 @@ impl<'a> Search<'a> {
     }
 
     /// The path back to `start`, without the nodes of moments.
-    fn circle(&self, start: u32, mut from: u32, last: Because) -> Circle {
-        let (mut circle, mut because) = (Vec::new(), last);
+    fn cycle(&self, start: u32, mut from: u32, last: Because) -> Cycle {
+        let (mut cycle, mut because) = (Vec::new(), last);
         while from != u32::MAX {
             let node = from / STATES as u32;
             if (node as usize) < self.graph.transactions {
-                circle.push((OperationId(node as usize), Some(because)));
+                cycle.push((OperationId(node as usize), Some(because)));
             }
             (_, from, because) = self.reached[from as usize];
         }
-        circle.push((OperationId(start as usize), Some(because)));
-        circle.reverse();
-        circle
+        cycle.push((OperationId(start as usize), Some(because)));
+        cycle.reverse();
+        cycle
     }
 }

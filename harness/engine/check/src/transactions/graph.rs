@@ -49,7 +49,7 @@ impl Graph {
     }
 
     /// The successors of a node, each with the reason.
-    pub fn behind(&self, node: u32) -> &[(u32, Because)] {
+    pub fn successors(&self, node: u32) -> &[(u32, Because)] {
         &self.edges[self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize]
     }
 
@@ -83,7 +83,7 @@ impl Graph {
                     return false;
                 }
                 placed += 1;
-                self.behind(one).iter().for_each(|(to, _)| wait_less(*to, &mut ready));
+                self.successors(one).iter().for_each(|(to, _)| wait_less(*to, &mut ready));
             }
         }
         placed == self.transactions

@@ -159,7 +159,7 @@ impl Anomaly {
                 None => ("    ", ""),
                 Some(_) => (if place == 0 { "╭─▶ " } else { "│   " }, if place == last { "╰───" } else { "│   " }),
             };
-            text += &format!("\n{at}{}: {}", id.0, told(history, *id));
+            text += &format!("\n{at}{}: {}", id.0, describe_steps(history, *id));
             let why = match because {
                 None => continue,
                 Some(Because::Appended) => format!("{next} has appended after it"),
@@ -228,7 +228,7 @@ impl Anomaly {
 }
 
 /// The steps of a transaction: `append x 1, read y → [2 3]`.
-fn told<K: fmt::Display, E: fmt::Display>(history: &Transactions<K, E>, id: OperationId) -> String {
+fn describe_steps<K: fmt::Display, E: fmt::Display>(history: &Transactions<K, E>, id: OperationId) -> String {
     let operation = history.operation(id);
     let mut reads = operation.output().into_iter().flatten();
     let step = |step: &Step<K, E>| match step {

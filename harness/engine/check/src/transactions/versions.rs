@@ -65,17 +65,17 @@ impl Versions {
         K: Clone + Eq + Hash,
         E: Clone + Eq + Hash,
     {
-        let mut reading = Reading::new(history);
+        let mut reading = ListAnalysis::new(history);
         let elements = reading.steps();
         reading.order(elements)?;
-        reading.unseen();
-        reading.readers();
+        reading.find_unseen_writes();
+        reading.find_readers();
         Ok(reading.found)
     }
 }
 
 /// The lists of a history, while they are being looked at.
-struct Reading<'a, K, E> {
+struct ListAnalysis<'a, K, E> {
     history: &'a Transactions<K, E>,
     keys: Interner<K>,
     lists: Vec<List<'a, E>>,
@@ -86,13 +86,20 @@ struct Reading<'a, K, E> {
     found: Versions,
 }
 
-impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
+impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> ListAnalysis<'a, K, E> {
     fn new(history: &'a Transactions<K, E>) -> Self {
         let found = Versions { anomalies: Vec::new(), before: Vec::new() };
-        Reading { history, keys: Interner::new(), lists: Vec::new(), appends: Vec::new(), reads: Vec::new(), found }
+        ListAnalysis {
+            history,
+            keys: Interner::new(),
+            lists: Vec::new(),
+            appends: Vec::new(),
+            reads: Vec::new(),
+            found,
+        }
     }
 
-    fn wrong(&mut self, kind: Kind, transactions: &[u32]) {
+    fn report_anomaly(&mut self, kind: Kind, transactions: &[u32]) {
         // One of each kind is enough.
         if self.found.anomalies.iter().all(|anomaly| anomaly.kind != kind) {
             let transactions = transactions.iter().map(|one| (OperationId(*one as usize), None)).collect();
@@ -154,7 +161,7 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
         let List { longest, reader, .. } = self.lists[list as usize];
         let common = seen.len().min(longest.len());
         if seen[..common] != longest[..common] {
-            self.wrong(Kind::TwoOrders, &[reader, by]);
+            self.report_anomaly(Kind::TwoOrders, &[reader, by]);
         } else if seen.len() > longest.len() {
             (self.lists[list as usize].longest, self.lists[list as usize].reader) = (seen, by);
         }
@@ -179,19 +186,19 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
                     repeated.push((later, number));
                 }
             }
-            self.writers(list, &of_element);
+            self.find_writers(list, &of_element);
         }
         let by = |number: u32| OperationId(self.appends[number as usize].by as usize);
         repeated.into_iter().min().map_or(Ok(()), |(later, earlier)| Err(Ambiguous(by(earlier), by(later))))
     }
 
     /// Finds the writers of one list, given which step has appended each element.
-    fn writers(&mut self, list: usize, of_element: &HashMap<&E, u32, Hashing>) {
+    fn find_writers(&mut self, list: usize, of_element: &HashMap<&E, u32, Hashing>) {
         let List { longest, reader, .. } = self.lists[list];
         let mut writers = Vec::with_capacity(longest.len());
         for element in longest {
             let Some(number) = of_element.get(element) else {
-                self.wrong(Kind::Garbage, &[reader]);
+                self.report_anomaly(Kind::Garbage, &[reader]);
                 writers.push((reader, true));
                 continue;
             };
@@ -199,10 +206,10 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
             writers.push((by, is_last));
             self.appends[*number as usize].place = writers.len() as u32;
             if place > 0 {
-                self.wrong(Kind::Garbage, &[reader]);
+                self.report_anomaly(Kind::Garbage, &[reader]);
             }
             if has_failed {
-                self.wrong(Kind::AbortedRead, &[by, reader]);
+                self.report_anomaly(Kind::AbortedRead, &[by, reader]);
             }
         }
         let one_after_another = writers.windows(2).map(|pair| (pair[0].0, pair[1].0)).filter(|(one, next)| one != next);
@@ -211,7 +218,7 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
     }
 
     /// Finds the transactions whose elements are missing from the lists.
-    fn unseen(&mut self) {
+    fn find_unseen_writes(&mut self) {
         for number in 0..self.appends.len() {
             let Append { by, list, place, before, has_returned, .. } = self.appends[number];
             if place == 0 && has_returned {
@@ -221,7 +228,7 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
             let before = before.map(|before| &self.appends[before as usize]);
             let earlier = before.filter(|before| before.by == by).map(|before| before.place);
             if place > 0 && earlier.is_some_and(|earlier| earlier == 0 || earlier > place) {
-                self.wrong(Kind::Internal, &[by]);
+                self.report_anomaly(Kind::Internal, &[by]);
             }
         }
         for list in &mut self.lists {
@@ -234,10 +241,10 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
     }
 
     /// Finds which transaction has read which writes.
-    fn readers(&mut self) {
+    fn find_readers(&mut self) {
         for Read { by, list, length, appended, is_consistent } in std::mem::take(&mut self.reads) {
             if !is_consistent {
-                self.wrong(Kind::Internal, &[by]);
+                self.report_anomaly(Kind::Internal, &[by]);
             }
             self.read(by, list, length as usize);
             self.update(by, list, appended as usize, length as usize);
@@ -265,7 +272,7 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
         if let Some((writer, is_last)) = last.filter(|(writer, _)| *writer != by) {
             before.push((writer, by, Because::WasRead));
             if !is_last {
-                self.wrong(Kind::IntermediateRead, &[writer, by]);
+                self.report_anomaly(Kind::IntermediateRead, &[writer, by]);
             }
         }
     }
@@ -276,7 +283,7 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> Reading<'a, K, E> {
         let mut later = self.appends[appended..].iter().take_while(|append| append.by == by);
         let Some(&Append { place, .. }) = later.find(|append| append.list == list) else { return };
         if place > 0 && place as usize <= length {
-            return self.wrong(Kind::Internal, &[by]);
+            return self.report_anomaly(Kind::Internal, &[by]);
         }
         match self.lists[list as usize].writers.get(length) {
             Some((next, _)) if *next != by && place as usize != length + 1 => self.lost_update(by, *next),

@@ -55,7 +55,7 @@ fn accepted(rows: &[&str]) {
 #[track_caller]
 fn refused(rows: &[&str], in_words: &str) {
     let Verdict::NotLinearizable(why) = judge(rows) else { panic!("accepted") };
-    assert_eq!(why.in_words(), in_words);
+    assert_eq!(why.describe(), in_words);
 }
 
 #[test]

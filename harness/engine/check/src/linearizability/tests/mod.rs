@@ -175,7 +175,7 @@ fn long_ones_are_accepted<M: Model>(
         let history = recorded(model, answer, &plan);
         let order = match check(model, &history, Limits::default()) {
             Verdict::Linearizable(order) => order,
-            Verdict::NotLinearizable(why) => panic!("an order was missed: {}", why.in_words()),
+            Verdict::NotLinearizable(why) => panic!("an order was missed: {}", why.describe()),
             Verdict::Undecided { steps } => panic!("no order was found in {steps} steps"),
         };
         for (key, order) in split(model, &history).iter().zip(&order.keys) {

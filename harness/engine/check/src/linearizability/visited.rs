@@ -58,13 +58,13 @@ const END: u32 = u32::MAX;
 
 /// The configurations seen so far.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Seen {
+pub(crate) struct Visited {
     latest: HashMap<(u32, u32, u32), u32, Hashing>,
     /// For each configuration: its guesses, and the previous configuration that differs only in its guesses.
     met: Vec<(u32, u32)>,
 }
 
-impl Seen {
+impl Visited {
     /// How many configurations there are.
     pub fn len(&self) -> usize {
         self.met.len()
@@ -111,7 +111,7 @@ mod tests {
     #[test]
     fn who_used_fewer_unknown_operations_makes_the_other_superfluous() {
         let mut sets = Interner::new();
-        let mut seen = Seen::default();
+        let mut seen = Visited::default();
         let mut add = |guesses: &[u32], state| {
             let guesses = sets.number_of(&set(guesses));
             seen.insert(Configuration { front: 1, open: 0, state, guesses }, &sets).0

@@ -1,4 +1,4 @@
-//! An exercise is a world and a list of promises about what is seen in it; or plain functions and a list of laws.
+//! An exercise is a world and a list of promises about what is seen in it, or about plain functions.
 //!
 //! One world serves all promises of an exercise. A promise has two functions: one generates schedules that test it, and
 //! one judges what was seen. Neither knows how the code under test is built, only what its contract says.
@@ -10,12 +10,13 @@
 //! - `runs`: the generated runs of a promise; `check`: those and its searches.
 //! - [`table`]: how an exercise lists its checks; `test`: their runs in a world.
 //! - [`value_table`]: the same for plain functions; `values`: their runs.
-//! - `triggering`: a world with triggers; `triggered`: the runs of a promise that begin with the schedules of all.
-//! - `whole`: the exercise; `assemble`: how it is made of its table.
+//! - `trigger_world`: a world with triggers; `triggered_runs`: the runs of a promise in that world.
+//! - `definition`: the exercise; `assemble`: how it is made of its table.
 //! - `examine`: runs a check, or what a token stands for.
 
 mod assemble;
 mod check;
+mod definition;
 mod examine;
 pub(crate) mod numbering;
 pub(crate) mod released;
@@ -25,24 +26,22 @@ pub mod table;
 mod test;
 #[cfg(test)]
 mod tests;
-mod triggered;
-pub(crate) mod triggering;
+pub(crate) mod trigger_world;
+mod triggered_runs;
 pub mod value_table;
 pub(crate) mod values;
-mod whole;
 mod world;
 
 pub use check::Check;
-pub use examine::Ask;
+pub use definition::{Exercise, Figure, Named};
+pub use examine::CheckTask;
 pub use numbering::Generated;
 pub(crate) use scenario::Sources;
 pub use scenario::{Draw, Scenario, Usual};
 pub use table::Spec;
-pub(crate) use test::Test;
+pub(crate) use test::PromiseTest;
 pub use values::PropertyTest;
-pub use whole::{Exercise, Figure, Named};
 pub use world::{Judge, Promise, World};
 
-// Its name in version 0.2.0.
 #[doc(hidden)]
-pub use self::PropertyTest as Law;
+pub use crate::compat::names::{Ask, Law};

@@ -21,9 +21,9 @@ use report::play::{PLAY, RANDOM_PLAYS};
 use report::{CheckResult, CheckStatus};
 
 pub use crate::exercise::Named;
-use crate::exercise::{Ask, Check, Exercise};
-use crate::panics::Gone;
-use crate::play::Kept;
+use crate::exercise::{Check, CheckTask, Exercise};
+use crate::panics::WorkerGone;
+use crate::play::KeptPlays;
 use crate::remote;
 use crate::stories::Stories;
 use crate::tell::{CheckReport, Medium};
@@ -90,7 +90,7 @@ struct Request {
     /// Whether to report what each scenario finds by itself, instead of a verdict.
     probes: bool,
     /// The learner's own tests.
-    kept: Kept,
+    kept: KeptPlays,
 }
 
 impl Request {
@@ -102,13 +102,13 @@ impl Request {
                 "--deep" => request.options.deep = true,
                 "--probe" => request.probes = true,
                 "--drawn" => request.options.drawn = true,
-                _ => request.take(&flag, args.next().unwrap_or_else(|| panic!("{flag} has a value"))),
+                _ => request.set_flag(&flag, args.next().unwrap_or_else(|| panic!("{flag} has a value"))),
             }
         }
         request
     }
 
-    fn take(&mut self, flag: &str, value: String) {
+    fn set_flag(&mut self, flag: &str, value: String) {
         match flag {
             "--exercise" => self.exercises.push(value),
             "--check" => self.checks.push(value),
@@ -121,7 +121,7 @@ impl Request {
             "--witness" => self.witnesses.push(value),
             "--play" => self.play = Some(report::play::Request::from_json(&value)),
             "--random-plays" => self.random_plays = value.parse().expect("--random-plays is a number"),
-            "--kept" => self.kept = Kept::read(value),
+            "--kept" => self.kept = KeptPlays::read(value),
             "--replay" => self.replay = Some(Token::from_str(&value).expect("xtask looked at the token")),
             _ => panic!("{flag} is not a flag of the grader"),
         }
@@ -135,12 +135,12 @@ impl Request {
         self.replay.as_ref().map_or(is_among(&self.checks, check.name), |token| token.check == check.name)
     }
 
-    fn calls(&self, name: &str) -> bool {
+    fn is_witness(&self, name: &str) -> bool {
         self.witnesses.iter().any(|witness| witness == name)
     }
 
-    fn ask(&self) -> Ask {
-        self.replay.clone().map_or(Ask::Examine(self.options), Ask::Replay)
+    fn task(&self) -> CheckTask {
+        self.replay.clone().map_or(CheckTask::Examine(self.options), CheckTask::Replay)
     }
 }
 
@@ -160,7 +160,7 @@ impl Reporter {
     }
 
     /// Passes on what a worker has printed. A worker can't know the nonce, so its output is never mistaken for a frame.
-    fn pass_on(&self, printed: &[u8]) {
+    fn forward_prints(&self, printed: &[u8]) {
         let _ = std::io::stdout().lock().write_all(printed);
     }
 }
@@ -177,7 +177,7 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
     send_heartbeats(Frame::Heartbeat.encode(&nonce));
     let request = Request::from_args(args);
     let reporter = Reporter { nonce };
-    reporter.send(&Frame::Hello { misbuilt: built::flaw().map(str::to_owned) });
+    reporter.send(&Frame::Hello { misbuilt: built::problem().map(str::to_owned) });
     let grade = move || {
         for (name, make) in exercises.iter().filter(|(name, _)| request.wants(name)) {
             let exercise = make();
@@ -189,13 +189,13 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
             // They are asked for stage by stage.
             checks.sort_by_key(|check| request.checks.iter().position(|name| name == check.name));
             for check in checks {
-                let result = one(&reporter, name, &exercise, check, &request);
-                let mut witnesses = exercises.iter().filter(|(name, _)| request.calls(name));
-                if let Some(note) = witnesses.find_map(|witness| testimony(&reporter, witness, &result)) {
+                let result = grade_check(&reporter, name, &exercise, check, &request);
+                let mut witnesses = exercises.iter().filter(|(name, _)| request.is_witness(name));
+                if let Some(note) = witnesses.find_map(|witness| false_story_note(&reporter, witness, &result)) {
                     reporter.send(&Frame::Note(note));
                 }
             }
-            plays(&reporter, name, &exercise, &request);
+            run_plays(&reporter, name, &exercise, &request);
         }
         reporter.send(&Frame::Done);
     };
@@ -208,15 +208,15 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
 
 /// Grades a check and reports it.
 #[expect(clippy::disallowed_methods, reason = "how long a check takes is real time, and no verdict depends on it")]
-fn one(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, request: &Request) -> CheckResult {
+fn grade_check(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, request: &Request) -> CheckResult {
     reporter.send(&Frame::Started { exercise: name.to_owned(), check: check.name.to_owned() });
     let began = Instant::now();
     let mut last = began;
     let (mut schedules, mut situations) = (0, 0);
-    let mut at = |step| {
+    let mut on_progress = |step| {
         match step {
             RunProgress::Story => {
-                remote::hear(true);
+                remote::keep_prints(true);
                 return reporter.send(&Frame::Story);
             }
             RunProgress::Drawing => return reporter.send(&Frame::Drawing),
@@ -229,32 +229,32 @@ fn one(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, requ
             reporter.send(&Frame::Progress { schedules, situations });
         }
     };
-    let told = until_gone(check, || {
+    let reported = catch_worker_gone(check, || {
         if request.probes {
             check
-                .probe(exercise, request.options.seed, &mut at)
+                .probe(exercise, request.options.seed, &mut on_progress)
                 .into_iter()
                 .for_each(|it| reporter.send(&Frame::Probed(it)));
             return CheckReport { result: CheckResult::new(check.name, CheckStatus::Holds, ""), note: None };
         }
         let medium = Medium { stories: request.stories.as_ref(), width: request.width };
-        let mut run = |ask: &Ask| check.run_and_keep(exercise, ask, medium, &mut at);
-        let told = run(&request.ask());
-        request.kept.after(told, exercise, &mut run, &mut |note| reporter.send(&Frame::Note(note)))
+        let mut run = |task: &CheckTask| check.run_and_report(exercise, task, medium, &mut on_progress);
+        let reported = run(&request.task());
+        request.kept.after(reported, exercise, &mut run, &mut |note| reporter.send(&Frame::Note(note)))
     });
-    let told = told.unwrap_or_else(|why| {
+    let reported = reported.unwrap_or_else(|why| {
         reporter.send(&Frame::Fault(why));
         std::process::exit(1)
     });
     if let (Some(types), Some(token)) = (&request.as_test, &request.replay) {
         reporter.send(&Frame::Test(simulation::export::as_test(exercise, token, types)));
     }
-    remote::hear(false);
-    reporter.pass_on(&remote::heard());
-    if let Some(note) = told.note {
+    remote::keep_prints(false);
+    reporter.forward_prints(&remote::take_prints());
+    if let Some(note) = reported.note {
         reporter.send(&Frame::Note(note));
     }
-    let result = told.result;
+    let result = reported.result;
     debug_assert!(result.status == CheckStatus::Holds || !result.message.is_empty(), "a failure always says why");
     let millis = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
     reporter.send(&Frame::Finished(Box::new(CheckResult { millis, ..result.clone() })));
@@ -262,49 +262,49 @@ fn one(reporter: &Reporter, name: &str, exercise: &Exercise, check: &Check, requ
 }
 
 /// Plays the requested moves. The watcher treats that as a check, so it notices a hang.
-fn plays(reporter: &Reporter, name: &str, exercise: &Exercise, request: &Request) {
+fn run_plays(reporter: &Reporter, name: &str, exercise: &Exercise, request: &Request) {
     let start = |check: &str| reporter.send(&Frame::Started { exercise: name.to_owned(), check: check.to_owned() });
-    let mut at = |step| match step {
+    let mut on_progress = |step| match step {
         RunProgress::Schedule(schedules) => reporter.send(&Frame::Progress { schedules, situations: 0 }),
         _ => reporter.send(&Frame::Drawing),
     };
     if let Some(moves) = request.play.as_ref().filter(|_| is_among(&request.checks, PLAY)) {
         start(PLAY);
-        let answer = play::answer(exercise, moves, &mut || at(RunProgress::Drawing));
+        let answer = play::answer(exercise, moves, &mut || on_progress(RunProgress::Drawing));
         reporter.send(&Frame::Played(answer.map(Box::new)));
         reporter.send(&Frame::Finished(Box::new(CheckResult::new(PLAY, CheckStatus::Holds, ""))));
     }
     if request.random_plays > 0 && is_among(&request.checks, RANDOM_PLAYS) {
         start(RANDOM_PLAYS);
-        let result = play::random_plays(exercise, request.options.seed, request.random_plays, &mut at);
+        let result = play::random_plays(exercise, request.options.seed, request.random_plays, &mut on_progress);
         reporter.send(&Frame::Finished(Box::new(result)));
     }
 }
 
 /// The message to report if correct code breaks the same promise in the same schedule as `result`. Then the reported
 /// failure is false: shrinking has left a schedule to which the rule does not apply.
-fn testimony(reporter: &Reporter, (name, make): &Named, result: &CheckResult) -> Option<String> {
+fn false_story_note(reporter: &Reporter, (name, make): &Named, result: &CheckResult) -> Option<String> {
     let replay = result.replay.as_ref().filter(|_| result.status != CheckStatus::Undecided)?;
     let token = Token::from_str(replay).expect("the token was made here");
     let witness = make();
     let check = witness.check(&token.check).expect("a witness solves the same exercise");
     // Each witness gets the full time for its own run.
     reporter.send(&Frame::Progress { schedules: 0, situations: 0 });
-    let again = check.run(&witness, &Ask::Witness(token), &mut |_| {});
+    let again = check.run(&witness, &CheckTask::Witness(token), &mut |_| {});
     let why = || format!("reported a false story, because {name} fails in {replay} too: {}", again.message);
     (!again.holds()).then(why)
 }
 
 /// The result of a check, even if the process that ran its code is gone. An error describes a failure of the system
 /// instead.
-fn until_gone(check: &Check, run: impl FnOnce() -> CheckReport) -> Result<CheckReport, String> {
+fn catch_worker_gone(check: &Check, run: impl FnOnce() -> CheckReport) -> Result<CheckReport, String> {
     match catch_unwind(AssertUnwindSafe(run)) {
-        Ok(told) => Ok(told),
-        Err(payload) => match payload.downcast::<Gone>().map(|gone| *gone) {
-            Ok(Gone::Ended { status, message }) => {
+        Ok(reported) => Ok(reported),
+        Err(payload) => match payload.downcast::<WorkerGone>().map(|gone| *gone) {
+            Ok(WorkerGone::Ended { status, message }) => {
                 Ok(CheckReport { result: CheckResult::new(check.name, status, message), note: None })
             }
-            Ok(Gone::Fault(why)) => Err(why),
+            Ok(WorkerGone::Fault(why)) => Err(why),
             Err(payload) => resume_unwind(payload),
         },
     }

@@ -92,12 +92,12 @@ mod tests {
         let shown = dump(&bytes, Some(500));
         assert!(shown.lines().count() < 20, "{shown}");
         assert!(shown.contains("^^ offset 500") && shown.contains("more bytes"), "{shown}");
-        let told: usize = shown
+        let counted: usize = shown
             .lines()
             .filter(|line| line.contains('…'))
             .filter_map(|l| l.split(' ').find_map(|w| w.parse::<usize>().ok()))
             .sum();
-        assert_eq!(told + shown.matches("ab").count(), 1_000, "every byte is shown or counted");
+        assert_eq!(counted + shown.matches("ab").count(), 1_000, "every byte is shown or counted");
     }
 
     #[test]

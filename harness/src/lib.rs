@@ -9,9 +9,9 @@
 //!
 //! For authors, from the bottom up:
 //!
-//! - [`stage`]: plays one schedule of an async exercise in virtual time and watches it.
+//! - [`async_run`]: plays one schedule of an async exercise in virtual time and watches it.
 //! - [`processes`]: plays exercises whose nodes run in the simulated world of [`sim`].
-//! - [`exercise`]: an exercise is a world and a list of promises about what is seen in it, or functions and their laws.
+//! - [`exercise`]: an exercise is a world and a list of promises about what is seen in it, or about functions.
 //! - [`play`]: runs of nodes that a person steers.
 //! - [`tell`]: turns a finding into a result that a learner can read.
 //! - [`stories`]: saves a failure as a page and in the formats of other tools.
@@ -25,6 +25,7 @@
 //!
 //! Start at `ch01::warm_up`, the smallest whole exercise.
 
+pub mod async_run;
 mod built;
 mod chapter;
 mod compat;
@@ -41,10 +42,11 @@ pub mod remote;
 pub mod remote_runtime;
 pub mod serve;
 pub mod simulation;
-pub mod stage;
 pub mod stories;
 pub mod tell;
 
+#[doc(hidden)]
+pub use compat::stage;
 #[doc(hidden)]
 pub use sim::show_memory_of;
 pub use sim::{Context, Disk, Either, NodeId, Process, Random, Replayed, Torn, testing};

@@ -13,14 +13,17 @@ use serde::{Deserialize, Serialize};
 use sim::Trace;
 use tokio::time::Instant;
 
+#[doc(hidden)]
+pub use crate::compat::names::Gone;
+
 thread_local! {
-    /// When the async play on this thread began. `None` outside of a play, and after its first panic.
+    /// When the async run on this thread began. `None` outside of a run, and after its first panic.
     pub(crate) static BEGAN: Cell<Option<Instant>> = const { Cell::new(None) };
-    /// The virtual time of the play's first panic.
+    /// The virtual time of the run's first panic.
     pub(crate) static PANICKED_MS: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
-/// Records the time of a panic, if it is the first of a play. The other tasks go on, so the trace does not show it.
+/// Records the time of a panic, if it is the first of a run. The other tasks go on, so the trace does not show it.
 fn time_panic() {
     if let Some(began) = BEGAN.take() {
         PANICKED_MS.set(u64::try_from(began.elapsed().as_millis()).ok());
@@ -57,14 +60,14 @@ impl Panic {
     }
 
     /// The message and the location, for people.
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         format!("`{}` at {}", self.message, self.place)
     }
 }
 
 /// Why the promise itself gives no verdict: there is no worker. This value unwinds from wherever a worker was needed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Gone {
+pub enum WorkerGone {
     /// The learner's code has ended the worker.
     Ended {
         /// The resulting status of the check.
@@ -76,7 +79,7 @@ pub enum Gone {
     Fault(String),
 }
 
-impl Gone {
+impl WorkerGone {
     /// Ends the run.
     pub fn unwind(self) -> ! {
         panic::resume_unwind(Box::new(self))
@@ -109,7 +112,7 @@ pub fn watch<T>(work: impl FnOnce() -> T) -> (Option<T>, Vec<Panic>) {
     match result {
         Ok(result) => (Some(result), panics),
         // That is not the learner's panic: it ends the whole check.
-        Err(payload) if payload.is::<Gone>() => panic::resume_unwind(payload),
+        Err(payload) if payload.is::<WorkerGone>() => panic::resume_unwind(payload),
         Err(_) => (None, panics),
     }
 }
@@ -139,8 +142,8 @@ pub fn trial(work: &mut dyn FnMut() -> Trial) -> Trial {
     let (trial, panics) = watch(work);
     let outcome = match panics.first() {
         None => return trial.expect("what did not panic has returned"),
-        Some(panic) if panic.is_todo() => Outcome::NotImplemented(panic.told()),
-        Some(panic) => Outcome::Panicked(panic.told()),
+        Some(panic) if panic.is_todo() => Outcome::NotImplemented(panic.describe()),
+        Some(panic) => Outcome::Panicked(panic.describe()),
     };
     Trial { outcome, evidence: Evidence::default(), trace: Trace::default(), cost: 0 }
 }

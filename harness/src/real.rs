@@ -12,6 +12,9 @@ use crate::processes::{
 };
 use crate::serve::Service;
 
+#[doc(hidden)]
+pub use crate::compat::names::{Door, Sight, Sighting};
+
 /// Everything needed to run an exercise as a real cluster. It is empty for an exercise without nodes.
 #[derive(Default)]
 pub struct RealRunSpec {
@@ -82,7 +85,7 @@ pub struct Place {
 
 /// A [`Fact`] of a real node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Sight {
+pub enum RealFact {
     /// See [`Fact::Asked`].
     Asked(Bytes),
     /// See [`Fact::Told`].
@@ -97,7 +100,7 @@ pub enum Sight {
 
 /// A [`TimedFact`] of a real node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Sighting {
+pub struct TimedRealFact {
     /// When it was seen, in microseconds. A cause has an earlier time than its effect.
     pub at_us: u64,
     /// What the node's wall clock showed then, in milliseconds.
@@ -107,7 +110,7 @@ pub struct Sighting {
     /// The node that the fact is about.
     pub node: NodeId,
     /// The fact itself.
-    pub sight: Sight,
+    pub sight: RealFact,
 }
 
 /// What a client wants to be done now.
@@ -139,13 +142,13 @@ pub trait Client {
     fn due(&mut self, now_ms: u64, is_up: &dyn Fn(NodeId) -> bool) -> Vec<Due>;
 
     /// Takes note of a fact.
-    fn see(&mut self, sighting: &Sighting);
+    fn see(&mut self, timed_fact: &TimedRealFact);
 
     /// Describes a fact, given that the node's view was `before` until then.
-    fn words(&self, before: Option<&Bytes>, sight: &Sight) -> Vec<(Tone, String)>;
+    fn words(&self, before: Option<&Bytes>, sight: &RealFact) -> Vec<(Tone, String)>;
 
     /// Judges these facts by each promise that can decide, and is not [timed](RealRunSpec::timed).
-    fn judge(&self, sightings: &[Sighting], timed: &[&str]) -> Vec<(&'static str, Verdict)>;
+    fn judge(&self, facts: &[TimedRealFact], timed: &[&str]) -> Vec<(&'static str, Verdict)>;
 }
 
 /// How Redis commands become the requests of a store whose clients retry until they are answered.
@@ -187,7 +190,7 @@ pub enum Reply {
 }
 
 impl RealRunSpec {
-    /// The door of an exercise with this playground.
+    /// The specification for an exercise with this playground.
     pub(crate) fn of<X: Workload>(playground: &Playground<X>) -> RealRunSpec {
         RealRunSpec { client: Some(client(playground)), ..RealRunSpec::default() }
     }
@@ -200,25 +203,25 @@ fn client<X: Workload>(playground: &Playground<X>) -> MakeClient {
         let playground = copy(&playground);
         let mut start = (playground.start)();
         start.setup.nodes = nodes.unwrap_or(start.setup.nodes);
-        let (schedule, history) = (start.clone(), nothing_seen(&start));
-        let mut client = Typed { playground, start, schedule, chosen: Vec::new(), wishes: Vec::new(), history };
-        client.wish_from(0);
+        let (schedule, history) = (start.clone(), empty_history(&start));
+        let mut client = TypedClient { playground, start, schedule, chosen: Vec::new(), pending: Vec::new(), history };
+        client.add_entries_from(0);
         Box::new(client)
     })
 }
 
-struct Typed<X: Workload> {
+struct TypedClient<X: Workload> {
     playground: Playground<X>,
     start: Schedule<X>,
     /// The starting schedule, and an entry for each item that was chosen since.
     schedule: Schedule<X>,
     chosen: Vec<X::Ask>,
-    wishes: Vec<Wish<X>>,
+    pending: Vec<PendingEntry<X>>,
     history: History<X>,
 }
 
 /// An entry of the schedule that is not finished yet.
-struct Wish<X: Workload> {
+struct PendingEntry<X: Workload> {
     node: NodeId,
     ask: X::Ask,
     due_ms: u64,
@@ -228,31 +231,31 @@ struct Wish<X: Workload> {
     is_awaited: bool,
 }
 
-impl<X: Workload> Typed<X> {
+impl<X: Workload> TypedClient<X> {
     fn items(&self, node: NodeId) -> Vec<(&'static str, X::Ask)> {
         (self.playground.menu)(&Menu { start: &self.start, node, earlier: &self.chosen })
     }
 
     /// Adds the entries from this index on, which are new. The implied entries follow from all entries, so they are
     /// made again.
-    fn wish_from(&mut self, first: usize) {
-        self.wishes.retain(|wish| !wish.is_implied);
+    fn add_entries_from(&mut self, first: usize) {
+        self.pending.retain(|entry| !entry.is_implied);
         for (place, entry) in X::played(&self.schedule).entries.iter().enumerate().skip(first) {
             if let Entry::Ask { node, ask, at_ms } = entry {
                 let is_implied = place >= self.schedule.entries.len();
                 let (node, ask, due_ms) = (*node, ask.clone(), *at_ms);
-                self.wishes.push(Wish { node, ask, due_ms, is_implied, is_awaited: !is_implied });
+                self.pending.push(PendingEntry { node, ask, due_ms, is_implied, is_awaited: !is_implied });
             }
         }
     }
 
-    /// Takes a wish one step further. Returns whether it is still unfinished.
-    fn step(&mut self, wish: &mut Wish<X>, is_up: &dyn Fn(NodeId) -> bool, due: &mut Vec<Due>) -> bool {
+    /// Takes an entry one step further. Returns whether it is still unfinished.
+    fn step(&mut self, entry: &mut PendingEntry<X>, is_up: &dyn Fn(NodeId) -> bool, due: &mut Vec<Due>) -> bool {
         let now_ms = self.history.now_ms;
-        let (node, request, again) = match X::step(&wish.ask, wish.node, &self.history) {
+        let (node, request, again) = match X::step(&entry.ask, entry.node, &self.history) {
             Step::At(at_ms, _) | Step::Repeat { at_ms, .. } if at_ms > now_ms => return true,
             Step::Wait => return true,
-            Step::Ask(request) | Step::At(_, request) => (wish.node, request, false),
+            Step::Ask(request) | Step::At(_, request) => (entry.node, request, false),
             Step::Repeat { node, request, .. } => (node, request, true),
             Step::Lie(lies) => {
                 due.extend(lies.iter().map(|(liar, to, lie)| Due::Lie(*liar, *to, Bytes::of(lie))));
@@ -260,7 +263,7 @@ impl<X: Workload> Typed<X> {
                 return false;
             }
             Step::Skip => {
-                due.extend(wish.is_awaited.then_some(Due::Skip(wish.node)));
+                due.extend(entry.is_awaited.then_some(Due::Skip(entry.node)));
                 return false;
             }
         };
@@ -268,14 +271,20 @@ impl<X: Workload> Typed<X> {
             return true;
         }
         let (request, at_us) = (Bytes::of(&request), now_ms * 1_000);
-        self.see(&Sighting { at_us, clock_ms: 0, on_arrival: false, node, sight: Sight::Asked(request.clone()) });
+        self.see(&TimedRealFact {
+            at_us,
+            clock_ms: 0,
+            on_arrival: false,
+            node,
+            sight: RealFact::Asked(request.clone()),
+        });
         due.push(Due::Ask(node, request));
-        wish.is_awaited = false;
+        entry.is_awaited = false;
         again
     }
 }
 
-impl<X: Workload> Client for Typed<X> {
+impl<X: Workload> Client for TypedClient<X> {
     fn places(&self) -> Vec<Place> {
         let place = |(node, config): (NodeId, X::Config)| Place {
             config: Bytes::of(&config),
@@ -298,33 +307,33 @@ impl<X: Workload> Client for Typed<X> {
         let (_, ask) = self.items(node).swap_remove(item);
         self.chosen.push(ask.clone());
         self.schedule.entries.push(Entry::Ask { node, ask, at_ms: now_ms });
-        self.wish_from(self.schedule.entries.len() - 1);
+        self.add_entries_from(self.schedule.entries.len() - 1);
     }
 
     fn due(&mut self, now_ms: u64, is_up: &dyn Fn(NodeId) -> bool) -> Vec<Due> {
         self.history.now_ms = now_ms;
-        let (mut wishes, mut due) = (std::mem::take(&mut self.wishes), Vec::new());
-        wishes.retain_mut(|wish| wish.due_ms > now_ms || self.step(wish, is_up, &mut due));
-        self.wishes = wishes;
+        let (mut pending, mut due) = (std::mem::take(&mut self.pending), Vec::new());
+        pending.retain_mut(|entry| entry.due_ms > now_ms || self.step(entry, is_up, &mut due));
+        self.pending = pending;
         due
     }
 
-    fn see(&mut self, sighting: &Sighting) {
-        note(&mut self.history, sighting);
+    fn see(&mut self, timed_fact: &TimedRealFact) {
+        record_fact(&mut self.history, timed_fact);
     }
 
-    fn words(&self, before: Option<&Bytes>, sight: &Sight) -> Vec<(Tone, String)> {
+    fn words(&self, before: Option<&Bytes>, sight: &RealFact) -> Vec<(Tone, String)> {
         match sight {
-            Sight::Asked(request) => vec![(Tone::Plain, request.read::<X::Input>().to_string())],
-            Sight::Told(answer) => vec![(Tone::Good, answer.read::<X::Output>().to_string())],
-            Sight::Shows(view) => X::news(before.map(Bytes::read).as_ref(), &view.read()),
-            Sight::Heard(..) | Sight::Crashed => Vec::new(),
+            RealFact::Asked(request) => vec![(Tone::Plain, request.read::<X::Input>().to_string())],
+            RealFact::Told(answer) => vec![(Tone::Good, answer.read::<X::Output>().to_string())],
+            RealFact::Shows(view) => X::news(before.map(Bytes::read).as_ref(), &view.read()),
+            RealFact::Heard(..) | RealFact::Crashed => Vec::new(),
         }
     }
 
-    fn judge(&self, sightings: &[Sighting], timed: &[&str]) -> Vec<(&'static str, Verdict)> {
-        let mut history = History { lies: self.history.lies.clone(), ..nothing_seen(&self.start) };
-        sightings.iter().for_each(|sighting| note(&mut history, sighting));
+    fn judge(&self, facts: &[TimedRealFact], timed: &[&str]) -> Vec<(&'static str, Verdict)> {
+        let mut history = History { lies: self.history.lies.clone(), ..empty_history(&self.start) };
+        facts.iter().for_each(|timed_fact| record_fact(&mut history, timed_fact));
         history.now_ms = history.facts.last().map_or(0, TimedFact::at_ms);
         (history.run.heal_ms, history.run.end_ms) = (history.now_ms, history.now_ms);
         let promises = self.playground.promises.iter().filter(|(name, _)| !timed.contains(name));
@@ -332,28 +341,24 @@ impl<X: Workload> Client for Typed<X> {
     }
 }
 
-fn nothing_seen<X: Workload>(start: &Schedule<X>) -> History<X> {
+fn empty_history<X: Workload>(start: &Schedule<X>) -> History<X> {
     let nodes = start.setup.nodes;
     let (up, disks, written) = (vec![true; nodes], vec![(0, 0); nodes], vec![0; nodes]);
     History { up, disks, written, ..History::new(start.setup.clone()) }
 }
 
-fn note<X: Workload>(history: &mut History<X>, sighting: &Sighting) {
-    let &Sighting { at_us, clock_ms, on_arrival, node, ref sight } = sighting;
+fn record_fact<X: Workload>(history: &mut History<X>, timed_fact: &TimedRealFact) {
+    let &TimedRealFact { at_us, clock_ms, on_arrival, node, ref sight } = timed_fact;
     let mut push = |fact| {
         let event = EventId(history.facts.len() as u32);
         history.facts.push(TimedFact { at_us, clock_ms, on_arrival, node, event, fact });
     };
     match sight {
-        Sight::Asked(request) => push(Fact::Asked(request.read())),
-        Sight::Told(answer) => push(Fact::Told(answer.read())),
-        Sight::Shows(_) if size_of::<X::View>() == 0 => {}
-        Sight::Shows(view) => push(Fact::Shows(view.read())),
-        Sight::Heard(from, message) => push(Fact::Heard { from: *from, message: message.read() }),
-        Sight::Crashed => [Fact::Crashed, Fact::Interrupted].into_iter().for_each(push),
+        RealFact::Asked(request) => push(Fact::Asked(request.read())),
+        RealFact::Told(answer) => push(Fact::Told(answer.read())),
+        RealFact::Shows(_) if size_of::<X::View>() == 0 => {}
+        RealFact::Shows(view) => push(Fact::Shows(view.read())),
+        RealFact::Heard(from, message) => push(Fact::Heard { from: *from, message: message.read() }),
+        RealFact::Crashed => [Fact::Crashed, Fact::Interrupted].into_iter().for_each(push),
     }
 }
-
-// Its name in version 0.2.0.
-#[doc(hidden)]
-pub use self::RealRunSpec as Door;

@@ -20,7 +20,10 @@ use serde::de::DeserializeOwned;
 use sim::codec;
 use sim::remote::Spawner;
 
-use crate::panics::{self, Gone, Panic};
+use crate::panics::{self, Panic, WorkerGone};
+
+#[doc(hidden)]
+pub use crate::compat::names::{hear, heard, start_from};
 
 /// How long an answer may be, in bytes.
 pub const MAX_ANSWER_BYTES: usize = 16 << 20;
@@ -59,14 +62,14 @@ pub trait WorkerPool: Send {
     fn heard(&mut self) -> Vec<u8>;
 
     /// The exit status of the worker with this number, which has hung up. No worker is left afterwards.
-    fn exit_status(&mut self, number: u32) -> Gone;
+    fn exit_status(&mut self, number: u32) -> WorkerGone;
 }
 
 static POOL: OnceLock<Mutex<Box<dyn WorkerPool>>> = OnceLock::new();
-static HEARD: AtomicBool = AtomicBool::new(false);
+static KEEPS_PRINTS: AtomicBool = AtomicBool::new(false);
 
 /// Uses `pool` to spawn workers from now on.
-pub fn start_from(pool: Box<dyn WorkerPool>) {
+pub fn set_worker_pool(pool: Box<dyn WorkerPool>) {
     assert!(POOL.set(Mutex::new(pool)).is_ok(), "a judge has one pool of workers");
 }
 
@@ -82,12 +85,12 @@ fn pool<T>(ask: impl FnOnce(&mut dyn WorkerPool) -> T) -> T {
 
 /// Sets whether the prints of workers are kept from now on. Of the many runs of a check, only the reported run needs
 /// them.
-pub fn hear(heard: bool) {
-    HEARD.store(heard, Ordering::Relaxed);
+pub fn keep_prints(is_on: bool) {
+    KEEPS_PRINTS.store(is_on, Ordering::Relaxed);
 }
 
 /// The kept prints of workers since the last call. Empty if there are no workers.
-pub fn heard() -> Vec<u8> {
+pub fn take_prints() -> Vec<u8> {
     if is_remote() { pool(|pool| pool.heard()) } else { Vec::new() }
 }
 
@@ -102,9 +105,9 @@ pub struct Line {
 
 /// Spawns a worker.
 pub fn spawn() -> Line {
-    match pool(|pool| pool.spawn(HEARD.load(Ordering::Relaxed))) {
+    match pool(|pool| pool.spawn(KEEPS_PRINTS.load(Ordering::Relaxed))) {
         Ok(line) => line,
-        Err(error) => Gone::Fault(format!("no process could be started for the code: {error}")).unwind(),
+        Err(error) => WorkerGone::Fault(format!("no process could be started for the code: {error}")).unwind(),
     }
 }
 
@@ -113,7 +116,7 @@ pub const SPAWNER: Spawner = Spawner { spawn: || Box::new(spawn()), refuse };
 
 /// Ends the run of a worker that has sent something that an honest worker never sends.
 pub fn refuse(why: &str) -> ! {
-    Gone::Ended {
+    WorkerGone::Ended {
         status: CheckStatus::Aborted,
         message: format!("your code wrote to the pipe that only the grader may write to: {why}"),
     }
@@ -121,7 +124,7 @@ pub fn refuse(why: &str) -> ! {
 }
 
 fn too_long(bytes: usize, most_bytes: usize) -> ! {
-    Gone::Ended {
+    WorkerGone::Ended {
         status: CheckStatus::Aborted,
         message: format!("your code answered with {bytes} bytes; the limit is {most_bytes}"),
     }

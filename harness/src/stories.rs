@@ -76,7 +76,7 @@ mod tests {
 
     use super::*;
 
-    fn told(trace: &Trace) -> Story<'_> {
+    fn story_of(trace: &Trace) -> Story<'_> {
         Story {
             exercise: "flaky_rpc",
             promise: "A lost request is retried",
@@ -126,7 +126,7 @@ mod tests {
         let scratch = Scratch::new("kept");
         let mut trace = Trace::new(["client"]);
         trace.note(0, Lane(0), Tone::Bad, "gives up");
-        let page = Stories::new(&scratch.0).keep("a_check", &told(&trace)).expect("the folder can be written");
+        let page = Stories::new(&scratch.0).keep("a_check", &story_of(&trace)).expect("the folder can be written");
         assert_eq!(page, scratch.0.join("flaky_rpc/a_check.html"));
         let expected = ["a_check.html", "a_check.jsonl", "a_check.shiviz.log", "a_check.trace.json"];
         assert_eq!(scratch.names("flaky_rpc"), expected);
@@ -141,7 +141,7 @@ mod tests {
         let (scratch, mut trace) = (Scratch::new("huge"), Trace::new(["client"]));
         for more in [1, MOST_EVENTS] {
             (0..more).for_each(|_| _ = trace.note(0, Lane(0), Tone::Plain, "ticks"));
-            Stories::new(&scratch.0).keep("a_check", &told(&trace)).expect("the folder can be written");
+            Stories::new(&scratch.0).keep("a_check", &story_of(&trace)).expect("the folder can be written");
         }
         assert_eq!(scratch.names("flaky_rpc"), ["a_check.html"]);
     }
@@ -149,7 +149,7 @@ mod tests {
     #[test]
     fn where_there_was_no_run_there_is_a_page_alone() {
         let scratch = Scratch::new("no-run");
-        Stories::new(&scratch.0).keep("a_law", &told(&Trace::default())).expect("the folder can be written");
+        Stories::new(&scratch.0).keep("a_law", &story_of(&Trace::default())).expect("the folder can be written");
         assert_eq!(scratch.names("flaky_rpc"), ["a_law.html"]);
     }
 
@@ -157,7 +157,7 @@ mod tests {
     fn a_folder_that_cannot_be_made_is_told_in_a_sentence() {
         let scratch = Scratch::new("refused");
         fs::write(scratch.0.join("taken"), "").expect("the temporary folder can be written");
-        let refused = Stories::new(scratch.0.join("taken")).keep("a_check", &told(&Trace::default()));
+        let refused = Stories::new(scratch.0.join("taken")).keep("a_check", &story_of(&Trace::default()));
         let message = refused.expect_err("a file is no folder");
         assert!(message.starts_with("The page of this story could not be kept: "), "{message}");
         assert_eq!(scratch.names(""), ["taken"]);

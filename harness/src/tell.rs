@@ -14,6 +14,9 @@ use sim::{EventId, Kind, Lane, Tone, Trace};
 
 use crate::stories::Stories;
 
+#[doc(hidden)]
+pub use crate::compat::names::Told;
+
 /// Where a finding was made.
 pub struct Context<'a> {
     /// The chapter's id.
@@ -35,17 +38,18 @@ pub struct Medium<'a> {
     pub width: Option<usize>,
 }
 
-/// How many lines a [brief](Breach::briefly) diagram has.
+/// How many lines a [brief](Breach::with_brief_diagram) diagram has.
 const BRIEF_ROWS: usize = 6;
 
-const CHANCE: &str = "Your code behaved differently when the same schedule was run a second time, so no verdict could be trusted. \
+const NONDETERMINISM: &str = "Your code behaved differently when the same schedule was run a second time, so no \
+     verdict could be trusted. \
      Usual causes: the order in which a HashMap or HashSet is iterated (use a BTreeMap), std::time::Instant or \
      SystemTime (use tokio::time::Instant, or in a process the clocks of its context), rand::rng() or another \
      unseeded source (use the generator that was handed to you), threads and spawn_blocking, a static that outlives \
      one run.";
 
 /// The result of running a check.
-pub(crate) struct Ran {
+pub(crate) struct CheckRun {
     pub finding: Finding,
     pub schedules: u64,
     /// The promise that has drawn and judged the run, if that may be another than the check that it counts for.
@@ -56,9 +60,9 @@ pub(crate) struct Ran {
     pub note: Option<String>,
 }
 
-impl Ran {
+impl CheckRun {
     pub fn of((finding, schedules): (Finding, u64)) -> Self {
-        Ran { finding, schedules, promise: None, also: String::new(), note: None }
+        CheckRun { finding, schedules, promise: None, also: String::new(), note: None }
     }
 }
 
@@ -71,9 +75,9 @@ pub struct CheckReport {
 }
 
 /// Turns a finding into a check's report.
-pub(crate) fn result(check: &str, context: &Context, ran: Ran) -> CheckReport {
+pub(crate) fn check_report(check: &str, context: &Context, check_run: CheckRun) -> CheckReport {
     let plain = |status, message: String| CheckReport { result: CheckResult::new(check, status, message), note: None };
-    let Ran { finding, schedules, promise, also, .. } = ran;
+    let CheckRun { finding, schedules, promise, also, .. } = check_run;
     let check = promise.unwrap_or(check);
     match finding {
         Finding::Holds if also.is_empty() => plain(CheckStatus::Holds, String::new()),
@@ -81,7 +85,7 @@ pub(crate) fn result(check: &str, context: &Context, ran: Ran) -> CheckReport {
         Finding::NotImplemented(message) => plain(CheckStatus::NotImplemented, message),
         Finding::NoEvidence(need) => plain(CheckStatus::Undecided, no_evidence(need)),
         Finding::NotDeterministic(failure) => {
-            let message = CHANCE.to_owned();
+            let message = NONDETERMINISM.to_owned();
             with_story(plain(CheckStatus::Undecided, message).result, check, context, Breach::default(), failure)
         }
         Finding::Panicked(message, mut failure) => {
@@ -99,8 +103,8 @@ pub(crate) fn result(check: &str, context: &Context, ran: Ran) -> CheckReport {
     }
 }
 
-/// The event that shows a panic. A stage records the panic, because other tasks go on after it. Any other run ends with
-/// the panic, and gets the event here.
+/// The event that shows a panic. An async run records the panic, because other tasks go on after it. Any other run
+/// ends with the panic, and gets the event here.
 fn panic_in(trace: &mut Trace) -> Option<EventId> {
     let end_us = trace.events.last()?.at_us;
     let recorded = trace.events.iter().position(|event| matches!(event.kind, Kind::World { tone: Tone::Bad, .. }));
@@ -119,7 +123,7 @@ fn no_evidence(need: &str) -> String {
 }
 
 /// Whether a breach is something that did not happen in time, and that the events before it explain.
-pub(crate) fn is_missed(breach: &Breach) -> bool {
+pub(crate) fn is_missed_deadline(breach: &Breach) -> bool {
     breach.remark.as_ref().is_some_and(|remark| !remark.is_brief)
 }
 
@@ -133,12 +137,12 @@ fn diagrams(context: &Context, breach: &Breach, trace: &Trace, width: usize) -> 
         view.max_rows = BRIEF_ROWS;
     }
     let least_rows = if context.medium.width.is_some() { BRIEF_ROWS } else { view.max_rows };
-    in_sizes(trace, &view, if is_missed(breach) { Focus::Missing } else { Focus::Happened }, least_rows)
+    in_sizes(trace, &view, if is_missed_deadline(breach) { Focus::Missing } else { Focus::Happened }, least_rows)
 }
 
 fn screen(breach: &Breach, trace: &Trace, shorter_diagrams: Vec<Text>, width: usize) -> Screen {
     const INDENT: usize = 2;
-    let deadline = breach.focus.filter(|_| is_missed(breach));
+    let deadline = breach.focus.filter(|_| is_missed_deadline(breach));
     Screen {
         promise: breach.promise.map(str::to_owned),
         events: breach.focus.map_or(trace.len(), |focus| focus.0),
@@ -175,7 +179,7 @@ fn with_story(
             .map_or_else(Screen::default, |width| screen(&breach, &failure.trace, diagrams, width)),
     };
     let result = CheckResult { replay: Some(token.to_string()), counterexample: Some(counterexample), ..result };
-    let kept = context.medium.stories.map(|stories| keep(stories, &result, context, &failure.trace, &breach));
+    let kept = context.medium.stories.map(|stories| save_story(stories, &result, context, &failure.trace, &breach));
     match kept {
         None => CheckReport { result, note: None },
         Some(Ok(page)) => CheckReport { result: CheckResult { page: Some(page), ..result }, note: None },
@@ -184,7 +188,7 @@ fn with_story(
 }
 
 /// Saves the story of a result that has one, and returns the path of its page.
-fn keep(
+fn save_story(
     stories: &Stories,
     result: &CheckResult,
     context: &Context,
@@ -238,17 +242,13 @@ pub(crate) fn as_plain_text(result: &CheckResult, printed: &str) -> String {
     text
 }
 
-// Its name in version 0.2.0.
-#[doc(hidden)]
-pub use self::CheckReport as Told;
-
 #[cfg(test)]
 mod tests {
     use explore::RunId;
 
     use super::*;
 
-    fn told(width: Option<usize>, finding: impl FnOnce(Failure) -> Finding) -> CheckResult {
+    fn result_of(width: Option<usize>, finding: impl FnOnce(Failure) -> Finding) -> CheckResult {
         let mut trace = Trace::new(["registry", "balancer", "i1", "i2", "i3", "i4"]);
         for nth in 0..20 {
             let message = trace.send(nth * 1_000, Lane(1), Lane(5), "a label that is rather long, ".repeat(2));
@@ -259,7 +259,7 @@ mod tests {
         let failure = Failure { schedule, entries: Vec::new(), entries_before: 0, trace };
         let context =
             Context { chapter: "ch01", exercise: "toy", whole: false, medium: Medium { stories: None, width } };
-        result("check", &context, Ran::of((finding(failure), 1))).result
+        check_report("check", &context, CheckRun::of((finding(failure), 1))).result
     }
 
     fn diagram(result: &CheckResult) -> String {
@@ -269,7 +269,7 @@ mod tests {
     #[test]
     fn the_width_changes_the_drawings_and_nothing_else() {
         let breach = Breach::new("wrong", "", "").with_intervals(|width| Text::plain(&"─".repeat(width)));
-        let broken = |width| told(width, |failure| Finding::Broken(breach.clone(), failure));
+        let broken = |width| result_of(width, |failure| Finding::Broken(breach.clone(), failure));
         let usual = broken(None);
         assert!(diagram(&usual).lines().any(|line| line.chars().count() > 78));
         for width in [58, 78] {
@@ -283,7 +283,7 @@ mod tests {
 
     #[test]
     fn the_story_of_a_panic_ends_with_the_panic() {
-        let drawn = diagram(&told(None, |failure| Finding::Panicked("oops".to_owned(), failure)));
+        let drawn = diagram(&result_of(None, |failure| Finding::Panicked("oops".to_owned(), failure)));
         let last = drawn.lines().last().unwrap_or_default();
         assert!(last.contains("your code panics") && last.ends_with('◀'), "{drawn}");
     }
@@ -291,13 +291,13 @@ mod tests {
     #[test]
     fn an_earlier_event_that_never_happened_is_left_out() {
         let breach = Breach::new("wrong", "", "").at(EventId(39)).because(EventId(40));
-        assert!(diagram(&told(Some(78), |failure| Finding::Broken(breach, failure))).contains('◀'));
+        assert!(diagram(&result_of(Some(78), |failure| Finding::Broken(breach, failure))).contains('◀'));
     }
 
     #[test]
     fn only_a_story_for_a_screen_has_shorter_diagrams_and_names_its_promise() {
         let breach = Breach::new("wrong", "", "").at(EventId(39)).of_promise("another").of_promise("a_third");
-        let [json, screen] = [None, Some(78)].map(|width| told(width, |it| Finding::Broken(breach.clone(), it)));
+        let [json, screen] = [None, Some(78)].map(|width| result_of(width, |it| Finding::Broken(breach.clone(), it)));
         assert_eq!((json.promise(), screen.promise()), ("check", "another"));
         assert_eq!(json.counterexample.unwrap().screen, Screen::default());
         assert!(!screen.counterexample.unwrap().screen.shorter_diagrams.is_empty());

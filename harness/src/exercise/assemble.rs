@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::check::Check;
+use super::definition::Exercise;
 use super::table::{self, Spec};
-use super::test::Test;
-use super::triggered::Known;
-use super::triggering::Triggering;
-use super::whole::Exercise;
+use super::test::PromiseTest;
+use super::trigger_world::TriggerWorld;
+use super::triggered_runs::PromiseTests;
 use super::world::{Promise, World};
 use crate::play::Playable;
 use crate::processes::{Clients, Nodes, Playground, Steerable, Workload};
@@ -54,7 +54,7 @@ impl Exercise {
         );
         let timed = promises.iter().filter(|promise| promise.is_timed).map(|promise| promise.name).collect();
         let real = RealRunSpec { timed, ..RealRunSpec::of(&playground) };
-        let Bound { tests, triggered, checks } = bound(Clients { nodes }, promises);
+        let BoundTable { tests, triggered, checks } = bind_table(Clients { nodes }, promises);
         let playable: Box<dyn Playable> =
             Box::new(Steerable { clients: Clients { nodes }, tests, triggered, playground });
         Exercise { playable: Some(playable), real, ..Exercise::new(chapter, id, checks) }
@@ -66,34 +66,35 @@ impl Exercise {
     ///
     /// As [`new`](Exercise::new) does.
     pub fn from_table<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Spec<W>>) -> Self {
-        Exercise::new(chapter, id, bound(world, promises).checks)
+        Exercise::new(chapter, id, bind_table(world, promises).checks)
     }
 }
 
 /// The promises of an exercise in its world.
-struct Bound<W: World> {
-    tests: Vec<Arc<Test<W>>>,
+struct BoundTable<W: World> {
+    tests: Vec<Arc<PromiseTest<W>>>,
     /// The runs with triggered faults that some of them have.
-    triggered: Vec<Arc<Test<Triggering<W>>>>,
+    triggered: Vec<Arc<PromiseTest<TriggerWorld<W>>>>,
     checks: Vec<Check>,
 }
 
-fn bound<W: World>(world: W, promises: Vec<Spec<W>>) -> Bound<W> {
+fn bind_table<W: World>(world: W, promises: Vec<Spec<W>>) -> BoundTable<W> {
     let (mut left, world) = (world.scenarios(), Arc::new(world));
     let invariants: Vec<_> = promises.iter().filter_map(|promise| Some((promise.name, promise.played?))).collect();
     let bind = |mut promise: Spec<W>| {
         promise.own.extremes.extend(left.extract_if(.., |scenario| scenario.promise == promise.name));
         let later = (promise.own.triggered.take(), std::mem::take(&mut promise.own.searches));
-        (Arc::new(Test::new(world.clone(), promise)), later)
+        (Arc::new(PromiseTest::new(world.clone(), promise)), later)
     };
     let (tests, later): (Vec<_>, Vec<_>) = table::by_promise(promises).into_iter().map(bind).unzip();
     assert!(left.is_empty(), "a scenario names `{}`, which is no promise of its exercise", left[0].promise);
     let (mut triggered, mut checks) = (Vec::new(), Vec::new());
     for (test, (pending, searches)) in tests.iter().zip(later) {
-        let made = pending.map(|pending| pending.make(Known { usual: test, all: &tests, invariants: &invariants }));
+        let made =
+            pending.map(|pending| pending.make(PromiseTests { usual: test, all: &tests, invariants: &invariants }));
         let (with_triggers, runs) = made.unzip();
         triggered.extend(with_triggers);
         checks.push(Check::of(test.name, runs.unwrap_or_else(|| test.clone()), searches));
     }
-    Bound { tests, triggered, checks }
+    BoundTable { tests, triggered, checks }
 }

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use explore::{Failure, Outcome, RunId, SearchEngine, Token, TokenError};
 
 use super::numbering::Generated;
-use super::runs::Generator;
+use super::runs::PromiseRuns;
 
 /// A promise bound to the code that should keep it.
 pub struct Check {
     /// The name of the promise.
     pub name: &'static str,
-    pub(super) runs: Arc<dyn Generator>,
+    pub(super) runs: Arc<dyn PromiseRuns>,
     pub(super) searches: Vec<Search>,
 }
 
@@ -20,17 +20,17 @@ pub(crate) struct Search {
     pub name: &'static str,
     /// The check that lists it.
     pub check: &'static str,
-    pub look: Box<dyn SearchEngine>,
+    pub engine: Box<dyn SearchEngine>,
 }
 
-/// A spelled-out run begins with a mark for the search that found it: nothing for the first search, `B-` for the
+/// A spelled-out run begins with a prefix for the search that found it: nothing for the first search, `B-` for the
 /// second.
-pub(super) fn mark(look: usize) -> String {
-    if look == 0 { String::new() } else { format!("{}-", char::from(b'A' + look as u8)) }
+pub(super) fn search_prefix(position: usize) -> String {
+    if position == 0 { String::new() } else { format!("{}-", char::from(b'A' + position as u8)) }
 }
 
 impl Check {
-    pub(super) fn of(name: &'static str, runs: Arc<dyn Generator>, searches: Vec<Search>) -> Self {
+    pub(super) fn of(name: &'static str, runs: Arc<dyn PromiseRuns>, searches: Vec<Search>) -> Self {
         Check { name, runs, searches }
     }
 
@@ -54,18 +54,20 @@ impl Check {
         self.runs.checks().into_iter().chain(self.searches.iter().map(|search| search.check)).collect()
     }
 
-    pub(super) fn searched(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
+    pub(super) fn replay_search(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
         let RunId::Spelled(steps) = &token.schedule else { return Err(TokenError::OtherVersion) };
-        let own = |(place, Search { look, .. }): (usize, &Search)| {
-            let own = steps.strip_prefix(&mark(place)).filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()));
-            Some(look.replay(own?))
+        let own = |(place, Search { engine, .. }): (usize, &Search)| {
+            let own = steps
+                .strip_prefix(&search_prefix(place))
+                .filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()));
+            Some(engine.replay(own?))
         };
         let (outcome, failure) = self.searches.iter().enumerate().find_map(own).ok_or(TokenError::OtherVersion)??;
         Ok((outcome, Failure { schedule: token.schedule.clone(), ..failure }))
     }
 
     /// The token of the run that has the same numbers in this version.
-    pub(crate) fn by_numbers(&self, token: &Token) -> Token {
-        token.by_numbers(|seed, index| self.digest(seed, index))
+    pub(crate) fn with_current_digest(&self, token: &Token) -> Token {
+        token.with_current_digest(|seed, index| self.digest(seed, index))
     }
 }

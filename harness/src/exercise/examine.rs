@@ -5,10 +5,10 @@ use report::probe::Probe;
 use report::{CheckResult, CheckStatus, OLD_TOKEN};
 use sim::{EventId, Trace, inspect};
 
-use super::check::{Check, mark};
-use super::runs::Probed;
-use super::whole::Exercise;
-use crate::tell::{self, CheckReport, Ran};
+use super::check::{Check, search_prefix};
+use super::definition::Exercise;
+use super::runs::ScenarioProbe;
+use crate::tell::{self, CheckReport, CheckRun};
 use crate::{memory, play, remote, stories};
 
 /// How often a check makes as many runs again, while it lacks evidence. With an unlucky seed, the usual runs may have no
@@ -17,7 +17,7 @@ const MAX_SPARE_ROUNDS: usize = 3;
 
 /// What to do with a check.
 #[derive(Clone, Debug)]
-pub enum Ask {
+pub enum CheckTask {
     /// Grade the check.
     Examine(Options),
     /// Run one schedule again. If this version of the course does not have it, grade the check with its seed.
@@ -26,13 +26,13 @@ pub enum Ask {
     Witness(Token),
 }
 
-/// The finding with this mark in front of its spelled-out run.
-fn marked(mut finding: Finding, mark: &str) -> Finding {
+/// The finding with this prefix in front of its spelled-out run.
+fn with_search_prefix(mut finding: Finding, prefix: &str) -> Finding {
     if let Finding::Broken(_, failure) | Finding::Panicked(_, failure) | Finding::NotDeterministic(failure) =
         &mut finding
         && let RunId::Spelled(steps) = &mut failure.schedule
     {
-        steps.insert_str(0, mark);
+        steps.insert_str(0, prefix);
     }
     finding
 }
@@ -45,20 +45,22 @@ impl Check {
     }
 
     /// The usual runs, then the searches, then the extreme scenarios, until one finds something.
-    fn examine(&self, exercise: &Exercise, options: Options, at: &mut dyn FnMut(RunProgress)) -> Ran {
+    fn examine(&self, exercise: &Exercise, options: Options, on_progress: &mut dyn FnMut(RunProgress)) -> CheckRun {
         let (sources, mut evidence, mut schedules) = (self.sources(exercise), Evidence::default(), 0);
-        let found =
-            |source: &Check, finding, schedules| Ran { promise: Some(source.name), ..Ran::of((finding, schedules)) };
+        let found = |source: &Check, finding, schedules| CheckRun {
+            promise: Some(source.name),
+            ..CheckRun::of((finding, schedules))
+        };
         for round in 0..=if options.deep { 0 } else { MAX_SPARE_ROUNDS } {
             for source in &sources {
                 let numbering = source.runs.numbering();
                 let indices = match round.checked_sub(1) {
                     None => numbering.runs_of(self.name, options),
-                    Some(spare) => numbering.spare(self.name, spare),
+                    Some(spare) => numbering.spare_runs(self.name, spare),
                 };
                 let mut on = |step| match step {
-                    RunProgress::Schedule(nth) => at(RunProgress::Schedule(schedules + nth)),
-                    step => at(step),
+                    RunProgress::Schedule(nth) => on_progress(RunProgress::Schedule(schedules + nth)),
+                    step => on_progress(step),
                 };
                 match source.runs.examine(options.seed, &indices, &mut evidence, &mut on) {
                     (Finding::Holds, more) => schedules += more,
@@ -75,24 +77,27 @@ impl Check {
         let mut searched = Vec::new();
         for source in sources.iter().filter(|_| !options.drawn) {
             for (place, search) in source.searches.iter().enumerate().filter(|(_, search)| search.check == self.name) {
-                match search.look.examine(options.deep, at) {
-                    SearchResult { finding: Finding::Holds, at } if at.is_empty() || searched.contains(&at) => {}
-                    SearchResult { finding: Finding::Holds, at } => searched.push(at),
-                    SearchResult { finding, .. } => return found(source, marked(finding, &mark(place)), schedules),
+                match search.engine.examine(options.deep, on_progress) {
+                    SearchResult { finding: Finding::Holds, at: coverage }
+                        if coverage.is_empty() || searched.contains(&coverage) => {}
+                    SearchResult { finding: Finding::Holds, at: coverage } => searched.push(coverage),
+                    SearchResult { finding, .. } => {
+                        return found(source, with_search_prefix(finding, &search_prefix(place)), schedules);
+                    }
                 }
             }
         }
         for source in &sources {
-            match source.runs.examine_extremes(self.name, options, at) {
+            match source.runs.examine_extremes(self.name, options, on_progress) {
                 (Finding::Holds, more) => schedules += more,
                 (finding, more) => return found(source, finding, schedules + more),
             }
         }
-        Ran { also: searched.join("; "), ..Ran::of((Finding::Holds, schedules)) }
+        CheckRun { also: searched.join("; "), ..CheckRun::of((Finding::Holds, schedules)) }
     }
 
     /// What each scenario and search that counts for this check finds by itself.
-    pub fn probe(&self, exercise: &Exercise, seed: u64, at: &mut dyn FnMut(RunProgress)) -> Vec<Probe> {
+    pub fn probe(&self, exercise: &Exercise, seed: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Vec<Probe> {
         let mut probes = Vec::new();
         for source in self.sources(exercise) {
             let probe = |name: &str, runs, fails, evidence: &Evidence| Probe {
@@ -108,12 +113,17 @@ impl Check {
                     .map(ToString::to_string)
                     .collect(),
             };
-            for Probed { scenario, runs, fails, evidence } in source.runs.probe(self.name, seed, at) {
+            for ScenarioProbe { scenario, runs, fails, evidence } in source.runs.probe(self.name, seed, on_progress) {
                 probes.push(probe(scenario, Some(runs), fails, &evidence));
             }
             for (place, search) in source.searches.iter().enumerate().filter(|(_, search)| search.check == self.name) {
-                let fails = !matches!(search.look.examine(false, at).finding, Finding::Holds);
-                probes.push(probe(&format!("{}{}", mark(place), search.name), None, fails, &Evidence::default()));
+                let fails = !matches!(search.engine.examine(false, on_progress).finding, Finding::Holds);
+                probes.push(probe(
+                    &format!("{}{}", search_prefix(place), search.name),
+                    None,
+                    fails,
+                    &Evidence::default(),
+                ));
             }
         }
         probes
@@ -124,14 +134,14 @@ impl Check {
         &self,
         exercise: &Exercise,
         token: &Token,
-        at: &mut dyn FnMut(RunProgress),
+        on_progress: &mut dyn FnMut(RunProgress),
     ) -> Result<Finding, TokenError> {
         match token.schedule {
-            RunId::Drawn { .. } => self.runs.replay(token, at),
-            RunId::Spelled(_) if play::is_play(token) => play::replay(exercise, token, at),
+            RunId::Drawn { .. } => self.runs.replay(token, on_progress),
+            RunId::Spelled(_) if play::is_play(token) => play::replay(exercise, token, on_progress),
             RunId::Spelled(_) => {
-                at(RunProgress::Story);
-                self.searched(token).map(|(outcome, failure)| Finding::of(outcome, failure))
+                on_progress(RunProgress::Story);
+                self.replay_search(token).map(|(outcome, failure)| Finding::of(outcome, failure))
             }
         }
     }
@@ -140,70 +150,77 @@ impl Check {
     ///
     /// A digest of words can't tell a reworded fault from another run. In another run, the kept entries would be any few,
     /// to which the rule may not apply. So, as in shrinking, a part counts only if the whole run fails.
-    fn failure_by_numbers(&self, token: &Token, at: &mut dyn FnMut(RunProgress)) -> Option<Finding> {
-        let part = self.by_numbers(token);
+    fn failure_by_numbers(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Option<Finding> {
+        let part = self.with_current_digest(token);
         let mut whole = part.clone();
         let RunId::Drawn { kept, lowered, .. } = &mut whole.schedule else { return None };
         (*kept, *lowered) = (None, Vec::new());
-        let mut failure = |token| self.runs.replay(token, at).ok().filter(|found| !matches!(found, Finding::Holds));
+        let mut failure =
+            |token| self.runs.replay(token, on_progress).ok().filter(|found| !matches!(found, Finding::Holds));
         failure(&whole).and_then(|_| failure(&part))
     }
 
     /// What comes nearest to the run of a token that does not fit this version, with a note that says what it is.
-    fn nearest(&self, exercise: &Exercise, token: &Token, at: &mut dyn FnMut(RunProgress)) -> Ran {
-        if let Some(finding) = self.failure_by_numbers(token, at) {
+    fn run_nearest(&self, exercise: &Exercise, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> CheckRun {
+        if let Some(finding) = self.failure_by_numbers(token, on_progress) {
             let note = format!("{OLD_TOKEN}. This is the run that its seed and its numbers name in this version.");
-            return Ran { note: Some(note), ..Ran::of((finding, 1)) };
+            return CheckRun { note: Some(note), ..CheckRun::of((finding, 1)) };
         }
         let seed = if let RunId::Drawn { seed, .. } = token.schedule { seed } else { report::USUAL_SEED };
         let note = format!(
             "{OLD_TOKEN}, and its run can't be found for sure. Its whole check was run instead, with seed {seed}."
         );
-        Ran { note: Some(note), ..self.examine(exercise, Options { seed, ..Options::default() }, at) }
+        CheckRun { note: Some(note), ..self.examine(exercise, Options { seed, ..Options::default() }, on_progress) }
     }
 
-    /// Does what is asked.
-    fn ran(&self, exercise: &Exercise, ask: &Ask, at: &mut dyn FnMut(RunProgress)) -> Result<Ran, TokenError> {
-        let finding = match ask {
-            Ask::Examine(options) => return Ok(self.examine(exercise, *options, at)),
-            Ask::Replay(token) => match self.replay(exercise, token, at) {
-                Err(TokenError::OtherVersion) => return Ok(self.nearest(exercise, token, at)),
+    /// Carries out a task.
+    fn execute(
+        &self,
+        exercise: &Exercise,
+        task: &CheckTask,
+        on_progress: &mut dyn FnMut(RunProgress),
+    ) -> Result<CheckRun, TokenError> {
+        let finding = match task {
+            CheckTask::Examine(options) => return Ok(self.examine(exercise, *options, on_progress)),
+            CheckTask::Replay(token) => match self.replay(exercise, token, on_progress) {
+                Err(TokenError::OtherVersion) => return Ok(self.run_nearest(exercise, token, on_progress)),
                 replayed => replayed?,
             },
-            Ask::Witness(token) if self.runs.is_surely_kept(token) => Finding::Holds,
+            CheckTask::Witness(token) if self.runs.is_surely_kept(token) => Finding::Holds,
             // Every version that can keep a token draws the same runs, so its numbers are enough.
-            Ask::Witness(token) => self.replay(exercise, &self.by_numbers(token), at)?,
+            CheckTask::Witness(token) => self.replay(exercise, &self.with_current_digest(token), on_progress)?,
         };
-        Ok(Ran::of((finding, 1)))
+        Ok(CheckRun::of((finding, 1)))
     }
 
-    /// Runs the check. `at` is called at every step.
-    pub fn run(&self, exercise: &Exercise, ask: &Ask, at: &mut dyn FnMut(RunProgress)) -> CheckResult {
-        self.run_and_keep(exercise, ask, tell::Medium::default(), at).result
+    /// Runs the check. `on_progress` is called at every step.
+    pub fn run(&self, exercise: &Exercise, task: &CheckTask, on_progress: &mut dyn FnMut(RunProgress)) -> CheckResult {
+        self.run_and_report(exercise, task, tell::Medium::default(), on_progress).result
     }
 
     /// Runs the check, and presents the story of a failure as `medium` says.
-    pub fn run_and_keep(
+    pub fn run_and_report(
         &self,
         exercise: &Exercise,
-        ask: &Ask,
+        task: &CheckTask,
         medium: tell::Medium,
-        at: &mut dyn FnMut(RunProgress),
+        on_progress: &mut dyn FnMut(RunProgress),
     ) -> CheckReport {
-        match self.ran(exercise, ask, at) {
-            Ok(mut ran) => {
-                at(RunProgress::Drawing);
-                let is_missed = matches!(&ran.finding, Finding::Broken(breach, _) if tell::is_missed(breach));
-                if medium.stories.is_some() || is_missed && medium.width.is_some() {
-                    let source = ran.promise.and_then(|name| exercise.check(name)).unwrap_or(self);
-                    source.inspect(exercise, &mut ran.finding, at);
+        match self.execute(exercise, task, on_progress) {
+            Ok(mut check_run) => {
+                on_progress(RunProgress::Drawing);
+                let is_missed_deadline =
+                    matches!(&check_run.finding, Finding::Broken(breach, _) if tell::is_missed_deadline(breach));
+                if medium.stories.is_some() || is_missed_deadline && medium.width.is_some() {
+                    let source = check_run.promise.and_then(|name| exercise.check(name)).unwrap_or(self);
+                    source.inspect(exercise, &mut check_run.finding, on_progress);
                 }
-                let whole = matches!(ask, Ask::Replay(_));
+                let whole = matches!(task, CheckTask::Replay(_));
                 let context = tell::Context { chapter: exercise.chapter, exercise: exercise.id, whole, medium };
-                let (schedules, note) = (ran.schedules, ran.note.take());
-                let told = memory::with_room_to_draw(|| tell::result(self.name, &context, ran));
-                let note = note.into_iter().chain(told.note).reduce(|one, next| format!("{one} {next}"));
-                CheckReport { result: CheckResult { schedules, ..told.result }, note }
+                let (schedules, note) = (check_run.schedules, check_run.note.take());
+                let reported = memory::with_room_to_draw(|| tell::check_report(self.name, &context, check_run));
+                let note = note.into_iter().chain(reported.note).reduce(|one, next| format!("{one} {next}"));
+                CheckReport { result: CheckResult { schedules, ..reported.result }, note }
             }
             Err(error) => {
                 let result = CheckResult::new(self.name, CheckStatus::Undecided, format!("token: {error}"));
@@ -214,7 +231,7 @@ impl Check {
 
     /// Plays a failure once more, and records what the nodes hold. This never changes the verdict. If the
     /// run goes differently, for example because a `Debug` changes something, the story is told without the record.
-    fn inspect(&self, exercise: &Exercise, finding: &mut Finding, at: &mut dyn FnMut(RunProgress)) {
+    fn inspect(&self, exercise: &Exercise, finding: &mut Finding, on_progress: &mut dyn FnMut(RunProgress)) {
         let (focus, failure) = match finding {
             Finding::Broken(breach, failure) => (breach.focus, failure),
             Finding::Panicked(_, failure) => (None, failure),
@@ -230,7 +247,7 @@ impl Check {
         let (check, schedule) = (self.name.to_owned(), failure.schedule.clone());
         let token = Token { exercise: exercise.id.to_owned(), check, schedule };
         // This time does not count against the learner.
-        let mut drawing = |step| [step, RunProgress::Drawing].into_iter().for_each(&mut *at);
+        let mut drawing = |step| [step, RunProgress::Drawing].into_iter().for_each(&mut *on_progress);
         let again = inspect::near(focus.unwrap_or(EventId(failure.trace.len())), || {
             self.replay(exercise, &token, &mut drawing)
         });
@@ -240,6 +257,6 @@ impl Check {
         {
             failure.trace = again.trace;
         }
-        at(RunProgress::Drawing);
+        on_progress(RunProgress::Drawing);
     }
 }

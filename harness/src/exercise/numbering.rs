@@ -170,22 +170,22 @@ impl Numbering {
         indices.extend(released);
         indices.extend(after.iter().flat_map(|scenario| scenario.new_runs()));
         let further = options.schedules(indices.len() as u64) - indices.len() as u64;
-        indices.extend(self.further(check).take(further as usize));
+        indices.extend(self.further_runs(check).take(further as usize));
         indices
     }
 
     /// The runs that a normal check adds when its own have lacked some evidence: as many again for each `round`, from 0.
     /// Only random scenarios have any, because another run of a scripted one would be the same.
-    pub fn spare(&self, check: &str, round: usize) -> Vec<u64> {
+    pub fn spare_runs(&self, check: &str, round: usize) -> Vec<u64> {
         if !self.listed_by(check).any(|scenario| scenario.row.depth == Depth::Random) {
             return Vec::new();
         }
         let count = self.runs_of(check, Options::default()).len();
-        self.further(check).skip(round * count).take(count).collect()
+        self.further_runs(check).skip(round * count).take(count).collect()
     }
 
     /// The runs beyond those of a normal check. Its random scenarios take turns, or all if it has no random one.
-    fn further(&self, check: &str) -> impl Iterator<Item = u64> {
+    fn further_runs(&self, check: &str) -> impl Iterator<Item = u64> {
         let mut scenarios: Vec<&Numbered> = self.listed_by(check).filter(|it| it.runs().next().is_some()).collect();
         if scenarios.iter().any(|scenario| scenario.row.depth == Depth::Random) {
             scenarios.retain(|scenario| scenario.row.depth == Depth::Random);

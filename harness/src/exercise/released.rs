@@ -41,7 +41,7 @@ impl Default for Released {
 }
 
 /// Some consecutive indices of one scenario.
-struct Stretch {
+struct IndexRange {
     scenario: &'static str,
     indices: Range<u64>,
     first_number: u64,
@@ -68,30 +68,30 @@ fn parse(head: &str, lines: impl Iterator<Item = &'static str>) -> Option<Releas
     let ["promise", _, "runs", runs, "cycle", cycle] = head.split_whitespace().collect::<Vec<_>>()[..] else {
         return None;
     };
-    let mut stretches = Vec::new();
+    let mut ranges = Vec::new();
     let mut searches = Vec::new();
     for line in lines {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
             ["search", name] => searches.push(name),
             ["scenario", scenario, "step", step, "indices", ref terms @ ..] => {
                 for term in terms {
-                    stretches.push(stretch(scenario, step.parse().ok()?, term)?);
+                    ranges.push(parse_index_range(scenario, step.parse().ok()?, term)?);
                 }
             }
             _ => return None,
         }
     }
     let cycle = range(cycle)?;
-    let run_at = Box::new(move |index| run_at(&stretches, &cycle, index));
+    let run_at = Box::new(move |index| run_at(&ranges, &cycle, index));
     Some(Released { runs: runs.parse().ok()?, run_at, searches })
 }
 
-fn stretch(scenario: &'static str, step: u64, term: &str) -> Option<Stretch> {
+fn parse_index_range(scenario: &'static str, step: u64, term: &str) -> Option<IndexRange> {
     let (indices, first_number) = match term.split_once('=') {
         Some((indices, number)) => (range(indices)?, Some(number.parse().ok()?)),
         None => (range(term)?, None),
     };
-    Some(Stretch { scenario, first_number: first_number.unwrap_or(indices.start), indices, step })
+    Some(IndexRange { scenario, first_number: first_number.unwrap_or(indices.start), indices, step })
 }
 
 /// `2..6`, or `2` for one index.
@@ -102,13 +102,13 @@ fn range(text: &str) -> Option<Range<u64>> {
     }
 }
 
-fn run_at(stretches: &[Stretch], cycle: &Range<u64>, index: u64) -> Option<(&'static str, u64)> {
+fn run_at(ranges: &[IndexRange], cycle: &Range<u64>, index: u64) -> Option<(&'static str, u64)> {
     let period = cycle.end - cycle.start;
     let repetitions = index.saturating_sub(cycle.start).checked_div(period)?;
     let index = index - repetitions * period;
-    let stretch = stretches.iter().find(|stretch| stretch.indices.contains(&index))?;
-    let number = stretch.first_number + (index - stretch.indices.start);
-    Some((stretch.scenario, number.checked_add(repetitions.checked_mul(stretch.step)?)?))
+    let entry = ranges.iter().find(|entry| entry.indices.contains(&index))?;
+    let number = entry.first_number + (index - entry.indices.start);
+    Some((entry.scenario, number.checked_add(repetitions.checked_mul(entry.step)?)?))
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use explore::{Evidence, Finding, Options, RunProgress, Token, TokenError};
 use super::numbering::{Generated, Numbering};
 
 /// What one scenario finds by itself.
-pub(super) struct Probed {
+pub(super) struct ScenarioProbe {
     pub scenario: &'static str,
     pub runs: u64,
     pub fails: bool,
@@ -14,7 +14,7 @@ pub(super) struct Probed {
 
 /// What a promise can do with its generated runs. `check` picks those that count for the check of this name. A number
 /// beside a finding says how many runs were made.
-pub(super) trait Generator: Send + Sync {
+pub(super) trait PromiseRuns: Send + Sync {
     /// Which scenario draws which run.
     fn numbering(&self) -> &Numbering;
 
@@ -24,11 +24,16 @@ pub(super) trait Generator: Send + Sync {
         seed: u64,
         indices: &[u64],
         evidence: &mut Evidence,
-        at: &mut dyn FnMut(RunProgress),
+        on_progress: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64);
 
     /// Makes the runs of the extreme scenarios.
-    fn examine_extremes(&self, _check: &str, _options: Options, _at: &mut dyn FnMut(RunProgress)) -> (Finding, u64) {
+    fn examine_extremes(
+        &self,
+        _check: &str,
+        _options: Options,
+        _on_progress: &mut dyn FnMut(RunProgress),
+    ) -> (Finding, u64) {
         (Finding::Holds, 0)
     }
 
@@ -39,9 +44,9 @@ pub(super) trait Generator: Send + Sync {
     fn checks(&self) -> Vec<&'static str>;
 
     /// Makes the runs of each scenario, also after another one has failed.
-    fn probe(&self, check: &str, seed: u64, at: &mut dyn FnMut(RunProgress)) -> Vec<Probed>;
+    fn probe(&self, check: &str, seed: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Vec<ScenarioProbe>;
 
-    fn replay(&self, token: &Token, at: &mut dyn FnMut(RunProgress)) -> Result<Finding, TokenError>;
+    fn replay(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Result<Finding, TokenError>;
 
     /// Whether a run that is cheaper than a replay shows that the promise is kept.
     fn is_surely_kept(&self, _token: &Token) -> bool {

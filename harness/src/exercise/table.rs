@@ -5,7 +5,7 @@
 //!     .played()
 //!     .scripted("always_ahead", runs(1), always_ahead)
 //!     .random("bad_network", runs(20), bad_network)
-//!     .search("late", look(nodes, small::late, Stamps::default)),
+//!     .search("late", exhaustive(nodes, small::late, Stamps::default)),
 //!
 //! check("the_earlier_promises_hold_through_crashes", &[RESTARTED])
 //!     .testing(CAUSE_FIRST)
@@ -26,12 +26,12 @@ use super::check::Search;
 use super::numbering::{Depth, Row};
 use super::released::Released;
 use super::scenario::{Draw, Scenario, Usual};
-use super::triggered::Pending;
-use super::triggering::Item;
+use super::trigger_world::EntryOrTrigger;
+use super::triggered_runs::TriggeredRunsBuilder;
 use super::world::{Judge, World};
 use crate::compat::table::Claims;
 use crate::processes::extremes::{Allowed, Counts};
-use crate::processes::triggered::{self, Drawer, Schedules};
+use crate::processes::triggered::{self, ScheduleGenerator, Schedules};
 use crate::processes::{self, Clients, Workload};
 
 pub use super::numbering::{Runs, runs};
@@ -58,7 +58,7 @@ pub struct Spec<W: World> {
 pub(crate) struct Tests<W: World> {
     pub scenarios: Vec<(Row, Box<Generator<W>>)>,
     pub extremes: Vec<Scenario<W::Setup, W::Entry>>,
-    pub triggered: Option<Pending<W>>,
+    pub triggered: Option<TriggeredRunsBuilder<W>>,
     pub searches: Vec<Search>,
 }
 
@@ -67,7 +67,7 @@ impl<W: World> Tests<W> {
         Tests { scenarios: Vec::new(), extremes: Vec::new(), triggered: None, searches: Vec::new() }
     }
 
-    fn add_triggered(&mut self, promise: &str, triggered: Pending<W>) {
+    fn add_triggered(&mut self, promise: &str, triggered: TriggeredRunsBuilder<W>) {
         assert!(self.triggered.replace(triggered).is_none(), "`{promise}` gets its triggered faults once");
     }
 }
@@ -192,8 +192,8 @@ impl<W: World> Spec<W> {
 
     /// Adds a search. It runs after the scenarios have found nothing. A token names it by its position among all
     /// searches that test its promise, so a new one comes last.
-    pub fn search(mut self, name: &'static str, look: impl SearchEngine) -> Self {
-        let search = Search { name, check: self.name, look: Box::new(look) };
+    pub fn search(mut self, name: &'static str, engine: impl SearchEngine) -> Self {
+        let search = Search { name, check: self.name, engine: Box::new(engine) };
         self.current().1.searches.push(search);
         self.claims.added_search();
         self
@@ -217,9 +217,11 @@ impl<X: Workload> Spec<Clients<X>> {
         let check = self.name;
         let allowed = Allowed { ..*allowed };
         let (promise, tests) = self.current();
-        let scenarios = move |sources| triggered::scenarios(Drawer { promise, allowed, schedules, sources }, runs);
-        let is_exempt = |item: &_| matches!(item, Item::Usual(entry) if triggered::is_inside_a_handler(entry));
-        tests.add_triggered(promise, Pending::new(check, scenarios, processes::play, is_exempt));
+        let scenarios =
+            move |sources| triggered::scenarios(ScheduleGenerator { promise, allowed, schedules, sources }, runs);
+        let is_exempt =
+            |item: &_| matches!(item, EntryOrTrigger::Entry(entry) if triggered::is_inside_a_handler(entry));
+        tests.add_triggered(promise, TriggeredRunsBuilder::new(check, scenarios, processes::play, is_exempt));
         self.claims.added_triggered();
         self
     }

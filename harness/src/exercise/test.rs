@@ -11,7 +11,7 @@ use sim::crash_point::CrashPoint;
 use sim::{Choice, Random, Trace};
 
 use super::numbering::{Generated, Numbering};
-use super::runs::{Generator, Probed};
+use super::runs::{PromiseRuns, ScenarioProbe};
 use super::scenario::{Draw, Scenario};
 use super::table::{self, Spec};
 use super::world::{Judge, World};
@@ -20,7 +20,7 @@ use crate::panics;
 type Extreme<W> = Scenario<<W as World>::Setup, <W as World>::Entry>;
 
 /// A promise in its world.
-pub(crate) struct Test<W: World> {
+pub(crate) struct PromiseTest<W: World> {
     pub(super) world: Arc<W>,
     pub name: &'static str,
     pub rule: Judge<W::Seen>,
@@ -42,7 +42,7 @@ pub(super) struct Invariants<W: World> {
     pub is_exempt: fn(&W::Entry) -> bool,
 }
 
-impl<W: World> Test<W> {
+impl<W: World> PromiseTest<W> {
     /// The runs of a promise. Its searches are left out.
     ///
     /// # Panics
@@ -54,7 +54,7 @@ impl<W: World> Test<W> {
         let (rows, draws) = own.scenarios.into_iter().unzip();
         let extremes = own.extremes;
         let others: Vec<_> = extremes.iter().map(|it| (it.name, it.first_index())).collect();
-        Test {
+        PromiseTest {
             world,
             name,
             rule,
@@ -72,19 +72,19 @@ impl<W: World> Test<W> {
     }
 
     /// An error unless some scenario draws the run that a token names.
-    pub fn knows(&self, token: &Token) -> Result<(), TokenError> {
+    pub fn validate_token(&self, token: &Token) -> Result<(), TokenError> {
         match token.schedule {
-            explore::RunId::Drawn { index, .. } if !self.has(index) => Err(TokenError::OtherVersion),
+            explore::RunId::Drawn { index, .. } if !self.has_run(index) => Err(TokenError::OtherVersion),
             _ => Ok(()),
         }
     }
 
     /// Whether some scenario draws the run that a token names.
     pub fn has_run_of(&self, token: &Token) -> bool {
-        matches!(token.schedule, explore::RunId::Drawn { index, .. } if self.has(index))
+        matches!(token.schedule, explore::RunId::Drawn { index, .. } if self.has_run(index))
     }
 
-    pub fn has(&self, index: u64) -> bool {
+    pub fn has_run(&self, index: u64) -> bool {
         self.extreme_at(index).is_some() || self.numbering.scenario_at(index).is_some()
     }
 
@@ -115,7 +115,7 @@ impl<W: World> Test<W> {
     }
 }
 
-impl<W: World> Experiment for Test<W> {
+impl<W: World> Experiment for PromiseTest<W> {
     type Entry = W::Entry;
     type Setup = W::Setup;
 
@@ -166,7 +166,7 @@ impl<W: World> Experiment for Test<W> {
     }
 }
 
-impl<W: World> Generator for Test<W> {
+impl<W: World> PromiseRuns for PromiseTest<W> {
     fn numbering(&self) -> &Numbering {
         &self.numbering
     }
@@ -176,14 +176,19 @@ impl<W: World> Generator for Test<W> {
         seed: u64,
         indices: &[u64],
         evidence: &mut Evidence,
-        at: &mut dyn FnMut(RunProgress),
+        on_progress: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64) {
-        explore::examine_these(self, self.name, seed, indices, evidence, at)
+        explore::examine_schedules(self, self.name, seed, indices, evidence, on_progress)
     }
 
-    fn examine_extremes(&self, check: &str, options: Options, at: &mut dyn FnMut(RunProgress)) -> (Finding, u64) {
+    fn examine_extremes(
+        &self,
+        check: &str,
+        options: Options,
+        on_progress: &mut dyn FnMut(RunProgress),
+    ) -> (Finding, u64) {
         let indices = self.extremes_of(check).flat_map(|it| it.indices(options.schedules(it.runs)));
-        explore::examine_each(self, self.name, options.seed, indices, at)
+        explore::examine_without_follow_ups(self, self.name, options.seed, indices, on_progress)
     }
 
     fn needs(&self) -> &[&'static str] {
@@ -194,12 +199,12 @@ impl<W: World> Generator for Test<W> {
         self.numbering.checks().chain(self.extremes.iter().map(|extreme| extreme.check)).collect()
     }
 
-    fn probe(&self, check: &str, seed: u64, at: &mut dyn FnMut(RunProgress)) -> Vec<Probed> {
+    fn probe(&self, check: &str, seed: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Vec<ScenarioProbe> {
         let rows = self.numbering.scenarios_of(check).into_iter().map(|(name, indices)| (name, indices, true));
         let extremes = self.extremes_of(check).map(|it| (it.name, it.indices(it.runs).collect(), false));
         let probed = |(scenario, indices, is_usual): (_, Vec<u64>, bool)| {
-            let (fails, evidence) = explore::probe(self, self.name, seed, &indices, is_usual, at);
-            Probed {
+            let (fails, evidence) = explore::probe(self, self.name, seed, &indices, is_usual, on_progress);
+            ScenarioProbe {
                 scenario,
                 runs: indices.len() as u64,
                 fails,
@@ -209,13 +214,13 @@ impl<W: World> Generator for Test<W> {
         rows.chain(extremes).map(probed).collect()
     }
 
-    fn replay(&self, token: &Token, at: &mut dyn FnMut(RunProgress)) -> Result<Finding, TokenError> {
-        self.knows(token)?;
-        explore::replay(self, token, at)
+    fn replay(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Result<Finding, TokenError> {
+        self.validate_token(token)?;
+        explore::replay(self, token, on_progress)
     }
 
     fn is_surely_kept(&self, token: &Token) -> bool {
-        self.knows(token).is_ok() && explore::is_kept(self, token)
+        self.validate_token(token).is_ok() && explore::is_kept(self, token)
     }
 
     fn generated(&self) -> Vec<Generated> {
@@ -225,6 +230,6 @@ impl<W: World> Generator for Test<W> {
     }
 
     fn digest(&self, seed: u64, index: u64) -> u32 {
-        if self.has(index) { explore::digest_of(self, self.name, seed, index) } else { 0 }
+        if self.has_run(index) { explore::digest_of(self, self.name, seed, index) } else { 0 }
     }
 }

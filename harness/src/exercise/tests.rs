@@ -8,7 +8,7 @@ use report::{CheckStatus, OLD_TOKEN};
 use sim::{Choice, Trace};
 
 use super::*;
-use crate::stage::Played;
+use crate::async_run::Played;
 use crate::tell::{CheckReport, Medium};
 
 #[derive(Clone, Debug)]
@@ -46,7 +46,7 @@ impl<const REWORDED: bool> World for Toy<REWORDED> {
     }
 }
 
-fn run<const REWORDED: bool>(code: fn(&[u64]) -> bool, ask: Ask) -> CheckReport {
+fn run<const REWORDED: bool>(code: fn(&[u64]) -> bool, ask: CheckTask) -> CheckReport {
     let promise = Promise {
         name: "survives",
         schedules: 5,
@@ -55,7 +55,7 @@ fn run<const REWORDED: bool>(code: fn(&[u64]) -> bool, ask: Ask) -> CheckReport 
         judge: |survives: &bool, _| if *survives { Ok(()) } else { Err(Breach::new("it fails", "", "")) },
     };
     let exercise = Exercise::in_world("ch01", "toy", Toy::<REWORDED>(code), vec![promise]);
-    exercise.checks[0].run_and_keep(&exercise, &ask, Medium::default(), &mut |_| {})
+    exercise.checks[0].run_and_report(&exercise, &ask, Medium::default(), &mut |_| {})
 }
 
 fn needs_12_and_34(lost: &[u64]) -> bool {
@@ -72,64 +72,64 @@ fn token_of_words() -> Token {
     token(3, 4, explore::token::digest(&ten_losses::<false>(30)))
 }
 
-fn steps(told: &CheckReport) -> &[String] {
-    &told.result.counterexample.as_ref().expect("it fails").schedule
+fn steps(reported: &CheckReport) -> &[String] {
+    &reported.result.counterexample.as_ref().expect("it fails").schedule
 }
 
 #[test]
 fn a_token_outlives_a_reworded_fault() {
-    let found = run::<false>(needs_12_and_34, Ask::Examine(Options::default())).result.replay.unwrap();
-    let again = run::<true>(needs_12_and_34, Ask::Replay(found.parse().unwrap()));
+    let found = run::<false>(needs_12_and_34, CheckTask::Examine(Options::default())).result.replay.unwrap();
+    let again = run::<true>(needs_12_and_34, CheckTask::Replay(found.parse().unwrap()));
     assert_eq!(steps(&again), ["message 12 is dropped"]);
     assert_eq!((again.result.replay, again.note), (Some(found), None));
 }
 
 #[test]
 fn a_token_with_a_digest_of_words_shows_its_run_before_and_after_a_rewording() {
-    let before = run::<false>(needs_12_and_34, Ask::Replay(token_of_words()));
+    let before = run::<false>(needs_12_and_34, CheckTask::Replay(token_of_words()));
     assert_eq!(steps(&before), ["message 34 is lost"]);
     assert_eq!(before.note, None);
-    let after = run::<true>(needs_12_and_34, Ask::Replay(token_of_words()));
+    let after = run::<true>(needs_12_and_34, CheckTask::Replay(token_of_words()));
     assert_eq!(steps(&after), ["message 34 is dropped"]);
     assert!(after.note.unwrap().starts_with(OLD_TOKEN));
 }
 
 #[test]
 fn a_kept_token_outlives_a_reworded_fault() {
-    assert_eq!(steps(&run::<true>(needs_12_and_34, Ask::Witness(token_of_words()))), ["message 34 is dropped"]);
-    assert!(run::<true>(|_| true, Ask::Witness(token_of_words())).result.holds());
+    assert_eq!(steps(&run::<true>(needs_12_and_34, CheckTask::Witness(token_of_words()))), ["message 34 is dropped"]);
+    assert!(run::<true>(|_| true, CheckTask::Witness(token_of_words())).result.holds());
 }
 
 #[test]
 fn a_token_whose_run_is_gone_runs_its_check_with_its_seed_and_says_so() {
     for gone in [token(2, 4, 0), token(3, 99, 0)] {
-        let told = run::<false>(needs_12_and_34, Ask::Replay(gone));
-        assert_eq!(steps(&told), ["message 12 is lost"]);
-        assert!(told.result.replay.unwrap().starts_with("toy/survives@7.1.2."));
-        assert!(told.note.unwrap().ends_with("with seed 7."));
+        let reported = run::<false>(needs_12_and_34, CheckTask::Replay(gone));
+        assert_eq!(steps(&reported), ["message 12 is lost"]);
+        assert!(reported.result.replay.unwrap().starts_with("toy/survives@7.1.2."));
+        assert!(reported.note.unwrap().ends_with("with seed 7."));
     }
-    let searched = run::<false>(needs_12_and_34, Ask::Replay("toy/survives@=0q1".parse().unwrap()));
+    let searched = run::<false>(needs_12_and_34, CheckTask::Replay("toy/survives@=0q1".parse().unwrap()));
     assert!(searched.note.unwrap().ends_with("with seed 1."));
 }
 
 #[test]
 fn a_foreign_token_blames_no_code_that_passes() {
-    assert!(run::<false>(|lost| lost.len() == 10, Ask::Replay(token(3, 4, 0))).result.holds());
+    assert!(run::<false>(|lost| lost.len() == 10, CheckTask::Replay(token(3, 4, 0))).result.holds());
 }
 
 #[test]
 fn a_scenario_comes_after_the_usual_runs_and_its_token_replays() {
     let code = |lost: &[u64]| !lost.contains(&9_013);
-    let found = run::<false>(code, Ask::Examine(Options::default())).result;
+    let found = run::<false>(code, CheckTask::Examine(Options::default())).result;
     assert_eq!((found.status, found.schedules), (CheckStatus::Violated, 5 + 2));
-    let again = run::<false>(code, Ask::Replay(found.replay.unwrap().parse().unwrap()));
+    let again = run::<false>(code, CheckTask::Replay(found.replay.unwrap().parse().unwrap()));
     assert_eq!(steps(&again), ["message 9013 is lost"]);
     assert_eq!(again.note, None);
 }
 
 #[test]
 fn a_deep_check_has_more_runs_of_each_generator() {
-    let deep = || Ask::Examine(Options { deep: true, ..Options::default() });
+    let deep = || CheckTask::Examine(Options { deep: true, ..Options::default() });
     assert_eq!(run::<false>(|lost| !lost.contains(&2_499), deep()).result.schedules, 250);
     assert_eq!(run::<false>(|lost| !lost.contains(&9_999), deep()).result.schedules, 250 + 100);
 }
@@ -157,7 +157,7 @@ fn tabled(code: fn(&[u64]) -> bool) -> Exercise {
 }
 
 fn examined(exercise: &Exercise, check: usize, deep: bool) -> report::CheckResult {
-    exercise.checks[check].run(exercise, &Ask::Examine(Options { deep, ..Options::default() }), &mut |_| {})
+    exercise.checks[check].run(exercise, &CheckTask::Examine(Options { deep, ..Options::default() }), &mut |_| {})
 }
 
 #[test]
@@ -171,7 +171,7 @@ fn a_scenario_under_another_check_fails_that_one_and_keeps_its_token() {
         assert_eq!((found.name.as_str(), found.status), ("survives_more", CheckStatus::Violated));
         let token = found.replay.unwrap();
         assert!(token.starts_with(&format!("toy/survives@1.{index}.")), "{token}");
-        let again = exercise.checks[0].run(&exercise, &Ask::Replay(token.parse().unwrap()), &mut |_| {});
+        let again = exercise.checks[0].run(&exercise, &CheckTask::Replay(token.parse().unwrap()), &mut |_| {});
         assert_eq!(again.counterexample, found.counterexample);
     }
 }
@@ -308,8 +308,13 @@ fn each_scenario_is_probed_by_itself() {
 #[test]
 fn a_token_of_a_check_without_runs_of_its_own_runs_that_check() {
     let exercise = tabled(|_| true);
-    let told = exercise.checks[1].run_and_keep(&exercise, &Ask::Replay(token(3, 4, 0)), Medium::default(), &mut |_| {});
-    assert!(told.result.holds() && told.note.unwrap().starts_with(OLD_TOKEN));
+    let reported = exercise.checks[1].run_and_report(
+        &exercise,
+        &CheckTask::Replay(token(3, 4, 0)),
+        Medium::default(),
+        &mut |_| {},
+    );
+    assert!(reported.result.holds() && reported.note.unwrap().starts_with(OLD_TOKEN));
 }
 
 #[test]
@@ -347,7 +352,7 @@ fn values_under_another_check_fail_that_one_and_are_shrunk_and_replayed() {
     assert_eq!(found.counterexample.as_ref().unwrap().schedule, ["1000"]);
     let token = found.replay.unwrap();
     assert!(token.starts_with("toy/is_kept@1."), "{token}");
-    let again = exercise.checks[0].run(&exercise, &Ask::Replay(token.parse().unwrap()), &mut |_| {});
+    let again = exercise.checks[0].run(&exercise, &CheckTask::Replay(token.parse().unwrap()), &mut |_| {});
     assert_eq!(again.counterexample, found.counterexample);
 }
 

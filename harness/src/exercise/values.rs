@@ -9,7 +9,7 @@ use proptest::strategy::BoxedStrategy;
 
 use super::check::Check;
 use super::numbering::{Generated, Numbering};
-use super::runs::{Generator, Probed};
+use super::runs::{PromiseRuns, ScenarioProbe};
 use crate::panics;
 
 /// Tests the code `S` with one value, and may count evidence.
@@ -45,7 +45,7 @@ pub struct PropertyTest<S, V: fmt::Debug> {
     pub cases: u64,
     /// What must have happened at least once, or there is no verdict.
     pub needs: &'static [&'static str],
-    /// The strategy that generates the value of the case with this number. See [`explore::property::chosen_first`].
+    /// The strategy that generates the value of the case with this number. See [`explore::property::scripted_first`].
     pub draw: fn(u64) -> BoxedStrategy<V>,
     /// Tests the code with one value. May count evidence.
     pub judge: fn(&S, &V, &mut Evidence) -> Verdict,
@@ -120,7 +120,7 @@ impl<P: Property + Send + Sync + 'static> Values<P> {
     }
 }
 
-impl<P: Property + Send + Sync + 'static> Generator for Values<P> {
+impl<P: Property + Send + Sync + 'static> PromiseRuns for Values<P> {
     fn numbering(&self) -> &Numbering {
         &self.numbering
     }
@@ -130,9 +130,9 @@ impl<P: Property + Send + Sync + 'static> Generator for Values<P> {
         seed: u64,
         indices: &[u64],
         evidence: &mut Evidence,
-        at: &mut dyn FnMut(RunProgress),
+        on_progress: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64) {
-        property::examine_these(&self.watched(), self.name, seed, indices, evidence, at)
+        property::examine_schedules(&self.watched(), self.name, seed, indices, evidence, on_progress)
     }
 
     fn needs(&self) -> &[&'static str] {
@@ -143,19 +143,20 @@ impl<P: Property + Send + Sync + 'static> Generator for Values<P> {
         self.numbering.checks().collect()
     }
 
-    fn probe(&self, check: &str, seed: u64, at: &mut dyn FnMut(RunProgress)) -> Vec<Probed> {
+    fn probe(&self, check: &str, seed: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Vec<ScenarioProbe> {
         let probed = |(scenario, indices): (_, Vec<u64>)| {
             let mut evidence = Evidence::default();
-            let (finding, _) = property::examine_these(&self.watched(), self.name, seed, &indices, &mut evidence, at);
-            Probed { scenario, runs: indices.len() as u64, fails: !matches!(finding, Finding::Holds), evidence }
+            let (finding, _) =
+                property::examine_schedules(&self.watched(), self.name, seed, &indices, &mut evidence, on_progress);
+            ScenarioProbe { scenario, runs: indices.len() as u64, fails: !matches!(finding, Finding::Holds), evidence }
         };
         self.numbering.scenarios_of(check).into_iter().map(probed).collect()
     }
 
-    fn replay(&self, token: &Token, at: &mut dyn FnMut(RunProgress)) -> Result<Finding, TokenError> {
+    fn replay(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Result<Finding, TokenError> {
         match token.schedule {
             RunId::Drawn { index, .. } if self.numbering.scenario_at(index).is_none() => Err(TokenError::OtherVersion),
-            _ => property::replay(&self.watched(), token, at),
+            _ => property::replay(&self.watched(), token, on_progress),
         }
     }
 

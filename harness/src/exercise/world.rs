@@ -7,7 +7,7 @@ use sim::crash_point::CrashPoint;
 use sim::{Choice, Trace};
 
 use super::scenario::{Draw, Scenario};
-use crate::stage::Played;
+use crate::async_run::Played;
 
 /// The environment in which a schedule is played.
 pub trait World: Send + Sync + 'static {

@@ -16,7 +16,7 @@ use report::{CheckResult, CheckStatus};
 use sim::inspect;
 
 use super::Named;
-use crate::exercise::{Ask, Check, Exercise};
+use crate::exercise::{Check, CheckTask, Exercise};
 use crate::{built, tell};
 
 /// How many lines are shown of the beginning of a run's prints, and as many of the end.
@@ -35,7 +35,7 @@ pub(super) fn run(exercises: Vec<Named>) -> ExitCode {
     let mut arguments = Arguments::from_args();
     // Checks watch the whole process (panics, memory), so they run one at a time.
     arguments.test_threads = Some(1);
-    if let Some(flaw) = built::flaw() {
+    if let Some(flaw) = built::problem() {
         eprintln!("note: verdicts may differ from those of `cargo xtask check`: {flaw}.");
     }
     let prints_all = arguments.nocapture;
@@ -51,7 +51,7 @@ pub(super) fn run(exercises: Vec<Named>) -> ExitCode {
 }
 
 fn test(exercise: &Exercise, check: &Check, prints_all: bool) -> Result<Completion, Failed> {
-    let examine = || check.run(exercise, &Ask::Examine(Options::default()), &mut |_| {});
+    let examine = || check.run(exercise, &CheckTask::Examine(Options::default()), &mut |_| {});
     let result = if prints_all { examine() } else { inspect::redirected(|_| {}, examine) };
     match result.status {
         CheckStatus::Holds => Ok(Completion::Completed),
@@ -66,13 +66,13 @@ fn printed_in(exercise: &Exercise, result: &CheckResult) -> Option<String> {
     let token = Token::from_str(result.replay.as_ref()?).expect("the token was made here");
     // The run may have been drawn for another promise than the one that it counts for.
     let check = exercise.check(&token.check).expect("a token names a check of its exercise");
-    let mut at = |step| {
+    let mut on_progress = |step| {
         if step == RunProgress::Story {
             reported_run_begins();
         }
     };
     // In an inspected run, each line of a node begins with the node and the time.
-    let replay = || inspect::during(|| check.run(exercise, &Ask::Replay(token), &mut at));
+    let replay = || inspect::during(|| check.run(exercise, &CheckTask::Replay(token), &mut on_progress));
     let again = inspect::redirected(|piece| PRINTED.with_borrow_mut(|printed| printed.add(piece)), replay);
     let printed = PRINTED.take().finish();
     (again.status == result.status).then_some(printed)

@@ -5,7 +5,7 @@ use report::play::{ACTS, Answer, Broken, End, EndKind, Judged, MOST_MS, Made, Mo
 use report::text::sentence;
 use sim::Trace;
 
-use super::{Play, Ready, Steered, allows, event_of, is_play, refused, timed, token};
+use super::{Play, PreparedPlay, Steered, allows, event_of, is_play, token, token_refusal, with_time};
 use crate::exercise::Exercise;
 
 const SEARCHED: &str = "The search found this run. It is a fixed list of steps and does not follow a clock: the list says which timer \
@@ -18,8 +18,8 @@ const SEARCHED: &str = "The search found this run. It is a fixed list of steps a
 ///
 /// A message for the player, if the request's token or one of its moves is refused.
 pub fn answer(exercise: &Exercise, request: &Request, judging: &mut dyn FnMut()) -> Result<Answer, String> {
-    let token = request.token.as_deref().map(str::parse::<Token>).transpose().map_err(|error| refused(&error))?;
-    let doubt = token.as_ref().and_then(|token| doubt(exercise, token));
+    let token = request.token.as_deref().map(str::parse::<Token>).transpose().map_err(|error| token_refusal(&error))?;
+    let old_token_warning = token.as_ref().and_then(|token| old_token_warning(exercise, token));
     let mut play = match token {
         Some(token) if token.exercise != exercise.id => {
             return Err(format!(
@@ -28,24 +28,24 @@ pub fn answer(exercise: &Exercise, request: &Request, judging: &mut dyn FnMut())
                 exercise.id
             ));
         }
-        Some(token) if is_play(&token) => token::read(exercise, &token).map_err(|error| refused(&error))?,
+        Some(token) if is_play(&token) => token::read(exercise, &token).map_err(|error| token_refusal(&error))?,
         Some(Token { schedule: RunId::Spelled(_), .. }) if !request.moves.is_empty() => {
             return Err(SEARCHED.to_owned());
         }
-        Some(token @ Token { schedule: RunId::Spelled(_), .. }) => return searched(exercise, &token),
+        Some(token @ Token { schedule: RunId::Spelled(_), .. }) => return answer_for_search(exercise, &token),
         start => Play { start, moves: Vec::new(), until_ms: 0 },
     };
     play.moves.extend_from_slice(&request.moves);
     play.until_ms = play.until_ms.max(request.until_ms);
-    let ready = Ready::new(exercise, play)?;
-    let answer = match &ready.play.start {
-        Some(token) if ready.play.moves.is_empty() => {
-            let (trial, cuts) = sim::inspect::during(|| ready.start.check());
+    let prepared = PreparedPlay::new(exercise, play)?;
+    let answer = match &prepared.play.start {
+        Some(token) if prepared.play.moves.is_empty() => {
+            let (trial, cuts) = sim::inspect::during(|| prepared.start.check());
             judging();
             let go_on = "The run of the check ends here. After a move it goes on for as long as you like.";
-            Answer { cuts, ..of_a_check(exercise, token, &trial, go_on) }
+            Answer { cuts, ..answer_for_check(exercise, token, &trial, go_on) }
         }
-        _ => with_moves(&ready, sim::inspect::during(|| ready.run(judging)), judging),
+        _ => answer_for_moves(&prepared, sim::inspect::during(|| prepared.run(judging)), judging),
     };
     let node = |(allowed, menu): (&[_], Vec<&str>)| {
         let is_allowed =
@@ -54,34 +54,40 @@ pub fn answer(exercise: &Exercise, request: &Request, judging: &mut dyn FnMut())
         Node { acts, menu: menu.into_iter().map(str::to_owned).collect() }
     };
     let limits = exercise.playable.as_ref().map_or("", |playable| playable.limits()).to_owned();
-    let nodes = ready.start.nodes().into_iter().map(node).collect();
-    Ok(Answer { nodes, limits, schedule: doubt.into_iter().chain(ready.start.entries()).collect(), ..answer })
+    let nodes = prepared.start.nodes().into_iter().map(node).collect();
+    Ok(Answer {
+        nodes,
+        limits,
+        schedule: old_token_warning.into_iter().chain(prepared.start.entries()).collect(),
+        ..answer
+    })
 }
 
 /// A warning, if the token names a generated run and its digest does not fit.
-fn doubt(exercise: &Exercise, token: &Token) -> Option<String> {
+fn old_token_warning(exercise: &Exercise, token: &Token) -> Option<String> {
     let is_drawn = matches!(token.schedule, RunId::Drawn { .. });
     let is_old = is_drawn && exercise.playable.as_ref()?.start(Some(token)).is_err();
     is_old.then(|| format!("{}. Here its numbers name this run, which may be another one:", report::OLD_TOKEN))
 }
 
 /// A run that the search has found.
-fn searched(exercise: &Exercise, token: &Token) -> Result<Answer, String> {
-    let (outcome, failure) = sim::inspect::during(|| exercise.searched(token)).map_err(|error| refused(&error))?;
+fn answer_for_search(exercise: &Exercise, token: &Token) -> Result<Answer, String> {
+    let (outcome, failure) =
+        sim::inspect::during(|| exercise.replay_search(token)).map_err(|error| token_refusal(&error))?;
     let trial = Trial { outcome, evidence: explore::Evidence::default(), trace: failure.trace, cost: 0 };
-    let answer = of_a_check(exercise, token, &trial, "The run that the search found ends here.");
+    let answer = answer_for_check(exercise, token, &trial, "The run that the search found ends here.");
     // In a search, all lanes are nodes.
     let nodes = vec![Node::default(); trial.trace.lanes.len()];
     Ok(Answer { nodes, schedule: failure.entries, no_moves: Some(SEARCHED.to_owned()), ..answer })
 }
 
 /// A run without moves, as its own check has judged it.
-fn of_a_check(exercise: &Exercise, token: &Token, Trial { outcome, trace, .. }: &Trial, over: &str) -> Answer {
+fn answer_for_check(exercise: &Exercise, token: &Token, Trial { outcome, trace, .. }: &Trial, over: &str) -> Answer {
     let (broken, end) = match outcome {
         Outcome::Kept => (None, (EndKind::Bound, over.to_owned())),
         Outcome::Broken(breach) => (Some(broken(breach, trace, token)), (EndKind::Bound, over.to_owned())),
-        Outcome::Panicked(told) => (None, ended(false, told)),
-        Outcome::NotImplemented(told) => (None, ended(true, told)),
+        Outcome::Panicked(message) => (None, panic_ending(false, message)),
+        Outcome::NotImplemented(message) => (None, panic_ending(true, message)),
     };
     let is_whole = end.0 == EndKind::Bound;
     let judged = is_whole.then(|| Judged { name: token.check.clone(), words: sentence(&token.check), broken });
@@ -96,11 +102,11 @@ fn of_a_check(exercise: &Exercise, token: &Token, Trial { outcome, trace, .. }: 
     finish(exercise, trace, answer)
 }
 
-fn with_moves(ready: &Ready<'_>, steered: Steered, judging: &mut dyn FnMut()) -> Answer {
-    let (exercise, play, trace) = (ready.exercise, &ready.play, &steered.trace);
+fn answer_for_moves(prepared: &PreparedPlay<'_>, steered: Steered, judging: &mut dyn FnMut()) -> Answer {
+    let (exercise, play, trace) = (prepared.exercise, &prepared.play, &steered.trace);
     let until_ms = steered.until_us / 1_000;
     let end = match (&steered.panic, &steered.stopped) {
-        (Some(panic), _) => Some(ended(panic.is_todo(), &panic.told())),
+        (Some(panic), _) => Some(panic_ending(panic.is_todo(), &panic.describe())),
         (None, Some(why)) => Some((EndKind::Bound, format!("The run can't go on: {why}."))),
         (None, None) if until_ms >= MOST_MS => Some((EndKind::Bound, format!("A play ends at {MOST_MS} ms."))),
         (None, None) => None,
@@ -108,14 +114,14 @@ fn with_moves(ready: &Ready<'_>, steered: Steered, judging: &mut dyn FnMut()) ->
     let made = |(place, (made, words)): (usize, (&Move, &String))| {
         let effect = steered.effects.get(place).cloned().unwrap_or(Err("the run ends before that".to_owned()));
         let event = effect.as_ref().ok().map(|event| (*event).min(trace.len().saturating_sub(1)));
-        Made { made: made.clone(), words: timed(words, made.at_us), event, no_effect: effect.err() }
+        Made { made: made.clone(), words: with_time(words, made.at_us), event, no_effect: effect.err() }
     };
     let mut promises = Vec::new();
     for check in &exercise.checks {
         let Some((_, verdict)) = steered.verdicts.iter().find(|(name, _)| *name == check.name) else { continue };
         let broken = verdict.as_ref().err().map(|breach| {
             let at_us = trace.events.get(event_of(breach, trace) as usize).map_or(0, |event| event.at_us);
-            broken(breach, trace, &up_to(ready, at_us, check.name, judging))
+            broken(breach, trace, &token_up_to(prepared, at_us, check.name, judging))
         });
         promises.push(Judged { name: check.name.to_owned(), words: sentence(check.name), broken });
     }
@@ -137,19 +143,19 @@ fn with_moves(ready: &Ready<'_>, steered: Steered, judging: &mut dyn FnMut()) ->
 
 /// The token of a play that breaks a promise. What comes after that time is left out if the promise is broken without
 /// it.
-fn up_to(ready: &Ready<'_>, at_us: u64, check: &str, judging: &mut dyn FnMut()) -> Token {
-    let mut moves: Vec<Move> = ready.play.moves.iter().take_while(|made| made.at_us <= at_us).cloned().collect();
+fn token_up_to(prepared: &PreparedPlay<'_>, at_us: u64, check: &str, judging: &mut dyn FnMut()) -> Token {
+    let mut moves: Vec<Move> = prepared.play.moves.iter().take_while(|made| made.at_us <= at_us).cloned().collect();
     let until_ms = at_us / 1_000;
-    let verdicts = ready.start.run(&mut moves, until_ms * 1_000 + 999, None, judging).verdicts;
+    let verdicts = prepared.start.run(&mut moves, until_ms * 1_000 + 999, None, judging).verdicts;
     let is_enough = verdicts.iter().any(|(name, verdict)| *name == check && verdict.is_err());
-    let short = Play { start: ready.play.start.clone(), moves, until_ms };
-    token::write(ready.exercise, if is_enough { &short } else { &ready.play }, check)
+    let short = Play { start: prepared.play.start.clone(), moves, until_ms };
+    token::write(prepared.exercise, if is_enough { &short } else { &prepared.play }, check)
 }
 
-fn ended(is_todo: bool, told: &str) -> (EndKind, String) {
+fn panic_ending(is_todo: bool, message: &str) -> (EndKind, String) {
     match is_todo {
-        true => (EndKind::Todo, format!("Your code has reached a part that is not written yet: {told}.")),
-        false => (EndKind::Panic, format!("Your code panicked: {told}.")),
+        true => (EndKind::Todo, format!("Your code has reached a part that is not written yet: {message}.")),
+        false => (EndKind::Panic, format!("Your code panicked: {message}.")),
     }
 }
 

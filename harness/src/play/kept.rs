@@ -6,30 +6,30 @@ use explore::Token;
 use report::{CheckResult, CheckStatus};
 
 use super::{is_judged, is_play};
-use crate::exercise::{Ask, Exercise};
+use crate::exercise::{CheckTask, Exercise};
 use crate::tell::CheckReport;
 
 /// A file of kept plays; by default there is none.
 #[derive(Default)]
-pub(crate) struct Kept {
+pub(crate) struct KeptPlays {
     /// The file's name, as the learner knows it.
     name: String,
     /// The file's text, or why it can't be read.
     text: Option<Result<String, String>>,
 }
 
-impl Kept {
+impl KeptPlays {
     /// Reads the file with this path.
     pub fn read(path: String) -> Self {
         let text = intake::read(Path::new(&path), intake::PLAYS).map_err(|refused| refused.to_string());
         let name = path.rfind("exercises").map_or(&path[..], |place| &path[place..]).to_owned();
-        Kept { name, text: Some(text) }
+        KeptPlays { name, text: Some(text) }
     }
 
     /// A file with this text.
     #[cfg(test)]
     pub fn of(name: &str, text: String) -> Self {
-        Kept { name: name.to_owned(), text: Some(Ok(text)) }
+        KeptPlays { name: name.to_owned(), text: Some(Ok(text)) }
     }
 
     /// The final result of a check, given the result of its own schedules. If these keep the promise, the first kept
@@ -37,18 +37,18 @@ impl Kept {
     /// note.
     pub fn after(
         &self,
-        told: CheckReport,
+        reported: CheckReport,
         exercise: &Exercise,
-        run: &mut dyn FnMut(&Ask) -> CheckReport,
+        run: &mut dyn FnMut(&CheckTask) -> CheckReport,
         note: &mut dyn FnMut(String),
     ) -> CheckReport {
-        let (name, check) = (&self.name, &told.result.name);
-        let text = match self.text.as_ref().filter(|_| told.result.holds()) {
-            None => return told,
+        let (name, check) = (&self.name, &reported.result.name);
+        let text = match self.text.as_ref().filter(|_| reported.result.holds()) {
+            None => return reported,
             Some(Ok(text)) => text,
             Some(Err(why)) => {
                 note(format!("Your kept plays are skipped, because {name} {why}."));
-                return told;
+                return reported;
             }
         };
         let is_known = |token: &Token| exercise.check(&token.check).is_some();
@@ -70,17 +70,17 @@ impl Kept {
             if !(if is_play(&token) { is_judged(exercise, check) } else { token.check == *check }) {
                 continue;
             }
-            let again = run(&Ask::Witness(Token { check: check.clone(), ..token }));
+            let again = run(&CheckTask::Witness(Token { check: check.clone(), ..token }));
             if again.result.status == CheckStatus::Undecided && again.result.replay.is_none() {
                 note(stale());
             } else if !again.result.holds() {
                 note(format!("A play that you have kept fails here. It is in {name}; to drop it, delete its line."));
                 return CheckReport {
-                    result: CheckResult { schedules: told.result.schedules, ..again.result },
+                    result: CheckResult { schedules: reported.result.schedules, ..again.result },
                     ..again
                 };
             }
         }
-        told
+        reported
     }
 }

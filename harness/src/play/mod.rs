@@ -22,12 +22,12 @@ use explore::{Breach, Evidence, Failure, Finding, RunProgress, Token, TokenError
 use report::play::{Act, MOST_MS, Move};
 use sim::{NodeId, Trace};
 
+use crate::async_run::Played;
 use crate::exercise::Exercise;
 use crate::processes::Allow;
-use crate::stage::Played;
 
 pub use answer::answer;
-pub(crate) use kept::Kept;
+pub(crate) use kept::KeptPlays;
 pub use playable::{Aim, Playable, Start, Steered};
 pub use random::random_plays;
 pub(crate) use token::is_play;
@@ -42,7 +42,7 @@ struct Play {
 }
 
 /// A play that is allowed, with the schedule that it begins with.
-struct Ready<'a> {
+struct PreparedPlay<'a> {
     exercise: &'a Exercise,
     start: Box<dyn Start + 'a>,
     play: Play,
@@ -97,14 +97,15 @@ pub(crate) fn refusal(act: &Act, nodes: &[(&[Allow], Vec<&str>)]) -> Option<Stri
     concerned.into_iter().find(forbids).map(|node| format!("the contract does not allow that at {}", name(node)))
 }
 
-impl<'a> Ready<'a> {
+impl<'a> PreparedPlay<'a> {
     /// Finds the schedule that a play begins with, and validates its moves. An error is a message for the player.
     fn new(exercise: &'a Exercise, play: Play) -> Result<Self, String> {
         let playable = exercise.playable.as_deref().ok_or_else(|| format!("`{}` has no nodes.", exercise.id))?;
         // The digest in a token of 6fc8994c changes with the words of a fault, and its numbers don't.
-        let by_numbers = |token: Token| exercise.check(&token.check).map(|it| it.by_numbers(&token)).unwrap_or(token);
-        let play = Play { start: play.start.map(by_numbers), ..play };
-        let start = playable.start(play.start.as_ref()).map_err(|error| refused(&error))?;
+        let with_current_digest =
+            |token: Token| exercise.check(&token.check).map(|it| it.with_current_digest(&token)).unwrap_or(token);
+        let play = Play { start: play.start.map(with_current_digest), ..play };
+        let start = playable.start(play.start.as_ref()).map_err(|error| token_refusal(&error))?;
         report::play::check(&play.moves)?;
         let nodes = start.nodes();
         for (place, Move { act, .. }) in play.moves.iter().enumerate() {
@@ -115,7 +116,7 @@ impl<'a> Ready<'a> {
         }
         let last_ms = play.moves.last().map_or(0, |last| last.at_us / 1_000);
         let until_ms = play.until_ms.max(last_ms).min(MOST_MS);
-        Ok(Ready { exercise, start, play: Play { until_ms, ..play } })
+        Ok(PreparedPlay { exercise, start, play: Play { until_ms, ..play } })
     }
 
     /// Runs and judges the play. A run that ends early is judged up to the instant before.
@@ -131,7 +132,7 @@ impl<'a> Ready<'a> {
     /// The play's finding for one promise, as a check would report it.
     fn finding(&self, check: &str, steered: Steered) -> Finding {
         let moves = self.play.moves.iter().zip(&steered.words).zip(&steered.effects);
-        let moves = moves.filter(|(_, effect)| effect.is_ok()).map(|((made, words), _)| timed(words, made.at_us));
+        let moves = moves.filter(|(_, effect)| effect.is_ok()).map(|((made, words), _)| with_time(words, made.at_us));
         let entries: Vec<String> = self.start.entries().into_iter().chain(moves).collect();
         let verdict = steered.verdicts.into_iter().find(|(name, _)| *name == check).map(|(_, verdict)| verdict);
         let verdict = verdict.unwrap_or(Ok(()));
@@ -144,12 +145,12 @@ impl<'a> Ready<'a> {
 }
 
 /// The text of a move with its time.
-fn timed(words: &str, at_us: u64) -> String {
+fn with_time(words: &str, at_us: u64) -> String {
     format!("{} at {} ms", words.trim_end_matches(','), at_us / 1_000)
 }
 
 /// Why a token is refused, as a sentence.
-fn refused(error: &TokenError) -> String {
+fn token_refusal(error: &TokenError) -> String {
     format!("That can't be played: {error}.")
 }
 
@@ -164,17 +165,17 @@ fn event_of(breach: &Breach, trace: &Trace) -> u32 {
 pub(crate) fn replay(
     exercise: &Exercise,
     token: &Token,
-    at: &mut dyn FnMut(RunProgress),
+    on_progress: &mut dyn FnMut(RunProgress),
 ) -> Result<Finding, TokenError> {
-    let ready = Ready::new(exercise, token::read(exercise, token)?).map_err(|_| TokenError::OtherVersion)?;
+    let prepared = PreparedPlay::new(exercise, token::read(exercise, token)?).map_err(|_| TokenError::OtherVersion)?;
     if !is_judged(exercise, &token.check) {
         return Err(TokenError::OtherVersion);
     }
-    let first = ready.run(&mut || at(RunProgress::Drawing));
-    at(RunProgress::Story);
-    let again = ready.run(&mut || at(RunProgress::Drawing));
+    let first = prepared.run(&mut || on_progress(RunProgress::Drawing));
+    on_progress(RunProgress::Story);
+    let again = prepared.run(&mut || on_progress(RunProgress::Drawing));
     if first.trace.fingerprint() == again.trace.fingerprint() {
-        return Ok(ready.finding(&token.check, again));
+        return Ok(prepared.finding(&token.check, again));
     }
     let failure =
         Failure { schedule: token.schedule.clone(), entries: Vec::new(), entries_before: 0, trace: again.trace };
@@ -192,7 +193,7 @@ pub(crate) struct Printable {
 /// The play that a token stands for; `None` if it is no play of this version.
 pub(crate) fn printable(exercise: &Exercise, token: &Token) -> Option<Printable> {
     let play = token::read(exercise, Some(token).filter(|token| is_play(token))?).ok()?;
-    let Play { start, moves, until_ms } = Ready::new(exercise, play).ok()?.play;
+    let Play { start, moves, until_ms } = PreparedPlay::new(exercise, play).ok()?.play;
     Some(Printable { start, moves, until_us: until_ms * 1_000 + 999 })
 }
 

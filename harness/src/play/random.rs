@@ -12,12 +12,17 @@ use report::play::{Act, MOST_MS, Move, RANDOM_PLAYS};
 use report::{CheckResult, CheckStatus};
 use sim::{Choice, Random};
 
-use super::{Play, Playable, Ready, Steered, refusal, token};
+use super::{Play, Playable, PreparedPlay, Steered, refusal, token};
 use crate::exercise::Exercise;
 
 /// Makes this many plays against code that should be correct. Every second play starts from a generated schedule. A
 /// failure has the token with the fewest moves that are needed for it.
-pub fn random_plays(exercise: &Exercise, seed: u64, plays: u64, at: &mut dyn FnMut(RunProgress)) -> CheckResult {
+pub fn random_plays(
+    exercise: &Exercise,
+    seed: u64,
+    plays: u64,
+    on_progress: &mut dyn FnMut(RunProgress),
+) -> CheckResult {
     let result = |status, message| CheckResult::new(RANDOM_PLAYS, status, message);
     let Some(playable) = exercise.playable.as_deref() else {
         return result(CheckStatus::Undecided, "it has no playground".to_owned());
@@ -26,22 +31,22 @@ pub fn random_plays(exercise: &Exercise, seed: u64, plays: u64, at: &mut dyn FnM
     for index in 0..plays {
         let mut random = Random::seed_from_u64(Choice::new(seed).part(exercise.id, index).seed());
         let start = (index % 2 == 1).then(|| drawn(exercise, playable, &mut random));
-        let ready = Ready::new(exercise, Play { start, moves: Vec::new(), until_ms: 0 });
-        let mut ready = ready.expect("what was just drawn can be played");
-        let steered = play(&mut ready, &mut random, &mut || at(RunProgress::Drawing));
+        let prepared = PreparedPlay::new(exercise, Play { start, moves: Vec::new(), until_ms: 0 });
+        let mut prepared = prepared.expect("what was just drawn can be played");
+        let steered = play(&mut prepared, &mut random, &mut || on_progress(RunProgress::Drawing));
         effects += steered.effects.iter().flatten().count();
-        if let Some((check, flaw)) = flaw(playable, &steered) {
-            let (token, flaw) = shrunk(ready, playable, check, at).unwrap_or((None, flaw));
+        if let Some((check, problem)) = find_problem(playable, &steered) {
+            let (token, problem) = shrunk(prepared, playable, check, on_progress).unwrap_or((None, problem));
             let token = token.map(|token| token.to_string());
-            let message = format!("{flaw} ({})", token.as_deref().unwrap_or("but not when it is played again"));
+            let message = format!("{problem} ({})", token.as_deref().unwrap_or("but not when it is played again"));
             return CheckResult { replay: token, ..result(CheckStatus::Violated, message) };
         }
         if index % 6 < 2
-            && let Some(token) = changes_the_past(&ready, &steered, playable.judged()[0])
+            && let Some(token) = changes_the_past(&prepared, &steered, playable.judged()[0])
         {
             return result(CheckStatus::Violated, format!("a move changes what came before it ({token})"));
         }
-        at(RunProgress::Schedule(index + 1));
+        on_progress(RunProgress::Schedule(index + 1));
     }
     let status = if effects > 0 { CheckStatus::Holds } else { CheckStatus::Undecided };
     CheckResult { schedules: plays, ..result(status, format!("{effects} moves had an effect")) }
@@ -62,11 +67,11 @@ fn drawn(exercise: &Exercise, playable: &dyn Playable, random: &mut Random) -> T
 }
 
 /// Generates the moves of a play, and runs it. As in swarm testing, it first picks the kinds of moves and their pace.
-fn play(ready: &mut Ready<'_>, random: &mut Random, judging: &mut dyn FnMut()) -> Steered {
-    let nodes = ready.start.nodes();
+fn play(prepared: &mut PreparedPlay<'_>, random: &mut Random, judging: &mut dyn FnMut()) -> Steered {
+    let nodes = prepared.start.nodes();
     let kinds: Vec<u32> = (0..KINDS).filter(|_| random.random_bool(0.6)).collect();
     let longest_us = *[20_000, 300_000, 300_000, 600_000, 2_500_000].choose(random).expect("there are some");
-    let mut at_us = random.random_range(0..=ready.start.end_ms().clamp(400, 3_000) * 1_000);
+    let mut at_us = random.random_range(0..=prepared.start.end_ms().clamp(400, 3_000) * 1_000);
     let mut moves = Vec::new();
     let asks =
         (0..).zip(&nodes).flat_map(|(node, (_, menu))| (0..menu.len() as u32).map(move |item| Act::Ask { node, item }));
@@ -91,14 +96,14 @@ fn play(ready: &mut Ready<'_>, random: &mut Random, judging: &mut dyn FnMut()) -
     // Some promises are judged only after a long time without faults.
     let until_ms = (at_us / 1_000 + if random.random_bool(0.15) { 7_000 } else { 700 }).min(MOST_MS);
     let mut aim = |act: &mut Act, possible: Vec<Act>| {
-        let like = possible.into_iter().filter_map(|possible| like(act, possible));
-        let allowed: Vec<Act> = like.filter(|act| refusal(act, &nodes).is_none()).collect();
+        let candidates = possible.into_iter().filter_map(|possible| retarget(act, possible));
+        let allowed: Vec<Act> = candidates.filter(|act| refusal(act, &nodes).is_none()).collect();
         if let Some(chosen) = allowed.choose(random) {
             act.clone_from(chosen);
         }
     };
-    let steered = ready.start.run(&mut moves, until_ms * 1_000 + 999, Some(&mut aim), judging);
-    ready.play = Play { start: ready.play.start.take(), moves, until_ms };
+    let steered = prepared.start.run(&mut moves, until_ms * 1_000 + 999, Some(&mut aim), judging);
+    prepared.play = Play { start: prepared.play.start.take(), moves, until_ms };
     steered
 }
 
@@ -128,7 +133,7 @@ fn act(kind: u32, nodes: u16, random: &mut Random) -> Act {
 }
 
 /// An act of the same kind as `act`, with the same target as `possible`.
-fn like(act: &Act, possible: Act) -> Option<Act> {
+fn retarget(act: &Act, possible: Act) -> Option<Act> {
     match (act, possible) {
         (Act::Duplicate { .. }, Act::Hold { from, to, nth } | Act::Release { from, to, nth }) => {
             Some(Act::Duplicate { from, to, nth })
@@ -141,35 +146,37 @@ fn like(act: &Act, possible: Act) -> Option<Act> {
 }
 
 /// What is wrong with a run of correct code, and the check that reports it.
-fn flaw(playable: &dyn Playable, steered: &Steered) -> Option<(&'static str, String)> {
+fn find_problem(playable: &dyn Playable, steered: &Steered) -> Option<(&'static str, String)> {
     let broken = steered.verdicts.iter().find_map(|(name, verdict)| Some((*name, verdict.as_ref().err()?)));
     let broken = broken.map(|(name, breach)| (name, format!("`{name}` is broken: {}", breach.happened)));
-    let panicked = steered.panic.as_ref().map(|panic| (playable.judged()[0], format!("a panic: {}", panic.told())));
+    let panicked = steered.panic.as_ref().map(|panic| (playable.judged()[0], format!("a panic: {}", panic.describe())));
     broken.or(panicked)
 }
 
-/// The token of the fewest moves that still lead to a flaw of this check, and that flaw.
+/// The token of the fewest moves that still lead to a problem of this check, and that problem.
 fn shrunk(
-    mut ready: Ready<'_>,
+    mut prepared: PreparedPlay<'_>,
     playable: &dyn Playable,
     check: &str,
-    at: &mut dyn FnMut(RunProgress),
+    on_progress: &mut dyn FnMut(RunProgress),
 ) -> Option<(Option<Token>, String)> {
-    let all = ready.play.moves.clone();
-    let mut flaw_with = |kept: &[usize]| {
-        ready.play.moves = kept.iter().map(|place| all[*place].clone()).collect();
-        flaw(playable, &ready.run(&mut || at(RunProgress::Drawing))).filter(|(name, _)| *name == check)
+    let all = prepared.play.moves.clone();
+    let mut problem_with = |kept: &[usize]| {
+        prepared.play.moves = kept.iter().map(|place| all[*place].clone()).collect();
+        find_problem(playable, &prepared.run(&mut || on_progress(RunProgress::Drawing)))
+            .filter(|(name, _)| *name == check)
     };
-    let kept = shrink(all.len(), |kept| flaw_with(kept).is_some());
-    let (_, flaw) = flaw_with(&kept)?;
-    Some((Some(token::write(ready.exercise, &ready.play, check)), flaw))
+    let kept = shrink(all.len(), |kept| problem_with(kept).is_some());
+    let (_, problem) = problem_with(&kept)?;
+    Some((Some(token::write(prepared.exercise, &prepared.play, check)), problem))
 }
 
 /// The token of the play, if its first half goes differently when it is played alone.
-fn changes_the_past(ready: &Ready<'_>, whole: &Steered, check: &str) -> Option<Token> {
-    let half = ready.play.moves.len() / 2;
-    let until_us = ready.play.moves.get(half)?.at_us;
-    let first = ready.start.run(&mut ready.play.moves[..half].to_vec(), until_us, None, &mut || {});
+fn changes_the_past(prepared: &PreparedPlay<'_>, whole: &Steered, check: &str) -> Option<Token> {
+    let half = prepared.play.moves.len() / 2;
+    let until_us = prepared.play.moves.get(half)?.at_us;
+    let first = prepared.start.run(&mut prepared.play.moves[..half].to_vec(), until_us, None, &mut || {});
     let both = first.trace.events.len().min(whole.trace.events.len());
-    (first.trace.events[..both] != whole.trace.events[..both]).then(|| token::write(ready.exercise, &ready.play, check))
+    (first.trace.events[..both] != whole.trace.events[..both])
+        .then(|| token::write(prepared.exercise, &prepared.play, check))
 }

@@ -45,10 +45,10 @@ const DIGESTS: &[(&str, u64)] = &[
 
 /// Whether 6fc8994c began the plays of this exercise with that digest. An instructor's exercise is not in the list.
 pub(super) fn fits(exercise: &Exercise, digest: u64) -> bool {
-    DIGESTS.contains(&(exercise.id, digest)) || digest == digest_of_words(exercise)
+    DIGESTS.contains(&(exercise.id, digest)) || digest == digest_of_text(exercise)
 }
 
-fn digest_of_words(exercise: &Exercise) -> u64 {
+fn digest_of_text(exercise: &Exercise) -> u64 {
     let mut hash = Fnv::new();
     exercise.checks.iter().for_each(|check| hash.bytes(check.name.as_bytes()));
     if let Some(Ok(start)) = exercise.playable.as_ref().map(|playable| playable.start(None)) {

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use sim::{Context, Fault, Kind, Local, Process, Protocol, Span};
 
 use super::*;
-use crate::exercise::{Ask, Promise};
+use crate::exercise::{CheckTask, Promise};
 use crate::processes::{Entry, History, Playground, Run, Schedule, Step as Next, Workload};
 
 /// Sends the others each number that it is asked for, and tells each that it gets: twice if it comes twice. Two timers tell how long it has run.
@@ -91,10 +91,11 @@ impl Workload for Relaying {
 }
 
 fn once(seen: &History<Relaying>, _: &mut Evidence) -> Verdict {
-    let told: Vec<_> = seen.answers().filter(|(_, Number(number))| *number < 1_000).collect();
-    let again = (1..told.len())
-        .find(|place| told[..*place].iter().any(|one| (one.0.node, one.1) == (told[*place].0.node, told[*place].1)));
-    again.map_or(Ok(()), |place| Err(Breach::new("twice", "once", "twice").at(told[place].0.event)))
+    let reported: Vec<_> = seen.answers().filter(|(_, Number(number))| *number < 1_000).collect();
+    let again = (1..reported.len()).find(|place| {
+        reported[..*place].iter().any(|one| (one.0.node, one.1) == (reported[*place].0.node, reported[*place].1))
+    });
+    again.map_or(Ok(()), |place| Err(Breach::new("twice", "once", "twice").at(reported[place].0.event)))
 }
 
 /// In its one schedule n2 is cut off until the healing at 100 ms, and then n1 is asked. No run of it is quiet enough for its second promise.
@@ -151,8 +152,9 @@ fn played(exercise: &Exercise, token: Option<&str>, acts: &[(u64, Act)]) -> Resu
 
 /// Which node says what in which millisecond.
 fn said(exercise: &Exercise, start: Option<Token>, acts: &[(u64, Act)]) -> Vec<(u16, String, u64)> {
-    let ready = Ready::new(exercise, Play { start, moves: moves(acts), until_ms: 4_000 }).expect("it is allowed");
-    let events = ready.run(&mut || {}).trace.events.into_iter();
+    let prepared =
+        PreparedPlay::new(exercise, Play { start, moves: moves(acts), until_ms: 4_000 }).expect("it is allowed");
+    let events = prepared.run(&mut || {}).trace.events.into_iter();
     let said = events.filter_map(|event| match event.kind {
         Kind::Note { text, .. } => Some((event.lane.0, text.strip_prefix("says ")?.to_owned(), event.at_us / 1_000)),
         _ => None,
@@ -167,7 +169,7 @@ fn arrivals(exercise: &Exercise, acts: &[(u64, Act)]) -> Vec<u64> {
 }
 
 fn failure(exercise: &Exercise) -> String {
-    let result = exercise.checks[1].run(exercise, &Ask::Examine(Options::default()), &mut |_| {});
+    let result = exercise.checks[1].run(exercise, &CheckTask::Examine(Options::default()), &mut |_| {});
     result.replay.expect("something is told")
 }
 
@@ -226,7 +228,7 @@ fn a_broken_promise_has_a_token_that_replays_it_and_brings_its_moves_back() {
     let answer = played(&free, None, &acts).unwrap();
     let broken = answer.promises[0].broken.as_ref().expect("it is told twice");
     assert_eq!((answer.open_at + 1, &answer.unjudged[..]), (broken.event, &["Silence".to_owned()][..]));
-    let result = free.checks[0].run(&free, &Ask::Replay(broken.token.parse().unwrap()), &mut |_| {});
+    let result = free.checks[0].run(&free, &CheckTask::Replay(broken.token.parse().unwrap()), &mut |_| {});
     assert_eq!(result.status, CheckStatus::Violated);
     let words = ["n1 says 100 at 10 ms", "the 1st message from n1 to n2 is duplicated at 10 ms"];
     assert_eq!(result.counterexample.unwrap().schedule, words, "what came after it is left out");
@@ -329,10 +331,11 @@ fn random_moves_find_a_declaration_that_is_not_true() {
 fn a_kept_play_fails_the_promise_that_it_breaks_and_a_stale_one_only_gets_a_note() {
     let free = free();
     let checked = |text: String| {
-        let (kept, mut notes) = (Kept::of("plays/relay.txt", text), Vec::new());
-        let mut run = |ask: &Ask| free.checks[0].run_and_keep(&free, ask, crate::tell::Medium::default(), &mut |_| {});
-        let told = run(&Ask::Examine(Options::default()));
-        (kept.after(told, &free, &mut run, &mut |note| notes.push(note)).result.status, notes.len())
+        let (kept, mut notes) = (KeptPlays::of("plays/relay.txt", text), Vec::new());
+        let mut run =
+            |ask: &CheckTask| free.checks[0].run_and_report(&free, ask, crate::tell::Medium::default(), &mut |_| {});
+        let reported = run(&CheckTask::Examine(Options::default()));
+        (kept.after(reported, &free, &mut run, &mut |note| notes.push(note)).result.status, notes.len())
     };
     let token = |acts: &[_]| played(&free, None, acts).unwrap().token;
     let (good, bad) = (token(&[(10, ASK)]), token(&[(10, ASK), (10, COPY)]));

@@ -41,9 +41,9 @@ pub(super) fn write(exercise: &Exercise, play: &Play, check: &str) -> Token {
     parts.push(('U', vec![play.until_ms]));
     let mut last_us = 0;
     for Move { at_us, act } in &play.moves {
-        let (letter, named) = spelled(act);
+        let (letter, arguments) = encode_act(act);
         let after_us = at_us - std::mem::replace(&mut last_us, *at_us);
-        parts.push((letter, [after_us].into_iter().chain(named.into_iter().map(u64::from)).collect()));
+        parts.push((letter, [after_us].into_iter().chain(arguments.into_iter().map(u64::from)).collect()));
     }
     let part = |(letter, numbers): (char, Vec<u64>)| {
         format!("{letter}{}", numbers.into_iter().map(base_36).collect::<Vec<_>>().join("-"))
@@ -61,7 +61,7 @@ fn letter_in_base_36(what: Quantity) -> u64 {
     what.letter().to_digit(36).expect("it is a letter").into()
 }
 
-fn spelled(act: &Act) -> (char, Vec<u32>) {
+fn encode_act(act: &Act) -> (char, Vec<u32>) {
     match *act {
         Act::Crash { node } => ('C', vec![node.into()]),
         Act::Restart { node } => ('R', vec![node.into()]),
@@ -80,9 +80,9 @@ fn spelled(act: &Act) -> (char, Vec<u32>) {
     }
 }
 
-fn act(letter: char, named: &[u64]) -> Option<Act> {
-    let node = |place: usize| u16::try_from(*named.get(place)?).ok();
-    let number = |place: usize| u32::try_from(*named.get(place)?).ok();
+fn decode_act(letter: char, arguments: &[u64]) -> Option<Act> {
+    let node = |place: usize| u16::try_from(*arguments.get(place)?).ok();
+    let number = |place: usize| u32::try_from(*arguments.get(place)?).ok();
     let act = match letter {
         'C' => Act::Crash { node: node(0)? },
         'R' => Act::Restart { node: node(0)? },
@@ -90,7 +90,7 @@ fn act(letter: char, named: &[u64]) -> Option<Act> {
         'G' => Act::Resume { node: node(0)? },
         'X' => Act::Cut { a: node(0)?, b: node(1)? },
         'M' => Act::Mend { a: node(0)?, b: node(1)? },
-        'D' => Act::Partition { side: (0..named.len()).map(node).collect::<Option<_>>()? },
+        'D' => Act::Partition { side: (0..arguments.len()).map(node).collect::<Option<_>>()? },
         'E' => Act::Heal,
         'H' => Act::Hold { from: node(0)?, to: node(1)?, nth: number(2)? },
         'F' => Act::Release { from: node(0)?, to: node(1)?, nth: number(2)? },
@@ -100,7 +100,7 @@ fn act(letter: char, named: &[u64]) -> Option<Act> {
         'A' => Act::Ask { node: node(0)?, item: number(1)? },
         _ => return None,
     };
-    (spelled(&act).1.len() == named.len()).then_some(act)
+    (encode_act(&act).1.len() == arguments.len()).then_some(act)
 }
 
 /// The play that a token stands for. This does not check whether its moves are allowed.
@@ -130,9 +130,9 @@ pub(super) fn read(exercise: &Exercise, token: &Token) -> Result<Play, TokenErro
                 lowered.push(Lowered { what: what.ok_or_else(malformed)?, place: place as usize, to });
             }
             ('U', [until_ms], _) => play.until_ms = *until_ms,
-            (_, [after_us, named @ ..], _) => {
+            (_, [after_us, arguments @ ..], _) => {
                 at_us = at_us.saturating_add(*after_us);
-                play.moves.push(Move { at_us, act: act(letter, named).ok_or_else(malformed)? });
+                play.moves.push(Move { at_us, act: decode_act(letter, arguments).ok_or_else(malformed)? });
             }
             _ => return Err(malformed()),
         }

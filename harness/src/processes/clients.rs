@@ -54,7 +54,7 @@ impl<X: Workload> Cluster for Clients<X> {
     fn script(&self, schedule: &Schedule<X>, world: &mut World<X>) -> History<X> {
         let schedule = &*X::played(schedule);
         let mut recorder = Recorder::begin(schedule, 0..0, world);
-        recorder.go_on(schedule, schedule.setup.end_ms.saturating_mul(1_000).saturating_add(999), true, world);
+        recorder.run_until_us(schedule, schedule.setup.end_ms.saturating_mul(1_000).saturating_add(999), true, world);
         recorder.finish(world)
     }
 
@@ -65,11 +65,11 @@ impl<X: Workload> Cluster for Clients<X> {
     }
 
     fn lowered(&self, schedule: &Schedule<X>, number: Lowered) -> Option<Schedule<X>> {
-        super::smaller::lowered::<X>(schedule.clone(), number)
+        super::lowering::lowered::<X>(schedule.clone(), number)
     }
 
     fn start_ms(&self, entry: &Entry<X::Ask>) -> Option<u64> {
-        super::smaller::start_ms(entry)
+        super::lowering::start_ms(entry)
     }
 
     fn digest(&self, schedule: &Schedule<X>) -> u32 {
@@ -132,12 +132,12 @@ impl<X: Workload> Recorder<X> {
 
     /// Records what happens up to that time. With `may_end`, the run of a check ends sooner if it is over or has too
     /// many messages.
-    pub fn go_on(&mut self, schedule: &Schedule<X>, until_us: u64, may_end: bool, world: &mut World<X>) {
-        self.go_on_until(schedule, until_us, may_end, world, |_| false);
+    pub fn run_until_us(&mut self, schedule: &Schedule<X>, until_us: u64, may_end: bool, world: &mut World<X>) {
+        self.run_until(schedule, until_us, may_end, world, |_| false);
     }
 
-    /// As [`go_on`](Recorder::go_on), but only until `is_done` says so after a handler or a crash.
-    pub fn go_on_until(
+    /// As [`run_until_us`](Recorder::run_until_us), but only until `is_done` says so after a handler or a crash.
+    pub fn run_until(
         &mut self,
         schedule: &Schedule<X>,
         until_us: u64,
@@ -152,18 +152,18 @@ impl<X: Workload> Recorder<X> {
             let is_within = matches!(happening.what, What::Output(_));
             match happening.what {
                 What::Woken(place) => self.step(place, schedule, event, world),
-                What::Refused(number) => self.refused(number),
+                What::Refused(number) => self.remove_refused(number),
                 What::Output(answer) => {
-                    self.note(node, event, Fact::Told(answer), world);
+                    self.record_fact(node, event, Fact::Told(answer), world);
                     if X::WEIGHS_DISKS {
-                        self.weigh(event, world);
+                        self.measure_disks(event, world);
                     }
                     is_over = may_end && X::is_over(&self.history);
                 }
-                What::Crashed => self.note(node, event, Fact::Crashed, world),
-                What::Booted | What::Stepped => self.look(node, event, world),
+                What::Crashed => self.record_fact(node, event, Fact::Crashed, world),
+                What::Booted | What::Stepped => self.observe_view(node, event, world),
                 What::Intercepted { from, message } => {
-                    self.note(node, event, Fact::Heard { from, message }, world);
+                    self.record_fact(node, event, Fact::Heard { from, message }, world);
                 }
             }
             if !is_within {
@@ -223,7 +223,7 @@ impl<X: Workload> Recorder<X> {
     /// Hands a request to a node now.
     pub fn input(&mut self, node: NodeId, request: X::Input, event: EventId, world: &mut World<X>) {
         self.asked.push(self.history.facts.len());
-        self.note(node, event, Fact::Asked(request.clone()), world);
+        self.record_fact(node, event, Fact::Asked(request.clone()), world);
         let client = X::client(&request);
         world.input_at_ms(world.now_ms(), node, request, client);
     }
@@ -255,7 +255,7 @@ impl<X: Workload> Recorder<X> {
         if *at_ms < heal_ms && now_ms >= heal_ms {
             return;
         }
-        let nodes = self.those(*who, world);
+        let nodes = self.resolve_targets(*who, world);
         match act {
             _ if nodes.is_empty() => self.waiting.push(place),
             Act::Ask { ask, .. } => nodes.iter().for_each(|node| self.ask(place, (*node, ask), event, world)),
@@ -268,7 +268,7 @@ impl<X: Workload> Recorder<X> {
         }
     }
 
-    fn those(&self, who: Who, world: &World<X>) -> Vec<NodeId> {
+    fn resolve_targets(&self, who: Who, world: &World<X>) -> Vec<NodeId> {
         match who {
             Who::Leader => X::leader(&self.history).into_iter().collect(),
             Who::Follower => {
@@ -321,14 +321,14 @@ impl<X: Workload> Recorder<X> {
         }
     }
 
-    fn weigh(&mut self, event: EventId, world: &World<X>) {
+    fn measure_disks(&mut self, event: EventId, world: &World<X>) {
         let weights = world.nodes().map(|node| (world.disk(node).size_bytes(), event, node));
         self.history.fullest = self.history.fullest.max(weights.max());
     }
 
     /// Removes the request with this number, which reached a node that is down. It need not be the node's latest: requests
     /// wait for a node that is slow or paused.
-    fn refused(&mut self, number: usize) {
+    fn remove_refused(&mut self, number: usize) {
         let place = self.asked[number];
         self.asked[number + 1..].iter_mut().for_each(|later| *later = later.saturating_sub(1));
         self.history.facts.remove(place);
@@ -336,8 +336,8 @@ impl<X: Workload> Recorder<X> {
         self.shown.iter_mut().flatten().filter(|shown| **shown > place).for_each(|shown| *shown -= 1);
     }
 
-    fn look(&mut self, node: NodeId, mut event: EventId, world: &mut World<X>) {
-        let Some(view) = world.view(node) else { return self.note(node, event, Fact::Interrupted, world) };
+    fn observe_view(&mut self, node: NodeId, mut event: EventId, world: &mut World<X>) {
+        let Some(view) = world.view(node) else { return self.record_fact(node, event, Fact::Interrupted, world) };
         let is_shown = |place: usize| matches!(&self.history.facts[place].fact, Fact::Shows(shown) if *shown == view);
         // Most nodes have no view.
         if size_of::<X::View>() == 0 || self.shown[node.index()].is_some_and(is_shown) {
@@ -350,10 +350,10 @@ impl<X: Workload> Recorder<X> {
             }
         }
         self.shown[node.index()] = Some(self.history.facts.len());
-        self.note(node, event, Fact::Shows(view), world);
+        self.record_fact(node, event, Fact::Shows(view), world);
     }
 
-    fn note(&mut self, node: NodeId, event: EventId, fact: Fact<X>, world: &mut World<X>) {
+    fn record_fact(&mut self, node: NodeId, event: EventId, fact: Fact<X>, world: &mut World<X>) {
         if !matches!(fact, Fact::Asked(_) | Fact::Shows(_)) {
             self.shown[node.index()] = None;
         }

@@ -15,11 +15,11 @@ use sim::trigger::Trigger;
 use sim::{Choice, Counts, Local, Process, Protocol, Remote, Stop, World};
 
 use super::evidence;
+use crate::async_run::Played;
 use crate::exercise::{self, Scenario};
 use crate::panics;
 use crate::remote::SPAWNER;
 use crate::serve::Service;
-use crate::stage::Played;
 
 /// Makes the nodes of a run, one for each of the configurations.
 pub type Nodes<X> = fn(Vec<<X as Protocol>::Config>) -> Box<dyn Host<X>>;
@@ -144,7 +144,7 @@ pub(super) fn play_in<C: Cluster>(
     world: &mut World<C::Protocol>,
 ) -> Played<C::Seen> {
     let (seen, panics) = panics::watch(|| cluster.script(plan, world));
-    let stopped = world.stopped().map(stopped);
+    let stopped = world.stopped().map(violation_of_stop);
     let evidence = evidence(world.counts());
     // The state of a process that has panicked does not matter, and may not even exist.
     let trace = if panics.is_empty() { world.take_trace() } else { world.take_unsealed_trace() };
@@ -174,7 +174,7 @@ fn evidence(counts: Counts) -> Evidence {
     evidence
 }
 
-pub(crate) fn stopped(stop: Stop) -> Breach {
+pub(crate) fn violation_of_stop(stop: Stop) -> Breach {
     match stop {
         Stop::Flood(node, messages) => Breach::new(
             format!("more than {messages} messages were in flight at once, most of them from {node}"),

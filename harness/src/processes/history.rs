@@ -13,8 +13,8 @@ use explore::{Breach, Plan, Verdict};
 use sim::{EventId, Fault, Lane, NodeId, Protocol, Span, When};
 
 use super::aimed::{Act, Aimed, Loss, Who};
+use super::contradiction::contradicted_event;
 use super::fact::{Fact, Rule, Seen};
-use super::witness::witness;
 use crate::exercise::Scenario;
 use crate::simulation::Source;
 
@@ -451,7 +451,7 @@ impl<X: Workload> History<X> {
     ///
     /// If a fact breaks the rule. The breach is shown at that fact.
     pub fn keeps<R: Rule<X>>(&self, rule: R) -> Verdict {
-        self.learn(rule).map(drop)
+        self.apply_rule(rule).map(drop)
     }
 
     /// Judges the run by a rule. Time is up, so it also checks that everything required has happened.
@@ -462,12 +462,12 @@ impl<X: Workload> History<X> {
     /// the fact since which the rule was unsettled.
     pub fn settles<R: Rule<X>>(&self, rule: R) -> Verdict {
         let mut again = rule.clone();
-        let flaw = |rule: &R| rule.settled().or_else(|_| rule.overdue());
-        let Err(breach) = flaw(&self.learn(rule)?) else { return Ok(()) };
+        let unsettled = |rule: &R| rule.settled().or_else(|_| rule.overdue());
+        let Err(breach) = unsettled(&self.apply_rule(rule)?) else { return Ok(()) };
         let mut since = None;
         for noted in &self.facts {
             again.see(noted.node, &noted.fact)?;
-            since = flaw(&again).err().and(since.or(Some(noted)));
+            since = unsettled(&again).err().and(since.or(Some(noted)));
         }
         let breach = R::explain(breach, &self.seen(self.facts.len()));
         Err(match since {
@@ -476,17 +476,17 @@ impl<X: Workload> History<X> {
         })
     }
 
-    fn learn<R: Rule<X>>(&self, rule: R) -> Result<R, Breach> {
-        let mut learnt = rule.clone();
+    fn apply_rule<R: Rule<X>>(&self, rule: R) -> Result<R, Breach> {
+        let mut state = rule.clone();
         for (place, noted) in self.facts.iter().enumerate() {
-            let went = learnt.see(noted.node, &noted.fact);
-            went.map_err(|breach| {
+            let verdict = state.see(noted.node, &noted.fact);
+            verdict.map_err(|breach| {
                 let seen = self.seen(place + 1);
-                let witness = if self.is_told { witness(&breach, &rule, &seen) } else { None };
-                witness.into_iter().fold(R::explain(breach, &seen).at(noted.event), Breach::because)
+                let contradicted = if self.is_told { contradicted_event(&breach, &rule, &seen) } else { None };
+                contradicted.into_iter().fold(R::explain(breach, &seen).at(noted.event), Breach::because)
             })?;
         }
-        Ok(learnt)
+        Ok(state)
     }
 
     /// The first facts, in the form in which a rule gets them.
@@ -523,7 +523,7 @@ impl<X: Workload> History<X> {
     /// # Errors
     ///
     /// If the run was ended for too many messages. Then no node can be blamed for a missing answer.
-    pub fn is_frugal(&self) -> Verdict {
+    pub fn check_message_limit(&self) -> Verdict {
         let (sent, most) = (self.sent(), X::most_messages(&self.run));
         if sent <= most {
             return Ok(());
@@ -538,6 +538,6 @@ impl<X: Workload> History<X> {
 
     /// The breach, shown as something that a node has not done by the end of the run.
     pub fn missing(&self, breach: Breach, node: NodeId, words: impl Into<String>) -> Breach {
-        breach.at_the_end(self.run.end_ms * 1_000, Lane(node.index() as u16), words)
+        breach.with_remark_at_us(self.run.end_ms * 1_000, Lane(node.index() as u16), words)
     }
 }

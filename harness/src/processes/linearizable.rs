@@ -18,9 +18,12 @@ use sim::{NodeId, Protocol};
 use super::fact::{Fact, Rule, Seen};
 use super::history::{History, Workload};
 
+#[doc(hidden)]
+pub use crate::compat::names::Served;
+
 /// A protocol whose nodes look to their clients like one object. Two equal requests in a run are always one request
-/// that is [retried](Served::IS_REPEATED).
-pub trait Served: Workload<Input: Ord + Hash> + Clone + Eq + Hash {
+/// that is [retried](LinearizableWorkload::IS_REPEATED).
+pub trait LinearizableWorkload: Workload<Input: Ord + Hash> + Clone + Eq + Hash {
     /// Whether clients retry a request, also at other nodes, until it is answered. All attempts are then one operation,
     /// which returns with the first answer.
     const IS_REPEATED: bool = false;
@@ -49,7 +52,7 @@ pub type Open<X> = BTreeMap<<X as Protocol>::Input, NodeId>;
 
 /// Removes the request that a node answers, and returns the object's result. `None` if this node had no such request to
 /// answer.
-pub fn take<X: Served>(
+pub fn take<X: LinearizableWorkload>(
     open: &mut Open<X>,
     node: NodeId,
     answer: &X::Output,
@@ -64,20 +67,20 @@ pub fn take<X: Served>(
 /// The rule that the operations have an order in which each takes effect between its request and its answer, and
 /// returns what the object would. Answers that nobody waits for are left to another rule.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Linearizable<X: Served> {
+pub struct Linearizable<X: LinearizableWorkload> {
     open: Open<X>,
     /// The requests so far, if requests may be retried.
     asked: BTreeSet<X::Input>,
     monitor: Monitor<X::Object, X::Input>,
 }
 
-impl<X: Served> Default for Linearizable<X> {
+impl<X: LinearizableWorkload> Default for Linearizable<X> {
     fn default() -> Self {
         Linearizable { open: Open::<X>::new(), asked: BTreeSet::new(), monitor: Monitor::new(X::Object::default()) }
     }
 }
 
-impl<X: Served> Rule<X> for Linearizable<X> {
+impl<X: LinearizableWorkload> Rule<X> for Linearizable<X> {
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
         match fact {
             Fact::Asked(request) if X::is_call(request) => {
@@ -100,24 +103,25 @@ impl<X: Served> Rule<X> for Linearizable<X> {
     }
 
     fn explain(breach: Breach, seen: &[Seen<'_, X>]) -> Breach {
-        let (_, why) = unexplained(seen).expect("what a monitor finds no order for has none");
+        let (_, why) = first_unexplained_answer(seen).expect("what a monitor finds no order for has none");
         Breach { focus: breach.focus, ..why }
     }
 }
 
-impl<X: Served> History<X> {
+impl<X: LinearizableWorkload> History<X> {
     /// Judges whether the nodes look like one object.
     ///
     /// # Errors
     ///
     /// If no order of the operations explains an answer. The first such answer is shown.
     pub fn is_linearizable(&self) -> Verdict {
-        unexplained(&self.seen(self.facts.len())).map_or(Ok(()), |(place, why)| Err(why.at(self.facts[place].event)))
+        first_unexplained_answer(&self.seen(self.facts.len()))
+            .map_or(Ok(()), |(place, why)| Err(why.at(self.facts[place].event)))
     }
 }
 
 /// The first answer that no order explains, as an index into all facts.
-fn unexplained<X: Served>(seen: &[Seen<'_, X>]) -> Option<(usize, Breach)> {
+fn first_unexplained_answer<X: LinearizableWorkload>(seen: &[Seen<'_, X>]) -> Option<(usize, Breach)> {
     let (mut operations, mut open, mut ids) = (Operations::new(), Open::<X>::new(), BTreeMap::new());
     // The indices of all calls and returns.
     let mut moments = Vec::new();
@@ -158,7 +162,7 @@ fn unexplained<X: Served>(seen: &[Seen<'_, X>]) -> Option<(usize, Breach)> {
     );
     let expected =
         "an order: each operation somewhere between its request and its answer, each read after the write it saw";
-    let mut breach = Breach::new(happened, expected, why.in_words());
+    let mut breach = Breach::new(happened, expected, why.describe());
     // The last answer before the offending request. The diagram would leave it out if no chain of events led from there
     // to here.
     let before = |one: &&Interval| one.returned.is_some_and(|returned| returned.place < culprit.invoked.place);

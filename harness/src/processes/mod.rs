@@ -7,8 +7,8 @@
 //! - [`variety`]: networks and wall clocks that every random schedule should draw.
 //! - [`extremes`]: faults that are repeated, as long as allowed, or of any length.
 //! - [`triggered`]: faults that wait for a message, and runs that go on until the nodes must have recovered.
-//! - `smaller`: the numbers of a schedule that shrinking may lower.
-//! - `witness`: the earlier fact that a breach contradicts.
+//! - `lowering`: the numbers of a schedule that shrinking may lower.
+//! - `contradiction`: the earlier fact that a breach contradicts.
 //! - `aimed`: entries whose target, such as the leader, is chosen during the run ([`Aimed`]).
 //! - `clients`: plays a schedule ([`Clients`]). Most exercises need no other world.
 //! - `cluster`: what all worlds of nodes have in common ([`Cluster`]), for exercises that need their own world.
@@ -20,27 +20,28 @@
 mod aimed;
 mod clients;
 mod cluster;
+mod contradiction;
 mod data;
 pub mod evidence;
 pub mod extremes;
 mod fact;
 mod history;
 pub mod linearizable;
+mod lowering;
 mod playground;
 mod script;
-mod smaller;
 mod steered;
 #[cfg(test)]
 mod tests;
 pub mod triggered;
 pub mod variety;
-mod witness;
 
 pub use aimed::{Act, Aimed, Loss, Who};
 pub use clients::Clients;
 pub(crate) use clients::Recorder;
 pub use cluster::{Cluster, Nodes, remote, serve};
-pub(crate) use cluster::{play, stopped};
+pub(crate) use cluster::{play, violation_of_stop};
+pub use contradiction::contradicted_event;
 pub use explore::data::Data;
 pub use fact::{Fact, Rule, Seen};
 pub use history::{Entry, History, Run, Scenarios, Schedule, Sends, Step, Tally, TimedFact, Workload};
@@ -48,8 +49,6 @@ pub(crate) use playground::verdict_of;
 pub use playground::{Allow, Menu, NO_PAUSES, Playground, as_in_check, no_verdict};
 pub use script::{Limited, Limits, Script, WALL_START_MS};
 pub(crate) use steered::Steerable;
-pub use witness::witness;
 
-// Its name in version 0.2.0.
 #[doc(hidden)]
-pub use self::TimedFact as Noted;
+pub use crate::compat::names::{Noted, witness};

@@ -14,8 +14,8 @@ use super::clients::{Clients, Recorder};
 use super::cluster::{self, Cluster};
 use super::history::{Entry, History, Schedule, Workload};
 use super::playground::{Allow, Menu, Playground, verdict_of};
-use crate::exercise::Test;
-use crate::exercise::triggering::{self, Triggering};
+use crate::exercise::PromiseTest;
+use crate::exercise::trigger_world::{self, TriggerWorld};
 use crate::panics;
 use crate::play::{Aim, Playable, Start, Steered};
 use crate::simulation::export::{self, Printed};
@@ -23,14 +23,14 @@ use crate::simulation::export::{self, Printed};
 /// An exercise with nodes.
 pub(crate) struct Steerable<X: Workload> {
     pub clients: Clients<X>,
-    pub tests: Vec<Arc<Test<Clients<X>>>>,
+    pub tests: Vec<Arc<PromiseTest<Clients<X>>>>,
     /// The runs with triggered faults of some of those promises.
-    pub triggered: Vec<Arc<Test<Triggering<Clients<X>>>>>,
+    pub triggered: Vec<Arc<PromiseTest<TriggerWorld<Clients<X>>>>>,
     pub playground: Playground<X>,
 }
 
 impl<X: Workload> Steerable<X> {
-    fn test(&self, promise: &str) -> Option<&Test<Clients<X>>> {
+    fn test(&self, promise: &str) -> Option<&PromiseTest<Clients<X>>> {
         self.tests.iter().find(|test| test.name == promise).map(Arc::as_ref)
     }
 }
@@ -39,7 +39,7 @@ impl<X: Workload> Playable for Steerable<X> {
     fn start(&self, token: Option<&Token>) -> Result<Box<dyn Start + '_>, TokenError> {
         let Some(token) = token else {
             let (choice, schedule) = (Choice::new(report::USUAL_SEED), (self.playground.start)());
-            return Ok(Box::new(Begun {
+            return Ok(Box::new(StartSchedule {
                 of: self,
                 choice,
                 schedule,
@@ -50,9 +50,9 @@ impl<X: Workload> Playable for Steerable<X> {
         };
         if let Some(test) = self.triggered.iter().find(|test| test.name == token.check && test.has_run_of(token)) {
             let (choice, plan) = explore::plan_of(&**test, token)?;
-            let (schedule, triggers) = triggering::split(&plan);
+            let (schedule, triggers) = trigger_world::split_triggers(&plan);
             let rule: Rule<'_, X> = Box::new(move |seen, evidence| test.judge(&plan.entries, seen, evidence));
-            return Ok(Box::new(Begun {
+            return Ok(Box::new(StartSchedule {
                 of: self,
                 choice,
                 schedule,
@@ -62,9 +62,9 @@ impl<X: Workload> Playable for Steerable<X> {
             }));
         }
         let test = self.test(&token.check).ok_or(TokenError::NoNodes)?;
-        test.knows(token)?;
+        test.validate_token(token)?;
         let (choice, schedule) = explore::plan_of(test, token)?;
-        Ok(Box::new(Begun {
+        Ok(Box::new(StartSchedule {
             of: self,
             choice,
             schedule,
@@ -80,7 +80,7 @@ impl<X: Workload> Playable for Steerable<X> {
 
     fn drawn(&self, promise: &str, seed: u64, index: u64) -> (explore::RunId, usize) {
         let test = self.test(promise).expect("it is one of the promises");
-        explore::name_of(test, promise, seed, test.usual()[index as usize])
+        explore::run_id_of(test, promise, seed, test.usual()[index as usize])
     }
 
     fn judged(&self) -> Vec<&'static str> {
@@ -93,7 +93,7 @@ impl<X: Workload> Playable for Steerable<X> {
 }
 
 /// A schedule that a play begins with.
-struct Begun<'a, X: Workload> {
+struct StartSchedule<'a, X: Workload> {
     of: &'a Steerable<X>,
     choice: Choice,
     schedule: Schedule<X>,
@@ -106,7 +106,7 @@ struct Begun<'a, X: Workload> {
 
 type Rule<'a, X> = Box<dyn Fn(&History<X>, &mut Evidence) -> Verdict + 'a>;
 
-impl<X: Workload> Begun<'_, X> {
+impl<X: Workload> StartSchedule<'_, X> {
     /// Nodes get the configuration that they would get without moves, so no move changes the beginning.
     fn world(&self) -> World<X> {
         let clients = &self.of.clients;
@@ -149,7 +149,7 @@ impl<X: Workload> Begun<'_, X> {
         let most_delay_us = Allow::most_delay_us((self.of.playground.allows)(&self.schedule, NodeId::new(0)));
         let mut calm_ms = schedule.setup.heal_ms;
         for Move { at_us, act } in moves.iter_mut().take_while(|made| made.at_us <= until_us) {
-            recorder.go_on(&played, *at_us, false, world);
+            recorder.run_until_us(&played, *at_us, false, world);
             if world.stopped().is_some() {
                 break;
             }
@@ -159,18 +159,18 @@ impl<X: Workload> Begun<'_, X> {
             calm_ms = calm_ms.max(*at_us / 1_000 + 1);
             // Record this before the move is made, because the code may panic at once.
             effects.push(Ok(world.events()));
-            let went = match act {
+            let result = match act {
                 Act::Ask { .. } => {
                     let place = requests.next().expect("each request has an entry");
                     recorder.request(place, &played, has_followers, world)
                 }
                 act => world.act(act, most_delay_us),
             };
-            if let (Err(why), Some(effect)) = (went, effects.last_mut()) {
+            if let (Err(why), Some(effect)) = (result, effects.last_mut()) {
                 *effect = Err(why);
             }
         }
-        recorder.go_on(&played, until_us, false, world);
+        recorder.run_until_us(&played, until_us, false, world);
         let mut history = recorder.finish(world);
         history.run.end_ms = world.now_ms();
         history.run.heal_ms = if world.is_calm() { calm_ms } else { calm_ms.max(world.now_ms()) };
@@ -178,7 +178,7 @@ impl<X: Workload> Begun<'_, X> {
     }
 }
 
-impl<X: Workload> Start for Begun<'_, X> {
+impl<X: Workload> Start for StartSchedule<'_, X> {
     fn entries(&self) -> Vec<String> {
         let triggers = self.triggers.iter().map(ToString::to_string);
         self.schedule.entries.iter().map(ToString::to_string).chain(triggers).collect()
@@ -236,7 +236,7 @@ impl<X: Workload> Start for Begun<'_, X> {
         let (history, panics) =
             panics::watch(|| self.record(&schedule, (&mut *moves, until_us, aim), &mut world, &mut effects));
         judging();
-        let stopped = world.stopped().map(|stop| cluster::stopped(stop).happened);
+        let stopped = world.stopped().map(|stop| cluster::violation_of_stop(stop).happened);
         let mut verdicts = Vec::new();
         if let Some(history) = history.filter(|_| stopped.is_none() && panics.is_empty()) {
             for (name, judge) in &self.of.playground.promises {

@@ -16,18 +16,18 @@ use tokio::sync::{Notify, oneshot};
 use tokio::task::AbortHandle;
 
 use super::clock;
-use super::wire::{Effect, Hello, News, Order, Running, Start, Turned};
+use super::wire::{Effect, Hello, News, Order, Running, Start, TurnResult};
+use crate::async_run::record::{AsyncRun, tokio_seed};
 use crate::remote::{self, Line, PanickedElsewhere, refuse};
-use crate::stage::record::{Stage, tokios};
 
 /// Runs a call that an object makes to what it was given. `None` if the call could not be decoded.
 type Answers = Arc<dyn Fn(&[u8]) -> Option<Running> + Send + Sync>;
 
-/// The connection between this thread's play and one of its workers. The worker is spawned when there is something for
+/// The connection between this thread's run and one of its workers. The worker is spawned when there is something for
 /// it to do.
 pub(crate) struct Bridge {
-    stage: Stage,
-    /// All that the worker learns of the seed of the play.
+    run: AsyncRun,
+    /// All that the worker learns of the seed of the run.
     seed: u64,
     /// Notified when a turn has produced effects.
     turned: Notify,
@@ -40,7 +40,7 @@ struct State {
     /// The news to send to the worker.
     news: Vec<News>,
     /// The worker's effects, kept until their time comes.
-    said: Option<Turned>,
+    pending_turn: Option<TurnResult>,
     /// The worker has no effects up to the end of this instant, unless it gets news.
     quiet_ms: Option<u64>,
     objects: Vec<Answers>,
@@ -50,7 +50,7 @@ struct State {
     asked: BTreeMap<u64, AbortHandle>,
     /// The tasks to notify when the worker has no more effects at this instant.
     settling: Vec<oneshot::Sender<()>>,
-    /// The payload to unwind with when the play is over.
+    /// The payload to unwind with when the run is over.
     failure: Option<Box<dyn Any + Send>>,
 }
 
@@ -64,7 +64,7 @@ impl State {
 }
 
 thread_local! {
-    /// The bridges of this thread's play, in the order in which they were opened. Empty if the learner's code runs in
+    /// The bridges of this thread's run, in the order in which they were opened. Empty if the learner's code runs in
     /// this process.
     static OPEN: RefCell<Vec<Arc<Bridge>>> = const { RefCell::new(Vec::new()) };
 }
@@ -81,7 +81,7 @@ pub(crate) fn current() -> Option<Arc<Bridge>> {
 /// another process. Every process takes its own turns, which is slow: use this only for a few schedules.
 pub fn next_process() {
     if let Some(last) = current() {
-        Bridge::open_with(last.stage.clone(), last.seed.wrapping_add(1));
+        Bridge::open_with(last.run.clone(), last.seed.wrapping_add(1));
     }
 }
 
@@ -109,13 +109,13 @@ pub(crate) async fn settled() -> bool {
     let workers: Vec<_> = OPEN.with_borrow(|open| open.iter().filter_map(settling).collect());
     let mut is_settled = false;
     for worker in workers {
-        // An error means that the play is over.
+        // An error means that the run is over.
         is_settled = worker.await.is_ok();
     }
     is_settled
 }
 
-/// Releases the workers of this thread's play. Unwinds if a worker has panicked, is gone, or has sent something
+/// Releases the workers of this thread's run. Unwinds if a worker has panicked, is gone, or has sent something
 /// invalid.
 pub(crate) fn close() {
     let mut first = None;
@@ -131,12 +131,12 @@ pub(crate) fn close() {
 
 impl Bridge {
     /// Opens the bridge for objects that are made on this thread, until it is [closed](close).
-    pub fn open(stage: Stage, choice: Choice) {
-        Bridge::open_with(stage, tokios(choice));
+    pub fn open(run: AsyncRun, choice: Choice) {
+        Bridge::open_with(run, tokio_seed(choice));
     }
 
-    fn open_with(stage: Stage, seed: u64) {
-        let bridge = Arc::new(Bridge { stage, seed, turned: Notify::new(), state: Mutex::default() });
+    fn open_with(run: AsyncRun, seed: u64) {
+        let bridge = Arc::new(Bridge { run, seed, turned: Notify::new(), state: Mutex::default() });
         OPEN.with_borrow_mut(|open| open.push(bridge.clone()));
         tokio::spawn(bridge.carry_out());
     }
@@ -145,21 +145,21 @@ impl Bridge {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Ends the play if `work` unwinds. The payload is stored, because other code might catch and swallow it on the way
+    /// Ends the run if `work` unwinds. The payload is stored, because other code might catch and swallow it on the way
     /// up.
     fn watch<T>(&self, work: impl FnOnce() -> T) -> Option<T> {
         match catch_unwind(AssertUnwindSafe(work)) {
             Ok(done) => Some(done),
             Err(failure) => {
                 self.state().failure.get_or_insert(failure);
-                self.stage.stop();
+                self.run.stop();
                 None
             }
         }
     }
 
     pub(super) fn hello(&self) -> Hello {
-        Hello { now_ms: self.stage.now_ms(), seed: self.seed }
+        Hello { now_ms: self.run.now_ms(), seed: self.seed }
     }
 
     /// The number that the next call will get.
@@ -199,13 +199,13 @@ impl Bridge {
 
     /// Lets the worker's time run up to the next event at this end, if it hasn't yet.
     fn take_turn(&self) {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.run.now_ms();
         let mut state = self.state();
         // Something that another worker has started may wait for an instant that this worker has already passed.
-        if state.said.as_ref().is_some_and(|said| said.now_ms > now_ms) {
+        if state.pending_turn.as_ref().is_some_and(|pending_turn| pending_turn.now_ms > now_ms) {
             state.settle();
         }
-        if state.line.is_none() || state.said.is_some() || state.failure.is_some() {
+        if state.line.is_none() || state.pending_turn.is_some() || state.failure.is_some() {
             return;
         }
         let next_ms = clock::next_after(now_ms).expect("a play has a limit, and its end is waited for");
@@ -221,7 +221,7 @@ impl Bridge {
         }
         let news = std::mem::take(&mut state.news);
         drop(state);
-        let Some(turned) = self.ask::<Turned>(&Order::Turn { now_ms, until_ms, news }) else { return };
+        let Some(turned) = self.ask::<TurnResult>(&Order::Turn { now_ms, until_ms, news }) else { return };
         if !(now_ms..=until_ms).contains(&turned.now_ms) || turned.effects.is_empty() && turned.now_ms < until_ms {
             self.watch(|| refuse("the response has an invalid time"));
             return;
@@ -231,7 +231,7 @@ impl Bridge {
         if turned.effects.is_empty() {
             state.settle();
         } else {
-            state.said = Some(turned);
+            state.pending_turn = Some(turned);
             self.turned.notify_one();
         }
     }
@@ -240,10 +240,10 @@ impl Bridge {
     async fn carry_out(self: Arc<Self>) {
         loop {
             self.turned.notified().await;
-            let Some(at_ms) = self.state().said.as_ref().map(|turned| turned.now_ms) else { continue };
+            let Some(at_ms) = self.state().pending_turn.as_ref().map(|turned| turned.now_ms) else { continue };
             // The worker should not be told about this wait, because its own effects cause it.
-            self.stage.until_ms_unseen(at_ms).await;
-            let Some(turned) = self.state().said.take() else { continue };
+            self.run.until_ms_unseen(at_ms).await;
+            let Some(turned) = self.state().pending_turn.take() else { continue };
             for effect in turned.effects {
                 self.carry_out_one(effect).await;
             }
@@ -261,7 +261,7 @@ impl Bridge {
                     running.unwrap_or_else(|| refuse("the code called something that it was not given"))
                 };
                 if let Some(running) = self.watch(begin) {
-                    self.attend(ask, running).await;
+                    self.start_mock_call(ask, running).await;
                 }
             }
             Effect::GivenUp { ask } => {
@@ -278,7 +278,7 @@ impl Bridge {
     }
 
     /// Starts a call from the worker as it would start locally: at once, and it runs until it first has to wait.
-    async fn attend(self: &Arc<Self>, ask: u64, mut running: Running) {
+    async fn start_mock_call(self: &Arc<Self>, ask: u64, mut running: Running) {
         let begun = poll_fn(|context| {
             Poll::Ready(self.watch(|| std::pin::pin!(tokio::task::unconstrained(running.as_mut())).poll(context)))
         });
@@ -304,7 +304,7 @@ impl Bridge {
 ///
 /// # Panics
 ///
-/// If called outside of a play. It also unwinds when the learner's code panics.
+/// If called outside of a run. It also unwinds when the learner's code panics.
 pub fn make<Q: DeserializeOwned, R: DeserializeOwned>(
     from: &impl Serialize,
     answers: impl Fn(Q) -> Running + Send + Sync + 'static,
@@ -346,14 +346,14 @@ impl Object {
             state.news.push(News::Call { object: self.number, what, start: Start::Task });
             (call, receiver)
         };
-        let _under_way = UnderWay { bridge, call };
+        let _pending = PendingCall { bridge, call };
         if let Ok(result) = result.await
             && let Some(result) =
                 bridge.watch(|| codec::load(&result).unwrap_or_else(|| refuse("a result could not be decoded")))
         {
             return result;
         }
-        // The play is over.
+        // The run is over.
         pending().await
     }
 }
@@ -365,12 +365,12 @@ impl Drop for Object {
 }
 
 /// A call that somebody waits for.
-struct UnderWay<'a> {
+struct PendingCall<'a> {
     bridge: &'a Bridge,
     call: u64,
 }
 
-impl Drop for UnderWay<'_> {
+impl Drop for PendingCall<'_> {
     fn drop(&mut self) {
         let mut state = self.bridge.state();
         if state.callers.remove(&self.call).is_some() {

@@ -10,13 +10,13 @@ use tokio::time::error::Elapsed;
 use super::bridge::{self, settled};
 use super::clock;
 use super::wire::Start;
-use crate::stage::reads;
+use crate::async_run::reads;
 
 /// Like [`tokio::time::timeout`]. Work that finishes at the last instant is in time, even if it runs in another
 /// process.
 pub async fn timeout<F: Future>(time: Duration, work: F) -> Result<F::Output, Elapsed> {
     let mut work = pin!(work);
-    let timed = clock::known(clock::deadline(time), tokio::time::timeout(time, work.as_mut())).await;
+    let timed = clock::with_recorded_deadline(clock::deadline(time), tokio::time::timeout(time, work.as_mut())).await;
     let Err(elapsed) = timed else { return timed };
     if reads::are_waiting()
         && let Some(done) = before(reads::answered(), work.as_mut()).await

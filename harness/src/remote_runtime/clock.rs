@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// How many waits end at which millisecond of the play.
+/// How many waits end at which millisecond of the run.
 struct Deadlines {
     origin: Instant,
     pending: BTreeMap<u64, u32>,
@@ -26,17 +26,17 @@ fn with<T>(work: impl FnOnce(&mut Deadlines) -> T) -> Option<T> {
 }
 
 /// Records the deadlines of waits that begin on this thread, until it is dropped.
-pub struct Book(());
+pub struct DeadlineRecording(());
 
-impl Book {
+impl DeadlineRecording {
     /// Time counts from `origin`.
     pub fn open(origin: Instant) -> Self {
         DEADLINES.set(Some(Deadlines { origin, pending: BTreeMap::new() }));
-        Book(())
+        DeadlineRecording(())
     }
 }
 
-impl Drop for Book {
+impl Drop for DeadlineRecording {
     fn drop(&mut self) {
         DEADLINES.set(None);
     }
@@ -72,30 +72,30 @@ impl Drop for Pending {
     }
 }
 
-pub(super) async fn known<F: Future>(deadline: Option<Instant>, wait: F) -> F::Output {
+pub(super) async fn with_recorded_deadline<F: Future>(deadline: Option<Instant>, wait: F) -> F::Output {
     let _pending = deadline.and_then(Pending::until);
     wait.await
 }
 
 /// Like [`tokio::time::sleep`].
 pub fn sleep(time: Duration) -> impl Future<Output = ()> {
-    known(deadline(time), tokio::time::sleep(time))
+    with_recorded_deadline(deadline(time), tokio::time::sleep(time))
 }
 
 /// Like [`tokio::time::sleep_until`].
 pub fn sleep_until(deadline: Instant) -> impl Future<Output = ()> {
-    known(Some(deadline), tokio::time::sleep_until(deadline))
+    with_recorded_deadline(Some(deadline), tokio::time::sleep_until(deadline))
 }
 
 /// Sleeps for `time`. The consequences reach the code under test no sooner than `heard` from now. So a judge of code in
 /// another process need not stop at the end of the sleep.
 pub fn sleep_unheard(time: Duration, heard: Duration) -> impl Future<Output = ()> {
-    known(deadline(heard), tokio::time::sleep(time))
+    with_recorded_deadline(deadline(heard), tokio::time::sleep(time))
 }
 
 /// Sleeps until `deadline`. The consequences reach the code under test no sooner than `heard`, or never.
 pub fn sleep_until_unheard(deadline: Instant, heard: Option<Instant>) -> impl Future<Output = ()> {
-    known(heard, tokio::time::sleep_until(deadline))
+    with_recorded_deadline(heard, tokio::time::sleep_until(deadline))
 }
 
 /// The deadline after `time`; `None` if deadlines are not recorded, or if it will never be reached.
@@ -117,7 +117,7 @@ mod tests {
     fn a_wait_is_known_from_its_first_poll_until_it_is_dropped() {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build().unwrap();
         let _entered = runtime.enter();
-        let _book = Book::open(Instant::now());
+        let _recording = DeadlineRecording::open(Instant::now());
         let mut context = Context::from_waker(Waker::noop());
         let begin = |wait: std::pin::Pin<&mut dyn Future<Output = ()>>, context: &mut Context<'_>| {
             assert!(wait.poll(context).is_pending());

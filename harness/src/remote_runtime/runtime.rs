@@ -1,4 +1,4 @@
-//! The worker's end: the learner's objects of one play, and their runtime.
+//! The worker's end: the learner's objects of one run, and their runtime.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::future::{Future, pending, poll_fn};
@@ -15,10 +15,10 @@ use tokio::sync::{Notify, oneshot};
 use tokio::task::AbortHandle;
 use tokio::time::{Instant, advance, sleep_until};
 
-use super::wire::{Effect, Gauge, Hello, News, Order, Running, Start, Turned};
+use super::wire::{Effect, Gauge, Hello, News, Order, Running, Start, TurnResult};
+use crate::async_run::record::{self, MAX_CALLS_PER_MS};
 use crate::memory;
 use crate::serve::{self, Service};
-use crate::stage::record::{self, MAX_CALLS_PER_MS};
 
 /// Runs a call of a method of an object.
 type Methods = Box<dyn Fn(&[u8]) -> Running>;
@@ -50,20 +50,20 @@ impl Made {
 /// the caller.
 pub type Make = fn(&[u8], Caller) -> Made;
 
-/// The service of a process that holds the learner's objects of one play.
+/// The service of a process that holds the learner's objects of one run.
 pub fn serve(make: Make) -> Box<dyn Service> {
-    Box::new(ObjectServer { make, of_play: None, watch: None })
+    Box::new(ObjectServer { make, of_run: None, watch: None })
 }
 
 struct ObjectServer {
     make: Make,
-    of_play: Option<Objects>,
+    of_run: Option<Objects>,
     watch: Option<memory::Watch>,
 }
 
 impl ObjectServer {
-    fn of_play(&mut self, hello: Hello) -> &mut Objects {
-        self.of_play.get_or_insert_with(|| Objects::build(hello))
+    fn of_run(&mut self, hello: Hello) -> &mut Objects {
+        self.of_run.get_or_insert_with(|| Objects::build(hello))
     }
 
     /// Measures memory, in bytes.
@@ -84,15 +84,15 @@ impl Service for ObjectServer {
         match serve::order(order) {
             Order::Make { hello, from } => {
                 let make = self.make;
-                codec::save(&Blob(self.of_play(hello).make(make, hello.now_ms, &from.0)))
+                codec::save(&Blob(self.of_run(hello).make(make, hello.now_ms, &from.0)))
             }
             Order::Turn { now_ms, until_ms, news } => {
-                let of_play = self.of_play.as_mut().expect("the first order is to make something");
-                codec::save(&of_play.turn(now_ms, until_ms, news))
+                let of_run = self.of_run.as_mut().expect("the first order is to make something");
+                codec::save(&of_run.turn(now_ms, until_ms, news))
             }
             Order::Gauge { hello, dropped, gauge } => {
-                let of_play = self.of_play(hello);
-                dropped.into_iter().for_each(|object| of_play.remove(hello.now_ms, object));
+                let of_run = self.of_run(hello);
+                dropped.into_iter().for_each(|object| of_run.remove(hello.now_ms, object));
                 codec::save(&(self.gauge(gauge) as u64))
             }
         }
@@ -259,7 +259,7 @@ impl Objects {
         });
     }
 
-    fn turn(&mut self, now_ms: u64, until_ms: u64, news: Vec<News>) -> Turned {
+    fn turn(&mut self, now_ms: u64, until_ms: u64, news: Vec<News>) -> TurnResult {
         let (now, until) = (self.at(now_ms), self.at(until_ms));
         let Objects { objects, calls, runtime, shared, .. } = self;
         {
@@ -269,7 +269,7 @@ impl Objects {
         let ended = runtime.block_on(async {
             shared.set_clock(now).await;
             for piece in news {
-                shared.hear(piece, objects, calls);
+                shared.apply_news(piece, objects, calls);
             }
             shared.state().crossing.clear();
             // This timer keeps the clock from advancing beyond the end of the turn.
@@ -286,7 +286,7 @@ impl Objects {
         let passed_ms = u64::try_from((ended - self.origin).as_millis()).unwrap_or(u64::MAX);
         let effects = std::mem::take(&mut self.shared.state().effects);
         // The learner's code could have moved the clock.
-        Turned { now_ms: self.began_ms.saturating_add(passed_ms).clamp(now_ms, until_ms), effects }
+        TurnResult { now_ms: self.began_ms.saturating_add(passed_ms).clamp(now_ms, until_ms), effects }
     }
 }
 
@@ -307,7 +307,7 @@ impl Shared {
         .await;
     }
 
-    fn hear(&self, news: News, objects: &mut [Option<Methods>], calls: &mut Calls) {
+    fn apply_news(&self, news: News, objects: &mut [Option<Methods>], calls: &mut Calls) {
         match news {
             News::Call { object, what, start } => {
                 let methods = objects[object as usize].as_ref().expect("the judge calls what it has");
@@ -366,24 +366,24 @@ impl Caller {
     }
 
     /// A method that loses nothing when its future is dropped.
-    pub fn tap(&self) -> Tap {
-        Tap { caller: self.clone(), unread: Arc::default() }
+    pub fn cancel_safe(&self) -> CancelSafeCaller {
+        CancelSafeCaller { caller: self.clone(), unread: Arc::default() }
     }
 
     async fn exchange(&self, what: Vec<u8>, unread: Option<&Arc<Unread>>) -> Vec<u8> {
         let Some((ask, reply)) = self.shared.begin(self.object, what) else { return pending().await };
-        let mut asking = Asking { shared: &self.shared, ask, reply, unread };
+        let mut asking = PendingAsk { shared: &self.shared, ask, reply, unread };
         (&mut asking.reply).await.expect("nobody else takes the sender away")
     }
 }
 
-/// See [`Caller::tap`]. A reply that arrived and was not read is kept for the next call.
-pub struct Tap {
+/// See [`Caller::cancel_safe`]. A reply that arrived and was not read is kept for the next call.
+pub struct CancelSafeCaller {
     caller: Caller,
     unread: Arc<Unread>,
 }
 
-impl Tap {
+impl CancelSafeCaller {
     /// Calls the method, in the exercise's encoding, and waits for its result.
     pub async fn ask<R: DeserializeOwned>(&self, what: &impl Serialize) -> R {
         let reply = tokio::select! {
@@ -397,14 +397,14 @@ impl Tap {
 }
 
 /// An ask that waits for its reply.
-struct Asking<'a> {
+struct PendingAsk<'a> {
     shared: &'a Shared,
     ask: u64,
     reply: oneshot::Receiver<Vec<u8>>,
     unread: Option<&'a Arc<Unread>>,
 }
 
-impl Drop for Asking<'_> {
+impl Drop for PendingAsk<'_> {
     fn drop(&mut self) {
         let mut state = self.shared.state();
         if state.waiting.remove(&self.ask).is_some() {

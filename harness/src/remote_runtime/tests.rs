@@ -5,10 +5,10 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use sim::codec::{self, Blob};
 
-use super::wire::{Effect, Gauge, Hello, News, Order, Start, Turned};
+use super::wire::{Effect, Gauge, Hello, News, Order, Start, TurnResult};
 use super::{Made, running, serve};
+use crate::async_run::MAX_CALLS_PER_MS;
 use crate::serve::{Service, order};
-use crate::stage::MAX_CALLS_PER_MS;
 
 #[derive(Serialize, Deserialize)]
 enum Call {
@@ -37,7 +37,7 @@ impl Worker {
     fn at(now_ms: u64) -> Self {
         let mut worker = Worker(serve(|from, caller| {
             assert_eq!(from, b"plan");
-            let tap = std::sync::Arc::new(caller.tap());
+            let tap = std::sync::Arc::new(caller.cancel_safe());
             Made::object(move |call: Call| {
                 let (caller, tap) = (caller.clone(), tap.clone());
                 running(async move {
@@ -78,7 +78,7 @@ impl Worker {
 
     /// What happened, and when.
     fn turn(&mut self, now_ms: u64, until_ms: u64, news: Vec<News>) -> (u64, Vec<String>) {
-        let turned: Turned = self.order(&Order::Turn { now_ms, until_ms, news });
+        let turned: TurnResult = self.order(&Order::Turn { now_ms, until_ms, news });
         let told = turned.effects.into_iter().map(|effect| match effect {
             Effect::Ask { object, .. } => format!("object {object} asks"),
             Effect::GivenUp { ask } => format!("gives up {ask}"),

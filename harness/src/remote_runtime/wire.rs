@@ -19,13 +19,13 @@ pub fn running<R: Serialize>(call: impl Future<Output = R> + Send + 'static) -> 
 pub(super) enum Order {
     /// Make one more object from these bytes. It gets the next number, from zero. Answered with what its maker reports.
     Make { hello: Hello, from: Blob },
-    /// These things have happened now, and nothing else will before `until_ms` is over. Answered with [`Turned`].
+    /// These things have happened now, and nothing else will before `until_ms` is over. Answered with [`TurnResult`].
     Turn { now_ms: u64, until_ms: u64, news: Vec<News> },
     /// How much memory is held, once these objects are dropped. Answered with a number of bytes.
     Gauge { hello: Hello, dropped: Vec<u32>, gauge: Gauge },
 }
 
-/// What a worker needs to know of the play before anything else: the current time, and the seed of its runtime.
+/// What a worker needs to know of the run before anything else: the current time, and the seed of its runtime.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(super) struct Hello {
     pub now_ms: u64,
@@ -68,7 +68,7 @@ pub(super) enum Start {
 
 /// The worker's effects in one turn. They all happen at the instant up to which its time has run.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Turned {
+pub(super) struct TurnResult {
     pub now_ms: u64,
     pub effects: Vec<Effect>,
 }

@@ -12,7 +12,7 @@ use super::execution::{self, Execution, Judged, Move, Nodes, Script, watched};
 use super::timeline::{At, NEVER_MS};
 use crate::exercise::Exercise;
 use crate::processes::{self, Steerable, Workload};
-use crate::tell::{self, Medium, Ran};
+use crate::tell::{self, CheckRun, Medium};
 
 const BY_HAND: &str =
     "This test makes requests by hand. Correct code may fail too if the contract does not allow them.\n";
@@ -252,7 +252,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         match result {
             Ok(result) if !has_failed => result,
             Err(panic) if execution::judge(&self.exercise, &self.script, false).trial.outcome == Outcome::Kept => {
-                panic!("the test's own code has panicked: {}", panic.told())
+                panic!("the test's own code has panicked: {}", panic.describe())
             }
             _ => self.fail(false),
         }
@@ -282,7 +282,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             whole: self.has_whole_story,
             medium: Medium::default(),
         };
-        let mut result = tell::result(promise, &context, Ran::of((finding, 1))).result;
+        let mut result = tell::check_report(promise, &context, CheckRun::of((finding, 1))).result;
         result.replay = None;
         let replay =
             if self.has_whole_story { "" } else { "For a replay with all events, add `.with_whole_story()`.\n" };

@@ -11,9 +11,9 @@ use explore::{Breach, Evidence, Trial};
 use report::play::Act;
 use sim::{Choice, EventId, NodeId, World};
 
+use crate::async_run::Played;
 use crate::panics::{self, Panic};
 use crate::processes::{self, Allow, Cluster, Entry, History, Recorder, Schedule, Steerable, Workload, verdict_of};
-use crate::stage::Played;
 
 /// The nodes that are up and have the type `N`.
 pub(super) type Nodes<N> = BTreeMap<NodeId, N>;
@@ -158,7 +158,7 @@ impl<X: Workload> Execution<X> {
         if violation.is_some() {
             return;
         }
-        recorder.go_on_until(played, until_us, false, world, |world| {
+        recorder.run_until(played, until_us, false, world, |world| {
             *violation = violated(invariants, world);
             violation.is_some() || is_done(world)
         });
@@ -204,7 +204,7 @@ pub(super) fn judge<X: Workload, N: Any + Clone>(
 ) -> Judged {
     let mut execution = Execution::new(exercise, script);
     let panic = sim::inspect::redirected(|_| {}, || watched(|| execution.catch_up(script))).err();
-    let stopped = execution.violation.take().or_else(|| execution.world.stopped().map(processes::stopped));
+    let stopped = execution.violation.take().or_else(|| execution.world.stopped().map(processes::violation_of_stop));
     let made = script.moves.iter().zip(&execution.effects).filter(|(_, effect)| effect.is_ok());
     let moves = made.map(|((at_us, made), _)| format!("{} at {} ms", made.text().trim_end_matches(','), at_us / 1_000));
     let steps = script.schedule.entries.iter().map(ToString::to_string).chain(moves).collect();

@@ -12,7 +12,7 @@ use sim::disk::Keep;
 use sim::{Fault, NodeId, Span, When};
 
 use super::source::{Printer, literal};
-use crate::exercise::{Ask, Exercise};
+use crate::exercise::{CheckTask, Exercise};
 use crate::play::{self, Printable};
 use crate::processes::{self, Aimed, Entry, Loss, Run, Schedule, Who, Workload};
 use crate::tell;
@@ -31,7 +31,7 @@ pub fn assert_replay(exercise: &Exercise, token: &str) {
     let Some(check) = exercise.check(&token.check).filter(|_| token.exercise == exercise.id) else {
         panic!("`{token}` is no token of `{}`", exercise.id)
     };
-    let result = check.run(exercise, &Ask::Replay(token), &mut |_| {});
+    let result = check.run(exercise, &CheckTask::Replay(token), &mut |_| {});
     assert!(result.holds(), "{}", tell::as_plain_text(&result, ""));
 }
 

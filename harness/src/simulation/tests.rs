@@ -10,7 +10,7 @@ use sim::{Context, Fault, Local, Process, Protocol};
 
 use super::*;
 use crate::exercise::table::{promise, runs};
-use crate::exercise::{Ask, Exercise};
+use crate::exercise::{CheckTask, Exercise};
 use crate::processes::{Allow, Clients, Entry, Fact, History, Playground, Run, Schedule, Step, Workload};
 
 /// It outputs its count whenever that grows. With `IS_DURABLE`, the count survives a crash.
@@ -272,7 +272,7 @@ fn with_many_seeds_a_failure_is_found_and_shrunk() {
 #[test]
 fn a_generated_run_is_printed_in_the_order_of_time_and_fails_as_its_token_does() {
     let wrong = exercise::<false>();
-    let result = wrong.checks[0].run(&wrong, &Ask::Examine(Options::default()), &mut |_| {});
+    let result = wrong.checks[0].run(&wrong, &CheckTask::Examine(Options::default()), &mut |_| {});
     let token = result.replay.unwrap();
     let seed = sim::Choice::new(1).part("counts_grow", token.split('.').nth(1).unwrap().parse().unwrap()).seed();
     let printed = export::as_test(&wrong, &token.parse().unwrap(), "Node");

@@ -28,10 +28,10 @@ pub(in crate::processes) struct Bounds {
     pub busy_until_ms: u64,
     pub until_ms: u64,
     /// The longest time that a copy of a message takes without a delay.
-    pub way_ms: u64,
+    pub transit_ms: u64,
     pub loss: bool,
     pub duplication: bool,
-    /// The longest delay, beyond `way_ms`.
+    /// The longest delay, beyond `transit_ms`.
     pub delay_ms: u64,
     pub pause_ms: u64,
     /// For each node that a fault may aim at, how often it may crash.
@@ -114,7 +114,7 @@ impl<'a> Draft<'a> {
 
     /// Adds as much of a fault as is allowed. `by_ms` is the size of a delay.
     fn add(&mut self, kind: Kind, from_ms: u64, for_ms: u64, by_ms: u64) {
-        let left_ms = self.bounds.until_ms.saturating_sub(from_ms + self.bounds.way_ms);
+        let left_ms = self.bounds.until_ms.saturating_sub(from_ms + self.bounds.transit_ms);
         let (for_ms, by_ms) = match kind {
             Kind::Pause => (for_ms.min(self.bounds.pause_ms).min(left_ms), 0),
             Kind::Delay => {
@@ -128,7 +128,7 @@ impl<'a> Draft<'a> {
         if for_ms > 0 {
             let faults = self.faults_of(kind, Span::new(from_ms, from_ms + for_ms), by_ms);
             self.faults.all.extend(faults);
-            self.faults.over_ms = self.faults.over_ms.max(from_ms + for_ms + by_ms + self.bounds.way_ms);
+            self.faults.over_ms = self.faults.over_ms.max(from_ms + for_ms + by_ms + self.bounds.transit_ms);
         }
     }
 

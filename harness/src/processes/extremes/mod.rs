@@ -101,11 +101,11 @@ impl<X: Workload> Allowed<X> {
         let scenario = |(name, runs, faults): (_, _, Generator)| {
             let allowed = Allowed { ..*self };
             Scenario::new(promise, name, runs, move |draw, usual| {
-                let calm = allowed.calm(usual, &mut draw.random);
-                let calm =
-                    calm.unwrap_or_else(|| panic!("no schedule of `{promise}` is small, and has time for faults"));
-                let faults = faults(&allowed.bounds(&calm.setup), draw);
-                allowed.with(calm, faults)
+                let schedule = allowed.draw_without_faults(usual, &mut draw.random);
+                let schedule =
+                    schedule.unwrap_or_else(|| panic!("no schedule of `{promise}` is small, and has time for faults"));
+                let faults = faults(&allowed.bounds(&schedule.setup), draw);
+                allowed.with_faults(schedule, faults)
             })
         };
         let all: [(_, _, Generator); 4] = [
@@ -118,7 +118,11 @@ impl<X: Workload> Allowed<X> {
     }
 
     /// One of the promise's own schedules, without its faults.
-    fn calm(&self, usual: Usual<'_, Run<X::Extra>, Entry<X::Ask>>, random: &mut Random) -> Option<Schedule<X>> {
+    fn draw_without_faults(
+        &self,
+        usual: Usual<'_, Run<X::Extra>, Entry<X::Ask>>,
+        random: &mut Random,
+    ) -> Option<Schedule<X>> {
         let mut schedule = (0..TRIES).map(|_| usual(random)).find(|schedule| self.admits(schedule))?;
         schedule.entries.retain(|entry| requests(entry) > 0);
         Some(schedule)
@@ -137,24 +141,24 @@ impl<X: Workload> Allowed<X> {
     pub(super) fn bounds(&self, run: &Run<X::Extra>) -> Bounds {
         // A duplicate comes up to two latencies after its original.
         let longer_us = run.longer_us.iter().map(|(.., by_us)| *by_us).max().unwrap_or(0);
-        let way_ms = (3 * run.latency_us.1.max(1_000) + longer_us).div_ceil(1_000);
+        let transit_ms = (3 * run.latency_us.1.max(1_000) + longer_us).div_ceil(1_000);
         let crashes = |node| self.crashes.min(X::most_crashes(run, NodeId::new(node)));
         Bounds {
             nodes: run.nodes,
             from_ms: self.from_ms,
             busy_until_ms: run.heal_ms,
             until_ms: self.until_ms.min(self.run_ms - (run.end_ms - run.heal_ms)),
-            way_ms,
+            transit_ms,
             loss: self.loss,
             duplication: self.duplication,
-            delay_ms: self.delay_ms.saturating_sub(way_ms),
+            delay_ms: self.delay_ms.saturating_sub(transit_ms),
             pause_ms: self.pause_ms,
             crashes: (0..(self.victims)(run)).map(crashes).collect(),
         }
     }
 
     /// The schedule with these faults. If they need more time than it has, all that follows the faults is put off.
-    pub(super) fn with(&self, mut schedule: Schedule<X>, faults: Faults) -> Schedule<X> {
+    pub(super) fn with_faults(&self, mut schedule: Schedule<X>, faults: Faults) -> Schedule<X> {
         let run = &mut schedule.setup;
         let more_ms = faults.over_ms.saturating_sub(run.heal_ms);
         for entry in &mut schedule.entries {

@@ -50,9 +50,9 @@ fn limited() -> Allowed<Toy> {
 fn drawn(allowed: &Allowed<Toy>, faults: Generator) -> Vec<Schedule<Toy>> {
     let one = |index| {
         let mut draw = Draw { index, random: Choice::new(index).stream("extremes") };
-        let calm = allowed.calm(&usual, &mut draw.random).unwrap();
+        let calm = allowed.draw_without_faults(&usual, &mut draw.random).unwrap();
         let faults = faults(&allowed.bounds(&calm.setup), &mut draw);
-        allowed.with(calm, faults)
+        allowed.with_faults(calm, faults)
     };
     (0..300).map(one).collect()
 }

@@ -5,7 +5,7 @@ use report::{CheckResult, CheckStatus};
 use serde::{Deserialize, Serialize};
 use sim::{Context, Fault, Local, NodeId, Process, Protocol, Span, When};
 
-use crate::exercise::{Ask, Draw, Exercise, Promise};
+use crate::exercise::{CheckTask, Draw, Exercise, Promise};
 use crate::processes::*;
 
 /// How a node keeps the last number that it has given out.
@@ -112,7 +112,7 @@ macro_rules! exercise {
 }
 
 fn examined(exercise: &Exercise) -> CheckResult {
-    exercise.checks[0].run(exercise, &Ask::Examine(Options::default()), &mut |_| {})
+    exercise.checks[0].run(exercise, &CheckTask::Examine(Options::default()), &mut |_| {})
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn the_token_has_the_added_crash_for_any_code() {
     let crash =
         "n1 crashes just before its 78th sync (its disk keeps the first unsynced write) and restarts 1 ms later";
     assert_eq!(found.counterexample.unwrap().schedule.last().unwrap(), crash);
-    let replay = Ask::Replay(found.replay.unwrap().parse().unwrap());
+    let replay = CheckTask::Replay(found.replay.unwrap().parse().unwrap());
     let replayed = |exercise: &Exercise| exercise.checks[0].run(exercise, &replay, &mut |_| {}).status;
     assert_eq!(replayed(&wrong), CheckStatus::Violated);
     assert_eq!(replayed(&exercise!(Design::Correct, "durable", 0)), CheckStatus::Holds);

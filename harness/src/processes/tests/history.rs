@@ -10,10 +10,10 @@ use sim::host::Host;
 use sim::trace::Kind;
 use sim::{Choice, Context, EventId, Fault, Local, NodeId, Process, Protocol, Span, When};
 
+use crate::async_run::Played;
 use crate::exercise::World as _;
-use crate::processes::linearizable::{Linearizable, Served};
+use crate::processes::linearizable::{Linearizable, LinearizableWorkload};
 use crate::processes::*;
-use crate::stage::Played;
 
 /// Adds up what it is asked to, and says the sum where that is odd.
 #[derive(Clone, Hash)]
@@ -284,7 +284,7 @@ fn a_run_with_too_many_messages_ends_and_says_so() {
     let asked: Vec<(u32, u64)> = (0..20).map(|at_ms| (2, 10 + at_ms)).collect();
     let seen = played(&asked, Vec::new()).into_seen().expect("it ends early");
     assert_eq!((seen.sent(), seen.run.end_ms), (11, 20));
-    assert!(seen.is_frugal().unwrap_err().happened.starts_with("11 messages had been sent by 20 ms"));
+    assert!(seen.check_message_limit().unwrap_err().happened.starts_with("11 messages had been sent by 20 ms"));
 }
 
 #[test]
@@ -421,7 +421,7 @@ fn what_never_came_is_shown_at_the_end() {
 }
 
 /// A register: zero asks for what is in it, any other sum is written; either is answered with what is in it then.
-impl Served for Adding {
+impl LinearizableWorkload for Adding {
     type Object = Register<u32>;
 
     fn call(Sum(sum): &Sum) -> RegisterInput<u32> {

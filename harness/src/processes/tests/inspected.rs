@@ -39,9 +39,9 @@ fn told(habit: Habit) -> (CheckResult, String) {
     };
     let promise = Promise { name: "it_answers", schedules: 1, needs: &[], draw, judge };
     let exercise = Exercise::in_world("ch02", "zoo", Cage(habit), vec![promise]);
-    let ask = Ask::Examine(Options::default());
+    let ask = CheckTask::Examine(Options::default());
     let result = exercise.checks[0]
-        .run_and_keep(
+        .run_and_report(
             &exercise,
             &ask,
             crate::tell::Medium { stories: Some(&Stories::new(&folder)), width: None },

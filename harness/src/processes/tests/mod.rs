@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use sim::host::Host;
 use sim::{Choice, Context, Fault, Local, NodeId, Process, Protocol, What, World};
 
-use crate::exercise::{Ask, Draw, Exercise, Promise};
+use crate::exercise::{CheckTask, Draw, Exercise, Promise};
 use crate::processes::*;
 
 /// What a process does when it is asked for something.
@@ -162,7 +162,7 @@ fn verdict(habit: Habit) -> CheckResult {
         },
     };
     let exercise = Exercise::in_world("ch02", "zoo", Cage(habit), vec![promise]);
-    exercise.checks[0].run(&exercise, &Ask::Examine(Options::default()), &mut |_| {})
+    exercise.checks[0].run(&exercise, &CheckTask::Examine(Options::default()), &mut |_| {})
 }
 
 #[test]

@@ -20,10 +20,10 @@ use sim::{Fault, Pick, Random, When};
 use super::aimed::{Act, Aimed, Loss};
 use super::extremes::{Allowed, Bounds, Faults, TRIES, requests};
 use super::history::{Entry, Run, Schedule, Workload};
-use crate::exercise::triggering::{Item, join};
+use crate::exercise::trigger_world::{EntryOrTrigger, with_triggers};
 use crate::exercise::{Draw, Scenario, Sources};
 
-use triggers::{Base, Triggers};
+use triggers::{DrawnTriggers, TriggerBounds};
 
 pub use triggers::rising_lengths;
 
@@ -37,55 +37,55 @@ pub enum Schedules<X: Workload> {
 }
 
 /// A schedule with triggers.
-type Armed<X> = Plan<Run<<X as Workload>::Extra>, Item<Entry<<X as Workload>::Ask>>>;
+type TriggeredSchedule<X> = Plan<Run<<X as Workload>::Extra>, EntryOrTrigger<Entry<<X as Workload>::Ask>>>;
 
-type ArmedScenario<X> = Scenario<Run<<X as Workload>::Extra>, Item<Entry<<X as Workload>::Ask>>>;
+type TriggeredScenario<X> = Scenario<Run<<X as Workload>::Extra>, EntryOrTrigger<Entry<<X as Workload>::Ask>>>;
 
-type Generator<X> = fn(&Drawer<X>, &mut Draw) -> Armed<X>;
+type Generator<X> = fn(&ScheduleGenerator<X>, &mut Draw) -> TriggeredSchedule<X>;
 
 /// The scenarios that the allowed faults make possible. Together they have about this many runs.
-pub(crate) fn scenarios<X: Workload>(drawer: Drawer<X>, runs: u64) -> Vec<ArmedScenario<X>> {
+pub(crate) fn scenarios<X: Workload>(generator: ScheduleGenerator<X>, runs: u64) -> Vec<TriggeredScenario<X>> {
     let all: [(_, _, Generator<X>); 3] = [
-        ("near_timeouts", 2, Drawer::near_timeouts),
-        ("recovery", u64::from(matches!(drawer.schedules, Schedules::Any(_))), Drawer::recovery),
-        ("stale_messages", 2 * u64::from(drawer.allowed.duplication), Drawer::stale_messages),
+        ("near_timeouts", 2, ScheduleGenerator::near_timeouts),
+        ("recovery", u64::from(matches!(generator.schedules, Schedules::Any(_))), ScheduleGenerator::recovery),
+        ("stale_messages", 2 * u64::from(generator.allowed.duplication), ScheduleGenerator::stale_messages),
     ];
-    let (drawer, shares) = (Arc::new(drawer), all.iter().map(|(_, share, _)| share).sum::<u64>());
+    let (generator, shares) = (Arc::new(generator), all.iter().map(|(_, share, _)| share).sum::<u64>());
     let scenario = |(name, share, generate): (_, u64, Generator<X>)| {
-        let (drawer, runs) = (drawer.clone(), (runs * share).div_ceil(shares));
-        Scenario::new(drawer.promise, name, runs, move |draw, _| generate(&drawer, draw))
+        let (generator, runs) = (generator.clone(), (runs * share).div_ceil(shares));
+        Scenario::new(generator.promise, name, runs, move |draw, _| generate(&generator, draw))
     };
     all.into_iter().filter(|(_, share, _)| *share > 0).map(scenario).collect()
 }
 
 /// Draws the runs of one promise.
-pub(crate) struct Drawer<X: Workload> {
+pub(crate) struct ScheduleGenerator<X: Workload> {
     pub promise: &'static str,
     pub allowed: Allowed<X>,
     pub schedules: Schedules<X>,
     pub sources: Sources<Run<X::Extra>, Entry<X::Ask>>,
 }
 
-impl<X: Workload> Drawer<X> {
+impl<X: Workload> ScheduleGenerator<X> {
     /// Every other run keeps the faults of its schedule, which cause new terms and views. The others have
     /// restarts.
-    fn stale_messages(&self, draw: &mut Draw) -> Armed<X> {
+    fn stale_messages(&self, draw: &mut Draw) -> TriggeredSchedule<X> {
         let (mut schedule, keeps_faults) = (self.any_schedule(&mut draw.random), draw.index.is_multiple_of(2));
         schedule.entries.retain(|entry| keeps_faults && !is_inside_a_handler(entry) || requests(entry) > 0);
-        let base = self.base(&mut schedule, draw.index.is_multiple_of(3), &mut draw.random);
-        self.with(schedule, triggers::stale(&base, keeps_faults, &mut draw.random))
+        let trigger_bounds = self.trigger_bounds(&mut schedule, draw.index.is_multiple_of(3), &mut draw.random);
+        self.add_triggers(schedule, triggers::stale(&trigger_bounds, keeps_faults, &mut draw.random))
     }
 
-    fn near_timeouts(&self, draw: &mut Draw) -> Armed<X> {
+    fn near_timeouts(&self, draw: &mut Draw) -> TriggeredSchedule<X> {
         let mut schedule = self.any_schedule(&mut draw.random);
         schedule.entries.retain(|entry| requests(entry) > 0);
-        let base = self.base(&mut schedule, draw.index.is_multiple_of(2), &mut draw.random);
-        self.with(schedule, triggers::near_timeouts(&base, &mut draw.random))
+        let trigger_bounds = self.trigger_bounds(&mut schedule, draw.index.is_multiple_of(2), &mut draw.random);
+        self.add_triggers(schedule, triggers::near_timeouts(&trigger_bounds, &mut draw.random))
     }
 
     /// What triggers aim at in a schedule. A later request often repairs what a fault has left behind. So with
     /// `falls_quiet` they aim at one request, and none follows it until the faults are over.
-    fn base(&self, schedule: &mut Schedule<X>, falls_quiet: bool, random: &mut Random) -> Base {
+    fn trigger_bounds(&self, schedule: &mut Schedule<X>, falls_quiet: bool, random: &mut Random) -> TriggerBounds {
         let heal_ms = schedule.setup.heal_ms;
         let busy_ms = |entry: &Entry<_>| request_times_ms(entry).map(|times| times.0).filter(|ms| *ms < heal_ms);
         let mut requests_ms: Vec<u64> = schedule.entries.iter().filter_map(busy_ms).collect();
@@ -94,16 +94,20 @@ impl<X: Workload> Drawer<X> {
             schedule.entries.retain(|entry| busy_ms(entry).is_none_or(|at_ms| at_ms <= last_ms));
             requests_ms = vec![last_ms];
         }
-        Base { bounds: self.allowed.bounds(&schedule.setup), requests_ms }
+        TriggerBounds { bounds: self.allowed.bounds(&schedule.setup), requests_ms }
     }
 
-    fn recovery(&self, draw: &mut Draw) -> Armed<X> {
-        join(self.find(&mut draw.random, |random| self.of_any_promise(random)), Vec::new())
+    fn recovery(&self, draw: &mut Draw) -> TriggeredSchedule<X> {
+        with_triggers(self.draw_admitted(&mut draw.random, |random| self.of_any_promise(random)), Vec::new())
     }
 
     /// The schedule with these triggers, and with time for them.
-    fn with(&self, schedule: Schedule<X>, Triggers { all, over_ms }: Triggers) -> Armed<X> {
-        join(self.allowed.with(schedule, Faults { all: Vec::new(), over_ms }), all)
+    fn add_triggers(
+        &self,
+        schedule: Schedule<X>,
+        DrawnTriggers { all, over_ms }: DrawnTriggers,
+    ) -> TriggeredSchedule<X> {
+        with_triggers(self.allowed.with_faults(schedule, Faults { all: Vec::new(), over_ms }), all)
     }
 
     /// A schedule of the promise itself or, as often, of any promise. Most have few nodes: they cost less, and no third
@@ -112,11 +116,11 @@ impl<X: Workload> Drawer<X> {
         let is_own = matches!(self.schedules, Schedules::Own) || random.random_bool(0.5);
         let draw =
             |random: &mut Random| if is_own { Some((self.sources.own)(random)) } else { self.of_any_promise(random) };
-        let candidates = (0..random.pick(&[1, 3, 5])).map(|_| self.find(random, draw));
+        let candidates = (0..random.pick(&[1, 3, 5])).map(|_| self.draw_admitted(random, draw));
         candidates.min_by_key(|schedule| schedule.setup.nodes).expect("there is at least one")
     }
 
-    fn find(&self, random: &mut Random, draw: impl Fn(&mut Random) -> Option<Schedule<X>>) -> Schedule<X> {
+    fn draw_admitted(&self, random: &mut Random, draw: impl Fn(&mut Random) -> Option<Schedule<X>>) -> Schedule<X> {
         let mut drawn = (0..TRIES).filter_map(|_| draw(random)).map(|schedule| self.extended(schedule));
         let found = drawn.find(|schedule| self.allowed.admits(schedule));
         found.unwrap_or_else(|| panic!("no schedule for `{}` is small, and has time for faults", self.promise))
@@ -177,7 +181,7 @@ fn is_over_in_time<A>(entry: &Entry<A>, bounds: &Bounds) -> bool {
         | Fault::Stutter { .. } => true,
         Fault::Crash { back_after_ms, .. } => back_after_ms.is_some(),
         Fault::SlowLink { by_ms, span, .. } | Fault::Jittery { up_to_ms: by_ms, span } => {
-            span.until_ms + by_ms + bounds.way_ms <= bounds.busy_until_ms
+            span.until_ms + by_ms + bounds.transit_ms <= bounds.busy_until_ms
         }
         _ => false,
     }

@@ -9,8 +9,8 @@ use sim::{Choice, Context, Local, NodeId, Process, Protocol, Span};
 
 use super::*;
 use crate::exercise::table::{promise, runs};
-use crate::exercise::triggering::split;
-use crate::exercise::{Ask, Exercise};
+use crate::exercise::trigger_world::split_triggers;
+use crate::exercise::{CheckTask, Exercise};
 use crate::processes::{Allow, Clients, Fact, History, Nodes, Playground, Step, play};
 
 const RETRY_MS: u64 = 50;
@@ -169,12 +169,12 @@ fn any() -> Schedules<Node> {
     Schedules::Any(|_| DEADLINE_MS)
 }
 
-fn liveness(exercise: &Exercise, ask: &Ask) -> CheckResult {
+fn liveness(exercise: &Exercise, ask: &CheckTask) -> CheckResult {
     exercise.checks[1].run(exercise, ask, &mut |_| {})
 }
 
 fn examined(exercise: &Exercise) -> CheckResult {
-    liveness(exercise, &Ask::Examine(Options::default()))
+    liveness(exercise, &CheckTask::Examine(Options::default()))
 }
 
 /// The scenarios that catch the code by themselves.
@@ -197,7 +197,7 @@ fn a_stale_acknowledgement_breaks_the_rule_of_another_promise_and_the_story_says
     let story = found.counterexample.unwrap();
     assert_eq!(story.happened, "a number was acknowledged and not stored");
     assert!(story.schedule.iter().all(|step| !step.contains("a certain message")), "{:?}", story.schedule);
-    let replay = Ask::Replay(found.replay.unwrap().parse().unwrap());
+    let replay = CheckTask::Replay(found.replay.unwrap().parse().unwrap());
     assert_eq!(liveness(&wrong, &replay).status, CheckStatus::Violated);
     assert_eq!(liveness(&of!(Design::Correct, Schedules::Own), &replay).status, CheckStatus::Holds);
 }
@@ -225,13 +225,13 @@ fn a_node_that_is_stuck_after_the_schedule_of_another_promise_is_found() {
 fn histories(allowed: Allowed<Node>) -> Vec<History<Node>> {
     let own = Arc::new(|_: &mut Random| asks(&[1, 2, 3, 4, 5, 6], 1_000 + DEADLINE_MS));
     let sources = Sources { own: own.clone(), any: own };
-    let drawer = Drawer { promise: "", allowed, schedules: Schedules::Own, sources };
+    let generator = ScheduleGenerator { promise: "", allowed, schedules: Schedules::Own, sources };
     let clients = Clients::<Node> { nodes: |_| Box::new(Local::<Node, Node>::new(vec![Design::AnyAck; 2], |_| ())) };
     let history = |index: u64| {
-        let (choice, is_stale) = (Choice::new(index), index.is_multiple_of(5) && drawer.allowed.duplication);
+        let (choice, is_stale) = (Choice::new(index), index.is_multiple_of(5) && generator.allowed.duplication);
         let draw = &mut Draw { index, random: choice.stream("triggered") };
-        let schedule = if is_stale { drawer.stale_messages(draw) } else { drawer.near_timeouts(draw) };
-        let (schedule, triggers) = split(&schedule);
+        let schedule = if is_stale { generator.stale_messages(draw) } else { generator.near_timeouts(draw) };
+        let (schedule, triggers) = split_triggers(&schedule);
         play(&clients, choice, &schedule, triggers, Detail::Verdict).into_seen().unwrap()
     };
     (0..500).map(history).collect()

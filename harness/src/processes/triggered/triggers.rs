@@ -24,15 +24,15 @@ const MAX_LIMIT_MS: u64 = 6_000;
 /// The round numbers that timeouts tend to be, in milliseconds.
 const ROUND_MS: [u64; 14] = [100, 150, 200, 250, 300, 400, 500, 750, 1_000, 1_500, 2_000, 3_000, 4_000, 5_000];
 
-/// A run without its triggers.
-pub(super) struct Base {
+/// What the triggers of a run may do, and the times that they aim at.
+pub(super) struct TriggerBounds {
     pub bounds: Bounds,
     /// Times at which a request sets off messages, in milliseconds.
     pub requests_ms: Vec<u64>,
 }
 
 /// The triggers of a run.
-pub(super) struct Triggers {
+pub(super) struct DrawnTriggers {
     pub all: Vec<Trigger>,
     /// When their faults have ended, and the messages have arrived, in milliseconds.
     pub over_ms: u64,
@@ -45,7 +45,7 @@ struct Draft<'a> {
     random: &'a mut Random,
     /// The longest fault.
     longest_ms: u64,
-    /// When the last fault is over. Messages arrive within [`Bounds::way_ms`] after that.
+    /// When the last fault is over. Messages arrive within [`Bounds::transit_ms`] after that.
     until_ms: u64,
     /// How many triggers crash a node.
     crashes: u64,
@@ -54,15 +54,22 @@ struct Draft<'a> {
 
 impl<'a> Draft<'a> {
     /// With `may_postpone`, the faults may go on after the requests, for as long as the longest of them takes.
-    fn new(Base { bounds, requests_ms }: &'a Base, may_postpone: bool, random: &'a mut Random) -> Self {
+    fn new(
+        TriggerBounds { bounds, requests_ms }: &'a TriggerBounds,
+        may_postpone: bool,
+        random: &'a mut Random,
+    ) -> Self {
         let longest_ms = any_length(random, MIN_LIMIT_MS, MAX_LIMIT_MS);
         let heal_ms = bounds.busy_until_ms + if may_postpone { longest_ms } else { 0 };
-        let until_ms = heal_ms.min(bounds.until_ms).saturating_sub(bounds.way_ms);
+        let until_ms = heal_ms.min(bounds.until_ms).saturating_sub(bounds.transit_ms);
         Draft { bounds, requests_ms, random, longest_ms, until_ms, crashes: 0, triggers: Vec::new() }
     }
 
-    fn finish(self) -> Triggers {
-        Triggers { all: self.triggers, over_ms: (self.until_ms + self.bounds.way_ms).min(self.bounds.until_ms) }
+    fn finish(self) -> DrawnTriggers {
+        DrawnTriggers {
+            all: self.triggers,
+            over_ms: (self.until_ms + self.bounds.transit_ms).min(self.bounds.until_ms),
+        }
     }
 
     /// A trigger that hits the sender of some message, or its receiver. Most designs have few variants of messages.
@@ -157,8 +164,8 @@ impl<'a> Draft<'a> {
 }
 
 /// Faults that begin with a message, and often end near a timeout.
-pub(super) fn near_timeouts(base: &Base, random: &mut Random) -> Triggers {
-    let mut draft = Draft::new(base, true, random);
+pub(super) fn near_timeouts(trigger_bounds: &TriggerBounds, random: &mut Random) -> DrawnTriggers {
+    let mut draft = Draft::new(trigger_bounds, true, random);
     let count = any_length(draft.random, 4, MAX_TRIGGERS);
     draft.add_faults(count);
     draft.finish()
@@ -166,8 +173,8 @@ pub(super) fn near_timeouts(base: &Base, random: &mut Random) -> Triggers {
 
 /// Old messages that arrive in place of new ones. If the run `has_faults` of its own, nothing is added that could go
 /// beyond a limit together with them: no delay, pause or crash.
-pub(super) fn stale(base: &Base, has_faults: bool, random: &mut Random) -> Triggers {
-    let mut draft = Draft::new(base, !has_faults, random);
+pub(super) fn stale(trigger_bounds: &TriggerBounds, has_faults: bool, random: &mut Random) -> DrawnTriggers {
+    let mut draft = Draft::new(trigger_bounds, !has_faults, random);
     if !has_faults {
         draft.add_restarts();
     }
@@ -179,7 +186,7 @@ pub(super) fn stale(base: &Base, has_faults: bool, random: &mut Random) -> Trigg
     for (difference, to) in differences.into_iter().flat_map(|it| [(it, End::Sender), (it, End::Receiver)]) {
         let usual = std::iter::repeat_n(0..USUAL_VARIANTS, STALE_REPETITIONS).flatten();
         for variant in usual.chain(USUAL_VARIANTS..MESSAGE_VARIANTS) {
-            draft.add_stale(variant, Stale { to, difference, max_age_ms: base.bounds.delay_ms });
+            draft.add_stale(variant, Stale { to, difference, max_age_ms: trigger_bounds.bounds.delay_ms });
         }
     }
     draft.finish()

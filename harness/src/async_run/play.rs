@@ -1,4 +1,4 @@
-//! One play, from the first task to its result.
+//! One run, from the first task to its result.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -9,13 +9,13 @@ use explore::{Breach, Evidence, Outcome, Remark, Trial, Verdict};
 use sim::{Choice, Lane, Trace};
 
 use super::reads;
-use super::record::{Stage, Wait, runtime, tokios};
+use super::record::{AsyncRun, Wait, runtime, tokio_seed};
 use crate::panics::{self, BEGAN, PANICKED_MS, Panic};
 use crate::remote;
 use crate::remote_runtime::bridge::{self, Bridge};
 use crate::remote_runtime::clock::{self, sleep};
 
-/// The result of a play.
+/// The result of a run.
 pub struct Played<S> {
     ending: Ending<S>,
     trace: Trace,
@@ -29,7 +29,7 @@ enum Ending<S> {
 }
 
 impl<S> Played<S> {
-    /// A play that produced `seen`, unless there was a panic or a reason to stop it.
+    /// A run that produced `seen`, unless there was a panic or a reason to stop it.
     pub(crate) fn ended(
         seen: Option<S>,
         panic: Option<Panic>,
@@ -46,13 +46,13 @@ impl<S> Played<S> {
         Played { ending, trace, evidence }
     }
 
-    /// Lets a promise judge what was seen. A play that did not finish breaks every promise.
+    /// Lets a promise judge what was seen. A run that did not finish breaks every promise.
     pub fn judge(self, promise: impl FnOnce(&S, &mut Evidence) -> Verdict) -> Trial {
         let (mut evidence, mut trace) = (self.evidence, self.trace);
         let mut outcome = match self.ending {
             Ending::Finished(seen) => promise(&seen, &mut evidence).map_or_else(Outcome::Broken, |()| Outcome::Kept),
-            Ending::Panicked(panic) if panic.is_todo() => Outcome::NotImplemented(panic.told()),
-            Ending::Panicked(panic) => Outcome::Panicked(panic.told()),
+            Ending::Panicked(panic) if panic.is_todo() => Outcome::NotImplemented(panic.describe()),
+            Ending::Panicked(panic) => Outcome::Panicked(panic.describe()),
             Ending::Stopped(breach) => Outcome::Broken(breach),
         };
         if let Outcome::Broken(breach) = &mut outcome
@@ -71,16 +71,16 @@ impl<S> Played<S> {
     ///
     /// # Errors
     ///
-    /// The reason, if the play did not finish.
+    /// The reason, if the run did not finish.
     pub fn into_seen(self) -> Result<S, String> {
         match self.ending {
             Ending::Finished(seen) => Ok(seen),
-            Ending::Panicked(panic) => Err(format!("your code panicked: {}", panic.told())),
+            Ending::Panicked(panic) => Err(format!("your code panicked: {}", panic.describe())),
             Ending::Stopped(breach) => Err(breach.happened),
         }
     }
 
-    /// What was seen, if the play finished.
+    /// What was seen, if the run finished.
     pub fn seen(&self) -> Option<&S> {
         match &self.ending {
             Ending::Finished(seen) => Some(seen),
@@ -90,40 +90,40 @@ impl<S> Played<S> {
 }
 
 /// Plays `script` in virtual time, for at most `limit_ms` of it.
-pub fn play<S, F>(choice: Choice, limit_ms: u64, trace: Trace, script: impl FnOnce(Stage) -> F) -> Played<S>
+pub fn play<S, F>(choice: Choice, limit_ms: u64, trace: Trace, script: impl FnOnce(AsyncRun) -> F) -> Played<S>
 where
     F: Future<Output = S>,
 {
-    let mut kept_stage = None;
+    let mut kept_run = None;
     let mut closed = None;
     PANICKED_MS.set(None);
     let (result, panics) = panics::watch(|| {
         let is_remote = remote::is_remote();
-        let runtime = runtime(tokios(choice), move || {
+        let runtime = runtime(tokio_seed(choice), move || {
             if !reads::idle() && is_remote {
                 bridge::idle();
             }
         });
-        let mut book = None;
+        let mut recording = None;
         let work = catch_unwind(AssertUnwindSafe(|| {
             runtime.block_on(async {
-                let stage = Stage::new(trace);
-                kept_stage = Some(stage.clone());
-                BEGAN.set(Some(stage.shared.origin));
+                let run = AsyncRun::new(trace);
+                kept_run = Some(run.clone());
+                BEGAN.set(Some(run.shared.origin));
                 if is_remote {
-                    book = Some(clock::Book::open(stage.shared.origin));
-                    Bridge::open(stage.clone(), choice);
+                    recording = Some(clock::DeadlineRecording::open(run.shared.origin));
+                    Bridge::open(run.clone(), choice);
                 }
-                let stopped = stage.clone();
-                // Not dropped before the stage is closed, because the report includes what the script itself waits for.
-                let mut script = std::pin::pin!(script(stage));
+                let stopped = run.clone();
+                // Not dropped before the run is closed, because the report includes what the script itself waits for.
+                let mut script = std::pin::pin!(script(run));
                 let seen = tokio::select! {
                     biased;
                     () = stopped.shared.stopped.notified() => None,
                     seen = &mut script => Some(seen),
                     () = sleep(Duration::from_millis(limit_ms)) => None,
                 };
-                // What the tasks still do while the runtime takes them down is not part of the play.
+                // What the tasks still do while the runtime takes them down is not part of the run.
                 closed = Some(stopped.close());
                 seen
             })
@@ -133,9 +133,9 @@ where
         bridge::close();
         work.unwrap_or_else(|panic| resume_unwind(panic))
     });
-    let stage = kept_stage.expect("the stage is made before anything of the learner's runs");
-    // A panic of the script itself leaves the stage open.
-    let mut record = closed.unwrap_or_else(|| stage.close());
+    let run = kept_run.expect("the run is made before anything of the learner's runs");
+    // A panic of the script itself leaves the run open.
+    let mut record = closed.unwrap_or_else(|| run.close());
     if let Some(at_ms) = PANICKED_MS.take().filter(|_| !panics.is_empty()) {
         // The clock of a worker may be ahead of ours.
         let words = if remote::is_remote() { "then your code panics" } else { "your code panics" };
@@ -160,7 +160,7 @@ fn hang(limit_ms: u64, waiting: &BTreeMap<u64, Wait>) -> Breach {
         "every call finishes",
         format!("waiting for: {}", waits.join("; ")),
     )
-    .noted(limit_ms, Lane::WORLD, "the run is still waiting")
+    .with_remark_at_ms(limit_ms, Lane::WORLD, "the run is still waiting")
 }
 
 #[cfg(test)]
@@ -169,15 +169,15 @@ mod tests {
 
     use super::*;
 
-    fn outcome<S, F: Future<Output = S>>(script: impl FnOnce(Stage) -> F) -> Outcome {
+    fn outcome<S, F: Future<Output = S>>(script: impl FnOnce(AsyncRun) -> F) -> Outcome {
         play(Choice::new(1), 1_000, Trace::new(["one"]), script).judge(|_, _| Ok(())).outcome
     }
 
     #[test]
     fn an_hour_passes_in_no_time() {
-        let played = play(Choice::new(1), 10_000_000, Trace::default(), |stage| async move {
+        let played = play(Choice::new(1), 10_000_000, Trace::default(), |run| async move {
             sleep(Duration::from_secs(3600)).await;
-            stage.now_ms()
+            run.now_ms()
         });
         assert_eq!(played.seen(), Some(&3_600_000));
     }
@@ -193,13 +193,13 @@ mod tests {
 
     #[test]
     fn a_panic_is_in_the_trace_at_its_time() {
-        let played = play(Choice::new(1), 1_000, Trace::new(["one"]), |stage| async move {
+        let played = play(Choice::new(1), 1_000, Trace::new(["one"]), |run| async move {
             tokio::spawn(async {
                 sleep(Duration::from_millis(186)).await;
                 panic!("overflow");
             });
             sleep(Duration::from_millis(500)).await;
-            stage.note(Lane(0), sim::Tone::Bad, "the deadline has passed");
+            run.note(Lane(0), sim::Tone::Bad, "the deadline has passed");
         });
         let events: Vec<_> = played.trace.events.iter().map(|event| (event.at_us, event.lane)).collect();
         assert_eq!(events, [(186_000, Lane::WORLD), (500_000, Lane(0))]);
@@ -207,9 +207,9 @@ mod tests {
 
     #[test]
     fn a_hang_says_what_was_waited_for() {
-        let outcome = outcome(|stage| async move {
+        let outcome = outcome(|run| async move {
             sleep(Duration::from_millis(5)).await;
-            let _wait = stage.waiting("the reply to call 1");
+            let _wait = run.waiting("the reply to call 1");
             pending::<()>().await;
         });
         let Outcome::Broken(breach) = outcome else { panic!("{outcome:?}") };
@@ -218,9 +218,9 @@ mod tests {
 
     #[test]
     fn work_without_end_at_one_instant_is_stopped() {
-        let outcome = outcome(|stage| async move {
+        let outcome = outcome(|run| async move {
             loop {
-                stage.enter().await;
+                run.enter().await;
             }
         });
         let Outcome::Broken(breach) = outcome else { panic!("{outcome:?}") };

@@ -8,37 +8,41 @@ use sim::trigger::Trigger;
 use sim::{Choice, Trace};
 
 use super::world::World;
-use crate::stage::Played;
+use crate::async_run::Played;
 
 /// An entry of such a schedule.
 #[derive(Clone)]
-pub(crate) enum Item<E> {
-    Usual(E),
+pub(crate) enum EntryOrTrigger<E> {
+    Entry(E),
     Trigger(Trigger),
 }
 
-impl<E: fmt::Display> fmt::Display for Item<E> {
+impl<E: fmt::Display> fmt::Display for EntryOrTrigger<E> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Item::Usual(entry) => entry.fmt(out),
-            Item::Trigger(trigger) => trigger.fmt(out),
+            EntryOrTrigger::Entry(entry) => entry.fmt(out),
+            EntryOrTrigger::Trigger(trigger) => trigger.fmt(out),
         }
     }
 }
 
 /// A schedule with these triggers. They come last, so the other entries keep their places.
-pub(crate) fn join<S, E>(Plan { setup, entries }: Plan<S, E>, triggers: Vec<Trigger>) -> Plan<S, Item<E>> {
-    let entries = entries.into_iter().map(Item::Usual).chain(triggers.into_iter().map(Item::Trigger));
+pub(crate) fn with_triggers<S, E>(
+    Plan { setup, entries }: Plan<S, E>,
+    triggers: Vec<Trigger>,
+) -> Plan<S, EntryOrTrigger<E>> {
+    let entries =
+        entries.into_iter().map(EntryOrTrigger::Entry).chain(triggers.into_iter().map(EntryOrTrigger::Trigger));
     Plan { setup, entries: entries.collect() }
 }
 
 /// A schedule without its triggers, and those.
-pub(crate) fn split<S: Clone, E: Clone>(plan: &Plan<S, Item<E>>) -> (Plan<S, E>, Vec<Trigger>) {
+pub(crate) fn split_triggers<S: Clone, E: Clone>(plan: &Plan<S, EntryOrTrigger<E>>) -> (Plan<S, E>, Vec<Trigger>) {
     let (mut entries, mut triggers) = (Vec::new(), Vec::new());
     for item in plan.entries.iter().cloned() {
         match item {
-            Item::Usual(entry) => entries.push(entry),
-            Item::Trigger(trigger) => triggers.push(trigger),
+            EntryOrTrigger::Entry(entry) => entries.push(entry),
+            EntryOrTrigger::Trigger(trigger) => triggers.push(trigger),
         }
     }
     (Plan { setup: plan.setup.clone(), entries }, triggers)
@@ -47,24 +51,24 @@ pub(crate) fn split<S: Clone, E: Clone>(plan: &Plan<S, Item<E>>) -> (Plan<S, E>,
 type Schedule<W> = Plan<<W as World>::Setup, <W as World>::Entry>;
 
 /// Plays a schedule of a world with triggers.
-pub(crate) type Play<W> = fn(&W, Choice, &Schedule<W>, Vec<Trigger>, Detail) -> Played<<W as World>::Seen>;
+pub(crate) type PlayWithTriggers<W> = fn(&W, Choice, &Schedule<W>, Vec<Trigger>, Detail) -> Played<<W as World>::Seen>;
 
 /// The world `W`, with triggers.
-pub(crate) struct Triggering<W: World> {
+pub(crate) struct TriggerWorld<W: World> {
     pub world: Arc<W>,
-    pub play: Play<W>,
+    pub play: PlayWithTriggers<W>,
 }
 
-impl<W: World> Triggering<W> {
+impl<W: World> TriggerWorld<W> {
     fn play_with(&self, choice: Choice, plan: &Schedule<Self>, detail: Detail) -> Played<W::Seen> {
-        let (plan, triggers) = split(plan);
+        let (plan, triggers) = split_triggers(plan);
         (self.play)(&self.world, choice, &plan, triggers, detail)
     }
 }
 
-impl<W: World> World for Triggering<W> {
+impl<W: World> World for TriggerWorld<W> {
     type Setup = W::Setup;
-    type Entry = Item<W::Entry>;
+    type Entry = EntryOrTrigger<W::Entry>;
     type Seen = W::Seen;
 
     fn play(&self, choice: Choice, plan: &Schedule<Self>) -> Played<W::Seen> {
@@ -77,25 +81,25 @@ impl<W: World> World for Triggering<W> {
 
     /// A trigger names its targets, so their number stays.
     fn lowered(&self, plan: &Schedule<Self>, number: Lowered) -> Option<Schedule<Self>> {
-        let (plan, triggers) = split(plan);
+        let (plan, triggers) = split_triggers(plan);
         let lowered =
             self.world.lowered(&plan, number).filter(|_| number.what != Quantity::Nodes || triggers.is_empty());
-        Some(join(lowered?, triggers))
+        Some(with_triggers(lowered?, triggers))
     }
 
     fn start_ms(&self, item: &Self::Entry) -> Option<u64> {
-        if let Item::Usual(entry) = item { self.world.start_ms(entry) } else { None }
+        if let EntryOrTrigger::Entry(entry) = item { self.world.start_ms(entry) } else { None }
     }
 
     fn resolved(&self, item: &Self::Entry, trace: &Trace) -> Option<Resolved> {
-        let Item::Trigger(trigger) = item else { return None };
+        let EntryOrTrigger::Trigger(trigger) = item else { return None };
         Some(trace.fired.iter().find(|fired| fired.trigger == *trigger).map_or(Resolved::NeverFired, |fired| {
             Resolved::Fired { at_ms: fired.at_ms, text: fired.to_string(), is_ignored: fired.is_ignored }
         }))
     }
 
     fn digest(&self, plan: &Schedule<Self>) -> u32 {
-        let (plan, triggers) = split(plan);
+        let (plan, triggers) = split_triggers(plan);
         explore::data::digest(&(self.world.digest(&plan), triggers))
     }
 }

@@ -1,4 +1,4 @@
-//! What is recorded of a play, and its clock.
+//! What is recorded of a run, and its clock.
 
 use std::collections::BTreeMap;
 use std::future::pending;
@@ -16,15 +16,15 @@ use crate::remote_runtime::clock;
 /// How many calls into the world the code under test may make within one millisecond of virtual time.
 pub const MAX_CALLS_PER_MS: u64 = 10_000;
 
-/// How many calls into the world the code under test may make in one play.
+/// How many calls into the world the code under test may make in one run.
 pub const MAX_CALLS: u64 = 1_000_000;
 
 /// At how many instants in a row reads are dropped before a story says so. A correct `select!` drops a few.
 const DROPPED_READS: usize = 5;
 
-/// What a world records while a schedule is played. Cheap to clone; all clones are the same stage.
+/// One run of an async exercise: its clock, and what its world records. Cheap to clone; all clones are the same run.
 #[derive(Clone)]
-pub struct Stage {
+pub struct AsyncRun {
     pub(super) shared: Arc<Shared>,
 }
 
@@ -56,20 +56,20 @@ pub(super) struct Wait {
 /// Records that a task waits for something. The wait is reported in a hang, and forgotten when this is dropped.
 #[must_use = "the wait is over when this is dropped"]
 pub struct Waiting {
-    stage: Stage,
+    run: AsyncRun,
     id: u64,
 }
 
 impl Drop for Waiting {
     fn drop(&mut self) {
-        self.stage.record().waiting.remove(&self.id);
+        self.run.record().waiting.remove(&self.id);
     }
 }
 
-impl Stage {
+impl AsyncRun {
     pub(super) fn new(trace: Trace) -> Self {
         let record = Mutex::new(Record { trace, ..Record::default() });
-        Stage { shared: Arc::new(Shared { origin: Instant::now(), stopped: Notify::new(), record }) }
+        AsyncRun { shared: Arc::new(Shared { origin: Instant::now(), stopped: Notify::new(), record }) }
     }
 
     pub(super) fn close(&self) -> Record {
@@ -81,34 +81,34 @@ impl Stage {
         self.shared.record.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Virtual milliseconds since the play began.
+    /// Virtual milliseconds since the run began.
     pub fn now_ms(&self) -> u64 {
-        u64::try_from(self.shared.origin.elapsed().as_millis()).expect("a play lasts less than half a billion years")
+        u64::try_from(self.shared.origin.elapsed().as_millis()).expect("a run lasts less than half a billion years")
     }
 
-    /// Waits until that time of the play. Returns at once if the time has passed.
+    /// Waits until that time of the run. Returns at once if the time has passed.
     pub async fn until_ms(&self, at_ms: u64) {
         clock::sleep_until(self.shared.origin + Duration::from_millis(at_ms)).await;
     }
 
-    /// Waits until that time of the play. The consequences reach the code under test no sooner than `heard_ms`, or
+    /// Waits until that time of the run. The consequences reach the code under test no sooner than `heard_ms`, or
     /// never.
     pub async fn until_ms_unheard(&self, at_ms: u64, heard_ms: Option<u64>) {
         let at = |ms| self.shared.origin + Duration::from_millis(ms);
         clock::sleep_until_unheard(at(at_ms), heard_ms.map(at)).await;
     }
 
-    /// Waits until that time of the play for something that the code under test, in another process, knows is coming.
+    /// Waits until that time of the run for something that the code under test, in another process, knows is coming.
     pub(crate) async fn until_ms_unseen(&self, at_ms: u64) {
         tokio::time::sleep_until(self.shared.origin + Duration::from_millis(at_ms)).await;
     }
 
-    /// Ends the play now.
+    /// Ends the run now.
     pub(crate) fn stop(&self) {
         self.shared.stopped.notify_one();
     }
 
-    /// Every call of the code under test into the world begins with this. It ends the play if there are too many calls.
+    /// Every call of the code under test into the world begins with this. It ends the run if there are too many calls.
     pub async fn enter(&self) {
         sim::heartbeat::beat();
         if self.count_call() {
@@ -126,7 +126,8 @@ impl Stage {
         self.record().unanswered_ms.clear();
     }
 
-    /// Notes, once in a play, that code keeps dropping its reads. Otherwise its story would only show that nothing arrives.
+    /// Notes, once in a run, that code keeps dropping its reads. Otherwise its story would only show that nothing
+    /// arrives.
     fn count_read(&self) {
         let now_ms = self.now_ms();
         let mut record = self.record();
@@ -156,7 +157,7 @@ impl Stage {
                     "termination: every loop waits for something, or gives up",
                     format!("more than {calls} calls {span}"),
                 )
-                .noted(now_ms, Lane::WORLD, format!("more than {calls} calls {span}"))
+                .with_remark_at_ms(now_ms, Lane::WORLD, format!("more than {calls} calls {span}"))
             });
         }
         record.flood.is_some()
@@ -203,12 +204,12 @@ impl Stage {
         record.waits += 1;
         let id = record.waits;
         record.waiting.insert(id, Wait { what: what.into(), since_ms });
-        Waiting { stage: self.clone(), id }
+        Waiting { run: self.clone(), id }
     }
 }
 
 /// The seed for tokio's own random choices.
-pub(crate) fn tokios(choice: Choice) -> u64 {
+pub(crate) fn tokio_seed(choice: Choice) -> u64 {
     choice.part("tokio", 0).seed()
 }
 

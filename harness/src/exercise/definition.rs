@@ -60,8 +60,8 @@ impl Exercise {
     }
 
     /// Plays a run that a search has found, whether it still fails or not.
-    pub(crate) fn searched(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
-        self.check(&token.check).ok_or(TokenError::OtherVersion)?.searched(token)
+    pub(crate) fn replay_search(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
+        self.check(&token.check).ok_or(TokenError::OtherVersion)?.replay_search(token)
     }
 
     /// Adds another kind of search to a check. It runs after the schedules have found nothing.
@@ -69,9 +69,9 @@ impl Exercise {
     /// # Panics
     ///
     /// If there is no such check.
-    pub fn also(mut self, check: &str, look: impl SearchEngine) -> Self {
+    pub fn also(mut self, check: &str, engine: impl SearchEngine) -> Self {
         let check = self.checks.iter_mut().find(|one| one.name == check).expect("a check is named as its promise is");
-        check.searches.push(Search { name: "search", check: check.name, look: Box::new(look) });
+        check.searches.push(Search { name: "search", check: check.name, engine: Box::new(engine) });
         self
     }
 

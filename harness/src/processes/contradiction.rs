@@ -8,11 +8,11 @@ use crate::panics;
 
 /// The event that a breach contradicts, if any. `rule` is in its initial state, and the last fact of `seen` causes this
 /// breach.
-pub fn witness<X: Protocol, R: Rule<X>>(breach: &Breach, rule: &R, seen: &[Seen<'_, X>]) -> Option<EventId> {
+pub fn contradicted_event<X: Protocol, R: Rule<X>>(breach: &Breach, rule: &R, seen: &[Seen<'_, X>]) -> Option<EventId> {
     let last = last_needed(breach, rule, seen)?;
     let first = match seen[last].fact {
         Fact::Shows(view) => shown_since(view, &seen[..=last]),
-        Fact::Told(answer) => learnt_at(answer, rule, &seen[..=last]),
+        Fact::Told(answer) => decided_at(answer, rule, &seen[..=last]),
         _ => None,
     };
     Some(seen[first.unwrap_or(last)].event)
@@ -59,7 +59,7 @@ fn shown_since<X: Protocol>(view: &X::View, seen: &[Seen<'_, X>]) -> Option<usiz
 
 /// The event at which an answer was decided: the last time that it was new to the rule. Later, nodes only repeat the
 /// decision.
-fn learnt_at<X: Protocol, R: Rule<X>>(answer: &X::Output, rule: &R, seen: &[Seen<'_, X>]) -> Option<usize> {
+fn decided_at<X: Protocol, R: Rule<X>>(answer: &X::Output, rule: &R, seen: &[Seen<'_, X>]) -> Option<usize> {
     let (mut rule, answer, mut news) = (rule.clone(), answer.to_bytes(), None);
     for (place, seen) in seen.iter().enumerate() {
         let before = matches!(seen.fact, Fact::Told(it) if it.to_bytes() == answer).then(|| rule.clone());

@@ -10,7 +10,7 @@ use tokio::sync::oneshot::{self, Sender};
 type Waiters = RefCell<Vec<Sender<()>>>;
 
 thread_local! {
-    /// The reads of this thread's play that wait for their turn.
+    /// The reads of this thread's run that wait for their turn.
     static READS: Waiters = const { RefCell::new(Vec::new()) };
     /// The tasks that wait until there are no such reads.
     static AFTER: Waiters = const { RefCell::new(Vec::new()) };
@@ -53,18 +53,18 @@ mod tests {
     use sim::{Choice, Trace};
     use tokio::task::yield_now;
 
-    use crate::stage::{Stage, play, poll_once, timeout};
+    use crate::async_run::{AsyncRun, play, poll_once, timeout};
 
-    fn seen<S, F: Future<Output = S>>(script: impl FnOnce(Stage) -> F) -> S {
+    fn seen<S, F: Future<Output = S>>(script: impl FnOnce(AsyncRun) -> F) -> S {
         play(Choice::new(1), 1_000, Trace::default(), script).into_seen().unwrap()
     }
 
     #[test]
     fn a_read_is_pending_however_often_its_caller_yields() {
-        let is_answered = seen(|stage| async move {
+        let is_answered = seen(|run| async move {
             tokio::select! {
                 biased;
-                () = stage.enter_read() => true,
+                () = run.enter_read() => true,
                 () = async { for _ in 0..100 { yield_now().await } } => false,
             }
         });
@@ -74,12 +74,12 @@ mod tests {
     #[test]
     fn a_story_says_once_that_reads_are_never_waited_for() {
         let notes = |waits: bool| {
-            let played = play(Choice::new(1), 1_000, Trace::default(), |stage| async move {
+            let played = play(Choice::new(1), 1_000, Trace::default(), |run| async move {
                 for at_ms in 0..20 {
-                    stage.until_ms(at_ms).await;
-                    poll_once(stage.enter_read()).await;
+                    run.until_ms(at_ms).await;
+                    poll_once(run.enter_read()).await;
                     if waits {
-                        stage.enter_read().await;
+                        run.enter_read().await;
                     }
                 }
             });
@@ -88,23 +88,23 @@ mod tests {
         assert_eq!((notes(false), notes(true)), (1, 0));
     }
 
-    async fn reads_at_5_ms(stage: Stage) -> u64 {
-        stage.until_ms(5).await;
+    async fn reads_at_5_ms(run: AsyncRun) -> u64 {
+        run.until_ms(5).await;
         for _ in 0..100 {
-            stage.enter_read().await;
+            run.enter_read().await;
         }
-        stage.now_ms()
+        run.now_ms()
     }
 
     #[test]
     fn reads_take_no_time() {
         assert_eq!(seen(reads_at_5_ms), 5);
-        assert_eq!(seen(|stage| async { tokio::spawn(reads_at_5_ms(stage)).await.unwrap() }), 5);
+        assert_eq!(seen(|run| async { tokio::spawn(reads_at_5_ms(run)).await.unwrap() }), 5);
     }
 
     #[test]
     fn reads_at_the_last_instant_are_in_time() {
-        let within = |ms| seen(|stage| timeout(Duration::from_millis(ms), reads_at_5_ms(stage))).ok();
+        let within = |ms| seen(|run| timeout(Duration::from_millis(ms), reads_at_5_ms(run))).ok();
         assert_eq!((within(4), within(5)), (None, Some(5)));
     }
 }

@@ -11,8 +11,8 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 
 use crate::board::{Board, Stop};
+use crate::model::Model;
 use crate::moves::{Act, Move};
-use crate::rule::Subject;
 use crate::small::{About, Bounds};
 
 /// How many attempts are tried out to find one with another output, before the first output and after it.
@@ -53,7 +53,7 @@ struct Style {
     /// Nodes restart between attempts.
     restarts: bool,
     /// Nodes crash in the middle of a handler.
-    cuts: bool,
+    interrupts_handlers: bool,
     /// Old answers arrive during an attempt.
     echoes: bool,
     /// A node turns to others in the middle of an attempt.
@@ -71,7 +71,7 @@ impl Style {
             first,
             Style { echoes: about != About::Partitions, ..first },
             Style { strays: true, ..first },
-            Style { cuts: first.restarts, ..plain },
+            Style { interrupts_handlers: first.restarts, ..plain },
         ];
         let free = (1..=3).flat_map(move |failures| kinds.map(|kind| Style { failures, ..kind }));
         openings.iter().map(move |opening| Style { opening, ..first }).chain(free)
@@ -93,11 +93,11 @@ pub(crate) struct Adversary<'a> {
 }
 
 impl<'a> Adversary<'a> {
-    pub fn new(subject: &'a mut dyn Subject, bounds: Bounds, openings: &[Opening]) -> Self {
+    pub fn new(model: &'a mut dyn Model, bounds: Bounds, openings: &[Opening]) -> Self {
         Adversary {
-            order: (0..subject.nodes()).collect(),
-            requests: subject.requests(),
-            board: Board::new(subject, bounds),
+            order: (0..model.nodes()).collect(),
+            requests: model.requests(),
+            board: Board::new(model, bounds),
             budget: bounds.situations,
             styles: Style::all(bounds.about, openings).map(|style| (0, style)).collect(),
             output: None,
@@ -106,7 +106,7 @@ impl<'a> Adversary<'a> {
     }
 
     /// The next run that seems to break the promise; `None` when the budget is used up.
-    pub fn next(&mut self, alive: &mut dyn FnMut(u64)) -> Option<Vec<Move>> {
+    pub fn next(&mut self, on_progress: &mut dyn FnMut(u64)) -> Option<Vec<Move>> {
         if self.runs == 0 {
             // Any schedule reports a first boot that goes wrong.
             self.order.iter().try_for_each(|node| self.board.boot(*node)).ok()?;
@@ -115,13 +115,13 @@ impl<'a> Adversary<'a> {
             // All styles get the same share, so the simple ones get many more runs.
             let (next, before) = ((0..self.styles.len()).min_by_key(|place| self.styles[*place].0)?, self.spent());
             self.runs += 1;
-            let went = self.run(self.styles[next].1);
+            let result = self.run(self.styles[next].1);
             self.styles[next].0 += self.spent() - before;
-            if let Err(Stop::Broken) = went {
+            if let Err(Stop::Broken) = result {
                 return Some(self.board.past.iter().map(|(_, made)| *made).collect());
             }
             if self.runs.is_multiple_of(64) {
-                alive(self.spent() as u64);
+                on_progress(self.spent() as u64);
             }
         }
         None
@@ -129,26 +129,26 @@ impl<'a> Adversary<'a> {
 
     /// One wait may fire hundreds of timers. They count too, but less, because no state is stored for them.
     fn spent(&self) -> usize {
-        self.board.answers.len() + self.board.answers.memories.waited / 4 + RUN_COST * self.runs
+        self.board.cache.len() + self.board.cache.states.waited / 4 + RUN_COST * self.runs
     }
 
     fn run(&mut self, style: Style) -> Result<(), Stop> {
         self.set_up(style)?;
-        for &ploy in style.opening {
-            despite_output(self.follow(ploy, style.restarts))?;
+        for &step in style.opening {
+            ignore_output(self.play_step(step, style.restarts))?;
         }
         for _ in 0..style.failures {
             // Faults matter most near the end, and plain beginnings cost few new handler calls.
             let early = Style { echoes: false, restarts: style.restarts && self.board.one_in(4), ..style };
-            if !self.overturn(early)? {
+            if !self.seek_other_output(early)? {
                 return Ok(());
             }
-            despite_output(self.break_off(style.cuts))?;
+            ignore_output(self.undo_end_of_attempt(style.interrupts_handlers))?;
         }
-        if self.board.now.told == 0 && !self.overturn(style)? {
+        if self.board.now.has_output == 0 && !self.seek_other_output(style)? {
             return Ok(());
         }
-        self.overturn(Style { echoes: style.echoes && style.failures == 1, ..style }).map(drop)
+        self.seek_other_output(Style { echoes: style.echoes && style.failures == 1, ..style }).map(drop)
     }
 
     /// Goes back to the start, and puts the nodes in another order, because their names often order ballots.
@@ -166,15 +166,15 @@ impl<'a> Adversary<'a> {
         if style.restarts && self.board.one_in(3) { self.restart(self.order[0]) } else { Ok(()) }
     }
 
-    fn follow(&mut self, ploy: AdversaryStep, may_crash: bool) -> Result<(), Stop> {
+    fn play_step(&mut self, step: AdversaryStep, may_crash: bool) -> Result<(), Stop> {
         let node = |role: u8| self.order[usize::from(role)];
-        match ploy {
+        match step {
             AdversaryStep::Attempt(roles) | AdversaryStep::Echoing(roles) => {
-                let mut cast: Vec<u8> = roles.iter().copied().map(node).collect();
+                let mut participants: Vec<u8> = roles.iter().copied().map(node).collect();
                 self.attempt(
-                    &mut cast,
+                    &mut participants,
                     false,
-                    Style { echoes: matches!(ploy, AdversaryStep::Echoing(_)), ..Style::default() },
+                    Style { echoes: matches!(step, AdversaryStep::Echoing(_)), ..Style::default() },
                 )
             }
             AdversaryStep::Back(hops) => {
@@ -182,8 +182,8 @@ impl<'a> Adversary<'a> {
                 Ok(())
             }
             AdversaryStep::Trip(from, to) | AdversaryStep::Torn(from, to) => {
-                let (from, to, crashes) = (node(from), node(to), may_crash && matches!(ploy, AdversaryStep::Torn(..)));
-                self.board.trip(from, to, self.board.latest(from, to), crashes)
+                let (from, to, crashes) = (node(from), node(to), may_crash && matches!(step, AdversaryStep::Torn(..)));
+                self.board.round_trip(from, to, self.board.last_send(from, to), crashes)
             }
             AdversaryStep::Restart(role) if may_crash && !self.board.one_in(8) => self.restart(node(role)),
             AdversaryStep::Restart(_) => Ok(()),
@@ -191,18 +191,18 @@ impl<'a> Adversary<'a> {
     }
 
     /// Tries out attempts until one has another output. The last one stays. Returns whether to go on from it.
-    fn overturn(&mut self, style: Style) -> Result<bool, Stop> {
+    fn seek_other_output(&mut self, style: Style) -> Result<bool, Stop> {
         let start = self.board.past.len();
-        for _ in 0..TRIES[usize::from(self.board.now.told != 0)] {
+        for _ in 0..TRIES[usize::from(self.board.now.has_output != 0)] {
             self.board.rewind(start);
-            let mut cast = self.cast();
-            for &node in &cast[..=cast.len() / 2] {
-                if style.restarts && self.board.one_in(if node == cast[0] { 3 } else { 2 }) {
+            let mut participants = self.participants();
+            for &node in &participants[..=participants.len() / 2] {
+                if style.restarts && self.board.one_in(if node == participants[0] { 3 } else { 2 }) {
                     self.restart(node)?;
                 }
             }
             let resumes = self.board.one_in(2);
-            match self.attempt(&mut cast, resumes, style) {
+            match self.attempt(&mut participants, resumes, style) {
                 Err(Stop::Broken) => return Err(Stop::Broken),
                 Err(Stop::Output(fact)) if self.output.replace(fact) != Some(fact) => return Ok(true),
                 _ => {}
@@ -212,10 +212,10 @@ impl<'a> Adversary<'a> {
     }
 
     /// The nodes of the next attempt, and then the others. Mostly, those come first that have had no news for longest.
-    fn cast(&mut self) -> Vec<u8> {
+    fn participants(&mut self) -> Vec<u8> {
         let (mut nodes, now, majority) = (self.order.clone(), self.board.now, self.order.len() / 2 + 1);
         if now.asked != 0 {
-            nodes.sort_by_key(|node| (now.told >> node & 1, now.wrote[usize::from(*node)]));
+            nodes.sort_by_key(|node| (now.has_output >> node & 1, now.wrote[usize::from(*node)]));
             let mixed = if self.board.one_in(3) { nodes.len() - usize::from(self.board.one_in(2)) } else { majority };
             nodes[..mixed].shuffle(&mut self.board.random);
             if self.board.one_in(2) {
@@ -225,12 +225,13 @@ impl<'a> Adversary<'a> {
         nodes
     }
 
-    /// Takes back the end of an attempt. With `cuts`, the first of those moves may happen after all, with a crash in it.
-    fn break_off(&mut self, cuts: bool) -> Result<(), Stop> {
-        let (phase, crashes) = (2 * (self.order.len() / 2), cuts && self.board.one_in(2));
+    /// Takes back the end of an attempt. With `interrupts_handlers`, the first of those moves may happen after all, with
+    /// a crash in it.
+    fn undo_end_of_attempt(&mut self, interrupts_handlers: bool) -> Result<(), Stop> {
+        let (phase, crashes) = (2 * (self.order.len() / 2), interrupts_handlers && self.board.one_in(2));
         let hops = if crashes || self.board.one_in(3) { 1..=2 * phase } else { 2..=phase };
         let hops = self.board.random.random_range(hops);
-        self.take_back(hops).filter(|_| crashes).map_or(Ok(()), |made| self.board.make(made.node, made.act, true))
+        self.take_back(hops).filter(|_| crashes).map_or(Ok(()), |made| self.board.make_move(made.node, made.act, true))
     }
 
     /// Takes back halves of round trips, and returns their first move. The last trip counts as complete.
@@ -243,29 +244,29 @@ impl<'a> Adversary<'a> {
     }
 
     /// The first node talks to the next ones, which make a bare majority with it.
-    fn attempt(&mut self, cast: &mut [u8], resumes: bool, style: Style) -> Result<(), Stop> {
-        let (leader, majority) = (cast[0], self.order.len() / 2 + 1);
+    fn attempt(&mut self, participants: &mut [u8], resumes: bool, style: Style) -> Result<(), Stop> {
+        let (leader, majority) = (participants[0], self.order.len() / 2 + 1);
         let mut since = self.begin(leader, resumes)?;
         let (board, mut is_stuck) = (&mut self.board, false);
         for _ in 0..MOST_TRIPS {
-            if cast[1..majority].iter().all(|node| board.unread(leader, *node, since).is_none()) {
-                board.make(leader, Act::Wait { long: is_stuck }, false)?;
+            if participants[1..majority].iter().all(|node| board.first_undelivered(leader, *node, since).is_none()) {
+                board.make_move(leader, Act::Wait { long: is_stuck }, false)?;
             }
-            let before = board.now.memory;
-            for &node in &cast[1..majority] {
+            let before = board.now.state_ids;
+            for &node in &participants[1..majority] {
                 if style.echoes && !board.one_in(3) {
-                    board.echo(leader, cast)?;
+                    board.redeliver_answers(leader, participants)?;
                 }
-                board.trip(leader, node, since, false)?;
+                board.round_trip(leader, node, since, false)?;
                 // In some designs the others have to talk among themselves.
-                for &other in cast[1..majority].iter().filter(|_| is_stuck) {
-                    board.hear(node, other, since, false)?;
+                for &other in participants[1..majority].iter().filter(|_| is_stuck) {
+                    board.deliver_new(node, other, since, false)?;
                 }
             }
-            is_stuck = board.now.memory == before;
+            is_stuck = board.now.state_ids == before;
             if style.strays && board.one_in(3) {
-                cast.swap(1, board.random.random_range(majority..cast.len()));
-                since = board.latest(leader, cast[1]);
+                participants.swap(1, board.random.random_range(majority..participants.len()));
+                since = board.last_send(leader, participants[1]);
             }
         }
         Ok(())
@@ -276,23 +277,23 @@ impl<'a> Adversary<'a> {
         let (now, start) = (self.board.now, self.board.past.len());
         let is_busy = now.busy >> leader & 1 == 1;
         let is_left = |which: &usize| now.asked >> which & 1 == 0 && self.requests[*which] >> leader & 1 == 1;
-        let request = (0..self.requests.len()).find(is_left).map(|which| Act::Ask(which as u8));
+        let request = (0..self.requests.len()).find(is_left).map(|which| Act::Request(which as u8));
         self.board.now.leader = leader;
         if is_busy && resumes {
-            request.filter(|_| self.board.one_in(8)).map_or(Ok(()), |act| self.board.make(leader, act, false))?;
+            request.filter(|_| self.board.one_in(8)).map_or(Ok(()), |act| self.board.make_move(leader, act, false))?;
         } else {
-            self.board.make(leader, request.filter(|_| !is_busy).unwrap_or(Act::Wait { long: false }), false)?;
+            self.board.make_move(leader, request.filter(|_| !is_busy).unwrap_or(Act::Wait { long: false }), false)?;
             self.board.now.began[usize::from(leader)] = start;
         }
         Ok(self.board.now.began[usize::from(leader)])
     }
 
     fn restart(&mut self, node: u8) -> Result<(), Stop> {
-        despite_output(self.board.make(node, Act::Crash, true))
+        ignore_output(self.board.make_move(node, Act::Crash, true))
     }
 }
 
 /// Stops only at a breach.
-fn despite_output(went: Result<(), Stop>) -> Result<(), Stop> {
-    if let Err(Stop::Output(_)) = went { Ok(()) } else { went }
+fn ignore_output(result: Result<(), Stop>) -> Result<(), Stop> {
+    if let Err(Stop::Output(_)) = result { Ok(()) } else { result }
 }

@@ -3,25 +3,25 @@
 use rand::RngExt;
 use sim::{Choice, NodeId, Random};
 
-use crate::answers::Answers;
+use crate::cache::OutcomeCache;
 use crate::frontier::MOST_NODES;
-use crate::memories::{Happens, Memories};
+use crate::model::Model;
 use crate::moves::{Act, Move};
-use crate::rule::Subject;
 use crate::small::Bounds;
+use crate::states::{Input, StateTable};
 
 /// No messages are delivered after this many moves of a run.
 const MOST_MOVES: usize = 200;
 
 /// A message that was sent.
 #[derive(Clone, Copy)]
-struct Mail {
+struct SentMessage {
     from: u8,
     message: u32,
     /// Whether it may be an answer, from a node that had had no output.
     is_answer: bool,
     /// The number of moves up to the one that sent it.
-    sent: usize,
+    sent_after: usize,
     /// The number of moves up to its first arrival.
     arrived: Option<usize>,
 }
@@ -29,15 +29,15 @@ struct Mail {
 /// The cluster between two moves, without its messages.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Position {
-    pub memory: [u32; MOST_NODES],
+    pub state_ids: [u32; MOST_NODES],
     /// The state of the rule.
-    known: u32,
+    rule_state: u32,
     /// The requests that were made, a bit for each.
     pub asked: u64,
     /// The nodes that were asked since their last crash, a bit for each.
     pub busy: u8,
     /// The nodes that have had an output, a bit for each.
-    pub told: u8,
+    pub has_output: u8,
     /// The node that makes the latest attempt.
     pub leader: u8,
     /// For each node, the number of moves up to its latest write.
@@ -56,7 +56,7 @@ pub(crate) enum Stop {
 }
 
 pub(crate) struct Board<'a> {
-    pub answers: Answers<'a>,
+    pub cache: OutcomeCache<'a>,
     /// The facts that are not outputs.
     crashes: [u32; 2],
     pub random: Random,
@@ -64,53 +64,56 @@ pub(crate) struct Board<'a> {
     /// The moves of this run, each with the position before it.
     pub past: Vec<(Position, Move)>,
     /// The messages of this run, by receiver.
-    mail: [Vec<Mail>; MOST_NODES],
+    messages: [Vec<SentMessage>; MOST_NODES],
 }
 
 impl<'a> Board<'a> {
-    pub fn new(subject: &'a mut dyn Subject, bounds: Bounds) -> Self {
-        let crashes = [subject.crashed(), subject.interrupted()];
-        let mut memories = Memories::new(subject, bounds);
+    pub fn new(model: &'a mut dyn Model, bounds: Bounds) -> Self {
+        let crashes = [model.crash_fact(), model.interruption_fact()];
+        let mut states = StateTable::new(model, bounds);
         // Then a restart mostly leads to a state that is known.
-        memories.counts_lives = false;
-        let (answers, random) = (Answers::new(memories), Choice::new(0).stream("adversary"));
-        Board { answers, crashes, random, now: Position::default(), past: Vec::new(), mail: Default::default() }
+        states.counts_boots = false;
+        let (cache, random) = (OutcomeCache::new(states), Choice::new(0).stream("adversary"));
+        Board { cache, crashes, random, now: Position::default(), past: Vec::new(), messages: Default::default() }
     }
 
     /// The first boot of a node.
     pub fn boot(&mut self, node: u8) -> Result<(), Stop> {
-        let outcome = self.answers.boot(node);
-        self.take(node, outcome)
+        let outcome = self.cache.boot(node);
+        self.apply_outcome(node, outcome)
     }
 
     /// A round trip with the messages from move `since` on. If the second node `crashes`, it does so as it gets them.
-    pub fn trip(&mut self, from: u8, to: u8, since: usize, crashes: bool) -> Result<(), Stop> {
-        let before = self.now.memory;
+    pub fn round_trip(&mut self, from: u8, to: u8, since: usize, crashes: bool) -> Result<(), Stop> {
+        let before = self.now.state_ids;
         self.now.hops = (self.now.hops | 1) + 1;
-        self.hear(from, to, since, crashes)?;
+        self.deliver_new(from, to, since, crashes)?;
         // A node that takes note and says nothing may be one that sends only from a timer.
-        if self.now.memory != before && self.unread(to, from, since).is_none() {
-            self.make(to, Act::Wait { long: false }, false)?;
+        if self.now.state_ids != before && self.first_undelivered(to, from, since).is_none() {
+            self.make_move(to, Act::Wait { long: false }, false)?;
         }
         self.now.hops += 1;
-        self.hear(to, from, since, false)
+        self.deliver_new(to, from, since, false)
     }
 
     /// The first message on a link after all that have arrived, from move `since` on.
-    pub fn unread(&self, from: u8, to: u8, since: usize) -> Option<usize> {
-        let all = self.mail[usize::from(to)].iter().enumerate().rev();
-        let link = all.take_while(|(_, mail)| mail.sent > since).filter(|(_, mail)| mail.from == from);
-        link.take_while(|(_, mail)| mail.arrived.is_none()).last().map(|(place, _)| place)
+    pub fn first_undelivered(&self, from: u8, to: u8, since: usize) -> Option<usize> {
+        let all = self.messages[usize::from(to)].iter().enumerate().rev();
+        let link = all.take_while(|(_, sent)| sent.sent_after > since).filter(|(_, sent)| sent.from == from);
+        link.take_while(|(_, sent)| sent.arrived.is_none()).last().map(|(place, _)| place)
     }
 
     /// The last move that has sent something on this link.
-    pub fn latest(&self, from: u8, to: u8) -> usize {
-        self.mail[usize::from(to)].iter().rfind(|mail| mail.from == from).map_or(0, |mail| mail.sent.saturating_sub(1))
+    pub fn last_send(&self, from: u8, to: u8) -> usize {
+        self.messages[usize::from(to)]
+            .iter()
+            .rfind(|sent| sent.from == from)
+            .map_or(0, |sent| sent.sent_after.saturating_sub(1))
     }
 
     /// Delivers what is new on a link. The last of several messages may have to wait for the next time.
-    pub fn hear(&mut self, from: u8, to: u8, since: usize, mut crashes: bool) -> Result<(), Stop> {
-        while let Some(place) = self.unread(from, to, since).filter(|_| self.past.len() < MOST_MOVES) {
+    pub fn deliver_new(&mut self, from: u8, to: u8, since: usize, mut crashes: bool) -> Result<(), Stop> {
+        while let Some(place) = self.first_undelivered(from, to, since).filter(|_| self.past.len() < MOST_MOVES) {
             self.deliver(to, place, std::mem::take(&mut crashes))?;
             if self.one_in(3) {
                 break;
@@ -120,9 +123,9 @@ impl<'a> Board<'a> {
     }
 
     /// Most of the answers that these senders have ever sent to the node arrive, late or once more.
-    pub fn echo(&mut self, node: u8, senders: &[u8]) -> Result<(), Stop> {
-        for place in 0..self.mail[usize::from(node)].len() {
-            let Mail { from, is_answer, .. } = self.mail[usize::from(node)][place];
+    pub fn redeliver_answers(&mut self, node: u8, senders: &[u8]) -> Result<(), Stop> {
+        for place in 0..self.messages[usize::from(node)].len() {
+            let SentMessage { from, is_answer, .. } = self.messages[usize::from(node)][place];
             if is_answer && senders.contains(&from) && self.past.len() < MOST_MOVES && !self.one_in(4) {
                 self.deliver(node, place, false)?;
             }
@@ -131,81 +134,81 @@ impl<'a> Board<'a> {
     }
 
     fn deliver(&mut self, node: u8, place: usize, crashes: bool) -> Result<(), Stop> {
-        let mail = &self.mail[usize::from(node)][place..];
-        let from = mail[0].from;
-        let newer = mail[1..].iter().filter(|mail| mail.from == from).count();
-        self.make(node, Act::Hear { from, newer: newer.try_into().unwrap_or(u8::MAX) }, crashes)
+        let rest = &self.messages[usize::from(node)][place..];
+        let from = rest[0].from;
+        let newer = rest[1..].iter().filter(|sent| sent.from == from).count();
+        self.make_move(node, Act::Deliver { from, newer: newer.try_into().unwrap_or(u8::MAX) }, crashes)
     }
 
     /// Makes a move. If it `crashes`, the node does so between any two effects.
-    pub fn make(&mut self, node: u8, act: Act, crashes: bool) -> Result<(), Stop> {
-        let (place, memory) = (self.past.len(), self.now.memory[usize::from(node)]);
-        self.past.push((self.now, Move { node, act, cut: None }));
-        let happens = match act {
-            Act::Ask(which) => {
+    pub fn make_move(&mut self, node: u8, act: Act, crashes: bool) -> Result<(), Stop> {
+        let (place, state_id) = (self.past.len(), self.now.state_ids[usize::from(node)]);
+        self.past.push((self.now, Move { node, act, crash_point: None }));
+        let input = match act {
+            Act::Request(which) => {
                 self.now.asked |= 1 << which;
                 self.now.busy |= 1 << node;
-                let fact = self.answers.memories.subject.asked(which);
-                self.learn(node, fact)?;
-                Happens::Request(which)
+                let fact = self.cache.states.model.request_fact(which);
+                self.apply_fact(node, fact)?;
+                Input::Request(which)
             }
-            Act::Hear { from, newer } => {
-                let mut link = self.mail[usize::from(node)].iter_mut().filter(|mail| mail.from == from);
-                let mail = link.nth_back(newer.into()).expect("the message was sent");
-                mail.arrived.get_or_insert(place + 1);
-                Happens::Message { from, message: mail.message, rested: false }
+            Act::Deliver { from, newer } => {
+                let mut link = self.messages[usize::from(node)].iter_mut().filter(|sent| sent.from == from);
+                let sent = link.nth_back(newer.into()).expect("the message was sent");
+                sent.arrived.get_or_insert(place + 1);
+                Input::Message { from, message: sent.message, rested: false }
             }
-            Act::Wait { long } => Happens::Wait { long },
-            Act::Crash => Happens::Crash,
+            Act::Wait { long } => Input::Wait { long },
+            Act::Crash => Input::Crash,
             Act::Rest { .. } | Act::Calm => unreachable!("only walks have such moves"),
         };
-        let cuts = if crashes { self.answers.cuts(node, memory, happens) } else { 0..0 };
-        if cuts.is_empty() {
-            let outcome = self.answers.step(node, memory, happens);
-            return self.take(node, outcome);
+        let crash_outcomes = if crashes { self.cache.crash_outcomes(node, state_id, input) } else { 0..0 };
+        if crash_outcomes.is_empty() {
+            let outcome = self.cache.step(node, state_id, input);
+            return self.apply_outcome(node, outcome);
         }
-        let outcome = self.random.random_range(cuts);
-        self.past[place].1.cut = Some(self.answers.cut(outcome));
+        let outcome = self.random.random_range(crash_outcomes);
+        self.past[place].1.crash_point = Some(self.cache.crash_point(outcome));
         self.now.busy &= !(1 << node);
-        self.take(node, outcome)
+        self.apply_outcome(node, outcome)
     }
 
     /// Applies the outcome of a handler.
-    fn take(&mut self, node: u8, place: usize) -> Result<(), Stop> {
-        let outcome = self.answers.at(place);
+    fn apply_outcome(&mut self, node: u8, place: usize) -> Result<(), Stop> {
+        let outcome = self.cache.at(place);
         if outcome.panicked {
             return Err(Stop::Broken);
         }
-        self.now.memory[usize::from(node)] = outcome.memory;
+        self.now.state_ids[usize::from(node)] = outcome.state_id;
         if outcome.wrote && !outcome.facts.contains(&self.crashes[0]) {
             self.now.wrote[usize::from(node)] = self.past.len();
         }
-        let is_unaware = self.now.told >> node & 1 == 0 && outcome.facts.is_empty();
+        let is_unaware = self.now.has_output >> node & 1 == 0 && outcome.facts.is_empty();
         for &(to, message) in &outcome.sent {
             let is_answer = is_unaware && to == self.now.leader;
-            self.mail[usize::from(to)].push(Mail {
+            self.messages[usize::from(to)].push(SentMessage {
                 from: node,
                 message,
                 is_answer,
-                sent: self.past.len(),
+                sent_after: self.past.len(),
                 arrived: None,
             });
         }
-        let mut went = Ok(());
+        let mut result = Ok(());
         for nth in 0..outcome.facts.len() {
-            let fact = self.answers.at(place).facts[nth];
-            self.learn(node, fact)?;
+            let fact = self.cache.at(place).facts[nth];
+            self.apply_fact(node, fact)?;
             if !self.crashes.contains(&fact) {
-                self.now.told |= 1 << node;
-                went = Err(Stop::Output(fact));
+                self.now.has_output |= 1 << node;
+                result = Err(Stop::Output(fact));
             }
         }
-        went
+        result
     }
 
-    fn learn(&mut self, node: u8, fact: u32) -> Result<(), Stop> {
-        let known = self.answers.memories.subject.learn(self.now.known, NodeId::new(node.into()), fact);
-        self.now.known = known.map_err(|_| Stop::Broken)?;
+    fn apply_fact(&mut self, node: u8, fact: u32) -> Result<(), Stop> {
+        let rule_state = self.cache.states.model.apply_fact(self.now.rule_state, NodeId::new(node.into()), fact);
+        self.now.rule_state = rule_state.map_err(|_| Stop::Broken)?;
         Ok(())
     }
 
@@ -214,10 +217,10 @@ impl<'a> Board<'a> {
         let Some((before, _)) = self.past.get(moves) else { return };
         self.now = *before;
         self.past.truncate(moves);
-        for mail in &mut self.mail {
-            mail.retain_mut(|mail| {
-                mail.arrived.take_if(|arrived| *arrived > moves);
-                mail.sent <= moves
+        for inbox in &mut self.messages {
+            inbox.retain_mut(|sent| {
+                sent.arrived.take_if(|arrived| *arrived > moves);
+                sent.sent_after <= moves
             });
         }
     }

@@ -19,7 +19,7 @@ pub(crate) struct Epoch {
     /// If not 0, the last round reaches only these nodes, a bit for each.
     pub reached: u8,
     /// The crash in this epoch, if there is one.
-    pub cut: Option<Cut>,
+    pub crash_point: Option<CrashPoint>,
     /// The message of this epoch that is delayed or duplicated, as its index in sending order.
     pub aside: Option<u8>,
 }
@@ -43,25 +43,25 @@ pub(crate) enum Cause {
 
 /// Where a crash happens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Cut {
+pub(crate) struct CrashPoint {
     /// The handler of the epoch in which the node crashes; 0 is the first handler.
     pub step: u8,
     /// How many effects of that handler take place before the crash.
     pub after: u8,
-    /// Which unsynced writes survive; see [`keep`].
+    /// Which unsynced writes survive; see [`kept_writes`].
     pub keep: u8,
 }
 
 /// Ways to simplify an epoch so that less goes wrong. The second argument is the set of all nodes, a bit for each.
-pub(crate) const SIMPLER: [fn(&mut Epoch, u8); 4] = [
-    |epoch, _| epoch.cut = None,
+pub(crate) const SIMPLIFICATIONS: [fn(&mut Epoch, u8); 4] = [
+    |epoch, _| epoch.crash_point = None,
     |epoch, _| epoch.aside = None,
     |epoch, _| epoch.reached = 0,
-    |epoch, everybody| epoch.group = everybody,
+    |epoch, all_nodes| epoch.group = all_nodes,
 ];
 
 /// Enumerates what a crash can leave of unsynced writes: nothing, the first torn, the first, the second torn, …
-pub(crate) fn keep(number: u8) -> Keep {
+pub(crate) fn kept_writes(number: u8) -> Keep {
     match usize::from(number) {
         0 => Keep::Nothing,
         odd if odd % 2 == 1 => Keep::FirstThenTorn(odd / 2),
@@ -70,7 +70,7 @@ pub(crate) fn keep(number: u8) -> Keep {
 }
 
 /// The set of all nodes of a cluster of this size, a bit for each.
-pub(crate) fn everybody(nodes: u8) -> u8 {
+pub(crate) fn all_nodes(nodes: u8) -> u8 {
     (1 << nodes) - 1
 }
 
@@ -80,14 +80,14 @@ pub(crate) fn set_of(nodes: &[u8]) -> u8 {
 }
 
 /// Encodes a run in letters and digits.
-pub(crate) fn spell(path: &[Epoch]) -> String {
-    let epochs: Vec<String> = path.iter().map(Epoch::spelled).collect();
+pub(crate) fn encode_path(path: &[Epoch]) -> String {
+    let epochs: Vec<String> = path.iter().map(Epoch::encode).collect();
     epochs.join("-")
 }
 
-/// Decodes what [`spell`] has written.
-pub(crate) fn read(text: &str) -> Option<Vec<Epoch>> {
-    text.split('-').map(Epoch::read).collect()
+/// Decodes what [`encode_path`] has written.
+pub(crate) fn decode_path(text: &str) -> Option<Vec<Epoch>> {
+    text.split('-').map(Epoch::decode).collect()
 }
 
 /// Whether the run is possible with this many nodes, requests and lies.
@@ -101,7 +101,7 @@ pub(crate) fn fits(path: &[Epoch], nodes: usize, requests: usize, lies: usize) -
 }
 
 impl Epoch {
-    fn spelled(&self) -> String {
+    fn encode(&self) -> String {
         let mut text = self.node.to_string();
         let _ = match self.cause {
             Cause::Request(which) => write!(text, "q{which}"),
@@ -115,7 +115,7 @@ impl Epoch {
         if self.reached > 0 {
             let _ = write!(text, "e{}", self.reached);
         }
-        if let Some(Cut { step, after, keep }) = self.cut {
+        if let Some(CrashPoint { step, after, keep }) = self.crash_point {
             let _ = write!(text, "c{step}a{after}k{keep}");
         }
         if let Some(place) = self.aside {
@@ -124,49 +124,49 @@ impl Epoch {
         text
     }
 
-    fn read(text: &str) -> Option<Epoch> {
+    fn decode(text: &str) -> Option<Epoch> {
         let mut rest = text;
-        let node = number(&mut rest)?;
-        let cause = match letter(&mut rest)? {
-            'q' => Cause::Request(number(&mut rest)?),
-            't' => Cause::Timer(number(&mut rest)?),
+        let node = take_number(&mut rest)?;
+        let cause = match take_char(&mut rest)? {
+            'q' => Cause::Request(take_number(&mut rest)?),
+            't' => Cause::Timer(take_number(&mut rest)?),
             'x' => Cause::Crash,
             'm' => Cause::Late,
-            'f' => Cause::Lie(number(&mut rest)?),
+            'f' => Cause::Lie(take_number(&mut rest)?),
             'z' => Cause::Calm,
             _ => return None,
         };
-        let (group, rounds) = (behind('g', &mut rest)?, behind('r', &mut rest)?);
-        let mut epoch = Epoch { node, cause, group, rounds, reached: 0, cut: None, aside: None };
+        let (group, rounds) = (number_after('g', &mut rest)?, number_after('r', &mut rest)?);
+        let mut epoch = Epoch { node, cause, group, rounds, reached: 0, crash_point: None, aside: None };
         if rest.starts_with('e') {
-            epoch.reached = behind('e', &mut rest)?;
+            epoch.reached = number_after('e', &mut rest)?;
         }
         if rest.starts_with('c') {
-            let (step, after) = (behind('c', &mut rest)?, behind('a', &mut rest)?);
-            epoch.cut = Some(Cut { step, after, keep: behind('k', &mut rest)? });
+            let (step, after) = (number_after('c', &mut rest)?, number_after('a', &mut rest)?);
+            epoch.crash_point = Some(CrashPoint { step, after, keep: number_after('k', &mut rest)? });
         }
         if rest.starts_with('l') {
-            epoch.aside = Some(behind('l', &mut rest)?);
+            epoch.aside = Some(number_after('l', &mut rest)?);
         }
         rest.is_empty().then_some(epoch)
     }
 }
 
-pub(crate) fn letter(rest: &mut &str) -> Option<char> {
+pub(crate) fn take_char(rest: &mut &str) -> Option<char> {
     let letter = rest.chars().next()?;
     *rest = &rest[letter.len_utf8()..];
     Some(letter)
 }
 
-pub(crate) fn number(rest: &mut &str) -> Option<u8> {
+pub(crate) fn take_number(rest: &mut &str) -> Option<u8> {
     let end = rest.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(rest.len());
     let (digits, others) = rest.split_at(end);
     *rest = others;
     digits.parse().ok()
 }
 
-pub(crate) fn behind(wanted: char, rest: &mut &str) -> Option<u8> {
-    (letter(rest)? == wanted).then(|| number(rest)).flatten()
+pub(crate) fn number_after(wanted: char, rest: &mut &str) -> Option<u8> {
+    (take_char(rest)? == wanted).then(|| take_number(rest)).flatten()
 }
 
 #[cfg(test)]
@@ -175,26 +175,33 @@ mod tests {
 
     #[test]
     fn a_run_survives_being_written_and_read() {
-        let quiet =
-            Epoch { node: 0, cause: Cause::Request(0), group: 1, rounds: 0, reached: 0, cut: None, aside: None };
-        let cut = Some(Cut { step: 3, after: 12, keep: 2 });
+        let quiet = Epoch {
+            node: 0,
+            cause: Cause::Request(0),
+            group: 1,
+            rounds: 0,
+            reached: 0,
+            crash_point: None,
+            aside: None,
+        };
+        let crash_point = Some(CrashPoint { step: 3, after: 12, keep: 2 });
         let path = [
             quiet,
-            Epoch { node: 2, cause: Cause::Timer(1), group: 7, rounds: 4, reached: 5, cut, aside: Some(11) },
-            Epoch { cause: Cause::Crash, cut: Some(Cut { step: 0, after: 0, keep: 0 }), ..quiet },
+            Epoch { node: 2, cause: Cause::Timer(1), group: 7, rounds: 4, reached: 5, crash_point, aside: Some(11) },
+            Epoch { cause: Cause::Crash, crash_point: Some(CrashPoint { step: 0, after: 0, keep: 0 }), ..quiet },
             Epoch { cause: Cause::Late, aside: Some(0), ..quiet },
         ];
-        assert_eq!(read(&spell(&path)).as_deref(), Some(&path[..]));
+        assert_eq!(decode_path(&encode_path(&path)).as_deref(), Some(&path[..]));
         for other in
             ["", "0", "0q", "0qg1r1", "0q0g1", "0q0g1r", "0yg1r1", "0xg1r1-", "0xg1r1x", "0xg999r1", "0xg1r1c1"]
         {
-            assert_eq!(read(other), None, "{other}");
+            assert_eq!(decode_path(other), None, "{other}");
         }
     }
 
     #[test]
     fn what_a_crash_leaves_is_counted_from_nothing_on() {
-        let kept: Vec<Keep> = (0..5).map(keep).collect();
+        let kept: Vec<Keep> = (0..5).map(kept_writes).collect();
         let torn = Keep::FirstThenTorn;
         assert_eq!(kept, [Keep::Nothing, torn(0), Keep::First(1), torn(1), Keep::First(2)]);
     }

@@ -13,21 +13,21 @@ use crate::small::Bounds;
 pub(crate) const MOST_NODES: usize = 5;
 
 /// A message: sender, receiver, and its number.
-pub(crate) type Parcel = (u8, u8, u32);
+pub(crate) type PackedMessage = (u8, u8, u32);
 
 /// Stands for no message, because no node sends to itself here.
-pub(crate) const NONE: Parcel = (0, 0, 0);
+pub(crate) const NONE: PackedMessage = (0, 0, 0);
 
 /// The state between two epochs. No message is in flight, except one that was set aside to arrive late. What can happen
 /// next depends on nothing else, so two runs that lead here are treated as one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Situation {
     /// The state of each node.
-    pub memory: [u32; MOST_NODES],
+    pub state_ids: [u32; MOST_NODES],
     /// The state of the rule, after the facts so far.
-    pub known: u32,
+    pub rule_state: u32,
     /// The message that was set aside.
-    pub late: Parcel,
+    pub late: PackedMessage,
     /// How many requests were made.
     pub asked: u8,
     /// How often the fault that the search is about has happened.
@@ -38,10 +38,10 @@ pub(crate) struct Situation {
 impl Hash for Situation {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         let pair = |low: u32, high: u32| u64::from(low) | u64::from(high) << 32;
-        let ([a, b, c, d, e], (from, to, message)) = (self.memory, self.late);
+        let ([a, b, c, d, e], (from, to, message)) = (self.state_ids, self.late);
         hasher.write_u64(pair(a, b));
         hasher.write_u64(pair(c, d));
-        hasher.write_u64(pair(e, self.known));
+        hasher.write_u64(pair(e, self.rule_state));
         hasher.write_u64(pair(message, u32::from_le_bytes([from, to, self.asked, self.happened])));
     }
 }
@@ -50,7 +50,7 @@ impl Hash for Situation {
 pub(crate) struct Reached {
     pub situation: Situation,
     /// How many disruptions it took to get here.
-    pub troubles: u8,
+    pub disruptions: u8,
     /// How long the late message has been in flight, in microseconds.
     pub late_us: u64,
     pub before: u32,
@@ -58,11 +58,11 @@ pub(crate) struct Reached {
 }
 
 /// How to continue from a situation.
-pub(crate) enum Turn {
+pub(crate) enum Expansion {
     /// Continue with the next request.
     Requests,
     /// Continue with a disruption.
-    Troubles,
+    Disruptions,
     /// Continue with either a request or a disruption.
     Both,
 }
@@ -105,47 +105,47 @@ impl Frontier {
 
     /// Adds the situation, unless it was reached before with no more disruptions.
     pub fn add(&mut self, reached: Reached) {
-        let Reached { situation, troubles, .. } = reached;
+        let Reached { situation, disruptions, .. } = reached;
         let least = self.least.entry(situation).or_insert(u8::MAX);
-        if troubles < *least {
-            *least = troubles;
-            let place = self.place(situation.asked, troubles);
+        if disruptions < *least {
+            *least = disruptions;
+            let place = self.place(situation.asked, disruptions);
             self.ahead[place].push_back(self.reached.len() as u32);
             self.reached.push(reached);
         }
     }
 
     /// The next situation, and how to continue from it; `None` if all have been explored.
-    pub fn next(&mut self) -> Option<(u32, Turn)> {
+    pub fn next(&mut self) -> Option<(u32, Expansion)> {
         while self.done < self.ahead.len() {
             let Some(next) = self.ahead[self.done].pop_front() else {
                 self.done += 1;
                 continue;
             };
-            let Reached { situation, troubles, .. } = self.at(next);
-            if self.least[situation] < *troubles {
+            let Reached { situation, disruptions, .. } = self.at(next);
+            if self.least[situation] < *disruptions {
                 continue;
             }
             if self.bounds.long {
-                return Some((next, Turn::Both));
+                return Some((next, Expansion::Both));
             }
             let place = self.place(situation.asked, self.bounds.troubles + 1);
             if self.done == place {
-                return Some((next, Turn::Requests));
+                return Some((next, Expansion::Requests));
             }
             self.ahead[place].push_back(next);
-            return Some((next, Turn::Troubles));
+            return Some((next, Expansion::Disruptions));
         }
         None
     }
 
     /// The epochs that led to a situation, the last one first.
-    pub fn path(&self, mut at: u32) -> Vec<Epoch> {
+    pub fn path(&self, mut number: u32) -> Vec<Epoch> {
         let mut path = Vec::new();
-        while at > 0 {
-            let Reached { before, epoch, .. } = *self.at(at);
+        while number > 0 {
+            let Reached { before, epoch, .. } = *self.at(number);
             path.push(epoch);
-            at = before;
+            number = before;
         }
         path
     }
@@ -153,27 +153,27 @@ impl Frontier {
     /// The index of a queue: fewer requests come first, and then fewer disruptions. After the last number of
     /// disruptions comes the next request, for all situations so far. In a [long](Bounds::long) search only disruptions
     /// count.
-    fn place(&self, asked: u8, troubles: u8) -> usize {
+    fn place(&self, asked: u8, disruptions: u8) -> usize {
         if self.bounds.long {
-            return troubles.into();
+            return disruptions.into();
         }
-        usize::from(asked) * (usize::from(self.bounds.troubles) + 2) + usize::from(troubles)
+        usize::from(asked) * (usize::from(self.bounds.troubles) + 2) + usize::from(disruptions)
     }
 
     /// Describes what was explored, for people.
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         if self.bounds.long {
-            return self.told_of_long_runs();
+            return self.describe_long_runs();
         }
         let all = self.requests;
         let (nodes, situations) = (self.nodes, thousands(self.reached.len() as u64));
-        let troubles = match self.bounds.troubles {
+        let disruptions = match self.bounds.troubles {
             0 => "no disruption".to_owned(),
             most => format!("up to {}", plural(most.into(), "disruption")),
         };
         let every = |requests: usize| {
             let requests = plural(requests as u64, "request");
-            format!("every run of {nodes} nodes with {requests} and {troubles}")
+            format!("every run of {nodes} nodes with {requests} and {disruptions}")
         };
         match ((self.done + 1) / (usize::from(self.bounds.troubles) + 2)).checked_sub(1) {
             Some(requests) if requests == all => format!("{} ({situations} situations)", every(all)),
@@ -184,7 +184,7 @@ impl Frontier {
         }
     }
 
-    fn told_of_long_runs(&self) -> String {
+    fn describe_long_runs(&self) -> String {
         let (nodes, situations) = (self.nodes, thousands(self.reached.len() as u64));
         let requests = match self.requests {
             0 => "no request".to_owned(),
@@ -193,11 +193,11 @@ impl Frontier {
         let most = usize::from(self.bounds.troubles);
         match self.done.checked_sub(1) {
             None => format!("{situations} situations of {nodes} nodes with {requests}"),
-            Some(troubles) => {
-                let more = if troubles < most { ", and many runs with more" } else { "" };
-                let troubles = plural(troubles.min(most) as u64, "disruption");
+            Some(disruptions) => {
+                let more = if disruptions < most { ", and many runs with more" } else { "" };
+                let disruptions = plural(disruptions.min(most) as u64, "disruption");
                 format!(
-                    "every run of {nodes} nodes with {requests} and up to {troubles}{more} ({situations} situations)"
+                    "every run of {nodes} nodes with {requests} and up to {disruptions}{more} ({situations} situations)"
                 )
             }
         }

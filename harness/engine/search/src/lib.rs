@@ -11,35 +11,38 @@
 //! of such protocols (the Heard-Of model: Charron-Bost and Schiper 2009; communication-closed rounds: Damian et al.
 //! 2019). Anything that depends on clocks, such as a lease, needs a world with time: [`sim::World`].
 //!
-//! - [`Small`]: the cluster, its requests, and what may go wrong how often.
+//! - [`SmallCluster`]: the cluster, its requests, and what may go wrong how often.
 //! - [`Rule`]: a promise that is checked one fact after another.
-//! - [`look`]: combines both, for [`harness::exercise::Exercise::also`]; [`Runs`]: one search for several checks.
+//! - [`exhaustive`]: combines both, for [`harness::exercise::Spec::search`].
+//! - [`SharedSearch`]: one search for several checks.
 //! - `epoch`: a run as a list of choices, encoded in letters for a token.
-//! - `node`: what a handler does to a node; `memories`: numbers for node states; `answers`: a cache, so that each
-//!   question is asked once.
+//! - `node`: what a handler does to a node; `states`: numbers for node states; `cache`: their outcomes, so that a
+//!   handler runs once for each state and input; `model`: the exercise and its rule, in terms of such numbers.
 //! - `frontier`: which situations were reached, and which is next.
 //! - `search`: all runs; `replay`: one run, played again as it would really go, and described.
 //! - `calm`: how a situation continues if there are no more faults.
-//! - [`contest()`]: some deep runs in place of all short ones. The `adversary` chooses their `moves` on a `board`.
+//! - [`against_adversary`]: some deep runs in place of all short ones. The `adversary` chooses their `moves` on a
+//!   `board`.
 //! - [`RandomWalks`]: many random runs of replicas. The exercise steers each [`Walk`], and its [`Oracle`] judges it.
 
 mod adversary;
-mod answers;
+mod adversary_search;
 mod board;
+mod cache;
 mod calm;
-mod contest;
+mod compat;
 mod epoch;
 mod frontier;
-mod memories;
+mod model;
 mod moves;
 mod node;
+mod random_walks;
 mod replay;
-mod rule;
 mod search;
 mod small;
+mod states;
 #[cfg(test)]
 mod tests;
-mod tours;
 mod walk;
 
 use std::mem;
@@ -52,28 +55,25 @@ use harness::processes::{Nodes, Rule};
 use sim::Protocol;
 
 use epoch::Epoch;
-use rule::Cast;
+use model::TypedModel;
 use search::Search;
 
 pub use adversary::{AdversaryStep, Opening};
-pub use contest::contest;
-pub use small::{About, At, Bounds, Calm, Poll, Small};
-pub use tours::{RandomWalks, WalkKind};
+pub use adversary_search::against_adversary;
+pub use random_walks::{RandomWalks, WalkKind};
+pub use small::{About, At, Bounds, Calm, Poll, SmallCluster};
 pub use walk::{Blame, Oracle, Suspect, Walk, WalkResult};
 
-// The names of version 0.2.0.
 #[doc(hidden)]
-pub use self::AdversaryStep as Ploy;
-#[doc(hidden)]
-pub use self::RandomWalks as Tours;
-#[doc(hidden)]
-pub use self::WalkKind as Tour;
-#[doc(hidden)]
-pub use self::WalkResult as Went;
+pub use compat::{Ploy, Runs, Small, Tour, Tours, Went, contest, look};
 
 /// Searches all runs of a small cluster for one that breaks `rule`.
-pub fn look<X: Protocol, R: Rule<X>>(nodes: Nodes<X>, small: fn() -> Small<X>, rule: fn() -> R) -> impl SearchEngine {
-    Runs::new(nodes, small, rule).about(rule)
+pub fn exhaustive<X: Protocol, R: Rule<X>>(
+    nodes: Nodes<X>,
+    small: fn() -> SmallCluster<X>,
+    rule: fn() -> R,
+) -> impl SearchEngine {
+    SharedSearch::new(nodes, small, rule).about(rule)
 }
 
 /// All runs of a small cluster, searched once for several checks.
@@ -81,96 +81,100 @@ pub fn look<X: Protocol, R: Rule<X>>(nodes: Nodes<X>, small: fn() -> Small<X>, r
 /// The search looks for a run that breaks the combined rule of all these checks. A check reports that run if the run
 /// breaks the check's own part of the rule. Otherwise the search has ended too early to say anything about that part,
 /// and the check searches again for its part alone.
-pub struct Runs<X: Protocol, R> {
+pub struct SharedSearch<X: Protocol, R> {
     nodes: Nodes<X>,
-    small: fn() -> Small<X>,
+    small: fn() -> SmallCluster<X>,
     rule: fn() -> R,
     /// The results of the normal search and of the deep search.
-    found: Arc<[OnceLock<Found>; 2]>,
+    found: Arc<[OnceLock<SharedResult>; 2]>,
 }
 
 /// A run that breaks the rule, or else a description of what was searched.
-type Found = Result<String, Vec<Epoch>>;
+type SharedResult = Result<String, Vec<Epoch>>;
 
-impl<X: Protocol, R: Rule<X>> Runs<X, R> {
+impl<X: Protocol, R: Rule<X>> SharedSearch<X, R> {
     /// Prepares the search without running it.
-    pub fn new(nodes: Nodes<X>, small: fn() -> Small<X>, rule: fn() -> R) -> Self {
-        Runs { nodes, small, rule, found: Arc::default() }
+    pub fn new(nodes: Nodes<X>, small: fn() -> SmallCluster<X>, rule: fn() -> R) -> Self {
+        SharedSearch { nodes, small, rule, found: Arc::default() }
     }
 
     /// The search for a check whose promise is this part of the rule.
     pub fn about(&self, part: fn() -> R) -> impl SearchEngine + use<X, R> {
-        let Runs { nodes, small, rule, found } = self;
-        Looking { runs: Runs { nodes: *nodes, small: *small, rule: *rule, found: found.clone() }, part }
+        let SharedSearch { nodes, small, rule, found } = self;
+        PartSearch { runs: SharedSearch { nodes: *nodes, small: *small, rule: *rule, found: found.clone() }, part }
     }
 
     /// Plays one run as it would really go: every boot of a node starts afresh, and all nodes share one clock.
     fn play(&self, path: &[Epoch], rule: fn() -> R, epochs_before: usize) -> Finding {
-        let (outcome, failure) = self.told(path, rule, epochs_before);
+        let (outcome, failure) = self.play_and_record(path, rule, epochs_before);
         Finding::of(outcome, failure)
     }
 
     /// Plays one run, and returns its outcome and the run itself.
-    fn told(&self, path: &[Epoch], rule: fn() -> R, epochs_before: usize) -> (Outcome, Failure) {
+    fn play_and_record(&self, path: &[Epoch], rule: fn() -> R, epochs_before: usize) -> (Outcome, Failure) {
         let small = (self.small)();
-        let (bounds, mut told) = (small.bounds, replay::Told::new(small.configs.len(), small.roles));
-        let mut cast = Cast::new(self.nodes, small, rule());
-        let (_, panics) = panics::watch(|| replay::replay(&mut cast, path, bounds, &mut told));
-        ending(told, panics.first(), epoch::spell(path), epochs_before)
+        let (bounds, mut record) = (small.bounds, replay::RunRecord::new(small.configs.len(), small.roles));
+        let mut model = TypedModel::new(self.nodes, small, rule());
+        let (_, panics) = panics::watch(|| replay::replay(&mut model, path, bounds, &mut record));
+        outcome_of(record, panics.first(), epoch::encode_path(path), epochs_before)
     }
 
     /// Searches the cluster within its bounds. If `deep`, it continues with more and more disruptions, as far as memory
     /// allows.
-    fn run(&self, deep: bool, at: &mut dyn FnMut(RunProgress)) -> Found {
+    fn run(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SharedResult {
         let bounds = (self.small)().bounds;
         if !deep {
-            return self.run_within(bounds, at).map(|all| all.words);
+            return self.run_within(bounds, on_progress).map(|all| all.description);
         }
         let mut bounds = Bounds { situations: MOST_SITUATIONS, ..bounds };
-        let mut all = self.run_within(bounds, at)?;
-        while !all.is_cut_short && all.situations < ENOUGH {
+        let mut all = self.run_within(bounds, on_progress)?;
+        while !all.is_cut_short && all.situations < ENOUGH_SITUATIONS {
             bounds.troubles += 1;
-            let more = self.run_within(bounds, at)?;
+            let more = self.run_within(bounds, on_progress)?;
             if more.situations == all.situations {
                 break;
             }
             // The complete search is described first, and then the search that hit the limit.
-            let before = if more.is_cut_short { format!("{}; ", all.words) } else { String::new() };
-            all = Through { words: before + &more.words, ..more };
+            let before = if more.is_cut_short { format!("{}; ", all.description) } else { String::new() };
+            all = Coverage { description: before + &more.description, ..more };
         }
-        Ok(all.words)
+        Ok(all.description)
     }
 
     /// A run that seems to break the rule counts only if it also breaks it in a replay, where similar states are not
     /// merged.
-    fn run_within(&self, bounds: Bounds, at: &mut dyn FnMut(RunProgress)) -> Result<Through, Vec<Epoch>> {
-        let mut cast = Cast::new(self.nodes, (self.small)(), (self.rule)());
-        let mut search = Search::new(&mut cast, bounds);
+    fn run_within(&self, bounds: Bounds, on_progress: &mut dyn FnMut(RunProgress)) -> Result<Coverage, Vec<Epoch>> {
+        let mut model = TypedModel::new(self.nodes, (self.small)(), (self.rule)());
+        let mut search = Search::new(&mut model, bounds);
         for _ in 0..MOST_DOUBTS {
             let (found, panics) =
-                panics::watch(|| search.next(&mut |situations| at(RunProgress::Situations(situations))));
+                panics::watch(|| search.next(&mut |situations| on_progress(RunProgress::Situations(situations))));
             let Some(path) = found.unwrap_or_else(|| panic!("a search ends with an answer: {panics:?}")) else { break };
             if !matches!(self.play(&path, self.rule, path.len()), Finding::Holds) {
                 return Err(path);
             }
         }
-        Ok(Through { words: search.told(), situations: search.situations(), is_cut_short: search.is_tired() })
+        Ok(Coverage {
+            description: search.describe(),
+            situations: search.situations(),
+            is_cut_short: search.is_at_limit(),
+        })
     }
 }
 
 /// The outcome of a run that was played, and the run itself.
-fn ending(
-    mut told: replay::Told,
+fn outcome_of(
+    mut record: replay::RunRecord,
     panic: Option<&panics::Panic>,
     steps: String,
     entries_before: usize,
 ) -> (Outcome, Failure) {
-    told.trace.end_run();
+    record.trace.end_run();
     let schedule = RunId::Spelled(steps);
-    let failure = Failure { schedule, entries: told.entries, entries_before, trace: told.trace };
-    let outcome = match (panic, told.breach) {
-        (Some(panic), _) if panic.is_todo() => Outcome::NotImplemented(panic.told()),
-        (Some(panic), _) => Outcome::Panicked(panic.told()),
+    let failure = Failure { schedule, entries: record.entries, entries_before, trace: record.trace };
+    let outcome = match (panic, record.breach) {
+        (Some(panic), _) if panic.is_todo() => Outcome::NotImplemented(panic.describe()),
+        (Some(panic), _) => Outcome::Panicked(panic.describe()),
         (None, Some(breach)) => Outcome::Broken(breach),
         (None, None) => Outcome::Kept,
     };
@@ -178,16 +182,16 @@ fn ending(
 }
 
 /// A search that has found nothing.
-struct Through {
+struct Coverage {
     /// A description of what was searched.
-    words: String,
+    description: String,
     situations: u64,
     /// Whether the search hit its limit before it was complete.
     is_cut_short: bool,
 }
 
 /// If a search has explored this many situations, a search with more disruptions would take hours.
-const ENOUGH: u64 = 20_000;
+const ENOUGH_SITUATIONS: u64 = 20_000;
 
 /// How many situations fit into memory.
 const MOST_SITUATIONS: usize = 1_000_000;
@@ -195,59 +199,59 @@ const MOST_SITUATIONS: usize = 1_000_000;
 /// A search is given up after this many runs that only seemed to break the rule.
 const MOST_DOUBTS: usize = 100;
 
-struct Looking<X: Protocol, R> {
-    runs: Runs<X, R>,
+struct PartSearch<X: Protocol, R> {
+    runs: SharedSearch<X, R>,
     part: fn() -> R,
 }
 
-impl<X: Protocol, R: Rule<X>> Looking<X, R> {
+impl<X: Protocol, R: Rule<X>> PartSearch<X, R> {
     /// The finding for a run that breaks the rule, shrunk to what is needed.
-    fn shrunk(&self, path: &[Epoch], at: &mut dyn FnMut(RunProgress)) -> Finding {
+    fn shrunk(&self, path: &[Epoch], on_progress: &mut dyn FnMut(RunProgress)) -> Finding {
         let found = self.runs.play(path, self.part, path.len());
         if matches!(found, Finding::Holds) {
             return found;
         }
         let (found, before) = (mem::discriminant(&found), path.len());
         let mut breaks = |path: &[Epoch]| {
-            at(RunProgress::Aside);
+            on_progress(RunProgress::Aside);
             mem::discriminant(&self.runs.play(path, self.part, before)) == found
         };
         let some = |kept: &[usize]| kept.iter().map(|place| path[*place]).collect::<Vec<_>>();
         let mut path = some(&shrink(before, |kept| breaks(&some(kept))));
-        let everybody = epoch::everybody((self.runs.small)().configs.len() as u8);
+        let all_nodes = epoch::all_nodes((self.runs.small)().configs.len() as u8);
         for place in 0..path.len() {
-            for simpler in epoch::SIMPLER {
+            for simplify in epoch::SIMPLIFICATIONS {
                 let mut candidate = path.clone();
-                simpler(&mut candidate[place], everybody);
+                simplify(&mut candidate[place], all_nodes);
                 if candidate[place] != path[place] && breaks(&candidate) {
                     path = candidate;
                 }
             }
         }
-        at(RunProgress::Story);
+        on_progress(RunProgress::Story);
         self.runs.play(&path, self.part, before)
     }
 }
 
-impl<X: Protocol, R: Rule<X>> SearchEngine for Looking<X, R> {
-    fn examine(&self, deep: bool, at: &mut dyn FnMut(RunProgress)) -> SearchResult {
-        let found = match self.runs.found[usize::from(deep)].get_or_init(|| self.runs.run(deep, at)) {
+impl<X: Protocol, R: Rule<X>> SearchEngine for PartSearch<X, R> {
+    fn examine(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SearchResult {
+        let found = match self.runs.found[usize::from(deep)].get_or_init(|| self.runs.run(deep, on_progress)) {
             Err(path) if matches!(self.runs.play(path, self.part, path.len()), Finding::Holds) => {
-                Runs::new(self.runs.nodes, self.runs.small, self.part).run(deep, at)
+                SharedSearch::new(self.runs.nodes, self.runs.small, self.part).run(deep, on_progress)
             }
             shared => shared.clone(),
         };
         match found {
-            Ok(told) => SearchResult { finding: Finding::Holds, at: told },
-            Err(path) => SearchResult { finding: self.shrunk(&path, at), at: String::new() },
+            Ok(coverage) => SearchResult { finding: Finding::Holds, at: coverage },
+            Err(path) => SearchResult { finding: self.shrunk(&path, on_progress), at: String::new() },
         }
     }
 
     fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError> {
         let small = (self.runs.small)();
-        let path = epoch::read(steps)
+        let path = epoch::decode_path(steps)
             .filter(|path| epoch::fits(path, small.configs.len(), small.requests.len(), small.lies.len()));
         let path = path.ok_or(TokenError::OtherVersion)?;
-        Ok(self.runs.told(&path, self.part, path.len()))
+        Ok(self.runs.play_and_record(&path, self.part, path.len()))
     }
 }

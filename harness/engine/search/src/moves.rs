@@ -4,9 +4,9 @@
 use sim::NodeId;
 use sim::trace::Tone;
 
-use crate::epoch::{Cut, behind, letter, number};
+use crate::epoch::{CrashPoint, number_after, take_char, take_number};
 use crate::node::Node;
-use crate::replay::{Letter, Over, Stage, lane};
+use crate::replay::{Message, Replayer, RunEnded, lane};
 
 /// From one move to the next, in microseconds. It is short, so that few timers become due by the way.
 pub(crate) const MOVE_US: u64 = 1_000;
@@ -17,16 +17,16 @@ pub(crate) struct Move {
     pub node: u8,
     pub act: Act,
     /// The crash that interrupts it, if there is one.
-    pub cut: Option<Cut>,
+    pub crash_point: Option<CrashPoint>,
 }
 
 /// What happens in a move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Act {
     /// This request is made.
-    Ask(u8),
+    Request(u8),
     /// A message arrives, after which `newer` others were sent on its link. So earlier moves can be left out.
-    Hear { from: u8, newer: u8 },
+    Deliver { from: u8, newer: u8 },
     /// Timers fire, see [`Node::wait`].
     Wait { long: bool },
     /// Timers fire, see [`Node::rest`].
@@ -38,27 +38,30 @@ pub(crate) enum Act {
 }
 
 impl Move {
-    pub fn spelled(&self) -> String {
+    pub fn encode(&self) -> String {
         let act = match self.act {
-            Act::Ask(which) => format!("q{which}"),
-            Act::Hear { from, newer: 0 } => format!("m{from}"),
-            Act::Hear { from, newer } => format!("m{from}l{newer}"),
+            Act::Request(which) => format!("q{which}"),
+            Act::Deliver { from, newer: 0 } => format!("m{from}"),
+            Act::Deliver { from, newer } => format!("m{from}l{newer}"),
             Act::Wait { long } => (if long { "w" } else { "t" }).to_owned(),
             Act::Rest { all } => (if all { "r" } else { "n" }).to_owned(),
             Act::Calm => "c".to_owned(),
             Act::Crash => "x".to_owned(),
         };
-        let cut = self.cut.map(|Cut { after, keep, .. }| format!("a{after}k{keep}"));
-        format!("{}{act}{}", self.node, cut.unwrap_or_default())
+        let crash_point = self.crash_point.map(|CrashPoint { after, keep, .. }| format!("a{after}k{keep}"));
+        format!("{}{act}{}", self.node, crash_point.unwrap_or_default())
     }
 
     /// Decodes a move, if it is possible with this many nodes and requests.
-    pub fn read(mut text: &str, nodes: usize, requests: usize) -> Option<Move> {
+    pub fn decode(mut text: &str, nodes: usize, requests: usize) -> Option<Move> {
         let rest = &mut text;
-        let node = number(rest).filter(|node| usize::from(*node) < nodes)?;
-        let act = match letter(rest)? {
-            'q' => Act::Ask(number(rest).filter(|which| usize::from(*which) < requests)?),
-            'm' => Act::Hear { from: number(rest)?, newer: if rest.starts_with('l') { behind('l', rest)? } else { 0 } },
+        let node = take_number(rest).filter(|node| usize::from(*node) < nodes)?;
+        let act = match take_char(rest)? {
+            'q' => Act::Request(take_number(rest).filter(|which| usize::from(*which) < requests)?),
+            'm' => Act::Deliver {
+                from: take_number(rest)?,
+                newer: if rest.starts_with('l') { number_after('l', rest)? } else { 0 },
+            },
             't' => Act::Wait { long: false },
             'w' => Act::Wait { long: true },
             'n' => Act::Rest { all: false },
@@ -67,84 +70,84 @@ impl Move {
             'x' => Act::Crash,
             _ => return None,
         };
-        let mut cut = None;
+        let mut crash_point = None;
         if !rest.is_empty() {
-            cut = Some(Cut { step: 0, after: behind('a', rest)?, keep: behind('k', rest)? });
+            crash_point = Some(CrashPoint { step: 0, after: number_after('a', rest)?, keep: number_after('k', rest)? });
         }
-        rest.is_empty().then_some(Move { node, act, cut })
+        rest.is_empty().then_some(Move { node, act, crash_point })
     }
 }
 
-impl Stage<'_> {
+impl Replayer<'_> {
     /// Boots the nodes and makes the moves, until the promise is broken or `longest_ms` are over.
-    pub fn make(&mut self, moves: &[Move], longest_ms: u64) -> Result<(), Over> {
-        self.open()?;
+    pub fn play_moves(&mut self, moves: &[Move], longest_ms: u64) -> Result<(), RunEnded> {
+        self.boot_all()?;
         for &next in moves {
             self.now_us += MOVE_US;
             if self.now_us / 1_000 > longest_ms {
                 break;
             }
-            self.make_one(next)?;
+            self.play_move(next)?;
         }
         Ok(())
     }
 
     /// Boots the nodes.
-    pub fn open(&mut self) -> Result<(), Over> {
+    pub fn boot_all(&mut self) -> Result<(), RunEnded> {
         (0..self.nodes.len() as u8).try_for_each(|node| self.boot(node))?;
-        self.told
+        self.record
             .entries
             .push("messages are lost or delayed as the diagram shows, and timers may fire late".to_owned());
         Ok(())
     }
 
     /// The place of a message among all that were sent. It may not exist in a shorter run, or if the code has changed.
-    pub fn find(&self, from: u8, to: u8, newer: u8) -> Option<usize> {
+    pub fn find_message(&self, from: u8, to: u8, newer: u8) -> Option<usize> {
         let link = (0..self.sent.len()).filter(|place| (self.sent[*place].from, self.sent[*place].to) == (from, to));
         link.rev().nth(newer.into())
     }
 
-    pub fn make_one(&mut self, Move { node, act, cut }: Move) -> Result<(), Over> {
-        let place = self.told.entries.len();
-        let went = self.act(node, act, cut);
-        if let Some(entry) = self.told.entries.get_mut(place).filter(|_| cut.is_some() && act != Act::Crash) {
+    pub fn play_move(&mut self, Move { node, act, crash_point }: Move) -> Result<(), RunEnded> {
+        let place = self.record.entries.len();
+        let result = self.perform(node, act, crash_point);
+        if let Some(entry) = self.record.entries.get_mut(place).filter(|_| crash_point.is_some() && act != Act::Crash) {
             *entry += "; it crashes during this step";
         }
-        went
+        result
     }
 
-    fn act(&mut self, node: u8, act: Act, cut: Option<Cut>) -> Result<(), Over> {
+    fn perform(&mut self, node: u8, act: Act, crash_point: Option<CrashPoint>) -> Result<(), RunEnded> {
         let me = NodeId::new(node.into());
         match act {
-            Act::Ask(which) => {
-                self.told.entries.push(String::new());
-                self.ask(node, which, cut, Some(self.told.entries.len() - 1))
+            Act::Request(which) => {
+                self.record.entries.push(String::new());
+                self.send_request(node, which, crash_point, Some(self.record.entries.len() - 1))
             }
-            Act::Hear { from, newer } => {
-                let Some(place) = self.find(from, node, newer) else { return Ok(()) };
-                let Letter { message, arrived, .. } = self.sent[place];
-                let (words, from) = (self.words(|host| host.describe_message(message)), NodeId::new(from.into()));
+            Act::Deliver { from, newer } => {
+                let Some(place) = self.find_message(from, node, newer) else { return Ok(()) };
+                let Message { handle: message, arrived, .. } = self.sent[place];
+                let (words, from) = (self.describe(|host| host.describe_message(message)), NodeId::new(from.into()));
                 let again = if arrived { " once more" } else { "" };
                 // Dozens of ordinary arrivals would hide the few that matter.
-                if arrived || newer > 0 || cut.is_some() {
+                if arrived || newer > 0 || crash_point.is_some() {
                     let old = if newer > 0 { "the earlier " } else { "" };
-                    self.told.entries.push(format!("{me} gets {old}{words} from {from}{again}"));
+                    self.record.entries.push(format!("{me} gets {old}{words} from {from}{again}"));
                 }
-                self.deliver(place, cut)
+                self.deliver(place, crash_point)
             }
             Act::Calm => {
-                let (held, place) = (std::mem::take(&mut self.sent), self.told.entries.len());
-                let went = self.settle();
-                if let (Some(entry), Some((within_us, _))) = (self.told.entries.get_mut(place), self.subject.calm()) {
+                let (held, place) = (std::mem::take(&mut self.sent), self.record.entries.len());
+                let result = self.settle();
+                if let (Some(entry), Some((within_us, _))) = (self.record.entries.get_mut(place), self.model.calm()) {
                     *entry = format!("{} s pass without faults", within_us / 1_000_000);
                 }
                 self.sent = held;
-                went
+                result
             }
             Act::Wait { long } | Act::Rest { all: long } => {
                 let wait = if matches!(act, Act::Wait { .. }) { Node::wait } else { Node::rest };
-                self.told.entries.push(format!("{me} waits for its timers"));
-                self.step(node, cut, |local, host, trace| {
+                self.record.entries.push(format!("{me} waits for its timers"));
+                self.step(node, crash_point, |local, host, trace| {
                     let mut last = None;
                     let effects = wait(local, host, me, long, &mut |host, timer, at_us| {
                         trace.begin_step(at_us, me);
@@ -157,8 +160,8 @@ impl Stage<'_> {
                 })
             }
             Act::Crash => {
-                self.told.entries.push(format!("{me} crashes and restarts at once"));
-                self.crash(node, cut)
+                self.record.entries.push(format!("{me} crashes and restarts at once"));
+                self.crash(node, crash_point)
             }
         }
     }

@@ -38,7 +38,7 @@ pub(crate) struct Node {
     pub timers: Vec<(u64, TimerId)>,
     pub disk: Disk,
     pub now_us: u64,
-    pub lives: u32,
+    pub boots: u32,
     booted_us: u64,
     /// Whether a write is left out if the value is there already. No crash can tell the difference.
     skips_rewrites: bool,
@@ -57,9 +57,9 @@ impl Node {
         match event {
             Event::Boot => {
                 self.timers.clear();
-                self.lives += 1;
+                self.boots += 1;
                 self.booted_us = self.now_us;
-                let seed = Choice::new(me.index() as u64).part("life", u64::from(self.lives)).seed();
+                let seed = Choice::new(me.index() as u64).part("life", u64::from(self.boots)).seed();
                 host.boot(me, self.moment(), seed, self.disk.safe(), &mut effects);
             }
             Event::Request(input) => host.input(me, input, self.moment(), &mut effects),
@@ -97,7 +97,7 @@ impl Node {
     /// Fires the timer at this position. A node's own timers keep their order, so the earlier timers fire first, and
     /// the messages that they send are lost. With `until_noticed`, later timers fire too until others notice something,
     /// because in some nodes most timers only count ticks. `before` is called with each timer and its time.
-    pub fn run_out(
+    pub fn fire_timers_up_to(
         &mut self,
         host: &mut dyn RawHost,
         me: NodeId,
@@ -141,13 +141,13 @@ impl Node {
         before: &mut dyn FnMut(&dyn RawHost, TimerId, u64),
     ) -> Vec<Effect> {
         let until_us = self.now_us.saturating_add(LONG_WAIT_US);
-        let mut done = self.run_out(host, me, 0, true, before);
+        let mut done = self.fire_timers_up_to(host, me, 0, true, before);
         for _ in 0..MOST_TICKS {
             let repeats = done.iter().all(|effect| matches!(effect, Effect::Send { .. }));
             if !long || !repeats || self.timers.is_empty() || self.now_us >= until_us {
                 break;
             }
-            done = self.run_out(host, me, 0, true, before);
+            done = self.fire_timers_up_to(host, me, 0, true, before);
         }
         done
     }
@@ -172,10 +172,10 @@ impl Node {
         }
         done.retain(|effect| {
             let Effect::Send { to, message } = *effect else { return true };
-            let letter = (to, host.message_fingerprint(message));
-            let is_new = !sent.contains(&letter);
+            let key = (to, host.message_fingerprint(message));
+            let is_new = !sent.contains(&key);
             if is_new {
-                sent.push(letter)
+                sent.push(key)
             } else {
                 host.release(message)
             }
@@ -191,7 +191,7 @@ impl Node {
     }
 
     /// The node after a restart, with the disk that a crash has left.
-    pub fn reborn(&self, disk: Disk) -> Node {
+    pub fn restarted(&self, disk: Disk) -> Node {
         Node { disk, timers: Vec::new(), ..self.clone() }
     }
 

@@ -9,9 +9,9 @@ use sim::disk::Disk;
 use sim::host::{Effect, Handle, RawHost, TimerId};
 use sim::trace::{EventId, Lane, Life, MessageId, Tone, Trace};
 
-use crate::epoch::{Cause, Cut, Epoch, keep, set_of};
+use crate::epoch::{Cause, CrashPoint, Epoch, kept_writes, set_of};
+use crate::model::Model;
 use crate::node::{Event, Node};
-use crate::rule::Subject;
 use crate::small::Bounds;
 
 /// From the end of one epoch to the beginning of the next, in microseconds.
@@ -21,7 +21,7 @@ const EPOCH_US: u64 = 100_000;
 const ROUND_US: u64 = 5_000;
 
 /// The record of a run, for its report.
-pub(crate) struct Told {
+pub(crate) struct RunRecord {
     /// The choices made in the run, as text.
     pub entries: Vec<String>,
     /// The events. They have no text if the trace is quiet.
@@ -32,40 +32,40 @@ pub(crate) struct Told {
     pub breach: Option<Breach>,
 }
 
-impl Told {
+impl RunRecord {
     pub fn new(nodes: usize, roles: &[&str]) -> Self {
         let name =
             |node: usize| [&NodeId::new(node).to_string(), roles.get(node).copied().unwrap_or_default()].join(" ");
         let trace = Trace::new((0..nodes).map(|node| name(node).trim_end().to_owned())).of_nodes(nodes);
-        Told { entries: Vec::new(), trace, seen: Vec::new(), breach: None }
+        RunRecord { entries: Vec::new(), trace, seen: Vec::new(), breach: None }
     }
 }
 
 /// A message that was sent.
 #[derive(Clone, Copy)]
-pub(crate) struct Letter {
+pub(crate) struct Message {
     pub from: u8,
     pub to: u8,
-    pub message: Handle,
+    pub handle: Handle,
     pub id: MessageId,
     sent_us: u64,
     pub arrived: bool,
 }
 
-/// The nodes of one run, and the state of the rule.
-pub(crate) struct Stage<'a> {
-    pub subject: &'a mut dyn Subject,
-    pub told: &'a mut Told,
+/// Plays one run as it would really go. It holds the nodes and the state of the rule.
+pub(crate) struct Replayer<'a> {
+    pub model: &'a mut dyn Model,
+    pub record: &'a mut RunRecord,
     pub nodes: Vec<Node>,
     pub now_us: u64,
     /// When the first handler of the current epoch finished.
     began_us: u64,
-    pub known: u32,
-    late: Option<Letter>,
+    pub rule_state: u32,
+    late: Option<Message>,
     /// For each node, the fact that holds its latest view since its last crash.
     shown: Vec<Option<u32>>,
     /// The messages of the current epoch.
-    pub sent: Vec<Letter>,
+    pub sent: Vec<Message>,
     /// The nodes that are liars, a bit for each.
     pub liars: u8,
     /// The nodes that are permanently down, a bit for each.
@@ -75,28 +75,28 @@ pub(crate) struct Stage<'a> {
 }
 
 /// The run ends here: the promise is broken, or the next step is impossible.
-pub(crate) struct Over;
+pub(crate) struct RunEnded;
 
 /// Plays the run up to the fact that breaks the promise, if there is one, or up to a step that is impossible within
 /// these bounds.
-pub(crate) fn replay(subject: &mut dyn Subject, path: &[Epoch], bounds: Bounds, told: &mut Told) {
-    let nodes = vec![Node::default(); told.trace.lanes.len()];
-    let _ = Stage::new(subject, told, nodes, 0).play(path, bounds);
+pub(crate) fn replay(model: &mut dyn Model, path: &[Epoch], bounds: Bounds, record: &mut RunRecord) {
+    let nodes = vec![Node::default(); record.trace.lanes.len()];
+    let _ = Replayer::new(model, record, nodes, 0).play(path, bounds);
 }
 
-impl<'a> Stage<'a> {
-    /// A stage with these nodes and this rule state. Its time is that of the node whose clock is furthest ahead.
-    pub fn new(subject: &'a mut dyn Subject, told: &'a mut Told, nodes: Vec<Node>, known: u32) -> Self {
+impl<'a> Replayer<'a> {
+    /// A replayer with these nodes and this rule state. Its time is that of the node whose clock is furthest ahead.
+    pub fn new(model: &'a mut dyn Model, record: &'a mut RunRecord, nodes: Vec<Node>, rule_state: u32) -> Self {
         let now_us = nodes.iter().map(|node| node.now_us).max().unwrap_or(0);
-        let (liars, down) = (set_of(&subject.liars()), subject.down());
-        Stage {
-            subject,
-            told,
+        let (liars, down) = (set_of(&model.liars()), model.down());
+        Replayer {
+            model,
+            record,
             shown: vec![None; nodes.len()],
             nodes,
             now_us,
             began_us: 0,
-            known,
+            rule_state,
             late: None,
             sent: Vec::new(),
             liars,
@@ -105,11 +105,11 @@ impl<'a> Stage<'a> {
         }
     }
 
-    fn play(&mut self, path: &[Epoch], bounds: Bounds) -> Result<(), Over> {
+    fn play(&mut self, path: &[Epoch], bounds: Bounds) -> Result<(), RunEnded> {
         self.until_noticed = bounds.long;
         for node in 0..self.nodes.len() as u8 {
             if self.down >> node & 1 == 1 {
-                self.told.trace.life(self.now_us, lane(node), Life::Down, "permanently down");
+                self.record.trace.life(self.now_us, lane(node), Life::Down, "permanently down");
             } else if self.liars >> node & 1 == 0 {
                 self.boot(node)?;
             }
@@ -117,14 +117,16 @@ impl<'a> Stage<'a> {
         for epoch in path {
             self.now_us += EPOCH_US.max(bounds.rest_ms * 1_000);
             self.sent.clear();
-            let lives = |late: &Letter| (self.now_us - late.sent_us) / 1_000 <= bounds.life_ms;
-            self.late = self.late.filter(lives);
+            let is_in_flight = |late: &Message| (self.now_us - late.sent_us) / 1_000 <= bounds.life_ms;
+            self.late = self.late.filter(is_in_flight);
             match epoch.cause {
                 Cause::Calm => return self.settle(),
-                _ if !self.is_running(epoch.node) => return Err(Over),
-                Cause::Late if self.late.is_some_and(|late| !self.is_running(late.to)) => return Err(Over),
-                Cause::Timer(place) if !self.may_run_out(epoch.node, place, bounds.still_ms) => return Err(Over),
-                _ => self.epoch(epoch)?,
+                _ if !self.is_running(epoch.node) => return Err(RunEnded),
+                Cause::Late if self.late.is_some_and(|late| !self.is_running(late.to)) => return Err(RunEnded),
+                Cause::Timer(place) if !self.may_fire_timer(epoch.node, place, bounds.still_ms) => {
+                    return Err(RunEnded);
+                }
+                _ => self.play_epoch(epoch)?,
             }
         }
         Ok(())
@@ -135,19 +137,19 @@ impl<'a> Stage<'a> {
         (self.liars | self.down) >> node & 1 == 0
     }
 
-    fn epoch(&mut self, epoch: &Epoch) -> Result<(), Over> {
-        let place = self.told.entries.len();
-        self.told.entries.push(String::new());
-        let cut = |step| epoch.cut.filter(|cut| cut.step == step);
-        let mut went = self.begin(epoch, place, cut(0));
+    fn play_epoch(&mut self, epoch: &Epoch) -> Result<(), RunEnded> {
+        let place = self.record.entries.len();
+        self.record.entries.push(String::new());
+        let crash_point = |step| epoch.crash_point.filter(|crash_point| crash_point.step == step);
+        let mut result = self.begin_epoch(epoch, place, crash_point(0));
         self.began_us = self.now_us;
-        let mut cut_short = cut(0).filter(|_| epoch.cause != Cause::Crash).map(|_| epoch.node);
-        let mut ahead: VecDeque<(u8, usize)> = (0..self.sent.len()).map(|letter| (1, letter)).collect();
+        let mut crashed_node = crash_point(0).filter(|_| epoch.cause != Cause::Crash).map(|_| epoch.node);
+        let mut ahead: VecDeque<(u8, usize)> = (0..self.sent.len()).map(|index| (1, index)).collect();
         let (mut step, mut lost) = (0, false);
-        while let (Ok(()), Some((round, letter))) = (&went, ahead.pop_front()) {
-            let Letter { from, to, .. } = self.sent[letter];
+        while let (Ok(()), Some((round, index))) = (&result, ahead.pop_front()) {
+            let Message { from, to, .. } = self.sent[index];
             if self.liars >> to & 1 == 1 && round <= epoch.rounds {
-                self.tell_liar(letter, round);
+                self.deliver_to_liar(index, round);
                 continue;
             }
             let unheard = round == epoch.rounds && epoch.reached > 0 && epoch.reached >> to & 1 == 0;
@@ -156,31 +158,31 @@ impl<'a> Stage<'a> {
                 continue;
             }
             if !self.is_running(to) {
-                return Err(Over);
+                return Err(RunEnded);
             }
             step += 1;
             self.now_us = self.now_us.max(self.began_us + u64::from(round) * ROUND_US);
-            cut_short = cut_short.or(cut(step).map(|_| to));
+            crashed_node = crashed_node.or(crash_point(step).map(|_| to));
             let before = self.sent.len();
-            went = self.deliver(letter, cut(step));
-            ahead.extend((before..self.sent.len()).map(|letter| (round + 1, letter)));
+            result = self.deliver(index, crash_point(step));
+            ahead.extend((before..self.sent.len()).map(|index| (round + 1, index)));
         }
-        self.say(epoch, place, cut_short, lost);
-        went?;
-        self.lose(epoch);
+        self.describe_epoch(epoch, place, crashed_node, lost);
+        result?;
+        self.drop_undelivered(epoch);
         Ok(())
     }
 
     /// Delivers a message to a liar. That does not change what the liar says.
-    fn tell_liar(&mut self, letter: usize, round: u8) {
+    fn deliver_to_liar(&mut self, index: usize, round: u8) {
         self.now_us = self.now_us.max(self.began_us + u64::from(round) * ROUND_US);
-        self.sent[letter].arrived = true;
-        let Letter { to, id, .. } = self.sent[letter];
-        self.told.trace.receive(self.now_us, lane(to), id);
+        self.sent[index].arrived = true;
+        let Message { to, id, .. } = self.sent[index];
+        self.record.trace.receive(self.now_us, lane(to), id);
     }
 
     /// Whether this timer can fire without any node being paused for too long.
-    fn may_run_out(&self, node: u8, place: u8, still_ms: u64) -> bool {
+    fn may_fire_timer(&self, node: u8, place: u8, still_ms: u64) -> bool {
         let due_us = |node: &Node, place: u8| node.timers.get(usize::from(place)).map(|(due_us, _)| *due_us);
         let then_us = due_us(&self.nodes[usize::from(node)], place).unwrap_or(0);
         let first_us = self.nodes.iter().filter_map(|node| due_us(node, 0)).min().unwrap_or(then_us);
@@ -188,24 +190,25 @@ impl<'a> Stage<'a> {
     }
 
     /// The first handler of an epoch.
-    fn begin(&mut self, epoch: &Epoch, place: usize, cut: Option<Cut>) -> Result<(), Over> {
+    fn begin_epoch(&mut self, epoch: &Epoch, place: usize, crash_point: Option<CrashPoint>) -> Result<(), RunEnded> {
         let (node, me) = (epoch.node, NodeId::new(epoch.node.into()));
         match epoch.cause {
-            Cause::Request(which) => self.ask(node, which, cut, Some(place)),
+            Cause::Request(which) => self.send_request(node, which, crash_point, Some(place)),
             Cause::Timer(timer) => {
                 // The timer may not exist if the code has changed since the token was made.
                 let Some((_, wanted)) = self.nodes[usize::from(node)].timers.get(usize::from(timer)).copied() else {
                     return Ok(());
                 };
-                let words = self.subject.host().describe_timer(me, wanted);
-                self.told.entries[place] = format!("{me}: timer {words} fires");
+                let words = self.model.host().describe_timer(me, wanted);
+                self.record.entries[place] = format!("{me}: timer {words} fires");
                 let until_noticed = self.until_noticed;
-                self.step(node, cut, |local, host, trace| {
+                self.step(node, crash_point, |local, host, trace| {
                     let mut timers = Vec::new();
-                    let effects = local.run_out(host, me, timer.into(), until_noticed, &mut |host, timer, at_us| {
-                        trace.begin_step(at_us, me);
-                        timers.push((at_us, format!("timer {}", host.describe_timer(me, timer))));
-                    });
+                    let effects =
+                        local.fire_timers_up_to(host, me, timer.into(), until_noticed, &mut |host, timer, at_us| {
+                            trace.begin_step(at_us, me);
+                            timers.push((at_us, format!("timer {}", host.describe_timer(me, timer))));
+                        });
                     // Ticks are not worth showing.
                     let skipped = if until_noticed { timers.len().saturating_sub(1) } else { 0 };
                     for (at_us, words) in timers.into_iter().skip(skipped) {
@@ -215,72 +218,81 @@ impl<'a> Stage<'a> {
                 })
             }
             Cause::Crash => {
-                self.told.entries[place] = format!("{me} crashes and restarts at once");
-                self.crash(node, cut)
+                self.record.entries[place] = format!("{me} crashes and restarts at once");
+                self.crash(node, crash_point)
             }
             Cause::Late => {
                 // The late message may not exist either.
-                let Some(letter) = self.late.take() else { return Ok(()) };
-                let words = self.subject.host().describe_message(letter.message);
-                let again = if letter.arrived { "once more" } else { "only now" };
-                self.told.entries[place] =
-                    format!("{words}, from {} to {me}, arrives {again}", NodeId::new(letter.from.into()));
-                self.told.trace.receive(self.now_us, lane(node), letter.id);
-                self.hand_over(letter, cut)
+                let Some(message) = self.late.take() else { return Ok(()) };
+                let words = self.model.host().describe_message(message.handle);
+                let again = if message.arrived { "once more" } else { "only now" };
+                self.record.entries[place] =
+                    format!("{words}, from {} to {me}, arrives {again}", NodeId::new(message.from.into()));
+                self.record.trace.receive(self.now_us, lane(node), message.id);
+                self.run_message_handler(message, crash_point)
             }
             Cause::Lie(which) => {
-                let (from, message) = (self.subject.liars()[usize::from(which)], self.subject.lie(which));
-                let words = self.words(|host| host.describe_message(message));
-                self.told.entries[place] = format!("{} tells {me}: {words}", NodeId::new(from.into()));
-                let id = self.told.trace.send(self.now_us, lane(from), lane(node), words);
+                let (from, message) = (self.model.liars()[usize::from(which)], self.model.lie(which));
+                let words = self.describe(|host| host.describe_message(message));
+                self.record.entries[place] = format!("{} tells {me}: {words}", NodeId::new(from.into()));
+                let id = self.record.trace.send(self.now_us, lane(from), lane(node), words);
                 self.now_us += ROUND_US;
-                self.told.trace.receive(self.now_us, lane(node), id);
-                self.hand_over(Letter { from, to: node, message, id, sent_us: self.now_us, arrived: true }, cut)
+                self.record.trace.receive(self.now_us, lane(node), id);
+                self.run_message_handler(
+                    Message { from, to: node, handle: message, id, sent_us: self.now_us, arrived: true },
+                    crash_point,
+                )
             }
             Cause::Calm => unreachable!("that is no epoch"),
         }
     }
 
     /// Makes a request, and describes it in the entry with this index, if one is given.
-    pub fn ask(&mut self, node: u8, which: u8, cut: Option<Cut>, place: Option<usize>) -> Result<(), Over> {
-        let (request, me) = (self.subject.request(which), NodeId::new(node.into()));
-        let words = self.words(|host| host.describe_input(request));
+    pub fn send_request(
+        &mut self,
+        node: u8,
+        which: u8,
+        crash_point: Option<CrashPoint>,
+        place: Option<usize>,
+    ) -> Result<(), RunEnded> {
+        let (request, me) = (self.model.request(which), NodeId::new(node.into()));
+        let words = self.describe(|host| host.describe_input(request));
         if let Some(place) = place {
-            self.told.entries[place] = format!("{me}: {words}");
+            self.record.entries[place] = format!("{me}: {words}");
         }
-        let event = self.told.trace.note(self.now_us, lane(node), Tone::Plain, words);
-        let fact = self.subject.asked(which);
-        self.learn(node, fact, event)?;
-        self.step(node, cut, |local, host, _| local.step(host, me, Event::Request(request)))
+        let event = self.record.trace.note(self.now_us, lane(node), Tone::Plain, words);
+        let fact = self.model.request_fact(which);
+        self.apply_fact(node, fact, event)?;
+        self.step(node, crash_point, |local, host, _| local.step(host, me, Event::Request(request)))
     }
 
     /// The text that `find` returns, or an empty text if nobody will read it.
-    pub fn words(&mut self, find: impl FnOnce(&dyn RawHost) -> String) -> String {
-        if self.told.trace.is_quiet() { String::new() } else { find(self.subject.host()) }
+    pub fn describe(&mut self, find: impl FnOnce(&dyn RawHost) -> String) -> String {
+        if self.record.trace.is_quiet() { String::new() } else { find(self.model.host()) }
     }
 
-    pub fn deliver(&mut self, letter: usize, cut: Option<Cut>) -> Result<(), Over> {
-        self.sent[letter].arrived = true;
-        let letter = self.sent[letter];
-        self.told.trace.receive(self.now_us, lane(letter.to), letter.id);
-        self.hand_over(letter, cut)
+    pub fn deliver(&mut self, index: usize, crash_point: Option<CrashPoint>) -> Result<(), RunEnded> {
+        self.sent[index].arrived = true;
+        let message = self.sent[index];
+        self.record.trace.receive(self.now_us, lane(message.to), message.id);
+        self.run_message_handler(message, crash_point)
     }
 
     /// Delivers a message. It takes one extra hold on the message, because the message may arrive again.
-    fn hand_over(&mut self, letter: Letter, cut: Option<Cut>) -> Result<(), Over> {
-        let (from, me) = (NodeId::new(letter.from.into()), NodeId::new(letter.to.into()));
-        self.subject.host().retain(letter.message);
-        let event = Event::Message { from, message: letter.message };
-        self.step(letter.to, cut, |local, host, _| local.step(host, me, event))
+    fn run_message_handler(&mut self, message: Message, crash_point: Option<CrashPoint>) -> Result<(), RunEnded> {
+        let (from, me) = (NodeId::new(message.from.into()), NodeId::new(message.to.into()));
+        self.model.host().retain(message.handle);
+        let event = Event::Message { from, message: message.handle };
+        self.step(message.to, crash_point, |local, host, _| local.step(host, me, event))
     }
 
     /// A crash between two handlers, and the restart.
-    pub fn crash(&mut self, node: u8, cut: Option<Cut>) -> Result<(), Over> {
+    pub fn crash(&mut self, node: u8, crash_point: Option<CrashPoint>) -> Result<(), RunEnded> {
         let disk = self.catch_up(node).disk.clone();
-        self.finish(node, cut, disk, Vec::new())
+        self.finish_handler(node, crash_point, disk, Vec::new())
     }
 
-    pub fn boot(&mut self, node: u8) -> Result<(), Over> {
+    pub fn boot(&mut self, node: u8) -> Result<(), RunEnded> {
         self.step(node, None, |local, host, _| local.step(host, NodeId::new(node.into()), Event::Boot))
     }
 
@@ -288,20 +300,20 @@ impl<'a> Stage<'a> {
     pub fn step(
         &mut self,
         node: u8,
-        cut: Option<Cut>,
+        crash_point: Option<CrashPoint>,
         run: impl FnOnce(&mut Node, &mut dyn RawHost, &mut Trace) -> Vec<Effect>,
-    ) -> Result<(), Over> {
+    ) -> Result<(), RunEnded> {
         let disk = self.catch_up(node).disk.clone();
-        let (local, trace) = (&mut self.nodes[usize::from(node)], &mut self.told.trace);
+        let (local, trace) = (&mut self.nodes[usize::from(node)], &mut self.record.trace);
         let timers = trace.is_inspected().then(|| local.timers.clone());
         trace.begin_step(local.now_us, NodeId::new(node.into()));
-        let effects = run(local, self.subject.host(), trace);
-        trace.end_step(self.subject.host());
+        let effects = run(local, self.model.host(), trace);
+        trace.end_step(self.model.host());
         self.now_us = local.now_us;
         if let Some(before) = timers {
-            self.record_timers(node, &before, cut.is_some());
+            self.record_timers(node, &before, crash_point.is_some());
         }
-        self.finish(node, cut, disk, effects)
+        self.finish_handler(node, crash_point, disk, effects)
     }
 
     /// Advances a node's clock to the common clock, unless it is ahead, and returns the node.
@@ -313,24 +325,30 @@ impl<'a> Stage<'a> {
     }
 
     /// If a crash interrupts a handler, it is not known which timers the handler had set.
-    fn record_timers(&mut self, node: u8, before: &[(u64, TimerId)], is_cut: bool) {
+    fn record_timers(&mut self, node: u8, before: &[(u64, TimerId)], is_interrupted: bool) {
         let (now, me) = (&self.nodes[usize::from(node)].timers, NodeId::new(node.into()));
         for (_, timer) in before.iter().filter(|timer| !now.contains(timer)) {
-            self.told.trace.timer_ended(me, *timer);
+            self.record.trace.timer_ended(me, *timer);
         }
-        for (due_us, timer) in now.iter().filter(|timer| !is_cut && !before.contains(timer)) {
-            self.told.trace.timer_set(self.subject.host(), me, *timer, *due_us);
+        for (due_us, timer) in now.iter().filter(|timer| !is_interrupted && !before.contains(timer)) {
+            self.record.trace.timer_set(self.model.host(), me, *timer, *due_us);
         }
     }
 
     /// Applies the effects of a handler, up to the crash if there is one. `disk` is the node's disk from before the
     /// handler.
-    fn finish(&mut self, node: u8, cut: Option<Cut>, mut disk: Disk, mut effects: Vec<Effect>) -> Result<(), Over> {
-        let Some(cut) = cut else {
-            self.take(node, effects)?;
-            return self.look(node);
+    fn finish_handler(
+        &mut self,
+        node: u8,
+        crash_point: Option<CrashPoint>,
+        mut disk: Disk,
+        mut effects: Vec<Effect>,
+    ) -> Result<(), RunEnded> {
+        let Some(crash_point) = crash_point else {
+            self.apply_effects(node, effects)?;
+            return self.observe_view(node);
         };
-        effects.truncate(cut.after.into());
+        effects.truncate(crash_point.after.into());
         for effect in &effects {
             match effect {
                 Effect::Write(write) => disk.write((**write).clone()),
@@ -338,97 +356,97 @@ impl<'a> Stage<'a> {
                 _ => {}
             }
         }
-        let damage = disk.crash(keep(cut.keep));
-        self.take(node, effects)?;
-        let event = self.told.trace.life(self.now_us, lane(node), Life::Down, damage.to_string());
+        let damage = disk.crash(kept_writes(crash_point.keep));
+        self.apply_effects(node, effects)?;
+        let event = self.record.trace.life(self.now_us, lane(node), Life::Down, damage.to_string());
         let me = NodeId::new(node.into());
-        self.told.trace.crashed(me, &damage);
-        self.subject.host().crash(me);
+        self.record.trace.crashed(me, &damage);
+        self.model.host().crash(me);
         self.shown[usize::from(node)] = None;
-        let fact = self.subject.crashed();
-        self.learn(node, fact, event)?;
-        if cut.after > 0 {
-            let fact = self.subject.interrupted();
-            self.learn(node, fact, event)?;
+        let fact = self.model.crash_fact();
+        self.apply_fact(node, fact, event)?;
+        if crash_point.after > 0 {
+            let fact = self.model.interruption_fact();
+            self.apply_fact(node, fact, event)?;
         }
         self.now_us += 1_000;
-        self.told.trace.life(self.now_us, lane(node), Life::Up, "restarts");
+        self.record.trace.life(self.now_us, lane(node), Life::Up, "restarts");
         let local = &mut self.nodes[usize::from(node)];
-        *local = local.reborn(disk);
+        *local = local.restarted(disk);
         self.boot(node)
     }
 
-    fn take(&mut self, node: u8, effects: Vec<Effect>) -> Result<(), Over> {
+    fn apply_effects(&mut self, node: u8, effects: Vec<Effect>) -> Result<(), RunEnded> {
         for effect in effects {
             match effect {
                 Effect::Send { to, message } => {
-                    let words = self.words(|host| host.describe_message(message));
+                    let words = self.describe(|host| host.describe_message(message));
                     let (to, sent_us) = (to.index() as u8, self.now_us);
-                    let id = self.told.trace.send(sent_us, lane(node), lane(to), words);
-                    self.sent.push(Letter { from: node, to, message, id, sent_us, arrived: false });
+                    let id = self.record.trace.send(sent_us, lane(node), lane(to), words);
+                    self.sent.push(Message { from: node, to, handle: message, id, sent_us, arrived: false });
                 }
                 Effect::Output { output } => {
-                    let words = self.words(|host| host.describe_output(output));
-                    let event = self.told.trace.note(self.now_us, lane(node), Tone::Plain, words);
-                    let fact = self.subject.told(output);
-                    self.learn(node, fact, event)?;
+                    let words = self.describe(|host| host.describe_output(output));
+                    let event = self.record.trace.note(self.now_us, lane(node), Tone::Plain, words);
+                    let fact = self.model.output_fact(output);
+                    self.apply_fact(node, fact, event)?;
                 }
-                Effect::Write(write) => self.told.trace.wrote(NodeId::new(node.into()), &write),
-                Effect::Sync => self.told.trace.synced(NodeId::new(node.into())),
+                Effect::Write(write) => self.record.trace.wrote(NodeId::new(node.into()), &write),
+                Effect::Sync => self.record.trace.synced(NodeId::new(node.into())),
                 Effect::SetTimer { .. } | Effect::CancelTimer { .. } => {}
             }
         }
         Ok(())
     }
 
-    fn look(&mut self, node: u8) -> Result<(), Over> {
-        let Some(fact) = self.subject.shows(NodeId::new(node.into())) else { return Ok(()) };
+    fn observe_view(&mut self, node: u8) -> Result<(), RunEnded> {
+        let Some(fact) = self.model.view_fact(NodeId::new(node.into())) else { return Ok(()) };
         let before = self.shown[usize::from(node)].replace(fact);
-        let mut latest = EventId(self.told.trace.len().saturating_sub(1));
-        if !self.told.trace.is_quiet() && before != Some(fact) {
-            for (tone, words) in self.subject.news(before, fact) {
-                latest = self.told.trace.note(self.now_us, lane(node), tone, words);
+        let mut latest = EventId(self.record.trace.len().saturating_sub(1));
+        if !self.record.trace.is_quiet() && before != Some(fact) {
+            for (tone, words) in self.model.view_notes(before, fact) {
+                latest = self.record.trace.note(self.now_us, lane(node), tone, words);
             }
         }
-        self.learn(node, fact, latest)
+        self.apply_fact(node, fact, latest)
     }
 
-    fn learn(&mut self, node: u8, fact: u32, event: EventId) -> Result<(), Over> {
+    fn apply_fact(&mut self, node: u8, fact: u32, event: EventId) -> Result<(), RunEnded> {
         let node = NodeId::new(node.into());
-        self.told.seen.push((self.now_us, node, event, fact));
-        match self.subject.learn(self.known, node, fact) {
-            Ok(known) => {
-                self.known = known;
+        self.record.seen.push((self.now_us, node, event, fact));
+        match self.model.apply_fact(self.rule_state, node, fact) {
+            Ok(rule_state) => {
+                self.rule_state = rule_state;
                 Ok(())
             }
-            Err(breach) => Err(self.broken(breach.at(event))),
+            Err(breach) => Err(self.end_with_violation(breach.at(event))),
         }
     }
 
-    pub fn broken(&mut self, breach: Breach) -> Over {
-        let is_told = !self.told.trace.is_quiet();
-        self.told.breach = Some(if is_told { self.subject.explain(breach, &self.told.seen) } else { breach });
-        Over
+    pub fn end_with_violation(&mut self, breach: Breach) -> RunEnded {
+        let is_reported = !self.record.trace.is_quiet();
+        self.record.breach = Some(if is_reported { self.model.explain(breach, &self.record.seen) } else { breach });
+        RunEnded
     }
 
     /// Loses all messages that have not arrived, except the one that arrives late.
-    fn lose(&mut self, epoch: &Epoch) {
-        for (place, letter) in self.sent.iter().enumerate() {
+    fn drop_undelivered(&mut self, epoch: &Epoch) {
+        for (place, message) in self.sent.iter().enumerate() {
             if epoch.aside.map(usize::from) == Some(place) {
-                self.late = Some(*letter);
-            } else if !letter.arrived {
-                self.told.trace.lost(self.now_us, lane(letter.from), letter.id, "lost");
+                self.late = Some(*message);
+            } else if !message.arrived {
+                self.record.trace.lost(self.now_us, lane(message.from), message.id, "lost");
             }
         }
     }
 
     /// Describes the rest of the epoch, after the text for its beginning.
-    fn say(&mut self, epoch: &Epoch, place: usize, crashed: Option<u8>, lost: bool) {
+    fn describe_epoch(&mut self, epoch: &Epoch, place: usize, crashed: Option<u8>, lost: bool) {
         let together: Vec<usize> = (0..self.nodes.len()).filter(|node| epoch.group >> node & 1 == 1).collect();
         let name = |node: usize| NodeId::new(node).to_string();
         let names = || together.iter().copied().map(name).collect::<Vec<_>>().join(", ");
         let rounds = if epoch.rounds == 1 { "one round" } else { &format!("{} rounds", epoch.rounds) };
-        let entry = &mut self.told.entries[place];
+        let entry = &mut self.record.entries[place];
         if lost {
             *entry += &match epoch.rounds {
                 0 => "; no message gets through".to_owned(),

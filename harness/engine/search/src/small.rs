@@ -3,7 +3,7 @@
 use sim::Protocol;
 
 /// A cluster whose runs are all explored. It has one node for each configuration, at most five.
-pub struct Small<X: Protocol> {
+pub struct SmallCluster<X: Protocol> {
     /// The configuration of each node at boot.
     pub configs: Vec<X::Config>,
     /// The requests, in order, and the nodes at which they are made.
@@ -24,10 +24,19 @@ pub struct Small<X: Protocol> {
     pub down: Option<usize>,
 }
 
-impl<X: Protocol> Small<X> {
+impl<X: Protocol> SmallCluster<X> {
     /// A cluster without liars in which every node is up, and in which faults may go on forever.
     pub fn new(configs: Vec<X::Config>, requests: Vec<(At, X::Input)>, bounds: Bounds) -> Self {
-        Small { configs, requests, bounds, calm: None, polls: Vec::new(), lies: Vec::new(), roles: &[], down: None }
+        SmallCluster {
+            configs,
+            requests,
+            bounds,
+            calm: None,
+            polls: Vec::new(),
+            lies: Vec::new(),
+            roles: &[],
+            down: None,
+        }
     }
 }
 
@@ -83,7 +92,7 @@ pub struct Bounds {
     /// matters if there are more than three nodes.
     pub ragged: bool,
     /// Whether every message arrives. Then an epoch ends only when no message is in flight, so a promise that needs all
-    /// messages can be judged in the [fault-free phase](Small::calm).
+    /// messages can be judged in the [fault-free phase](SmallCluster::calm).
     pub reliable: bool,
     /// Whether the search is tuned for long runs, for example when a leader has to be elected before anything else
     /// happens.
@@ -130,7 +139,7 @@ pub enum About {
     Late,
     /// Nodes crash, between two handlers or in the middle of one, and restart from their disks.
     Crashes,
-    /// Liars send their [lies](Small::lies).
+    /// Liars send their [lies](SmallCluster::lies).
     Lies,
     /// Late messages and crashes, or nothing.
     Anything,

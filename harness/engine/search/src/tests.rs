@@ -11,7 +11,7 @@ use sim::{Context, Local, NodeId, Process, Protocol};
 
 use harness::processes::{Fact, Rule, Seen};
 
-use crate::{About, At, Bounds, Calm, Poll, Runs, Small, look};
+use crate::{About, At, Bounds, Calm, Poll, SharedSearch, SmallCluster, exhaustive};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 enum Bug {
@@ -189,14 +189,14 @@ fn nodes(configs: Vec<Bug>) -> Box<dyn Host<Locking>> {
     Box::new(Local::<Locking, Node>::new(configs, |_| ()).with_wire(|message| message, |message| message))
 }
 
-fn small(bug: Bug, about: About) -> Small<Locking> {
+fn small(bug: Bug, about: About) -> SmallCluster<Locking> {
     let requests = vec![(At::Node(0), true), (At::Node(2), true)];
-    Small::new(vec![bug; 3], requests, Bounds::of(about, 2, 100_000))
+    SmallCluster::new(vec![bug; 3], requests, Bounds::of(about, 2, 100_000))
 }
 
 /// What is found in a cluster whose nodes have this bug, and the steps that lead there.
-fn find(look: impl SearchEngine) -> Option<(String, Vec<String>)> {
-    let finding = look.examine(false, &mut |_| {}).finding;
+fn find(engine: impl SearchEngine) -> Option<(String, Vec<String>)> {
+    let finding = engine.examine(false, &mut |_| {}).finding;
     let (happened, failure) = match &finding {
         Finding::Holds => return None,
         Finding::Broken(breach, failure) => (breach.happened.clone(), failure),
@@ -204,7 +204,7 @@ fn find(look: impl SearchEngine) -> Option<(String, Vec<String>)> {
         other => panic!("{other:?}"),
     };
     let RunId::Spelled(steps) = &failure.schedule else { panic!("what is found is spelled out") };
-    let (outcome, again) = look.replay(steps).expect("what was written can be read");
+    let (outcome, again) = engine.replay(steps).expect("what was written can be read");
     assert_ne!(outcome, explore::Outcome::Kept);
     assert_eq!(again.trace, failure.trace, "a run can be played again");
     assert!(failure.entries.iter().all(|entry| !entry.is_empty()), "each step has words: {:?}", failure.entries);
@@ -213,14 +213,14 @@ fn find(look: impl SearchEngine) -> Option<(String, Vec<String>)> {
 
 macro_rules! find {
     ($bug:ident, $about:ident) => {
-        find(look(nodes, || small(Bug::$bug, About::$about), OneHasIt::default))
+        find(exhaustive(nodes, || small(Bug::$bug, About::$about), OneHasIt::default))
     };
 }
 
 #[test]
 fn what_is_found_names_the_fact_that_it_contradicts() {
-    let look = look(nodes, || small(Bug::VoteTakenBack, About::Partitions), OneHasIt::default);
-    let Finding::Broken(breach, failure) = look.examine(false, &mut |_| {}).finding else { panic!("it is found") };
+    let engine = exhaustive(nodes, || small(Bug::VoteTakenBack, About::Partitions), OneHasIt::default);
+    let Finding::Broken(breach, failure) = engine.examine(false, &mut |_| {}).finding else { panic!("it is found") };
     let ([first], Some(second)) = (&breach.because[..], breach.focus) else { panic!("a story has two ends") };
     let [first, second] = [*first, second].map(|event| &failure.trace.events[event.0 as usize]);
     assert!(first.kind == second.kind && first.lane != second.lane, "{first:?}, {second:?}");
@@ -266,31 +266,31 @@ fn what_takes_two_crashes_is_found() {
     assert_eq!(find!(ForgetsInTheEnd, Crashes), None);
     let twice = || {
         let small = small(Bug::ForgetsInTheEnd, About::Crashes);
-        Small { bounds: Bounds { times: 2, ..small.bounds }, ..small }
+        SmallCluster { bounds: Bounds { times: 2, ..small.bounds }, ..small }
     };
-    let (_, steps) = find(look(nodes, twice, OneHasIt::default)).expect("it is found");
+    let (_, steps) = find(exhaustive(nodes, twice, OneHasIt::default)).expect("it is found");
     assert_eq!(steps.iter().filter(|step| step.contains("crashes")).count(), 2, "{steps:?}");
 }
 
 #[test]
 fn only_the_mortal_crash() {
-    fn mortal(mortal: u8) -> Small<Locking> {
+    fn mortal(mortal: u8) -> SmallCluster<Locking> {
         let small = small(Bug::VoteNotSynced, About::Crashes);
-        Small { bounds: Bounds { mortal, ..small.bounds }, ..small }
+        SmallCluster { bounds: Bounds { mortal, ..small.bounds }, ..small }
     }
-    let (_, steps) = find(look(nodes, || mortal(0b010), OneHasIt::default)).expect("it is found");
+    let (_, steps) = find(exhaustive(nodes, || mortal(0b010), OneHasIt::default)).expect("it is found");
     assert!(steps.iter().any(|step| step.contains("n2 crashes")), "{steps:?}");
-    assert_eq!(find(look(nodes, || mortal(0), OneHasIt::default)), None);
+    assert_eq!(find(exhaustive(nodes, || mortal(0), OneHasIt::default)), None);
 }
 
 #[test]
 fn nobody_stands_still_for_longer_than_the_bound() {
-    fn still(still_ms: u64) -> Small<Locking> {
+    fn still(still_ms: u64) -> SmallCluster<Locking> {
         let small = small(Bug::HolderStandsStill, About::Partitions);
-        Small { bounds: Bounds { still_ms, ..small.bounds }, ..small }
+        SmallCluster { bounds: Bounds { still_ms, ..small.bounds }, ..small }
     }
-    assert!(find(look(nodes, || still(1_000), OneHasIt::default)).is_some());
-    assert_eq!(find(look(nodes, || still(500), OneHasIt::default)), None);
+    assert!(find(exhaustive(nodes, || still(1_000), OneHasIt::default)).is_some());
+    assert_eq!(find(exhaustive(nodes, || still(500), OneHasIt::default)), None);
 }
 
 /// Nobody crashes in the middle of a handler.
@@ -308,18 +308,18 @@ impl Rule<Locking> for NobodyInterrupted {
 
 #[test]
 fn a_rule_is_told_whether_a_crash_was_in_the_middle_of_a_handler() {
-    fn crashes() -> Small<Locking> {
+    fn crashes() -> SmallCluster<Locking> {
         small(Bug::None, About::Crashes)
     }
-    let (_, steps) = find(look(nodes, crashes, NobodyInterrupted::default)).expect("it is found");
+    let (_, steps) = find(exhaustive(nodes, crashes, NobodyInterrupted::default)).expect("it is found");
     assert!(steps.last().is_some_and(|step| step.ends_with("n1 crashes during this step")), "{steps:?}");
-    let idle = || Small { requests: Vec::new(), ..crashes() };
-    assert_eq!(find(look(nodes, idle, NobodyInterrupted::default)), None);
+    let idle = || SmallCluster { requests: Vec::new(), ..crashes() };
+    assert_eq!(find(exhaustive(nodes, idle, NobodyInterrupted::default)), None);
 }
 
 #[test]
 fn several_checks_share_a_search_and_each_tells_what_it_is_about() {
-    let runs = Runs::new(nodes, || small(Bug::VoteTakenBack, About::Partitions), OneHasIt::default);
+    let runs = SharedSearch::new(nodes, || small(Bug::VoteTakenBack, About::Partitions), OneHasIt::default);
     assert!(find(runs.about(OneHasIt::default)).is_some());
     assert_eq!(find(runs.about(|| OneHasIt { is_easy: true, ..OneHasIt::default() })), None);
 }
@@ -338,46 +338,46 @@ impl Rule<Locking> for AtMost {
 
 #[test]
 fn a_breach_that_ends_a_shared_search_hides_no_other() {
-    let runs = Runs::new(nodes, || small(Bug::VoteTakenBack, About::Partitions), || AtMost(0));
+    let runs = SharedSearch::new(nodes, || small(Bug::VoteTakenBack, About::Partitions), || AtMost(0));
     assert!(find(runs.about(|| AtMost(1))).is_some());
     assert_eq!(find(runs.about(|| AtMost(2))), None);
 }
 
 #[test]
 fn a_long_search_has_room_for_nodes_that_count_ticks() {
-    fn ticks(long: bool) -> Small<Locking> {
+    fn ticks(long: bool) -> SmallCluster<Locking> {
         let small = small(Bug::CountsTicks, About::Partitions);
         let requests = vec![(At::Any, true); 2];
-        Small { requests, bounds: Bounds { long, ..small.bounds }, ..small }
+        SmallCluster { requests, bounds: Bounds { long, ..small.bounds }, ..small }
     }
-    assert_eq!(find(look(nodes, || ticks(false), OneHasIt::default)), None);
-    let (_, steps) = find(look(nodes, || ticks(true), OneHasIt::default)).expect("it is found");
+    assert_eq!(find(exhaustive(nodes, || ticks(false), OneHasIt::default)), None);
+    let (_, steps) = find(exhaustive(nodes, || ticks(true), OneHasIt::default)).expect("it is found");
     assert_eq!(steps.len(), 3, "{steps:?}");
-    let looked = look(nodes, || ticks(true), || OneHasIt { is_easy: true, ..OneHasIt::default() });
+    let looked = exhaustive(nodes, || ticks(true), || OneHasIt { is_easy: true, ..OneHasIt::default() });
     let told = looked.examine(false, &mut |_| {}).at;
     assert!(told.starts_with("every run of 3 nodes with 2 requests and up to 2 disruptions ("), "{told}");
 }
 
-fn calm(bug: Bug) -> Small<Locking> {
+fn calm(bug: Bug) -> SmallCluster<Locking> {
     let calm = Some(Calm { within_ms: 1_000, request: Some((0, true)) });
-    Small { calm, ..small(bug, About::Partitions) }
+    SmallCluster { calm, ..small(bug, About::Partitions) }
 }
 
 #[test]
 fn what_never_comes_is_found_where_nothing_goes_wrong_any_more() {
-    let (happened, steps) = find(look(nodes, || calm(Bug::None), SomebodyGetsIt::default)).expect("it is found");
+    let (happened, steps) = find(exhaustive(nodes, || calm(Bug::None), SomebodyGetsIt::default)).expect("it is found");
     assert_eq!(happened, "nobody has it");
     assert!(steps.last().is_some_and(|step| step.ends_with("there are no more faults")), "{steps:?}");
-    assert_eq!(find(look(nodes, || calm(Bug::AsksAgain), SomebodyGetsIt::default)), None);
+    assert_eq!(find(exhaustive(nodes, || calm(Bug::AsksAgain), SomebodyGetsIt::default)), None);
 }
 
 #[test]
 fn busy_nodes_get_their_full_time_unless_they_never_stop() {
-    fn ticking(tick_ms: u64, within_ms: u64) -> Small<Locking> {
+    fn ticking(tick_ms: u64, within_ms: u64) -> SmallCluster<Locking> {
         let calm = Some(Calm { within_ms, request: Some((0, true)) });
-        Small { requests: Vec::new(), calm, ..small(Bug::Dawdles(tick_ms), About::Partitions) }
+        SmallCluster { requests: Vec::new(), calm, ..small(Bug::Dawdles(tick_ms), About::Partitions) }
     }
-    let found = |small| find(look(nodes, small, SomebodyGetsIt::default)).map(|(happened, _)| happened);
+    let found = |small| find(exhaustive(nodes, small, SomebodyGetsIt::default)).map(|(happened, _)| happened);
     assert_eq!(found(|| ticking(1, 7_000)), None);
     assert_eq!(found(|| ticking(1, 5_500)).as_deref(), Some("nobody has it"));
     assert!(found(|| ticking(0, 7_000)).is_some_and(|happened| happened.ends_with("they did not stop")));
@@ -385,25 +385,25 @@ fn busy_nodes_get_their_full_time_unless_they_never_stop() {
 
 #[test]
 fn clients_may_ask_when_it_has_been_calm_for_a_while() {
-    fn polled(after_ms: u64) -> Small<Locking> {
+    fn polled(after_ms: u64) -> SmallCluster<Locking> {
         let small = small(Bug::None, About::Partitions);
         let calm = Some(Calm { within_ms: 1_000, request: None });
         let polls = vec![Poll { after_ms, node: 1, request: true }];
         // Nobody else asks.
-        Small { requests: Vec::new(), calm, polls, ..small }
+        SmallCluster { requests: Vec::new(), calm, polls, ..small }
     }
-    assert_eq!(find(look(nodes, || polled(900), SomebodyGetsIt::default)), None);
-    assert!(find(look(nodes, || polled(1_001), SomebodyGetsIt::default)).is_some());
+    assert_eq!(find(exhaustive(nodes, || polled(900), SomebodyGetsIt::default)), None);
+    assert!(find(exhaustive(nodes, || polled(1_001), SomebodyGetsIt::default)).is_some());
 }
 
 #[test]
 fn a_cluster_has_to_do_without_a_node_that_is_down_for_good() {
-    fn one_request(bug: Bug, down: Option<usize>) -> Small<Locking> {
-        Small { requests: Vec::new(), down, ..calm(bug) }
+    fn one_request(bug: Bug, down: Option<usize>) -> SmallCluster<Locking> {
+        SmallCluster { requests: Vec::new(), down, ..calm(bug) }
     }
-    assert_eq!(find(look(nodes, || one_request(Bug::AsksAgain, Some(1)), SomebodyGetsIt::default)), None);
-    assert_eq!(find(look(nodes, || one_request(Bug::AllOfThem, None), SomebodyGetsIt::default)), None);
-    assert!(find(look(nodes, || one_request(Bug::AllOfThem, Some(1)), SomebodyGetsIt::default)).is_some());
+    assert_eq!(find(exhaustive(nodes, || one_request(Bug::AsksAgain, Some(1)), SomebodyGetsIt::default)), None);
+    assert_eq!(find(exhaustive(nodes, || one_request(Bug::AllOfThem, None), SomebodyGetsIt::default)), None);
+    assert!(find(exhaustive(nodes, || one_request(Bug::AllOfThem, Some(1)), SomebodyGetsIt::default)).is_some());
 }
 
 /// Waits forever, and does not mind.
@@ -426,7 +426,7 @@ impl Rule<Locking> for Patient {
 
 #[test]
 fn a_rule_may_wait_for_what_it_is_not_about() {
-    assert_eq!(find(look(nodes, || calm(Bug::None), || Patient)), None);
+    assert_eq!(find(exhaustive(nodes, || calm(Bug::None), || Patient)), None);
 }
 
 /// When the next request is made, and in the end, both followers have told it or neither.
@@ -456,15 +456,15 @@ impl Rule<Locking> for BothOrNeither {
     }
 }
 
-fn all_of_them(ragged: bool) -> Small<Locking> {
+fn all_of_them(ragged: bool) -> SmallCluster<Locking> {
     let bounds = Bounds { ragged, ..Bounds::of(About::Partitions, 0, 100_000) };
-    Small { requests: vec![(At::Node(0), true); 2], bounds, ..small(Bug::AllOfThem, About::Partitions) }
+    SmallCluster { requests: vec![(At::Node(0), true); 2], bounds, ..small(Bug::AllOfThem, About::Partitions) }
 }
 
 #[test]
 fn a_sender_may_reach_some_and_not_others() {
-    assert_eq!(find(look(nodes, || all_of_them(false), BothOrNeither::default)), None);
-    let (happened, steps) = find(look(nodes, || all_of_them(true), BothOrNeither::default)).expect("it is found");
+    assert_eq!(find(exhaustive(nodes, || all_of_them(false), BothOrNeither::default)), None);
+    let (happened, steps) = find(exhaustive(nodes, || all_of_them(true), BothOrNeither::default)).expect("it is found");
     assert!(steps[0].contains("reach only"), "{steps:?}");
     assert_eq!(happened, "only one has told it: n1 at 110 ms, n2 at 115 ms", "all that was seen can be told");
 }
@@ -473,9 +473,9 @@ fn a_sender_may_reach_some_and_not_others() {
 fn nothing_is_lost_where_all_messages_arrive() {
     let reliable = || {
         let small = all_of_them(true);
-        Small { bounds: Bounds { reliable: true, ..small.bounds }, ..small }
+        SmallCluster { bounds: Bounds { reliable: true, ..small.bounds }, ..small }
     };
-    assert_eq!(find(look(nodes, reliable, BothOrNeither::default)), None);
+    assert_eq!(find(exhaustive(nodes, reliable, BothOrNeither::default)), None);
 }
 
 #[test]
@@ -483,29 +483,33 @@ fn in_the_end_it_matters_what_was_seen_and_not_only_what_nodes_remember() {
     // Who tells it does not remember that.
     let once = || {
         let calm = Some(Calm { within_ms: 1_000, request: None });
-        Small { requests: vec![(At::Node(0), true)], calm, ..all_of_them(true) }
+        SmallCluster { requests: vec![(At::Node(0), true)], calm, ..all_of_them(true) }
     };
-    assert!(find(look(nodes, once, BothOrNeither::default)).is_some());
+    assert!(find(exhaustive(nodes, once, BothOrNeither::default)).is_some());
 }
 
 #[test]
 fn a_request_may_be_made_anywhere() {
     let anywhere = || {
         let small = small(Bug::AnswersCounted, About::Late);
-        Small { requests: vec![(At::Any, true), (At::Any, true)], ..small }
+        SmallCluster { requests: vec![(At::Any, true), (At::Any, true)], ..small }
     };
-    assert!(find(look(nodes, anywhere, OneHasIt::default)).is_some());
+    assert!(find(exhaustive(nodes, anywhere, OneHasIt::default)).is_some());
 }
 
 /// A liar votes for everybody.
-fn with_a_liar() -> Small<Locking> {
+fn with_a_liar() -> SmallCluster<Locking> {
     let lies = vec![(1, Message::Yes)];
-    Small { lies, bounds: Bounds { times: 2, ..Bounds::of(About::Lies, 2, 100_000) }, ..small(Bug::None, About::Lies) }
+    SmallCluster {
+        lies,
+        bounds: Bounds { times: 2, ..Bounds::of(About::Lies, 2, 100_000) },
+        ..small(Bug::None, About::Lies)
+    }
 }
 
 #[test]
 fn liars_may_tell_anybody_anything() {
-    let (happened, steps) = find(look(nodes, with_a_liar, OneHasIt::default)).expect("it is found");
+    let (happened, steps) = find(exhaustive(nodes, with_a_liar, OneHasIt::default)).expect("it is found");
     assert_eq!(happened, "n3 has it as well");
     assert_eq!(steps.iter().filter(|step| step.starts_with("n2 tells ")).count(), 2, "{steps:?}");
 }
@@ -515,18 +519,18 @@ fn where_all_messages_arrive_liars_hear_theirs_too() {
     let reliable = || {
         let small = with_a_liar();
         let configs = vec![Bug::AnswersCounted; small.configs.len()];
-        Small { configs, bounds: Bounds { reliable: true, ..small.bounds }, ..small }
+        SmallCluster { configs, bounds: Bounds { reliable: true, ..small.bounds }, ..small }
     };
-    let (_, steps) = find(look(nodes, reliable, OneHasIt::default)).expect("it is found");
+    let (_, steps) = find(exhaustive(nodes, reliable, OneHasIt::default)).expect("it is found");
     assert!(steps.iter().all(|step| !step.contains("can reach") && !step.contains(" through")), "{steps:?}");
 }
 
 #[test]
 fn what_was_looked_at_is_told() {
-    let looked = look(nodes, || small(Bug::None, About::Crashes), OneHasIt::default).examine(false, &mut |_| {});
+    let looked = exhaustive(nodes, || small(Bug::None, About::Crashes), OneHasIt::default).examine(false, &mut |_| {});
     assert!(looked.at.starts_with("every run of 3 nodes with 2 requests and up to 2 disruptions ("), "{}", looked.at);
-    let some = || Small { bounds: Bounds::of(About::Crashes, 2, 100), ..small(Bug::None, About::Crashes) };
-    let looked = look(nodes, some, OneHasIt::default).examine(false, &mut |_| {});
+    let some = || SmallCluster { bounds: Bounds::of(About::Crashes, 2, 100), ..small(Bug::None, About::Crashes) };
+    let looked = exhaustive(nodes, some, OneHasIt::default).examine(false, &mut |_| {});
     assert!(looked.at.contains(", and many runs with 2 requests ("), "{}", looked.at);
 }
 
@@ -538,9 +542,9 @@ fn a_panic_is_found_and_told() {
 
 #[test]
 fn a_token_that_does_not_fit_is_refused() {
-    let look = look(nodes, || small(Bug::None, About::Partitions), OneHasIt::default);
+    let engine = exhaustive(nodes, || small(Bug::None, About::Partitions), OneHasIt::default);
     for steps in ["", "x", "9q0g1r0", "0q9g1r0"] {
-        assert!(look.replay(steps).is_err(), "{steps}");
+        assert!(engine.replay(steps).is_err(), "{steps}");
     }
 }
 
@@ -549,10 +553,10 @@ fn a_run_that_is_found_knows_what_its_nodes_held() {
     use sim::inspect::{self, Changed, Memory};
 
     sim::show_memory_of!(Node);
-    let look = look(nodes, || small(Bug::VoteNotSynced, About::Crashes), OneHasIt::default);
-    let Finding::Broken(_, plain) = look.examine(false, &mut |_| {}).finding else { panic!("it is found") };
+    let engine = exhaustive(nodes, || small(Bug::VoteNotSynced, About::Crashes), OneHasIt::default);
+    let Finding::Broken(_, plain) = engine.examine(false, &mut |_| {}).finding else { panic!("it is found") };
     let RunId::Spelled(steps) = &plain.schedule else { panic!("what is found is spelled out") };
-    let Ok((explore::Outcome::Broken(_), again)) = inspect::during(|| look.replay(steps)) else { panic!("again") };
+    let Ok((explore::Outcome::Broken(_), again)) = inspect::during(|| engine.replay(steps)) else { panic!("again") };
     assert_eq!(again.trace.events, plain.trace.events);
     let changes = &again.trace.inspection.changes;
     let crash = changes.iter().position(|change| change.what == Changed::Crashed { lost: 1, torn: false });

@@ -1,5 +1,6 @@
 //! Runs of replicas over numbered states. A handler runs once for each state and input, so most moves are only looked
-//! up. Time is not exact here, so a breach is only a suspicion until [`tours`](crate::tours) has replayed it.
+//! up. Time is not exact here, so a breach is only a suspicion until [`random_walks`](crate::random_walks) has
+//! replayed it.
 
 use std::hash::Hash;
 use std::ops::Range;
@@ -10,13 +11,13 @@ use rand::RngExt;
 use sim::digest::{Map, digest};
 use sim::{Choice, Protocol, Random};
 
-use crate::answers::Answers;
+use crate::cache::OutcomeCache;
 use crate::frontier::MOST_NODES;
-use crate::memories::{Happens, Memories};
+use crate::model::Model;
 use crate::moves::{Act, Move};
 use crate::node::Node;
-use crate::rule::Subject;
 use crate::small::Bounds;
+use crate::states::{Input, StateTable};
 
 /// The request that asks a node for its value.
 pub(crate) const READ: u8 = 0;
@@ -78,7 +79,7 @@ pub struct Suspect(pub(crate) &'static [&'static str]);
 pub type WalkResult = Result<(), Suspect>;
 
 #[derive(Clone, Copy)]
-struct Mail {
+struct SentMessage {
     from: u8,
     to: u8,
     message: u32,
@@ -88,8 +89,8 @@ struct Mail {
 /// The cluster between two moves, without its messages.
 #[derive(Clone, Default)]
 struct Position<O> {
-    memory: [u32; MOST_NODES],
-    /// For each sender and receiver, the place in the mail before which all has arrived or is held back.
+    state_ids: [u32; MOST_NODES],
+    /// For each sender and receiver, the index among the messages before which all has arrived or is held back.
     passed: [[usize; MOST_NODES]; MOST_NODES],
     oracle: O,
 }
@@ -100,44 +101,44 @@ pub struct Walk<'a, O> {
     pub random: Random,
     /// The number of nodes.
     pub nodes: u8,
-    answers: Answers<'a>,
+    cache: OutcomeCache<'a>,
     boots: Vec<usize>,
     now: Position<O>,
-    mail: Vec<Mail>,
+    messages: Vec<SentMessage>,
     /// The bytes on the disk of a node in a state.
     disks: Map<(u8, u32), usize>,
     /// For each kind of step, the first few situations that it has led to.
     kinds: Map<u64, Vec<[u32; MOST_NODES]>>,
     /// The node that crashes in its next handler that writes.
-    doomed: Option<u8>,
+    crashing_node: Option<u8>,
     pub(crate) moves: Vec<Move>,
     pub(crate) runs: usize,
 }
 
 #[allow(clippy::missing_errors_doc, reason = "every move fails in the same way, see `Suspect`")]
 impl<'a, O: Oracle> Walk<'a, O> {
-    pub(crate) fn new(subject: &'a mut dyn Subject, bounds: Bounds) -> Self {
-        let nodes = subject.nodes();
-        let mut memories = Memories::new(subject, bounds);
-        (memories.counts_lives, memories.unborn) = (false, Node::without_rewrites());
-        let (mut answers, random) = (Answers::new(memories), Choice::new(0).stream("walk"));
-        let boots = (0..nodes).map(|node| answers.boot(node)).collect();
-        let (now, mail, disks, kinds, moves) = Default::default();
-        Walk { random, nodes, answers, boots, now, mail, disks, kinds, doomed: None, moves, runs: 0 }
+    pub(crate) fn new(model: &'a mut dyn Model, bounds: Bounds) -> Self {
+        let nodes = model.nodes();
+        let mut states = StateTable::new(model, bounds);
+        (states.counts_boots, states.initial_node) = (false, Node::without_rewrites());
+        let (mut cache, random) = (OutcomeCache::new(states), Choice::new(0).stream("walk"));
+        let boots = (0..nodes).map(|node| cache.boot(node)).collect();
+        let (now, messages, disks, kinds, moves) = Default::default();
+        Walk { random, nodes, cache, boots, now, messages, disks, kinds, crashing_node: None, moves, runs: 0 }
     }
 
     /// Begins a new run.
     pub(crate) fn begin(&mut self) -> WalkResult {
-        (self.now, self.doomed) = Default::default();
-        self.mail.clear();
+        (self.now, self.crashing_node) = Default::default();
+        self.messages.clear();
         self.moves.clear();
         self.runs += 1;
-        (0..self.nodes).try_for_each(|node| self.take(node, self.boots[usize::from(node)]))
+        (0..self.nodes).try_for_each(|node| self.apply_outcome(node, self.boots[usize::from(node)]))
     }
 
     /// The work so far, in handler calls. Timers in a row are cheap, because no state is saved between them.
     pub(crate) fn calls(&self) -> usize {
-        self.answers.len() + self.answers.memories.waited / 6
+        self.cache.len() + self.cache.states.waited / 6
     }
 
     /// What is known of this run.
@@ -147,17 +148,17 @@ impl<'a, O: Oracle> Walk<'a, O> {
 
     /// The number of a node's state, which includes its disk.
     pub fn state(&self, node: u8) -> u32 {
-        self.now.memory[usize::from(node)]
+        self.now.state_ids[usize::from(node)]
     }
 
     /// Whether a step of this `kind` has seldom treated a disk as this one has, which began in the state `before`. Then it
     /// may have taken a rare path through the code.
     pub fn is_rare(&mut self, node: u8, before: u32, kind: impl Hash) -> bool {
-        let [old, new] = [before, self.state(node)]
-            .map(|state| &self.answers.memories.nodes[usize::from(node)][state as usize].disk);
+        let [old, new] =
+            [before, self.state(node)].map(|state| &self.cache.states.nodes[usize::from(node)][state as usize].disk);
         let seen = self.kinds.entry(digest(&(kind, old == new, old.safe() == new.safe()))).or_default();
-        let is_rare = seen.len() < RARE && !seen.contains(&self.now.memory);
-        seen.extend(is_rare.then_some(self.now.memory));
+        let is_rare = seen.len() < RARE && !seen.contains(&self.now.state_ids);
+        seen.extend(is_rare.then_some(self.now.state_ids));
         is_rare
     }
 
@@ -167,58 +168,58 @@ impl<'a, O: Oracle> Walk<'a, O> {
     }
 
     /// Tries some moves, and takes them back.
-    pub fn detour(&mut self, go: impl FnOnce(&mut Self) -> WalkResult) -> WalkResult {
-        let (before, mail, moves) = (self.now.clone(), self.mail.len(), self.moves.len());
+    pub fn try_and_undo(&mut self, go: impl FnOnce(&mut Self) -> WalkResult) -> WalkResult {
+        let (before, messages, moves) = (self.now.clone(), self.messages.len(), self.moves.len());
         self.runs += 1;
         go(self)?;
         self.now = before;
-        self.mail.truncate(mail);
+        self.messages.truncate(messages);
         self.moves.truncate(moves);
         Ok(())
     }
 
     /// During these moves, the node crashes in the first handler that writes.
-    pub fn tearing(&mut self, node: u8, go: impl FnOnce(&mut Self) -> WalkResult) -> WalkResult {
-        self.doomed = Some(node);
+    pub fn with_crash_on_write(&mut self, node: u8, go: impl FnOnce(&mut Self) -> WalkResult) -> WalkResult {
+        self.crashing_node = Some(node);
         go(self)?;
-        self.doomed = None;
+        self.crashing_node = None;
         Ok(())
     }
 
-    /// Makes these requests. Only the last can be [torn](Self::tearing).
+    /// Makes these requests. Only the last can be [interrupted](Self::with_crash_on_write).
     pub fn ask(&mut self, node: u8, requests: Range<u8>) -> WalkResult {
-        let (doomed, end) = (self.doomed, requests.end);
+        let (crashing_node, end) = (self.crashing_node, requests.end);
         for which in requests {
-            self.doomed = doomed.filter(|_| which + 1 == end);
+            self.crashing_node = crashing_node.filter(|_| which + 1 == end);
             self.now.oracle.asked(node, which);
-            self.make(node, Act::Ask(which), Happens::Request(which))?;
+            self.make_move(node, Act::Request(which), Input::Request(which))?;
         }
         self.read(node)
     }
 
     /// Fires the next timers of a node, or `all` that are running.
-    pub fn rest(&mut self, node: u8, all: bool) -> WalkResult {
-        self.make(node, Act::Rest { all }, Happens::Rest { all })?;
+    pub fn fire_timers(&mut self, node: u8, all: bool) -> WalkResult {
+        self.make_move(node, Act::Rest { all }, Input::Rest { all })?;
         self.read(node)
     }
 
     /// Restarts a node. Half of the time it loses all that it has not synced, and otherwise any part.
     pub fn restart(&mut self, node: u8) -> WalkResult {
-        let cuts = self.answers.cuts(node, self.state(node), Happens::Crash);
-        let outcome = if self.one_in(2) { cuts.start } else { self.random.random_range(cuts) };
-        self.moves.push(Move { node, act: Act::Crash, cut: Some(self.answers.cut(outcome)) });
-        self.take(node, outcome)?;
+        let crash_outcomes = self.cache.crash_outcomes(node, self.state(node), Input::Crash);
+        let outcome = if self.one_in(2) { crash_outcomes.start } else { self.random.random_range(crash_outcomes) };
+        self.moves.push(Move { node, act: Act::Crash, crash_point: Some(self.cache.crash_point(outcome)) });
+        self.apply_outcome(node, outcome)?;
         self.read(node)
     }
 
     /// Whether the last message on a link is as recent as all that its sender has heard of.
     pub fn is_fresh(&self, from: u8, to: u8) -> bool {
-        self.link(from, to).next().is_some_and(|place| self.mail[place].news == self.now.oracle.news(from))
+        self.link(from, to).next().is_some_and(|place| self.messages[place].news == self.now.oracle.news(from))
     }
 
     /// Delivers the last `most` of the new messages on a link, in order. The others are held back.
-    pub fn hear(&mut self, from: u8, to: u8, most: usize) -> WalkResult {
-        let passed = std::mem::replace(&mut self.now.passed[usize::from(from)][usize::from(to)], self.mail.len());
+    pub fn deliver_new(&mut self, from: u8, to: u8, most: usize) -> WalkResult {
+        let passed = std::mem::replace(&mut self.now.passed[usize::from(from)][usize::from(to)], self.messages.len());
         let count = self.link(from, to).take_while(|place| *place >= passed).take(most).count();
         (0..count).rev().try_for_each(|newer| self.deliver(from, to, newer))?;
         self.read(to)
@@ -230,7 +231,7 @@ impl<'a, O: Oracle> Walk<'a, O> {
     }
 
     /// Delivers a message late or once more, if there is one after which `newer` others were sent on its link.
-    pub fn echo(&mut self, from: u8, to: u8, newer: usize) -> WalkResult {
+    pub fn redeliver(&mut self, from: u8, to: u8, newer: usize) -> WalkResult {
         self.deliver(from, to, newer)?;
         self.read(to)
     }
@@ -238,22 +239,22 @@ impl<'a, O: Oracle> Walk<'a, O> {
     /// Lets the nodes talk without faults, until they have stopped writing and the oracle is content.
     pub fn calm(&mut self) -> WalkResult {
         // A node may turn to one peer at a time.
-        self.talk(self.nodes - 1)
+        self.run_without_faults(self.nodes - 1)
     }
 
     /// A cheaper calm phase for the end of a run, where no later move relies on what the nodes have heard.
     pub fn finish(&mut self) -> WalkResult {
-        self.talk(0)
+        self.run_without_faults(0)
     }
 
-    fn talk(&mut self, quiet_rounds: u8) -> WalkResult {
-        self.moves.push(Move { node: 0, act: Act::Calm, cut: None });
+    fn run_without_faults(&mut self, quiet_rounds: u8) -> WalkResult {
+        self.moves.push(Move { node: 0, act: Act::Calm, crash_point: None });
         self.now.oracle.calmed();
         let (mut spent_us, mut quiet) = ([0; MOST_NODES], 0);
         for _ in 0..MOST_ROUNDS {
-            let before = self.now.memory;
+            let before = self.now.state_ids;
             quiet = if self.round(&mut spent_us)? { 0 } else { quiet + 1 };
-            if self.now.memory == before {
+            if self.now.state_ids == before {
                 break;
             }
             if quiet >= quiet_rounds && self.poll().is_ok() {
@@ -265,18 +266,18 @@ impl<'a, O: Oracle> Walk<'a, O> {
 
     /// Each node that has time left rests, and all that follows is delivered. Returns whether any node has written.
     fn round(&mut self, spent_us: &mut [u64]) -> Result<bool, Suspect> {
-        let (held, mut wrote) = (self.mail.len(), false);
+        let (held, mut wrote) = (self.messages.len(), false);
         for (node, spent_us) in (0..self.nodes).zip(spent_us).filter(|(_, us)| **us < 2 * O::CALM_MS * 1_000) {
-            let outcome = self.step(node, Happens::Rest { all: true })?;
-            *spent_us += self.answers.at(outcome).passed_us;
-            wrote |= self.answers.at(outcome).wrote;
+            let outcome = self.step(node, Input::Rest { all: true })?;
+            *spent_us += self.cache.at(outcome).passed_us;
+            wrote |= self.cache.at(outcome).wrote;
         }
         for place in held..held + MOST_MAIL {
-            let Some(&Mail { from, to, message, .. }) = self.mail.get(place) else { break };
-            let outcome = self.step(to, Happens::Message { from, message, rested: false })?;
-            wrote |= self.answers.at(outcome).wrote;
+            let Some(&SentMessage { from, to, message, .. }) = self.messages.get(place) else { break };
+            let outcome = self.step(to, Input::Message { from, message, rested: false })?;
+            wrote |= self.cache.at(outcome).wrote;
         }
-        self.mail.truncate(held);
+        self.messages.truncate(held);
         Ok(wrote)
     }
 
@@ -284,9 +285,9 @@ impl<'a, O: Oracle> Walk<'a, O> {
     fn poll(&mut self) -> WalkResult {
         let mut disks = [0; MOST_NODES];
         for (node, bytes) in (0..self.nodes).zip(&mut disks) {
-            self.step(node, Happens::Request(READ))?;
+            self.step(node, Input::Request(READ))?;
             let state = self.state(node);
-            let disk = &self.answers.memories.nodes[usize::from(node)][state as usize].disk;
+            let disk = &self.cache.states.nodes[usize::from(node)][state as usize].disk;
             *bytes = *self.disks.entry((node, state)).or_insert_with(|| disk.written().size_bytes());
         }
         self.now.oracle.settled(&disks[..self.nodes.into()]).map_err(|blame| Suspect(blame.0))
@@ -294,53 +295,53 @@ impl<'a, O: Oracle> Walk<'a, O> {
 
     /// The places of the messages on a link, the latest first.
     fn link(&self, from: u8, to: u8) -> impl Iterator<Item = usize> {
-        let all = self.mail.iter().enumerate().rev();
-        all.filter(move |(_, mail)| (mail.from, mail.to) == (from, to)).map(|(place, _)| place).take(MOST_MAIL)
+        let all = self.messages.iter().enumerate().rev();
+        all.filter(move |(_, sent)| (sent.from, sent.to) == (from, to)).map(|(place, _)| place).take(MOST_MAIL)
     }
 
     fn deliver(&mut self, from: u8, to: u8, newer: usize) -> WalkResult {
         let Some(place) = self.link(from, to).nth(newer) else { return Ok(()) };
-        let Mail { message, news, .. } = self.mail[place];
+        let SentMessage { message, news, .. } = self.messages[place];
         self.now.oracle.hears(to, news);
-        self.make(to, Act::Hear { from, newer: newer as u8 }, Happens::Message { from, message, rested: false })
+        self.make_move(to, Act::Deliver { from, newer: newer as u8 }, Input::Message { from, message, rested: false })
     }
 
     fn read(&mut self, node: u8) -> WalkResult {
-        self.make(node, Act::Ask(READ), Happens::Request(READ))
+        self.make_move(node, Act::Request(READ), Input::Request(READ))
     }
 
-    fn make(&mut self, node: u8, act: Act, happens: Happens) -> WalkResult {
-        let (mut outcome, mut cut) = (self.answers.step(node, self.state(node), happens), None);
-        if self.doomed == Some(node) && self.answers.at(outcome).wrote {
-            let cuts = self.answers.cuts(node, self.state(node), happens);
-            if !cuts.is_empty() {
-                outcome = self.random.random_range(cuts);
-                (cut, self.doomed) = (Some(self.answers.cut(outcome)), None);
+    fn make_move(&mut self, node: u8, act: Act, input: Input) -> WalkResult {
+        let (mut outcome, mut crash_point) = (self.cache.step(node, self.state(node), input), None);
+        if self.crashing_node == Some(node) && self.cache.at(outcome).wrote {
+            let crash_outcomes = self.cache.crash_outcomes(node, self.state(node), input);
+            if !crash_outcomes.is_empty() {
+                outcome = self.random.random_range(crash_outcomes);
+                (crash_point, self.crashing_node) = (Some(self.cache.crash_point(outcome)), None);
             }
         }
-        self.moves.push(Move { node, act, cut });
-        self.take(node, outcome)
+        self.moves.push(Move { node, act, crash_point });
+        self.apply_outcome(node, outcome)
     }
 
     /// Something happens that is no move of its own.
-    fn step(&mut self, node: u8, happens: Happens) -> Result<usize, Suspect> {
-        let outcome = self.answers.step(node, self.state(node), happens);
-        self.take(node, outcome).map(|()| outcome)
+    fn step(&mut self, node: u8, input: Input) -> Result<usize, Suspect> {
+        let outcome = self.cache.step(node, self.state(node), input);
+        self.apply_outcome(node, outcome).map(|()| outcome)
     }
 
     /// Applies the outcome of a handler.
-    fn take(&mut self, node: u8, outcome: usize) -> WalkResult {
-        let (outcome, news) = (self.answers.at(outcome), self.now.oracle.news(node));
+    fn apply_outcome(&mut self, node: u8, outcome: usize) -> WalkResult {
+        let (outcome, news) = (self.cache.at(outcome), self.now.oracle.news(node));
         if outcome.panicked {
             return Err(Suspect(&[]));
         }
-        self.now.memory[usize::from(node)] = outcome.memory;
-        self.mail.extend(outcome.sent.iter().map(|&(to, message)| Mail { from: node, to, message, news }));
-        let mut facts = outcome.facts.iter().map(|fact| typed::<O>(self.answers.memories.subject, *fact));
+        self.now.state_ids[usize::from(node)] = outcome.state_id;
+        self.messages.extend(outcome.sent.iter().map(|&(to, message)| SentMessage { from: node, to, message, news }));
+        let mut facts = outcome.facts.iter().map(|fact| typed_fact::<O>(self.cache.states.model, *fact));
         facts.try_for_each(|fact| self.now.oracle.see(node, fact)).map_err(|blame| Suspect(blame.0))
     }
 }
 
-pub(crate) fn typed<O: Oracle>(subject: &dyn Subject, fact: u32) -> &Fact<O::Of> {
-    subject.fact(fact).downcast_ref().expect("the oracle is for this protocol")
+pub(crate) fn typed_fact<O: Oracle>(model: &dyn Model, fact: u32) -> &Fact<O::Of> {
+    model.fact(fact).downcast_ref().expect("the oracle is for this protocol")
 }

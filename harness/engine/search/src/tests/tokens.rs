@@ -22,15 +22,15 @@ fn any_steps(random: &mut Random, shapes: &[&[&str]]) -> String {
 }
 
 /// The nodes have no bug, so a panic would be ours, and a learner would be blamed for it.
-fn replays_or_refuses(look: &dyn SearchEngine, shapes: &[&[&str]]) {
+fn replays_or_refuses(engine: &dyn SearchEngine, shapes: &[&[&str]]) {
     const CASES: usize = 1_000;
     let (random, mut played) = (&mut Choice::new(1).stream("steps"), 0);
     for _ in 0..CASES {
         let steps = any_steps(random, shapes);
-        let Ok((outcome, failure)) = look.replay(&steps) else { continue };
+        let Ok((outcome, failure)) = engine.replay(&steps) else { continue };
         assert!(!matches!(outcome, Outcome::Panicked(_)), "{steps}: {outcome:?}");
         let RunId::Spelled(spelled) = &failure.schedule else { panic!("a replay is spelled out") };
-        assert_eq!(look.replay(spelled).map(|(_, again)| again.trace), Ok(failure.trace), "{steps} as {spelled}");
+        assert_eq!(engine.replay(spelled).map(|(_, again)| again.trace), Ok(failure.trace), "{steps} as {spelled}");
         played += 1;
     }
     assert!((CASES / 10..CASES * 9 / 10).contains(&played), "{played} were played: one answer is hardly tested");
@@ -40,14 +40,20 @@ fn replays_or_refuses(look: &dyn SearchEngine, shapes: &[&[&str]]) {
 fn any_epochs_are_replayed_or_refused() {
     let shapes: [&[&str]; 5] =
         [&["@q#", "@t#", "@x", "@m", "@f#", "@z"], &["g#r#"], &["", "e#"], &["", "c#a#k#"], &["", "l#"]];
-    replays_or_refuses(&look(nodes, || small(Bug::None, About::Crashes), OneHasIt::default), &shapes);
-    replays_or_refuses(&look(nodes, || calm(Bug::None), OneHasIt::default), &shapes);
-    replays_or_refuses(&look(nodes, || Small { down: Some(1), ..calm(Bug::None) }, OneHasIt::default), &shapes);
-    replays_or_refuses(&look(nodes, with_a_liar, OneHasIt::default), &shapes);
+    replays_or_refuses(&exhaustive(nodes, || small(Bug::None, About::Crashes), OneHasIt::default), &shapes);
+    replays_or_refuses(&exhaustive(nodes, || calm(Bug::None), OneHasIt::default), &shapes);
+    replays_or_refuses(
+        &exhaustive(nodes, || SmallCluster { down: Some(1), ..calm(Bug::None) }, OneHasIt::default),
+        &shapes,
+    );
+    replays_or_refuses(&exhaustive(nodes, with_a_liar, OneHasIt::default), &shapes);
 }
 
 #[test]
 fn any_moves_are_replayed_or_refused() {
     let shapes: [&[&str]; 2] = [&["@q#", "@m#", "@m#l#", "@t", "@w", "@n", "@r", "@c", "@x"], &["", "a#k#"]];
-    replays_or_refuses(&crate::contest(nodes, || small(Bug::None, About::Crashes), &[], OneHasIt::default), &shapes);
+    replays_or_refuses(
+        &crate::against_adversary(nodes, || small(Bug::None, About::Crashes), &[], OneHasIt::default),
+        &shapes,
+    );
 }

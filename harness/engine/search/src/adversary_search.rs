@@ -10,62 +10,63 @@ use render::explain::thousands;
 use sim::Protocol;
 
 use crate::adversary::{Adversary, Opening};
+use crate::model::TypedModel;
 use crate::moves::Move;
 use crate::node::Node;
-use crate::replay::{Stage, Told};
-use crate::rule::Cast;
-use crate::{MOST_DOUBTS, MOST_SITUATIONS, Small, ending};
+use crate::replay::{Replayer, RunRecord};
+use crate::{MOST_DOUBTS, MOST_SITUATIONS, SmallCluster, outcome_of};
 
 /// Lets an adversary try to get two different outputs from a small cluster, which `rule` has to forbid.
 ///
 /// Each node gets its own requests in order; there are at most 64 in all. Of the bounds, `about` names the faults,
 /// `situations` limits the handler calls, and `life_ms` the length of a run. Disruptions are not counted.
-pub fn contest<X: Protocol, R: Rule<X>>(
+pub fn against_adversary<X: Protocol, R: Rule<X>>(
     nodes: Nodes<X>,
-    small: fn() -> Small<X>,
+    small: fn() -> SmallCluster<X>,
     openings: &'static [Opening],
     rule: fn() -> R,
 ) -> impl SearchEngine {
-    Contest { nodes, small, openings, rule }
+    AdversarySearch { nodes, small, openings, rule }
 }
 
-struct Contest<X: Protocol, R> {
+struct AdversarySearch<X: Protocol, R> {
     nodes: Nodes<X>,
-    small: fn() -> Small<X>,
+    small: fn() -> SmallCluster<X>,
     openings: &'static [Opening],
     rule: fn() -> R,
 }
 
-impl<X: Protocol, R: Rule<X>> Contest<X, R> {
+impl<X: Protocol, R: Rule<X>> AdversarySearch<X, R> {
     /// Plays one run as it would really go. Only that counts, because the adversary merges similar states.
-    fn told(&self, moves: &[Move]) -> (Outcome, Failure) {
+    fn play_and_record(&self, moves: &[Move]) -> (Outcome, Failure) {
         let small = (self.small)();
         let (nodes, longest_ms) = (vec![Node::default(); small.configs.len()], small.bounds.life_ms);
-        let mut told = Told::new(nodes.len(), small.roles);
-        let mut cast = Cast::new(self.nodes, small, (self.rule)());
-        let (_, panics) = panics::watch(|| Stage::new(&mut cast, &mut told, nodes, 0).make(moves, longest_ms));
-        let (steps, entries) = (moves.iter().map(Move::spelled).collect::<Vec<_>>(), told.entries.len());
-        ending(told, panics.first(), steps.join("-"), entries)
+        let mut record = RunRecord::new(nodes.len(), small.roles);
+        let mut model = TypedModel::new(self.nodes, small, (self.rule)());
+        let (_, panics) =
+            panics::watch(|| Replayer::new(&mut model, &mut record, nodes, 0).play_moves(moves, longest_ms));
+        let (steps, entries) = (moves.iter().map(Move::encode).collect::<Vec<_>>(), record.entries.len());
+        outcome_of(record, panics.first(), steps.join("-"), entries)
     }
 
     fn play(&self, moves: &[Move]) -> Finding {
-        let (outcome, failure) = self.told(moves);
+        let (outcome, failure) = self.play_and_record(moves);
         Finding::of(outcome, failure)
     }
 }
 
-impl<X: Protocol, R: Rule<X>> SearchEngine for Contest<X, R> {
-    fn examine(&self, deep: bool, at: &mut dyn FnMut(RunProgress)) -> SearchResult {
+impl<X: Protocol, R: Rule<X>> SearchEngine for AdversarySearch<X, R> {
+    fn examine(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SearchResult {
         let small = (self.small)();
         let (nodes, mut bounds) = (small.configs.len(), small.bounds);
         if deep {
             bounds.situations = MOST_SITUATIONS.min(10 * bounds.situations);
         }
-        let mut cast = Cast::new(self.nodes, small, (self.rule)());
-        let mut adversary = Adversary::new(&mut cast, bounds, self.openings);
+        let mut model = TypedModel::new(self.nodes, small, (self.rule)());
+        let mut adversary = Adversary::new(&mut model, bounds, self.openings);
         for _ in 0..MOST_DOUBTS {
             let (found, panics) =
-                panics::watch(|| adversary.next(&mut |situations| at(RunProgress::Situations(situations))));
+                panics::watch(|| adversary.next(&mut |situations| on_progress(RunProgress::Situations(situations))));
             let Some(moves) = found.unwrap_or_else(|| panic!("a search ends with an answer: {panics:?}")) else {
                 break;
             };
@@ -73,7 +74,7 @@ impl<X: Protocol, R: Rule<X>> SearchEngine for Contest<X, R> {
             if !matches!(found, Finding::Holds) {
                 let only = |kept: &[usize]| self.play(&kept.iter().map(|place| moves[*place]).collect::<Vec<_>>());
                 let kept = shrink(moves.len(), |kept| discriminant(&only(kept)) == discriminant(&found));
-                at(RunProgress::Story);
+                on_progress(RunProgress::Story);
                 return SearchResult { finding: only(&kept), at: String::new() };
             }
         }
@@ -82,8 +83,8 @@ impl<X: Protocol, R: Rule<X>> SearchEngine for Contest<X, R> {
     }
 
     fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError> {
-        let Small { configs, requests, .. } = (self.small)();
-        let moves = steps.split('-').map(|text| Move::read(text, configs.len(), requests.len()));
-        Ok(self.told(&moves.collect::<Option<Vec<_>>>().ok_or(TokenError::OtherVersion)?))
+        let SmallCluster { configs, requests, .. } = (self.small)();
+        let moves = steps.split('-').map(|text| Move::decode(text, configs.len(), requests.len()));
+        Ok(self.play_and_record(&moves.collect::<Option<Vec<_>>>().ok_or(TokenError::OtherVersion)?))
     }
 }

@@ -4,17 +4,17 @@ use std::any::Any;
 use std::collections::BTreeMap;
 
 use explore::{Breach, Verdict};
-use harness::processes::{Fact, Nodes, Rule, Seen, witness};
+use harness::processes::{Fact, Nodes, Rule, Seen, contradicted_event};
 use sim::codec::Codec;
 use sim::digest::{Map, digest};
 use sim::host::{Handle, Host, RawHost};
 use sim::{EventId, NodeId, Protocol, Tone};
 
-use crate::epoch::everybody;
-use crate::small::{At, Small};
+use crate::epoch::all_nodes;
+use crate::small::{At, SmallCluster};
 
 /// What a search needs from an exercise. Requests, facts and rule states are identified by numbers.
-pub(crate) trait Subject {
+pub(crate) trait Model {
     fn host(&mut self) -> &mut dyn RawHost;
 
     fn nodes(&self) -> u8;
@@ -42,35 +42,35 @@ pub(crate) trait Subject {
     fn polls(&self) -> &[(u64, u8, u8)];
 
     /// The fact that this request was made.
-    fn asked(&mut self, which: u8) -> u32;
+    fn request_fact(&mut self, which: u8) -> u32;
 
     /// The fact that a node has produced this output.
-    fn told(&mut self, output: Handle) -> u32;
+    fn output_fact(&mut self, output: Handle) -> u32;
 
     /// The fact that holds a node's view, if there is anything to see.
-    fn shows(&mut self, node: NodeId) -> Option<u32>;
+    fn view_fact(&mut self, node: NodeId) -> Option<u32>;
 
     /// The notes in a diagram for a node whose view is `now`, and was `before` if that is known.
-    fn news(&self, before: Option<u32>, now: u32) -> Vec<(Tone, String)>;
+    fn view_notes(&self, before: Option<u32>, now: u32) -> Vec<(Tone, String)>;
 
     /// The [`Fact`] with this number.
     fn fact(&self, fact: u32) -> &dyn Any;
 
     /// The fact that a node has crashed.
-    fn crashed(&mut self) -> u32;
+    fn crash_fact(&mut self) -> u32;
 
     /// The fact that a crash came in the middle of a handler.
-    fn interrupted(&mut self) -> u32;
+    fn interruption_fact(&mut self) -> u32;
 
     /// The rule state after one more fact. The initial state is 0.
-    fn learn(&mut self, known: u32, node: NodeId, fact: u32) -> Result<u32, Breach>;
+    fn apply_fact(&mut self, rule_state: u32, node: NodeId, fact: u32) -> Result<u32, Breach>;
 
-    fn may_ask(&self, known: u32, which: u8) -> bool;
+    fn may_ask(&self, rule_state: u32, which: u8) -> bool;
 
     /// Whether the rule waits for nothing more.
-    fn is_settled(&mut self, known: u32) -> bool;
+    fn is_settled(&mut self, rule_state: u32) -> bool;
 
-    fn overdue(&self, known: u32) -> Verdict;
+    fn overdue(&self, rule_state: u32) -> Verdict;
 
     /// The best description of a breach. Each fact that was seen comes with its time in microseconds, its node, and its
     /// number.
@@ -78,7 +78,7 @@ pub(crate) trait Subject {
 }
 
 /// The nodes of an exercise, its requests, and a rule.
-pub(crate) struct Cast<X: Protocol, R> {
+pub(crate) struct TypedModel<X: Protocol, R> {
     host: Box<dyn Host<X>>,
     count: u8,
     places: Vec<u8>,
@@ -89,25 +89,25 @@ pub(crate) struct Cast<X: Protocol, R> {
     down: u8,
     facts: Vec<Fact<X>>,
     fact_numbers: BTreeMap<(u8, Vec<u8>), u32>,
-    known: Vec<R>,
+    rule_states: Vec<R>,
     /// The numbers of rule states, by digest. Large values are slow to compare, and any failure is replayed anyway.
-    known_numbers: Map<u64, u32>,
+    rule_state_numbers: Map<u64, u32>,
     /// Caches the rule state after a fact, and whether it is settled. Every fault-free phase asks nearly the same
     /// questions.
-    learnt: Map<(u32, NodeId, u32), u32>,
+    transitions: Map<(u32, NodeId, u32), u32>,
     settled: Map<u32, bool>,
     /// Gives a request its serial number, where the same request is made many times.
     pub numbered: fn(X::Input, u32) -> X::Input,
     made: u32,
 }
 
-impl<X: Protocol, R: Rule<X>> Cast<X, R> {
-    pub fn new(nodes: Nodes<X>, small: Small<X>, rule: R) -> Self {
+impl<X: Protocol, R: Rule<X>> TypedModel<X, R> {
+    pub fn new(nodes: Nodes<X>, small: SmallCluster<X>, rule: R) -> Self {
         let count = small.configs.len() as u8;
         let down = small.down.map_or(0, |node| 1 << node);
         let place = |at: &At| match at {
             At::Node(node) => 1 << node,
-            At::Any => everybody(count) & !down,
+            At::Any => all_nodes(count) & !down,
         };
         let places = small.requests.iter().map(|(at, _)| place(at)).collect();
         let mut requests: Vec<Vec<u8>> = small.requests.iter().map(|(_, request)| request.to_bytes()).collect();
@@ -121,8 +121,8 @@ impl<X: Protocol, R: Rule<X>> Cast<X, R> {
             requests.push(poll.request.to_bytes());
         }
         let lies = small.lies.iter().map(|(liar, words)| (*liar as u8, words.to_bytes())).collect();
-        let known_numbers = [(digest(&rule), 0)].into_iter().collect();
-        Cast {
+        let rule_state_numbers = [(digest(&rule), 0)].into_iter().collect();
+        TypedModel {
             host: nodes(small.configs),
             count,
             places,
@@ -133,9 +133,9 @@ impl<X: Protocol, R: Rule<X>> Cast<X, R> {
             down,
             facts: Vec::new(),
             fact_numbers: BTreeMap::new(),
-            known: vec![rule],
-            known_numbers,
-            learnt: Map::default(),
+            rule_states: vec![rule],
+            rule_state_numbers,
+            transitions: Map::default(),
             settled: Map::default(),
             numbered: |request, _| request,
             made: 0,
@@ -155,7 +155,7 @@ impl<X: Protocol, R: Rule<X>> Cast<X, R> {
     }
 }
 
-impl<X: Protocol, R: Rule<X>> Subject for Cast<X, R> {
+impl<X: Protocol, R: Rule<X>> Model for TypedModel<X, R> {
     fn host(&mut self) -> &mut dyn RawHost {
         &mut *self.host
     }
@@ -195,23 +195,23 @@ impl<X: Protocol, R: Rule<X>> Subject for Cast<X, R> {
         &self.polls
     }
 
-    fn asked(&mut self, which: u8) -> u32 {
+    fn request_fact(&mut self, which: u8) -> u32 {
         let request = self.read(which);
         self.number(0, vec![which], || Fact::Asked(request))
     }
 
-    fn told(&mut self, output: Handle) -> u32 {
+    fn output_fact(&mut self, output: Handle) -> u32 {
         let output = self.host.take_output(output);
         self.number(1, output.to_bytes(), || Fact::Told(output))
     }
 
-    fn shows(&mut self, node: NodeId) -> Option<u32> {
+    fn view_fact(&mut self, node: NodeId) -> Option<u32> {
         let view = self.host.view(node)?;
         let bytes = view.to_bytes();
         (!bytes.is_empty()).then(|| self.number(2, bytes, || Fact::Shows(view)))
     }
 
-    fn news(&self, before: Option<u32>, now: u32) -> Vec<(Tone, String)> {
+    fn view_notes(&self, before: Option<u32>, now: u32) -> Vec<(Tone, String)> {
         let view = |fact: u32| if let Fact::Shows(view) = &self.facts[fact as usize] { Some(view) } else { None };
         view(now).map_or(Vec::new(), |now| X::news(before.and_then(view), now))
     }
@@ -220,41 +220,42 @@ impl<X: Protocol, R: Rule<X>> Subject for Cast<X, R> {
         &self.facts[fact as usize]
     }
 
-    fn crashed(&mut self) -> u32 {
+    fn crash_fact(&mut self) -> u32 {
         self.number(3, Vec::new(), || Fact::Crashed)
     }
 
-    fn interrupted(&mut self) -> u32 {
+    fn interruption_fact(&mut self) -> u32 {
         self.number(4, Vec::new(), || Fact::Interrupted)
     }
 
-    fn learn(&mut self, known: u32, node: NodeId, fact: u32) -> Result<u32, Breach> {
-        if let Some(known) = self.learnt.get(&(known, node, fact)) {
-            return Ok(*known);
+    fn apply_fact(&mut self, rule_state: u32, node: NodeId, fact: u32) -> Result<u32, Breach> {
+        if let Some(rule_state) = self.transitions.get(&(rule_state, node, fact)) {
+            return Ok(*rule_state);
         }
-        let before = &self.known[known as usize];
+        let before = &self.rule_states[rule_state as usize];
         let mut rule = before.clone();
         rule.see(node, &self.facts[fact as usize])?;
-        let next = self.known.len() as u32;
-        let number = if rule == *before { known } else { *self.known_numbers.entry(digest(&rule)).or_insert(next) };
+        let next = self.rule_states.len() as u32;
+        let number =
+            if rule == *before { rule_state } else { *self.rule_state_numbers.entry(digest(&rule)).or_insert(next) };
         if number == next {
-            self.known.push(rule);
+            self.rule_states.push(rule);
         }
-        self.learnt.insert((known, node, fact), number);
+        self.transitions.insert((rule_state, node, fact), number);
         Ok(number)
     }
 
-    fn may_ask(&self, known: u32, which: u8) -> bool {
-        self.known[known as usize].may_ask(which.into())
+    fn may_ask(&self, rule_state: u32, which: u8) -> bool {
+        self.rule_states[rule_state as usize].may_ask(which.into())
     }
 
-    fn is_settled(&mut self, known: u32) -> bool {
-        let rule = &self.known[known as usize];
-        *self.settled.entry(known).or_insert_with(|| rule.settled().is_ok())
+    fn is_settled(&mut self, rule_state: u32) -> bool {
+        let rule = &self.rule_states[rule_state as usize];
+        *self.settled.entry(rule_state).or_insert_with(|| rule.settled().is_ok())
     }
 
-    fn overdue(&self, known: u32) -> Verdict {
-        self.known[known as usize].overdue()
+    fn overdue(&self, rule_state: u32) -> Verdict {
+        self.rule_states[rule_state as usize].overdue()
     }
 
     fn explain(&self, breach: Breach, seen: &[(u64, NodeId, EventId, u32)]) -> Breach {
@@ -264,11 +265,11 @@ impl<X: Protocol, R: Rule<X>> Subject for Cast<X, R> {
             event: *event,
             fact: &self.facts[*fact as usize],
         });
-        let (seen, rule): (Vec<_>, _) = (seen.collect(), &self.known[0]);
+        let (seen, rule): (Vec<_>, _) = (seen.collect(), &self.rule_states[0]);
         // A breach that is only a missed deadline contradicts no fact.
         let mut again = rule.clone();
         let is_by_a_fact = seen.iter().any(|seen| again.see(seen.node, seen.fact).is_err());
-        let witness = if is_by_a_fact { witness(&breach, rule, &seen) } else { None };
-        witness.into_iter().fold(R::explain(breach, &seen), Breach::because)
+        let contradicted = if is_by_a_fact { contradicted_event(&breach, rule, &seen) } else { None };
+        contradicted.into_iter().fold(R::explain(breach, &seen), Breach::because)
     }
 }

@@ -1,0 +1,88 @@
+//! A cache of what nodes do, from the numbers of their states to the number of the outcome. Each is worked out once.
+
+use std::ops::Range;
+
+use sim::digest::Map;
+
+use crate::epoch::CrashPoint;
+use crate::states::{Input, Outcome, StateTable};
+
+/// The outcome of each input so far, at each node and in each state.
+pub(crate) struct OutcomeCache<'a> {
+    pub states: StateTable<'a>,
+    outcomes: Vec<Outcome>,
+    /// The index of the outcome for each [key](cache_key).
+    steps: Map<u64, usize>,
+    /// For each key, the indices of the outcomes in which a crash interrupts the handler.
+    crash_outcomes: Map<u64, Range<usize>>,
+    /// Where the crash happened, for each interrupted outcome.
+    crash_points: Map<usize, CrashPoint>,
+}
+
+impl<'a> OutcomeCache<'a> {
+    pub fn new(states: StateTable<'a>) -> Self {
+        let (steps, crash_outcomes, crash_points) = (Map::default(), Map::default(), Map::default());
+        OutcomeCache { states, outcomes: Vec::new(), steps, crash_outcomes, crash_points }
+    }
+
+    /// How many outcomes there are.
+    pub fn len(&self) -> usize {
+        self.outcomes.len()
+    }
+
+    pub fn at(&self, outcome: usize) -> &Outcome {
+        &self.outcomes[outcome]
+    }
+
+    /// Where a crash interrupted the handler in this outcome.
+    pub fn crash_point(&self, outcome: usize) -> CrashPoint {
+        self.crash_points[&outcome]
+    }
+
+    /// The first boot of a node.
+    pub fn boot(&mut self, node: u8) -> usize {
+        let outcome = self.states.boot(node);
+        self.outcomes.push(outcome);
+        self.outcomes.len() - 1
+    }
+
+    /// The outcome of this event at a node with this state.
+    pub fn step(&mut self, node: u8, state_id: u32, input: Input) -> usize {
+        let next = self.outcomes.len();
+        let place = *self.steps.entry(cache_key(node, state_id, input)).or_insert(next);
+        if place == next {
+            let outcome = self.states.step(node, state_id, input);
+            self.outcomes.push(outcome);
+        }
+        place
+    }
+
+    /// The outcomes of this event if a crash interrupts it, in every possible way.
+    pub fn crash_outcomes(&mut self, node: u8, state_id: u32, input: Input) -> Range<usize> {
+        let key = cache_key(node, state_id, input);
+        if let Some(places) = self.crash_outcomes.get(&key) {
+            return places.clone();
+        }
+        let from = self.outcomes.len();
+        for (crash_point, outcome) in self.states.crash_outcomes(node, state_id, input) {
+            self.crash_points.insert(self.outcomes.len(), crash_point);
+            self.outcomes.push(outcome);
+        }
+        self.crash_outcomes.insert(key, from..self.outcomes.len());
+        from..self.outcomes.len()
+    }
+}
+
+/// Packs a node, its state and an event into one word. A search ends long before there are 2^26 states or messages.
+fn cache_key(node: u8, state_id: u32, input: Input) -> u64 {
+    let (kind, from, which) = match input {
+        Input::Request(which) => (0, 0, which.into()),
+        Input::Message { from, message, rested: false } => (1, from, message),
+        Input::Timer(place) => (2, 0, place.into()),
+        Input::Crash => (3, 0, 0),
+        Input::Message { from, message, rested: true } => (4, from, message),
+        Input::Wait { long } => (5, 0, long.into()),
+        Input::Rest { all } => (6, 0, all.into()),
+    };
+    u64::from(state_id) | u64::from(which) << 26 | u64::from(from) << 52 | u64::from(node) << 55 | kind << 58
+}

@@ -1,0 +1,250 @@
+//! [Walks](crate::walk) as a part of several checks. They are made once, and each check reports the breach of its own
+//! promise.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
+
+use explore::shrink::shrink;
+use explore::{Breach, Failure, Finding, Outcome, RunProgress, SearchEngine, SearchResult, TokenError, Verdict};
+use harness::panics::{self, Panic};
+use harness::processes::{Fact, Nodes, Rule};
+use render::explain::thousands;
+use sim::{EventId, NodeId, Protocol};
+
+use crate::model::TypedModel;
+use crate::moves::{Act, MOVE_US, Move};
+use crate::node::Node;
+use crate::replay::{Replayer, RunRecord};
+use crate::walk::{Blame, Oracle, READ, Suspect, Walk, WalkResult, typed_fact};
+use crate::{About, At, Bounds, Calm, Poll, SmallCluster, outcome_of};
+
+/// No move is made after this time, in microseconds.
+const LONGEST_US: u64 = 60_000_000;
+
+/// Walks have no bounds but the work of their kind.
+const BOUNDS: Bounds = Bounds::of(About::Anything, 0, 0);
+
+/// Walks of one kind.
+pub struct WalkKind<O> {
+    /// The number of nodes.
+    pub nodes: u8,
+    /// The walks of this kind end after this many handler calls, or as many runs.
+    pub calls: usize,
+    /// Makes the moves of one run.
+    pub lead: fn(&mut Walk<'_, O>) -> WalkResult,
+}
+
+/// The walks that some checks share.
+pub struct RandomWalks<O: Oracle> {
+    nodes: Nodes<O::Of>,
+    requests: fn() -> Vec<<O::Of as Protocol>::Input>,
+    kinds: &'static [WalkKind<O>],
+    /// The results of the normal walks and of the deep ones.
+    found: Arc<[OnceLock<SharedResult>; 2]>,
+}
+
+#[derive(Default)]
+struct SharedResult {
+    runs: usize,
+    /// The number of nodes and the moves of a run that fails, by check. A panic has no check: it fails them all.
+    broken: BTreeMap<Option<&'static str>, (u8, Vec<Move>)>,
+}
+
+/// A run as it really goes.
+struct Replayed {
+    record: RunRecord,
+    panic: Option<Panic>,
+    blamed: &'static [&'static str],
+}
+
+/// The rule of a run that only an oracle judges. It lets a calm phase take its full time.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct NeverSettled;
+
+impl<X: Protocol> Rule<X> for NeverSettled {
+    fn see(&mut self, _: NodeId, _: &Fact<X>) -> Verdict {
+        Ok(())
+    }
+
+    fn settled(&self) -> Verdict {
+        Err(Breach::new("there is time left", "", ""))
+    }
+
+    fn overdue(&self) -> Verdict {
+        Ok(())
+    }
+}
+
+impl<O: Oracle<Of: Protocol<Config = ()>>> RandomWalks<O> {
+    /// Prepares the walks without making them. The first of the `requests` reads a node.
+    pub fn new(
+        nodes: Nodes<O::Of>,
+        requests: fn() -> Vec<<O::Of as Protocol>::Input>,
+        kinds: &'static [WalkKind<O>],
+    ) -> Self {
+        RandomWalks { nodes, requests, kinds, found: Arc::default() }
+    }
+
+    /// The walks for a check, which reports the first of these promises that is broken.
+    pub fn about(&self, checks: &'static [&'static str]) -> impl SearchEngine + use<O> {
+        WalksOfCheck { walks: RandomWalks { found: self.found.clone(), ..*self }, checks }
+    }
+
+    fn model(&self, nodes: u8) -> TypedModel<O::Of, NeverSettled> {
+        let requests = (self.requests)().into_iter().map(|request| (At::Any, request)).collect();
+        let mut small = SmallCluster::new(vec![(); nodes.into()], requests, BOUNDS);
+        let poll = |node| Poll { after_ms: O::CALM_MS + 1, node, request: (self.requests)().swap_remove(READ.into()) };
+        small.polls = (0..nodes.into()).map(poll).collect();
+        small.calm = Some(Calm { within_ms: O::CALM_MS + 1, request: None });
+        let mut model = TypedModel::new(self.nodes, small, NeverSettled);
+        model.numbered = O::numbered;
+        model
+    }
+
+    fn play(&self, nodes: u8, moves: &[Move], quietly: bool) -> Replayed {
+        let (mut model, mut record) = (self.model(nodes), RunRecord::new(nodes.into(), &[]));
+        if quietly {
+            record.trace = record.trace.quietly();
+        }
+        let nodes = vec![Node::without_rewrites(); nodes.into()];
+        let (result, panics) =
+            panics::watch(|| replay_with_oracle::<O>(&mut Replayer::new(&mut model, &mut record, nodes, 0), moves));
+        let (blamed, breach) = result.and_then(Result::err).map(|Blame(checks, breach)| (checks, *breach)).unzip();
+        Replayed {
+            record: RunRecord { breach, ..record },
+            panic: panics.into_iter().next(),
+            blamed: blamed.unwrap_or_default(),
+        }
+    }
+
+    fn run(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SharedResult {
+        let mut found = SharedResult::default();
+        for kind in self.kinds {
+            let (ended, panics) =
+                panics::watch(|| self.run_kind(kind, if deep { 10 } else { 1 }, &mut found, on_progress));
+            assert!(ended.is_some(), "the walks end with an answer: {panics:?}");
+        }
+        found
+    }
+
+    fn run_kind(
+        &self,
+        kind: &WalkKind<O>,
+        times: usize,
+        found: &mut SharedResult,
+        on_progress: &mut dyn FnMut(RunProgress),
+    ) {
+        let (mut model, most) = (self.model(kind.nodes), times * kind.calls);
+        let (mut walk, mut replayed, mut next_progress) = (Walk::new(&mut model, BOUNDS), 0, 0);
+        while walk.calls() + replayed < most && walk.runs < most && !found.broken.contains_key(&None) {
+            if walk.calls() + replayed >= next_progress {
+                next_progress += 500;
+                on_progress(RunProgress::Situations((found.runs + walk.runs) as u64));
+            }
+            let Err(Suspect(checks)) = walk.begin().and_then(|()| (kind.lead)(&mut walk)) else { continue };
+            if checks.is_empty() || checks.iter().any(|check| !found.broken.contains_key(&Some(*check))) {
+                replayed += self.confirm(kind.nodes, walk.moves.clone(), found);
+            }
+        }
+        found.runs += walk.runs;
+    }
+
+    /// Replays a suspect run, and keeps it if it fails. Returns about how many handler calls that was worth.
+    fn confirm(&self, nodes: u8, mut moves: Vec<Move>, found: &mut SharedResult) -> usize {
+        let Replayed { record, panic, mut blamed } = self.play(nodes, &moves, true);
+        if panic.is_some() {
+            found.broken.insert(None, (nodes, moves.clone()));
+        } else if !blamed.is_empty() {
+            // Crashes are not to blame for a run that fails without them.
+            let others = moves.iter().filter(|next| next.act != Act::Crash);
+            let unharmed: Vec<_> = others.map(|next| Move { crash_point: None, ..*next }).collect();
+            if let checks @ [_, ..] = self.play(nodes, &unharmed, true).blamed {
+                (moves, blamed) = (unharmed, checks);
+            }
+        }
+        for check in blamed {
+            found.broken.entry(Some(check)).or_insert_with(|| (nodes, moves.clone()));
+        }
+        1 + record.trace.len() as usize / 4
+    }
+}
+
+/// Makes the moves with real times, and tells an oracle of them.
+fn replay_with_oracle<O: Oracle>(replayer: &mut Replayer<'_>, moves: &[Move]) -> Result<(), Blame> {
+    let (mut oracle, Ok(())) = (O::default(), replayer.boot_all()) else { return Ok(()) };
+    let mut news = vec![0; replayer.sent.len()];
+    let at_event = |event| move |Blame(checks, breach)| Blame(checks, Box::new(breach.at(event)));
+    for &next @ Move { node, act, .. } in moves {
+        replayer.now_us += MOVE_US;
+        let (seen, began_us) = (replayer.record.seen.len(), replayer.now_us);
+        match act {
+            Act::Request(READ) | Act::Wait { .. } | Act::Rest { .. } | Act::Crash => {}
+            Act::Request(which) => oracle.asked(node, which),
+            Act::Deliver { from, newer } => {
+                oracle.hears(node, replayer.find_message(from, node, newer).map_or(0, |it| news[it]))
+            }
+            Act::Calm => oracle.calmed(),
+        }
+        // A calm phase ends early if the nodes are very busy. Then they were not given their time.
+        let due_us = if act == Act::Calm { began_us + O::CALM_MS * 1_000 } else { 0 };
+        if began_us > LONGEST_US || replayer.play_move(next).is_err() || replayer.now_us <= due_us {
+            break;
+        }
+        news.resize(replayer.sent.len(), oracle.news(node));
+        for &(_, node, event, fact) in &replayer.record.seen[seen..] {
+            oracle.see(node.index() as u8, typed_fact::<O>(replayer.model, fact)).map_err(at_event(event))?;
+        }
+        if act == Act::Calm {
+            let disks: Vec<_> = replayer.nodes.iter().map(|node| node.disk.written().size_bytes()).collect();
+            oracle.settled(&disks).map_err(at_event(EventId(replayer.record.trace.len().saturating_sub(1))))?;
+        }
+    }
+    Ok(())
+}
+
+struct WalksOfCheck<O: Oracle> {
+    walks: RandomWalks<O>,
+    checks: &'static [&'static str],
+}
+
+impl<O: Oracle<Of: Protocol<Config = ()>>> WalksOfCheck<O> {
+    fn is_among(&self, blamed: &[&str]) -> bool {
+        self.checks.iter().any(|check| blamed.contains(check))
+    }
+
+    fn play_and_record(&self, nodes: u8, moves: &[Move]) -> (Outcome, Failure) {
+        let Replayed { mut record, panic, blamed } = self.walks.play(nodes, moves, false);
+        record.breach.take_if(|_| !self.is_among(blamed));
+        let steps: Vec<_> = [nodes.to_string()].into_iter().chain(moves.iter().map(Move::encode)).collect();
+        let entries = record.entries.len();
+        outcome_of(record, panic.as_ref(), steps.join("-"), entries)
+    }
+}
+
+impl<O: Oracle<Of: Protocol<Config = ()>>> SearchEngine for WalksOfCheck<O> {
+    fn examine(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SearchResult {
+        let SharedResult { runs, broken } =
+            self.walks.found[usize::from(deep)].get_or_init(|| self.walks.run(deep, on_progress));
+        let Some((nodes, moves)) = self.checks.iter().find_map(|check| broken.get(&Some(*check))).or(broken.get(&None))
+        else {
+            return SearchResult { finding: Finding::Holds, at: format!("{} random walks", thousands(*runs as u64)) };
+        };
+        let only = |kept: &[usize]| kept.iter().map(|place| moves[*place]).collect::<Vec<_>>();
+        let kept = shrink(moves.len(), |kept| {
+            on_progress(RunProgress::Situations(*runs as u64));
+            let played = self.walks.play(*nodes, &only(kept), true);
+            played.panic.is_some() || self.is_among(played.blamed)
+        });
+        on_progress(RunProgress::Story);
+        let (outcome, failure) = self.play_and_record(*nodes, &only(&kept));
+        SearchResult { finding: Finding::of(outcome, failure), at: String::new() }
+    }
+
+    fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError> {
+        let (mut steps, requests) = (steps.split('-'), (self.walks.requests)().len());
+        let nodes = steps.next().and_then(|text| text.parse().ok());
+        let kind = self.walks.kinds.iter().find(|kind| Some(kind.nodes) == nodes).ok_or(TokenError::OtherVersion)?;
+        let moves: Option<Vec<_>> = steps.map(|text| Move::decode(text, kind.nodes.into(), requests)).collect();
+        Ok(self.play_and_record(kind.nodes, &moves.ok_or(TokenError::OtherVersion)?))
+    }
+}

@@ -1,0 +1,298 @@
+//! What nodes do, in terms of numbers. Every node state and every message has a number. So a handler runs once
+//! for each state and input, however many runs it comes up in.
+
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+
+use harness::panics::WorkerGone;
+use sim::NodeId;
+use sim::digest::{Map, digest};
+use sim::disk::{Disk, Write};
+use sim::host::{Effect, Handle};
+
+use crate::epoch::{CrashPoint, kept_writes};
+use crate::model::Model;
+use crate::node::{Event, Node};
+use crate::small::Bounds;
+
+/// What happens at a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Input {
+    Request(u8),
+    /// `rested` says whether nothing has happened to the node for a while, see
+    /// [`Bounds::rest_ms`](crate::Bounds::rest_ms).
+    Message {
+        from: u8,
+        message: u32,
+        rested: bool,
+    },
+    Timer(u8),
+    /// See [`Node::wait`].
+    Wait {
+        long: bool,
+    },
+    /// See [`Node::rest`].
+    Rest {
+        all: bool,
+    },
+    Crash,
+}
+
+/// The outcome of an event at a node.
+#[derive(Debug, Default)]
+pub(crate) struct Outcome {
+    pub state_id: u32,
+    /// The messages that were sent: the receiver, and the number of the message.
+    pub sent: Vec<(u8, u32)>,
+    pub facts: Vec<u32>,
+    /// How much time has gone by meanwhile, in microseconds.
+    pub passed_us: u64,
+    /// Whether the node has written to its disk.
+    pub wrote: bool,
+    pub panicked: bool,
+}
+
+impl Outcome {
+    fn panicked() -> Self {
+        Outcome { panicked: true, ..Outcome::default() }
+    }
+}
+
+/// An effect that other nodes notice, or that changes the disk.
+enum NumberedEffect {
+    Sent(u8, u32),
+    Output(u32),
+    Wrote(Write),
+    Synced,
+}
+
+/// The distinct states of all nodes and the distinct messages, each with a number.
+pub(crate) struct StateTable<'a> {
+    pub model: &'a mut dyn Model,
+    /// The states of each node, by their numbers.
+    pub nodes: Vec<Vec<Node>>,
+    /// The numbers of states, by fingerprint. Among equal states, the first one found decides the future random
+    /// numbers.
+    numbers: Vec<Map<u64, u32>>,
+    messages: Vec<Handle>,
+    message_numbers: Map<u64, u32>,
+    /// Whether the next timer fires too when a timer has no visible effect.
+    until_noticed: bool,
+    /// See [`Bounds::ticks`](crate::Bounds::ticks).
+    ticks: bool,
+    rest_us: u64,
+    /// Whether states that differ only in the number of boots are told apart.
+    pub counts_boots: bool,
+    /// How many timers have fired in all [waits](Input::Wait) and rests.
+    pub waited: usize,
+    /// A node before its first boot.
+    pub initial_node: Node,
+}
+
+impl<'a> StateTable<'a> {
+    pub fn new(model: &'a mut dyn Model, Bounds { long, ticks, rest_ms, .. }: Bounds) -> Self {
+        let (nodes, numbers) = (0..model.nodes()).map(|_| (Vec::new(), Map::default())).unzip();
+        let (messages, message_numbers, rest_us) = (Vec::new(), Map::default(), rest_ms * 1_000);
+        StateTable {
+            model,
+            nodes,
+            numbers,
+            messages,
+            message_numbers,
+            until_noticed: long,
+            ticks,
+            rest_us,
+            counts_boots: true,
+            waited: 0,
+            initial_node: Node::default(),
+        }
+    }
+
+    /// The remaining time of each timer, in microseconds.
+    pub fn timers(&self, node: u8, state_id: u32) -> impl Iterator<Item = u64> {
+        let Node { timers, now_us, .. } = &self.nodes[usize::from(node)][state_id as usize];
+        timers.iter().map(|(due_us, _)| due_us.saturating_sub(*now_us))
+    }
+
+    /// The first boot of a node.
+    pub fn boot(&mut self, node: u8) -> Outcome {
+        catch_panic(|| self.boot_node(node, self.initial_node.clone(), Vec::new())).unwrap_or_else(Outcome::panicked)
+    }
+
+    /// Applies the event to a node that has this state.
+    pub fn step(&mut self, node: u8, state_id: u32, input: Input) -> Outcome {
+        let step = || {
+            let before_us = self.nodes[usize::from(node)][state_id as usize].now_us;
+            let (after, done) = self.handle_input(node, state_id, input);
+            let passed_us = after.now_us - before_us;
+            Outcome { passed_us, ..self.outcome(node, after, &done, Vec::new()) }
+        };
+        catch_panic(step).unwrap_or_else(Outcome::panicked)
+    }
+
+    /// The outcomes if a crash interrupts the event and the node restarts. There is one for every crash point and every
+    /// set of writes that the disk may keep, as far as they can be told apart.
+    pub fn crash_outcomes(&mut self, node: u8, state_id: u32, input: Input) -> Vec<(CrashPoint, Outcome)> {
+        let before = self.nodes[usize::from(node)][state_id as usize].clone();
+        let (after, done) = match input {
+            Input::Crash => (before.clone(), Vec::new()),
+            // The run without a crash finds this panic.
+            _ => match catch_panic(|| self.handle_input(node, state_id, input)) {
+                Some(happened) => happened,
+                None => return Vec::new(),
+            },
+        };
+        let (crashed, interrupted) = (self.model.crash_fact(), self.model.interruption_fact());
+        let places = crash_points(&before.disk, &done, input == Input::Crash);
+        let restart = |(crash_point, disk): (CrashPoint, Disk)| {
+            let (mut sent, mut facts) = messages_and_facts(&done[..usize::from(crash_point.after)]);
+            facts.push(crashed);
+            facts.extend((crash_point.after > 0).then_some(interrupted));
+            let booted = catch_panic(|| self.boot_node(node, after.restarted(disk), facts));
+            let mut outcome = booted.unwrap_or_else(Outcome::panicked);
+            sent.append(&mut outcome.sent);
+            (crash_point, Outcome { sent, passed_us: after.now_us - before.now_us, ..outcome })
+        };
+        places.into_iter().map(restart).collect()
+    }
+
+    /// Boots a node; `facts` were seen before.
+    fn boot_node(&mut self, node: u8, mut local: Node, facts: Vec<u32>) -> Outcome {
+        let me = NodeId::new(node.into());
+        let effects = local.step(self.model.host(), me, Event::Boot);
+        let done = self.numbered(effects);
+        self.outcome(node, local, &done, facts)
+    }
+
+    fn handle_input(&mut self, node: u8, state_id: u32, input: Input) -> (Node, Vec<NumberedEffect>) {
+        let me = NodeId::new(node.into());
+        let mut local = self.nodes[usize::from(node)][state_id as usize].clone();
+        if self.ticks {
+            local.now_us += 1_000;
+        }
+        if matches!(input, Input::Message { rested: true, .. }) {
+            local.now_us += self.rest_us;
+        }
+        self.model.host().recall(me, state_id);
+        let effects = match input {
+            Input::Request(which) => {
+                let request = self.model.request(which);
+                local.step(self.model.host(), me, Event::Request(request))
+            }
+            Input::Message { from, message, .. } => {
+                let (from, message) = (NodeId::new(from.into()), self.messages[message as usize]);
+                self.model.host().retain(message);
+                local.step(self.model.host(), me, Event::Message { from, message })
+            }
+            Input::Timer(place) => {
+                local.fire_timers_up_to(self.model.host(), me, place.into(), self.until_noticed, &mut |_, _, _| ())
+            }
+            Input::Wait { long } => local.wait(self.model.host(), me, long, &mut |_, _, _| self.waited += 1),
+            Input::Rest { all } => local.rest(self.model.host(), me, all, &mut |_, _, _| self.waited += 1),
+            Input::Crash => unreachable!("a crash is no step of a node"),
+        };
+        let done = self.numbered(effects);
+        (local, done)
+    }
+
+    fn numbered(&mut self, effects: Vec<Effect>) -> Vec<NumberedEffect> {
+        let number = |effect| match effect {
+            Effect::Send { to, message } => Some(NumberedEffect::Sent(to.index() as u8, self.message(message))),
+            Effect::Output { output } => Some(NumberedEffect::Output(self.model.output_fact(output))),
+            Effect::Write(write) => Some(NumberedEffect::Wrote(*write)),
+            Effect::Sync => Some(NumberedEffect::Synced),
+            Effect::SetTimer { .. } | Effect::CancelTimer { .. } => None,
+        };
+        effects.into_iter().filter_map(number).collect()
+    }
+
+    /// The number of a lie.
+    pub fn lie(&mut self, which: u8) -> u32 {
+        let message = self.model.lie(which);
+        self.message(message)
+    }
+
+    fn message(&mut self, message: Handle) -> u32 {
+        let fingerprint = self.model.host().message_fingerprint(message);
+        let next = self.messages.len() as u32;
+        let number = *self.message_numbers.entry(fingerprint).or_insert(next);
+        if number == next {
+            self.messages.push(message);
+        } else {
+            self.model.host().release(message);
+        }
+        number
+    }
+
+    fn outcome(&mut self, node: u8, local: Node, done: &[NumberedEffect], facts: Vec<u32>) -> Outcome {
+        let me = NodeId::new(node.into());
+        let (sent, outputs) = messages_and_facts(done);
+        let wrote = done.iter().any(|effect| matches!(effect, NumberedEffect::Wrote(_)));
+        let mut outcome = Outcome { sent, facts, wrote, ..Outcome::default() };
+        outcome.facts.extend(outputs);
+        outcome.facts.extend(self.model.view_fact(me));
+        let timers: Vec<_> = local.timers.iter().map(|(_, timer)| *timer).collect();
+        // Include the boot count: otherwise a node that picks a random id at each boot would get the same id twice.
+        let remembered = self.model.host().memory_fingerprint(me, &timers);
+        let fingerprint = digest(&(remembered, &local.disk, if self.counts_boots { local.boots } else { 0 }));
+        let states = &mut self.nodes[usize::from(node)];
+        let next = states.len() as u32;
+        outcome.state_id = *self.numbers[usize::from(node)].entry(fingerprint).or_insert(next);
+        if outcome.state_id == next {
+            self.model.host().put_aside(me);
+            states.push(local);
+        }
+        outcome
+    }
+}
+
+/// The effects that others notice: messages, and facts.
+fn messages_and_facts(done: &[NumberedEffect]) -> (Vec<(u8, u32)>, Vec<u32>) {
+    let (mut sent, mut facts) = (Vec::new(), Vec::new());
+    for done in done {
+        match done {
+            NumberedEffect::Sent(to, message) => sent.push((*to, *message)),
+            NumberedEffect::Output(fact) => facts.push(*fact),
+            NumberedEffect::Wrote(_) | NumberedEffect::Synced => {}
+        }
+    }
+    (sent, facts)
+}
+
+/// The crash points that make a difference, each with the disk that it leaves.
+fn crash_points(before: &Disk, done: &[NumberedEffect], nothing_happens: bool) -> Vec<(CrashPoint, Disk)> {
+    let (mut disk, mut noticed) = (before.clone(), 0);
+    let mut known: Vec<(Disk, u32)> = Vec::new();
+    let mut points = Vec::new();
+    for after in 0..=done.len().min(usize::from(u8::MAX)) {
+        for number in 0..=(2 * disk.unsynced()).min(usize::from(u8::MAX)) as u8 {
+            let mut left = disk.clone();
+            left.crash(kept_writes(number));
+            // Two crashes differ only by what is on the disk and what others have noticed.
+            let mark = (left.clone(), noticed);
+            if known.contains(&mark) {
+                continue;
+            }
+            known.push(mark);
+            // A crash before any effect is a separate event.
+            if after > 0 || nothing_happens {
+                points.push((CrashPoint { step: 0, after: after as u8, keep: number }, left));
+            }
+        }
+        match done.get(after) {
+            Some(NumberedEffect::Wrote(write)) => disk.write(write.clone()),
+            Some(NumberedEffect::Synced) => disk.sync(),
+            Some(NumberedEffect::Sent(..) | NumberedEffect::Output(_)) => noticed += 1,
+            None => {}
+        }
+    }
+    points
+}
+
+/// Returns `None` if the learner's code panics. The run that is reported afterwards shows the panic.
+pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Option<T> {
+    match catch_unwind(AssertUnwindSafe(work)) {
+        Ok(value) => Some(value),
+        Err(payload) if payload.is::<WorkerGone>() => resume_unwind(payload),
+        Err(_) => None,
+    }
+}

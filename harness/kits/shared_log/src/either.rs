@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use sim::{Context, NodeId, Process};
 
 use crate::node::{Ask, Group, Told};
-use crate::played::{self, Played, Words};
+use crate::played::{self, LogValue, Played};
 use crate::real::{self, Real};
 
 /// A node's part in a log. The log is [simulated](Played) if the group has a keeper, and [real](Real) if not.
@@ -56,17 +56,17 @@ impl fmt::Debug for Timer {
 
 type Host<'a, E, S> = Context<'a, Either<E, S>>;
 
-fn played<E: Words, S: Words>(context: &mut Host<'_, E, S>, step: impl FnOnce(&mut Context<'_, Played<E, S>>)) {
-    let told = context.within(context.config(), Message::Played, Timer::Played, step);
-    told.into_iter().for_each(|told| context.output(told));
+fn played<E: LogValue, S: LogValue>(context: &mut Host<'_, E, S>, step: impl FnOnce(&mut Context<'_, Played<E, S>>)) {
+    let outputs = context.within(context.config(), Message::Played, Timer::Played, step);
+    outputs.into_iter().for_each(|output| context.output(output));
 }
 
-fn real<E: Words, S: Words>(context: &mut Host<'_, E, S>, step: impl FnOnce(&mut Context<'_, Real<E, S>>)) {
-    let told = context.within(context.config(), Message::Real, Timer::Real, step);
-    told.into_iter().for_each(|told| context.output(told));
+fn real<E: LogValue, S: LogValue>(context: &mut Host<'_, E, S>, step: impl FnOnce(&mut Context<'_, Real<E, S>>)) {
+    let outputs = context.within(context.config(), Message::Real, Timer::Real, step);
+    outputs.into_iter().for_each(|output| context.output(output));
 }
 
-impl<E: Words, S: Words> Process for Either<E, S> {
+impl<E: LogValue, S: LogValue> Process for Either<E, S> {
     type Message = Message<E, S>;
     type Timer = Timer;
     type Config = Group;

@@ -13,6 +13,7 @@
 //!
 //! Start at [`Replica`].
 
+mod compat;
 mod either;
 mod node;
 pub mod played;

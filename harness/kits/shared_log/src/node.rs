@@ -122,12 +122,12 @@ impl<L: fmt::Debug, R: fmt::Debug> fmt::Debug for Timer<L, R> {
 pub struct Node<L, R> {
     log: L,
     replica: Option<R>,
-    seen: Seen,
+    observed: Observed,
 }
 
 /// What the node below a replica can see of it.
 #[derive(Clone, Default, Hash)]
-struct Seen {
+struct Observed {
     standing: Standing,
     leads: bool,
     handed: Index,
@@ -148,27 +148,27 @@ impl<L, R> Node<L, R> {
 
     /// What the replica knows of the log.
     pub fn standing(&self) -> Standing {
-        self.seen.standing
+        self.observed.standing
     }
 
     /// Whether the replica believes that it is the leader.
     pub fn leads(&self) -> bool {
-        self.seen.leads
+        self.observed.leads
     }
 
     /// The index up to which the replica was handed the log.
     pub fn handed(&self) -> Index {
-        self.seen.handed
+        self.observed.handed
     }
 
     /// How many proposed entries the replica was handed since this boot.
     pub fn proposed(&self) -> u64 {
-        self.seen.proposed
+        self.observed.proposed
     }
 
     /// The last snapshot that the replica has saved or was handed since this boot: its index, and its size in bytes.
     pub fn kept(&self) -> (Index, usize) {
-        self.seen.kept
+        self.observed.kept
     }
 }
 
@@ -177,19 +177,19 @@ fn size_bytes(state: &impl Serialize) -> usize {
 }
 
 /// A node without its replica, while a handler of the replica runs.
-struct Below<'a, 'b, L: Log<R>, R: Replica> {
+struct ReplicaHost<'a, 'b, L: Log<R>, R: Replica> {
     log: &'a mut L,
-    seen: &'a mut Seen,
+    observed: &'a mut Observed,
     context: &'a mut sim::Context<'b, Node<L, R>>,
     /// The log's outputs that the replica has not been handed yet.
-    told: VecDeque<Told<R::Entry, R::State>>,
+    outputs: VecDeque<Told<R::Entry, R::State>>,
 }
 
-impl<L: Log<R>, R: Replica> Below<'_, '_, L, R> {
+impl<L: Log<R>, R: Replica> ReplicaHost<'_, '_, L, R> {
     fn log(&mut self, step: impl FnOnce(&mut L, &mut sim::Context<'_, L>)) {
         let group = &self.context.config().group;
-        let told = self.context.within(group, Message::Log, Timer::Log, |context| step(self.log, context));
-        self.told.extend(told);
+        let outputs = self.context.within(group, Message::Log, Timer::Log, |context| step(self.log, context));
+        self.outputs.extend(outputs);
     }
 
     fn replica_config(&self) -> &R::Config {
@@ -198,21 +198,21 @@ impl<L: Log<R>, R: Replica> Below<'_, '_, L, R> {
 
     /// Hands the replica all pending outputs, including those that it causes meanwhile.
     fn hand_over(&mut self, replica: &mut R) {
-        while let Some(told) = self.told.pop_front() {
-            match told {
+        while let Some(output) = self.outputs.pop_front() {
+            match output {
                 Told::Entry(index, entry) => {
-                    self.seen.handed = index;
-                    self.seen.proposed += u64::from(entry.is_some());
+                    self.observed.handed = index;
+                    self.observed.proposed += u64::from(entry.is_some());
                     replica.on_entry(index, entry, &mut Context(self));
                 }
                 Told::State(index, state) => {
-                    self.seen.handed = index;
-                    self.seen.kept = (index, size_bytes(&state));
+                    self.observed.handed = index;
+                    self.observed.kept = (index, size_bytes(&state));
                     replica.on_state(index, state, &mut Context(self));
                 }
                 Told::Standing(standing) => {
-                    self.seen.standing = standing;
-                    self.seen.leads = standing.leader == Some(self.context.me());
+                    self.observed.standing = standing;
+                    self.observed.leads = standing.leader == Some(self.context.me());
                     replica.on_standing(&mut Context(self));
                 }
                 // No proposal is waiting for this.
@@ -222,7 +222,7 @@ impl<L: Log<R>, R: Replica> Below<'_, '_, L, R> {
     }
 }
 
-impl<L: Log<R>, R: Replica> Host<R> for Below<'_, '_, L, R> {
+impl<L: Log<R>, R: Replica> Host<R> for ReplicaHost<'_, '_, L, R> {
     fn me(&self) -> NodeId {
         self.context.me()
     }
@@ -264,21 +264,21 @@ impl<L: Log<R>, R: Replica> Host<R> for Below<'_, '_, L, R> {
     }
 
     fn standing(&self) -> Standing {
-        self.seen.standing
+        self.observed.standing
     }
 
     fn propose(&mut self, entry: R::Entry) -> Option<Index> {
-        let before = self.told.len();
+        let before = self.outputs.len();
         self.log(|log, context| log.on_input(Ask::Propose(entry), context));
-        let place = (before..self.told.len()).find(|place| matches!(self.told[*place], Told::Proposed(_)))?;
-        if let Some(Told::Proposed(index)) = self.told.remove(place) { Some(index) } else { None }
+        let place = (before..self.outputs.len()).find(|place| matches!(self.outputs[*place], Told::Proposed(_)))?;
+        if let Some(Told::Proposed(index)) = self.outputs.remove(place) { Some(index) } else { None }
     }
 
     /// Passes the state through bytes, as on the network or on a disk. So whatever is not serialized is lost.
     fn keep(&mut self, index: Index, state: R::State) {
         let bytes = postcard::to_allocvec(&state).expect("a state can be written");
         let state = postcard::from_bytes(&bytes).expect("a state can be read back from its bytes");
-        self.seen.kept = (index, bytes.len());
+        self.observed.kept = (index, bytes.len());
         self.log(|log, context| log.on_input(Ask::Keep(index, state), context));
     }
 }
@@ -291,8 +291,8 @@ impl<L: Log<R>, R: Replica> Node<L, R> {
         log: impl FnOnce(&mut L, &mut sim::Context<'_, L>),
         replica: impl FnOnce(&mut R, &mut Context<'_, R>),
     ) {
-        let Node { log: below, replica: above, seen } = self;
-        let mut node = Below { log: below, seen, context, told: VecDeque::new() };
+        let Node { log: below, replica: above, observed } = self;
+        let mut node = ReplicaHost { log: below, observed, context, outputs: VecDeque::new() };
         node.log(log);
         let Some(above) = above else { return };
         replica(above, &mut Context(&mut node));
@@ -309,14 +309,14 @@ impl<L: Log<R>, R: Replica> Process for Node<L, R> {
 
     fn boot(context: &mut sim::Context<'_, Self>) -> Self {
         let (mut log, config) = (None, context.config());
-        let told = context.within(&config.group, Message::Log, Timer::Log, |context| log = Some(L::boot(context)));
-        let (mut log, mut seen) = (log.expect("it has just been booted"), Seen::default());
-        let mut node = Below { log: &mut log, seen: &mut seen, context, told: told.into() };
+        let outputs = context.within(&config.group, Message::Log, Timer::Log, |context| log = Some(L::boot(context)));
+        let (mut log, mut observed) = (log.expect("it has just been booted"), Observed::default());
+        let mut node = ReplicaHost { log: &mut log, observed: &mut observed, context, outputs: outputs.into() };
         let mut replica = config.replica.is_some().then(|| R::boot(&mut Context(&mut node)));
         if let Some(replica) = &mut replica {
             node.hand_over(replica);
         }
-        Node { log, replica, seen }
+        Node { log, replica, observed }
     }
 
     fn on_message(&mut self, from: NodeId, message: Self::Message, context: &mut sim::Context<'_, Self>) {

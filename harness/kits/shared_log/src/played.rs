@@ -20,6 +20,9 @@ use crate::node::{Ask, Group, Told};
 use crate::replica::{Index, LEASE_MS, Standing};
 use crate::tail::Tail;
 
+#[doc(hidden)]
+pub use crate::compat::{Reign, Words};
+
 /// How often a leader asks for confirmation, and how soon a message that may be lost is resent, in milliseconds.
 const BEAT_MS: u64 = 50;
 
@@ -27,13 +30,13 @@ const BEAT_MS: u64 = 50;
 const UNAWARE_MS: u64 = 3 * LEASE_MS;
 
 /// What can be in a log.
-pub trait Words: Clone + fmt::Debug + Hash + Serialize + DeserializeOwned + 'static {}
+pub trait LogValue: Clone + fmt::Debug + Hash + Serialize + DeserializeOwned + 'static {}
 
-impl<T: Clone + fmt::Debug + Hash + Serialize + DeserializeOwned + 'static> Words for T {}
+impl<T: Clone + fmt::Debug + Hash + Serialize + DeserializeOwned + 'static> LogValue for T {}
 
 /// A leader's term: which node leads, and since when. A later term has a greater number.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Reign {
+pub struct Term {
     number: u32,
     leader: NodeId,
     since: Index,
@@ -43,7 +46,7 @@ pub struct Reign {
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Message<E, S> {
     /// A member has booted, with this id for the new boot.
-    Hello(Life),
+    Hello(BootId),
     /// The leader of this term asks whether it still leads. The second value is the sending time on its own clock.
     Beat(u32, u64),
     /// The leader still leads, and everything up to this index is committed.
@@ -51,17 +54,17 @@ pub enum Message<E, S> {
     /// The leader of this term proposes these entries after this index.
     Propose(u32, Index, Vec<E>),
     /// To a member with this boot id: these entries come after this index.
-    Entries(Life, Reign, Index, Vec<Option<E>>),
+    Entries(BootId, Term, Index, Vec<Option<E>>),
     /// A member with this boot id has received everything up to this index.
-    Has(Life, Index),
+    Has(BootId, Index),
     /// To a member with this boot id: a snapshot that replaces the entries up to this index.
-    State(Life, Reign, Index, S),
+    State(BootId, Term, Index, S),
     /// All entries up to this index have led to this state.
     Keep(Index, S),
 }
 
 /// A random id for one boot of a member. What the member said before a restart does not hold after it.
-type Life = u32;
+type BootId = u32;
 
 /// A node's part in the log.
 #[derive(Clone, Hash)]
@@ -87,8 +90,8 @@ pub enum Timer {
 #[derive(Clone, Hash)]
 pub struct Member<E> {
     keeper: NodeId,
-    life: Life,
-    reign: Option<Reign>,
+    boot_id: BootId,
+    term: Option<Term>,
     standing: Standing,
     /// The member has everything up to this index.
     has: Index,
@@ -103,17 +106,17 @@ pub struct Member<E> {
 #[derive(Clone, Hash)]
 pub struct Keeper<E, S> {
     members: Vec<NodeId>,
-    reign: Option<Reign>,
+    term: Option<Term>,
     log: Tail<E, S>,
     /// For each member: its boot id, and the index up to which it has everything.
-    has: Vec<(Life, Index)>,
+    has: Vec<(BootId, Index)>,
     /// For each member, the index up to which everything was sent to it.
     sent: Vec<Index>,
 }
 
 type Host<'a, E, S> = Context<'a, Played<E, S>>;
 
-impl<E: Words, S: Words> Process for Played<E, S> {
+impl<E: LogValue, S: LogValue> Process for Played<E, S> {
     type Message = Message<E, S>;
     type Timer = Timer;
     type Config = Group;
@@ -126,21 +129,21 @@ impl<E: Words, S: Words> Process for Played<E, S> {
         if context.me() == keeper {
             let (has, sent) = (vec![(0, 0); members.len()], vec![0; members.len()]);
             let members = members.clone();
-            return Played::Keeper(Keeper { members, reign: None, log: Tail::new(), has, sent });
+            return Played::Keeper(Keeper { members, term: None, log: Tail::new(), has, sent });
         }
-        let life = context.random().random_range(1..=Life::MAX);
+        let boot_id = context.random().random_range(1..=BootId::MAX);
         let (standing, proposed) = (Standing::default(), (0, Vec::new()));
-        let member = Member { keeper, life, reign: None, standing, has: 0, new: Vec::new(), proposed };
+        let member = Member { keeper, boot_id, term: None, standing, has: 0, new: Vec::new(), proposed };
         member.say_hello(context);
         Played::Member(member)
     }
 
     fn on_message(&mut self, from: NodeId, message: Message<E, S>, context: &mut Host<'_, E, S>) {
         match self {
-            Played::Member(member) => member.hear(message, context),
+            Played::Member(member) => member.on_message(message, context),
             Played::Keeper(keeper) => {
                 let member = keeper.members.iter().position(|member| *member == from);
-                keeper.hear(member.expect("only members talk to the keeper"), message, context);
+                keeper.on_message(member.expect("only members talk to the keeper"), message, context);
             }
         }
     }
@@ -148,9 +151,9 @@ impl<E: Words, S: Words> Process for Played<E, S> {
     fn on_timer(&mut self, timer: Timer, context: &mut Host<'_, E, S>) {
         match (self, timer) {
             (Played::Member(member), Timer::HandOver) => member.hand_over(context),
-            (Played::Member(member), _) if member.reign.is_none() => member.say_hello(context),
-            (Played::Member(member), _) => member.beat(context),
-            (Played::Keeper(keeper), Timer::Again) => keeper.push_again(context),
+            (Played::Member(member), _) if member.term.is_none() => member.say_hello(context),
+            (Played::Member(member), _) => member.send_heartbeat(context),
+            (Played::Keeper(keeper), Timer::Again) => keeper.resend_missing(context),
             (Played::Keeper(keeper), Timer::Silence) => keeper.appoint_next(context),
             (Played::Keeper(_), Timer::HandOver) => unreachable!("a keeper has no replica"),
         }
@@ -165,57 +168,57 @@ impl<E: Words, S: Words> Process for Played<E, S> {
     }
 }
 
-impl<E: Words> Member<E> {
-    fn say_hello<S: Words>(&self, context: &mut Host<'_, E, S>) {
-        context.send(self.keeper, Message::Hello(self.life));
+impl<E: LogValue> Member<E> {
+    fn say_hello<S: LogValue>(&self, context: &mut Host<'_, E, S>) {
+        context.send(self.keeper, Message::Hello(self.boot_id));
         context.set_timer(Timer::Again, BEAT_MS);
     }
 
-    fn leads<S: Words>(&self, context: &Host<'_, E, S>) -> Option<Reign> {
-        self.reign.filter(|reign| reign.leader == context.me())
+    fn leads<S: LogValue>(&self, context: &Host<'_, E, S>) -> Option<Term> {
+        self.term.filter(|term| term.leader == context.me())
     }
 
     /// Asks the keeper to confirm the leader, and resends what may have been lost.
-    fn beat<S: Words>(&self, context: &mut Host<'_, E, S>) {
-        let Some(reign) = self.leads(context) else { return };
-        context.send(self.keeper, Message::Beat(reign.number, context.elapsed_ms()));
+    fn send_heartbeat<S: LogValue>(&self, context: &mut Host<'_, E, S>) {
+        let Some(term) = self.leads(context) else { return };
+        context.send(self.keeper, Message::Beat(term.number, context.elapsed_ms()));
         if !self.proposed.1.is_empty() {
-            self.send_proposals(reign, context);
+            self.send_proposals(term, context);
         }
         context.set_timer(Timer::Again, BEAT_MS);
     }
 
     /// Sends all open proposals each time, so the order in which these messages arrive does not matter.
-    fn send_proposals<S: Words>(&self, reign: Reign, context: &mut Host<'_, E, S>) {
-        let (behind, entries) = self.proposed.clone();
-        context.send(self.keeper, Message::Propose(reign.number, behind, entries));
+    fn send_proposals<S: LogValue>(&self, term: Term, context: &mut Host<'_, E, S>) {
+        let (after_index, entries) = self.proposed.clone();
+        context.send(self.keeper, Message::Propose(term.number, after_index, entries));
     }
 
-    fn propose<S: Words>(&mut self, entry: E, context: &mut Host<'_, E, S>) {
-        let Some(reign) = self.leads(context) else { return };
+    fn propose<S: LogValue>(&mut self, entry: E, context: &mut Host<'_, E, S>) {
+        let Some(term) = self.leads(context) else { return };
         self.proposed.1.push(entry);
         context.output(Told::Proposed(self.proposed.0 + self.proposed.1.len() as Index));
-        self.send_proposals(reign, context);
+        self.send_proposals(term, context);
     }
 
-    fn hear<S: Words>(&mut self, message: Message<E, S>, context: &mut Host<'_, E, S>) {
+    fn on_message<S: LogValue>(&mut self, message: Message<E, S>, context: &mut Host<'_, E, S>) {
         match message {
-            Message::Confirmed(number, sent_ms, committed)
-                if self.reign.is_some_and(|reign| reign.number == number) =>
-            {
+            Message::Confirmed(number, sent_ms, committed) if self.term.is_some_and(|term| term.number == number) => {
                 let confirmed_ms = self.standing.confirmed_ms.max(Some(sent_ms));
-                self.stand(Standing { confirmed_ms, ..self.standing }, committed, context);
+                self.set_standing(Standing { confirmed_ms, ..self.standing }, committed, context);
             }
             // The keeper still has this member's id from an earlier boot.
-            Message::Entries(life, ..) | Message::State(life, ..) if life != self.life => self.say_hello(context),
-            Message::Entries(_, reign, behind, entries) => {
-                let standing = self.follow(reign, context);
-                let last = behind + entries.len() as Index;
-                self.stand(standing, last, context);
+            Message::Entries(boot_id, ..) | Message::State(boot_id, ..) if boot_id != self.boot_id => {
+                self.say_hello(context)
+            }
+            Message::Entries(_, term, after_index, entries) => {
+                let standing = self.follow(term, context);
+                let last = after_index + entries.len() as Index;
+                self.set_standing(standing, last, context);
                 let is_waiting = !self.new.is_empty();
-                for (index, entry) in (behind + 1..).zip(entries) {
+                for (index, entry) in (after_index + 1..).zip(entries) {
                     if index == self.has + 1 {
-                        self.take(index);
+                        self.advance_to(index);
                         self.new.push(entry);
                     }
                 }
@@ -224,23 +227,23 @@ impl<E: Words> Member<E> {
                     lag_ms if !is_waiting && !self.new.is_empty() => context.set_timer(Timer::HandOver, lag_ms),
                     _ => {}
                 }
-                context.send(self.keeper, Message::Has(self.life, self.has));
+                context.send(self.keeper, Message::Has(self.boot_id, self.has));
             }
-            Message::State(_, reign, index, state) => {
-                let standing = self.follow(reign, context);
-                self.stand(standing, index, context);
+            Message::State(_, term, index, state) => {
+                let standing = self.follow(term, context);
+                self.set_standing(standing, index, context);
                 if index > self.has {
                     self.hand_over(context);
-                    self.take(index);
+                    self.advance_to(index);
                     context.output(Told::State(index, state));
                 }
-                context.send(self.keeper, Message::Has(self.life, self.has));
+                context.send(self.keeper, Message::Has(self.boot_id, self.has));
             }
             _ => {}
         }
     }
 
-    fn hand_over<S: Words>(&mut self, context: &mut Host<'_, E, S>) {
+    fn hand_over<S: LogValue>(&mut self, context: &mut Host<'_, E, S>) {
         let first = self.has + 1 - self.new.len() as Index;
         for (index, entry) in (first..).zip(self.new.drain(..)) {
             context.output(Told::Entry(index, entry));
@@ -249,36 +252,36 @@ impl<E: Words> Member<E> {
 
     /// Notes that the member has everything up to this index. What it proposed up to there is in the log, or never will
     /// be.
-    fn take(&mut self, index: Index) {
+    fn advance_to(&mut self, index: Index) {
         self.has = index;
-        let (behind, entries) = &mut self.proposed;
-        if index > *behind {
-            entries.drain(..entries.len().min((index - *behind) as usize));
-            *behind = index;
+        let (after_index, entries) = &mut self.proposed;
+        if index > *after_index {
+            entries.drain(..entries.len().min((index - *after_index) as usize));
+            *after_index = index;
         }
     }
 
     /// Whether this member led until a moment ago, and is handed new entries before it learns who leads now. That
     /// happens only with an even boot id.
-    fn is_unaware<S: Words>(&self, reign: Reign, context: &Host<'_, E, S>) -> bool {
+    fn is_unaware<S: LogValue>(&self, term: Term, context: &Host<'_, E, S>) -> bool {
         let led_ms =
-            self.standing.confirmed_ms.filter(|_| self.leads(context).is_some() && reign.leader != context.me());
-        self.life.is_multiple_of(2) && led_ms.is_some_and(|led_ms| context.elapsed_ms() < led_ms + UNAWARE_MS)
+            self.standing.confirmed_ms.filter(|_| self.leads(context).is_some() && term.leader != context.me());
+        self.boot_id.is_multiple_of(2) && led_ms.is_some_and(|led_ms| context.elapsed_ms() < led_ms + UNAWARE_MS)
     }
 
     /// Follows this term if it is new, and returns the resulting standing.
-    fn follow<S: Words>(&mut self, reign: Reign, context: &mut Host<'_, E, S>) -> Standing {
-        if self.reign.is_some_and(|known| known.number >= reign.number) || self.is_unaware(reign, context) {
+    fn follow<S: LogValue>(&mut self, term: Term, context: &mut Host<'_, E, S>) -> Standing {
+        if self.term.is_some_and(|known| known.number >= term.number) || self.is_unaware(term, context) {
             return self.standing;
         }
-        self.reign = Some(reign);
-        self.proposed = (reign.since, Vec::new());
+        self.term = Some(term);
+        self.proposed = (term.since, Vec::new());
         context.cancel_timer(&Timer::Again);
-        self.beat(context);
-        Standing { leader: Some(reign.leader), since: reign.since, confirmed_ms: None, ..self.standing }
+        self.send_heartbeat(context);
+        Standing { leader: Some(term.leader), since: term.since, confirmed_ms: None, ..self.standing }
     }
 
-    fn stand<S: Words>(&mut self, standing: Standing, committed: Index, context: &mut Host<'_, E, S>) {
+    fn set_standing<S: LogValue>(&mut self, standing: Standing, committed: Index, context: &mut Host<'_, E, S>) {
         let standing = Standing { committed: committed.max(standing.committed), ..standing };
         if standing != self.standing {
             self.standing = standing;
@@ -287,45 +290,45 @@ impl<E: Words> Member<E> {
     }
 }
 
-impl<E: Words, S: Words> Keeper<E, S> {
-    fn place(&self, leader: NodeId) -> usize {
+impl<E: LogValue, S: LogValue> Keeper<E, S> {
+    fn member_index(&self, leader: NodeId) -> usize {
         self.members.iter().position(|member| *member == leader).expect("a member leads")
     }
 
-    fn hear(&mut self, member: usize, message: Message<E, S>, context: &mut Host<'_, E, S>) {
-        let reign = self.reign.filter(|reign| reign.leader == self.members[member]);
+    fn on_message(&mut self, member: usize, message: Message<E, S>, context: &mut Host<'_, E, S>) {
+        let term = self.term.filter(|term| term.leader == self.members[member]);
         match message {
-            Message::Hello(life) => {
+            Message::Hello(boot_id) => {
                 let (before, _) = self.has[member];
-                if before != life {
-                    (self.has[member], self.sent[member]) = ((life, 0), 0);
+                if before != boot_id {
+                    (self.has[member], self.sent[member]) = ((boot_id, 0), 0);
                 }
-                if self.reign.is_none() {
+                if self.term.is_none() {
                     self.appoint(member, context);
-                } else if reign.is_some() && before != 0 && before != life {
+                } else if term.is_some() && before != 0 && before != boot_id {
                     // The member was the leader, and has lost its state.
                     self.appoint_next(context);
                 }
-                self.push(member, context);
+                self.send_missing(member, context);
             }
-            Message::Beat(number, sent_ms) if reign.is_some_and(|reign| reign.number == number) => {
+            Message::Beat(number, sent_ms) if term.is_some_and(|term| term.number == number) => {
                 context.set_timer(Timer::Silence, LEASE_MS + 1);
                 context.send(self.members[member], Message::Confirmed(number, sent_ms, self.log.last()));
                 if self.lacks(member) {
-                    self.push(member, context);
+                    self.send_missing(member, context);
                 }
             }
-            Message::Beat(..) => self.push(member, context),
-            Message::Propose(number, behind, entries) if reign.is_some_and(|reign| reign.number == number) => {
-                let new = (self.log.last() - behind) as usize;
+            Message::Beat(..) => self.send_missing(member, context),
+            Message::Propose(number, after_index, entries) if term.is_some_and(|term| term.number == number) => {
+                let new = (self.log.last() - after_index) as usize;
                 self.log.entries.extend(entries.into_iter().skip(new).map(Some));
-                self.push(member, context);
+                self.send_missing(member, context);
             }
-            Message::Has(life, index) if self.has[member].0 == life => {
+            Message::Has(boot_id, index) if self.has[member].0 == boot_id => {
                 self.has[member].1 = index.max(self.has[member].1);
                 for other in 0..self.members.len() {
-                    if self.sent[other] < self.known(other) && (other == member || reign.is_some()) {
-                        self.push(other, context);
+                    if self.sent[other] < self.visible_index(other) && (other == member || term.is_some()) {
+                        self.send_missing(other, context);
                     }
                 }
             }
@@ -337,56 +340,56 @@ impl<E: Words, S: Words> Keeper<E, S> {
     }
 
     fn appoint_next(&mut self, context: &mut Host<'_, E, S>) {
-        let next = self.reign.map_or(0, |reign| self.place(reign.leader) + 1);
+        let next = self.term.map_or(0, |term| self.member_index(term.leader) + 1);
         self.appoint(next % self.members.len(), context);
     }
 
     fn appoint(&mut self, next: usize, context: &mut Host<'_, E, S>) {
-        let number = self.reign.map_or(0, |reign| reign.number) + 1;
+        let number = self.term.map_or(0, |term| term.number) + 1;
         self.log.entries.push(None);
-        let reign = Reign { number, leader: self.members[next], since: self.log.last() };
-        self.reign = Some(reign);
+        let term = Term { number, leader: self.members[next], since: self.log.last() };
+        self.term = Some(term);
         // The member learns that it leads before it gets the entries that it has missed.
-        let (life, has) = self.has[next];
-        context.send(reign.leader, Message::Entries(life, reign, has, Vec::new()));
+        let (boot_id, has) = self.has[next];
+        context.send(term.leader, Message::Entries(boot_id, term, has, Vec::new()));
         context.set_timer(Timer::Silence, LEASE_MS + 1);
         context.set_timer(Timer::Again, BEAT_MS);
     }
 
     /// The index up to which this member may know the log. No member knows of an entry before the leader does.
-    fn known(&self, member: usize) -> Index {
-        let Some(reign) = self.reign else { return 0 };
-        let leader = self.place(reign.leader);
-        if member == leader { self.log.last() } else { self.has[leader].1.max(reign.since - 1) }
+    fn visible_index(&self, member: usize) -> Index {
+        let Some(term) = self.term else { return 0 };
+        let leader = self.member_index(term.leader);
+        if member == leader { self.log.last() } else { self.has[leader].1.max(term.since - 1) }
     }
 
     fn lacks(&self, member: usize) -> bool {
-        self.has[member].1 < self.known(member)
+        self.has[member].1 < self.visible_index(member)
     }
 
     /// Sends a member what it lacks.
-    fn push(&mut self, member: usize, context: &mut Host<'_, E, S>) {
-        let Some(reign) = self.reign else { return };
-        let (to, (life, has)) = (self.members[member], self.has[member]);
+    fn send_missing(&mut self, member: usize, context: &mut Host<'_, E, S>) {
+        let Some(term) = self.term else { return };
+        let (to, (boot_id, has)) = (self.members[member], self.has[member]);
         match &self.log.state {
             Some((index, state)) if has < *index => {
                 self.sent[member] = *index;
-                context.send(to, Message::State(life, reign, *index, state.clone()))
+                context.send(to, Message::State(boot_id, term, *index, state.clone()))
             }
             _ => {
-                let known = self.known(member).max(has);
+                let known = self.visible_index(member).max(has);
                 self.sent[member] = known;
-                let entries = &self.log.behind(has)[..(known - has) as usize];
-                context.send(to, Message::Entries(life, reign, has, entries.to_vec()));
+                let entries = &self.log.entries_after(has)[..(known - has) as usize];
+                context.send(to, Message::Entries(boot_id, term, has, entries.to_vec()));
             }
         }
         context.set_timer(Timer::Again, BEAT_MS);
     }
 
-    fn push_again(&mut self, context: &mut Host<'_, E, S>) {
+    fn resend_missing(&mut self, context: &mut Host<'_, E, S>) {
         for member in 0..self.members.len() {
             if self.lacks(member) {
-                self.push(member, context);
+                self.send_missing(member, context);
             }
         }
     }
@@ -408,19 +411,19 @@ impl<E: fmt::Debug, S: fmt::Debug> fmt::Debug for Message<E, S> {
             Message::Hello(_) => out.write_str("hello"),
             Message::Beat(..) => out.write_str("heartbeat"),
             Message::Confirmed(.., committed) => write!(out, "confirmed; committed up to {committed}"),
-            Message::Propose(_, behind, entries) => {
+            Message::Propose(_, after_index, entries) => {
                 out.write_str("proposal")?;
-                (behind + 1..).zip(entries).try_for_each(|(index, entry)| write!(out, " {index}: {entry:?}"))
+                (after_index + 1..).zip(entries).try_for_each(|(index, entry)| write!(out, " {index}: {entry:?}"))
             }
-            Message::Entries(_, Reign { leader, since, .. }, behind, entries) => {
+            Message::Entries(_, Term { leader, since, .. }, after_index, entries) => {
                 write!(out, "log: {leader} leads since {since}")?;
-                (behind + 1..).zip(entries).try_for_each(|(index, entry)| match entry {
+                (after_index + 1..).zip(entries).try_for_each(|(index, entry)| match entry {
                     Some(entry) => write!(out, "; {index}: {entry:?}"),
                     None => write!(out, "; {index}: blank"),
                 })
             }
             Message::Has(_, index) => write!(out, "acknowledged up to {index}"),
-            Message::State(_, Reign { leader, since, .. }, index, state) => {
+            Message::State(_, Term { leader, since, .. }, index, state) => {
                 write!(out, "state: {leader} leads since {since}; up to {index} {state:?}")
             }
             Message::Keep(index, state) => write!(out, "keeps up to {index} {state:?}"),

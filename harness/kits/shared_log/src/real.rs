@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use sim::{Context, NodeId, Process};
 
 use crate::node::{Ask, Group, Told};
-use crate::played::Words;
+use crate::played::LogValue;
 use crate::replica::{Index, LEASE_MS, Standing};
 use crate::tail::Tail;
 
@@ -94,7 +94,7 @@ pub struct Real<E, S> {
 
 type Host<'a, E, S> = Context<'a, Real<E, S>>;
 
-impl<E: Words, S: Words> Process for Real<E, S> {
+impl<E: LogValue, S: LogValue> Process for Real<E, S> {
     type Message = Message<E, S>;
     type Timer = Timer;
     type Config = Group;
@@ -125,14 +125,14 @@ impl<E: Words, S: Words> Process for Real<E, S> {
         match message {
             Message::Later(view) if self.leads() && view > self.held.view => {
                 Self::peers(context).for_each(|peer| context.send(peer, Message::Leave(view)));
-                self.start(view, context);
+                self.start_view_change(view, context);
             }
             Message::Leave(view) if view > self.held.view && from == self.leader(self.held.led, context) => {
-                self.start(view, context);
+                self.start_view_change(view, context);
             }
             Message::Join(held, committed) if held.view >= self.held.view => {
-                if held.view > self.held.view && self.is_free(context) {
-                    self.start(held.view, context);
+                if held.view > self.held.view && self.may_change_view(context) {
+                    self.start_view_change(held.view, context);
                 }
                 if held.view > self.held.view {
                     return;
@@ -142,7 +142,7 @@ impl<E: Words, S: Words> Process for Real<E, S> {
                     return;
                 }
                 self.joined[sender] = Some((held, committed));
-                self.begin(context);
+                self.try_begin_view(context);
             }
             Message::Begin(Held { view, .. }, _) | Message::Append(view, ..) if view < self.held.view => {
                 context.send(from, Message::Later(self.held.view));
@@ -154,8 +154,10 @@ impl<E: Words, S: Words> Process for Real<E, S> {
                 }
                 self.follow(from, beat, context);
             }
-            Message::Append(view, behind, entries, beat) if view == self.held.led && behind <= self.held.log.last() => {
-                let known = (self.held.log.last() - behind) as usize;
+            Message::Append(view, after_index, entries, beat)
+                if view == self.held.led && after_index <= self.held.log.last() =>
+            {
+                let known = (self.held.log.last() - after_index) as usize;
                 if entries.len() > known {
                     self.held.log.entries.extend(entries.into_iter().skip(known));
                     self.save(context);
@@ -165,7 +167,7 @@ impl<E: Words, S: Words> Process for Real<E, S> {
             Message::Has(view, index, sent_ms) if self.leads() && view == self.held.view => {
                 let before = self.has[sender].unwrap_or_default();
                 self.has[sender] = Some((index.max(before.0), sent_ms.max(before.1)));
-                self.count(context);
+                self.advance_commit(context);
             }
             _ => {}
         }
@@ -173,10 +175,10 @@ impl<E: Words, S: Words> Process for Real<E, S> {
 
     fn on_timer(&mut self, timer: Timer, context: &mut Host<'_, E, S>) {
         match timer {
-            Timer::Beat if self.leads() => self.tell_all(context),
+            Timer::Beat if self.leads() => self.replicate(context),
             Timer::Beat => {}
             Timer::Silence => {
-                self.start(self.held.view + 1, context);
+                self.start_view_change(self.held.view + 1, context);
             }
         }
     }
@@ -187,7 +189,7 @@ impl<E: Words, S: Words> Process for Real<E, S> {
                 self.held.log.entries.push(Some(entry));
                 self.save(context);
                 context.output(Told::Proposed(self.held.log.last()));
-                self.tell_all(context);
+                self.replicate(context);
             }
             Ask::Propose(_) => {}
             Ask::Keep(index, state) => {
@@ -207,13 +209,13 @@ fn of_a_majority<T: Ord + Copy>(mut numbers: Vec<T>) -> T {
 }
 
 /// View changes.
-impl<E: Words, S: Words> Real<E, S> {
+impl<E: LogValue, S: LogValue> Real<E, S> {
     fn leader(&self, view: u32, context: &Host<'_, E, S>) -> NodeId {
         let members = &context.config().members;
         members[view as usize % members.len()]
     }
 
-    fn place(context: &Host<'_, E, S>) -> usize {
+    fn member_index(context: &Host<'_, E, S>) -> usize {
         context.config().members.iter().position(|member| *member == context.me()).expect("it is a member")
     }
 
@@ -223,7 +225,7 @@ impl<E: Words, S: Words> Real<E, S> {
 
     /// Whether this node has not heard from a leader for so long that there may be a new one. Clocks may be off by a
     /// thousandth.
-    fn is_free(&self, context: &Host<'_, E, S>) -> bool {
+    fn may_change_view(&self, context: &Host<'_, E, S>) -> bool {
         self.held.led == 0 || context.elapsed_ms() > self.heard_ms + LEASE_MS + 1
     }
 
@@ -233,17 +235,17 @@ impl<E: Words, S: Words> Real<E, S> {
     }
 
     /// There is no way back to an earlier view.
-    fn start(&mut self, view: u32, context: &mut Host<'_, E, S>) {
+    fn start_view_change(&mut self, view: u32, context: &mut Host<'_, E, S>) {
         self.held.view = view;
         self.save(context);
         self.has.clear();
         self.joined.fill(None);
-        self.stand(Standing { leader: None, confirmed_ms: None, ..self.standing }, context);
+        self.set_standing(Standing { leader: None, confirmed_ms: None, ..self.standing }, context);
         context.set_timer(Timer::Silence, CHANGE_MS + context.config().slack_ms);
         let leader = self.leader(self.held.view, context);
         if leader == context.me() {
-            self.joined[Self::place(context)] = Some((self.held.clone(), self.committed));
-            self.begin(context);
+            self.joined[Self::member_index(context)] = Some((self.held.clone(), self.committed));
+            self.try_begin_view(context);
         } else {
             context.send(leader, Message::Join(self.held.clone(), self.committed));
         }
@@ -251,7 +253,7 @@ impl<E: Words, S: Words> Real<E, S> {
 
     /// Becomes the leader if a majority has joined. It takes the longest log among the members that followed the latest
     /// leader.
-    fn begin(&mut self, context: &mut Host<'_, E, S>) {
+    fn try_begin_view(&mut self, context: &mut Host<'_, E, S>) {
         if self.joined.iter().flatten().count() <= self.joined.len() / 2 {
             return;
         }
@@ -266,28 +268,28 @@ impl<E: Words, S: Words> Real<E, S> {
         self.has = vec![None; self.joined.len()];
         context.cancel_timer(&Timer::Silence);
         let leader = Some(context.me());
-        self.stand(Standing { leader, since: self.held.since, confirmed_ms: None, ..self.standing }, context);
+        self.set_standing(Standing { leader, since: self.held.since, confirmed_ms: None, ..self.standing }, context);
         self.commit(committed, context);
-        self.tell_all(context);
+        self.replicate(context);
     }
 }
 
 /// Normal operation, while there is a leader.
-impl<E: Words, S: Words> Real<E, S> {
+impl<E: LogValue, S: LogValue> Real<E, S> {
     fn save(&self, context: &mut Host<'_, E, S>) {
         context.disk().write(DISK, &self.held);
         context.disk().sync();
     }
 
-    fn tell_all(&mut self, context: &mut Host<'_, E, S>) {
+    fn replicate(&mut self, context: &mut Host<'_, E, S>) {
         let (last, sent_ms) = (self.held.log.last(), context.elapsed_ms());
-        self.has[Self::place(context)] = Some((last, sent_ms));
+        self.has[Self::member_index(context)] = Some((last, sent_ms));
         let beat = Beat { committed: self.committed, sent_ms };
         let (members, me) = (&context.config().members, context.me());
         for (member, has) in members.iter().zip(&self.has).filter(|(member, _)| **member != me) {
             let message = match has {
                 Some((index, _)) if index + 1 >= self.held.log.first() => {
-                    let lacks = self.held.log.behind(*index);
+                    let lacks = self.held.log.entries_after(*index);
                     Message::Append(self.held.view, *index, lacks.to_vec(), beat)
                 }
                 _ => Message::Begin(self.held.clone(), beat),
@@ -303,28 +305,28 @@ impl<E: Words, S: Words> Real<E, S> {
         self.has.clear();
         context.set_timer(Timer::Silence, SILENCE_MS + context.config().slack_ms);
         context.send(leader, Message::Has(self.held.view, self.held.log.last(), sent_ms));
-        self.stand(Standing { leader: Some(leader), since: self.held.since, ..self.standing }, context);
+        self.set_standing(Standing { leader: Some(leader), since: self.held.since, ..self.standing }, context);
         self.commit(committed.min(self.held.log.last()), context);
     }
 
     /// Commits the log as far as a majority has it, if that includes an entry of this view.
-    fn count(&mut self, context: &mut Host<'_, E, S>) {
+    fn advance_commit(&mut self, context: &mut Host<'_, E, S>) {
         let has: Vec<(Index, u64)> = self.has.iter().map(|has| has.unwrap_or_default()).collect();
         let committed = of_a_majority(has.iter().map(|(index, _)| *index).collect());
         let confirmed_ms = of_a_majority(has.iter().map(|(_, sent_ms)| *sent_ms).collect());
         self.heard_ms = self.heard_ms.max(confirmed_ms);
         let is_news = committed > self.committed && committed >= self.held.since;
-        self.stand(Standing { confirmed_ms: Some(confirmed_ms), ..self.standing }, context);
+        self.set_standing(Standing { confirmed_ms: Some(confirmed_ms), ..self.standing }, context);
         if is_news {
             self.commit(committed, context);
-            self.tell_all(context);
+            self.replicate(context);
         }
     }
 
     /// Hands the replica the committed entries that it has not seen yet.
     fn commit(&mut self, committed: Index, context: &mut Host<'_, E, S>) {
         self.committed = self.committed.max(committed).max(self.held.log.first() - 1);
-        self.stand(Standing { committed: self.committed, ..self.standing }, context);
+        self.set_standing(Standing { committed: self.committed, ..self.standing }, context);
         if let Some((index, state)) = &self.held.log.state
             && self.handed < *index
         {
@@ -332,13 +334,13 @@ impl<E: Words, S: Words> Real<E, S> {
             context.output(Told::State(*index, state.clone()));
         }
         while self.handed < self.committed {
-            let entry = self.held.log.behind(self.handed)[0].clone();
+            let entry = self.held.log.entries_after(self.handed)[0].clone();
             self.handed += 1;
             context.output(Told::Entry(self.handed, entry));
         }
     }
 
-    fn stand(&mut self, standing: Standing, context: &mut Host<'_, E, S>) {
+    fn set_standing(&mut self, standing: Standing, context: &mut Host<'_, E, S>) {
         if standing != self.standing {
             self.standing = standing;
             context.output(Told::Standing(standing));
@@ -353,10 +355,10 @@ impl<E: fmt::Debug, S: fmt::Debug> fmt::Debug for Message<E, S> {
             Message::Leave(view) => write!(out, "leaves for view {view}"),
             Message::Join(Held { view, log, .. }, _) => write!(out, "joins view {view} with {:?}", log.entries),
             Message::Begin(Held { view, log, .. }, _) => write!(out, "view {view} begins with {:?}", log.entries),
-            Message::Append(_, behind, entries, _) if entries.is_empty() => {
-                write!(out, "heartbeat; nothing after {behind}")
+            Message::Append(_, after_index, entries, _) if entries.is_empty() => {
+                write!(out, "heartbeat; nothing after {after_index}")
             }
-            Message::Append(_, behind, entries, _) => write!(out, "log behind {behind}: {entries:?}"),
+            Message::Append(_, after_index, entries, _) => write!(out, "log behind {after_index}: {entries:?}"),
             Message::Has(_, index, _) => write!(out, "acknowledged up to {index}"),
         }
     }

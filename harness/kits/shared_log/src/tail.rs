@@ -30,7 +30,7 @@ impl<E, S> Tail<E, S> {
     }
 
     /// The entries after an index. The index must be that of the snapshot or a later one.
-    pub fn behind(&self, index: Index) -> &[Option<E>] {
+    pub fn entries_after(&self, index: Index) -> &[Option<E>] {
         &self.entries[(index + 1 - self.first()) as usize..]
     }
 

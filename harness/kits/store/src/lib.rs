@@ -2,11 +2,15 @@
 //!
 //! - [`Request`]: what a client asks for, with its id ([`RequestId`]).
 //! - [`Assignment`]: which group owns which part of the store ([`Shard`]).
-//! - [`patient`]: clients that retry until they are answered.
+//! - [`retrying`]: clients that retry until they are answered.
 
-pub mod patient;
+mod compat;
 mod request;
+pub mod retrying;
 mod shards;
 
 pub use request::{Operation, Request, RequestId, Short};
 pub use shards::{Assignment, SHARDS, Shard, shard_of};
+
+#[doc(hidden)]
+pub use compat::patient;

@@ -17,10 +17,10 @@ use crate::RequestId;
 pub const RETRY_MS: u64 = 100;
 
 /// How many requests a client queues at most while it waits for an answer.
-const PATIENCE: u32 = 3;
+const MAX_QUEUED: u32 = 3;
 
 /// How long a client needs to follow a redirect to another node, in milliseconds.
-const TURN_MS: u64 = 10;
+const REDIRECT_MS: u64 = 10;
 
 /// What an output means to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +32,7 @@ pub enum Reply {
 }
 
 /// Clients that retry until they are answered.
-pub trait Patient: Workload + Sized {
+pub trait RetryingWorkload: Workload + Sized {
     /// How soon after the last fault every client must have an answer, in milliseconds.
     const PATIENCE_MS: u64;
 
@@ -48,8 +48,8 @@ pub trait Patient: Workload + Sized {
 
 /// What all clients remember. A history keeps one tally, so a workload with a tally of its own makes this a part of it.
 #[derive(Default)]
-pub struct Memories {
-    clients: BTreeMap<u16, Memory>,
+pub struct ClientStates {
+    clients: BTreeMap<u16, ClientState>,
     /// When each request was last sent to each node, in milliseconds.
     asked_ms: BTreeMap<(RequestId, NodeId), u64>,
     answered: BTreeSet<RequestId>,
@@ -59,18 +59,18 @@ pub struct Memories {
 
 /// What a client remembers.
 #[derive(Clone, Default)]
-struct Memory {
+struct ClientState {
     /// The last request that is answered.
     answered: Option<RequestId>,
     /// The unanswered request, and when and to which node the client last sent it.
     open: Option<(RequestId, u64, NodeId)>,
     /// When the client can follow a redirect, and to which node.
-    turn: Option<(u64, NodeId)>,
+    redirect: Option<(u64, NodeId)>,
     /// The nodes that the client has tried for the open request, least recently tried first.
     tried: Vec<NodeId>,
 }
 
-impl<W: Patient> Tally<W> for Memories {
+impl<W: RetryingWorkload> Tally<W> for ClientStates {
     fn see(&mut self, noted: &TimedFact<W>) {
         match &noted.fact {
             Fact::Asked(input) => {
@@ -84,14 +84,14 @@ impl<W: Patient> Tally<W> for Memories {
                     let is_again = client.open.is_some_and(|(open, ..)| open == id);
                     client.tried.retain(|tried| is_again && *tried != noted.node);
                     client.tried.push(noted.node);
-                    (client.open, client.turn) = (Some((id, noted.at_ms(), noted.node)), None);
+                    (client.open, client.redirect) = (Some((id, noted.at_ms(), noted.node)), None);
                 }
             }
             Fact::Told(output) => {
                 let (id, reply) = W::reply(output);
                 let client = self.clients.entry(id.client).or_default();
                 if let Reply::Elsewhere(other) = reply {
-                    client.turn = other.map(|other| (noted.at_ms() + TURN_MS, other));
+                    client.redirect = other.map(|other| (noted.at_ms() + REDIRECT_MS, other));
                     return;
                 }
                 client.answered = client.answered.max(Some(id));
@@ -105,37 +105,37 @@ impl<W: Patient> Tally<W> for Memories {
 }
 
 /// The last request of a client that was answered.
-pub fn answered<W: Patient>(client: u16, history: &History<W>) -> Option<RequestId> {
-    history.tally(|all: &Memories| all.clients.get(&client)?.answered)
+pub fn answered<W: RetryingWorkload>(client: u16, history: &History<W>) -> Option<RequestId> {
+    history.tally(|all: &ClientStates| all.clients.get(&client)?.answered)
 }
 
 /// When this request was last sent to that node, in milliseconds.
-pub fn asked_ms<W: Patient>(id: RequestId, node: NodeId, history: &History<W>) -> Option<u64> {
-    history.tally(|all: &Memories| all.asked_ms.get(&(id, node)).copied())
+pub fn asked_ms<W: RetryingWorkload>(id: RequestId, node: NodeId, history: &History<W>) -> Option<u64> {
+    history.tally(|all: &ClientStates| all.asked_ms.get(&(id, node)).copied())
 }
 
 /// Whether the last fact is an answer, and no client waits for another answer.
-pub fn is_everybody_answered<W: Patient>(history: &History<W>) -> bool {
+pub fn is_everybody_answered<W: RetryingWorkload>(history: &History<W>) -> bool {
     let is_reply = |fact: &Fact<W>| matches!(fact, Fact::Told(output) if W::reply(output).1 == Reply::Answer);
     history.facts.last().is_some_and(|noted| is_reply(&noted.fact))
-        && history.tally(|all: &Memories| all.waiting.is_empty())
+        && history.tally(|all: &ClientStates| all.waiting.is_empty())
 }
 
 /// A client sends a request, first to this node, and retries until it is answered. It makes no other request before
 /// that. If it has moved on to a later request before it got to this one, it skips this one.
-pub fn ask<W: Patient>(request: W::Input, first: NodeId, history: &History<W>) -> Step<W> {
+pub fn ask<W: RetryingWorkload>(request: W::Input, first: NodeId, history: &History<W>) -> Step<W> {
     let is_up = |node| history.view(node, history.facts.len()).is_some();
-    history.tally(|all: &Memories| all.ask(request, first, is_up, history))
+    history.tally(|all: &ClientStates| all.ask(request, first, is_up, history))
 }
 
-impl Memories {
+impl ClientStates {
     /// Whether this request has been answered.
     pub fn is_answered(&self, id: RequestId) -> bool {
         self.answered.contains(&id)
     }
 
     /// The next step of a client that [asks](ask), given which nodes are up.
-    pub fn ask<W: Patient>(
+    pub fn ask<W: RetryingWorkload>(
         &self,
         request: W::Input,
         first: NodeId,
@@ -143,8 +143,8 @@ impl Memories {
         history: &History<W>,
     ) -> Step<W> {
         let id = W::id(&request).expect("a client asks");
-        let memory = self.clients.get(&id.client).cloned();
-        let Memory { answered, open, turn, tried } = memory.unwrap_or_default();
+        let state = self.clients.get(&id.client).cloned();
+        let ClientState { answered, open, redirect, tried } = state.unwrap_or_default();
         let servers = W::servers(&request, first, history);
         let from = |first: NodeId| {
             servers.clone().cycle().skip(first.index() - servers.start).take(servers.len()).map(NodeId::new)
@@ -152,9 +152,9 @@ impl Memories {
         let is_up = |node: &NodeId| is_up(*node);
         let next = match open {
             _ if answered >= Some(id) => return Step::Skip,
-            Some((open, ..)) if open.number + PATIENCE < id.number => return Step::Skip,
+            Some((open, ..)) if open.number + MAX_QUEUED < id.number => return Step::Skip,
             Some((open, ..)) if open < id => {
-                return Step::Repeat { at_ms: history.now_ms + 2 * TURN_MS, node: first, request };
+                return Step::Repeat { at_ms: history.now_ms + 2 * REDIRECT_MS, node: first, request };
             }
             Some((open, ..)) if open > id => return Step::Skip,
             Some((_, asked_ms, asked)) => {
@@ -164,7 +164,7 @@ impl Memories {
                 let next = || from(asked).skip(1).chain([asked]).filter(is_up).min_by_key(last);
                 let later = || Some((asked_ms + RETRY_MS, next()?));
                 // A redirect may name any node, even one that must not be asked for this.
-                turn.filter(|(_, other)| is_up(other) && servers.contains(&other.index())).or_else(later)
+                redirect.filter(|(_, other)| is_up(other) && servers.contains(&other.index())).or_else(later)
             }
             None => from(first).find(is_up).map(|node| (0, node)),
         };
@@ -173,8 +173,8 @@ impl Memories {
 }
 
 /// A duplicate of a request arrives long after the request was answered. It was in flight all that time.
-pub fn late<W: Patient>(request: &W::Input, history: &History<W>) -> Step<W> {
-    let is_answered = W::id(request).is_some_and(|id| history.tally(|all: &Memories| all.is_answered(id)));
+pub fn late<W: RetryingWorkload>(request: &W::Input, history: &History<W>) -> Step<W> {
+    let is_answered = W::id(request).is_some_and(|id| history.tally(|all: &ClientStates| all.is_answered(id)));
     if is_answered { Step::Ask(request.clone()) } else { Step::Skip }
 }
 
@@ -186,7 +186,7 @@ pub struct Answered {
     done: BTreeSet<RequestId>,
 }
 
-impl<W: Patient<Input: fmt::Display>> Rule<W> for Answered {
+impl<W: RetryingWorkload<Input: fmt::Display>> Rule<W> for Answered {
     fn see(&mut self, _: NodeId, fact: &Fact<W>) -> Verdict {
         match fact {
             Fact::Asked(input) => {

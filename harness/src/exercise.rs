@@ -41,7 +41,9 @@ pub use scenario::{Draw, Scenario, Usual};
 pub use table::Spec;
 pub(crate) use test::PromiseTest;
 pub use values::PropertyTest;
-pub use world::{Judge, Promise, World};
+pub use world::{Judge, World};
 
 #[doc(hidden)]
 pub use crate::compat::names::{Ask, Law};
+#[doc(hidden)]
+pub use crate::compat::promise::Promise;

@@ -2,5 +2,6 @@
 //! without a warning. Each item is hidden from the documentation, and exported at the path that it had.
 
 pub(crate) mod names;
+pub(crate) mod promise;
 pub mod stage;
 pub(crate) mod table;

@@ -7,12 +7,11 @@ use std::ops::{Range, RangeFrom, RangeInclusive};
 
 use proptest::strategy::Strategy;
 
-use crate::exercise::numbering::Depth;
 use crate::exercise::released::Released;
 use crate::exercise::table::{self, Runs, Spec};
 use crate::exercise::value_table::{self, ValueCheck};
 use crate::exercise::values::Rule;
-use crate::exercise::{Check, Promise, World};
+use crate::exercise::{Check, World};
 
 /// Whether a scenario draws the run with an index.
 pub(crate) type Claim = Box<dyn Fn(u64) -> bool + Send + Sync>;
@@ -129,13 +128,6 @@ impl<W: World> Spec<W> {
             Some(Added::Triggered) => own.triggered.iter_mut().for_each(|pending| pending.check = check),
         }
         self
-    }
-}
-
-impl<W: World> From<Promise<W>> for Spec<W> {
-    fn from(Promise { name, schedules, needs, draw, judge }: Promise<W>) -> Self {
-        let promise = table::promise(name, judge, needs).numbered(schedules);
-        promise.scenario("own", Depth::Whole, (0..).into(), Box::new(draw))
     }
 }
 

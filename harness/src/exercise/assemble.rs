@@ -8,28 +8,12 @@ use super::table::{self, Spec};
 use super::test::PromiseTest;
 use super::trigger_world::TriggerWorld;
 use super::triggered_runs::PromiseTests;
-use super::world::{Promise, World};
+use super::world::World;
 use crate::play::Playable;
 use crate::processes::{Clients, Nodes, Playground, Steerable, Workload};
 use crate::real::RealRunSpec;
 
 impl Exercise {
-    /// As [`from_node_table`](Exercise::from_node_table), for promises with one generator each.
-    pub fn of_nodes<X: Workload>(
-        chapter: &'static str,
-        id: &'static str,
-        nodes: Nodes<X>,
-        promises: Vec<Promise<Clients<X>>>,
-        playground: Playground<X>,
-    ) -> Self {
-        Exercise::from_node_table(chapter, id, nodes, promises.into_iter().map(Spec::from).collect(), playground)
-    }
-
-    /// As [`from_table`](Exercise::from_table), for promises with one generator each.
-    pub fn in_world<W: World>(chapter: &'static str, id: &'static str, world: W, promises: Vec<Promise<W>>) -> Self {
-        Exercise::from_table(chapter, id, world, promises.into_iter().map(Spec::from).collect())
-    }
-
     /// An exercise whose promises are about nodes and their [`Clients`], and which a person can steer. A play is judged
     /// by the promises that the playground lists, and by those that are [played](Spec::played).
     ///

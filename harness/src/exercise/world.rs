@@ -6,7 +6,7 @@ use explore::{Evidence, Lowered, Plan, Resolved, Verdict};
 use sim::crash_point::CrashPoint;
 use sim::{Choice, Trace};
 
-use super::scenario::{Draw, Scenario};
+use super::scenario::Scenario;
 use crate::async_run::Played;
 
 /// The environment in which a schedule is played.
@@ -65,17 +65,3 @@ pub trait World: Send + Sync + 'static {
 
 /// The function with which a promise judges what was seen.
 pub type Judge<S> = fn(&S, &mut Evidence) -> Verdict;
-
-/// A promise with one generator for all its runs. In a [`table`](super::table), each kind of run has a name.
-pub struct Promise<W: World> {
-    /// A sentence as an identifier, the same in tests, reports, lessons and mutants.
-    pub name: &'static str,
-    /// How many schedules are needed for a verdict.
-    pub schedules: u64,
-    /// What must have happened at least once, or there is no verdict.
-    pub needs: &'static [&'static str],
-    /// Generates a schedule that tests the promise.
-    pub draw: fn(&mut Draw) -> Plan<W::Setup, W::Entry>,
-    /// Judges what was seen. May count evidence of its own.
-    pub judge: Judge<W::Seen>,
-}

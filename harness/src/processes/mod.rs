@@ -46,9 +46,11 @@ pub use explore::data::Data;
 pub use fact::{Fact, Rule, Seen};
 pub use history::{Entry, History, Run, Scenarios, Schedule, Sends, Step, Tally, TimedFact, Workload};
 pub(crate) use playground::verdict_of;
-pub use playground::{Allow, Menu, NO_PAUSES, Playground, as_in_check, no_verdict};
+pub use playground::{Allow, Menu, NO_PAUSES, Playground, no_verdict};
 pub use script::{Limited, Limits, Script, WALL_START_MS};
 pub(crate) use steered::Steerable;
 
 #[doc(hidden)]
 pub use crate::compat::names::{Noted, witness};
+#[doc(hidden)]
+pub use crate::compat::promise::as_in_check;

@@ -9,9 +9,8 @@ use explore::{Evidence, Verdict};
 use sim::NodeId;
 
 use super::aimed::{Act, Aimed};
-use super::clients::Clients;
 use super::history::{Entry, History, Schedule, Workload};
-use crate::exercise::{Judge, Promise};
+use crate::exercise::Judge;
 
 /// The [limits](Playground::limits) of an exercise whose nodes must answer at once.
 pub const NO_PAUSES: &str = "No node is paused: each node has to answer at the instant at which it is asked.";
@@ -102,18 +101,6 @@ pub(crate) fn verdict_of<Seen>(judge: Judge<Seen>, seen: &Seen) -> Option<Verdic
     let mut evidence = Evidence::default();
     let verdict = judge(seen, &mut evidence);
     (evidence.of(NO_VERDICT) == 0).then_some(verdict)
-}
-
-/// These promises with the same judges as in `check`. The judges must not rely on anything that a player could take
-/// away.
-///
-/// # Panics
-///
-/// If one of the promises is not among `all`.
-pub fn as_in_check<X: Workload>(all: &[Promise<Clients<X>>], names: &[&str]) -> Vec<(&'static str, Judge<History<X>>)> {
-    let promise =
-        |name: &&str| all.iter().find(|promise| promise.name == *name).expect("it is named as its promise is");
-    names.iter().map(promise).map(|promise| (promise.name, promise.judge)).collect()
 }
 
 /// What a menu is made from.

@@ -131,6 +131,32 @@ pub fn unless_todo<T>(work: impl FnOnce() -> T) -> Option<T> {
     None
 }
 
+/// The payload with which a checker unwinds when it has reached its limits.
+struct GivenUp;
+
+/// Ends a rule whose checker has reached its limits. It is a panic like any other, except to [`unless_given_up`].
+#[track_caller]
+pub(crate) fn give_up(why: &str) -> ! {
+    let location = panic::Location::caller();
+    // Only a panic with a text is reported with its message, and only a payload of its own can be recognised.
+    let _ = panic::catch_unwind(|| panic!("a checker has given up at {location}: {why}"));
+    panic::resume_unwind(Box::new(GivenUp))
+}
+
+/// The result of a rule, or `None` if its checker [gives up](give_up).
+///
+/// # Panics
+///
+/// If the rule panics for another reason, which is a bug of the rule.
+pub(crate) fn unless_given_up<T>(rule: impl FnOnce() -> T) -> Option<T> {
+    let (result, panics) = watch(|| match panic::catch_unwind(AssertUnwindSafe(rule)) {
+        Ok(result) => Some(result),
+        Err(payload) if payload.is::<GivenUp>() => None,
+        Err(payload) => panic::resume_unwind(payload),
+    });
+    result.unwrap_or_else(|| panic!("a rule has panicked: {}", panics.last().map(Panic::describe).unwrap_or_default()))
+}
+
 /// Records a panic of the learner's code in another process.
 pub fn record_elsewhere(panic: Panic) {
     SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(panic);
@@ -193,6 +219,15 @@ mod tests {
         assert_eq!(panics[0].message, "no luck");
         assert!(panics[0].place.contains("panics.rs:"), "{}", panics[0].place);
         assert!(!panics[0].is_todo());
+    }
+
+    #[test]
+    fn a_checker_that_gives_up_has_no_result_and_a_bug_of_a_rule_is_not_hidden() {
+        assert_eq!(unless_given_up(|| 7), Some(7));
+        assert_eq!(unless_given_up::<u8>(|| give_up("too many steps")), None);
+        let (result, panics) = watch(|| unless_given_up::<u8>(|| panic!("a bug")));
+        assert_eq!(result, None);
+        assert!(panics.iter().any(|it| it.message.starts_with("a rule has panicked: `a bug` at ")), "{panics:?}");
     }
 
     #[test]

@@ -106,7 +106,7 @@ impl<W: World> PromiseTest<W> {
         let invariants = self.invariants.iter().filter(|it| !entries.iter().any(it.is_exempt));
         let mut rules = invariants.flat_map(|it| &it.rules);
         // As in a play, a checker may give up on many pending requests. Then its rule has no verdict.
-        let mut verdict = |rule: Judge<W::Seen>| panics::watch(|| rule(seen, evidence)).0.unwrap_or(Ok(()));
+        let mut verdict = |rule: Judge<W::Seen>| panics::unless_given_up(|| rule(seen, evidence)).unwrap_or(Ok(()));
         rules.try_for_each(|(name, rule)| verdict(*rule).map_err(|breach| breach.of_promise(name)))
     }
 

@@ -17,6 +17,7 @@ use sim::{NodeId, Protocol};
 
 use super::fact::{Fact, Rule, Seen};
 use super::history::{History, Workload};
+use crate::panics;
 
 #[doc(hidden)]
 pub use crate::compat::names::Served;
@@ -147,7 +148,7 @@ fn first_unexplained_answer<X: LinearizableWorkload>(seen: &[Seen<'_, X>]) -> Op
         linearizability::Verdict::Linearizable(_) => return None,
         linearizability::Verdict::NotLinearizable(why) => why,
         linearizability::Verdict::Undecided { steps } => {
-            unreachable!("a history of a few dozen operations took {steps} steps")
+            panics::give_up(&format!("a history of a few dozen operations took {steps} steps"))
         }
     };
     let culprit = why.culprit();

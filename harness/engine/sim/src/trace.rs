@@ -4,6 +4,8 @@
 //! two runs of the same schedule apart, so a world must not record addresses, wall-clock time or anything else that is
 //! nondeterministic.
 
+use std::collections::BTreeSet;
+
 use crate::choice::Fnv;
 use crate::crash_point::Passed;
 use crate::inspect::Inspection;
@@ -18,6 +20,8 @@ pub struct Trace {
     pub lanes: Vec<String>,
     /// The events in time order. Events of the same instant are in the order in which they were recorded.
     pub events: Vec<Event>,
+    /// Which of the events are notes that a [timer has fired](Trace::timer_fired). It is not part of the fingerprint.
+    pub timer_events: BTreeSet<EventId>,
     /// What the nodes held meanwhile. It is not part of the fingerprint.
     pub inspection: Inspection,
     /// Where one more crash is worth trying. It is not part of the fingerprint.
@@ -99,6 +103,16 @@ impl Trace {
         self.push(at_us, lane, Kind::Note { text: text.into(), tone })
     }
 
+    /// A timer fires. `timer` describes it; a quiet trace does not read that.
+    pub fn timer_fired(&mut self, at_us: u64, lane: Lane, timer: &str) -> EventId {
+        if self.quiet {
+            return self.note(at_us, lane, Tone::Plain, String::new());
+        }
+        let id = self.note(at_us, lane, Tone::Plain, format!("timer {timer}"));
+        self.timer_events.insert(id);
+        id
+    }
+
     /// Adds a note that something should have happened by this time, and did not. Later events move up by one index, so
     /// use this only for a run that has ended. On [`Lane::WORLD`] the note is about the run as a whole.
     pub fn missing(&mut self, by_us: u64, lane: Lane, text: impl Into<String>) -> EventId {
@@ -112,6 +126,8 @@ impl Trace {
         };
         self.events[place..].rotate_right(usize::from(!self.quiet));
         self.inspection.make_room(EventId(place as u32));
+        let later_timers = self.timer_events.split_off(&EventId(place as u32));
+        self.timer_events.extend(later_timers.into_iter().map(|timer| EventId(timer.0 + 1)));
         if self.quiet { id } else { EventId(place as u32) }
     }
 
@@ -199,6 +215,29 @@ mod tests {
             missing.0
         };
         assert_eq!([500, 2_000, 2_500, 3_000, 4_000].map(at), [0, 2, 2, 3, 3]);
+    }
+
+    #[test]
+    fn a_timer_has_the_event_and_the_fingerprint_of_a_plain_note() {
+        for empty in [Trace::new(["n1"]), Trace::new(["n1"]).quietly()] {
+            let mut with_timer = empty.clone();
+            let mut with_note = empty;
+            with_timer.timer_fired(5, Lane(0), "Retry");
+            with_note.note(5, Lane(0), Tone::Plain, "timer Retry");
+            assert_eq!(with_timer.events, with_note.events);
+            assert_eq!(with_timer.fingerprint(), with_note.fingerprint());
+            assert!(with_note.timer_events.is_empty());
+        }
+    }
+
+    #[test]
+    fn timers_move_with_their_events_when_a_note_is_inserted() {
+        let mut trace = Trace::new(["n1"]);
+        for at_us in [1_000, 3_000, 4_000] {
+            trace.timer_fired(at_us, Lane(0), "Retry");
+        }
+        trace.missing(2_000, Lane(0), "nothing");
+        assert_eq!(trace.timer_events, BTreeSet::from([0, 2, 3].map(EventId)));
     }
 
     fn trace(label: &str, at_us: u64) -> Trace {

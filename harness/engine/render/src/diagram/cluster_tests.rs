@@ -196,7 +196,7 @@ fn what_repeats_is_told_in_short_where_there_is_too_much() {
     }
     trace.note(601_000, N2, Tone::Plain, "asks");
     for tick in 0..20 {
-        trace.note(610_000 + tick * 10_000, N2, Tone::Plain, "timer fires");
+        trace.timer_fired(610_000 + tick * 10_000, N2, "fires");
     }
     let focus = trace.note(900_000, N2, Tone::Bad, "follows nobody");
     assert_drawn(

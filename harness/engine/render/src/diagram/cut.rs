@@ -36,6 +36,8 @@ pub(crate) struct Shown<'a> {
     pub lives: Vec<(EventId, Lane, Life)>,
     /// The lanes that are down when the run begins.
     pub down_at_first: BTreeSet<Lane>,
+    /// The events of the trace at which a timer fires.
+    pub timer_events: &'a BTreeSet<EventId>,
     columns: BTreeMap<Lane, usize>,
 }
 
@@ -81,6 +83,7 @@ impl<'a> Shown<'a> {
         };
         Shown {
             down_at_first: down_at_first(trace),
+            timer_events: &trace.timer_events,
             lanes: lanes.collect(),
             lives: numbered().filter_map(life).collect(),
             columns: used.iter().copied().zip(0..).collect(),

@@ -41,7 +41,7 @@ pub(super) fn row(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
             return lines.into_iter().map(Canvas::finish).collect();
         }
         What::Mark { lanes, mark, .. } => {
-            lanes.iter().for_each(|lane| lines[0].put(layout.lanes[*lane].x, *mark, style(row)));
+            lanes.iter().for_each(|lane| lines[0].put(layout.lanes[*lane].x, mark.as_char(), style(row)));
         }
         What::Message { from, to, part, .. } => arrow(&mut lines[0], layout, row, (*from, *to), part),
         What::Many { lane, others, way, .. } => rays(&mut lines[0], layout, row, *lane, others, way),

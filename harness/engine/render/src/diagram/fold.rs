@@ -105,10 +105,6 @@ fn is_the_subject(row: &Row) -> bool {
     row.focus || row.because
 }
 
-fn is_a_timer(row: &Row) -> bool {
-    text(row).starts_with("timer ")
-}
-
 /// The worth of each row by what it shows.
 fn worths(rows: &[Row], keys: &[Key], causes: &BTreeMap<MessageId, u32>) -> Vec<u32> {
     // Rows are alike whatever their lanes and numbers are.
@@ -134,7 +130,7 @@ fn worths(rows: &[Row], keys: &[Key], causes: &BTreeMap<MessageId, u32>) -> Vec<
                 What::Mark { tone: Tone::Fault, .. } if later == 0 => RARE_LOSS,
                 _ if why_lost(row).is_some() && alike.len() <= RARE => RARE_LOSS,
                 What::World { .. } | What::Mark { tone: Tone::Good, .. } if later == 0 => TURN,
-                _ if is_a_timer(row) => ONE_OF_MANY,
+                _ if row.is_timer => ONE_OF_MANY,
                 What::Mark { .. } if alike.len() <= RARE => RARE_NOTE,
                 What::Message { part: Part::Departure, .. } => ONE_OF_MANY,
                 What::Message { .. } | What::Many { .. } if alike.len() <= RARE => RARE_MESSAGE,
@@ -147,7 +143,7 @@ fn worths(rows: &[Row], keys: &[Key], causes: &BTreeMap<MessageId, u32>) -> Vec<
     }
     same_subject(rows).into_iter().for_each(|place| worths[place] = worths[place].max(SAME_SUBJECT));
     let before_the_repeats = rows.iter().position(|row| matches!(row.what, What::Repeat { .. })).unwrap_or(0);
-    let is_progress = |place: &usize| !rows[*place].columns().is_empty() && !is_a_timer(&rows[*place]);
+    let is_progress = |place: &usize| !rows[*place].columns().is_empty() && !rows[*place].is_timer;
     for place in (0..before_the_repeats).rev().filter(is_progress).take(LAST_STEPS) {
         worths[place] = worths[place].max(LAST_PROGRESS);
     }
@@ -186,7 +182,7 @@ fn gains(rows: &[Row]) -> Vec<u32> {
             *gain = (near >> (between / HALVING_ROWS)).max(*gain);
         }
     }
-    gains.iter_mut().zip(rows).filter(|(_, row)| is_a_timer(row)).for_each(|(gain, _)| *gain /= 4);
+    gains.iter_mut().zip(rows).filter(|(_, row)| row.is_timer).for_each(|(gain, _)| *gain /= 4);
     let lives = (0..rows.len()).rev().filter(|place| rows[*place].is_life).take(LAST_LIVES);
     let mut in_a_handler = BTreeSet::new();
     for place in (0..rows.len()).filter(|place| is_the_subject(&rows[*place])).chain(lives) {

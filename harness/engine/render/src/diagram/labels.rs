@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use super::layout::count;
-use super::rows::{Row, What};
+use super::rows::{Row, Symbol, What};
 use super::values::{Struct, without_inner_names};
 
 fn label(what: &mut What) -> Option<&mut String> {
     match what {
-        What::Message { label, .. } | What::Many { label, .. } | What::Mark { text: label, mark: '↻', .. } => {
-            Some(label)
-        }
+        What::Message { label, .. }
+        | What::Many { label, .. }
+        | What::Mark { text: label, mark: Symbol::MessageToItself, .. } => Some(label),
         _ => None,
     }
 }

@@ -18,7 +18,7 @@ fn stuck(rounds: u64, mut meanwhile: impl FnMut(&mut Trace, u64, u64)) -> (Trace
     deliver(&mut trace, 10, (2, 1), "Prepare(99)");
     for round in 1..=rounds {
         let at_ms = 100 * round;
-        trace.note(at_ms * MS, Lane(0), Tone::Plain, "timer Retry");
+        trace.timer_fired(at_ms * MS, Lane(0), "Retry");
         deliver(&mut trace, at_ms, (0, 1), &format!("Prepare({round})"));
         meanwhile(&mut trace, round, at_ms + 1);
     }

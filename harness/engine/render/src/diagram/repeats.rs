@@ -49,6 +49,7 @@ struct Key<'a> {
     /// The text without its numbers.
     shape: String,
     why_lost: Option<&'a str>,
+    is_timer: bool,
 }
 
 /// One note, or one message with its end.
@@ -82,15 +83,11 @@ impl Series<'_> {
         events
     }
 
-    fn is_timer(&self) -> bool {
-        !self.key.is_message && self.key.shape.starts_with("timer ")
-    }
-
     /// Whether this is only the timer that makes its lane do the other thing.
     fn triggers(&self, other: &Series) -> bool {
         let is_then = |at_us: &u64| other.times_us.binary_search(at_us).is_ok();
         let mut since = self.times_us.iter().filter(|at_us| **at_us >= other.times_us[0]).peekable();
-        let is_its_timer = self.is_timer() && !other.is_timer() && self.key.lane == other.key.lane;
+        let is_its_timer = self.key.is_timer && !other.key.is_timer && self.key.lane == other.key.lane;
         is_its_timer && since.peek().is_some() && since.all(is_then)
     }
 }
@@ -109,7 +106,7 @@ impl Repeats {
         // Messages say more than timers, and the rare ones more than heartbeats.
         series.sort_by_key(|it| {
             let is_near = it.key.lane == lane || it.all.iter().any(|one| one.to == Some(lane));
-            (it.is_timer(), !is_near, it.times_us.len())
+            (it.key.is_timer, !is_near, it.times_us.len())
         });
         let mut groups = grouped(&series, |one, other| one.lane == other.lane);
         if groups.len() >= TOLD {
@@ -163,7 +160,8 @@ fn occurrences(trace: &Trace, focus: EventId) -> BTreeMap<Key<'_>, Vec<Occurrenc
         };
         let why_lost =
             end.and_then(|(_, kind)| if let Kind::Lost { why, .. } = kind { Some(why.as_str()) } else { None });
-        let key = Key { lane: event.lane, is_message: to.is_some(), shape: shape(text), why_lost };
+        let is_timer = trace.timer_events.contains(&id);
+        let key = Key { lane: event.lane, is_message: to.is_some(), shape: shape(text), why_lost, is_timer };
         let events = [id].into_iter().chain(end.map(|(id, _)| *id).filter(|id| *id < focus)).collect();
         all.entry(key).or_default().push(Occurrence { at_us: event.at_us, text, to, events });
     }

@@ -14,7 +14,7 @@ pub(super) enum What {
     /// No events for this long.
     Silence { duration_us: u64 },
     /// Something that happens on a lane, or the same on several at once, at a mark on the lifeline.
-    Mark { lanes: Vec<usize>, mark: char, text: String, tone: Tone },
+    Mark { lanes: Vec<usize>, mark: Symbol, text: String, tone: Tone },
     /// A message, or one of its ends.
     Message { from: usize, to: usize, label: String, part: Part },
     /// Messages that say the same: they leave one lane for several others, or arrive at it from there.
@@ -25,6 +25,32 @@ pub(super) enum What {
     Folded { text: String },
     /// Something that recurs until the focus (`repeats.rs`).
     Repeat { text: String },
+}
+
+/// The symbol of a [mark](What::Mark) on a lifeline.
+#[derive(Clone, Copy)]
+pub(super) enum Symbol {
+    Note,
+    MessageToItself,
+    NotStarted,
+    Crash,
+    Boot,
+    Pause,
+    Resume,
+}
+
+impl Symbol {
+    pub fn as_char(self) -> char {
+        match self {
+            Symbol::Note => '●',
+            Symbol::MessageToItself => '↻',
+            Symbol::NotStarted => '○',
+            Symbol::Crash => '╳',
+            Symbol::Boot => '▲',
+            Symbol::Pause => '╥',
+            Symbol::Resume => '╨',
+        }
+    }
 }
 
 /// What happens to [many](What::Many) messages.
@@ -69,6 +95,8 @@ pub(super) struct Row {
     pub messages: Vec<MessageId>,
     /// Whether the row shows a [`Kind::Life`].
     pub is_life: bool,
+    /// Whether the row shows a single timer that fires.
+    pub is_timer: bool,
     /// Whether the row stands for several rows (`fold.rs`).
     pub is_in_short: bool,
     /// The state of each lane after this row.
@@ -86,6 +114,7 @@ impl Row {
             at_us,
             messages: Vec::new(),
             is_life: false,
+            is_timer: false,
             is_in_short: false,
             lives: lives.to_vec(),
         }
@@ -199,14 +228,15 @@ fn row(shown: &Shown, events: &[(EventId, &Event)], lives: &mut Lives) -> Row {
     let (from_us, what) = alone(shown, event);
     let at_us = (event.at_us, event.at_us);
     let messages = message_of(&event.kind).into_iter().collect();
-    Row { messages, ..Row::new((from_us, event.at_us), what, at_us, lives.after(id)) }
+    let is_timer = shown.timer_events.contains(&id);
+    Row { messages, is_timer, ..Row::new((from_us, event.at_us), what, at_us, lives.after(id)) }
 }
 
 /// The row for a change in the life of a lane, and of other lanes at the same time.
 fn life(shown: &Shown, events: &[(EventId, &Event)], (state, text): (Life, &str), lives: &mut Lives) -> Row {
     let at_us = events[0].1.at_us;
     let mut lanes = Vec::new();
-    let mut mark = '▲';
+    let mut mark = Symbol::Boot;
     for (id, event) in events {
         let same = matches!(&event.kind, Kind::Life { state: other, text: said } if *other == state && said == text);
         let column = if same && event.at_us == at_us { shown.column(event.lane) } else { break };
@@ -223,13 +253,13 @@ fn life(shown: &Shown, events: &[(EventId, &Event)], (state, text): (Life, &str)
     Row { events, is_life: true, ..Row::new((at_us, at_us), what, (at_us, at_us), &lives.now) }
 }
 
-fn mark_of(before: Life, after: Life) -> char {
+fn mark_of(before: Life, after: Life) -> Symbol {
     match (before, after) {
-        (Life::Down, Life::Down) => '○',
-        (_, Life::Down) => '╳',
-        (_, Life::Paused) => '╥',
-        (Life::Paused, Life::Up) => '╨',
-        (_, Life::Up) => '▲',
+        (Life::Down, Life::Down) => Symbol::NotStarted,
+        (_, Life::Down) => Symbol::Crash,
+        (_, Life::Paused) => Symbol::Pause,
+        (Life::Paused, Life::Up) => Symbol::Resume,
+        (_, Life::Up) => Symbol::Boot,
     }
 }
 
@@ -283,7 +313,7 @@ fn alone(shown: &Shown, event: &Event) -> (u64, What) {
     let here = event.at_us;
     let mark = |text: &str, tone: Tone| {
         let lanes = vec![shown.column(event.lane)];
-        What::Mark { lanes, mark: '●', text: clean(text), tone }
+        What::Mark { lanes, mark: Symbol::Note, text: clean(text), tone }
     };
     match &event.kind {
         Kind::World { text, tone } => (here, What::World { text: clean(text), tone: *tone }),
@@ -324,7 +354,7 @@ fn message(from: usize, to: usize, label: &str, part: Part) -> What {
         Part::WholeLost { why } | Part::Lost { why } => (format!("{label} ╳ {why}"), Tone::Fault),
         Part::Whole | Part::Departure | Part::Arrival => (label, Tone::Plain),
     };
-    What::Mark { lanes: vec![from], mark: '↻', text, tone }
+    What::Mark { lanes: vec![from], mark: Symbol::MessageToItself, text, tone }
 }
 
 /// The text without characters that would break a line.

@@ -105,6 +105,7 @@ pub(super) fn in_short(shown: &Shown, rows: &[Row], keys: &[Key]) -> Row {
         at_us,
         messages: Vec::new(),
         is_life: false,
+        is_timer: false,
         is_in_short: true,
         lives: last.lives.clone(),
     }
@@ -138,7 +139,7 @@ fn summary(shown: &Shown, rows: &[Row], keys: &[Key]) -> String {
         group.rows.push(row);
     }
     let mut groups: Vec<Group> = groups.into_values().collect();
-    groups.sort_by_cached_key(|group| (group.word.starts_with("timer "), Reverse(things(&group.rows)), group.first));
+    groups.sort_by_cached_key(|group| (group.rows[0].is_timer, Reverse(things(&group.rows)), group.first));
     let others = groups.split_off(if groups.len() > NAMED + 1 { NAMED } else { groups.len() });
     let others: usize = others.iter().map(|group| things(&group.rows)).sum();
     let said = groups.iter().map(|group| group.said(shown));

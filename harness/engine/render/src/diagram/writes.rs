@@ -194,7 +194,9 @@ fn inserted<'a>(
         because: view.because.iter().map(moved).collect(),
         ..view.clone()
     };
-    let (mut copy, mut notes) = (Trace::new(&trace.lanes), notes.into_iter().peekable());
+    let mut copy = Trace::new(&trace.lanes);
+    copy.timer_events = trace.timer_events.iter().map(moved).collect();
+    let mut notes = notes.into_iter().peekable();
     for (place, event) in events.into_iter().enumerate() {
         copy.events.push(event);
         while let Some((_, note)) = notes.next_if(|(before, _)| *before == place + 1) {
@@ -243,6 +245,15 @@ mod tests {
         ] {
             rest = rest.split_once(said).unwrap_or_else(|| panic!("`{said}` comes next in\n{drawn}")).1;
         }
+    }
+
+    #[test]
+    fn timers_move_with_their_events_when_remarks_are_inserted() {
+        let mut trace = voting();
+        let timer = trace.timer_fired(1_000_000, Lane(0), "Retry");
+        let (copy, view) = remarked(&trace, &View::of(timer)).expect("a node has crashed");
+        assert!(view.focus > Some(timer));
+        assert_eq!(copy.timer_events.last().copied(), view.focus);
     }
 
     /// The remarks on these writes, each made after an event of its own.

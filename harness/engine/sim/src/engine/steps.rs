@@ -79,8 +79,8 @@ impl Engine {
                 slot.timers[timer.0 as usize] = false;
                 let moment = slot.clock.moment(self.now_us);
                 self.counts.timers += 1;
-                let words = self.words(|| format!("timer {}", host.describe_timer(node, timer)));
-                let shown = self.trace.note(self.now_us, lane(node), Tone::Plain, words);
+                let words = self.words(|| host.describe_timer(node, timer));
+                let shown = self.trace.timer_fired(self.now_us, lane(node), &words);
                 let mut effects = std::mem::take(&mut self.effects);
                 self.trace.timer_ended(node, timer);
                 self.trace.begin_step(self.now_us, node);

@@ -19,12 +19,21 @@ pub fn ordinal(n: u64) -> String {
 
 /// `a`, `a and b`, `a, b and c`; empty for an empty list.
 pub fn list_in_words<S: Display>(items: &[S]) -> String {
+    join(items, "and")
+}
+
+/// `a`, `a or b`, `a, b or c`; empty for an empty list.
+pub fn alternatives_in_words<S: Display>(items: &[S]) -> String {
+    join(items, "or")
+}
+
+fn join<S: Display>(items: &[S], conjunction: &str) -> String {
     match items {
         [] => String::new(),
         [only] => only.to_string(),
         [first @ .., last] => {
             let first: Vec<String> = first.iter().map(S::to_string).collect();
-            format!("{} and {last}", first.join(", "))
+            format!("{} {conjunction} {last}", first.join(", "))
         }
     }
 }
@@ -84,6 +93,11 @@ mod tests {
         assert_eq!(list_in_words(&["a"]), "a");
         assert_eq!(list_in_words(&["a", "b"]), "a and b");
         assert_eq!(list_in_words(&["a", "b", "c"]), "a, b and c");
+    }
+
+    #[test]
+    fn alternatives_end_in_or() {
+        assert_eq!(alternatives_in_words(&[3, 5, 7]), "3, 5 or 7");
     }
 
     #[test]

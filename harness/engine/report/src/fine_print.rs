@@ -1,7 +1,8 @@
 //! How a failure names the item of a contract's fine print that it depends on.
 //!
 //! The reference ends the text of what was expected. So it reaches every page and report, and those that have the
-//! contract at hand quote the item.
+//! contract at hand quote the item. The JSON and stored results have no other field for it, so its form is a format: only
+//! this module writes and reads it.
 
 const OPENING: &str = " (fine print: ";
 

@@ -245,11 +245,44 @@ impl Fault {
     }
 }
 
-// The fate of a message is decided when it is sent, so the text puts the span next to the sending. Messages that are
-// already in flight still arrive.
+/// From which point of view the span of a network fault is described.
+#[derive(Clone, Copy)]
+pub(crate) enum Phase {
+    /// In a schedule, with both its times.
+    Scheduled,
+    /// In a trace, at the moment when the fault begins.
+    Begins,
+    /// In a trace, at the moment when the fault ends.
+    Ends,
+}
+
+/// A fault as a sentence.
+pub(crate) struct FaultText<'a>(pub &'a Fault, pub Phase);
+
 impl fmt::Display for Fault {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
+        FaultText(self, Phase::Scheduled).fmt(out)
+    }
+}
+
+impl fmt::Display for FaultText<'_> {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let FaultText(fault, phase) = *self;
+        // The fate of a message is decided when it is sent, so the text puts the span next to the sending. Messages
+        // that are already in flight still arrive.
+        let when_sent = |span: &Span| match phase {
+            Phase::Scheduled => format!(" {span}"),
+            Phase::Begins => " from now on".to_owned(),
+            Phase::Ends => String::new(),
+        };
+        let during = |span: &Span| match phase {
+            Phase::Scheduled => format!(" {span}"),
+            Phase::Begins | Phase::Ends => String::new(),
+        };
+        if matches!(phase, Phase::Ends) {
+            out.write_str("no longer: ")?;
+        }
+        match fault {
             Fault::Lose { from, to, nth } => write!(out, "the {} message from {from} to {to} is lost", Ordinal(*nth)),
             Fault::Duplicate { from, to, nth, after_ms } => {
                 write!(out, "the {} message from {from} to {to} arrives again {after_ms} ms later", Ordinal(*nth))
@@ -257,28 +290,33 @@ impl fmt::Display for Fault {
             Fault::Delay { from, to, nth, by_ms } => {
                 write!(out, "the {} message from {from} to {to} is delayed by {by_ms} ms", Ordinal(*nth))
             }
-            Fault::Lossy { percent, span } => write!(out, "{percent} % of the messages sent {span} are lost"),
-            Fault::Duplicating { percent, span } => write!(out, "{percent} % of the messages sent {span} arrive twice"),
+            Fault::Lossy { percent, span } => {
+                write!(out, "{percent} % of the messages sent{} are lost", when_sent(span))
+            }
+            Fault::Duplicating { percent, span } => {
+                write!(out, "{percent} % of the messages sent{} arrive twice", when_sent(span))
+            }
             Fault::Jittery { up_to_ms, span } => {
-                write!(out, "messages sent {span} are delayed by up to {up_to_ms} ms and reordered")
+                write!(out, "messages sent{} are delayed by up to {up_to_ms} ms and reordered", when_sent(span))
             }
             Fault::SlowLink { from, to, by_ms, span } => {
-                write!(out, "messages that {from} sends to {to} {span} are delayed by {by_ms} ms")
+                write!(out, "messages that {from} sends to {to}{} are delayed by {by_ms} ms", when_sent(span))
             }
             Fault::Partition { side, span } => {
-                write!(out, "{} {} partitioned from the others {span}", Nodes(side), is_or_are(side))
+                write!(out, "{} {} partitioned from the others{}", Nodes(side), is_or_are(side), during(span))
             }
             Fault::OneWay { from, to, span } => {
-                write!(out, "everything that {} sends to {} {span} is lost", Either(from), Either(to))
+                write!(out, "everything that {} sends to {}{} is lost", Either(from), Either(to), when_sent(span))
             }
             Fault::Flapping { a, b, period_ms, span } if span.from_ms + period_ms >= span.until_ms => {
-                write!(out, "the link between {a} and {b} is down {span}")
+                write!(out, "the link between {a} and {b} is down{}", during(span))
             }
             Fault::Flapping { a, b, period_ms, span } => {
-                write!(out, "the link between {a} and {b} is alternately down and up for {period_ms} ms each {span}")
+                let during = during(span);
+                write!(out, "the link between {a} and {b} is alternately down and up for {period_ms} ms each{during}")
             }
             Fault::Narrow { node, bytes_per_s, span } => {
-                write!(out, "{node} can send only {bytes_per_s} bytes a second over each link {span}")
+                write!(out, "{node} can send only {bytes_per_s} bytes a second over each link{}", during(span))
             }
             Fault::Crash { node, when, back_after_ms, keep } => {
                 write!(out, "{node} crashes {when}")?;
@@ -394,49 +432,4 @@ impl fmt::Display for Off {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn faults_read_as_sentences() {
-        let n = NodeId::new;
-        let span = Span::new(100, 400);
-        let told = [
-            (Fault::Lose { from: n(0), to: n(1), nth: 2 }, "the 2nd message from n1 to n2 is lost"),
-            (
-                Fault::Partition { side: vec![n(0), n(2)], span },
-                "n1 and n3 are partitioned from the others from 100 ms to 400 ms",
-            ),
-            (
-                Fault::OneWay { from: vec![n(0)], to: vec![n(1), n(2), n(3)], span },
-                "everything that n1 sends to n2, n3 or n4 from 100 ms to 400 ms is lost",
-            ),
-            (
-                Fault::Crash {
-                    node: n(2),
-                    when: When::BeforeSync(11),
-                    back_after_ms: Some(50),
-                    keep: Keep::FirstThenTorn(0),
-                },
-                "n3 crashes just before its 11th sync (the first unsynced record is torn) and restarts 50 ms later",
-            ),
-            (
-                Fault::Crash { node: n(1), when: When::Every(30, span), back_after_ms: Some(1), keep: Keep::Nothing },
-                "n2 crashes every 30 ms from 100 ms to 400 ms and restarts 1 ms later",
-            ),
-            (
-                Fault::Stutter { node: n(0), still_ms: 20, going_ms: 10, span },
-                "n1 alternately pauses for 20 ms and runs for 10 ms from 100 ms to 400 ms",
-            ),
-            (
-                Fault::Flapping { a: n(0), b: n(1), period_ms: 300, span },
-                "the link between n1 and n2 is down from 100 ms to 400 ms",
-            ),
-            (Fault::Jump { node: n(0), at_ms: 7, by_ms: -20 }, "the wall clock of n1 jumps back by 20 ms at 7 ms"),
-            (Fault::Drift { node: n(0), ppm: 1500 }, "the clocks of n1 run 0.15 % fast"),
-        ];
-        for (fault, words) in told {
-            assert_eq!(fault.to_string(), words);
-        }
-    }
-}
+mod tests;

@@ -38,7 +38,7 @@ use std::process::ExitCode;
 use harness::exercise::Exercise;
 use harness::processes::Allow;
 use harness::real::{Place, RealRunSpec};
-use render::explain::list_in_words;
+use render::explain::alternatives_in_words;
 use report::run::Options;
 
 use crate::cluster::Cluster;
@@ -106,7 +106,7 @@ fn size(options: &Options, sizes: &[usize]) -> Result<usize, Stop> {
         Some(nodes) => Err(Stop::Setup(format!(
             "`{}` does not run with --nodes {nodes}, only with {}.",
             options.exercise,
-            list_in_words(sizes).replace(" and ", " or ")
+            alternatives_in_words(sizes)
         ))),
     }
 }

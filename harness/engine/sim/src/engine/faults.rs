@@ -2,7 +2,7 @@
 
 use super::{Engine, Event, Raw, lane};
 use crate::disk::Keep;
-use crate::fault::Fault;
+use crate::fault::{Fault, FaultText, Phase};
 use crate::host::RawHost;
 use crate::node_id::NodeId;
 use crate::trace::{Life, Tone};
@@ -36,7 +36,8 @@ impl Engine {
             }
             _ => {
                 self.network.turn(&fault, begins);
-                let words = self.words(|| told_now(&fault, begins));
+                let phase = if begins { Phase::Begins } else { Phase::Ends };
+                let words = self.words(|| FaultText(&fault, phase).to_string());
                 self.trace.world(self.now_us, Tone::Fault, words);
                 self.note_cuts();
             }
@@ -125,32 +126,5 @@ impl Engine {
             self.trace.world(self.now_us, Tone::Plain, words);
             self.note_cuts();
         }
-    }
-}
-
-/// The text of a fault at the moment when it begins or ends, without its span.
-fn told_now(fault: &Fault, begins: bool) -> String {
-    let words = fault.to_string();
-    let (before, span) = words.rsplit_once(" from ").unwrap_or((&words, ""));
-    let (before, after) = span.splitn(3, " ms").nth(2).map_or((words.as_str(), ""), |after| (before, after));
-    match (begins, after) {
-        (true, "") => before.to_owned(),
-        (true, _) => format!("{before} from now on{after}"),
-        (false, _) => format!("no longer: {before}{after}"),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::fault::Span;
-
-    #[test]
-    fn a_fault_that_begins_says_nothing_of_what_is_under_way() {
-        let (from, to, span) = (NodeId::new(1), NodeId::new(0), Span::new(18, 600));
-        let slow = Fault::SlowLink { from, to, by_ms: 5, span };
-        assert_eq!(told_now(&slow, true), "messages that n2 sends to n1 from now on are delayed by 5 ms");
-        assert_eq!(told_now(&slow, false), "no longer: messages that n2 sends to n1 are delayed by 5 ms");
-        assert_eq!(told_now(&Fault::Partition { side: vec![to], span }, true), "n1 is partitioned from the others");
     }
 }

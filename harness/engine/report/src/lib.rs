@@ -5,6 +5,7 @@
 //!
 //! - [`verdict`]: the result of one check ([`CheckResult`]), and the story of how it broke ([`Counterexample`]).
 //! - [`summary`]: the whole run, `faultlines/check/v1` ([`Summary`]).
+//! - [`debug_text`]: the fields in the `Debug` text of a learner's value.
 //! - [`fine_print`]: how a failure names the fine print that it depends on.
 //! - [`frame`]: how a running check reports to the process that watches it ([`frame::Frame`]).
 //! - [`play`]: the moves of a person who steers a run, and their results.
@@ -15,6 +16,7 @@
 //!
 //! Start at [`CheckResult`].
 
+pub mod debug_text;
 pub mod fine_print;
 pub mod frame;
 pub mod play;

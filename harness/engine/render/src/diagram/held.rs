@@ -5,12 +5,13 @@
 
 use std::collections::BTreeSet;
 
+use report::debug_text::DebugStruct;
 use report::{Style, Text};
 use sim::inspect::{Change, Changed, Memory};
 use sim::{EventId, Trace};
 
 use super::layout::{count, short_name};
-use super::values::{Struct, compact, without_inner_names};
+use super::values::{compact, without_inner_names};
 use crate::canvas::{cut, wrap};
 use crate::disks::{self, Followed};
 use crate::explain::{list_in_words, type_name};
@@ -79,8 +80,8 @@ fn states<'a>(changes: &[&'a Changed]) -> Option<(&'a Memory, &'a Memory)> {
 }
 
 fn changed_fields(first: &Memory, now: &str) -> Vec<String> {
-    let Some(state) = Struct::of(now) else { return vec![compact(now)] };
-    let before = if let Memory::Whole(text) = first { Struct::of(text) } else { None };
+    let Some(state) = DebugStruct::parse(now) else { return vec![compact(now)] };
+    let before = if let Memory::Whole(text) = first { DebugStruct::parse(text) } else { None };
     if before.as_ref().is_some_and(|before| before.name != state.name) {
         return vec![without_inner_names(now)];
     }
@@ -89,13 +90,16 @@ fn changed_fields(first: &Memory, now: &str) -> Vec<String> {
 }
 
 /// The fields that differ from those `before`. A field with a long struct gives way to the fields of that.
-fn changes(state: &Struct, before: Option<Struct>) -> Vec<String> {
-    let told = |field: &&str| match field.split_once(": ").and_then(|(name, value)| Some((name, Struct::of(value)?))) {
+fn changes(state: &DebugStruct, before: Option<DebugStruct>) -> Vec<String> {
+    let told = |field: &&str| match field
+        .split_once(": ")
+        .and_then(|(name, value)| Some((name, DebugStruct::parse(value)?)))
+    {
         Some((name, inner)) if count(&compact(field)) > 2 * LEAST_FIELD => {
             let earlier =
                 before.iter().flat_map(|it| &it.fields).find_map(|it| it.strip_prefix(name)?.strip_prefix(": "));
-            let is_the_same_kind = |earlier: &Struct| earlier.name == inner.name;
-            let earlier = earlier.and_then(Struct::of).filter(is_the_same_kind);
+            let is_the_same_kind = |earlier: &DebugStruct| earlier.name == inner.name;
+            let earlier = earlier.and_then(DebugStruct::parse).filter(is_the_same_kind);
             let kind =
                 earlier.is_none().then(|| format!("{name}: {}", inner.name.rsplit('(').next().unwrap_or_default()));
             kind.into_iter().chain(changes(&inner, earlier)).collect()

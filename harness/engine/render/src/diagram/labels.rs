@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use report::debug_text::DebugStruct;
+
 use super::layout::count;
 use super::rows::{Row, Symbol, What};
-use super::values::{Struct, without_inner_names};
+use super::values::without_inner_names;
 
 fn label(what: &mut What) -> Option<&mut String> {
     match what {
@@ -29,9 +31,9 @@ pub(super) fn only_changes(rows: &mut [Row], room: usize) {
     for row in rows {
         let Some(label) = label(&mut row.what) else { continue };
         let whole = without_inner_names(label);
-        let Some(now) = Struct::of(&whole) else { continue };
+        let Some(now) = DebugStruct::parse(&whole) else { continue };
         let before = last_of_its_kind.insert(now.name.to_owned(), whole.clone());
-        if let Some(before) = before.as_deref().and_then(Struct::of)
+        if let Some(before) = before.as_deref().and_then(DebugStruct::parse)
             && count(label) > room
             && !(row.focus || row.because)
         {

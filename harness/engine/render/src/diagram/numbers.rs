@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::values::{Struct, without_inner_names};
+use report::debug_text::DebugStruct;
+
+use super::values::without_inner_names;
 
 /// Texts are alike if this many characters of their shapes are. A long label is cut at a place that depends on the width
 /// of its numbers.
@@ -39,7 +41,9 @@ pub(super) fn merged(texts: &[&str]) -> String {
         return whole;
     }
     let short = without_inner_names(&whole);
-    match Struct::of(&short).filter(|it| short.chars().count() > LONG && it.fields.iter().any(|field| changes(field))) {
+    match DebugStruct::parse(&short)
+        .filter(|it| short.chars().count() > LONG && it.fields.iter().any(|field| changes(field)))
+    {
         Some(fields) => fields.only(changes),
         None => short,
     }

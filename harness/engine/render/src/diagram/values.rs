@@ -1,5 +1,7 @@
 //! Messages, states and values on a disk in few columns. Their text is like that of a derived `Debug`, and may end early in `…`.
 
+use report::debug_text::{DebugStruct, is_name_char, scan};
+
 /// A value of at most this many characters is shown unchanged.
 const SHORT: usize = 40;
 
@@ -9,8 +11,10 @@ pub(super) fn brief(value: &str, before: Option<&str>) -> String {
     if value.chars().count() <= SHORT {
         return value.to_owned();
     }
-    let Some(Struct { name, fields: all, closing: "" }) = Struct::of(value) else { return without_field_names(value) };
-    let old = before.and_then(Struct::of).filter(|old| old.name == name);
+    let Some(DebugStruct { name, fields: all, closing: "" }) = DebugStruct::parse(value) else {
+        return without_field_names(value);
+    };
+    let old = before.and_then(DebugStruct::parse).filter(|old| old.name == name);
     let is_news = |field: &&&str| old.as_ref().is_none_or(|old| old.lacks(field));
     let mut told: Vec<String> = all.iter().filter(is_news).map(|field| without_field_names(field)).collect();
     if told.is_empty() {
@@ -24,59 +28,10 @@ pub(super) fn brief(value: &str, before: Option<&str>) -> String {
     format!("{name}{{ {} }}", told.join(", "))
 }
 
-/// The text of a struct, perhaps within variants that only wrap it: `Raft(Vote { term: 1 })`.
-pub(super) struct Struct<'a> {
-    /// All that stands before its brace.
-    pub name: &'a str,
-    /// Each `field: value`.
-    pub fields: Vec<&'a str>,
-    /// All that stands after its brace.
-    closing: &'a str,
-}
-
-impl<'a> Struct<'a> {
-    pub fn of(value: &'a str) -> Option<Self> {
-        let is_a_name = |name: &str| name.chars().all(|letter| is_of_a_name(letter) || letter == '(');
-        let (name, rest) = value.split_once(" { ").filter(|(name, _)| is_a_name(name))?;
-        let (mut fields, mut begin, mut depth, mut end) = (Vec::new(), 0, 0, rest.len());
-        for (at, letter, _) in letters(rest).filter(|(_, _, is_quoted)| !is_quoted) {
-            match letter {
-                '}' if depth == 0 => {
-                    end = at;
-                    break;
-                }
-                '(' | '[' | '{' => depth += 1,
-                ')' | ']' | '}' => depth -= 1,
-                ',' if depth == 0 => fields.push(rest[std::mem::replace(&mut begin, at + 1)..at].trim()),
-                _ => {}
-            }
-        }
-        fields.push(rest[begin..end].trim());
-        let closing = rest.get(end + 1..).unwrap_or_default();
-        closing.chars().all(|letter| letter == ')').then_some(Struct { name, fields, closing })
-    }
-
-    /// Whether it is not known to have this `field: value`. The end of a text that was cut is never known.
-    pub fn lacks(&self, field: &str) -> bool {
-        field.ends_with('…') || !self.fields.contains(&field)
-    }
-
-    /// Its text with these fields, and `..` for the others.
-    pub fn only(&self, is_shown: impl Fn(&str) -> bool) -> String {
-        let mut shown: Vec<&str> = self.fields.iter().copied().filter(|field| is_shown(field)).collect();
-        shown.extend((shown.len() < self.fields.len()).then_some(".."));
-        self.with(&shown.join(", "))
-    }
-
-    fn with(&self, fields: &str) -> String {
-        format!("{} {{ {fields} }}{}", self.name, self.closing)
-    }
-}
-
 /// The text with the names of its own fields, if it is a struct, and of no others.
 pub(super) fn without_inner_names(value: &str) -> String {
-    let Some(outer) = Struct::of(value) else { return compact(value) };
-    outer.with(&outer.fields.iter().map(|field| compact(field)).collect::<Vec<_>>().join(", "))
+    let Some(outer) = DebugStruct::parse(value) else { return compact(value) };
+    outer.with_fields(&outer.fields.iter().map(|field| compact(field)).collect::<Vec<_>>().join(", "))
 }
 
 /// The text without the names of fields, and with a count for equal neighbours in a list: `[Vote(0, None) ×3, Vote(1, n2)]`.
@@ -84,7 +39,7 @@ pub(super) fn compact(value: &str) -> String {
     let value = without_field_names(value);
     // For each bracket that is open: the text before it, and the items in it so far.
     let (mut open, mut items, mut item) = (Vec::new(), Vec::new(), String::new());
-    for (_, letter, is_quoted) in letters(&value) {
+    for (_, letter, is_quoted) in scan(&value) {
         match letter {
             '(' | '[' | '{' if !is_quoted => {
                 item.push(letter);
@@ -122,16 +77,16 @@ fn closed((outer, before): (Vec<String>, String), mut items: Vec<String>, last: 
 fn without_field_names(value: &str) -> String {
     // For each bracket that is open, whether it is that of a struct: only there a space follows.
     let (mut open, mut out, mut next) = (Vec::new(), String::new(), 0);
-    for (at, letter, is_quoted) in letters(value) {
+    for (at, letter, is_quoted) in scan(value) {
         let rest = &value[at..];
         let after_name = |skipped: usize| {
-            let field = rest[skipped..].trim_start_matches(is_of_a_name).strip_prefix(": ");
+            let field = rest[skipped..].trim_start_matches(is_name_char).strip_prefix(": ");
             field.map_or(at + skipped, |field| value.len() - field.len())
         };
         match letter {
             _ if at < next => {}
             _ if is_quoted => out.push(letter),
-            ' ' if rest.starts_with(" { ") && out.ends_with(is_of_a_name) => {
+            ' ' if rest.starts_with(" { ") && out.ends_with(is_name_char) => {
                 open.push(true);
                 out.push('(');
                 next = after_name(3);
@@ -150,24 +105,6 @@ fn without_field_names(value: &str) -> String {
         }
     }
     out
-}
-
-fn is_of_a_name(letter: char) -> bool {
-    letter.is_alphanumeric() || letter == '_'
-}
-
-/// Each character with its position, and whether it is part of a string or of a `char`.
-fn letters(text: &str) -> impl Iterator<Item = (usize, char, bool)> {
-    let (mut quote, mut is_escaped) = (None, false);
-    text.char_indices().map(move |(at, letter)| {
-        match quote {
-            None if matches!(letter, '"' | '\'') => quote = Some(letter),
-            Some(open) if open == letter && !is_escaped => quote = None,
-            _ => {}
-        }
-        is_escaped = letter == '\\' && !is_escaped;
-        (at, letter, quote.is_some())
-    })
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim::{MessageId, Tone};
 
 use super::cut::Shown;
-use super::layout::is_a_node;
+use super::lane_names::is_a_node;
 use super::numbers::pattern;
 use super::rows::{Part, Row, What};
 use super::summary::{Key, in_short, key, text, why_lost};

@@ -10,7 +10,8 @@ use report::{Style, Text};
 use sim::inspect::{Change, Changed, Memory};
 use sim::{EventId, Trace};
 
-use super::layout::{count, short_name};
+use super::lane_names::short_name;
+use super::layout::count;
 use super::values::{compact, without_inner_names};
 use crate::canvas::{cut, wrap};
 use crate::disks::{self, Followed};

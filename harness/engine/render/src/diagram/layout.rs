@@ -7,6 +7,7 @@
 //! back to a list that says who sent what to whom.
 
 use super::cut::Shown;
+use super::lane_names::short_name;
 use super::rows::{Part, Row, Way, What};
 use crate::canvas::wrap;
 use crate::explain::ms_of_us;
@@ -281,13 +282,4 @@ pub(super) fn count(text: &str) -> usize {
 pub(super) fn most_words(width: usize, lanes: usize) -> usize {
     const TIMES: usize = 13;
     width.saturating_sub(TIMES + lanes * (GAP_BESIDE.0 + 1)).max(BESIDE_MANY)
-}
-
-/// The name of a lane without the role of its node, which stands above the lane: `n1` for `n1 (liar)`.
-pub(super) fn short_name(name: &str) -> &str {
-    name.split(' ').next().filter(|word| is_a_node(word)).unwrap_or(name)
-}
-
-pub(super) fn is_a_node(word: &str) -> bool {
-    word.strip_prefix('n').is_some_and(|number| number.parse::<u16>().is_ok())
 }

@@ -46,6 +46,7 @@ mod draw;
 mod fold;
 mod held;
 mod labels;
+mod lane_names;
 mod layout;
 #[cfg(test)]
 mod miss_tests;

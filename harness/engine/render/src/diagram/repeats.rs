@@ -10,7 +10,7 @@ use sim::trace::Event;
 use sim::{EventId, Kind, Lane, MessageId, Tone, Trace};
 
 use super::cut::message_of;
-use super::layout::short_name;
+use super::lane_names::short_name;
 use super::numbers::{merged, shape};
 use crate::explain::{ms_of_us, thousands};
 

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim::MessageId;
 
 use super::cut::Shown;
-use super::layout::short_name;
+use super::lane_names::short_name;
 use super::numbers::pattern;
 use super::rows::{Part, Row, Way, What};
 use crate::canvas::wrap;

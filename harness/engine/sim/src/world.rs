@@ -158,7 +158,8 @@ impl<X: Protocol> World<X> {
         self.engine.inject(fault);
     }
 
-    /// Adds a fault that waits for a message.
+    /// Adds a fault that waits for a message. Arm a trigger with stale messages before the run begins: old messages
+    /// are kept only while some trigger is left.
     pub fn arm(&mut self, trigger: Trigger) {
         self.engine.arm(trigger);
     }

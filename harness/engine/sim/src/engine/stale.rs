@@ -49,6 +49,11 @@ impl StaleState {
     pub fn new(nodes: usize) -> Self {
         StaleState { old: OldMessages::new(nodes), strikes: Vec::new(), lost: Vec::new() }
     }
+
+    /// Whether a trigger that has fired may still deliver copies.
+    pub fn has_active_triggers(&self) -> bool {
+        !self.strikes.is_empty()
+    }
 }
 
 impl Engine {

@@ -33,6 +33,11 @@ fn range_of(length_ms: u64) -> u32 {
 }
 
 impl Triggers {
+    /// Whether a trigger may still react to a message. Otherwise no message has to be encoded.
+    fn needs_messages(&self) -> bool {
+        !self.armed.is_empty() || self.stale.as_ref().is_some_and(StaleState::has_active_triggers)
+    }
+
     pub fn note_timer(&mut self, after_us: u64) {
         if after_us >= 1_000 {
             self.timers_ms.insert(range_of(after_us / 1_000), after_us / 1_000);
@@ -78,7 +83,7 @@ impl Engine {
         (from, to): (NodeId, NodeId),
         message: Handle,
     ) -> Option<Outgoing> {
-        let mut triggers = self.triggers.take_if(|_| !self.healed && from != to)?;
+        let mut triggers = self.triggers.take_if(|triggers| !self.healed && from != to && triggers.needs_messages())?;
         let boots = self.nodes[from.index()].boots + self.nodes[to.index()].boots;
         let new = Outgoing { from, to, head: Head::of(&host.message_bytes(message)), boots, sent_us: self.now_us };
         triggers.stale.iter_mut().for_each(|state| state.old.note_head(message, new.head));

@@ -40,14 +40,14 @@ impl Followed {
         match self.disk.unsynced_writes().iter().rfind(is_of_it) {
             Some(Write::Put { bytes, .. }) => Some(words(bytes)),
             Some(_) => None,
-            None => self.disk.safe().value(name).map(words),
+            None => self.disk.durable().value(name).map(words),
         }
     }
 
     /// How many records the node would find in a log now.
     pub fn records(&self, log: &str) -> usize {
         let writes = self.disk.unsynced_writes().iter().filter(|write| write.name() == log);
-        writes.fold(self.disk.safe().records(log).len(), |count, write| match write {
+        writes.fold(self.disk.durable().records(log).len(), |count, write| match write {
             Write::Put { .. } => count,
             Write::Append { .. } => count + 1,
             Write::Keep { from, to, .. } => count.min(*to).saturating_sub(*from),

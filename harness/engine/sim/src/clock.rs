@@ -1,6 +1,6 @@
 //! A node's two clocks, and how far they are from the true time.
 
-use crate::host::Moment;
+use crate::host::ClockReading;
 
 /// What a correct wall clock shows when a run begins: 1,000,000 ms. So clock readings are easy to tell apart from the
 /// time since the start, and a clock can lag without going below zero.
@@ -16,24 +16,24 @@ pub(crate) struct Clock {
     frozen_us: Option<u64>,
     booted_us: u64,
     /// How far the monotonic clock has jumped since the boot.
-    leapt_us: u64,
+    jumped_us: u64,
 }
 
 impl Clock {
     pub fn new() -> Self {
-        Clock { ppm: 0, offset_us: 0, frozen_us: None, booted_us: 0, leapt_us: 0 }
+        Clock { ppm: 0, offset_us: 0, frozen_us: None, booted_us: 0, jumped_us: 0 }
     }
 
     pub fn boot(&mut self, now_us: u64) {
-        (self.booted_us, self.leapt_us) = (now_us, 0);
+        (self.booted_us, self.jumped_us) = (now_us, 0);
     }
 
     /// Both clocks jump ahead by as much as they would advance in this much true time.
-    pub fn leap(&mut self, by_us: u64) {
+    pub fn jump_ahead(&mut self, by_us: u64) {
         // With drift, rounding must not leave the clocks short of a timer that is due then.
-        let own_us = self.own_us(by_us) + u64::from(self.ppm != 0);
-        self.leapt_us += own_us;
-        self.offset_us += own_us as i64;
+        let local_us = self.local_us(by_us) + u64::from(self.ppm != 0);
+        self.jumped_us += local_us;
+        self.offset_us += local_us as i64;
     }
 
     pub fn drift(&mut self, ppm: i32) {
@@ -51,31 +51,31 @@ impl Clock {
         self.frozen_us.get_or_insert(self.wall_us(now_us));
     }
 
-    pub fn thaw(&mut self, now_us: u64) {
+    pub fn unfreeze(&mut self, now_us: u64) {
         if let Some(stood_us) = self.frozen_us.take() {
             self.offset_us -= self.wall_us(now_us) as i64 - stood_us as i64;
         }
     }
 
-    pub fn moment(&self, now_us: u64) -> Moment {
+    pub fn moment(&self, now_us: u64) -> ClockReading {
         let clock_us = self.frozen_us.unwrap_or_else(|| self.wall_us(now_us));
-        Moment { clock_us, elapsed_us: self.own_us(now_us) - self.own_us(self.booted_us) + self.leapt_us }
+        ClockReading { clock_us, elapsed_us: self.local_us(now_us) - self.local_us(self.booted_us) + self.jumped_us }
     }
 
     /// Converts a duration that the node measures into true time.
-    pub fn true_us(&self, own_us: u64) -> u64 {
+    pub fn to_true_us(&self, local_us: u64) -> u64 {
         if self.ppm == 0 {
-            return own_us;
+            return local_us;
         }
-        let scaled = i128::from(own_us) * 1_000_000 / i128::from(1_000_000 + self.ppm);
+        let scaled = i128::from(local_us) * 1_000_000 / i128::from(1_000_000 + self.ppm);
         u64::try_from(scaled).unwrap_or(u64::MAX)
     }
 
     fn wall_us(&self, now_us: u64) -> u64 {
-        (WALL_START_US + self.own_us(now_us)).saturating_add_signed(self.offset_us)
+        (WALL_START_US + self.local_us(now_us)).saturating_add_signed(self.offset_us)
     }
 
-    fn own_us(&self, now_us: u64) -> u64 {
+    fn local_us(&self, now_us: u64) -> u64 {
         if self.ppm == 0 {
             return now_us;
         }
@@ -107,7 +107,7 @@ mod tests {
         let mut clock = Clock::new();
         clock.drift(100_000);
         assert_eq!(shown_ms(&clock, 1000), (1100, 1100));
-        assert_eq!(clock.true_us(1_100_000), 1_000_000);
+        assert_eq!(clock.to_true_us(1_100_000), 1_000_000);
     }
 
     #[test]
@@ -115,7 +115,7 @@ mod tests {
         let mut clock = Clock::new();
         clock.freeze(100_000);
         assert_eq!(shown_ms(&clock, 400), (100, 400));
-        clock.thaw(400_000);
+        clock.unfreeze(400_000);
         assert_eq!(shown_ms(&clock, 450), (150, 450));
     }
 }

@@ -13,6 +13,9 @@ use crate::disk::{Disk, Keep, Write};
 use crate::fault::{Fault, When};
 use crate::node_id::NodeId;
 
+#[doc(hidden)]
+pub use crate::compat::Passed;
+
 /// A crash of a node just before one of its syncs. The node restarts at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CrashPoint {
@@ -37,9 +40,9 @@ impl From<CrashPoint> for Fault {
     }
 }
 
-/// A crash point that a run has passed.
+/// A point of a run at which a crash could be tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Passed {
+pub struct CrashCandidate {
     /// Where it is.
     pub point: CrashPoint,
     /// Equal for points that probably show the same, in this run or in another.
@@ -60,7 +63,7 @@ const RUNS_ELSEWHERE: usize = 2;
 
 /// What matters of the past of a node's disk.
 #[derive(Clone, Copy, Default)]
-struct Past {
+struct DiskHistory {
     torn: u64,
     has_just_restarted: bool,
     /// The last append that could have been torn, if nothing was removed since.
@@ -71,80 +74,92 @@ struct Past {
 
 /// Collects the crash points of a run.
 pub(crate) struct CrashPoints {
-    pasts: Vec<Past>,
-    pub passed: Vec<Passed>,
+    histories: Vec<DiskHistory>,
+    pub candidates: Vec<CrashCandidate>,
 }
 
 impl CrashPoints {
     pub fn new(nodes: usize) -> Self {
-        CrashPoints { pasts: vec![Past::default(); nodes], passed: Vec::new() }
+        CrashPoints { histories: vec![DiskHistory::default(); nodes], candidates: Vec::new() }
     }
 
-    pub fn crashed(&mut self, node: NodeId, has_torn: bool) {
-        let past = &mut self.pasts[node.index()];
-        let torn = (past.torn + u64::from(has_torn)).min(MOST_TORN);
-        *past = Past { torn, has_just_restarted: true, ..Past::default() };
+    pub fn record_crash(&mut self, node: NodeId, has_torn: bool) {
+        let history = &mut self.histories[node.index()];
+        let torn = (history.torn + u64::from(has_torn)).min(MOST_TORN);
+        *history = DiskHistory { torn, has_just_restarted: true, ..DiskHistory::default() };
     }
 
-    pub fn answered(&mut self, node: NodeId) {
-        self.passed.iter_mut().filter(|passed| passed.point.node == node).for_each(|passed| passed.is_followed = true);
+    pub fn record_output(&mut self, node: NodeId) {
+        self.candidates
+            .iter_mut()
+            .filter(|candidate| candidate.point.node == node)
+            .for_each(|candidate| candidate.is_followed = true);
     }
 
     /// The node is about to sync this disk.
-    pub fn syncs(&mut self, node: NodeId, sync: u32, disk: &Disk) {
+    pub fn before_sync(&mut self, node: NodeId, sync: u32, disk: &Disk) {
         let writes = disk.unsynced_writes();
         if writes.is_empty() {
             return;
         }
-        let past = self.pasts[node.index()];
+        let history = self.histories[node.index()];
         let at = |whole, tears| CrashPoint { node, sync, whole, tears };
         let append = writes.iter().position(|write| matches!(write, Write::Append { .. })).map(|whole| at(whole, true));
         let removes = writes.iter().any(|write| matches!(write, Write::Keep { .. } | Write::Remove { .. }));
-        let situation = [past.torn, past.has_just_restarted.into()];
-        let mut now = Past { has_just_restarted: false, append: append.or(past.append), removal: None, ..past };
-        if let Some(removal) = past.removal {
+        let situation = [history.torn, history.has_just_restarted.into()];
+        let mut now =
+            DiskHistory { has_just_restarted: false, append: append.or(history.append), removal: None, ..history };
+        if let Some(removal) = history.removal {
             // Whatever the removal has left is all that the next life finds.
-            self.note(at(0, false), &[removal, 0], RUNS_BESIDE);
+            self.add_candidate(at(0, false), &[removal, 0], RUNS_BESIDE);
         }
         if removes {
-            let steps = steps(writes);
-            let kind = hash(steps.iter().map(|(_, step)| *step).chain(situation));
+            let distinct_writes = distinct_writes(writes);
+            let kind = hash(distinct_writes.iter().map(|(_, write_kind)| *write_kind).chain(situation));
             // A node that does not count a torn record keeps the wrong ones.
-            past.append.into_iter().for_each(|point| self.note(point, &[kind, 1], RUNS_BESIDE));
-            let mut wholes: Vec<usize> = steps.iter().flat_map(|(place, _)| [*place, place + 1]).skip(1).collect();
+            history.append.into_iter().for_each(|point| self.add_candidate(point, &[kind, 1], RUNS_BESIDE));
+            let mut wholes: Vec<usize> =
+                distinct_writes.iter().flat_map(|(place, _)| [*place, place + 1]).skip(1).collect();
             wholes.dedup();
-            wholes.into_iter().zip(2..).for_each(|(whole, nth)| self.note(at(whole, false), &[kind, nth], RUNS_WITHIN));
+            wholes
+                .into_iter()
+                .zip(2..)
+                .for_each(|(whole, nth)| self.add_candidate(at(whole, false), &[kind, nth], RUNS_WITHIN));
             (now.append, now.removal) = (None, Some(kind));
         } else if let Some(point) = append {
             // A boot may treat a long log in another way than a short one. The lengths are 16, 64, 256 and so on.
-            let length = if past.torn == 0 { disk.safe().record_count().max(4).ilog(4).into() } else { 0 };
-            self.note(point, &[step(&writes[point.whole]), length, situation[0], situation[1]], RUNS_ELSEWHERE);
+            let length = if history.torn == 0 { disk.durable().record_count().max(4).ilog(4).into() } else { 0 };
+            self.add_candidate(
+                point,
+                &[write_kind(&writes[point.whole]), length, situation[0], situation[1]],
+                RUNS_ELSEWHERE,
+            );
         }
-        self.pasts[node.index()] = now;
+        self.histories[node.index()] = now;
     }
 
-    fn note(&mut self, point: CrashPoint, kind: &[u64], runs: usize) {
+    fn add_candidate(&mut self, point: CrashPoint, kind: &[u64], runs: usize) {
         let kind = hash(kind.iter().copied());
-        if self.passed.iter().all(|passed| passed.kind != kind) {
-            self.passed.push(Passed { point, kind, runs, is_followed: false });
+        if self.candidates.iter().all(|candidate| candidate.kind != kind) {
+            self.candidates.push(CrashCandidate { point, kind, runs, is_followed: false });
         }
     }
 }
 
 /// The different things that these writes do, each with the index at which it is first done.
-fn steps(writes: &[Write]) -> Vec<(usize, u64)> {
-    let mut steps: Vec<(usize, u64)> = Vec::new();
-    for (place, step) in writes.iter().map(step).enumerate() {
-        if steps.iter().all(|(_, known)| *known != step) {
-            steps.push((place, step));
+fn distinct_writes(writes: &[Write]) -> Vec<(usize, u64)> {
+    let mut distinct_writes: Vec<(usize, u64)> = Vec::new();
+    for (place, write_kind) in writes.iter().map(write_kind).enumerate() {
+        if distinct_writes.iter().all(|(_, known)| *known != write_kind) {
+            distinct_writes.push((place, write_kind));
         }
     }
-    steps
+    distinct_writes
 }
 
 /// What a write does, and to which log. Only the first letters of a log's name count, and the name of a value does not
 /// count at all, because names may hold numbers and keys.
-fn step(write: &Write) -> u64 {
+fn write_kind(write: &Write) -> u64 {
     let (what, log) = match write {
         Write::Put { .. } => (0, ""),
         Write::Remove { .. } => (1, ""),
@@ -178,13 +193,13 @@ mod tests {
         let (mut points, mut disk, node) = (CrashPoints::new(1), Disk::default(), NodeId::new(0));
         for (writes, sync) in syncs.into_iter().zip(1..) {
             if writes.is_empty() {
-                points.crashed(node, true);
+                points.record_crash(node, true);
             }
             writes.into_iter().for_each(|write| disk.write(write));
-            points.syncs(node, sync, &disk);
+            points.before_sync(node, sync, &disk);
             disk.sync();
         }
-        points.passed.iter().map(|Passed { point, .. }| (point.sync, point.whole, point.tears)).collect()
+        points.candidates.iter().map(|CrashCandidate { point, .. }| (point.sync, point.whole, point.tears)).collect()
     }
 
     #[test]

@@ -5,16 +5,19 @@ use std::hash::{BuildHasherDefault, Hash, Hasher};
 
 use crate::choice::mix;
 
+#[doc(hidden)]
+pub use crate::compat::Quick;
+
 /// A table for millions of lookups.
-pub type Map<K, V> = HashMap<K, V, BuildHasherDefault<Quick>>;
+pub type Map<K, V> = HashMap<K, V, BuildHasherDefault<FastHasher>>;
 
 /// A hash with one multiplication per word, as in Firefox and rustc. It is the same in every run, which the standard
 /// library does not guarantee for its hash. The keys are not chosen by an attacker.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Quick(u64);
+pub struct FastHasher(u64);
 
 // Optimised callers inline these methods.
-impl Hasher for Quick {
+impl Hasher for FastHasher {
     #[inline]
     fn write(&mut self, bytes: &[u8]) {
         for chunk in bytes.chunks(8) {
@@ -52,7 +55,7 @@ impl Hasher for Quick {
 
 /// A hash of a value: equal values have equal digests.
 pub fn digest(value: &impl Hash) -> u64 {
-    let mut hasher = Quick::default();
+    let mut hasher = FastHasher::default();
     value.hash(&mut hasher);
     hasher.finish()
 }

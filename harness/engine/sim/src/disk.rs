@@ -167,14 +167,14 @@ impl fmt::Display for Damage {
 /// A disk: what is durable, and what was written since.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
-    safe: Image,
+    durable: Image,
     unsynced: Vec<Write>,
 }
 
 impl Disk {
     /// The durable contents of the disk.
-    pub fn safe(&self) -> &Image {
-        &self.safe
+    pub fn durable(&self) -> &Image {
+        &self.durable
     }
 
     /// How many writes are not synced yet.
@@ -194,7 +194,7 @@ impl Disk {
 
     /// The contents as the node sees them, synced or not.
     pub fn written(&self) -> Image {
-        let mut image = self.safe.clone();
+        let mut image = self.durable.clone();
         self.unsynced.iter().for_each(|write| image.apply(write));
         image
     }
@@ -202,7 +202,7 @@ impl Disk {
     /// Makes all writes durable.
     pub fn sync(&mut self) {
         for write in self.unsynced.drain(..) {
-            self.safe.apply(&write);
+            self.durable.apply(&write);
         }
     }
 
@@ -217,7 +217,7 @@ impl Disk {
         let kept = kept.min(self.unsynced.len());
         let lost = self.unsynced.split_off(kept);
         self.sync();
-        let torn = tear && lost.first().is_some_and(|write| self.safe.tear(write));
+        let torn = tear && lost.first().is_some_and(|write| self.durable.tear(write));
         Damage { lost, torn }
     }
 }
@@ -237,7 +237,7 @@ mod tests {
         disk.write(append(2));
         disk.write(append(3));
         let damage = disk.crash(keep);
-        (disk.safe().records("log").to_vec(), damage)
+        (disk.durable().records("log").to_vec(), damage)
     }
 
     #[test]
@@ -269,7 +269,7 @@ mod tests {
             disk.sync();
             disk.write(put(2));
             disk.crash(keep);
-            assert_eq!(disk.safe().value("term"), Some([value].as_slice()), "{keep:?}");
+            assert_eq!(disk.durable().value("term"), Some([value].as_slice()), "{keep:?}");
         }
     }
 

@@ -29,7 +29,7 @@ pub enum Tone {
     Good,
     /// A fault of the world.
     Fault,
-    /// The breach of a promise.
+    /// The violation of a promise.
     Bad,
 }
 

@@ -303,10 +303,10 @@ impl fmt::Display for FaultText<'_> {
                 write!(out, "messages that {from} sends to {to}{} are delayed by {by_ms} ms", when_sent(span))
             }
             Fault::Partition { side, span } => {
-                write!(out, "{} {} partitioned from the others{}", Nodes(side), is_or_are(side), during(span))
+                write!(out, "{} {} partitioned from the others{}", AllOf(side), is_or_are(side), during(span))
             }
             Fault::OneWay { from, to, span } => {
-                write!(out, "everything that {} sends to {}{} is lost", Either(from), Either(to), when_sent(span))
+                write!(out, "everything that {} sends to {}{} is lost", AnyOf(from), AnyOf(to), when_sent(span))
             }
             Fault::Flapping { a, b, period_ms, span } if span.from_ms + period_ms >= span.until_ms => {
                 write!(out, "the link between {a} and {b} is down{}", during(span))
@@ -344,7 +344,7 @@ impl fmt::Display for FaultText<'_> {
             Fault::SlowNode { node, by_ms, span } => {
                 write!(out, "{node} needs {by_ms} ms for everything it does {span}")
             }
-            Fault::Offset { node, by_ms } => write!(out, "the wall clock of {node} is {}", Off(*by_ms)),
+            Fault::Offset { node, by_ms } => write!(out, "the wall clock of {node} is {}", ClockOffset(*by_ms)),
             Fault::Jump { node, at_ms, by_ms } => {
                 let way = if *by_ms < 0 { "back" } else { "ahead" };
                 write!(out, "the wall clock of {node} jumps {way} by {} ms at {at_ms} ms", by_ms.unsigned_abs())
@@ -390,23 +390,23 @@ impl fmt::Display for Ordinal {
     }
 }
 
-pub(crate) struct Nodes<'a>(pub &'a [NodeId]);
+pub(crate) struct AllOf<'a>(pub &'a [NodeId]);
 
-impl fmt::Display for Nodes<'_> {
+impl fmt::Display for AllOf<'_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        list(self.0, "and", out)
+        write_list(self.0, "and", out)
     }
 }
 
-struct Either<'a>(&'a [NodeId]);
+struct AnyOf<'a>(&'a [NodeId]);
 
-impl fmt::Display for Either<'_> {
+impl fmt::Display for AnyOf<'_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        list(self.0, "or", out)
+        write_list(self.0, "or", out)
     }
 }
 
-fn list(nodes: &[NodeId], last: &str, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+fn write_list(nodes: &[NodeId], last: &str, out: &mut fmt::Formatter<'_>) -> fmt::Result {
     for (place, node) in nodes.iter().enumerate() {
         match nodes.len() - place {
             _ if place == 0 => {}
@@ -422,9 +422,9 @@ pub(crate) fn is_or_are(nodes: &[NodeId]) -> &'static str {
     if nodes.len() == 1 { "is" } else { "are" }
 }
 
-struct Off(i64);
+struct ClockOffset(i64);
 
-impl fmt::Display for Off {
+impl fmt::Display for ClockOffset {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let way = if self.0 < 0 { "behind" } else { "ahead" };
         write!(out, "{} ms {way}", self.0.unsigned_abs())

@@ -16,6 +16,9 @@ use crate::event::Tone;
 use crate::inspect::Memory;
 use crate::node_id::NodeId;
 
+#[doc(hidden)]
+pub use crate::compat::Moment;
+
 /// Refers to a value that stays with the processes: a message, a request, an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Handle(pub u32);
@@ -26,7 +29,7 @@ pub struct TimerId(pub u32);
 
 /// What a node's clocks show when a handler is called.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Moment {
+pub struct ClockReading {
     /// The wall clock, in microseconds.
     pub clock_us: u64,
     /// Time since the boot on the monotonic clock, in microseconds.
@@ -72,16 +75,16 @@ pub trait RawHost {
     fn expect_words(&mut self, _wanted: bool) {}
 
     /// A node starts from its disk, with random numbers from `seed`.
-    fn boot(&mut self, node: NodeId, moment: Moment, seed: u64, disk: &Image, effects: &mut Vec<Effect>);
+    fn boot(&mut self, node: NodeId, moment: ClockReading, seed: u64, disk: &Image, effects: &mut Vec<Effect>);
 
     /// A message reaches a node. The world releases one hold on the message.
-    fn message(&mut self, node: NodeId, from: NodeId, message: Handle, moment: Moment, effects: &mut Vec<Effect>);
+    fn message(&mut self, node: NodeId, from: NodeId, message: Handle, moment: ClockReading, effects: &mut Vec<Effect>);
 
     /// A timer of a node fires.
-    fn timer(&mut self, node: NodeId, timer: TimerId, moment: Moment, effects: &mut Vec<Effect>);
+    fn timer(&mut self, node: NodeId, timer: TimerId, moment: ClockReading, effects: &mut Vec<Effect>);
 
     /// A client's request reaches a node.
-    fn input(&mut self, node: NodeId, input: Handle, moment: Moment, effects: &mut Vec<Effect>);
+    fn input(&mut self, node: NodeId, input: Handle, moment: ClockReading, effects: &mut Vec<Effect>);
 
     /// A node crashes and loses its in-memory state.
     fn crash(&mut self, node: NodeId);

@@ -24,6 +24,7 @@
 pub mod choice;
 mod clock;
 pub mod codec;
+mod compat;
 pub mod crash_point;
 pub mod digest;
 pub mod disk;
@@ -55,7 +56,7 @@ pub use choice::{Choice, Pick, Random};
 pub use clock::WALL_START_US;
 pub use codec::Codec;
 pub use either::Either;
-pub use engine::{Counts, Limits, Stop, in_words};
+pub use engine::{Counts, Limits, Stop, describe_act};
 pub use fault::{Fault, Span, When};
 pub use host::Protocol;
 pub use local::Local;
@@ -66,4 +67,7 @@ pub use remote::Remote;
 pub use replayed::Replayed;
 pub use swarm::Swarm;
 pub use trace::{EventId, Kind, Lane, Life, MessageId, Tone, Trace};
-pub use world::{Happening, Place, Setup, What, World};
+pub use world::{Happening, NodeSetup, Setup, What, World};
+
+#[doc(hidden)]
+pub use crate::compat::{Place, in_words};

@@ -7,8 +7,8 @@ use rand::SeedableRng;
 use crate::choice::Random;
 use crate::digest::fingerprint;
 use crate::disk::Image;
-use crate::host::{Effect, Fingerprints, Handle, Host, Moment, Protocol, RawHost, TimerId};
-use crate::inspect::{self, shortened};
+use crate::host::{ClockReading, Effect, Fingerprints, Handle, Host, Protocol, RawHost, TimerId};
+use crate::inspect::{self, truncate_label};
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
 use crate::slab::{Slab, Timers};
@@ -16,7 +16,7 @@ use crate::slab::{Slab, Timers};
 struct Node<P: Process> {
     config: P::Config,
     memory: Memory<P>,
-    aside: Vec<Memory<P>>,
+    saved_copies: Vec<Memory<P>>,
 }
 
 /// The whole state of a node, and what it sees on its disk.
@@ -52,7 +52,7 @@ where
 {
     /// A process for each of the configurations. `view` reads what can be observed.
     pub fn new(configs: Vec<X::Config>, view: fn(&P) -> X::View) -> Self {
-        let node = |config| Node { config, memory: Memory::empty(), aside: Vec::new() };
+        let node = |config| Node { config, memory: Memory::empty(), saved_copies: Vec::new() };
         Local {
             nodes: configs.into_iter().map(node).collect(),
             messages: Slab::new(),
@@ -110,7 +110,7 @@ where
     fn step(
         &mut self,
         node: NodeId,
-        moment: Moment,
+        moment: ClockReading,
         effects: &mut Vec<Effect>,
         handler: impl FnOnce(&mut Option<P>, &mut Context<'_, P>),
     ) {
@@ -138,13 +138,20 @@ where
     X: Protocol,
     P: Process<Config = X::Config, Input = X::Input, Output = X::Output>,
 {
-    fn boot(&mut self, node: NodeId, moment: Moment, seed: u64, disk: &Image, effects: &mut Vec<Effect>) {
+    fn boot(&mut self, node: NodeId, moment: ClockReading, seed: u64, disk: &Image, effects: &mut Vec<Effect>) {
         let memory = Memory { random: Random::seed_from_u64(seed), image: disk.clone(), ..Memory::empty() };
         self.nodes[node.index()].memory = memory;
         self.step(node, moment, effects, |process, context| *process = Some(P::boot(context)));
     }
 
-    fn message(&mut self, node: NodeId, from: NodeId, message: Handle, moment: Moment, effects: &mut Vec<Effect>) {
+    fn message(
+        &mut self,
+        node: NodeId,
+        from: NodeId,
+        message: Handle,
+        moment: ClockReading,
+        effects: &mut Vec<Effect>,
+    ) {
         let message = self.messages.take_or_clone(message);
         self.step(node, moment, effects, |process, context| {
             let process = process.as_mut().expect("the world delivers only to nodes that are up");
@@ -152,7 +159,7 @@ where
         });
     }
 
-    fn timer(&mut self, node: NodeId, timer: TimerId, moment: Moment, effects: &mut Vec<Effect>) {
+    fn timer(&mut self, node: NodeId, timer: TimerId, moment: ClockReading, effects: &mut Vec<Effect>) {
         let timer = self.nodes[node.index()].memory.timers.expire(timer);
         self.step(node, moment, effects, |process, context| {
             let process = process.as_mut().expect("a node that is down has no timers");
@@ -160,7 +167,7 @@ where
         });
     }
 
-    fn input(&mut self, node: NodeId, input: Handle, moment: Moment, effects: &mut Vec<Effect>) {
+    fn input(&mut self, node: NodeId, input: Handle, moment: ClockReading, effects: &mut Vec<Effect>) {
         let input = self.inputs.take(input).expect("a request is made once");
         self.step(node, moment, effects, |process, context| {
             let process = process.as_mut().expect("the world hands requests only to nodes that are up");
@@ -189,7 +196,7 @@ where
     }
 
     fn describe_message(&self, message: Handle) -> String {
-        shortened(format!("{:?}", self.messages.get(message)))
+        truncate_label(format!("{:?}", self.messages.get(message)))
     }
 
     fn describe_timer(&self, node: NodeId, timer: TimerId) -> String {
@@ -211,11 +218,11 @@ where
     }
 
     fn describe_input(&self, input: Handle) -> String {
-        shortened(self.inputs.get(input).to_string())
+        truncate_label(self.inputs.get(input).to_string())
     }
 
     fn describe_output(&self, output: Handle) -> String {
-        shortened(self.outputs.get(output).to_string())
+        truncate_label(self.outputs.get(output).to_string())
     }
 
     fn addressee(&self, output: Handle) -> Option<usize> {
@@ -246,13 +253,13 @@ where
     }
 
     fn put_aside(&mut self, node: NodeId) {
-        let Node { memory, aside, .. } = &mut self.nodes[node.index()];
-        aside.push(memory.clone());
+        let Node { memory, saved_copies, .. } = &mut self.nodes[node.index()];
+        saved_copies.push(memory.clone());
     }
 
     fn recall(&mut self, node: NodeId, copy: u32) {
         let node = &mut self.nodes[node.index()];
-        node.memory.clone_from(&node.aside[copy as usize]);
+        node.memory.clone_from(&node.saved_copies[copy as usize]);
     }
 }
 

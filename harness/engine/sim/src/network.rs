@@ -6,40 +6,40 @@ use crate::node_id::NodeId;
 
 /// What happens to one message of a link, in addition to what happens to all.
 #[derive(Clone, Copy, Debug)]
-enum Fate {
+enum MessageFault {
     Lost,
-    Again { after_us: u64 },
-    Late { by_us: u64 },
+    Duplicated { after_us: u64 },
+    Delayed { by_us: u64 },
 }
 
 #[derive(Clone, Debug, Default)]
 struct Link {
     sent: u32,
-    /// The total size of the messages that were weighed.
+    /// The total size of the messages that were measured.
     sent_bytes: u64,
     /// How many faults take the link down right now.
     cuts: u32,
     /// Whether a player has taken the link down. Healing does not undo that.
     is_severed: bool,
-    slower_us: u64,
+    fault_delay_us: u64,
     /// How much slower the link is than others, at all times.
-    longer_us: u64,
+    extra_latency_us: u64,
     /// The bandwidth of the link; zero for no limit.
     bytes_per_s: u32,
     /// When all messages sent so far will have left.
     free_at_us: u64,
-    fates: Vec<(u32, Fate)>,
+    message_faults: Vec<(u32, MessageFault)>,
     /// The number of the last message that arrived.
     arrived: u32,
 }
 
 /// What happens to a message that is sent now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub(crate) enum Delivery {
     /// The message is lost, for this reason.
     Lost(Loss),
     /// The message arrives after this delay, and perhaps again later.
-    Arrives { after_us: u64, again_us: Option<u64> },
+    Arrives { after_us: u64, duplicate_after_us: Option<u64> },
 }
 
 /// Why a message is lost.
@@ -58,8 +58,8 @@ pub(crate) struct Network {
     lossy_percent: u64,
     duplicating_percent: u64,
     jitter_us: u64,
-    /// Whether messages are weighed on all links, and not only on narrow ones.
-    pub weighs_all: bool,
+    /// Whether messages are measured on all links, and not only on narrow ones.
+    pub measures_all_sizes: bool,
 }
 
 impl Network {
@@ -73,7 +73,7 @@ impl Network {
             lossy_percent: 0,
             duplicating_percent: 0,
             jitter_us: 0,
-            weighs_all: false,
+            measures_all_sizes: false,
         }
     }
 
@@ -82,30 +82,32 @@ impl Network {
     }
 
     /// Makes a link slower than the others by this much from now on. Healing does not undo that.
-    pub fn lengthen(&mut self, from: NodeId, to: NodeId, by_us: u64) {
-        self.link(from, to).longer_us = by_us;
+    pub fn add_latency(&mut self, from: NodeId, to: NodeId, by_us: u64) {
+        self.link(from, to).extra_latency_us = by_us;
     }
 
     /// Registers a fault that hits a single message.
-    pub fn single(&mut self, fault: &Fault) {
-        let (from, to, nth, fate) = match *fault {
-            Fault::Lose { from, to, nth } => (from, to, nth, Fate::Lost),
-            Fault::Duplicate { from, to, nth, after_ms } => (from, to, nth, Fate::Again { after_us: after_ms * 1000 }),
-            Fault::Delay { from, to, nth, by_ms } => (from, to, nth, Fate::Late { by_us: by_ms * 1000 }),
+    pub fn add_message_fault(&mut self, fault: &Fault) {
+        let (from, to, nth, message_fault) = match *fault {
+            Fault::Lose { from, to, nth } => (from, to, nth, MessageFault::Lost),
+            Fault::Duplicate { from, to, nth, after_ms } => {
+                (from, to, nth, MessageFault::Duplicated { after_us: after_ms * 1000 })
+            }
+            Fault::Delay { from, to, nth, by_ms } => (from, to, nth, MessageFault::Delayed { by_us: by_ms * 1000 }),
             _ => return,
         };
-        self.link(from, to).fates.push((nth, fate));
+        self.link(from, to).message_faults.push((nth, message_fault));
     }
 
     /// A fault of the network begins or ends.
-    pub fn turn(&mut self, fault: &Fault, begins: bool) {
+    pub fn set_fault_active(&mut self, fault: &Fault, begins: bool) {
         let percent = |percent: u8| if begins { u64::from(percent) } else { 0 };
         match fault {
             Fault::Lossy { percent: share, .. } => self.lossy_percent = percent(*share),
             Fault::Duplicating { percent: share, .. } => self.duplicating_percent = percent(*share),
             Fault::Jittery { up_to_ms, .. } => self.jitter_us = if begins { up_to_ms * 1000 } else { 0 },
             Fault::SlowLink { from, to, by_ms, .. } => {
-                self.link(*from, *to).slower_us = if begins { by_ms * 1000 } else { 0 };
+                self.link(*from, *to).fault_delay_us = if begins { by_ms * 1000 } else { 0 };
             }
             Fault::Narrow { node, bytes_per_s, .. } => {
                 for to in (0..self.nodes).map(NodeId::new) {
@@ -134,7 +136,7 @@ impl Network {
     }
 
     /// A player takes a link down, or repairs it whatever took it down. Returns whether that changes anything.
-    pub fn sever(&mut self, from: NodeId, to: NodeId, is_cut: bool) -> bool {
+    pub fn set_severed(&mut self, from: NodeId, to: NodeId, is_cut: bool) -> bool {
         let link = self.link(from, to);
         let before = (link.is_severed, link.cuts);
         (link.is_severed, link.cuts) = (is_cut, if is_cut { link.cuts } else { 0 });
@@ -151,57 +153,60 @@ impl Network {
     /// Ends every fault of the network permanently.
     pub fn heal(&mut self) {
         for link in &mut self.links {
-            let Link { sent, sent_bytes, arrived, longer_us, is_severed, .. } = *link;
-            *link = Link { sent, sent_bytes, arrived, longer_us, is_severed, ..Link::default() };
+            let Link { sent, sent_bytes, arrived, extra_latency_us, is_severed, .. } = *link;
+            *link = Link { sent, sent_bytes, arrived, extra_latency_us, is_severed, ..Link::default() };
         }
         (self.lossy_percent, self.duplicating_percent, self.jitter_us) = (0, 0, 0);
     }
 
     /// Whether message sizes matter on this link now. Computing them takes time.
-    pub fn weighs(&self, from: NodeId, to: NodeId) -> bool {
-        self.weighs_all || self.links[from.index() * self.nodes + to.index()].bytes_per_s > 0
+    pub fn needs_size(&self, from: NodeId, to: NodeId) -> bool {
+        self.measures_all_sizes || self.links[from.index() * self.nodes + to.index()].bytes_per_s > 0
     }
 
     /// Sends a message of `size_bytes`. Returns its number on the link, and what happens to it.
     #[inline]
-    pub fn send(&mut self, now_us: u64, from: NodeId, to: NodeId, size_bytes: usize) -> (u32, Verdict) {
+    pub fn send(&mut self, now_us: u64, from: NodeId, to: NodeId, size_bytes: usize) -> (u32, Delivery) {
         let place = from.index() * self.nodes + to.index();
         let link = &mut self.links[place];
         link.sent += 1;
         link.sent_bytes += size_bytes as u64;
         let nth = link.sent;
         if from == to {
-            return (nth, Verdict::Arrives { after_us: 0, again_us: None });
+            return (nth, Delivery::Arrives { after_us: 0, duplicate_after_us: None });
         }
         let roll = mix(self.seed ^ ((place as u64) << 32 | u64::from(nth)));
         let dice = |concern: u64| mix(roll.wrapping_add(concern));
         if link.cuts > 0 || link.is_severed {
-            return (nth, Verdict::Lost(Loss::Cut));
+            return (nth, Delivery::Lost(Loss::Cut));
         }
         if self.lossy_percent > 0 && dice(1) % 100 < self.lossy_percent {
-            return (nth, Verdict::Lost(Loss::Network));
+            return (nth, Delivery::Lost(Loss::Network));
         }
         let (least_us, most_us) = self.latency_us;
-        let mut after_us = least_us + roll % (most_us - least_us + 1) + link.longer_us + link.slower_us;
-        let mut again_us = None;
+        let mut after_us = least_us + roll % (most_us - least_us + 1) + link.extra_latency_us + link.fault_delay_us;
+        let mut duplicate_after_us = None;
         if self.jitter_us > 0 {
             after_us += dice(2) % (self.jitter_us + 1);
         }
         if self.duplicating_percent > 0 && dice(3) % 100 < self.duplicating_percent {
-            again_us = Some(dice(4) % (2 * most_us.max(1_000)));
+            duplicate_after_us = Some(dice(4) % (2 * most_us.max(1_000)));
         }
-        for (_, fate) in link.fates.iter().filter(|(number, _)| *number == nth) {
-            match fate {
-                Fate::Lost => return (nth, Verdict::Lost(Loss::Network)),
-                Fate::Again { after_us } => again_us = Some(*after_us),
-                Fate::Late { by_us } => after_us += by_us,
+        for (_, message_fault) in link.message_faults.iter().filter(|(number, _)| *number == nth) {
+            match message_fault {
+                MessageFault::Lost => return (nth, Delivery::Lost(Loss::Network)),
+                MessageFault::Duplicated { after_us } => duplicate_after_us = Some(*after_us),
+                MessageFault::Delayed { by_us } => after_us += by_us,
             }
         }
         if link.bytes_per_s > 0 {
             link.free_at_us = link.free_at_us.max(now_us) + size_bytes as u64 * 1_000_000 / u64::from(link.bytes_per_s);
             after_us += link.free_at_us - now_us;
         }
-        (nth, Verdict::Arrives { after_us, again_us: again_us.map(|later_us| after_us + later_us) })
+        (
+            nth,
+            Delivery::Arrives { after_us, duplicate_after_us: duplicate_after_us.map(|later_us| after_us + later_us) },
+        )
     }
 
     pub fn min_latency_us(&self) -> u64 {
@@ -213,7 +218,7 @@ impl Network {
         self.links[from.index() * self.nodes + to.index()].sent
     }
 
-    /// The total size of the messages that were [weighed](Network::weighs) on this link so far, including lost ones.
+    /// The total size of the messages that were [measured](Network::needs_size) on this link so far, including lost ones.
     pub fn sent_bytes(&self, from: NodeId, to: NodeId) -> u64 {
         self.links[from.index() * self.nodes + to.index()].sent_bytes
     }
@@ -228,7 +233,7 @@ impl Network {
 }
 
 /// Each time at which a lasting fault begins or ends, in milliseconds.
-pub(crate) fn turns(fault: &Fault) -> Vec<(u64, bool)> {
+pub(crate) fn transitions(fault: &Fault) -> Vec<(u64, bool)> {
     let span = match fault {
         Fault::Lossy { span, .. }
         | Fault::Duplicating { span, .. }
@@ -247,15 +252,15 @@ pub(crate) fn turns(fault: &Fault) -> Vec<(u64, bool)> {
     };
     match fault {
         Fault::Jump { .. } => vec![(span.from_ms, true)],
-        Fault::Flapping { period_ms, .. } => by_turns(span, *period_ms, *period_ms),
-        Fault::Stutter { still_ms, going_ms, .. } => by_turns(span, *still_ms, *going_ms),
+        Fault::Flapping { period_ms, .. } => alternating_transitions(span, *period_ms, *period_ms),
+        Fault::Stutter { still_ms, going_ms, .. } => alternating_transitions(span, *still_ms, *going_ms),
         _ => vec![(span.from_ms, true), (span.until_ms, false)],
     }
 }
 
-fn by_turns(span: Span, wrong_ms: u64, right_ms: u64) -> Vec<(u64, bool)> {
-    let starts = (span.from_ms..span.until_ms).step_by((wrong_ms + right_ms).max(1) as usize);
-    starts.flat_map(|at_ms| [(at_ms, true), ((at_ms + wrong_ms).min(span.until_ms), false)]).collect()
+fn alternating_transitions(span: Span, active_ms: u64, inactive_ms: u64) -> Vec<(u64, bool)> {
+    let starts = (span.from_ms..span.until_ms).step_by((active_ms + inactive_ms).max(1) as usize);
+    starts.flat_map(|at_ms| [(at_ms, true), ((at_ms + active_ms).min(span.until_ms), false)]).collect()
 }
 
 #[cfg(test)]
@@ -272,8 +277,8 @@ mod tests {
 
     fn arrivals(network: &mut Network, count: usize) -> Vec<Option<u64>> {
         let send = |_| match network.send(0, n(0), n(1), 100).1 {
-            Verdict::Arrives { after_us, .. } => Some(after_us),
-            Verdict::Lost(_) => None,
+            Delivery::Arrives { after_us, .. } => Some(after_us),
+            Delivery::Lost(_) => None,
         };
         (0..count).map(send).collect()
     }
@@ -282,8 +287,8 @@ mod tests {
     fn a_fault_strikes_its_message_and_leaves_the_others_where_they_were() {
         let calm = arrivals(&mut network(), 10);
         let mut faulty = network();
-        faulty.single(&Fault::Lose { from: n(0), to: n(1), nth: 3 });
-        faulty.single(&Fault::Delay { from: n(0), to: n(1), nth: 5, by_ms: 7 });
+        faulty.add_message_fault(&Fault::Lose { from: n(0), to: n(1), nth: 3 });
+        faulty.add_message_fault(&Fault::Delay { from: n(0), to: n(1), nth: 5, by_ms: 7 });
         let mut expected = calm.clone();
         expected[2] = None;
         expected[4] = calm[4].map(|after_us| after_us + 7_000);
@@ -294,22 +299,22 @@ mod tests {
     #[test]
     fn rates_are_about_what_they_say() {
         let mut network = network();
-        network.turn(&Fault::Lossy { percent: 20, span: Span::new(0, 1) }, true);
+        network.set_fault_active(&Fault::Lossy { percent: 20, span: Span::new(0, 1) }, true);
         let lost = arrivals(&mut network, 1000).iter().filter(|arrival| arrival.is_none()).count();
         assert!((150..250).contains(&lost), "{lost}");
-        network.turn(&Fault::Lossy { percent: 20, span: Span::new(0, 1) }, false);
+        network.set_fault_active(&Fault::Lossy { percent: 20, span: Span::new(0, 1) }, false);
         assert!(arrivals(&mut network, 100).iter().all(Option::is_some));
     }
 
     #[test]
     fn a_split_cuts_both_ways_and_a_one_way_cut_one() {
-        let lost = |network: &mut Network, from, to| matches!(network.send(0, n(from), n(to), 0).1, Verdict::Lost(_));
+        let lost = |network: &mut Network, from, to| matches!(network.send(0, n(from), n(to), 0).1, Delivery::Lost(_));
         let mut network = network();
         let split = Fault::Partition { side: vec![n(0)], span: Span::new(0, 9) };
-        network.turn(&split, true);
+        network.set_fault_active(&split, true);
         assert!(lost(&mut network, 0, 2) && lost(&mut network, 2, 0) && !lost(&mut network, 1, 2));
-        network.turn(&split, false);
-        network.turn(&Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span: Span::new(0, 9) }, true);
+        network.set_fault_active(&split, false);
+        network.set_fault_active(&Fault::OneWay { from: vec![n(0)], to: vec![n(1)], span: Span::new(0, 9) }, true);
         assert!(lost(&mut network, 0, 1) && !lost(&mut network, 1, 0));
         network.heal();
         assert!(!lost(&mut network, 0, 1));
@@ -318,11 +323,11 @@ mod tests {
     #[test]
     fn a_long_link_is_long_and_healing_does_not_shorten_it() {
         let mut network = Network::new(Choice::new(1), 2, (1_000, 1_000));
-        network.lengthen(n(0), n(1), 20_000);
+        network.add_latency(n(0), n(1), 20_000);
         network.heal();
         assert_eq!(arrivals(&mut network, 1), [Some(21_000)]);
         let back = network.send(0, n(1), n(0), 100).1;
-        assert_eq!(back, Verdict::Arrives { after_us: 1_000, again_us: None });
+        assert_eq!(back, Delivery::Arrives { after_us: 1_000, duplicate_after_us: None });
     }
 
     #[test]
@@ -337,13 +342,13 @@ mod tests {
     #[test]
     fn a_narrow_link_sends_one_message_after_another() {
         let mut network = Network::new(Choice::new(1), 2, (0, 0));
-        network.turn(&Fault::Narrow { node: n(0), bytes_per_s: 100_000, span: Span::new(0, 9) }, true);
+        network.set_fault_active(&Fault::Narrow { node: n(0), bytes_per_s: 100_000, span: Span::new(0, 9) }, true);
         assert_eq!(arrivals(&mut network, 3), [Some(1_000), Some(2_000), Some(3_000)]);
     }
 
     #[test]
     fn a_flapping_link_is_cut_and_open_by_turns() {
         let fault = Fault::Flapping { a: n(0), b: n(1), period_ms: 10, span: Span::new(0, 35) };
-        assert_eq!(turns(&fault), [(0, true), (10, false), (20, true), (30, false)]);
+        assert_eq!(transitions(&fault), [(0, true), (10, false), (20, true), (30, false)]);
     }
 }

@@ -76,7 +76,7 @@ where
     B: Process<Message = A::Message>,
 {
     let Either::First(config) = context.config else { unreachable!("a node's configuration is of its own kind") };
-    half(context, config, Either::First, Either::First, handler)
+    with_inner_context(context, config, Either::First, Either::First, handler)
 }
 
 /// Calls a handler of a `B` with its own view of the context.
@@ -86,10 +86,10 @@ where
     B: Process<Message = A::Message>,
 {
     let Either::Second(config) = context.config else { unreachable!("a node's configuration is of its own kind") };
-    half(context, config, Either::Second, Either::Second, handler)
+    with_inner_context(context, config, Either::Second, Either::Second, handler)
 }
 
-fn half<P, Q, R>(
+fn with_inner_context<P, Q, R>(
     context: &mut Context<'_, P>,
     config: &Q::Config,
     timer: fn(Q::Timer) -> P::Timer,

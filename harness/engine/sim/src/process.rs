@@ -14,10 +14,10 @@ use serde::de::DeserializeOwned;
 
 use crate::choice::Random;
 use crate::disk::{self, Image};
-use crate::host::{Effect, Moment};
-use crate::inspect::{self, Words};
+use crate::host::{ClockReading, Effect};
+use crate::inspect::{self, BoundedText};
 use crate::node_id::NodeId;
-use crate::slab::{Sink, Timetable, Wrapping};
+use crate::slab::{Sink, TimerStore, Wrapping};
 
 /// The code of a node.
 ///
@@ -68,12 +68,12 @@ pub struct Context<'a, P: Process> {
     pub(crate) node: NodeId,
     pub(crate) nodes: usize,
     pub(crate) config: &'a P::Config,
-    pub(crate) moment: Moment,
+    pub(crate) moment: ClockReading,
     pub(crate) random: &'a mut Random,
     pub(crate) image: &'a mut Image,
     pub(crate) messages: &'a mut dyn Sink<P::Message>,
     pub(crate) outputs: &'a mut dyn Sink<P::Output>,
-    pub(crate) timers: &'a mut dyn Timetable<P::Timer>,
+    pub(crate) timers: &'a mut dyn TimerStore<P::Timer>,
     pub(crate) effects: &'a mut Vec<Effect>,
 }
 
@@ -176,7 +176,7 @@ impl<'a, P: Process> Context<'a, P> {
         timer: fn(Q::Timer) -> P::Timer,
         step: impl FnOnce(&mut Context<'_, Q>),
     ) -> Vec<Q::Output> {
-        self.part(self.node, self.nodes, config, message, timer, step)
+        self.run_part(self.node, self.nodes, config, message, timer, step)
     }
 
     /// Like [`within`](Context::within), for a part that knows only these nodes and treats them as the whole cluster.
@@ -195,13 +195,13 @@ impl<'a, P: Process> Context<'a, P> {
     ) -> Vec<Q::Output> {
         let me = nodes.iter().position(|node| *node == self.node).expect("this node is one of them");
         let before = self.effects.len();
-        let told = self.part(NodeId::new(me), nodes.len(), config, message, timer, step);
+        let outputs = self.run_part(NodeId::new(me), nodes.len(), config, message, timer, step);
         for effect in &mut self.effects[before..] {
             if let Effect::Send { to, .. } = effect {
                 *to = nodes[to.index()];
             }
         }
-        told
+        outputs
     }
 
     /// Like [`within`](Context::within), for a part above this process. The part's messages are not sent. They are
@@ -235,7 +235,7 @@ impl<'a, P: Process> Context<'a, P> {
     }
 
     /// Runs the step of a part that sees itself as the given node, in a cluster of the given size.
-    fn part<Q: Process>(
+    fn run_part<Q: Process>(
         &mut self,
         node: NodeId,
         nodes: usize,
@@ -244,7 +244,7 @@ impl<'a, P: Process> Context<'a, P> {
         timer: fn(Q::Timer) -> P::Timer,
         step: impl FnOnce(&mut Context<'_, Q>),
     ) -> Vec<Q::Output> {
-        let (mut told, before) = (Vec::new(), self.effects.len());
+        let (mut outputs, before) = (Vec::new(), self.effects.len());
         step(&mut Context {
             node,
             nodes,
@@ -253,7 +253,7 @@ impl<'a, P: Process> Context<'a, P> {
             random: self.random,
             image: self.image,
             messages: &mut Wrapping(&mut *self.messages, message),
-            outputs: &mut told,
+            outputs: &mut outputs,
             timers: &mut Wrapping(&mut *self.timers, timer),
             effects: self.effects,
         });
@@ -262,7 +262,7 @@ impl<'a, P: Process> Context<'a, P> {
             place += 1;
             place <= before || !matches!(effect, Effect::Output { .. })
         });
-        told
+        outputs
     }
 
     /// The node's disk.
@@ -335,7 +335,7 @@ impl Disk<'_> {
         self.effects.push(Effect::Sync);
     }
 
-    fn store(&mut self, write: disk::Write, value: &dyn Fn(&mut Words) -> fmt::Result) {
+    fn store(&mut self, write: disk::Write, value: &dyn Fn(&mut BoundedText) -> fmt::Result) {
         inspect::describe_write(&write, value);
         self.apply(write);
     }

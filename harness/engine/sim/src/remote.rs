@@ -1,6 +1,6 @@
 //! Nodes that run as operating system processes, one for every boot of a node.
 //!
-//! [`Remote`] is the world's end of a [`Line`]. [`NodeServer`] is the other end, around the learner's code. Everything
+//! [`Remote`] is the world's end of a [`Connection`]. [`NodeServer`] is the other end, around the learner's code. Everything
 //! that a world owns stays with the world, as bytes: messages in flight, disks, answers. The far side has only the
 //! state of one node since its last boot. So a crash is the end of a process, and nodes share nothing, not even a
 //! `static`. A node that lies about what it did can do no more than another program in its place could have done.
@@ -16,15 +16,18 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{self, Blob, Codec};
 use crate::digest::fingerprint;
 use crate::disk::{Image, Write};
-use crate::host::{Effect, Fingerprints, Handle, Host, Moment, Protocol, RawHost, TimerId};
-use crate::inspect::shortened;
+use crate::host::{ClockReading, Effect, Fingerprints, Handle, Host, Protocol, RawHost, TimerId};
+use crate::inspect::truncate_label;
 use crate::node_id::NodeId;
 use crate::slab::Slab;
 
 pub use server::NodeServer;
 
+#[doc(hidden)]
+pub use crate::compat::Line;
+
 /// A connection to a process that serves orders.
-pub trait Line {
+pub trait Connection {
     /// Sends an order and waits for the answer. Does not return if the process panics or ends.
     fn call(&mut self, order: &[u8]) -> Vec<u8>;
 }
@@ -33,32 +36,32 @@ pub trait Line {
 #[derive(Clone, Copy)]
 pub struct Spawner {
     /// Starts a process.
-    pub spawn: fn() -> Box<dyn Line>,
+    pub spawn: fn() -> Box<dyn Connection>,
     /// Ends the run for this reason: a process has sent something that an honest process never sends.
     pub refuse: fn(&str) -> !,
 }
 
 /// A batch of orders for a node, and what it should report afterwards. A round trip costs more than most handlers do.
 #[derive(Debug, Serialize, Deserialize)]
-struct Orders {
+struct OrderBatch {
     orders: Vec<Order>,
-    look: bool,
+    wants_view: bool,
     fingerprints: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
 enum Order {
-    Boot { node: NodeId, nodes: usize, moment: Moment, seed: u64, disk: Image, config: Blob, words: bool },
-    Message { from: NodeId, message: Blob, moment: Moment },
-    Timer { timer: TimerId, moment: Moment },
-    Input { input: Blob, moment: Moment },
+    Boot { node: NodeId, nodes: usize, moment: ClockReading, seed: u64, disk: Image, config: Blob, words: bool },
+    Message { from: NodeId, message: Blob, moment: ClockReading },
+    Timer { timer: TimerId, moment: ClockReading },
+    Input { input: Blob, moment: ClockReading },
     PutAside,
     Recall { copy: u32 },
 }
 
 /// The result of a batch of orders.
 #[derive(Debug, Default, Serialize, Deserialize)]
-struct Did {
+struct BatchResult {
     effects: Vec<RemoteEffect>,
     view: Option<Blob>,
     fingerprints: Option<Fingerprints>,
@@ -83,37 +86,44 @@ struct Message {
 #[derive(Default)]
 struct Node {
     config: Vec<u8>,
-    line: Option<Box<dyn Line>>,
+    line: Option<Box<dyn Connection>>,
     timers: Vec<(TimerId, String)>,
     view: Option<Vec<u8>>,
     fingerprints: Option<Fingerprints>,
     /// Whether the node was viewed or compared since its last step. If so, that is likely to happen after the next step
     /// too.
-    looked: bool,
-    compared: bool,
+    was_viewed: bool,
+    was_compared: bool,
     /// Orders to send before the next order. Nobody waits for their results.
     before: Vec<Order>,
 }
 
 impl Node {
-    fn tell(&mut self, order: Option<Order>, look: bool, fingerprints: bool, spawner: Spawner) -> Vec<RemoteEffect> {
+    fn send_orders(
+        &mut self,
+        order: Option<Order>,
+        wants_view: bool,
+        fingerprints: bool,
+        spawner: Spawner,
+    ) -> Vec<RemoteEffect> {
         let line = self.line.as_mut().expect("the world turns only to nodes that are up");
-        let mut orders = Orders { orders: std::mem::take(&mut self.before), look, fingerprints };
+        let mut orders = OrderBatch { orders: std::mem::take(&mut self.before), wants_view, fingerprints };
         orders.orders.extend(order);
         let answer = line.call(&codec::save(&orders));
         // Reuse the allocation.
         self.before = orders.orders;
         self.before.clear();
-        let did: Did = codec::load(&answer).unwrap_or_else(|| (spawner.refuse)("the response could not be decoded"));
-        self.view = did.view.map(|view| view.0);
-        self.fingerprints = did.fingerprints;
-        did.effects
+        let result: BatchResult =
+            codec::load(&answer).unwrap_or_else(|| (spawner.refuse)("the response could not be decoded"));
+        self.view = result.view.map(|view| view.0);
+        self.fingerprints = result.fingerprints;
+        result.effects
     }
 
     /// The current fingerprints.
-    fn compare(&mut self, spawner: Spawner) -> &Fingerprints {
+    fn current_fingerprints(&mut self, spawner: Spawner) -> &Fingerprints {
         if self.fingerprints.is_none() {
-            self.tell(None, false, true, spawner);
+            self.send_orders(None, false, true, spawner);
         }
         self.fingerprints.get_or_insert_with(|| (spawner.refuse)("no fingerprint"))
     }
@@ -146,18 +156,18 @@ impl<X: Protocol> Remote<X> {
     fn step(&mut self, node: NodeId, order: Order, effects: &mut Vec<Effect>) {
         let (nodes, spawner) = (self.nodes.len(), self.spawner);
         let node = self.nodes[node.index()].get_mut();
-        let (look, compare) = (std::mem::take(&mut node.looked), std::mem::take(&mut node.compared));
-        for effect in node.tell(Some(order), look, compare, spawner) {
+        let (wants_view, compare) = (std::mem::take(&mut node.was_viewed), std::mem::take(&mut node.was_compared));
+        for effect in node.send_orders(Some(order), wants_view, compare, spawner) {
             let effect = match effect {
                 RemoteEffect::Send { to, .. } if to.index() >= nodes => {
                     (spawner.refuse)("a message was sent to a node that does not exist")
                 }
                 RemoteEffect::Send { to, message, words } => {
-                    let message = self.messages.put(Message { bytes: message.0, words: shortened(words) });
+                    let message = self.messages.put(Message { bytes: message.0, words: truncate_label(words) });
                     Effect::Send { to, message }
                 }
                 RemoteEffect::SetTimer { timer, after_us, words } => {
-                    node.timers.push((timer, shortened(words)));
+                    node.timers.push((timer, truncate_label(words)));
                     Effect::SetTimer { timer, after_us }
                 }
                 RemoteEffect::CancelTimer { timer } => {
@@ -181,7 +191,7 @@ impl<X: Protocol> RawHost for Remote<X> {
         self.words = wanted;
     }
 
-    fn boot(&mut self, node: NodeId, moment: Moment, seed: u64, disk: &Image, effects: &mut Vec<Effect>) {
+    fn boot(&mut self, node: NodeId, moment: ClockReading, seed: u64, disk: &Image, effects: &mut Vec<Effect>) {
         let (nodes, words, spawn) = (self.nodes.len(), self.words, self.spawner.spawn);
         let slot = self.nodes[node.index()].get_mut();
         // Only a search boots a node that has not crashed before. All its boots share one process, which holds the
@@ -192,18 +202,25 @@ impl<X: Protocol> RawHost for Remote<X> {
         self.step(node, Order::Boot { node, nodes, moment, seed, disk, config, words }, effects);
     }
 
-    fn message(&mut self, node: NodeId, from: NodeId, message: Handle, moment: Moment, effects: &mut Vec<Effect>) {
+    fn message(
+        &mut self,
+        node: NodeId,
+        from: NodeId,
+        message: Handle,
+        moment: ClockReading,
+        effects: &mut Vec<Effect>,
+    ) {
         let bytes = Blob(self.messages.get(message).bytes.clone());
         self.release(message);
         self.step(node, Order::Message { from, message: bytes, moment }, effects);
     }
 
-    fn timer(&mut self, node: NodeId, timer: TimerId, moment: Moment, effects: &mut Vec<Effect>) {
+    fn timer(&mut self, node: NodeId, timer: TimerId, moment: ClockReading, effects: &mut Vec<Effect>) {
         self.nodes[node.index()].get_mut().timers.retain(|(running, _)| *running != timer);
         self.step(node, Order::Timer { timer, moment }, effects);
     }
 
-    fn input(&mut self, node: NodeId, input: Handle, moment: Moment, effects: &mut Vec<Effect>) {
+    fn input(&mut self, node: NodeId, input: Handle, moment: ClockReading, effects: &mut Vec<Effect>) {
         let input = Blob(self.inputs.take(input).expect("a request is made once").to_bytes());
         self.step(node, Order::Input { input, moment }, effects);
     }
@@ -239,11 +256,11 @@ impl<X: Protocol> RawHost for Remote<X> {
     }
 
     fn describe_input(&self, input: Handle) -> String {
-        shortened(self.inputs.get(input).to_string())
+        truncate_label(self.inputs.get(input).to_string())
     }
 
     fn describe_output(&self, output: Handle) -> String {
-        shortened(self.outputs.get(output).to_string())
+        truncate_label(self.outputs.get(output).to_string())
     }
 
     fn addressee(&self, output: Handle) -> Option<usize> {
@@ -260,7 +277,7 @@ impl<X: Protocol> RawHost for Remote<X> {
 
     fn fingerprint(&self, node: NodeId) -> u64 {
         let mut node = self.nodes[node.index()].borrow_mut();
-        if node.line.is_none() { 0 } else { node.compare(self.spawner).state }
+        if node.line.is_none() { 0 } else { node.current_fingerprints(self.spawner).state }
     }
 
     fn message_fingerprint(&self, message: Handle) -> u64 {
@@ -269,8 +286,8 @@ impl<X: Protocol> RawHost for Remote<X> {
 
     fn memory_fingerprint(&self, node: NodeId, timers: &[TimerId]) -> u64 {
         let mut node = self.nodes[node.index()].borrow_mut();
-        node.compared = true;
-        let Fingerprints { state, timers: known } = node.compare(self.spawner);
+        node.was_compared = true;
+        let Fingerprints { state, timers: known } = node.current_fingerprints(self.spawner);
         let value = |wanted: &TimerId| known.iter().find(|(id, _)| id == wanted).map(|(_, value)| *value);
         fingerprint(&(*state, timers.iter().map(value).collect::<Vec<_>>()))
     }
@@ -298,16 +315,16 @@ impl<X: Protocol> Host<X> for Remote<X> {
     fn view(&self, node: NodeId) -> Option<X::View> {
         let mut node = self.nodes[node.index()].borrow_mut();
         node.line.as_ref()?;
-        node.looked = true;
+        node.was_viewed = true;
         if node.view.is_none() {
-            node.tell(None, true, false, self.spawner);
+            node.send_orders(None, true, false, self.spawner);
         }
         let view = node.view.as_deref().and_then(X::View::from_bytes);
         Some(view.unwrap_or_else(|| (self.spawner.refuse)("a view could not be decoded")))
     }
 
     fn forge(&mut self, message: X::Wire) -> Handle {
-        let words = if self.words { shortened(format!("{message:?}")) } else { String::new() };
+        let words = if self.words { truncate_label(format!("{message:?}")) } else { String::new() };
         self.messages.put(Message { bytes: message.to_bytes(), words })
     }
 

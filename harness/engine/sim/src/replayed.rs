@@ -12,7 +12,7 @@ use std::rc::Rc;
 use crate::choice::{Fnv, Random};
 use crate::digest::fingerprint;
 use crate::disk::Image;
-use crate::host::Moment;
+use crate::host::ClockReading;
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
 use crate::slab::{Slab, Timers};
@@ -57,7 +57,7 @@ use crate::slab::{Slab, Timers};
 pub struct Replayed<S, P: Process> {
     state: S,
     start: Rc<Start<S, P>>,
-    steps: Vec<(Moment, Step<S, P>)>,
+    steps: Vec<(ClockReading, Step<S, P>)>,
     inputs: Inputs,
 }
 
@@ -69,7 +69,7 @@ struct Start<S, P: Process> {
     node: NodeId,
     nodes: usize,
     config: P::Config,
-    moment: Moment,
+    moment: ClockReading,
     random: Random,
     image: Image,
 }
@@ -121,7 +121,7 @@ impl<S, P: Process> Clone for Replayed<S, P> {
     fn clone(&self) -> Self {
         let Start { boot, node, nodes, config, moment, random, image } = &*self.start;
         let (mut random, mut image, mut timers) = (random.clone(), image.clone(), Timers::new());
-        let mut replay = |moment: Moment, handler: &mut dyn FnMut(&mut Context<'_, P>)| {
+        let mut replay = |moment: ClockReading, handler: &mut dyn FnMut(&mut Context<'_, P>)| {
             // The original has already had these effects, so the copy's effects are discarded.
             handler(&mut Context {
                 node: *node,
@@ -163,7 +163,7 @@ impl<S, P: Process> Hash for Replayed<S, P> {
 struct Inputs(Fnv);
 
 impl Inputs {
-    fn add(&mut self, moment: Moment, input: &dyn Debug) {
+    fn add(&mut self, moment: ClockReading, input: &dyn Debug) {
         self.0.word(moment.clock_us);
         self.0.word(moment.elapsed_us);
         write!(self, "{input:?}").expect("a hash takes everything");
@@ -280,7 +280,7 @@ mod tests {
     fn another_input_is_another_hash() {
         let digest = |input: &dyn Debug, clock_us| {
             let mut inputs = Inputs(Fnv::new());
-            inputs.add(Moment { clock_us, elapsed_us: 0 }, input);
+            inputs.add(ClockReading { clock_us, elapsed_us: 0 }, input);
             inputs.0.finish()
         };
         assert_eq!(digest(&"a", 1), digest(&"a", 1));

@@ -84,7 +84,7 @@ impl<T> Sink<T> for Vec<T> {
 }
 
 /// Where a handler's timers are kept.
-pub(crate) trait Timetable<T> {
+pub(crate) trait TimerStore<T> {
     /// Starts a timer. Also returns the timer that it replaces.
     fn set(&mut self, timer: T) -> (TimerId, Option<TimerId>);
 
@@ -101,7 +101,7 @@ impl<A, B> Sink<A> for Wrapping<'_, dyn Sink<B> + '_, A, B> {
     }
 }
 
-impl<A: Clone, B> Timetable<A> for Wrapping<'_, dyn Timetable<B> + '_, A, B> {
+impl<A: Clone, B> TimerStore<A> for Wrapping<'_, dyn TimerStore<B> + '_, A, B> {
     fn set(&mut self, timer: A) -> (TimerId, Option<TimerId>) {
         self.0.set((self.1)(timer))
     }
@@ -111,7 +111,7 @@ impl<A: Clone, B> Timetable<A> for Wrapping<'_, dyn Timetable<B> + '_, A, B> {
     }
 }
 
-impl<T: Eq> Timetable<T> for Timers<T> {
+impl<T: Eq> TimerStore<T> for Timers<T> {
     fn set(&mut self, timer: T) -> (TimerId, Option<TimerId>) {
         let replaced = self.cancel(&timer);
         let id = TimerId(self.next);

@@ -108,40 +108,42 @@ impl Swarm {
     pub fn one(&self, kind: Kind, random: &mut Random) -> Fault {
         match kind {
             Kind::Loss if random.random_bool(0.7) => {
-                let (from, to, nth) = self.message(random);
+                let (from, to, nth) = self.early_message(random);
                 Fault::Lose { from, to, nth }
             }
             Kind::Loss => Fault::Lossy { percent: random.random_range(5..=40), span: self.span(random) },
             Kind::Duplication if random.random_bool(0.7) => {
-                let (from, to, nth) = self.message(random);
+                let (from, to, nth) = self.early_message(random);
                 Fault::Duplicate { from, to, nth, after_ms: random.random_range(0..self.until_ms / 2) }
             }
             Kind::Duplication => Fault::Duplicating { percent: random.random_range(5..=50), span: self.span(random) },
             Kind::Delay => self.delay(random),
-            Kind::Partition => Fault::Partition { side: self.some(random), span: self.span(random) },
+            Kind::Partition => Fault::Partition { side: self.some_nodes(random), span: self.span(random) },
             Kind::OneWay => {
-                let from = self.some(random);
+                let from = self.some_nodes(random);
                 let to = self.nodes.iter().copied().filter(|node| !from.contains(node)).collect();
                 Fault::OneWay { from, to, span: self.span(random) }
             }
             Kind::Flapping => {
-                let (a, b) = self.two(random);
+                let (a, b) = self.two_nodes(random);
                 Fault::Flapping { a, b, period_ms: random.random_range(10..=100), span: self.span(random) }
             }
             Kind::Narrow => Fault::Narrow {
-                node: self.any(random),
+                node: self.any_node(random),
                 bytes_per_s: random.random_range(500..=10_000),
                 span: self.span(random),
             },
             Kind::Crash => self.crash(random),
-            Kind::Pause => Fault::Pause { node: self.any(random), span: self.span(random) },
-            Kind::SlowNode => {
-                Fault::SlowNode { node: self.any(random), by_ms: random.random_range(1..=20), span: self.span(random) }
-            }
+            Kind::Pause => Fault::Pause { node: self.any_node(random), span: self.span(random) },
+            Kind::SlowNode => Fault::SlowNode {
+                node: self.any_node(random),
+                by_ms: random.random_range(1..=20),
+                span: self.span(random),
+            },
             Kind::Clock => self.clock(random),
             Kind::Drift => {
                 let ppm = random.random_range(-self.drift_ppm..=self.drift_ppm);
-                Fault::Drift { node: self.any(random), ppm }
+                Fault::Drift { node: self.any_node(random), ppm }
             }
         }
     }
@@ -150,11 +152,11 @@ impl Swarm {
         let by_ms = random.random_range(5..=(self.until_ms / 2).max(6));
         match random.random_range(0..10) {
             0..6 => {
-                let (from, to, nth) = self.message(random);
+                let (from, to, nth) = self.early_message(random);
                 Fault::Delay { from, to, nth, by_ms }
             }
             6..8 => {
-                let (from, to) = self.two(random);
+                let (from, to) = self.two_nodes(random);
                 Fault::SlowLink { from, to, by_ms: by_ms.min(200), span: self.span(random) }
             }
             _ => Fault::Jittery { up_to_ms: by_ms.min(200), span: self.span(random) },
@@ -182,7 +184,7 @@ impl Swarm {
     }
 
     fn clock(&self, random: &mut Random) -> Fault {
-        let node = self.any(random);
+        let node = self.any_node(random);
         let by_ms = random.random_range(-self.clock_error_ms..=self.clock_error_ms);
         match random.random_range(0..3) {
             0 => Fault::Offset { node, by_ms },
@@ -191,18 +193,18 @@ impl Swarm {
         }
     }
 
-    fn any(&self, random: &mut Random) -> NodeId {
+    fn any_node(&self, random: &mut Random) -> NodeId {
         *self.nodes.choose(random).expect("a run has nodes")
     }
 
-    fn two(&self, random: &mut Random) -> (NodeId, NodeId) {
+    fn two_nodes(&self, random: &mut Random) -> (NodeId, NodeId) {
         let mut nodes = self.nodes.clone();
         nodes.shuffle(random);
         (nodes[0], *nodes.last().expect("a run has nodes"))
     }
 
     /// Some of the nodes, not all.
-    fn some(&self, random: &mut Random) -> Vec<NodeId> {
+    fn some_nodes(&self, random: &mut Random) -> Vec<NodeId> {
         let mut nodes = self.nodes.clone();
         nodes.shuffle(random);
         nodes.truncate(random.random_range(1..=(nodes.len() / 2).max(1)));
@@ -211,8 +213,8 @@ impl Swarm {
     }
 
     /// An early message of some link.
-    fn message(&self, random: &mut Random) -> (NodeId, NodeId, u32) {
-        let (from, to) = self.two(random);
+    fn early_message(&self, random: &mut Random) -> (NodeId, NodeId, u32) {
+        let (from, to) = self.two_nodes(random);
         let most = [3, 8, 30][random.random_range(0..3)];
         (from, to, random.random_range(1..=most))
     }

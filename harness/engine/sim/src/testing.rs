@@ -35,7 +35,7 @@ use crate::choice::{Choice, Random};
 use crate::clock::WALL_START_US;
 use crate::disk::{self, Keep};
 pub use crate::either::Either;
-use crate::host::{Effect, Moment, TimerId};
+use crate::host::{ClockReading, Effect, TimerId};
 use crate::node_id::NodeId;
 pub use crate::pair::Pair;
 use crate::process::{self, Context, Process, Torn};
@@ -244,7 +244,7 @@ impl<P: Process> Cluster<P> {
     /// If it was written as another type.
     #[track_caller]
     pub fn synced<T: serde::de::DeserializeOwned>(&self, node: NodeId, name: &str) -> Option<T> {
-        process::read(self.nodes[node.index()].disk.safe(), name)
+        process::read(self.nodes[node.index()].disk.durable(), name)
     }
 
     /// The records that a node has synced to its log of this name, in order.
@@ -254,7 +254,7 @@ impl<P: Process> Cluster<P> {
     /// If a record was written as another type.
     #[track_caller]
     pub fn synced_log<T: serde::de::DeserializeOwned>(&self, node: NodeId, log: &str) -> Vec<T> {
-        let records = process::records(self.nodes[node.index()].disk.safe(), log);
+        let records = process::records(self.nodes[node.index()].disk.durable(), log);
         records.into_iter().collect::<Result<_, Torn>>().expect("a restart here tears no record")
     }
 
@@ -290,7 +290,7 @@ impl<P: Process> Cluster<P> {
             node: id,
             nodes,
             config: &node.config,
-            moment: Moment { clock_us, elapsed_us },
+            moment: ClockReading { clock_us, elapsed_us },
             random: &mut node.random,
             image: &mut node.disk.written(),
             messages: &mut messages,

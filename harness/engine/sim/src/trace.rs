@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use crate::choice::Fnv;
-use crate::crash_point::Passed;
+use crate::crash_point::CrashCandidate;
 use crate::inspect::Inspection;
 use crate::trigger::Fired;
 
@@ -25,7 +25,7 @@ pub struct Trace {
     /// What the nodes held meanwhile. It is not part of the fingerprint.
     pub inspection: Inspection,
     /// Where one more crash is worth trying. It is not part of the fingerprint.
-    pub crash_points: Vec<Passed>,
+    pub crash_points: Vec<CrashCandidate>,
     /// What triggers have done. It is not part of the fingerprint.
     pub fired: Vec<Fired>,
     messages: u32,
@@ -115,7 +115,7 @@ impl Trace {
 
     /// Adds a note that something should have happened by this time, and did not. Later events move up by one index, so
     /// use this only for a run that has ended. On [`Lane::WORLD`] the note is about the run as a whole.
-    pub fn missing(&mut self, by_us: u64, lane: Lane, text: impl Into<String>) -> EventId {
+    pub fn insert_missed_deadline(&mut self, by_us: u64, lane: Lane, text: impl Into<String>) -> EventId {
         // A run ends with a whole millisecond: events within that millisecond come before the note.
         let is_the_end = self.events.last().is_none_or(|last| last.at_us / 1_000 <= by_us / 1_000);
         let place = self.events.partition_point(|event| is_the_end || event.at_us <= by_us);
@@ -125,7 +125,7 @@ impl Trace {
             self.note(by_us, lane, Tone::Bad, text)
         };
         self.events[place..].rotate_right(usize::from(!self.quiet));
-        self.inspection.make_room(EventId(place as u32));
+        self.inspection.shift_events_from(EventId(place as u32));
         let later_timers = self.timer_events.split_off(&EventId(place as u32));
         self.timer_events.extend(later_timers.into_iter().map(|timer| EventId(timer.0 + 1)));
         if self.quiet { id } else { EventId(place as u32) }
@@ -142,7 +142,7 @@ impl Trace {
     }
 
     /// Adds a number that tells runs apart, such as a hash of a node's state, to the fingerprint.
-    pub fn mark(&mut self, number: u64) {
+    pub fn add_to_fingerprint(&mut self, number: u64) {
         self.hash.word(number);
     }
 
@@ -210,7 +210,7 @@ mod tests {
             for at_us in [1_000, 2_000, 3_500] {
                 trace.note(at_us, Lane(0), Tone::Plain, "tick");
             }
-            let missing = trace.missing(by_us, Lane(0), "nothing");
+            let missing = trace.insert_missed_deadline(by_us, Lane(0), "nothing");
             assert_eq!(trace.events[missing.0 as usize].at_us, by_us);
             missing.0
         };
@@ -236,7 +236,7 @@ mod tests {
         for at_us in [1_000, 3_000, 4_000] {
             trace.timer_fired(at_us, Lane(0), "Retry");
         }
-        trace.missing(2_000, Lane(0), "nothing");
+        trace.insert_missed_deadline(2_000, Lane(0), "nothing");
         assert_eq!(trace.timer_events, BTreeSet::from([0, 2, 3].map(EventId)));
     }
 

@@ -11,16 +11,19 @@ use report::play::{Act, Cuts};
 
 use crate::choice::Choice;
 use crate::disk::{Image, Keep};
-use crate::engine::{Counts, Engine, Limits, Raw, Stop};
+use crate::engine::{Counts, Engine, Limits, RawHappeningKind, Stop};
 use crate::fault::Fault;
 use crate::host::{Host, Protocol, TimerId};
 use crate::node_id::NodeId;
 use crate::trace::{EventId, Lane, Tone, Trace};
 use crate::trigger::Trigger;
 
+#[doc(hidden)]
+pub use crate::compat::Place;
+
 /// A node of a world, before the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct NodeSetup {
     /// The name of the node's lane. It begins with what [`NodeId`] displays, so that diagrams and faults match.
     pub name: String,
     /// When the node boots for the first time, in milliseconds.
@@ -36,7 +39,7 @@ pub struct Setup {
     /// Everything random comes from here.
     pub choice: Choice,
     /// The nodes.
-    pub places: Vec<Place>,
+    pub places: Vec<NodeSetup>,
     /// Names of the clients, each with a lane to the right of the nodes.
     pub clients: Vec<String>,
     /// The minimum and maximum latency of a message while there are no faults, in microseconds.
@@ -53,7 +56,7 @@ pub struct Setup {
 impl Setup {
     /// A setup with this many nodes, all present from the start, on a network of 1 to 10 ms, without clients.
     pub fn of(choice: Choice, nodes: usize) -> Self {
-        let place = |node| Place { name: NodeId::new(node).to_string(), joins_ms: 0, scripted: false };
+        let place = |node| NodeSetup { name: NodeId::new(node).to_string(), joins_ms: 0, scripted: false };
         Setup {
             choice,
             places: (0..nodes).map(place).collect(),
@@ -111,9 +114,9 @@ pub enum What<X: Protocol> {
 
 /// A world of one protocol's processes.
 pub struct World<X: Protocol> {
-    engine: Engine,
+    pub(crate) engine: Engine,
     host: Box<dyn Host<X>>,
-    nodes: usize,
+    pub(crate) nodes: usize,
     /// How many requests the world was given.
     requests: usize,
     /// The number of the request that each handle stands for, or stood for last.
@@ -130,7 +133,7 @@ impl<X: Protocol> World<X> {
         let scripted: Vec<bool> = setup.places.iter().map(|place| place.scripted).collect();
         let mut engine = Engine::new(setup.choice, trace, &scripted, setup.latency_us, setup.limits);
         for (from, to, by_us) in &setup.longer_us {
-            engine.lengthen(*from, *to, *by_us);
+            engine.add_latency(*from, *to, *by_us);
         }
         for (node, place) in setup.places.iter().enumerate() {
             engine.boot_at(place.joins_ms * 1000, NodeId::new(node));
@@ -200,16 +203,18 @@ impl<X: Protocol> World<X> {
     pub fn next_by_us(&mut self, until_us: u64) -> Option<Happening<X>> {
         let raw = self.engine.next(&mut *self.host, until_us)?;
         let what = match raw.raw {
-            Raw::Booted => What::Booted,
-            Raw::Stepped => What::Stepped,
-            Raw::Crashed => What::Crashed,
-            Raw::Woken(number) => What::Woken(number),
-            Raw::Output(output) => What::Output(self.host.take_output(output)),
-            Raw::Refused(input) => {
+            RawHappeningKind::Booted => What::Booted,
+            RawHappeningKind::Stepped => What::Stepped,
+            RawHappeningKind::Crashed => What::Crashed,
+            RawHappeningKind::Woken(number) => What::Woken(number),
+            RawHappeningKind::Output(output) => What::Output(self.host.take_output(output)),
+            RawHappeningKind::Refused(input) => {
                 self.host.drop_input(input);
                 What::Refused(self.numbers[&input.0])
             }
-            Raw::Intercepted { from, message } => What::Intercepted { from, message: self.host.intercept(message) },
+            RawHappeningKind::Intercepted { from, message } => {
+                What::Intercepted { from, message: self.host.intercept(message) }
+            }
         };
         Some(Happening { at_us: raw.at_us, node: raw.node, event: raw.event, what })
     }
@@ -260,7 +265,7 @@ impl<X: Protocol> World<X> {
 
     /// What would certainly survive a crash of the node right now.
     pub fn disk(&self, node: NodeId) -> &Image {
-        self.engine.disk(node).safe()
+        self.engine.disk(node).durable()
     }
 
     /// What is on the disk of a node as the node sees it, synced or not.
@@ -281,7 +286,7 @@ impl<X: Protocol> World<X> {
     /// Crashes a node now.
     pub fn crash(&mut self, node: NodeId, keep: Keep) {
         if self.engine.is_up(node) {
-            self.engine.down(&mut *self.host, node, keep);
+            self.engine.crash_now(&mut *self.host, node, keep);
         }
     }
 
@@ -296,13 +301,13 @@ impl<X: Protocol> World<X> {
     }
 
     /// Each act that would end a crash or a pause now, hold or release a message, or fire a timer.
-    pub fn possible(&self) -> Vec<Act> {
-        self.engine.possible()
+    pub fn possible_acts(&self) -> Vec<Act> {
+        self.engine.possible_acts()
     }
 
     /// Whether all nodes run, no link is down, and no message is held back.
-    pub fn is_calm(&self) -> bool {
-        self.engine.is_calm()
+    pub fn is_healthy(&self) -> bool {
+        self.engine.is_healthy()
     }
 
     /// Which links were down from which event on. This is recorded from the first call on.
@@ -318,11 +323,6 @@ impl<X: Protocol> World<X> {
     /// Writes a remark on a node's lane.
     pub fn note(&mut self, node: NodeId, tone: Tone, text: impl Into<String>) -> EventId {
         self.engine.trace.note(self.engine.now_us, Lane(node.index() as u16), tone, text)
-    }
-
-    /// Writes a remark on a client's lane.
-    pub fn note_at_client(&mut self, client: usize, tone: Tone, text: impl Into<String>) -> EventId {
-        self.engine.trace.note(self.engine.now_us, Lane((self.nodes + client) as u16), tone, text)
     }
 
     /// What happened so far, in numbers.
@@ -342,12 +342,12 @@ impl<X: Protocol> World<X> {
     }
 
     /// Computes the size of every message from now on. That takes time, and changes nothing in the run.
-    pub fn weigh_messages(&mut self) {
-        self.engine.weigh_messages();
+    pub fn measure_message_sizes(&mut self) {
+        self.engine.measure_message_sizes();
     }
 
     /// How many bytes a node has sent to another so far, including lost messages. The count is complete only if
-    /// messages were [weighed](World::weigh_messages) from the start.
+    /// messages were [measured](World::measure_message_sizes) from the start.
     pub fn sent_bytes(&self, from: NodeId, to: NodeId) -> u64 {
         self.engine.sent_bytes(from, to)
     }
@@ -363,14 +363,14 @@ impl<X: Protocol> World<X> {
     }
 
     /// The trace up to now, without asking the nodes anything.
-    pub fn take_unsealed_trace(&mut self) -> Trace {
+    pub fn take_trace_without_states(&mut self) -> Trace {
         self.engine.trace.end_run();
         std::mem::take(&mut self.engine.trace)
     }
 
     /// The trace up to now, with a fingerprint that includes the states of all nodes.
     pub fn take_trace(&mut self) -> Trace {
-        self.engine.seal(&*self.host);
+        self.engine.add_states_to_fingerprint(&*self.host);
         std::mem::take(&mut self.engine.trace)
     }
 }

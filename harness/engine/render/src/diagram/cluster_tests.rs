@@ -427,7 +427,7 @@ fn a_breach_of_the_whole_run_ends_a_story_of_all_lanes() {
     let mut trace = three();
     trace.note(1_000, N3, Tone::Plain, "wakes");
     trace.note(9_000, N1, Tone::Bad, "the deadline has passed");
-    let focus = trace.missing(5_000, Lane::WORLD, "your code panics");
+    let focus = trace.insert_missed_deadline(5_000, Lane::WORLD, "your code panics");
     let drawn = diagram(&trace, &View::of(focus)).to_plain();
     assert!(drawn.contains("wakes") && !drawn.contains("deadline") && drawn.trim_end().ends_with('◀'), "{drawn}");
 }

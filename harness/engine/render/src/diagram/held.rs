@@ -114,7 +114,7 @@ fn on_the_disk(changes: &[&Changed]) -> Vec<String> {
     let mut followed = Followed::default();
     changes.iter().for_each(|change| _ = followed.follow(change));
     let value = |(name, bytes)| format!("on its disk, {name} = {}", without_inner_names(disks::words(bytes)));
-    followed.disk.safe().named_values().map(value).collect()
+    followed.disk.durable().named_values().map(value).collect()
 }
 
 /// The fields in about `room` characters. The longest ones are cut first.

@@ -22,7 +22,7 @@ fn stuck(rounds: u64, mut meanwhile: impl FnMut(&mut Trace, u64, u64)) -> (Trace
         deliver(&mut trace, at_ms, (0, 1), &format!("Prepare({round})"));
         meanwhile(&mut trace, round, at_ms + 1);
     }
-    let focus = trace.missing((100 * rounds + 50) * MS, Lane(0), "has no decision");
+    let focus = trace.insert_missed_deadline((100 * rounds + 50) * MS, Lane(0), "has no decision");
     (trace, View::of(focus))
 }
 

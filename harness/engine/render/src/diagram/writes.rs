@@ -112,7 +112,7 @@ impl Node {
         let remarks = self.remarks.iter().rev().take(BEFORE_A_CRASH).chain(lost.last()).copied().collect();
         self.remarks.clear();
         self.unsynced.clear();
-        Crash { event, remarks, left: contents(self.disk.disk.safe()) }
+        Crash { event, remarks, left: contents(self.disk.disk.durable()) }
     }
 }
 

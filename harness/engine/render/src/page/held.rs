@@ -129,11 +129,11 @@ fn timer_lines(timers: &Timers) -> String {
 
 fn disk_lines(Followed { disk, lost, .. }: &Followed) -> String {
     let mut out = String::new();
-    for (name, bytes) in disk.safe().named_values() {
+    for (name, bytes) in disk.durable().named_values() {
         line(&mut out, ["value", name, disks::words(bytes)]);
     }
-    for log in disk.safe().log_names() {
-        for record in disk.safe().records(log) {
+    for log in disk.durable().log_names() {
+        for record in disk.durable().records(log) {
             line(&mut out, record.as_ref().map_or(["torn", log, ""], |bytes| ["record", log, disks::words(bytes)]));
         }
     }

@@ -23,12 +23,12 @@ fn a_node_holds_at_each_event_what_it_held_then() {
     let run = parsed(&run_json(&inspect::during(voting)));
     let (crash, boot) = (event(&run, "crashes"), event(&run, "restarts"));
     let at = |event| ["life", "memory", "disk", "timers"].map(|track| text_at(&run["nodes"][0][track], event));
-    let safe = "value\tvote\t1\nrecord\tvotes\t1\n";
+    let durable = "value\tvote\t1\nrecord\tvotes\t1\n";
     let (first, second) = ("writes vote = 2", "appends to votes: 2");
     assert_eq!(at(-1), ["up", "Voter { vote: None }", "", ""]);
-    let unsynced = format!("{safe}unsynced\tvotes\t{second}\nunsynced\tvote\t{first}\n");
+    let unsynced = format!("{durable}unsynced\tvotes\t{second}\nunsynced\tvote\t{first}\n");
     assert_eq!(at(crash - 1), ["up", "Voter { vote: Some(2) }", &unsynced, "1\t130000\t\"again\"\n"]);
-    let torn = format!("{safe}torn\tvotes\t\nlost\tvotes\t{second}\nlost\tvote\t{first}\n");
+    let torn = format!("{durable}torn\tvotes\t\nlost\tvotes\t{second}\nlost\tvote\t{first}\n");
     assert_eq!(at(crash), ["down", "", &torn, ""]);
     assert_eq!(at(boot), ["up", "Voter { vote: Some(1) }", &torn, ""]);
 }

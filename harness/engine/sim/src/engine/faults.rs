@@ -1,6 +1,6 @@
 //! Faults of nodes and of the network: faults begin and end, nodes crash and pause, everything heals.
 
-use super::{Engine, Event, Raw, lane};
+use super::{Engine, Event, RawHappeningKind, lane};
 use crate::disk::Keep;
 use crate::fault::{Fault, FaultText, Phase};
 use crate::host::RawHost;
@@ -8,7 +8,7 @@ use crate::node_id::NodeId;
 use crate::trace::{Life, Tone};
 
 impl Engine {
-    pub(super) fn turn(&mut self, fault: u32, begins: bool) {
+    pub(super) fn set_fault_active(&mut self, fault: u32, begins: bool) {
         if self.healed {
             return;
         }
@@ -28,18 +28,18 @@ impl Engine {
                 if begins {
                     clock.freeze(self.now_us);
                 } else {
-                    clock.thaw(self.now_us);
+                    clock.unfreeze(self.now_us);
                 }
                 self.counts.clock_faults += u64::from(begins);
                 let words = if begins { "its wall clock stops" } else { "its wall clock resumes" };
                 self.trace.note(self.now_us, lane(*node), Tone::Fault, words);
             }
             _ => {
-                self.network.turn(&fault, begins);
+                self.network.set_fault_active(&fault, begins);
                 let phase = if begins { Phase::Begins } else { Phase::Ends };
-                let words = self.words(|| FaultText(&fault, phase).to_string());
+                let words = self.text_unless_quiet(|| FaultText(&fault, phase).to_string());
                 self.trace.world(self.now_us, Tone::Fault, words);
-                self.note_cuts();
+                self.record_down_links();
             }
         }
     }
@@ -56,7 +56,7 @@ impl Engine {
 
     pub(super) fn resume(&mut self, node: NodeId) {
         let slot = &mut self.nodes[node.index()];
-        if slot.state != Life::Paused || slot.is_stopped {
+        if slot.state != Life::Paused || slot.is_paused_by_player {
             return;
         }
         slot.state = Life::Up;
@@ -74,9 +74,9 @@ impl Engine {
         if self.nodes[node.index()].state == Life::Down || self.healed {
             return;
         }
-        self.down(host, node, keep);
+        self.crash_now(host, node, keep);
         let slot = &mut self.nodes[node.index()];
-        slot.for_good = back_after_ms.is_none();
+        slot.is_permanently_down = back_after_ms.is_none();
         let boots = slot.boots;
         if let Some(back_after_ms) = back_after_ms {
             self.push(self.now_us + back_after_ms * 1000, Event::Boot { node, boots });
@@ -84,9 +84,9 @@ impl Engine {
     }
 
     /// A node crashes and loses its in-memory state.
-    pub fn down(&mut self, host: &mut dyn RawHost, node: NodeId, keep: Keep) {
+    pub fn crash_now(&mut self, host: &mut dyn RawHost, node: NodeId, keep: Keep) {
         let slot = &mut self.nodes[node.index()];
-        (slot.state, slot.is_stopped) = (Life::Down, false);
+        (slot.state, slot.is_paused_by_player) = (Life::Down, false);
         let damage = slot.disk.crash(keep);
         // Events that waited for the end of a pause now find the node down.
         let held = std::mem::take(&mut slot.held);
@@ -94,14 +94,14 @@ impl Engine {
             self.push(self.now_us, event);
         }
         host.crash(node);
-        self.crash_points.crashed(node, damage.torn);
+        self.crash_points.record_crash(node, damage.torn);
         self.counts.crashes += 1;
         self.counts.writes_lost += damage.lost.len() as u64;
         self.counts.torn += u64::from(damage.torn);
-        let words = self.words(|| damage.to_string());
+        let words = self.text_unless_quiet(|| damage.to_string());
         let event = self.trace.life(self.now_us, lane(node), Life::Down, words);
         self.trace.crashed(node, &damage);
-        self.happens(node, event, Raw::Crashed);
+        self.notify_driver(node, event, RawHappeningKind::Crashed);
     }
 
     /// Ends all faults permanently, and restarts every node that is not permanently down.
@@ -111,10 +111,10 @@ impl Engine {
             let node = NodeId::new(place);
             self.resume(node);
             let slot = &mut self.nodes[place];
-            slot.traps.clear();
+            slot.crash_conditions.clear();
             slot.slow_us = 0;
-            slot.clock.thaw(self.now_us);
-            if slot.state == Life::Down && slot.boots > 0 && !slot.for_good {
+            slot.clock.unfreeze(self.now_us);
+            if slot.state == Life::Down && slot.boots > 0 && !slot.is_permanently_down {
                 let boots = slot.boots;
                 self.push(self.now_us, Event::Boot { node, boots });
             }
@@ -122,9 +122,9 @@ impl Engine {
         self.healed = true;
         if !self.faults.is_empty() {
             let whose = if self.player.has_moved { "the faults of the schedule" } else { "all faults" };
-            let words = self.words(|| format!("{whose} are over"));
+            let words = self.text_unless_quiet(|| format!("{whose} are over"));
             self.trace.world(self.now_us, Tone::Plain, words);
-            self.note_cuts();
+            self.record_down_links();
         }
     }
 }

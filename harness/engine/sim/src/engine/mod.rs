@@ -3,8 +3,8 @@
 //! It knows processes only through the [`host`](crate::host), so it is compiled once for all protocols. All future
 //! events are in one queue, ordered by time and, within an instant, by insertion order.
 
-mod account;
 mod faults;
+mod limits;
 mod moves;
 mod old_messages;
 mod stale;
@@ -24,12 +24,12 @@ use crate::node_id::NodeId;
 use crate::queue::Queue;
 use crate::trace::{EventId, Lane, Life, MessageId, Trace};
 
-pub use account::{Counts, Limits, Stop};
-pub use moves::in_words;
+pub use limits::{Counts, Limits, Stop};
+pub use moves::describe_act;
 
 /// What happened last, for the code that drives the world.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Raw {
+pub(crate) enum RawHappeningKind {
     Booted,
     Stepped,
     Output(Handle),
@@ -39,13 +39,13 @@ pub(crate) enum Raw {
     Woken(u64),
 }
 
-/// A [`Raw`], its node, and the event of the trace that shows it.
+/// A [`RawHappeningKind`], its node, and the event of the trace that shows it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RawHappening {
     pub at_us: u64,
     pub node: NodeId,
     pub event: EventId,
-    pub raw: Raw,
+    pub raw: RawHappeningKind,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -61,7 +61,7 @@ enum Event {
         nth: u32,
         message: Handle,
         id: MessageId,
-        again: bool,
+        is_duplicate: bool,
     },
     Timer {
         node: NodeId,
@@ -73,7 +73,7 @@ enum Event {
         input: Handle,
         client: Option<u16>,
     },
-    Turn {
+    FaultTransition {
         fault: u32,
         begins: bool,
     },
@@ -95,9 +95,9 @@ struct Node {
     scripted: bool,
     /// How often the node was booted.
     boots: u32,
-    for_good: bool,
+    is_permanently_down: bool,
     /// Whether a player has paused the node. Then only the player can resume it.
-    is_stopped: bool,
+    is_paused_by_player: bool,
     disk: Disk,
     clock: Clock,
     /// Which of the timers set since the boot still run.
@@ -115,12 +115,12 @@ struct Node {
     unsynced: u32,
     in_flight: usize,
     /// Faults that crash the node in the middle of a handler, or after a handler has left unsynced writes.
-    traps: Vec<(When, u32)>,
+    crash_conditions: Vec<(When, u32)>,
 }
 
 impl Node {
     /// Whether the event is a timer that was cancelled, or that a crash has stopped.
-    fn no_longer_wanted(&self, event: &Event) -> bool {
+    fn is_stopped_timer(&self, event: &Event) -> bool {
         match event {
             Event::Timer { boot, timer, .. } => {
                 self.state == Life::Down || self.boots != *boot || !self.timers[timer.0 as usize]
@@ -162,8 +162,8 @@ impl Engine {
             state: Life::Down,
             scripted: *scripted,
             boots: 0,
-            for_good: false,
-            is_stopped: false,
+            is_permanently_down: false,
+            is_paused_by_player: false,
             disk: Disk::default(),
             clock: Clock::new(),
             timers: Vec::new(),
@@ -176,7 +176,7 @@ impl Engine {
             written: 0,
             unsynced: 0,
             in_flight: 0,
-            traps: Vec::new(),
+            crash_conditions: Vec::new(),
         };
         Engine {
             now_us: 0,
@@ -226,26 +226,28 @@ impl Engine {
     }
 
     /// Makes a link slower than the others by this much, for the whole run.
-    pub fn lengthen(&mut self, from: NodeId, to: NodeId, by_us: u64) {
-        self.network.lengthen(from, to, by_us);
+    pub fn add_latency(&mut self, from: NodeId, to: NodeId, by_us: u64) {
+        self.network.add_latency(from, to, by_us);
     }
 
     pub fn inject(&mut self, fault: Fault) {
         let place = self.faults.len() as u32;
         match &fault {
-            Fault::Lose { .. } | Fault::Duplicate { .. } | Fault::Delay { .. } => self.network.single(&fault),
+            Fault::Lose { .. } | Fault::Duplicate { .. } | Fault::Delay { .. } => {
+                self.network.add_message_fault(&fault)
+            }
             Fault::Crash { when: When::At(at_ms), .. } => self.push(at_ms * 1000, Event::Crash { fault: place }),
             Fault::Crash { when: When::Every(period_ms, span), .. } => {
                 for at_ms in (span.from_ms..span.until_ms).step_by(*period_ms as usize) {
                     self.push(at_ms * 1000, Event::Crash { fault: place });
                 }
             }
-            Fault::Crash { node, when, .. } => self.nodes[node.index()].traps.push((*when, place)),
+            Fault::Crash { node, when, .. } => self.nodes[node.index()].crash_conditions.push((*when, place)),
             Fault::Offset { node, by_ms } => self.nodes[node.index()].clock.shift(*by_ms),
             Fault::Drift { node, ppm } => self.nodes[node.index()].clock.drift(*ppm),
             _ => {
-                for (at_ms, begins) in network::turns(&fault) {
-                    self.push(at_ms * 1000, Event::Turn { fault: place, begins });
+                for (at_ms, begins) in network::transitions(&fault) {
+                    self.push(at_ms * 1000, Event::FaultTransition { fault: place, begins });
                 }
             }
         }
@@ -295,8 +297,8 @@ impl Engine {
         self.network.sent(from, to)
     }
 
-    pub fn weigh_messages(&mut self) {
-        self.network.weighs_all = true;
+    pub fn measure_message_sizes(&mut self) {
+        self.network.measures_all_sizes = true;
     }
 
     pub fn sent_bytes(&self, from: NodeId, to: NodeId) -> u64 {
@@ -304,11 +306,11 @@ impl Engine {
     }
 
     /// Adds the final states to the fingerprint.
-    pub fn seal(&mut self, host: &dyn RawHost) {
+    pub fn add_states_to_fingerprint(&mut self, host: &dyn RawHost) {
         for node in 0..self.nodes.len() {
-            self.trace.mark(host.fingerprint(NodeId::new(node)));
+            self.trace.add_to_fingerprint(host.fingerprint(NodeId::new(node)));
         }
-        self.trace.crash_points = std::mem::take(&mut self.crash_points.passed);
+        self.trace.crash_points = std::mem::take(&mut self.crash_points.candidates);
     }
 
     fn handle(&mut self, host: &mut dyn RawHost, event: Event) {
@@ -316,7 +318,7 @@ impl Engine {
             Event::Boot { node, boots } => self.boot(host, node, boots),
             Event::Deliver { to: node, .. } | Event::Timer { node, .. } | Event::Input { node, .. } => {
                 let slot = &mut self.nodes[node.index()];
-                if slot.no_longer_wanted(&event) {
+                if slot.is_stopped_timer(&event) {
                     return;
                 }
                 if slot.state == Life::Paused {
@@ -327,26 +329,26 @@ impl Engine {
                     self.push(free_us, event);
                 } else {
                     slot.busy_until_us = self.now_us + slot.slow_us;
-                    self.count(node);
+                    self.count_event(node);
                     self.step(host, event);
                 }
             }
-            Event::Turn { fault, begins } => self.turn(fault, begins),
+            Event::FaultTransition { fault, begins } => self.set_fault_active(fault, begins),
             Event::Crash { fault } => self.crash(host, fault),
             Event::Resume { node } => self.resume(node),
             Event::Wake { number } => {
                 let event = EventId(self.trace.len());
-                self.happens(NodeId::new(0), event, Raw::Woken(number));
+                self.notify_driver(NodeId::new(0), event, RawHappeningKind::Woken(number));
             }
             Event::Heal => self.heal(),
         }
     }
 
-    fn happens(&mut self, node: NodeId, event: EventId, raw: Raw) {
+    fn notify_driver(&mut self, node: NodeId, event: EventId, raw: RawHappeningKind) {
         self.happened.push_back(RawHappening { at_us: self.now_us, node, event, raw });
     }
 
-    fn words(&self, words: impl FnOnce() -> String) -> String {
+    fn text_unless_quiet(&self, words: impl FnOnce() -> String) -> String {
         if self.trace.is_quiet() { String::new() } else { words() }
     }
 

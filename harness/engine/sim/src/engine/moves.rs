@@ -8,7 +8,7 @@ use report::play::{Act, Cuts};
 
 use super::{Engine, Event, lane};
 use crate::disk::Keep;
-use crate::fault::{Nodes, Ordinal, is_or_are};
+use crate::fault::{AllOf, Ordinal, is_or_are};
 use crate::host::{Handle, RawHost, TimerId};
 use crate::node_id::NodeId;
 use crate::trace::{Kind, Life, MessageId, Tone};
@@ -40,7 +40,7 @@ fn message_of(event: &Event) -> MessageId {
 }
 
 /// What an act does, as a sentence without its time: "n2 crashes".
-pub fn in_words(act: &Act) -> String {
+pub fn describe_act(act: &Act) -> String {
     let message = |from, to, nth, what| format!("the {} message from {} to {} {what}", Ordinal(nth), id(from), id(to));
     match *act {
         Act::Crash { node } => format!("{} crashes", id(node)),
@@ -51,7 +51,7 @@ pub fn in_words(act: &Act) -> String {
         Act::Mend { a, b } => format!("the link between {} and {} works again", id(a), id(b)),
         Act::Partition { ref side } => {
             let side: Vec<NodeId> = side.iter().copied().map(id).collect();
-            format!("{} {} partitioned from the others", Nodes(&side), is_or_are(&side))
+            format!("{} {} partitioned from the others", AllOf(&side), is_or_are(&side))
         }
         Act::Heal => "all links work again".to_owned(),
         Act::Hold { from, to, nth } => message(from, to, nth, "is held back"),
@@ -72,17 +72,17 @@ impl Engine {
             Act::Crash { node } | Act::Restart { node } | Act::Pause { node } | Act::Resume { node } => {
                 self.change_life(host, id(*node), act)
             }
-            Act::Cut { a, b } => self.sever(act, vec![(*a, *b), (*b, *a)], true),
-            Act::Mend { a, b } => self.sever(act, vec![(*a, *b), (*b, *a)], false),
+            Act::Cut { a, b } => self.set_severed(act, vec![(*a, *b), (*b, *a)], true),
+            Act::Mend { a, b } => self.set_severed(act, vec![(*a, *b), (*b, *a)], false),
             Act::Partition { side } => {
-                self.sever(act, all().filter(|(a, b)| side.contains(a) != side.contains(b)).collect(), true)
+                self.set_severed(act, all().filter(|(a, b)| side.contains(a) != side.contains(b)).collect(), true)
             }
-            Act::Heal => self.sever(act, all().collect(), false),
+            Act::Heal => self.set_severed(act, all().collect(), false),
             Act::Hold { from, to, nth }
             | Act::Release { from, to, nth }
             | Act::Duplicate { from, to, nth }
-            | Act::Lose { from, to, nth } => self.strike(host, (id(*from), id(*to), *nth), act, most_delay_us),
-            Act::Timer { node, id: timer } => self.hurry(host, id(*node), TimerId(*timer)),
+            | Act::Lose { from, to, nth } => self.act_on_message(host, (id(*from), id(*to), *nth), act, most_delay_us),
+            Act::Timer { node, id: timer } => self.fire_timer_early(host, id(*node), TimerId(*timer)),
             Act::Ask { .. } => unreachable!("requests are made by the code that plays the clients"),
         }?;
         self.player.has_moved = true;
@@ -94,20 +94,20 @@ impl Engine {
         match (act, slot.state) {
             _ if slot.boots == 0 => return Err(format!("{node} has not started yet")),
             (Act::Crash { .. }, Life::Up | Life::Paused) => {
-                slot.for_good = true;
-                self.down(host, node, Keep::Nothing);
+                slot.is_permanently_down = true;
+                self.crash_now(host, node, Keep::Nothing);
             }
             (Act::Restart { .. }, Life::Down) => {
-                slot.for_good = false;
+                slot.is_permanently_down = false;
                 let boots = slot.boots;
                 self.boot(host, node, boots);
             }
             (Act::Pause { .. }, Life::Up) => {
-                slot.is_stopped = true;
+                slot.is_paused_by_player = true;
                 self.pause(node, true);
             }
             (Act::Resume { .. }, Life::Paused) => {
-                slot.is_stopped = false;
+                slot.is_paused_by_player = false;
                 self.resume(node);
             }
             (_, Life::Up) => return Err(format!("{node} is running")),
@@ -117,17 +117,17 @@ impl Engine {
         Ok(())
     }
 
-    fn sever(&mut self, act: &Act, links: Vec<(u16, u16)>, is_cut: bool) -> Result<(), NoEffect> {
-        let changed = links.into_iter().filter(|(from, to)| self.network.sever(id(*from), id(*to), is_cut));
+    fn set_severed(&mut self, act: &Act, links: Vec<(u16, u16)>, is_cut: bool) -> Result<(), NoEffect> {
+        let changed = links.into_iter().filter(|(from, to)| self.network.set_severed(id(*from), id(*to), is_cut));
         if changed.count() == 0 {
             return Err(if is_cut { "those links are already down" } else { "no link is down there" }.to_owned());
         }
-        self.trace.world(self.now_us, if is_cut { Tone::Fault } else { Tone::Plain }, in_words(act));
-        self.note_cuts();
+        self.trace.world(self.now_us, if is_cut { Tone::Fault } else { Tone::Plain }, describe_act(act));
+        self.record_down_links();
         Ok(())
     }
 
-    fn strike(
+    fn act_on_message(
         &mut self,
         host: &mut dyn RawHost,
         name: (NodeId, NodeId, u32),
@@ -143,7 +143,7 @@ impl Engine {
         let gone = || "that message is not in flight".to_owned();
         match act {
             Act::Hold { .. } => {
-                let event = self.take_under_way(name.1, &is_it).ok_or_else(gone)?;
+                let event = self.take_in_flight(name.1, &is_it).ok_or_else(gone)?;
                 self.trace.held(name.0, message_of(&event));
                 self.player.held.push(event);
             }
@@ -160,16 +160,16 @@ impl Engine {
                     Some(found) => found,
                     None => (self.now_us, self.player.held[in_time(self, held.ok_or_else(gone)?)?]),
                 };
-                let Event::Deliver { message, again, .. } = &mut copy else { unreachable!("it is a message") };
-                *again = true;
+                let Event::Deliver { message, is_duplicate, .. } = &mut copy else { unreachable!("it is a message") };
+                *is_duplicate = true;
                 host.retain(*message);
                 self.push(due_us + COPY_US, copy);
                 self.trace.due(name.0, message_of(&copy), due_us + COPY_US);
-                self.under_way(name.0);
+                self.count_in_flight(name.0);
             }
             _ => {
                 let held = held.map(|place| self.player.held.remove(place));
-                let event = held.or_else(|| self.take_under_way(name.1, &is_it)).ok_or_else(gone)?;
+                let event = held.or_else(|| self.take_in_flight(name.1, &is_it)).ok_or_else(gone)?;
                 let Event::Deliver { from, message, id, .. } = event else { unreachable!("it is a message") };
                 self.in_flight -= 1;
                 self.nodes[from.index()].in_flight -= 1;
@@ -179,12 +179,12 @@ impl Engine {
                 return Ok(());
             }
         }
-        self.trace.world(self.now_us, Tone::Fault, in_words(act));
+        self.trace.world(self.now_us, Tone::Fault, describe_act(act));
         Ok(())
     }
 
     /// Takes the last copy of a message out of the network, or out of the events that wait for a paused node.
-    fn take_under_way(&mut self, to: NodeId, is_it: &dyn Fn(&Event) -> bool) -> Option<Event> {
+    fn take_in_flight(&mut self, to: NodeId, is_it: &dyn Fn(&Event) -> bool) -> Option<Event> {
         let mut copies = self.queue.take(is_it);
         let last = copies.pop().map(|(_, event)| event);
         copies.into_iter().for_each(|(due_us, event)| self.push(due_us, event));
@@ -201,10 +201,10 @@ impl Engine {
 
     /// Makes the clocks of a node jump ahead to a timer's deadline. To the node it is as if it had been paused for that
     /// long. So no timer fires before its deadline, or before an earlier timer.
-    fn hurry(&mut self, host: &dyn RawHost, node: NodeId, timer: TimerId) -> Result<(), NoEffect> {
+    fn fire_timer_early(&mut self, host: &dyn RawHost, node: NodeId, timer: TimerId) -> Result<(), NoEffect> {
         let slot = &self.nodes[node.index()];
         let runs = |event: &Event| {
-            matches!(event, Event::Timer { node: of, .. } if *of == node) && !slot.no_longer_wanted(event)
+            matches!(event, Event::Timer { node: of, .. } if *of == node) && !slot.is_stopped_timer(event)
         };
         let is_it = |event: &Event| runs(event) && matches!(event, Event::Timer { timer: it, .. } if *it == timer);
         let due = self.queue.iter().find(|(_, event)| is_it(event)).filter(|_| slot.state == Life::Up);
@@ -214,7 +214,7 @@ impl Engine {
             return Err("that timer is not due for weeks".to_owned());
         }
         let timers = self.queue.take(&runs);
-        self.nodes[node.index()].clock.leap(by_us);
+        self.nodes[node.index()].clock.jump_ahead(by_us);
         let words = format!("its clocks jump ahead by {} ms", by_us.div_ceil(1_000));
         self.trace.note(self.now_us, lane(node), Tone::Fault, words);
         for (due_us, event) in timers {
@@ -228,7 +228,7 @@ impl Engine {
 
     /// Some of the acts that would have an effect now: all that end a crash or a pause, hold or release a message, or
     /// fire a timer early.
-    pub fn possible(&self) -> Vec<Act> {
+    pub fn possible_acts(&self) -> Vec<Act> {
         let number = |node: NodeId| node.index() as u16;
         let lives = (0..).zip(&self.nodes).filter_map(|(node, slot)| match slot.state {
             Life::Down => Some(Act::Restart { node }),
@@ -242,7 +242,7 @@ impl Engine {
                 Some(Act::Release { from: number(from), to: number(to), nth })
             }
             Event::Deliver { from, to, nth, .. } => Some(Act::Hold { from: number(from), to: number(to), nth }),
-            Event::Timer { node, timer, .. } if !self.nodes[node.index()].no_longer_wanted(&event) => {
+            Event::Timer { node, timer, .. } if !self.nodes[node.index()].is_stopped_timer(&event) => {
                 Some(Act::Timer { node: number(node), id: timer.0 })
             }
             _ => None,
@@ -264,7 +264,7 @@ impl Engine {
     /// The running timer of a node that is due first.
     pub fn next_timer(&self, of: NodeId) -> Option<TimerId> {
         let running = self.queue.iter().filter_map(|(due_us, event)| match event {
-            Event::Timer { node, timer, .. } if node == of && !self.nodes[of.index()].no_longer_wanted(&event) => {
+            Event::Timer { node, timer, .. } if node == of && !self.nodes[of.index()].is_stopped_timer(&event) => {
                 Some((due_us, timer.0))
             }
             _ => None,
@@ -273,7 +273,7 @@ impl Engine {
     }
 
     /// Whether all nodes run, no link is down, and no message is held back.
-    pub fn is_calm(&self) -> bool {
+    pub fn is_healthy(&self) -> bool {
         let runs = self.nodes.iter().all(|slot| slot.state == Life::Up);
         runs && self.player.held.is_empty() && self.network.cut_links().is_empty()
     }
@@ -284,7 +284,7 @@ impl Engine {
     }
 
     /// Records the links that are down, if the last event has changed them.
-    pub(super) fn note_cuts(&mut self) {
+    pub(super) fn record_down_links(&mut self) {
         let Some(cuts) = &mut self.player.cuts else { return };
         let links = self.network.cut_links();
         if cuts.last().map_or(&[][..], |last| &last.links) != links {

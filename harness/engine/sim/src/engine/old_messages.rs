@@ -13,11 +13,11 @@ const MAX_KEPT: usize = 256;
 
 /// The first numbers of a message. The wire format writes each in groups of seven bits, the last with its high bit clear.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Head([u64; HEAD_NUMBERS]);
+pub(super) struct MessageHead([u64; HEAD_NUMBERS]);
 
-impl Head {
-    pub fn of(bytes: &[u8]) -> Head {
-        let mut head = Head::default();
+impl MessageHead {
+    pub fn of(bytes: &[u8]) -> MessageHead {
+        let mut head = MessageHead::default();
         for (number, groups) in head.0.iter_mut().zip(bytes.split_inclusive(|byte| *byte < 0x80)) {
             *number = groups.iter().rev().fold(0, |number: u64, byte| number.rotate_left(7) ^ u64::from(byte & 0x7f));
         }
@@ -28,13 +28,13 @@ impl Head {
         (self.0[0] % u64::from(MESSAGE_VARIANTS)) as u8
     }
 
-    fn first_difference(&self, other: &Head) -> Option<usize> {
+    fn first_difference(&self, other: &MessageHead) -> Option<usize> {
         self.0.iter().zip(&other.0).position(|(one, other)| one != other)
     }
 
     /// Greater if more is equal. An earlier number counts more than all later ones.
-    fn likeness(&self, other: &Head) -> u32 {
-        self.0.iter().zip(&other.0).fold(0, |likeness, (one, other)| 2 * likeness + u32::from(one == other))
+    fn similarity(&self, other: &MessageHead) -> u32 {
+        self.0.iter().zip(&other.0).fold(0, |similarity, (one, other)| 2 * similarity + u32::from(one == other))
     }
 }
 
@@ -43,7 +43,7 @@ impl Head {
 pub(super) struct Outgoing {
     pub from: NodeId,
     pub to: NodeId,
-    pub head: Head,
+    pub head: MessageHead,
     /// How often its two ends have booted, together.
     pub boots: u32,
     pub sent_us: u64,
@@ -51,10 +51,10 @@ pub(super) struct Outgoing {
 
 /// A message that was neither lost nor duplicated.
 #[derive(Clone, Copy)]
-pub(super) struct Old {
+pub(super) struct OldMessage {
     pub sent: Outgoing,
     /// The last message that its sender had got from its receiver. It is taken for the request that this one answers.
-    pub request: Option<Head>,
+    pub request: Option<MessageHead>,
     pub arrival_us: u64,
     pub nth: u32,
     pub message: Handle,
@@ -64,11 +64,11 @@ pub(super) struct Old {
 /// The old messages of all links. Each has a hold on its handle.
 pub(super) struct OldMessages {
     nodes: usize,
-    kept: Vec<Vec<Old>>,
+    kept: Vec<Vec<OldMessage>>,
     /// For each link, the message that was delivered last.
-    last_delivered: Vec<Option<Head>>,
+    last_delivered: Vec<Option<MessageHead>>,
     /// The head of the message that each handle stands for.
-    heads: Vec<Head>,
+    heads: Vec<MessageHead>,
 }
 
 impl OldMessages {
@@ -82,27 +82,27 @@ impl OldMessages {
     }
 
     /// Notes what a handle stands for, until its message is delivered.
-    pub fn note_head(&mut self, message: Handle, head: Head) {
+    pub fn record_head(&mut self, message: Handle, head: MessageHead) {
         let place = message.0 as usize;
-        self.heads.resize(self.heads.len().max(place + 1), Head::default());
+        self.heads.resize(self.heads.len().max(place + 1), MessageHead::default());
         self.heads[place] = head;
     }
 
-    pub fn note_delivery(&mut self, from: NodeId, to: NodeId, message: Handle) {
+    pub fn record_delivery(&mut self, from: NodeId, to: NodeId, message: Handle) {
         let link = self.link(from, to);
         self.last_delivered[link] = self.heads.get(message.0 as usize).copied();
     }
 
     /// The message that a new one on this link is taken to answer.
-    pub fn request_of(&self, new: &Outgoing) -> Option<Head> {
+    pub fn request_of(&self, new: &Outgoing) -> Option<MessageHead> {
         self.last_delivered[self.link(new.to, new.from)]
     }
 
     /// Keeps a message. It replaces one that looks the same or, if the link has no room, any one.
-    pub fn keep(&mut self, host: &mut dyn RawHost, old: Old) {
+    pub fn keep(&mut self, host: &mut dyn RawHost, old: OldMessage) {
         let link = self.link(old.sent.from, old.sent.to);
         let kept = &mut self.kept[link];
-        let looks = |it: &Old| (it.sent.head, it.request, it.sent.boots);
+        let looks = |it: &OldMessage| (it.sent.head, it.request, it.sent.boots);
         let any = || (kept.len() == MAX_KEPT).then(|| crate::choice::mix(old.nth.into()) as usize % MAX_KEPT);
         if let Some(place) = kept.iter().position(|it| looks(it) == looks(&old)).or_else(any) {
             host.release(kept.remove(place).message);
@@ -118,7 +118,7 @@ impl OldMessages {
 
     /// Takes out the newest of the old messages that are most like the new one, or like its reply. With `must_match`, it
     /// has to differ as `stale` says. The caller gets its hold.
-    pub fn take(&mut self, new: &Outgoing, stale: Stale, arrival_us: u64, must_match: bool) -> Option<Old> {
+    pub fn take(&mut self, new: &Outgoing, stale: Stale, arrival_us: u64, must_match: bool) -> Option<OldMessage> {
         let candidates = self.candidates(new, stale, arrival_us).filter(|(_, (is_match, _))| *is_match || !must_match);
         let (place, _) = candidates.max_by_key(|(_, rank)| *rank)?;
         let link = self.link_of(new, stale);
@@ -132,7 +132,7 @@ impl OldMessages {
     /// The place of each old message that belongs to the same variant as the new one, whether it differs as `stale`
     /// says, and how alike they are. A retransmission is not stale.
     fn candidates(&self, new: &Outgoing, stale: Stale, arrival_us: u64) -> impl Iterator<Item = (usize, (bool, u32))> {
-        let rank = move |old: &Old| {
+        let rank = move |old: &OldMessage| {
             let head = if stale.to == End::Sender { old.request? } else { old.sent.head };
             let (field, has_restarted) = (head.first_difference(&new.head), old.sent.boots < new.boots);
             let is_in_time =
@@ -141,7 +141,8 @@ impl OldMessages {
                 Difference::Field(wanted) => field == Some(wanted.into()),
                 Difference::Restart => has_restarted,
             };
-            (is_in_time && field.map_or(has_restarted, |field| field > 0)).then(|| (is_match, head.likeness(&new.head)))
+            (is_in_time && field.map_or(has_restarted, |field| field > 0))
+                .then(|| (is_match, head.similarity(&new.head)))
         };
         self.kept[self.link_of(new, stale)].iter().enumerate().filter_map(move |(place, old)| Some((place, rank(old)?)))
     }
@@ -154,12 +155,12 @@ mod tests {
     #[test]
     fn a_head_has_the_numbers_of_a_message_however_long_each_is() {
         let bytes = postcard::to_allocvec(&(3_u32, 300_u64, u64::MAX >> 1, true)).unwrap();
-        assert_eq!(Head::of(&bytes), Head([3, 300, u64::MAX >> 1, 1, 0, 0]));
+        assert_eq!(MessageHead::of(&bytes), MessageHead([3, 300, u64::MAX >> 1, 1, 0, 0]));
     }
 
     #[test]
     fn an_equal_field_counts_more_than_all_later_ones() {
-        let new = Head([1, 2, 7, 4, 4, 4]);
-        assert!(new.likeness(&Head([1, 1, 7, 0, 0, 0])) > new.likeness(&Head([1, 1, 6, 4, 4, 4])));
+        let new = MessageHead([1, 2, 7, 4, 4, 4]);
+        assert!(new.similarity(&MessageHead([1, 1, 7, 0, 0, 0])) > new.similarity(&MessageHead([1, 1, 6, 4, 4, 4])));
     }
 }

@@ -4,7 +4,7 @@
 //! trigger first delivers one copy as a *probe*, ahead of the new message. Only if the probe changes the state of its
 //! receiver, or makes it answer a client, is the new message lost and the fault begun. More copies follow while it lasts.
 
-use super::old_messages::{Old, OldMessages, Outgoing};
+use super::old_messages::{OldMessage, OldMessages, Outgoing};
 use super::triggers::Triggers;
 use super::{Engine, Event, lane};
 use crate::fault::{Fault, Span};
@@ -20,13 +20,13 @@ const MAX_COPIES: usize = 12;
 pub(super) struct StaleState {
     pub old: OldMessages,
     /// The triggers that have fired and are not over.
-    strikes: Vec<Strike>,
+    active_triggers: Vec<ActiveTrigger>,
     /// The messages that were in flight when a fault began that hits them.
     lost: Vec<(NodeId, std::ops::Range<u32>)>,
 }
 
 /// A trigger that has fired.
-struct Strike {
+struct ActiveTrigger {
     /// Its place among those that the trace lists.
     fired: usize,
     /// The message that fired it, and the id of that message.
@@ -47,12 +47,12 @@ pub(super) struct Probe {
 
 impl StaleState {
     pub fn new(nodes: usize) -> Self {
-        StaleState { old: OldMessages::new(nodes), strikes: Vec::new(), lost: Vec::new() }
+        StaleState { old: OldMessages::new(nodes), active_triggers: Vec::new(), lost: Vec::new() }
     }
 
     /// Whether a trigger that has fired may still deliver copies.
     pub fn has_active_triggers(&self) -> bool {
-        !self.strikes.is_empty()
+        !self.active_triggers.is_empty()
     }
 }
 
@@ -61,35 +61,46 @@ impl Engine {
     pub(super) fn deliver_stale(&mut self, triggers: &mut Triggers, new: &Outgoing) {
         let Triggers { armed, stale: Some(state), faults, .. } = triggers else { return };
         let (now_us, arrival_us) = (self.now_us, self.now_us + self.network.min_latency_us());
-        state.strikes.retain(|it| now_us <= it.until_us.max(it.new.sent_us + self.network.min_latency_us()));
-        if !state.strikes.iter().any(|strike| strike.new.from == new.from && strike.until_us > strike.new.sent_us) {
+        state.active_triggers.retain(|it| now_us <= it.until_us.max(it.new.sent_us + self.network.min_latency_us()));
+        if !state
+            .active_triggers
+            .iter()
+            .any(|active| active.new.from == new.from && active.until_us > active.new.sent_us)
+        {
             self.fire_stale(armed, state, new, arrival_us);
         }
-        for strike in state.strikes.iter_mut().filter(|it| it.new.from == new.from && now_us <= it.until_us) {
+        for active in state.active_triggers.iter_mut().filter(|it| it.new.from == new.from && now_us <= it.until_us) {
             let Fired { trigger: Trigger { stale: Some(stale), .. }, ref mut copies, .. } =
-                self.trace.fired[strike.fired]
+                self.trace.fired[active.fired]
             else {
-                unreachable!("only a trigger with stale messages strikes")
+                unreachable!("only a trigger with stale messages is active")
             };
-            let is_probe = strike.until_us == strike.new.sent_us;
+            let is_probe = active.until_us == active.new.sent_us;
             let old = (copies.len() < MAX_COPIES).then(|| state.old.take(new, stale, arrival_us, is_probe)).flatten();
-            let Some(Old { sent: Outgoing { from, to, sent_us, .. }, nth, message, id, arrival_us: first_us, .. }) =
-                old
+            let Some(OldMessage {
+                sent: Outgoing { from, to, sent_us, .. },
+                nth,
+                message,
+                id,
+                arrival_us: first_us,
+                ..
+            }) = old
             else {
                 continue;
             };
             copies.push(StaleCopy { from, to, nth, sent_ms: sent_us / 1_000 });
-            strike.probes.extend(is_probe.then_some(id));
+            active.probes.extend(is_probe.then_some(id));
             faults.push(Fault::Duplicate { from, to, nth, after_ms: (arrival_us - first_us) / 1_000 });
-            self.push(arrival_us, Event::Deliver { from, to, nth, message, id, again: true });
+            self.push(arrival_us, Event::Deliver { from, to, nth, message, id, is_duplicate: true });
             self.trace.due(from, id, arrival_us);
-            self.under_way(from);
+            self.count_in_flight(from);
         }
     }
 
     /// Fires the triggers for which an old message resembles the new one. Of those that are alike, one fires.
     fn fire_stale(&mut self, armed: &mut Vec<Trigger>, state: &mut StaleState, new: &Outgoing, arrival_us: u64) {
-        let probing = state.strikes.iter().filter(|it| (it.new.from, it.new.sent_us) == (new.from, new.sent_us));
+        let probing =
+            state.active_triggers.iter().filter(|it| (it.new.from, it.new.sent_us) == (new.from, new.sent_us));
         let mut tried: Vec<Stale> = probing.filter_map(|it| self.trace.fired[it.fired].trigger.stale).collect();
         let is_ready = |trigger: &mut Trigger| {
             let Some(stale) = trigger.stale.filter(|it| self.is_awaited(trigger, new) && !tried.contains(it)) else {
@@ -100,19 +111,31 @@ impl Engine {
         };
         for trigger in armed.extract_if(.., is_ready).collect::<Vec<_>>() {
             let (fired, first_id) = (self.trace.fired.len(), self.trace.messages_sent());
-            state.strikes.push(Strike { fired, new: *new, first_id, probes: Vec::new(), until_us: new.sent_us });
+            state.active_triggers.push(ActiveTrigger {
+                fired,
+                new: *new,
+                first_id,
+                probes: Vec::new(),
+                until_us: new.sent_us,
+            });
             let (at_ms, faults, copies) = (self.now_us / 1_000, Vec::new(), Vec::new());
             self.trace.fired.push(Fired { trigger, at_ms, faults, copies, is_ignored: true });
         }
     }
 
     /// Loses a message that has come to its receiver, if a fault has overtaken it.
-    pub(super) fn loses_late(&mut self, host: &mut dyn RawHost, from: NodeId, id: MessageId, message: Handle) -> bool {
+    pub(super) fn lose_if_partitioned(
+        &mut self,
+        host: &mut dyn RawHost,
+        from: NodeId,
+        id: MessageId,
+        message: Handle,
+    ) -> bool {
         let lost = self.triggers.iter().flat_map(|it| &it.stale).flat_map(|state| &state.lost);
         let is_lost = lost.into_iter().any(|(sender, ids)| *sender == from && ids.contains(&id.0));
         if is_lost {
             self.counts.cut_off += 1;
-            let why = self.words(|| "partitioned".to_owned());
+            let why = self.text_unless_quiet(|| "partitioned".to_owned());
             self.trace.lost(self.now_us, lane(from), id, why);
             host.release(message);
         }
@@ -122,8 +145,8 @@ impl Engine {
     /// The probe that this copy is, if any.
     pub(super) fn probe(&self, host: &dyn RawHost, node: NodeId, id: MessageId) -> Option<Probe> {
         let state = self.triggers.as_ref()?.stale.as_ref()?;
-        let strike = state.strikes.iter().find(|strike| strike.probes.contains(&id))?;
-        Some(Probe { fired: strike.fired, node, fingerprint: host.fingerprint(node) })
+        let active = state.active_triggers.iter().find(|active| active.probes.contains(&id))?;
+        Some(Probe { fired: active.fired, node, fingerprint: host.fingerprint(node) })
     }
 
     /// Begins the fault of a probe's trigger, if the probe's handler has changed its node or has these effects.
@@ -142,13 +165,13 @@ impl Engine {
         let Fired { trigger, at_ms, .. } = self.trace.fired[fired].clone();
         let span = Span::new(at_ms, trigger.span.until_ms.min(at_ms + triggers.length_ms(trigger.length)?));
         let state = triggers.stale.as_mut().filter(|_| self.now_us < span.until_ms * 1_000)?;
-        let strike = state.strikes.iter_mut().find(|strike| strike.fired == fired)?;
-        (strike.until_us, strike.probes) = (span.until_ms * 1_000 - 1, Vec::new());
-        let faults = self.faults_of(&trigger, &strike.new, span);
+        let active = state.active_triggers.iter_mut().find(|active| active.fired == fired)?;
+        (active.until_us, active.probes) = (span.until_ms * 1_000 - 1, Vec::new());
+        let faults = self.faults_of(&trigger, &active.new, span);
         if !faults.is_empty() {
-            state.lost.push((strike.new.from, strike.first_id..self.trace.messages_sent()));
+            state.lost.push((active.new.from, active.first_id..self.trace.messages_sent()));
         }
-        faults.iter().for_each(|fault| self.begin_now(fault.clone()));
+        faults.iter().for_each(|fault| self.begin_fault_now(fault.clone()));
         triggers.faults.extend(faults.clone());
         self.trace.fired[fired].faults = faults;
         Some(())

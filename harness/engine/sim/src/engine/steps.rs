@@ -1,9 +1,9 @@
 //! What a node does: it boots, it takes a step, and the effects that it asks for take place one after another.
 
-use super::{Engine, Event, Raw, lane};
+use super::{Engine, Event, RawHappeningKind, lane};
 use crate::fault::When;
 use crate::host::{Effect, Handle, RawHost};
-use crate::network::{Loss, Verdict};
+use crate::network::{Delivery, Loss};
 use crate::node_id::NodeId;
 use crate::trace::{EventId, Life, Tone};
 
@@ -31,79 +31,79 @@ impl Engine {
             let moment = slot.clock.moment(self.now_us);
             let mut effects = std::mem::take(&mut self.effects);
             self.trace.begin_step(self.now_us, node);
-            host.boot(node, moment, seed, self.nodes[node.index()].disk.safe(), &mut effects);
-            self.apply(host, node, effects);
+            host.boot(node, moment, seed, self.nodes[node.index()].disk.durable(), &mut effects);
+            self.apply_effects(host, node, effects);
         }
-        self.happens(node, event, Raw::Booted);
+        self.notify_driver(node, event, RawHappeningKind::Booted);
     }
 
     pub(super) fn step(&mut self, host: &mut dyn RawHost, event: Event) {
-        let (node, shown, effects) = match event {
-            Event::Deliver { from, to, nth, message, id, again } => {
+        let (node, event_id, effects) = match event {
+            Event::Deliver { from, to, nth, message, id, is_duplicate } => {
                 self.in_flight -= 1;
                 self.nodes[from.index()].in_flight -= 1;
                 if self.nodes[to.index()].state == Life::Down {
                     self.counts.at_the_dead += 1;
-                    let why = self.words(|| format!("{to} is down"));
+                    let why = self.text_unless_quiet(|| format!("{to} is down"));
                     self.trace.lost(self.now_us, lane(from), id, why);
                     host.release(message);
                     return;
                 }
-                if self.triggers.is_some() && from != to && self.loses_late(host, from, id, message) {
+                if self.triggers.is_some() && from != to && self.lose_if_partitioned(host, from, id, message) {
                     return;
                 }
                 if let Some(triggers) = &mut self.triggers {
-                    triggers.note_delivery(from, to, message);
+                    triggers.record_delivery(from, to, message);
                 }
                 let overtaken = self.network.arrive(from, to, nth);
-                self.counts.overtaken += u64::from(overtaken && !again);
-                self.counts.duplicated += u64::from(again);
+                self.counts.overtaken += u64::from(overtaken && !is_duplicate);
+                self.counts.duplicated += u64::from(is_duplicate);
                 self.counts.delivered += u64::from(from != to);
-                let shown = self.trace.receive(self.now_us, lane(to), id);
+                let event_id = self.trace.receive(self.now_us, lane(to), id);
                 if self.nodes[to.index()].scripted {
-                    self.happens(to, shown, Raw::Intercepted { from, message });
+                    self.notify_driver(to, event_id, RawHappeningKind::Intercepted { from, message });
                     return;
                 }
                 let moment = self.nodes[to.index()].clock.moment(self.now_us);
                 let mut effects = std::mem::take(&mut self.effects);
-                let probe = if again { self.probe(host, to, id) } else { None };
+                let probe = if is_duplicate { self.probe(host, to, id) } else { None };
                 self.trace.begin_step(self.now_us, to);
                 host.message(to, from, message, moment, &mut effects);
                 if let Some(probe) = probe {
                     self.after_probe(host, probe, &effects);
                 }
-                (to, shown, effects)
+                (to, event_id, effects)
             }
             Event::Timer { node, timer, .. } => {
                 let slot = &mut self.nodes[node.index()];
                 slot.timers[timer.0 as usize] = false;
                 let moment = slot.clock.moment(self.now_us);
                 self.counts.timers += 1;
-                let words = self.words(|| host.describe_timer(node, timer));
-                let shown = self.trace.timer_fired(self.now_us, lane(node), &words);
+                let words = self.text_unless_quiet(|| host.describe_timer(node, timer));
+                let event_id = self.trace.timer_fired(self.now_us, lane(node), &words);
                 let mut effects = std::mem::take(&mut self.effects);
                 self.trace.timer_ended(node, timer);
                 self.trace.begin_step(self.now_us, node);
                 host.timer(node, timer, moment, &mut effects);
-                (node, shown, effects)
+                (node, event_id, effects)
             }
             Event::Input { node, input, client } => {
-                let shown = self.show_input(host, node, input, client);
+                let event_id = self.trace_input(host, node, input, client);
                 if self.nodes[node.index()].state == Life::Down {
                     self.counts.refused += 1;
-                    self.happens(node, shown, Raw::Refused(input));
+                    self.notify_driver(node, event_id, RawHappeningKind::Refused(input));
                     return;
                 }
                 let moment = self.nodes[node.index()].clock.moment(self.now_us);
                 let mut effects = std::mem::take(&mut self.effects);
                 self.trace.begin_step(self.now_us, node);
                 host.input(node, input, moment, &mut effects);
-                (node, shown, effects)
+                (node, event_id, effects)
             }
             _ => unreachable!("only what reaches a node is a step of it"),
         };
-        self.apply(host, node, effects);
-        self.happens(node, shown, Raw::Stepped);
+        self.apply_effects(host, node, effects);
+        self.notify_driver(node, event_id, RawHappeningKind::Stepped);
         self.crash_if_unsynced(node);
     }
 
@@ -115,13 +115,13 @@ impl Engine {
         }
         slot.unsynced += 1;
         let wanted = When::Unsynced(slot.unsynced);
-        if let Some((_, fault)) = slot.traps.iter().find(|(when, _)| *when == wanted).copied() {
+        if let Some((_, fault)) = slot.crash_conditions.iter().find(|(when, _)| *when == wanted).copied() {
             self.push(self.now_us, Event::Crash { fault });
         }
     }
 
-    fn show_input(&mut self, host: &dyn RawHost, node: NodeId, input: Handle, client: Option<u16>) -> EventId {
-        let words = self.words(|| host.describe_input(input));
+    fn trace_input(&mut self, host: &dyn RawHost, node: NodeId, input: Handle, client: Option<u16>) -> EventId {
+        let words = self.text_unless_quiet(|| host.describe_input(input));
         let up = self.nodes[node.index()].state != Life::Down;
         match client {
             None => self.trace.note(self.now_us, lane(node), Tone::Plain, words),
@@ -131,15 +131,15 @@ impl Engine {
                 if up {
                     self.trace.receive(self.now_us, lane(node), id)
                 } else {
-                    let why = self.words(|| format!("{node} is down"));
+                    let why = self.text_unless_quiet(|| format!("{node} is down"));
                     self.trace.lost(self.now_us, client, id, why)
                 }
             }
         }
     }
 
-    fn show_output(&mut self, host: &dyn RawHost, node: NodeId, output: Handle) -> EventId {
-        let words = self.words(|| host.describe_output(output));
+    fn trace_output(&mut self, host: &dyn RawHost, node: NodeId, output: Handle) -> EventId {
+        let words = self.text_unless_quiet(|| host.describe_output(output));
         match host.addressee(output) {
             None => self.trace.note(self.now_us, lane(node), Tone::Plain, words),
             Some(client) => {
@@ -151,7 +151,7 @@ impl Engine {
     }
 
     /// Applies the effects of a handler one after another, up to a crash between two of them.
-    fn apply(&mut self, host: &mut dyn RawHost, node: NodeId, mut effects: Vec<Effect>) {
+    fn apply_effects(&mut self, host: &mut dyn RawHost, node: NodeId, mut effects: Vec<Effect>) {
         crate::heartbeat::beat();
         self.trace.end_step(host);
         let slot = &mut self.nodes[node.index()];
@@ -159,26 +159,26 @@ impl Engine {
         let mut crash = None;
         let mut rest = effects.drain(..);
         for effect in rest.by_ref() {
-            crash = self.trapped(node, &effect);
+            crash = self.crash_at_effect(node, &effect);
             if let Some((_, false)) = crash {
-                undo(host, effect);
+                discard_effect(host, effect);
                 break;
             }
-            self.take_effect(host, node, effect);
+            self.apply_effect(host, node, effect);
             if crash.is_some() {
                 break;
             }
         }
-        rest.for_each(|effect| undo(host, effect));
+        rest.for_each(|effect| discard_effect(host, effect));
         self.effects = effects;
         if let Some((fault, _)) = crash {
-            self.nodes[node.index()].traps.retain(|(_, other)| *other != fault);
+            self.nodes[node.index()].crash_conditions.retain(|(_, other)| *other != fault);
             self.crash(host, fault);
         }
     }
 
     /// The fault that crashes the node at this effect, and whether the effect still takes place.
-    fn trapped(&mut self, node: NodeId, effect: &Effect) -> Option<(u32, bool)> {
+    fn crash_at_effect(&mut self, node: NodeId, effect: &Effect) -> Option<(u32, bool)> {
         let slot = &mut self.nodes[node.index()];
         let (before, after) = match effect {
             Effect::Send { .. } => {
@@ -195,28 +195,30 @@ impl Engine {
             }
             Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Write(_) => return None,
         };
-        if slot.traps.is_empty() {
+        if slot.crash_conditions.is_empty() {
             return None;
         }
-        let trap = |wanted: When| slot.traps.iter().find(|(when, _)| *when == wanted).map(|(_, fault)| *fault);
+        let crash_for =
+            |wanted: When| slot.crash_conditions.iter().find(|(when, _)| *when == wanted).map(|(_, fault)| *fault);
         let is_halfway = matches!(effect, Effect::Sync) && slot.written > 1;
         let is_due = |when: &When| matches!(when, When::Halfway(from_ms) if from_ms * 1000 <= self.now_us);
-        let halfway = || slot.traps.iter().find(|(when, _)| is_halfway && is_due(when)).map(|(_, fault)| *fault);
-        let before = trap(before).or_else(halfway);
-        before.map(|fault| (fault, false)).or_else(|| after.and_then(trap).map(|fault| (fault, true)))
+        let halfway =
+            || slot.crash_conditions.iter().find(|(when, _)| is_halfway && is_due(when)).map(|(_, fault)| *fault);
+        let before = crash_for(before).or_else(halfway);
+        before.map(|fault| (fault, false)).or_else(|| after.and_then(crash_for).map(|fault| (fault, true)))
     }
 
-    fn take_effect(&mut self, host: &mut dyn RawHost, node: NodeId, effect: Effect) {
+    fn apply_effect(&mut self, host: &mut dyn RawHost, node: NodeId, effect: Effect) {
         match effect {
             Effect::Send { to, message } => self.send(host, node, to, message),
             Effect::SetTimer { timer, after_us } => {
                 let slot = &mut self.nodes[node.index()];
                 slot.timers.resize(timer.0 as usize + 1, false);
                 slot.timers[timer.0 as usize] = true;
-                let (boot, after_us) = (slot.boots, slot.clock.true_us(after_us));
-                self.trace.mark(after_us);
+                let (boot, after_us) = (slot.boots, slot.clock.to_true_us(after_us));
+                self.trace.add_to_fingerprint(after_us);
                 if let Some(triggers) = &mut self.triggers {
-                    triggers.note_timer(after_us);
+                    triggers.record_timer(after_us);
                 }
                 self.trace.timer_set(host, node, timer, self.now_us.saturating_add(after_us));
                 self.push(self.now_us.saturating_add(after_us), Event::Timer { node, boot, timer });
@@ -235,64 +237,64 @@ impl Engine {
                 self.counts.syncs += 1;
                 let slot = &mut self.nodes[node.index()];
                 if !self.healed {
-                    self.crash_points.syncs(node, slot.syncs, &slot.disk);
+                    self.crash_points.before_sync(node, slot.syncs, &slot.disk);
                 }
                 slot.disk.sync();
                 self.trace.synced(node);
             }
             Effect::Output { output } => {
-                self.crash_points.answered(node);
-                let event = self.show_output(host, node, output);
-                self.happens(node, event, Raw::Output(output));
+                self.crash_points.record_output(node);
+                let event = self.trace_output(host, node, output);
+                self.notify_driver(node, event, RawHappeningKind::Output(output));
             }
         }
     }
 
     pub fn send(&mut self, host: &mut dyn RawHost, from: NodeId, to: NodeId, message: Handle) {
         let outgoing = if self.triggers.is_some() { self.before_send(host, (from, to), message) } else { None };
-        let size_bytes = if self.network.weighs(from, to) { host.size_bytes(message) } else { 0 };
+        let size_bytes = if self.network.needs_size(from, to) { host.size_bytes(message) } else { 0 };
         let (nth, verdict) = self.network.send(self.now_us, from, to, size_bytes);
-        let words = self.words(|| host.describe_message(message));
+        let words = self.text_unless_quiet(|| host.describe_message(message));
         let id = self.trace.send(self.now_us, lane(from), lane(to), words);
         self.counts.sent += u64::from(from != to);
         match verdict {
-            Verdict::Lost(loss) => {
+            Delivery::Lost(loss) => {
                 let why = match loss {
                     Loss::Network => "lost",
                     Loss::Cut => "partitioned",
                 };
                 self.counts.lost += u64::from(loss == Loss::Network);
                 self.counts.cut_off += u64::from(loss == Loss::Cut);
-                let why = self.words(|| why.to_owned());
+                let why = self.text_unless_quiet(|| why.to_owned());
                 self.trace.lost(self.now_us, lane(from), id, why);
                 host.release(message);
             }
-            Verdict::Arrives { after_us, again_us } => {
-                let deliver = |again| Event::Deliver { from, to, nth, message, id, again };
+            Delivery::Arrives { after_us, duplicate_after_us } => {
+                let deliver = |is_duplicate| Event::Deliver { from, to, nth, message, id, is_duplicate };
                 self.push(self.now_us + after_us, deliver(false));
                 self.trace.due(from, id, self.now_us + after_us);
-                self.under_way(from);
-                if let Some(again_us) = again_us {
+                self.count_in_flight(from);
+                if let Some(duplicate_after_us) = duplicate_after_us {
                     host.retain(message);
-                    self.push(self.now_us + again_us, deliver(true));
-                    self.trace.due(from, id, self.now_us + again_us);
-                    self.under_way(from);
+                    self.push(self.now_us + duplicate_after_us, deliver(true));
+                    self.trace.due(from, id, self.now_us + duplicate_after_us);
+                    self.count_in_flight(from);
                 } else if let Some(outgoing) = outgoing {
-                    self.keep_old(host, outgoing, (nth, message, id), self.now_us + after_us);
+                    self.keep_old_message(host, outgoing, (nth, message, id), self.now_us + after_us);
                 }
             }
         }
     }
 
-    pub(super) fn under_way(&mut self, from: NodeId) {
+    pub(super) fn count_in_flight(&mut self, from: NodeId) {
         self.in_flight += 1;
         self.nodes[from.index()].in_flight += 1;
-        self.stop_a_flood();
+        self.stop_if_flooded();
     }
 }
 
 /// Releases the handle of an effect that will never take place.
-fn undo(host: &mut dyn RawHost, effect: Effect) {
+fn discard_effect(host: &mut dyn RawHost, effect: Effect) {
     match effect {
         Effect::Send { message, .. } => host.release(message),
         Effect::Output { output } => host.drop_output(output),

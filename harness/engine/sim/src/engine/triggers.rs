@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::old_messages::{Head, Old, Outgoing};
+use super::old_messages::{MessageHead, OldMessage, Outgoing};
 use super::stale::StaleState;
 use super::{Engine, Event};
 use crate::disk::Keep;
@@ -38,14 +38,14 @@ impl Triggers {
         !self.armed.is_empty() || self.stale.as_ref().is_some_and(StaleState::has_active_triggers)
     }
 
-    pub fn note_timer(&mut self, after_us: u64) {
+    pub fn record_timer(&mut self, after_us: u64) {
         if after_us >= 1_000 {
             self.timers_ms.insert(range_of(after_us / 1_000), after_us / 1_000);
         }
     }
 
-    pub fn note_delivery(&mut self, from: NodeId, to: NodeId, message: Handle) {
-        self.stale.iter_mut().for_each(|state| state.old.note_delivery(from, to, message));
+    pub fn record_delivery(&mut self, from: NodeId, to: NodeId, message: Handle) {
+        self.stale.iter_mut().for_each(|state| state.old.record_delivery(from, to, message));
     }
 
     pub fn length_ms(&self, length: Length) -> Option<u64> {
@@ -85,16 +85,17 @@ impl Engine {
     ) -> Option<Outgoing> {
         let mut triggers = self.triggers.take_if(|triggers| !self.healed && from != to && triggers.needs_messages())?;
         let boots = self.nodes[from.index()].boots + self.nodes[to.index()].boots;
-        let new = Outgoing { from, to, head: Head::of(&host.message_bytes(message)), boots, sent_us: self.now_us };
-        triggers.stale.iter_mut().for_each(|state| state.old.note_head(message, new.head));
-        self.fire_one(&mut triggers, &new);
+        let new =
+            Outgoing { from, to, head: MessageHead::of(&host.message_bytes(message)), boots, sent_us: self.now_us };
+        triggers.stale.iter_mut().for_each(|state| state.old.record_head(message, new.head));
+        self.fire_first_ready(&mut triggers, &new);
         self.deliver_stale(&mut triggers, &new);
         self.triggers = Some(triggers);
         Some(new)
     }
 
     /// Keeps a message that arrives once, for a trigger that may deliver it again.
-    pub(super) fn keep_old(
+    pub(super) fn keep_old_message(
         &mut self,
         host: &mut dyn RawHost,
         sent: Outgoing,
@@ -102,11 +103,11 @@ impl Engine {
         arrival_us: u64,
     ) {
         if let Some(StaleState { old, .. }) = self.triggers.as_mut().and_then(|triggers| triggers.stale.as_mut()) {
-            old.keep(host, Old { sent, request: old.request_of(&sent), arrival_us, nth, message, id });
+            old.keep(host, OldMessage { sent, request: old.request_of(&sent), arrival_us, nth, message, id });
         }
     }
 
-    fn fire_one(&mut self, triggers: &mut Triggers, new: &Outgoing) {
+    fn fire_first_ready(&mut self, triggers: &mut Triggers, new: &Outgoing) {
         let now_ms = self.now_us / 1_000;
         if now_ms < triggers.busy_until_ms {
             return;
@@ -121,7 +122,7 @@ impl Engine {
         let Some((place, span)) = triggers.armed.iter().enumerate().find_map(ready) else { return };
         let trigger = triggers.armed.remove(place);
         let faults = self.faults_of(&trigger, new, span);
-        faults.iter().for_each(|fault| self.begin_now(fault.clone()));
+        faults.iter().for_each(|fault| self.begin_fault_now(fault.clone()));
         triggers.faults.extend(faults.clone());
         // A millisecond lies between two faults, so that two pauses are not one.
         triggers.busy_until_ms = span.until_ms + 1;
@@ -163,13 +164,13 @@ impl Engine {
 
     /// A fault of the network begins at once, so that it hits the message that is being sent. A fault of a node begins
     /// when the handler is over.
-    pub(super) fn begin_now(&mut self, fault: Fault) {
+    pub(super) fn begin_fault_now(&mut self, fault: Fault) {
         let (Fault::Partition { span, .. } | Fault::OneWay { span, .. } | Fault::SlowLink { span, .. }) = fault else {
             return self.inject(fault);
         };
         let place = self.faults.len() as u32;
         self.faults.push(fault);
-        self.turn(place, true);
-        self.push(span.until_ms * 1_000, Event::Turn { fault: place, begins: false });
+        self.set_fault_active(place, true);
+        self.push(span.until_ms * 1_000, Event::FaultTransition { fault: place, begins: false });
     }
 }

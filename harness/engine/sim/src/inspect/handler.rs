@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::{Words, look};
+use super::{BoundedText, run_describing};
 use crate::digest::digest;
 use crate::disk::Write;
 use crate::node_id::NodeId;
@@ -19,7 +19,7 @@ pub(super) struct Handler {
     is_inspected: bool,
     /// Whether the last print did not end its line.
     is_in_line: bool,
-    room_bytes: usize,
+    remaining_bytes: usize,
     /// The printed lines, each with its time.
     pub printed: Vec<(u64, String)>,
     /// The values that the handler wrote, as text, by the digests of their writes.
@@ -37,8 +37,8 @@ thread_local! {
 /// A handler begins. If the previous handler has not [ended](end), the two are one step.
 pub(super) fn begin(node: NodeId, at_us: u64, is_inspected: bool, value_bytes: usize) {
     VALUE_BYTES.set(value_bytes);
-    let (printed, written, room_bytes) = (Vec::new(), BTreeMap::new(), MAX_PRINTED_BYTES);
-    let first = Handler { node, at_us, is_inspected, is_in_line: false, room_bytes, printed, written };
+    let (printed, written, remaining_bytes) = (Vec::new(), BTreeMap::new(), MAX_PRINTED_BYTES);
+    let first = Handler { node, at_us, is_inspected, is_in_line: false, remaining_bytes, printed, written };
     HANDLER.with_borrow_mut(|handler| handler.get_or_insert(first).at_us = at_us);
 }
 
@@ -54,13 +54,13 @@ pub(super) fn end() -> Option<(NodeId, Handler)> {
 
 /// Describes the value of a write, if a description is wanted. A disk has only bytes, and only the writer knows their
 /// type.
-pub(crate) fn describe_write(write: &Write, value: &dyn Fn(&mut Words) -> fmt::Result) {
-    let room_bytes = VALUE_BYTES.get();
-    if room_bytes == 0 {
+pub(crate) fn describe_write(write: &Write, value: &dyn Fn(&mut BoundedText) -> fmt::Result) {
+    let remaining_bytes = VALUE_BYTES.get();
+    if remaining_bytes == 0 {
         return;
     }
-    let mut words = Words::new(room_bytes);
-    if look(|| value(&mut words)) == Some(Ok(())) || words.is_cut() {
+    let mut words = BoundedText::new(remaining_bytes);
+    if run_describing(|| value(&mut words)) == Some(Ok(())) || words.is_cut() {
         HANDLER.with_borrow_mut(|handler| handler.as_mut().map(|it| it.written.insert(digest(write), words.finish())));
     }
 }
@@ -79,7 +79,8 @@ pub fn print(stream: Stream, text: fmt::Arguments<'_>, end: &str) {
     if HANDLER.with_borrow(|handler| handler.as_ref().is_some_and(|handler| handler.is_inspected)) {
         // Format before the handler is borrowed, because formatting may print too.
         let text = format!("{text}{end}");
-        let shown = HANDLER.with_borrow_mut(|handler| handler.as_mut().map(|it| it.hear(&text))).unwrap_or(text);
+        let shown =
+            HANDLER.with_borrow_mut(|handler| handler.as_mut().map(|it| it.record_print(&text))).unwrap_or(text);
         // Use only one stream. Otherwise an unfinished line could not be ended.
         return emit(Stream::Out, format_args!("{shown}"));
     }
@@ -120,7 +121,7 @@ fn emit(stream: Stream, text: fmt::Arguments<'_>) {
 
 impl Handler {
     /// Records a print, and returns it as the terminal shows it.
-    fn hear(&mut self, text: &str) -> String {
+    fn record_print(&mut self, text: &str) -> String {
         let mut shown = String::new();
         for piece in text.split_inclusive('\n') {
             if !self.is_in_line {
@@ -134,17 +135,17 @@ impl Handler {
     }
 
     fn record(&mut self, piece: &str) {
-        if self.room_bytes == 0 {
+        if self.remaining_bytes == 0 {
             return;
         }
         if !self.is_in_line {
             self.printed.push((self.at_us, String::new()));
         }
-        let mut words = Words::new(self.room_bytes - 1);
+        let mut words = BoundedText::new(self.remaining_bytes - 1);
         let _ = fmt::Write::write_str(&mut words, piece.trim_end_matches('\n'));
-        self.room_bytes = self.room_bytes.saturating_sub(piece.len());
+        self.remaining_bytes = self.remaining_bytes.saturating_sub(piece.len());
         self.printed.last_mut().expect("a line has begun").1 += &words.finish();
-        if self.room_bytes == 0 {
+        if self.remaining_bytes == 0 {
             self.printed.push((self.at_us, format!("… (only {MAX_PRINTED_BYTES} bytes are kept per step)")));
         }
     }

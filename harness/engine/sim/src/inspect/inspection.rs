@@ -86,7 +86,7 @@ pub enum Changed {
 
 impl Inspection {
     /// Makes room for an event at this index: the events from there on move up by one.
-    pub(crate) fn make_room(&mut self, place: EventId) {
+    pub(crate) fn shift_events_from(&mut self, place: EventId) {
         let anchors = self.changes.iter_mut().filter_map(|change| change.after.as_mut());
         anchors.filter(|after| **after >= place).for_each(|after| after.0 += 1);
     }

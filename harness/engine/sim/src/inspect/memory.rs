@@ -10,7 +10,7 @@ use std::hash::Hash;
 use std::marker::PhantomData;
 use std::sync::{Mutex, PoisonError};
 
-use super::{MAX_TEXT_BYTES, Words, look};
+use super::{BoundedText, MAX_TEXT_BYTES, run_describing};
 
 /// What is known of the state of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,9 +30,9 @@ pub enum Memory {
 }
 
 /// A function that casts a value to `Debug`, or the name of a type that is not `Debug`.
-type Known = Result<fn(&dyn Any) -> &dyn Debug, &'static str>;
+type DebugCast = Result<fn(&dyn Any) -> &dyn Debug, &'static str>;
 
-static KNOWN: Mutex<BTreeMap<TypeId, Known>> = Mutex::new(BTreeMap::new());
+static DEBUG_CASTS: Mutex<BTreeMap<TypeId, DebugCast>> = Mutex::new(BTreeMap::new());
 
 /// Registers a type of the learner's. An inspected run then shows its values if it is `Debug`, and otherwise says that
 /// it is not.
@@ -71,8 +71,8 @@ impl<T: Any> WithoutDebug for Probe<T> {
     }
 }
 
-fn register(id: TypeId, known: Known) {
-    KNOWN.lock().unwrap_or_else(PoisonError::into_inner).insert(id, known);
+fn register(id: TypeId, known: DebugCast) {
+    DEBUG_CASTS.lock().unwrap_or_else(PoisonError::into_inner).insert(id, known);
 }
 
 /// Shows the parts of a state one after another.
@@ -82,17 +82,17 @@ type Parts<'a> = &'a dyn Fn(&mut dyn FnMut(&dyn Any));
 pub(crate) fn describe_memory(parts: Parts<'_>) -> Memory {
     let mut memory = Memory::Given;
     parts(&mut |part| {
-        let known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner).get(&Any::type_id(part)).copied();
+        let known = DEBUG_CASTS.lock().unwrap_or_else(PoisonError::into_inner).get(&Any::type_id(part)).copied();
         if let (Memory::Given, Some(known)) = (&memory, known) {
-            memory = known.map_or_else(Memory::NoDebug, |as_debug| described(as_debug(part)));
+            memory = known.map_or_else(Memory::NoDebug, |as_debug| debug_text(as_debug(part)));
         }
     });
     memory
 }
 
-fn described(value: &dyn Debug) -> Memory {
-    let mut words = Words::new(MAX_TEXT_BYTES);
-    match look(|| write!(words, "{value:?}")) {
+fn debug_text(value: &dyn Debug) -> Memory {
+    let mut words = BoundedText::new(MAX_TEXT_BYTES);
+    match run_describing(|| write!(words, "{value:?}")) {
         _ if words.is_cut() => Memory::Cut(words.finish()),
         Some(Ok(())) => Memory::Whole(words.finish()),
         Some(Err(_)) | None => Memory::Failed,

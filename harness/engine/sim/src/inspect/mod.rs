@@ -7,41 +7,44 @@
 //!
 //! - `inspection`: what is recorded; `record`: how a world does it.
 //! - `memory`: the `Debug` of a state, although [`Process`](crate::Process) does not require one.
-//! - `words`: a value on a disk as text.
+//! - `bounded_text`: a value on a disk as text.
 //! - `handler`: what only a running handler knows, and the world can't see: its prints, and the types of the values
 //!   that it writes.
 
+mod bounded_text;
 mod handler;
 mod inspection;
 mod memory;
 mod record;
 #[cfg(test)]
 mod tests;
-mod words;
 
 use std::cell::Cell;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+pub(crate) use bounded_text::{BoundedText, truncate_label};
 pub(crate) use handler::describe_write;
 pub use handler::{Stream, print, redirected};
 pub use inspection::{Change, Changed, Inspection};
 pub(crate) use memory::describe_memory;
 pub use memory::{Memory, Probe, WithoutDebug};
-pub(crate) use words::{Words, shortened};
 
 use crate::event::EventId;
+
+#[doc(hidden)]
+pub use crate::compat::is_looking;
 
 /// How many bytes of text are recorded for one state, or for one value on a disk.
 pub const MAX_TEXT_BYTES: usize = 32_000;
 
 /// How many events [`near`] records before and after the given event.
-const NEAR: (u32, u32) = (1_500, 300);
+const EVENTS_AROUND: (u32, u32) = (1_500, 300);
 
 thread_local! {
     /// The range of events at which everything is recorded.
-    static WANTED: Cell<Option<(u32, u32)>> = const { Cell::new(None) };
-    static LOOKING: Cell<bool> = const { Cell::new(false) };
+    static RECORDED_EVENTS: Cell<Option<(u32, u32)>> = const { Cell::new(None) };
+    static IS_DESCRIBING: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Runs `work`. Every run that it begins on this thread and that is not quiet records all that its nodes hold.
@@ -52,7 +55,7 @@ pub fn during<T>(work: impl FnOnce() -> T) -> T {
 /// Runs `work` like [`during`], but records states and prints only around this event, because a run may have a hundred
 /// thousand events.
 pub fn near<T>(event: EventId, work: impl FnOnce() -> T) -> T {
-    within(event.0.saturating_sub(NEAR.0)..event.0.saturating_add(NEAR.1), work)
+    within(event.0.saturating_sub(EVENTS_AROUND.0)..event.0.saturating_add(EVENTS_AROUND.1), work)
 }
 
 fn within<T>(events: Range<u32>, work: impl FnOnce() -> T) -> T {
@@ -60,23 +63,23 @@ fn within<T>(events: Range<u32>, work: impl FnOnce() -> T) -> T {
     struct Restore(Option<(u32, u32)>);
     impl Drop for Restore {
         fn drop(&mut self) {
-            WANTED.set(self.0);
+            RECORDED_EVENTS.set(self.0);
             handler::end();
         }
     }
-    let _restore = Restore(WANTED.replace(Some((events.start, events.end))));
+    let _restore = Restore(RECORDED_EVENTS.replace(Some((events.start, events.end))));
     work()
 }
 
 /// Whether the learner's code is running only to describe a value. A panic then is not a failure of the run.
-pub fn is_looking() -> bool {
-    LOOKING.get()
+pub fn is_describing() -> bool {
+    IS_DESCRIBING.get()
 }
 
 /// Runs a `Debug` or a `Serialize` of the learner's. Returns `None` if it panics.
-fn look<T>(work: impl FnOnce() -> T) -> Option<T> {
-    let before = LOOKING.replace(true);
+fn run_describing<T>(work: impl FnOnce() -> T) -> Option<T> {
+    let before = IS_DESCRIBING.replace(true);
     let seen = catch_unwind(AssertUnwindSafe(work)).ok();
-    LOOKING.set(before);
+    IS_DESCRIBING.set(before);
     seen
 }

@@ -1,8 +1,8 @@
 //! The calls with which a world records an [`Inspection`].
 
+use super::bounded_text::truncate_label;
 use super::inspection::{Change, Changed, Inspection};
-use super::words::shortened;
-use super::{MAX_TEXT_BYTES, Memory, WANTED, handler, look};
+use super::{MAX_TEXT_BYTES, Memory, RECORDED_EVENTS, handler, run_describing};
 use crate::digest::digest;
 use crate::disk::{Damage, Write};
 use crate::host::{RawHost, TimerId};
@@ -21,7 +21,7 @@ impl Trace {
     pub fn of_nodes(mut self, nodes: usize) -> Self {
         // A handler that panicked may never have been ended.
         handler::end();
-        let events = WANTED.get().filter(|_| !self.is_quiet()).map(|(from, until)| from..until);
+        let events = RECORDED_EVENTS.get().filter(|_| !self.is_quiet()).map(|(from, until)| from..until);
         self.inspection = Inspection { nodes, events, ..Inspection::default() };
         self
     }
@@ -36,7 +36,7 @@ impl Trace {
     #[inline]
     pub fn begin_step(&mut self, at_us: u64, node: NodeId) {
         if !self.is_quiet() {
-            let value_bytes = if self.has_room() { MAX_TEXT_BYTES } else { SHORT_BYTES };
+            let value_bytes = if self.records_states() { MAX_TEXT_BYTES } else { SHORT_BYTES };
             handler::begin(node, at_us, self.is_inspected(), value_bytes);
         }
     }
@@ -49,8 +49,8 @@ impl Trace {
         {
             // Compared with the state after a boot, a later one shows what has changed.
             let Inspection { memories, spent_bytes, .. } = &self.inspection;
-            let is_wanted = self.has_room() || !memories.contains_key(&node) && *spent_bytes < MAX_RUN_BYTES / 8;
-            self.remember(node, if is_wanted { host.describe_memory(node) } else { Memory::Unrecorded });
+            let is_wanted = self.records_states() || !memories.contains_key(&node) && *spent_bytes < MAX_RUN_BYTES / 8;
+            self.record_state(node, if is_wanted { host.describe_memory(node) } else { Memory::Unrecorded });
         }
     }
 
@@ -63,8 +63,8 @@ impl Trace {
     #[inline]
     pub fn wrote(&mut self, node: NodeId, write: &Write) {
         if !self.is_quiet() {
-            let write = self.in_words(write);
-            self.change(node, Changed::Wrote(write));
+            let write = self.with_value_as_text(write);
+            self.push_change(node, Changed::Wrote(write));
         }
     }
 
@@ -72,7 +72,7 @@ impl Trace {
     #[inline]
     pub fn synced(&mut self, node: NodeId) {
         if !self.is_quiet() {
-            self.change(node, Changed::Synced);
+            self.push_change(node, Changed::Synced);
         }
     }
 
@@ -80,7 +80,7 @@ impl Trace {
     pub fn crashed(&mut self, node: NodeId, damage: &Damage) {
         if !self.is_quiet() {
             self.inspection.memories.remove(&node);
-            self.change(node, Changed::Crashed { lost: damage.lost.len(), torn: damage.torn });
+            self.push_change(node, Changed::Crashed { lost: damage.lost.len(), torn: damage.torn });
         }
     }
 
@@ -88,10 +88,11 @@ impl Trace {
     #[inline]
     pub fn timer_set(&mut self, host: &dyn RawHost, node: NodeId, timer: TimerId, due_us: u64) {
         if self.is_inspected() {
-            let words = look(|| host.describe_timer(node, timer)).map_or_else(|| "?".to_owned(), shortened);
+            let words =
+                run_describing(|| host.describe_timer(node, timer)).map_or_else(|| "?".to_owned(), truncate_label);
             // There is no text for a timer that the same handler has stopped again.
             if !words.is_empty() {
-                self.change(node, Changed::TimerSet { timer, words, due_us });
+                self.push_change(node, Changed::TimerSet { timer, words, due_us });
             }
         }
     }
@@ -100,7 +101,7 @@ impl Trace {
     #[inline]
     pub fn timer_ended(&mut self, node: NodeId, timer: TimerId) {
         if self.is_inspected() {
-            self.change(node, Changed::TimerEnded(timer));
+            self.push_change(node, Changed::TimerEnded(timer));
         }
     }
 
@@ -108,18 +109,18 @@ impl Trace {
     #[inline]
     pub fn due(&mut self, from: NodeId, message: MessageId, at_us: u64) {
         if self.is_inspected() {
-            self.change(from, Changed::Due { message, at_us });
+            self.push_change(from, Changed::Due { message, at_us });
         }
     }
 
     /// A message is held back.
     pub fn held(&mut self, from: NodeId, message: MessageId) {
         if self.is_inspected() {
-            self.change(from, Changed::Held(message));
+            self.push_change(from, Changed::Held(message));
         }
     }
 
-    fn has_room(&self) -> bool {
+    fn records_states(&self) -> bool {
         let Inspection { events, spent_bytes, .. } = &self.inspection;
         events.as_ref().is_some_and(|events| events.contains(&self.len())) && *spent_bytes < MAX_RUN_BYTES
     }
@@ -129,29 +130,29 @@ impl Trace {
         let (node, handler) = handler::end()?;
         self.inspection.written = handler.written;
         self.inspection.events.as_ref()?;
-        self.change(node, Changed::Stepped);
+        self.push_change(node, Changed::Stepped);
         for (at_us, text) in handler.printed {
-            if self.has_room() {
+            if self.records_states() {
                 self.inspection.spent_bytes += text.len() + size_of::<Change>();
-                self.change(node, Changed::Printed { at_us, text });
+                self.push_change(node, Changed::Printed { at_us, text });
             }
         }
         Some(node)
     }
 
-    fn remember(&mut self, node: NodeId, memory: Memory) {
+    fn record_state(&mut self, node: NodeId, memory: Memory) {
         let Inspection { changes, memories, spent_bytes, .. } = &mut self.inspection;
         let size_bytes = if let Memory::Whole(text) | Memory::Cut(text) = &memory { text.len() } else { 0 };
         let memory = Changed::Memory(memory);
         if memories.get(&node).is_none_or(|last| changes[*last].what != memory) {
             *spent_bytes += size_bytes;
             memories.insert(node, changes.len());
-            self.change(node, memory);
+            self.push_change(node, memory);
         }
     }
 
     /// For a node in another process, only the size of a value is known.
-    fn in_words(&mut self, write: &Write) -> Write {
+    fn with_value_as_text(&mut self, write: &Write) -> Write {
         let Inspection { written, spent_bytes, .. } = &mut self.inspection;
         let mut words = |bytes: &[u8]| {
             let size = || format!("<{} byte{}>", bytes.len(), if bytes.len() == 1 { "" } else { "s" });
@@ -166,7 +167,7 @@ impl Trace {
         }
     }
 
-    fn change(&mut self, node: NodeId, what: Changed) {
+    fn push_change(&mut self, node: NodeId, what: Changed) {
         // A loss is shown on the sender's lane, but is not an action of the sender.
         let is_own =
             |event: &Event| usize::from(event.lane.0) == node.index() && !matches!(event.kind, Kind::Lost { .. });

@@ -146,7 +146,7 @@ fn a_debug_that_panics_or_has_no_end_costs_only_itself() {
 #[test]
 fn what_has_not_come_moves_no_change_from_its_event() {
     let mut trace = run::<u8>(false);
-    trace.missing(19_000, Lane(1), "nothing");
+    trace.insert_missed_deadline(19_000, Lane(1), "nothing");
     let afters: Vec<_> = changes(&trace).into_iter().filter_map(|(after, _)| after).collect();
     assert_eq!(afters, [0, 1, 4, 6]);
 }
@@ -166,7 +166,7 @@ fn a_value_on_a_disk_reads_as_its_derived_debug() {
         Kinds::Struct { map, empty: vec![] },
         0.5,
     );
-    let mut words = Words::new(1_000);
+    let mut words = BoundedText::new(1_000);
     value.serialize(&mut words).expect("there is room");
     assert_eq!(words.finish(), format!("{value:?}"));
 }

@@ -1,13 +1,13 @@
-//! The learner's end of a [`Line`](super::Line).
+//! The learner's end of a [`Connection`](super::Connection).
 //!
 //! Code that is generic over the learner's types is compiled with each submission, and is not optimised. So only
 //! [`Code`] is generic, and it does only the work that needs these types. The code that reads orders and writes answers
 //! is compiled once, here.
 
-use super::{Did, Fingerprints, Order, Orders, RemoteEffect};
+use super::{BatchResult, Fingerprints, Order, OrderBatch, RemoteEffect};
 use crate::codec::{self, Blob, Codec};
 use crate::disk::Image;
-use crate::host::{Effect, Handle, Host, Moment, Protocol, RawHost, TimerId};
+use crate::host::{ClockReading, Effect, Handle, Host, Protocol, RawHost, TimerId};
 use crate::local::Local;
 use crate::node_id::NodeId;
 use crate::process::Process;
@@ -49,28 +49,28 @@ impl NodeServer {
     ///
     /// When the learner's code panics, and when a message can't be read back from its bytes.
     pub fn serve(&mut self, order: &[u8]) -> Vec<u8> {
-        let Orders { orders, look, fingerprints } = codec::load(order).expect("orders come from the judge");
+        let OrderBatch { orders, wants_view, fingerprints } = codec::load(order).expect("orders come from the judge");
         // Take the effects out, so that a handler that panics leaves none behind for the next handler.
         let mut asked = std::mem::take(&mut self.effects);
         for order in orders {
-            self.follow(order, &mut asked);
+            self.execute(order, &mut asked);
         }
         let running = self.running.as_mut().expect("the first order is to boot");
         let effects = asked.drain(..).map(|effect| running.remote_effect(effect)).collect();
         self.effects = asked;
         let Running { code, node, .. } = running;
-        let view = if look { code.view(*node).map(Blob) } else { None };
-        codec::save(&Did { effects, view, fingerprints: fingerprints.then(|| code.fingerprints(*node)) })
+        let view = if wants_view { code.view(*node).map(Blob) } else { None };
+        codec::save(&BatchResult { effects, view, fingerprints: fingerprints.then(|| code.fingerprints(*node)) })
     }
 
-    fn follow(&mut self, order: Order, effects: &mut Vec<Effect>) {
+    fn execute(&mut self, order: Order, effects: &mut Vec<Effect>) {
         if let Order::Boot { node, nodes, moment, seed, disk, config, words } = order {
             let make = || Running { code: (self.make)(&config.0, nodes), node, words };
             return self.running.get_or_insert_with(make).code.boot(node, moment, seed, &disk, effects);
         }
         let Running { code, node, .. } = self.running.as_mut().expect("the first order is to boot");
         match order {
-            Order::Boot { .. } => unreachable!("it has just been followed"),
+            Order::Boot { .. } => unreachable!("it has just been executed"),
             Order::Message { from, message, moment } => code.message(*node, from, &message.0, moment, effects),
             Order::Timer { timer, moment } => code.timer(*node, timer, moment, effects),
             Order::Input { input, moment } => code.input(*node, &input.0, moment, effects),
@@ -103,10 +103,10 @@ impl Running {
 /// What a server needs of a [`Host`], with bytes instead of types. It is not a [`RawHost`], because then all methods of
 /// that trait would be compiled with each submission.
 trait Code {
-    fn boot(&mut self, node: NodeId, moment: Moment, seed: u64, disk: &Image, effects: &mut Vec<Effect>);
-    fn message(&mut self, node: NodeId, from: NodeId, message: &[u8], moment: Moment, effects: &mut Vec<Effect>);
-    fn timer(&mut self, node: NodeId, timer: TimerId, moment: Moment, effects: &mut Vec<Effect>);
-    fn input(&mut self, node: NodeId, input: &[u8], moment: Moment, effects: &mut Vec<Effect>);
+    fn boot(&mut self, node: NodeId, moment: ClockReading, seed: u64, disk: &Image, effects: &mut Vec<Effect>);
+    fn message(&mut self, node: NodeId, from: NodeId, message: &[u8], moment: ClockReading, effects: &mut Vec<Effect>);
+    fn timer(&mut self, node: NodeId, timer: TimerId, moment: ClockReading, effects: &mut Vec<Effect>);
+    fn input(&mut self, node: NodeId, input: &[u8], moment: ClockReading, effects: &mut Vec<Effect>);
     fn put_aside(&mut self, node: NodeId);
     fn recall(&mut self, node: NodeId, copy: u32);
     fn take_message(&mut self, message: Handle) -> Vec<u8>;
@@ -122,20 +122,20 @@ where
     X: Protocol,
     P: Process<Config = X::Config, Input = X::Input, Output = X::Output>,
 {
-    fn boot(&mut self, node: NodeId, moment: Moment, seed: u64, disk: &Image, effects: &mut Vec<Effect>) {
+    fn boot(&mut self, node: NodeId, moment: ClockReading, seed: u64, disk: &Image, effects: &mut Vec<Effect>) {
         RawHost::boot(self, node, moment, seed, disk, effects);
     }
 
-    fn message(&mut self, node: NodeId, from: NodeId, message: &[u8], moment: Moment, effects: &mut Vec<Effect>) {
+    fn message(&mut self, node: NodeId, from: NodeId, message: &[u8], moment: ClockReading, effects: &mut Vec<Effect>) {
         let message = self.put_bytes(message);
         RawHost::message(self, node, from, message, moment, effects);
     }
 
-    fn timer(&mut self, node: NodeId, timer: TimerId, moment: Moment, effects: &mut Vec<Effect>) {
+    fn timer(&mut self, node: NodeId, timer: TimerId, moment: ClockReading, effects: &mut Vec<Effect>) {
         RawHost::timer(self, node, timer, moment, effects);
     }
 
-    fn input(&mut self, node: NodeId, input: &[u8], moment: Moment, effects: &mut Vec<Effect>) {
+    fn input(&mut self, node: NodeId, input: &[u8], moment: ClockReading, effects: &mut Vec<Effect>) {
         let input = self.put_input(X::Input::from_bytes(input).expect("requests come from the judge"));
         RawHost::input(self, node, input, moment, effects);
     }

@@ -69,7 +69,7 @@ fn local(configs: Vec<u64>) -> Local<Sums, Sum> {
 /// A node that is served in this very process.
 struct Here(NodeServer);
 
-impl Line for Here {
+impl Connection for Here {
     fn call(&mut self, order: &[u8]) -> Vec<u8> {
         self.0.serve(order)
     }
@@ -124,13 +124,13 @@ fn every_boot_is_a_new_process() {
 /// Answers every order with the same.
 struct Liar(Vec<u8>);
 
-impl Line for Liar {
+impl Connection for Liar {
     fn call(&mut self, _order: &[u8]) -> Vec<u8> {
         self.0.clone()
     }
 }
 
-fn refused(spawn: fn() -> Box<dyn Line>) -> String {
+fn refused(spawn: fn() -> Box<dyn Connection>) -> String {
     let spawner = Spawner { spawn, ..HONEST };
     let run = || course(Box::new(Remote::new(&[1, 2, 3], spawner)), true);
     let payload = catch_unwind(AssertUnwindSafe(run)).expect_err("a lie ends the run");
@@ -144,19 +144,22 @@ fn what_no_honest_process_sends_ends_the_run() {
     assert_eq!(
         refused(|| {
             let effect = RemoteEffect::Send { to: NodeId::new(3), message: Blob::default(), words: String::new() };
-            Box::new(Liar(codec::save(&Did { effects: vec![effect], ..Did::default() })))
+            Box::new(Liar(codec::save(&BatchResult { effects: vec![effect], ..BatchResult::default() })))
         }),
         "a message was sent to a node that does not exist"
     );
     assert_eq!(
         refused(|| {
             let effect = RemoteEffect::Output(Blob(vec![0xff]));
-            Box::new(Liar(codec::save(&Did { effects: vec![effect], ..Did::default() })))
+            Box::new(Liar(codec::save(&BatchResult { effects: vec![effect], ..BatchResult::default() })))
         }),
         "an output could not be decoded"
     );
     assert_eq!(
-        refused(|| Box::new(Liar(codec::save(&Did { view: Some(Blob(vec![0xff])), ..Did::default() })))),
+        refused(|| Box::new(Liar(codec::save(&BatchResult {
+            view: Some(Blob(vec![0xff])),
+            ..BatchResult::default()
+        })))),
         "a view could not be decoded"
     );
 }

@@ -10,9 +10,9 @@ use serde::ser::{self, Serialize, Serializer};
 use crate::node_id::{self, NodeId};
 
 /// Text with a maximum length. A write beyond it fails, which stops the writer.
-pub(crate) struct Words {
+pub(crate) struct BoundedText {
     text: String,
-    room_bytes: usize,
+    remaining_bytes: usize,
     is_cut: bool,
     /// The closing bracket for each open bracket.
     closers: Vec<&'static str>,
@@ -22,9 +22,16 @@ pub(crate) struct Words {
     is_node: bool,
 }
 
-impl Words {
-    pub fn new(room_bytes: usize) -> Self {
-        Words { text: String::new(), room_bytes, is_cut: false, closers: Vec::new(), is_first: true, is_node: false }
+impl BoundedText {
+    pub fn new(remaining_bytes: usize) -> Self {
+        BoundedText {
+            text: String::new(),
+            remaining_bytes,
+            is_cut: false,
+            closers: Vec::new(),
+            is_first: true,
+            is_node: false,
+        }
     }
 
     pub fn is_cut(&self) -> bool {
@@ -66,12 +73,13 @@ impl Words {
     }
 }
 
-impl fmt::Write for Words {
+impl fmt::Write for BoundedText {
     fn write_str(&mut self, text: &str) -> fmt::Result {
-        let fits = (0..=text.len().min(self.room_bytes)).rev().find(|end| text.is_char_boundary(*end)).unwrap_or(0);
+        let fits =
+            (0..=text.len().min(self.remaining_bytes)).rev().find(|end| text.is_char_boundary(*end)).unwrap_or(0);
         self.text.push_str(&text[..fits]);
         self.is_cut |= fits < text.len();
-        self.room_bytes = if self.is_cut { 0 } else { self.room_bytes - fits };
+        self.remaining_bytes = if self.is_cut { 0 } else { self.remaining_bytes - fits };
         if self.is_cut { Err(fmt::Error) } else { Ok(()) }
     }
 }
@@ -84,7 +92,7 @@ macro_rules! plain {
     )+};
 }
 
-impl Serializer for &mut Words {
+impl Serializer for &mut BoundedText {
     type Ok = ();
     type Error = fmt::Error;
     type SerializeSeq = Self;
@@ -187,7 +195,7 @@ impl Serializer for &mut Words {
 
 macro_rules! compound {
     ($($trait:ident::$method:ident($($name:ident)?)),+) => {$(
-        impl ser::$trait for &mut Words {
+        impl ser::$trait for &mut BoundedText {
             type Ok = ();
             type Error = fmt::Error;
 
@@ -206,7 +214,7 @@ compound!(SerializeSeq::serialize_element(), SerializeTuple::serialize_element()
 compound!(SerializeTupleStruct::serialize_field(), SerializeTupleVariant::serialize_field());
 compound!(SerializeStruct::serialize_field(name), SerializeStructVariant::serialize_field(name));
 
-impl ser::SerializeMap for &mut Words {
+impl ser::SerializeMap for &mut BoundedText {
     type Ok = ();
     type Error = fmt::Error;
 
@@ -225,11 +233,11 @@ impl ser::SerializeMap for &mut Words {
 }
 
 /// How many characters of a message's `Debug` a trace keeps.
-const MAX_WORDS: usize = 320;
+const MAX_LABEL_CHARS: usize = 320;
 
 /// The text, cut to what a trace keeps.
-pub(crate) fn shortened(words: String) -> String {
-    match words.char_indices().nth(MAX_WORDS) {
+pub(crate) fn truncate_label(words: String) -> String {
+    match words.char_indices().nth(MAX_LABEL_CHARS) {
         Some((end, _)) => format!("{}…", &words[..end]),
         None => words,
     }

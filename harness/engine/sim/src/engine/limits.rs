@@ -31,7 +31,7 @@ impl Engine {
     pub fn allow_messages(&mut self, budget: u64) {
         self.budget = budget;
         self.stop_if_endless();
-        self.stop_a_flood();
+        self.stop_if_flooded();
     }
 
     /// Only messages that were sent raise the limits. So a large budget does not prolong a loop of timers.
@@ -40,7 +40,7 @@ impl Engine {
     }
 
     /// Counts an event at this node.
-    pub(super) fn count(&mut self, node: NodeId) {
+    pub(super) fn count_event(&mut self, node: NodeId) {
         self.events += 1;
         self.at_once += 1;
         if self.at_once <= self.limits.at_once && self.events <= self.limits.events {
@@ -60,7 +60,7 @@ impl Engine {
         }
     }
 
-    pub(super) fn stop_a_flood(&mut self) {
+    pub(super) fn stop_if_flooded(&mut self) {
         if self.in_flight <= self.limits.in_flight {
             return;
         }

@@ -4,15 +4,18 @@
 //! contract at hand quote the item. The JSON and stored results have no other field for it, so its form is a format: only
 //! this module writes and reads it.
 
+#[doc(hidden)]
+pub use crate::compat::{cited, citing};
+
 const OPENING: &str = " (fine print: ";
 
 /// What was expected, with a reference to the item of this title.
-pub fn citing(expected: &str, title: &str) -> String {
+pub fn with_reference(expected: &str, title: &str) -> String {
     format!("{expected}{OPENING}{title})")
 }
 
 /// The title of the item that this text refers to.
-pub fn cited(expected: &str) -> Option<&str> {
+pub fn referenced_title(expected: &str) -> Option<&str> {
     Some(expected.strip_suffix(')')?.rsplit_once(OPENING)?.1)
 }
 
@@ -22,7 +25,7 @@ mod tests {
 
     #[test]
     fn a_reference_is_read_back_and_other_brackets_are_none() {
-        assert_eq!(cited(&citing("a retry (soon)", "The deadline")), Some("The deadline"));
-        assert_eq!(cited("a retry (soon)"), None);
+        assert_eq!(referenced_title(&with_reference("a retry (soon)", "The deadline")), Some("The deadline"));
+        assert_eq!(referenced_title("a retry (soon)"), None);
     }
 }

@@ -16,6 +16,7 @@
 //!
 //! Start at [`CheckResult`].
 
+mod compat;
 pub mod debug_text;
 pub mod fine_print;
 pub mod frame;
@@ -31,8 +32,11 @@ pub use summary::{ChapterResult, ExerciseResult, ExerciseStatus, Points, StageRe
 pub use text::{Span, Style, Text};
 pub use verdict::{CheckResult, CheckStatus, Counterexample, Screen};
 
+#[doc(hidden)]
+pub use crate::compat::USUAL_SEED;
+
 /// The default seed from which schedules are generated. Everybody is judged with it.
-pub const USUAL_SEED: u64 = 1;
+pub const DEFAULT_SEED: u64 = 1;
 
 /// The maximum number of columns of a diagram or another drawing in a story. Only a narrower terminal gets fewer.
 pub const DRAWING_WIDTH: usize = 100;

@@ -23,6 +23,9 @@
 
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use crate::compat::{Broken, Cuts, Judged, Made, check, kept};
+
 /// The maximum length of a run, in milliseconds. Only the run of a failure may be longer, as long as there are no
 /// moves.
 pub const MOST_MS: u64 = 60_000;
@@ -163,7 +166,7 @@ impl Request {
 /// # Errors
 ///
 /// A message for the player, if the moves are too many, too late, or out of order.
-pub fn check(moves: &[Move]) -> Result<(), String> {
+pub fn validate_moves(moves: &[Move]) -> Result<(), String> {
     if moves.len() > MOST_MOVES {
         return Err(format!("A play has at most {MOST_MOVES} moves. Take some back, or begin a new one."));
     }
@@ -177,7 +180,7 @@ pub fn check(moves: &[Move]) -> Result<(), String> {
 }
 
 /// The tokens in a file of kept plays: all lines except empty ones and those that begin with `#`.
-pub fn kept(text: &str) -> impl Iterator<Item = &str> {
+pub fn kept_tokens(text: &str) -> impl Iterator<Item = &str> {
     // Some editors begin a file with a byte order mark.
     let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
     lines.filter(|line| !line.is_empty() && !line.starts_with('#'))
@@ -198,7 +201,7 @@ pub struct Answer {
     /// What happens by itself, as text: the faults and requests of that failure, or what the exercise begins with.
     pub schedule: Vec<String>,
     /// All moves, including those of the token.
-    pub moves: Vec<Made>,
+    pub moves: Vec<MoveResult>,
     /// Why this run accepts no moves, if that is so: it is a run that the search has found.
     pub no_moves: Option<String>,
     /// What can be done to each node.
@@ -206,10 +209,10 @@ pub struct Answer {
     /// Why some acts are not allowed in this exercise, in a sentence or two; empty if all are.
     pub limits: String,
     /// Every change in the set of links that are down, caused by moves or by the schedule. At first no link is down.
-    pub cuts: Vec<Cuts>,
+    pub cuts: Vec<DownLinks>,
     /// The promises that are judged in this run, in the order of the exercise. For some of them only safety is judged,
     /// and not what must happen in time.
-    pub promises: Vec<Judged>,
+    pub promises: Vec<PromiseResult>,
     /// The promises that are not judged, as sentences. They need a certain kind of run (fault-free, or with an end to
     /// all faults), so only `check` judges them.
     pub unjudged: Vec<String>,
@@ -243,7 +246,7 @@ pub enum EndKind {
 
 /// A move, and its result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Made {
+pub struct MoveResult {
     /// The move as it was requested.
     #[serde(rename = "move")]
     pub made: Move,
@@ -267,7 +270,7 @@ pub struct Node {
 
 /// The links that are down from an event on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Cuts {
+pub struct DownLinks {
     /// The event from which the links are down.
     pub event: u32,
     /// The links that are down, as (sender, receiver). A link that is down in both directions is listed twice.
@@ -276,18 +279,18 @@ pub struct Cuts {
 
 /// A promise, and whether this run keeps it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Judged {
+pub struct PromiseResult {
     /// The name of its check.
     pub name: String,
     /// The promise as a sentence.
     pub words: String,
     /// How the promise is broken; `None` as long as it is kept.
-    pub broken: Option<Broken>,
+    pub broken: Option<PromiseViolation>,
 }
 
 /// How a promise is broken in a play.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Broken {
+pub struct PromiseViolation {
     /// What happened instead of what was promised, in one sentence with values.
     pub happened: String,
     /// What the contract asks for.

@@ -5,6 +5,9 @@
 
 use std::fmt;
 
+#[doc(hidden)]
+pub use crate::compat::parts;
+
 /// The length of the longest token, in bytes. That of a play with all its moves is a few thousand.
 pub const MOST_BYTES: usize = 1 << 20;
 
@@ -116,7 +119,7 @@ impl Lowered {
         Some(())
     }
 
-    fn read(text: &str) -> Option<Lowered> {
+    fn parse(text: &str) -> Option<Lowered> {
         let mut letters = text.chars();
         let what = Quantity::of(letters.next()?)?;
         let (place, to) = letters.as_str().split_once('_')?;
@@ -131,26 +134,26 @@ impl fmt::Display for Lowered {
 }
 
 /// The parts of a text; `None` if it is not a token.
-pub fn parts(text: &str) -> Option<Parts<'_>> {
+pub fn parse(text: &str) -> Option<Parts<'_>> {
     let (name, schedule) = text.split_once('@').filter(|_| text.len() <= MOST_BYTES)?;
     let (exercise, check) = name.split_once('/').filter(|(one, other)| !one.is_empty() && !other.is_empty())?;
     let fits = |letter: u8| letter.is_ascii_alphanumeric() || letter == b'-';
     let schedule = match schedule.strip_prefix('=') {
-        None => drawn(schedule)?,
+        None => parse_generated(schedule)?,
         Some(steps) => (!steps.is_empty() && steps.bytes().all(fits)).then_some(Schedule::Spelled(steps))?,
     };
     Some(Parts { exercise, check, schedule })
 }
 
-fn drawn(text: &str) -> Option<Schedule<'_>> {
+fn parse_generated(text: &str) -> Option<Schedule<'_>> {
     let [seed, index, kept, digest, ref lowered @ ..] = text.splitn(5, '.').collect::<Vec<_>>()[..] else {
         return None;
     };
-    let lowered = lowered.iter().flat_map(|all| all.split('-')).map(Lowered::read).collect::<Option<_>>()?;
+    let lowered = lowered.iter().flat_map(|all| all.split('-')).map(Lowered::parse).collect::<Option<_>>()?;
     let kept = match kept {
         "all" => None,
         "none" => Some(Vec::new()),
-        kept => Some(places(kept)?),
+        kept => Some(parse_indices(kept)?),
     };
     let digest = u32::from_str_radix(digest, 16).ok()?;
     let numbers: Vec<u64> = index.split('-').map(|number| number.parse().ok()).collect::<Option<_>>()?;
@@ -168,15 +171,15 @@ pub fn crashes(numbers: &[u64]) -> Option<Vec<Crash>> {
 }
 
 /// Indices joined by `-`, where `3_7` stands for all from 3 to 7.
-fn places(text: &str) -> Option<Vec<usize>> {
-    let mut places = Vec::new();
+fn parse_indices(text: &str) -> Option<Vec<usize>> {
+    let mut indices = Vec::new();
     for part in text.split('-') {
         let (first, last) = part.split_once('_').unwrap_or((part, part));
         let (first, last): (usize, usize) = (first.parse().ok()?, last.parse().ok()?);
-        if first > last || last >= MOST_PLACES || places.len() + (last - first) >= MOST_PLACES {
+        if first > last || last >= MOST_PLACES || indices.len() + (last - first) >= MOST_PLACES {
             return None;
         }
-        places.extend(first..=last);
+        indices.extend(first..=last);
     }
-    Some(places)
+    Some(indices)
 }

@@ -89,7 +89,7 @@ impl CheckResult {
     /// several. A panic breaks none in particular, so then it is the name of the check.
     pub fn promise(&self) -> &str {
         let named = self.counterexample.as_ref().and_then(|example| example.screen.promise.as_deref());
-        let judged = || Some(crate::token::parts(self.replay.as_deref()?)?.check);
+        let judged = || Some(crate::token::parse(self.replay.as_deref()?)?.check);
         named.or_else(judged).filter(|_| self.status == CheckStatus::Violated).unwrap_or(&self.name)
     }
 

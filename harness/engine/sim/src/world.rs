@@ -7,7 +7,7 @@
 use std::any::Any;
 use std::collections::BTreeMap;
 
-use report::play::{Act, Cuts};
+use report::play::{Act, DownLinks};
 
 use crate::choice::Choice;
 use crate::disk::{Image, Keep};
@@ -311,7 +311,7 @@ impl<X: Protocol> World<X> {
     }
 
     /// Which links were down from which event on. This is recorded from the first call on.
-    pub fn cuts(&mut self) -> &[Cuts] {
+    pub fn cuts(&mut self) -> &[DownLinks] {
         self.engine.cuts()
     }
 

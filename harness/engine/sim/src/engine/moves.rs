@@ -4,7 +4,7 @@
 //! fault. The message that a move hits is already in flight, but a fault would lose it when it was sent, which is in
 //! the player's past. So a move changes the queue at its own instant, and lasts until another move undoes it.
 
-use report::play::{Act, Cuts};
+use report::play::{Act, DownLinks};
 
 use super::{Engine, Event, lane};
 use crate::disk::Keep;
@@ -24,7 +24,7 @@ pub(super) struct Player {
     /// The messages that are held back.
     held: Vec<Event>,
     /// Every change in the set of links that are down; `None` if nobody has asked for it.
-    cuts: Option<Vec<Cuts>>,
+    cuts: Option<Vec<DownLinks>>,
 }
 
 /// Why a move has no effect, as text.
@@ -279,7 +279,7 @@ impl Engine {
     }
 
     /// Which links were down from which event on, since this was first called.
-    pub fn cuts(&mut self) -> &[Cuts] {
+    pub fn cuts(&mut self) -> &[DownLinks] {
         self.player.cuts.get_or_insert_default()
     }
 
@@ -288,7 +288,7 @@ impl Engine {
         let Some(cuts) = &mut self.player.cuts else { return };
         let links = self.network.cut_links();
         if cuts.last().map_or(&[][..], |last| &last.links) != links {
-            cuts.push(Cuts { event: self.trace.len().saturating_sub(1), links });
+            cuts.push(DownLinks { event: self.trace.len().saturating_sub(1), links });
         }
     }
 }

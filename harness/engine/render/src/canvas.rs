@@ -43,7 +43,7 @@ impl Canvas {
 }
 
 /// `text` in at most `room` columns, with `…` where it was cut.
-pub(crate) fn cut(text: &str, room: usize) -> String {
+pub(crate) fn truncate(text: &str, room: usize) -> String {
     if text.chars().count() <= room {
         return text.to_owned();
     }
@@ -62,7 +62,7 @@ pub(crate) fn wrap(text: &str, room: usize, lines: usize) -> Vec<String> {
     let mut rest = text.trim();
     while !rest.is_empty() && room > 0 {
         if wrapped.len() + 1 == lines || rest.chars().count() <= room {
-            wrapped.push(cut(rest, room));
+            wrapped.push(truncate(rest, room));
             break;
         }
         // One more than fits: a break is as good right after the room as inside it.

@@ -7,7 +7,7 @@ use crate::explain::plural;
 
 /// A disk that holds the text of each value in place of its bytes, and the writes that the last crash lost.
 #[derive(Default)]
-pub(crate) struct Followed {
+pub(crate) struct DiskTracker {
     pub disk: Disk,
     /// The lost writes. They are kept until the first step after the next boot: most often it is the boot that shows
     /// what is missing.
@@ -15,9 +15,9 @@ pub(crate) struct Followed {
     has_booted: bool,
 }
 
-impl Followed {
+impl DiskTracker {
     /// Applies a change. Returns whether it concerns the disk.
-    pub fn follow(&mut self, change: &Changed) -> bool {
+    pub fn apply(&mut self, change: &Changed) -> bool {
         match change {
             Changed::Wrote(write) => self.disk.write(write.clone()),
             Changed::Synced => self.disk.sync(),
@@ -38,14 +38,14 @@ impl Followed {
         let is_of_it =
             |write: &&Write| write.name() == name && matches!(write, Write::Put { .. } | Write::Remove { .. });
         match self.disk.unsynced_writes().iter().rfind(is_of_it) {
-            Some(Write::Put { bytes, .. }) => Some(words(bytes)),
+            Some(Write::Put { bytes, .. }) => Some(value_text(bytes)),
             Some(_) => None,
-            None => self.disk.durable().value(name).map(words),
+            None => self.disk.durable().value(name).map(value_text),
         }
     }
 
     /// How many records the node would find in a log now.
-    pub fn records(&self, log: &str) -> usize {
+    pub fn record_count(&self, log: &str) -> usize {
         let writes = self.disk.unsynced_writes().iter().filter(|write| write.name() == log);
         writes.fold(self.disk.durable().records(log).len(), |count, write| match write {
             Write::Put { .. } => count,
@@ -57,15 +57,15 @@ impl Followed {
 }
 
 /// The text that is stored in place of a value's bytes.
-pub(crate) fn words(bytes: &[u8]) -> &str {
+pub(crate) fn value_text(bytes: &[u8]) -> &str {
     std::str::from_utf8(bytes).expect("a trace has words for the values on a disk")
 }
 
 /// What a write does: "writes term = 3".
-pub(crate) fn said(write: &Write) -> String {
+pub(crate) fn describe_write(write: &Write) -> String {
     match write {
-        Write::Put { name, bytes } => format!("writes {name} = {}", words(bytes)),
-        Write::Append { log, bytes } => format!("appends to {log}: {}", words(bytes)),
+        Write::Put { name, bytes } => format!("writes {name} = {}", value_text(bytes)),
+        Write::Append { log, bytes } => format!("appends to {log}: {}", value_text(bytes)),
         Write::Keep { log, from, to } if from >= to => format!("empties {log}"),
         Write::Keep { log, from: 0, to } => format!("truncates {log} to {}", plural(*to as u64, "record")),
         Write::Keep { log, from, to: usize::MAX } => {

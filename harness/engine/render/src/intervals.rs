@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use check::linearizability::{Counterexample, Interval};
 use report::{Style, Text};
 
-use crate::canvas::{Canvas, cut};
+use crate::canvas::{Canvas, truncate};
 use crate::explain::{ms_of_us, plural};
 
 /// How large the drawing may be.
@@ -47,21 +47,21 @@ const GAP: usize = 2;
 const UNKNOWN: &str = "╌ ?";
 
 /// Draws the operations of a counterexample as intervals in time.
-pub fn intervals(why: &Counterexample, size: Size) -> Text {
+pub fn intervals(counterexample: &Counterexample, size: Size) -> Text {
     let width = size.width.max(50);
     // Where names and bars don't fit, operations are left out until they do.
-    let mut max_rows = size.max_rows.clamp(1, why.operations.len());
+    let mut max_rows = size.max_rows.clamp(1, counterexample.operations.len());
     let (rows, columns, layout) = loop {
-        let shown = shown(why, max_rows);
-        let columns = columns(why, &shown);
-        let rows: Vec<Row> = shown.iter().map(|&place| Row::of(why, place)).collect();
+        let shown_operations = shown_operations(counterexample, max_rows);
+        let columns = columns(counterexample, &shown_operations);
+        let rows: Vec<Row> = shown_operations.iter().map(|&place| Row::of(counterexample, place)).collect();
         let layout = Layout::of(&rows, &columns, width);
         if layout.fits || max_rows == 1 {
             break (rows, columns, layout);
         }
         max_rows -= 1;
     };
-    let left_out = why.operations.len() - rows.len();
+    let left_out = counterexample.operations.len() - rows.len();
 
     let mut text = Text::default();
     if left_out > 0 {
@@ -75,13 +75,13 @@ pub fn intervals(why: &Counterexample, size: Size) -> Text {
 
 /// The operations to draw, in the order of their calls: the culprit, those with an unknown outcome that explain
 /// something, and those that were called or returned last.
-fn shown(why: &Counterexample, max_rows: usize) -> Vec<usize> {
-    let mut places: Vec<usize> = (0..why.operations.len()).collect();
+fn shown_operations(counterexample: &Counterexample, max_rows: usize) -> Vec<usize> {
+    let mut places: Vec<usize> = (0..counterexample.operations.len()).collect();
     places.sort_by_key(|&place| {
-        let operation = &why.operations[place];
-        let explains = operation.returned.is_none() && why.order.contains(&place);
+        let operation = &counterexample.operations[place];
+        let explains = operation.returned.is_none() && counterexample.order.contains(&place);
         let last = operation.returned.map_or(operation.invoked.place, |at| at.place);
-        std::cmp::Reverse((place == why.culprit, explains, last))
+        std::cmp::Reverse((place == counterexample.culprit, explains, last))
     });
     places.truncate(max_rows);
     places.sort_unstable();
@@ -90,10 +90,10 @@ fn shown(why: &Counterexample, max_rows: usize) -> Vec<usize> {
 
 /// The column of every shown call and return, by its position. Calls with no return between them share a column, and so
 /// do returns with no call between them: that changes no overlap.
-fn columns(why: &Counterexample, shown: &[usize]) -> BTreeMap<usize, usize> {
+fn columns(counterexample: &Counterexample, shown_operations: &[usize]) -> BTreeMap<usize, usize> {
     let mut moments: Vec<(usize, bool)> = Vec::new();
-    for &place in shown {
-        let operation = &why.operations[place];
+    for &place in shown_operations {
+        let operation = &counterexample.operations[place];
         moments.push((operation.invoked.place, true));
         moments.extend(operation.returned.map(|at| (at.place, false)));
     }
@@ -118,10 +118,10 @@ struct Row<'a> {
 }
 
 impl<'a> Row<'a> {
-    fn of(why: &'a Counterexample, place: usize) -> Self {
-        let operation = &why.operations[place];
-        let is_culprit = place == why.culprit;
-        let number = why.order.iter().position(|other| *other == place);
+    fn of(counterexample: &'a Counterexample, place: usize) -> Self {
+        let operation = &counterexample.operations[place];
+        let is_culprit = place == counterexample.culprit;
+        let number = counterexample.order.iter().position(|other| *other == place);
         Row {
             operation,
             is_culprit,
@@ -162,19 +162,19 @@ struct Layout {
 impl Layout {
     fn of(rows: &[Row], columns: &BTreeMap<usize, usize>, width: usize) -> Self {
         let widest =
-            |head: &str, of: &dyn Fn(&Row) -> usize| rows.iter().map(of).chain([count(head)]).max().unwrap_or(0);
-        let time = widest(HEADS[0], &|row| count(&row.time));
-        let order = time + GAP + widest(HEADS[1], &|row| count(&row.order));
+            |head: &str, of: &dyn Fn(&Row) -> usize| rows.iter().map(of).chain([text_width(head)]).max().unwrap_or(0);
+        let time = widest(HEADS[0], &|row| text_width(&row.time));
+        let order = time + GAP + widest(HEADS[1], &|row| text_width(&row.order));
         let client = order + GAP;
-        let label = client + widest(HEADS[2], &|row| count(&row.client)) + GAP;
+        let label = client + widest(HEADS[2], &|row| text_width(&row.client)) + GAP;
         let last = columns.values().max().copied().unwrap_or(0);
         // A bar takes its moments; after it, there is room for what is unknown or for the mark of the culprit.
-        let least_bars = last + 1 + count(UNKNOWN);
+        let least_bars = last + 1 + text_width(UNKNOWN);
         let room = width.saturating_sub(label + GAP);
-        let longest = widest(HEADS[3], &|row| count(&row.operation.label));
+        let longest = widest(HEADS[3], &|row| text_width(&row.operation.label));
         let label_room = longest.min(room.saturating_sub(least_bars));
         let bars = label + label_room + GAP;
-        let bars_room = width.saturating_sub(bars + 1 + count(UNKNOWN));
+        let bars_room = width.saturating_sub(bars + 1 + text_width(UNKNOWN));
         let stride = bars_room.checked_div(last).unwrap_or(1).clamp(1, 3);
         let fits = label_room >= longest.min(width / 4) && last <= bars_room;
         Layout { width, time, order, client, label, label_room, bars, stride, last, fits }
@@ -182,18 +182,18 @@ impl Layout {
 
     fn heads(&self) -> Vec<report::Span> {
         let mut canvas = Canvas::new(self.width);
-        canvas.write(self.time - count(HEADS[0]), HEADS[0], Style::Dim);
-        canvas.write(self.order - count(HEADS[1]), HEADS[1], Style::Dim);
+        canvas.write(self.time - text_width(HEADS[0]), HEADS[0], Style::Dim);
+        canvas.write(self.order - text_width(HEADS[1]), HEADS[1], Style::Dim);
         canvas.write(self.client, HEADS[2], Style::Dim);
-        canvas.write(self.label, &cut(HEADS[3], self.label_room), Style::Dim);
+        canvas.write(self.label, &truncate(HEADS[3], self.label_room), Style::Dim);
         canvas.finish()
     }
 
     fn row(&self, row: &Row, columns: &BTreeMap<usize, usize>) -> Vec<report::Span> {
         let or_bad = |style| if row.is_culprit { Style::Bad } else { style };
         let mut canvas = Canvas::new(self.width);
-        canvas.write(self.time - count(&row.time), &row.time, or_bad(Style::Dim));
-        canvas.write(self.order - count(&row.order), &row.order, or_bad(Style::Plain));
+        canvas.write(self.time - text_width(&row.time), &row.time, or_bad(Style::Dim));
+        canvas.write(self.order - text_width(&row.order), &row.order, or_bad(Style::Plain));
         canvas.write(self.client, &row.client, or_bad(Style::Strong));
         canvas.write(self.label, &cut_middle(&row.operation.label, self.label_room), or_bad(Style::Plain));
 
@@ -221,7 +221,7 @@ impl Layout {
 /// `text` in at most `room` columns, with `…` for what is missing in its middle: of two long strings, it is most often
 /// the end that differs.
 fn cut_middle(text: &str, room: usize) -> String {
-    let length = count(text);
+    let length = text_width(text);
     if length <= room {
         return text.to_owned();
     }
@@ -231,7 +231,7 @@ fn cut_middle(text: &str, room: usize) -> String {
     format!("{head}…{tail}")
 }
 
-fn count(text: &str) -> usize {
+fn text_width(text: &str) -> usize {
     text.chars().count()
 }
 
@@ -247,7 +247,7 @@ mod tests {
     /// The drawing of why `history` is not linearizable.
     fn drawn<M: Model>(model: &M, history: &History<M::Input, M::Output>, size: Size) -> Text {
         match linearizability::check(model, history, Limits::default()) {
-            Verdict::NotLinearizable(why) => intervals(&why, size),
+            Verdict::NotLinearizable(counterexample) => intervals(&counterexample, size),
             _ => panic!("there is nothing to draw"),
         }
     }
@@ -331,7 +331,7 @@ mod tests {
     fn no_line_is_longer_than_the_width() {
         for (width, max_rows) in [(100, 24), (78, 24), (58, 24), (100, 1_000), (72, 60), (10, 10)] {
             let text = drawn(&Register::default(), &many(90), Size { max_rows, width }).to_plain();
-            let longest = text.lines().map(count).max().unwrap();
+            let longest = text.lines().map(text_width).max().unwrap();
             assert!(longest <= width.max(50), "{longest} columns instead of {width}:\n{text}");
             assert!(text.lines().last().unwrap().ends_with('◀'), "{text}");
         }

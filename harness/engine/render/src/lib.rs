@@ -13,6 +13,7 @@
 
 mod canvas;
 pub mod chart;
+mod compat;
 pub mod diagram;
 mod disks;
 pub mod explain;

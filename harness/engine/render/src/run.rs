@@ -15,18 +15,18 @@ pub(crate) struct Sending<'a> {
 }
 
 /// A trace and where its messages come from.
-pub(crate) struct Run<'a> {
+pub(crate) struct IndexedTrace<'a> {
     pub trace: &'a Trace,
     sendings: BTreeMap<MessageId, Sending<'a>>,
 }
 
-impl<'a> Run<'a> {
+impl<'a> IndexedTrace<'a> {
     pub fn of(trace: &'a Trace) -> Self {
         let sending = |(id, event): (EventId, &'a Event)| match &event.kind {
             Kind::Send { message, to, label } => Some((*message, Sending { id, from: event.lane, to: *to, label })),
             _ => None,
         };
-        Run { trace, sendings: numbered(trace).filter_map(sending).collect() }
+        IndexedTrace { trace, sendings: numbered(trace).filter_map(sending).collect() }
     }
 
     /// How a message was sent; `None` if the trace has no sending.
@@ -44,7 +44,7 @@ impl<'a> Run<'a> {
     }
 
     /// What happens, after the name of the lane: "sends vote 1 to n3".
-    pub fn said(&self, event: &Event) -> String {
+    pub fn describe(&self, event: &Event) -> String {
         let sent = |message: &MessageId| self.sending(*message);
         match &event.kind {
             Kind::Send { to, label, .. } => format!("sends {label} to {}", self.name(*to)),

@@ -54,7 +54,7 @@ impl Axis {
     }
 
     /// Where `value` is between the beginning, 0, and the end, 1.
-    pub fn place(&self, value: f64) -> f64 {
+    pub fn fraction(&self, value: f64) -> f64 {
         (value - self.from) / (self.to - self.from)
     }
 

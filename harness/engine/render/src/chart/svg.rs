@@ -17,8 +17,8 @@ const COLOURS: [&str; 4] = ["#d9730d", "#2f7ed8", "#8a63d2", "#1a9c78"];
 const IDEAL: &str = "#8a8a8a";
 /// The colours of mdBook's theme where the page has them, our own where it doesn't. The attribute is for viewers
 /// without CSS variables.
-const INK: &str = r##"fill="#222222" style="fill:var(--fg,#222222)""##;
-const GROUND: &str = r##"fill="#fbfaf7" style="fill:var(--bg,#fbfaf7)""##;
+const TEXT_COLOUR: &str = r##"fill="#222222" style="fill:var(--fg,#222222)""##;
+const BACKGROUND: &str = r##"fill="#fbfaf7" style="fill:var(--bg,#fbfaf7)""##;
 
 pub(super) fn draw(chart: &Chart) -> String {
     let (x, y) = chart.axes(10, 6);
@@ -32,15 +32,15 @@ pub(super) fn draw(chart: &Chart) -> String {
     );
     line(&mut out, format_args!(r#"<title id="{id}-title">{}</title>"#, escape(&chart.title)));
     line(&mut out, format_args!(r#"<desc id="{id}-desc">{}</desc>"#, escape(&chart.description)));
-    line(&mut out, format_args!(r#"<rect width="{WIDTH}" height="{HEIGHT}" rx="8" {GROUND}/>"#));
-    line(&mut out, format_args!("<g {INK}>"));
+    line(&mut out, format_args!(r#"<rect width="{WIDTH}" height="{HEIGHT}" rx="8" {BACKGROUND}/>"#));
+    line(&mut out, format_args!("<g {TEXT_COLOUR}>"));
     line(
         &mut out,
         format_args!(r#"<text x="24" y="34" font-size="18" font-weight="600">{}</text>"#, escape(&chart.title)),
     );
     axes(&mut out, chart, &x, &y);
     out.push_str("</g>\n");
-    for (series, colour) in coloured(chart) {
+    for (series, colour) in with_colours(chart) {
         curve(&mut out, series, colour, &x, &y);
     }
     legend(&mut out, chart);
@@ -51,8 +51,8 @@ pub(super) fn draw(chart: &Chart) -> String {
 /// Grid, ticks, and what the axes are called.
 fn axes(out: &mut String, chart: &Chart, x: &Axis, y: &Axis) {
     for tick in y.ticks() {
-        let at = place_y(y, tick);
-        rule(out, (LEFT, at), (RIGHT, at), tick == 0.0);
+        let at = pixel_y(y, tick);
+        grid_line(out, (LEFT, at), (RIGHT, at), tick == 0.0);
         line(
             out,
             format_args!(
@@ -64,8 +64,8 @@ fn axes(out: &mut String, chart: &Chart, x: &Axis, y: &Axis) {
         );
     }
     for tick in x.ticks() {
-        let at = place_x(x, tick);
-        rule(out, (at, BOTTOM), (at, BOTTOM + 5.0), true);
+        let at = pixel_x(x, tick);
+        grid_line(out, (at, BOTTOM), (at, BOTTOM + 5.0), true);
         line(
             out,
             format_args!(
@@ -94,7 +94,7 @@ fn axes(out: &mut String, chart: &Chart, x: &Axis, y: &Axis) {
     );
 }
 
-fn rule(out: &mut String, from: (f64, f64), to: (f64, f64), strong: bool) {
+fn grid_line(out: &mut String, from: (f64, f64), to: (f64, f64), strong: bool) {
     let opacity = if strong { "0.9" } else { "0.3" };
     line(
         out,
@@ -110,7 +110,7 @@ fn rule(out: &mut String, from: (f64, f64), to: (f64, f64), strong: bool) {
 
 fn curve(out: &mut String, series: &Series, colour: &str, x: &Axis, y: &Axis) {
     let points: Vec<(String, String)> =
-        series.sorted().iter().map(|point| (number(place_x(x, point.0)), number(place_y(y, point.1)))).collect();
+        series.sorted().iter().map(|point| (number(pixel_x(x, point.0)), number(pixel_y(y, point.1)))).collect();
     let path: Vec<String> = points.iter().map(|(x, y)| format!("{x},{y}")).collect();
     line(
         out,
@@ -130,7 +130,7 @@ fn curve(out: &mut String, series: &Series, colour: &str, x: &Axis, y: &Axis) {
 /// A sample and a name for each series, in a row below the title.
 fn legend(out: &mut String, chart: &Chart) {
     let mut x = LEFT;
-    for (series, colour) in coloured(chart) {
+    for (series, colour) in with_colours(chart) {
         line(
             out,
             format_args!(
@@ -143,13 +143,16 @@ fn legend(out: &mut String, chart: &Chart) {
         if series.curve == Curve::Measured {
             line(out, format_args!(r#"<circle cx="{}" cy="60" r="4.5" fill="{colour}"/>"#, number(x + 15.0)));
         }
-        line(out, format_args!(r#"<text x="{}" y="65" {INK}>{}</text>"#, number(x + 38.0), escape(&series.name)));
+        line(
+            out,
+            format_args!(r#"<text x="{}" y="65" {TEXT_COLOUR}>{}</text>"#, number(x + 38.0), escape(&series.name)),
+        );
         // No font is known here; this is wide enough for the usual ones.
         x += 38.0 + 8.5 * series.name.chars().count() as f64 + 24.0;
     }
 }
 
-fn coloured(chart: &Chart) -> impl Iterator<Item = (&Series, &'static str)> {
+fn with_colours(chart: &Chart) -> impl Iterator<Item = (&Series, &'static str)> {
     let mut colours = COLOURS.into_iter().cycle();
     chart.series.iter().map(move |series| match series.curve {
         Curve::Ideal => (series, IDEAL),
@@ -164,12 +167,12 @@ fn dashes(curve: Curve) -> &'static str {
     }
 }
 
-fn place_x(axis: &Axis, value: f64) -> f64 {
-    LEFT + axis.place(value) * (RIGHT - LEFT)
+fn pixel_x(axis: &Axis, value: f64) -> f64 {
+    LEFT + axis.fraction(value) * (RIGHT - LEFT)
 }
 
-fn place_y(axis: &Axis, value: f64) -> f64 {
-    BOTTOM - axis.place(value) * (BOTTOM - TOP)
+fn pixel_y(axis: &Axis, value: f64) -> f64 {
+    BOTTOM - axis.fraction(value) * (BOTTOM - TOP)
 }
 
 /// A coordinate to a tenth of a pixel, the same digits on every machine.

@@ -54,7 +54,7 @@ fn an_axis_holds_its_values_and_keeps_to_its_steps() {
             let axis = Axis::over([value, value / 3.0].into_iter(), 7);
             let ticks = axis.ticks();
             assert!(ticks.len() <= 8, "{value}: {ticks:?}");
-            assert!(axis.place(value) <= 1.0 + 1e-6 && axis.place(value) > 0.4, "{value}: {ticks:?}");
+            assert!(axis.fraction(value) <= 1.0 + 1e-6 && axis.fraction(value) > 0.4, "{value}: {ticks:?}");
         }
     }
 }

@@ -3,9 +3,9 @@
 use report::{Span, Style};
 use sim::{Life, Tone};
 
-use super::layout::{ARROW, Layout, NOTE_LINES, count, gap_of};
-use super::rows::{Part, Row, Way, What};
-use crate::canvas::{Canvas, cut, wrap};
+use super::layout::{ARROW, Layout, NOTE_LINES, label_gap, text_width};
+use super::rows::{Direction, MessagePart, Row, RowKind};
+use crate::canvas::{Canvas, truncate, wrap};
 use crate::explain::ms_of_us;
 
 /// A summary of more events than this may take a second line.
@@ -22,36 +22,38 @@ pub(super) fn names(layout: &Layout) -> Vec<Vec<Span>> {
     for (place, line) in layout.lanes.iter().enumerate() {
         let is_last_of_its_line = place + turns >= layout.lanes.len();
         let room = if is_last_of_its_line { layout.width.saturating_sub(line.x) } else { (line.gap + 1) * turns - 1 };
-        lines[place % turns].write(line.x, &cut(line.name, room.max(1)), Style::Strong);
+        lines[place % turns].write(line.x, &truncate(line.name, room.max(1)), Style::Strong);
     }
     lines.into_iter().map(Canvas::finish).collect()
 }
 
 /// The lines of one row.
 pub(super) fn row(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
-    let mut lines = vec![ruled(layout, row)];
+    let mut lines = vec![lifelines(layout, row)];
     write_time(&mut lines[0], layout, &row.time(layout.fractions));
     match &row.what {
         _ if layout.lanes.is_empty() => {}
-        What::Silence { .. } => {}
-        What::Folded { text } => return across(layout, row, ('⋮', 1 + usize::from(row.events > MANY_EVENTS)), text),
-        What::Repeat { text } => return across(layout, row, ('↺', NOTE_LINES), text),
-        What::World { .. } => {
-            world(&mut lines, layout, row);
+        RowKind::Silence { .. } => {}
+        RowKind::Folded { text } => {
+            return full_width_lines(layout, row, ('⋮', 1 + usize::from(row.events > MANY_EVENTS)), text);
+        }
+        RowKind::Repeat { text } => return full_width_lines(layout, row, ('↺', NOTE_LINES), text),
+        RowKind::World { .. } => {
+            draw_world_event(&mut lines, layout, row);
             return lines.into_iter().map(Canvas::finish).collect();
         }
-        What::Mark { lanes, mark, .. } => {
+        RowKind::Mark { lanes, mark, .. } => {
             lanes.iter().for_each(|lane| lines[0].put(layout.lanes[*lane].x, mark.as_char(), style(row)));
         }
-        What::Message { from, to, part, .. } => arrow(&mut lines[0], layout, row, (*from, *to), part),
-        What::Many { lane, others, way, .. } => rays(&mut lines[0], layout, row, *lane, others, way),
+        RowKind::Message { from, to, part, .. } => draw_arrow(&mut lines[0], layout, row, (*from, *to), part),
+        RowKind::Many { lane, others, direction, .. } => draw_fan(&mut lines[0], layout, row, *lane, others, direction),
     }
     match layout.beside {
         Some(x) => {
             let room = layout.width.saturating_sub(x);
-            write_words(&mut lines, layout, (x, room), &layout.words_beside(row), row);
+            write_wrapped(&mut lines, layout, (x, room), &layout.side_text(row), row);
         }
-        None => words_between(&mut lines, layout, row),
+        None => write_between_lanes(&mut lines, layout, row),
     }
     lines.into_iter().map(Canvas::finish).collect()
 }
@@ -60,12 +62,12 @@ pub(super) fn row(layout: &Layout, row: &Row) -> Vec<Vec<Span>> {
 fn style(row: &Row) -> Style {
     match &row.what {
         _ if row.focus => Style::Bad,
-        What::Silence { .. } | What::Folded { .. } => Style::Dim,
-        What::World { tone, .. } => self::tone(*tone),
-        What::Mark { tone, .. } => self::tone(*tone),
-        What::Message { part: Part::WholeLost { .. } | Part::Lost { .. }, .. }
-        | What::Many { way: Way::Lost(_), .. } => Style::Fault,
-        What::Message { .. } | What::Many { .. } | What::Repeat { .. } => Style::Plain,
+        RowKind::Silence { .. } | RowKind::Folded { .. } => Style::Dim,
+        RowKind::World { tone, .. } => self::tone(*tone),
+        RowKind::Mark { tone, .. } => self::tone(*tone),
+        RowKind::Message { part: MessagePart::WholeLost { .. } | MessagePart::Lost { .. }, .. }
+        | RowKind::Many { direction: Direction::Lost(_), .. } => Style::Fault,
+        RowKind::Message { .. } | RowKind::Many { .. } | RowKind::Repeat { .. } => Style::Plain,
     }
 }
 
@@ -79,7 +81,7 @@ fn tone(tone: Tone) -> Style {
 }
 
 /// Words about many events, in place of the lifelines: after this mark, and in at most so many lines.
-fn across(layout: &Layout, row: &Row, (mark, lines): (char, usize), text: &str) -> Vec<Vec<Span>> {
+fn full_width_lines(layout: &Layout, row: &Row, (mark, lines): (char, usize), text: &str) -> Vec<Vec<Span>> {
     let left = layout.lanes[0].x;
     let line = |(place, words): (usize, String)| {
         let mut line = Canvas::new(layout.width);
@@ -94,18 +96,18 @@ fn across(layout: &Layout, row: &Row, (mark, lines): (char, usize), text: &str) 
 }
 
 /// A rule across all lanes, with the words in it.
-fn world(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
-    let What::World { text, .. } = &row.what else { return };
+fn draw_world_event(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
+    let RowKind::World { text, .. } = &row.what else { return };
     let (left, style) = (layout.lanes[0].x, style(row));
     let last = layout.lanes.last().expect("there are lanes").x;
     let mark = if row.focus { " ◀" } else { "" };
-    let room = layout.width.saturating_sub(left + 6 + count(mark));
+    let room = layout.width.saturating_sub(left + 6 + text_width(mark));
     let wrapped = wrap(text, room, NOTE_LINES);
     for (place, words) in wrapped.iter().enumerate() {
         if place == lines.len() {
             lines.push(Canvas::new(layout.width));
         }
-        let end = (left + count(words) + 6).max(last + 1);
+        let end = (left + text_width(words) + 6).max(last + 1);
         let rule = "╌".repeat(end.saturating_sub(left));
         lines[place].write(left, &rule, style);
         lines[place].write(left + 2, &format!(" {words} "), style);
@@ -116,14 +118,14 @@ fn world(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
 }
 
 /// A message without its words: all of it, or the end that the row shows.
-fn arrow(canvas: &mut Canvas, layout: &Layout, row: &Row, (from, to): (usize, usize), part: &Part) {
+fn draw_arrow(canvas: &mut Canvas, layout: &Layout, row: &Row, (from, to): (usize, usize), part: &MessagePart) {
     let style = style(row);
     let rightwards = to > from;
-    let gap = layout.lanes[gap_of(from, to, part)].gap;
+    let gap = layout.lanes[label_gap(from, to, part)].gap;
     let (start, end) = (layout.lanes[from].x, layout.lanes[to].x);
     let leaves = if rightwards { '├' } else { '┤' };
     match part {
-        Part::Whole => {
+        MessagePart::Whole => {
             for x in start.min(end) + 1..start.max(end) {
                 let crossed = layout.lanes.iter().position(|line| line.x == x).map(|lane| row.lives[lane]);
                 let c = match crossed {
@@ -134,26 +136,32 @@ fn arrow(canvas: &mut Canvas, layout: &Layout, row: &Row, (from, to): (usize, us
                 canvas.put(x, c, style);
             }
             canvas.put(start, leaves, style);
-            outwards(canvas, end, !rightwards, &[head(rightwards)], style);
+            write_outwards(canvas, end, !rightwards, &[arrowhead(rightwards)], style);
         }
-        Part::Departure => {
+        MessagePart::Departure => {
             canvas.put(start, leaves, style);
-            outwards(canvas, start, rightwards, &[tip("──╌", gap)], style);
+            write_outwards(canvas, start, rightwards, &[last_chars("──╌", gap)], style);
         }
-        Part::Arrival => {
-            outwards(canvas, end, !rightwards, &[head(rightwards), tip("─╌", gap.saturating_sub(1))], style);
+        MessagePart::Arrival => {
+            write_outwards(
+                canvas,
+                end,
+                !rightwards,
+                &[arrowhead(rightwards), last_chars("─╌", gap.saturating_sub(1))],
+                style,
+            );
         }
-        Part::WholeLost { .. } => {
+        MessagePart::WholeLost { .. } => {
             canvas.put(start, leaves, style);
-            outwards(canvas, start, rightwards, &[tip("──╳", gap)], style);
+            write_outwards(canvas, start, rightwards, &[last_chars("──╳", gap)], style);
         }
-        Part::Lost { .. } => outwards(canvas, start, rightwards, &[tip("╌─╳", gap)], style),
+        MessagePart::Lost { .. } => write_outwards(canvas, start, rightwards, &[last_chars("╌─╳", gap)], style),
     }
 }
 
 /// Messages that leave a lane for several others, or arrive from there.
-fn rays(canvas: &mut Canvas, layout: &Layout, row: &Row, lane: usize, others: &[usize], way: &Way) {
-    let (arrive, ray) = (*way == Way::Arrive, if *way == Way::Leave { "──╌" } else { "──╳" });
+fn draw_fan(canvas: &mut Canvas, layout: &Layout, row: &Row, lane: usize, others: &[usize], direction: &Direction) {
+    let (arrive, ray) = (*direction == Direction::Arrive, if *direction == Direction::Leave { "──╌" } else { "──╳" });
     let (left, right) = (others.iter().any(|other| *other < lane), others.iter().any(|other| *other > lane));
     let x = layout.lanes[lane].x;
     if !arrive {
@@ -172,48 +180,54 @@ fn rays(canvas: &mut Canvas, layout: &Layout, row: &Row, lane: usize, others: &[
     for rightwards in [false, true].into_iter().filter(|rightwards| if *rightwards { right } else { left }) {
         let gap = layout.lanes[if rightwards { lane } else { lane - 1 }].gap;
         if arrive {
-            outwards(canvas, x, rightwards, &[head(!rightwards), tip("─╌", gap.saturating_sub(1))], style(row));
+            write_outwards(
+                canvas,
+                x,
+                rightwards,
+                &[arrowhead(!rightwards), last_chars("─╌", gap.saturating_sub(1))],
+                style(row),
+            );
         } else {
-            outwards(canvas, x, rightwards, &[tip(ray, gap)], style(row));
+            write_outwards(canvas, x, rightwards, &[last_chars(ray, gap)], style(row));
         }
     }
 }
 
 /// The last `room` characters of a piece of line.
-fn tip(line: &str, room: usize) -> &str {
-    let skipped = count(line).saturating_sub(room);
+fn last_chars(line: &str, room: usize) -> &str {
+    let skipped = text_width(line).saturating_sub(room);
     line.char_indices().nth(skipped).map_or("", |(at, _)| &line[at..])
 }
 
 /// The words of a row, written between the lifelines.
-fn words_between(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
+fn write_between_lanes(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
     match &row.what {
-        What::Silence { duration_us } => {
+        RowKind::Silence { duration_us } => {
             let words = format!("{} ms", ms_of_us(*duration_us));
             let line = &layout.lanes[0];
-            lines[0].write(line.x + 3, &cut(&words, line.gap.saturating_sub(3)), style(row));
+            lines[0].write(line.x + 3, &truncate(&words, line.gap.saturating_sub(3)), style(row));
         }
-        What::World { .. } | What::Folded { .. } | What::Repeat { .. } => {}
-        What::Many { lane, .. } => {
+        RowKind::World { .. } | RowKind::Folded { .. } | RowKind::Repeat { .. } => {}
+        RowKind::Many { lane, .. } => {
             let line = &layout.lanes[*lane];
-            let words = layout.many(&row.what);
-            write_words(lines, layout, (line.x + 5, line.gap.saturating_sub(5)), &words, row);
+            let words = layout.fan_label(&row.what);
+            write_wrapped(lines, layout, (line.x + 5, line.gap.saturating_sub(5)), &words, row);
         }
-        What::Mark { lanes, text, .. } => {
+        RowKind::Mark { lanes, text, .. } => {
             // Where something happens to several lanes, it is written once, after the last of them.
             let line = &layout.lanes[*lanes.last().expect("a mark is on a lane")];
-            write_words(lines, layout, (line.x + 2, line.gap.saturating_sub(2)), text, row);
+            write_wrapped(lines, layout, (line.x + 2, line.gap.saturating_sub(2)), text, row);
         }
-        What::Message { from, to, part, .. } => {
+        RowKind::Message { from, to, part, .. } => {
             let rightwards = to > from;
             let label = layout.label_between(&row.what);
-            let gap = layout.lanes[gap_of(*from, *to, part)].gap;
+            let gap = layout.lanes[label_gap(*from, *to, part)].gap;
             let (at, outward) = match part {
-                Part::Arrival => (*to, !rightwards),
+                MessagePart::Arrival => (*to, !rightwards),
                 _ => (*from, rightwards),
             };
-            let pieces = pieces(&label, part, rightwards, gap);
-            outwards(&mut lines[0], layout.lanes[at].x, outward, &pieces, style(row));
+            let pieces = label_pieces(&label, part, rightwards, gap);
+            write_outwards(&mut lines[0], layout.lanes[at].x, outward, &pieces, style(row));
             if row.focus {
                 let last = layout.lanes.last().expect("a message has lanes");
                 lines[0].write(last.x + 2, "◀", Style::Bad);
@@ -223,33 +237,33 @@ fn words_between(lines: &mut Vec<Canvas>, layout: &Layout, row: &Row) {
 }
 
 /// A message's words and what connects them to the lifeline they belong to, from there outwards, in `room` columns.
-fn pieces<'a>(label: &'a str, part: &'a Part, rightwards: bool, room: usize) -> Vec<&'a str> {
+fn label_pieces<'a>(label: &'a str, part: &'a MessagePart, rightwards: bool, room: usize) -> Vec<&'a str> {
     let why = match part {
-        Part::WholeLost { why } | Part::Lost { why } => why.as_str(),
-        Part::Whole | Part::Departure | Part::Arrival => "",
+        MessagePart::WholeLost { why } | MessagePart::Lost { why } => why.as_str(),
+        MessagePart::Whole | MessagePart::Departure | MessagePart::Arrival => "",
     };
-    let lost = if why.is_empty() { 0 } else { count(why) + 2 };
-    let roomy = count(label) + lost + ARROW <= room;
+    let lost = if why.is_empty() { 0 } else { text_width(why) + 2 };
+    let roomy = text_width(label) + lost + ARROW <= room;
     let (stem, dots, cross) = if roomy { ("──", "╌╌", "──╳") } else { ("─", "╌", "╳") };
     match part {
-        Part::Whole => vec![stem, " ", label, " "],
-        Part::Departure => vec![stem, " ", label, " ", dots],
-        Part::Arrival if roomy => vec![head(rightwards), stem, " ", label, " ", dots],
-        Part::Arrival => vec![head(rightwards), " ", label, " ", dots],
-        Part::WholeLost { .. } => vec![stem, " ", label, " ", cross, " ", why, " "],
-        Part::Lost { .. } => vec![dots, " ", label, " ", cross, " ", why, " "],
+        MessagePart::Whole => vec![stem, " ", label, " "],
+        MessagePart::Departure => vec![stem, " ", label, " ", dots],
+        MessagePart::Arrival if roomy => vec![arrowhead(rightwards), stem, " ", label, " ", dots],
+        MessagePart::Arrival => vec![arrowhead(rightwards), " ", label, " ", dots],
+        MessagePart::WholeLost { .. } => vec![stem, " ", label, " ", cross, " ", why, " "],
+        MessagePart::Lost { .. } => vec![dots, " ", label, " ", cross, " ", why, " "],
     }
 }
 
-fn head(rightwards: bool) -> &'static str {
+fn arrowhead(rightwards: bool) -> &'static str {
     if rightwards { "▶" } else { "◀" }
 }
 
 /// Writes pieces one after another away from the lifeline at `x`. Words keep their direction, lines turn with it.
-fn outwards(canvas: &mut Canvas, x: usize, rightwards: bool, pieces: &[&str], style: Style) {
+fn write_outwards(canvas: &mut Canvas, x: usize, rightwards: bool, pieces: &[&str], style: Style) {
     let mut distance = 1;
     for piece in pieces {
-        let length = count(piece);
+        let length = text_width(piece);
         let is_line = piece.chars().all(|c| "─╌╳▶◀".contains(c));
         for (place, c) in piece.chars().enumerate() {
             let offset = if rightwards || is_line { place } else { length - 1 - place };
@@ -264,25 +278,25 @@ fn outwards(canvas: &mut Canvas, x: usize, rightwards: bool, pieces: &[&str], st
 
 /// Writes the words of a row from column `x` on, in `room` columns, below one another where they don't fit in one line;
 /// the focus gets its mark after them.
-fn write_words(lines: &mut Vec<Canvas>, layout: &Layout, (x, room): (usize, usize), words: &str, row: &Row) {
+fn write_wrapped(lines: &mut Vec<Canvas>, layout: &Layout, (x, room): (usize, usize), words: &str, row: &Row) {
     let mark = if row.focus { " ◀" } else { "" };
-    let mut words = wrap(words, room.saturating_sub(count(mark)), NOTE_LINES);
+    let mut words = wrap(words, room.saturating_sub(text_width(mark)), NOTE_LINES);
     match words.last_mut() {
         Some(last) => last.push_str(mark),
         None => words.push(mark.trim().to_owned()),
     }
     for (place, words) in words.iter().enumerate() {
         if place == lines.len() {
-            lines.push(ruled(layout, row));
+            lines.push(lifelines(layout, row));
         }
         lines[place].write(x, words, style(row));
     }
 }
 
 /// A line with nothing but lifelines: none where a lane is down, a double one where it is paused.
-fn ruled(layout: &Layout, row: &Row) -> Canvas {
+fn lifelines(layout: &Layout, row: &Row) -> Canvas {
     let mut canvas = Canvas::new(layout.width);
-    let skips = matches!(row.what, What::Silence { .. });
+    let skips = matches!(row.what, RowKind::Silence { .. });
     for (line, life) in layout.lanes.iter().zip(&row.lives) {
         let lifeline = match life {
             Life::Up if skips => '⋮',
@@ -296,5 +310,5 @@ fn ruled(layout: &Layout, row: &Row) -> Canvas {
 }
 
 fn write_time(canvas: &mut Canvas, layout: &Layout, time: &str) {
-    canvas.write(layout.time - count(time), time, Style::Dim);
+    canvas.write(layout.time - text_width(time), time, Style::Dim);
 }

@@ -2,9 +2,9 @@
 
 /// The name of a lane without the role of its node, which stands above the lane: `n1` for `n1 (liar)`.
 pub(super) fn short_name(name: &str) -> &str {
-    name.split(' ').next().filter(|word| is_a_node(word)).unwrap_or(name)
+    name.split(' ').next().filter(|word| is_node_name(word)).unwrap_or(name)
 }
 
-pub(super) fn is_a_node(word: &str) -> bool {
+pub(super) fn is_node_name(word: &str) -> bool {
     word.strip_prefix('n').is_some_and(|number| number.parse::<u16>().is_ok())
 }

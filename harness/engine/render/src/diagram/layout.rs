@@ -6,9 +6,9 @@
 //! terminal that way, with no label cut. And where even that is too wide, a drawing would be unreadable, so we fall
 //! back to a list that says who sent what to whom.
 
-use super::cut::Shown;
 use super::lane_names::short_name;
-use super::rows::{Part, Row, Way, What};
+use super::rows::{Direction, MessagePart, Row, RowKind};
+use super::selection::Selection;
 use crate::canvas::wrap;
 use crate::explain::ms_of_us;
 
@@ -41,7 +41,7 @@ pub(super) struct Layout<'a> {
     /// Whether times have fractions of a millisecond: not where they would take room from everything else.
     pub fractions: bool,
     /// The lanes that are drawn; empty if a list replaces the diagram.
-    pub lanes: Vec<Line<'a>>,
+    pub lanes: Vec<Lifeline<'a>>,
     /// The column where the words begin, if they are beside the diagram.
     pub beside: Option<usize>,
     /// Over how many lines the names of the lanes alternate, so that they don't overlap.
@@ -50,7 +50,7 @@ pub(super) struct Layout<'a> {
 }
 
 /// A lane's lifeline.
-pub(super) struct Line<'a> {
+pub(super) struct Lifeline<'a> {
     pub name: &'a str,
     /// The lifeline's column.
     pub x: usize,
@@ -60,14 +60,14 @@ pub(super) struct Line<'a> {
 
 /// Columns wanted in the gap to the right of a lane.
 #[derive(Clone, Copy)]
-struct Need {
+struct GapNeed {
     comfortable: usize,
     tight: usize,
 }
 
 impl<'a> Layout<'a> {
-    pub fn of(shown: &Shown<'a>, rows: &[Row], width: usize) -> Self {
-        let widest = |fractions| rows.iter().map(|row| count(&row.time(fractions))).max().unwrap_or(0).max(2);
+    pub fn of(shown: &Selection<'a>, rows: &[Row], width: usize) -> Self {
+        let widest = |fractions| rows.iter().map(|row| text_width(&row.time(fractions))).max().unwrap_or(0).max(2);
         let fractions = widest(true) <= TIME_WIDTH.min(TIME_WIDTH * width / report::DRAWING_WIDTH);
         let time = widest(fractions);
         let names = shown.lanes.clone();
@@ -75,7 +75,7 @@ impl<'a> Layout<'a> {
         let lanes = shown.lanes.len().max(1);
         let left = time + 2;
         let room = width.saturating_sub(left + lanes);
-        let gaps = if let Some(gaps) = between(&needs(&layout, rows), room) {
+        let gaps = if let Some(gaps) = allocate_gaps(&gap_needs(&layout, rows), room) {
             gaps
         } else if room >= (lanes - 1) * GAP_BESIDE.0 + 2 + BESIDE_WIDTH {
             let gap = layout.best_gap(rows, room);
@@ -92,7 +92,7 @@ impl<'a> Layout<'a> {
         };
         let mut x = left;
         for (name, gap) in shown.lanes.iter().zip(gaps) {
-            layout.lanes.push(Line { name, x, gap });
+            layout.lanes.push(Lifeline { name, x, gap });
             x += gap + 1;
         }
         layout
@@ -100,8 +100,9 @@ impl<'a> Layout<'a> {
 
     /// The widest gap between lanes that costs no line, with the words beside them in `room` columns.
     fn best_gap(&self, rows: &[Row], room: usize) -> usize {
-        let is_beside = |row: &&Row| matches!(row.what, What::Mark { .. } | What::Message { .. } | What::Many { .. });
-        let marked = |row: &Row| self.words_beside(row) + if row.focus { " ◀" } else { "" };
+        let is_beside =
+            |row: &&Row| matches!(row.what, RowKind::Mark { .. } | RowKind::Message { .. } | RowKind::Many { .. });
+        let marked = |row: &Row| self.side_text(row) + if row.focus { " ◀" } else { "" };
         let words: Vec<String> = rows.iter().filter(is_beside).map(marked).collect();
         let left = |gap: usize| room.saturating_sub(self.names.len().saturating_sub(1) * gap + 2);
         let lines = |gap: &usize| {
@@ -116,46 +117,46 @@ impl<'a> Layout<'a> {
 
     /// Over how many lines the names have to alternate. The last one has all the room to its right.
     fn name_lines_for(&self, gap: usize) -> usize {
-        let longest = self.names.iter().rev().skip(1).map(|name| count(name)).max().unwrap_or(0);
+        let longest = self.names.iter().rev().skip(1).map(|name| text_width(name)).max().unwrap_or(0);
         (longest + 1).div_ceil(gap + 1).min(NAME_LINES).min(self.names.len().max(1))
     }
 
     /// The label of a message between lifelines. A row that shows one end only says where the other one is, unless that
     /// is the next lane.
-    pub fn label_between(&self, what: &What) -> String {
+    pub fn label_between(&self, what: &RowKind) -> String {
         match what {
-            What::Message { from, to, .. } if from.abs_diff(*to) > 1 => self.addressed(what),
-            What::Message { label, .. } => label.clone(),
+            RowKind::Message { from, to, .. } if from.abs_diff(*to) > 1 => self.addressed_label(what),
+            RowKind::Message { label, .. } => label.clone(),
             _ => String::new(),
         }
     }
 
     /// The words of a row for the column beside the diagram, or for the list.
-    pub fn words_beside(&self, row: &Row) -> String {
+    pub fn side_text(&self, row: &Row) -> String {
         match &row.what {
-            What::Silence { duration_us } => format!("{} ms", ms_of_us(*duration_us)),
-            What::Mark { lanes, text, .. } => format!("{}: {text}", self.named(lanes)),
-            What::World { text, .. } => text.clone(),
-            What::Folded { text } => format!("… {text}"),
-            What::Repeat { text } => format!("↺ {text}"),
-            What::Many { lane, others, label, way } if self.is_list() => {
-                let (lane, others) = (short_name(self.names[*lane]), self.named(others));
-                match way {
-                    Way::Arrive => format!("{others} → {lane}: {label} arrives"),
-                    Way::Leave => format!("{lane} → {others}: {label}"),
-                    Way::Lost(why) => format!("{lane} → {others}: {label}: {why}"),
+            RowKind::Silence { duration_us } => format!("{} ms", ms_of_us(*duration_us)),
+            RowKind::Mark { lanes, text, .. } => format!("{}: {text}", self.join_names(lanes)),
+            RowKind::World { text, .. } => text.clone(),
+            RowKind::Folded { text } => format!("… {text}"),
+            RowKind::Repeat { text } => format!("↺ {text}"),
+            RowKind::Many { lane, others, label, direction } if self.is_list() => {
+                let (lane, others) = (short_name(self.names[*lane]), self.join_names(others));
+                match direction {
+                    Direction::Arrive => format!("{others} → {lane}: {label} arrives"),
+                    Direction::Leave => format!("{lane} → {others}: {label}"),
+                    Direction::Lost(why) => format!("{lane} → {others}: {label}: {why}"),
                 }
             }
-            What::Many { .. } => self.many(&row.what),
-            What::Message { part: Part::WholeLost { why } | Part::Lost { why }, .. } => {
-                format!("{}: {why}", self.addressed(&row.what))
+            RowKind::Many { .. } => self.fan_label(&row.what),
+            RowKind::Message { part: MessagePart::WholeLost { why } | MessagePart::Lost { why }, .. } => {
+                format!("{}: {why}", self.addressed_label(&row.what))
             }
-            What::Message { .. } => self.addressed(&row.what),
+            RowKind::Message { .. } => self.addressed_label(&row.what),
         }
     }
 
     /// "n1, n2", "n1–n5".
-    fn named(&self, lanes: &[usize]) -> String {
+    fn join_names(&self, lanes: &[usize]) -> String {
         let mut lanes = lanes.to_vec();
         lanes.sort_unstable();
         let names: Vec<&str> = lanes.iter().map(|lane| short_name(self.names[*lane])).collect();
@@ -168,30 +169,32 @@ impl<'a> Layout<'a> {
     }
 
     /// The label of messages to or from several lanes.
-    pub fn many(&self, what: &What) -> String {
-        let What::Many { lane, others, label, way } = what else { return String::new() };
+    pub fn fan_label(&self, what: &RowKind) -> String {
+        let RowKind::Many { lane, others, label, direction } = what else { return String::new() };
         let are_all = others.len() > 2 && others.len() + 1 == self.names.len() && !others.contains(lane);
-        let others = if are_all { "the others".to_owned() } else { self.named(others) };
-        match way {
-            Way::Arrive => format!("{label} from {others}"),
-            Way::Leave => format!("{label} to {others}"),
-            Way::Lost(why) => format!("{label} to {others}: {why}"),
+        let others = if are_all { "the others".to_owned() } else { self.join_names(others) };
+        match direction {
+            Direction::Arrive => format!("{label} from {others}"),
+            Direction::Leave => format!("{label} to {others}"),
+            Direction::Lost(why) => format!("{label} to {others}: {why}"),
         }
     }
 
     /// The label of a message, with what the row doesn't show of where it comes from and goes to.
-    fn addressed(&self, what: &What) -> String {
-        let What::Message { from, to, label, part } = what else { return String::new() };
+    fn addressed_label(&self, what: &RowKind) -> String {
+        let RowKind::Message { from, to, label, part } = what else { return String::new() };
         let (from, to) = (short_name(self.names[*from]), short_name(self.names[*to]));
         match part {
             _ if self.is_list() => {
-                let end = if matches!(part, Part::Arrival) { " arrives" } else { "" };
+                let end = if matches!(part, MessagePart::Arrival) { " arrives" } else { "" };
                 format!("{from} → {to}: {label}{end}")
             }
-            Part::Whole => label.clone(),
+            MessagePart::Whole => label.clone(),
             _ if self.names.len() <= 2 => label.clone(),
-            Part::Arrival => format!("{label} from {from}"),
-            Part::Departure | Part::WholeLost { .. } | Part::Lost { .. } => format!("{label} to {to}"),
+            MessagePart::Arrival => format!("{label} from {from}"),
+            MessagePart::Departure | MessagePart::WholeLost { .. } | MessagePart::Lost { .. } => {
+                format!("{label} to {to}")
+            }
         }
     }
 
@@ -202,12 +205,12 @@ impl<'a> Layout<'a> {
 }
 
 /// Gaps for words between the lifelines, if `room` is enough for all of them.
-fn between(needs: &[Need], room: usize) -> Option<Vec<usize>> {
-    let mut gaps: Vec<usize> = needs.iter().map(|need| need.tight).collect();
+fn allocate_gaps(gap_needs: &[GapNeed], room: usize) -> Option<Vec<usize>> {
+    let mut gaps: Vec<usize> = gap_needs.iter().map(|need| need.tight).collect();
     let mut spare = room.checked_sub(gaps.iter().sum())?;
     while spare > 0 {
         let mut grown = 0;
-        for (gap, need) in gaps.iter_mut().zip(needs) {
+        for (gap, need) in gaps.iter_mut().zip(gap_needs) {
             if *gap < need.comfortable && grown < spare {
                 *gap += 1;
                 grown += 1;
@@ -223,63 +226,64 @@ fn between(needs: &[Need], room: usize) -> Option<Vec<usize>> {
     Some(gaps)
 }
 
-fn needs(layout: &Layout, rows: &[Row]) -> Vec<Need> {
-    let name = |name: &&str| Need { comfortable: (count(name) + 2).max(14), tight: (count(name) + 1).max(6) };
-    let mut needs: Vec<Need> = layout.names.iter().map(name).collect();
+fn gap_needs(layout: &Layout, rows: &[Row]) -> Vec<GapNeed> {
+    let name =
+        |name: &&str| GapNeed { comfortable: (text_width(name) + 2).max(14), tight: (text_width(name) + 1).max(6) };
+    let mut gap_needs: Vec<GapNeed> = layout.names.iter().map(name).collect();
     // Nothing but a name and the mark of the focus needs room to the right of the last lane.
-    if let (Some(need), Some(last)) = (needs.last_mut(), layout.names.last()) {
-        *need = Need { comfortable: count(last).max(3), tight: count(last).max(3) };
+    if let (Some(need), Some(last)) = (gap_needs.last_mut(), layout.names.last()) {
+        *need = GapNeed { comfortable: text_width(last).max(3), tight: text_width(last).max(3) };
     }
     for row in rows {
         let (gap, comfortable, tight) = match &row.what {
-            What::Silence { duration_us } => {
-                let length = count(&ms_of_us(*duration_us)) + 3;
+            RowKind::Silence { duration_us } => {
+                let length = text_width(&ms_of_us(*duration_us)) + 3;
                 (0, length + 3, length + 3)
             }
-            What::Mark { lanes, text, .. } => {
-                let length = count(text) + if row.focus { 2 } else { 0 };
+            RowKind::Mark { lanes, text, .. } => {
+                let length = text_width(text) + if row.focus { 2 } else { 0 };
                 // A third of a line more, for what breaking at spaces wastes.
                 let lines = (length / NOTE_LINES * 4 / 3).max(NOTE_WIDTH_TIGHT);
                 let lane = *lanes.last().expect("a mark is on a lane");
                 (lane, length.min(NOTE_WIDTH.max(lines)) + 3, length.min(lines) + 2)
             }
-            What::Many { lane, .. } => {
-                let length = count(&layout.many(&row.what));
+            RowKind::Many { lane, .. } => {
+                let length = text_width(&layout.fan_label(&row.what));
                 (*lane, length.min(NOTE_WIDTH) + ARROW_TIGHT, length.min(NOTE_WIDTH_TIGHT) + ARROW_TIGHT)
             }
-            What::World { .. } | What::Folded { .. } | What::Repeat { .. } => continue,
-            What::Message { from, to, part, .. } => {
+            RowKind::World { .. } | RowKind::Folded { .. } | RowKind::Repeat { .. } => continue,
+            RowKind::Message { from, to, part, .. } => {
                 let why = match part {
-                    Part::WholeLost { why } | Part::Lost { why } => count(why) + 2,
-                    Part::Whole | Part::Departure | Part::Arrival => 0,
+                    MessagePart::WholeLost { why } | MessagePart::Lost { why } => text_width(why) + 2,
+                    MessagePart::Whole | MessagePart::Departure | MessagePart::Arrival => 0,
                 };
-                let length = count(&layout.label_between(&row.what)) + why;
-                (gap_of(*from, *to, part), length + ARROW, length + ARROW_TIGHT)
+                let length = text_width(&layout.label_between(&row.what)) + why;
+                (label_gap(*from, *to, part), length + ARROW, length + ARROW_TIGHT)
             }
         };
-        needs[gap].comfortable = needs[gap].comfortable.max(comfortable);
-        needs[gap].tight = needs[gap].tight.max(tight);
+        gap_needs[gap].comfortable = gap_needs[gap].comfortable.max(comfortable);
+        gap_needs[gap].tight = gap_needs[gap].tight.max(tight);
     }
-    needs
+    gap_needs
 }
 
 /// The gap that holds the label of a message: at its receiver where it arrives, otherwise at its sender.
-pub(super) fn gap_of(from: usize, to: usize, part: &Part) -> usize {
+pub(super) fn label_gap(from: usize, to: usize, part: &MessagePart) -> usize {
     match (part, to > from) {
-        (Part::Arrival, true) => to - 1,
-        (Part::Arrival, false) => to,
+        (MessagePart::Arrival, true) => to - 1,
+        (MessagePart::Arrival, false) => to,
         (_, true) => from,
         (_, false) => from - 1,
     }
 }
 
 /// The width of a text, by the rule that a character is one column wide.
-pub(super) fn count(text: &str) -> usize {
+pub(super) fn text_width(text: &str) -> usize {
     text.chars().count()
 }
 
 /// How many columns words have beside this many lanes at most, and beside times of a usual width.
-pub(super) fn most_words(width: usize, lanes: usize) -> usize {
+pub(super) fn max_label_width(width: usize, lanes: usize) -> usize {
     const TIMES: usize = 13;
     width.saturating_sub(TIMES + lanes * (GAP_BESIDE.0 + 1)).max(BESIDE_MANY)
 }

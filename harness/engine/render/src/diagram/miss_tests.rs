@@ -28,7 +28,7 @@ fn stuck(rounds: u64, mut meanwhile: impl FnMut(&mut Trace, u64, u64)) -> (Trace
 
 fn lines((trace, view): &(Trace, View)) -> Vec<String> {
     let squeezed = |line: &str| line.split_whitespace().collect::<Vec<_>>().join(" ");
-    of_a_miss(trace, view).to_plain().lines().map(squeezed).collect()
+    missed_deadline_diagram(trace, view).to_plain().lines().map(squeezed).collect()
 }
 
 fn has(lines: &[String], words: &str) -> bool {
@@ -85,7 +85,7 @@ fn a_few_rounds_are_drawn_one_by_one() {
 fn it_fits_any_width() {
     let (trace, view) = stuck(50, |_, _, _| {});
     for width in 20..=80 {
-        let drawn = of_a_miss(&trace, &View { width, ..view.clone() }).to_plain();
+        let drawn = missed_deadline_diagram(&trace, &View { width, ..view.clone() }).to_plain();
         assert!(drawn.lines().all(|line| line.chars().count() <= width), "{drawn}");
     }
 }

@@ -27,10 +27,10 @@
 //!     300  ║                  ▲ boots from its disk
 //! ```
 //!
-//! With a [focus](View::focus) only what led there is shown (`cut.rs`), and where that is more than a screenful, a
+//! With a [focus](View::focus) only what led there is shown (`selection.rs`), and where that is more than a screenful, a
 //! message takes one row in any case (`dense.rs`), and the rows that say least are summarised (`fold.rs`, `summary.rs`). A long message shows the
 //! fields that have changed (`labels.rs`). Before a missed deadline, what recurs is told once (`repeats.rs`), and what the
-//! nodes hold then is told apart (`held.rs`).
+//! nodes hold then is told apart (`node_states.rs`).
 //! Where labels don't fit between the lifelines, because there are many lanes
 //! or few columns, they move to a column of their own at the right (`layout.rs`). Where nodes crash, it says what they
 //! wrote, synced and found after the restart (`writes.rs`, `values.rs`).
@@ -40,21 +40,21 @@
 
 #[cfg(test)]
 mod cluster_tests;
-pub(crate) mod cut;
 mod dense;
 mod draw;
 mod fold;
-mod held;
 mod labels;
 mod lane_names;
 mod layout;
 #[cfg(test)]
 mod miss_tests;
+mod node_states;
 mod numbers;
 mod repeats;
 #[cfg(test)]
 mod room_tests;
 mod rows;
+pub(crate) mod selection;
 mod summary;
 #[cfg(test)]
 mod tests;
@@ -68,19 +68,22 @@ use std::collections::BTreeSet;
 use report::{Style, Text};
 use sim::Trace;
 
-use self::cut::Shown;
-use self::fold::Folder;
+use self::fold::RowFolder;
 use self::layout::{Layout, NOTE_LINES};
 use self::repeats::Repeats;
 use self::rows::Row;
+use self::selection::Selection;
 use crate::canvas::wrap;
 use crate::explain::plural;
 
-pub use held::held;
+pub use node_states::node_states;
 pub use view::View;
 
-/// Each of the [sizes](in_sizes) has about one line in this many less than the one before.
-const SIZES_APART: usize = 12;
+#[doc(hidden)]
+pub use crate::compat::{held, in_sizes, of_a_miss};
+
+/// Each of the [sizes](diagrams_by_size) has about one line in this many less than the one before.
+const SIZE_STEP_DIVISOR: usize = 12;
 
 /// A diagram with more lanes than this that can't show everything leaves out the lanes in which nothing is shown.
 const MANY_LANES: usize = 7;
@@ -91,7 +94,7 @@ const MANY_LANES: usize = 7;
 ///
 /// If an event names a lane, or the focus an event, that the trace doesn't have.
 pub fn diagram(trace: &Trace, view: &View) -> Text {
-    in_sizes(trace, view, Focus::Happened, view.max_rows).swap_remove(0)
+    diagrams_by_size(trace, view, Focus::Happened, view.max_rows).swap_remove(0)
 }
 
 /// As [`diagram`], for a focus that says what is [missing](Focus::Missing).
@@ -99,8 +102,8 @@ pub fn diagram(trace: &Trace, view: &View) -> Text {
 /// # Panics
 ///
 /// As [`diagram`] does.
-pub fn of_a_miss(trace: &Trace, view: &View) -> Text {
-    in_sizes(trace, view, Focus::Missing, view.max_rows).swap_remove(0)
+pub fn missed_deadline_diagram(trace: &Trace, view: &View) -> Text {
+    diagrams_by_size(trace, view, Focus::Missing, view.max_rows).swap_remove(0)
 }
 
 /// What the focus of a diagram says.
@@ -119,27 +122,27 @@ pub enum Focus {
 /// # Panics
 ///
 /// As [`diagram`] does.
-pub fn in_sizes(trace: &Trace, view: &View, focus: Focus, least_rows: usize) -> Vec<Text> {
+pub fn diagrams_by_size(trace: &Trace, view: &View, focus: Focus, least_rows: usize) -> Vec<Text> {
     if trace.events.is_empty() {
         return vec![Text::default()];
     }
-    let remarked = writes::remarked(trace, view);
-    let (trace, view) = remarked.as_ref().map_or((trace, view), |(trace, view)| (trace, view));
+    let with_disk_remarks = writes::with_disk_remarks(trace, view);
+    let (trace, view) = with_disk_remarks.as_ref().map_or((trace, view), |(trace, view)| (trace, view));
     let missing = view.focus.filter(|_| focus == Focus::Missing);
     let repeats = missing.map_or_else(Repeats::default, |focus| Repeats::of(trace, focus, &view.because));
     let shown = match missing {
-        Some(focus) => Shown::without(trace, focus, &repeats.events),
-        None => Shown::of(trace, view.focus, &view.because),
+        Some(focus) => Selection::without(trace, focus, &repeats.events),
+        None => Selection::of(trace, view.focus, &view.because),
     };
     // The bug is most often in the handler of the message that led to either end of the story.
-    let arrivals = view.focus.iter().chain(&view.because).filter_map(|event| cut::handled(trace, *event));
+    let arrivals = view.focus.iter().chain(&view.because).filter_map(|event| selection::handled_arrival(trace, *event));
     let view = &View { because: arrivals.chain(view.because.iter().copied()).collect(), ..view.clone() };
     let mut pages = Pages::of(trace, &shown, view, &repeats);
     let (mut sizes, mut max_rows) = (Vec::new(), view.max_rows);
     loop {
-        let (text, lines) = pages.fitting(max_rows).text(trace, max_rows);
+        let (text, lines) = pages.next_that_fits(max_rows).text(trace, max_rows);
         sizes.push(text);
-        max_rows = lines.min(max_rows).saturating_sub(1 + lines / SIZES_APART);
+        max_rows = lines.min(max_rows).saturating_sub(1 + lines / SIZE_STEP_DIVISOR);
         if max_rows < least_rows.max(1) {
             return sizes;
         }
@@ -159,21 +162,21 @@ type Line = Vec<report::Span>;
 
 impl Page {
     /// At most `budget` of these rows. If there is a budget, messages give way too.
-    fn of(trace: &Trace, shown: &Shown, view: &View, rows: &[Row], budget: usize) -> Self {
+    fn of(trace: &Trace, shown: &Selection, view: &View, rows: &[Row], budget: usize) -> Self {
         let width = view.width.max(20);
         // A row takes a line or more, so rows that can't fit anyway needn't be laid out, nor take columns from others.
-        let kept = kept(rows, &vec![1; rows.len()], budget);
-        let mut rows: Vec<Row> = kept.into_iter().map(|row| rows[row].clone()).collect();
+        let kept_rows = kept_rows(rows, &vec![1; rows.len()], budget);
+        let mut rows: Vec<Row> = kept_rows.into_iter().map(|row| rows[row].clone()).collect();
         let mut shown = Cow::Borrowed(shown);
-        if shown.lanes.len() > MANY_LANES && !notice(trace, &rows).is_empty() {
+        if shown.lanes.len() > MANY_LANES && !omission_notice(trace, &rows).is_empty() {
             leave_idle_lanes_out(shown.to_mut(), &mut rows);
         }
-        let room = layout::most_words(width, shown.lanes.len());
+        let room = layout::max_label_width(width, shown.lanes.len());
         if view.max_rows < usize::MAX {
-            labels::without_names(&mut rows, room);
+            labels::drop_inner_field_names(&mut rows, room);
         }
         if budget < usize::MAX {
-            labels::only_changes(&mut rows, room);
+            labels::keep_changed_fields(&mut rows, room);
         }
         let layout = Layout::of(&shown, &rows, width);
         let blocks = rows.iter().map(|row| draw::row(&layout, row)).collect();
@@ -187,25 +190,25 @@ impl Page {
     /// The page with at most `max_rows` lines below its names, and how many it has there.
     fn text(&self, trace: &Trace, max_rows: usize) -> (Text, usize) {
         let lines: Vec<usize> = self.blocks.iter().map(Vec::len).collect();
-        let kept = kept(&self.rows, &lines, max_rows);
-        let rows: Vec<Row> = kept.iter().map(|row| self.rows[*row].clone()).collect();
+        let kept_rows = kept_rows(&self.rows, &lines, max_rows);
+        let rows: Vec<Row> = kept_rows.iter().map(|row| self.rows[*row].clone()).collect();
         let mut text = Text::default();
-        for line in wrap(&notice(trace, &rows), self.width, NOTE_LINES) {
+        for line in wrap(&omission_notice(trace, &rows), self.width, NOTE_LINES) {
             text.line().push(Style::Dim, line);
         }
-        text.lines.extend(self.names.iter().chain(kept.iter().flat_map(|row| &self.blocks[*row])).cloned());
-        (text, kept.iter().map(|row| lines[*row]).sum())
+        text.lines.extend(self.names.iter().chain(kept_rows.iter().flat_map(|row| &self.blocks[*row])).cloned());
+        (text, kept_rows.iter().map(|row| lines[*row]).sum())
     }
 }
 
 /// The pages of one diagram, from the tallest to the shortest.
 struct Pages<'a> {
     trace: &'a Trace,
-    shown: &'a Shown<'a>,
+    shown: &'a Selection<'a>,
     view: &'a View,
     /// The rows of all shown events, until they have to be made dense. A long run has tens of thousands.
     rows: Vec<Row>,
-    folder: Option<Folder>,
+    folder: Option<RowFolder>,
     /// The last page, unless the rows are too many to try them all.
     page: Option<Page>,
     /// The most rows of the next page that has summaries.
@@ -213,22 +216,22 @@ struct Pages<'a> {
 }
 
 impl<'a> Pages<'a> {
-    fn of(trace: &'a Trace, shown: &'a Shown<'a>, view: &'a View, repeats: &Repeats) -> Self {
+    fn of(trace: &'a Trace, shown: &'a Selection<'a>, view: &'a View, repeats: &Repeats) -> Self {
         let rows = rows::rows(shown, view, repeats);
         let page = (rows.len() <= view.max_rows).then(|| Page::of(trace, shown, view, &rows, usize::MAX));
         Pages { trace, shown, view, rows, folder: None, page, budget: view.max_rows }
     }
 
     /// The next page that has at most this many lines, or else the one with the fewest rows.
-    fn fitting(&mut self, max_rows: usize) -> &Page {
-        let least = fold::FEW.min(max_rows);
+    fn next_that_fits(&mut self, max_rows: usize) -> &Page {
+        let least = fold::MIN_ROWS_TO_FOLD.min(max_rows);
         self.budget = self.budget.min(max_rows).max(least);
         while self.page.as_ref().is_none_or(|page| page.lines() > max_rows) {
             let folder = self.folder.get_or_insert_with(|| {
-                let causes = cut::causes(self.trace, self.view.focus.iter().chain(&self.view.because).copied());
-                Folder::of(dense::dense(std::mem::take(&mut self.rows)), &causes)
+                let causes = selection::causes(self.trace, self.view.focus.iter().chain(&self.view.because).copied());
+                RowFolder::of(dense::densify(std::mem::take(&mut self.rows)), &causes)
             });
-            let rows = folder.fold(self.shown, self.budget.max(fold::FEW));
+            let rows = folder.fold(self.shown, self.budget.max(fold::MIN_ROWS_TO_FOLD));
             let page = self.page.insert(Page::of(self.trace, self.shown, self.view, &rows, max_rows));
             // Some rows take several lines. Fewer rows, with summaries, are better than the last ones alone.
             let (lines, rows) = (page.lines(), page.rows.len());
@@ -242,7 +245,7 @@ impl<'a> Pages<'a> {
 }
 
 /// Removes the lanes in which nothing happens in these rows.
-fn leave_idle_lanes_out(shown: &mut Shown, rows: &mut [Row]) {
+fn leave_idle_lanes_out(shown: &mut Selection, rows: &mut [Row]) {
     let columns: BTreeSet<usize> = rows.iter().flat_map(Row::columns).collect();
     if columns.is_empty() {
         return;
@@ -253,27 +256,28 @@ fn leave_idle_lanes_out(shown: &mut Shown, rows: &mut [Row]) {
 }
 
 /// What is missing from these rows, and how to see it; empty if nothing is missing.
-fn notice(trace: &Trace, rows: &[Row]) -> String {
+fn omission_notice(trace: &Trace, rows: &[Row]) -> String {
     let drawn: usize = rows.iter().map(|row| row.events).sum();
-    let in_short: usize = rows.iter().filter(|row| row.is_in_short).map(|row| row.events).sum();
+    let summarised: usize = rows.iter().filter(|row| row.is_summary).map(|row| row.events).sum();
     let left_out = trace.events.len() - drawn;
-    let said = match (left_out, in_short) {
+    let omitted = match (left_out, summarised) {
         (0, 0) => return String::new(),
         (_, 0) => format!("{} not shown", plural(left_out as u64, "event")),
-        (0, _) => format!("{} summarised", plural(in_short as u64, "event")),
-        _ => format!("{} not shown and {in_short} summarised", plural(left_out as u64, "event")),
+        (0, _) => format!("{} summarised", plural(summarised as u64, "event")),
+        _ => format!("{} not shown and {summarised} summarised", plural(left_out as u64, "event")),
     };
-    format!("… {said}; the replay shows them all")
+    format!("… {omitted}; the replay shows them all")
 }
 
 /// The indices of the rows to keep in `max_rows` lines: the last ones, and above them the rows that explain the focus.
 /// `lines` says how many lines each row takes.
-fn kept(rows: &[Row], lines: &[usize], max_rows: usize) -> Vec<usize> {
+fn kept_rows(rows: &[Row], lines: &[usize], max_rows: usize) -> Vec<usize> {
     let mut above = Vec::new();
     loop {
         let taken: usize = above.iter().map(|row| lines[*row]).sum();
-        let (from, to) = window(rows, lines, max_rows.saturating_sub(taken));
-        let needed: Vec<usize> = (0..from).filter(|row| rows[*row].because && max_rows >= fold::FEW).collect();
+        let (from, to) = last_rows(rows, lines, max_rows.saturating_sub(taken));
+        let needed: Vec<usize> =
+            (0..from).filter(|row| rows[*row].because && max_rows >= fold::MIN_ROWS_TO_FOLD).collect();
         if needed.len() <= above.len() {
             return needed.into_iter().chain(from..to).collect();
         }
@@ -282,7 +286,7 @@ fn kept(rows: &[Row], lines: &[usize], max_rows: usize) -> Vec<usize> {
 }
 
 /// The last rows that fill no more than `max_rows` lines, as a range, but never without the focus.
-fn window(rows: &[Row], lines: &[usize], max_rows: usize) -> (usize, usize) {
+fn last_rows(rows: &[Row], lines: &[usize], max_rows: usize) -> (usize, usize) {
     let last_of = |to: usize| {
         let mut filled = 0;
         let fits = |lines: &&usize| {
@@ -299,7 +303,7 @@ fn window(rows: &[Row], lines: &[usize], max_rows: usize) -> (usize, usize) {
         from = last_of(to);
     }
     // No silence marker is needed right below the part that is left out.
-    while from < to && matches!(rows[from].what, rows::What::Silence { .. }) {
+    while from < to && matches!(rows[from].what, rows::RowKind::Silence { .. }) {
         from += 1;
     }
     (from, to)

@@ -8,26 +8,26 @@ use super::values::without_inner_names;
 
 /// Texts are alike if this many characters of their shapes are. A long label is cut at a place that depends on the width
 /// of its numbers.
-const COMPARED: usize = 90;
+const COMPARED_CHARS: usize = 90;
 
 /// Of a longer text, only the fields that change are shown.
-const LONG: usize = 80;
+const MAX_WHOLE_CHARS: usize = 80;
 
 /// What is the same in texts that differ only in their numbers.
 pub(super) fn shape(text: &str) -> String {
-    pattern(text).chars().take(COMPARED).collect()
+    pattern(text).chars().take(COMPARED_CHARS).collect()
 }
 
 /// The text with an N for each number: "receipt N (N cents)".
 pub(super) fn pattern(text: &str) -> String {
-    pieces(text).map(|piece| if is_number(piece) { "N" } else { piece }).collect()
+    split_at_numbers(text).map(|piece| if is_number(piece) { "N" } else { piece }).collect()
 }
 
 /// The first of these texts of one shape, with the least and the greatest value of each number that changes:
 /// `Prepare { ballot: 2…17 }`. A long one keeps its beginning and the fields with such numbers.
-pub(super) fn merged(texts: &[&str]) -> String {
+pub(super) fn merge_numbers(texts: &[&str]) -> String {
     let distinct: BTreeSet<&str> = texts.iter().copied().collect();
-    let all: Vec<Vec<&str>> = distinct.into_iter().map(|text| pieces(text).collect()).collect();
+    let all: Vec<Vec<&str>> = distinct.into_iter().map(|text| split_at_numbers(text).collect()).collect();
     let piece = |(place, piece): (usize, &str)| {
         let numbers = all.iter().filter_map(|text| text.get(place).copied()).filter(|it| is_number(it));
         let numbers: BTreeSet<(usize, &str)> = numbers.map(|number| (number.len(), number)).collect();
@@ -36,26 +36,26 @@ pub(super) fn merged(texts: &[&str]) -> String {
             _ => piece.to_owned(),
         }
     };
-    let whole: String = pieces(texts[0]).enumerate().map(piece).collect();
-    if whole.chars().count() <= LONG {
+    let whole: String = split_at_numbers(texts[0]).enumerate().map(piece).collect();
+    if whole.chars().count() <= MAX_WHOLE_CHARS {
         return whole;
     }
     let short = without_inner_names(&whole);
     match DebugStruct::parse(&short)
-        .filter(|it| short.chars().count() > LONG && it.fields.iter().any(|field| changes(field)))
+        .filter(|it| short.chars().count() > MAX_WHOLE_CHARS && it.fields.iter().any(|field| has_range(field)))
     {
-        Some(fields) => fields.only(changes),
+        Some(fields) => fields.only(has_range),
         None => short,
     }
 }
 
 /// Whether a merged text has a range of numbers.
-fn changes(text: &str) -> bool {
-    pieces(text).collect::<Vec<_>>().windows(3).any(|three| three[1] == "…")
+fn has_range(text: &str) -> bool {
+    split_at_numbers(text).collect::<Vec<_>>().windows(3).any(|three| three[1] == "…")
 }
 
 /// The numbers of a text, and what is between them.
-fn pieces(mut text: &str) -> impl Iterator<Item = &str> {
+fn split_at_numbers(mut text: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
         let is_digit = text.chars().next()?.is_ascii_digit();
         let (piece, rest) = text.split_at(text.find(|c: char| c.is_ascii_digit() != is_digit).unwrap_or(text.len()));
@@ -74,7 +74,7 @@ mod tests {
 
     #[test]
     fn numbers_that_change_become_ranges_by_their_value() {
-        assert_eq!(merged(&["Ask(9, n1)", "Ask(10, n1)", "Ask(2, n1)"]), "Ask(2…10, n1)");
+        assert_eq!(merge_numbers(&["Ask(9, n1)", "Ask(10, n1)", "Ask(2, n1)"]), "Ask(2…10, n1)");
         assert_eq!(shape("Ask(9, n1)"), shape("Ask(10, n2)"));
         assert_ne!(shape("Ask(9)"), shape("Ask(None)"));
     }
@@ -84,7 +84,7 @@ mod tests {
         let text = |round| {
             format!("All {{ first: (0, 0), second: (0, 0), third: None, round: ({round}, 3), last: [1, 2, 3, 4, 5] }}")
         };
-        assert_eq!(merged(&[&text(1), &text(8)]), "All { round: (1…8, 3), .. }");
-        assert_eq!(merged(&[&text(1), &text(1)]), text(1));
+        assert_eq!(merge_numbers(&[&text(1), &text(8)]), "All { round: (1…8, 3), .. }");
+        assert_eq!(merge_numbers(&[&text(1), &text(1)]), text(1));
     }
 }

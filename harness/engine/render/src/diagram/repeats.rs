@@ -1,7 +1,7 @@
 //! What goes on and on while something does not happen.
 //!
 //! The moments before a missed deadline are retries and heartbeats. The cause is further back, where the run last did
-//! something new. So each thing that recurs until the deadline is taken out of the diagram, and told once: since when,
+//! something new. So each thing that recurs until the deadline is taken out of the diagram, and reported once: since when,
 //! how often, and which of its numbers change. The rows that remain end with the last progress.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,19 +9,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, MessageId, Tone, Trace};
 
-use super::cut::message_of;
 use super::lane_names::short_name;
-use super::numbers::{merged, shape};
+use super::numbers::{merge_numbers, shape};
+use super::selection::message_of;
 use crate::explain::{ms_of_us, thousands};
 
 /// Something recurs if it happens at this many instants.
-const OFTEN: usize = 4;
+const MIN_OCCURRENCES: usize = 4;
 /// It has stopped for a while if a pause is this many times as long as any that follows. A backoff has no such pause.
-const PAUSE: u64 = 4;
+const PAUSE_FACTOR: u64 = 4;
 /// With fewer recurring events than this, their exact times say more than a summary.
 const MANY_EVENTS: usize = 16;
-/// How many things are told.
-const TOLD: usize = 4;
+/// How many things are reported.
+const MAX_REPORTED: usize = 4;
 
 /// Something that recurs until the focus.
 pub(super) struct Repeat {
@@ -35,8 +35,8 @@ pub(super) struct Repeat {
 /// All that recurs until the focus.
 #[derive(Default)]
 pub(super) struct Repeats {
-    /// What is told, in the order in which it began.
-    pub told: Vec<Repeat>,
+    /// What is reported, in the order in which it began.
+    pub reported: Vec<Repeat>,
     /// The events that need no row of their own.
     pub events: BTreeSet<EventId>,
 }
@@ -97,7 +97,7 @@ impl Repeats {
     pub fn of(trace: &Trace, focus: EventId, because: &[EventId]) -> Self {
         let Event { at_us: end_us, lane, .. } = trace.events[focus.0 as usize];
         let mut series: Vec<Series> =
-            occurrences(trace, focus).into_iter().filter_map(|(key, all)| lasting(key, all, end_us)).collect();
+            occurrences(trace, focus).into_iter().filter_map(|(key, all)| series_until(key, all, end_us)).collect();
         let causes = causes(trace, focus, &series.iter().flat_map(Series::events).collect(), because);
         let events: BTreeSet<EventId> = series.iter_mut().flat_map(|it| it.leave_out(&causes)).collect();
         if events.len() < MANY_EVENTS {
@@ -108,24 +108,24 @@ impl Repeats {
             let is_near = it.key.lane == lane || it.all.iter().any(|one| one.to == Some(lane));
             (it.key.is_timer, !is_near, it.times_us.len())
         });
-        let mut groups = grouped(&series, |one, other| one.lane == other.lane);
-        if groups.len() >= TOLD {
-            groups = grouped(&series, |_, _| true);
+        let mut groups = group_series(&series, |one, other| one.lane == other.lane);
+        if groups.len() >= MAX_REPORTED {
+            groups = group_series(&series, |_, _| true);
         }
-        let mut told: Vec<Repeat> = groups.iter().map(|group| repeat(trace, group)).collect();
-        let others = told.split_off(if told.len() > TOLD { TOLD - 1 } else { told.len() });
-        told.sort_by_key(|repeat| repeat.at_us.0);
-        told.extend(others.iter().map(|it| it.at_us).reduce(span).map(|at_us| Repeat {
+        let mut reported: Vec<Repeat> = groups.iter().map(|group| describe_group(trace, group)).collect();
+        let others = reported.split_off(if reported.len() > MAX_REPORTED { MAX_REPORTED - 1 } else { reported.len() });
+        reported.sort_by_key(|repeat| repeat.at_us.0);
+        reported.extend(others.iter().map(|it| it.at_us).reduce(union).map(|at_us| Repeat {
             at_us,
             text: format!("and {} more things that repeat", others.len()),
             events: others.iter().map(|it| it.events).sum(),
         }));
-        Repeats { told, events }
+        Repeats { reported, events }
     }
 }
 
-/// The series that are told in one line: those of one shape that `go_together`, and then the timers that trigger them.
-fn grouped<'s, 'a>(series: &'s [Series<'a>], go_together: fn(&Key, &Key) -> bool) -> Vec<Vec<&'s Series<'a>>> {
+/// The series that are reported in one line: those of one shape that `go_together`, and then the timers that trigger them.
+fn group_series<'s, 'a>(series: &'s [Series<'a>], go_together: fn(&Key, &Key) -> bool) -> Vec<Vec<&'s Series<'a>>> {
     let mut groups: Vec<Vec<&Series>> = Vec::new();
     for one in series {
         let is_alike = |first: &Key| {
@@ -140,7 +140,7 @@ fn grouped<'s, 'a>(series: &'s [Series<'a>], go_together: fn(&Key, &Key) -> bool
     groups
 }
 
-fn span(one: (u64, u64), other: (u64, u64)) -> (u64, u64) {
+fn union(one: (u64, u64), other: (u64, u64)) -> (u64, u64) {
     (one.0.min(other.0), one.1.max(other.1))
 }
 
@@ -169,13 +169,13 @@ fn occurrences(trace: &Trace, focus: EventId) -> BTreeMap<Key<'_>, Vec<Occurrenc
 }
 
 /// The last of these occurrences, as far as they follow each other without a pause until `end_us`.
-fn lasting<'a>(key: Key<'a>, mut all: Vec<Occurrence<'a>>, end_us: u64) -> Option<Series<'a>> {
+fn series_until<'a>(key: Key<'a>, mut all: Vec<Occurrence<'a>>, end_us: u64) -> Option<Series<'a>> {
     let mut times_us: Vec<u64> = all.iter().map(|one| one.at_us).collect();
     times_us.dedup();
     let gaps: Vec<u64> = gaps(&times_us).collect();
-    let mut first = gaps.len().checked_sub(OFTEN - 1)?;
+    let mut first = gaps.len().checked_sub(MIN_OCCURRENCES - 1)?;
     let mut longest = *gaps[first..].iter().max()?;
-    while first > 0 && gaps[first - 1] <= PAUSE * longest {
+    while first > 0 && gaps[first - 1] <= PAUSE_FACTOR * longest {
         first -= 1;
         longest = longest.max(gaps[first]);
     }
@@ -203,31 +203,32 @@ fn causes(trace: &Trace, focus: EventId, recurring: &BTreeSet<EventId>, because:
     causes
 }
 
-fn repeat(trace: &Trace, group: &[&Series]) -> Repeat {
+fn describe_group(trace: &Trace, group: &[&Series]) -> Repeat {
     let events = group.iter().map(|it| it.left_out).sum();
-    let told: Vec<&Series> = group.iter().copied().filter(|it| it.key.shape == group[0].key.shape).collect();
+    let reported: Vec<&Series> = group.iter().copied().filter(|it| it.key.shape == group[0].key.shape).collect();
     let named = |lanes: BTreeSet<Lane>| {
         lanes.iter().map(|lane| short_name(&trace.lanes[usize::from(lane.0)])).collect::<Vec<_>>().join(", ")
     };
     let to = |is_lost: bool| {
-        let these = told.iter().filter(|it| it.key.why_lost.is_some() == is_lost);
+        let these = reported.iter().filter(|it| it.key.why_lost.is_some() == is_lost);
         named(these.flat_map(|it| &it.all).filter_map(|one| one.to).collect())
     };
-    let from = named(told.iter().map(|it| it.key.lane).collect());
+    let from = named(reported.iter().map(|it| it.key.lane).collect());
     let who = match (to(false).as_str(), to(true).as_str()) {
         ("", "") => from,
         (reached, "") => format!("{from} → {reached}"),
         ("", lost) => format!("{from} → {lost} (lost)"),
         (reached, lost) => format!("{from} → {reached} (lost to {lost})"),
     };
-    let gaps_us = told.iter().flat_map(|it| gaps(&it.times_us)).map(|gap| (gap, gap)).reduce(span).unwrap_or_default();
-    let at_us = told.iter().flat_map(|it| &it.times_us).map(|at| (*at, *at)).reduce(span).unwrap_or_default();
-    let texts: Vec<&str> = told.iter().flat_map(|it| &it.all).map(|one| one.text).collect();
-    Repeat { at_us, text: format!("{}, {who}: {}", rhythm(gaps_us), merged(&texts)), events }
+    let gaps_us =
+        reported.iter().flat_map(|it| gaps(&it.times_us)).map(|gap| (gap, gap)).reduce(union).unwrap_or_default();
+    let at_us = reported.iter().flat_map(|it| &it.times_us).map(|at| (*at, *at)).reduce(union).unwrap_or_default();
+    let texts: Vec<&str> = reported.iter().flat_map(|it| &it.all).map(|one| one.text).collect();
+    Repeat { at_us, text: format!("{}, {who}: {}", describe_period(gaps_us), merge_numbers(&texts)), events }
 }
 
 /// "every 590 ms", "every 100 to 800 ms".
-fn rhythm((least_us, most_us): (u64, u64)) -> String {
+fn describe_period((least_us, most_us): (u64, u64)) -> String {
     let ms = |us: u64| if us < 1_000 { ms_of_us(us) } else { thousands((us + 500) / 1_000) };
     let (least, most) = (ms(least_us), ms(most_us));
     if least == most { format!("every {most} ms") } else { format!("every {least} to {most} ms") }

@@ -25,7 +25,7 @@ fn drawn(trace: &Trace, focus: EventId, max_rows: usize) -> String {
 #[test]
 fn each_size_is_shorter_than_the_one_before_and_ends_with_the_focus() {
     let (trace, focus) = cluster(5);
-    let sizes = in_sizes(&trace, &View { width: 78, ..View::of(focus) }, Focus::Happened, 6);
+    let sizes = diagrams_by_size(&trace, &View { width: 78, ..View::of(focus) }, Focus::Happened, 6);
     assert!(sizes.len() > 3 && sizes.last().unwrap().lines.len() <= 12, "{}", sizes.len());
     assert!(sizes.windows(2).all(|pair| pair[0].lines.len() >= pair[1].lines.len()));
     assert!(sizes.iter().all(|size| size.to_plain().lines().last().unwrap().contains(" ◀")));
@@ -74,9 +74,9 @@ fn a_long_message_shows_the_fields_that_have_changed_since_the_one_above() {
 #[test]
 fn what_a_node_holds_is_what_has_changed_since_its_first_boot() {
     let trace = sim::inspect::during(voting);
-    let at_the_end = held(&trace, EventId(trace.len() - 1), 76).to_plain();
+    let at_the_end = node_states(&trace, EventId(trace.len() - 1), 76).to_plain();
     assert_eq!(at_the_end, "n1: vote: Some(1)\nn2: the same as at its first boot");
-    assert!(held(&voting(), EventId(0), 76).is_empty());
+    assert!(node_states(&voting(), EventId(0), 76).is_empty());
 }
 
 #[test]

@@ -3,22 +3,22 @@
 use sim::trace::Event;
 use sim::{EventId, Kind, Life, MessageId, Tone};
 
-use super::cut::{Sent, Shown, message_of};
 use super::repeats::{Repeat, Repeats};
+use super::selection::{Selection, Sent, message_of};
 use super::view::View;
 use crate::explain::{ms_of_us, thousands};
 
 /// What a row shows. Lanes are indices among the drawn lanes.
 #[derive(Clone)]
-pub(super) enum What {
+pub(super) enum RowKind {
     /// No events for this long.
     Silence { duration_us: u64 },
     /// Something that happens on a lane, or the same on several at once, at a mark on the lifeline.
     Mark { lanes: Vec<usize>, mark: Symbol, text: String, tone: Tone },
     /// A message, or one of its ends.
-    Message { from: usize, to: usize, label: String, part: Part },
+    Message { from: usize, to: usize, label: String, part: MessagePart },
     /// Messages that say the same: they leave one lane for several others, or arrive at it from there.
-    Many { lane: usize, others: Vec<usize>, label: String, way: Way },
+    Many { lane: usize, others: Vec<usize>, label: String, direction: Direction },
     /// Something that happens to the world as a whole.
     World { text: String, tone: Tone },
     /// A summary of several rows (`fold.rs`).
@@ -27,7 +27,7 @@ pub(super) enum What {
     Repeat { text: String },
 }
 
-/// The symbol of a [mark](What::Mark) on a lifeline.
+/// The symbol of a [mark](RowKind::Mark) on a lifeline.
 #[derive(Clone, Copy)]
 pub(super) enum Symbol {
     Note,
@@ -53,9 +53,9 @@ impl Symbol {
     }
 }
 
-/// What happens to [many](What::Many) messages.
+/// What happens to [many](RowKind::Many) messages.
 #[derive(Clone, PartialEq, Eq)]
-pub(super) enum Way {
+pub(super) enum Direction {
     Leave,
     Arrive,
     /// They leave, and are lost for this reason.
@@ -64,7 +64,7 @@ pub(super) enum Way {
 
 /// How much of a message a row shows.
 #[derive(Clone)]
-pub(super) enum Part {
+pub(super) enum MessagePart {
     /// Sent and received, and nothing in between.
     Whole,
     /// Sent.
@@ -82,7 +82,7 @@ pub(super) enum Part {
 pub(super) struct Row {
     /// The times in the time column: for a message, when it was sent and when it arrived. None for a silence.
     pub time_us: Option<(u64, u64)>,
-    pub what: What,
+    pub what: RowKind,
     /// Whether the row shows the event that the diagram explains.
     pub focus: bool,
     /// Whether the row shows an event that is needed to understand the focus.
@@ -98,13 +98,13 @@ pub(super) struct Row {
     /// Whether the row shows a single timer that fires.
     pub is_timer: bool,
     /// Whether the row stands for several rows (`fold.rs`).
-    pub is_in_short: bool,
+    pub is_summary: bool,
     /// The state of each lane after this row.
     pub lives: Vec<Life>,
 }
 
 impl Row {
-    fn new(time_us: (u64, u64), what: What, at_us: (u64, u64), lives: &[Life]) -> Self {
+    fn new(time_us: (u64, u64), what: RowKind, at_us: (u64, u64), lives: &[Life]) -> Self {
         Row {
             time_us: Some(time_us),
             what,
@@ -115,7 +115,7 @@ impl Row {
             messages: Vec::new(),
             is_life: false,
             is_timer: false,
-            is_in_short: false,
+            is_summary: false,
             lives: lives.to_vec(),
         }
     }
@@ -133,10 +133,12 @@ impl Row {
     /// The lanes on which the row has a mark or an end of an arrow.
     pub fn columns(&self) -> Vec<usize> {
         match &self.what {
-            What::Mark { lanes, .. } => lanes.clone(),
-            What::Message { from, to, .. } => vec![*from, *to],
-            What::Many { lane, others, .. } => others.iter().chain([lane]).copied().collect(),
-            What::Silence { .. } | What::World { .. } | What::Folded { .. } | What::Repeat { .. } => Vec::new(),
+            RowKind::Mark { lanes, .. } => lanes.clone(),
+            RowKind::Message { from, to, .. } => vec![*from, *to],
+            RowKind::Many { lane, others, .. } => others.iter().chain([lane]).copied().collect(),
+            RowKind::Silence { .. } | RowKind::World { .. } | RowKind::Folded { .. } | RowKind::Repeat { .. } => {
+                Vec::new()
+            }
         }
     }
 
@@ -144,25 +146,25 @@ impl Row {
     pub fn keep_columns(&mut self, places: &[usize]) {
         let new = |column: &mut usize| *column = places.binary_search(column).expect("a lane that is used is kept");
         match &mut self.what {
-            What::Mark { lanes, .. } => lanes.iter_mut().for_each(new),
-            What::Message { from, to, .. } => [from, to].into_iter().for_each(new),
-            What::Many { lane, others, .. } => others.iter_mut().chain([lane]).for_each(new),
-            What::Silence { .. } | What::World { .. } | What::Folded { .. } | What::Repeat { .. } => {}
+            RowKind::Mark { lanes, .. } => lanes.iter_mut().for_each(new),
+            RowKind::Message { from, to, .. } => [from, to].into_iter().for_each(new),
+            RowKind::Many { lane, others, .. } => others.iter_mut().chain([lane]).for_each(new),
+            RowKind::Silence { .. } | RowKind::World { .. } | RowKind::Folded { .. } | RowKind::Repeat { .. } => {}
         }
         self.lives = places.iter().map(|place| self.lives[*place]).collect();
     }
 }
 
 /// The rows of the shown events, from top to bottom, with a row for each gap of at least [`View::silence_ms`].
-pub(super) fn rows(shown: &Shown, view: &View, repeats: &Repeats) -> Vec<Row> {
+pub(super) fn rows(shown: &Selection, view: &View, repeats: &Repeats) -> Vec<Row> {
     let (mut rows, silence_us) = (Vec::new(), view.silence_ms.saturating_mul(1000));
     let mut now_us = shown.events.first().map_or(0, |(_, event)| event.at_us);
-    let mut lives = Lives::of(shown);
+    let mut lives = LaneStates::of(shown);
     let mut rest = shown.events.as_slice();
     while let [(_, event), ..] = rest {
         let silent_us = event.at_us.saturating_sub(now_us);
         if silent_us > 0 && silent_us >= silence_us {
-            let what = What::Silence { duration_us: silent_us };
+            let what = RowKind::Silence { duration_us: silent_us };
             let at_us = (now_us, event.at_us);
             rows.push(Row { events: 0, time_us: None, ..Row::new(at_us, what, at_us, &lives.now) });
         }
@@ -175,23 +177,23 @@ pub(super) fn rows(shown: &Shown, view: &View, repeats: &Repeats) -> Vec<Row> {
         rows.push(Row { focus, because, ..row });
     }
     end_at_the_focus(&mut rows);
-    tell_above_the_focus(&mut rows, &repeats.told);
+    insert_repeats_above_focus(&mut rows, &repeats.reported);
     rows
 }
 
 /// What recurs takes the place of the silence that it has left.
-fn tell_above_the_focus(rows: &mut Vec<Row>, repeats: &[Repeat]) {
+fn insert_repeats_above_focus(rows: &mut Vec<Row>, repeats: &[Repeat]) {
     let Some(focus) = rows.iter().position(|row| row.focus).filter(|_| !repeats.is_empty()) else { return };
     let lives = rows[focus].lives.clone();
     let row = |Repeat { at_us, text, events }: &Repeat| {
-        let row = Row::new(*at_us, What::Repeat { text: clean(text) }, *at_us, &lives);
-        Row { events: *events, is_in_short: true, ..row }
+        let row = Row::new(*at_us, RowKind::Repeat { text: without_control_chars(text) }, *at_us, &lives);
+        Row { events: *events, is_summary: true, ..row }
     };
-    let is_silent = rows[..focus].last().is_some_and(|row| matches!(row.what, What::Silence { .. }));
+    let is_silent = rows[..focus].last().is_some_and(|row| matches!(row.what, RowKind::Silence { .. }));
     rows.splice(focus - usize::from(is_silent)..focus, repeats.iter().map(row));
     // The gaps between the other rows are not silent either.
     let from_us = repeats.iter().map(|repeat| repeat.at_us.0).min().unwrap_or_default();
-    rows.retain(|row| !matches!(row.what, What::Silence { .. }) || row.at_us.1 <= from_us);
+    rows.retain(|row| !matches!(row.what, RowKind::Silence { .. }) || row.at_us.1 <= from_us);
 }
 
 /// Makes the focus the last row, because a reader takes the last row for the outcome. A message that arrives or is lost
@@ -204,7 +206,7 @@ fn end_at_the_focus(rows: &mut Vec<Row>) {
     let is_concurrent =
         |row: &Row| row.at_us.1 == focus.at_us.1 && row.columns().iter().all(|lane| !lanes.contains(lane));
     let is_needed =
-        |row: &Row| row.because || is_concurrent(row) && matches!(row.what, What::Mark { tone: Tone::Bad, .. });
+        |row: &Row| row.because || is_concurrent(row) && matches!(row.what, RowKind::Mark { tone: Tone::Bad, .. });
     later.truncate(later.iter().rposition(is_needed).map_or(0, |last| last + 1));
     // Rows that may be effects of the focus can't move above it.
     let above = if later.iter().all(is_concurrent) { later.len() } else { 0 };
@@ -213,19 +215,19 @@ fn end_at_the_focus(rows: &mut Vec<Row>) {
 }
 
 /// The row of the first of these events, and of those that go with it.
-fn row(shown: &Shown, events: &[(EventId, &Event)], lives: &mut Lives) -> Row {
+fn row(shown: &Selection, events: &[(EventId, &Event)], lives: &mut LaneStates) -> Row {
     let (id, event) = events[0];
     if let Some((next_id, next)) = events.get(1)
         && let Some(message) = ended_by(&event.kind, &next.kind)
     {
-        let what = end(shown, message, next, true);
+        let what = message_end(shown, message, next, true);
         let at_us = (event.at_us, next.at_us);
         return Row { events: 2, messages: vec![message], ..Row::new(at_us, what, at_us, lives.after(*next_id)) };
     }
     if let Kind::Life { state, text } = &event.kind {
-        return life(shown, events, (*state, text), lives);
+        return life_row(shown, events, (*state, text), lives);
     }
-    let (from_us, what) = alone(shown, event);
+    let (from_us, what) = single_event_row(shown, event);
     let at_us = (event.at_us, event.at_us);
     let messages = message_of(&event.kind).into_iter().collect();
     let is_timer = shown.timer_events.contains(&id);
@@ -233,7 +235,12 @@ fn row(shown: &Shown, events: &[(EventId, &Event)], lives: &mut Lives) -> Row {
 }
 
 /// The row for a change in the life of a lane, and of other lanes at the same time.
-fn life(shown: &Shown, events: &[(EventId, &Event)], (state, text): (Life, &str), lives: &mut Lives) -> Row {
+fn life_row(
+    shown: &Selection,
+    events: &[(EventId, &Event)],
+    (state, text): (Life, &str),
+    lives: &mut LaneStates,
+) -> Row {
     let at_us = events[0].1.at_us;
     let mut lanes = Vec::new();
     let mut mark = Symbol::Boot;
@@ -243,17 +250,17 @@ fn life(shown: &Shown, events: &[(EventId, &Event)], (state, text): (Life, &str)
         if lanes.contains(&column) {
             break;
         }
-        mark = mark_of(lives.now[column], state);
+        mark = life_symbol(lives.now[column], state);
         lives.after(*id);
         lanes.push(column);
     }
     let events = lanes.len();
     lanes.sort_unstable();
-    let what = What::Mark { lanes, mark, text: clean(text), tone: life_tone(state) };
+    let what = RowKind::Mark { lanes, mark, text: without_control_chars(text), tone: life_tone(state) };
     Row { events, is_life: true, ..Row::new((at_us, at_us), what, (at_us, at_us), &lives.now) }
 }
 
-fn mark_of(before: Life, after: Life) -> Symbol {
+fn life_symbol(before: Life, after: Life) -> Symbol {
     match (before, after) {
         (Life::Down, Life::Down) => Symbol::NotStarted,
         (_, Life::Down) => Symbol::Crash,
@@ -271,20 +278,20 @@ fn life_tone(state: Life) -> Tone {
 }
 
 /// The state of each drawn lane (up, down or paused), from event to event.
-struct Lives<'a> {
+struct LaneStates<'a> {
     now: Vec<Life>,
     rest: &'a [(EventId, sim::Lane, Life)],
-    columns: &'a Shown<'a>,
+    columns: &'a Selection<'a>,
 }
 
-impl<'a> Lives<'a> {
+impl<'a> LaneStates<'a> {
     /// The states before the first event.
-    fn of(shown: &'a Shown<'a>) -> Self {
+    fn of(shown: &'a Selection<'a>) -> Self {
         let mut now = vec![Life::Up; shown.lanes.len()];
         for (_, lane, _) in shown.lives.iter().filter(|(_, lane, _)| shown.down_at_first.contains(lane)) {
             now[shown.column(*lane)] = Life::Down;
         }
-        Lives { now, rest: &shown.lives, columns: shown }
+        LaneStates { now, rest: &shown.lives, columns: shown }
     }
 
     /// Advances to an event.
@@ -309,56 +316,56 @@ fn ended_by(event: &Kind, next: &Kind) -> Option<MessageId> {
 }
 
 /// What the row of an event shows if it has the row to itself, and when that began.
-fn alone(shown: &Shown, event: &Event) -> (u64, What) {
+fn single_event_row(shown: &Selection, event: &Event) -> (u64, RowKind) {
     let here = event.at_us;
     let mark = |text: &str, tone: Tone| {
         let lanes = vec![shown.column(event.lane)];
-        What::Mark { lanes, mark: Symbol::Note, text: clean(text), tone }
+        RowKind::Mark { lanes, mark: Symbol::Note, text: without_control_chars(text), tone }
     };
     match &event.kind {
-        Kind::World { text, tone } => (here, What::World { text: clean(text), tone: *tone }),
+        Kind::World { text, tone } => (here, RowKind::World { text: without_control_chars(text), tone: *tone }),
         Kind::Note { text, tone } if event.lane == sim::Lane::WORLD => {
-            (here, What::World { text: clean(text), tone: *tone })
+            (here, RowKind::World { text: without_control_chars(text), tone: *tone })
         }
         Kind::Life { state, text } => (here, mark(text, life_tone(*state))),
         Kind::Note { text, tone } => (here, mark(text, *tone)),
         Kind::Send { to, label, .. } => {
-            (here, message(shown.column(event.lane), shown.column(*to), label, Part::Departure))
+            (here, message(shown.column(event.lane), shown.column(*to), label, MessagePart::Departure))
         }
         Kind::Receive { message } | Kind::Lost { message, .. } => match shown.sent.get(message) {
-            Some(sent) => (sent.at_us, end(shown, *message, event, false)),
+            Some(sent) => (sent.at_us, message_end(shown, *message, event, false)),
             None => (here, mark("a message that nobody sent", Tone::Plain)),
         },
     }
 }
 
 /// How a message that was sent ended; `whole` if the row shows its sending too.
-fn end(shown: &Shown, id: MessageId, event: &Event, whole: bool) -> What {
+fn message_end(shown: &Selection, id: MessageId, event: &Event, whole: bool) -> RowKind {
     let Sent { from, to, label, .. } = shown.sent[&id];
     let (to, part) = match &event.kind {
-        Kind::Lost { why, .. } if whole => (to, Part::WholeLost { why: clean(why) }),
-        Kind::Lost { why, .. } => (to, Part::Lost { why: clean(why) }),
-        _ if whole => (event.lane, Part::Whole),
-        _ => (event.lane, Part::Arrival),
+        Kind::Lost { why, .. } if whole => (to, MessagePart::WholeLost { why: without_control_chars(why) }),
+        Kind::Lost { why, .. } => (to, MessagePart::Lost { why: without_control_chars(why) }),
+        _ if whole => (event.lane, MessagePart::Whole),
+        _ => (event.lane, MessagePart::Arrival),
     };
     message(shown.column(from), shown.column(to), label, part)
 }
 
 /// A message to oneself never crosses the space between two lanes, so it is a mark.
-fn message(from: usize, to: usize, label: &str, part: Part) -> What {
-    let label = clean(label);
+fn message(from: usize, to: usize, label: &str, part: MessagePart) -> RowKind {
+    let label = without_control_chars(label);
     if from != to {
-        return What::Message { from, to, label, part };
+        return RowKind::Message { from, to, label, part };
     }
     let (text, tone) = match part {
-        Part::WholeLost { why } | Part::Lost { why } => (format!("{label} ╳ {why}"), Tone::Fault),
-        Part::Whole | Part::Departure | Part::Arrival => (label, Tone::Plain),
+        MessagePart::WholeLost { why } | MessagePart::Lost { why } => (format!("{label} ╳ {why}"), Tone::Fault),
+        MessagePart::Whole | MessagePart::Departure | MessagePart::Arrival => (label, Tone::Plain),
     };
-    What::Mark { lanes: vec![from], mark: Symbol::MessageToItself, text, tone }
+    RowKind::Mark { lanes: vec![from], mark: Symbol::MessageToItself, text, tone }
 }
 
 /// The text without characters that would break a line.
-fn clean(text: &str) -> String {
+fn without_control_chars(text: &str) -> String {
     let text = text.trim();
     // A long run has hundreds of thousands of labels, and hardly any contains such a character. These characters begin
     // with one of these bytes.

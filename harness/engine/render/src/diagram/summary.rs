@@ -5,22 +5,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim::MessageId;
 
-use super::cut::Shown;
 use super::lane_names::short_name;
 use super::numbers::pattern;
-use super::rows::{Part, Row, Way, What};
+use super::rows::{Direction, MessagePart, Row, RowKind};
+use super::selection::Selection;
 use crate::canvas::wrap;
 use crate::explain::thousands;
 
 /// A summary row names this many things, and counts the rest.
-const NAMED: usize = 4;
+const MAX_NAMED_KINDS: usize = 4;
 
 /// The maximum number of columns for one text in a summary.
-const WORDS: usize = 30;
+const MAX_TEXT_WIDTH: usize = 30;
 
 /// What makes two rows alike.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Key {
+pub(super) enum RowKey {
     /// Sender and receiver. For a message that is one of several, the other side is left open.
     Message {
         from: Vec<usize>,
@@ -38,16 +38,16 @@ pub(super) enum Key {
     Silence,
 }
 
-pub(super) fn why_lost(row: &Row) -> Option<&str> {
+pub(super) fn loss_reason(row: &Row) -> Option<&str> {
     match &row.what {
-        What::Message { part: Part::WholeLost { why } | Part::Lost { why }, .. }
-        | What::Many { way: Way::Lost(why), .. } => Some(why),
+        RowKind::Message { part: MessagePart::WholeLost { why } | MessagePart::Lost { why }, .. }
+        | RowKind::Many { direction: Direction::Lost(why), .. } => Some(why),
         _ => None,
     }
 }
 
 /// The kind of a message. `Prepare(7)` and `Prepare { id: 7 }` are both a Prepare, and "is asked" is about being asked.
-fn word(label: &str) -> String {
+fn message_kind(label: &str) -> String {
     let ends = |letter: char| letter.is_whitespace() || "({[".contains(letter);
     let word = label.split(ends).find(|word| !matches!(*word, "" | "is")).unwrap_or_default();
     // A number or a name, as in "i3 is up", does not say what kind of message this is.
@@ -55,46 +55,53 @@ fn word(label: &str) -> String {
     if number.parse::<u64>().is_ok() { pattern(label) } else { word.to_owned() }
 }
 
-pub(super) fn key(row: &Row) -> Key {
+pub(super) fn key(row: &Row) -> RowKey {
     let message = |from: &[usize], to: &[usize], label: &str, lost| {
         let (from, to) = (from.to_vec(), to.to_vec());
-        Key::Message { from, to, word: word(label), lost }
+        RowKey::Message { from, to, word: message_kind(label), lost }
     };
     match &row.what {
-        What::Silence { .. } | What::Folded { .. } | What::Repeat { .. } => Key::Silence,
-        What::World { text, .. } => Key::World { text: text.clone() },
-        What::Mark { lanes, text, .. } => {
+        RowKind::Silence { .. } | RowKind::Folded { .. } | RowKind::Repeat { .. } => RowKey::Silence,
+        RowKind::World { text, .. } => RowKey::World { text: text.clone() },
+        RowKind::Mark { lanes, text, .. } => {
             let is_message = !row.messages.is_empty();
-            Key::Mark { lanes: lanes.clone(), text: if is_message { word(text) } else { text.clone() } }
+            RowKey::Mark { lanes: lanes.clone(), text: if is_message { message_kind(text) } else { text.clone() } }
         }
-        What::Many { lane, others, label, way: Way::Arrive } => message(others, &[*lane], label, false),
-        What::Many { lane, others, label, way } => message(&[*lane], others, label, *way != Way::Leave),
-        What::Message { from, to, label, .. } => message(&[*from], &[*to], label, why_lost(row).is_some()),
+        RowKind::Many { lane, others, label, direction: Direction::Arrive } => message(others, &[*lane], label, false),
+        RowKind::Many { lane, others, label, direction } => {
+            message(&[*lane], others, label, *direction != Direction::Leave)
+        }
+        RowKind::Message { from, to, label, .. } => message(&[*from], &[*to], label, loss_reason(row).is_some()),
     }
 }
 
 /// One row for several.
-pub(super) fn in_short(shown: &Shown, rows: &[Row], keys: &[Key]) -> Row {
+pub(super) fn summary_row(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> Row {
     let (first, last) = (&rows[0], rows.last().expect("a run has rows"));
     let at_us = (first.at_us.0, last.at_us.1);
-    let kinds: BTreeSet<&Key> = keys.iter().filter(|key| **key != Key::Silence).collect();
-    let times = || things(&rows.iter().collect::<Vec<_>>());
-    let is_in_flight = |row: &Row| matches!(row.what, What::Message { part: Part::Departure, .. });
+    let kinds: BTreeSet<&RowKey> = keys.iter().filter(|key| **key != RowKey::Silence).collect();
+    let times = || item_count(&rows.iter().collect::<Vec<_>>());
+    let is_in_flight = |row: &Row| matches!(row.what, RowKind::Message { part: MessagePart::Departure, .. });
     let what = match kinds.into_iter().collect::<Vec<_>>()[..] {
-        [Key::Message { from, to, word, lost: false }]
+        [RowKey::Message { from, to, word, lost: false }]
             if from.len() == 1 && to.len() == 1 && !rows.iter().any(is_in_flight) =>
         {
-            What::Message { from: from[0], to: to[0], label: format!("{word} ×{}", times()), part: Part::Whole }
+            RowKind::Message {
+                from: from[0],
+                to: to[0],
+                label: format!("{word} ×{}", times()),
+                part: MessagePart::Whole,
+            }
         }
-        [Key::Mark { lanes, text }] => {
-            let drawn = rows
-                .iter()
-                .find_map(|row| if let What::Mark { mark, tone, .. } = row.what { Some((mark, tone)) } else { None });
+        [RowKey::Mark { lanes, text }] => {
+            let drawn = rows.iter().find_map(|row| {
+                if let RowKind::Mark { mark, tone, .. } = row.what { Some((mark, tone)) } else { None }
+            });
             let (mark, tone) = drawn.expect("all rows that are no silence are marks");
-            What::Mark { lanes: lanes.clone(), mark, text: format!("{text} ×{}", times()), tone }
+            RowKind::Mark { lanes: lanes.clone(), mark, text: format!("{text} ×{}", times()), tone }
         }
-        [] => What::Silence { duration_us: at_us.1 - at_us.0 },
-        _ => What::Folded { text: summary(shown, rows, keys) },
+        [] => RowKind::Silence { duration_us: at_us.1 - at_us.0 },
+        _ => RowKind::Folded { text: summary_text(shown, rows, keys) },
     };
     Row {
         time_us: Some(at_us),
@@ -106,13 +113,13 @@ pub(super) fn in_short(shown: &Shown, rows: &[Row], keys: &[Key]) -> Row {
         messages: Vec::new(),
         is_life: false,
         is_timer: false,
-        is_in_short: true,
+        is_summary: true,
         lives: last.lives.clone(),
     }
 }
 
 /// How many things these rows show: a message is one, whichever of its ends are there.
-fn things(rows: &[&Row]) -> usize {
+fn item_count(rows: &[&Row]) -> usize {
     let mut messages: Vec<MessageId> = rows.iter().flat_map(|row| row.messages.iter().copied()).collect();
     messages.sort_unstable();
     messages.dedup();
@@ -121,14 +128,14 @@ fn things(rows: &[&Row]) -> usize {
 
 /// "append ×48 from n1 (2 lost); ok ×46; 3 more of other kinds": the commonest kinds, each once, and timers last.
 /// Notes that differ only in their numbers are of one kind.
-fn summary(shown: &Shown, rows: &[Row], keys: &[Key]) -> String {
+fn summary_text(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> String {
     let mut groups: BTreeMap<(bool, String), Group> = BTreeMap::new();
     for (first, (row, key)) in rows.iter().zip(keys).enumerate() {
         let (word, lanes) = match key {
-            Key::Silence => continue,
-            Key::World { text } => (text, &[][..]),
-            Key::Mark { lanes, text } => (text, &lanes[..]),
-            Key::Message { from, word, .. } => (word, &from[..]),
+            RowKey::Silence => continue,
+            RowKey::World { text } => (text, &[][..]),
+            RowKey::Mark { lanes, text } => (text, &lanes[..]),
+            RowKey::Message { from, word, .. } => (word, &from[..]),
         };
         // A message to oneself is drawn as a mark, but is of one kind with those to others.
         let is_message = !row.messages.is_empty();
@@ -139,11 +146,12 @@ fn summary(shown: &Shown, rows: &[Row], keys: &[Key]) -> String {
         group.rows.push(row);
     }
     let mut groups: Vec<Group> = groups.into_values().collect();
-    groups.sort_by_cached_key(|group| (group.rows[0].is_timer, Reverse(things(&group.rows)), group.first));
-    let others = groups.split_off(if groups.len() > NAMED + 1 { NAMED } else { groups.len() });
-    let others: usize = others.iter().map(|group| things(&group.rows)).sum();
-    let said = groups.iter().map(|group| group.said(shown));
-    said.chain((others > 0).then(|| format!("{} more of other kinds", thousands(others as u64))))
+    groups.sort_by_cached_key(|group| (group.rows[0].is_timer, Reverse(item_count(&group.rows)), group.first));
+    let others = groups.split_off(if groups.len() > MAX_NAMED_KINDS + 1 { MAX_NAMED_KINDS } else { groups.len() });
+    let others: usize = others.iter().map(|group| item_count(&group.rows)).sum();
+    let described = groups.iter().map(|group| group.describe(shown));
+    described
+        .chain((others > 0).then(|| format!("{} more of other kinds", thousands(others as u64))))
         .collect::<Vec<_>>()
         .join("; ")
 }
@@ -160,16 +168,16 @@ struct Group<'a> {
 }
 
 impl Group<'_> {
-    fn said(&self, shown: &Shown) -> String {
-        let (short, times) = (|text: &str| wrap(text, WORDS, 1).concat(), things(&self.rows));
-        let are_equal = || self.rows.iter().all(|row| text(row) == self.word);
+    fn describe(&self, shown: &Selection) -> String {
+        let (short, times) = (|text: &str| wrap(text, MAX_TEXT_WIDTH, 1).concat(), item_count(&self.rows));
+        let are_equal = || self.rows.iter().all(|row| row_text(row) == self.word);
         let what = match (times, self.is_message) {
-            (1, true) => short(text(self.rows[0])),
+            (1, true) => short(row_text(self.rows[0])),
             (1, false) => short(self.word),
             (_, false) if !are_equal() => format!("{} ×{times}", short(&pattern(self.word))),
             _ => format!("{} ×{times}", short(self.word)),
         };
-        let lost = match self.rows.iter().filter(|row| why_lost(row).is_some()).map(|row| row.messages.len()).sum() {
+        let lost = match self.rows.iter().filter(|row| loss_reason(row).is_some()).map(|row| row.messages.len()).sum() {
             0 => String::new(),
             lost if lost >= times => " (lost)".to_owned(),
             lost => format!(" ({lost} lost)"),
@@ -183,10 +191,13 @@ impl Group<'_> {
 }
 
 /// The label or the note of a row.
-pub(super) fn text(row: &Row) -> &str {
+pub(super) fn row_text(row: &Row) -> &str {
     match &row.what {
-        What::Message { label, .. } | What::Many { label, .. } => label,
-        What::Mark { text, .. } | What::World { text, .. } | What::Folded { text } | What::Repeat { text } => text,
-        What::Silence { .. } => "",
+        RowKind::Message { label, .. } | RowKind::Many { label, .. } => label,
+        RowKind::Mark { text, .. }
+        | RowKind::World { text, .. }
+        | RowKind::Folded { text }
+        | RowKind::Repeat { text } => text,
+        RowKind::Silence { .. } => "",
     }
 }

@@ -3,29 +3,29 @@
 use report::debug_text::{DebugStruct, is_name_char, scan};
 
 /// A value of at most this many characters is shown unchanged.
-const SHORT: usize = 40;
+const MAX_WHOLE_CHARS: usize = 40;
 
 /// Shortens a long struct to the fields in which it differs from the value `before`, without the names of nested
 /// fields: `{ accepted: Some(Ballot(1, n2)), .. }`.
-pub(super) fn brief(value: &str, before: Option<&str>) -> String {
-    if value.chars().count() <= SHORT {
+pub(super) fn abbreviate(value: &str, before: Option<&str>) -> String {
+    if value.chars().count() <= MAX_WHOLE_CHARS {
         return value.to_owned();
     }
     let Some(DebugStruct { name, fields: all, closing: "" }) = DebugStruct::parse(value) else {
         return without_field_names(value);
     };
     let old = before.and_then(DebugStruct::parse).filter(|old| old.name == name);
-    let is_news = |field: &&&str| old.as_ref().is_none_or(|old| old.lacks(field));
-    let mut told: Vec<String> = all.iter().filter(is_news).map(|field| without_field_names(field)).collect();
-    if told.is_empty() {
+    let has_changed = |field: &&&str| old.as_ref().is_none_or(|old| old.lacks(field));
+    let mut shown: Vec<String> = all.iter().filter(has_changed).map(|field| without_field_names(field)).collect();
+    if shown.is_empty() {
         return "the same again".to_owned();
     }
-    if told.len() < all.len() {
-        told.push("..".to_owned());
+    if shown.len() < all.len() {
+        shown.push("..".to_owned());
     }
     // The name may be that of a variant, so it is dropped only if it has not changed.
     let name = if old.is_some() { String::new() } else { format!("{name} ") };
-    format!("{name}{{ {} }}", told.join(", "))
+    format!("{name}{{ {} }}", shown.join(", "))
 }
 
 /// The text with the names of its own fields, if it is a struct, and of no others.
@@ -47,7 +47,7 @@ pub(super) fn compact(value: &str) -> String {
             }
             ',' if !is_quoted => items.push(std::mem::take(&mut item)),
             ')' | ']' | '}' if !is_quoted && !open.is_empty() => {
-                (items, item) = closed(open.pop().expect("one is open"), items, item);
+                (items, item) = close_bracket(open.pop().expect("one is open"), items, item);
                 item.push(letter);
             }
             _ => item.push(letter),
@@ -55,21 +55,27 @@ pub(super) fn compact(value: &str) -> String {
     }
     // A text that was cut leaves brackets open.
     while let Some(before) = open.pop() {
-        (items, item) = closed(before, items, item);
+        (items, item) = close_bracket(before, items, item);
     }
     items.push(item);
     items.join(",")
 }
 
 /// The items before a bracket, and the text up to its end.
-fn closed((outer, before): (Vec<String>, String), mut items: Vec<String>, last: String) -> (Vec<String>, String) {
+fn close_bracket(
+    (outer, before): (Vec<String>, String),
+    mut items: Vec<String>,
+    last: String,
+) -> (Vec<String>, String) {
     items.push(last);
     let is_a_list = before.ends_with('[');
-    let told = |same: &[String]| match same {
-        [first, _, ..] if is_a_list && same.len() * first.len() > SHORT / 2 => format!("{first} ×{}", same.len()),
+    let shown = |same: &[String]| match same {
+        [first, _, ..] if is_a_list && same.len() * first.len() > MAX_WHOLE_CHARS / 2 => {
+            format!("{first} ×{}", same.len())
+        }
         _ => same.join(","),
     };
-    let items: Vec<String> = items.chunk_by(|one, next| one.trim_start() == next.trim_start()).map(told).collect();
+    let items: Vec<String> = items.chunk_by(|one, next| one.trim_start() == next.trim_start()).map(shown).collect();
     (outer, before + &items.join(","))
 }
 
@@ -114,13 +120,13 @@ mod tests {
     #[test]
     fn what_is_in_a_string_or_a_map_stays() {
         let value = r#"Some(Entry { text: "a { b: \", c: 1 }", seen: {n1: At { ms: 1 }, n2: At { ms: 2 }} })"#;
-        assert_eq!(brief(value, None), r#"Some(Entry("a { b: \", c: 1 }", {n1: At(1), n2: At(2)}))"#);
+        assert_eq!(abbreviate(value, None), r#"Some(Entry("a { b: \", c: 1 }", {n1: At(1), n2: At(2)}))"#);
     }
 
     #[test]
     fn a_value_whose_end_is_not_known_is_never_said_to_be_the_same() {
         let value = "State { term: 3, entries: [10, 11, 12, 13, 14, 15, 1…";
-        assert_eq!(brief(value, Some(value)), "{ entries: [10, 11, 12, 13, 14, 15, 1…, .. }");
+        assert_eq!(abbreviate(value, Some(value)), "{ entries: [10, 11, 12, 13, 14, 15, 1…, .. }");
     }
 
     #[test]

@@ -11,22 +11,22 @@ use sim::inspect::{Change, Changed};
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, Life, NodeId, Tone, Trace};
 
-use super::cut::message_of;
-use super::values::brief;
+use super::selection::message_of;
+use super::values::abbreviate;
 use super::view::View;
-use crate::canvas::cut;
-use crate::disks::{self, Followed};
+use crate::canvas::truncate;
+use crate::disks::{self, DiskTracker};
 use crate::explain::plural;
 
 /// How many of the last crashes are explained, and by how many remarks each, besides the last write that it lost.
-const CRASHES: usize = 3;
+const MAX_CRASHES: usize = 3;
 const BEFORE_A_CRASH: usize = 2;
 /// Writes within this many events before the focus are shown.
 const BEFORE_THE_FOCUS: u32 = 6;
 /// How many things a remark names, and in how many characters each; a single thing may have more.
-const NAMED: usize = 3;
-const WORDS: usize = 60;
-const WORDS_ALONE: usize = 100;
+const MAX_NAMED: usize = 3;
+const MAX_CHARS_EACH: usize = 60;
+const MAX_CHARS_ALONE: usize = 100;
 
 /// What a node does to its disk between two events.
 struct Remark {
@@ -48,7 +48,7 @@ struct Crash {
 /// A disk, and the indices of the remarks on it.
 #[derive(Default)]
 struct Node {
-    disk: Followed,
+    disk: DiskTracker,
     /// The remarks since the last crash.
     remarks: Vec<usize>,
     /// A remark's index for each write that is not synced.
@@ -56,25 +56,25 @@ struct Node {
 }
 
 /// The trace with remarks on disks, and the view of it; `None` where disks don't matter.
-pub(super) fn remarked(trace: &Trace, view: &View) -> Option<(Trace, View)> {
+pub(super) fn with_disk_remarks(trace: &Trace, view: &View) -> Option<(Trace, View)> {
     let changes =
         || trace.inspection.changes.iter().filter(|change| view.focus.is_none() || change.after <= view.focus);
     let crashes = changes().any(|change| matches!(change.what, Changed::Crashed { .. }));
     if !crashes || !trace.inspection.changes.iter().any(|change| matches!(change.what, Changed::Wrote(_))) {
         return None;
     }
-    let (remarks, mut crashes) = follow(changes());
+    let (remarks, mut crashes) = collect_remarks(changes());
     let mut chosen: BTreeSet<usize> = (0..remarks.len()).collect();
     if view.max_rows != usize::MAX {
         let end = view.focus.map_or(trace.len(), |focus| focus.0);
-        crashes.drain(..crashes.len().saturating_sub(CRASHES));
+        crashes.drain(..crashes.len().saturating_sub(MAX_CRASHES));
         chosen.retain(|place| remarks[*place].after.0 + BEFORE_THE_FOCUS >= end);
         chosen.extend(crashes.iter().flat_map(|crash| &crash.remarks));
     }
-    Some(inserted(trace, view, chosen.into_iter().map(|place| &remarks[place]), &crashes))
+    Some(insert_remarks(trace, view, chosen.into_iter().map(|place| &remarks[place]), &crashes))
 }
 
-fn follow<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark>, Vec<Crash>) {
+fn collect_remarks<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark>, Vec<Crash>) {
     let is_of_a_disk =
         |change: &&Change| matches!(change.what, Changed::Wrote(_) | Changed::Synced | Changed::Crashed { .. });
     let changes: Vec<&Change> = changes.filter(is_of_a_disk).collect();
@@ -84,8 +84,12 @@ fn follow<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark>, Vec<Cr
         let node = nodes.entry(together[0].node).or_default();
         let (place, mut done) = (remarks.len(), Vec::new());
         for change in together {
-            let words = if let Changed::Wrote(write) = &change.what { told(write, &node.disk) } else { String::new() };
-            node.disk.follow(&change.what);
+            let words = if let Changed::Wrote(write) = &change.what {
+                describe_change(write, &node.disk)
+            } else {
+                String::new()
+            };
+            node.disk.apply(&change.what);
             match (&change.what, change.after) {
                 // A first boot is not shown in a diagram.
                 (_, None) => {}
@@ -99,7 +103,7 @@ fn follow<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark>, Vec<Cr
         }
         if let (Some(after), false) = (together[0].after, done.is_empty()) {
             node.remarks.push(place);
-            remarks.push(Remark { after, node: together[0].node, text: said(&done), is_lost: false });
+            remarks.push(Remark { after, node: together[0].node, text: describe_writes(&done), is_lost: false });
         }
     }
     (remarks, crashes)
@@ -112,28 +116,32 @@ impl Node {
         let remarks = self.remarks.iter().rev().take(BEFORE_A_CRASH).chain(lost.last()).copied().collect();
         self.remarks.clear();
         self.unsynced.clear();
-        Crash { event, remarks, left: contents(self.disk.disk.durable()) }
+        Crash { event, remarks, left: describe_contents(self.disk.disk.durable()) }
     }
 }
 
 /// What a write changes on this disk.
-fn told(write: &Write, disk: &Followed) -> String {
+fn describe_change(write: &Write, disk: &DiskTracker) -> String {
     match write {
-        Write::Put { name, bytes } => format!("writes {name} = {}", brief(disks::words(bytes), disk.value(name))),
-        Write::Append { log, bytes } => format!("appends to {log}: {}", brief(disks::words(bytes), None)),
-        Write::Keep { log, from: 0, to } if disk.records(log) <= *to => format!("truncates {log}, which drops nothing"),
-        _ => disks::said(write),
+        Write::Put { name, bytes } => {
+            format!("writes {name} = {}", abbreviate(disks::value_text(bytes), disk.value(name)))
+        }
+        Write::Append { log, bytes } => format!("appends to {log}: {}", abbreviate(disks::value_text(bytes), None)),
+        Write::Keep { log, from: 0, to } if disk.record_count(log) <= *to => {
+            format!("truncates {log}, which drops nothing")
+        }
+        _ => disks::describe_write(write),
     }
 }
 
 /// Describes writes (each with the name of its target and its text) and syncs (each a `None`): "writes term = 3;
 /// syncs".
-fn said(done: &[Option<(&str, String)>]) -> String {
+fn describe_writes(done: &[Option<(&str, String)>]) -> String {
     let unsynced = done.iter().rev().take_while(|write| write.is_some()).count();
     let writes = done.iter().flatten().count();
-    if done.len() <= NAMED {
+    if done.len() <= MAX_NAMED {
         let one = |write: &Option<(&str, String)>| {
-            write.as_ref().map_or_else(|| "syncs".to_owned(), |(_, words)| cut(words, room(writes)))
+            write.as_ref().map_or_else(|| "syncs".to_owned(), |(_, words)| truncate(words, width_for_each(writes)))
         };
         return done.iter().map(one).collect::<Vec<_>>().join("; ") + if unsynced > 0 { "; no sync yet" } else { "" };
     }
@@ -143,32 +151,33 @@ fn said(done: &[Option<(&str, String)>]) -> String {
         _ if unsynced == writes => "no sync yet".to_owned(),
         _ => format!("no sync yet for the last {unsynced}"),
     };
-    format!("makes {} to {}; {end}", plural(writes as u64, "write"), some(names.into_iter().map(str::to_owned)))
+    format!("makes {} to {}; {end}", plural(writes as u64, "write"), join_first(names.into_iter().map(str::to_owned)))
 }
 
 /// "term = 3, 2 records in log".
-fn contents(image: &Image) -> String {
-    let values = image.named_values().map(|(name, bytes)| format!("{name} = {}", brief(disks::words(bytes), None)));
+fn describe_contents(image: &Image) -> String {
+    let values =
+        image.named_values().map(|(name, bytes)| format!("{name} = {}", abbreviate(disks::value_text(bytes), None)));
     let logs = image.log_names().map(|log| {
         let torn = image.records(log).iter().filter(|record| record.is_none()).count();
         let torn = if torn > 0 { format!(" ({torn} torn)") } else { String::new() };
         format!("{}{torn} in {log}", plural(image.records(log).len() as u64, "record"))
     });
-    Some(some(values.chain(logs))).filter(|all| !all.is_empty()).unwrap_or_else(|| "nothing".to_owned())
+    Some(join_first(values.chain(logs))).filter(|all| !all.is_empty()).unwrap_or_else(|| "nothing".to_owned())
 }
 
-fn some(things: impl Iterator<Item = String>) -> String {
-    let things: Vec<String> = things.take(NAMED + 1).collect();
-    let named = things.iter().take(NAMED).map(|thing| cut(thing, room(things.len())));
-    named.chain((things.len() > NAMED).then(|| "…".to_owned())).collect::<Vec<_>>().join(", ")
+fn join_first(things: impl Iterator<Item = String>) -> String {
+    let things: Vec<String> = things.take(MAX_NAMED + 1).collect();
+    let named = things.iter().take(MAX_NAMED).map(|thing| truncate(thing, width_for_each(things.len())));
+    named.chain((things.len() > MAX_NAMED).then(|| "…".to_owned())).collect::<Vec<_>>().join(", ")
 }
 
 /// How many characters each of this many things may take.
-fn room(things: usize) -> usize {
-    if things == 1 { WORDS_ALONE } else { WORDS }
+fn width_for_each(things: usize) -> usize {
+    if things == 1 { MAX_CHARS_ALONE } else { MAX_CHARS_EACH }
 }
 
-fn inserted<'a>(
+fn insert_remarks<'a>(
     trace: &Trace,
     view: &View,
     remarks: impl Iterator<Item = &'a Remark>,
@@ -186,7 +195,7 @@ fn inserted<'a>(
             });
         boot.into_iter().for_each(|text| *text += &format!(", finds on its disk: {left}"));
     }
-    let mut notes: Vec<(usize, Event)> = remarks.map(|remark| note(trace, remark)).collect();
+    let mut notes: Vec<(usize, Event)> = remarks.map(|remark| remark_event(trace, remark)).collect();
     notes.sort_by_key(|(before, _)| *before);
     let moved = |id: &EventId| EventId(id.0 + notes.partition_point(|(before, _)| *before <= id.0 as usize) as u32);
     let view = View {
@@ -207,7 +216,7 @@ fn inserted<'a>(
 }
 
 /// A remark as an event, and the index of the event that it precedes. A message that ends at once keeps its one row.
-fn note(trace: &Trace, remark: &Remark) -> (usize, Event) {
+fn remark_event(trace: &Trace, remark: &Remark) -> (usize, Event) {
     let after = remark.after.0 as usize;
     let Event { at_us, kind, .. } = &trace.events[after];
     let ends_it = |next: &Event| {
@@ -251,7 +260,7 @@ mod tests {
     fn timers_move_with_their_events_when_remarks_are_inserted() {
         let mut trace = voting();
         let timer = trace.timer_fired(1_000_000, Lane(0), "Retry");
-        let (copy, view) = remarked(&trace, &View::of(timer)).expect("a node has crashed");
+        let (copy, view) = with_disk_remarks(&trace, &View::of(timer)).expect("a node has crashed");
         assert!(view.focus > Some(timer));
         assert_eq!(copy.timer_events.last().copied(), view.focus);
     }
@@ -261,7 +270,7 @@ mod tests {
         let change =
             |(event, write)| Change { after: Some(EventId(event)), node: NodeId::new(0), what: Changed::Wrote(write) };
         let changes: Vec<Change> = (0..).zip(writes).map(change).collect();
-        follow(changes.iter()).0.into_iter().map(|remark| remark.text.replace("; no sync yet", "")).collect()
+        collect_remarks(changes.iter()).0.into_iter().map(|remark| remark.text.replace("; no sync yet", "")).collect()
     }
 
     #[test]
@@ -292,6 +301,6 @@ mod tests {
 
     #[test]
     fn before_any_crash_a_diagram_says_nothing_of_disks() {
-        assert!(remarked(&voting(), &View::of(EventId(4))).is_none());
+        assert!(with_disk_remarks(&voting(), &View::of(EventId(4))).is_none());
     }
 }

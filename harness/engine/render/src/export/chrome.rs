@@ -12,8 +12,8 @@ use serde::Serialize;
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, Life, Tone, Trace};
 
-use crate::diagram::cut::down_at_first;
-use crate::run::{Run, numbered};
+use crate::diagram::selection::down_at_first;
+use crate::run::{IndexedTrace, numbered};
 
 /// The longest slice that stands for an instant, in nanoseconds.
 const SLICE_NS: u64 = 100_000;
@@ -27,14 +27,14 @@ const LIVES: u32 = 2;
 
 /// The trace as JSON that Perfetto and `chrome://tracing` open.
 pub fn chrome_trace(trace: &Trace) -> String {
-    let run = Run::of(trace);
-    let places = places(trace);
-    let end_ns = places.last().map_or(0, |place| place.at_ns + place.length_ns);
-    let mut entries = names(trace);
+    let run = IndexedTrace::of(trace);
+    let positions = positions(trace);
+    let end_ns = positions.last().map_or(0, |place| place.at_ns + place.length_ns);
+    let mut entries = metadata_entries(trace);
     for (id, event) in numbered(trace) {
-        what_happens(&run, &places, id, event, &mut entries);
+        add_event_entries(&run, &positions, id, event, &mut entries);
     }
-    entries.extend(lives(trace, &places, end_ns));
+    entries.extend(outage_slices(trace, &positions, end_ns));
     let mut out = String::from("{\"displayTimeUnit\":\"ms\",\"traceEvents\":[");
     for (nth, entry) in entries.iter().enumerate() {
         out.push_str(if nth == 0 { "\n" } else { ",\n" });
@@ -84,14 +84,14 @@ enum Args<'a> {
 
 /// Where an event is drawn.
 #[derive(Clone, Copy)]
-struct Place {
+struct Position {
     at_ns: u64,
     length_ns: u64,
 }
 
 /// Positions for the events, in their order and without overlap.
-fn places(trace: &Trace) -> Vec<Place> {
-    let mut places = Vec::with_capacity(trace.events.len());
+fn positions(trace: &Trace) -> Vec<Position> {
+    let mut positions = Vec::with_capacity(trace.events.len());
     let mut free_ns = 0;
     let mut rest = trace.events.as_slice();
     while let [event, ..] = rest {
@@ -102,14 +102,14 @@ fn places(trace: &Trace) -> Vec<Place> {
         // If an instant has more events than there are nanoseconds until the next one, the later events are pushed back
         // a little.
         let from_ns = free_ns.max(event.at_us * 1000);
-        places.extend((0..together as u64).map(|nth| Place { at_ns: from_ns + nth * length_ns, length_ns }));
+        positions.extend((0..together as u64).map(|nth| Position { at_ns: from_ns + nth * length_ns, length_ns }));
         free_ns = from_ns + together as u64 * length_ns;
         rest = &rest[together..];
     }
-    places
+    positions
 }
 
-fn process(lane: Lane) -> usize {
+fn process_id(lane: Lane) -> usize {
     if lane == Lane::WORLD { WORLD } else { usize::from(lane.0) + 1 }
 }
 
@@ -118,7 +118,7 @@ fn us(ns: u64) -> f64 {
 }
 
 /// What the processes and threads are called, and their order.
-fn names(trace: &Trace) -> Vec<Entry<'_>> {
+fn metadata_entries(trace: &Trace) -> Vec<Entry<'_>> {
     fn meta<'a>(name: &'static str, pid: usize, tid: u32, args: Args<'a>) -> Entry<'a> {
         Entry { ph: "M", name: name.into(), pid, tid, args: Some(args), ..Entry::default() }
     }
@@ -129,7 +129,7 @@ fn names(trace: &Trace) -> Vec<Entry<'_>> {
         names.push(meta("process_name", pid, EVENTS, Args::Name { name }));
         names.push(meta("process_sort_index", pid, EVENTS, Args::Order { sort_index: pid }));
         names.push(meta("thread_name", pid, EVENTS, Args::Name { name: "events" }));
-        let lives = |event: &Event| process(event.lane) == pid && matches!(event.kind, Kind::Life { .. });
+        let lives = |event: &Event| process_id(event.lane) == pid && matches!(event.kind, Kind::Life { .. });
         if trace.events.iter().any(lives) {
             names.push(meta("thread_name", pid, LIVES, Args::Name { name: "down or paused" }));
         }
@@ -137,12 +137,18 @@ fn names(trace: &Trace) -> Vec<Entry<'_>> {
     names
 }
 
-fn what_happens<'a>(run: &Run<'a>, places: &[Place], id: EventId, event: &'a Event, entries: &mut Vec<Entry<'a>>) {
-    let place = places[id.0 as usize];
+fn add_event_entries<'a>(
+    run: &IndexedTrace<'a>,
+    positions: &[Position],
+    id: EventId,
+    event: &'a Event,
+    entries: &mut Vec<Entry<'a>>,
+) {
+    let place = positions[id.0 as usize];
     let at = |ph, cat, name: Cow<'a, str>| Entry {
         ph,
         name,
-        pid: process(event.lane),
+        pid: process_id(event.lane),
         tid: EVENTS,
         cat: Some(cat),
         ts: Some(us(place.at_ns)),
@@ -167,11 +173,11 @@ fn what_happens<'a>(run: &Run<'a>, places: &[Place], id: EventId, event: &'a Eve
             entries.push(slice(sending.label, Args::Received { message: message.0, from }));
             // An arrow for each arrival: a message may arrive more than once, an arrow ends only once.
             let end = |ph| Entry { id: Some(id.0), ..at(ph, "message", sending.label.into()) };
-            let left_at = us(places[sending.id.0 as usize].at_ns);
-            entries.push(Entry { pid: process(sending.from), ts: Some(left_at), ..end("s") });
+            let left_at = us(positions[sending.id.0 as usize].at_ns);
+            entries.push(Entry { pid: process_id(sending.from), ts: Some(left_at), ..end("s") });
             entries.push(Entry { bp: Some("e"), ..end("f") });
         }
-        Kind::Lost { .. } => entries.push(instant(run.said(event).into(), "lost", "t")),
+        Kind::Lost { .. } => entries.push(instant(run.describe(event).into(), "lost", "t")),
         Kind::Note { text, tone } => entries.push(instant(text.into(), category(*tone), "t")),
         Kind::Life { text, .. } => entries.push(instant(text.into(), "life", "p")),
         Kind::World { text, tone } => entries.push(instant(text.into(), category(*tone), "g")),
@@ -188,14 +194,14 @@ fn category(tone: Tone) -> &'static str {
 }
 
 /// A slice for each time that a lane was down or paused.
-fn lives(trace: &Trace, places: &[Place], end_ns: u64) -> Vec<Entry<'static>> {
-    let slice = |span: Lasting| {
-        let at_ns = |id: Option<EventId>, otherwise_ns| id.map_or(otherwise_ns, |id| places[id.0 as usize].at_ns);
+fn outage_slices(trace: &Trace, positions: &[Position], end_ns: u64) -> Vec<Entry<'static>> {
+    let slice = |span: Outage| {
+        let at_ns = |id: Option<EventId>, otherwise_ns| id.map_or(otherwise_ns, |id| positions[id.0 as usize].at_ns);
         let (from_ns, to_ns) = (at_ns(span.from, 0), at_ns(span.to, end_ns));
         Entry {
             ph: "X",
             name: if span.state == Life::Down { "down" } else { "paused" }.into(),
-            pid: process(span.lane),
+            pid: process_id(span.lane),
             tid: LIVES,
             cat: Some("life"),
             ts: Some(us(from_ns)),
@@ -203,12 +209,12 @@ fn lives(trace: &Trace, places: &[Place], end_ns: u64) -> Vec<Entry<'static>> {
             ..Entry::default()
         }
     };
-    spans(trace).into_iter().map(slice).collect()
+    outages(trace).into_iter().map(slice).collect()
 }
 
 /// A time during which a lane was down or paused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Lasting {
+pub(crate) struct Outage {
     pub lane: Lane,
     /// [`Life::Down`] or [`Life::Paused`].
     pub state: Life,
@@ -219,18 +225,18 @@ pub(crate) struct Lasting {
 }
 
 /// The times during which lanes were down or paused. A lane whose first life event is a boot was down before.
-pub(crate) fn spans(trace: &Trace) -> Vec<Lasting> {
+pub(crate) fn outages(trace: &Trace) -> Vec<Outage> {
     let down_at_first = down_at_first(trace);
     let mut spans = Vec::new();
-    let mut open: Vec<Option<Option<Lasting>>> = vec![None; trace.lanes.len()];
+    let mut open: Vec<Option<Option<Outage>>> = vec![None; trace.lanes.len()];
     for (id, event) in numbered(trace) {
         let Kind::Life { state, .. } = event.kind else { continue };
         let lane = event.lane;
         let before = open[usize::from(lane.0)].unwrap_or_else(|| {
-            down_at_first.contains(&lane).then_some(Lasting { lane, state: Life::Down, from: None, to: None })
+            down_at_first.contains(&lane).then_some(Outage { lane, state: Life::Down, from: None, to: None })
         });
-        spans.extend(before.filter(|_| event.at_us > 0).map(|span| Lasting { to: Some(id), ..span }));
-        let next = (state != Life::Up).then_some(Lasting { lane, state, from: Some(id), to: None });
+        spans.extend(before.filter(|_| event.at_us > 0).map(|span| Outage { to: Some(id), ..span }));
+        let next = (state != Life::Up).then_some(Outage { lane, state, from: Some(id), to: None });
         open[usize::from(lane.0)] = Some(next);
     }
     spans.extend(open.into_iter().flatten().flatten());

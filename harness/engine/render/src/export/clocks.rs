@@ -32,7 +32,7 @@ impl PartialOrd for Clock {
 }
 
 /// The entry of a lane in every clock of a trace; the world's comes last.
-pub(crate) fn entry_of(trace: &Trace, lane: Lane) -> usize {
+pub(crate) fn clock_index(trace: &Trace, lane: Lane) -> usize {
     if lane == Lane::WORLD { trace.lanes.len() } else { usize::from(lane.0) }
 }
 
@@ -43,7 +43,7 @@ pub fn clocks(trace: &Trace) -> Vec<Clock> {
     let mut now = vec![Clock(vec![0; trace.lanes.len() + 1]); trace.lanes.len() + 1];
     let mut sent: BTreeMap<MessageId, Clock> = BTreeMap::new();
     let clock = |event: &sim::trace::Event| {
-        let entry = entry_of(trace, event.lane);
+        let entry = clock_index(trace, event.lane);
         let here = &mut now[entry];
         here.0[entry] += 1;
         match &event.kind {
@@ -105,7 +105,7 @@ mod tests {
         let (trace, _) = cluster(5);
         let mut seen = vec![0; trace.lanes.len() + 1];
         for (event, clock) in trace.events.iter().zip(clocks(&trace)) {
-            let entry = entry_of(&trace, event.lane);
+            let entry = clock_index(&trace, event.lane);
             seen[entry] += 1;
             assert_eq!(clock.0[entry], seen[entry]);
         }

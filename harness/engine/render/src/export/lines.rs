@@ -11,7 +11,7 @@
 //! | `label` | `send`, `receive`, `lost` | what it says |
 //! | `why` | `lost` | why it never arrives |
 //! | `text` | `note`, `life`, `world` | what happens, in words |
-//! | `tone` | `note`, `world` | `plain`, `good`, `fault` or `bad` (the breach of a promise) |
+//! | `tone` | `note`, `world` | `plain`, `good`, `fault` or `bad` (the violation of a promise) |
 //! | `state` | `life` | `up`, `down` or `paused`, from here on |
 //!
 //! Fields stay what they are; new ones may be added. `from`, `to` and `label` are repeated at the ends of a message, so
@@ -21,7 +21,7 @@ use serde::Serialize;
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, Life, MessageId, Tone, Trace};
 
-use crate::run::{Run, numbered};
+use crate::run::{IndexedTrace, numbered};
 
 #[derive(Serialize, Default)]
 struct Line<'a> {
@@ -50,12 +50,12 @@ struct Line<'a> {
 
 /// The trace as JSON lines. The module's documentation describes the fields.
 pub fn json_lines(trace: &Trace) -> String {
-    let run = Run::of(trace);
+    let run = IndexedTrace::of(trace);
     let line = |(id, event)| serde_json::to_string(&line(&run, id, event)).expect("a line has only string keys") + "\n";
     numbered(trace).map(line).collect()
 }
 
-fn line<'a>(run: &Run<'a>, id: EventId, event: &'a Event) -> Line<'a> {
+fn line<'a>(run: &IndexedTrace<'a>, id: EventId, event: &'a Event) -> Line<'a> {
     let lane = (event.lane != Lane::WORLD).then(|| run.name(event.lane));
     let base = |kind| Line { id: id.0, at_us: event.at_us, kind, lane, ..Line::default() };
     let of_message = |kind, message: MessageId| {

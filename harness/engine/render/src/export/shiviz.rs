@@ -13,10 +13,10 @@ use std::fmt::Write as _;
 use serde_json::Value;
 use sim::Trace;
 
-use super::clocks::{clocks, entry_of};
+use super::clocks::{clock_index, clocks};
 use super::lines::one_line;
 use crate::explain::ms_of_us;
-use crate::run::Run;
+use crate::run::IndexedTrace;
 
 /// The expression with which ShiViz parses an event.
 const PARSER: &str = r"(?<event>.*)\n(?<host>\S*) (?<clock>{.*})";
@@ -26,13 +26,13 @@ const WORLD: &str = "network";
 
 /// The trace as a log that ShiViz opens.
 pub fn shiviz(trace: &Trace) -> String {
-    let run = Run::of(trace);
+    let run = IndexedTrace::of(trace);
     let hosts = hosts(trace);
     let quoted: Vec<String> = hosts.iter().map(|host| Value::from(host.as_str()).to_string()).collect();
     let mut log = format!("{PARSER}\n\n");
     for (event, clock) in trace.events.iter().zip(clocks(trace)) {
-        let host = &hosts[entry_of(trace, event.lane)];
-        let _ = write!(log, "{} ms {}\n{host} ", ms_of_us(event.at_us), one_line(&run.said(event)));
+        let host = &hosts[clock_index(trace, event.lane)];
+        let _ = write!(log, "{} ms {}\n{host} ", ms_of_us(event.at_us), one_line(&run.describe(event)));
         // Written here, entry by entry: there are as many as events times lanes.
         let mut opening = '{';
         for (host, count) in quoted.iter().zip(&clock.0).filter(|(_, count)| **count > 0) {

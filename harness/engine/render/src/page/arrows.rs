@@ -4,16 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim::{EventId, Kind, MessageId};
 
-use super::labels::{Label, Taken};
-use super::place::{Places, Shown};
-use super::way::{End, Way};
-use crate::diagram::cut::{handled, message_of};
+use super::labels::{Label, OccupiedAreas};
+use super::layout::{Layout, ShownEvent};
+use super::route::{End, Route};
+use crate::diagram::selection::{handled_arrival, message_of};
 use crate::export::one_line;
-use crate::run::{Run, numbered};
+use crate::run::{IndexedTrace, numbered};
 
 /// A message from its sending to one of its ends.
 pub(super) struct Arrow {
-    pub way: Way,
+    pub route: Route,
     /// The label; `None` where there is no room for one.
     pub label: Option<Label>,
     pub is_decisive: bool,
@@ -24,11 +24,11 @@ pub(super) struct Arrow {
 /// The arrows that begin at each event. All lines are placed before any label. Labels are placed in order of
 /// importance: those that `decide`, those of the events that led there, then the rest.
 pub(super) fn arrows(
-    run: &Run,
-    places: &Places,
-    shown: &[Shown],
+    run: &IndexedTrace,
+    layout: &Layout,
+    shown: &[ShownEvent],
     decide: &[EventId],
-    taken: &mut Taken,
+    occupied: &mut OccupiedAreas,
 ) -> BTreeMap<EventId, Vec<Arrow>> {
     let ends = ends(run);
     let decisive: BTreeSet<MessageId> = decide.iter().filter_map(|event| decisive(run, *event)).collect();
@@ -43,34 +43,34 @@ pub(super) fn arrows(
                 Some((_, Kind::Lost { why, .. })) => (*to, format!("{label}{again} ✕ {why}")),
                 arrival => (arrival.map_or(*to, |(lane, _)| lane), format!("{label}{again}")),
             };
-            let way = Way::of((places.x(one.event.lane), places.y[&one.id]), to, *end, places);
-            taken.mark(way.strip());
-            way.cross().into_iter().for_each(|cross| taken.mark(cross));
+            let route = Route::of((layout.x(one.event.lane), layout.y[&one.id]), to, *end, layout);
+            occupied.mark(route.strip());
+            route.cross().into_iter().for_each(|cross| occupied.mark(cross));
             let (is_decisive, is_in_past) = (decisive.contains(message), one.in_past);
-            arrows.entry(one.id).or_default().push(Arrow { way, label: None, is_decisive, text, is_in_past });
+            arrows.entry(one.id).or_default().push(Arrow { route, label: None, is_decisive, text, is_in_past });
         }
     }
     let mut by_worth: Vec<&mut Arrow> = arrows.values_mut().flatten().rev().collect();
     by_worth.sort_by_key(|arrow| (!arrow.is_decisive, !arrow.is_in_past));
     for arrow in by_worth {
-        arrow.label = taken.label(&arrow.way, &one_line(&arrow.text), arrow.is_decisive, places);
+        arrow.label = occupied.label(&arrow.route, &one_line(&arrow.text), arrow.is_decisive, layout);
     }
     arrows
 }
 
 /// The message that an event is about, or that its lane was handling; else the last that was lost on its way there.
-fn decisive(run: &Run, id: EventId) -> Option<MessageId> {
+fn decisive(run: &IndexedTrace, id: EventId) -> Option<MessageId> {
     let (event, before) = run.trace.events[..=id.0 as usize].split_last()?;
     let lost = before.iter().rev().filter(|other| matches!(other.kind, Kind::Lost { .. }));
     let is_for_it = |message: &MessageId| run.sending(*message).is_some_and(|sending| sending.to == event.lane);
     let missed = || lost.filter_map(|other| message_of(&other.kind)).find(is_for_it);
     message_of(&event.kind)
-        .or_else(|| message_of(&run.trace.events[handled(run.trace, id)?.0 as usize].kind))
+        .or_else(|| message_of(&run.trace.events[handled_arrival(run.trace, id)?.0 as usize].kind))
         .or_else(missed)
 }
 
 /// How each message ended; one that arrived more than once has as many ends.
-fn ends(run: &Run) -> BTreeMap<MessageId, Vec<End>> {
+fn ends(run: &IndexedTrace) -> BTreeMap<MessageId, Vec<End>> {
     let mut ends: BTreeMap<MessageId, Vec<End>> = BTreeMap::new();
     for (id, event) in numbered(run.trace) {
         match &event.kind {

@@ -12,36 +12,43 @@ use sim::{EventId, Kind, Lane, Life, Tone};
 use super::Story;
 use super::arrows::{Arrow, arrows};
 use super::html::escape;
-use super::labels::{Taken, clearest};
-use super::place::{GUTTER, LINE, Places, Shown, chars, px};
+use super::labels::{OccupiedAreas, least_crossed_x};
+use super::layout::{GUTTER, LINE, Layout, ShownEvent, chars, px};
+use super::route::{End, Route};
 use super::strip::Strip;
-use super::way::{End, Way};
-use crate::canvas::cut;
+use crate::canvas::truncate;
 use crate::explain::ms_of_us;
-use crate::export::{Lasting, one_line, spans};
-use crate::run::Run;
+use crate::export::{Outage, one_line, outages};
+use crate::run::IndexedTrace;
 
 /// The maximum length of a text in a title.
 const TITLE: usize = 240;
 
 /// The names of the lanes, then the run.
-pub(super) fn svg(run: &Run, places: &Places, shown: &[Shown], story: &Story, id: &str) -> String {
-    let mut drawing =
-        Drawing { run, places, focus: story.focus, id, taken: Taken::default(), lines: Vec::new(), out: String::new() };
-    let (width, height) = (places.width, places.height);
-    let (names, stops) = (names(run, places), stops(places, shown));
+pub(super) fn svg(run: &IndexedTrace, layout: &Layout, shown: &[ShownEvent], story: &Story, id: &str) -> String {
+    let mut drawing = Drawing {
+        run,
+        layout,
+        focus: story.focus,
+        id,
+        occupied: OccupiedAreas::default(),
+        lines: Vec::new(),
+        out: String::new(),
+    };
+    let (width, height) = (layout.width, layout.height);
+    let (names, slider_stops) = (names(run, layout), slider_stops(layout, shown));
     let _ = write!(
         drawing.out,
         "<svg class=\"names\" width=\"{width}\" height=\"34\">{names}</svg>\n<svg width=\"{width}\" height=\"{height}\" \
-         role=\"img\" aria-label=\"space-time diagram\" data-places=\"{stops}\">\n"
+         role=\"img\" aria-label=\"space-time diagram\" data-places=\"{slider_stops}\">\n"
     );
-    drawing.ground(shown);
+    drawing.background(shown);
     for one in shown {
-        drawing.keep_room_for_text(one);
+        drawing.reserve_text_area(one);
     }
     let decide: Vec<EventId> = story.focus.iter().chain(story.because).copied().collect();
-    let arrows = arrows(run, places, shown, &decide, &mut drawing.taken);
-    drawing.lines = arrows.values().flatten().map(|arrow| arrow.way.strip()).collect();
+    let arrows = arrows(run, layout, shown, &decide, &mut drawing.occupied);
+    drawing.lines = arrows.values().flatten().map(|arrow| arrow.route.strip()).collect();
     for one in shown {
         drawing.event(one, arrows.get(&one.id).map_or(&[], Vec::as_slice));
     }
@@ -50,31 +57,31 @@ pub(super) fn svg(run: &Run, places: &Places, shown: &[Shown], story: &Story, id
 }
 
 /// The position of each event, for the slider: its number, then x and y.
-fn stops(places: &Places, shown: &[Shown]) -> String {
-    let stop = |one: &Shown| {
-        let x = if one.event.lane == Lane::WORLD { GUTTER } else { places.x(one.event.lane) };
-        format!("{} {x} {}", one.id.0, places.y[&one.id])
+fn slider_stops(layout: &Layout, shown: &[ShownEvent]) -> String {
+    let stop = |one: &ShownEvent| {
+        let x = if one.event.lane == Lane::WORLD { GUTTER } else { layout.x(one.event.lane) };
+        format!("{} {x} {}", one.id.0, layout.y[&one.id])
     };
     shown.iter().map(stop).collect::<Vec<_>>().join(",")
 }
 
-fn names(run: &Run, places: &Places) -> String {
+fn names(run: &IndexedTrace, layout: &Layout) -> String {
     let mut out = format!("<text class=\"t\" x=\"{}\" y=\"22\">ms</text>", GUTTER - 12);
-    for (lane, x) in &places.lanes {
+    for (lane, x) in &layout.lanes {
         let name = run.name(*lane);
-        let short = escape(&cut(&one_line(name), chars(places.pitch - 8)));
+        let short = escape(&truncate(&one_line(name), chars(layout.pitch - 8)));
         let _ = write!(out, "<text class=\"n\" x=\"{}\" y=\"22\">{short}<title>{}</title></text>", x - 6, escape(name));
     }
     out
 }
 
 struct Drawing<'a> {
-    run: &'a Run<'a>,
-    places: &'a Places,
+    run: &'a IndexedTrace<'a>,
+    layout: &'a Layout,
     focus: Option<EventId>,
     /// Distinguishes the views of a page.
     id: &'a str,
-    taken: Taken,
+    occupied: OccupiedAreas,
     /// The lines of all messages.
     lines: Vec<Strip>,
     out: String,
@@ -82,8 +89,8 @@ struct Drawing<'a> {
 
 impl Drawing<'_> {
     /// The background of the events: times, lifelines, and the gaps in them.
-    fn ground(&mut self, shown: &[Shown]) {
-        if let Some(y) = self.focus.and_then(|focus| self.places.y.get(&focus)) {
+    fn background(&mut self, shown: &[ShownEvent]) {
+        if let Some(y) = self.focus.and_then(|focus| self.layout.y.get(&focus)) {
             let _ = writeln!(
                 self.out,
                 "<rect class=\"band\" id=\"{}\" x=\"0\" y=\"{}\" width=\"100%\" height=\"22\"/>",
@@ -91,7 +98,7 @@ impl Drawing<'_> {
                 y - 11
             );
         }
-        for (y, time) in &self.places.times {
+        for (y, time) in &self.layout.times {
             let _ = writeln!(
                 self.out,
                 "<path class=\"tick\" d=\"M{} {y}h6\"/><text class=\"t\" x=\"{}\" y=\"{}\">{time}</text>",
@@ -101,31 +108,25 @@ impl Drawing<'_> {
             );
         }
         let shown: BTreeSet<EventId> = shown.iter().map(|one| one.id).collect();
-        let spans = spans(self.run.trace);
-        for (lane, x) in self.places.lanes.clone() {
+        let spans = outages(self.run.trace);
+        for (lane, x) in self.layout.lanes.clone() {
             self.lifeline(lane, x, spans.iter().filter(|span| span.lane == lane), &shown);
         }
-        let left = self.places.lanes.first().map_or(GUTTER, |(_, x)| *x);
-        for gap in &self.places.gaps {
+        let left = self.layout.lanes.first().map_or(GUTTER, |(_, x)| *x);
+        for gap in &self.layout.gaps {
             let y = (gap.top + gap.bottom) / 2 + 4;
             let _ = writeln!(
                 self.out,
                 "<text class=\"silence m\" x=\"{}\" y=\"{y}\">{}</text>",
                 left + 10,
-                escape(&gap.said)
+                escape(&gap.label)
             );
-            self.taken.mark(Strip::text(left + 10, y - 4, px(&gap.said)));
+            self.occupied.mark(Strip::text(left + 10, y - 4, px(&gap.label)));
         }
     }
 
-    fn lifeline<'s>(
-        &mut self,
-        lane: Lane,
-        x: i32,
-        spans: impl Iterator<Item = &'s Lasting>,
-        shown: &BTreeSet<EventId>,
-    ) {
-        let (top, bottom) = (0, self.places.height);
+    fn lifeline<'s>(&mut self, lane: Lane, x: i32, spans: impl Iterator<Item = &'s Outage>, shown: &BTreeSet<EventId>) {
+        let (top, bottom) = (0, self.layout.height);
         let mut from = top;
         let name = self.run.name(lane);
         for span in spans {
@@ -154,7 +155,7 @@ impl Drawing<'_> {
     /// A lifeline from one height to another, dotted where time was cut short.
     fn rail(&mut self, x: i32, from: i32, to: i32) {
         let mut y = from;
-        let gaps = self.places.gaps.iter().filter(|gap| gap.bottom > from && gap.top < to);
+        let gaps = self.layout.gaps.iter().filter(|gap| gap.bottom > from && gap.top < to);
         let mut path = String::new();
         let mut dotted = String::new();
         for gap in gaps {
@@ -176,38 +177,38 @@ impl Drawing<'_> {
 
     /// The height of an event, shown or not.
     fn y_of(&self, id: EventId, shown: &BTreeSet<EventId>) -> i32 {
-        if let Some(y) = self.places.y.get(&id) {
+        if let Some(y) = self.layout.y.get(&id) {
             return *y;
         }
-        let before = shown.range(..id).next_back().map(|id| self.places.y[id]);
+        let before = shown.range(..id).next_back().map(|id| self.layout.y[id]);
         before.unwrap_or(0)
     }
 
     /// Texts at a lane come before labels, which can move.
-    fn keep_room_for_text(&mut self, one: &Shown) {
-        let y = self.places.y[&one.id];
+    fn reserve_text_area(&mut self, one: &ShownEvent) {
+        let y = self.layout.y[&one.id];
         match &one.event.kind {
             Kind::Note { text, .. } | Kind::Life { text, .. } => {
-                let x = self.places.x(one.event.lane) + 10;
-                for (line, text) in (0..).zip(self.places.lines(text)) {
-                    self.taken.mark(Strip::text(x, y + line * LINE, px(&text)));
+                let x = self.layout.x(one.event.lane) + 10;
+                for (line, text) in (0..).zip(self.layout.lines(text)) {
+                    self.occupied.mark(Strip::text(x, y + line * LINE, px(&text)));
                 }
             }
-            Kind::World { .. } => self.taken.mark(Strip::text(0, y, self.places.width)),
+            Kind::World { .. } => self.occupied.mark(Strip::text(0, y, self.layout.width)),
             _ => {}
         }
     }
 
-    fn event(&mut self, one: &Shown, arrows: &[Arrow]) {
-        let y = self.places.y[&one.id];
+    fn event(&mut self, one: &ShownEvent, arrows: &[Arrow]) {
+        let y = self.layout.y[&one.id];
         match &one.event.kind {
             Kind::Send { .. } => arrows.iter().for_each(|arrow| self.message(one, arrow)),
             // Drawn with its sending, unless that is not there.
             Kind::Receive { message } | Kind::Lost { message, .. } => {
                 if let Some(sending) = self.run.sending(*message)
-                    && !self.places.y.contains_key(&sending.id)
+                    && !self.layout.y.contains_key(&sending.id)
                 {
-                    self.late_end(one, y, sending.label);
+                    self.end_without_sending(one, y, sending.label);
                 } else if self.run.sending(*message).is_none() {
                     self.mark(one, y, "a message that nobody sent", Tone::Plain);
                 }
@@ -220,7 +221,7 @@ impl Drawing<'_> {
         }
     }
 
-    fn open(&mut self, one: &Shown, also: &[EventId], tone: Tone, title: &str) {
+    fn open_group(&mut self, one: &ShownEvent, also: &[EventId], tone: Tone, title: &str) {
         let is_focus = self.focus.is_some_and(|focus| focus == one.id || also.contains(&focus));
         let classes = [
             (is_focus, "focus"),
@@ -231,19 +232,19 @@ impl Drawing<'_> {
         ];
         let classes: Vec<&str> = classes.iter().filter(|(applies, _)| *applies).map(|(_, class)| *class).collect();
         let class = if classes.is_empty() { String::new() } else { format!(" class=\"{}\"", classes.join(" ")) };
-        let _ = write!(self.out, "<g{class}><title>{}</title>", escape(&cut(title, TITLE)));
+        let _ = write!(self.out, "<g{class}><title>{}</title>", escape(&truncate(title, TITLE)));
     }
 
-    fn title(&self, one: &Shown) -> String {
+    fn title(&self, one: &ShownEvent) -> String {
         let who =
             if one.event.lane == Lane::WORLD { String::new() } else { format!("{}: ", self.run.name(one.event.lane)) };
-        format!("{} ms  {who}{}", ms_of_us(one.event.at_us), self.run.said(one.event))
+        format!("{} ms  {who}{}", ms_of_us(one.event.at_us), self.run.describe(one.event))
     }
 
     /// Something at a lane: a dot, a cross, a triangle or a bar, and words.
-    fn mark(&mut self, one: &Shown, y: i32, text: &str, tone: Tone) {
-        let x = self.places.x(one.event.lane);
-        self.open(one, &[], tone, &self.title(one));
+    fn mark(&mut self, one: &ShownEvent, y: i32, text: &str, tone: Tone) {
+        let x = self.layout.x(one.event.lane);
+        self.open_group(one, &[], tone, &self.title(one));
         let _ = match one.event.kind {
             Kind::Life { state: Life::Down, .. } => {
                 write!(self.out, "<path class=\"x\" d=\"M{} {}l12 12m0-12l-12 12\"/>", x - 6, y - 6)
@@ -258,17 +259,17 @@ impl Drawing<'_> {
                 if self.focus == Some(one.id) { 6 } else { 4 }
             ),
         };
-        for (line, text) in (0..).zip(self.places.lines(text)) {
+        for (line, text) in (0..).zip(self.layout.lines(text)) {
             let _ = write!(self.out, "<text x=\"{}\" y=\"{}\">{}</text>", x + 10, y + 4 + line * LINE, escape(&text));
         }
         self.out.push_str("</g>\n");
     }
 
-    fn world(&mut self, one: &Shown, y: i32, text: &str, tone: Tone) {
-        self.open(one, &[], tone, &self.title(one));
-        let (left, right) = (GUTTER, self.places.width - 12);
-        let words = cut(&one_line(text), chars(right - left - 40));
-        let x = clearest(&self.lines, (left + 36, right), y, px(&words));
+    fn world(&mut self, one: &ShownEvent, y: i32, text: &str, tone: Tone) {
+        self.open_group(one, &[], tone, &self.title(one));
+        let (left, right) = (GUTTER, self.layout.width - 12);
+        let words = truncate(&one_line(text), chars(right - left - 40));
+        let x = least_crossed_x(&self.lines, (left + 36, right), y, px(&words));
         let (before, after) = (x - 6, x + px(&words) + 6);
         let _ = writeln!(
             self.out,
@@ -280,8 +281,8 @@ impl Drawing<'_> {
     }
 
     /// A message, up to one of its ends.
-    fn message(&mut self, one: &Shown, arrow: &Arrow) {
-        let end = arrow.way.end.event();
+    fn message(&mut self, one: &ShownEvent, arrow: &Arrow) {
+        let end = arrow.route.end.event();
         let then = match end.map(|id| &self.run.trace.events[id.0 as usize]) {
             Some(Event { at_us, kind: Kind::Lost { why, .. }, .. }) => {
                 format!("never arrives: {why} ({} ms)", ms_of_us(*at_us))
@@ -289,9 +290,9 @@ impl Drawing<'_> {
             Some(event) => format!("arrives at {} ms", ms_of_us(event.at_us)),
             None => "still in flight when the run ends".to_owned(),
         };
-        let tone = if matches!(arrow.way.end, End::Lost(_)) { Tone::Fault } else { Tone::Plain };
-        self.open(one, end.as_slice(), tone, &format!("{}; {then}", self.title(one)));
-        self.way(&arrow.way);
+        let tone = if matches!(arrow.route.end, End::Lost(_)) { Tone::Fault } else { Tone::Plain };
+        self.open_group(one, end.as_slice(), tone, &format!("{}; {then}", self.title(one)));
+        self.draw_route(&arrow.route);
         if let Some(label) = &arrow.label {
             let (x, y, degrees) = label.place();
             let class = if arrow.is_decisive { "c decisive" } else { "c" };
@@ -304,20 +305,20 @@ impl Drawing<'_> {
         self.out.push_str("</g>\n");
     }
 
-    fn way(&mut self, way: &Way) {
-        let ((x, y), (end_x, end_y)) = (way.from, way.to);
-        if way.is_loop() {
+    fn draw_route(&mut self, route: &Route) {
+        let ((x, y), (end_x, end_y)) = (route.from, route.to);
+        if route.is_loop() {
             let _ = write!(self.out, "<path class=\"a\" d=\"M{x} {y}c26 0 26 {h} 4 {h}\"/>", h = (end_y - y).max(8));
             arrow_head(&mut self.out, (x + 26, end_y), (x + 3, end_y.max(y + 8)));
         } else {
-            let class = match way.end {
+            let class = match route.end {
                 End::Arrived(_) => "a",
                 End::Lost(_) => "l",
                 End::Never => "u",
             };
             let _ = write!(self.out, "<path class=\"{class}\" d=\"M{x} {y}L{end_x} {end_y}\"/>");
-            match way.end {
-                End::Arrived(_) if way.is_whole => arrow_head(&mut self.out, (x, y), (end_x, end_y)),
+            match route.end {
+                End::Arrived(_) if route.is_whole => arrow_head(&mut self.out, (x, y), (end_x, end_y)),
                 End::Lost(_) => {
                     let _ = write!(self.out, "<path class=\"x\" d=\"M{} {}l8 8m0-8l-8 8\"/>", end_x - 4, end_y - 4);
                 }
@@ -327,14 +328,14 @@ impl Drawing<'_> {
     }
 
     /// The end of a message whose sending is not shown.
-    fn late_end(&mut self, one: &Shown, y: i32, label: &str) {
-        let x = self.places.x(one.event.lane);
-        self.open(one, &[], Tone::Plain, &self.title(one));
+    fn end_without_sending(&mut self, one: &ShownEvent, y: i32, label: &str) {
+        let x = self.layout.x(one.event.lane);
+        self.open_group(one, &[], Tone::Plain, &self.title(one));
         if matches!(one.event.kind, Kind::Receive { .. }) {
             let _ = write!(self.out, "<path class=\"u\" d=\"M{} {}L{x} {y}\"/>", x + 40, y - 10);
             arrow_head(&mut self.out, (x + 40, y - 10), (x, y));
-            let label = cut(&one_line(label), chars(self.places.pitch - 52).max(4));
-            if self.taken.take(Strip::text(x + 44, y - 10, px(&label))) {
+            let label = truncate(&one_line(label), chars(self.layout.pitch - 52).max(4));
+            if self.occupied.take(Strip::text(x + 44, y - 10, px(&label))) {
                 let _ = write!(self.out, "<text x=\"{}\" y=\"{}\">{}</text>", x + 44, y - 6, escape(&label));
             }
         }

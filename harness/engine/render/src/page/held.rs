@@ -8,13 +8,13 @@ use sim::inspect::{Change, Changed, MAX_TEXT_BYTES, Memory};
 use sim::{Kind, Lane, Life, Trace};
 
 use super::track::Track;
-use crate::disks::{self, Followed};
+use crate::disks::{self, DiskTracker};
 use crate::explain::{thousands, type_name};
 use crate::run::numbered;
 
 /// The tracks of a node. A list has a line for each item, and tabs between the fields of one.
 #[derive(Default, Serialize)]
-pub(super) struct Held {
+pub(super) struct NodeTracks {
     /// `up`, `down` or `paused`.
     life: Track,
     /// The `Debug` of the node's state.
@@ -42,9 +42,9 @@ impl Window {
     }
 }
 
-impl Held {
+impl NodeTracks {
     pub fn of(trace: &Trace, lane: Lane, is_down_at_first: bool, window: Window) -> Self {
-        let mut held = Held::default();
+        let mut held = NodeTracks::default();
         held.lives(trace, lane, is_down_at_first, window);
         if !trace.is_inspected() {
             held.remark.set(window.first - 1, "Not recorded in this run.");
@@ -52,12 +52,12 @@ impl Held {
         let is_own =
             |change: &&Change| change.node.index() == usize::from(lane.0) && window.event_of(change) < window.until;
         let changes: Vec<&Change> = trace.inspection.changes.iter().filter(is_own).collect();
-        let (mut disk, mut timers) = (Followed::default(), BTreeMap::new());
+        let (mut disk, mut timers) = (DiskTracker::default(), BTreeMap::new());
         for together in changes.chunk_by(|one, other| window.event_of(one) == window.event_of(other)) {
             let event = window.event_of(together[0]);
             let (mut memory, mut is_written, mut is_timed) = (None, false, false);
             for change in together {
-                is_written |= disk.follow(&change.what);
+                is_written |= disk.apply(&change.what);
                 is_timed |= follow_timers(&mut timers, &change.what);
                 match &change.what {
                     Changed::Memory(now) => memory = Some(memory_and_remark(now)),
@@ -127,18 +127,21 @@ fn timer_lines(timers: &Timers) -> String {
     out
 }
 
-fn disk_lines(Followed { disk, lost, .. }: &Followed) -> String {
+fn disk_lines(DiskTracker { disk, lost, .. }: &DiskTracker) -> String {
     let mut out = String::new();
     for (name, bytes) in disk.durable().named_values() {
-        line(&mut out, ["value", name, disks::words(bytes)]);
+        line(&mut out, ["value", name, disks::value_text(bytes)]);
     }
     for log in disk.durable().log_names() {
         for record in disk.durable().records(log) {
-            line(&mut out, record.as_ref().map_or(["torn", log, ""], |bytes| ["record", log, disks::words(bytes)]));
+            line(
+                &mut out,
+                record.as_ref().map_or(["torn", log, ""], |bytes| ["record", log, disks::value_text(bytes)]),
+            );
         }
     }
     for (what, writes) in [("unsynced", disk.unsynced_writes()), ("lost", lost)] {
-        writes.iter().for_each(|write| line(&mut out, [what, write.name(), &disks::said(write)]));
+        writes.iter().for_each(|write| line(&mut out, [what, write.name(), &disks::describe_write(write)]));
     }
     out
 }

@@ -8,9 +8,9 @@ use serde::Serialize;
 use sim::inspect::Changed;
 use sim::{EventId, Kind, Lane, Life, MessageId, Tone, Trace};
 
-use super::held::{Held, Window};
-use crate::diagram::cut::{down_at_first, message_of};
-use crate::run::{Run, numbered};
+use super::held::{NodeTracks, Window};
+use crate::diagram::selection::{down_at_first, message_of};
+use crate::run::{IndexedTrace, numbered};
 
 #[derive(Serialize)]
 struct Json<'a> {
@@ -21,7 +21,7 @@ struct Json<'a> {
     first: u32,
     events: Vec<Event<'a>>,
     messages: Vec<Message<'a>>,
-    nodes: Vec<Held>,
+    nodes: Vec<NodeTracks>,
     prints: Vec<Print<'a>>,
 }
 
@@ -89,7 +89,7 @@ pub(super) fn part_json(trace: &Trace, events: Range<u32>) -> String {
         first: events.start,
         events: numbered.take(events.end as usize).skip(events.start as usize).map(event).collect(),
         messages: messages(trace, &events),
-        nodes: lanes.map(|lane| Held::of(trace, lane, down.contains(&lane), window)).collect(),
+        nodes: lanes.map(|lane| NodeTracks::of(trace, lane, down.contains(&lane), window)).collect(),
         prints: prints(trace, window),
     };
     serde_json::to_string(&json).expect("it has only string keys").replace('<', "\\u003c")
@@ -110,7 +110,7 @@ fn event((event, step): (&sim::trace::Event, Option<EventId>)) -> Event<'_> {
 
 /// For each event, the one that began its step: what a handler sends, answers and shows belongs to what called it.
 fn steps(trace: &Trace) -> Vec<Option<EventId>> {
-    let run = Run::of(trace);
+    let run = IndexedTrace::of(trace);
     let stepped = trace.inspection.changes.iter().filter(|change| change.what == Changed::Stepped);
     let beginnings: BTreeSet<EventId> = stepped.filter_map(|change| change.after).collect();
     let mut last: BTreeMap<Lane, (EventId, u64)> = BTreeMap::new();

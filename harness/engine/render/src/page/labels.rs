@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::place::{GUTTER, Places, chars, px};
+use super::layout::{GUTTER, Layout, chars, px};
+use super::route::Route;
 use super::strip::{HALF_TEXT, Strip};
-use super::way::Way;
-use crate::canvas::cut;
+use crate::canvas::truncate;
 
 /// Words follow an arrow that is no steeper than this: 54 degrees. Level words touch an arrow with one end only, and seem to float.
 const STEEPEST: f64 = 1.4;
@@ -26,16 +26,16 @@ impl Label {
     }
 }
 
-/// The places that are taken.
+/// The areas that are occupied.
 #[derive(Default)]
-pub(super) struct Taken {
+pub(super) struct OccupiedAreas {
     bands: BTreeMap<i32, Vec<Strip>>,
 }
 
-impl Taken {
+impl OccupiedAreas {
     /// Takes a place if it is free.
     pub fn take(&mut self, place: Strip) -> bool {
-        let is_free = self.in_the_way(place).next().is_none();
+        let is_free = self.overlapping(place).next().is_none();
         if is_free {
             self.mark(place);
         }
@@ -49,21 +49,21 @@ impl Taken {
         }
     }
 
-    fn in_the_way(&self, place: Strip) -> impl Iterator<Item = &Strip> {
-        self.bands.range(place.bands()).flat_map(|(_, strips)| strips).filter(move |other| other.meets(&place))
+    fn overlapping(&self, place: Strip) -> impl Iterator<Item = &Strip> {
+        self.bands.range(place.bands()).flat_map(|(_, strips)| strips).filter(move |other| other.overlaps(&place))
     }
 
     /// Finds a free place beside an arrow, for as much of `text` as fits. A label that `is_decisive` is not shortened,
     /// and gets the place with the least overlap.
-    pub fn label(&mut self, way: &Way, text: &str, is_decisive: bool, places: &Places) -> Option<Label> {
+    pub fn label(&mut self, route: &Route, text: &str, is_decisive: bool, layout: &Layout) -> Option<Label> {
         // A message that goes far has room for more than the gap beside its sender.
-        let room = (way.to.0 - way.from.0).abs().clamp(places.pitch, places.pitch * 5 / 2);
-        let whole = cut(text, chars(room - 20).max(6));
+        let room = (route.to.0 - route.from.0).abs().clamp(layout.pitch, layout.pitch * 5 / 2);
+        let whole = truncate(text, chars(room - 20).max(6));
         let is_on_paper =
-            |strip: &Strip| strip.left >= f64::from(GUTTER) && strip.right <= f64::from(places.width) && strip.y > 0.0;
+            |strip: &Strip| strip.left >= f64::from(GUTTER) && strip.right <= f64::from(layout.width) && strip.y > 0.0;
         if is_decisive {
-            let strips = beside(way, px(&whole)).into_iter();
-            let strip = strips.min_by_key(|strip| (!is_on_paper(strip), self.in_the_way(*strip).count()))?;
+            let strips = label_positions(route, px(&whole)).into_iter();
+            let strip = strips.min_by_key(|strip| (!is_on_paper(strip), self.overlapping(*strip).count()))?;
             self.mark(strip);
             return Some(Label { strip, words: whole });
         }
@@ -71,26 +71,27 @@ impl Taken {
         let name: String = text.chars().take_while(|letter| letter.is_alphanumeric()).collect();
         let least = (name.chars().count() + 2).max(4);
         // `Accept…` could be an `Accepted`.
-        let shorter = |length: usize| match cut(&whole, length) {
+        let shorter = |length: usize| match truncate(&whole, length) {
             words if words.strip_suffix('…') == Some(&name) => format!("{name} …"),
             words => words,
         };
         let mut lengths = vec![length, (length * 2 / 3).max(least).min(length), least.min(length)];
         lengths.dedup();
         lengths.into_iter().map(shorter).find_map(|words| {
-            let strip = beside(way, px(&words)).into_iter().filter(is_on_paper).find(|strip| self.take(*strip))?;
+            let strip =
+                label_positions(route, px(&words)).into_iter().filter(is_on_paper).find(|strip| self.take(*strip))?;
             Some(Label { strip, words })
         })
     }
 }
 
 /// The places that a text of this width may have beside an arrow, those near the sender first.
-fn beside(way: &Way, width: i32) -> Vec<Strip> {
-    let ((x, y), (end_x, end_y)) = (way.from, way.to);
-    if way.is_loop() {
+fn label_positions(route: &Route, width: i32) -> Vec<Strip> {
+    let ((x, y), (end_x, end_y)) = (route.from, route.to);
+    if route.is_loop() {
         return vec![Strip::text(x + 26, y + 4, width), Strip::text(x - 8 - width, y + 4, width)];
     }
-    let line = Strip::line(way.from, way.to);
+    let line = Strip::line(route.from, route.to);
     if line.slope.abs() > STEEPEST {
         let point = |place: i32| (x + (end_x - x) * place / (TRIES + 1), y + (end_y - y) * place / (TRIES + 1));
         let sides = |(x, y): (i32, i32)| [Strip::text(x + 7, y, width), Strip::text(x - 7 - width, y, width)];
@@ -112,14 +113,14 @@ fn beside(way: &Way, width: i32) -> Vec<Strip> {
         })
     };
     // Words that are longer than the line of a lost message have to pass its ✕.
-    let past_the_cross = way.cross().map(|_| (0, half + 4.5));
+    let past_the_cross = route.cross().map(|_| (0, half + 4.5));
     (0..tries).map(|place| (place, half)).chain(past_the_cross).flat_map(sides).collect()
 }
 
 /// Where a level text of this width begins, between `left` and `right`, so that the fewest of these lines cross it.
-pub(super) fn clearest(lines: &[Strip], (left, right): (i32, i32), y: i32, width: i32) -> i32 {
-    let near: Vec<&Strip> = lines.iter().filter(|line| line.meets(&Strip::text(left, y, right - left))).collect();
-    let crossings = |x: &i32| near.iter().filter(|line| line.meets(&Strip::text(*x, y, width))).count();
+pub(super) fn least_crossed_x(lines: &[Strip], (left, right): (i32, i32), y: i32, width: i32) -> i32 {
+    let near: Vec<&Strip> = lines.iter().filter(|line| line.overlaps(&Strip::text(left, y, right - left))).collect();
+    let crossings = |x: &i32| near.iter().filter(|line| line.overlaps(&Strip::text(*x, y, width))).count();
     (left..=right - width).step_by(10).min_by_key(crossings).unwrap_or(left)
 }
 
@@ -129,19 +130,19 @@ mod tests {
 
     #[test]
     fn a_place_is_taken_once() {
-        let mut taken = Taken::default();
-        assert!(taken.take(Strip::text(0, 6, 10)));
-        assert!(!taken.take(Strip::text(9, 17, 10)));
-        assert!(taken.take(Strip::text(10, 6, 10)), "touching is no overlap");
-        assert!(taken.take(Strip::text(0, 57, 10)));
-        assert!(!taken.take(Strip::text(0, 68, 10)), "also where a band of the paper ends in between");
+        let mut occupied = OccupiedAreas::default();
+        assert!(occupied.take(Strip::text(0, 6, 10)));
+        assert!(!occupied.take(Strip::text(9, 17, 10)));
+        assert!(occupied.take(Strip::text(10, 6, 10)), "touching is no overlap");
+        assert!(occupied.take(Strip::text(0, 57, 10)));
+        assert!(!occupied.take(Strip::text(0, 68, 10)), "also where a band of the paper ends in between");
     }
 
     #[test]
     fn a_slanted_line_takes_what_it_crosses_and_not_the_box_around_it() {
-        let mut taken = Taken::default();
-        taken.mark(Strip::line((400, 200), (0, 0)));
-        assert!(!taken.take(Strip::text(150, 100, 100)));
-        assert!(taken.take(Strip::text(250, 100, 100)));
+        let mut occupied = OccupiedAreas::default();
+        occupied.mark(Strip::line((400, 200), (0, 0)));
+        assert!(!occupied.take(Strip::text(150, 100, 100)));
+        assert!(occupied.take(Strip::text(250, 100, 100)));
     }
 }

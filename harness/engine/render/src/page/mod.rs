@@ -2,13 +2,13 @@
 //!
 //! One file, complete in itself: no font, nothing from the network, so it can be opened from a disk, mailed to an
 //! instructor, or attached to a bug. It has what the terminal leaves out: "the whole run" shows every event, those that
-//! led to the breach in full and the rest faded.
+//! led to the violation in full and the rest faded.
 //!
 //! The diagram is drawn where the run is known, not by a script in the browser. That costs bytes for long runs, so there
 //! is a bound ([`MAX_BYTES`]) at which the oldest events are left out, and the page says so. Scripts add a slider (`story.js`), and
 //! what nodes hold at the event that it is at (`inspector.js`, which reads [`run_json`]).
 //!
-//! - `place`: where events are; `arrows`, `labels`: messages and their words; `draw`: all of it as SVG.
+//! - `layout`: where events are; `arrows`, `labels`: messages and their words; `draw`: all of it as SVG.
 //! - `json`: the run for scripts; `held`: a node in it; `track`: a text that changes.
 
 mod arrows;
@@ -19,12 +19,12 @@ mod json;
 #[cfg(test)]
 mod json_tests;
 mod labels;
-mod place;
+mod layout;
+mod route;
 mod strip;
 #[cfg(test)]
 mod tests;
 mod track;
-mod way;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -34,10 +34,10 @@ use report::{Span, Style, Text};
 use sim::{EventId, Kind, Lane, Tone, Trace};
 
 use self::html::escape;
-use self::place::{Places, Shown};
-use crate::diagram::cut;
+use self::layout::{Layout, ShownEvent};
+use crate::diagram::selection;
 use crate::explain::{ms_of_us, plural, thousands};
-use crate::run::{Run, numbered};
+use crate::run::{IndexedTrace, numbered};
 
 pub use self::json::run_json;
 
@@ -51,18 +51,18 @@ pub const INSPECTOR_CSS: &str = include_str!("inspector.css");
 pub const MAX_BYTES: usize = 1_900_000;
 
 /// "What led there" shows all of this many events before the focus. Of earlier events it shows only the turning points.
-const PAST: usize = 250;
+const MAX_PAST_EVENTS: usize = 250;
 /// "The whole run" begins with this many events, and is tried with fewer while the page is too large.
-const WHOLE: usize = 6_000;
+const MAX_WHOLE_EVENTS: usize = 6_000;
 /// A drawing of more pixels than this is wider than the text of the page.
 const WIDE: i32 = 1_190;
 /// The maximum number of characters shown of a text outside the diagram.
 const MAX_CHARS: usize = 20_000;
 
 /// The help text below the inspector, and its addition for runs with nodes.
-const HOW: &str =
+const SLIDER_HELP: &str =
     "The arrow keys step through the run, with Shift ten events at a time. Click on the diagram to go to an event.";
-const MARKS: &str = " The changes of an event are marked, together with the earlier changes of the same handler.";
+const MARKS_HELP: &str = " The changes of an event are marked, together with the earlier changes of the same handler.";
 
 /// The content of a page.
 #[derive(Clone, Copy)]
@@ -101,9 +101,9 @@ pub struct Story<'a> {
 
 /// The page.
 pub fn page(story: &Story) -> String {
-    let mut whole = WHOLE;
+    let mut whole = MAX_WHOLE_EVENTS;
     loop {
-        let page = with_whole(story, whole);
+        let page = page_with_event_limit(story, whole);
         if page.len() <= MAX_BYTES || whole < 50 {
             return page;
         }
@@ -111,7 +111,7 @@ pub fn page(story: &Story) -> String {
     }
 }
 
-fn with_whole(story: &Story, whole: usize) -> String {
+fn page_with_event_limit(story: &Story, whole: usize) -> String {
     let mut out = String::new();
     let title = escape(story.promise);
     let _ = write!(
@@ -129,15 +129,15 @@ fn with_whole(story: &Story, whole: usize) -> String {
         escape(story.verdict),
         shortened(story.happened)
     );
-    values(&mut out, story);
+    write_values(&mut out, story);
     out.push_str("</div>\n");
-    schedule(&mut out, story);
+    write_schedule(&mut out, story);
     out.push_str("</div>\n");
     if let Some(intervals) = story.intervals.filter(|text| !text.is_empty()) {
         let _ = writeln!(out, "<h2>What clients did, in time</h2>\n<pre class=\"drawn\">{}</pre>", styled(intervals));
     }
-    run(&mut out, story, whole);
-    pointers(&mut out, story);
+    write_run(&mut out, story, whole);
+    write_links(&mut out, story);
     out.push_str("</main>\n");
     if !story.trace.events.is_empty() {
         let _ = writeln!(out, "<script>\n{INSPECTOR_JS}{}</script>", include_str!("story.js"));
@@ -167,7 +167,7 @@ fn styled(text: &Text) -> String {
     text.lines.iter().map(line).collect::<Vec<_>>().join("\n")
 }
 
-fn values(out: &mut String, story: &Story) {
+fn write_values(out: &mut String, story: &Story) {
     if story.expected.is_empty() && story.actual.is_empty() {
         return;
     }
@@ -179,7 +179,7 @@ fn values(out: &mut String, story: &Story) {
     out.push_str("</dl>\n");
 }
 
-fn schedule(out: &mut String, story: &Story) {
+fn write_schedule(out: &mut String, story: &Story) {
     if story.schedule.is_empty() {
         return;
     }
@@ -197,19 +197,20 @@ fn schedule(out: &mut String, story: &Story) {
     out.push_str("</div>\n");
 }
 
-fn run(out: &mut String, story: &Story, whole: usize) {
+fn write_run(out: &mut String, story: &Story, whole: usize) {
     if story.trace.events.is_empty() {
         return;
     }
-    let run = Run::of(story.trace);
-    let past = story.focus.map(|focus| cut::Shown::of(story.trace, Some(focus), story.because));
-    let past_is_all =
-        past.as_ref().is_none_or(|past| past.events.len() == story.trace.events.len() && past.events.len() <= PAST);
+    let run = IndexedTrace::of(story.trace);
+    let past = story.focus.map(|focus| selection::Selection::of(story.trace, Some(focus), story.because));
+    let past_is_all = past
+        .as_ref()
+        .is_none_or(|past| past.events.len() == story.trace.events.len() && past.events.len() <= MAX_PAST_EVENTS);
     let in_past: BTreeSet<EventId> = past.iter().flat_map(|past| past.events.iter().map(|(id, _)| *id)).collect();
-    let breach = story.focus.map(|focus| format!(" data-breach=\"{}\"", focus.0)).unwrap_or_default();
+    let violation = story.focus.map(|focus| format!(" data-breach=\"{}\"", focus.0)).unwrap_or_default();
     let _ = writeln!(
         out,
-        "<div class=\"views\" id=\"views\"{breach}>\n<h2>What happened, in milliseconds of virtual time</h2>"
+        "<div class=\"views\" id=\"views\"{violation}>\n<h2>What happened, in milliseconds of virtual time</h2>"
     );
     if !past_is_all {
         out.push_str(
@@ -217,28 +218,28 @@ fn run(out: &mut String, story: &Story, whole: usize) {
              <input type=\"checkbox\" id=\"plain\"><label for=\"past\">What led there</label>\
              <label for=\"whole\">The whole run</label><label for=\"plain\">nothing faded</label>\n",
         );
-        let shown = skip(story.trace, &in_past, &in_past, PAST, story.focus);
-        view(out, &run, &shown, story, "past", false);
+        let shown = select_events(story.trace, &in_past, &in_past, MAX_PAST_EVENTS, story.focus);
+        write_view(out, &run, &shown, story, "past", false);
     }
     let all: BTreeSet<EventId> = numbered(story.trace).map(|(id, _)| id).collect();
-    let shown = skip(story.trace, &all, &in_past, whole, story.focus);
-    view(out, &run, &shown, story, "whole", past_is_all);
+    let shown = select_events(story.trace, &all, &in_past, whole, story.focus);
+    write_view(out, &run, &shown, story, "whole", past_is_all);
     out.push_str("</div>\n");
-    inspector(out, story, whole);
+    write_inspector(out, story, whole);
     out.push_str(&legend(&run));
 }
 
 /// The slider, the place for what nodes hold, and the scripts that drive both.
-fn inspector(out: &mut String, story: &Story, most: usize) {
-    let marks = if story.trace.inspection.nodes > 0 { MARKS } else { "" };
-    let to_breach = story.focus.map_or("", |_| "<button type=\"button\" id=\"to-breach\">Where it broke</button>");
+fn write_inspector(out: &mut String, story: &Story, most: usize) {
+    let marks = if story.trace.inspection.nodes > 0 { MARKS_HELP } else { "" };
+    let to_violation = story.focus.map_or("", |_| "<button type=\"button\" id=\"to-breach\">Where it broke</button>");
     let _ = writeln!(
         out,
         "<div class=\"inspecting\">\n<div class=\"controls\"><button type=\"button\" id=\"back\" aria-label=\"The event before\">←</button>\
          <button type=\"button\" id=\"forward\" aria-label=\"The next event\">→</button>\
-         <input type=\"range\" id=\"slider\" aria-label=\"Event\">{to_breach}<p id=\"said\"></p></div>\n<div id=\"held\"></div>\n<p class=\"soft\">{HOW}{marks}</p>"
+         <input type=\"range\" id=\"slider\" aria-label=\"Event\">{to_violation}<p id=\"said\"></p></div>\n<div id=\"held\"></div>\n<p class=\"soft\">{SLIDER_HELP}{marks}</p>"
     );
-    let events = inspected(story, most);
+    let events = slider_range(story, most);
     if events.len() < story.trace.events.len() {
         let [from, to] = [events.start, events.end - 1].map(|event| ms_of_us(story.trace.events[event as usize].at_us));
         let _ = writeln!(out, "<p class=\"soft\">The run is long: the slider goes from {from} to {to} ms of it.</p>");
@@ -253,7 +254,7 @@ fn inspector(out: &mut String, story: &Story, most: usize) {
 
 /// The events that the slider covers: at most `most`, up to a little after the focus, and only those that were recorded
 /// in the same detail.
-fn inspected(story: &Story, most: usize) -> Range<u32> {
+fn slider_range(story: &Story, most: usize) -> Range<u32> {
     let (all, most) = (story.trace.events.len() as u32, most as u32);
     let recorded = story.trace.inspection.events.clone().unwrap_or(0..all);
     let until = story.focus.map_or(all, |focus| focus.0 + 1 + most / 4).min(all).min(recorded.end);
@@ -261,7 +262,7 @@ fn inspected(story: &Story, most: usize) -> Range<u32> {
 }
 
 /// The legend for the signs that are on this page.
-fn legend(run: &Run) -> String {
+fn legend(run: &IndexedTrace) -> String {
     let any = |is: fn(&Kind) -> bool| run.trace.events.iter().any(|event| is(&event.kind));
     let life = any(|kind| matches!(kind, Kind::Life { .. }));
     let lost = any(|kind| matches!(kind, Kind::Lost { .. }));
@@ -281,13 +282,13 @@ fn legend(run: &Run) -> String {
 }
 
 /// The last `most` of `events`, up to a little after the focus, and before those only the turning points.
-fn skip<'a>(
+fn select_events<'a>(
     trace: &'a Trace,
     events: &BTreeSet<EventId>,
     in_past: &BTreeSet<EventId>,
     most: usize,
     focus: Option<EventId>,
-) -> Vec<Shown<'a>> {
+) -> Vec<ShownEvent<'a>> {
     let chosen: Vec<(EventId, _)> = numbered(trace).filter(|(id, _)| events.contains(id)).collect();
     let until =
         focus.map_or(chosen.len(), |focus| chosen.partition_point(|(id, _)| *id <= focus) + most / 4).min(chosen.len());
@@ -307,26 +308,26 @@ fn skip<'a>(
             continue;
         }
         turns += usize::from(place < from);
-        shown.push(Shown { id: *id, event, in_past: in_past.contains(id), skipped });
+        shown.push(ShownEvent { id: *id, event, in_past: in_past.contains(id), skipped });
         skipped = 0;
     }
     shown
 }
 
-fn view(out: &mut String, run: &Run, shown: &[Shown], story: &Story, id: &str, is_only: bool) {
+fn write_view(out: &mut String, run: &IndexedTrace, shown: &[ShownEvent], story: &Story, id: &str, is_only: bool) {
     let only = if is_only { " only" } else { "" };
     let _ = writeln!(out, "<div class=\"view of-{id}{only}\">");
-    let places = Places::of(run, &lanes(run, shown, id == "whole"), shown);
+    let layout = Layout::of(run, &lanes(run, shown, id == "whole"), shown);
     let anchor = format!("{id}-breach");
-    if places.height > 900 && story.focus.is_some() {
+    if layout.height > 900 && story.focus.is_some() {
         let _ = writeln!(out, "<p class=\"soft jump\"><a href=\"#{anchor}\">Go to where it broke</a></p>");
     }
     // Only a drawing that needs it takes more of the window than the text.
-    let wide = if places.width > WIDE { " wide" } else { "" };
+    let wide = if layout.width > WIDE { " wide" } else { "" };
     let _ = writeln!(
         out,
         "<div class=\"run{wide}\" tabindex=\"0\">\n{}</div>",
-        draw::svg(run, &places, shown, story, &anchor)
+        draw::svg(run, &layout, shown, story, &anchor)
     );
     let (left, all) = (run.trace.events.len() - shown.len(), run.trace.events.len() as u64);
     if left > 0 {
@@ -342,7 +343,7 @@ fn view(out: &mut String, run: &Run, shown: &[Shown], story: &Story, id: &str, i
 }
 
 /// The lanes to draw: all, or those that have a shown event.
-fn lanes(run: &Run, shown: &[Shown], all: bool) -> Vec<Lane> {
+fn lanes(run: &IndexedTrace, shown: &[ShownEvent], all: bool) -> Vec<Lane> {
     let every = || (0..run.trace.lanes.len()).map(|lane| Lane(u16::try_from(lane).expect("a run has few lanes")));
     let mut used: BTreeSet<Lane> = BTreeSet::new();
     for one in shown {
@@ -354,7 +355,7 @@ fn lanes(run: &Run, shown: &[Shown], all: bool) -> Vec<Lane> {
     every().filter(|lane| all || run.trace.lanes.len() <= 3 || used.contains(lane)).collect()
 }
 
-fn pointers(out: &mut String, story: &Story) {
+fn write_links(out: &mut String, story: &Story) {
     let _ = write!(
         out,
         "<h2>Again</h2>\n<pre>{}</pre>\n<h2>The lesson that explains it</h2>\n<pre>{}</pre>\n",

@@ -35,7 +35,7 @@ impl Strip {
         self.y + self.slope * (x - self.left)
     }
 
-    pub fn meets(&self, other: &Strip) -> bool {
+    pub fn overlaps(&self, other: &Strip) -> bool {
         let (left, right) = (self.left.max(other.left), self.right.min(other.right));
         if left >= right {
             return false;

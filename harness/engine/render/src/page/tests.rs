@@ -247,27 +247,27 @@ fn a_time_that_goes_back_is_drawn_and_exported_all_the_same() {
 }
 
 /// The places of a run's events, all of them shown.
-fn places(trace: &Trace) -> (Run<'_>, Places) {
-    let run = Run::of(trace);
+fn layout(trace: &Trace) -> (IndexedTrace<'_>, Layout) {
+    let run = IndexedTrace::of(trace);
     let all: BTreeSet<EventId> = numbered(trace).map(|(id, _)| id).collect();
-    let shown = skip(trace, &all, &all, usize::MAX / 4, None);
-    let places = Places::of(&run, &lanes(&run, &shown, true), &shown);
-    (run, places)
+    let shown = select_events(trace, &all, &all, usize::MAX / 4, None);
+    let layout = Layout::of(&run, &lanes(&run, &shown, true), &shown);
+    (run, layout)
 }
 
 #[test]
 fn time_runs_downwards_and_no_message_upwards() {
     for trace in (0..150).map(random).chain([cluster(5).0, cluster(25).0]) {
-        let (run, places) = places(&trace);
+        let (run, layout) = layout(&trace);
         let mut deepest: BTreeMap<u64, (i32, i32)> = BTreeMap::new();
         for (id, event) in numbered(&trace) {
-            let y = places.y[&id];
+            let y = layout.y[&id];
             let instant = deepest.entry(event.at_us).or_insert((y, y));
             *instant = (instant.0.min(y), instant.1.max(y));
             if let Kind::Receive { message } = event.kind
                 && let Some(sending) = run.sending(message)
             {
-                assert!(places.y[&sending.id] < y);
+                assert!(layout.y[&sending.id] < y);
             }
         }
         let instants: Vec<(i32, i32)> = deepest.into_values().collect();
@@ -278,13 +278,13 @@ fn time_runs_downwards_and_no_message_upwards() {
 #[test]
 fn texts_at_a_lane_do_not_lie_on_one_another() {
     for trace in (0..150).map(random).chain([cluster(5).0]) {
-        let (_, places) = places(&trace);
+        let (_, layout) = layout(&trace);
         let mut below: BTreeMap<Lane, i32> = BTreeMap::new();
         for (id, event) in numbered(&trace) {
             let (Kind::Note { text, .. } | Kind::Life { text, .. }) = &event.kind else { continue };
-            let y = places.y[&id];
+            let y = layout.y[&id];
             assert!(below.get(&event.lane).is_none_or(|below| *below <= y));
-            below.insert(event.lane, y + places.lines(text).len() as i32 * place::LINE);
+            below.insert(event.lane, y + layout.lines(text).len() as i32 * layout::LINE);
         }
     }
 }
@@ -292,9 +292,9 @@ fn texts_at_a_lane_do_not_lie_on_one_another() {
 #[test]
 fn a_long_silence_takes_no_more_room_than_its_sign() {
     let (trace, _) = cluster(5);
-    let (_, places) = places(&trace);
-    assert!(places.gaps.iter().any(|gap| gap.said == "144 ms"), "between the pause and the next election");
-    assert!(places.gaps.iter().all(|gap| gap.bottom - gap.top < 60));
+    let (_, layout) = layout(&trace);
+    assert!(layout.gaps.iter().any(|gap| gap.label == "144 ms"), "between the pause and the next election");
+    assert!(layout.gaps.iter().all(|gap| gap.bottom - gap.top < 60));
 }
 
 /// Twenty-five nodes that tell each other things, for so many messages.
@@ -332,10 +332,13 @@ fn a_page_that_would_be_too_large_begins_later_and_says_so() {
 
 /// The arrows of a run whose events are all shown.
 fn arrows_of(trace: &Trace, decide: &[EventId]) -> Vec<arrows::Arrow> {
-    let (run, places) = places(trace);
+    let (run, layout) = layout(trace);
     let all: BTreeSet<EventId> = numbered(trace).map(|(id, _)| id).collect();
-    let shown = skip(trace, &all, &all, usize::MAX / 4, None);
-    arrows::arrows(&run, &places, &shown, decide, &mut labels::Taken::default()).into_values().flatten().collect()
+    let shown = select_events(trace, &all, &all, usize::MAX / 4, None);
+    arrows::arrows(&run, &layout, &shown, decide, &mut labels::OccupiedAreas::default())
+        .into_values()
+        .flatten()
+        .collect()
 }
 
 #[test]
@@ -345,7 +348,7 @@ fn most_arrows_have_a_label_and_none_lies_across_an_arrow() {
     assert!(labels.len() * 10 > arrows.len() * 9, "{} of {}", labels.len(), arrows.len());
     for arrows in (0..50).map(random).chain([cluster(5).0]).map(|trace| arrows_of(&trace, &[])) {
         for label in arrows.iter().filter_map(|arrow| arrow.label.as_ref()) {
-            assert!(!arrows.iter().any(|arrow| arrow.way.strip().meets(&label.strip)), "{}", label.words);
+            assert!(!arrows.iter().any(|arrow| arrow.route.strip().overlaps(&label.strip)), "{}", label.words);
         }
     }
 }
@@ -367,8 +370,8 @@ fn the_slider_of_a_long_run_has_the_events_around_the_breach_and_the_page_says_s
     let (mut trace, _) = long(2_000, "gossip");
     trace.inspection.events = Some(1_000..2_800);
     let told = story(&trace, Some(EventId(2_500)));
-    assert_eq!(inspected(&told, WHOLE), 1_000..2_800);
-    assert_eq!(inspected(&told, 100), 2_426..2_526);
+    assert_eq!(slider_range(&told, MAX_WHOLE_EVENTS), 1_000..2_800);
+    assert_eq!(slider_range(&told, 100), 2_426..2_526);
     assert!(page(&told).contains("The run is long: the slider goes from 350 to 979.9 ms of it."));
 }
 
@@ -377,8 +380,8 @@ fn no_label_touches_the_cross_of_a_lost_message() {
     let lost = arrows_of(&retried().0, &[]).pop().expect("the reply");
     assert!(lost.label.is_some_and(|label| label.words == "receipt ✕ lost"));
     for arrows in (0..50).map(random).map(|trace| arrows_of(&trace, &[])) {
-        for cross in arrows.iter().filter_map(|arrow| arrow.way.cross()) {
-            assert!(!arrows.iter().flat_map(|arrow| &arrow.label).any(|label| label.strip.meets(&cross)));
+        for cross in arrows.iter().filter_map(|arrow| arrow.route.cross()) {
+            assert!(!arrows.iter().flat_map(|arrow| &arrow.label).any(|label| label.strip.overlaps(&cross)));
         }
     }
 }
@@ -405,6 +408,6 @@ fn the_words_of_a_fault_stand_where_no_arrow_crosses_them() {
     let group = between(&page, "<g class=\"fault\">", "</g>");
     let x: i32 =
         between(group, "<text x=", " y=").trim_matches(|c: char| !c.is_ascii_digit()).parse().expect("a number");
-    let words = strip::Strip::text(x, places(&trace).1.y[&EventId(1)], place::px("n1 is cut off from the others"));
-    assert!(!arrows_of(&trace, &[])[0].way.strip().meets(&words));
+    let words = strip::Strip::text(x, layout(&trace).1.y[&EventId(1)], layout::px("n1 is cut off from the others"));
+    assert!(!arrows_of(&trace, &[])[0].route.strip().overlaps(&words));
 }

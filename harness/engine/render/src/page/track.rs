@@ -31,7 +31,7 @@ impl Track {
     pub fn set(&mut self, event: i64, text: &str) {
         if text != self.text {
             let mut edits = Vec::new();
-            compare(&self.text, text, &mut edits);
+            diff(&self.text, text, &mut edits);
             self.changes.push((event, edits));
             text.clone_into(&mut self.text);
         }
@@ -40,27 +40,27 @@ impl Track {
 
 /// Keeps the beginning and the end that both have. Between them, the middle of the old text is looked for in the new one, and if it
 /// is there, both halves are compared again. Not the fewest edits, but few, and quickly.
-fn compare(old: &str, new: &str, edits: &mut Vec<Edit>) {
-    let head = longest(old, new, |length| old.get(..length).is_some_and(|head| new.starts_with(head)));
+fn diff(old: &str, new: &str, edits: &mut Vec<Edit>) {
+    let head = longest_common(old, new, |length| old.get(..length).is_some_and(|head| new.starts_with(head)));
     let (kept, old, new) = (&old[..head], &old[head..], &new[head..]);
-    push(edits, units(kept));
-    let tail = longest(old, new, |length| old.get(old.len() - length..).is_some_and(|tail| new.ends_with(tail)));
+    push(edits, utf16_len(kept));
+    let tail = longest_common(old, new, |length| old.get(old.len() - length..).is_some_and(|tail| new.ends_with(tail)));
     let (kept, old, new) = (&old[old.len() - tail..], &old[..old.len() - tail], &new[..new.len() - tail]);
-    match middle(old, new) {
+    match find_anchor(old, new) {
         Some((in_old, in_new)) => {
-            compare(&old[..in_old], &new[..in_new], edits);
-            compare(&old[in_old..], &new[in_new..], edits);
+            diff(&old[..in_old], &new[..in_new], edits);
+            diff(&old[in_old..], &new[in_new..], edits);
         }
         None => {
-            push(edits, -units(old));
+            push(edits, -utf16_len(old));
             edits.extend((!new.is_empty()).then(|| Edit::New(new.to_owned())));
         }
     }
-    push(edits, units(kept));
+    push(edits, utf16_len(kept));
 }
 
 /// A length for which `is_common` holds: the greatest, or one near it where characters have several bytes.
-fn longest(old: &str, new: &str, is_common: impl Fn(usize) -> bool) -> usize {
+fn longest_common(old: &str, new: &str, is_common: impl Fn(usize) -> bool) -> usize {
     let (mut common, mut too_long) = (0, old.len().min(new.len()) + 1);
     while too_long - common > 1 {
         let between = common.midpoint(too_long);
@@ -75,7 +75,7 @@ fn longest(old: &str, new: &str, is_common: impl Fn(usize) -> bool) -> usize {
 
 /// Where a piece from the middle of the old text is in both texts. Lists are repetitive, so the search goes only as far
 /// from the old position as the text has grown or shrunk.
-fn middle(old: &str, new: &str) -> Option<(usize, usize)> {
+fn find_anchor(old: &str, new: &str) -> Option<(usize, usize)> {
     let boundary = |text: &str, from: usize| (from..=text.len()).find(|place| text.is_char_boundary(*place));
     let in_old = boundary(old, old.len() / 2).filter(|_| old.len() >= 2 * COMMON)?;
     let piece = &old[in_old..boundary(old, in_old + COMMON)?];
@@ -83,15 +83,15 @@ fn middle(old: &str, new: &str) -> Option<(usize, usize)> {
     Some((in_old, from + new[from..].find(piece)?))
 }
 
-fn units(text: &str) -> i64 {
+fn utf16_len(text: &str) -> i64 {
     (if text.is_ascii() { text.len() } else { text.encode_utf16().count() }) as i64
 }
 
-fn push(edits: &mut Vec<Edit>, units: i64) {
+fn push(edits: &mut Vec<Edit>, utf16_len: i64) {
     match edits.last_mut() {
-        _ if units == 0 => {}
-        Some(Edit::Old(last)) if last.signum() == units.signum() => *last += units,
-        _ => edits.push(Edit::Old(units)),
+        _ if utf16_len == 0 => {}
+        Some(Edit::Old(last)) if last.signum() == utf16_len.signum() => *last += utf16_len,
+        _ => edits.push(Edit::Old(utf16_len)),
     }
 }
 

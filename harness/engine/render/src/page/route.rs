@@ -2,7 +2,7 @@
 
 use sim::{EventId, Lane};
 
-use super::place::Places;
+use super::layout::Layout;
 use super::strip::Strip;
 
 /// How a message ended.
@@ -23,7 +23,7 @@ impl End {
 }
 
 /// The line of a message.
-pub(super) struct Way {
+pub(super) struct Route {
     pub from: (i32, i32),
     pub to: (i32, i32),
     pub end: End,
@@ -31,14 +31,14 @@ pub(super) struct Way {
     pub is_whole: bool,
 }
 
-impl Way {
-    pub fn of((x, y): (i32, i32), to: Lane, end: End, places: &Places) -> Way {
-        let to_x = places.lanes.iter().find(|(lane, _)| *lane == to).map(|(_, x)| *x);
-        let end_at = to_x.zip(end.event().and_then(|id| places.y.get(&id).copied()));
-        let right_most = places.lanes.last().map_or(x, |(_, x)| *x);
-        let to_x = to_x.unwrap_or(if x < right_most { x + places.pitch } else { x - places.pitch });
+impl Route {
+    pub fn of((x, y): (i32, i32), to: Lane, end: End, layout: &Layout) -> Route {
+        let to_x = layout.lanes.iter().find(|(lane, _)| *lane == to).map(|(_, x)| *x);
+        let end_at = to_x.zip(end.event().and_then(|id| layout.y.get(&id).copied()));
+        let right_most = layout.lanes.last().map_or(x, |(_, x)| *x);
+        let to_x = to_x.unwrap_or(if x < right_most { x + layout.pitch } else { x - layout.pitch });
         let sign = (to_x - x).signum();
-        let stub = |part: i32, end_y: i32| (x + sign * places.pitch * part / 100, end_y);
+        let stub = |part: i32, end_y: i32| (x + sign * layout.pitch * part / 100, end_y);
         let (to, is_whole) = match (end, end_at) {
             (End::Arrived(_), Some(at)) => (at, true),
             // Lost at once, or after having been on its way for a while.
@@ -46,7 +46,7 @@ impl Way {
             (End::Lost(_), _) => (stub(46, y + 9), false),
             (End::Arrived(_) | End::Never, _) => (stub(40, y + 8), false),
         };
-        Way { from: (x, y), to, end, is_whole }
+        Route { from: (x, y), to, end, is_whole }
     }
 
     /// Whether the message stays on its lane.

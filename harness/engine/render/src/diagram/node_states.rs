@@ -11,10 +11,10 @@ use sim::inspect::{Change, Changed, Memory};
 use sim::{EventId, Trace};
 
 use super::lane_names::short_name;
-use super::layout::count;
+use super::layout::text_width;
 use super::values::{compact, without_inner_names};
-use crate::canvas::{cut, wrap};
-use crate::disks::{self, Followed};
+use crate::canvas::{truncate, wrap};
+use crate::disks::{self, DiskTracker};
 use crate::explain::{list_in_words, type_name};
 
 /// How many lines the node of the focus has, and each other one.
@@ -26,7 +26,7 @@ const LEAST_FIELD: usize = 24;
 
 /// What each node holds at `focus`, in `width` columns. The node of the focus comes first, and nodes that hold the same
 /// share their lines. The text is empty unless the run was [inspected](sim::inspect).
-pub fn held(trace: &Trace, focus: EventId, width: usize) -> Text {
+pub fn node_states(trace: &Trace, focus: EventId, width: usize) -> Text {
     let lane = trace.events.get(focus.0 as usize).map(|event| usize::from(event.lane.0));
     let mut nodes: Vec<usize> = (0..trace.inspection.nodes).collect();
     nodes.sort_by_key(|node| Some(*node) != lane);
@@ -35,11 +35,11 @@ pub fn held(trace: &Trace, focus: EventId, width: usize) -> Text {
     for node in nodes {
         let own = |it: &&Change| it.node.index() == node && it.after <= Some(focus);
         let changes: Vec<&Changed> = trace.inspection.changes.iter().filter(own).map(|it| &it.what).collect();
-        let fields = match states(&changes) {
+        let fields = match first_and_last_state(&changes) {
             Some((first, Memory::Whole(now) | Memory::Cut(now))) => changed_fields(first, now),
             Some((_, Memory::NoDebug(path))) => {
                 without_debug.insert(type_name(path));
-                on_the_disk(&changes)
+                disk_values(&changes)
             }
             _ => Vec::new(),
         };
@@ -57,20 +57,20 @@ pub fn held(trace: &Trace, focus: EventId, width: usize) -> Text {
         let (names, lines) = (format!("{}: ", names.join(", ")), if nth == 0 { LINES_OF_THE_FIRST } else { LINES });
         let room = width.saturating_sub(2);
         // Breaking at spaces wastes a part of each line.
-        let words = names.clone() + &within(&fields, (lines * room * 9 / 10).saturating_sub(count(&names)));
+        let words = names.clone() + &join_within(&fields, (lines * room * 9 / 10).saturating_sub(text_width(&names)));
         for (place, line) in wrap(&words, room, lines).into_iter().enumerate() {
             text.line().push(Style::Plain, if place == 0 { line } else { format!("  {line}") });
         }
     }
     if !without_debug.is_empty() {
         let types = list_in_words(&Vec::from_iter(without_debug));
-        text.line().push(Style::Dim, cut(&format!("(#[derive(Debug)] shows the memory of {types})"), width));
+        text.line().push(Style::Dim, truncate(&format!("(#[derive(Debug)] shows the memory of {types})"), width));
     }
     text
 }
 
 /// The first and the last state of a node; `None` if it is down.
-fn states<'a>(changes: &[&'a Changed]) -> Option<(&'a Memory, &'a Memory)> {
+fn first_and_last_state<'a>(changes: &[&'a Changed]) -> Option<(&'a Memory, &'a Memory)> {
     let mut states = changes.iter().filter_map(|change| match change {
         Changed::Memory(memory) => Some(Some(memory)),
         Changed::Crashed { .. } => Some(None),
@@ -86,40 +86,40 @@ fn changed_fields(first: &Memory, now: &str) -> Vec<String> {
     if before.as_ref().is_some_and(|before| before.name != state.name) {
         return vec![without_inner_names(now)];
     }
-    let changed = changes(&state, before);
+    let changed = differing_fields(&state, before);
     if changed.is_empty() { vec!["the same as at its first boot".to_owned()] } else { changed }
 }
 
 /// The fields that differ from those `before`. A field with a long struct gives way to the fields of that.
-fn changes(state: &DebugStruct, before: Option<DebugStruct>) -> Vec<String> {
-    let told = |field: &&str| match field
+fn differing_fields(state: &DebugStruct, before: Option<DebugStruct>) -> Vec<String> {
+    let describe = |field: &&str| match field
         .split_once(": ")
         .and_then(|(name, value)| Some((name, DebugStruct::parse(value)?)))
     {
-        Some((name, inner)) if count(&compact(field)) > 2 * LEAST_FIELD => {
+        Some((name, inner)) if text_width(&compact(field)) > 2 * LEAST_FIELD => {
             let earlier =
                 before.iter().flat_map(|it| &it.fields).find_map(|it| it.strip_prefix(name)?.strip_prefix(": "));
             let is_the_same_kind = |earlier: &DebugStruct| earlier.name == inner.name;
             let earlier = earlier.and_then(DebugStruct::parse).filter(is_the_same_kind);
             let kind =
                 earlier.is_none().then(|| format!("{name}: {}", inner.name.rsplit('(').next().unwrap_or_default()));
-            kind.into_iter().chain(changes(&inner, earlier)).collect()
+            kind.into_iter().chain(differing_fields(&inner, earlier)).collect()
         }
         _ => vec![compact(field)],
     };
-    state.fields.iter().filter(|field| before.as_ref().is_none_or(|it| it.lacks(field))).flat_map(told).collect()
+    state.fields.iter().filter(|field| before.as_ref().is_none_or(|it| it.lacks(field))).flat_map(describe).collect()
 }
 
-fn on_the_disk(changes: &[&Changed]) -> Vec<String> {
-    let mut followed = Followed::default();
-    changes.iter().for_each(|change| _ = followed.follow(change));
-    let value = |(name, bytes)| format!("on its disk, {name} = {}", without_inner_names(disks::words(bytes)));
+fn disk_values(changes: &[&Changed]) -> Vec<String> {
+    let mut followed = DiskTracker::default();
+    changes.iter().for_each(|change| _ = followed.apply(change));
+    let value = |(name, bytes)| format!("on its disk, {name} = {}", without_inner_names(disks::value_text(bytes)));
     followed.disk.durable().named_values().map(value).collect()
 }
 
 /// The fields in about `room` characters. The longest ones are cut first.
-fn within(fields: &[String], room: usize) -> String {
-    let length = |most: usize| fields.iter().map(|field| count(field).min(most) + 2).sum::<usize>();
+fn join_within(fields: &[String], room: usize) -> String {
+    let length = |most: usize| fields.iter().map(|field| text_width(field).min(most) + 2).sum::<usize>();
     let most = (LEAST_FIELD..=room).rev().find(|most| length(*most) <= room).unwrap_or(LEAST_FIELD);
-    fields.iter().map(|field| cut(field, most)).collect::<Vec<_>>().join(", ").replace(char::is_control, " ")
+    fields.iter().map(|field| truncate(field, most)).collect::<Vec<_>>().join(", ").replace(char::is_control, " ")
 }

@@ -25,7 +25,7 @@ pub(crate) struct Sent<'a> {
 
 /// The part of a trace that is drawn.
 #[derive(Clone)]
-pub(crate) struct Shown<'a> {
+pub(crate) struct Selection<'a> {
     /// The shown events, in the order of the trace, with their index in it.
     pub events: Vec<(EventId, &'a Event)>,
     /// All messages of the trace, shown or not.
@@ -41,21 +41,22 @@ pub(crate) struct Shown<'a> {
     columns: BTreeMap<Lane, usize>,
 }
 
-impl<'a> Shown<'a> {
+impl<'a> Selection<'a> {
     pub fn of(trace: &'a Trace, focus: Option<EventId>, because: &[EventId]) -> Self {
-        Shown::with(trace, focus, focus.map(|focus| past(trace, focus.0 as usize, because)))
+        Selection::with(trace, focus, focus.map(|focus| causal_past(trace, focus.0 as usize, because)))
     }
 
     /// All events up to the focus, on any lane, except these.
     pub fn without(trace: &'a Trace, focus: EventId, left_out: &BTreeSet<EventId>) -> Self {
         let kept = (0..=focus.0).filter(|id| !left_out.contains(&EventId(*id)));
-        Shown::with(trace, Some(focus), Some(kept.map(|id| id as usize).collect()))
+        Selection::with(trace, Some(focus), Some(kept.map(|id| id as usize).collect()))
     }
 
-    fn with(trace: &'a Trace, focus: Option<EventId>, past: Option<BTreeSet<usize>>) -> Self {
+    fn with(trace: &'a Trace, focus: Option<EventId>, causal_past: Option<BTreeSet<usize>>) -> Self {
         let sent: BTreeMap<MessageId, Sent<'a>> = trace.events.iter().filter_map(sending).collect();
         let numbered = || (0..).map(EventId).zip(&trace.events);
-        let in_past = |id: EventId| past.as_ref().is_none_or(|past| past.contains(&(id.0 as usize)));
+        let in_past =
+            |id: EventId| causal_past.as_ref().is_none_or(|causal_past| causal_past.contains(&(id.0 as usize)));
 
         let mut used = BTreeSet::new();
         for (_, event) in numbered().filter(|(id, _)| in_past(*id)) {
@@ -69,11 +70,11 @@ impl<'a> Shown<'a> {
         if focus.is_none() || used.is_empty() || trace.lanes.len() <= FEW_LANES {
             used.extend((0..trace.lanes.len()).map(|lane| Lane(lane as u16)));
         }
-        let circumstance = |id: EventId, event: &Event| {
+        let is_background = |id: EventId, event: &Event| {
             let before = focus.is_none_or(|focus| id < focus);
             before && (matches!(event.kind, Kind::World { .. }) || is_life(event) && used.contains(&event.lane))
         };
-        let events = numbered().filter(|(id, event)| in_past(*id) || circumstance(*id, event)).collect();
+        let events = numbered().filter(|(id, event)| in_past(*id) || is_background(*id, event)).collect();
         let lanes = used.iter().map(|lane| {
             trace.lanes.get(usize::from(lane.0)).expect("an event happens on a lane of its trace").as_str()
         });
@@ -81,7 +82,7 @@ impl<'a> Shown<'a> {
             Kind::Life { state, .. } if used.contains(&event.lane) => Some((id, event.lane, state)),
             _ => None,
         };
-        Shown {
+        Selection {
             down_at_first: down_at_first(trace),
             timer_events: &trace.timer_events,
             lanes: lanes.collect(),
@@ -131,7 +132,7 @@ pub(crate) fn message_of(kind: &Kind) -> Option<MessageId> {
 }
 
 /// The arrival of the message that the lane of an event was handling then.
-pub(crate) fn handled(trace: &Trace, id: EventId) -> Option<EventId> {
+pub(crate) fn handled_arrival(trace: &Trace, id: EventId) -> Option<EventId> {
     let event = &trace.events[id.0 as usize];
     let earlier = (0..id.0 + 1).rev().map(|place| (EventId(place), &trace.events[place as usize]));
     let mut at_once = earlier.take_while(|(_, other)| other.at_us == event.at_us);
@@ -143,7 +144,7 @@ pub(crate) fn handled(trace: &Trace, id: EventId) -> Option<EventId> {
 pub(crate) fn causes(trace: &Trace, events: impl Iterator<Item = EventId>) -> BTreeMap<MessageId, u32> {
     const LINKS: u32 = 6;
     let handled_at = |event: EventId| {
-        let arrival = handled(trace, event)?.0 as usize;
+        let arrival = handled_arrival(trace, event)?.0 as usize;
         let message = message_of(&trace.events[arrival].kind)?;
         let sent = trace.events[..arrival].iter().rposition(|it| sending(it).is_some_and(|(id, _)| id == message))?;
         Some((message, EventId(sent as u32)))
@@ -169,17 +170,17 @@ fn sending(event: &Event) -> Option<(MessageId, Sent<'_>)> {
 
 /// The indices of the events to draw: the focus, other violations at its instant, the events in `because`, the past of
 /// all these, and the ends of the messages in that past that were lost or came too late.
-fn past(trace: &Trace, focus: usize, because: &[EventId]) -> BTreeSet<usize> {
+fn causal_past(trace: &Trace, focus: usize, because: &[EventId]) -> BTreeSet<usize> {
     assert!(focus < trace.events.len(), "the focus is an event of the trace");
-    // A breach of the run as a whole, such as a panic, may have its cause on any lane.
+    // A violation of the run as a whole, such as a panic, may have its cause on any lane.
     if matches!(trace.events[focus].kind, Kind::World { tone: Tone::Bad, .. }) {
         return (0..=focus).collect();
     }
-    let missed = missed(trace, focus);
-    let mut needed = missed.clone();
+    let missed_messages = missed_messages(trace, focus);
+    let mut needed = missed_messages.clone();
     let mut reached = BTreeSet::new();
     let mut keep = BTreeSet::new();
-    let mut roots = complaints(trace, focus);
+    let mut roots = violations_at_focus(trace, focus);
     roots.extend(because.iter().map(|event| event.0 as usize).chain([focus]));
     let last = *roots.last().expect("the focus is one of them");
     for (place, event) in trace.events.iter().enumerate().take(last + 1).rev() {
@@ -198,7 +199,7 @@ fn past(trace: &Trace, focus: usize, because: &[EventId]) -> BTreeSet<usize> {
     for (place, event) in trace.events.iter().enumerate() {
         let ends_a_shown_message = match event.kind {
             Kind::Lost { message, .. } => shown_sends.contains(&message),
-            Kind::Receive { message } => place > focus && missed.contains(&message),
+            Kind::Receive { message } => place > focus && missed_messages.contains(&message),
             _ => false,
         };
         if ends_a_shown_message {
@@ -210,7 +211,7 @@ fn past(trace: &Trace, focus: usize, because: &[EventId]) -> BTreeSet<usize> {
 
 /// The events that are marked as wrong at the instant of the focus, on any lane. Where two nodes are wrong only
 /// together, the pasts of both belong to the story.
-fn complaints(trace: &Trace, focus: usize) -> BTreeSet<usize> {
+fn violations_at_focus(trace: &Trace, focus: usize) -> BTreeSet<usize> {
     let at_us = trace.events[focus].at_us;
     let events = trace.events.iter().enumerate();
     events
@@ -220,19 +221,19 @@ fn complaints(trace: &Trace, focus: usize) -> BTreeSet<usize> {
 }
 
 /// The messages that were sent to the lane of the focus before it and had not arrived by then.
-fn missed(trace: &Trace, focus: usize) -> BTreeSet<MessageId> {
+fn missed_messages(trace: &Trace, focus: usize) -> BTreeSet<MessageId> {
     let lane = trace.events[focus].lane;
-    let mut missed = BTreeSet::new();
+    let mut missed_messages = BTreeSet::new();
     for event in &trace.events[..=focus] {
         match event.kind {
             Kind::Send { message, to, .. } if to == lane => {
-                missed.insert(message);
+                missed_messages.insert(message);
             }
             Kind::Receive { message } => {
-                missed.remove(&message);
+                missed_messages.remove(&message);
             }
             _ => {}
         }
     }
-    missed
+    missed_messages
 }

@@ -12,7 +12,7 @@ use sim::{EventId, Kind, Lane};
 use crate::canvas::wrap;
 use crate::explain::{ms_of_us, plural};
 use crate::export::one_line;
-use crate::run::Run;
+use crate::run::IndexedTrace;
 
 /// The room for the times at the left.
 pub(super) const GUTTER: i32 = 84;
@@ -36,7 +36,7 @@ const FEW_LANES: usize = 8;
 
 /// An event and whether it belongs to what led to the focus.
 #[derive(Clone, Copy)]
-pub(super) struct Shown<'a> {
+pub(super) struct ShownEvent<'a> {
     pub id: EventId,
     pub event: &'a Event,
     pub in_past: bool,
@@ -48,11 +48,11 @@ pub(super) struct Shown<'a> {
 pub(super) struct Gap {
     pub top: i32,
     pub bottom: i32,
-    pub said: String,
+    pub label: String,
 }
 
 /// The positions of everything that is shown.
-pub(super) struct Places {
+pub(super) struct Layout {
     pub width: i32,
     pub height: i32,
     /// The distance between two lanes.
@@ -76,16 +76,16 @@ pub(super) fn px(text: &str) -> i32 {
     i32::try_from(text.chars().count()).unwrap_or(i32::MAX / CHAR) * CHAR / 10
 }
 
-impl Places {
-    pub fn of(run: &Run, lanes: &[Lane], shown: &[Shown]) -> Self {
+impl Layout {
+    pub fn of(run: &IndexedTrace, lanes: &[Lane], shown: &[ShownEvent]) -> Self {
         let count = i32::try_from(lanes.len()).expect("a run has few lanes").max(1);
         let pitch = (1060 / count).clamp(104, 430);
         let lanes = (0..).zip(lanes).map(|(place, lane)| (*lane, GUTTER + MARGIN + place * pitch)).collect();
         let width = GUTTER + MARGIN + count * pitch;
-        let mut places =
-            Places { width, height: 0, pitch, lanes, y: BTreeMap::new(), times: Vec::new(), gaps: Vec::new() };
-        places.go_down(run, shown);
-        places
+        let mut layout =
+            Layout { width, height: 0, pitch, lanes, y: BTreeMap::new(), times: Vec::new(), gaps: Vec::new() };
+        layout.assign_heights(run, shown);
+        layout
     }
 
     /// The column of a lane that is shown.
@@ -99,22 +99,22 @@ impl Places {
         wrap(&one_line(text), chars(self.pitch - 18).max(8), LINES)
     }
 
-    fn go_down(&mut self, run: &Run, shown: &[Shown]) {
-        let usual_us = usual_step(shown);
-        let mut down = Down { y: 12, free: BTreeMap::new(), sent: BTreeMap::new() };
+    fn assign_heights(&mut self, run: &IndexedTrace, shown: &[ShownEvent]) {
+        let usual_us = typical_step_us(shown);
+        let mut cursor = VerticalCursor { y: 12, free: BTreeMap::new(), sent: BTreeMap::new() };
         let begin = if shown.first().is_some_and(|first| first.skipped > 0) { run.trace.events.first() } else { None };
         let mut before_us = begin.map(|event| event.at_us);
         let mut rest = shown;
         while let [first, ..] = rest {
             let at_us = first.event.at_us;
             let together = rest.iter().take_while(|other| other.event.at_us == at_us).count();
-            let top = down.y;
-            down.y += self.step(top, at_us.saturating_sub(before_us.unwrap_or(at_us)), usual_us, first.skipped);
-            let begin = down.y;
+            let top = cursor.y;
+            cursor.y += self.step(top, at_us.saturating_sub(before_us.unwrap_or(at_us)), usual_us, first.skipped);
+            let begin = cursor.y;
             for one in &rest[..together] {
-                let y = down.place(self, run, one, begin);
+                let y = cursor.place(self, run, one, begin);
                 self.y.insert(one.id, y);
-                down.y = down.y.max(y);
+                cursor.y = cursor.y.max(y);
             }
             if self.times.last().is_none_or(|(last, _)| begin - last >= TIMES) {
                 self.times.push((begin, ms_of_us(at_us)));
@@ -122,8 +122,8 @@ impl Places {
             before_us = Some(at_us);
             rest = &rest[together..];
         }
-        let lowest = down.free.values().copied().max().unwrap_or(0);
-        self.height = lowest.max(down.y) + 26;
+        let lowest = cursor.free.values().copied().max().unwrap_or(0);
+        self.height = lowest.max(cursor.y) + 26;
     }
 
     /// How far down the next instant is.
@@ -135,15 +135,15 @@ impl Places {
             return if silent_us == 0 { 0 } else { step };
         }
         let length = format!("{} ms", ms_of_us(silent_us));
-        let said =
+        let label =
             if skipped == 0 { length } else { format!("{} not shown here, {length}", plural(skipped as u64, "event")) };
-        self.gaps.push(Gap { top: top + 10, bottom: top + 44, said });
+        self.gaps.push(Gap { top: top + 10, bottom: top + 44, label });
         54
     }
 }
 
 /// A long step of time, but not one of the longest: three of four are no longer.
-fn usual_step(shown: &[Shown]) -> u64 {
+fn typical_step_us(shown: &[ShownEvent]) -> u64 {
     let steps = shown.windows(2).map(|pair| pair[1].event.at_us.saturating_sub(pair[0].event.at_us));
     let mut steps: Vec<u64> = steps.filter(|step| *step > 0).collect();
     steps.sort_unstable();
@@ -151,7 +151,7 @@ fn usual_step(shown: &[Shown]) -> u64 {
 }
 
 /// The space that is taken so far, going down the page.
-struct Down {
+struct VerticalCursor {
     y: i32,
     /// For each lane, the y position below which it is free.
     free: BTreeMap<Lane, i32>,
@@ -159,28 +159,28 @@ struct Down {
     sent: BTreeMap<sim::MessageId, i32>,
 }
 
-impl Down {
-    fn place(&mut self, places: &Places, run: &Run, one: &Shown, begin: i32) -> i32 {
-        let free = |down: &Down, lane| down.free.get(&lane).copied().unwrap_or(0);
+impl VerticalCursor {
+    fn place(&mut self, layout: &Layout, run: &IndexedTrace, one: &ShownEvent, begin: i32) -> i32 {
+        let free = |cursor: &VerticalCursor, lane| cursor.free.get(&lane).copied().unwrap_or(0);
         let y = begin.max(free(self, one.event.lane));
         match &one.event.kind {
             Kind::World { .. } => {
                 let y = self.free.values().copied().max().unwrap_or(0).max(self.y).max(y) + 6;
-                for (lane, _) in &places.lanes {
+                for (lane, _) in &layout.lanes {
                     self.free.insert(*lane, y + LINE);
                 }
                 self.free.insert(Lane::WORLD, y + LINE);
                 y
             }
             Kind::Note { text, .. } | Kind::Life { text, .. } => {
-                let lines = i32::try_from(places.lines(text).len()).expect("few lines");
+                let lines = i32::try_from(layout.lines(text).len()).expect("few lines");
                 self.free.insert(one.event.lane, y + lines.max(1) * LINE + 5);
                 y
             }
             Kind::Send { message, .. } => {
                 self.sent.insert(*message, y);
                 // Room for a label between two arrows, unless there are so many that a broadcast would fill the screen.
-                self.free.insert(one.event.lane, y + if places.lanes.len() <= FEW_LANES { LINE + 2 } else { 2 });
+                self.free.insert(one.event.lane, y + if layout.lanes.len() <= FEW_LANES { LINE + 2 } else { 2 });
                 y
             }
             Kind::Receive { message } | Kind::Lost { message, .. } => {

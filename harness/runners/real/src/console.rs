@@ -8,10 +8,10 @@ use sim::NodeId;
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::Instant;
 
-use crate::cluster::{Cluster, DOWN, Event};
+use crate::cluster::{Cluster, DOWN_TIME, Event};
+use crate::error::RunError;
 use crate::screen;
 use crate::session::Session;
-use crate::stop::Stop;
 
 /// How often the client checks whether a request is due.
 const TICK: Duration = Duration::from_millis(10);
@@ -34,7 +34,7 @@ pub async fn run(
     client: Box<dyn Client>,
     store: Option<Store>,
     mut typed: UnboundedReceiver<String>,
-) -> Result<(), Stop> {
+) -> Result<(), RunError> {
     let views = vec![None; cluster.nodes().count()];
     let mut console = Console { cluster, session: Session { client }, store, views };
     // The first outputs of nodes are held back until the nodes have been listed.
@@ -42,39 +42,41 @@ pub async fn run(
     while !console.cluster.nodes().all(|node| console.cluster.is_up(node)) && Instant::now() < latest {
         match console.cluster.next(Instant::now() + TICK).await {
             Some(Event::Saw(sighting)) => early.push(sighting),
-            Some(Event::Failed(stop)) => return Err(stop),
+            Some(Event::Failed(error)) => return Err(error),
             None => {}
         }
     }
     console.welcome();
-    early.iter().for_each(|sighting| console.see(sighting));
+    early.iter().for_each(|sighting| console.observe(sighting));
     loop {
-        console.watch().await?;
+        console.show_events().await?;
         match typed.try_recv().as_deref().map(str::trim) {
             Ok("quit" | "exit") => return Ok(()),
-            Ok(line) => console.obey(line).unwrap_or_else(|why| screen::show(&Text::plain(&why))),
+            Ok(line) => console.execute(line).unwrap_or_else(|why| screen::show(&Text::plain(&why))),
             Err(_) => {}
         }
         if store.is_none() {
-            console.session.ask(console.cluster, true);
+            console.session.send_due_requests(console.cluster, true);
         }
     }
 }
 
 impl Console<'_> {
     /// Shows what happens during a tick.
-    async fn watch(&mut self) -> Result<(), Stop> {
+    async fn show_events(&mut self) -> Result<(), RunError> {
         let until = Instant::now() + TICK;
         while let Some(event) = self.cluster.next(until).await {
             match event {
-                Event::Saw(sighting) => self.see(&sighting),
-                Event::Failed(stop) if self.cluster.nodes().all(|node| self.cluster.stays_down(node)) => {
-                    return Err(match stop {
-                        Stop::Code(words) => Stop::Code(format!("{words}\nNo node is left, so this run is over.")),
-                        setup @ Stop::Setup(_) => setup,
+                Event::Saw(sighting) => self.observe(&sighting),
+                Event::Failed(error) if self.cluster.nodes().all(|node| self.cluster.stays_down(node)) => {
+                    return Err(match error {
+                        RunError::Code(words) => {
+                            RunError::Code(format!("{words}\nNo node is left, so this run is over."))
+                        }
+                        setup @ RunError::Setup(_) => setup,
                     });
                 }
-                Event::Failed(Stop::Code(words) | Stop::Setup(words)) => {
+                Event::Failed(RunError::Code(words) | RunError::Setup(words)) => {
                     screen::paragraph(&format!("{words}\nIt stays down until you type `start` and its name.\n "));
                 }
             }
@@ -82,10 +84,10 @@ impl Console<'_> {
         Ok(())
     }
 
-    fn see(&mut self, sighting: &Sighting) {
+    fn observe(&mut self, sighting: &Sighting) {
         let view = &mut self.views[sighting.node.index()];
         for (tone, words) in self.session.client.words(view.as_ref(), &sighting.sight) {
-            self.cluster.log.chatter(sighting.node, tone, &words);
+            self.cluster.log.line_rate_limited(sighting.node, tone, &words);
         }
         match &sighting.sight {
             Sight::Shows(now) => *view = Some(now.clone()),
@@ -93,7 +95,7 @@ impl Console<'_> {
             Sight::Asked(_) | Sight::Told(_) | Sight::Heard(..) => {}
         }
         if self.store.is_none() {
-            self.session.see(sighting);
+            self.session.observe(sighting);
         }
     }
 
@@ -140,19 +142,19 @@ impl Console<'_> {
         text
     }
 
-    fn obey(&mut self, line: &str) -> Result<(), String> {
+    fn execute(&mut self, line: &str) -> Result<(), String> {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
             [] => {}
             ["help"] => self.help(),
             ["status"] => screen::show(&self.cluster.status()),
-            ["kill", name] => self.cluster.kill(self.up(name)?, Some(DOWN)),
+            ["kill", name] => self.cluster.kill(self.running_node(name)?, Some(DOWN_TIME)),
             ["stop", name] => self.cluster.kill(self.node(name)?, None),
             ["start", name] if self.cluster.stays_down(self.node(name)?) => {
                 self.cluster.kill(self.node(name)?, Some(Duration::ZERO));
             }
             ["start", name] => return Err(format!("{name} is already running, or about to start.")),
             [name, item] if self.store.is_none() && self.node(name).is_ok() => {
-                let (node, client) = (self.up(name)?, &self.session.client);
+                let (node, client) = (self.running_node(name)?, &self.session.client);
                 let item = item.parse().ok().filter(|item| (1..=client.menu(node).len()).contains(item));
                 let item: usize = item.ok_or_else(|| format!("That is not on the menu of {node}. `help` shows it."))?;
                 self.session.client.choose(node, item - 1, self.cluster.now_us() / 1_000);
@@ -167,7 +169,7 @@ impl Console<'_> {
         node.ok_or_else(|| format!("There is no node `{name}`, only n1 to n{}.", self.views.len()))
     }
 
-    fn up(&self, name: &str) -> Result<NodeId, String> {
+    fn running_node(&self, name: &str) -> Result<NodeId, String> {
         Some(self.node(name)?).filter(|node| self.cluster.is_up(*node)).ok_or_else(|| format!("{name} is down."))
     }
 }

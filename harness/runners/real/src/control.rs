@@ -35,7 +35,7 @@ pub struct Identity {
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Order {
     /// The first order: the node's identity.
-    Be(Identity),
+    Identify(Identity),
     /// That node is reached at this port from now on.
     Peer(NodeId, u16),
     /// Boot. Everything that the node does from now on is later than this time.

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use report::run::Options;
 use serde::{Deserialize, Serialize};
 
-use crate::stop::Stop;
+use crate::error::RunError;
 
 /// Which code has written the files in a folder.
 #[derive(Serialize, Deserialize)]
@@ -28,7 +28,7 @@ pub struct Files {
 
 /// Prepares the folders. A load must start from empty disks. It has a folder of its own, so that it removes nothing
 /// that somebody has stored by hand.
-pub fn prepare(options: &Options, nodes: usize) -> Result<Files, Stop> {
+pub fn prepare(options: &Options, nodes: usize) -> Result<Files, RunError> {
     let folder = options.folder.join(if options.load.is_some() { "load" } else { "nodes" });
     let path = folder.join("origin.json");
     if options.fresh || options.load.is_some() {
@@ -44,7 +44,7 @@ pub fn prepare(options: &Options, nodes: usize) -> Result<Files, Stop> {
         return Ok(Files { folder, are_old: false, are_of_other_code: false });
     };
     if origin.nodes != nodes {
-        return Err(Stop::Setup(format!(
+        return Err(RunError::Setup(format!(
             "The files in {} were written by {had} nodes, and a majority of {nodes} may not know what those nodes \
              agreed on.\n\n`--nodes {had}` goes on with these files; `--fresh` removes them.",
             folder.display(),
@@ -54,8 +54,11 @@ pub fn prepare(options: &Options, nodes: usize) -> Result<Files, Stop> {
     Ok(Files { folder, are_old: true, are_of_other_code: origin.code != options.code })
 }
 
-pub fn cannot_write(path: &Path, error: &io::Error) -> Stop {
-    Stop::Setup(format!("{} can't be written: {error}.\n\nIs the disk full, or the folder not yours?", path.display()))
+pub fn cannot_write(path: &Path, error: &io::Error) -> RunError {
+    RunError::Setup(format!(
+        "{} can't be written: {error}.\n\nIs the disk full, or the folder not yours?",
+        path.display()
+    ))
 }
 
 #[cfg(test)]

@@ -22,6 +22,7 @@
 mod cluster;
 mod console;
 mod control;
+mod error;
 mod files;
 mod links;
 mod load;
@@ -31,7 +32,6 @@ mod proxy;
 mod redis;
 mod screen;
 mod session;
-mod stop;
 
 use std::process::ExitCode;
 
@@ -42,23 +42,23 @@ use render::explain::alternatives_in_words;
 use report::run::Options;
 
 use crate::cluster::Cluster;
+use crate::error::RunError;
 use crate::machine::{input, slack_ms};
-use crate::stop::Stop;
 
 /// The whole program. `find` looks up an exercise by name. See [`report::run`] for how it is called.
 pub fn main(find: impl Fn(&str) -> Option<Exercise>) -> ExitCode {
-    let door = |name: &str| find(name).expect("the program was built for this exercise").real;
+    let spec = |name: &str| find(name).expect("the program was built for this exercise").real;
     let args: Vec<String> = std::env::args().skip(1).collect();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let (runtime, tasks) = (runtime.expect("the system has sockets and timers"), tokio::task::LocalSet::new());
     match &args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["node", exercise, _name] => tasks.block_on(&runtime, node::run(door(exercise))),
+        ["node", exercise, _name] => tasks.block_on(&runtime, node::run(spec(exercise))),
         ["cluster", options] => {
             let options: Options = serde_json::from_str(options).expect("the command writes the options");
-            let (status, words) = match tasks.block_on(&runtime, run(&options, door(&options.exercise))) {
+            let (status, words) = match tasks.block_on(&runtime, run(&options, spec(&options.exercise))) {
                 Ok(has_passed) => return ExitCode::from(u8::from(!has_passed)),
-                Err(Stop::Code(words)) => (1, words),
-                Err(Stop::Setup(words)) => (2, words),
+                Err(RunError::Code(words)) => (1, words),
+                Err(RunError::Setup(words)) => (2, words),
             };
             screen::paragraph(&words);
             ExitCode::from(status)
@@ -71,39 +71,39 @@ pub fn main(find: impl Fn(&str) -> Option<Exercise>) -> ExitCode {
 }
 
 /// Runs the cluster. Returns whether all went well.
-async fn run(options: &Options, door: RealRunSpec) -> Result<bool, Stop> {
+async fn run(options: &Options, spec: RealRunSpec) -> Result<bool, RunError> {
     let typed = input();
-    let make = door.client.as_ref().expect("the command runs only what has nodes");
+    let make = spec.client.as_ref().expect("the command runs only what has nodes");
     let usual = make(None);
-    let places = match door.store {
+    let places = match spec.store {
         Some(store) => (store.places)(size(options, store.sizes)?, slack_ms(options)),
-        None => make(Some(size(options, &sizes(&door, &usual.places()))?)).places(),
+        None => make(Some(size(options, &sizes(&spec, &usual.places()))?)).places(),
     };
     if options.loss_percent > 0 && !places.iter().all(|place| place.is_liar || place.allows.contains(&Allow::Loss)) {
         let (id, limits) = (&options.exercise, usual.limits());
-        return Err(Stop::Setup(format!("The contract of `{id}` allows no loss. {limits}\n\nLeave out --loss.")));
+        return Err(RunError::Setup(format!("The contract of `{id}` allows no loss. {limits}\n\nLeave out --loss.")));
     }
     let client = make(Some(places.len()));
-    let mut cluster = Cluster::start(options, places, door.store.is_some()).await?;
-    match (options.load, door.store) {
-        (Some(load), Some(store)) => load::of_store(&mut cluster, store.values, load, options).await,
-        (Some(load), None) => load::of_menus(&mut cluster, client, &door.timed, load, options).await,
+    let mut cluster = Cluster::start(options, places, spec.store.is_some()).await?;
+    match (options.load, spec.store) {
+        (Some(load), Some(store)) => load::run_store_load(&mut cluster, store.values, load, options).await,
+        (Some(load), None) => load::run_menu_load(&mut cluster, client, &spec.timed, load, options).await,
         (None, store) => console::run(&mut cluster, client, store, typed).await.map(|()| true),
     }
 }
 
 /// The possible numbers of nodes for an exercise that is not a store. Where nodes have roles, the contract fixes which
 /// node has which.
-fn sizes(door: &RealRunSpec, usual: &[Place]) -> Vec<usize> {
+fn sizes(spec: &RealRunSpec, usual: &[Place]) -> Vec<usize> {
     let are_alike = usual.iter().all(|place| place.role.is_empty() && !place.is_liar);
-    if are_alike && usual.len() == 3 && !door.is_never_five { vec![3, 5] } else { vec![usual.len()] }
+    if are_alike && usual.len() == 3 && !spec.is_never_five { vec![3, 5] } else { vec![usual.len()] }
 }
 
-fn size(options: &Options, sizes: &[usize]) -> Result<usize, Stop> {
+fn size(options: &Options, sizes: &[usize]) -> Result<usize, RunError> {
     match options.nodes {
         None => Ok(sizes[0]),
         Some(nodes) if sizes.contains(&nodes) => Ok(nodes),
-        Some(nodes) => Err(Stop::Setup(format!(
+        Some(nodes) => Err(RunError::Setup(format!(
             "`{}` does not run with --nodes {nodes}, only with {}.",
             options.exercise,
             alternatives_in_words(sizes)

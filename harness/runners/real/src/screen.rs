@@ -45,8 +45,8 @@ impl Log {
     }
 
     /// Shows a line, subject to the limit per second.
-    pub fn chatter(&mut self, node: NodeId, tone: Tone, words: &str) {
-        self.catch_up();
+    pub fn line_rate_limited(&mut self, node: NodeId, tone: Tone, words: &str) {
+        self.report_dropped_lines();
         let (_, count) = &mut self.counts[node.index()];
         *count += 1;
         if *count <= LINES_A_SECOND {
@@ -61,7 +61,7 @@ impl Log {
     }
 
     /// Says how much was left out in each second that is over.
-    pub fn catch_up(&mut self) {
+    pub fn report_dropped_lines(&mut self) {
         for node in 0..self.counts.len() {
             let (since, count) = self.counts[node];
             if since.elapsed() >= Duration::from_secs(1) {

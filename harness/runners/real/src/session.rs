@@ -12,7 +12,7 @@ pub struct Session {
 
 impl Session {
     /// Makes the requests that are due.
-    pub fn ask(&mut self, cluster: &Cluster, is_shown: bool) {
+    pub fn send_due_requests(&mut self, cluster: &Cluster, is_shown: bool) {
         for due in self.client.due(cluster.now_us() / 1_000, &|node| cluster.is_up(node)) {
             match due {
                 Due::Skip(node) if is_shown => {
@@ -25,12 +25,12 @@ impl Session {
                 Due::Lie(liar, to, _) if is_shown => cluster.log.line(liar, Style::Fault, &format!("lies to {to}")),
                 _ => {}
             }
-            cluster.make(due);
+            cluster.send_request(due);
         }
     }
 
     /// The client knows of its requests from the moment it makes them, and need not hear that they have arrived.
-    pub fn see(&mut self, sighting: &Sighting) {
+    pub fn observe(&mut self, sighting: &Sighting) {
         if !matches!(sighting.sight, Sight::Asked(_)) {
             self.client.see(sighting);
         }

@@ -1,7 +1,7 @@
 //! All nodes of a run: which are up, and where. A node that was killed is restarted. A node that failed by itself is
 //! not, because it would fail again.
 
-mod life;
+mod process;
 
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
@@ -18,16 +18,16 @@ use sim::{NodeId, Tone};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 use tokio::time::Instant;
 
-use self::life::{Life, News};
+use self::process::{NodeProcess, ProcessEvent};
 use crate::control::{Identity, Order, Report};
+use crate::error::RunError;
 use crate::files::{self, Files};
 use crate::machine::wall_us;
 use crate::proxy::Proxy;
 use crate::screen::Log;
-use crate::stop::Stop;
 
 /// How long a node stays down after it was killed from outside: long enough to see the others go on without it.
-pub const DOWN: Duration = Duration::from_secs(1);
+pub const DOWN_TIME: Duration = Duration::from_secs(1);
 
 /// The first port of a store, unless it is taken.
 const FIRST_PORT: u16 = 7001;
@@ -39,12 +39,12 @@ pub struct Cluster {
     pub files: Files,
     pub log: Log,
     /// Whether each death and each boot gets a line.
-    tells_lives: bool,
+    logs_restarts: bool,
     slots: Vec<Slot>,
     proxy: Option<Proxy>,
-    /// The channel for news from the processes. Each life gets a copy of this sender.
-    outbox: Sender<(NodeId, News)>,
-    news: Receiver<(NodeId, News)>,
+    /// The channel for events from the processes. Each process gets a copy of this sender.
+    event_sender: Sender<(NodeId, ProcessEvent)>,
+    events: Receiver<(NodeId, ProcessEvent)>,
     /// Whether the first boot has been ordered. It waits for all ports, so that a fault-free network loses nothing.
     has_begun: bool,
     /// When the run began on the wall clock, and the latest time that any node has reported.
@@ -56,17 +56,17 @@ struct Slot {
     place: Place,
     /// See [`Identity::redis_port`].
     wanted_port: Option<u16>,
-    life: Option<Life>,
+    process: Option<NodeProcess>,
     /// The ports of this life: one for other nodes, and one for Redis clients.
     ports: Option<(u16, Option<u16>)>,
     is_up: bool,
-    lives: u64,
+    boots: u64,
     /// The time of the handler that the node is running, as far as is known.
     handler_us: Option<u64>,
     /// When the node is to be restarted.
-    back: Option<Instant>,
+    restart_at: Option<Instant>,
     /// Why the node is about to end, if it has said so.
-    last_words: Option<Stop>,
+    failure: Option<RunError>,
     /// The last two lines that the node has printed.
     printed: [String; 2],
 }
@@ -76,12 +76,12 @@ pub enum Event {
     /// A fact. Its time counts from the beginning of the run.
     Saw(Sighting),
     /// A node has failed by itself, and stays down.
-    Failed(Stop),
+    Failed(RunError),
 }
 
 impl Cluster {
     /// Starts all processes. They boot while the caller polls [`next`](Cluster::next).
-    pub async fn start(options: &Options, places: Vec<Place>, is_store: bool) -> Result<Cluster, Stop> {
+    pub async fn start(options: &Options, places: Vec<Place>, is_store: bool) -> Result<Cluster, RunError> {
         let (id, nodes) = (crate::machine::random().random(), places.len());
         let first_port = if is_store { Some(first_port(options, nodes)?) } else { None };
         let proxy = match (options.loss_percent, options.delay_ms) {
@@ -91,27 +91,27 @@ impl Cluster {
         let slot = |(node, place): (u16, Place)| Slot {
             place,
             wanted_port: first_port.map(|first| if first == 0 { 0 } else { first + node }),
-            life: None,
+            process: None,
             ports: None,
             is_up: false,
-            lives: 0,
+            boots: 0,
             handler_us: None,
-            back: Some(Instant::now()),
-            last_words: None,
+            restart_at: Some(Instant::now()),
+            failure: None,
             printed: Default::default(),
         };
-        let (outbox, news) = channel(256);
+        let (event_sender, events) = channel(256);
         Ok(Cluster {
             exercise: options.exercise.clone(),
             id,
             slack_ms: crate::machine::slack_ms(options),
             files: files::prepare(options, nodes)?,
             log: Log::new(nodes),
-            tells_lives: options.load.is_none(),
+            logs_restarts: options.load.is_none(),
             slots: (0..).zip(places).map(slot).collect(),
             proxy,
-            outbox,
-            news,
+            event_sender,
+            events,
             has_begun: false,
             begun_us: wall_us(),
             latest_us: 0,
@@ -134,7 +134,7 @@ impl Cluster {
     /// Whether a node has no process, and will not be restarted.
     pub fn stays_down(&self, node: NodeId) -> bool {
         let slot = &self.slots[node.index()];
-        slot.life.is_none() && slot.back.is_none()
+        slot.process.is_none() && slot.restart_at.is_none()
     }
 
     /// Where the nodes that are up speak the protocol of Redis.
@@ -150,12 +150,12 @@ impl Cluster {
     /// Kills a node if it is running. It is restarted after the time `down`, or never.
     pub fn kill(&mut self, node: NodeId, down: Option<Duration>) {
         let slot = &mut self.slots[node.index()];
-        (slot.is_up, slot.back) = (false, down.map(|down| Instant::now() + down));
-        slot.life.iter_mut().for_each(Life::kill);
+        (slot.is_up, slot.restart_at) = (false, down.map(|down| Instant::now() + down));
+        slot.process.iter_mut().for_each(NodeProcess::kill);
     }
 
     /// Makes a client's request, if the node is up.
-    pub fn make(&self, due: Due) {
+    pub fn send_request(&self, due: Due) {
         let after_us = self.latest_us;
         let (node, order) = match due {
             Due::Ask(node, request) => (node, Order::Ask { request, after_us }),
@@ -163,7 +163,7 @@ impl Cluster {
             Due::Skip(_) => return,
         };
         if self.is_up(node) {
-            self.tell(node, &order);
+            self.send_order(node, &order);
         }
     }
 
@@ -171,19 +171,21 @@ impl Cluster {
     pub async fn next(&mut self, until: Instant) -> Option<Event> {
         // Otherwise a node that prints endlessly would keep this loop from ever timing out.
         while Instant::now() < until {
-            let is_due = |slot: &Slot| slot.life.is_none() && slot.back.is_some_and(|back| back <= Instant::now());
+            let is_due = |slot: &Slot| {
+                slot.process.is_none() && slot.restart_at.is_some_and(|restart_at| restart_at <= Instant::now())
+            };
             if let Some(node) = self.slots.iter().position(is_due)
                 && let Err(error) = self.spawn(NodeId::new(node))
             {
                 return Some(Event::Failed(cannot_start(error)));
             }
-            let back = self.slots.iter().filter(|slot| slot.life.is_none()).filter_map(|slot| slot.back);
-            let heard = tokio::time::timeout_at(back.fold(until, Instant::min), self.news.recv()).await;
-            if let Some(event) = heard.ok().flatten().and_then(|(node, news)| self.hear(node, news)) {
+            let restart_at = self.slots.iter().filter(|slot| slot.process.is_none()).filter_map(|slot| slot.restart_at);
+            let heard = tokio::time::timeout_at(restart_at.fold(until, Instant::min), self.events.recv()).await;
+            if let Some(event) = heard.ok().flatten().and_then(|(node, event)| self.handle_process_event(node, event)) {
                 return Some(event);
             }
         }
-        self.log.catch_up();
+        self.log.report_dropped_lines();
         None
     }
 
@@ -195,26 +197,26 @@ impl Cluster {
             let role = if slot.place.is_liar { "  a liar: you say what it sends" } else { "" };
             text.line().push(Style::Strong, format!("  {node} {:width$}  ", slot.place.role));
             match slot.is_up {
-                true => text.push(Style::Good, "up    ").push(Style::Plain, slot.whereabouts() + role),
+                true => text.push(Style::Good, "up    ").push(Style::Plain, slot.pid_and_ports() + role),
                 false => text.push(Style::Fault, "down"),
             };
         }
         text
     }
 
-    fn tell(&self, node: NodeId, order: &Order) {
-        self.slots[node.index()].life.iter().for_each(|life| life.tell(order));
+    fn send_order(&self, node: NodeId, order: &Order) {
+        self.slots[node.index()].process.iter().for_each(|process| process.send_order(order));
     }
 
     fn spawn(&mut self, node: NodeId) -> io::Result<()> {
         let nodes = self.slots.len();
         let slot = &mut self.slots[node.index()];
-        slot.back = None;
-        let life = Life::start(&self.exercise, node, self.outbox.clone())?;
+        slot.restart_at = None;
+        let process = NodeProcess::start(&self.exercise, node, self.event_sender.clone())?;
         let (config, is_liar, folder) =
             (slot.place.config.clone(), slot.place.is_liar, self.files.folder.join(node.to_string()));
         let (redis_port, slack_ms) = (slot.wanted_port, self.slack_ms);
-        life.tell(&Order::Be(Identity {
+        process.send_order(&Order::Identify(Identity {
             cluster: self.id,
             node,
             nodes,
@@ -225,89 +227,89 @@ impl Cluster {
             folder,
             redis_port,
         }));
-        (slot.life, slot.lives) = (Some(life), slot.lives + 1);
+        (slot.process, slot.boots) = (Some(process), slot.boots + 1);
         Ok(())
     }
 
-    fn hear(&mut self, node: NodeId, news: News) -> Option<Event> {
+    fn handle_process_event(&mut self, node: NodeId, event: ProcessEvent) -> Option<Event> {
         let slot = &mut self.slots[node.index()];
-        match news {
-            News::Printed(line) => {
-                self.log.chatter(node, Tone::Plain, &format!("prints: {line}"));
+        match event {
+            ProcessEvent::Printed(line) => {
+                self.log.line_rate_limited(node, Tone::Plain, &format!("prints: {line}"));
                 slot.printed = [std::mem::take(&mut slot.printed[1]), line];
             }
-            News::Report(Report::Listens { port, redis_port }) => {
+            ProcessEvent::Report(Report::Listens { port, redis_port }) => {
                 slot.ports = Some((port, redis_port));
-                self.introduce(node, port);
+                self.exchange_ports(node, port);
             }
-            News::Report(Report::Booted) => {
-                slot.is_up = slot.life.as_ref().is_some_and(|life| !life.is_killed());
-                if self.tells_lives && slot.is_up && slot.lives > 1 {
-                    self.log.line(node, Style::Good, &format!("is back from its files: {}", slot.whereabouts()));
+            ProcessEvent::Report(Report::Booted) => {
+                slot.is_up = slot.process.as_ref().is_some_and(|process| !process.is_killed());
+                if self.logs_restarts && slot.is_up && slot.boots > 1 {
+                    self.log.line(node, Style::Good, &format!("is back from its files: {}", slot.pid_and_ports()));
                 }
             }
-            News::Report(Report::Stepped) => slot.handler_us = None,
-            News::Report(Report::Saw(sighting)) => {
+            ProcessEvent::Report(Report::Stepped) => slot.handler_us = None,
+            ProcessEvent::Report(Report::Saw(sighting)) => {
                 slot.handler_us = Some(sighting.at_us);
                 self.latest_us = self.latest_us.max(sighting.at_us);
                 return Some(Event::Saw(Sighting { at_us: sighting.at_us.saturating_sub(self.begun_us), ..sighting }));
             }
-            News::Report(Report::Stuck(seconds)) => {
+            ProcessEvent::Report(Report::Stuck(seconds)) => {
                 let words = format!(
                     "has been busy with one thing for {seconds} s: an endless loop in a handler, endless messages to \
                      itself, or a very slow machine"
                 );
                 self.log.line(node, Style::Bad, &words);
             }
-            News::Report(Report::Panicked(panic)) => {
-                slot.last_words = Some(Stop::Code(panicked(node, &panic, self.files.are_of_other_code)));
+            ProcessEvent::Report(Report::Panicked(panic)) => {
+                slot.failure = Some(RunError::Code(describe_panic(node, &panic, self.files.are_of_other_code)));
             }
-            News::Report(Report::Failed(why)) => {
-                slot.last_words = Some(Stop::Setup(format!("{node} has ended. {why}")))
+            ProcessEvent::Report(Report::Failed(why)) => {
+                slot.failure = Some(RunError::Setup(format!("{node} has ended. {why}")))
             }
-            News::Ended(status) => return self.ended(node, status),
+            ProcessEvent::Ended(status) => return self.handle_exit(node, status),
         }
         None
     }
 
     /// Tells the others where a node is, and the node where they are.
-    fn introduce(&mut self, node: NodeId, port: u16) {
+    fn exchange_ports(&mut self, node: NodeId, port: u16) {
         self.proxy.iter().for_each(|proxy| proxy.set(node, port));
         let reached = |port| self.proxy.as_ref().map_or(port, |proxy| proxy.port);
         for (other, slot) in self.nodes().zip(&self.slots).filter(|(other, _)| *other != node) {
             if let Some((its_port, _)) = slot.ports {
-                self.tell(other, &Order::Peer(node, reached(port)));
-                self.tell(node, &Order::Peer(other, reached(its_port)));
+                self.send_order(other, &Order::Peer(node, reached(port)));
+                self.send_order(node, &Order::Peer(other, reached(its_port)));
             }
         }
         let boot = Order::Boot { after_us: self.latest_us };
         if self.has_begun {
-            self.tell(node, &boot);
+            self.send_order(node, &boot);
         } else if self.slots.iter().all(|slot| slot.ports.is_some()) {
             self.has_begun = true;
-            self.nodes().for_each(|node| self.tell(node, &boot));
+            self.nodes().for_each(|node| self.send_order(node, &boot));
         }
     }
 
-    fn ended(&mut self, node: NodeId, status: io::Result<ExitStatus>) -> Option<Event> {
+    fn handle_exit(&mut self, node: NodeId, status: io::Result<ExitStatus>) -> Option<Event> {
         let slot = &mut self.slots[node.index()];
-        let was_ours = slot.life.take().is_some_and(|life| life.is_killed());
+        let was_ours = slot.process.take().is_some_and(|process| process.is_killed());
         let has_booted = slot.ports.take().is_some() && self.has_begun;
         let handler_us = slot.handler_us.take();
         slot.is_up = false;
         let printed = std::mem::take(&mut slot.printed).join("\n  ");
-        let own_fault = status.ok().filter(|status| !was_ours && life::is_own_fault(*status));
+        let own_fault = status.ok().filter(|status| !was_ours && process::has_failed_by_itself(*status));
         let own_fault =
-            own_fault.map(|status| Stop::Code(format!("{node} has ended by itself ({status}).\n  {printed}")));
-        if let Some(stop) = slot.last_words.take().or(own_fault) {
-            slot.back = None;
-            return Some(Event::Failed(stop));
+            own_fault.map(|status| RunError::Code(format!("{node} has ended by itself ({status}).\n  {printed}")));
+        if let Some(error) = slot.failure.take().or(own_fault) {
+            slot.restart_at = None;
+            return Some(Event::Failed(error));
         }
         if !was_ours {
-            slot.back = Some(Instant::now() + DOWN);
+            slot.restart_at = Some(Instant::now() + DOWN_TIME);
         }
-        if self.tells_lives || !was_ours {
-            let then = if slot.back.is_some() { "" } else { ", and stays down" };
+        if self.logs_restarts || !was_ours {
+            let then = if slot.restart_at.is_some() { "" } else { ", and stays down" };
             self.log.line(node, Style::Fault, &format!("was killed{then}"));
         }
         self.latest_us = wall_us().max(self.latest_us + 1);
@@ -318,8 +320,8 @@ impl Cluster {
 }
 
 impl Slot {
-    fn whereabouts(&self) -> String {
-        let pid = self.life.as_ref().map_or(0, |life| life.pid);
+    fn pid_and_ports(&self) -> String {
+        let pid = self.process.as_ref().map_or(0, |process| process.pid);
         match self.ports.unwrap_or_default() {
             (port, Some(redis_port)) => format!("pid {pid}, port {port} for nodes, redis-cli -p {redis_port}"),
             (port, None) => format!("pid {pid}, port {port}"),
@@ -327,7 +329,7 @@ impl Slot {
     }
 }
 
-fn panicked(node: NodeId, panic: &Panic, files_are_of_other_code: bool) -> String {
+fn describe_panic(node: NodeId, panic: &Panic, files_are_of_other_code: bool) -> String {
     let here = std::env::current_dir().unwrap_or_default().join("").display().to_string();
     let (message, place) = (&panic.message, panic.place.strip_prefix(&here).unwrap_or(&panic.place));
     if panic.is_todo() {
@@ -342,21 +344,21 @@ fn panicked(node: NodeId, panic: &Panic, files_are_of_other_code: bool) -> Strin
     format!("{node} has panicked: `{message}` at {place}{advice}")
 }
 
-fn cannot_start(error: io::Error) -> Stop {
-    Stop::Setup(format!(
+fn cannot_start(error: io::Error) -> RunError {
+    RunError::Setup(format!(
         "The cluster can't be started: {error}.\n\nHas this machine run out of processes or open files?"
     ))
 }
 
 /// The port of the first node of a store. Only a person needs a fixed port; for a load it is 0, which means any.
-fn first_port(options: &Options, nodes: usize) -> Result<u16, Stop> {
+fn first_port(options: &Options, nodes: usize) -> Result<u16, RunError> {
     let is_free = |port| u16::try_from(port).is_ok_and(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok());
     let taken = |first: u16| (usize::from(first)..).take(nodes).find(|port| !is_free(*port));
     match options.port {
         None if options.load.is_some() => Ok(0),
         None => Ok((FIRST_PORT..).step_by(10).take(100).find(|first| taken(*first).is_none()).unwrap_or(0)),
         Some(first) => taken(first).map_or(Ok(first), |port| {
-            Err(Stop::Setup(format!(
+            Err(RunError::Setup(format!(
                 "Port {port} is in use, or not available.\n\nThe {nodes} nodes need one port each, from {first} on. \
                  Choose another with --port, or leave that option out to get free ports."
             )))

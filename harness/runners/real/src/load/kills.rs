@@ -10,9 +10,9 @@ use report::run::Load;
 use sim::{NodeId, Random};
 use tokio::time::Instant;
 
-use super::PATIENCE;
+use super::TIMEOUT;
 use crate::cluster::Cluster;
-use crate::stop::Stop;
+use crate::error::RunError;
 
 /// How long a node stays down, in milliseconds: sometimes too short for the others to notice, sometimes longer.
 const DOWN_MS: std::ops::Range<u64> = 20..500;
@@ -48,10 +48,10 @@ impl Kills {
     }
 
     /// Kills if a kill is due. Returns whether the load goes on.
-    pub fn strike(&mut self, cluster: &mut Cluster) -> Result<bool, Stop> {
+    pub fn kill_if_due(&mut self, cluster: &mut Cluster) -> Result<bool, RunError> {
         if let Some(node) = cluster.nodes().find(|node| !cluster.is_up(*node)) {
-            let words = || format!("{node} has not finished booting within {} s.", PATIENCE.as_secs());
-            return if self.last.elapsed() < PATIENCE { Ok(true) } else { Err(Stop::Code(words())) };
+            let words = || format!("{node} has not finished booting within {} s.", TIMEOUT.as_secs());
+            return if self.last.elapsed() < TIMEOUT { Ok(true) } else { Err(RunError::Code(words())) };
         }
         self.last = Instant::now();
         let share = (self.done + 1) as f64 / (self.load.kills + 1) as f64;
@@ -70,7 +70,7 @@ impl Kills {
     }
 
     /// The kills so far, in words.
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         match self.done / ALL_EVERY {
             all if all == 0 || self.victims.len() == 1 => plural(self.done, "kill"),
             all => format!("{} ({all} of them of {} nodes at once)", plural(self.done, "kill"), self.victims.len()),

@@ -18,28 +18,28 @@ use report::{Style, Text};
 use sim::NodeId;
 use tokio::time::Instant;
 
-use super::figures::{self, Time};
+use super::charts::{self, LoadTime};
 use super::kills::Kills;
 use super::{Progress, Verdict};
 use crate::cluster::Cluster;
+use crate::error::RunError;
 use crate::screen;
 use crate::session::Session;
-use crate::stop::Stop;
 
 /// The number of items in a load, however long it is: menus and judges are made for what a person does in a play.
 const ITEMS: u32 = 100;
 
 /// How long nodes are listened to after the last request and the last kill.
-const REST: Duration = Duration::from_secs(1);
+const SETTLE_TIME: Duration = Duration::from_secs(1);
 
 /// Runs the load and shows the result. Returns whether it has passed.
-pub async fn of_menus(
+pub async fn run_menu_load(
     cluster: &mut Cluster,
     client: Box<dyn Client>,
     timed: &[&str],
     load: Load,
     options: &Options,
-) -> Result<bool, Stop> {
+) -> Result<bool, RunError> {
     if cluster.nodes().all(|node| client.menu(node).is_empty()) {
         let words =
             "these nodes take no requests, so there is no load. Leave out --load, kill one, and watch the others.";
@@ -51,7 +51,7 @@ pub async fn of_menus(
     if !kills.are_allowed() {
         screen::paragraph(&format!("No node is killed. {limits}"));
     }
-    let mut seen = ask(cluster, &mut session, &mut kills, load).await?;
+    let mut seen = send_requests(cluster, &mut session, &mut kills, load).await?;
     seen.sort_by_key(|sighting| sighting.at_us);
     let times = |wanted: fn(&Sight) -> bool| seen.iter().filter(move |one| wanted(&one.sight)).map(|one| one.at_us);
     let (asked, told) =
@@ -60,24 +60,24 @@ pub async fn of_menus(
         "{}, {}, {}",
         plural(asked.clone().count() as u64, "request"),
         plural(told.clone().count() as u64, "output"),
-        kills.told()
+        kills.describe()
     );
-    let time = Time { from_us: 0, until_us: cluster.now_us() };
-    figures::show(&figures::throughput(vec![time.rate("asked", asked), time.rate("told", told)]), &options.folder)?;
+    let time = LoadTime { from_us: 0, until_us: cluster.now_us() };
+    charts::show(&charts::throughput(vec![time.rate("asked", asked), time.rate("told", told)]), &options.folder)?;
     Ok(judge(&*session.client, timed, &seen, &done).show())
 }
 
 /// Makes the requests, and returns everything that is observed during the load.
-async fn ask(
+async fn send_requests(
     cluster: &mut Cluster,
     session: &mut Session,
     kills: &mut Kills,
     load: Load,
-) -> Result<Vec<Sighting>, Stop> {
+) -> Result<Vec<Sighting>, RunError> {
     let (mut seen, mut random, mut progress) = (Vec::new(), crate::machine::random(), Progress::new());
     let (mut chosen, begun, mut last) = (0, Instant::now(), Instant::now());
-    while last.elapsed() < REST {
-        if kills.strike(cluster)? {
+    while last.elapsed() < SETTLE_TIME {
+        if kills.kill_if_due(cluster)? {
             last = Instant::now();
         }
         let has_menu = |node: &NodeId| cluster.is_up(*node) && !session.client.menu(*node).is_empty();
@@ -89,11 +89,11 @@ async fn ask(
             session.client.choose(*node, item, cluster.now_us() / 1_000);
             chosen += 1;
         }
-        session.ask(cluster, false);
+        session.send_due_requests(cluster, false);
         let sightings = super::tick(cluster).await?;
-        sightings.iter().for_each(|sighting| session.see(sighting));
+        sightings.iter().for_each(|sighting| session.observe(sighting));
         seen.extend(sightings);
-        progress.tell(|| kills.told());
+        progress.print_if_due(|| kills.describe());
     }
     // A fact may arrive before its causes. Once the nodes are dead, all their facts have arrived.
     cluster.nodes().for_each(|node| cluster.kill(node, None));
@@ -109,15 +109,15 @@ fn judge(client: &dyn Client, timed: &[&str], seen: &[Sighting], done: &str) -> 
     };
     let mut story = Text::default();
     for (name, verdict) in &verdicts {
-        let Err(breach) = verdict else { continue };
+        let Err(violation) = verdict else { continue };
         story.line().push(Style::Bad, sentence(name));
-        story.line().push(Style::Plain, format!("  {}", breach.happened));
-        story.line().push(Style::Dim, "  expected  ").push(Style::Plain, &breach.expected);
-        story.line().push(Style::Dim, "  actual    ").push(Style::Plain, both_ends(&breach.actual));
+        story.line().push(Style::Plain, format!("  {}", violation.happened));
+        story.line().push(Style::Dim, "  expected  ").push(Style::Plain, &violation.expected);
+        story.line().push(Style::Dim, "  actual    ").push(Style::Plain, truncate_middle(&violation.actual));
     }
     let broken = verdicts.iter().filter(|(_, verdict)| verdict.is_err()).count();
     if broken > 0 {
-        return Verdict::Broken(format!("{broken} of {} ({done}).", plural(verdicts.len() as u64, "promise")), story);
+        return Verdict::Violated(format!("{broken} of {} ({done}).", plural(verdicts.len() as u64, "promise")), story);
     }
     if verdicts.is_empty() {
         return Verdict::Undecided(format!("no promise can be judged by this run ({done}). Try fewer --kills."));
@@ -131,12 +131,12 @@ fn judge(client: &dyn Client, timed: &[&str], seen: &[Sighting], done: &str) -> 
         let names: String = timed.iter().map(line).collect();
         screen::paragraph(&format!("Not judged, because only the simulator knows exact times:{names}"));
     }
-    Verdict::Kept(format!("nothing that was seen breaks one of these promises ({done})."))
+    Verdict::Holds(format!("nothing that was seen breaks one of these promises ({done})."))
 }
 
 /// The beginning and the end of a long text. Judges list everything that they have seen, which is far more in a load
 /// than in a schedule. The difference usually comes first or last.
-fn both_ends(text: &str) -> String {
+fn truncate_middle(text: &str) -> String {
     const KEPT: usize = 160;
     let letters: Vec<char> = text.chars().collect();
     if letters.len() <= 3 * KEPT {

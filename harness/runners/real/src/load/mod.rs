@@ -3,9 +3,9 @@
 //! - `kills`: which node is killed when.
 //! - `stores`: clients that speak the protocol of Redis and record a history at their end; `workloads`: what they ask for, and the checkers.
 //! - `menus`: the load of all other exercises.
-//! - `figures`: throughput and latency as pictures.
+//! - `charts`: throughput and latency as pictures.
 
-mod figures;
+mod charts;
 mod kills;
 mod menus;
 mod stores;
@@ -17,24 +17,24 @@ use harness::real::Sighting;
 use report::{Style, Text};
 use tokio::time::Instant;
 
-pub use self::menus::of_menus;
-pub use self::stores::of_store;
+pub use self::menus::run_menu_load;
+pub use self::stores::run_store_load;
 use crate::cluster::{Cluster, Event};
+use crate::error::RunError;
 use crate::screen;
-use crate::stop::Stop;
 
 /// How often to check whether something is due.
 const TICK: Duration = Duration::from_millis(10);
 
 /// The timeout for things that normally take a second: booting, the first answer, and answering after the last kill.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// What a load has shown.
 enum Verdict {
     /// Nothing is wrong; the text says what holds.
-    Kept(String),
+    Holds(String),
     /// What is broken, and the evidence.
-    Broken(String, Text),
+    Violated(String, Text),
     /// Why there is no verdict. This is not a pass.
     Undecided(String),
 }
@@ -43,25 +43,25 @@ impl Verdict {
     /// Shows the verdict. Returns whether it is a pass.
     fn show(&self) -> bool {
         match self {
-            Verdict::Kept(words) => screen::verdict(Style::Good, "passed:", words),
+            Verdict::Holds(words) => screen::verdict(Style::Good, "passed:", words),
             Verdict::Undecided(words) => screen::verdict(Style::Fault, "undecided:", words),
-            Verdict::Broken(words, story) => {
+            Verdict::Violated(words, story) => {
                 screen::paragraph(" ");
                 screen::show(story);
                 screen::verdict(Style::Bad, "broken:", words);
             }
         }
-        matches!(self, Verdict::Kept(_))
+        matches!(self, Verdict::Holds(_))
     }
 }
 
 /// Lets the cluster run for a tick, and returns what was seen. A node that fails by itself ends the load.
-async fn tick(cluster: &mut Cluster) -> Result<Vec<Sighting>, Stop> {
+async fn tick(cluster: &mut Cluster) -> Result<Vec<Sighting>, RunError> {
     let (until, mut seen) = (Instant::now() + TICK, Vec::new());
     while let Some(event) = cluster.next(until).await {
         match event {
             Event::Saw(sighting) => seen.push(sighting),
-            Event::Failed(stop) => return Err(stop),
+            Event::Failed(error) => return Err(error),
         }
     }
     Ok(seen)
@@ -80,7 +80,7 @@ impl Progress {
         Progress { begun: Instant::now(), lines: 0 }
     }
 
-    fn tell(&mut self, words: impl FnOnce() -> String) {
+    fn print_if_due(&mut self, words: impl FnOnce() -> String) {
         let seconds = self.begun.elapsed().as_secs();
         if seconds / Self::EVERY_S > self.lines {
             self.lines = seconds / Self::EVERY_S;

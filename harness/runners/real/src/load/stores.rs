@@ -19,13 +19,13 @@ use tokio::net::TcpStream;
 use tokio::task::{JoinHandle, spawn_local};
 use tokio::time::Instant;
 
-use super::figures::{self, Time};
+use super::charts::{self, LoadTime};
 use super::kills::Kills;
 use super::workloads::{Commands, Lists, Strings, Workload};
-use super::{PATIENCE, Progress, TICK, Verdict};
+use super::{Progress, TICK, TIMEOUT, Verdict};
 use crate::cluster::Cluster;
+use crate::error::RunError;
 use crate::redis::resp::{self, Frame};
-use crate::stop::Stop;
 use crate::{links, redis, screen};
 
 /// What all clients have in common.
@@ -51,7 +51,12 @@ struct Run<'a, W: Workload> {
 }
 
 /// Runs the load and shows the result. Returns whether it has passed.
-pub async fn of_store(cluster: &mut Cluster, values: Values, load: Load, options: &Options) -> Result<bool, Stop> {
+pub async fn run_store_load(
+    cluster: &mut Cluster,
+    values: Values,
+    load: Load,
+    options: &Options,
+) -> Result<bool, RunError> {
     match values {
         Values::Strings => Run::<Strings>::new(cluster).run(load, options).await,
         Values::Lists => Run::<Lists>::new(cluster).run(load, options).await,
@@ -74,12 +79,12 @@ impl<'a, W: Workload> Run<'a, W> {
         Run { cluster, shared: Rc::new(RefCell::new(shared)), progress: Progress::new() }
     }
 
-    async fn run(mut self, load: Load, options: &Options) -> Result<bool, Stop> {
+    async fn run(mut self, load: Load, options: &Options) -> Result<bool, RunError> {
         let start = |number| spawn_local(client(Client(number), Rc::clone(&self.shared)));
         let clients: Vec<JoinHandle<()>> = (1..=load.clients).map(start).collect();
-        let is_at_work = |shared: &Shared<W>| shared.has_written || shared.wrong.is_some();
-        if !self.wait("waiting for the first write to be answered", is_at_work).await? {
-            let words = format!("no write was answered within {} s, though nothing was killed.", PATIENCE.as_secs());
+        let has_answered = |shared: &Shared<W>| shared.has_written || shared.wrong.is_some();
+        if !self.wait("waiting for the first write to be answered", has_answered).await? {
+            let words = format!("no write was answered within {} s, though nothing was killed.", TIMEOUT.as_secs());
             return Ok(Verdict::Undecided(words).show());
         }
         let nodes = self.cluster.nodes().count();
@@ -90,33 +95,33 @@ impl<'a, W: Workload> Run<'a, W> {
         ));
         screen::show(&self.cluster.status());
         let (mut kills, from_us) = (Kills::new(self.cluster, load), self.shared.borrow().now_us());
-        while kills.strike(self.cluster)? && self.shared.borrow().wrong.is_none() {
-            self.tick(|| kills.told()).await?;
+        while kills.kill_if_due(self.cluster)? && self.shared.borrow().wrong.is_none() {
+            self.tick(|| kills.describe()).await?;
         }
-        let time = Time { from_us, until_us: self.shared.borrow().now_us() };
+        let time = LoadTime { from_us, until_us: self.shared.borrow().now_us() };
         let last_reads = self.shared.borrow().workload.last_reads();
         self.shared.borrow_mut().last_reads = Some(last_reads);
         let is_read = self.wait("reading all keys", |_| clients.iter().all(JoinHandle::is_finished)).await?;
         clients.iter().for_each(JoinHandle::abort);
         let shared = self.shared.borrow();
-        shared.show_figures(time, options)?;
+        shared.show_charts(time, options)?;
         Ok(shared.verdict(is_read, &kills).show())
     }
 
-    async fn tick(&mut self, words: impl FnOnce() -> String) -> Result<(), Stop> {
+    async fn tick(&mut self, words: impl FnOnce() -> String) -> Result<(), RunError> {
         self.shared.borrow_mut().ports = self.cluster.redis_ports();
         super::tick(self.cluster).await?;
-        self.progress.tell(|| format!("{} answered, {}", thousands(self.shared.borrow().answered), words()));
+        self.progress.print_if_due(|| format!("{} answered, {}", thousands(self.shared.borrow().answered), words()));
         Ok(())
     }
 
     /// Waits for a condition. Returns whether it became true before the timeout.
-    async fn wait(&mut self, words: &str, has_come: impl Fn(&Shared<W>) -> bool) -> Result<bool, Stop> {
+    async fn wait(&mut self, words: &str, condition: impl Fn(&Shared<W>) -> bool) -> Result<bool, RunError> {
         let begun = Instant::now();
-        while !has_come(&self.shared.borrow()) && begun.elapsed() < PATIENCE {
+        while !condition(&self.shared.borrow()) && begun.elapsed() < TIMEOUT {
             self.tick(|| words.to_owned()).await?;
         }
-        Ok(has_come(&self.shared.borrow()))
+        Ok(condition(&self.shared.borrow()))
     }
 }
 
@@ -125,34 +130,34 @@ impl<W: Workload> Shared<W> {
         self.begun.elapsed().as_micros() as u64
     }
 
-    fn show_figures(&self, time: Time, options: &Options) -> Result<(), Stop> {
+    fn show_charts(&self, time: LoadTime, options: &Options) -> Result<(), RunError> {
         let operations = self.history.operations().iter();
         let times = operations.filter_map(|operation| Some((operation.returned()?.at_us, operation.invoked.at_us)));
         let answered: Vec<(u64, u64)> = times.map(|(end_us, begin_us)| (end_us, end_us - begin_us)).collect();
         let rate = time.rate("operations answered", answered.iter().map(|(at_us, _)| *at_us));
-        figures::show(&figures::throughput(vec![rate]), &options.folder)?;
-        figures::show(&figures::latency(time, &answered), &options.folder)?;
-        screen::paragraph(&figures::summary(time, &answered));
+        charts::show(&charts::throughput(vec![rate]), &options.folder)?;
+        charts::show(&charts::latency(time, &answered), &options.folder)?;
+        screen::paragraph(&charts::summary(time, &answered));
         Ok(())
     }
 
     fn verdict(&self, is_read: bool, kills: &Kills) -> Verdict {
         let wrong =
-            self.wrong.as_ref().map(|words| Verdict::Broken(format!("the store is wrong:{words}"), Text::default()));
-        if let Some(flaw) = wrong.or_else(|| W::flaw(&self.history)) {
-            return flaw;
+            self.wrong.as_ref().map(|words| Verdict::Violated(format!("the store is wrong:{words}"), Text::default()));
+        if let Some(verdict) = wrong.or_else(|| W::check_history(&self.history)) {
+            return verdict;
         }
         if !is_read {
-            let seconds = PATIENCE.as_secs();
+            let seconds = TIMEOUT.as_secs();
             return Verdict::Undecided(format!(
                 "no answer was wrong, but {seconds} s after the last kill some keys still could not be read, so nobody knows what is left."
             ));
         }
         let (promise, answered) = (W::PROMISE, thousands(self.answered));
         let unknown = thousands(self.history.len() as u64 - self.answered);
-        Verdict::Kept(format!(
+        Verdict::Holds(format!(
             "the history is {promise}: {answered} operations answered, {unknown} of unknown outcome, {}.",
-            kills.told()
+            kills.describe()
         ))
     }
 }
@@ -183,8 +188,8 @@ async fn client<W: Workload>(me: Client, shared: Rc<RefCell<Shared<W>>>) {
         let reply = exchange(stream, &W::commands(&input)).await;
         let shared = &mut *shared.borrow_mut();
         match reply {
-            Ok(Frame::Error(words)) if words.starts_with(redis::WRONG) => {
-                shared.wrong.get_or_insert(words[redis::WRONG.len()..].to_owned());
+            Ok(Frame::Error(words)) if words.starts_with(redis::WRONG_ANSWER_PREFIX) => {
+                shared.wrong.get_or_insert(words[redis::WRONG_ANSWER_PREFIX.len()..].to_owned());
             }
             Ok(Frame::Error(_)) | Err(_) => {
                 connection = None;

@@ -36,7 +36,7 @@ pub trait Workload: Default + 'static {
     fn is_write(input: &Self::Input) -> bool;
 
     /// Why the history is wrong or can't be judged; `None` if it is correct.
-    fn flaw(history: &History<Self::Input, Self::Output>) -> Option<Verdict>;
+    fn check_history(history: &History<Self::Input, Self::Output>) -> Option<Verdict>;
 }
 
 fn words(words: &[&str]) -> Vec<String> {
@@ -91,7 +91,7 @@ impl Workload for Strings {
         !matches!(input, MapInput::Get { .. })
     }
 
-    fn flaw(history: &History<MapInput, MapOutput>) -> Option<Verdict> {
+    fn check_history(history: &History<MapInput, MapOutput>) -> Option<Verdict> {
         // The usual limits are for the few dozen operations of a simulated run.
         let limits = Limits { steps: 20_000_000 + 200 * history.len() as u64, memory_bytes: 1 << 30 };
         match linearizability::check(&Map, history, limits) {
@@ -103,7 +103,7 @@ impl Workload for Strings {
             )),
             linearizability::Verdict::NotLinearizable(why) => {
                 let words = format!("the history is not linearizable: {}", why.in_words());
-                Some(Verdict::Broken(words, intervals(&why, Size::default())))
+                Some(Verdict::Violated(words, intervals(&why, Size::default())))
             }
         }
     }
@@ -167,11 +167,11 @@ impl Workload for Lists {
         steps.iter().any(|step| matches!(step, Step::Append(..)))
     }
 
-    fn flaw(history: &History<Self::Input, Self::Output>) -> Option<Verdict> {
+    fn check_history(history: &History<Self::Input, Self::Output>) -> Option<Verdict> {
         let anomalies = transactions::find(history, true).expect("no number is appended twice");
         let worst = anomalies.first()?;
         let words = format!("the history is not {}: {}", Self::PROMISE, worst.kind);
-        Some(Verdict::Broken(words, Text::plain(&worst.drawn(history))))
+        Some(Verdict::Violated(words, Text::plain(&worst.drawn(history))))
     }
 }
 
@@ -192,7 +192,7 @@ mod tests {
         let steps = vec![Step::Append("k1".to_owned(), 2), Step::Read(key())];
         let read = history.invoke(2, Client(2), steps.clone());
         history.complete(3, read, Lists::output(&steps, Frame::Array(vec![Frame::Integer(1), bulk(found)])));
-        Lists::flaw(&history)
+        Lists::check_history(&history)
     }
 
     #[test]

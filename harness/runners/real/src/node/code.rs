@@ -10,7 +10,7 @@ use harness::panics::Panic;
 use harness::real::Bytes;
 use harness::serve::Service;
 use sim::host::RawHost;
-use sim::remote::{Line, Spawner};
+use sim::remote::{Connection, Spawner};
 use sim::{Protocol, Remote};
 
 use crate::control::{self, Report};
@@ -29,9 +29,9 @@ impl Protocol for Erased {
     type Wire = Bytes;
 }
 
-struct Here(Box<dyn Service>);
+struct InProcess(Box<dyn Service>);
 
-impl Line for Here {
+impl Connection for InProcess {
     fn call(&mut self, order: &[u8]) -> Vec<u8> {
         self.0.serve(order)
     }
@@ -45,7 +45,7 @@ pub fn host(make: fn() -> Box<dyn Service>, config: &Bytes, nodes: usize) -> Rem
         spawn: || {
             let mut service = MAKE.get().expect("it was just set")();
             service.be_node();
-            Box::new(Here(service))
+            Box::new(InProcess(service))
         },
         refuse: |what| panic!("invalid response from the node: {what}"),
     };
@@ -73,14 +73,14 @@ pub fn report_panics() {
 static TURNS: AtomicU64 = AtomicU64::new(0);
 
 /// Runs a turn, which should not take long.
-pub fn watched<T>(turn: impl FnOnce() -> T) -> T {
+pub fn with_watchdog<T>(turn: impl FnOnce() -> T) -> T {
     TURNS.fetch_add(1, Ordering::Relaxed);
     let result = turn();
     TURNS.fetch_add(1, Ordering::Relaxed);
     result
 }
 
-/// From now on, a [`watched`] turn that does not end is reported.
+/// From now on, a turn that runs [`with_watchdog`] and does not end is reported.
 pub fn report_hangs() {
     std::thread::spawn(|| {
         let (mut before, mut seconds) = (0, 0);

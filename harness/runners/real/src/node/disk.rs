@@ -54,7 +54,7 @@ impl Disk {
     }
 
     /// The contents that survive a kill.
-    pub fn safe(&self) -> &Image {
+    pub fn durable(&self) -> &Image {
         &self.image
     }
 
@@ -172,7 +172,7 @@ mod tests {
         let writes = [put(1, 1), append(1), remove, append(2), append(3), keep, put(2, 1), put(3, 1)];
         life(folder.path(), &[&writes[..2], &writes[2..]]);
         Disk::open(folder.path()).unwrap().write(append(4)).unwrap();
-        assert_eq!(*Disk::open(folder.path()).unwrap().safe(), image(&writes));
+        assert_eq!(*Disk::open(folder.path()).unwrap().durable(), image(&writes));
     }
 
     #[test]
@@ -200,7 +200,7 @@ mod tests {
         fs::write(folder.path().join("disk.new"), "a kill before the rename has left this").unwrap();
         life(folder.path(), &[&[append(3)]]);
         let disk = Disk::open(folder.path()).unwrap();
-        assert_eq!(disk.safe().records("log"), [Some(vec![1; 3]), None, Some(vec![3; 3])]);
+        assert_eq!(disk.durable().records("log"), [Some(vec![1; 3]), None, Some(vec![3; 3])]);
     }
 
     #[test]
@@ -209,7 +209,7 @@ mod tests {
         let writes: Vec<[Write; 1]> = (0..7).map(|byte| [put(byte, 1 << 20)]).collect();
         life(folder.path(), &writes.iter().map(|write| &write[..]).collect::<Vec<_>>());
         assert!(fs::metadata(folder.path().join("disk")).unwrap().len() < 5 << 20);
-        assert!(*Disk::open(folder.path()).unwrap().safe() == image(&writes[6]));
+        assert!(*Disk::open(folder.path()).unwrap().durable() == image(&writes[6]));
     }
 
     #[test]

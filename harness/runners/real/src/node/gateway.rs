@@ -23,7 +23,7 @@ const RETRY: Duration = Duration::from_millis(100);
 const MOST_BACKOFFS: u32 = 3;
 
 /// How long a client waits before it follows a second redirect: two nodes may name each other for a while.
-const TURN: Duration = Duration::from_millis(10);
+const REDIRECT_DELAY: Duration = Duration::from_millis(10);
 
 /// A call to the store, with a channel for the values that its gets return.
 pub struct Call {
@@ -33,7 +33,7 @@ pub struct Call {
 
 /// The last request of a client, as stored on the disk.
 #[derive(Default, Serialize, Deserialize)]
-struct Last {
+struct LastRequest {
     number: u32,
     shard: u8,
     request: Bytes,
@@ -41,18 +41,18 @@ struct Last {
 
 struct Client {
     id: u16,
-    last: Last,
+    last: LastRequest,
     /// The open request; `None` once it is answered.
-    open: Option<Open>,
+    open: Option<OpenRequest>,
 }
 
-struct Open {
+struct OpenRequest {
     /// The node that the client asked last, or is about to ask.
     node: NodeId,
     is_asked: bool,
     due: Instant,
     timeouts: u32,
-    was_sent_on: bool,
+    was_redirected: bool,
     /// Where the result goes; `None` if the request comes from an earlier life.
     found: Option<oneshot::Sender<Vec<String>>>,
 }
@@ -69,13 +69,13 @@ pub struct Gateway {
     leaders: BTreeMap<u8, NodeId>,
 }
 
-impl Open {
+impl OpenRequest {
     fn new(node: NodeId, due: Instant, found: Option<oneshot::Sender<Vec<String>>>) -> Self {
-        Open { node, is_asked: false, due, timeouts: 0, was_sent_on: false, found }
+        OpenRequest { node, is_asked: false, due, timeouts: 0, was_redirected: false, found }
     }
 }
 
-fn name(client: u16) -> String {
+fn disk_key(client: u16) -> String {
     format!("the last request of client {client}")
 }
 
@@ -83,8 +83,8 @@ impl Gateway {
     /// Boots the gateway. It is unknown whether the last requests on this disk were answered, so they are sent again.
     pub fn boot(store: Store, me: NodeId, nodes: usize, slack_ms: u64, disk: &Image, now: Instant) -> Self {
         let client = |id| {
-            let last: Option<Last> = disk.value(&name(id)).and_then(codec::load);
-            Client { id, open: last.is_some().then(|| Open::new(me, now, None)), last: last.unwrap_or_default() }
+            let last: Option<LastRequest> = disk.value(&disk_key(id)).and_then(codec::load);
+            Client { id, open: last.is_some().then(|| OpenRequest::new(me, now, None)), last: last.unwrap_or_default() }
         };
         let clients = (1..=store.most_clients).skip(me.index()).step_by(nodes).map(client).collect();
         let retry = RETRY + Duration::from_millis(slack_ms);
@@ -92,7 +92,7 @@ impl Gateway {
     }
 
     /// The node that acts as the client that this answer is for. Any replica may answer, even one that was not asked.
-    pub fn home(&self, answer: &Bytes) -> NodeId {
+    pub fn client_node(&self, answer: &Bytes) -> NodeId {
         NodeId::new(usize::from((self.store.answer)(answer).0).saturating_sub(1) % self.nodes)
     }
 
@@ -109,9 +109,10 @@ impl Gateway {
             let Some(Call { operations, found }) = self.waiting.pop_front() else { break };
             let number = client.last.number + 1;
             let shard = operations.iter().map(|operation| (self.store.shard)(operation.key())).min().unwrap_or(0);
-            client.last = Last { number, shard, request: (self.store.request)(client.id, number, &operations) };
-            client.open = Some(Open::new(self.leaders.get(&shard).copied().unwrap_or(self.me), now, Some(found)));
-            writes.push(Write::Put { name: name(client.id), bytes: codec::save(&client.last) });
+            client.last = LastRequest { number, shard, request: (self.store.request)(client.id, number, &operations) };
+            client.open =
+                Some(OpenRequest::new(self.leaders.get(&shard).copied().unwrap_or(self.me), now, Some(found)));
+            writes.push(Write::Put { name: disk_key(client.id), bytes: codec::save(&client.last) });
         }
         writes
     }
@@ -156,8 +157,8 @@ impl Gateway {
             Reply::Elsewhere(other) => {
                 let next = NodeId::new((open.node.index() + 1) % self.nodes);
                 open.node = other.filter(|other| other.index() < self.nodes).unwrap_or(next);
-                open.due = if open.was_sent_on { now + TURN } else { now };
-                (open.is_asked, open.was_sent_on) = (false, true);
+                open.due = if open.was_redirected { now + REDIRECT_DELAY } else { now };
+                (open.is_asked, open.was_redirected) = (false, true);
             }
         }
     }

@@ -18,7 +18,7 @@ use std::time::Duration;
 use harness::real::{Bytes, RealRunSpec, Sight, Sighting};
 use rand::RngExt;
 use sim::codec::Blob;
-use sim::host::{Effect, Handle, Host, Moment, RawHost, TimerId};
+use sim::host::{ClockReading, Effect, Handle, Host, RawHost, TimerId};
 use sim::{NodeId, Remote};
 use tokio::sync::mpsc::{Receiver, UnboundedReceiver, channel};
 use tokio::time::Instant;
@@ -33,15 +33,15 @@ use crate::machine::wall_us;
 use crate::redis;
 
 /// The maximum number of frames, of calls and of timers in one turn.
-const TURN: usize = 256;
+const MAX_EVENTS_PER_TURN: usize = 256;
 
 /// When a turn has lasted this long, the rest of the backlog waits for the next: nothing leaves the node before a turn
 /// is over.
-const TURN_TIME: Duration = Duration::from_millis(20);
+const MAX_TURN_TIME: Duration = Duration::from_millis(20);
 
 /// How often a store reports its view, and one of its outputs. Reporting all of them would be more work than running
 /// the store.
-const GLANCE: Duration = Duration::from_millis(100);
+const REPORT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// An input from outside.
 enum Event {
@@ -66,28 +66,28 @@ struct Node {
     gateway: Option<Gateway>,
     backlog: Backlog,
     timers: Vec<(Instant, TimerId)>,
-    at_once: VecDeque<AtOnce>,
+    immediate: VecDeque<Immediate>,
     /// The output that waits for the sync at the end of this turn; `None` if no sync was asked for.
     held: Option<Vec<Outgoing>>,
     booted: Instant,
     /// The time of the last handler: the wall clock's time, but later than all of its causes (a hybrid logical clock).
     stamp_us: u64,
     /// The moment that the last handler was given.
-    moment: Moment,
+    moment: ClockReading,
     on_arrival: bool,
     /// The view that was reported last, unless there was an output since.
-    shown: Option<Bytes>,
+    reported_view: Option<Bytes>,
     /// Whether the handler that runs has reported a fact.
-    has_shown: bool,
+    has_reported: bool,
     /// When a store has last reported a view, and an answer.
-    looked: Instant,
-    told: Instant,
+    view_reported_at: Instant,
+    output_reported_at: Instant,
 }
 
 /// An input that follows a handler while the clocks stand still, as in the simulator: a message to the node itself, or
 /// a timer without delay.
 #[derive(PartialEq, Eq)]
-enum AtOnce {
+enum Immediate {
     Message(Handle),
     Timer(TimerId),
 }
@@ -95,21 +95,21 @@ enum AtOnce {
 /// What leaves a node.
 enum Outgoing {
     Frame(Frame),
-    Told(Bytes),
+    Output(Bytes),
 }
 
 /// Runs a node until it is killed, or can't go on.
-pub async fn run(door: RealRunSpec) -> ExitCode {
+pub async fn run(spec: RealRunSpec) -> ExitCode {
     code::report_panics();
     code::report_hangs();
-    let Err(words) = live(door).await;
+    let Err(words) = serve(spec).await;
     report(&Report::Failed(words));
     ExitCode::from(2)
 }
 
-async fn live(door: RealRunSpec) -> Result<std::convert::Infallible, String> {
+async fn serve(spec: RealRunSpec) -> Result<std::convert::Infallible, String> {
     let mut orders = crate::machine::input();
-    let Order::Be(me) = next_order(&mut orders).await else { unreachable!("a node is first told who it is") };
+    let Order::Identify(me) = next_order(&mut orders).await else { unreachable!("a node is first told who it is") };
     let file = me.folder.join("disk");
     let no_disk = |error: io::Error| {
         let advice = "Is the disk full, or the folder not yours? `--fresh` begins with empty files.";
@@ -118,8 +118,8 @@ async fn live(door: RealRunSpec) -> Result<std::convert::Infallible, String> {
     let no_port = |error| format!("It can't listen at a port: {error}.\n\n`--port` names other ports for a store.");
     let disk = Disk::open(&me.folder).map_err(no_disk)?;
     let (port, frames) = links::listen(me.cluster).await.map_err(no_port)?;
-    let (caller, calls) = channel(TURN);
-    let redis_port = match door.store.zip(me.redis_port) {
+    let (caller, calls) = channel(MAX_EVENTS_PER_TURN);
+    let redis_port = match spec.store.zip(me.redis_port) {
         Some((store, port)) => Some(redis::listen(port, store.values, caller).await.map_err(no_port)?),
         None => None,
     };
@@ -132,24 +132,24 @@ async fn live(door: RealRunSpec) -> Result<std::convert::Infallible, String> {
             _ => unreachable!("nothing is asked of a node before it boots"),
         }
     };
-    let mut node = Node::new(me, &door, disk, links);
-    code::watched(|| node.boot(after_us)).map_err(no_disk)?;
+    let mut node = Node::new(me, &spec, disk, links);
+    code::with_watchdog(|| node.boot(after_us)).map_err(no_disk)?;
     report(&Report::Booted);
     let mut inbox = Inbox { orders, frames, calls };
     loop {
         let events = inbox.take(node.next()).await;
-        code::watched(|| node.turn(events)).map_err(no_disk)?;
+        code::with_watchdog(|| node.turn(events)).map_err(no_disk)?;
         // The sent frames are still in queues, and sockets are only read between turns.
         tokio::task::yield_now().await;
     }
 }
 
 async fn next_order(lines: &mut UnboundedReceiver<String>) -> Order {
-    order(&lines.recv().await.expect("the process ends with its input"))
+    decode_order(&lines.recv().await.expect("the process ends with its input"))
 }
 
 /// Decodes an order. An unreadable one was cut short by the death of the cluster.
-fn order(line: &str) -> Order {
+fn decode_order(line: &str) -> Order {
     control::read(line).1.unwrap_or_else(|| std::process::exit(0))
 }
 
@@ -159,46 +159,50 @@ impl Inbox {
         let mut events = Vec::new();
         if until > Instant::now() {
             tokio::select! {
-                Some(line) = self.orders.recv() => events.push(Event::Order(order(&line))),
+                Some(line) = self.orders.recv() => events.push(Event::Order(decode_order(&line))),
                 Some(frame) = self.frames.recv() => events.push(Event::Frame(frame)),
                 Some(call) = self.calls.recv() => events.push(Event::Call(call)),
                 () = tokio::time::sleep_until(until) => {}
             }
         }
-        events.extend((0..TURN).map_while(|_| self.orders.try_recv().ok()).map(|line| Event::Order(order(&line))));
-        events.extend((0..TURN).map_while(|_| self.frames.try_recv().ok()).map(Event::Frame));
-        events.extend((0..TURN).map_while(|_| self.calls.try_recv().ok()).map(Event::Call));
+        events.extend(
+            (0..MAX_EVENTS_PER_TURN)
+                .map_while(|_| self.orders.try_recv().ok())
+                .map(|line| Event::Order(decode_order(&line))),
+        );
+        events.extend((0..MAX_EVENTS_PER_TURN).map_while(|_| self.frames.try_recv().ok()).map(Event::Frame));
+        events.extend((0..MAX_EVENTS_PER_TURN).map_while(|_| self.calls.try_recv().ok()).map(Event::Call));
         events
     }
 }
 
 impl Node {
-    fn new(me: Identity, door: &RealRunSpec, disk: Disk, links: Links) -> Node {
+    fn new(me: Identity, spec: &RealRunSpec, disk: Disk, links: Links) -> Node {
         let now = Instant::now();
         Node {
-            host: code::host(door.node.expect("the program has the learner's node"), &me.config, me.nodes),
-            gateway: door.store.map(|store| Gateway::boot(store, me.node, me.nodes, me.slack_ms, disk.safe(), now)),
+            host: code::host(spec.node.expect("the program has the learner's node"), &me.config, me.nodes),
+            gateway: spec.store.map(|store| Gateway::boot(store, me.node, me.nodes, me.slack_ms, disk.durable(), now)),
             me,
             disk,
             links,
-            backlog: Backlog::new(door.store.is_some()),
+            backlog: Backlog::new(spec.store.is_some()),
             timers: Vec::new(),
-            at_once: VecDeque::new(),
+            immediate: VecDeque::new(),
             held: None,
             booted: now,
             stamp_us: 0,
-            moment: Moment::default(),
+            moment: ClockReading::default(),
             on_arrival: false,
-            shown: None,
-            has_shown: false,
-            looked: now,
-            told: now,
+            reported_view: None,
+            has_reported: false,
+            view_reported_at: now,
+            output_reported_at: now,
         }
     }
 
     fn boot(&mut self, after_us: u64) -> io::Result<()> {
-        let (node, image, seed) = (self.me.node, self.disk.safe().clone(), crate::machine::random().random());
-        self.tick(after_us, false);
+        let (node, image, seed) = (self.me.node, self.disk.durable().clone(), crate::machine::random().random());
+        self.read_clocks(after_us, false);
         self.handle(|host, moment, effects| host.boot(node, moment, seed, &image, effects))?;
         self.commit()
     }
@@ -207,7 +211,9 @@ impl Node {
     fn next(&self) -> Instant {
         let now = Instant::now();
         let timers = self.timers.iter().map(|(due, _)| *due).chain((!self.backlog.is_empty()).then_some(now));
-        timers.chain(self.gateway.as_ref().and_then(|gateway| gateway.next(now))).fold(now + GLANCE, Instant::min)
+        timers
+            .chain(self.gateway.as_ref().and_then(|gateway| gateway.next(now)))
+            .fold(now + REPORT_INTERVAL, Instant::min)
     }
 
     /// Runs one turn. Events are handled before timers: after a long sync, the heartbeat that a timer waits for may be
@@ -215,21 +221,21 @@ impl Node {
     fn turn(&mut self, events: Vec<Event>) -> io::Result<()> {
         let (node, begun) = (self.me.node, Instant::now());
         events.into_iter().try_for_each(|event| self.take(event, begun))?;
-        self.play_clients()?;
+        self.drive_clients()?;
         while let Some(frame) = self.backlog.pop() {
             self.deliver(frame)?;
-            if begun.elapsed() > TURN_TIME {
+            if begun.elapsed() > MAX_TURN_TIME {
                 break;
             }
         }
         // One at a time, because a handler may cancel any other timer.
-        for _ in 0..TURN {
+        for _ in 0..MAX_EVENTS_PER_TURN {
             let Some(&(_, timer)) = self.timers.iter().filter(|(due, _)| *due <= begun).min_by_key(|(due, _)| *due)
             else {
                 break;
             };
             self.timers.retain(|(_, other)| *other != timer);
-            self.tick(0, false);
+            self.read_clocks(0, false);
             self.handle(|host, moment, effects| host.timer(node, timer, moment, effects))?;
         }
         self.commit()
@@ -238,12 +244,12 @@ impl Node {
     fn take(&mut self, event: Event, now: Instant) -> io::Result<()> {
         match (event, &mut self.gateway) {
             (Event::Order(Order::Peer(node, port)), _) => self.links.set(node, port),
-            (Event::Order(Order::Ask { request, after_us }), _) => return self.ask(request, after_us),
+            (Event::Order(Order::Ask { request, after_us }), _) => return self.deliver_request(request, after_us),
             (Event::Order(Order::Lie { to, message, after_us }), _) => {
-                self.tick(after_us, false);
+                self.read_clocks(after_us, false);
                 self.send(to, Kind::Message, message);
             }
-            (Event::Order(Order::Be(_) | Order::Boot { .. }), _) => unreachable!("a process is one life"),
+            (Event::Order(Order::Identify(_) | Order::Boot { .. }), _) => unreachable!("a process is one life"),
             (Event::Call(call), Some(gateway)) => gateway.call(call),
             (Event::Call(_), None) => unreachable!("only a store listens for calls"),
             // The port was another node's in an earlier life.
@@ -258,14 +264,14 @@ impl Node {
 
     fn deliver(&mut self, Frame { kind, from, to, sent_us, body, .. }: Frame) -> io::Result<()> {
         if kind == Kind::Request {
-            return self.ask(Bytes(body.0), sent_us);
+            return self.deliver_request(Bytes(body.0), sent_us);
         }
         if wall_us().saturating_sub(sent_us) > self.me.most_delay_us {
             return Ok(());
         }
-        self.tick(sent_us, true);
+        self.read_clocks(sent_us, true);
         if self.me.is_liar {
-            self.show(Sight::Heard(from, Bytes(body.0.clone())));
+            self.report_fact(Sight::Heard(from, Bytes(body.0.clone())));
         }
         self.handle(|host, moment, effects| {
             let message = host.forge(Bytes(body.0));
@@ -273,11 +279,11 @@ impl Node {
         })
     }
 
-    fn ask(&mut self, request: Bytes, after_us: u64) -> io::Result<()> {
+    fn deliver_request(&mut self, request: Bytes, after_us: u64) -> io::Result<()> {
         let node = self.me.node;
-        self.tick(after_us, false);
+        self.read_clocks(after_us, false);
         if self.gateway.is_none() {
-            self.show(Sight::Asked(request.clone()));
+            self.report_fact(Sight::Asked(request.clone()));
         }
         self.handle(|host, moment, effects| {
             let input = host.put_input(request);
@@ -285,7 +291,7 @@ impl Node {
         })
     }
 
-    fn play_clients(&mut self) -> io::Result<()> {
+    fn drive_clients(&mut self) -> io::Result<()> {
         let Some(gateway) = &mut self.gateway else { return Ok(()) };
         let now = Instant::now();
         let (writes, requests) = (gateway.begin(now), gateway.due(now));
@@ -301,43 +307,43 @@ impl Node {
     }
 
     /// Reads the clocks for the next handler, whose cause happened at `after_us`.
-    fn tick(&mut self, after_us: u64, on_arrival: bool) {
-        self.moment = Moment { clock_us: wall_us(), elapsed_us: self.booted.elapsed().as_micros() as u64 };
+    fn read_clocks(&mut self, after_us: u64, on_arrival: bool) {
+        self.moment = ClockReading { clock_us: wall_us(), elapsed_us: self.booted.elapsed().as_micros() as u64 };
         self.stamp_us = self.moment.clock_us.max(self.stamp_us + 1).max(after_us + 1);
         self.on_arrival = on_arrival;
     }
 
     /// Runs a handler, and then the handlers of everything that follows from it at once.
-    fn handle(&mut self, handler: impl FnOnce(&mut Remote<Erased>, Moment, &mut Vec<Effect>)) -> io::Result<()> {
+    fn handle(&mut self, handler: impl FnOnce(&mut Remote<Erased>, ClockReading, &mut Vec<Effect>)) -> io::Result<()> {
         if self.me.is_liar {
             return Ok(());
         }
         let (node, mut effects) = (self.me.node, Vec::new());
         handler(&mut self.host, self.moment, &mut effects);
         loop {
-            effects.drain(..).try_for_each(|effect| self.carry_out(effect))?;
-            self.look();
+            effects.drain(..).try_for_each(|effect| self.apply_effect(effect))?;
+            self.report_view();
             self.on_arrival = false;
-            match self.at_once.pop_front() {
-                Some(AtOnce::Message(message)) => self.host.message(node, node, message, self.moment, &mut effects),
-                Some(AtOnce::Timer(timer)) => self.host.timer(node, timer, self.moment, &mut effects),
+            match self.immediate.pop_front() {
+                Some(Immediate::Message(message)) => self.host.message(node, node, message, self.moment, &mut effects),
+                Some(Immediate::Timer(timer)) => self.host.timer(node, timer, self.moment, &mut effects),
                 None => break,
             }
         }
-        if std::mem::take(&mut self.has_shown) {
+        if std::mem::take(&mut self.has_reported) {
             report(&Report::Stepped);
         }
         Ok(())
     }
 
-    fn carry_out(&mut self, effect: Effect) -> io::Result<()> {
+    fn apply_effect(&mut self, effect: Effect) -> io::Result<()> {
         match effect {
-            Effect::Send { to, message } if to == self.me.node => self.at_once.push_back(AtOnce::Message(message)),
+            Effect::Send { to, message } if to == self.me.node => self.immediate.push_back(Immediate::Message(message)),
             Effect::Send { to, message } => {
                 let message = self.host.intercept(message);
                 self.send(to, Kind::Message, message);
             }
-            Effect::SetTimer { timer, after_us: 0 } => self.at_once.push_back(AtOnce::Timer(timer)),
+            Effect::SetTimer { timer, after_us: 0 } => self.immediate.push_back(Immediate::Timer(timer)),
             Effect::SetTimer { timer, after_us } => {
                 let due =
                     self.booted.checked_add(Duration::from_micros(self.moment.elapsed_us.saturating_add(after_us)));
@@ -345,14 +351,14 @@ impl Node {
             }
             Effect::CancelTimer { timer } => {
                 self.timers.retain(|(_, other)| *other != timer);
-                self.at_once.retain(|other| *other != AtOnce::Timer(timer));
+                self.immediate.retain(|other| *other != Immediate::Timer(timer));
             }
             Effect::Write(write) => self.disk.write(*write)?,
             Effect::Sync if self.gateway.is_some() => self.hold(),
             Effect::Sync => self.disk.sync()?,
             Effect::Output { output } => {
                 let output = self.host.take_output(output);
-                self.emit(Outgoing::Told(output));
+                self.emit(Outgoing::Output(output));
             }
         }
         Ok(())
@@ -371,7 +377,7 @@ impl Node {
         match (&mut self.held, outgoing) {
             (Some(held), outgoing) => held.push(outgoing),
             (None, Outgoing::Frame(frame)) => self.links.send(frame),
-            (None, Outgoing::Told(output)) => self.tell(output),
+            (None, Outgoing::Output(output)) => self.deliver_output(output),
         }
     }
 
@@ -387,37 +393,37 @@ impl Node {
         Ok(())
     }
 
-    fn tell(&mut self, output: Bytes) {
-        if self.gateway.is_none() || is_time_again(&mut self.told) {
-            self.shown = None;
-            self.show(Sight::Told(output.clone()));
+    fn deliver_output(&mut self, output: Bytes) {
+        if self.gateway.is_none() || is_report_due(&mut self.output_reported_at) {
+            self.reported_view = None;
+            self.report_fact(Sight::Told(output.clone()));
         }
         let Some(gateway) = &mut self.gateway else { return };
-        match gateway.home(&output) {
+        match gateway.client_node(&output) {
             home if home == self.me.node => gateway.answer(&output, Instant::now()),
             home => self.send(home, Kind::Answer, output),
         }
     }
 
-    fn look(&mut self) {
-        if (self.gateway.is_none() || is_time_again(&mut self.looked))
-            && let Some(view) = self.host.view(self.me.node).filter(|view| self.shown.as_ref() != Some(view))
+    fn report_view(&mut self) {
+        if (self.gateway.is_none() || is_report_due(&mut self.view_reported_at))
+            && let Some(view) = self.host.view(self.me.node).filter(|view| self.reported_view.as_ref() != Some(view))
         {
-            self.shown = Some(view.clone());
-            self.show(Sight::Shows(view));
+            self.reported_view = Some(view.clone());
+            self.report_fact(Sight::Shows(view));
         }
     }
 
-    fn show(&mut self, sight: Sight) {
-        self.has_shown = true;
+    fn report_fact(&mut self, sight: Sight) {
+        self.has_reported = true;
         let (at_us, clock_ms, on_arrival) = (self.stamp_us, self.moment.clock_us / 1_000, self.on_arrival);
         report(&Report::Saw(Sighting { at_us, clock_ms, on_arrival, node: self.me.node, sight }));
     }
 }
 
-/// Whether a [`GLANCE`] has passed since `last`. If so, sets `last` to now.
-fn is_time_again(last: &mut Instant) -> bool {
-    let is_time = last.elapsed() >= GLANCE;
+/// Whether a [`REPORT_INTERVAL`] has passed since `last`. If so, sets `last` to now.
+fn is_report_due(last: &mut Instant) -> bool {
+    let is_time = last.elapsed() >= REPORT_INTERVAL;
     if is_time {
         *last = Instant::now();
     }
@@ -432,7 +438,7 @@ mod tests {
 
     /// A node of a store that has asked for a sync, and then sent a message; and where that would arrive.
     async fn about_to_sync(folder: &std::path::Path, bytes: usize) -> (Node, Receiver<Frame>) {
-        let door =
+        let spec =
             RealRunSpec { node: Some(|| unreachable!("it does not boot")), ..ch07::replicated_kv::remote().real };
         let [node, other] = [0, 1].map(NodeId::new);
         let (config, folder) = (Bytes::default(), folder.to_owned());
@@ -450,10 +456,10 @@ mod tests {
         let (disk, mut links) = (Disk::open(&me.folder).unwrap(), Links::default());
         let (port, frames) = links::listen(me.cluster).await.unwrap();
         links.set(other, port);
-        let mut node = Node::new(me, &door, disk, links);
+        let mut node = Node::new(me, &spec, disk, links);
         let write = Write::Put { name: "vote".to_owned(), bytes: vec![1; bytes] };
-        node.carry_out(Effect::Write(Box::new(write))).unwrap();
-        node.carry_out(Effect::Sync).unwrap();
+        node.apply_effect(Effect::Write(Box::new(write))).unwrap();
+        node.apply_effect(Effect::Sync).unwrap();
         node.send(other, Kind::Message, Bytes(b"voted".to_vec()));
         (node, frames)
     }
@@ -464,7 +470,7 @@ mod tests {
         let (mut node, mut frames) = about_to_sync(folder.path(), 1).await;
         node.commit().unwrap();
         assert_eq!(frames.recv().await.unwrap().body.0, b"voted");
-        assert_ne!(*node.disk.safe(), sim::disk::Image::default());
+        assert_ne!(*node.disk.durable(), sim::disk::Image::default());
     }
 
     #[tokio::test]

@@ -4,10 +4,10 @@
 //! a [`Call`] to the node's gateway.
 //!
 //! - `requests` and `inline`: bytes to commands. `resp`: replies to bytes.
-//! - `setup`: the commands that clients send first. `patience`: how long each client waits for the store.
+//! - `setup`: the commands that clients send first. `client_timeout`: how long each client waits for the store.
 
+mod client_timeout;
 mod inline;
-mod patience;
 mod requests;
 pub mod resp;
 mod setup;
@@ -41,7 +41,7 @@ const MOST_QUEUED: usize = 1_000;
 const MOST_OPERATIONS: usize = 12;
 
 /// The prefix of the error for an answer of the store that does not fit its request.
-pub const WRONG: &str = "ERR the store is wrong:";
+pub const WRONG_ANSWER_PREFIX: &str = "ERR the store is wrong:";
 
 /// Listens on this port (any port for 0), and returns the port.
 pub async fn listen(port: u16, values: Values, calls: Sender<Call>) -> io::Result<u16> {
@@ -227,7 +227,7 @@ impl Connection {
             ("hello", arguments) => Command::Known(self.setup.hello(arguments)?),
             ("client", arguments) => Command::Known(self.setup.client(arguments)?),
             _ if matches!(name, "get" | "append" | "ping" | "echo" | "select") || (name == "set" && has_strings) => {
-                return Err(setup::wrong_number(name));
+                return Err(setup::arity_error(name));
             }
             (_, arguments) => {
                 let arguments: String = arguments.iter().take(8).map(|word| quoted(word) + " ").collect();
@@ -243,9 +243,9 @@ impl Connection {
     async fn run(&self, commands: Vec<Command>) -> Result<Vec<Reply>, Reply> {
         let operations: Vec<MapInput> = commands.iter().flat_map(Command::operations).collect();
         let at_once = if self.values == Values::Lists { MOST_OPERATIONS } else { 1 };
-        let (deadline, mut found) = (self.setup.patience.deadline(self.arrived), Vec::new());
+        let (deadline, mut found) = (self.setup.timeout.deadline(self.arrived), Vec::new());
         if !operations.is_empty() && deadline <= Instant::now() {
-            return Err(self.setup.patience.not_begun());
+            return Err(self.setup.timeout.not_begun());
         }
         for operations in operations.chunks(at_once) {
             found.extend(self.call(operations, deadline).await?);
@@ -274,11 +274,14 @@ impl Connection {
             self.calls.send(Call { operations: operations.to_vec(), found }).await.ok()?;
             answer.await.ok()
         };
-        let Ok(Some(found)) = timeout_at(deadline, answer).await else { return Err(self.setup.patience.unanswered()) };
+        let Ok(Some(found)) = timeout_at(deadline, answer).await else { return Err(self.setup.timeout.unanswered()) };
         let gets = operations.iter().filter(|operation| matches!(operation, MapInput::Get { .. })).count();
         if found.len() == gets {
             return Ok(found);
         }
-        Err(Reply::Error(format!("{WRONG} it has answered a request with {gets} reads with {} values", found.len())))
+        Err(Reply::Error(format!(
+            "{WRONG_ANSWER_PREFIX} it has answered a request with {gets} reads with {} values",
+            found.len()
+        )))
     }
 }

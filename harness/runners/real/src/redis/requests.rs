@@ -93,7 +93,7 @@ impl Requests {
                         // Redis takes a negative count for an empty array.
                         let count = number::<i64>(count).ok_or(Malformed::Count)?.max(0);
                         let missing = usize::try_from(count).unwrap_or(usize::MAX);
-                        self.has_room(missing.saturating_mul(LEAST_BYTES))?;
+                        self.check_size(missing.saturating_mul(LEAST_BYTES))?;
                         Awaited::Length { missing }
                     }
                     Some(line) => {
@@ -110,7 +110,7 @@ impl Requests {
                     None => return Ok(None),
                     Some([b'$', length @ ..]) => {
                         let length: usize = number(length).ok_or(Malformed::Length)?;
-                        self.has_room(length.saturating_add(2))?;
+                        self.check_size(length.saturating_add(2))?;
                         Awaited::String { missing, length }
                     }
                     Some(other) => return Err(Malformed::NoString(other.first().copied().unwrap_or(b'\n'))),
@@ -134,7 +134,7 @@ impl Requests {
         let unsearched = &self.bytes[from + self.searched..];
         let end = unsearched.iter().position(|byte| *byte == b'\n');
         self.searched += end.unwrap_or(unsearched.len());
-        self.has_room(self.searched + 1)?;
+        self.check_size(self.searched + 1)?;
         if end.is_none() {
             return Ok(None);
         }
@@ -143,7 +143,7 @@ impl Requests {
         Ok(Some(&self.bytes[from..from + length]))
     }
 
-    fn has_room(&self, more_bytes: usize) -> Result<(), Malformed> {
+    fn check_size(&self, more_bytes: usize) -> Result<(), Malformed> {
         if more_bytes > MOST_BYTES - self.parsed { Err(Malformed::TooLong) } else { Ok(()) }
     }
 }

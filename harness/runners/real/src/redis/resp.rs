@@ -46,9 +46,9 @@ impl Reply {
             // An error is one line, whatever a client has put into the words that it quotes.
             (Reply::Error(text), _) => line(&format!("-{}", text.replace(['\r', '\n'], " ")), bytes),
             (Reply::Integer(number), _) => line(&format!(":{number}"), bytes),
-            (Reply::Bulk(string), _) => counted('$', string, bytes),
-            (Reply::Verbatim(text), Protocol::Resp2) => counted('$', text.as_bytes(), bytes),
-            (Reply::Verbatim(text), Protocol::Resp3) => counted('=', format!("txt:{text}").as_bytes(), bytes),
+            (Reply::Bulk(string), _) => length_prefixed('$', string, bytes),
+            (Reply::Verbatim(text), Protocol::Resp2) => length_prefixed('$', text.as_bytes(), bytes),
+            (Reply::Verbatim(text), Protocol::Resp3) => length_prefixed('=', format!("txt:{text}").as_bytes(), bytes),
             (Reply::Nil, Protocol::Resp2) => line("$-1", bytes),
             (Reply::Nil, Protocol::Resp3) => line("_", bytes),
             (Reply::Array(replies), _) => {
@@ -61,7 +61,7 @@ impl Reply {
                     Protocol::Resp3 => line(&format!("%{}", pairs.len()), bytes),
                 }
                 for (key, value) in pairs {
-                    counted('$', key.as_bytes(), bytes);
+                    length_prefixed('$', key.as_bytes(), bytes);
                     value.put(protocol, bytes);
                 }
             }
@@ -74,7 +74,7 @@ fn line(text: &str, bytes: &mut Vec<u8>) {
     bytes.extend_from_slice(b"\r\n");
 }
 
-fn counted(kind: char, string: &[u8], bytes: &mut Vec<u8>) {
+fn length_prefixed(kind: char, string: &[u8], bytes: &mut Vec<u8>) {
     line(&format!("{kind}{}", string.len()), bytes);
     bytes.extend_from_slice(string);
     bytes.extend_from_slice(b"\r\n");

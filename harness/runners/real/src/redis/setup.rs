@@ -1,6 +1,6 @@
 //! The commands with which clients set up a connection, and ask what kind of server this is. None reaches the store.
 
-use super::patience::Patience;
+use super::client_timeout::ClientTimeout;
 use super::resp::{Protocol, Reply, quoted};
 
 /// Clients decide by the version what they may send. This is the first Redis that has all commands of this file.
@@ -15,7 +15,7 @@ pub struct Setup {
     id: u64,
     name: Vec<u8>,
     pub protocol: Protocol,
-    pub patience: Patience,
+    pub timeout: ClientTimeout,
 }
 
 impl Setup {
@@ -55,19 +55,19 @@ impl Setup {
 
     /// `CLIENT subcommand …`. An `OK` to `TRACKING` or `MAINT_NOTIFICATIONS` would promise messages that never come.
     pub fn client(&mut self, arguments: &[Vec<u8>]) -> Result<Reply, String> {
-        let (subcommand, arguments) = arguments.split_first().ok_or_else(|| wrong_number("client"))?;
+        let (subcommand, arguments) = arguments.split_first().ok_or_else(|| arity_error("client"))?;
         match (String::from_utf8_lossy(subcommand).to_ascii_lowercase().as_str(), arguments) {
             ("id", []) => return Ok(Reply::Integer(self.id)),
             ("getname", []) if self.name.is_empty() => return Ok(Reply::Nil),
             ("getname", []) => return Ok(Reply::Bulk(self.name.clone())),
             ("setname", [name]) => self.name = checked_name(name)?.to_vec(),
             ("setinfo", [attribute, value]) => match &attribute.to_ascii_lowercase()[..] {
-                b"lib-name" => self.patience = Patience::of(value),
+                b"lib-name" => self.timeout = ClientTimeout::of(value),
                 b"lib-ver" => {}
                 _ => return Err(format!("ERR Unrecognized option {}", quoted(attribute))),
             },
             (known @ ("id" | "getname" | "setname" | "setinfo"), _) => {
-                return Err(wrong_number(&format!("client|{known}")));
+                return Err(arity_error(&format!("client|{known}")));
             }
             _ => {
                 let unknown = quoted(subcommand);
@@ -100,7 +100,7 @@ pub fn auth(arguments: &[Vec<u8>]) -> Result<Reply, String> {
         [_] => Err("ERR AUTH <password> called without any password configured for the default user. \
                     Are you sure your configuration is correct?"
             .to_owned()),
-        _ => Err(wrong_number("auth")),
+        _ => Err(arity_error("auth")),
     }
 }
 
@@ -129,6 +129,6 @@ pub fn config(setting: &[u8]) -> Reply {
     })
 }
 
-pub fn wrong_number(command: &str) -> String {
+pub fn arity_error(command: &str) -> String {
     format!("ERR wrong number of arguments for '{command}' command")
 }

@@ -29,7 +29,7 @@ pub async fn installed(what: &str, program: &str, probe: &[&str]) -> Option<Comm
 }
 
 /// The port of a door before an empty store.
-async fn door(values: Values) -> String {
+async fn spec(values: Values) -> String {
     let (calls, called) = channel(1);
     tokio::spawn(store(values, called));
     listen(0, values, calls).await.unwrap().to_string()
@@ -48,14 +48,14 @@ async fn printed(client: &mut Command, input: &str) -> String {
 
 /// What a script prints. Its arguments are the ports of a store of strings and of a store of lists.
 async fn script(mut interpreter: Command, source: &str) -> String {
-    printed(interpreter.arg("-").args([door(Values::Strings).await, door(Values::Lists).await]), source).await
+    printed(interpreter.arg("-").args([spec(Values::Strings).await, spec(Values::Lists).await]), source).await
 }
 
 #[tokio::test]
 async fn redis_cli_works_with_both_versions_of_the_protocol() {
     for (flags, config) in [(&[][..], "1) \"appendonly\"\n2) \"yes\""), (&["-3"], "1# \"appendonly\" => \"yes\"")] {
         let Some(mut cli) = installed("redis-cli", "redis-cli", &["--version"]).await else { return };
-        cli.args(flags).args(["--no-raw", "-h", "127.0.0.1", "-p", &door(Values::Strings).await]);
+        cli.args(flags).args(["--no-raw", "-h", "127.0.0.1", "-p", &spec(Values::Strings).await]);
         let typed = "set k a\nappend k b\nget k\nget none\nconfig get appendonly\ninfo replication\n";
         let shown = format!("OK\n(integer) 2\n\"ab\"\n(nil)\n{config}\n# Replication\nrole:master\n");
         assert_eq!(printed(&mut cli, typed).await, shown);

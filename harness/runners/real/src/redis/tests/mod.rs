@@ -112,7 +112,7 @@ async fn what_is_not_the_protocol_ends_the_connection() {
 
 #[tokio::test]
 async fn a_get_that_is_answered_without_a_value_is_not_taken_for_an_empty_one() {
-    assert!(talk(Values::Strings, b"get forgotten\n").await.0.starts_with(&format!("-{WRONG}")));
+    assert!(talk(Values::Strings, b"get forgotten\n").await.0.starts_with(&format!("-{WRONG_ANSWER_PREFIX}")));
 }
 
 #[tokio::test]

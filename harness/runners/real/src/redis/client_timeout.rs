@@ -11,37 +11,37 @@ use super::resp::Reply;
 
 /// A time to wait, and what it is counted from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Patience {
+pub enum ClientTimeout {
     ForCommand(Duration),
     /// For all commands that were sent together.
     ForPipeline(Duration),
 }
 
-impl Default for Patience {
+impl Default for ClientTimeout {
     fn default() -> Self {
-        Patience::ForCommand(Duration::from_secs(10))
+        ClientTimeout::ForCommand(Duration::from_secs(10))
     }
 }
 
-impl Patience {
-    /// The patience of the library that gives this name in `CLIENT SETINFO`. Details may follow a name, in brackets.
-    pub fn of(library: &[u8]) -> Patience {
+impl ClientTimeout {
+    /// The timeout of the library that gives this name in `CLIENT SETINFO`. Details may follow a name, in brackets.
+    pub fn of(library: &[u8]) -> ClientTimeout {
         if library.starts_with(b"redis-py") {
             // It waits 5 s for each reply.
-            Patience::ForCommand(Duration::from_secs(4))
+            ClientTimeout::ForCommand(Duration::from_secs(4))
         } else if library.starts_with(b"go-redis") {
             // It waits 3 s or 5 s, depending on its version, for all replies to a pipeline.
-            Patience::ForPipeline(Duration::from_millis(2_500))
+            ClientTimeout::ForPipeline(Duration::from_millis(2_500))
         } else {
-            Patience::default()
+            ClientTimeout::default()
         }
     }
 
     /// When to give up on a command that begins now, and is part of a pipeline that arrived at this time.
     pub fn deadline(self, arrived: Instant) -> Instant {
         match self {
-            Patience::ForCommand(time) => Instant::now() + time,
-            Patience::ForPipeline(time) => arrived + time,
+            ClientTimeout::ForCommand(time) => Instant::now() + time,
+            ClientTimeout::ForPipeline(time) => arrived + time,
         }
     }
 
@@ -57,7 +57,7 @@ impl Patience {
     }
 
     fn seconds(self) -> f64 {
-        let (Patience::ForCommand(time) | Patience::ForPipeline(time)) = self;
+        let (ClientTimeout::ForCommand(time) | ClientTimeout::ForPipeline(time)) = self;
         time.as_secs_f64()
     }
 }

@@ -7,41 +7,41 @@ use render::chart::{Chart, Series};
 use render::explain::{ms_of_us, thousands};
 use report::Text;
 
-use crate::stop::Stop;
+use crate::error::RunError;
 use crate::{files, screen};
 
 /// The number of intervals into which a load's time is divided.
-const STRETCHES: u64 = 30;
+const INTERVALS: u64 = 30;
 
 /// The time of a load, in microseconds.
 #[derive(Clone, Copy)]
-pub struct Time {
+pub struct LoadTime {
     pub from_us: u64,
     pub until_us: u64,
 }
 
-impl Time {
-    fn stretch_us(self) -> u64 {
-        ((self.until_us - self.from_us) / STRETCHES).max(1)
+impl LoadTime {
+    fn interval_us(self) -> u64 {
+        ((self.until_us - self.from_us) / INTERVALS).max(1)
     }
 
     /// For each interval: its middle, in seconds, and the values of all events in it, in ascending order.
-    fn cut(self, happened: impl Iterator<Item = (u64, u64)>) -> Vec<(f64, Vec<u64>)> {
-        let middle = |stretch| (stretch as f64 + 0.5) * self.stretch_us() as f64 / 1e6;
-        let mut stretches: Vec<_> = (0..STRETCHES).map(|stretch| (middle(stretch), Vec::new())).collect();
+    fn group_by_interval(self, happened: impl Iterator<Item = (u64, u64)>) -> Vec<(f64, Vec<u64>)> {
+        let middle = |interval| (interval as f64 + 0.5) * self.interval_us() as f64 / 1e6;
+        let mut intervals: Vec<_> = (0..INTERVALS).map(|interval| (middle(interval), Vec::new())).collect();
         for (at_us, value) in happened.filter(|(at_us, _)| *at_us >= self.from_us) {
-            if let Some((_, values)) = stretches.get_mut(((at_us - self.from_us) / self.stretch_us()) as usize) {
+            if let Some((_, values)) = intervals.get_mut(((at_us - self.from_us) / self.interval_us()) as usize) {
                 values.push(value);
             }
         }
-        stretches.iter_mut().for_each(|(_, values)| values.sort_unstable());
-        stretches
+        intervals.iter_mut().for_each(|(_, values)| values.sort_unstable());
+        intervals
     }
 
     /// How often per second these things happened.
     pub fn rate(self, name: &str, times_us: impl Iterator<Item = u64>) -> Series {
-        let rate = |(second, all): (f64, Vec<u64>)| (second, all.len() as f64 * 1e6 / self.stretch_us() as f64);
-        Series::measured(name, self.cut(times_us.map(|at_us| (at_us, 0))).into_iter().map(rate).collect())
+        let rate = |(second, all): (f64, Vec<u64>)| (second, all.len() as f64 * 1e6 / self.interval_us() as f64);
+        Series::measured(name, self.group_by_interval(times_us.map(|at_us| (at_us, 0))).into_iter().map(rate).collect())
     }
 }
 
@@ -62,10 +62,10 @@ pub fn throughput(series: Vec<Series>) -> Chart {
 }
 
 /// The latency chart. Each operation comes with the time of its answer and its duration, in microseconds.
-pub fn latency(time: Time, answered: &[(u64, u64)]) -> Chart {
-    let stretches = time.cut(answered.iter().copied());
+pub fn latency(time: LoadTime, answered: &[(u64, u64)]) -> Chart {
+    let intervals = time.group_by_interval(answered.iter().copied());
     let series = |name, percent| {
-        let answered = stretches.iter().filter(|(_, took)| !took.is_empty());
+        let answered = intervals.iter().filter(|(_, took)| !took.is_empty());
         Series::measured(
             name,
             answered.map(|(second, took)| (*second, percentile(took, percent) as f64 / 1e3)).collect(),
@@ -81,7 +81,7 @@ pub fn latency(time: Time, answered: &[(u64, u64)]) -> Chart {
 }
 
 /// The whole load in a sentence.
-pub fn summary(time: Time, answered: &[(u64, u64)]) -> String {
+pub fn summary(time: LoadTime, answered: &[(u64, u64)]) -> String {
     let during = answered.iter().filter(|(at_us, _)| (time.from_us..time.until_us).contains(at_us));
     let mut took: Vec<u64> = during.map(|(_, took_us)| *took_us).collect();
     took.sort_unstable();
@@ -94,7 +94,7 @@ pub fn summary(time: Time, answered: &[(u64, u64)]) -> String {
 }
 
 /// Shows a chart, and keeps it in this folder.
-pub fn show(chart: &Chart, folder: &Path) -> Result<(), Stop> {
+pub fn show(chart: &Chart, folder: &Path) -> Result<(), RunError> {
     let path = folder.join(format!("{}.svg", chart.title.to_lowercase()));
     fs::write(&path, chart.svg()).map_err(|error| files::cannot_write(&path, &error))?;
     let title = format!("{} (also in {})", chart.title, path.display());
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn a_stretch_without_answers_has_no_throughput_and_no_latency() {
-        let time = Time { from_us: 1_000_000, until_us: 16_000_000 };
+        let time = LoadTime { from_us: 1_000_000, until_us: 16_000_000 };
         let answered = [(5, 9_000), (1_100_000, 1_000), (1_200_000, 3_000), (2_100_000, 7_000)];
         let rate = time.rate("", answered.iter().map(|(at_us, _)| *at_us));
         assert_eq!(rate.points[..3], [(0.25, 4.0), (0.75, 0.0), (1.25, 2.0)]);

@@ -15,7 +15,7 @@ use crate::control::{self, Order, Report};
 const LONGEST_LINE: u64 = 1 << 26;
 
 /// What the cluster hears from a node's process.
-pub enum News {
+pub enum ProcessEvent {
     Printed(String),
     Report(Report),
     /// The process has ended. This comes last, after all of its output.
@@ -23,15 +23,15 @@ pub enum News {
 }
 
 /// The process is killed when this is dropped.
-pub struct Life {
+pub struct NodeProcess {
     pub pid: u32,
     orders: UnboundedSender<String>,
     kill: Option<oneshot::Sender<()>>,
 }
 
-impl Life {
+impl NodeProcess {
     /// Starts this very program as a node.
-    pub fn start(exercise: &str, node: NodeId, news: Sender<(NodeId, News)>) -> io::Result<Life> {
+    pub fn start(exercise: &str, node: NodeId, events: Sender<(NodeId, ProcessEvent)>) -> io::Result<NodeProcess> {
         let mut command = Command::new(std::env::current_exe()?);
         command.args(["node", exercise, &node.to_string()]).kill_on_drop(true);
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
@@ -54,13 +54,13 @@ impl Life {
                 }
                 child.wait().await
             };
-            let (status, (), ()) = tokio::join!(end, listen(stdout, node, &news), listen(stderr, node, &news));
-            news.send((node, News::Ended(status))).await.ok();
+            let (status, (), ()) = tokio::join!(end, listen(stdout, node, &events), listen(stderr, node, &events));
+            events.send((node, ProcessEvent::Ended(status))).await.ok();
         });
-        Ok(Life { pid, orders, kill: Some(kill) })
+        Ok(NodeProcess { pid, orders, kill: Some(kill) })
     }
 
-    pub fn tell(&self, order: &Order) {
+    pub fn send_order(&self, order: &Order) {
         self.orders.send(control::line(order)).ok();
     }
 
@@ -74,14 +74,14 @@ impl Life {
     }
 }
 
-async fn listen(pipe: impl AsyncRead + Unpin, node: NodeId, news: &Sender<(NodeId, News)>) {
+async fn listen(pipe: impl AsyncRead + Unpin, node: NodeId, events: &Sender<(NodeId, ProcessEvent)>) {
     let (mut pipe, mut bytes) = (BufReader::new(pipe), Vec::new());
     while (&mut pipe).take(LONGEST_LINE).read_until(b'\n', &mut bytes).await.is_ok_and(|length| length > 0) {
         let line = String::from_utf8_lossy(&bytes);
         let (printed, report) = control::read(line.trim_end());
-        let printed = (!printed.is_empty()).then(|| News::Printed(printed.chars().take(400).collect()));
-        for heard in printed.into_iter().chain(report.map(News::Report)) {
-            news.send((node, heard)).await.ok();
+        let printed = (!printed.is_empty()).then(|| ProcessEvent::Printed(printed.chars().take(400).collect()));
+        for heard in printed.into_iter().chain(report.map(ProcessEvent::Report)) {
+            events.send((node, heard)).await.ok();
         }
         bytes.clear();
     }
@@ -89,13 +89,13 @@ async fn listen(pipe: impl AsyncRead + Unpin, node: NodeId, news: &Sender<(NodeI
 
 /// Whether a process has ended by its own fault (a stack overflow, or no memory left), and not by somebody's `kill`.
 #[cfg(unix)]
-pub fn is_own_fault(status: ExitStatus) -> bool {
+pub fn has_failed_by_itself(status: ExitStatus) -> bool {
     const SENT_BY_PEOPLE: [i32; 4] = [1, 2, 9, 15];
     std::os::unix::process::ExitStatusExt::signal(&status).is_none_or(|signal| !SENT_BY_PEOPLE.contains(&signal))
 }
 
 /// `taskkill /F` gives exit status 1, and so does the task manager.
 #[cfg(not(unix))]
-pub fn is_own_fault(status: ExitStatus) -> bool {
+pub fn has_failed_by_itself(status: ExitStatus) -> bool {
     status.code() != Some(1)
 }

@@ -9,9 +9,9 @@ use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
 use clap::{Parser, ValueEnum};
-use xtask::course::{Chapter, Exercise};
-use xtask::prove::specimen;
-use xtask::{Course, checkout};
+use xtask::Course;
+use xtask::author::prove::specimen;
+use xtask::course::{Chapter, Exercise, checkout};
 
 use terminal::Terminal;
 

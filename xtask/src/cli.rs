@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 
-use crate::web_address::WebAddress;
+use crate::system::web_address::WebAddress;
 
 /// A course in distributed systems that grades itself.
 #[derive(Debug, Parser)]
@@ -202,7 +202,7 @@ pub struct ReplayArgs {
     pub as_test: bool,
 }
 
-/// For a command that is a program of its own: only that program knows what can be asked. See [`crate::handover`].
+/// For a command that is a program of its own: only that program knows what can be asked. See [`crate::build::handover`].
 #[derive(Clone, Debug, Default, Args)]
 pub struct PassedOn {
     /// Passed on as they are

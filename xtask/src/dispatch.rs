@@ -3,11 +3,14 @@
 use std::env;
 use std::process::{self, ExitCode};
 
+use crate::author::{ci, new, prove, stubs};
+use crate::build::{fresh, handover};
 use crate::cli::{Cli, Command};
-use crate::{Context, Exit, Failure, checkout, handout, invocation, update};
-use crate::{
-    check, ci, fresh, handover, hint, interrupt, lesson, list, new, prove, real, replay, reset, solution, stubs, watch,
-};
+use crate::course::checkout;
+use crate::instructor::handout;
+use crate::learner::{check, hint, lesson, list, real, replay, reset, solution, update, watch};
+use crate::system::{interrupt, invocation};
+use crate::{Context, Exit, Failure};
 
 /// The whole of `cargo xtask`.
 pub fn main() -> ExitCode {

@@ -5,9 +5,11 @@ use std::fs;
 
 use clap::Parser;
 use serde::Deserialize;
+use xtask::Context;
 use xtask::cli::{Cli, Command};
-use xtask::version::{File, Version};
-use xtask::{Context, handout, playable};
+use xtask::course::playable;
+use xtask::course::version::{File, Version};
+use xtask::instructor::handout;
 
 const FILE: &str = ".devcontainer/devcontainer.json";
 

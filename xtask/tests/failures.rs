@@ -8,9 +8,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use report::Summary;
-use xtask::lock::Lock;
-use xtask::prove::specimen::{self, Mutant};
-use xtask::{Context, Course, Paint, checkout, show};
+use xtask::author::prove::specimen::{self, Mutant};
+use xtask::course::checkout;
+use xtask::system::lock::Lock;
+use xtask::{Context, Course, Paint, show};
 
 fn context() -> Context {
     let root = checkout::root().expect("tests run in a checkout");

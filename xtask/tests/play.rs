@@ -1,14 +1,15 @@
-//! `xtask::play` with a real grading program: whatever the code does, there is an answer in words.
+//! `xtask::supervise::play` with a real grading program: whatever the code does, there is an answer in words.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use report::play::{Act, Answer, EndKind, Move, Request};
-use xtask::meter::Meter;
-use xtask::play::{self, Program};
-use xtask::source::Source;
-use xtask::{Context, Course, Paint, checkout};
+use xtask::course::source::Source;
+use xtask::course::{checkout, kept_plays, playable};
+use xtask::supervise::play::Program;
+use xtask::system::meter::Meter;
+use xtask::{Context, Course, Paint};
 
 fn context() -> Context {
     let root = checkout::root().expect("tests run in a checkout");
@@ -69,7 +70,7 @@ fn a_hang_a_todo_and_a_compiler_error_are_told_and_a_broken_promise_is_replayed(
 
 #[test]
 fn only_exercises_with_nodes_and_their_tokens_can_be_played() {
-    let asked = |text| play::asked(&context(), text).map(|asked| asked.exercise).map_err(|why| why.to_string());
+    let asked = |text| playable::asked(&context(), text).map(|asked| asked.exercise).map_err(|why| why.to_string());
     assert_eq!(asked("raft").as_deref(), Ok("raft"));
     assert_eq!(asked("paxos").as_deref(), Ok("paxos"));
     assert_eq!(asked("raft/a_term_has_one_leader@=P1U0").as_deref(), Ok("raft"));
@@ -82,10 +83,11 @@ fn only_exercises_with_nodes_and_their_tokens_can_be_played() {
 #[test]
 fn a_play_is_kept_once_and_beside_what_is_there() {
     let context = Context { root: folder("kept"), ..context() };
-    xtask::files::write_text(&context.root.join("harness/ch07/src/raft/playground.rs"), "").unwrap();
+    xtask::system::files::write_text(&context.root.join("harness/ch07/src/raft/playground.rs"), "").unwrap();
     let tokens = ["raft/a_term_has_one_leader@=P1U0", "raft/a_term_has_one_leader@=P1U1"];
     let keep = |token: &str| {
-        play::keep(&context, &Source::Exercises, &Answer { token: token.to_owned(), ..Answer::default() }).unwrap()
+        kept_plays::keep(&context, &Source::Exercises, &Answer { token: token.to_owned(), ..Answer::default() })
+            .unwrap()
     };
     let files = [tokens[0], tokens[1], tokens[0]].map(keep);
     let text = fs::read_to_string(context.root.join(&files[0])).expect("it is where it is said to be");

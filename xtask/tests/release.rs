@@ -4,10 +4,10 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
 
-use xtask::git::Git;
-use xtask::lineage::Number;
-use xtask::prove::released;
-use xtask::version;
+use xtask::author::prove::released;
+use xtask::course::lineage::Number;
+use xtask::course::version;
+use xtask::system::git::Git;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("xtask is a folder of the course")

@@ -66,12 +66,12 @@ impl Checkout {
 
     /// As if `check` had found that `first` passes.
     fn passed(&self) {
-        let source = xtask::progress::fingerprint(&self.path("exercises/ch01-one/src"), "first");
+        let source = xtask::course::progress::fingerprint(&self.path("exercises/ch01-one/src"), "first");
         let last = format!(
             r#"{{"status":"passed","points":{{"earned":3,"possible":3}},"checked_at_s":1,"source":"{source}"}}"#
         );
         let exercises = format!(r#"{{"first":{{"last":{last},"hints":0}}}}"#);
-        let json = format!(r#"{{"schema":"{}","exercises":{exercises}}}"#, xtask::progress::SCHEMA);
+        let json = format!(r#"{{"schema":"{}","exercises":{exercises}}}"#, xtask::course::progress::SCHEMA);
         self.write(".faultlines/progress.json", json);
     }
 
@@ -300,7 +300,7 @@ fn watch_without_a_terminal_points_to_check() {
 #[test]
 fn a_run_that_is_not_wanted_any_more_loses_its_grading_programs_and_keeps_cargo() {
     use std::time::Duration;
-    use xtask::interrupt::{self, Guarded};
+    use xtask::system::interrupt::{self, Guarded};
 
     let mut sleep = Command::new("sleep");
     sleep.arg("60");

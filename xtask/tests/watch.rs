@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, getpriority_process, kill_process, test_kill_process};
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use rustix::termios::{LocalModes, Winsize, tcgetattr, tcsetwinsize};
-use xtask::lock::Lock;
+use xtask::system::lock::Lock;
 
 /// Nothing here takes a second; a machine under load may.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -316,7 +316,7 @@ fn a_bug_that_only_a_deep_check_finds_is_shown_and_costs_no_points() {
     }
     session.press('q');
     assert!(session.ends().success());
-    let (progress, _) = xtask::progress::Progress::load(&session.root);
+    let (progress, _) = xtask::course::progress::Progress::load(&session.root);
     let entry = progress.entry("first");
     assert!(progress.passed("first") && entry.last.is_some_and(|last| last.points.earned == 3));
     assert_eq!(entry.promises["it_works"].status, report::CheckStatus::Holds);

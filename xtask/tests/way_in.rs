@@ -5,9 +5,10 @@ use std::path::Path;
 use std::process::Command;
 
 use report::Summary;
-use xtask::lock::Lock;
-use xtask::prove::specimen;
-use xtask::{Context, Course, Paint, checkout, show, stubs};
+use xtask::author::prove::specimen;
+use xtask::course::{checkout, stub};
+use xtask::system::lock::Lock;
+use xtask::{Context, Course, Paint, show};
 
 /// With the 80 words of the first `check`, that makes 700.
 const MOST_WORDS: usize = 620;
@@ -42,7 +43,7 @@ fn few_words_lead_from_the_readme_to_the_first_point() {
     let lesson = String::from_utf8(lesson.stdout).expect("a lesson is text");
     assert!(lesson.contains(".await") && lesson.contains("Return its answer"), "it teaches, and asks:\n{lesson}");
 
-    let counts = [readme, &lesson, &read(&stubs::path(&root, "ch01", "warm_up"))].map(words);
+    let counts = [readme, &lesson, &read(&stub::path(&root, "ch01", "warm_up"))].map(words);
     println!("words in the README, the lesson and the stub: {counts:?}");
     assert!(counts.iter().sum::<usize>() <= MOST_WORDS, "the README, the lesson and the stub have {counts:?} words");
 }
@@ -81,10 +82,10 @@ fn a_fresh_clone_has_only_stubs() {
     for chapter in &context.course.chapters {
         for exercise in &chapter.exercises {
             let file = context.root.join("exercises").join(&chapter.dir).join(format!("src/{}.rs", exercise.id));
-            let stub = stubs::path(&context.root, &chapter.id, &exercise.id);
+            let stub = stub::path(&context.root, &chapter.id, &exercise.id);
             // Without a commit of both there is no clone to speak of.
             if let Some((text, stub)) = committed(&file).zip(committed(&stub)) {
-                assert!(stubs::same_text(&stub, &text), "{} is not its stub: run `cargo xtask stubs`", file.display());
+                assert!(stub::same_text(&stub, &text), "{} is not its stub: run `cargo xtask stubs`", file.display());
             }
         }
     }

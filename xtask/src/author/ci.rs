@@ -13,12 +13,15 @@ use std::path::Path;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
+use crate::author::{prove, stubs};
+use crate::build::compile::{self, Artifact};
+use crate::build::programs::Turn;
 use crate::cli::{CheckArgs, CiArgs, StubsArgs};
-use crate::compile::Artifact;
-use crate::interrupt::Guarded;
-use crate::meter::Meter;
-use crate::programs::Turn;
-use crate::{Context, Exit, Failure, check, compile, prove, stdout, stubs};
+use crate::learner::check;
+use crate::system::interrupt::Guarded;
+use crate::system::meter::Meter;
+use crate::system::stdout;
+use crate::{Context, Exit, Failure};
 
 mod builds;
 mod programs;

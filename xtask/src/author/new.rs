@@ -7,11 +7,13 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::checkout::relative;
+use crate::author::stubs;
 use crate::cli::{NewArgs, StubsArgs};
-use crate::course::{Chapter, Exercise, LESSONS, room};
-use crate::source::Source;
-use crate::{Context, Exit, Failure, contract, files, lookup, playable, stubs};
+use crate::course::checkout::relative;
+use crate::course::source::Source;
+use crate::course::{Chapter, Exercise, LESSONS, contract, lookup, playable, room};
+use crate::system::files;
+use crate::{Context, Exit, Failure};
 
 /// The `new` command.
 ///
@@ -133,7 +135,7 @@ fn dependencies(manifest: &str) -> impl Iterator<Item = &str> {
     from.take_while(|line| !line.starts_with('[')).filter(|line| line.contains('='))
 }
 
-/// The exercise's page of the lessons, to be written. What links to it is one of the [lists](crate::lists).
+/// The exercise's page of the lessons, to be written. What links to it is one of the [lists](crate::course::lists).
 fn teach(context: &Context, chapter: &Chapter, id: &str, old: &Exercise) -> Result<(), Failure> {
     let mut page = format!(
         "# {id} {{#{id}}}\n\nWhat goes wrong without it?\n\n\
@@ -180,7 +182,7 @@ mod tests {
 
     #[test]
     fn hidden_files_are_not_copied() {
-        let scratch = crate::files::tests::Scratch::new("new-hidden");
+        let scratch = crate::system::files::tests::Scratch::new("new-hidden");
         scratch.write("from/mod.rs", "");
         fs::write(scratch.0.join("from/.DS_Store"), [0, 0xff]).unwrap();
         copy(&scratch.0.join("from"), &scratch.0.join("to"), &BTreeMap::new()).unwrap();

@@ -9,18 +9,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use report::play::{PLAY, RANDOM_PLAYS, Request};
 use serde::Serialize;
 
+use crate::build::compile::{self, Settled};
+use crate::build::guest::{self, Guest};
+use crate::build::programs::{Programs, Turn};
 use crate::cli::ProveArgs;
-use crate::compile::{self, Settled};
-use crate::contract::Contract;
-use crate::course::{Chapter, Exercise};
-use crate::grade;
-use crate::guest::{self, Guest};
-use crate::lookup;
-use crate::meter::Meter;
-use crate::play;
-use crate::programs::{Programs, Turn};
-use crate::stdout;
-use crate::supervise::{Job, Outcome};
+use crate::course::contract::Contract;
+use crate::course::{Chapter, Exercise, lookup, playable};
+use crate::supervise::{Job, Outcome, grade};
+use crate::system::meter::Meter;
+use crate::system::stdout;
 use crate::{Context, Exit, Failure};
 
 pub mod judge;
@@ -104,7 +101,7 @@ impl Effort {
     fn optimises(self, context: &Context, guest: &Guest, specimens: &[&Specimen]) -> bool {
         let is_correct =
             |it: &&Specimen| it.guest.name == guest.name && matches!(it.kind, Kind::Solution | Kind::Variant(_));
-        let is_correct_node = || play::has_nodes(context, &guest.exercise) && specimens.iter().any(is_correct);
+        let is_correct_node = || playable::has_nodes(context, &guest.exercise) && specimens.iter().any(is_correct);
         let is_heavy = context.course.exercise(&guest.exercise).is_some_and(|(_, exercise)| exercise.heavy);
         is_heavy && (!guest.names.is_empty() || self.optimises_nodes && is_correct_node())
     }
@@ -413,7 +410,7 @@ fn job(
 /// Correct code with nodes also gets random moves, and a mutant gets the moves in its entry.
 fn with_plays(context: &Context, specimen: &Specimen, plays: u64, mut job: Job) -> Job {
     let (check, options) = match &specimen.kind {
-        Kind::Solution | Kind::Variant(_) if play::has_nodes(context, &specimen.guest.exercise) => {
+        Kind::Solution | Kind::Variant(_) if playable::has_nodes(context, &specimen.guest.exercise) => {
             (RANDOM_PLAYS, ["--random-plays".to_owned(), plays.to_string()])
         }
         Kind::Mutant(mutant) if !mutant.moves.is_empty() => {

@@ -2,18 +2,18 @@
 
 use std::fs;
 
-use crate::checkout::relative;
 use crate::cli::StubsArgs;
-use crate::course::{Chapter, Exercise};
-use crate::source::Source;
-use crate::{Context, Exit, Failure, files, lists, reset};
+use crate::course::checkout::relative;
+use crate::course::source::Source;
+use crate::course::stub::{self, same_text};
+use crate::course::{Chapter, Exercise, lists};
+use crate::learner::reset;
+use crate::system::files;
+use crate::{Context, Exit, Failure};
 
 mod sizes;
 mod syllabus;
 mod words;
-
-#[doc(hidden)]
-pub use crate::stub::{CutError, cut, is_begun, is_untouched, path, same_text, without_markers};
 
 /// The `stubs` command: writes every stub, the sizes of stages, the [lists] that name the exercises, and the tables of
 /// the syllabuses; or with `--check` says what is not up to date. The old text of an overwritten exercise is kept, as
@@ -34,15 +34,15 @@ pub fn run(context: &Context, args: &StubsArgs) -> Result<Exit, Failure> {
     for chapter in &context.course.chapters {
         for exercise in &chapter.exercises {
             let (solution, name) = reset::solution_of(&context.root, chapter, exercise)?;
-            let stub =
-                cut(&solution).map_err(|error| Failure::new(format!("No stub can be cut from {name}: {error}.")))?;
+            let stub = stub::cut(&solution)
+                .map_err(|error| Failure::new(format!("No stub can be cut from {name}: {error}.")))?;
             if let Some((path, text)) = sizes::outdated(&context.root, chapter, exercise, &stub, &solution) {
                 stale.push(format!("{} does not have the `lines` of its stages", relative(&context.root, &path)));
                 if !args.check {
                     files::write_text(&path, &text)?;
                 }
             }
-            let kept = path(&context.root, &chapter.id, &exercise.id);
+            let kept = stub::path(&context.root, &chapter.id, &exercise.id);
             let before = fs::read_to_string(&kept).unwrap_or_default();
             let there = Source::Exercises.unit(&context.root, chapter, &exercise.id).file.exists();
             if same_text(&before, &stub) && (there || args.check) {

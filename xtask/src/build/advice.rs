@@ -13,8 +13,8 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use self::message::{Location, Message};
-use crate::printed::without_ansi;
-use crate::scan::{self, Token, begins_with, item_length};
+use crate::course::scan::{self, Token, begins_with, item_length};
+use crate::system::printed::without_ansi;
 
 /// A mistake that has a note. Notes come in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

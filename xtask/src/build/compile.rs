@@ -16,10 +16,10 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-pub use crate::diagnostic::{Diagnostic, Unit};
-use crate::interrupt::Guarded;
-use crate::meter::Meter;
-use crate::source::Source;
+use crate::build::diagnostic::Diagnostic;
+use crate::course::source::{Source, Unit};
+use crate::system::interrupt::Guarded;
+use crate::system::meter::Meter;
 use crate::{Context, Failure};
 
 /// The flag that enables `tokio::runtime::Builder::rng_seed`.
@@ -120,7 +120,7 @@ const ALLOCATORS: [(&str, &str); 2] = [
     ("MALLOC_CONF", "thp:always,metadata_thp:always"),
 ];
 
-/// The packages in which the code of [guests](crate::guest) is compiled.
+/// The packages in which the code of [guests](crate::build::guest) is compiled.
 pub const GUESTS: [&str; 2] = ["guests-even", "guests-odd"];
 
 /// Arguments of cargo that give these packages these settings of a profile, such as `opt-level=1`.
@@ -357,7 +357,7 @@ fn broken(what: &str, story: &str) -> Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagnostic::tests::{recorded, span, units};
+    use crate::build::diagnostic::tests::{recorded, span, units};
 
     fn output(lines: &[String]) -> Output {
         let mut output = Output::default();

@@ -8,8 +8,7 @@ use std::path::Path;
 
 use serde::Deserialize;
 
-#[doc(hidden)]
-pub use crate::source::Unit;
+use crate::course::source::Unit;
 
 /// An error or a warning of rustc.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]

@@ -14,7 +14,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-use crate::{Context, checkout, files, progress};
+use crate::Context;
+use crate::course::{checkout, progress};
+use crate::system::files;
 
 /// The environment variable with the fingerprint of the graded code.
 pub const TEXT_ENV: &str = "FAULTLINES_TEXT";
@@ -189,7 +191,7 @@ impl Dates {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     const LONG_AGO: SystemTime = SystemTime::UNIX_EPOCH;
 

@@ -7,14 +7,14 @@ use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use crate::compile::{self, Settled, Unit};
+use crate::build::compile::{self, Settled};
+use crate::build::fresh;
+use crate::build::programs::Turn;
+use crate::course::source::{Source, Unit};
 use crate::course::{Chapter, Exercise};
-#[doc(hidden)]
-pub use crate::files::{cannot_write, write_if_changed};
-use crate::meter::Meter;
-use crate::programs::Turn;
-use crate::source::Source;
-use crate::{Context, Failure, fresh};
+use crate::system::files::{cannot_write, write_if_changed};
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// The environment variable that names the list.
 const LIST_ENV: &str = "FAULTLINES_GUESTS";
@@ -71,7 +71,7 @@ pub fn build(
     build_program(context, meter, Program::Grader, list, guests, options)
 }
 
-/// Compiles a guest into the program that runs it as a [real](crate::real) cluster. See [`build`].
+/// Compiles a guest into the program that runs it as a [real](crate::learner::real) cluster. See [`build`].
 ///
 /// # Errors
 /// If the list can't be written, or the course itself does not compile.

@@ -5,10 +5,11 @@
 
 use std::process::{Command, ExitCode};
 
+use crate::build::compile;
+use crate::build::programs::Turn;
 use crate::cli::PassedOn;
-use crate::meter::Meter;
-use crate::programs::Turn;
-use crate::{Context, Failure, compile};
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// A program that a command hands over to.
 #[derive(Clone, Copy, Debug)]

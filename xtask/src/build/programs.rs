@@ -9,10 +9,11 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::compile::Settled;
-use crate::lock::Lock;
-use crate::meter::Meter;
-use crate::{Context, Failure, files};
+use crate::build::compile::Settled;
+use crate::system::files;
+use crate::system::lock::Lock;
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// The time in which this command alone compiles.
 #[derive(Debug)]
@@ -125,7 +126,7 @@ impl Drop for Own {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     #[test]
     fn a_run_removes_what_a_killed_one_left_and_not_what_another_uses() {

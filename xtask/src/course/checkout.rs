@@ -84,7 +84,7 @@ pub fn quoted(path: &Path) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     #[test]
     fn a_program_belongs_to_its_course_until_it_is_installed() {

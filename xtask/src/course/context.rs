@@ -3,7 +3,8 @@
 use std::env;
 use std::path::PathBuf;
 
-use crate::{Course, Failure, Paint, checkout};
+use crate::course::checkout;
+use crate::{Course, Failure, Paint};
 
 /// What every command needs.
 #[derive(Clone, Debug)]

@@ -4,10 +4,11 @@ use std::path::{Path, PathBuf};
 
 use report::play::Answer;
 
-use crate::course::Chapter;
-use crate::playable::{Asked, asked};
-use crate::source::Source;
-use crate::{Context, Failure, checkout, files};
+use crate::course::playable::{Asked, asked};
+use crate::course::source::Source;
+use crate::course::{Chapter, checkout};
+use crate::system::files;
+use crate::{Context, Failure};
 
 /// The file of kept plays, whether it exists or not. Another folder has its own. A play with our solutions is kept as a
 /// test for the learner's work.

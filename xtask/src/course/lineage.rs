@@ -9,7 +9,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::git::Git;
+use crate::system::git::Git;
 
 /// How many digits of a commit's id are kept. The launcher keeps as many.
 const ID_DIGITS: usize = 12;

@@ -16,9 +16,10 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::PathBuf;
 
-use crate::checkout::relative;
+use crate::course::checkout::relative;
 use crate::course::{self, Chapter, Course, Exercise, LESSONS};
-use crate::{Context, Failure, files};
+use crate::system::files;
+use crate::{Context, Failure};
 
 const BEGIN: &str = "exercises: begin";
 const END: &str = "exercises: end";
@@ -186,7 +187,7 @@ mod tests {
 
     #[test]
     fn a_list_with_the_line_ends_of_windows_is_up_to_date() {
-        let scratch = crate::files::tests::Scratch::new("lists-crlf");
+        let scratch = crate::system::files::tests::Scratch::new("lists-crlf");
         scratch.write("lib.rs", "// exercises: begin\r\none\r\n// exercises: end\r\n");
         let context = Context::load().unwrap();
         let says =
@@ -196,7 +197,7 @@ mod tests {
 
     #[test]
     fn the_book_has_a_page_for_each_exercise_and_a_draft_for_a_chapter_without_any() {
-        let mut course = crate::progress::tests::course();
+        let mut course = crate::course::progress::tests::course();
         course.chapters[0].exercises[1].further = true;
         let pages = "\n- [One](ch01.md)\n  - [first](ch01/first.md)\n  - [second](ch01/second.md)\n- [Two]()\n\n";
         assert_eq!(contents(&course), pages);
@@ -206,7 +207,7 @@ mod tests {
 
     #[test]
     fn a_warm_up_is_not_said_to_go_further() {
-        let mut chapter = crate::progress::tests::course().chapters.remove(0);
+        let mut chapter = crate::course::progress::tests::course().chapters.remove(0);
         (chapter.exercises[0].warm_up, chapter.exercises[0].further) = (true, true);
         let listed = "\n1. [`first`](ch01/first.md): First (a warm-up)\n2. [`second`](ch01/second.md): Second\n\n";
         assert_eq!(links(&chapter), listed);

@@ -39,7 +39,7 @@ pub fn stage<'a>(course: &'a Course, target: &str) -> Result<(&'a Exercise, Opti
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::progress::tests::course;
+    use crate::course::progress::tests::course;
 
     #[test]
     fn a_slip_of_the_finger_is_understood_but_not_obeyed() {

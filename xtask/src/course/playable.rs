@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use crate::course::{Chapter, room};
-use crate::{Context, Failure, target};
+use crate::course::{Chapter, room, target};
+use crate::{Context, Failure};
 
 /// What somebody wants to play.
 #[derive(Clone, Debug, PartialEq, Eq)]

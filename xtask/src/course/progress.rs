@@ -14,8 +14,8 @@ use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, S
 use serde::{Deserialize, Serialize};
 
 use crate::course::{Chapter, Course, Exercise, Staged};
-use crate::files;
-use crate::lock::Lock;
+use crate::system::files;
+use crate::system::lock::Lock;
 
 mod score;
 

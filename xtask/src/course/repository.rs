@@ -4,9 +4,9 @@
 
 use std::path::Path;
 
-use crate::git::Git;
-use crate::version::{File, Version};
-use crate::web_address::WebAddress;
+use crate::course::version::{File, Version};
+use crate::system::git::Git;
+use crate::system::web_address::WebAddress;
 
 const FILE: &str = "course.toml";
 
@@ -49,8 +49,8 @@ pub fn set(version: &mut Version, address: &WebAddress) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
-    use crate::handout::tests::git;
+    use crate::instructor::handout::tests::git;
+    use crate::system::files::tests::Scratch;
 
     #[test]
     fn the_setting_comes_first_then_the_courses_remote_and_never_that_of_a_course_from_the_launcher() {

@@ -504,7 +504,10 @@ mod tests {
             let notes = notes(&format!("{header} {{ {calls} }}"));
             assert_eq!(notes.len(), RULES.len());
             for note in notes {
-                assert!(crate::wrap::paragraphs(&format!("note: {note}"), "  ", 80).lines().count() <= 3, "{note}");
+                assert!(
+                    crate::system::wrap::paragraphs(&format!("note: {note}"), "  ", 80).lines().count() <= 3,
+                    "{note}"
+                );
             }
         }
     }

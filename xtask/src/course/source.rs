@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use intake::{Decoded, Encoding, Limit};
 
-use crate::course::Chapter;
-use crate::{Context, Failure, checkout};
+use crate::course::{Chapter, checkout};
+use crate::{Context, Failure};
 
 /// The longest solution takes less than a hundredth of this.
 pub const LIMIT: Limit = Limit { what: "the source of an exercise", size_mib: 8 };

@@ -9,9 +9,10 @@ use std::path::{Path, PathBuf};
 
 use report::Summary;
 
-use crate::progress::FOLDER;
-use crate::source::Source;
-use crate::{Context, checkout};
+use crate::Context;
+use crate::course::checkout;
+use crate::course::progress::FOLDER;
+use crate::course::source::Source;
 
 /// The extensions of a story's files; the page comes first.
 const ENDINGS: [&str; 4] = ["html", "jsonl", "shiviz.log", "trace.json"];
@@ -69,7 +70,7 @@ mod tests {
     use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
 
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     fn summary(checks: Vec<CheckResult>) -> Summary {
         let exercise = ExerciseResult {

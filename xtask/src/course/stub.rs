@@ -17,8 +17,7 @@
 use std::path::{Path, PathBuf};
 use std::{fmt, fs};
 
-use crate::course::{Chapter, room};
-use crate::unwritten;
+use crate::course::{Chapter, room, unwritten};
 
 const MARKER: &str = "// learner:";
 

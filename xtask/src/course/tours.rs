@@ -9,7 +9,7 @@ use std::path::Path;
 use report::play::{Act, Move, Request};
 use serde::{Deserialize, Serialize};
 
-use crate::scan::is_snake_case;
+use crate::course::scan::is_snake_case;
 
 /// How long a run goes on after a step, in milliseconds.
 const AFTER_MS: u64 = 1_000;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use report::{CheckResult, CheckStatus};
 
-use crate::scan::{is_word, tokens};
+use crate::course::scan::{is_word, tokens};
 
 /// The beginning of a [`note`].
 pub const NOTE: &str = "there is still a `todo!()`";

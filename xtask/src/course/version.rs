@@ -9,10 +9,11 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use crate::checkout::relative;
-use crate::git::Git;
-use crate::lineage::{Lineage, VersionId};
-use crate::{files, progress};
+use crate::course::checkout::relative;
+use crate::course::lineage::{Lineage, VersionId};
+use crate::course::progress;
+use crate::system::files;
+use crate::system::git::Git;
 
 /// A file of the course.
 #[derive(Clone, Debug, PartialEq, Eq)]

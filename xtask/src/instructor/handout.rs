@@ -9,12 +9,12 @@ use std::fs;
 use std::path::Path;
 
 use crate::cli::HandoutArgs;
-use crate::course::{SYLLABUSES, required};
-use crate::git::Git;
-use crate::lineage::Lineage;
-use crate::version::{self, File, Listing, Version};
-use crate::web_address::WebAddress;
-use crate::{Exit, Failure, repository, stub};
+use crate::course::lineage::Lineage;
+use crate::course::version::{self, File, Listing, Version};
+use crate::course::{SYLLABUSES, repository, required, stub};
+use crate::system::git::Git;
+use crate::system::web_address::WebAddress;
+use crate::{Exit, Failure};
 
 /// The [`Listing`] of a handout, at its top. It also marks a copy as a handout.
 pub const LISTING: &str = "handout.json";

@@ -4,17 +4,17 @@ use report::{ChapterResult, ExerciseStatus, Summary};
 use serde::Serialize;
 
 use crate::cli::CheckArgs;
-use crate::grade::{self, Request, Work};
-use crate::meter::Meter;
-use crate::progress::{self, Score, Sources};
-use crate::source::Source;
-use crate::target::{self, Selection};
-use crate::{Context, Exit, Failure, own_log, show, stdout, stories};
+use crate::course::progress::{self, Score, Sources};
+use crate::course::source::Source;
+use crate::course::stories;
+use crate::course::target::{self, Selection};
+use crate::learner::own_log;
+use crate::supervise::grade::{self, Request, Work};
+use crate::system::meter::Meter;
+use crate::system::stdout;
+use crate::{Context, Exit, Failure, show};
 
 mod paths;
-
-#[doc(hidden)]
-pub use crate::stdout::print;
 
 /// What `--json` prints.
 #[derive(Serialize)]

@@ -4,10 +4,10 @@
 //! sees the third before the second.
 
 use crate::cli::HintArgs;
-use crate::course::{Exercise, Staged};
-use crate::progress::{self, Progress};
+use crate::course::progress::{self, Progress};
+use crate::course::{Exercise, Staged, lookup};
+use crate::system::wrap;
 use crate::{Context, Exit, Failure, Paint};
-use crate::{lookup, wrap};
 
 /// The `hint` command.
 ///
@@ -79,7 +79,7 @@ pub fn next(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::progress::tests::{course, staged_course, stopped_at_the_second_stage};
+    use crate::course::progress::tests::{course, staged_course, stopped_at_the_second_stage};
 
     #[test]
     fn each_time_one_more_and_then_all() {

@@ -6,17 +6,13 @@
 use std::fs;
 
 use crate::cli::LessonArgs;
-use crate::course::{Chapter, Course, Exercise, Staged};
-use crate::prepare::Preparer;
-use crate::progress::Progress;
-use crate::source::Source;
+use crate::course::progress::Progress;
+use crate::course::source::Source;
+use crate::course::{Chapter, Course, Exercise, LESSONS, Staged, checkout, lookup, page};
+use crate::show::typeset::{expand, include, render, stages};
+use crate::supervise::prepare::Preparer;
+use crate::system::{pager, wrap};
 use crate::{Context, Exit, Failure};
-use crate::{checkout, lookup, pager, wrap};
-
-#[doc(hidden)]
-pub use crate::course::{LESSONS as FOLDER, page};
-#[doc(hidden)]
-pub use crate::typeset::{boxes, expand, include, inline, links, prose, render, rust, stages, table};
 
 /// Long lines of prose are hard to follow however wide the terminal is.
 const MOST_COLUMNS: usize = 100;
@@ -35,14 +31,14 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
     }
     let Wanted { chapter, exercise, part } = wanted(&context.course, &args.chapter)?;
     let name = page(chapter, exercise);
-    if chapter.exercises.is_empty() && !context.root.join(FOLDER).join(&name).exists() {
+    if chapter.exercises.is_empty() && !context.root.join(LESSONS).join(&name).exists() {
         println!("{}, {}, has no lesson yet.", chapter.id, chapter.title);
         return Ok(Exit::Ok);
     }
     let page = rendered(context, &name)?;
     let range = part.section().and_then(|section| page.range(section));
     if let (Some(section), None) = (part.section(), &range) {
-        eprintln!("{FOLDER}/{name} has no section on {section}; this is the whole page.");
+        eprintln!("{LESSONS}/{name} has no section on {section}; this is the whole page.");
     }
     let first = chapter.exercises.first().filter(|_| exercise.is_none() && range.is_none());
     let further = match (part, first) {
@@ -86,11 +82,11 @@ fn guide(context: &Context, id: &str) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-/// The page at this path, seen from [`FOLDER`], laid out for the terminal.
+/// The page at this path, seen from [`LESSONS`], laid out for the terminal.
 fn rendered(context: &Context, name: &str) -> Result<render::Page, Failure> {
-    let path = context.root.join(FOLDER).join(name);
+    let path = context.root.join(LESSONS).join(name);
     let source = fs::read_to_string(&path).map_err(|error| {
-        Failure::new(format!("The lesson {FOLDER}/{name} can't be read: {error}.\n\n{}", checkout::way_back(&path)))
+        Failure::new(format!("The lesson {LESSONS}/{name} can't be read: {error}.\n\n{}", checkout::way_back(&path)))
     })?;
     let expanded = expand::Lessons::for_terminal(&context.root, &context.course).expand(name, &source);
     let markdown = include::resolved(&expanded, path.parent().unwrap_or(&context.root));
@@ -160,7 +156,7 @@ fn stage<'a>(exercise: &'a Exercise, name: &'a str) -> Result<Part<'a>, Failure>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::progress::tests::course;
+    use crate::course::progress::tests::course;
 
     #[test]
     fn a_chapter_an_exercise_or_a_place_in_a_chapter_can_be_asked_for() {

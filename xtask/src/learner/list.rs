@@ -9,10 +9,10 @@ use comfy_table::{Attribute, Cell, CellAlignment, Color, ColumnConstraint, Conte
 use report::{CheckStatus, ExerciseStatus};
 
 use crate::cli::ListArgs;
-use crate::course::{Chapter, Course, Exercise, Staged};
-use crate::progress::{self, Progress, Score, Sources, fingerprint, source_folder};
+use crate::course::progress::{self, Progress, Score, Sources, fingerprint, source_folder};
+use crate::course::{Chapter, Course, Exercise, Staged, stub, unwritten};
+use crate::system::files;
 use crate::{Context, Exit, Failure};
-use crate::{files, stub, unwritten};
 
 /// What one can ask `--state` for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -154,7 +154,7 @@ fn heading(chapter: &Chapter, score: &Score) -> Row {
 }
 
 fn text(root: &Path, chapter: &Chapter, exercise: &Exercise) -> Option<String> {
-    intake::read(&source_folder(root, chapter).join(format!("{}.rs", exercise.id)), crate::source::LIMIT).ok()
+    intake::read(&source_folder(root, chapter).join(format!("{}.rs", exercise.id)), crate::course::source::LIMIT).ok()
 }
 
 fn row(root: &Path, chapter: &Chapter, exercise: &Exercise, state: State, progress: &Progress, now_s: u64) -> Row {
@@ -264,9 +264,9 @@ mod tests {
     use report::Points;
 
     use super::*;
-    use crate::files::tests::Scratch;
-    use crate::progress::record;
-    use crate::progress::tests::{BOTH, course, staged_course, stopped_at_the_second_stage, summary};
+    use crate::course::progress::record;
+    use crate::course::progress::tests::{BOTH, course, staged_course, stopped_at_the_second_stage, summary};
+    use crate::system::files::tests::Scratch;
 
     fn listed(scratch: &Scratch, state: Option<&str>) -> String {
         let (progress, _) = Progress::load(&scratch.0);
@@ -373,7 +373,7 @@ mod tests {
         };
         let plain = table(&[long], false, 80);
         assert!(!plain.contains('\u{1b}'));
-        assert!(plain.lines().all(|line| crate::wrap::columns(line) <= 80), "{plain}");
+        assert!(plain.lines().all(|line| crate::system::wrap::columns(line) <= 80), "{plain}");
         assert!(plain.contains("  a_rather_long_exercise_id "), "{plain}");
     }
 }

@@ -5,16 +5,15 @@
 
 use report::{ExerciseStatus, Summary};
 
+use crate::build::guest::LOG;
 use crate::cli::CheckArgs;
+use crate::course::source::Source;
+use crate::course::target::{self, Selection};
 use crate::course::{Course, Exercise};
-use crate::grade::{self, Request};
-use crate::guest::LOG;
-#[doc(hidden)]
-pub use crate::guest::own_log as below;
-use crate::meter::Meter;
-use crate::source::Source;
-use crate::target::{self, Selection};
-use crate::{Context, Exit, Failure, show, stdout};
+use crate::supervise::grade::{self, Request};
+use crate::system::meter::Meter;
+use crate::system::stdout;
+use crate::{Context, Exit, Failure, show};
 
 /// Runs the one promise that can be judged on any log, if that log passes by itself.
 ///

@@ -13,17 +13,17 @@ use std::time::Duration;
 use report::Text;
 use report::run::{Load, Options};
 
+use crate::build::guest::{self, Guest};
+use crate::build::programs::{Programs, Turn};
+use crate::build::{compile, fresh};
 use crate::cli::RunArgs;
-#[doc(hidden)]
-pub use crate::cli::delay_ms;
-use crate::course::Chapter;
-use crate::guest::{self, Guest};
-use crate::interrupt::Guarded;
-use crate::lock::Lock;
-use crate::meter::Meter;
-use crate::programs::{Programs, Turn};
-use crate::source::Source;
-use crate::{Context, Exit, Failure, compile, fresh, lookup, play, progress, stdout};
+use crate::course::source::Source;
+use crate::course::{Chapter, lookup, playable, progress};
+use crate::system::interrupt::Guarded;
+use crate::system::lock::Lock;
+use crate::system::meter::Meter;
+use crate::system::stdout;
+use crate::{Context, Exit, Failure};
 
 /// Runs the cluster until it is ended, or its load is over.
 ///
@@ -32,7 +32,7 @@ use crate::{Context, Exit, Failure, compile, fresh, lookup, play, progress, stdo
 pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
     let (id, source) = (&args.exercise, Source::asked(args.root.as_deref(), args.solutions)?);
     let (chapter, _) = lookup::exercise(&context.course, id)?;
-    if !play::has_nodes(context, id) {
+    if !playable::has_nodes(context, id) {
         return Err(no_nodes(context, id));
     }
     let folder = Path::new(progress::FOLDER).join("run").join(id);
@@ -57,7 +57,7 @@ pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
 }
 
 fn no_nodes(context: &Context, id: &str) -> Failure {
-    let others = play::with_nodes(context);
+    let others = playable::with_nodes(context);
     Failure::new(format!("`{id}` has no nodes that could be processes.\n\nThese can be run: {}.", others.join(", ")))
 }
 

@@ -3,11 +3,12 @@
 use report::{CheckStatus, ExerciseResult};
 
 use crate::cli::ReplayArgs;
-use crate::grade::{self, Request, Work};
-use crate::meter::Meter;
-use crate::source::Source;
-use crate::target;
-use crate::{Context, Exit, Failure, show, stdout, stories};
+use crate::course::source::Source;
+use crate::course::{stories, target};
+use crate::supervise::grade::{self, Request, Work};
+use crate::system::meter::Meter;
+use crate::system::stdout;
+use crate::{Context, Exit, Failure, show};
 
 /// Runs the schedule that the token stands for and shows what becomes of it.
 pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {

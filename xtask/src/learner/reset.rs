@@ -7,12 +7,12 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::checkout::{relative, typed};
 use crate::cli::ResetArgs;
-use crate::course::{Chapter, Exercise};
-use crate::source::Source;
+use crate::course::checkout::{relative, typed};
+use crate::course::source::Source;
+use crate::course::{Chapter, Exercise, lookup, progress, stub};
+use crate::system::files;
 use crate::{Context, Exit, Failure};
-use crate::{files, lookup, progress, stub};
 
 /// The `reset` command.
 ///
@@ -83,7 +83,7 @@ fn part_of_the_course(root: &Path, path: &Path, what: &str) -> Result<(String, S
         Err(error) => Err(Failure::new(format!(
             "The {what} {name} can't be read: {error}.\n\n\
              It is part of the course, not of your work: {}",
-            crate::checkout::way_back(path)
+            crate::course::checkout::way_back(path)
         ))),
     }
 }
@@ -132,7 +132,7 @@ pub fn replace(root: &Path, path: &Path, exercise: &str, stub: &str) -> Result<R
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     const STUB: &str = "fn f() {\n    todo!()\n}\n";
 

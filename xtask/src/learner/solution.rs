@@ -6,12 +6,14 @@
 use diff::Result as Line;
 use report::Style;
 
-use crate::checkout::relative;
 use crate::cli::SolutionArgs;
-use crate::course::{Chapter, Exercise};
-use crate::progress::{Progress, fingerprint, source_folder};
+use crate::course::checkout::relative;
+use crate::course::progress::{Progress, fingerprint, source_folder};
+use crate::course::{Chapter, Exercise, lookup, stub};
+use crate::instructor::handout;
+use crate::learner::reset;
+use crate::system::{pager, wrap};
 use crate::{Context, Exit, Failure, Paint};
-use crate::{handout, lookup, pager, reset, stub, wrap};
 
 /// From this width on, two files of usual code fit beside each other.
 const BESIDE_COLUMNS: usize = 120;
@@ -64,7 +66,7 @@ pub fn page(context: &Context, chapter: &Chapter, exercise: &Exercise) -> Result
     let reference = stub::without_markers(&source);
     let path = source_folder(&context.root, chapter).join(format!("{}.rs", exercise.id));
     let name = relative(&context.root, &path);
-    let mine = match intake::read(&path, crate::source::LIMIT) {
+    let mine = match intake::read(&path, crate::course::source::LIMIT) {
         Ok(text) => text.replace("\r\n", "\n"),
         Err(_) => {
             let head = context.paint.strong(&reference_name);
@@ -181,9 +183,9 @@ mod tests {
     use std::fs;
 
     use super::*;
-    use crate::files::tests::Scratch;
-    use crate::progress::tests::{BOTH, course, summary};
-    use crate::progress::{Sources, record};
+    use crate::course::progress::tests::{BOTH, course, summary};
+    use crate::course::progress::{Sources, record};
+    use crate::system::files::tests::Scratch;
 
     const MINE: &str = "fn f() {\n    1\n}\n";
     const REFERENCE: &str = "fn f() {\n    let a = 2;\n    a\n}\n";

@@ -13,13 +13,15 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use crate::checkout::relative;
 use crate::cli::UpdateArgs;
-use crate::course::required;
-use crate::lineage::{Identity, Lineage, Number, Order};
-use crate::lock::Lock;
-use crate::version::{self, File, Listing, Version};
-use crate::{Exit, Failure, files, handout, interrupt, repository};
+use crate::course::checkout::relative;
+use crate::course::lineage::{Identity, Lineage, Number, Order};
+use crate::course::version::{self, File, Listing, Version};
+use crate::course::{repository, required};
+use crate::instructor::handout;
+use crate::system::lock::Lock;
+use crate::system::{files, interrupt};
+use crate::{Exit, Failure};
 
 mod guard;
 mod origin;

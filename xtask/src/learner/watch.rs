@@ -15,17 +15,20 @@ use std::time::{Duration, Instant};
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
-use crate::checkout::relative;
 use crate::cli::WatchArgs;
-use crate::course::{Chapter, Exercise};
-use crate::grade::deep::DeepCheck;
-use crate::grade::{self, Request};
-use crate::meter::Meter;
-use crate::prepare::Preparer;
-use crate::progress::{self, Progress, Score, Sources};
-use crate::show::{StageView, Standing};
-use crate::source::Source;
-use crate::{Context, Exit, Failure, handout, hint, interrupt, list, lookup, reset, show, solution, stories, target};
+use crate::course::checkout::relative;
+use crate::course::progress::{self, Progress, Score, Sources, Standing};
+use crate::course::source::Source;
+use crate::course::{Chapter, Exercise, lookup, stories, target};
+use crate::instructor::handout;
+use crate::learner::{hint, list, reset, solution};
+use crate::show::{self, StageView};
+use crate::supervise::grade::deep::DeepCheck;
+use crate::supervise::grade::{self, Request};
+use crate::supervise::prepare::Preparer;
+use crate::system::interrupt;
+use crate::system::meter::Meter;
+use crate::{Context, Exit, Failure};
 
 use background::{Background, News};
 use model::{Action, Event, Model, Scope, Scroll, View};

@@ -251,7 +251,7 @@ mod tests {
 
     #[test]
     fn a_loop_that_does_not_wait_is_named_however_it_ends() {
-        let budget = crate::progress::tests::course().budget;
+        let budget = crate::course::progress::tests::course().budget;
         let told = |end: End, last_words| explain(&end, last_words, &budget, false).1;
         let out_of_memory = told(End::Died(ExitStatus::default()), "memory allocation of 64 bytes failed");
         assert!(out_of_memory.contains("without waiting") && out_of_memory.contains("collection"), "{out_of_memory}");

@@ -10,10 +10,11 @@ use std::path::PathBuf;
 
 use report::{ExerciseStatus, Summary};
 
-use crate::meter::Meter;
-use crate::programs::Programs;
-use crate::source::Source;
-use crate::{Context, Failure, scan, stories, target};
+use crate::build::programs::Programs;
+use crate::course::source::Source;
+use crate::course::{scan, stories, target};
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 mod build;
 pub mod deep;

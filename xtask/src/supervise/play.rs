@@ -1,23 +1,20 @@
 //! Runs that a learner steers: the program that plays them.
 //!
-//! [`asked`] says what is meant, [`Program::build`] compiles it, [`Program::play`] plays a list of moves, and [`keep`]
-//! makes a test of it. The learner's code runs in a process of its own for each request, supervised as in a check, so
-//! nothing that it does can stop the caller.
+//! [`crate::course::playable::asked`] says what is meant, [`Program::build`] compiles it, [`Program::play`] plays a
+//! list of moves, and [`crate::course::kept_plays::keep`] makes a test of it. The learner's code runs in a process of its
+//! own for each request, supervised as in a check, so nothing that it does can stop the caller.
 
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use report::play::{Answer, PLAY, Request};
 
+use crate::build::programs::Programs;
 use crate::course::Budget;
-use crate::meter::Meter;
-use crate::programs::Programs;
-use crate::source::Source;
-use crate::supervise::{self, Job};
-use crate::{Context, Failure, grade};
-
-pub use crate::kept_plays::keep;
-pub use crate::playable::{Asked, asked, has_nodes, with_nodes};
+use crate::course::source::Source;
+use crate::supervise::{self, Job, grade};
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// The code of one exercise as it was when it was built, ready to be played. Several threads may play at once.
 #[derive(Debug)]

@@ -6,11 +6,13 @@
 
 use std::thread::{self, JoinHandle};
 
-use crate::meter::Meter;
-use crate::programs::Programs;
-use crate::progress::Progress;
-use crate::source::Source;
-use crate::{Context, grade, interrupt};
+use crate::Context;
+use crate::build::programs::Programs;
+use crate::course::progress::Progress;
+use crate::course::source::Source;
+use crate::supervise::grade;
+use crate::system::interrupt;
+use crate::system::meter::Meter;
 
 /// Compiles one exercise at a time in the background. Dropping it stops the compiler; the crates that are finished stay.
 #[derive(Debug, Default)]

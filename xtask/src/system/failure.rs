@@ -33,7 +33,7 @@ impl Failure {
 
 impl fmt::Display for Failure {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        out.write_str(&crate::invocation::as_typed(&self.0))
+        out.write_str(&crate::system::invocation::as_typed(&self.0))
     }
 }
 

@@ -53,7 +53,7 @@ mod tests {
     use std::thread;
 
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     #[test]
     fn the_second_says_that_it_waits_and_goes_on_when_the_first_is_through() {

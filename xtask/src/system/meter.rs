@@ -24,7 +24,7 @@ pub struct Meter {
 impl Meter {
     /// On a terminal a spinner, elsewhere a line for each stage.
     pub fn new() -> Self {
-        let terminal = stderr().is_terminal() && !crate::paint::is_dumb();
+        let terminal = stderr().is_terminal() && !crate::system::paint::is_dumb();
         let bar = if terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
         let style = ProgressStyle::with_template("{spinner} {msg}").expect("the template is well-formed");
         bar.set_style(style);

@@ -5,12 +5,13 @@ use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
 use std::process::{Command, Stdio};
 
-use crate::{invocation, stdout};
+use crate::system::{invocation, stdout};
 
 /// Shows a text: through the reader's pager on a terminal, as it is otherwise.
 pub fn show(text: &str) {
-    let paged =
-        io::stdout().is_terminal() && !crate::paint::is_dumb() && page_through(&invocation::as_typed(text)).is_ok();
+    let paged = io::stdout().is_terminal()
+        && !crate::system::paint::is_dumb()
+        && page_through(&invocation::as_typed(text)).is_ok();
     if !paged {
         stdout::print(text);
     }

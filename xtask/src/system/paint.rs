@@ -37,7 +37,7 @@ impl Paint {
 
     /// The width of the terminal at this moment; `None` for a pipe.
     pub fn columns(self) -> Option<usize> {
-        self.terminal.then(|| crate::wrap::terminal_columns(usize::MAX))
+        self.terminal.then(|| crate::system::wrap::terminal_columns(usize::MAX))
     }
 
     /// Whether anything is coloured.

@@ -8,7 +8,7 @@ use std::path::Path;
 use intake::{Limit, Refused, excerpt};
 use serde::de::DeserializeOwned;
 
-use crate::printed::harmless;
+use crate::system::printed::harmless;
 
 /// A file that was read.
 #[derive(Clone, Debug)]
@@ -106,7 +106,7 @@ mod tests {
     use serde::Deserialize;
 
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     const NOTE: Limit = Limit { what: "a note", size_mib: 1 };
 

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use serde::Serialize;
 
-use crate::invocation;
+use crate::system::invocation;
 
 /// Writes text for a person.
 pub fn print(text: &str) {

@@ -20,7 +20,7 @@ pub fn terminal_columns(most: usize) -> usize {
 /// Paragraphs wrapped at `width`, every line after `indent`. Indented lines (code) keep their breaks.
 pub fn paragraphs(text: &str, indent: &str, width: usize) -> String {
     // A line may break between the two words of the command.
-    let text = crate::invocation::as_typed(text);
+    let text = crate::system::invocation::as_typed(text);
     let room = width.saturating_sub(columns(indent)).max(10);
     let mut out = String::new();
     let mut words: Vec<&str> = Vec::new();
@@ -43,7 +43,7 @@ pub fn paragraphs(text: &str, indent: &str, width: usize) -> String {
 
 /// One line after `indent`. If it is wider than `width`, it is broken between words, and the rest comes after `hanging`.
 pub fn hanging(line: &str, indent: &str, hanging: &str, width: Option<usize>) -> String {
-    let line = &crate::invocation::as_typed(line);
+    let line = &crate::system::invocation::as_typed(line);
     let Some(width) = width.filter(|width| columns(indent) + columns(line) > *width) else {
         return format!("{indent}{line}\n");
     };

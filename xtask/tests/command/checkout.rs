@@ -7,8 +7,9 @@ use std::process::{Command, Output};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use report::{ExerciseResult, Summary};
-use xtask::lock::Lock;
-use xtask::{Course, stubs};
+use xtask::Course;
+use xtask::course::stub;
+use xtask::system::lock::Lock;
 
 /// The exercise that the tests write.
 pub const FLAKY_RPC: &str = "exercises/ch01-what-is-a-distributed-system/src/flaky_rpc.rs";
@@ -64,7 +65,7 @@ impl Checkout {
         let course = Course::load(&self.root).expect("our own course is well-formed");
         for chapter in &course.chapters {
             for exercise in &chapter.exercises {
-                let stub = fs::read(stubs::path(&self.root, &chapter.id, &exercise.id)).expect("there is a stub");
+                let stub = fs::read(stub::path(&self.root, &chapter.id, &exercise.id)).expect("there is a stub");
                 let path = self.root.join("exercises").join(&chapter.dir).join(format!("src/{}.rs", exercise.id));
                 // A new date would be a reason to compile it.
                 if fs::read(&path).ok().as_ref() != Some(&stub) {
@@ -128,7 +129,7 @@ impl Checkout {
             command.env_remove(name);
         }
         // The copy has no chapter compiled yet.
-        command.env_remove(xtask::guest::WHOLE_CHAPTERS_ENV);
+        command.env_remove(xtask::build::guest::WHOLE_CHAPTERS_ENV);
         command
     }
 

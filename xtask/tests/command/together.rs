@@ -6,7 +6,7 @@ use std::process::Stdio;
 use std::thread;
 
 use report::ExerciseStatus::{NotStarted, Passed};
-use xtask::lock::Lock;
+use xtask::system::lock::Lock;
 
 use crate::checkout::{Checkout, FLAKY_RPC, Ran, SOLUTION, temporary};
 

@@ -6,9 +6,9 @@ use std::process::{self, Command, Stdio};
 use std::sync::OnceLock;
 use std::{env, fs};
 
-use xtask::handout;
-use xtask::lock::Lock;
-use xtask::version::{self, File, Version};
+use xtask::course::version::{self, File, Version};
+use xtask::instructor::handout;
+use xtask::system::lock::Lock;
 
 pub const WARM_UP: &str = "exercises/ch01-what-is-a-distributed-system/src/warm_up.rs";
 

@@ -9,8 +9,8 @@ use std::process::Stdio;
 use std::{env, fs};
 
 use desk::{Desk, WARM_UP, course, exits};
-use xtask::handout;
-use xtask::version::{File, Listing};
+use xtask::course::version::{File, Listing};
+use xtask::instructor::handout;
 
 const LISTING: &str = "mine/.faultlines/version.json";
 const PACKAGE: &str = concat!("faultlines-", env!("CARGO_PKG_VERSION"));
@@ -89,7 +89,7 @@ fn init_refuses_a_place_that_is_taken_and_writes_nothing() {
     let desk = Desk::new("taken");
     let taken = ["used/.notes", "a/course.toml", "a/xtask/Cargo.toml"];
     taken.iter().for_each(|path| desk.write(path, "mine"));
-    let before = xtask::version::of_folder(&desk.0, |_| true).unwrap();
+    let before = xtask::course::version::of_folder(&desk.0, |_| true).unwrap();
     for (line, says) in [
         ("init used", "used is not empty"),
         ("init used/.notes", "is a file"),

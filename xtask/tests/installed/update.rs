@@ -3,7 +3,7 @@
 use std::env;
 use std::process::Command;
 
-use xtask::version::{File, Listing};
+use xtask::course::version::{File, Listing};
 
 use crate::LISTING;
 use crate::desk::{Desk, WARM_UP, course, exits};

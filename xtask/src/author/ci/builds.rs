@@ -2,10 +2,12 @@
 
 use std::ffi::OsString;
 
-use crate::compile::{self, Artifact, Diagnostic};
+use crate::build::compile::{self, Artifact};
+use crate::build::diagnostic::Diagnostic;
 use crate::course::Chapter;
-use crate::meter::Meter;
-use crate::{Context, Failure, stdout};
+use crate::system::meter::Meter;
+use crate::system::stdout;
+use crate::{Context, Failure};
 
 /// The packages that give no verdict of a check. They are built separately from those that do. Cargo gives a library
 /// all features that any package in a build asks for. With the tools' features, the chapters would differ from those

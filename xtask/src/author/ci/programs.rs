@@ -5,7 +5,8 @@ use std::process::{Command, Stdio};
 use std::sync::{Mutex, OnceLock};
 use std::time::Instant;
 
-use crate::{grade, stdout};
+use crate::supervise::grade;
+use crate::system::stdout;
 
 /// How many more programs run at a time than there are cores. `cargo test` runs one after the other, and many wait more than they compute. But with
 /// too many beside them the tests of the command, which take turns, get too little of the processor and end long after all others.
@@ -23,8 +24,8 @@ impl Program {
         let mut command = Command::new(path);
         command.args(args).current_dir(folder).env("CARGO_MANIFEST_DIR", folder);
         // The tests expect the same texts after `faultlines test`.
-        command.env_remove(crate::invocation::VARIABLE);
-        command.env(crate::guest::WHOLE_CHAPTERS_ENV, "1");
+        command.env_remove(crate::system::invocation::VARIABLE);
+        command.env(crate::build::guest::WHOLE_CHAPTERS_ENV, "1");
         Program { name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(), command }
     }
 }

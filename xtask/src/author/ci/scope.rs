@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use crate::cli::CiArgs;
-use crate::git::Git;
+use crate::system::git::Git;
 use crate::{Context, Course, Failure};
 
 /// The tests that take minutes, because they compile the course or grade many submissions: each test program with
@@ -191,7 +191,7 @@ fn names_any(path: &Path, ids: &BTreeSet<String>) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     #[test]
     fn each_test_is_in_test_or_in_the_rest_and_not_in_both() {

@@ -11,10 +11,12 @@ use serde::Serialize;
 
 use super::specimen::{self, Kind, Specimen};
 use super::{Effort, Extent, compiled, job, program_of_all};
+use crate::build::programs::Turn;
 use crate::course::{Chapter, Exercise};
-use crate::meter::Meter;
-use crate::programs::Turn;
-use crate::{Context, Failure, grade, wrap};
+use crate::supervise::grade;
+use crate::system::meter::Meter;
+use crate::system::wrap;
+use crate::{Context, Failure};
 
 /// The schema name in the JSON.
 const SCHEMA: &str = "faultlines/kills/v1";
@@ -156,8 +158,8 @@ impl Kills {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::build::guest::Guest;
     use crate::course::stage::tests::staged;
-    use crate::guest::Guest;
 
     fn specimen(kind: Kind) -> Specimen {
         Specimen { kind, guest: Guest::default(), checks: Vec::new() }

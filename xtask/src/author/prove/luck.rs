@@ -11,11 +11,11 @@ use serde::Serialize;
 
 use super::specimen::{Kind, Specimen};
 use super::{Effort, Extent, collected, compiled, job, program_of_all};
+use crate::build::programs::Turn;
 use crate::course::{Chapter, Exercise};
-use crate::meter::Meter;
-use crate::programs::Turn;
-use crate::supervise::Job;
-use crate::{Context, Failure, grade};
+use crate::supervise::{Job, grade};
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// The schema name in the JSON.
 const SCHEMA: &str = "faultlines/luck/v1";
@@ -223,7 +223,7 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::guest::Guest;
+    use crate::build::guest::Guest;
 
     fn specimen(name: &str, kind: Kind) -> Specimen {
         let guest = Guest { name: format!("saga__{name}"), exercise: "saga".to_owned(), ..Guest::default() };

@@ -9,12 +9,13 @@ use report::{CheckResult, CheckStatus};
 
 use super::specimen::{Collection, Specimen};
 use super::{Extent, Proven, job};
-use crate::files::{cannot_write, write_if_changed};
-use crate::guest::{self, Guest};
-use crate::meter::Meter;
-use crate::programs::Turn;
-use crate::supervise::Job;
-use crate::{Context, Failure, grade, target};
+use crate::build::guest::{self, Guest};
+use crate::build::programs::Turn;
+use crate::course::target;
+use crate::supervise::{Job, grade};
+use crate::system::files::{cannot_write, write_if_changed};
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// A mutant's failure, which is to become a test.
 struct Case<'a> {

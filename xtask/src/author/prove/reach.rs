@@ -7,9 +7,11 @@ use std::collections::BTreeMap;
 
 use super::specimen::Specimen;
 use super::{Fate, together};
-use crate::guest::{self, Guest};
-use crate::scan::{Token, tokens};
-use crate::{Context, Failure, checkout};
+use crate::build::guest::Guest;
+use crate::course::checkout;
+use crate::course::scan::{Token, tokens};
+use crate::system::files;
+use crate::{Context, Failure};
 
 /// A statement that fits wherever one may begin.
 const PANIC: &str = " if true { panic!(\"the probe was reached\") };";
@@ -43,8 +45,8 @@ pub fn probes(context: &Context, mutant: &Specimen, all: &[Specimen]) -> Result<
         let (before, after) = text.split_at(next.text.as_ptr() as usize - text.as_ptr() as usize);
         let name = format!("{}_probe_{nth}", mutant.guest.name);
         let file = mutant.guest.file.with_file_name(format!("{name}.rs"));
-        guest::write_if_changed(&file, &[before, PANIC, after].concat())
-            .map_err(|error| guest::cannot_write(&file, &error))?;
+        files::write_if_changed(&file, &[before, PANIC, after].concat())
+            .map_err(|error| files::cannot_write(&file, &error))?;
         let place = format!("{}:{}", checkout::relative(&context.root, &mutant.guest.file), next.line);
         Ok(Probe {
             specimen: Specimen { guest: Guest { name, file, ..mutant.guest.clone() }, ..mutant.clone() },

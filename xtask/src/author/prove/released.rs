@@ -8,11 +8,13 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::specimen::{self, Collection, Kind, Specimen};
-use crate::git::Git;
-use crate::guest::{self, Guest};
-use crate::meter::Meter;
-use crate::version::{self, Version};
-use crate::{Context, Failure, scan};
+use crate::build::guest::Guest;
+use crate::course::scan;
+use crate::course::version::{self, Version};
+use crate::system::files;
+use crate::system::git::Git;
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// The released commits whose code and programs are tested.
 pub const COMMITS: [&str; 2] = ["6fc8994ca752f32547a2cab258f1fb562f0f5e24", "4fc2b0c855f7bd83ce76a7d54f39ece8b65b8d2b"];
@@ -56,7 +58,7 @@ pub(super) fn collect(
             for (title, text) in missing(&files, &exercise.id, &known).map_err(unread)? {
                 let name = format!("{}__released_{release}_{title}", exercise.id);
                 let file = context.scratch().join("specimens").join(&exercise.id).join(format!("{name}.rs"));
-                guest::write_if_changed(&file, &text).map_err(|error| guest::cannot_write(&file, &error))?;
+                files::write_if_changed(&file, &text).map_err(|error| files::cannot_write(&file, &error))?;
                 let guest = Guest { name, file, ..solution.guest.clone() };
                 found.push(Specimen { kind: Kind::Variant(format!("{release}:{title}")), guest, ..solution.clone() });
             }
@@ -88,7 +90,7 @@ fn missing(files: &Version, id: &str, known: &BTreeSet<String>) -> Result<Vec<(S
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     fn missing_beside(id: &str, known: &[&str]) -> Vec<String> {
         let files = [
@@ -118,7 +120,7 @@ mod tests {
         let scratch = Scratch::new("no-history");
         scratch.write("file", "");
         assert!(find(&scratch.0, COMMITS[0]).unwrap_err().contains("is skipped"));
-        crate::handout::tests::commit(&scratch.0);
+        crate::instructor::handout::tests::commit(&scratch.0);
         assert!(find(&scratch.0, COMMITS[0]).is_err() && find(&scratch.0, "HEAD").is_ok());
     }
 }

@@ -6,11 +6,13 @@ use report::CheckResult;
 
 use super::specimen::Specimen;
 use super::{Effort, Extent, collected, compiled, job, program_of_all};
-use crate::course::{Chapter, Exercise};
-use crate::meter::Meter;
-use crate::programs::Turn;
+use crate::build::programs::Turn;
+use crate::course::{Chapter, Exercise, checkout};
 use crate::show::Measured;
-use crate::{Context, Failure, checkout, grade, stdout};
+use crate::supervise::grade;
+use crate::system::meter::Meter;
+use crate::system::stdout;
+use crate::{Context, Failure};
 
 /// Runs all checks on the specimen `name`, and prints their verdicts and stories. Returns whether all hold.
 ///

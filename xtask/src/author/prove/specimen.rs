@@ -7,12 +7,14 @@ use report::CheckStatus;
 use report::play::Move;
 use serde::Deserialize;
 
-use crate::course::{Chapter, Exercise, room};
-use crate::guest::{self, Guest};
-use crate::scan::is_snake_case;
-use crate::source::Source;
+use crate::build::guest::Guest;
+use crate::course::scan::is_snake_case;
+use crate::course::source::Source;
+use crate::course::{Chapter, Exercise, checkout, lookup, room, stub};
+use crate::instructor::handout;
 use crate::supervise::Outcome;
-use crate::{Context, Failure, checkout, handout, lookup, stub};
+use crate::system::files;
+use crate::{Context, Failure};
 
 /// Where the specimens of an exercise are: `mutants.toml`, `mutants/`, `variants/`, `stages/` and `null.rs`.
 pub fn folder(root: &Path, chapter: &str, exercise: &str) -> PathBuf {
@@ -121,7 +123,7 @@ impl Specimen {
                 let checks = outcome.map_or(&[][..], |outcome| &outcome.checks);
                 let token =
                     checks.iter().find(|check| check.name == mutant.caught_by).and_then(|it| it.replay.as_ref());
-                !token.is_some_and(|token| crate::target::is_spelled_out(token))
+                !token.is_some_and(|token| crate::course::target::is_spelled_out(token))
             }
         }
     }
@@ -272,7 +274,7 @@ impl Collector<'_> {
 
     fn made(&self, name: &str, text: &str) -> Result<PathBuf, Failure> {
         let path = self.context.scratch().join("specimens").join(self.id()).join(format!("{name}.rs"));
-        guest::write_if_changed(&path, text).map_err(|error| guest::cannot_write(&path, &error))?;
+        files::write_if_changed(&path, text).map_err(|error| files::cannot_write(&path, &error))?;
         Ok(path)
     }
 
@@ -494,7 +496,7 @@ mod tests {
 
     #[test]
     fn a_variant_may_be_an_edit_and_have_mutants() {
-        let folder = crate::files::tests::Scratch::new("variants");
+        let folder = crate::system::files::tests::Scratch::new("variants");
         folder.write("variants/whole.rs", "b + 1");
         folder.write("variants/slow.toml", "[[edit]]\nreplace = '1'\nwith = '9'");
         folder.write("variants/both.toml", "of = 'whole'\n[[edit]]\nreplace = '1'\nwith = '9'");

@@ -7,7 +7,7 @@ use report::{CheckResult, CheckStatus, fine_print};
 use super::Fate;
 use super::judge::told;
 use super::specimen::{Collection, Kind, Mutant};
-use crate::contract::{self, Contract};
+use crate::course::contract::{self, Contract};
 use crate::course::{Exercise, Staged};
 use crate::supervise::Outcome;
 
@@ -110,7 +110,7 @@ mod tests {
     use report::Counterexample;
 
     use super::*;
-    use crate::contract::tests::SOURCE;
+    use crate::course::contract::tests::SOURCE;
     use crate::course::stage::tests::staged;
 
     fn failing(failed: &[&str]) -> Outcome {

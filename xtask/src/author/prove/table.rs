@@ -7,8 +7,8 @@ use comfy_table::{Cell, CellAlignment, ContentArrangement, Table, presets};
 use super::judge::Caught;
 use super::{Proof, Proven};
 use crate::Context;
-use crate::grade::PIPE_COLUMNS;
 use crate::show::{MOST_LINES, MOST_STEPS, Measured};
+use crate::supervise::grade::PIPE_COLUMNS;
 
 /// A table for each exercise, then the stories that are too long, then what is wrong, then one line.
 pub fn text(context: &Context, proof: &Proof) -> String {

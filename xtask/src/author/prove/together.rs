@@ -10,8 +10,9 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use super::specimen::{Kind, Specimen};
-use crate::guest::{self, Guest};
-use crate::scan::{is_word, tokens};
+use crate::build::guest::Guest;
+use crate::course::scan::{is_word, tokens};
+use crate::system::files;
 use crate::{Context, Failure};
 
 /// The guests that hold all these specimens, in as few files as possible. The merged files that are listed in `apart`
@@ -37,7 +38,7 @@ pub fn guests(context: &Context, specimens: &[&Specimen], apart: &BTreeSet<Strin
             continue;
         }
         let file = context.scratch().join("specimens").join(&specimen.guest.exercise).join(format!("{name}.rs"));
-        guest::write_if_changed(&file, &text).map_err(|error| guest::cannot_write(&file, &error))?;
+        files::write_if_changed(&file, &text).map_err(|error| files::cannot_write(&file, &error))?;
         guests.retain(|guest| !names.contains(&guest.name));
         guests.push(Guest { name, file, names, ..specimen.guest.clone() });
     }

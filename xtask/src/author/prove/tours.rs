@@ -6,8 +6,9 @@ use report::play::{Answer, EndKind, Request};
 use serde::Deserialize;
 
 use super::specimen::{Collection, Kind, Specimen};
-use crate::tours::{self, Puzzle, Step, Tours};
-use crate::{Context, play};
+use crate::Context;
+use crate::course::tours::{self, Puzzle, Step, Tours};
+use crate::supervise::play;
 
 /// For how long the nodes of a puzzle have to keep all promises if nobody makes a move, in milliseconds.
 const UNTOUCHED_MS: u64 = 10_000;

@@ -7,10 +7,10 @@ use std::fs;
 use std::path::Path;
 
 use super::words::Page;
-use crate::checkout::relative;
-use crate::course::{self, Chapter, Course, LESSONS, SYLLABUSES};
-use crate::lists::{self, Listed};
-use crate::{Context, Failure, contract, playable};
+use crate::course::checkout::relative;
+use crate::course::lists::{self, Listed};
+use crate::course::{self, Chapter, Course, LESSONS, SYLLABUSES, contract, playable};
+use crate::{Context, Failure};
 
 mod weeks;
 

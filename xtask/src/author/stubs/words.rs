@@ -4,7 +4,7 @@ use std::fs;
 use std::ops::Range;
 
 use crate::course::{self, Chapter, LESSONS, Staged};
-use crate::typeset::{expand, include, render, stages};
+use crate::show::typeset::{expand, include, render, stages};
 use crate::{Context, Failure};
 
 /// Wide enough that hardly a word is broken. It is fixed, so that no count depends on the author's terminal.

@@ -1,7 +1,7 @@
 use std::process::Command;
 
 use super::*;
-use crate::files::tests::Scratch;
+use crate::system::files::tests::Scratch;
 
 const ALL: [Mistake; 12] = [
     Mistake::FutureAsResult,
@@ -141,8 +141,11 @@ fn a_mistake_in_another_file_is_named_with_that_file() {
 #[test]
 fn every_note_fits_in_five_lines() {
     for mistake in ALL {
-        let shown =
-            crate::wrap::paragraphs(&format!("note: lines 100, 200, 300, 400, …: {}", mistake.note()), "  ", 80);
+        let shown = crate::system::wrap::paragraphs(
+            &format!("note: lines 100, 200, 300, 400, …: {}", mistake.note()),
+            "  ",
+            80,
+        );
         assert!(shown.lines().count() <= 5, "{shown}");
     }
 }

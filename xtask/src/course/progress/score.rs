@@ -57,9 +57,9 @@ impl Score {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
-    use crate::progress::record;
-    use crate::progress::tests::{BOTH, course, summary};
+    use crate::course::progress::record;
+    use crate::course::progress::tests::{BOTH, course, summary};
+    use crate::system::files::tests::Scratch;
 
     fn after_check(scratch: &Scratch, id: &str, checks: &[(&str, CheckStatus)]) -> Score {
         record(&scratch.0, &course(), &Sources::now(&scratch.0, &course()), &summary(id, checks)).0.score

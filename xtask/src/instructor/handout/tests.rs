@@ -5,7 +5,7 @@ use clap::Parser;
 use super::*;
 use crate::cli::Cli;
 use crate::course::required::tests::{COURSE, SWAPPED, passes};
-use crate::files::tests::Scratch;
+use crate::system::files::tests::Scratch;
 
 /// Runs git, which has to succeed.
 pub(crate) fn git(folder: &Path, args: &str) -> String {
@@ -68,9 +68,9 @@ fn the_handout_of_this_course_is_a_workspace_that_matches_its_lock_file() {
     let course = crate::Course::load(&scratch.0).unwrap();
     for chapter in &course.chapters {
         for exercise in &chapter.exercises {
-            let file = crate::source::Source::Exercises.unit(&scratch.0, chapter, &exercise.id).file;
+            let file = crate::course::source::Source::Exercises.unit(&scratch.0, chapter, &exercise.id).file;
             assert!(stub::is_untouched(&scratch.0, chapter, &exercise.id, &fs::read_to_string(file).unwrap()));
-            let page = scratch.0.join(crate::lesson::FOLDER).join(crate::lesson::page(chapter, Some(exercise)));
+            let page = scratch.0.join(crate::course::LESSONS).join(crate::course::page(chapter, Some(exercise)));
             for include in fs::read_to_string(&page).unwrap().split("{{#include ").skip(1) {
                 let path = include.split([':', '}']).next().unwrap();
                 assert!(page.with_file_name(path).exists(), "{} includes {path}", page.display());

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use crate::course::source::Source;
 use crate::course::{Chapter, Course};
-use crate::source::Source;
 use crate::{Context, Failure};
 
 /// Replaces paths in the targets with names, and says whose code is meant. `asked` is the source that the options name.

@@ -5,8 +5,8 @@ use std::path::Path;
 use super::origin::Origin;
 use crate::Failure;
 use crate::cli::UpdateArgs;
-use crate::git::Git;
-use crate::lineage::{Identity, Order};
+use crate::course::lineage::{Identity, Order};
+use crate::system::git::Git;
 
 /// What git keeps in its folder while a command waits for conflicts to be resolved, with that command.
 const UNFINISHED: [(&str, &str); 6] = [
@@ -64,7 +64,7 @@ pub(super) fn goes_forward(origin: &Origin, new: &Identity, mine: &Identity, arg
                 Origin::Commit(_) => "If that is your own repository, get your work from it with `git pull`.",
                 Origin::Path(_) => "Get the newest version from where you got the course.",
             };
-            let name = named.map(|name| format!(" {}", crate::checkout::quoted(name))).unwrap_or_default();
+            let name = named.map(|name| format!(" {}", crate::course::checkout::quoted(name))).unwrap_or_default();
             let command = if matches!(origin, Origin::Launcher(_)) { "faultlines" } else { "cargo xtask" };
             Err(Failure::new(format!(
                 "Nothing was changed: {what} is older than yours.{}\n\n{advice}\n\

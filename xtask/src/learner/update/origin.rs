@@ -5,10 +5,12 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use super::{LISTING, WORK};
-use crate::git::Git;
-use crate::lineage::Lineage;
-use crate::version::{self, File, Listing, Version};
-use crate::{Failure, handout, repository};
+use crate::Failure;
+use crate::course::lineage::Lineage;
+use crate::course::repository;
+use crate::course::version::{self, File, Listing, Version};
+use crate::instructor::handout;
+use crate::system::git::Git;
 
 const UPSTREAM: &str = "@{upstream}";
 

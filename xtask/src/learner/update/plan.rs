@@ -14,10 +14,11 @@ use std::path::Path;
 use diff::Result as Line;
 
 use super::WORK;
+use crate::Failure;
 use crate::course::required;
-use crate::git::Git;
-use crate::version::{self, File, Listing, Places, Version};
-use crate::{Failure, handout};
+use crate::course::version::{self, File, Listing, Places, Version};
+use crate::instructor::handout;
+use crate::system::git::Git;
 
 /// How many changed lines of a contract or a stub are shown. All of them are saved in a file.
 const SHOWN_LINES: usize = 12;
@@ -255,7 +256,7 @@ impl Plan {
         told += "The course is updated. CHANGELOG.md says what is new.\n";
         let lists = [("Your work stays", &self.stayed), ("Not begun, renewed", &self.renewed), ("New", &self.added)];
         for (what, ids) in lists.iter().filter(|(_, ids)| !ids.is_empty()) {
-            told += &crate::wrap::paragraphs(&format!("{what}: {}", ids.join(", ")), "  ", 80);
+            told += &crate::system::wrap::paragraphs(&format!("{what}: {}", ids.join(", ")), "  ", 80);
         }
         told + &format!("Everything that was replaced is kept in {kept}\n")
     }

@@ -3,8 +3,8 @@
 use std::process::Command;
 
 use super::*;
-use crate::files::tests::Scratch;
-use crate::handout::tests::{commit, git, read};
+use crate::instructor::handout::tests::{commit, git, read};
+use crate::system::files::tests::Scratch;
 
 mod order;
 

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
 use super::{STAGE_LINES, Shown};
-use crate::grade::deep::{Control, Coverage, DeepCheck, Ending};
+use crate::Context;
 use crate::show::deep;
-use crate::{Context, interrupt};
+use crate::supervise::grade::deep::{Control, Coverage, DeepCheck, Ending};
+use crate::system::interrupt;
 
 /// How often the progress is drawn again, in milliseconds.
 const DRAW_EVERY_MS: u64 = 1000;

@@ -8,7 +8,7 @@ use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
-use crate::progress;
+use crate::course::progress;
 
 /// How often the current exercise is polled, in milliseconds.
 pub const LOOK_MS: u64 = 20;
@@ -71,7 +71,7 @@ fn is_an_editors(file: &Path) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     fn saves(scratch: &Scratch) -> Saves {
         scratch.write("first.rs", "one");

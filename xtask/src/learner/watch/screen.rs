@@ -4,7 +4,7 @@
 //! top, so the page never scrolls by itself: it is cut to the screen, and the arrow keys move through it.
 
 use crate::Paint;
-use crate::wrap::columns;
+use crate::system::wrap::columns;
 
 /// What is on the page.
 #[derive(Debug)]
@@ -58,7 +58,8 @@ struct Row {
 
 /// The rows of a line. A command or a path stays one line, because the learner will copy it.
 fn rows(line: &str, width: usize) -> Vec<Row> {
-    let is_copied = crate::invocation::as_typed(line).contains(&format!("{} ", crate::invocation::name()))
+    let is_copied = crate::system::invocation::as_typed(line)
+        .contains(&format!("{} ", crate::system::invocation::name()))
         || line.contains(".faultlines");
     let pieces = break_up(line, width, !is_copied).into_iter().enumerate();
     pieces.map(|(nth, text)| Row { text, continues: is_copied && nth > 0 }).collect()

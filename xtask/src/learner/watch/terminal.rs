@@ -18,7 +18,7 @@ static BORROWED: AtomicBool = AtomicBool::new(false);
 
 /// Whether there is a terminal on both ends.
 pub fn is_there() -> bool {
-    io::stdin().is_terminal() && stdout().is_terminal() && !crate::paint::is_dumb()
+    io::stdin().is_terminal() && stdout().is_terminal() && !crate::system::paint::is_dumb()
 }
 
 /// The terminal, with keys that arrive one by one and a hidden cursor, until this value ends.
@@ -54,7 +54,7 @@ impl Borrowed {
     ///
     /// When the terminal is gone.
     pub fn show(&self, page: &str, columns: usize) -> io::Result<()> {
-        let page = crate::invocation::as_typed(page);
+        let page = crate::system::invocation::as_typed(page);
         let mut out = stdout().lock();
         queue!(out, cursor::MoveTo(0, 0))?;
         // Line by line instead of all at once: a page that is drawn again does not flicker.

@@ -11,9 +11,8 @@ pub use super::medium::Medium;
 use super::prose::Writer;
 use super::rust::{self, Item};
 use super::{include, nodes, stages};
-use crate::contract::{self, FINE_PRINT};
-use crate::course::{Course, Exercise, LESSONS, Staged};
-use crate::{checkout, library};
+use crate::course::contract::{self, FINE_PRINT};
+use crate::course::{Course, Exercise, LESSONS, Staged, checkout, library};
 
 /// The lessons of a checkout.
 #[derive(Debug)]
@@ -74,7 +73,7 @@ impl<'a> Lessons<'a> {
     pub fn expand(&self, page: &str, markdown: &str) -> String {
         let text = |piece: Piece| piece.markdown.unwrap_or_else(|why| format!("(This can't be shown: {why}.)\n"));
         // An instructor may have chosen what is required.
-        let chosen = self.course.and_then(|course| crate::lists::with_links(course, page, markdown));
+        let chosen = self.course.and_then(|course| crate::course::lists::with_links(course, page, markdown));
         self.pieces(page, chosen.as_deref().unwrap_or(markdown)).into_iter().map(text).collect()
     }
 

@@ -111,7 +111,7 @@ fn anchor(line: &str) -> Option<Anchor<'_>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     const CODE: &str =
         "one\n// ANCHOR: part\ntwo\n  // ANCHOR: inner\nthree\n  // ANCHOR_END: inner\n// ANCHOR_END: part\nfour\n";

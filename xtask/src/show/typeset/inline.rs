@@ -1,7 +1,7 @@
 //! The words of a paragraph, and how they break into lines.
 
 use super::boxes::Kind;
-use crate::wrap::columns;
+use crate::system::wrap::columns;
 
 /// What a piece of text is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

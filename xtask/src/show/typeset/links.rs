@@ -6,7 +6,7 @@ use std::path::Path;
 use pulldown_cmark::{BrokenLink, Event, Options, Parser, Tag};
 
 use super::rust::{self, Item};
-use crate::{contract, library};
+use crate::course::{contract, library};
 
 /// A Rust file of the course.
 #[derive(Clone, Debug)]

@@ -9,7 +9,7 @@ use std::path::Path;
 use report::text::sentence;
 
 use super::medium::Medium;
-use crate::tours::{self, Puzzle, Tours};
+use crate::course::tours::{self, Puzzle, Tours};
 
 /// An example. The text around it does not need it, so the terminal leaves it out.
 pub(super) fn example(medium: Medium, root: &Path, target: &str) -> Result<String, String> {
@@ -49,7 +49,7 @@ fn figure(attributes: &str, text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     const TOURS: &str = r#"
         example = [{ name = "a_run", title = "A run", step = [{ at_us = 0, says = "" }] }]

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use super::links::{self, Scope};
 use super::medium::Medium;
 use super::rust::{Item, Member};
-use crate::contract;
-use crate::wrap::columns;
+use crate::course::contract;
+use crate::system::wrap::columns;
 
 /// What is left of 80 columns when code is indented.
 const CODE_COLUMNS: usize = 76;

@@ -11,7 +11,7 @@ use pulldown_cmark::{BrokenLink, CodeBlockKind, Event, HeadingLevel, LinkType, O
 use super::boxes::{self, Kind};
 use super::inline::{Ink, Inline, Span};
 use super::table::Table;
-use crate::wrap::columns;
+use crate::system::wrap::columns;
 
 /// A rendered page: lines, and where its sections begin.
 #[derive(Debug, Default)]
@@ -51,7 +51,7 @@ impl Page {
 /// Renders Markdown as mdBook understands it, for lines of `width` columns. A link as doc comments write it is shown
 /// as its text.
 pub fn render(markdown: &str, width: usize) -> Page {
-    let markdown = &*crate::invocation::as_typed(markdown);
+    let markdown = &*crate::system::invocation::as_typed(markdown);
     let options = Options::ENABLE_TABLES
         | Options::ENABLE_FOOTNOTES
         | Options::ENABLE_STRIKETHROUGH

@@ -8,7 +8,7 @@ use super::links::Scope;
 use super::medium::Medium;
 use super::prose::list_item;
 use super::rust;
-use crate::contract::{self, Contract};
+use crate::course::contract::{self, Contract};
 use crate::course::{Exercise, Staged};
 
 /// The name of the fine print: of its directive, of its section, and in `lesson ID/fine_print`.

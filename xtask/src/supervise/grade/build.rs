@@ -5,13 +5,14 @@ use std::path::Path;
 
 use super::read::{Chapters, Entry};
 use super::request::Request;
-use crate::compile::{self, Settled};
+use crate::build::compile::{self, Settled};
+use crate::build::guest::{self, Guest};
+use crate::build::programs::{Programs, Turn};
+use crate::build::{advice, fresh};
 use crate::course::Chapter;
-use crate::guest::{self, Guest};
-use crate::meter::Meter;
-use crate::programs::{Programs, Turn};
-use crate::source::{Source, Unit};
-use crate::{Context, Failure, advice, fresh};
+use crate::course::source::{Source, Unit};
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// The profile of an exercise that is `optimised`. At level 1 rustc reuses unoptimised copies of generic functions, and with
 /// more codegen units it can't inline those of a collection. With fewer, an edit takes a second longer to compile.
@@ -132,7 +133,7 @@ mod tests {
     #[test]
     fn the_first_warnings_are_shown_as_rustc_wrote_them() {
         let warnings = ["a", "b", "c"].map(|name| format!("warning: unused `{name}`\n --> x.rs:1:1"));
-        let shown = crate::wrap::paragraphs(&warnings_note(&warnings), "", 80);
+        let shown = crate::system::wrap::paragraphs(&warnings_note(&warnings), "", 80);
         let first = "rustc has 3 warnings; these are the first:\n\n  warning: unused `a`\n   --> x.rs:1:1\n";
         assert!(shown.starts_with(first) && shown.contains("`b`") && !shown.contains("`c`"), "{shown}");
     }

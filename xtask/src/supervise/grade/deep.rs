@@ -11,10 +11,11 @@ use std::time::{Duration, Instant};
 
 use report::{CheckResult, CheckStatus};
 
-use crate::priority::Priority;
-use crate::programs::{Programs, Turn};
+use crate::Context;
+use crate::build::programs::{Programs, Turn};
+use crate::course::stories;
 use crate::supervise::{self, Job, Outcome, Waiter};
-use crate::{Context, stories};
+use crate::system::priority::Priority;
 
 /// For how many minutes a deep check runs at most, by the wall clock. Pauses for a compiler don't count.
 pub const MAX_MINUTES: u64 = 2;

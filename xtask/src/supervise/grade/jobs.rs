@@ -7,8 +7,8 @@ use std::thread;
 
 use crate::Failure;
 use crate::course::Budget;
-use crate::meter::Meter;
 use crate::supervise::{self, Job, Outcome};
+use crate::system::meter::Meter;
 
 /// The most processes of one exercise, unless the run is deep.
 const SHARES: usize = 3;

@@ -3,9 +3,10 @@
 use std::path::PathBuf;
 
 use super::request::Request;
-use crate::source::Unit;
-use crate::target::{Part, Wanted};
-use crate::{Context, stub};
+use crate::Context;
+use crate::course::source::Unit;
+use crate::course::stub;
+use crate::course::target::{Part, Wanted};
 
 /// An exercise on its way to a result.
 pub(super) struct Entry<'c> {

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use crate::Context;
-use crate::source::Source;
-use crate::target::Selection;
+use crate::course::source::Source;
+use crate::course::target::Selection;
 
 /// What to grade and how.
 #[derive(Clone, Debug)]

@@ -3,11 +3,12 @@
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, StageResult, Summary};
 
 use super::read::{Chapters, Entry};
-use crate::course::{Check, Staged};
-use crate::source::Source;
+use crate::Context;
+use crate::build::advice;
+use crate::course::source::Source;
+use crate::course::target::{Part, Wanted};
+use crate::course::{Check, Staged, crates, scan, unwritten};
 use crate::supervise::Outcome;
-use crate::target::{Part, Wanted};
-use crate::{Context, advice, crates, scan, unwritten};
 
 /// The results of these chapters, given an outcome for each of their entries that had a program.
 pub(super) fn summary(

@@ -4,10 +4,11 @@ use super::jobs;
 use super::read::Entry;
 use super::request::Request;
 use super::stop::Stop;
-use crate::meter::Meter;
-use crate::source::Source;
+use crate::course::kept_plays;
+use crate::course::source::Source;
 use crate::supervise::{self, Job, Outcome};
-use crate::{Context, Failure, kept_plays};
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// Runs the checks of each entry that has a program.
 pub(super) fn run(

@@ -9,9 +9,8 @@ use std::time::Duration;
 
 use report::CheckResult;
 
-use crate::course::Exercise;
-use crate::supervise::{Outcome, Waiter};
-use crate::{cause, scan};
+use crate::course::{Exercise, scan};
+use crate::supervise::{Outcome, Waiter, cause};
 
 /// How long a person waits for async code that sleeps in real time. The simulated clock stands still meanwhile, so the
 /// sleep achieves nothing, and thousands of runs would take minutes.

@@ -114,9 +114,9 @@ mod tests {
     use std::os::unix::fs::{FileTypeExt, PermissionsExt, symlink};
 
     use super::*;
-    use crate::files::tests::Scratch;
-    use crate::files::write_through;
-    use crate::version;
+    use crate::course::version;
+    use crate::system::files::tests::Scratch;
+    use crate::system::files::write_through;
 
     fn mode(path: &Path) -> u32 {
         fs::metadata(path).unwrap().permissions().mode() & 0o777
@@ -194,8 +194,10 @@ mod tests {
         let link = scratch.0.join("raft.rs");
         scratch.write("synced/raft.rs", "my work");
         symlink("synced/raft.rs", &link).unwrap();
-        let replaced = crate::reset::replace(&scratch.0, &link, "raft", "stub").unwrap();
-        assert!(matches!(replaced, crate::reset::Replaced::Kept(kept) if fs::read(&kept).unwrap() == b"my work"));
+        let replaced = crate::learner::reset::replace(&scratch.0, &link, "raft", "stub").unwrap();
+        assert!(
+            matches!(replaced, crate::learner::reset::Replaced::Kept(kept) if fs::read(&kept).unwrap() == b"my work")
+        );
         assert!(link.is_symlink() && fs::read(scratch.0.join("synced/raft.rs")).unwrap() == b"stub");
     }
 }

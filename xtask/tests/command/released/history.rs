@@ -5,10 +5,10 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use xtask::git::Git;
-use xtask::handout;
-use xtask::prove::released;
-use xtask::version::{self, Version};
+use xtask::author::prove::released;
+use xtask::course::version::{self, Version};
+use xtask::instructor::handout;
+use xtask::system::git::Git;
 
 use crate::checkout::{Checkout, FLAKY_RPC, Ran, mirror, original, temporary};
 use crate::recorded;

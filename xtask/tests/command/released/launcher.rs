@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::process::{self, Command, Stdio};
 use std::{env, fs};
 
-use xtask::git::Git;
-use xtask::version::File;
+use xtask::course::version::File;
+use xtask::system::git::Git;
 
 use super::history::{Release, next_version, read, releases};
 use crate::checkout::{Checkout, Ran, mirror, temporary};

@@ -3,7 +3,7 @@
 use std::fs;
 
 use serde::Deserialize;
-use xtask::version::File;
+use xtask::course::version::File;
 
 use crate::checkout::Checkout;
 use crate::recorded;

@@ -43,7 +43,8 @@ impl Machine {
             fs::create_dir_all(folder).expect("the folders for tests are writable");
         }
         let settings: String = UNOPTIMISED.map(|name| format!("profile.dev.package.{name}.opt-level = 0\n")).concat();
-        xtask::files::write_text(&machine.home.join(".cargo/config.toml"), &settings).expect("the home is ours");
+        xtask::system::files::write_text(&machine.home.join(".cargo/config.toml"), &settings)
+            .expect("the home is ours");
         // Otherwise the server and Wine's services start again for every command, and hold its pipes.
         for (program, args) in [("wineserver", &["--persistent=600"][..]), ("wine", &["cmd", "/c", "exit"])] {
             let mut command = machine.command(program);

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use report::{CheckResult, CheckStatus, Summary};
-use xtask::git::Git;
+use xtask::system::git::Git;
 
 use crate::checkout::{Checkout, Ran, original};
 

@@ -1,6 +1,6 @@
 use super::*;
 use crate::Paint;
-use crate::files::tests::Scratch;
+use crate::system::files::tests::Scratch;
 
 const COURSE: &str = r#"
     title = "Small"

@@ -8,9 +8,10 @@ use intake::excerpt;
 use serde::Deserialize;
 use toml::Value;
 
-use crate::checkout::relative;
+use crate::course::checkout::relative;
 use crate::course::{Chapter, Course, Exercise, LIMIT, Staged};
-use crate::{Context, Failure, settings};
+use crate::system::settings;
+use crate::{Context, Failure};
 
 /// One assignment file.
 pub(super) struct Week<'c> {

@@ -124,7 +124,7 @@ fn in_the_middle_of_a_pull_with_conflicts_an_update_names_the_way_out() {
         commit(&mine);
         lay(&theirs, &course(2));
         commit(&theirs);
-        assert!(crate::git::Git::at(&mine).text(&["pull", pull]).is_err());
+        assert!(crate::system::git::Git::at(&mine).text(&["pull", pull]).is_err());
         let refusal = refusal(&mine, None);
         assert!(refusal.contains(&format!("git {way_out}\n")) && refusal.contains(&work(1)), "{refusal}");
         git(&mine, way_out);

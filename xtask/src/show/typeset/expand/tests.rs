@@ -1,7 +1,7 @@
 use super::*;
 use crate::course::stage::tests::staged;
-use crate::files::tests::Scratch;
-use crate::typeset::render;
+use crate::show::typeset::render;
+use crate::system::files::tests::Scratch;
 
 const CONTRACT: &str = "\
 use harness::Disk;
@@ -74,7 +74,7 @@ fn pieces(name: &str, medium: Medium, markdown: &str) -> Vec<Piece> {
     scratch.write("lessons/src/ch01/first.md", markdown);
     let second = "```rust,ignore\n{{#include ../../../harness/ch01/src/second/contract.rs}}\n```\n";
     scratch.write("lessons/src/ch01/second.md", second);
-    let mut course = crate::progress::tests::course();
+    let mut course = crate::course::progress::tests::course();
     course.chapters[0].exercises[0] = staged();
     let lessons = match medium {
         Medium::Book => Lessons::for_book(&scratch.0, Some(&course), [PAGE, "ch01/second.md"].into_iter()),

@@ -4,8 +4,9 @@ use report::CheckResult;
 use serde::Serialize;
 
 use super::{MOST_LINES, story};
-use crate::grade::PIPE_COLUMNS;
-use crate::{Context, wrap};
+use crate::Context;
+use crate::supervise::grade::PIPE_COLUMNS;
+use crate::system::wrap;
 
 /// The most steps that a story should need.
 pub const MOST_STEPS: usize = 8;

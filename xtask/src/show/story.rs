@@ -7,10 +7,11 @@ use report::text::sentence;
 use report::{CheckResult, Counterexample, ExerciseResult, Span, Style, Text, fine_print};
 
 use super::{PIPE_COLUMNS, check_state, prose, styled, wrapped};
-use crate::contract::Contract;
-use crate::course::Staged;
-use crate::printed::without_ansi;
-use crate::{Context, Paint, playable, wrap};
+use crate::course::contract::Contract;
+use crate::course::{Staged, playable};
+use crate::system::printed::without_ansi;
+use crate::system::wrap;
+use crate::{Context, Paint};
 
 /// How many lines of a learner's prints are shown.
 const PRINTED_LINES: usize = 15;

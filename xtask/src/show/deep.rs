@@ -1,7 +1,7 @@
 //! What a learner is told about the deep check of an exercise that passes.
 
 use super::{note, story, wrapped};
-use crate::grade::deep::{Bug, Coverage, MAX_MINUTES};
+use crate::supervise::grade::deep::{Bug, Coverage, MAX_MINUTES};
 use crate::{Context, Paint};
 
 fn command(id: &str) -> String {

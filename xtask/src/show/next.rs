@@ -2,11 +2,12 @@
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
-use super::{StageView, Standing, deep, wrapped};
-use crate::course::{Chapter, Exercise, Staged};
-use crate::grade::Request;
-use crate::source::Source;
-use crate::{Context, checkout};
+use super::{StageView, deep, wrapped};
+use crate::Context;
+use crate::course::progress::Standing;
+use crate::course::source::Source;
+use crate::course::{Chapter, Exercise, Staged, checkout};
+use crate::supervise::grade::Request;
 
 /// The exercise of a run that a person should look at: the first that is begun and doesn't pass, or else the one to
 /// begin. A warm-up that was left for other work is not it.

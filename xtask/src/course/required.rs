@@ -10,7 +10,7 @@ use serde::Deserialize;
 use toml::Spanned;
 
 use super::{Course, LIMIT};
-use crate::settings::{self, Settings};
+use crate::system::settings::{self, Settings};
 
 /// The file with the choice, seen from the root. Without it, each `exercise.toml` decides.
 pub const FILE: &str = "harness/required.toml";
@@ -75,7 +75,7 @@ fn choose(file: Settings<Choice>, course: &mut Course) -> Result<(), String> {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
-    use crate::files::tests::Scratch;
+    use crate::system::files::tests::Scratch;
 
     /// A course of one chapter, which needs `first` and not `second`.
     pub const COURSE: &str = r#"
@@ -114,7 +114,7 @@ pub(crate) mod tests {
         let mut course: Course = toml::from_str(COURSE).unwrap();
         choose(Settings { value: settings::parse(SWAPPED).unwrap(), text: SWAPPED.to_owned() }, &mut course).unwrap();
         let page = "<!-- exercises: begin -->\nas the authors had it\n<!-- exercises: end -->\n";
-        let shown = crate::typeset::expand::Lessons::for_terminal(Path::new(""), &course).expand("ch01.md", page);
+        let shown = crate::show::typeset::expand::Lessons::for_terminal(Path::new(""), &course).expand("ch01.md", page);
         assert!(shown.contains("first.md): 1 (goes further)\n") && shown.contains("second.md): 2\n"), "{shown}");
     }
 

@@ -5,10 +5,12 @@ use std::fmt::Write as _;
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
-use super::{Standing, causes, most_telling, note, promise_line, prose, story, wrapped};
-use crate::contract::Contract;
+use super::{causes, most_telling, note, promise_line, prose, story, wrapped};
+use crate::Context;
 use crate::course::Staged;
-use crate::{Context, grade};
+use crate::course::contract::Contract;
+use crate::course::progress::Standing;
+use crate::supervise::grade;
 
 /// The result of an exercise with stages, for a person.
 pub struct StageView<'a> {

@@ -1,31 +1,34 @@
-//! How results look to a person.
+//! Results and lessons, as a person reads them.
 //!
 //! A run answers two questions: where do I stand, and what do I do next. So it tells one story, the shortest.
 //! A learner who names an exercise without stages also gets a sentence about each other broken promise.
 //!
 //! - `stage`: the stage at hand; `story`: one broken promise; `size`: whether it fits a screen; `next`: the way on.
 //! - [`deep`]: the deep check after a pass.
+//! - [`typeset`]: the pages of the lessons.
 
 use std::fmt::Write as _;
 
 use report::text::sentence;
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, StageResult, Style, Summary};
 
-use crate::course::Exercise;
-use crate::grade::{self, PIPE_COLUMNS, Request};
-pub use crate::progress::Standing;
-use crate::typeset::render;
-use crate::{Context, Paint, unwritten, wrap};
+pub use crate::course::progress::Standing;
+use crate::course::{Exercise, unwritten};
+use crate::supervise::grade::{self, PIPE_COLUMNS, Request};
+use crate::system::wrap;
+use crate::{Context, Paint};
 
 pub mod deep;
 mod next;
 mod size;
 mod stage;
 mod story;
+pub mod typeset;
 
 pub use size::{MOST_STEPS, Measured};
 pub use stage::StageView;
 pub use story::story;
+use typeset::render;
 
 /// The most lines that `check` prints about a stage.
 pub const MOST_LINES: usize = 50;

@@ -1,7 +1,7 @@
 //! What is shown of results that are made up here.
 
 use super::*;
-use crate::progress::Progress;
+use crate::course::progress::Progress;
 use report::{Counterexample, Points, Text};
 
 fn context() -> Context {
@@ -154,17 +154,17 @@ fn a_todo_needs_no_story() {
 
 mod stages {
     use super::*;
-    use crate::files::tests::Scratch;
-    use crate::progress::tests::{empty_sources, staged_course, stopped_at_the_second_stage};
-    use crate::progress::{Score, Sources};
-    use crate::source::Source;
+    use crate::course::progress::tests::{empty_sources, staged_course, stopped_at_the_second_stage};
+    use crate::course::progress::{Score, Sources};
+    use crate::course::source::Source;
+    use crate::course::target;
     use crate::supervise::Outcome;
-    use crate::target;
+    use crate::system::files::tests::Scratch;
 
     /// What `check` prints for the staged course, if these checks fail, each with a diagram of 80 rows.
     fn printed(target: &str, failed: &[&str], earlier: Progress, notes: &[&str]) -> String {
         let scratch = Scratch::new(&format!("show-{}-{}-{}", target.replace('/', "-"), failed.len(), notes.len()));
-        scratch.write("harness/ch01/src/first/contract.rs", crate::contract::tests::SOURCE);
+        scratch.write("harness/ch01/src/first/contract.rs", crate::course::contract::tests::SOURCE);
         let context = Context { root: scratch.0.clone(), course: staged_course(), paint: Paint::plain() };
         let selection = target::select(&context.course, &[target.to_owned()]).unwrap();
         let wanted = selection.chapters[0].exercises[0].clone();

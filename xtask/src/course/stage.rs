@@ -10,7 +10,7 @@ const STAGES: std::ops::RangeInclusive<usize> = 2..=6;
 /// How many hints a stage has.
 const HINTS: std::ops::RangeInclusive<usize> = 1..=3;
 
-/// One step of an exercise. Its sentences are in the [contract](crate::contract), and each [`Check`] names its stage.
+/// One step of an exercise. Its sentences are in the [contract](crate::course::contract), and each [`Check`] names its stage.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Stage {

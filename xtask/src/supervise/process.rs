@@ -9,10 +9,10 @@ use std::time::{Duration, Instant};
 use report::frame::{Decoder, Frame, Line, NONCE_ENV};
 
 use super::{HANGS_OF_A_SLOW_RUN, Job, State, Waiter};
-use crate::cause::{self, End};
-use crate::interrupt::Guarded;
-use crate::own_time::{LOOK_EVERY, OwnTime};
-use crate::printed::Printed;
+use crate::supervise::cause::{self, End};
+use crate::supervise::own_time::{LOOK_EVERY, OwnTime};
+use crate::system::interrupt::Guarded;
+use crate::system::printed::Printed;
 
 /// How much of its own time a program may take until its first check begins, in milliseconds, on top of a schedule's:
 /// loading a fresh executable is slow where a virus scanner reads it first.

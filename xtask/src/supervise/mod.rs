@@ -1,10 +1,12 @@
-//! One exercise, graded in processes of its own that are watched from outside.
+//! Grading programs, watched from outside, up to a summary of their results.
+//!
+//! [`grade`] has a whole run. This file grades one exercise, in processes of its own.
 //!
 //! Whatever a learner's code does to its process, every other check still gets its verdict: a process that hangs, dies
 //! or floods its output fails only its current check, and a new process goes on with the checks that are left. Standard
 //! output and standard error share one pipe, because only the order within a pipe says which check a print belongs to.
 //!
-//! No verdict depends on the wall clock. A hang is detected by the [own time](crate::own_time) that is used up. A
+//! No verdict depends on the wall clock. A hang is detected by the [own time](crate::supervise::own_time) that is used up. A
 //! failure that the machine may have caused (a program that can't be started, or that somebody else has killed) is
 //! retried, and if it persists there is no verdict.
 
@@ -18,12 +20,17 @@ use report::play::Answer;
 use report::probe::Probe;
 use report::{CheckResult, CheckStatus};
 
-use crate::cause::{self, End};
 use crate::course::Budget;
-use crate::priority::Priority;
+use crate::system::priority::Priority;
 
+pub mod cause;
+pub mod grade;
+pub mod own_time;
+pub mod play;
+pub mod prepare;
 mod process;
 
+use cause::End;
 use process::{Run, millis};
 
 /// A very slow check counts as this many checks that hang.

@@ -1,10 +1,11 @@
-//! `course.toml`: which chapters and exercises there are, in which order, and what a check may use up. The details of
-//! an exercise are in its folder, in `harness/chNN/src/ID/exercise.toml`.
+//! What is in a checkout: the course, a learner's work, and what is kept about it.
+//!
+//! This file reads `course.toml`: which chapters and exercises there are, in which order, and what a check may use up.
+//! The details of an exercise are in its folder, in `harness/chNN/src/ID/exercise.toml`.
 //!
 //! These are the only places for titles, hints and points, so a mistake in them is reported with its line, and never
 //! worked around.
 
-use crate::Failure;
 use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -13,11 +14,32 @@ use intake::Limit;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use crate::settings;
-use crate::web_address::WebAddress;
+use crate::Failure;
+use crate::system::settings;
+use crate::system::web_address::WebAddress;
 
+pub mod checkout;
+pub(crate) mod context;
+pub mod contract;
+pub mod crates;
+pub mod kept_plays;
+pub mod library;
+pub mod lineage;
+pub mod lists;
+pub mod lookup;
+pub mod playable;
+pub mod progress;
+pub mod repository;
 pub mod required;
+pub mod scan;
+pub mod source;
 pub(crate) mod stage;
+pub mod stories;
+pub mod stub;
+pub mod target;
+pub mod tours;
+pub mod unwritten;
+pub mod version;
 
 pub use stage::{Stage, Staged};
 
@@ -153,7 +175,7 @@ impl fmt::Display for CourseError {
         if self.name == Path::new(required::FILE) {
             return out.write_str(required::ADVICE);
         }
-        write!(out, "It is part of the course, not of your work: {}", crate::checkout::way_back(&path))
+        write!(out, "It is part of the course, not of your work: {}", checkout::way_back(&path))
     }
 }
 

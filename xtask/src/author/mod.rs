@@ -1,0 +1,6 @@
+//! An author's commands.
+
+pub mod ci;
+pub mod new;
+pub mod prove;
+pub mod stubs;

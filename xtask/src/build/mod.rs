@@ -1,0 +1,9 @@
+//! Cargo, and whose mistake a compiler error is.
+
+pub mod advice;
+pub mod compile;
+pub mod diagnostic;
+pub mod fresh;
+pub mod guest;
+pub mod handover;
+pub mod programs;

@@ -1,0 +1,13 @@
+//! A learner's commands.
+
+pub mod check;
+pub mod hint;
+pub mod lesson;
+pub mod list;
+pub mod own_log;
+pub mod real;
+pub mod replay;
+pub mod reset;
+pub mod solution;
+pub mod update;
+pub mod watch;

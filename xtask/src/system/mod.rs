@@ -1,0 +1,17 @@
+//! Files, processes and the terminal. Nothing here knows of a course.
+
+pub(crate) mod failure;
+pub mod files;
+pub mod git;
+pub mod interrupt;
+pub mod invocation;
+pub mod lock;
+pub mod meter;
+pub mod pager;
+pub mod paint;
+pub mod printed;
+pub mod priority;
+pub mod settings;
+pub mod stdout;
+pub mod web_address;
+pub mod wrap;

@@ -29,8 +29,8 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
     if cli.command.needs_solutions() {
         handout::need_solutions(&context.root)?;
     }
-    if cli.command.compiles() && fresh::renew(&context) {
-        return again(&context);
+    if cli.command.compiles() && fresh::touch_changed_files(&context) {
+        return rebuild_and_rerun(&context);
     }
     let exit = match cli.command {
         Command::Check(args) => check::run(&context, &args),
@@ -59,7 +59,7 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
 
 /// Makes cargo rebuild this program, whose changed sources have an earlier date than the binary, and runs the new one
 /// instead.
-fn again(context: &Context) -> Result<ExitCode, Failure> {
+fn rebuild_and_rerun(context: &Context) -> Result<ExitCode, Failure> {
     const CHANGED: &str = "The course was changed, and this command with it";
     // On Windows a running program can't be replaced. `cargo xtask` runs a copy, but an older launcher does not.
     if cfg!(windows) && env::current_exe().is_ok_and(|this| this.with_file_name(".cargo-lock").exists()) {
@@ -69,5 +69,5 @@ fn again(context: &Context) -> Result<ExitCode, Failure> {
     let mut cargo = process::Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     // The alias `xtask` is not known outside the course.
     cargo.args(["run", "--quiet", "--profile", "bootstrap", "--package", "bootstrap", "--manifest-path"]);
-    handover::become_it(cargo.arg(context.root.join("Cargo.toml")).arg("--").args(env::args_os().skip(1)))
+    handover::exec(cargo.arg(context.root.join("Cargo.toml")).arg("--").args(env::args_os().skip(1)))
 }

@@ -70,7 +70,8 @@ fn a_hang_a_todo_and_a_compiler_error_are_told_and_a_broken_promise_is_replayed(
 
 #[test]
 fn only_exercises_with_nodes_and_their_tokens_can_be_played() {
-    let asked = |text| playable::asked(&context(), text).map(|asked| asked.exercise).map_err(|why| why.to_string());
+    let asked =
+        |text| playable::parse_target(&context(), text).map(|asked| asked.exercise).map_err(|why| why.to_string());
     assert_eq!(asked("raft").as_deref(), Ok("raft"));
     assert_eq!(asked("paxos").as_deref(), Ok("paxos"));
     assert_eq!(asked("raft/a_term_has_one_leader@=P1U0").as_deref(), Ok("raft"));

@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 
 use crate::author::{prove, stubs};
 use crate::build::compile::{self, Artifact};
-use crate::build::programs::Turn;
+use crate::build::programs::BuildLock;
 use crate::cli::{CheckArgs, CiArgs, StubsArgs};
 use crate::learner::check;
 use crate::system::interrupt::Guarded;
@@ -132,8 +132,8 @@ fn quick_lints() -> Vec<(String, Vec<String>)> {
 
 /// Runs clippy, on the specimens too: of them it asks only that the oldest supported Rust has what they use.
 fn clippy(context: &Context) -> Result<bool, Failure> {
-    let turn = Turn::take(context, &Meter::silent());
-    let specimens = prove::invite_all(context, &turn)?;
+    let build_lock = BuildLock::take(context, &Meter::silent());
+    let specimens = prove::env_with_all_specimens(context, &build_lock)?;
     let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
     let features = written.map(|chapter| format!("guest/{}", chapter.id)).collect::<Vec<_>>().join(",");
     // Clippy runs on the excluded packages when their tests are built.

@@ -11,7 +11,7 @@ use crate::author::stubs;
 use crate::cli::{NewArgs, StubsArgs};
 use crate::course::checkout::relative;
 use crate::course::source::Source;
-use crate::course::{Chapter, Exercise, LESSONS, contract, lookup, playable, room};
+use crate::course::{Chapter, Exercise, LESSONS, contract, exercise_dir, lookup, playable};
 use crate::system::files;
 use crate::{Context, Exit, Failure};
 
@@ -35,15 +35,15 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
         return Err(Failure::new(format!("There is an exercise or a chapter `{id}` already.")));
     }
     let names = BTreeMap::from([(old.id.as_str(), id), (old_chapter.id.as_str(), chapter.id.as_str())]);
-    let place = room(&chapter.id, id);
-    copy(&context.root.join(room(&old_chapter.id, &old.id)), &context.root.join(&place), &names)?;
+    let place = exercise_dir(&chapter.id, id);
+    copy(&context.root.join(exercise_dir(&old_chapter.id, &old.id)), &context.root.join(&place), &names)?;
     let solution = |chapter, id: &str| Source::Solutions.unit(&context.root, chapter, id).file;
     copy(&solution(old_chapter, &old.id), &solution(chapter, id), &names)?;
-    depend(context, old_chapter, chapter)?;
-    teach(context, chapter, id, old)?;
+    copy_dependencies(context, old_chapter, chapter)?;
+    write_lesson_outline(context, chapter, id, old)?;
     // The key `warm_up` was renamed with the exercise of that name. Its copy is an exercise like any other.
     change(&context.root.join(&place).join("exercise.toml"), |entry| entry.replace(&format!("\n{id} = true"), ""))?;
-    change(&context.root.join("course.toml"), |course| enter(course, &chapter.id, id))?;
+    change(&context.root.join("course.toml"), |course| add_to_course(course, &chapter.id, id))?;
     stubs::run(&Context::load()?, &StubsArgs { check: false })?;
     let place = place.display();
     if old_chapter.id != chapter.id {
@@ -113,7 +113,7 @@ fn change(path: &Path, edit: impl FnOnce(&str) -> String) -> Result<(), Failure>
 }
 
 /// Gives the chapter the dependencies of the chapter that is copied from.
-fn depend(context: &Context, old: &Chapter, new: &Chapter) -> Result<(), Failure> {
+fn copy_dependencies(context: &Context, old: &Chapter, new: &Chapter) -> Result<(), Failure> {
     let packages = |chapter: &Chapter| -> [PathBuf; 3] {
         let of = |folder: &str| context.root.join(folder).join(&chapter.dir);
         [context.root.join("harness").join(&chapter.id), of("exercises"), of("solutions")]
@@ -136,7 +136,7 @@ fn dependencies(manifest: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The exercise's page of the lessons, to be written. What links to it is one of the [lists](crate::course::lists).
-fn teach(context: &Context, chapter: &Chapter, id: &str, old: &Exercise) -> Result<(), Failure> {
+fn write_lesson_outline(context: &Context, chapter: &Chapter, id: &str, old: &Exercise) -> Result<(), Failure> {
     let mut page = format!(
         "# {id} {{#{id}}}\n\nWhat goes wrong without it?\n\n\
          > **Intuition: the idea**\n>\n> What is the idea, and whose is it?\n\n\
@@ -156,7 +156,7 @@ fn teach(context: &Context, chapter: &Chapter, id: &str, old: &Exercise) -> Resu
 }
 
 /// `course.toml` with one more exercise at the end of a chapter.
-fn enter(course: &str, chapter: &str, id: &str) -> String {
+fn add_to_course(course: &str, chapter: &str, id: &str) -> String {
     let entry = format!("  {{ id = \"{id}\" }},\n");
     let from = course.find(&format!("id = \"{chapter}\"\n")).unwrap_or(course.len());
     let until = course[from..].find("\n[[chapter]]").map_or(course.len(), |end| from + end);
@@ -192,7 +192,7 @@ mod tests {
     #[test]
     fn an_exercise_is_entered_at_the_end_of_its_chapter() {
         let course = "[[chapter]]\nid = \"a\"\nexercise = [\n  { id = \"x\" },\n]\n\n[[chapter]]\nid = \"b\"\n";
-        let both = enter(&enter(course, "a", "y"), "b", "z");
+        let both = add_to_course(&add_to_course(course, "a", "y"), "b", "z");
         let wanted = "[[chapter]]\nid = \"a\"\nexercise = [\n  { id = \"x\" },\n  { id = \"y\" },\n]\n\n[[chapter]]\nid = \"b\"\nexercise = [\n  \
                       { id = \"z\" },\n]\n";
         assert_eq!(both, wanted);

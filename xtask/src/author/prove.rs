@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use report::play::{PLAY, RANDOM_PLAYS, Request};
 use serde::Serialize;
 
-use crate::build::compile::{self, Settled};
+use crate::build::compile::{self, BuildResult};
 use crate::build::guest::{self, Guest};
-use crate::build::programs::{Programs, Turn};
+use crate::build::programs::{BuildLock, Programs};
 use crate::cli::ProveArgs;
 use crate::course::contract::Contract;
 use crate::course::{Chapter, Exercise, lookup, playable};
@@ -22,6 +22,7 @@ use crate::{Context, Exit, Failure};
 
 pub mod judge;
 mod kills;
+mod lesson_plays;
 mod luck;
 mod printed;
 mod reach;
@@ -31,7 +32,6 @@ pub mod specimen;
 mod stages;
 mod table;
 mod together;
-mod tours;
 
 use specimen::{Collection, Kind, Specimen};
 
@@ -89,8 +89,8 @@ impl Effort {
     fn extent(self, specimen: &Specimen, seed: u64) -> Extent {
         match specimen.mutant() {
             _ if seed != 1 => Extent::Least,
-            Some(_) if specimen.lot().is_multiple_of(self.one_in) => Extent::All,
-            Some(_) if specimen.lot().is_multiple_of(self.earlier_stages_one_in) => Extent::WithEarlierStages,
+            Some(_) if specimen.sampling_key().is_multiple_of(self.one_in) => Extent::All,
+            Some(_) if specimen.sampling_key().is_multiple_of(self.earlier_stages_one_in) => Extent::WithEarlierStages,
             Some(_) => Extent::Least,
             None => Extent::All,
         }
@@ -135,7 +135,7 @@ pub struct Proven {
 
 /// What became of a specimen: it does not compile, or was graded.
 #[derive(Clone, Debug)]
-pub enum Fate {
+pub enum SpecimenResult {
     /// It does not compile; with rustc's messages.
     Refused(String),
     /// Each seed with its outcome. The first seed is 1.
@@ -197,24 +197,26 @@ pub fn prove(
     meter: &Meter,
 ) -> Result<Proof, Failure> {
     // Generated specimens are the same files every time.
-    let turn = Turn::take(context, meter);
-    let (collections, released) = collected(context, exercises, effort, meter)?;
+    let build_lock = BuildLock::take(context, meter);
+    let (collections, released) = collect_specimens(context, exercises, effort, meter)?;
     let specimens: Vec<&Specimen> = collections.iter().flat_map(|it| &it.specimens).chain(&released).collect();
-    let (settled, _kept) = compiled(context, turn, &specimens, effort, meter)?;
-    let fates = fates_in(context, &settled, &specimens, effort, meter)?;
+    let (build_result, _kept) = compile_specimens(context, build_lock, &specimens, effort, meter)?;
+    let results = run_specimens(context, &build_result, &specimens, effort, meter)?;
     let judged = |collection: &Collection<'_>| {
-        let mut proven = judge::exercise(collection, &fates);
+        let mut proven = judge::exercise(collection, &results);
         judge::measure_stories(context, &mut proven);
         let contract = Contract::read(&context.root, &collection.chapter.id, &proven.id);
-        proven.problems.extend(stages::problems(collection, &contract, &fates));
+        proven.problems.extend(stages::problems(collection, &contract, &results));
         let its = released.iter().filter(|it| it.guest.exercise == proven.id);
-        proven.problems.extend(its.flat_map(|it| judge::specimen_problems(it, &fates[&it.guest.name])));
-        proven.problems.extend(settled.program.iter().flat_map(|it| tours::problems(context, collection, it)));
-        proven.problems.extend(reached(context, collection, &fates, meter)?);
+        proven.problems.extend(its.flat_map(|it| judge::specimen_problems(it, &results[&it.guest.name])));
+        proven
+            .problems
+            .extend(build_result.program.iter().flat_map(|it| lesson_plays::problems(context, collection, it)));
+        proven.problems.extend(explain_survivors(context, collection, &results, meter)?);
         Ok(proven)
     };
     let mut exercises: Vec<Proven> = collections.iter().map(judged).collect::<Result<_, Failure>>()?;
-    if let Some(program) = &settled.program {
+    if let Some(program) = &build_result.program {
         printed::check(context, &collections, &mut exercises, program, meter)?;
     }
     Ok(Proof { schema: SCHEMA, exercises })
@@ -222,7 +224,7 @@ pub fn prove(
 
 /// The specimens of each exercise, and those of earlier releases if they are wanted. The latter stay outside the
 /// collections: they don't count among the variants that an exercise needs.
-fn collected<'c>(
+fn collect_specimens<'c>(
     context: &'c Context,
     exercises: &[(&'c Chapter, &'c Exercise)],
     effort: Effort,
@@ -238,23 +240,23 @@ fn collected<'c>(
 ///
 /// # Errors
 /// If a write fails.
-pub fn invite_all(context: &Context, turn: &Turn) -> Result<guest::Invitation, Failure> {
+pub fn env_with_all_specimens(context: &Context, build_lock: &BuildLock) -> Result<guest::BuildEnv, Failure> {
     let collect = |(chapter, exercise)| specimen::collect(context, chapter, exercise);
     let collections: Vec<Collection<'_>> = wanted(context, &[])?.into_iter().map(collect).collect::<Result<_, _>>()?;
     let specimens: Vec<&Specimen> = collections.iter().flat_map(|it| &it.specimens).collect();
-    guest::list(context, turn, "lint", &together::guests(context, &specimens, &BTreeSet::new())?)
+    guest::list(context, build_lock, "lint", &together::guests(context, &specimens, &BTreeSet::new())?)
 }
 
 /// For each mutant that survives, whether its check runs the changed code.
-fn reached(
+fn explain_survivors(
     context: &Context,
     collection: &Collection<'_>,
-    known: &BTreeMap<String, Fate>,
+    known: &BTreeMap<String, SpecimenResult>,
     meter: &Meter,
 ) -> Result<Vec<String>, Failure> {
     let mut findings = Vec::new();
     for mutant in collection.specimens.iter().filter(|specimen| reach::survives(specimen, known) == Some(true)) {
-        let turn = Turn::take(context, meter);
+        let build_lock = BuildLock::take(context, meter);
         let probes = reach::probes(context, mutant, &collection.specimens)?;
         let specimens: Vec<&Specimen> = probes.iter().map(|probe| &probe.specimen).collect();
         let effort = Effort {
@@ -265,107 +267,110 @@ fn reached(
             optimises_nodes: false,
             released: false,
         };
-        let fates = fates(context, turn, &specimens, effort, meter)?;
-        findings.extend(reach::finding(&probes, &fates).map(|found| format!("{}: that check {found}", mutant.title())));
+        let results = compile_and_run(context, build_lock, &specimens, effort, meter)?;
+        findings
+            .extend(reach::finding(&probes, &results).map(|found| format!("{}: that check {found}", mutant.title())));
     }
     Ok(findings)
 }
 
 /// Compiles all specimens into one program. It is there for as long as the [`Programs`] are kept.
-fn compiled(
+fn compile_specimens(
     context: &Context,
-    turn: Turn,
+    build_lock: BuildLock,
     specimens: &[&Specimen],
     effort: Effort,
     meter: &Meter,
-) -> Result<(Settled, Programs), Failure> {
-    meter.stage(&format!("compiling {} solutions, stubs, mutants and variants", specimens.len()));
+) -> Result<(BuildResult, Programs), Failure> {
+    meter.begin_step(&format!("compiling {} solutions, stubs, mutants and variants", specimens.len()));
     // Hundreds of specimens seldom stay the same, and incremental compilation costs a quarter of its time. The standard
     // library's assertions cost a tenth of all that follows, and no specimen has one of its own. Overflows still panic.
     let options = compile::for_packages(compile::GUESTS, &["incremental=false", "debug-assertions=false"]);
     let programs = Programs::new(context);
-    let mut apart = BTreeSet::new();
-    let settled = loop {
-        let mut guests = together::guests(context, specimens, &apart)?;
+    let mut unmerged = BTreeSet::new();
+    let build_result = loop {
+        let mut guests = together::guests(context, specimens, &unmerged)?;
         guests.iter_mut().for_each(|guest| guest.is_optimised = effort.optimises(context, guest, specimens));
-        let settled = guest::build(context, meter, &turn, "prove", guests, &options)?;
+        let build_result = guest::build(context, meter, &build_lock, "prove", guests, &options)?;
         let is_several = |name: &&String| specimens.iter().all(|specimen| specimen.guest.name != **name);
-        let refused: Vec<String> = settled.refused.keys().filter(is_several).cloned().collect();
+        let refused: Vec<String> = build_result.refused.keys().filter(is_several).cloned().collect();
         if refused.is_empty() {
-            break programs.keep(&turn, settled)?;
+            break programs.keep(&build_lock, build_result)?;
         }
         // One of them does not compile, and each should get its own messages.
-        apart.extend(refused);
+        unmerged.extend(refused);
     };
-    Ok((settled, programs))
+    Ok((build_result, programs))
 }
 
 /// The program, for a command that has no use for it unless every specimen compiles.
-fn program_of_all(settled: &Settled) -> Result<&std::path::Path, Failure> {
-    if let Some((name, messages)) = settled.refused.first_key_value() {
+fn program_of_all(build_result: &BuildResult) -> Result<&std::path::Path, Failure> {
+    if let Some((name, messages)) = build_result.refused.first_key_value() {
         return Err(Failure::new(format!("{name} does not compile:\n\n{messages}")));
     }
-    settled.program.as_deref().ok_or_else(|| Failure::new("There are no specimens. `cargo xtask prove` says why."))
+    build_result.program.as_deref().ok_or_else(|| Failure::new("There are no specimens. `cargo xtask prove` says why."))
 }
 
 /// Compiles all specimens into one program and runs each of them, by name.
-fn fates(
+fn compile_and_run(
     context: &Context,
-    turn: Turn,
+    build_lock: BuildLock,
     specimens: &[&Specimen],
     effort: Effort,
     meter: &Meter,
-) -> Result<BTreeMap<String, Fate>, Failure> {
+) -> Result<BTreeMap<String, SpecimenResult>, Failure> {
     if specimens.is_empty() {
         return Ok(BTreeMap::new());
     }
-    let (settled, _kept) = compiled(context, turn, specimens, effort, meter)?;
-    fates_in(context, &settled, specimens, effort, meter)
+    let (build_result, _kept) = compile_specimens(context, build_lock, specimens, effort, meter)?;
+    run_specimens(context, &build_result, specimens, effort, meter)
 }
 
 /// Runs each specimen in the program that has them all.
-fn fates_in(
+fn run_specimens(
     context: &Context,
-    settled: &Settled,
+    build_result: &BuildResult,
     specimens: &[&Specimen],
     effort: Effort,
     meter: &Meter,
-) -> Result<BTreeMap<String, Fate>, Failure> {
-    let compiled = specimens.iter().filter(|specimen| !settled.refused.contains_key(&specimen.guest.name));
+) -> Result<BTreeMap<String, SpecimenResult>, Failure> {
+    let compiled = specimens.iter().filter(|specimen| !build_result.refused.contains_key(&specimen.guest.name));
     let compiled: Vec<&Specimen> = compiled.copied().collect();
-    let graded = |turns: &[(&Specimen, u64)]| {
+    let graded = |runs: &[(&Specimen, u64)]| {
         let job = |(specimen, seed): &(&Specimen, u64)| {
-            let program = settled.program.as_deref().expect("there is a program as long as something compiles");
-            let witnesses = compiled.iter().filter(|other| other.testifies_against(specimen));
+            let program = build_result.program.as_deref().expect("there is a program as long as something compiles");
+            let witnesses = compiled.iter().filter(|other| other.is_witness_for(specimen));
             let witnesses: Vec<&str> = witnesses.map(|other| other.guest.name.as_str()).collect();
             let job = job(context, specimen, effort.extent(specimen, *seed), &witnesses, program, *seed);
             Some(with_plays(context, specimen, effort.plays, job))
         };
-        grade::run_all(&turns.iter().map(job).collect::<Vec<_>>(), meter)
+        grade::run_all(&runs.iter().map(job).collect::<Vec<_>>(), meter)
     };
-    let mut turns: Vec<_> = compiled.iter().map(|specimen| (*specimen, 1)).collect();
-    meter.stage(&format!("running {} of them", turns.len()));
-    let mut outcomes = graded(&turns)?;
-    let more = turns.iter().zip(&outcomes).filter(|((it, _), outcome)| it.may_fare_otherwise(outcome.as_ref()));
+    let mut runs: Vec<_> = compiled.iter().map(|specimen| (*specimen, 1)).collect();
+    meter.begin_step(&format!("running {} of them", runs.len()));
+    let mut outcomes = graded(&runs)?;
+    let more = runs.iter().zip(&outcomes).filter(|((it, _), outcome)| it.may_depend_on_seed(outcome.as_ref()));
     let more = more.flat_map(|((specimen, _), _)| {
         // Correct code runs with every seed. Only some mutants do, to see how randomness affects them.
-        let is_its_turn =
-            |seed: &u64| specimen.mutant().is_none() || specimen.lot() % effort.one_in == seed % effort.one_in;
-        (2..=effort.seeds).filter(is_its_turn).map(|seed| (*specimen, seed)).collect::<Vec<_>>()
+        let is_sampled =
+            |seed: &u64| specimen.mutant().is_none() || specimen.sampling_key() % effort.one_in == seed % effort.one_in;
+        (2..=effort.seeds).filter(is_sampled).map(|seed| (*specimen, seed)).collect::<Vec<_>>()
     });
     let more: Vec<_> = more.collect();
-    meter.stage(&format!("running {} with other seeds", more.len()));
+    meter.begin_step(&format!("running {} with other seeds", more.len()));
     outcomes.extend(graded(&more)?);
-    turns.extend(more);
-    let refused = settled.refused.iter().map(|(name, messages)| (name.clone(), Fate::Refused(messages.clone())));
-    let mut fates: BTreeMap<String, Fate> = refused.collect();
-    for ((specimen, seed), outcome) in turns.into_iter().zip(outcomes) {
-        let fate = fates.entry(specimen.guest.name.clone()).or_insert_with(|| Fate::Graded(Vec::new()));
-        if let Fate::Graded(outcomes) = fate {
+    runs.extend(more);
+    let refused =
+        build_result.refused.iter().map(|(name, messages)| (name.clone(), SpecimenResult::Refused(messages.clone())));
+    let mut results: BTreeMap<String, SpecimenResult> = refused.collect();
+    for ((specimen, seed), outcome) in runs.into_iter().zip(outcomes) {
+        let specimen_result =
+            results.entry(specimen.guest.name.clone()).or_insert_with(|| SpecimenResult::Graded(Vec::new()));
+        if let SpecimenResult::Graded(outcomes) = specimen_result {
             outcomes.extend(outcome.map(|outcome| (seed, outcome)));
         }
     }
-    Ok(fates)
+    Ok(results)
 }
 
 /// The job for a specimen.
@@ -403,7 +408,7 @@ fn job(
             .collect(),
         budget: context.course.budget,
         time: None,
-        apart: false,
+        uses_workers: false,
     }
 }
 

@@ -64,14 +64,17 @@ pub fn notes(compiler: &str, source: &str) -> Vec<String> {
             found.entry(mistake).or_default().extend(location.or(message.locations.first()));
         }
     }
-    found.iter().map(|(mistake, locations)| format!("{}{}", place(locations, &lines), mistake.note())).collect()
+    found
+        .iter()
+        .map(|(mistake, locations)| format!("{}{}", location_prefix(locations, &lines), mistake.note()))
+        .collect()
 }
 
 /// The beginning of a note. A bare line number means the exercise's own file.
-fn place(locations: &[Location<'_>], source: &[&str]) -> String {
+fn location_prefix(locations: &[Location<'_>], source: &[&str]) -> String {
     let own: BTreeSet<usize> = locations.iter().filter(|it| it.is_in(source)).map(|it| it.line).collect();
     match locations.first() {
-        _ if !own.is_empty() => format!("{}: ", scan::place(&own)),
+        _ if !own.is_empty() => format!("{}: ", scan::line_list(&own)),
         Some(first) => format!("{}, line {}: ", first.file_name(), first.line),
         None => String::new(),
     }

@@ -27,7 +27,7 @@ const SEEDED_SELECT: &str = "tokio_unstable";
 
 /// The result of a finished build.
 #[derive(Debug, Default)]
-pub struct Settled {
+pub struct BuildResult {
     /// The program; none if no unit was left.
     pub program: Option<PathBuf>,
     /// Units that do not compile, with rustc's messages.
@@ -235,7 +235,7 @@ fn read_log(meter: &Meter, pipe: Option<impl Read>) -> String {
             meter.detail(format!("compiling {name}"));
         }
         if line.contains("waiting for file lock") {
-            meter.stage("waiting for another cargo (an editor's, perhaps) to finish");
+            meter.begin_step("waiting for another cargo (an editor's, perhaps) to finish");
         }
         log.push_str(&line);
         log.push('\n');
@@ -263,7 +263,7 @@ impl Output {
     }
 
     /// What went wrong, for a person: rustc's errors, or cargo's own words if there are none.
-    pub fn story(&self) -> String {
+    pub fn error_text(&self) -> String {
         let errors: String = self.errors().map(Diagnostic::rendered).collect();
         if errors.is_empty() { self.log.trim_end().to_owned() } else { errors.trim_end().to_owned() }
     }
@@ -273,27 +273,27 @@ impl Output {
 ///
 /// # Errors
 /// If an error belongs to no unit: then the checkout is broken, not a learner's work.
-pub fn settle(
+pub fn build_what_compiles(
     root: &Path,
     mut units: Vec<Unit>,
     mut attempt: impl FnMut(&[Unit]) -> Result<Output, Failure>,
-) -> Result<Settled, Failure> {
-    let mut settled = Settled::default();
+) -> Result<BuildResult, Failure> {
+    let mut build_result = BuildResult::default();
     while !units.is_empty() {
         let output = attempt(&units)?;
-        settled.warnings = warnings(root, &units, &output);
+        build_result.warnings = warnings(root, &units, &output);
         if output.success {
-            settled.program = Some(output.program.ok_or_else(|| broken("cargo named no program", &output.log))?);
-            return Ok(settled);
+            build_result.program = Some(output.program.ok_or_else(|| broken("cargo named no program", &output.log))?);
+            return Ok(build_result);
         }
         let mut refused = blame(root, &units, &output);
         if refused.is_empty() {
             refused = one_by_one(&units, &output, &mut attempt)?;
         }
         units.retain(|unit| !refused.contains_key(&unit.name));
-        settled.refused.extend(refused);
+        build_result.refused.extend(refused);
     }
-    Ok(settled)
+    Ok(build_result)
 }
 
 fn warnings(root: &Path, units: &[Unit], output: &Output) -> BTreeMap<String, Vec<String>> {
@@ -329,26 +329,26 @@ fn one_by_one(
     const NOBODYS: &str = "The course does not compile, and none of the errors is in your files";
     let mut refused = BTreeMap::new();
     if together.errors().next().is_none() {
-        return Err(broken("cargo could not build the course", &together.story()));
+        return Err(broken("cargo could not build the course", &together.error_text()));
     }
     if let [_] = units {
-        return Err(broken(NOBODYS, &together.story()));
+        return Err(broken(NOBODYS, &together.error_text()));
     }
     for unit in units {
         let alone = attempt(std::slice::from_ref(unit))?;
         if !alone.success {
-            refused.insert(unit.name.clone(), alone.story());
+            refused.insert(unit.name.clone(), alone.error_text());
         }
     }
     if refused.is_empty() || refused.len() == units.len() {
-        return Err(broken(NOBODYS, &together.story()));
+        return Err(broken(NOBODYS, &together.error_text()));
     }
     Ok(refused)
 }
 
-fn broken(what: &str, story: &str) -> Failure {
+fn broken(what: &str, details: &str) -> Failure {
     Failure::new(format!(
-        "{what}.\n\n{story}\n\n\
+        "{what}.\n\n{details}\n\n\
          `git status` shows what was changed, `git checkout PATH` brings a file of the course back. If nothing was \
          changed, the lines above name what is missing here: a tool, disk space, the network."
     ))
@@ -377,27 +377,29 @@ mod tests {
     fn units_that_do_not_compile_are_left_out_until_the_rest_does() {
         let error = recorded("error", "E0308: mismatch\n", vec![span("exercises/ch01/src/flaky_rpc.rs", "x", true)]);
         let mut seen = Vec::new();
-        let settled = settle(Path::new("/course"), units(), |units| {
+        let build_result = build_what_compiles(Path::new("/course"), units(), |units| {
             seen.push(units.len());
             Ok(if units.len() == 2 { failing(std::slice::from_ref(&error)) } else { succeeding() })
         })
         .expect("the rest compiles");
         assert_eq!(seen, [2, 1]);
-        assert_eq!(settled.refused["flaky_rpc"], "E0308: mismatch\n");
-        assert!(settled.program.is_some());
+        assert_eq!(build_result.refused["flaky_rpc"], "E0308: mismatch\n");
+        assert!(build_result.program.is_some());
     }
 
     #[test]
     fn a_course_that_does_not_compile_by_itself_is_no_learners_fault() {
         let error = recorded("error", "E0433: harness\n", vec![span("harness/src/lib.rs", "x", true)]);
-        let failure = settle(Path::new("/course"), units(), |_| Ok(failing(std::slice::from_ref(&error))));
+        let failure = build_what_compiles(Path::new("/course"), units(), |_| Ok(failing(std::slice::from_ref(&error))));
         assert!(failure.expect_err("nobody is to blame").to_string().contains("E0433: harness"));
     }
 
     #[test]
     fn a_cargo_that_fails_before_rustc_is_quoted() {
         let log = "error: failed to download from `https://…`".to_owned();
-        let failure = settle(Path::new("/course"), units(), |_| Ok(Output { log: log.clone(), ..Output::default() }));
+        let failure = build_what_compiles(Path::new("/course"), units(), |_| {
+            Ok(Output { log: log.clone(), ..Output::default() })
+        });
         let told = failure.expect_err("nothing was built").to_string();
         assert!(told.starts_with("cargo could not build the course") && told.contains("failed to download"), "{told}");
     }
@@ -405,12 +407,12 @@ mod tests {
     #[test]
     fn an_error_without_a_place_is_traced_by_compiling_one_by_one() {
         let error = recorded("error", "linking failed\n", vec![span("<stdin>", "x", true)]);
-        let settled = settle(Path::new("/course"), units(), |units| {
+        let build_result = build_what_compiles(Path::new("/course"), units(), |units| {
             let guilty = units.iter().any(|unit| unit.name == "thin_pipe");
             Ok(if guilty { failing(std::slice::from_ref(&error)) } else { succeeding() })
         })
         .expect("one of them compiles");
-        assert_eq!(settled.refused.keys().collect::<Vec<_>>(), ["thin_pipe"]);
+        assert_eq!(build_result.refused.keys().collect::<Vec<_>>(), ["thin_pipe"]);
     }
 
     #[test]

@@ -6,7 +6,8 @@
 //!
 //! - cargo knows the graded code by its text: [`TEXT_ENV`] carries a fingerprint, and the crates that compile this code
 //!   name that variable, so a new value recompiles them;
-//! - the grading code, which is far larger and seldom changes, gets a new date if it came with an old one: [`renew`].
+//! - the grading code, which is far larger and seldom changes, gets a new date if it came with an old one:
+//!   [`touch_changed_files`].
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, Metadata};
@@ -32,13 +33,13 @@ const COMMAND: [&str; 3] = ["xtask/src/", "harness/engine/report/src/", "harness
 
 /// A file that arrived more than this long after it was written was not written here. Editors write, and then set
 /// permissions.
-const ON_ITS_WAY_NS: u64 = 1_000_000_000;
+const MAX_ARRIVAL_DELAY_NS: u64 = 1_000_000_000;
 
 /// How long after a scan a build may still have been running.
 const LONGEST_BUILD: Duration = Duration::from_secs(3600);
 
 /// A fingerprint of all files in these folders or of these names, and of `more`.
-pub fn text(places: impl IntoIterator<Item = PathBuf>, more: &str) -> String {
+pub fn fingerprint(places: impl IntoIterator<Item = PathBuf>, more: &str) -> String {
     let mut found = Vec::new();
     for place in places {
         if place.is_dir() { collect(&place, &[], &mut found) } else { found.push(place) }
@@ -70,23 +71,23 @@ fn is_aside(name: &str) -> bool {
 /// earlier date. Returns whether any of them is a source of this program, so that it has to be rebuilt.
 ///
 /// Where dates can't be set or recorded, cargo decides alone.
-pub fn renew(context: &Context) -> bool {
-    renew_in(&context.root, &context.scratch().join("dates")) && checkout::is_where_built(&context.root)
+pub fn touch_changed_files(context: &Context) -> bool {
+    touch_changed_files_in(&context.root, &context.scratch().join("dates")) && checkout::is_where_built(&context.root)
 }
 
 /// Returns whether a source of this command got a new date. `record` is the file that is kept from one scan to the
 /// next.
-fn renew_in(root: &Path, record: &Path) -> bool {
+fn touch_changed_files_in(root: &Path, record: &Path) -> bool {
     let before = Dates::load(record);
     let now = SystemTime::now();
     // Later than whatever was built, even if the clock has been set back since.
-    let (looked, date) = match &before {
-        Some(before) if before.looked > now => (before.looked, before.looked + LONGEST_BUILD),
+    let (scanned_at, date) = match &before {
+        Some(before) if before.scanned_at > now => (before.scanned_at, before.scanned_at + LONGEST_BUILD),
         _ => (now, now),
     };
     let mut found = Vec::new();
     COURSE.iter().for_each(|folder| collect(&root.join(folder), &GRADED, &mut found));
-    let mut dates = Dates { looked, files: BTreeMap::new() };
+    let mut dates = Dates { scanned_at, files: BTreeMap::new() };
     let mut own = false;
     for path in found {
         let name = checkout::relative(root, &path);
@@ -97,8 +98,10 @@ fn renew_in(root: &Path, record: &Path) -> bool {
             None => Seen { stamp, text: progress::digest(root, std::slice::from_ref(&path), "") },
         };
         // Without a record this command has built nothing yet, so the current files are the ones that will be built.
-        let looked = before.as_ref().map(|before| before.looked);
-        if known.map(|known| &known.text) != Some(&seen.text) && looked.is_some_and(|looked| stamp.is_missed(looked)) {
+        let scanned_at = before.as_ref().map(|before| before.scanned_at);
+        if known.map(|known| &known.text) != Some(&seen.text)
+            && scanned_at.is_some_and(|scanned_at| stamp.is_missed(scanned_at))
+        {
             seen.stamp = set_date(&path, date).unwrap_or(stamp);
             own |= COMMAND.iter().any(|folder| name.starts_with(folder));
         }
@@ -121,30 +124,30 @@ fn set_date(path: &Path, date: SystemTime) -> io::Result<Stamp> {
 struct Stamp {
     written: u64,
     /// When the file arrived at its path; the same as `written` where the system doesn't tell.
-    came: u64,
+    arrived: u64,
     bytes: u64,
 }
 
 impl Stamp {
     fn of(metadata: &Metadata) -> io::Result<Stamp> {
         let written = nanos(metadata.modified()?);
-        Ok(Stamp { written, came: came(metadata).unwrap_or(written), bytes: metadata.len() })
+        Ok(Stamp { written, arrived: arrived(metadata).unwrap_or(written), bytes: metadata.len() })
     }
 
-    /// Whether cargo may mistake a file that is new since `looked` for one that it knows.
-    fn is_missed(self, looked: SystemTime) -> bool {
-        self.written <= nanos(looked) || self.written + ON_ITS_WAY_NS < self.came
+    /// Whether cargo may mistake a file that is new since `scanned_at` for one that it knows.
+    fn is_missed(self, scanned_at: SystemTime) -> bool {
+        self.written <= nanos(scanned_at) || self.written + MAX_ARRIVAL_DELAY_NS < self.arrived
     }
 }
 
 #[cfg(unix)]
-fn came(metadata: &Metadata) -> Option<u64> {
+fn arrived(metadata: &Metadata) -> Option<u64> {
     use std::os::unix::fs::MetadataExt;
     u64::try_from(metadata.ctime() * 1_000_000_000 + metadata.ctime_nsec()).ok()
 }
 
 #[cfg(not(unix))]
-fn came(_metadata: &Metadata) -> Option<u64> {
+fn arrived(_metadata: &Metadata) -> Option<u64> {
     None
 }
 
@@ -156,7 +159,7 @@ fn nanos(time: SystemTime) -> u64 {
 
 /// The files as they were at the last scan.
 struct Dates {
-    looked: SystemTime,
+    scanned_at: SystemTime,
     files: BTreeMap<String, Seen>,
 }
 
@@ -170,21 +173,24 @@ impl Dates {
     /// A line with the time of the scan, then one line per file.
     fn to_text(&self) -> String {
         let line = |(name, Seen { stamp, text }): (&String, &Seen)| {
-            format!("{} {} {} {text} {name}\n", stamp.written, stamp.came, stamp.bytes)
+            format!("{} {} {} {text} {name}\n", stamp.written, stamp.arrived, stamp.bytes)
         };
-        format!("{}\n{}", nanos(self.looked), self.files.iter().map(line).collect::<String>())
+        format!("{}\n{}", nanos(self.scanned_at), self.files.iter().map(line).collect::<String>())
     }
 
     fn load(path: &Path) -> Option<Dates> {
         let text = fs::read_to_string(path).ok()?;
         let mut lines = text.lines();
-        let looked = SystemTime::UNIX_EPOCH + Duration::from_nanos(lines.next()?.parse().ok()?);
+        let scanned_at = SystemTime::UNIX_EPOCH + Duration::from_nanos(lines.next()?.parse().ok()?);
         let file = |line: &str| {
-            let [written, came, bytes, text, name] = line.splitn(5, ' ').collect::<Vec<_>>()[..] else { return None };
-            let stamp = Stamp { written: written.parse().ok()?, came: came.parse().ok()?, bytes: bytes.parse().ok()? };
+            let [written, arrived, bytes, text, name] = line.splitn(5, ' ').collect::<Vec<_>>()[..] else {
+                return None;
+            };
+            let stamp =
+                Stamp { written: written.parse().ok()?, arrived: arrived.parse().ok()?, bytes: bytes.parse().ok()? };
             Some((name.to_owned(), Seen { stamp, text: text.to_owned() }))
         };
-        Some(Dates { looked, files: lines.map(file).collect::<Option<_>>()? })
+        Some(Dates { scanned_at, files: lines.map(file).collect::<Option<_>>()? })
     }
 }
 
@@ -202,26 +208,26 @@ mod tests {
     #[test]
     fn what_came_with_an_earlier_date_gets_a_new_one_and_nothing_else_does() {
         let scratch = Scratch::new("renew");
-        let renew = || renew_in(&scratch.0, &scratch.0.join("dates"));
+        let touch = || touch_changed_files_in(&scratch.0, &scratch.0.join("dates"));
         let names = ["harness/old.rs", "harness/deep/replaced.rs", "xtask/edited.rs"];
         let paths = names.map(|name| scratch.0.join(name));
         for (name, path) in names.iter().zip(&paths) {
             scratch.write(name, "one");
             set_date(path, LONG_AGO).unwrap();
         }
-        assert!(!renew());
+        assert!(!touch());
         assert_eq!(date(&paths[1]), LONG_AGO, "nothing was built before the first look");
         let built = SystemTime::now();
         scratch.write(names[1], "two");
         set_date(&paths[1], LONG_AGO + Duration::from_secs(7)).unwrap();
         scratch.write(names[2], "two");
         let edited = date(&paths[2]);
-        assert!(!renew(), "the command was edited, which cargo has seen");
+        assert!(!touch(), "the command was edited, which cargo has seen");
         assert_eq!((date(&paths[0]), date(&paths[2])), (LONG_AGO, edited));
         let renewed = date(&paths[1]);
         assert!(renewed >= built);
         set_date(&paths[0], LONG_AGO + Duration::from_secs(7)).unwrap();
-        renew();
+        touch();
         assert_eq!(date(&paths[1]), renewed, "once is enough");
         assert!(date(&paths[0]) < built, "another date alone is no other text");
     }
@@ -231,19 +237,19 @@ mod tests {
         let scratch = Scratch::new("clock-set-back");
         let record = scratch.0.join("dates");
         scratch.write("harness/edited.rs", "one");
-        renew_in(&scratch.0, &record);
+        touch_changed_files_in(&scratch.0, &record);
         let mut dates = Dates::load(&record).unwrap();
-        dates.looked += Duration::from_secs(86_400);
+        dates.scanned_at += Duration::from_secs(86_400);
         fs::write(&record, dates.to_text()).unwrap();
         scratch.write("harness/edited.rs", "two");
-        renew_in(&scratch.0, &record);
-        assert!(date(&scratch.0.join("harness/edited.rs")) > dates.looked);
+        touch_changed_files_in(&scratch.0, &record);
+        assert!(date(&scratch.0.join("harness/edited.rs")) > dates.scanned_at);
     }
 
     #[test]
     fn the_fingerprint_is_of_names_and_texts_and_not_of_dates() {
         let scratch = Scratch::new("text");
-        let now = || text([scratch.0.join("src"), scratch.0.join("missing")], "");
+        let now = || fingerprint([scratch.0.join("src"), scratch.0.join("missing")], "");
         scratch.write("src/a.rs", "one");
         let one = now();
         scratch.write("src/a.rs", "two");

@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use crate::build::compile::{self, Settled};
+use crate::build::compile::{self, BuildResult};
 use crate::build::fresh;
-use crate::build::programs::Turn;
+use crate::build::programs::BuildLock;
 use crate::course::source::{Source, Unit};
 use crate::course::{Chapter, Exercise};
 use crate::system::files::{cannot_write, write_if_changed};
@@ -63,11 +63,11 @@ pub struct OwnLog {
 pub fn build(
     context: &Context,
     meter: &Meter,
-    _turn: &Turn,
+    _build_lock: &BuildLock,
     list: &str,
     guests: Vec<Guest>,
     options: &[String],
-) -> Result<Settled, Failure> {
+) -> Result<BuildResult, Failure> {
     build_program(context, meter, Program::Grader, list, guests, options)
 }
 
@@ -78,10 +78,10 @@ pub fn build(
 pub fn build_cluster(
     context: &Context,
     meter: &Meter,
-    _turn: &Turn,
+    _build_lock: &BuildLock,
     guest: Guest,
     options: &[String],
-) -> Result<Settled, Failure> {
+) -> Result<BuildResult, Failure> {
     build_program(context, meter, Program::Cluster, "cluster", vec![guest], options)
 }
 
@@ -89,7 +89,12 @@ pub fn build_cluster(
 ///
 /// # Errors
 /// If the list can't be written, or the course itself does not compile.
-pub fn build_tests(context: &Context, meter: &Meter, _turn: &Turn, guests: Vec<Guest>) -> Result<Settled, Failure> {
+pub fn build_tests(
+    context: &Context,
+    meter: &Meter,
+    _build_lock: &BuildLock,
+    guests: Vec<Guest>,
+) -> Result<BuildResult, Failure> {
     let options = compile::for_packages(compile::GUESTS, &["incremental=false"]);
     build_program(context, meter, Program::Tests, "tests", guests, &options)
 }
@@ -110,7 +115,7 @@ fn build_program(
     list: &str,
     guests: Vec<Guest>,
     options: &[String],
-) -> Result<Settled, Failure> {
+) -> Result<BuildResult, Failure> {
     let path = context.scratch().join(format!("{list}.guests"));
     let unit = |guest: &Guest| Unit {
         name: guest.name.clone(),
@@ -118,18 +123,18 @@ fn build_program(
         folder: guest.file.with_extension(""),
     };
     let units = guests.iter().map(unit).collect();
-    compile::settle(&context.root, units, |units| {
-        let is_invited = |guest: &&Guest| units.iter().any(|unit| unit.name == guest.name);
-        let invited: Vec<&Guest> = guests.iter().filter(is_invited).collect();
-        let env = invite(&path, &invited, program)?;
+    compile::build_what_compiles(&context.root, units, |units| {
+        let is_included = |guest: &&Guest| units.iter().any(|unit| unit.name == guest.name);
+        let included: Vec<&Guest> = guests.iter().filter(is_included).collect();
+        let env = write_list(&path, &included, program)?;
         let world = |chapter: &str, exercise: &str| [chapter.to_owned(), format!("{chapter}/{exercise}")];
-        let logs = invited.iter().filter(|guest| guest.log.is_some()).flat_map(|_| world("ch07", "raft_snapshot"));
-        let worlds = invited.iter().flat_map(|guest| world(&guest.chapter, &guest.exercise));
+        let logs = included.iter().filter(|guest| guest.log.is_some()).flat_map(|_| world("ch07", "raft_snapshot"));
+        let worlds = included.iter().flat_map(|guest| world(&guest.chapter, &guest.exercise));
         let mut worlds: BTreeSet<String> = worlds.chain(logs).collect();
         if program != Program::Cluster && std::env::var_os(WHOLE_CHAPTERS_ENV).is_some() {
-            worlds.extend(neighbours(&context.course.chapters, &worlds));
+            worlds.extend(sibling_features(&context.course.chapters, &worlds));
         }
-        worlds.extend(whole(&context.course.chapters, &worlds));
+        worlds.extend(default_features(&context.course.chapters, &worlds));
         worlds.extend((program == Program::Cluster).then(|| "real".to_owned()));
         let (name, what): (_, &[&str]) = match program {
             Program::Grader => ("guest", &["build", "--bin", "guest"]),
@@ -139,39 +144,39 @@ fn build_program(
         let worlds = Vec::from_iter(worlds).join(",");
         let args: Vec<String> =
             what.iter().chain(&["-p", "guest", "--features", &worlds]).map(ToString::to_string).collect();
-        let odd = invited.iter().any(|guest| guest.is_optimised).then_some(compile::GUESTS[1]);
+        let odd = included.iter().any(|guest| guest.is_optimised).then_some(compile::GUESTS[1]);
         let args = [&args[..], options, &compile::for_packages(odd, &["opt-level=2", "codegen-units=4"])].concat();
         compile::cargo(context, meter, name, &args, &env)
     })
 }
 
 /// The environment in which cargo compiles the guests of a list.
-pub type Invitation = [(&'static str, OsString); 2];
+pub type BuildEnv = [(&'static str, OsString); 2];
 
 /// Writes a list of guests for a cargo command of the caller's own, which has to ask for their chapters' features.
 ///
 /// # Errors
 /// If the list can't be written.
-pub fn list(context: &Context, _turn: &Turn, list: &str, guests: &[Guest]) -> Result<Invitation, Failure> {
-    invite(&context.scratch().join(format!("{list}.guests")), &Vec::from_iter(guests), Program::Grader)
+pub fn list(context: &Context, _build_lock: &BuildLock, list: &str, guests: &[Guest]) -> Result<BuildEnv, Failure> {
+    write_list(&context.scratch().join(format!("{list}.guests")), &Vec::from_iter(guests), Program::Grader)
 }
 
-fn invite(list: &Path, guests: &[&Guest], program: Program) -> Result<Invitation, Failure> {
+fn write_list(list: &Path, guests: &[&Guest], program: Program) -> Result<BuildEnv, Failure> {
     let lines = lines(guests, program);
     write_if_changed(list, &lines).map_err(|error| cannot_write(list, &error))?;
     let logs = guests.iter().filter_map(|guest| guest.log.as_ref()).map(|log| log.file.clone());
     let files = guests.iter().flat_map(|guest| [guest.file.clone(), guest.file.with_extension("")]).chain(logs);
-    Ok([(LIST_ENV, list.into()), (fresh::TEXT_ENV, fresh::text(files, &lines).into())])
+    Ok([(LIST_ENV, list.into()), (fresh::TEXT_ENV, fresh::fingerprint(files, &lines).into())])
 }
 
 /// All worlds of the chapters that are wanted.
-fn neighbours(chapters: &[Chapter], worlds: &BTreeSet<String>) -> Vec<String> {
+fn sibling_features(chapters: &[Chapter], worlds: &BTreeSet<String>) -> Vec<String> {
     let wanted = chapters.iter().filter(|chapter| worlds.contains(&chapter.id));
     wanted.flat_map(|chapter| chapter.exercises.iter().map(move |it| format!("{}/{}", chapter.id, it.id))).collect()
 }
 
 /// The features of chapters whose worlds are all wanted: other commands have compiled them under that name.
-fn whole(chapters: &[Chapter], worlds: &BTreeSet<String>) -> Vec<String> {
+fn default_features(chapters: &[Chapter], worlds: &BTreeSet<String>) -> Vec<String> {
     let is_wanted =
         |chapter: &Chapter, exercise: &Exercise| worlds.contains(&format!("{}/{}", chapter.id, exercise.id));
     let is_whole = |chapter: &&Chapter| {
@@ -231,9 +236,9 @@ mod tests {
     fn with_its_neighbours_a_world_makes_its_own_chapter_whole_and_no_other() {
         let chapters = Context::load().unwrap().course.chapters;
         let mut worlds = BTreeSet::from(["ch07", "ch07/raft"].map(String::from));
-        assert_eq!(whole(&chapters, &worlds), [""; 0]);
-        worlds.extend(neighbours(&chapters, &worlds));
-        assert_eq!(whole(&chapters, &worlds), ["ch07/default"]);
+        assert_eq!(default_features(&chapters, &worlds), [""; 0]);
+        worlds.extend(sibling_features(&chapters, &worlds));
+        assert_eq!(default_features(&chapters, &worlds), ["ch07/default"]);
     }
 
     #[test]

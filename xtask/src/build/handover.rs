@@ -6,7 +6,7 @@
 use std::process::{Command, ExitCode};
 
 use crate::build::compile;
-use crate::build::programs::Turn;
+use crate::build::programs::BuildLock;
 use crate::cli::PassedOn;
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
@@ -35,21 +35,21 @@ pub const PLAY: Tool = Tool { name: "play", what: "the server of `play`" };
 /// If it does not compile, or can't be started.
 pub fn run(context: &Context, tool: Tool, args: &PassedOn) -> Result<ExitCode, Failure> {
     let meter = Meter::new();
-    let turn = Turn::take(context, &meter);
-    meter.stage(&format!("compiling {}", tool.what));
+    let build_lock = BuildLock::take(context, &meter);
+    meter.begin_step(&format!("compiling {}", tool.what));
     let build = ["build", "-p", tool.name, "--bin", tool.name].map(str::to_owned);
     let output = compile::cargo(context, &meter, tool.name, &build, &[])?;
     meter.clear();
     // The program takes its own turns at compiling.
-    drop(turn);
+    drop(build_lock);
     match output.program.as_deref().filter(|_| output.success) {
-        Some(program) => become_it(Command::new(program).args(&args.args)),
+        Some(program) => exec(Command::new(program).args(&args.args)),
         None => Err(Failure::new(format!(
             "Compiling {} failed.\n\n{}\n\n\
              `git status` shows what was changed in the course. If nothing was, the lines above name what is missing here: \
              a tool, disk space, the network.",
             tool.what,
-            output.story()
+            output.error_text()
         ))),
     }
 }
@@ -60,7 +60,7 @@ pub fn run(context: &Context, tool: Tool, args: &PassedOn) -> Result<ExitCode, F
 /// # Errors
 /// If it can't be started.
 #[cfg(unix)]
-pub fn become_it(command: &mut Command) -> Result<ExitCode, Failure> {
+pub fn exec(command: &mut Command) -> Result<ExitCode, Failure> {
     let error = std::os::unix::process::CommandExt::exec(command);
     Err(cannot_start(command, &error))
 }
@@ -70,7 +70,7 @@ pub fn become_it(command: &mut Command) -> Result<ExitCode, Failure> {
 /// # Errors
 /// If it can't be started.
 #[cfg(not(unix))]
-pub fn become_it(command: &mut Command) -> Result<ExitCode, Failure> {
+pub fn exec(command: &mut Command) -> Result<ExitCode, Failure> {
     let status = command.status().map_err(|error| cannot_start(command, &error))?;
     Ok(ExitCode::from(status.code().and_then(|code| u8::try_from(code).ok()).unwrap_or(1)))
 }

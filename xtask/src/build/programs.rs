@@ -2,35 +2,35 @@
 //!
 //! Two commands in one checkout have one build folder. What they compile has the same names there: the list of guests,
 //! the program made of them, the program of a chapter. So they take turns at compiling, and each moves its programs
-//! away before the next begins. Running needs no turn.
+//! away before the next begins. Running needs no lock.
 
 use std::cell::OnceCell;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::build::compile::Settled;
+use crate::build::compile::BuildResult;
 use crate::system::files;
 use crate::system::lock::Lock;
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
 
-/// The time in which this command alone compiles.
+/// While this value lives, no other command compiles.
 #[derive(Debug)]
-pub struct Turn {
+pub struct BuildLock {
     _lock: Lock,
 }
 
-impl Turn {
-    /// Waits for the turn, and says so.
-    pub fn take(context: &Context, meter: &Meter) -> Turn {
-        let busy = || meter.stage("waiting for another `cargo xtask` that is compiling");
-        Turn { _lock: Lock::take(&Turn::path(context), busy) }
+impl BuildLock {
+    /// Waits for the lock, and says so.
+    pub fn take(context: &Context, meter: &Meter) -> BuildLock {
+        let busy = || meter.begin_step("waiting for another `cargo xtask` that is compiling");
+        BuildLock { _lock: Lock::take(&BuildLock::path(context), busy) }
     }
 
     /// Whether a command is compiling in this checkout.
     pub fn is_taken(context: &Context) -> bool {
-        Lock::is_held(&Turn::path(context))
+        Lock::is_held(&BuildLock::path(context))
     }
 
     fn path(context: &Context) -> PathBuf {
@@ -60,12 +60,12 @@ impl Programs {
         Programs { above: context.scratch().join("runs"), own: OnceCell::new() }
     }
 
-    /// Moves the program away from where the next build would overwrite it. The turn must last until here.
+    /// Moves the program away from where the next build would overwrite it. The lock must be held until here.
     ///
     /// # Errors
     /// If the build folder can't be written.
-    pub fn keep(&self, _turn: &Turn, settled: Settled) -> Result<Settled, Failure> {
-        let Some(built) = &settled.program else { return Ok(settled) };
+    pub fn keep(&self, _build_lock: &BuildLock, build_result: BuildResult) -> Result<BuildResult, Failure> {
+        let Some(built) = &build_result.program else { return Ok(build_result) };
         let own = match self.own.get() {
             Some(own) => own,
             None => {
@@ -75,7 +75,7 @@ impl Programs {
         };
         let kept = own.folder.join(built.file_name().unwrap_or_default());
         copy(built, &kept).map_err(|error| files::cannot_write(&kept, &error))?;
-        Ok(Settled { program: Some(kept), ..settled })
+        Ok(BuildResult { program: Some(kept), ..build_result })
     }
 }
 
@@ -109,7 +109,7 @@ impl Own {
 fn remove_old(above: &Path) {
     for run in fs::read_dir(above).into_iter().flatten().flatten().map(|entry| entry.path()) {
         if let Some(lock) = Lock::try_take(&run.join(LOCK)) {
-            // Some systems can't remove an open file. No other command looks here, because compiling needs the turn.
+            // Some systems can't remove an open file. No other command looks here, because compiling needs the build lock.
             drop(lock);
             let _ = fs::remove_dir_all(&run);
         }

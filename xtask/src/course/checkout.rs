@@ -59,16 +59,16 @@ pub fn relative(root: &Path, path: &Path) -> String {
 }
 
 /// `path` as one word of a command that is typed in the current folder.
-pub fn typed(path: &Path) -> String {
-    env::current_dir().map_or_else(|_| path.display().to_string(), |here| typed_in(&here, path))
+pub fn shell_path(path: &Path) -> String {
+    env::current_dir().map_or_else(|_| path.display().to_string(), |here| shell_path_from(&here, path))
 }
 
 /// The sentence that says how to restore a file or folder of the course, from the current folder.
-pub fn way_back(path: &Path) -> String {
-    format!("`git checkout {}` brings it back.", typed(path))
+pub fn restore_advice(path: &Path) -> String {
+    format!("`git checkout {}` brings it back.", shell_path(path))
 }
 
-fn typed_in(here: &Path, path: &Path) -> String {
+fn shell_path_from(here: &Path, path: &Path) -> String {
     let up = |(steps, above): (usize, &Path)| {
         Some(std::iter::repeat_n(Path::new(".."), steps).collect::<PathBuf>().join(path.strip_prefix(above).ok()?))
     };
@@ -108,10 +108,10 @@ mod tests {
     #[cfg(unix)]
     #[test]
     fn a_path_in_a_command_leads_from_where_one_stands() {
-        let typed = |here: &str| typed_in(Path::new(here), Path::new("/my course/exercises/a.rs"));
-        assert_eq!(typed("/my course"), "exercises/a.rs");
-        assert_eq!(typed("/my course/lessons/src"), "../../exercises/a.rs");
-        assert_eq!(typed("/other"), "\"../my course/exercises/a.rs\"");
+        let word = |here: &str| shell_path_from(Path::new(here), Path::new("/my course/exercises/a.rs"));
+        assert_eq!(word("/my course"), "exercises/a.rs");
+        assert_eq!(word("/my course/lessons/src"), "../../exercises/a.rs");
+        assert_eq!(word("/other"), "\"../my course/exercises/a.rs\"");
     }
 
     #[test]

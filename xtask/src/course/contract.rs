@@ -17,7 +17,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::course::{Staged, room};
+use crate::course::{Staged, exercise_dir};
 
 /// The heading of the fine print.
 pub const FINE_PRINT: &str = "Fine print";
@@ -46,7 +46,7 @@ pub struct Section {
 
 /// The file that holds the contract of an exercise.
 pub fn path(root: &Path, chapter: &str, exercise: &str) -> PathBuf {
-    root.join(room(chapter, exercise)).join("contract.rs")
+    root.join(exercise_dir(chapter, exercise)).join("contract.rs")
 }
 
 /// The heading that a stage has in its contract and in its lesson: `Stage 2: Ask again`.

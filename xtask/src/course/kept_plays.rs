@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use report::play::Answer;
 
-use crate::course::playable::{Asked, asked};
+use crate::course::playable::{PlayTarget, parse_target};
 use crate::course::source::Source;
 use crate::course::{Chapter, checkout};
 use crate::system::files;
@@ -31,7 +31,7 @@ const HEAD: &str = "\
 /// # Errors
 /// If the file can't be read or written; it is then unchanged.
 pub fn keep(context: &Context, source: &Source, answer: &Answer) -> Result<String, Failure> {
-    let Asked { exercise, .. } = asked(context, &answer.token)?;
+    let PlayTarget { exercise, .. } = parse_target(context, &answer.token)?;
     let (chapter, _) = context.course.exercise(&exercise).expect("it was just found");
     let path = file(&context.root, source, chapter, &exercise);
     let before = read(&path)?.unwrap_or_else(|| HEAD.to_owned());

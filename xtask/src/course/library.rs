@@ -19,7 +19,7 @@ pub fn folder(name: &str) -> String {
 
 /// The text with the true folder in place of each `harness/LIBRARY/`. The lesson of an exercise that was made with
 /// version 0.2.0 includes files by such paths.
-pub fn located(text: &str) -> String {
+pub fn with_current_paths(text: &str) -> String {
     let names = GROUPS.iter().flat_map(|(_, names)| *names);
     names.fold(text.to_owned(), |text, name| text.replace(&format!("harness/{name}/"), &folder(name)))
 }
@@ -45,7 +45,7 @@ mod tests {
     #[test]
     fn a_path_of_a_release_leads_to_the_same_file() {
         let (old, new) = ("../harness/store/src/request.rs:request", "../harness/kits/store/src/request.rs:request");
-        assert_eq!([located(old), located(new)], [new, new]);
-        assert_eq!(located("harness/ch07/src/store/mod.rs"), "harness/ch07/src/store/mod.rs");
+        assert_eq!([with_current_paths(old), with_current_paths(new)], [new, new]);
+        assert_eq!(with_current_paths("harness/ch07/src/store/mod.rs"), "harness/ch07/src/store/mod.rs");
     }
 }

@@ -23,6 +23,7 @@ pub(crate) mod context;
 pub mod contract;
 pub mod crates;
 pub mod kept_plays;
+pub mod lesson_plays;
 pub mod library;
 pub mod lineage;
 pub mod lists;
@@ -37,11 +38,13 @@ pub(crate) mod stage;
 pub mod stories;
 pub mod stub;
 pub mod target;
-pub mod tours;
 pub mod unwritten;
 pub mod version;
 
 pub use stage::{Stage, Staged};
+
+#[doc(hidden)]
+pub use crate::compat::in_course::*;
 
 /// For `course.toml`, each `exercise.toml`, the choice of what is [`required`], and the weeks of a syllabus.
 pub(crate) const LIMIT: Limit = Limit { what: "a TOML file of the course", size_mib: 1 };
@@ -175,7 +178,7 @@ impl fmt::Display for CourseError {
         if self.name == Path::new(required::FILE) {
             return out.write_str(required::ADVICE);
         }
-        write!(out, "It is part of the course, not of your work: {}", checkout::way_back(&path))
+        write!(out, "It is part of the course, not of your work: {}", checkout::restore_advice(&path))
     }
 }
 
@@ -196,7 +199,7 @@ impl Course {
         let mut course: Course = read(root, Path::new("course.toml"))?;
         for chapter in &mut course.chapters {
             for exercise in chapter.exercises.iter_mut().filter(|exercise| exercise.title.is_empty()) {
-                let told = read(root, &room(&chapter.id, &exercise.id).join("exercise.toml"))?;
+                let told = read(root, &exercise_dir(&chapter.id, &exercise.id).join("exercise.toml"))?;
                 *exercise = Exercise { id: std::mem::take(&mut exercise.id), ..told };
             }
         }
@@ -252,7 +255,7 @@ impl Course {
 }
 
 /// The folder of an exercise in the harness, relative to the root. It holds everything that grades the exercise.
-pub fn room(chapter: &str, exercise: &str) -> PathBuf {
+pub fn exercise_dir(chapter: &str, exercise: &str) -> PathBuf {
     ["harness", chapter, "src", exercise].iter().collect()
 }
 

@@ -2,12 +2,12 @@
 
 use std::fs;
 
-use crate::course::{Chapter, room, target};
+use crate::course::{Chapter, exercise_dir, target};
 use crate::{Context, Failure};
 
 /// What somebody wants to play.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Asked {
+pub struct PlayTarget {
     /// The id of an exercise with nodes.
     pub exercise: String,
     /// The failure or the play to start from.
@@ -18,17 +18,17 @@ pub struct Asked {
 ///
 /// # Errors
 /// If it is neither, or the exercise has no nodes.
-pub fn asked(context: &Context, text: &str) -> Result<Asked, Failure> {
+pub fn parse_target(context: &Context, text: &str) -> Result<PlayTarget, Failure> {
     let text = text.trim();
     let token = text.contains('@').then(|| text.to_owned());
     let target = match token {
-        Some(_) => target::of_token(text).ok_or_else(|| target::no_token(text))?,
+        Some(_) => target::of_token(text).ok_or_else(|| target::invalid_token(text))?,
         None => text,
     };
     target::select(&context.course, &[target.to_owned()])?;
     let exercise = target.split('/').next().unwrap_or(target).to_owned();
     if has_nodes(context, &exercise) {
-        return Ok(Asked { exercise, token });
+        return Ok(PlayTarget { exercise, token });
     }
     let what = match context.course.chapter(&exercise) {
         Some(_) => format!("`{exercise}` is a chapter, but a play needs one exercise"),
@@ -46,9 +46,10 @@ pub fn with_nodes(context: &Context) -> Vec<&str> {
 /// Whether there is such an exercise, and it can be played.
 pub fn has_nodes(context: &Context, id: &str) -> bool {
     let declares = |chapter: &Chapter| {
-        let room = context.root.join(room(&chapter.id, id));
-        let has_table = || fs::read_to_string(room.join("mod.rs")).is_ok_and(|text| text.contains("from_node_table("));
-        room.join("playground.rs").is_file() || has_table()
+        let folder = context.root.join(exercise_dir(&chapter.id, id));
+        let has_table =
+            || fs::read_to_string(folder.join("mod.rs")).is_ok_and(|text| text.contains("from_node_table("));
+        folder.join("playground.rs").is_file() || has_table()
     };
     context.course.exercise(id).is_some_and(|(chapter, _)| declares(chapter))
 }

@@ -167,11 +167,11 @@ impl Progress {
     }
 
     /// The first stage that did not pass when it was last checked; none if the exercise has passed, or has no stages.
-    pub fn stage_at_hand<'c>(&self, exercise: &'c Exercise) -> Option<Staged<'c>> {
+    pub fn current_stage<'c>(&self, exercise: &'c Exercise) -> Option<Staged<'c>> {
         let promises = self.entry(&exercise.id).promises;
         let holds = |check: &str| promises.get(check).map(|verdict| verdict.status == CheckStatus::Holds);
         // A pass of an earlier version has no verdicts for newer checks.
-        exercise.stage_at_hand(|check| holds(check).unwrap_or(self.passed(&exercise.id)))
+        exercise.current_stage(|check| holds(check).unwrap_or(self.passed(&exercise.id)))
     }
 
     /// Records the results of a run on the sources in `before`; `now` are those on disk.
@@ -204,7 +204,7 @@ impl Progress {
 
     /// The current exercise: the first of the course that has not passed. Those that go further come last. A warm-up
     /// is only for somebody who has begun nothing else.
-    pub fn at_hand<'a>(&self, course: &'a Course) -> Option<(&'a Chapter, &'a Exercise)> {
+    pub fn current_exercise<'a>(&self, course: &'a Course) -> Option<(&'a Chapter, &'a Exercise)> {
         let pairs = course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(move |e| (chapter, e)));
         let is_new = pairs.clone().all(|(_, it)| it.warm_up || self.status(&it.id) == ExerciseStatus::NotStarted);
         let open = pairs.filter(|(_, it)| !self.passed(&it.id) && (is_new || !it.is_optional_warm_up()));

@@ -11,7 +11,7 @@ const NAMED_LINES: usize = 4;
 
 /// What is wrong with a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Harm {
+enum Hazard {
     Waits,
     MonotonicClock,
     WallClock,
@@ -32,49 +32,49 @@ enum Style {
 }
 
 /// The full paths of what is not to be used. A path of one name means that name everywhere.
-const RULES: &[(&[&str], Harm)] = &[
-    (&["std", "thread", "sleep"], Harm::Waits),
-    (&["std", "thread", "park_timeout"], Harm::Waits),
-    (&["std", "time", "Instant", "now"], Harm::MonotonicClock),
-    (&["std", "time", "SystemTime", "now"], Harm::WallClock),
-    (&["std", "thread", "spawn"], Harm::Thread),
-    (&["tokio", "task", "spawn_blocking"], Harm::Thread),
-    (&["rand", "rng"], Harm::Chance),
-    (&["rand", "random"], Harm::Chance),
-    (&["rand", "random_range"], Harm::Chance),
-    (&["rand", "random_bool"], Harm::Chance),
-    (&["rand", "thread_rng"], Harm::Chance),
-    (&["from_os_rng"], Harm::Chance),
-    (&["std", "process", "exit"], Harm::Exit),
-    (&["std", "process", "abort"], Harm::Exit),
+const RULES: &[(&[&str], Hazard)] = &[
+    (&["std", "thread", "sleep"], Hazard::Waits),
+    (&["std", "thread", "park_timeout"], Hazard::Waits),
+    (&["std", "time", "Instant", "now"], Hazard::MonotonicClock),
+    (&["std", "time", "SystemTime", "now"], Hazard::WallClock),
+    (&["std", "thread", "spawn"], Hazard::Thread),
+    (&["tokio", "task", "spawn_blocking"], Hazard::Thread),
+    (&["rand", "rng"], Hazard::Chance),
+    (&["rand", "random"], Hazard::Chance),
+    (&["rand", "random_range"], Hazard::Chance),
+    (&["rand", "random_bool"], Hazard::Chance),
+    (&["rand", "thread_rng"], Hazard::Chance),
+    (&["from_os_rng"], Hazard::Chance),
+    (&["std", "process", "exit"], Hazard::Exit),
+    (&["std", "process", "abort"], Hazard::Exit),
 ];
 
-impl Harm {
+impl Hazard {
     fn what(self) -> &'static str {
         match self {
-            Harm::Waits => "waits in real time. It blocks the whole simulation, and no simulated time passes.",
-            Harm::MonotonicClock | Harm::WallClock => "reads the machine's clock, not simulated time.",
-            Harm::Thread => "starts a thread outside the simulation, so no run can be repeated.",
-            Harm::Chance => "draws from the machine's randomness, so no run can be repeated.",
-            Harm::Exit => "ends the grading program together with yours.",
+            Hazard::Waits => "waits in real time. It blocks the whole simulation, and no simulated time passes.",
+            Hazard::MonotonicClock | Hazard::WallClock => "reads the machine's clock, not simulated time.",
+            Hazard::Thread => "starts a thread outside the simulation, so no run can be repeated.",
+            Hazard::Chance => "draws from the machine's randomness, so no run can be repeated.",
+            Hazard::Exit => "ends the grading program together with yours.",
         }
     }
 
     fn instead(self, style: Style) -> &'static str {
         match (self, style) {
-            (Harm::Waits, Style::Async) => "Write `tokio::time::sleep(duration).await`.",
-            (Harm::Waits, Style::Node) => "Call `context.set_timer(timer, after_ms)`, and go on in `on_timer`.",
-            (Harm::Waits, Style::Plain) => "Take it out.",
-            (Harm::MonotonicClock | Harm::WallClock, Style::Async) => "Write `tokio::time::Instant::now()`.",
-            (Harm::MonotonicClock, Style::Node) => "Write `context.elapsed_ms()`.",
-            (Harm::WallClock, Style::Node) => "Write `context.clock_ms()`.",
-            (Harm::MonotonicClock | Harm::WallClock, Style::Plain) => "Use only times that the exercise hands you.",
-            (Harm::Thread, Style::Async) => "Write `tokio::spawn(async move { … })`.",
-            (Harm::Thread, Style::Node | Style::Plain) => "Do the work in place.",
-            (Harm::Chance, Style::Node) => "Draw from `context.random()`.",
-            (Harm::Chance, Style::Async | Style::Plain) => "Use only a generator that the exercise hands you.",
-            (Harm::Exit, Style::Async) => "Return an error instead.",
-            (Harm::Exit, Style::Node | Style::Plain) => "Return instead.",
+            (Hazard::Waits, Style::Async) => "Write `tokio::time::sleep(duration).await`.",
+            (Hazard::Waits, Style::Node) => "Call `context.set_timer(timer, after_ms)`, and go on in `on_timer`.",
+            (Hazard::Waits, Style::Plain) => "Take it out.",
+            (Hazard::MonotonicClock | Hazard::WallClock, Style::Async) => "Write `tokio::time::Instant::now()`.",
+            (Hazard::MonotonicClock, Style::Node) => "Write `context.elapsed_ms()`.",
+            (Hazard::WallClock, Style::Node) => "Write `context.clock_ms()`.",
+            (Hazard::MonotonicClock | Hazard::WallClock, Style::Plain) => "Use only times that the exercise hands you.",
+            (Hazard::Thread, Style::Async) => "Write `tokio::spawn(async move { … })`.",
+            (Hazard::Thread, Style::Node | Style::Plain) => "Do the work in place.",
+            (Hazard::Chance, Style::Node) => "Draw from `context.random()`.",
+            (Hazard::Chance, Style::Async | Style::Plain) => "Use only a generator that the exercise hands you.",
+            (Hazard::Exit, Style::Async) => "Return an error instead.",
+            (Hazard::Exit, Style::Node | Style::Plain) => "Return instead.",
         }
     }
 }
@@ -95,7 +95,7 @@ impl Style {
 /// Something that is not to be used, and the lines that use it.
 struct Found {
     path: &'static [&'static str],
-    harm: Harm,
+    hazard: Hazard,
     lines: BTreeSet<usize>,
 }
 
@@ -103,21 +103,21 @@ struct Found {
 pub fn notes(source: &str) -> Vec<String> {
     let code = without_tests(&tokens(source));
     let style = Style::of(&code);
-    let note = |Found { path, harm, lines }| {
-        format!("{}: `{}` {} {}", place(&lines), path.join("::"), harm.what(), harm.instead(style))
+    let note = |Found { path, hazard, lines }| {
+        format!("{}: `{}` {} {}", line_list(&lines), path.join("::"), hazard.what(), hazard.instead(style))
     };
     find(&code).into_iter().map(note).collect()
 }
 
 /// Whether `source` calls something that waits in real time. Its checks may then take minutes.
 pub fn blocks(source: &str) -> bool {
-    find(&without_tests(&tokens(source))).iter().any(|found| found.harm == Harm::Waits)
+    find(&without_tests(&tokens(source))).iter().any(|found| found.hazard == Hazard::Waits)
 }
 
 fn find(code: &[Token<'_>]) -> Vec<Found> {
     let (uses, names) = split_uses(code);
     let mut found: Vec<Found> =
-        RULES.iter().map(|&(path, harm)| Found { path, harm, lines: BTreeSet::new() }).collect();
+        RULES.iter().map(|&(path, hazard)| Found { path, hazard, lines: BTreeSet::new() }).collect();
     // A single word that is not called is a variable or a field, even if a function of that name is imported.
     for path in paths(&names).iter().filter(|path| path.segments.len() > 1 || path.is_called) {
         let meanings = resolve(&path.segments, &uses);
@@ -135,7 +135,7 @@ fn forbids(rule: &[&str], path: &[&str]) -> bool {
 }
 
 /// `line 3`, `lines 3, 7`, and so on, cut short if there are many.
-pub(crate) fn place(lines: &BTreeSet<usize>) -> String {
+pub(crate) fn line_list(lines: &BTreeSet<usize>) -> String {
     let numbers: Vec<String> = lines.iter().take(NAMED_LINES).map(usize::to_string).collect();
     let more = if lines.len() > NAMED_LINES { ", …" } else { "" };
     format!("{} {}{more}", if lines.len() == 1 { "line" } else { "lines" }, numbers.join(", "))

@@ -26,7 +26,7 @@ impl Source {
     ///
     /// # Errors
     /// If there is no such folder.
-    pub fn asked(root: Option<&Path>, solutions: bool) -> Result<Source, Failure> {
+    pub fn from_options(root: Option<&Path>, solutions: bool) -> Result<Source, Failure> {
         match root {
             Some(folder) => Source::folder(folder),
             None if solutions => Ok(Source::Solutions),
@@ -73,7 +73,7 @@ impl Source {
     }
 
     /// rustc's messages, with paths relative to the folder.
-    pub fn told(&self, messages: &str) -> String {
+    pub fn with_relative_paths(&self, messages: &str) -> String {
         match self {
             Source::Folder(folder) => {
                 messages.replace(&format!("{}{}", folder.display(), std::path::MAIN_SEPARATOR), "")
@@ -87,7 +87,7 @@ impl Source {
         let path = checkout::relative(&context.root, &unit.file);
         let back = match self {
             Source::Exercises => format!("`cargo xtask reset {}` brings the stub back.", unit.name),
-            Source::Solutions => checkout::way_back(&unit.file),
+            Source::Solutions => checkout::restore_advice(&unit.file),
             Source::Folder(_) => "Ask for the file again.".to_owned(),
         };
         let bytes = intake::read_bytes(&unit.file, LIMIT).map_err(|refused| match refused.is_missing() {

@@ -87,7 +87,7 @@ impl Exercise {
     }
 
     /// The first stage with a check that does not hold, given which do, by their names.
-    pub fn stage_at_hand(&self, holds: impl Fn(&str) -> bool) -> Option<Staged<'_>> {
+    pub fn current_stage(&self, holds: impl Fn(&str) -> bool) -> Option<Staged<'_>> {
         self.staged().find(|stage| !stage.checks().all(|check| holds(&check.name)))
     }
 
@@ -179,8 +179,8 @@ pub(crate) mod tests {
     #[test]
     fn the_stage_at_hand_is_the_first_that_is_not_whole() {
         let exercise = staged();
-        assert_eq!(exercise.stage_at_hand(|check| check != "it_is_paid_once").unwrap().number, 2);
-        assert!(exercise.stage_at_hand(|_| true).is_none());
+        assert_eq!(exercise.current_stage(|check| check != "it_is_paid_once").unwrap().number, 2);
+        assert!(exercise.current_stage(|_| true).is_none());
     }
 
     #[test]

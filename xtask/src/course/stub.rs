@@ -17,7 +17,7 @@
 use std::path::{Path, PathBuf};
 use std::{fmt, fs};
 
-use crate::course::{Chapter, room, unwritten};
+use crate::course::{Chapter, exercise_dir, unwritten};
 
 const MARKER: &str = "// learner:";
 
@@ -139,7 +139,7 @@ pub fn same_text(left: &str, right: &str) -> bool {
 
 /// Where the stub of an exercise is kept, so that a copy without solutions can reset it too.
 pub fn path(root: &Path, chapter: &str, exercise: &str) -> PathBuf {
-    root.join(room(chapter, exercise)).join("stub.rs")
+    root.join(exercise_dir(chapter, exercise)).join("stub.rs")
 }
 
 /// Whether this is the original text of an exercise. False if that can't be found out.

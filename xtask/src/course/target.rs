@@ -174,7 +174,7 @@ pub(crate) fn is_spelled_out(token: &str) -> bool {
 }
 
 /// What to say about a text that [`of_token`] refuses.
-pub(crate) fn no_token(token: &str) -> Failure {
+pub(crate) fn invalid_token(token: &str) -> Failure {
     let token = intake::excerpt(token);
     Failure::new(format!(
         "`{token}` is not a replay token.\n\nCopy it whole from the line `again:` below a failure. It looks like \

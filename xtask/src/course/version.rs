@@ -161,7 +161,7 @@ pub fn remove(root: &Path, path: &str) -> io::Result<()> {
 
 /// Where the files of an exercise are.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Places {
+pub struct ExercisePaths {
     /// The file that the learner writes.
     pub work: String,
     /// The original version of that file.
@@ -171,14 +171,14 @@ pub struct Places {
 }
 
 /// The exercises of a version by their ids: those that have a stub, and a chapter in `exercises/`.
-pub fn exercises(version: &Version) -> BTreeMap<String, Places> {
+pub fn exercises(version: &Version) -> BTreeMap<String, ExercisePaths> {
     let places = |stub: &String| {
         let ["harness", chapter, "src", id, "stub.rs"] = stub.split('/').collect::<Vec<_>>()[..] else { return None };
         let prefix = format!("exercises/{chapter}-");
         let mut packages = version.keys().filter_map(|path| path.strip_suffix("/Cargo.toml"));
         let work = format!("{}/src/{id}.rs", packages.find(|package| package.starts_with(&prefix))?);
         let contract = format!("harness/{chapter}/src/{id}/contract.rs");
-        Some((id.to_owned(), Places { work, stub: stub.clone(), contract }))
+        Some((id.to_owned(), ExercisePaths { work, stub: stub.clone(), contract }))
     };
     version.keys().filter_map(places).collect()
 }

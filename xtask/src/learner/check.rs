@@ -29,7 +29,7 @@ struct Json<'a> {
 /// Grades what was asked for and shows it.
 pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let (targets, source) =
-        paths::resolve(context, &args.targets, Source::asked(args.root.as_deref(), args.solutions)?)?;
+        paths::resolve(context, &args.targets, Source::from_options(args.root.as_deref(), args.solutions)?)?;
     let selection = target::select(&context.course, &targets)?;
     if args.log.is_some() {
         return own_log::run(context, args, &selection, source);
@@ -43,7 +43,7 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let work = Work::read(context, &request);
     if !args.json {
         // The result has these notes too, but compiling and running come before it.
-        work.known_from_the_text().iter().for_each(|note| meter.note(&show::note(context.paint, note)));
+        work.source_notes().iter().for_each(|note| meter.note(&show::note(context.paint, note)));
     }
     let summary = work.grade(context, &meter)?;
     meter.clear();

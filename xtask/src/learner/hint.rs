@@ -18,7 +18,7 @@ pub fn run(context: &Context, args: &HintArgs) -> Result<Exit, Failure> {
     let (progress, note) = Progress::load(&context.root);
     let (exercise, stage) = match &args.exercise {
         Some(target) => lookup::stage(&context.course, target)?,
-        None => progress.at_hand(&context.course).map(|(_, exercise)| (exercise, None)).ok_or_else(|| {
+        None => progress.current_exercise(&context.course).map(|(_, exercise)| (exercise, None)).ok_or_else(|| {
             let advice = "Name the exercise you want a hint for: `cargo xtask list` shows them.";
             Failure::new(format!("Every exercise has passed its last check.\n\n{advice}"))
         })?,
@@ -46,7 +46,7 @@ pub fn next(
     again: &str,
 ) -> String {
     let (id, entry) = (&exercise.id, progress.entry(&exercise.id));
-    let stage = stage.or_else(|| progress.stage_at_hand(exercise)).or_else(|| exercise.staged().last());
+    let stage = stage.or_else(|| progress.current_stage(exercise)).or_else(|| exercise.staged().last());
     let (hints, seen, about, lesson) = match stage {
         Some(it) => {
             let seen = entry.stage_hints.get(&it.stage.name).copied().unwrap_or(0);

@@ -86,7 +86,10 @@ fn guide(context: &Context, id: &str) -> Result<Exit, Failure> {
 fn rendered(context: &Context, name: &str) -> Result<render::Page, Failure> {
     let path = context.root.join(LESSONS).join(name);
     let source = fs::read_to_string(&path).map_err(|error| {
-        Failure::new(format!("The lesson {LESSONS}/{name} can't be read: {error}.\n\n{}", checkout::way_back(&path)))
+        Failure::new(format!(
+            "The lesson {LESSONS}/{name} can't be read: {error}.\n\n{}",
+            checkout::restore_advice(&path)
+        ))
     })?;
     let expanded = expand::Lessons::for_terminal(&context.root, &context.course).expand(name, &source);
     let markdown = include::resolved(&expanded, path.parent().unwrap_or(&context.root));

@@ -115,7 +115,7 @@ enum Look {
 
 fn rows(root: &Path, course: &Course, progress: &Progress, score: &Score, only: Option<State>) -> Vec<Row> {
     let now_s = files::now_s();
-    let (mut rows, at_hand) = (Vec::new(), progress.at_hand(course).map(|(_, exercise)| &exercise.id));
+    let (mut rows, at_hand) = (Vec::new(), progress.current_exercise(course).map(|(_, exercise)| &exercise.id));
     for chapter in &course.chapters {
         let of_chapter: Vec<Row> = chapter
             .exercises
@@ -173,7 +173,7 @@ fn row(root: &Path, chapter: &Chapter, exercise: &Exercise, state: State, progre
         (_, true) if !has_passed => ", goes further",
         _ => "",
     };
-    let state_in_words = match (state, progress.stage_at_hand(exercise)) {
+    let state_in_words = match (state, progress.current_stage(exercise)) {
         (State::Of(ExerciseStatus::Failed), Some(stage)) => {
             format!("stage {} of {}", stage.number, exercise.stages.len())
         }
@@ -198,7 +198,7 @@ fn stage_row(stage: Staged<'_>, progress: &Progress) -> Row {
     let kept =
         stage.checks().filter(|check| promises.get(&check.name).is_some_and(|it| it.status == CheckStatus::Holds));
     let earned: u32 = kept.map(|check| check.points).sum();
-    let (state, look) = match progress.stage_at_hand(stage.exercise) {
+    let (state, look) = match progress.current_stage(stage.exercise) {
         Some(at_hand) if at_hand.number == stage.number => ("at hand", State::NotChecked),
         _ if earned == stage.points() => ("passed", State::Of(ExerciseStatus::Passed)),
         _ => ("later", State::Of(ExerciseStatus::NotStarted)),

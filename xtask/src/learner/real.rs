@@ -14,7 +14,7 @@ use report::Text;
 use report::run::{Load, Options};
 
 use crate::build::guest::{self, Guest};
-use crate::build::programs::{Programs, Turn};
+use crate::build::programs::{BuildLock, Programs};
 use crate::build::{compile, fresh};
 use crate::cli::RunArgs;
 use crate::course::source::Source;
@@ -30,7 +30,7 @@ use crate::{Context, Exit, Failure};
 /// # Errors
 /// If the exercise has no nodes or runs already, or the course does not compile.
 pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
-    let (id, source) = (&args.exercise, Source::asked(args.root.as_deref(), args.solutions)?);
+    let (id, source) = (&args.exercise, Source::from_options(args.root.as_deref(), args.solutions)?);
     let (chapter, _) = lookup::exercise(&context.course, id)?;
     if !playable::has_nodes(context, id) {
         return Err(no_nodes(context, id));
@@ -45,11 +45,13 @@ pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
     };
     let unit = source.unit(&context.root, chapter, id);
     source.read(context, &unit).map_err(Failure::new)?;
-    let (programs, code) = (Programs::new(context), fresh::text([unit.file.clone(), unit.folder], ""));
+    let (programs, code) = (Programs::new(context), fresh::fingerprint([unit.file.clone(), unit.folder], ""));
     match build(context, chapter, id, unit.file, &programs)? {
-        Ok(program) => attend(context, &program, &options(args, folder, code)),
+        Ok(program) => relay(context, &program, &options(args, folder, code)),
         Err(messages) => {
-            let messages = source.told(messages.trim_end()).replace(&context.root.join("").display().to_string(), "");
+            let messages = source
+                .with_relative_paths(messages.trim_end())
+                .replace(&context.root.join("").display().to_string(), "");
             stdout::print(&format!("{messages}\n\n`{id}` does not compile, so nothing was started.\n"));
             Ok(Exit::NotPassed)
         }
@@ -87,19 +89,20 @@ fn build(
 ) -> Result<Result<PathBuf, String>, Failure> {
     let (name, exercise, meter) = (id.to_owned(), id.to_owned(), Meter::new());
     let guest = Guest { name, chapter: chapter.id.clone(), exercise, file, ..Guest::default() };
-    let turn = Turn::take(context, &meter);
-    meter.stage(&format!("compiling {id} for a real cluster"));
+    let build_lock = BuildLock::take(context, &meter);
+    meter.begin_step(&format!("compiling {id} for a real cluster"));
     // The log below a store is compiled with the learner's types, and so is all that turns them into bytes. Below level 2 neither
     // is inlined, and generic code is borrowed from crates that are not optimised.
     let optimised = compile::for_packages(compile::GUESTS.into_iter().chain(["real"]), &["opt-level=2"]);
-    let mut settled = programs.keep(&turn, guest::build_cluster(context, &meter, &turn, guest, &optimised)?)?;
+    let mut build_result =
+        programs.keep(&build_lock, guest::build_cluster(context, &meter, &build_lock, guest, &optimised)?)?;
     meter.clear();
-    Ok(settled.program.ok_or_else(|| settled.refused.remove(id).unwrap_or_default()))
+    Ok(build_result.program.ok_or_else(|| build_result.refused.remove(id).unwrap_or_default()))
 }
 
 /// Shows what the program says, and passes on what is typed. When this process ends, in whatever way, the program's
 /// input closes, and then the program ends too.
-fn attend(context: &Context, program: &Path, options: &Options) -> Result<Exit, Failure> {
+fn relay(context: &Context, program: &Path, options: &Options) -> Result<Exit, Failure> {
     let mut command = Command::new(program);
     command.arg("cluster").arg(serde_json::to_string(options).expect("the folder is named in ASCII"));
     let child = Guarded::spawn(command.current_dir(&context.root).stdin(Stdio::piped()).stdout(Stdio::piped()))

@@ -13,9 +13,9 @@ use crate::{Context, Exit, Failure, show};
 /// Runs the schedule that the token stands for and shows what becomes of it.
 pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     let token = args.token.trim();
-    let target = target::of_token(token).ok_or_else(|| target::no_token(token))?;
+    let target = target::of_token(token).ok_or_else(|| target::invalid_token(token))?;
     let selection = target::select(&context.course, &[target.to_owned()])?;
-    let source = Source::asked(args.root.as_deref(), args.solutions)?;
+    let source = Source::from_options(args.root.as_deref(), args.solutions)?;
     let stories = stories::folder(context, &source, None).filter(|_| !args.as_test);
     let (own_log, replay) = (args.log.is_some(), Some(token.to_owned()));
     // A whole run does not fit a screen anyway.

@@ -8,7 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::cli::ResetArgs;
-use crate::course::checkout::{relative, typed};
+use crate::course::checkout::{relative, shell_path};
 use crate::course::source::Source;
 use crate::course::{Chapter, Exercise, lookup, progress, stub};
 use crate::system::files;
@@ -21,7 +21,7 @@ use crate::{Context, Exit, Failure};
 /// When there is no such exercise, its stub can't be made, or a write fails.
 pub fn run(context: &Context, args: &ResetArgs) -> Result<Exit, Failure> {
     let (chapter, exercise) = lookup::exercise(&context.course, &args.exercise)?;
-    for line in put_back(context, chapter, exercise)? {
+    for line in restore_stub(context, chapter, exercise)? {
         println!("{line}");
     }
     Ok(Exit::Ok)
@@ -32,7 +32,7 @@ pub fn run(context: &Context, args: &ResetArgs) -> Result<Exit, Failure> {
 /// # Errors
 ///
 /// When the stub can't be made, or a write fails; the learner's file is then unchanged.
-pub fn put_back(context: &Context, chapter: &Chapter, exercise: &Exercise) -> Result<Vec<String>, Failure> {
+pub fn restore_stub(context: &Context, chapter: &Chapter, exercise: &Exercise) -> Result<Vec<String>, Failure> {
     let stub = stub_of(&context.root, chapter, exercise)?;
     let folder = progress::source_folder(&context.root, chapter);
     let path = folder.join(format!("{}.rs", exercise.id));
@@ -41,12 +41,12 @@ pub fn put_back(context: &Context, chapter: &Chapter, exercise: &Exercise) -> Re
         Replaced::Same => vec![format!("{name} is the stub already.")],
         Replaced::Missing => vec![format!("{name} was missing. The stub is there now.")],
         Replaced::Kept(kept) => {
-            let (from, kept) = (typed(&kept), relative(&context.root, &kept));
+            let (from, kept) = (shell_path(&kept), relative(&context.root, &kept));
             vec![
                 format!("{name} is the stub again."),
                 format!("What you had is kept in {kept}."),
                 "To get it back:".to_owned(),
-                format!("  {} {from} {}", if cfg!(windows) { "copy" } else { "cp" }, typed(&path)),
+                format!("  {} {from} {}", if cfg!(windows) { "copy" } else { "cp" }, shell_path(&path)),
             ]
         }
     };
@@ -83,7 +83,7 @@ fn part_of_the_course(root: &Path, path: &Path, what: &str) -> Result<(String, S
         Err(error) => Err(Failure::new(format!(
             "The {what} {name} can't be read: {error}.\n\n\
              It is part of the course, not of your work: {}",
-            crate::course::checkout::way_back(path)
+            crate::course::checkout::restore_advice(path)
         ))),
     }
 }

@@ -80,7 +80,7 @@ pub fn run(root: &Path, args: &UpdateArgs) -> Result<Exit, Failure> {
     {
         eprintln!("Updating. If this is interrupted, finish it with:\n  {} update\n", program.display());
     }
-    interrupt::not_during(|| update.carry_out().map(|told| print!("{told}")))?;
+    interrupt::defer_during(|| update.carry_out().map(|told| print!("{told}")))?;
     Ok(Exit::Ok)
 }
 
@@ -119,7 +119,7 @@ impl<'a> Update<'a> {
         let origin = Origin::find(root, from)?;
         let Source { files: mut new, lineage } = origin.read(root)?;
         let is_handout = new.contains_key(handout::LISTING);
-        let is_whole = fit(root, &mut new);
+        let is_whole = adapt_to_copy(root, &mut new);
         let listing = Listing::of(&new);
         let version = listing.to_file().fingerprint();
         let mut lineage = lineage.unwrap_or_else(|| listing.lineage_or_fingerprint());
@@ -152,7 +152,7 @@ impl<'a> Update<'a> {
         // A learner's own commit also has their notes and edits. Only its listing says which files are the course's.
         let tracked = origin.tracked_listing(root).filter(|_| !new.contains_key(handout::LISTING));
         let listing = tracked.map_or_else(|| listing_of(&new, is_handout, lineage), |file| (LISTING, file));
-        let unfinished = Unfinished { from: Some(origin.again()), version, notes: plan.notes.clone(), goes_back };
+        let unfinished = Unfinished { from: Some(origin.name()), version, notes: plan.notes.clone(), goes_back };
         Ok(Some(Update { root, origin, new, listing, is_whole, kept, plan, unfinished }))
     }
 
@@ -175,7 +175,7 @@ impl<'a> Update<'a> {
         fs::remove_file(self.root.join(UNFINISHED)).map_err(|error| stopped(WORK, &error))?;
         // Windows can't remove a program that runs.
         let _ = fs::remove_dir_all(self.root.join(WORK));
-        let mut told = self.plan.told(&self.kept);
+        let mut told = self.plan.message(&self.kept);
         if let Err(reason) = merged {
             told += &format!(
                 "\nThe update is not committed: {reason}\nCommit the changed files as you commit your work.\n"
@@ -218,7 +218,7 @@ impl<'a> Update<'a> {
 
 /// Adapts a version to this copy: exercises are stubs, and a copy without solutions gets none. Returns whether it is
 /// still the same version, except for `solutions/`.
-fn fit(root: &Path, new: &mut Version) -> bool {
+fn adapt_to_copy(root: &Path, new: &mut Version) -> bool {
     let is_handout = |version: &Version| version.contains_key(handout::LISTING);
     if root.join(handout::LISTING).exists() && !is_handout(new) {
         // The course itself knows nothing of an instructor's choices. Only another handout takes them back.

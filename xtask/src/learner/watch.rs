@@ -74,8 +74,8 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
     let (progress, note) = Progress::load(&context.root);
     let model = model(context, &progress, args.exercise.as_deref())?;
     let refused = |error: std::io::Error| Failure::new(format!("The terminal can't be used for `watch`: {error}."));
-    let borrowed = terminal::Borrowed::take().map_err(refused)?;
-    interrupt::before_exit(terminal::give_back);
+    let raw_mode = terminal::RawMode::take().map_err(refused)?;
+    interrupt::before_exit(terminal::restore);
     let (sender, messages) = channel();
     let keys = sender.clone();
     thread::spawn(move || {
@@ -92,7 +92,7 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         model,
         chapters_passed: Score::of(&context.course, &progress, &sources).chapters_passed,
         progress,
-        terminal: borrowed,
+        terminal: raw_mode,
         sender,
         saves: saves(context),
         preparer: Preparer::default(),
@@ -122,7 +122,7 @@ fn model(context: &Context, progress: &Progress, chosen: Option<&str>) -> Result
     let exercises: Vec<(String, bool)> = all().map(|e| (e.id.clone(), progress.passed(&e.id))).collect();
     let at = match chosen {
         Some(target) => lookup::stage(&context.course, target)?.0.id.as_str(),
-        None => match (progress.at_hand(&context.course), all().next()) {
+        None => match (progress.current_exercise(&context.course), all().next()) {
             (Some((_, exercise)), _) | (None, Some(exercise)) => exercise.id.as_str(),
             (None, None) => {
                 return Err(Failure::new("This course has no exercises yet, so there is nothing to watch."));
@@ -154,7 +154,7 @@ struct Watch {
     progress: Progress,
     /// The score as of the last result, so that it does not dip while a save is checked.
     chapters_passed: usize,
-    terminal: terminal::Borrowed,
+    terminal: terminal::RawMode,
     sender: Sender<Message>,
     saves: Saves,
     preparer: Preparer,
@@ -189,9 +189,9 @@ impl Watch {
         let mut ticked_ms = 0;
         loop {
             let due_in_ms = self.model.due_ms().map_or(u64::MAX, |due_ms| due_ms.saturating_sub(now_ms()));
-            let message = messages.recv_timeout(Duration::from_millis(due_in_ms.min(saves::LOOK_MS)));
+            let message = messages.recv_timeout(Duration::from_millis(due_in_ms.min(saves::POLL_MS)));
             // First, so that a run which has just ended is not taken for one on the new text.
-            let saved = self.saves.look(self.model.place(), now_ms());
+            let saved = self.saves.poll(self.model.current_index(), now_ms());
             if !saved.is_empty() {
                 self.background.stop();
                 self.started = Instant::now();
@@ -263,7 +263,7 @@ impl Watch {
         self.scroll = 0;
         let (context, sender) = (Arc::clone(&self.context), self.sender.clone());
         let targets = targets(&self.model, scope);
-        let known = request(&context, &targets).map(|it| grade::Work::read(&context, &it).known_from_the_text());
+        let known = request(&context, &targets).map(|it| grade::Work::read(&context, &it).source_notes());
         self.known = known.iter().flatten().map(|note| show::note(context.paint, note)).collect();
         thread::spawn(move || {
             let ended = catch_unwind(AssertUnwindSafe(|| {
@@ -303,7 +303,7 @@ impl Watch {
             None => {}
         }
         // The notes are shown with this result, and disappear with it.
-        self.result.body.insert_str(0, &self.said());
+        self.result.body.insert_str(0, &self.notes_text());
         self.notes.clear();
         self.scroll = 0;
     }
@@ -328,7 +328,7 @@ impl Watch {
         self.notes.extend(notes.into_iter().map(|note| paint.fault(&note)));
     }
 
-    fn said(&self) -> String {
+    fn notes_text(&self) -> String {
         self.notes.iter().map(|note| format!("{note}\n\n")).collect()
     }
 
@@ -349,19 +349,21 @@ impl Watch {
 
     fn body(&self, result: &ExerciseResult) -> String {
         let paint = self.context.paint;
-        let (id, glance) = (&result.id, show::glance(&self.context, result));
+        let (id, details) = (&result.id, show::story_and_verdicts(&self.context, result));
         match result.status {
-            ExerciseStatus::Passed if !self.has_solutions => format!("{} next exercise\n\n{glance}", paint.strong("n")),
+            ExerciseStatus::Passed if !self.has_solutions => {
+                format!("{} next exercise\n\n{details}", paint.strong("n"))
+            }
             ExerciseStatus::Passed => format!(
-                "{} next exercise   {} the reference solution beside yours\n\n{glance}",
+                "{} next exercise   {} the reference solution beside yours\n\n{details}",
                 paint.strong("n"),
                 paint.strong("s")
             ),
             ExerciseStatus::NotStarted => format!(
-                "Open the file named above in your editor; every save is checked here.\nThe lesson on it: {}\n\n{glance}",
+                "Open the file named above in your editor; every save is checked here.\nThe lesson on it: {}\n\n{details}",
                 paint.strong(&format!("cargo xtask lesson {id}"))
             ),
-            _ => glance,
+            _ => details,
         }
     }
 
@@ -382,7 +384,7 @@ impl Watch {
 
     fn reset(&mut self) {
         let (chapter, exercise) = self.pair();
-        let told = reset::put_back(&self.context, chapter, exercise);
+        let told = reset::restore_stub(&self.context, chapter, exercise);
         self.warn([told.map_or_else(|failure| failure.to_string(), |told| told.join("\n"))]);
     }
 
@@ -425,7 +427,7 @@ impl Watch {
             Some(scope) => Shown { status: self.waiting(scope), body: self.known.clone() },
             None => self.background.beside(&self.context, &exercise.id, &self.result),
         };
-        let notes = self.said();
+        let notes = self.notes_text();
         let body = match self.model.view() {
             View::Result => format!("{notes}{result}"),
             View::Hint => format!("{notes}{}\n{result}", self.hint),

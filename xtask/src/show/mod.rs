@@ -30,6 +30,9 @@ pub use stage::StageView;
 pub use story::story;
 use typeset::render;
 
+#[doc(hidden)]
+pub use crate::compat::in_show::*;
+
 /// The most lines that `check` prints about a stage.
 pub const MOST_LINES: usize = 50;
 
@@ -184,11 +187,11 @@ fn state(paint: Paint, exercise: &ExerciseResult) -> String {
 pub fn details(context: &Context, exercise: &ExerciseResult) -> String {
     let paint = context.paint;
     let mut out = causes(paint, exercise) + &opening(paint, exercise);
-    let first = most_telling(exercise);
+    let first = check_to_explain(exercise);
     if let Some(first) = first {
         let _ = write!(out, "\n{}", story(context, exercise, first));
     }
-    let other = |check: &&CheckResult| tells_something(check) && first.is_none_or(|first| first.name != check.name);
+    let other = |check: &&CheckResult| needs_story(check) && first.is_none_or(|first| first.name != check.name);
     let others: Vec<&CheckResult> = exercise.checks.iter().filter(other).collect();
     if let Some(one) = others.last() {
         let _ = writeln!(out, "\n{}", paint.strong("Also:"));
@@ -215,7 +218,7 @@ pub fn details(context: &Context, exercise: &ExerciseResult) -> String {
 /// The promise whose story is worth telling. Of the promises that were seen to break, it is the one with the
 /// shortest story, because often they all break for the same reason. Otherwise it is the first that isn't kept. A
 /// promise without a verdict is often only a side effect of another broken one. Only the first stage that fails counts.
-fn most_telling(exercise: &ExerciseResult) -> Option<&CheckResult> {
+fn check_to_explain(exercise: &ExerciseResult) -> Option<&CheckResult> {
     // A panic is often caused by the bug that another promise is about.
     let length = |check: &&CheckResult| {
         let example = check.counterexample.as_ref();
@@ -223,15 +226,15 @@ fn most_telling(exercise: &ExerciseResult) -> Option<&CheckResult> {
     };
     let stage = exercise.stages.iter().find(|stage| !stage.passed);
     let is_at_hand = |check: &&CheckResult| stage.is_none_or(|stage| stage.checks.contains(&check.name));
-    let open = || exercise.checks.iter().filter(is_at_hand).filter(|check| tells_something(check));
+    let open = || exercise.checks.iter().filter(is_at_hand).filter(|check| needs_story(check));
     open().filter(|check| check.status != CheckStatus::Undecided).min_by_key(length).or_else(|| open().next())
 }
 
 /// What one can take in between two saves: one story, and then each promise with its verdict. The story is first,
 /// because the list alone can fill a screen.
-pub fn glance(context: &Context, exercise: &ExerciseResult) -> String {
+pub fn story_and_verdicts(context: &Context, exercise: &ExerciseResult) -> String {
     let [causes, list, asides] = [causes, opening, asides].map(|part| part(context.paint, exercise));
-    match most_telling(exercise) {
+    match check_to_explain(exercise) {
         Some(check) => format!("{causes}{}{asides}\n{list}", story(context, exercise, check)),
         None => causes + &list + &asides,
     }
@@ -276,7 +279,7 @@ fn first_story(context: &Context, exercise: &ExerciseResult) -> String {
         if lines.len() > COMPILER_LINES {
             let _ = writeln!(out, "… `cargo xtask check {}` shows the rest", exercise.id);
         }
-    } else if let Some(check) = most_telling(exercise) {
+    } else if let Some(check) = check_to_explain(exercise) {
         out.push_str(&story(context, exercise, check));
     } else {
         let _ = writeln!(out, "{} {UNFINISHED}", paint.strong(&format!("{}:", exercise.id)));
@@ -311,7 +314,7 @@ fn check_state(paint: Paint, check: &CheckResult) -> String {
 }
 
 /// A `todo!()` needs no story.
-fn tells_something(check: &CheckResult) -> bool {
+fn needs_story(check: &CheckResult) -> bool {
     !check.holds() && check.status != CheckStatus::NotImplemented
 }
 

@@ -40,7 +40,7 @@ pub(super) fn lines(
     let Some(standing) = standing else { return String::new() };
     let view = focus.and_then(|result| StageView::of(context, result, Some(standing)));
     let open = focus.filter(|result| result.status != ExerciseStatus::Passed || view.is_some());
-    let at_hand = standing.now.at_hand(&context.course);
+    let at_hand = standing.now.current_exercise(&context.course);
     let step = match open.and_then(|result| Some((result.status, context.course.exercise(&result.id)?))) {
         Some((status, (chapter, exercise))) => {
             let stage = view.map(|view| view.stage());
@@ -49,23 +49,23 @@ pub(super) fn lines(
                 ExerciseStatus::NotStarted if is_new && !request.selection.explicit => {
                     welcome(context, chapter, exercise)
                 }
-                ExerciseStatus::NotStarted => taught(context, chapter, exercise, stage),
-                _ => at_work(context, chapter, exercise, stage),
+                ExerciseStatus::NotStarted => lesson_advice(context, chapter, exercise, stage),
+                _ => work_advice(context, chapter, exercise, stage),
             }
         }
         None => {
-            let next = at_hand.map(|(chapter, it)| taught(context, chapter, it, standing.now.stage_at_hand(it)));
+            let next = at_hand.map(|(chapter, it)| lesson_advice(context, chapter, it, standing.now.current_stage(it)));
             solved(context, summary) + &next.unwrap_or_default()
         }
     };
     let chapter = focus.and_then(|it| context.course.exercise(&it.id)).or(at_hand).map(|(chapter, _)| chapter);
     let chapter = if let [only] = &summary.chapters[..] { context.course.chapter(&only.id) } else { chapter };
-    let how_far = chapter.map(|chapter| how_far(context, chapter, standing)).unwrap_or_default();
-    format!("{}{step}\n{how_far}", look_deeper(request, summary, standing))
+    let how_far = chapter.map(|chapter| chapter_progress(context, chapter, standing)).unwrap_or_default();
+    format!("{}{step}\n{how_far}", deep_check_suggestion(request, summary, standing))
 }
 
 /// Names the deep check of the last exercise that passes for the first time; or of the last one, if all pass.
-fn look_deeper(request: &Request<'_>, summary: &Summary, standing: &Standing) -> String {
+fn deep_check_suggestion(request: &Request<'_>, summary: &Summary, standing: &Standing) -> String {
     let passes = |result: &ExerciseResult| result.status == ExerciseStatus::Passed;
     let wanted = request.selection.chapters.iter().flat_map(|part| &part.exercises);
     let passed = wanted.zip(summary.exercises()).filter(|(wanted, result)| wanted.is_whole() && passes(result));
@@ -76,7 +76,7 @@ fn look_deeper(request: &Request<'_>, summary: &Summary, standing: &Standing) ->
 }
 
 /// `ch01: 1 of 3 required exercises passed; to do: chatty_reads, moving_targets`.
-fn how_far(context: &Context, chapter: &Chapter, standing: &Standing) -> String {
+fn chapter_progress(context: &Context, chapter: &Chapter, standing: &Standing) -> String {
     let required: Vec<&str> = chapter.exercises.iter().filter(|it| !it.further).map(|it| it.id.as_str()).collect();
     let open: Vec<&str> = required.iter().copied().filter(|id| !standing.score.exercise_passes(id)).collect();
     let (passed, all) = (required.len() - open.len(), required.len());
@@ -105,11 +105,11 @@ fn lesson(chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> 
     format!("cargo xtask lesson {}", stage.map_or_else(|| format!("{}#{}", chapter.id, exercise.id), Staged::target))
 }
 
-fn taught(context: &Context, chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
+fn lesson_advice(context: &Context, chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
     format!("next: {}\n      `{}` teaches it\n", file(context, chapter, exercise), lesson(chapter, exercise, stage))
 }
 
-fn at_work(context: &Context, chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
+fn work_advice(context: &Context, chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
     let (file, id) = (file(context, chapter, exercise), &exercise.id);
     let step = match stage {
         Some(_) => format!("`{}` teaches this stage", lesson(chapter, exercise, stage)),

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
-use super::{causes, most_telling, note, promise_line, prose, story, wrapped};
+use super::{causes, check_to_explain, note, promise_line, prose, story, wrapped};
 use crate::Context;
 use crate::course::Staged;
 use crate::course::contract::Contract;
@@ -28,7 +28,7 @@ impl<'a> StageView<'a> {
     /// The view of a result; none if the exercise has no stages, or passes its last one.
     pub fn of(context: &'a Context, result: &'a ExerciseResult, standing: Option<&Standing>) -> Option<Self> {
         let (_, exercise) = context.course.exercise(&result.id)?;
-        let earlier = standing.map(|standing| standing.earlier.stage_at_hand(exercise));
+        let earlier = standing.map(|standing| standing.earlier.current_stage(exercise));
         let stage = match result.stages.iter().find(|stage| !stage.passed) {
             Some(_) if result.status == ExerciseStatus::DoesNotCompile && earlier.flatten().is_some() => earlier??,
             Some(failed) => exercise.stage(&failed.name)?,
@@ -70,7 +70,7 @@ impl<'a> StageView<'a> {
         }
         out += &self.gains();
         let (sentences, promises) = (self.sentences(), self.promises());
-        let failure = most_telling(self.result).filter(|check| self.has(check));
+        let failure = check_to_explain(self.result).filter(|check| self.has(check));
         let left =
             |parts: &[&String]| room.saturating_sub(parts.iter().map(|part| part.lines().count()).sum::<usize>());
         let told = |room: usize| {

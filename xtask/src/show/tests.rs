@@ -138,7 +138,7 @@ fn who_has_solved_the_last_exercise_is_told_what_that_is() {
 
 #[test]
 fn between_two_saves_the_story_comes_before_the_list() {
-    let told = glance(&context(), &broken());
+    let told = story_and_verdicts(&context(), &broken());
     assert!(
         told.starts_with("flaky_rpc: A reply comes  broken\n") && told.ends_with("✗ A reply comes  broken\n"),
         "{told}"
@@ -178,7 +178,7 @@ mod stages {
             if failed.contains(name) { check } else { CheckResult::new(*name, CheckStatus::Holds, "") }
         };
         let outcome = Outcome { checks: wanted.checks.iter().map(result).collect(), ..Outcome::default() };
-        let mut exercise = grade::checked(&wanted, "", true, outcome);
+        let mut exercise = grade::result_with_checks(&wanted, "", true, outcome);
         exercise.notes.extend(notes.iter().map(ToString::to_string));
         let chapter =
             ChapterResult { id: "ch01".into(), title: "One".into(), passed: false, exercises: vec![exercise] };

@@ -56,25 +56,25 @@ const PANIC_IN_PANIC: [&str; 4] =
     ["panic in a destructor", "panicked while processing panic", "non-unwinding panic", "cannot unwind"];
 
 /// How much of the last output is looked at for a cause, in bytes.
-const LAST_WORDS_BYTES: usize = 2048;
+const LAST_OUTPUT_BYTES: usize = 2048;
 
 /// Adds a line to the last output, and drops the oldest part.
-pub fn remember(last_words: &mut String, line: &str) {
-    let tail = (0..=line.len()).find(|at| line.len() - at <= LAST_WORDS_BYTES && line.is_char_boundary(*at));
-    last_words.push_str(&line[tail.unwrap_or(line.len())..]);
-    last_words.push('\n');
-    let surplus = last_words.len().saturating_sub(LAST_WORDS_BYTES * 2);
+pub fn append_output(last_output: &mut String, line: &str) {
+    let tail = (0..=line.len()).find(|at| line.len() - at <= LAST_OUTPUT_BYTES && line.is_char_boundary(*at));
+    last_output.push_str(&line[tail.unwrap_or(line.len())..]);
+    last_output.push('\n');
+    let surplus = last_output.len().saturating_sub(LAST_OUTPUT_BYTES * 2);
     if surplus > 0 {
-        let cut = (surplus..=last_words.len()).find(|at| last_words.is_char_boundary(*at));
-        last_words.drain(..cut.unwrap_or(surplus));
+        let cut = (surplus..=last_output.len()).find(|at| last_output.is_char_boundary(*at));
+        last_output.drain(..cut.unwrap_or(surplus));
     }
 }
 
-/// What has ended a process, in half a sentence, if the cause may not be the learner's code. `told` is what the process
-/// itself has reported. With `apart` the learner's code is in other processes.
-pub fn fault(end: &End, last_words: &str, told: Option<&str>, apart: bool) -> Option<String> {
-    if let Some(told) = told {
-        return Some(told.to_owned());
+/// What has ended a process, in half a sentence, if the cause may not be the learner's code. `reported` is what the process
+/// itself has reported. With `uses_workers`, the learner's code is in other processes.
+pub fn machine_failure(end: &End, last_output: &str, reported: Option<&str>, uses_workers: bool) -> Option<String> {
+    if let Some(reported) = reported {
+        return Some(reported.to_owned());
     }
     match end {
         End::Starved => Some("for ten minutes the machine gave the check hardly any processor time".to_owned()),
@@ -88,8 +88,8 @@ pub fn fault(end: &End, last_words: &str, told: Option<&str>, apart: bool) -> Op
             }
             // The answers of a learner's code can exhaust the judge's memory or stack, but can't end it in any other
             // way.
-            _ if apart && !is_exhausted(*status, last_words) => {
-                let last = last_words.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("without a word");
+            _ if uses_workers && !is_exhausted(*status, last_output) => {
+                let last = last_output.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("without a word");
                 Some(format!("the grading program has ended ({status}): {last}"))
             }
             _ => None,
@@ -102,12 +102,12 @@ pub fn fault(end: &End, last_words: &str, told: Option<&str>, apart: bool) -> Op
 const FROM_OUTSIDE: [i32; 4] = [1, 2, 9, 15];
 
 /// Whether the process ran out of stack or memory.
-fn is_exhausted(status: ExitStatus, last_words: &str) -> bool {
-    overflowed(status, last_words) || last_words.contains(OUT_OF_MEMORY)
+fn is_exhausted(status: ExitStatus, last_output: &str) -> bool {
+    overflowed(status, last_output) || last_output.contains(OUT_OF_MEMORY)
 }
 
-fn overflowed(status: ExitStatus, last_words: &str) -> bool {
-    last_words.contains("has overflowed its stack") || windows_status(status) == Some(STATUS_STACK_OVERFLOW)
+fn overflowed(status: ExitStatus, last_output: &str) -> bool {
+    last_output.contains("has overflowed its stack") || windows_status(status) == Some(STATUS_STACK_OVERFLOW)
 }
 
 /// What the standard library says before it aborts.
@@ -117,8 +117,8 @@ const OUT_OF_MEMORY: &str = "memory allocation of";
 /// next one gets the verdict.
 ///
 /// # Panics
-/// For [`End::Done`] and [`End::OutOfTime`], which lead to no verdict, and for what is a [`fault`].
-pub fn explain(end: &End, last_words: &str, budget: &Budget, between: bool) -> (CheckStatus, String) {
+/// For [`End::Done`] and [`End::OutOfTime`], which lead to no verdict, and for what is a [`machine_failure`].
+pub fn explain(end: &End, last_output: &str, budget: &Budget, between: bool) -> (CheckStatus, String) {
     let (status, mut message) = match end {
         End::Done | End::OutOfTime | End::Starved => {
             unreachable!("there is nothing to explain, or nothing that the code has done")
@@ -127,7 +127,7 @@ pub fn explain(end: &End, last_words: &str, budget: &Budget, between: bool) -> (
         End::Slow => (CheckStatus::TimedOut, SLOW.to_owned()),
         End::Flood => (CheckStatus::Aborted, flood(budget)),
         End::Mute => (CheckStatus::Aborted, "The process closed its output and went on.".to_owned()),
-        End::Died(status) => (CheckStatus::Aborted, died(*status, last_words, budget)),
+        End::Died(status) => (CheckStatus::Aborted, died(*status, last_output, budget)),
     };
     if between {
         message.push_str(
@@ -155,13 +155,13 @@ fn flood(budget: &Budget) -> String {
     )
 }
 
-fn died(status: ExitStatus, last_words: &str, budget: &Budget) -> String {
-    if overflowed(status, last_words) {
+fn died(status: ExitStatus, last_output: &str, budget: &Budget) -> String {
+    if overflowed(status, last_output) {
         return "The stack overflowed and the process was aborted. The usual reason is a function that calls itself \
                 without end; a very large array in a local variable is another."
             .to_owned();
     }
-    if last_words.contains(OUT_OF_MEMORY) {
+    if last_output.contains(OUT_OF_MEMORY) {
         return format!(
             "The code asked for more than the {} MiB a check may use, and the process was aborted. The usual \
              reasons: a loop that tries again or sends without waiting (the record of the run counts too), a \
@@ -169,7 +169,7 @@ fn died(status: ExitStatus, last_words: &str, budget: &Budget) -> String {
             budget.memory_mib
         );
     }
-    if PANIC_IN_PANIC.iter().any(|sign| last_words.contains(sign)) {
+    if PANIC_IN_PANIC.iter().any(|sign| last_output.contains(sign)) {
         return "A panic happened where unwinding is not allowed, so the process was aborted. The usual reason is a Drop \
              that panics during another panic: fix the first of the two."
             .to_owned();
@@ -243,20 +243,20 @@ mod tests {
     #[test]
     fn last_words_forget_the_beginning_and_keep_the_end() {
         let mut words = String::new();
-        (0..10_000).for_each(|_| remember(&mut words, "äöü"));
-        remember(&mut words, "memory allocation of 5 bytes failed");
-        assert!(words.len() <= LAST_WORDS_BYTES * 2);
+        (0..10_000).for_each(|_| append_output(&mut words, "äöü"));
+        append_output(&mut words, "memory allocation of 5 bytes failed");
+        assert!(words.len() <= LAST_OUTPUT_BYTES * 2);
         assert!(words.ends_with("bytes failed\n"));
     }
 
     #[test]
     fn a_loop_that_does_not_wait_is_named_however_it_ends() {
         let budget = crate::course::progress::tests::course().budget;
-        let told = |end: End, last_words| explain(&end, last_words, &budget, false).1;
-        let out_of_memory = told(End::Died(ExitStatus::default()), "memory allocation of 64 bytes failed");
+        let reported = |end: End, last_output| explain(&end, last_output, &budget, false).1;
+        let out_of_memory = reported(End::Died(ExitStatus::default()), "memory allocation of 64 bytes failed");
         assert!(out_of_memory.contains("without waiting") && out_of_memory.contains("collection"), "{out_of_memory}");
-        assert!(told(End::Slow, "").contains("without waiting"));
-        assert!(told(End::Hang, "").contains("never waits"));
+        assert!(reported(End::Slow, "").contains("without waiting"));
+        assert!(reported(End::Hang, "").contains("never waits"));
     }
 
     #[test]
@@ -273,7 +273,7 @@ mod tests {
     #[test]
     fn one_endless_line_is_remembered_by_its_end() {
         let mut words = String::new();
-        remember(&mut words, &format!("{}end", "ä".repeat(100_000)));
-        assert!(words.len() <= LAST_WORDS_BYTES + 1 && words.ends_with("end\n"));
+        append_output(&mut words, &format!("{}end", "ä".repeat(100_000)));
+        assert!(words.len() <= LAST_OUTPUT_BYTES + 1 && words.ends_with("end\n"));
     }
 }

@@ -30,7 +30,7 @@ use deep::DeepCheck;
 pub use jobs::{cores, misbuilt, parallel, run_all};
 use read::{Chapters, Entry};
 pub use request::{PIPE_COLUMNS, Request, drawing_width};
-pub use results::{checked, stages, unchecked};
+pub use results::{result_with_checks, result_without_checks, stages};
 
 /// Grades what was asked for.
 ///
@@ -55,7 +55,7 @@ impl<'c> Work<'c> {
     }
 
     /// What their text says for sure, before anything is compiled.
-    pub fn known_from_the_text(&self) -> Vec<String> {
+    pub fn source_notes(&self) -> Vec<String> {
         let notes = |entry: &Entry<'_>| {
             let id = &entry.wanted.exercise.id;
             scan::notes(entry.text()).into_iter().map(|note| format!("{id}, {note}")).collect::<Vec<_>>()
@@ -96,7 +96,7 @@ impl<'c> Work<'c> {
         let Work { request, mut chapters } = self;
         let programs = Programs::new(context);
         build::compile(context, request, &mut chapters, &programs, meter)?;
-        meter.stage("running the checks");
+        meter.begin_step("running the checks");
         let entries: Vec<&Entry<'_>> = chapters.iter().flat_map(|(_, entries)| entries).collect();
         let outcomes = run::run(context, request, &entries, meter)?;
         let mut summary = results::summary(context, &request.source, &chapters, outcomes);

@@ -33,11 +33,14 @@ mod process;
 use cause::End;
 use process::{Run, millis};
 
+#[doc(hidden)]
+pub use crate::compat::in_supervise::*;
+
 /// A very slow check counts as this many checks that hang.
-const HANGS_OF_A_CRAWL: u64 = 3;
+const HANGS_PER_SLOW_CHECK: u64 = 3;
 
 /// A run in which the code keeps giving control back may take as long as this many runs that hang.
-pub const HANGS_OF_A_SLOW_RUN: u32 = 10;
+pub const SLOW_RUN_FACTOR: u32 = 10;
 
 /// How often something is tried if it fails because of the machine.
 const TRIES: u32 = 3;
@@ -63,7 +66,7 @@ pub struct Job {
     /// How much own time all checks together may take, where somebody else is waiting.
     pub time: Option<Duration>,
     /// Whether the learner's code is in other processes, so that how this program ends is not the learner's doing.
-    pub apart: bool,
+    pub uses_workers: bool,
 }
 
 /// The result of a job.
@@ -111,22 +114,22 @@ pub trait Waiter {
 }
 
 /// Wants every verdict.
-struct Patient;
+struct WantsAll;
 
-impl Waiter for Patient {}
+impl Waiter for WantsAll {}
 
-/// Runs `job`; `tell` is called with every check that begins, and with the schedules and situations so far.
-pub fn run(job: &Job, tell: &dyn Fn(&str, u64, u64)) -> Outcome {
-    run_for(&Patient, job, tell)
+/// Runs `job`; `on_progress` is called with every check that begins, and with the schedules and situations so far.
+pub fn run(job: &Job, on_progress: &dyn Fn(&str, u64, u64)) -> Outcome {
+    run_for(&WantsAll, job, on_progress)
 }
 
 /// As [`run`], but the outcome may lack the checks that `waiter` does not want.
-pub fn run_for(waiter: &dyn Waiter, job: &Job, tell: &dyn Fn(&str, u64, u64)) -> Outcome {
+pub fn run_for(waiter: &dyn Waiter, job: &Job, on_progress: &dyn Fn(&str, u64, u64)) -> Outcome {
     let mut state = State::new(job, waiter);
     while let Some(left) = state.left() {
         match Run::start(job, &left, state.outcome.time_left, waiter) {
             Ok(mut run) => {
-                let end = run.watch(&mut state, tell);
+                let end = run.watch(&mut state, on_progress);
                 state.outcome.time_left = run.time_left();
                 run.settle_prints(&mut state);
                 state.ended(job, &left, end, run);
@@ -206,20 +209,20 @@ impl<'w> State<'w> {
         let between = running.is_none();
         let next = left.iter().find(|name| !self.results.contains_key(*name)).cloned();
         let Some(name) = running.or(next) else { return };
-        if let Some(why) = cause::fault(&end, &run.last_words, run.fault.as_deref(), job.apart) {
+        if let Some(why) = cause::machine_failure(&end, &run.last_output, run.fault.as_deref(), job.uses_workers) {
             if end == End::Starved {
                 self.faults = TRIES;
             }
             // Where the whole exercise has to be judged again, its other checks need not be judged now.
-            return self.at_fault(if job.apart { left } else { std::slice::from_ref(&name) }, &why);
+            return self.retry_or_give_up(if job.uses_workers { left } else { std::slice::from_ref(&name) }, &why);
         }
         self.faults = 0;
         self.hangs += match end {
             End::Hang => 1,
-            End::Slow => HANGS_OF_A_CRAWL,
+            End::Slow => HANGS_PER_SLOW_CHECK,
             _ => 0,
         };
-        let (status, message) = cause::explain(&end, &run.last_words, &job.budget, between);
+        let (status, message) = cause::explain(&end, &run.last_output, &job.budget, between);
         let mut result = CheckResult::new(name, status, message);
         if let Some(current) = run.current.filter(|current| !current.finished) {
             result.millis = millis(current.began);
@@ -235,12 +238,12 @@ impl<'w> State<'w> {
         }
         let why =
             format!("the grading program could not be started ({error}); a full disk or a virus scanner may be why");
-        self.at_fault(left, &why);
+        self.retry_or_give_up(left, &why);
     }
 
     /// Something other than the learner's code has kept these checks from a verdict. They are retried; after the last
     /// try they have no verdict.
-    fn at_fault(&mut self, checks: &[String], why: &str) {
+    fn retry_or_give_up(&mut self, checks: &[String], why: &str) {
         self.faults += 1;
         if self.faults < TRIES {
             return thread::sleep(RECOVERY * self.faults);

@@ -21,7 +21,8 @@ use std::time::{Duration, Instant};
 
 /// The interval between two samples. On Linux and Windows one costs a fraction of a millisecond; elsewhere a program has
 /// to be started.
-pub const LOOK_EVERY: Duration = Duration::from_millis(if cfg!(any(target_os = "linux", windows)) { 100 } else { 500 });
+pub const SAMPLE_EVERY: Duration =
+    Duration::from_millis(if cfg!(any(target_os = "linux", windows)) { 100 } else { 500 });
 
 /// How long a program that is ready to run may go without any processor time. Windows raises the priority of a thread
 /// that has waited for about four seconds.
@@ -29,7 +30,7 @@ const MAX_WAIT_FOR_PROCESSOR: Duration = Duration::from_secs(10);
 
 /// A sample of a program at an instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Glance {
+struct Sample {
     /// Processor time since the program was started.
     processor: Duration,
     /// Whether the whole program is known to sleep: no part is ready to run, stopped, or waiting for a disk.
@@ -43,8 +44,8 @@ struct Glance {
 pub struct OwnTime {
     pid: u32,
     /// The last sample. None right after a sign of life: sampling that often would cost more than it tells.
-    last: Option<Glance>,
-    looked: Instant,
+    last: Option<Sample>,
+    sampled_at: Instant,
     /// The time from the last sample to the next.
     pause: Duration,
     /// Whether samples are rare and irregular.
@@ -63,8 +64,8 @@ impl OwnTime {
         OwnTime {
             pid,
             last: None,
-            looked: Instant::now(),
-            pause: LOOK_EVERY,
+            sampled_at: Instant::now(),
+            pause: SAMPLE_EVERY,
             sparse: false,
             spent: Duration::ZERO,
             slept: Duration::ZERO,
@@ -76,7 +77,7 @@ impl OwnTime {
     /// Measures a process that has just been started, over its whole life. That is long, so samples are rare. They are
     /// irregular too, so that a program can't be awake just for them.
     pub fn in_all(pid: u32) -> Self {
-        let at_start = Glance { processor: Duration::ZERO, asleep: false, machine_idle: None };
+        let at_start = Sample { processor: Duration::ZERO, asleep: false, machine_idle: None };
         OwnTime { last: Some(at_start), sparse: true, ..OwnTime::of(pid) }
     }
 
@@ -102,62 +103,62 @@ impl OwnTime {
     }
 
     /// When to take the next sample.
-    pub fn next_look(&self) -> Instant {
-        self.looked + self.pause
+    pub fn next_sample_at(&self) -> Instant {
+        self.sampled_at + self.pause
     }
 
     /// Takes a sample if one is due, and returns the own time spent.
-    pub fn look(&mut self) -> Duration {
-        self.look_with(system::glance)
+    pub fn sample_if_due(&mut self) -> Duration {
+        self.sample_with(system::sample)
     }
 
-    fn look_with(&mut self, glance: impl FnOnce(u32) -> Option<Glance>) -> Duration {
+    fn sample_with(&mut self, sample: impl FnOnce(u32) -> Option<Sample>) -> Duration {
         let now = Instant::now();
-        if now < self.next_look() {
+        if now < self.next_sample_at() {
             return self.spent;
         }
         // The watcher may have been delayed as well, so a sample counts for no more than the usual interval.
-        let between = (now - self.looked).min(self.pause);
+        let between = (now - self.sampled_at).min(self.pause);
         if self.sparse {
             let chance = (RandomState::new().hash_one(self.pid) % 1000) as u32;
-            self.pause = LOOK_EVERY + LOOK_EVERY * chance / 200;
+            self.pause = SAMPLE_EVERY + SAMPLE_EVERY * chance / 200;
         }
-        self.record(glance(self.pid), between);
+        self.record(sample(self.pid), between);
         // The pause begins after the sample. Otherwise slow samples would leave no time to read the program's output.
-        self.looked = Instant::now();
+        self.sampled_at = Instant::now();
         self.spent
     }
 
     /// Accounts for the interval that ends with this sample.
-    fn record(&mut self, glance: Option<Glance>, between: Duration) {
+    fn record(&mut self, sample: Option<Sample>, between: Duration) {
         self.watched += between;
-        let Some(glance) = glance else {
+        let Some(sample) = sample else {
             // Nothing is known, or the process has ended meanwhile; fall back to the clock.
             self.spent += between;
             return;
         };
-        let Some(last) = self.last.replace(glance) else { return };
-        let computed = glance.processor.saturating_sub(last.processor);
+        let Some(last) = self.last.replace(sample) else { return };
+        let computed = sample.processor.saturating_sub(last.processor);
         self.stalled = if computed.is_zero() { self.stalled + between } else { Duration::ZERO };
-        let seems_asleep = glance.machine_idle.zip(last.machine_idle).is_some_and(|(idle, idle_before)| {
+        let seems_asleep = sample.machine_idle.zip(last.machine_idle).is_some_and(|(idle, idle_before)| {
             idle.saturating_sub(idle_before) >= between / 2 || self.stalled > MAX_WAIT_FOR_PROCESSOR
         });
-        let charged = charge(last, Glance { asleep: glance.asleep || seems_asleep, ..glance }, between);
+        let charged = charge(last, Sample { asleep: sample.asleep || seems_asleep, ..sample }, between);
         self.spent += charged;
         self.slept += charged - computed;
     }
 }
 
 /// The own time to charge for the interval between two samples.
-fn charge(last: Glance, glance: Glance, between: Duration) -> Duration {
-    let computed = glance.processor.saturating_sub(last.processor);
-    if glance.asleep { computed.max(between) } else { computed }
+fn charge(last: Sample, sample: Sample, between: Duration) -> Duration {
+    let computed = sample.processor.saturating_sub(last.processor);
+    if sample.asleep { computed.max(between) } else { computed }
 }
 
 /// A process, as the system lists it.
 #[cfg(unix)]
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Listed {
+struct ProcessInfo {
     pid: u32,
     parent: u32,
     processor: Duration,
@@ -166,7 +167,7 @@ struct Listed {
 
 /// A process and those it has started, directly or not.
 #[cfg(unix)]
-fn family(pid: u32, all: Vec<Listed>) -> Vec<Listed> {
+fn family(pid: u32, all: Vec<ProcessInfo>) -> Vec<ProcessInfo> {
     let mut known = std::collections::BTreeSet::from([pid]);
     // Once process ids wrap around, a child may have a lower id than its parent, so one pass may not find all.
     while all.iter().any(|one| known.contains(&one.parent) && known.insert(one.pid)) {}
@@ -182,7 +183,7 @@ mod system {
     use std::path::Path;
     use std::time::Duration;
 
-    use super::{Glance, Listed};
+    use super::{ProcessInfo, Sample};
 
     /// The unit of times in `/proc`, which does not depend on the kernel's own tick.
     const TICK: Duration = Duration::from_millis(10);
@@ -190,12 +191,12 @@ mod system {
     thread_local! {
         /// The processes of the last sample, by the inode of their folder: a later process with the same number has
         /// another inode.
-        static KNOWN: RefCell<BTreeMap<u64, Listed>> = const { RefCell::new(BTreeMap::new()) };
+        static KNOWN: RefCell<BTreeMap<u64, ProcessInfo>> = const { RefCell::new(BTreeMap::new()) };
     }
 
     /// All processes, as they were when they were first seen. A process's parent stays the same, and reading the whole
     /// machine for each sample took a tenth of the time of grading a class.
-    fn descent() -> Option<Vec<Listed>> {
+    fn all_processes() -> Option<Vec<ProcessInfo>> {
         let mut before = KNOWN.take();
         let entries = fs::read_dir("/proc").ok()?.flatten();
         let known =
@@ -204,10 +205,10 @@ mod system {
         Some(KNOWN.with_borrow(|known| known.values().cloned().collect()))
     }
 
-    pub(super) fn glance(pid: u32) -> Option<Glance> {
-        let now = |one: &Listed| read(Path::new(&format!("/proc/{}", one.pid)));
-        let family = super::family(pid, super::family(pid, descent()?).iter().filter_map(now).collect());
-        family.iter().any(|one| one.pid == pid).then(|| Glance {
+    pub(super) fn sample(pid: u32) -> Option<Sample> {
+        let now = |one: &ProcessInfo| read(Path::new(&format!("/proc/{}", one.pid)));
+        let family = super::family(pid, super::family(pid, all_processes()?).iter().filter_map(now).collect());
+        family.iter().any(|one| one.pid == pid).then(|| Sample {
             processor: family.iter().map(|one| one.processor).sum(),
             asleep: family.iter().all(|one| one.asleep && threads_sleep(one.pid)),
             machine_idle: None,
@@ -220,19 +221,19 @@ mod system {
         threads.filter_map(|entry| read(&entry.path())).all(|thread| thread.asleep)
     }
 
-    fn read(folder: &Path) -> Option<Listed> {
+    fn read(folder: &Path) -> Option<ProcessInfo> {
         // Most entries in /proc are not processes.
         folder.file_name()?.to_str()?.parse::<u32>().ok()?;
         parse(&fs::read_to_string(folder.join("stat")).ok()?)
     }
 
     /// `PID (NAME) STATE PARENT …`, where a name may hold anything.
-    pub(super) fn parse(line: &str) -> Option<Listed> {
+    pub(super) fn parse(line: &str) -> Option<ProcessInfo> {
         let (pid, _) = line.split_once(' ')?;
         let fields: Vec<&str> = line.rsplit_once(')')?.1.split_ascii_whitespace().take(15).collect();
         // Its own time and that of children which have ended, as a user's program and in the kernel.
         let ticks: u32 = fields.get(11..15)?.iter().filter_map(|field| field.parse::<u32>().ok()).sum();
-        Some(Listed {
+        Some(ProcessInfo {
             pid: pid.parse().ok()?,
             parent: fields[1].parse().ok()?,
             processor: TICK * ticks,
@@ -244,7 +245,7 @@ mod system {
 
 #[cfg(all(unix, not(target_os = "linux")))]
 mod system {
-    pub(super) use super::ps::glance;
+    pub(super) use super::ps::sample;
 }
 
 /// The fallback that works on every Unix.
@@ -253,27 +254,27 @@ mod ps {
     use std::process::{Command, Stdio};
     use std::time::Duration;
 
-    use super::{Glance, Listed};
+    use super::{ProcessInfo, Sample};
 
-    pub(super) fn glance(pid: u32) -> Option<Glance> {
+    pub(super) fn sample(pid: u32) -> Option<Sample> {
         let mut command = Command::new("ps");
         command.args(["-A", "-o", "pid=,ppid=,state=,time="]).env("LC_ALL", "C").stdin(Stdio::null());
         let listed = command.output().ok()?;
         let all = String::from_utf8_lossy(&listed.stdout).lines().filter_map(parse).collect();
         let family = super::family(pid, all);
-        family.iter().any(|one| one.pid == pid).then(|| Glance {
+        family.iter().any(|one| one.pid == pid).then(|| Sample {
             processor: family.iter().map(|one| one.processor).sum(),
             asleep: family.iter().all(|one| one.asleep),
             machine_idle: None,
         })
     }
 
-    pub(super) fn parse(line: &str) -> Option<Listed> {
+    pub(super) fn parse(line: &str) -> Option<ProcessInfo> {
         let mut fields = line.split_whitespace();
         let (pid, parent) = (fields.next()?.parse().ok()?, fields.next()?.parse().ok()?);
         // I is a long sleep on macOS.
         let asleep = fields.next()?.starts_with(['S', 'I', 'Z']);
-        Some(Listed { pid, parent, processor: time(fields.next()?)?, asleep })
+        Some(ProcessInfo { pid, parent, processor: time(fields.next()?)?, asleep })
     }
 
     /// `1-02:03:04` or `3:04.56`.
@@ -290,15 +291,15 @@ mod system {
 
     use winsafe::{FILETIME, GetSystemTimes, HINSTANCE, HPROCESS, co};
 
-    use super::Glance;
+    use super::Sample;
 
-    pub(super) fn glance(pid: u32) -> Option<Glance> {
+    pub(super) fn sample(pid: u32) -> Option<Sample> {
         let process = HPROCESS::OpenProcess(co::PROCESS::QUERY_LIMITED_INFORMATION, false, pid).ok()?;
         let (_created, _exited, kernel, user) = process.GetProcessTimes().ok()?;
         let (idle, _kernel, _user) = GetSystemTimes().ok()?;
         // Wine answers with the times of the process that asks. Without any, a loop counts as sleep, and is stopped too.
         let processor = if is_wine() { Duration::ZERO } else { duration(kernel) + duration(user) };
-        Some(Glance { processor, asleep: false, machine_idle: Some(duration(idle)) })
+        Some(Sample { processor, asleep: false, machine_idle: Some(duration(idle)) })
     }
 
     fn is_wine() -> bool {
@@ -320,20 +321,20 @@ mod tests {
 
     #[test]
     fn only_computing_and_sleeping_cost_time() {
-        let glance = |ms, asleep| Glance { processor: MS * ms, asleep, machine_idle: None };
-        let cost = |to| charge(glance(10, false), to, MS * 100);
-        assert_eq!(cost(glance(10, false)), Duration::ZERO, "ready to run, and not let");
-        assert_eq!(cost(glance(17, false)), MS * 7);
-        assert_eq!(cost(glance(10, true)), MS * 100);
-        assert_eq!(cost(glance(410, true)), MS * 400, "four threads compute at a time");
+        let sample = |ms, asleep| Sample { processor: MS * ms, asleep, machine_idle: None };
+        let cost = |to| charge(sample(10, false), to, MS * 100);
+        assert_eq!(cost(sample(10, false)), Duration::ZERO, "ready to run, and not let");
+        assert_eq!(cost(sample(17, false)), MS * 7);
+        assert_eq!(cost(sample(10, true)), MS * 100);
+        assert_eq!(cost(sample(410, true)), MS * 400, "four threads compute at a time");
     }
 
     /// The own time of a program on Windows after `samples` intervals of 100 ms, which are all alike.
     fn spent_on_windows(samples: u32, computed: Duration, idle: Duration) -> Duration {
         let mut own_time = OwnTime::of(1);
-        for sample in 0..=samples {
-            let glance = Glance { processor: computed * sample, asleep: false, machine_idle: Some(idle * sample) };
-            own_time.record(Some(glance), MS * 100);
+        for nth in 0..=samples {
+            let sample = Sample { processor: computed * nth, asleep: false, machine_idle: Some(idle * nth) };
+            own_time.record(Some(sample), MS * 100);
         }
         own_time.spent()
     }
@@ -359,17 +360,17 @@ mod tests {
         let mut own_time = OwnTime::of(1);
         own_time.pause = Duration::ZERO;
         let mut sampled = None;
-        own_time.look_with(|_| {
+        own_time.sample_with(|_| {
             sampled = Some(Instant::now());
             None
         });
-        assert!(own_time.looked >= sampled.expect("a sample was due"));
+        assert!(own_time.sampled_at >= sampled.expect("a sample was due"));
     }
 
     #[cfg(unix)]
     #[test]
     fn a_family_is_found_in_any_order() {
-        let listed = |pid, parent| Listed { pid, parent, processor: MS, asleep: true };
+        let listed = |pid, parent| ProcessInfo { pid, parent, processor: MS, asleep: true };
         let all = vec![listed(3, 9), listed(9, 7), listed(7, 1), listed(8, 1), listed(1, 0)];
         let pids: Vec<u32> = family(7, all).iter().map(|one| one.pid).collect();
         assert_eq!(pids, [3, 9, 7]);
@@ -379,14 +380,14 @@ mod tests {
     #[test]
     fn a_line_of_proc_is_read_whatever_the_program_is_called() {
         let line = "42 (a) R 1) S 7 42 42 0 -1 4194304 100 0 0 0 1 2 3 4 20 0 1 0 23983 3133440 379";
-        let expected = Listed { pid: 42, parent: 7, processor: MS * 100, asleep: true };
+        let expected = ProcessInfo { pid: 42, parent: 7, processor: MS * 100, asleep: true };
         assert_eq!(system::parse(line), Some(expected));
     }
 
     #[cfg(unix)]
     #[test]
     fn a_line_of_ps_is_read_on_every_unix() {
-        let listed = |asleep, processor| Some(Listed { pid: 42, parent: 7, processor, asleep });
+        let listed = |asleep, processor| Some(ProcessInfo { pid: 42, parent: 7, processor, asleep });
         assert_eq!(ps::parse("   42     7 S+   1-02:03:04"), listed(true, MS * 93_784_000));
         assert_eq!(ps::parse("42 7 R 3:04.56"), listed(false, MS * 184_560));
         assert_eq!(ps::parse("42 7 ? -"), None);
@@ -396,8 +397,8 @@ mod tests {
     #[test]
     fn both_ways_of_looking_see_this_process_computing() {
         let pid = std::process::id();
-        for glance in [system::glance, ps::glance] {
-            let seen = glance(pid).expect("it is there");
+        for sample in [system::sample, ps::sample] {
+            let seen = sample(pid).expect("it is there");
             assert!(!seen.asleep, "it is looking");
         }
     }

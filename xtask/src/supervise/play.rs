@@ -1,8 +1,10 @@
 //! Runs that a learner steers: the program that plays them.
 //!
-//! [`crate::course::playable::asked`] says what is meant, [`Program::build`] compiles it, [`Program::play`] plays a
-//! list of moves, and [`crate::course::kept_plays::keep`] makes a test of it. The learner's code runs in a process of its
-//! own for each request, supervised as in a check, so nothing that it does can stop the caller.
+//! [`crate::course::playable::parse_target`] says what is meant, [`Program::build`] compiles it, [`Program::play`]
+//! plays a list of moves, and [`crate::course::kept_plays::keep`] makes a test of it.
+//!
+//! The learner's code runs in a process of its own for each request, supervised as in a check, so nothing that it does
+//! can stop the caller.
 
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -69,7 +71,7 @@ pub fn with(program: &Path, name: &str, budget: Budget, request: &Request) -> Re
         options: vec!["--play".to_owned(), request.to_json()],
         budget,
         time: None,
-        apart: false,
+        uses_workers: false,
     };
     let mut outcome = supervise::run(&job, &|_, _, _| {});
     if let Some(why) = &outcome.misbuilt {

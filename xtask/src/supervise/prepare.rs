@@ -23,7 +23,7 @@ pub struct Preparer {
 impl Preparer {
     /// [Starts](Preparer::start) with the exercise that the learner is to solve next, if there is one.
     pub fn start_current(&mut self, context: &Context) {
-        if let Some((_, exercise)) = Progress::load(&context.root).0.at_hand(&context.course) {
+        if let Some((_, exercise)) = Progress::load(&context.root).0.current_exercise(&context.course) {
             self.start(context, &exercise.id);
         }
     }

@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 
 use report::frame::{Decoder, Frame, Line, NONCE_ENV};
 
-use super::{HANGS_OF_A_SLOW_RUN, Job, State, Waiter};
+use super::{Job, SLOW_RUN_FACTOR, State, Waiter};
 use crate::supervise::cause::{self, End};
-use crate::supervise::own_time::{LOOK_EVERY, OwnTime};
+use crate::supervise::own_time::{OwnTime, SAMPLE_EVERY};
 use crate::system::interrupt::Guarded;
 use crate::system::printed::Printed;
 
@@ -62,7 +62,7 @@ pub(super) struct Run {
     own_time: OwnTime,
     allowed: Duration,
     /// The own time spent at the last heartbeat. After a heartbeat the limit starts again, up to
-    /// [`HANGS_OF_A_SLOW_RUN`].
+    /// [`SLOW_RUN_FACTOR`].
     heartbeat_at: Duration,
     /// The process's own time since it was started, and the limit for it, if there is one.
     in_all: Option<(OwnTime, Duration)>,
@@ -73,7 +73,7 @@ pub(super) struct Run {
     /// What prevented a verdict, according to the program itself.
     pub fault: Option<String>,
     /// The last lines printed, for the cause of death.
-    pub last_words: String,
+    pub last_output: String,
 }
 
 impl Run {
@@ -125,15 +125,15 @@ impl Run {
             current: None,
             done: false,
             fault: None,
-            last_words: String::new(),
+            last_output: String::new(),
         })
     }
 
     /// Reads until the process is finished, dead, or to be killed.
-    pub(super) fn watch(&mut self, state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) -> End {
+    pub(super) fn watch(&mut self, state: &mut State<'_>, on_progress: &dyn Fn(&str, u64, u64)) -> End {
         loop {
             if self.done {
-                self.leave(state, tell);
+                self.leave(state, on_progress);
                 return End::Done;
             }
             if self.current.as_ref().is_some_and(|current| !state.waiter.wants(&current.name))
@@ -144,10 +144,10 @@ impl Run {
             if let Some(end) = self.overdue() {
                 return self.end_by_force(end);
             }
-            match self.chunks.recv_timeout(self.own_time.next_look().saturating_duration_since(Instant::now())) {
-                Ok(chunk) => self.take_in(&chunk, state, tell),
+            match self.chunks.recv_timeout(self.own_time.next_sample_at().saturating_duration_since(Instant::now())) {
+                Ok(chunk) => self.take_in(&chunk, state, on_progress),
                 Err(RecvTimeoutError::Timeout) => {}
-                Err(RecvTimeoutError::Disconnected) => return self.dead(state, tell),
+                Err(RecvTimeoutError::Disconnected) => return self.dead(state, on_progress),
             }
             if self.printed() > self.output_bytes {
                 return self.end_by_force(End::Flood);
@@ -157,22 +157,22 @@ impl Run {
 
     /// How to end the process, if it has used up its time.
     fn overdue(&mut self) -> Option<End> {
-        if self.in_all.as_mut().is_some_and(|(own_time, time)| own_time.look() >= *time) {
+        if self.in_all.as_mut().is_some_and(|(own_time, time)| own_time.sample_if_due() >= *time) {
             return Some(End::OutOfTime);
         }
         if let Some((own_time, most)) = &mut self.sleep {
-            own_time.look();
+            own_time.sample_if_due();
             if own_time.slept() >= *most {
                 return Some(End::OutOfTime);
             }
         }
-        let spent = self.own_time.look();
+        let spent = self.own_time.sample_if_due();
         if spent - self.heartbeat_at >= self.allowed {
             // A flood may be too slow to fill its budget before the time is up; which of the two comes first must not
             // depend on how busy the machine is.
             return Some(if self.printed() > self.output_bytes / FLOOD_SHARE { End::Flood } else { End::Hang });
         }
-        if self.heartbeat_at >= self.schedule * HANGS_OF_A_SLOW_RUN {
+        if self.heartbeat_at >= self.schedule * SLOW_RUN_FACTOR {
             return Some(End::Slow);
         }
         (self.own_time.watched() >= STARVED).then_some(End::Starved)
@@ -188,24 +188,24 @@ impl Run {
     }
 
     /// After the last frame: the program exits by itself, or is killed.
-    fn leave(&mut self, state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) {
+    fn leave(&mut self, state: &mut State<'_>, on_progress: &dyn Fn(&str, u64, u64)) {
         let patience = Instant::now() + Duration::from_millis(LEAVE_MS);
         while let Ok(chunk) = self.chunks.recv_timeout(patience.saturating_duration_since(Instant::now())) {
-            self.take_in(&chunk, state, tell);
+            self.take_in(&chunk, state, on_progress);
         }
         self.child.kill();
     }
 
     /// Handles a closed output, which usually means that the process has ended.
-    fn dead(&mut self, state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) -> End {
+    fn dead(&mut self, state: &mut State<'_>, on_progress: &dyn Fn(&str, u64, u64)) -> End {
         let rest = std::mem::take(&mut self.partial);
-        self.line(&rest, state, tell);
+        self.line(&rest, state, on_progress);
         if self.done {
             return End::Done;
         }
         self.own_time.restart();
-        while self.own_time.look() < Duration::from_millis(END_MS) && self.own_time.watched() < STARVED {
-            if let Ok(Some(status)) = self.child.wait(LOOK_EVERY) {
+        while self.own_time.sample_if_due() < Duration::from_millis(END_MS) && self.own_time.watched() < STARVED {
+            if let Ok(Some(status)) = self.child.wait(SAMPLE_EVERY) {
                 return End::Died(status);
             }
         }
@@ -213,13 +213,13 @@ impl Run {
         self.end_by_force(End::Mute)
     }
 
-    fn take_in(&mut self, chunk: &[u8], state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) {
+    fn take_in(&mut self, chunk: &[u8], state: &mut State<'_>, on_progress: &dyn Fn(&str, u64, u64)) {
         for piece in chunk.split_inclusive(|byte| *byte == b'\n') {
             self.partial.extend_from_slice(piece);
             if piece.ends_with(b"\n") {
                 let mut line = std::mem::take(&mut self.partial);
                 line.pop();
-                self.line(&line, state, tell);
+                self.line(&line, state, on_progress);
             }
         }
     }
@@ -230,11 +230,11 @@ impl Run {
         self.printed_bytes + partial
     }
 
-    fn line(&mut self, line: &[u8], state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) {
+    fn line(&mut self, line: &[u8], state: &mut State<'_>, on_progress: &dyn Fn(&str, u64, u64)) {
         let text = String::from_utf8_lossy(line);
         for line in self.decoder.line(text.strip_suffix('\r').unwrap_or(&text)) {
             match line {
-                Line::Frame(frame) => self.frame(frame, state, tell),
+                Line::Frame(frame) => self.frame(frame, state, on_progress),
                 Line::Printed(text) => self.print(&text),
             }
         }
@@ -242,13 +242,13 @@ impl Run {
 
     fn print(&mut self, text: &str) {
         self.printed_bytes += text.len() as u64 + 1;
-        cause::remember(&mut self.last_words, text);
+        cause::append_output(&mut self.last_output, text);
         if let Some(current) = &mut self.current {
             current.printed.line(text);
         }
     }
 
-    fn frame(&mut self, frame: Frame, state: &mut State<'_>, tell: &dyn Fn(&str, u64, u64)) {
+    fn frame(&mut self, frame: Frame, state: &mut State<'_>, on_progress: &dyn Fn(&str, u64, u64)) {
         if frame != Frame::Heartbeat {
             self.own_time.restart();
             self.allowed = self.schedule;
@@ -261,16 +261,16 @@ impl Run {
                 self.allowed += Duration::from_millis(START_MS);
             }
             Frame::Started { check, .. } => {
-                tell(&check, 0, 0);
+                on_progress(&check, 0, 0);
                 self.settle_prints(state);
                 self.printed_bytes = 0;
-                self.last_words.clear();
+                self.last_output.clear();
                 let began = Instant::now();
                 self.current = Some(Current { name: check, began, printed: Printed::default(), finished: false });
             }
             Frame::Progress { schedules, situations } => {
                 let name = self.current.as_ref().map_or("", |current| &current.name);
-                tell(name, schedules, situations);
+                on_progress(name, schedules, situations);
             }
             Frame::Story => {
                 if let Some(current) = &mut self.current {

@@ -71,7 +71,7 @@ fn write_successor(new: &Path, _old: &Path, bytes: &[u8]) -> io::Result<()> {
 /// Any error of the file system; a plain file is then unchanged.
 pub fn write_through(path: &Path, bytes: &[u8]) -> io::Result<()> {
     match Route::to_file(path)? {
-        route if route.is_stream => route::pour(path, bytes),
+        route if route.is_stream => route::write_to_stream(path, bytes),
         route => write_atomically(&route.end, bytes),
     }
 }

@@ -17,17 +17,17 @@ use std::time::{Duration, Instant};
 /// The exit status of a program that Ctrl-C ended, as shells report it: 128 + SIGINT.
 const INTERRUPTED: i32 = 130;
 
-static CHILDREN: Mutex<Vec<Known>> = Mutex::new(Vec::new());
+static CHILDREN: Mutex<Vec<Registered>> = Mutex::new(Vec::new());
 
 /// Whether grading programs may start. Changed and read only while holding [`CHILDREN`].
 static GRADERS_STOPPED: AtomicBool = AtomicBool::new(false);
 
-static HAS_COME: AtomicBool = AtomicBool::new(false);
+static IS_INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
 static BEFORE_EXIT: Mutex<Option<fn()>> = Mutex::new(None);
 
 /// A child, and whether it is a grading program.
-struct Known {
+struct Registered {
     child: Arc<Mutex<Child>>,
     grader: bool,
 }
@@ -39,7 +39,7 @@ struct Known {
 pub fn install() {
     ctrlc::set_handler(|| {
         // Set this first, so that a thread that sees a child die knows why.
-        HAS_COME.store(true, Ordering::SeqCst);
+        IS_INTERRUPTED.store(true, Ordering::SeqCst);
         // The lock is never released: no child may be started between the last kill and the exit.
         let children = lock(&CHILDREN);
         end(children.iter());
@@ -53,12 +53,12 @@ pub fn install() {
 }
 
 /// Whether Ctrl-C has come, so that how a child ended says nothing about the child.
-pub fn has_come() -> bool {
-    HAS_COME.load(Ordering::SeqCst)
+pub fn is_interrupted() -> bool {
+    IS_INTERRUPTED.load(Ordering::SeqCst)
 }
 
 /// Does short work that should not be left half done. Ctrl-C takes effect after it. The work must start no child through this module.
-pub fn not_during<T>(work: impl FnOnce() -> T) -> T {
+pub fn defer_during<T>(work: impl FnOnce() -> T) -> T {
     let _children = lock(&CHILDREN);
     work()
 }
@@ -74,7 +74,7 @@ pub fn before_exit(last: fn()) {
 pub fn stop_graders() {
     let children = lock(&CHILDREN);
     GRADERS_STOPPED.store(true, Ordering::SeqCst);
-    end(children.iter().filter(|known| known.grader));
+    end(children.iter().filter(|registered| registered.grader));
 }
 
 /// Grading programs may start again.
@@ -88,9 +88,9 @@ pub fn end_children() {
     end(lock(&CHILDREN).iter());
 }
 
-fn end<'k>(children: impl Iterator<Item = &'k Known>) {
-    for known in children {
-        end_one(&mut lock(&known.child));
+fn end<'k>(children: impl Iterator<Item = &'k Registered>) {
+    for registered in children {
+        end_one(&mut lock(&registered.child));
     }
 }
 
@@ -122,7 +122,7 @@ impl Guarded {
             return Err(io::Error::new(io::ErrorKind::Interrupted, "its result is not wanted any more"));
         }
         let child = Arc::new(Mutex::new(command.spawn()?));
-        children.push(Known { child: Arc::clone(&child), grader });
+        children.push(Registered { child: Arc::clone(&child), grader });
         Ok(Guarded(child))
     }
 
@@ -180,7 +180,7 @@ impl Guarded {
 impl Drop for Guarded {
     fn drop(&mut self) {
         self.kill();
-        lock(&CHILDREN).retain(|known| !Arc::ptr_eq(&known.child, &self.0));
+        lock(&CHILDREN).retain(|registered| !Arc::ptr_eq(&registered.child, &self.0));
     }
 }
 

@@ -1,6 +1,6 @@
 //! Progress, on standard error.
 //!
-//! A spinner is for somebody who waits in front of a terminal. A log gets one plain line for each stage instead, and one a minute
+//! A spinner is for somebody who waits in front of a terminal. A log gets one plain line for each step instead, and one a minute
 //! while it lasts. Standard output never gets any of it.
 
 use std::io::{IsTerminal, stderr};
@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
 
-/// The interval between a log's lines about one stage.
+/// The interval between a log's lines about one step.
 const LINE_EVERY: Duration = Duration::from_secs(60);
 
 /// Shows what is being waited for.
@@ -22,7 +22,7 @@ pub struct Meter {
 }
 
 impl Meter {
-    /// On a terminal a spinner, elsewhere a line for each stage.
+    /// On a terminal a spinner, elsewhere a line for each step.
     pub fn new() -> Self {
         let terminal = stderr().is_terminal() && !crate::system::paint::is_dumb();
         let bar = if terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
@@ -36,8 +36,8 @@ impl Meter {
         Meter { bar: ProgressBar::hidden(), terminal: true, said: Mutex::new(Instant::now()) }
     }
 
-    /// A new stage begins.
-    pub fn stage(&self, what: &str) {
+    /// A new step begins.
+    pub fn begin_step(&self, what: &str) {
         self.bar.enable_steady_tick(Duration::from_millis(120));
         self.bar.set_message(what.to_owned());
         if !self.terminal {
@@ -46,7 +46,7 @@ impl Meter {
         }
     }
 
-    /// Detail of the running stage: how far it has come.
+    /// Detail of the running step: how far it has come.
     pub fn detail(&self, what: impl Into<String>) {
         let what = what.into();
         let mut said = self.said();

@@ -16,7 +16,7 @@ pub struct Printed {
 impl Printed {
     /// Adds a line.
     pub fn line(&mut self, line: &str) {
-        let line = without_thread_number(&harmless(line));
+        let line = without_thread_number(&sanitize(line));
         let room = KEPT_BYTES.saturating_sub(self.text.len() + 1);
         if self.cut || line.len() > room {
             let end = if self.cut { 0 } else { boundary(&line, room) };
@@ -45,7 +45,7 @@ fn boundary(text: &str, index: usize) -> usize {
 }
 
 /// `text` without escape sequences; other control characters become visible.
-pub fn harmless(text: &str) -> String {
+pub fn sanitize(text: &str) -> String {
     let plain = without_ansi(text);
     let visible = |c: char| match c {
         '\t' | '\n' => c,
@@ -100,7 +100,7 @@ mod tests {
 
     #[test]
     fn nothing_printed_can_move_the_cursor() {
-        assert_eq!(harmless("\u{1b}[31mred\u{1b}[0m \u{1b}]0;title\u{7}x\u{8}"), "red x\u{fffd}");
+        assert_eq!(sanitize("\u{1b}[31mred\u{1b}[0m \u{1b}]0;title\u{7}x\u{8}"), "red x\u{fffd}");
     }
 
     #[test]

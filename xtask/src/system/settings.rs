@@ -8,7 +8,7 @@ use std::path::Path;
 use intake::{Limit, Refused, excerpt};
 use serde::de::DeserializeOwned;
 
-use crate::system::printed::harmless;
+use crate::system::printed::sanitize;
 
 /// A file that was read.
 #[derive(Clone, Debug)]
@@ -69,7 +69,7 @@ pub fn read<T: DeserializeOwned>(path: &Path, limit: Limit) -> Result<Settings<T
 /// # Errors
 /// If the text is no `T`.
 pub fn parse<T: DeserializeOwned>(text: &str) -> Result<T, Unusable> {
-    toml::from_str(text).map_err(|error| Unusable::Invalid(harmless(&told(&error, text)).to_string()))
+    toml::from_str(text).map_err(|error| Unusable::Invalid(sanitize(&describe_error(&error, text)).to_string()))
 }
 
 /// The number of the line that has this byte, from 1.
@@ -77,7 +77,7 @@ pub fn line_of(text: &str, byte: usize) -> usize {
     text.bytes().take(byte).filter(|byte| *byte == b'\n').count() + 1
 }
 
-fn told(error: &toml::de::Error, text: &str) -> String {
+fn describe_error(error: &toml::de::Error, text: &str) -> String {
     // The first half may quote a key or a value. The second half says what to write, so it must not be cut off.
     let why = match error.message().rsplit_once(", expected ") {
         Some((found, expected)) => format!("{}, expected {}", excerpt(found), excerpt(expected)),

@@ -6,7 +6,7 @@ use report::{CheckResult, CheckStatus};
 use serde::Serialize;
 
 use super::specimen::{Collection, Kind, Mutant, Specimen};
-use super::{Fate, Proven};
+use super::{Proven, SpecimenResult};
 use crate::Context;
 use crate::course::Exercise;
 use crate::show::Measured;
@@ -43,16 +43,16 @@ pub struct Caught {
     pub story: Option<Measured>,
 }
 
-/// Judges an exercise by the fates of its specimens.
-pub fn exercise(collection: &Collection<'_>, fates: &BTreeMap<String, Fate>) -> Proven {
+/// Judges an exercise by the results of its specimens.
+pub fn exercise(collection: &Collection<'_>, results: &BTreeMap<String, SpecimenResult>) -> Proven {
     let mut problems = collection.problems.clone();
-    problems.extend(shortcomings(collection));
+    problems.extend(collection_problems(collection));
     for specimen in &collection.specimens {
-        problems.extend(specimen_problems(specimen, &fates[&specimen.guest.name]));
+        problems.extend(specimen_problems(specimen, &results[&specimen.guest.name]));
     }
     let mutants: Vec<Caught> = collection
         .mutants()
-        .map(|(specimen, mutant)| caught(collection.exercise, mutant, &fates[&specimen.guest.name]))
+        .map(|(specimen, mutant)| caught(collection.exercise, mutant, &results[&specimen.guest.name]))
         .collect();
     if collection.mutants().any(|(specimen, _)| MARKED_CHAPTERS.contains(&specimen.guest.chapter.as_str())) {
         let unmarked = mutants.iter().filter(|mutant| mutant.result.as_ref().is_some_and(ends_unmarked));
@@ -63,7 +63,7 @@ pub fn exercise(collection: &Collection<'_>, fates: &BTreeMap<String, Fate>) -> 
     problems.extend(
         collection
             .mutants()
-            .flat_map(|(it, _)| unknown_titles(collection.exercise, &fates[&it.guest.name]))
+            .flat_map(|(it, _)| unknown_titles(collection.exercise, &results[&it.guest.name]))
             .collect::<BTreeSet<_>>(),
     );
     Proven {
@@ -77,8 +77,8 @@ pub fn exercise(collection: &Collection<'_>, fates: &BTreeMap<String, Fate>) -> 
 }
 
 /// The promises that the stories of a mutant name, and that its exercise does not have.
-fn unknown_titles(exercise: &Exercise, fate: &Fate) -> Vec<String> {
-    let Fate::Graded(outcomes) = fate else { return Vec::new() };
+fn unknown_titles(exercise: &Exercise, specimen_result: &SpecimenResult) -> Vec<String> {
+    let SpecimenResult::Graded(outcomes) = specimen_result else { return Vec::new() };
     let examples = outcomes.iter().flat_map(|(_, outcome)| &outcome.checks).filter_map(|it| it.counterexample.as_ref());
     let named = examples.filter_map(|example| example.screen.promise.as_ref());
     let unknown = named.filter(|name| exercise.checks.iter().all(|check| check.name != **name));
@@ -97,7 +97,7 @@ fn ends_unmarked(check: &CheckResult) -> bool {
 }
 
 /// What is wrong whatever the specimens do.
-fn shortcomings(collection: &Collection<'_>) -> Vec<String> {
+fn collection_problems(collection: &Collection<'_>) -> Vec<String> {
     let mut problems = Vec::new();
     let mutants: Vec<&Mutant> = collection.mutants().map(|(_, mutant)| mutant).collect();
     let names: Vec<&str> = collection.exercise.checks.iter().map(|check| check.name.as_str()).collect();
@@ -125,18 +125,20 @@ fn shortcomings(collection: &Collection<'_>) -> Vec<String> {
 }
 
 /// What is wrong with a specimen's results.
-pub fn specimen_problems(specimen: &Specimen, fate: &Fate) -> Vec<String> {
+pub fn specimen_problems(specimen: &Specimen, specimen_result: &SpecimenResult) -> Vec<String> {
     let title = specimen.title();
-    let outcomes = match fate {
-        Fate::Refused(messages) => return vec![format!("{title} does not compile:\n{}", messages.trim_end())],
-        Fate::Graded(outcomes) => outcomes,
+    let outcomes = match specimen_result {
+        SpecimenResult::Refused(messages) => {
+            return vec![format!("{title} does not compile:\n{}", messages.trim_end())];
+        }
+        SpecimenResult::Graded(outcomes) => outcomes,
     };
     let mut problems = Vec::new();
     for (seed, outcome) in outcomes {
         let when = if *seed == 1 { String::new() } else { format!(" with seed {seed}") };
         let found = match &specimen.kind {
-            Kind::Solution | Kind::Variant(_) => unlike(outcome, CheckStatus::Holds),
-            Kind::Stub => unlike(outcome, CheckStatus::NotImplemented),
+            Kind::Solution | Kind::Variant(_) => unexpected_statuses(outcome, CheckStatus::Holds),
+            Kind::Stub => unexpected_statuses(outcome, CheckStatus::NotImplemented),
             // Its exercise says what is expected: see `stages`.
             Kind::Stage(_) => Vec::new(),
             Kind::Null => passing(outcome),
@@ -155,9 +157,11 @@ pub fn specimen_problems(specimen: &Specimen, fate: &Fate) -> Vec<String> {
 }
 
 /// The checks that did not end in the `expected` status.
-fn unlike(outcome: &Outcome, expected: CheckStatus) -> Vec<String> {
+fn unexpected_statuses(outcome: &Outcome, expected: CheckStatus) -> Vec<String> {
     let others = outcome.checks.iter().filter(|check| check.status != expected);
-    others.map(|check| format!("`{}` should be {}, but is {}", check.name, expected.as_str(), told(check))).collect()
+    others
+        .map(|check| format!("`{}` should be {}, but is {}", check.name, expected.as_str(), describe(check)))
+        .collect()
 }
 
 fn passing(outcome: &Outcome) -> Vec<String> {
@@ -173,7 +177,7 @@ fn mutant_problem(mutant: &Mutant, outcome: &Outcome) -> Option<String> {
         None => Some(format!("`{caught_by}` was not run")),
         Some(check) if check.holds() => Some(format!("`{caught_by}` should catch it, but holds")),
         Some(check) if check.status != *expect => {
-            Some(format!("`{caught_by}` should be {}, but is {}", expect.as_str(), told(check)))
+            Some(format!("`{caught_by}` should be {}, but is {}", expect.as_str(), describe(check)))
         }
         Some(_) => None,
     }
@@ -191,14 +195,14 @@ fn survives(mutant: &Mutant, outcome: &Outcome) -> Option<String> {
 }
 
 /// A verdict and its reason.
-pub(super) fn told(check: &CheckResult) -> String {
+pub(super) fn describe(check: &CheckResult) -> String {
     format!("{}: {}", check.status.as_str(), check.message)
 }
 
-fn caught(exercise: &Exercise, mutant: &Mutant, fate: &Fate) -> Caught {
-    let outcome = match fate {
-        Fate::Graded(outcomes) => outcomes.first().map(|(_, outcome)| outcome),
-        Fate::Refused(_) => None,
+fn caught(exercise: &Exercise, mutant: &Mutant, specimen_result: &SpecimenResult) -> Caught {
+    let outcome = match specimen_result {
+        SpecimenResult::Graded(outcomes) => outcomes.first().map(|(_, outcome)| outcome),
+        SpecimenResult::Refused(_) => None,
     };
     let result = outcome.and_then(|outcome| outcome.checks.iter().find(|check| check.name == mutant.caught_by));
     let example = result.and_then(|result| result.counterexample.as_ref());
@@ -292,7 +296,7 @@ mod tests {
             let screen = report::Screen { promise: Some(name.to_owned()), ..report::Screen::default() };
             let mut outcome = outcome(&[("it_ends", CheckStatus::Violated)]);
             outcome.checks[0].counterexample = Some(report::Counterexample { screen, ..Default::default() });
-            unknown_titles(&crate::course::stage::tests::staged(), &Fate::Graded(vec![(1, outcome)])).len()
+            unknown_titles(&crate::course::stage::tests::staged(), &SpecimenResult::Graded(vec![(1, outcome)])).len()
         };
         assert_eq!(["it_is_sent", "it_is_snet"].map(titled), [0, 1]);
     }

@@ -10,8 +10,8 @@ use report::probe::Probe;
 use serde::Serialize;
 
 use super::specimen::{self, Kind, Specimen};
-use super::{Effort, Extent, compiled, job, program_of_all};
-use crate::build::programs::Turn;
+use super::{Effort, Extent, compile_specimens, job, program_of_all};
+use crate::build::programs::BuildLock;
 use crate::course::{Chapter, Exercise};
 use crate::supervise::grade;
 use crate::system::meter::Meter;
@@ -59,11 +59,11 @@ pub fn find(
 ) -> Result<Kills, Failure> {
     let mut scenarios = Vec::new();
     for (chapter, exercise) in exercises {
-        let turn = Turn::take(context, meter);
+        let build_lock = BuildLock::take(context, meter);
         let collection = specimen::collect(context, chapter, exercise)?;
-        let (settled, _kept) =
-            compiled(context, turn, &collection.specimens.iter().collect::<Vec<_>>(), effort, meter)?;
-        let program = program_of_all(&settled)?;
+        let (build_result, _kept) =
+            compile_specimens(context, build_lock, &collection.specimens.iter().collect::<Vec<_>>(), effort, meter)?;
+        let program = program_of_all(&build_result)?;
         let specimens: Vec<&Specimen> =
             collection.specimens.iter().filter(|it| !matches!(it.kind, Kind::Stub | Kind::Null)).collect();
         let job = |specimen: &&Specimen| {
@@ -72,7 +72,7 @@ pub fn find(
             job.checks = specimen.mutant().map_or(job.checks, |mutant| vec![mutant.caught_by.clone()]);
             Some(job)
         };
-        meter.stage(&format!("running the scenarios of {} one by one", exercise.id));
+        meter.begin_step(&format!("running the scenarios of {} one by one", exercise.id));
         let outcomes = grade::run_all(&specimens.iter().map(job).collect::<Vec<_>>(), meter)?;
         let probes = specimens.iter().zip(outcomes).map(|(it, outcome)| (*it, outcome.unwrap_or_default().probes));
         scenarios.extend(tally(exercise, &probes.collect::<Vec<_>>()));

@@ -10,8 +10,8 @@ use report::{CheckResult, CheckStatus};
 use serde::Serialize;
 
 use super::specimen::{Kind, Specimen};
-use super::{Effort, Extent, collected, compiled, job, program_of_all};
-use crate::build::programs::Turn;
+use super::{Effort, Extent, collect_specimens, compile_specimens, job, program_of_all};
+use crate::build::programs::BuildLock;
 use crate::course::{Chapter, Exercise};
 use crate::supervise::{Job, grade};
 use crate::system::meter::Meter;
@@ -82,14 +82,14 @@ pub fn measure(
     seed: u64,
     meter: &Meter,
 ) -> Result<Luck, Failure> {
-    let turn = Turn::take(context, meter);
-    let (collections, released) = collected(context, exercises, effort, meter)?;
+    let build_lock = BuildLock::take(context, meter);
+    let (collections, released) = collect_specimens(context, exercises, effort, meter)?;
     // All are compiled, so that the program is the one that the proof has built.
     let specimens: Vec<&Specimen> = collections.iter().flat_map(|it| &it.specimens).chain(&released).collect();
-    let (settled, _kept) = compiled(context, turn, &specimens, effort, meter)?;
-    let program = program_of_all(&settled)?;
+    let (build_result, _kept) = compile_specimens(context, build_lock, &specimens, effort, meter)?;
+    let program = program_of_all(&build_result)?;
     let run = |title: &str, trials: &[Trial<'_>], extent: Extent| {
-        meter.stage(&format!("{} runs of {title}", trials.len()));
+        meter.begin_step(&format!("{} runs of {title}", trials.len()));
         let jobs: Vec<_> = trials.iter().map(|it| Some(job_of(context, *it, extent, program))).collect();
         let outcomes = grade::run_all(&jobs, meter)?.into_iter().flatten();
         Ok::<Vec<_>, Failure>(outcomes.map(|outcome| outcome.checks).collect())
@@ -140,7 +140,7 @@ fn seeds(seed: u64) -> Vec<u64> {
 /// At most `size` mutants, in their order. A mutant's rank depends only on its name and the seed.
 fn sample<'s>(specimens: &[&'s Specimen], seed: u64, size: usize) -> Vec<&'s Specimen> {
     let mut mutants: Vec<_> = specimens.iter().copied().filter(|it| it.mutant().is_some()).enumerate().collect();
-    mutants.sort_by_key(|(_, mutant)| mix(mix(!seed) ^ mutant.lot()));
+    mutants.sort_by_key(|(_, mutant)| mix(mix(!seed) ^ mutant.sampling_key()));
     mutants.truncate(size);
     mutants.sort_by_key(|(place, _)| *place);
     mutants.into_iter().map(|(_, mutant)| mutant).collect()

@@ -10,7 +10,7 @@ use report::{CheckResult, CheckStatus};
 use super::specimen::{Collection, Specimen};
 use super::{Extent, Proven, job};
 use crate::build::guest::{self, Guest};
-use crate::build::programs::Turn;
+use crate::build::programs::BuildLock;
 use crate::course::target;
 use crate::supervise::{Job, grade};
 use crate::system::files::{cannot_write, write_if_changed};
@@ -41,13 +41,13 @@ pub(super) fn check(
     let cases: Vec<_> = collections.iter().zip(&*proofs).map(|(it, proof)| case(context, it, proof, program)).collect();
     let jobs: Vec<Option<Job>> = cases.iter().map(|case| Some(case.as_ref()?.job.clone())).collect();
     let tests = grade::run_all(&jobs, meter)?.into_iter().map(|outcome| outcome?.test);
-    meter.stage("compiling the tests that `replay --as-test` prints");
-    let turn = Turn::take(context, meter);
+    meter.begin_step("compiling the tests that `replay --as-test` prints");
+    let build_lock = BuildLock::take(context, meter);
     let guest = |(case, test): (&Option<Case<'_>>, Option<String>)| {
         case.as_ref().zip(test).map(|(case, test)| with_test(context, case.mutant, &test)).transpose()
     };
     let guests: Vec<Option<Guest>> = cases.iter().zip(tests).map(guest).collect::<Result<_, _>>()?;
-    let built = guest::build_tests(context, meter, &turn, guests.iter().flatten().cloned().collect())?;
+    let built = guest::build_tests(context, meter, &build_lock, guests.iter().flatten().cloned().collect())?;
     for ((case, guest), proof) in cases.iter().zip(&guests).zip(proofs) {
         let Some(case) = case else { continue };
         let flaw = match (guest, &built.program) {

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::specimen::Specimen;
-use super::{Fate, together};
+use super::{SpecimenResult, together};
 use crate::build::guest::Guest;
 use crate::course::checkout;
 use crate::course::scan::{Token, tokens};
@@ -27,8 +27,10 @@ pub struct Probe {
 }
 
 /// Whether the check that a mutant names holds with the usual seed. `None` if it was not run.
-pub fn survives(specimen: &Specimen, fates: &BTreeMap<String, Fate>) -> Option<bool> {
-    let (mutant, Fate::Graded(outcomes)) = (specimen.mutant()?, fates.get(&specimen.guest.name)?) else { return None };
+pub fn survives(specimen: &Specimen, results: &BTreeMap<String, SpecimenResult>) -> Option<bool> {
+    let (mutant, SpecimenResult::Graded(outcomes)) = (specimen.mutant()?, results.get(&specimen.guest.name)?) else {
+        return None;
+    };
     let (_, outcome) = outcomes.first()?;
     Some(outcome.checks.iter().find(|check| check.name == mutant.caught_by)?.holds())
 }
@@ -57,9 +59,9 @@ pub fn probes(context: &Context, mutant: &Specimen, all: &[Specimen]) -> Result<
 }
 
 /// What the nearest probe that compiles has found. `None` if the change is not in a function.
-pub fn finding(probes: &[Probe], fates: &BTreeMap<String, Fate>) -> Option<String> {
+pub fn finding(probes: &[Probe], results: &BTreeMap<String, SpecimenResult>) -> Option<String> {
     probes.iter().find_map(|Probe { specimen, place }| {
-        Some(if survives(specimen, fates)? {
+        Some(if survives(specimen, results)? {
             format!("never runs the statement of its first change ({place}), so a situation is missing")
         } else {
             format!("runs the statement of its first change ({place}), so no run lets it do harm, or no rule sees that")

@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use report::CheckResult;
 
 use super::specimen::Specimen;
-use super::{Effort, Extent, collected, compiled, job, program_of_all};
-use crate::build::programs::Turn;
+use super::{Effort, Extent, collect_specimens, compile_specimens, job, program_of_all};
+use crate::build::programs::BuildLock;
 use crate::course::{Chapter, Exercise, checkout};
 use crate::show::Measured;
 use crate::supervise::grade;
@@ -28,8 +28,8 @@ pub fn run(
     let [(_, exercise)] = exercises else {
         return Err(Failure::new("A specimen belongs to one exercise. Name only that one."));
     };
-    let turn = Turn::take(context, meter);
-    let (collections, released) = collected(context, exercises, effort, meter)?;
+    let build_lock = BuildLock::take(context, meter);
+    let (collections, released) = collect_specimens(context, exercises, effort, meter)?;
     let specimens: Vec<&Specimen> = collections.iter().flat_map(|it| &it.specimens).chain(&released).collect();
     let Some(specimen) = specimens.iter().copied().find(|it| it.name() == name) else {
         let names: Vec<&str> = specimens.iter().map(|it| it.name()).collect();
@@ -39,8 +39,8 @@ pub fn run(
             names.join("\n")
         )));
     };
-    let (settled, _kept) = compiled(context, turn, &[specimen], effort, meter)?;
-    let mut job = job(context, specimen, Extent::All, &[], program_of_all(&settled)?, seed);
+    let (build_result, _kept) = compile_specimens(context, build_lock, &[specimen], effort, meter)?;
+    let mut job = job(context, specimen, Extent::All, &[], program_of_all(&build_result)?, seed);
     job.options.retain(|option| option != "--drawn");
     let outcomes = grade::run_all(&[Some(job)], meter)?;
     meter.clear();

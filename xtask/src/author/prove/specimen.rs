@@ -10,7 +10,7 @@ use serde::Deserialize;
 use crate::build::guest::Guest;
 use crate::course::scan::is_snake_case;
 use crate::course::source::Source;
-use crate::course::{Chapter, Exercise, checkout, lookup, room, stub};
+use crate::course::{Chapter, Exercise, checkout, exercise_dir, lookup, stub};
 use crate::instructor::handout;
 use crate::supervise::Outcome;
 use crate::system::files;
@@ -18,7 +18,7 @@ use crate::{Context, Failure};
 
 /// Where the specimens of an exercise are: `mutants.toml`, `mutants/`, `variants/`, `stages/` and `null.rs`.
 pub fn folder(root: &Path, chapter: &str, exercise: &str) -> PathBuf {
-    root.join(room(chapter, exercise)).join("specimens")
+    root.join(exercise_dir(chapter, exercise)).join("specimens")
 }
 
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -115,7 +115,7 @@ pub struct Specimen {
 impl Specimen {
     /// Whether another seed may lead to another outcome. Code that does nothing does so with any seed. The search is
     /// also the same with every seed, so a mutant that it caught is caught again.
-    pub fn may_fare_otherwise(&self, outcome: Option<&Outcome>) -> bool {
+    pub fn may_depend_on_seed(&self, outcome: Option<&Outcome>) -> bool {
         match &self.kind {
             Kind::Stub | Kind::Null => false,
             Kind::Solution | Kind::Variant(_) | Kind::Stage(_) => true,
@@ -138,8 +138,8 @@ impl Specimen {
     }
 
     /// A number for sampling specimens. It stays the same when other specimens come and go.
-    pub fn lot(&self) -> u64 {
-        self.guest.name.bytes().fold(0, |lot, byte| (lot * 31 + u64::from(byte)) % 1_000_003)
+    pub fn sampling_key(&self) -> u64 {
+        self.guest.name.bytes().fold(0, |sampling_key, byte| (sampling_key * 31 + u64::from(byte)) % 1_000_003)
     }
 
     /// The mutant's entry, if the specimen is a mutant.
@@ -152,7 +152,7 @@ impl Specimen {
 
     /// Whether this specimen is correct code where `other` is wrong: then it must keep the promise in each schedule
     /// that catches `other`.
-    pub fn testifies_against(&self, other: &Specimen) -> bool {
+    pub fn is_witness_for(&self, other: &Specimen) -> bool {
         matches!(self.kind, Kind::Solution | Kind::Variant(_))
             && matches!(other.kind, Kind::Mutant(_))
             && self.guest.exercise == other.guest.exercise
@@ -517,8 +517,8 @@ mod tests {
         let caught = |token: &str| {
             let mut result = CheckResult::new("c", CheckStatus::Violated, "why");
             result.replay = Some(token.to_owned());
-            specimen.may_fare_otherwise(Some(&Outcome { checks: vec![result], ..Outcome::default() }))
+            specimen.may_depend_on_seed(Some(&Outcome { checks: vec![result], ..Outcome::default() }))
         };
-        assert!(!caught("e/c@=0q0g7r1") && caught("e/c@1.2.all.00ff") && specimen.may_fare_otherwise(None));
+        assert!(!caught("e/c@=0q0g7r1") && caught("e/c@1.2.all.00ff") && specimen.may_depend_on_seed(None));
     }
 }

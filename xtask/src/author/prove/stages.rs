@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use report::{CheckResult, CheckStatus, fine_print};
 
-use super::Fate;
-use super::judge::told;
+use super::SpecimenResult;
+use super::judge::describe;
 use super::specimen::{Collection, Kind, Mutant};
 use crate::course::contract::{self, Contract};
 use crate::course::{Exercise, Staged};
@@ -15,12 +15,16 @@ use crate::supervise::Outcome;
 const MOST_WORDS: usize = 130;
 
 /// What is wrong with the stages of an exercise, if it has any.
-pub fn problems(collection: &Collection<'_>, contract: &Contract, fates: &BTreeMap<String, Fate>) -> Vec<String> {
+pub fn problems(
+    collection: &Collection<'_>,
+    contract: &Contract,
+    results: &BTreeMap<String, SpecimenResult>,
+) -> Vec<String> {
     let exercise = collection.exercise;
     let mut problems: Vec<String> = exercise.staged().filter_map(|stage| of_words(stage, contract)).collect();
     let mut earned = BTreeMap::new();
     for specimen in &collection.specimens {
-        let Fate::Graded(outcomes) = &fates[&specimen.guest.name] else { continue };
+        let SpecimenResult::Graded(outcomes) = &results[&specimen.guest.name] else { continue };
         for (seed, outcome) in outcomes {
             let found = match &specimen.kind {
                 Kind::Stage(name) => {
@@ -70,7 +74,7 @@ fn of_words(stage: Staged<'_>, contract: &Contract) -> Option<String> {
 fn of_specimen(stage: Staged<'_>, outcome: &Outcome, has_met_all: bool) -> Vec<String> {
     let failed = stage.checks_up_to().filter_map(|check| failure(outcome, &check.name));
     let mut problems: Vec<String> =
-        failed.map(|check| format!("`{}` should hold, but is {}", check.name, told(check))).collect();
+        failed.map(|check| format!("`{}` should hold, but is {}", check.name, describe(check))).collect();
     let is_passed = |next: &Staged<'_>| next.checks().all(|check| failure(outcome, &check.name).is_none());
     let passed = stage.next().filter(|next| has_met_all && is_passed(next));
     problems.extend(
@@ -86,7 +90,7 @@ fn of_mutant(exercise: &Exercise, mutant: &Mutant, contract: &Contract, outcome:
             "it should leave the stages before that of `{}` whole, but `{}` is {}",
             mutant.caught_by,
             check.name,
-            told(check)
+            describe(check)
         )
     });
     let cited = outcome.checks.iter().filter_map(|check| fine_print::cited(&check.counterexample.as_ref()?.expected));

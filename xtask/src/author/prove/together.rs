@@ -15,12 +15,12 @@ use crate::course::scan::{is_word, tokens};
 use crate::system::files;
 use crate::{Context, Failure};
 
-/// The guests that hold all these specimens, in as few files as possible. The merged files that are listed in `apart`
+/// The guests that hold all these specimens, in as few files as possible. The merged files that are listed in `unmerged`
 /// are not made.
 ///
 /// # Errors
 /// If a file can't be read or written.
-pub fn guests(context: &Context, specimens: &[&Specimen], apart: &BTreeSet<String>) -> Result<Vec<Guest>, Failure> {
+pub fn guests(context: &Context, specimens: &[&Specimen], unmerged: &BTreeSet<String>) -> Result<Vec<Guest>, Failure> {
     let mut origins: BTreeMap<String, Vec<&Specimen>> = BTreeMap::new();
     for specimen in specimens {
         if let Some(origin) = origin(specimen) {
@@ -30,7 +30,7 @@ pub fn guests(context: &Context, specimens: &[&Specimen], apart: &BTreeSet<Strin
     let mut guests: Vec<Guest> = specimens.iter().map(|specimen| specimen.guest.clone()).collect();
     for specimen in specimens {
         let name = format!("{}_mutants", specimen.guest.name);
-        let Some(mutants) = origins.get(&specimen.guest.name).filter(|_| !apart.contains(&name)) else { continue };
+        let Some(mutants) = origins.get(&specimen.guest.name).filter(|_| !unmerged.contains(&name)) else { continue };
         let texts = mutants.iter().map(|mutant| mutant.text()).collect::<Result<Vec<_>, _>>()?;
         let named = mutants.iter().map(|mutant| mutant.guest.name.as_str()).zip(texts.iter().map(String::as_str));
         let (text, names) = merged(&specimen.text()?, &named.collect::<Vec<_>>());
@@ -94,7 +94,7 @@ fn merged(code: &str, mutants: &[(&str, &str)]) -> (String, Vec<String>) {
 /// The bodies of the functions, and the text before, between and after them.
 fn split(code: &str) -> (Vec<&str>, Vec<&str>) {
     let (mut frame, mut bodies, mut at) = (Vec::new(), Vec::new(), 0);
-    for body in places(code) {
+    for body in function_bodies(code) {
         frame.push(&code[at..body.start]);
         at = body.end;
         bodies.push(&code[body]);
@@ -105,7 +105,7 @@ fn split(code: &str) -> (Vec<&str>, Vec<&str>) {
 
 /// Where the bodies are that could be chosen at run time: those of functions that are not `const`, and whose type does
 /// not depend on what they do.
-fn places(code: &str) -> Vec<Range<usize>> {
+fn function_bodies(code: &str) -> Vec<Range<usize>> {
     let tokens = tokens(code);
     let offset = |at: usize| tokens[at].text.as_ptr() as usize - code.as_ptr() as usize;
     let is = |at: usize, text: &str| tokens.get(at).is_some_and(|token| token.text == text);

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::author::prove::specimen;
-use crate::course::{Chapter, Exercise, Staged, room};
+use crate::course::{Chapter, Exercise, Staged, exercise_dir};
 
 /// The exercise's `exercise.toml` with the text that it should have, if its `lines` are not up to date. A stage whose
 /// specimen is missing keeps what it has: `prove` reports that.
@@ -27,7 +27,7 @@ pub(super) fn outdated(
     if exercise.stages.iter().map(|stage| stage.lines).eq(wanted.iter().copied()) {
         return None;
     }
-    let path = root.join(room(&chapter.id, &exercise.id)).join("exercise.toml");
+    let path = root.join(exercise_dir(&chapter.id, &exercise.id)).join("exercise.toml");
     let text = with_lines(&fs::read_to_string(&path).ok()?, &wanted);
     Some((path, text))
 }

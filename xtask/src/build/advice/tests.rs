@@ -46,7 +46,7 @@ fn has_the_notes_that_it_names(source: &str, compiler: &str) {
     let note = |mistake: &Mistake| {
         let marked = (1..).zip(source.lines()).filter(|(_, line)| line.ends_with(&format!("// {mistake:?}")));
         let lines: BTreeSet<usize> = marked.map(|(number, _)| number).collect();
-        (!lines.is_empty()).then(|| format!("{}: {}", scan::place(&lines), mistake.note()))
+        (!lines.is_empty()).then(|| format!("{}: {}", scan::line_list(&lines), mistake.note()))
     };
     assert_eq!(notes(compiler, source), Vec::from_iter(ALL.iter().filter_map(note)), "{compiler}");
 }

@@ -67,7 +67,7 @@ pub(crate) fn stopped_at_the_second_stage(progress: Progress) -> Progress {
 #[test]
 fn a_check_that_stops_at_a_stage_counts_and_a_compiler_error_keeps_that_stage() {
     let (course, progress) = (staged_course(), stopped_at_the_second_stage(Progress::default()));
-    let at_hand = |progress: &Progress| progress.stage_at_hand(&course.chapters[0].exercises[0]).map(|it| it.number);
+    let at_hand = |progress: &Progress| progress.current_stage(&course.chapters[0].exercises[0]).map(|it| it.number);
     assert_eq!((progress.status("first"), at_hand(&progress)), (ExerciseStatus::Failed, Some(2)));
     let mut refused = summary("first", &[]);
     refused.chapters[0].exercises[0].status = ExerciseStatus::DoesNotCompile;
@@ -81,13 +81,13 @@ fn a_warm_up_comes_first_only_for_who_has_begun_nothing_else() {
     let mut course = course();
     (course.chapters[0].exercises[0].warm_up, course.chapters[0].exercises[0].further) = (true, true);
     let mut progress = Progress::default();
-    assert_eq!(progress.at_hand(&course).unwrap().1.id, "first");
+    assert_eq!(progress.current_exercise(&course).unwrap().1.id, "first");
     for (status, next) in [(CheckStatus::Violated, Some("second")), (CheckStatus::Holds, None)] {
         progress.take(&course, &Sources::default(), &Sources::default(), &summary("second", &[("r", status)]), 1);
-        assert_eq!(progress.at_hand(&course).map(|(_, it)| it.id.as_str()), next);
+        assert_eq!(progress.current_exercise(&course).map(|(_, it)| it.id.as_str()), next);
     }
     course.chapters[0].exercises[0].further = false;
-    assert_eq!(progress.at_hand(&course).unwrap().1.id, "first", "unless its chapter needs it");
+    assert_eq!(progress.current_exercise(&course).unwrap().1.id, "first", "unless its chapter needs it");
 }
 
 pub(crate) const BOTH: [(&str, CheckStatus); 2] = [("p", CheckStatus::Holds), ("q", CheckStatus::Holds)];
@@ -177,7 +177,7 @@ fn chapters_passed(course: &Course, progress: &Progress) -> usize {
 #[test]
 fn the_exercise_at_hand_is_the_first_that_has_not_passed() {
     let (course, mut progress) = (course(), Progress::default());
-    let at_hand = |progress: &Progress| progress.at_hand(&course).map(|(_, exercise)| exercise.id.clone());
+    let at_hand = |progress: &Progress| progress.current_exercise(&course).map(|(_, exercise)| exercise.id.clone());
     assert_eq!(at_hand(&progress).as_deref(), Some("first"));
     progress.take(&course, &Sources::default(), &Sources::default(), &summary("first", &BOTH), 7);
     assert_eq!(at_hand(&progress).as_deref(), Some("second"));
@@ -197,7 +197,7 @@ fn the_exercise_at_hand_is_the_first_that_has_not_passed() {
 fn a_chapter_passes_without_what_goes_further_and_that_comes_last() {
     let (mut course, mut progress) = (course(), Progress::default());
     course.chapters[0].exercises[0].further = true;
-    let at_hand = |progress: &Progress| progress.at_hand(&course).map(|(_, exercise)| exercise.id.clone());
+    let at_hand = |progress: &Progress| progress.current_exercise(&course).map(|(_, exercise)| exercise.id.clone());
     assert_eq!(at_hand(&progress).as_deref(), Some("second"));
     let sources = Sources::default();
     progress.take(&course, &sources, &sources, &summary("second", &[("r", CheckStatus::Holds)]), 7);

@@ -69,7 +69,7 @@ impl Origin {
     }
 
     /// The name that finds it again, from any folder.
-    pub(super) fn again(&self) -> PathBuf {
+    pub(super) fn name(&self) -> PathBuf {
         match self {
             Origin::Path(path) | Origin::Launcher(path) => path.clone(),
             Origin::Commit(id) => id.into(),
@@ -95,7 +95,7 @@ impl Origin {
         read.map_err(|reason| {
             Failure::new(format!(
                 "{} can't be used: {reason}\nNothing was changed.\n\n{}",
-                self.again().display(),
+                self.name().display(),
                 how(root)
             ))
         })

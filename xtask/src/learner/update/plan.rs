@@ -16,7 +16,7 @@ use diff::Result as Line;
 use super::WORK;
 use crate::Failure;
 use crate::course::required;
-use crate::course::version::{self, File, Listing, Places, Version};
+use crate::course::version::{self, ExercisePaths, File, Listing, Version};
 use crate::instructor::handout;
 use crate::system::git::Git;
 
@@ -93,11 +93,11 @@ impl Planner<'_> {
         self.old.is_some_and(|old| old.has(path, file))
     }
 
-    fn is_stub(&self, file: &File, places: &Places) -> bool {
+    fn is_stub(&self, file: &File, places: &ExercisePaths) -> bool {
         self.disk.get(&places.stub).is_some_and(|stub| stub.is(file))
     }
 
-    fn exercise(&mut self, id: &str, before: Option<&Places>, after: &Places) {
+    fn exercise(&mut self, id: &str, before: Option<&ExercisePaths>, after: &ExercisePaths) {
         let (disk, stub) = (self.disk, &self.new[&after.stub]);
         self.settled.insert(after.work.clone());
         let was = before.unwrap_or(after);
@@ -117,7 +117,7 @@ impl Planner<'_> {
 
     /// The learner's file and its modules follow an exercise that has moved to another folder. The file itself is last, because a
     /// second run goes by it.
-    fn carry_over(&mut self, id: &str, was: &Places, after: &Places) {
+    fn carry_over(&mut self, id: &str, was: &ExercisePaths, after: &ExercisePaths) {
         let [from, to] = [was, after].map(|places| places.work.trim_end_matches(".rs"));
         let rests = self.disk.iter().filter_map(|(path, file)| Some((path.strip_prefix(from)?, file)));
         let moved: Vec<_> = rests.filter(|(rest, _)| *rest == ".rs" || rest.starts_with('/')).rev().collect();
@@ -132,7 +132,7 @@ impl Planner<'_> {
             .insert(format!("{id} moved"), format!("{id} has moved. Your work is now in\n  {}\n", after.work));
     }
 
-    fn tell_what_is_new(&mut self, id: &str, work: &File, was: &Places, after: &Places) {
+    fn tell_what_is_new(&mut self, id: &str, work: &File, was: &ExercisePaths, after: &ExercisePaths) {
         let (mut shown, mut whole) = (String::new(), String::new());
         for (what, old, new) in [("contract", &was.contract, &after.contract), ("stub", &was.stub, &after.stub)] {
             let [old_text, new_text] =
@@ -163,7 +163,7 @@ impl Planner<'_> {
     }
 
     /// A file that the new version does not have. `exercise` is the one whose file it is.
-    fn gone(&mut self, path: &str, file: &File, exercise: Option<&Places>) {
+    fn gone(&mut self, path: &str, file: &File, exercise: Option<&ExercisePaths>) {
         if self.settled.contains(path) {
             return;
         }
@@ -248,7 +248,7 @@ fn difference(old: &str, new: &str) -> Vec<String> {
 
 impl Plan {
     /// The message to show once the plan has been carried out.
-    pub(super) fn told(&self, kept: &str) -> String {
+    pub(super) fn message(&self, kept: &str) -> String {
         if self.steps.is_empty() && self.notes.is_empty() {
             return "You have this version of the course already.\n".to_owned();
         }

@@ -166,7 +166,7 @@ impl Model {
     }
 
     /// The index of the current exercise.
-    pub fn place(&self) -> usize {
+    pub fn current_index(&self) -> usize {
         self.current
     }
 
@@ -351,7 +351,7 @@ mod tests {
     fn the_signs_of_one_save_start_one_run() {
         let mut model = idle();
         for at_ms in [1000, 1010, 1025] {
-            assert_eq!(model.handle(Event::Saved(vec![model.place()]), at_ms), [Draw]);
+            assert_eq!(model.handle(Event::Saved(vec![model.current_index()]), at_ms), [Draw]);
         }
         assert_eq!(model.due_ms(), Some(1045));
         assert!(model.handle(Event::Tick, 1044).is_empty());
@@ -362,9 +362,9 @@ mod tests {
     #[test]
     fn a_save_during_a_run_ends_it_and_starts_another() {
         let mut model = model(true);
-        model.handle(Event::Saved(vec![model.place()]), 0);
+        model.handle(Event::Saved(vec![model.current_index()]), 0);
         assert_eq!(model.handle(Event::Tick, 60), [Cancel, Draw]);
-        model.handle(Event::Saved(vec![model.place()]), 70);
+        model.handle(Event::Saved(vec![model.current_index()]), 70);
         assert_eq!(model.handle(Event::Tick, 130), [Draw], "it is cancelled only once");
         assert_eq!(model.handle(ended("a", true), 140), [Start(Scope::One), Draw], "its result is not taken");
         assert!(!model.passes());
@@ -391,7 +391,7 @@ mod tests {
     #[test]
     fn next_during_a_run_waits_for_its_end_and_drops_a_save_of_the_old_one() {
         let mut model = model(true);
-        model.handle(Event::Saved(vec![model.place()]), 0);
+        model.handle(Event::Saved(vec![model.current_index()]), 0);
         assert_eq!(press(&mut model, Key::Next), [Follow, Cancel, Draw]);
         assert_eq!(model.due_ms(), None);
         assert_eq!(model.handle(Event::Finished(None), 5), [Start(Scope::One), Draw]);
@@ -404,7 +404,7 @@ mod tests {
         assert_eq!(model.handle(ended("a", true), 0), [Pass, Follow, Start(Scope::One), Draw]);
         assert_eq!(model.handle(ended("b", false), 0), [Accept, Draw]);
         assert_eq!(model.exercise(), "b");
-        model.handle(Event::Saved(vec![model.place()]), 10);
+        model.handle(Event::Saved(vec![model.current_index()]), 10);
         model.handle(Event::Tick, 70);
         assert_eq!(model.handle(ended("b", true), 80), [Accept, Draw], "a pass one works for is to be seen");
     }
@@ -496,7 +496,7 @@ mod tests {
         press(&mut model, Key::List);
         assert_eq!(model.view(), View::Result);
         press(&mut model, Key::List);
-        model.handle(Event::Saved(vec![model.place()]), 0);
+        model.handle(Event::Saved(vec![model.current_index()]), 0);
         model.handle(Event::Tick, 60);
         assert_eq!(model.view(), View::Result);
     }

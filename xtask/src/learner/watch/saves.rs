@@ -11,17 +11,17 @@ use std::path::{Path, PathBuf};
 use crate::course::progress;
 
 /// How often the current exercise is polled, in milliseconds.
-pub const LOOK_MS: u64 = 20;
+pub const POLL_MS: u64 = 20;
 
 /// How often all other exercises are polled, in milliseconds.
-const LOOK_AT_ALL_MS: u64 = 500;
+const POLL_ALL_MS: u64 = 500;
 
 /// The files of all exercises, as they were seen last.
 #[derive(Debug)]
 pub struct Saves {
     /// For each exercise: the source folder of its chapter, its id, and its [`stamp`].
     exercises: Vec<(PathBuf, String, u64)>,
-    looked_at_all_ms: u64,
+    polled_all_ms: u64,
 }
 
 impl Saves {
@@ -31,15 +31,15 @@ impl Saves {
             let stamp = stamp(&folder, &id);
             (folder, id, stamp)
         };
-        Saves { exercises: exercises.map(stamped).collect(), looked_at_all_ms: 0 }
+        Saves { exercises: exercises.map(stamped).collect(), polled_all_ms: 0 }
     }
 
     /// The indices of the exercises that were saved since they were last polled. The one `at_hand` is always polled.
-    pub fn look(&mut self, at_hand: usize, now_ms: u64) -> Vec<usize> {
+    pub fn poll(&mut self, at_hand: usize, now_ms: u64) -> Vec<usize> {
         let mut saved: Vec<usize> = self.has_changed(at_hand).then_some(at_hand).into_iter().collect();
         // Files that change together are reported together.
-        if !saved.is_empty() || now_ms >= self.looked_at_all_ms + LOOK_AT_ALL_MS {
-            self.looked_at_all_ms = now_ms;
+        if !saved.is_empty() || now_ms >= self.polled_all_ms + POLL_ALL_MS {
+            self.polled_all_ms = now_ms;
             saved.extend((0..self.exercises.len()).filter(|place| *place != at_hand && self.has_changed(*place)));
         }
         saved
@@ -85,11 +85,11 @@ mod tests {
         let mut saves = saves(&scratch);
         for path in ["first.rs~", ".first.rs.swp", "first/.part.rs.swx", "first/4913", "lib.rs", "first_two.rs"] {
             scratch.write(path, "two");
-            assert!(saves.look(0, 0).is_empty(), "{path}");
+            assert!(saves.poll(0, 0).is_empty(), "{path}");
         }
         for path in ["first.rs", "first/mod.rs", "first/deep/part.rs"] {
             scratch.write(path, "two");
-            assert_eq!(saves.look(0, 0), [0], "{path}");
+            assert_eq!(saves.poll(0, 0), [0], "{path}");
         }
     }
 
@@ -101,7 +101,7 @@ mod tests {
         let date = fs::metadata(&path).unwrap().modified().unwrap();
         fs::write(&path, "two").unwrap();
         fs::File::options().write(true).open(&path).unwrap().set_modified(date).unwrap();
-        assert_eq!(saves.look(0, 0), [0]);
+        assert_eq!(saves.poll(0, 0), [0]);
     }
 
     #[test]
@@ -109,6 +109,6 @@ mod tests {
         let scratch = Scratch::new("saves-others");
         let mut saves = saves(&scratch);
         scratch.write("second.rs", "two");
-        assert_eq!([0, 1, 2].map(|step| saves.look(0, step * LOOK_AT_ALL_MS)), [vec![], vec![1], vec![]]);
+        assert_eq!([0, 1, 2].map(|step| saves.poll(0, step * POLL_ALL_MS)), [vec![], vec![1], vec![]]);
     }
 }

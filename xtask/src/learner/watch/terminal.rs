@@ -1,7 +1,7 @@
-//! The learner's terminal, borrowed.
+//! The learner's terminal in raw mode.
 //!
-//! Whatever happens, the terminal is restored: at the end of [`Borrowed`], before a panic is printed, and when a signal
-//! ends the process (see [`give_back`]).
+//! Whatever happens, the terminal is restored: at the end of [`RawMode`], before a panic is printed, and when a signal
+//! ends the process (see [`restore`]).
 
 use std::io::{self, IsTerminal, Write, stdout};
 use std::panic;
@@ -14,7 +14,7 @@ use crossterm::{cursor, queue};
 
 use super::model::{Event, Key, Scroll};
 
-static BORROWED: AtomicBool = AtomicBool::new(false);
+static IS_RAW: AtomicBool = AtomicBool::new(false);
 
 /// Whether there is a terminal on both ends.
 pub fn is_there() -> bool {
@@ -23,9 +23,9 @@ pub fn is_there() -> bool {
 
 /// The terminal, with keys that arrive one by one and a hidden cursor, until this value ends.
 #[derive(Debug)]
-pub struct Borrowed(());
+pub struct RawMode(());
 
-impl Borrowed {
+impl RawMode {
     /// Takes over the terminal.
     ///
     /// # Errors
@@ -36,16 +36,16 @@ impl Borrowed {
         HOOK.call_once(|| {
             let told = panic::take_hook();
             panic::set_hook(Box::new(move |panic| {
-                give_back();
+                restore();
                 told(panic);
             }));
         });
         enable_raw_mode()?;
-        BORROWED.store(true, Ordering::SeqCst);
+        IS_RAW.store(true, Ordering::SeqCst);
         let mut out = stdout();
         queue!(out, cursor::Hide)?;
         out.flush()?;
-        Ok(Borrowed(()))
+        Ok(RawMode(()))
     }
 
     /// Shows a page instead of what is there. Lines end in `\n`.
@@ -73,15 +73,15 @@ impl Borrowed {
     }
 }
 
-impl Drop for Borrowed {
+impl Drop for RawMode {
     fn drop(&mut self) {
-        give_back();
+        restore();
     }
 }
 
-/// Gives the terminal back, if it is borrowed. Harmless at any time and from any thread.
-pub fn give_back() {
-    if !BORROWED.swap(false, Ordering::SeqCst) {
+/// Restores the terminal, if it is in raw mode. Harmless at any time and from any thread.
+pub fn restore() {
+    if !IS_RAW.swap(false, Ordering::SeqCst) {
         return;
     }
     // There is nobody left to report an error to.

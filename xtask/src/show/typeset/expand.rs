@@ -79,7 +79,7 @@ impl<'a> Lessons<'a> {
 
     /// The same piece by piece, for messages that name a line.
     pub fn pieces(&self, page: &str, markdown: &str) -> Vec<Piece> {
-        let markdown = library::located(markdown);
+        let markdown = library::with_current_paths(markdown);
         let mut parts = self.parts(page, &markdown);
         if self.medium == Medium::Terminal {
             parts.sort_by_key(|(_, part)| matches!(part, Part::FinePrint(_)));

@@ -9,7 +9,7 @@ use std::path::Path;
 use report::text::sentence;
 
 use super::medium::Medium;
-use crate::course::tours::{self, Puzzle, Tours};
+use crate::course::lesson_plays::{self, LessonPlays, Puzzle};
 
 /// An example. The text around it does not need it, so the terminal leaves it out.
 pub(super) fn example(medium: Medium, root: &Path, target: &str) -> Result<String, String> {
@@ -17,8 +17,8 @@ pub(super) fn example(medium: Medium, root: &Path, target: &str) -> Result<Strin
     if medium == Medium::Terminal {
         return Ok(String::new());
     }
-    let example = Tours::load(root, id)?.examples.into_iter().find(|example| example.name == name);
-    let example = example.ok_or_else(|| format!("{} has no example `{name}`", tours::path(id)))?;
+    let example = LessonPlays::load(root, id)?.examples.into_iter().find(|example| example.name == name);
+    let example = example.ok_or_else(|| format!("{} has no example `{name}`", lesson_plays::path(id)))?;
     let attributes = format!("data-nodes=\"{id}\" data-example=\"{name}\" id=\"example-{name}\"");
     Ok(figure(&attributes, &format!("**Example: {}.** ", example.title)))
 }
@@ -26,7 +26,7 @@ pub(super) fn example(medium: Medium, root: &Path, target: &str) -> Result<Strin
 /// The puzzles of an exercise. In the book, its nodes are there to play with even if it has none.
 pub(super) fn puzzles(medium: Medium, root: &Path, id: &str) -> Result<String, String> {
     let mut list = String::new();
-    for Puzzle { title, mutant, start, bug, breaks, .. } in Tours::load(root, id)?.puzzles {
+    for Puzzle { title, mutant, start, bug, breaks, .. } in LessonPlays::load(root, id)?.puzzles {
         let _ = write!(list, "- **{title}.** {bug} Break by hand: *{}*.", sentence(&breaks));
         // A copy for students has no mutants.
         if root.join("solutions").is_dir() {
@@ -51,7 +51,7 @@ mod tests {
     use super::*;
     use crate::system::files::tests::Scratch;
 
-    const TOURS: &str = r#"
+    const PLAYS: &str = r#"
         example = [{ name = "a_run", title = "A run", step = [{ at_us = 0, says = "" }] }]
         [[puzzle]]
         name = "twice"
@@ -67,7 +67,7 @@ mod tests {
     #[test]
     fn without_nodes_a_reader_gets_the_tasks_and_only_commands_that_work() {
         let scratch = Scratch::new("typeset-nodes");
-        scratch.write(&tours::path("vote"), TOURS);
+        scratch.write(&lesson_plays::path("vote"), PLAYS);
         let told = || puzzles(Medium::Terminal, &scratch.0, "vote").unwrap();
         assert_eq!(told(), "- **Twice.** They vote twice. Break by hand: *One wins*.\n");
         scratch.write("solutions/a.rs", "");
@@ -77,7 +77,7 @@ mod tests {
     #[test]
     fn the_book_refuses_an_example_that_is_not_there() {
         let scratch = Scratch::new("typeset-examples");
-        scratch.write(&tours::path("vote"), TOURS);
+        scratch.write(&lesson_plays::path("vote"), PLAYS);
         let told = |target| example(Medium::Book, &scratch.0, target);
         assert!(told("vote/a_run").unwrap().contains("data-example=\"a_run\""));
         assert_eq!(told("vote/a_rum").unwrap_err(), "lessons/plays/vote.toml has no example `a_rum`");

@@ -5,9 +5,9 @@ use std::path::Path;
 
 use super::read::{Chapters, Entry};
 use super::request::Request;
-use crate::build::compile::{self, Settled};
+use crate::build::compile::{self, BuildResult};
 use crate::build::guest::{self, Guest};
-use crate::build::programs::{Programs, Turn};
+use crate::build::programs::{BuildLock, Programs};
 use crate::build::{advice, fresh};
 use crate::course::Chapter;
 use crate::course::source::{Source, Unit};
@@ -47,19 +47,20 @@ pub(super) fn compile(
                 ..Guest::default()
             })),
             Some(package) if !units.is_empty() => {
-                let turn = Turn::take(context, meter);
-                meter.stage(&format!("compiling {}", part.chapter.id));
-                let settled = package_of(context, part.chapter, &package, units, meter)?;
-                settle(source, entries, &mut programs.keep(&turn, settled)?);
+                let build_lock = BuildLock::take(context, meter);
+                meter.begin_step(&format!("compiling {}", part.chapter.id));
+                let build_result = package_of(context, part.chapter, &package, units, meter)?;
+                distribute(source, entries, &mut programs.keep(&build_lock, build_result)?);
             }
             Some(_) => {}
         }
     }
     if !guests.is_empty() {
-        let turn = Turn::take(context, meter);
-        meter.stage("compiling the exercises");
-        let mut settled = programs.keep(&turn, guest::build(context, meter, &turn, "folder", guests, &options)?)?;
-        chapters.iter_mut().for_each(|(_, entries)| settle(source, entries, &mut settled));
+        let build_lock = BuildLock::take(context, meter);
+        meter.begin_step("compiling the exercises");
+        let mut build_result =
+            programs.keep(&build_lock, guest::build(context, meter, &build_lock, "folder", guests, &options)?)?;
+        chapters.iter_mut().for_each(|(_, entries)| distribute(source, entries, &mut build_result));
     }
     Ok(())
 }
@@ -70,10 +71,10 @@ fn package_of(
     package: &str,
     units: Vec<Unit>,
     meter: &Meter,
-) -> Result<Settled, Failure> {
+) -> Result<BuildResult, Failure> {
     // src, and the package above it.
     let folder = units.first().and_then(|unit| unit.file.ancestors().nth(2)).map(Path::to_path_buf);
-    let text = OsString::from(fresh::text(folder, ""));
+    let text = OsString::from(fresh::fingerprint(folder, ""));
     let features = |units: &[Unit], of: &str| {
         // Other commands have compiled all of them under that name.
         let is_whole = units.len() == chapter.exercises.len();
@@ -85,7 +86,7 @@ fn package_of(
     let worlds = features(&units, &format!("{}/", chapter.id));
     let gains = |unit: &Unit| chapter.exercises.iter().any(|it| it.id == unit.name && it.optimised);
     let optimised = compile::for_packages(units.iter().all(gains).then_some(package), &OPTIMISED);
-    compile::settle(&context.root, units, |units| {
+    compile::build_what_compiles(&context.root, units, |units| {
         let features = format!("{worlds},{}", features(units, ""));
         let args = ["test", "--no-run", "-p", package, "--test", "grade", "--no-default-features", "--features"];
         let args: Vec<String> =
@@ -95,16 +96,16 @@ fn package_of(
 }
 
 /// Distributes the results of compiling to the entries.
-fn settle(source: &Source, entries: &mut [Entry<'_>], settled: &mut Settled) {
+fn distribute(source: &Source, entries: &mut [Entry<'_>], build_result: &mut BuildResult) {
     for entry in entries.iter_mut().filter(|entry| entry.is_compiled()) {
         let id = &entry.wanted.exercise.id;
-        if let Some(warnings) = settled.warnings.get(id) {
+        if let Some(warnings) = build_result.warnings.get(id) {
             entry.warnings = advice::notes(&warnings.join("\n"), entry.text());
-            entry.warnings.push(source.told(&warnings_note(warnings)));
+            entry.warnings.push(source.with_relative_paths(&warnings_note(warnings)));
         }
-        match settled.refused.remove(id) {
-            Some(messages) => entry.compiler = source.told(messages.trim_end()),
-            None => entry.program = settled.program.clone(),
+        match build_result.refused.remove(id) {
+            Some(messages) => entry.compiler = source.with_relative_paths(messages.trim_end()),
+            None => entry.program = build_result.program.clone(),
         }
     }
 }

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use report::{CheckResult, CheckStatus};
 
 use crate::Context;
-use crate::build::programs::{Programs, Turn};
+use crate::build::programs::{BuildLock, Programs};
 use crate::course::stories;
 use crate::supervise::{self, Job, Outcome, Waiter};
 use crate::system::priority::Priority;
@@ -101,7 +101,7 @@ impl DeepCheck {
 
     /// Runs the checks until one finds a bug. The `suspect` has found one before, so it comes first.
     pub fn run(self, context: &Context, suspect: Option<&str>, control: &Control) -> Ending {
-        let runner = Runner { control, is_compiling: &|| Turn::is_taken(context), run: &supervise::run_for };
+        let runner = Runner { control, is_compiling: &|| BuildLock::is_taken(context), run: &supervise::run_for };
         let mut ending = runner.all(&self.job, suspect, Duration::from_secs(60 * MAX_MINUTES));
         if let Ending::Found(bug) = &mut ending {
             stories::name_page(context, &mut bug.check);
@@ -249,7 +249,7 @@ mod tests {
             options: Vec::new(),
             budget: Budget { schedule_ms: 1, exercise_ms: 1, memory_mib: 1, output_kib: 1, grade_s: 1 },
             time: None,
-            apart: false,
+            uses_workers: false,
         };
         let ending =
             Runner { control: &Control::default(), is_compiling: &|| false, run: &run }.all(&job, suspect, time);

@@ -43,11 +43,11 @@ fn half_of(place: usize) -> usize {
 /// # Errors
 /// If a program was not built correctly.
 pub fn run_all(jobs: &[Option<Job>], meter: &Meter) -> Result<Vec<Option<Outcome>>, Failure> {
-    run_each(jobs, |job| Some(supervise::run(job.as_ref()?, &teller(job.as_ref()?, meter))))
+    run_each(jobs, |job| Some(supervise::run(job.as_ref()?, &progress_reporter(job.as_ref()?, meter))))
 }
 
 /// Tells the meter how far a job has come.
-pub(super) fn teller<'a>(job: &'a Job, meter: &'a Meter) -> impl Fn(&str, u64, u64) + 'a {
+pub(super) fn progress_reporter<'a>(job: &'a Job, meter: &'a Meter) -> impl Fn(&str, u64, u64) + 'a {
     move |check: &str, schedules: u64, situations: u64| {
         let so_far = match (schedules, situations) {
             (0, _) => String::new(),
@@ -131,7 +131,7 @@ mod tests {
                 options: Vec::new(),
                 budget: Budget { schedule_ms: 1, exercise_ms: 1, memory_mib: 1, output_kib: 1, grade_s: 1 },
                 time: None,
-                apart: false,
+                uses_workers: false,
             };
             shares(Some(job), deep).iter().map(|share| share.checks.concat()).collect::<Vec<_>>().join(" ")
         };

@@ -36,18 +36,18 @@ pub(super) fn summary(
 fn result(entry: &Entry<'_>, outcome: Option<Outcome>) -> ExerciseResult {
     let (wanted, text) = (entry.wanted, entry.text());
     match outcome {
-        Some(outcome) => checked(wanted, text, entry.begun, outcome),
+        Some(outcome) => result_with_checks(wanted, text, entry.begun, outcome),
         None if entry.untouched => {
             let check = |name: &&str| CheckResult::new(*name, CheckStatus::NotImplemented, UNTOUCHED);
             let checks: Vec<CheckResult> = wanted.checks.iter().map(check).collect();
-            ExerciseResult { status: ExerciseStatus::NotStarted, checks, ..unchecked(wanted, "", "") }
+            ExerciseResult { status: ExerciseStatus::NotStarted, checks, ..result_without_checks(wanted, "", "") }
         }
-        None => unchecked(wanted, text, &entry.compiler),
+        None => result_without_checks(wanted, text, &entry.compiler),
     }
 }
 
 /// The result of an exercise that does not compile, with rustc's messages.
-pub fn unchecked(wanted: &Wanted<'_>, text: &str, compiler: &str) -> ExerciseResult {
+pub fn result_without_checks(wanted: &Wanted<'_>, text: &str, compiler: &str) -> ExerciseResult {
     ExerciseResult {
         id: wanted.exercise.id.clone(),
         title: wanted.exercise.title.clone(),
@@ -61,8 +61,8 @@ pub fn unchecked(wanted: &Wanted<'_>, text: &str, compiler: &str) -> ExerciseRes
 }
 
 /// The result of an exercise whose checks have run. `begun` says whether `text` is more than the stub.
-pub fn checked(wanted: &Wanted<'_>, text: &str, begun: bool, outcome: Outcome) -> ExerciseResult {
-    let mut result = unchecked(wanted, text, "");
+pub fn result_with_checks(wanted: &Wanted<'_>, text: &str, begun: bool, outcome: Outcome) -> ExerciseResult {
+    let mut result = result_without_checks(wanted, text, "");
     result.status = if begun { ExerciseStatus::of(&outcome.checks) } else { ExerciseStatus::NotStarted };
     if result.status == ExerciseStatus::Failed {
         result.notes.splice(..0, unwritten::note(text, &outcome.checks));

@@ -23,10 +23,12 @@ pub(super) fn run(
         entries.iter().map(|entry| jobs::shares(job(context, request, entry), request.deep)).collect();
     let jobs: Vec<(&Job, &Stop)> =
         shares.iter().zip(&stops).flat_map(|(shares, stop)| shares.iter().map(move |job| (job, stop))).collect();
-    let parts = jobs::run_each(&jobs, |(job, stop)| Some(supervise::run_for(*stop, job, &jobs::teller(job, meter))))?;
+    let parts = jobs::run_each(&jobs, |(job, stop)| {
+        Some(supervise::run_for(*stop, job, &jobs::progress_reporter(job, meter)))
+    })?;
     let mut parts = parts.into_iter().flatten();
     let whole = |((entry, shares), stop): ((&&Entry<'_>, &Vec<Job>), &Stop)| {
-        together(entry, parts.by_ref().take(shares.len())).map(|outcome| stop.trimmed(outcome))
+        merge_outcomes(entry, parts.by_ref().take(shares.len())).map(|outcome| stop.trimmed(outcome))
     };
     Ok(entries.iter().zip(&shares).zip(&stops).map(whole).collect())
 }
@@ -44,12 +46,12 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
         options: [request.options(), kept].concat(),
         budget: context.course.budget,
         time: None,
-        apart: false,
+        uses_workers: false,
     })
 }
 
 /// The combined outcome of all shares, with the checks in their order again.
-fn together(entry: &Entry<'_>, shares: impl Iterator<Item = Outcome>) -> Option<Outcome> {
+fn merge_outcomes(entry: &Entry<'_>, shares: impl Iterator<Item = Outcome>) -> Option<Outcome> {
     let mut outcome = shares.reduce(|mut one, other| {
         one.checks.extend(other.checks);
         one.notes.extend(other.notes);

@@ -81,7 +81,7 @@ fn is_descriptor(path: &Path) -> bool {
 }
 
 /// Writes into a [stream](Route::is_stream).
-pub(super) fn pour(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub(super) fn write_to_stream(path: &Path, bytes: &[u8]) -> io::Result<()> {
     // Opened again, a file would have a position of its own, and what is printed next would overwrite these bytes.
     if is_standard_output(path) {
         io::stdout().write_all(bytes).and_then(|()| io::stdout().flush())

@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 use super::specimen::{Collection, Kind, Specimen};
 use crate::Context;
-use crate::course::tours::{self, Puzzle, Step, Tours};
+use crate::course::lesson_plays::{self, LessonPlays, Puzzle, Step};
 use crate::supervise::play;
 
 /// For how long the nodes of a puzzle have to keep all promises if nobody makes a move, in milliseconds.
@@ -16,7 +16,7 @@ const UNTOUCHED_MS: u64 = 10_000;
 /// Plays a request with a mutant, or with the solution.
 type Player<'a> = &'a dyn Fn(Option<&str>, &Request) -> Result<Answer, String>;
 
-/// What a tour needs of [`Answer::run`].
+/// What an example or a puzzle needs of [`Answer::run`].
 #[derive(Deserialize)]
 struct Run {
     events: Vec<Event>,
@@ -35,7 +35,7 @@ struct Message {
     label: String,
 }
 
-/// What is wrong with the tours of an exercise. `program` has its specimens.
+/// What is wrong with the examples and puzzles of an exercise. `program` has its specimens.
 pub(super) fn problems(context: &Context, collection: &Collection<'_>, program: &Path) -> Vec<String> {
     let id = &collection.exercise.id;
     let play = |mutant: Option<&str>, request: &Request| {
@@ -47,22 +47,27 @@ pub(super) fn problems(context: &Context, collection: &Collection<'_>, program: 
         let specimen = specimen.ok_or_else(|| format!("there is no mutant `{}`", mutant.unwrap_or_default()))?;
         play::with(program, &specimen.guest.name, context.course.budget, request).map_err(|why| why.to_string())
     };
-    match Tours::load(&context.root, id) {
-        Ok(tours) => flaws(&tours, &play).iter().map(|flaw| format!("{}: {flaw}", tours::path(id))).collect(),
+    match LessonPlays::load(&context.root, id) {
+        Ok(plays) => flaws(&plays, &play).iter().map(|flaw| format!("{}: {flaw}", lesson_plays::path(id))).collect(),
         Err(why) => vec![why],
     }
 }
 
-fn flaws(tours: &Tours, play: Player<'_>) -> Vec<String> {
-    let examples = (tours.examples.iter())
-        .map(|it| (&it.name, walk(it.mutant.as_deref(), it.start.as_deref(), &it.steps, play).map(drop)));
-    let puzzles = tours.puzzles.iter().map(|puzzle| (&puzzle.name, solve(puzzle, play)));
+fn flaws(plays: &LessonPlays, play: Player<'_>) -> Vec<String> {
+    let examples = (plays.examples.iter())
+        .map(|it| (&it.name, play_steps(it.mutant.as_deref(), it.start.as_deref(), &it.steps, play).map(drop)));
+    let puzzles = plays.puzzles.iter().map(|puzzle| (&puzzle.name, solve(puzzle, play)));
     examples.chain(puzzles).filter_map(|(name, went)| Some(format!("`{name}`: {}", went.err()?))).collect()
 }
 
 /// Plays the steps: each move has an effect, each step shows what it says, and the solution keeps its promises.
-fn walk(mutant: Option<&str>, start: Option<&str>, steps: &[Step], play: Player<'_>) -> Result<(Answer, Run), String> {
-    let request = tours::request(start, steps);
+fn play_steps(
+    mutant: Option<&str>,
+    start: Option<&str>,
+    steps: &[Step],
+    play: Player<'_>,
+) -> Result<(Answer, Run), String> {
+    let request = lesson_plays::request(start, steps);
     let answer = play(mutant, &request)?;
     if let Some((made, why)) = answer.moves.iter().find_map(|made| Some((made, made.no_effect.as_ref()?))) {
         return Err(format!("\"{}\" has no effect: {why}", made.words));
@@ -94,7 +99,7 @@ fn is_shown(Step { at_us, moves, shows, .. }: &Step, before_us: Option<u64>, run
 /// The way breaks the promise by its last step, and doing nothing breaks none.
 fn solve(puzzle: &Puzzle, play: Player<'_>) -> Result<(), String> {
     let Puzzle { mutant, start, breaks, steps, .. } = puzzle;
-    let (answer, run) = walk(Some(mutant), start.as_deref(), steps, play)?;
+    let (answer, run) = play_steps(Some(mutant), start.as_deref(), steps, play)?;
     let breach = answer.promises.iter().find(|it| it.name == *breaks).and_then(|it| it.broken.as_ref());
     let at_us = breach.and_then(|breach| run.events.get(breach.event as usize)).map(|event| event.at_us);
     if at_us.is_none() || at_us > steps.last().map(|last| last.at_us) {

@@ -1,7 +1,7 @@
 //! The examples and puzzles of a lesson with nodes: `lessons/plays/ID.toml`.
 //!
-//! Both are *tours*: plays with a sentence at each step. An example is read step by step. The tour of a puzzle is the
-//! way to solve it.
+//! Both are plays with a sentence at each step. An example is read step by step. The steps of a puzzle are its
+//! solution.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -14,10 +14,10 @@ use crate::course::scan::is_snake_case;
 /// How long a run goes on after a step, in milliseconds.
 const AFTER_MS: u64 = 1_000;
 
-/// The tours of one exercise.
+/// The examples and puzzles of one exercise.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Tours {
+pub struct LessonPlays {
     /// The examples. The lesson says where each stands.
     #[serde(default, rename(deserialize = "example"))]
     pub examples: Vec<Example>,
@@ -68,7 +68,7 @@ pub struct Puzzle {
     pub steps: Vec<Step>,
 }
 
-/// A moment of a tour.
+/// A moment of an example or a puzzle.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct Step {
@@ -85,7 +85,7 @@ pub struct Step {
     pub says: String,
 }
 
-/// The file of an exercise's tours, from the root.
+/// The file of an exercise's examples and puzzles, from the root.
 pub fn path(id: &str) -> String {
     format!("lessons/plays/{id}.toml")
 }
@@ -97,25 +97,25 @@ pub fn request(start: Option<&str>, steps: &[Step]) -> Request {
     Request { token: start.map(str::to_owned), moves: moves.collect(), until_ms }
 }
 
-impl Tours {
-    /// The tours of an exercise; none if it has no file.
+impl LessonPlays {
+    /// The examples and puzzles of an exercise; none if it has no file.
     ///
     /// # Errors
     /// What is wrong with the file, beginning with its name.
-    pub fn load(root: &Path, id: &str) -> Result<Tours, String> {
+    pub fn load(root: &Path, id: &str) -> Result<LessonPlays, String> {
         let path = path(id);
         match intake::read(&root.join(&path), intake::PLAYS) {
-            Ok(text) => Tours::parse(&text).map_err(|why| format!("{path} can't be used: {why}")),
-            Err(refused) if refused.is_missing() => Ok(Tours::default()),
+            Ok(text) => LessonPlays::parse(&text).map_err(|why| format!("{path} can't be used: {why}")),
+            Err(refused) if refused.is_missing() => Ok(LessonPlays::default()),
             Err(refused) => Err(format!("{path} {refused}")),
         }
     }
 
-    fn parse(text: &str) -> Result<Tours, String> {
-        let tours: Tours = toml::from_str(text).map_err(|error| error.to_string())?;
-        let examples = tours.examples.iter().map(|it| (&it.name, &it.steps));
+    fn parse(text: &str) -> Result<LessonPlays, String> {
+        let plays: LessonPlays = toml::from_str(text).map_err(|error| error.to_string())?;
+        let examples = plays.examples.iter().map(|it| (&it.name, &it.steps));
         let mut names = BTreeSet::new();
-        for (name, steps) in examples.chain(tours.puzzles.iter().map(|it| (&it.name, &it.steps))) {
+        for (name, steps) in examples.chain(plays.puzzles.iter().map(|it| (&it.name, &it.steps))) {
             if !is_snake_case(name) {
                 return Err(format!("the name `{name}` is not in snake_case"));
             }
@@ -126,7 +126,7 @@ impl Tours {
                 return Err(format!("`{name}` needs steps, each with a later `at_us` than the one before"));
             }
         }
-        Ok(tours)
+        Ok(plays)
     }
 
     /// The mutants that run in any of them.
@@ -152,14 +152,14 @@ mod tests {
 
     #[test]
     fn the_moves_of_a_step_are_made_at_its_time_and_the_run_goes_on_after_the_last() {
-        let request = request(None, &Tours::parse(EXAMPLE).unwrap().examples[0].steps);
+        let request = request(None, &LessonPlays::parse(EXAMPLE).unwrap().examples[0].steps);
         assert_eq!(request.moves, [Act::Crash { node: 1 }, Act::Heal].map(|act| Move { at_us: 1_000, act }));
         assert_eq!(request.until_ms, 1_005);
     }
 
     #[test]
     fn a_slip_in_the_file_is_named() {
-        let told = |text: &str| Tours::parse(text).unwrap_err();
+        let told = |text: &str| LessonPlays::parse(text).unwrap_err();
         assert!(told(&EXAMPLE.replace("5_000", "1_000")).contains("a later `at_us`"));
         assert!(told(&EXAMPLE.replace("a_crash", "A crash")).contains("snake_case"));
         assert!(told(&EXAMPLE.replace("shows", "show")).contains("unknown field `show`"));

@@ -5,6 +5,7 @@ use report::{CheckStatus, ExerciseResult};
 use crate::cli::ReplayArgs;
 use crate::course::source::Source;
 use crate::course::{stories, target};
+use crate::supervise::grade::notes::{NoteKind, token_refusal};
 use crate::supervise::grade::{self, Request, Work};
 use crate::system::meter::Meter;
 use crate::system::stdout;
@@ -25,13 +26,13 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     let summary = grade::grade(context, &request, &meter)?;
     meter.clear();
     let exercise = summary.exercises().next().expect("a check was selected, so there is a result");
-    if let Some(reason) = exercise.checks.first().and_then(refused) {
+    if let Some(reason) = exercise.checks.first().and_then(token_refusal) {
         return Err(Failure::new(format!("`{}` can't be replayed: {reason}", intake::excerpt(token))));
     }
     if args.as_test && !exercise.checks.is_empty() {
         return print_test(context, &request, exercise, &meter);
     }
-    let old_token = exercise.notes.iter().find(|note| note.starts_with(report::OLD_TOKEN));
+    let old_token = exercise.notes.iter().find(|note| NoteKind::of(note) == NoteKind::OldToken);
     if let Some(note) = old_token {
         stdout::print(&format!("{}\n\n", note.replace(". ", ".\n")));
     }
@@ -54,7 +55,7 @@ fn print_test(
     result: &ExerciseResult,
     meter: &Meter,
 ) -> Result<Exit, Failure> {
-    if result.notes.iter().any(|note| note.starts_with(report::OLD_TOKEN)) {
+    if result.notes.iter().any(|note| NoteKind::of(note) == NoteKind::OldToken) {
         return Err(Failure::new(
             "This token is from an earlier version of the course, so its run can't be printed for sure.\n\n\
              Replay it without --as-test, and use the token that is printed then.",
@@ -76,22 +77,4 @@ fn print_test(
         chapter.dir, result.id, chapter.id
     );
     Ok(Exit::Ok)
-}
-
-/// Why the grading program refused the token. That is not a verdict on anybody's code.
-fn refused(check: &report::CheckResult) -> Option<&str> {
-    check.message.strip_prefix("token:").filter(|_| check.status == CheckStatus::Undecided).map(str::trim)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_token_of_another_course_is_a_wrong_question_and_no_verdict() {
-        let result = |status, message| report::CheckResult::new("a", status, message);
-        assert_eq!(refused(&result(CheckStatus::Undecided, "token: no such entry")), Some("no such entry"));
-        assert_eq!(refused(&result(CheckStatus::Undecided, "nothing was lost")), None);
-        assert_eq!(refused(&result(CheckStatus::Violated, "token: twice")), None);
-    }
 }

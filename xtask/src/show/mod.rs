@@ -12,9 +12,10 @@ use std::fmt::Write as _;
 use report::text::sentence;
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, StageResult, Style, Summary};
 
+use crate::course::Exercise;
 pub use crate::course::progress::Standing;
-use crate::course::{Exercise, unwritten};
-use crate::supervise::grade::{self, PIPE_COLUMNS, Request};
+use crate::supervise::grade::notes::NoteKind;
+use crate::supervise::grade::{PIPE_COLUMNS, Request};
 use crate::system::wrap;
 use crate::{Context, Paint};
 
@@ -325,7 +326,7 @@ pub fn note(paint: Paint, note: &str) -> String {
 
 /// Whether a note only lists what any half-written code has. All others may name the cause of a failure.
 fn is_aside(note: &str) -> bool {
-    note.starts_with(unwritten::NOTE) || note.starts_with(grade::WARNINGS)
+    matches!(NoteKind::of(note), NoteKind::Unwritten | NoteKind::Warnings)
 }
 
 /// The notes that come before everything else.

@@ -10,7 +10,7 @@ use crate::Context;
 use crate::course::Staged;
 use crate::course::contract::Contract;
 use crate::course::progress::Standing;
-use crate::supervise::grade;
+use crate::supervise::grade::notes::NoteKind;
 
 /// The result of an exercise with stages, for a person.
 pub struct StageView<'a> {
@@ -88,7 +88,7 @@ impl<'a> StageView<'a> {
             [sentences, promises, told(beside)]
         };
         out.extend(parts);
-        let warnings = self.result.notes.iter().find(|note| note.starts_with(grade::WARNINGS));
+        let warnings = self.result.notes.iter().find(|note| NoteKind::of(note) == NoteKind::Warnings);
         let warnings = warnings.map(|warnings| format!("\n{}", note(self.context.paint, warnings)));
         out.extend(warnings.filter(|warnings| warnings.lines().count() <= left(&[&out])));
         out

@@ -158,7 +158,7 @@ mod stages {
     use crate::course::progress::{Score, Sources};
     use crate::course::source::Source;
     use crate::course::target;
-    use crate::supervise::Outcome;
+    use crate::supervise::{Outcome, grade};
     use crate::system::files::tests::Scratch;
 
     /// What `check` prints for the staged course, if these checks fail, each with a diagram of 80 rows.

@@ -19,13 +19,13 @@ use crate::{Context, Failure};
 mod build;
 pub mod deep;
 mod jobs;
+pub(crate) mod notes;
 mod read;
 mod request;
 mod results;
 mod run;
 mod stop;
 
-pub(crate) use build::WARNINGS;
 use deep::DeepCheck;
 pub use jobs::{cores, misbuilt, parallel, run_all};
 use read::{Chapters, Entry};

@@ -107,6 +107,11 @@ pub trait Waiter {
         None
     }
 
+    /// The message for the checks that have no verdict when the job is out of time.
+    fn out_of_time_message(&self) -> &'static str {
+        cause::OUT_OF_TIME
+    }
+
     /// The priority of the job's processes.
     fn priority(&self) -> Priority {
         Priority::Normal
@@ -197,7 +202,7 @@ impl<'w> State<'w> {
 
     fn ended(&mut self, job: &Job, left: &[String], end: End, run: Run) {
         if matches!(end, End::Done | End::OutOfTime) {
-            let why = if end == End::Done { cause::UNKNOWN_CHECK } else { cause::OUT_OF_TIME };
+            let why = if end == End::Done { cause::UNKNOWN_CHECK } else { self.waiter.out_of_time_message() };
             // Every process settles at least one check, or else the loop over processes would never end.
             for name in left.iter().filter(|name| self.waiter.wants(name)) {
                 self.record(CheckResult::new(name, CheckStatus::Undecided, why));

@@ -111,7 +111,7 @@ fn distribute(source: &Source, entries: &mut [Entry<'_>], build_result: &mut Bui
 }
 
 /// The beginning of the note with rustc's warnings.
-pub(crate) const WARNINGS: &str = "rustc has ";
+pub(super) const WARNINGS: &str = "rustc has ";
 
 /// The first warnings. Code that is half written has many, and they must not push the verdict off the screen.
 fn warnings_note(warnings: &[String]) -> String {

@@ -10,7 +10,7 @@ use std::time::Duration;
 use report::CheckResult;
 
 use crate::course::{Exercise, scan};
-use crate::supervise::{Outcome, Waiter, cause};
+use crate::supervise::{Outcome, Waiter};
 
 /// How long a person waits for async code that sleeps in real time. The simulated clock stands still meanwhile, so the
 /// sleep achieves nothing, and thousands of runs would take minutes.
@@ -41,10 +41,6 @@ impl Stop {
     /// The outcome of all processes, up to the first stage that does not pass.
     pub fn trimmed(&self, mut outcome: Outcome) -> Outcome {
         outcome.checks.retain(|check| self.wants(&check.name));
-        // A person's job has no other limit of time.
-        for check in outcome.checks.iter_mut().filter(|check| check.message == cause::OUT_OF_TIME) {
-            SLEEPS.clone_into(&mut check.message);
-        }
         outcome
     }
 }
@@ -62,6 +58,11 @@ impl Waiter for Stop {
 
     fn most_sleep(&self) -> Option<Duration> {
         self.sleeps.then_some(MOST_SLEEP)
+    }
+
+    /// A person's job has no other limit of time than that for sleeping.
+    fn out_of_time_message(&self) -> &'static str {
+        SLEEPS
     }
 }
 

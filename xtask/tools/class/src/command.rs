@@ -15,6 +15,7 @@ use xtask::{Failure, checkout, grade, interrupt};
 use crate::adjust::{adjust, set_aside_slow};
 use crate::cli::{Cli, Command, GradeArgs, MergeArgs, Outputs};
 use crate::destinations::{self, Inputs};
+use crate::exit::Exit;
 use crate::formats::classroom50::Place;
 use crate::formats::gradebook::Worksheet;
 use crate::merge::{Merged, merge, replan};
@@ -28,17 +29,6 @@ use crate::run::{self, Finished, Unit};
 use crate::store::{self, Claim, Entry, Header, Identity, Kept};
 use crate::work::{Submission, Ungraded};
 use crate::workshop::{Class, Published, Ready, Workshop};
-
-/// How a command ends, as its exit status.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Exit {
-    /// Everything is graded, whatever the scores.
-    Graded = 0,
-    /// Something could not be graded, which says nothing about the submission.
-    NotGraded = 1,
-    /// The command can't run as given.
-    BadQuestion = 2,
-}
 
 /// The whole of `cargo xtask grade`.
 pub fn main(workshop: &dyn Workshop) -> ExitCode {

@@ -17,9 +17,9 @@ use xtask::{Context, Failure};
 
 use crate::assignment::{Assignment, Plan, Set};
 use crate::cli::{AutograderArgs, GradeArgs, Outputs};
-use crate::command::Exit;
 use crate::compile;
 use crate::digest::Digest;
+use crate::exit::Exit;
 use crate::formats::autograder::{self, Settings};
 use crate::grader::Judges;
 use crate::model::{ClassReport, Graded, Hidden, Trust};

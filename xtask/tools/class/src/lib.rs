@@ -1,7 +1,7 @@
 //! Grades a class of untrusted submissions, and reports in the formats that instructors' tools read.
 //!
-//! - [`cli`]: the command line; [`command`]: from there to an exit status; [`workshop`]: the parts that the commands
-//!   use; [`course`]: those parts for this course.
+//! - [`cli`]: the command line; [`command`]: from there to an [`exit`] status; [`workshop`]: the parts that the
+//!   commands use; [`course`]: those parts for this course.
 //!
 //! What goes in:
 //!
@@ -40,6 +40,7 @@ pub mod course;
 mod destinations;
 pub mod digest;
 mod disk;
+pub mod exit;
 pub mod formats;
 pub mod grader;
 pub mod jobs;

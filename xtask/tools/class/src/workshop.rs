@@ -9,7 +9,7 @@ use xtask::Failure;
 
 use crate::assignment::Plan;
 use crate::cli::{AutograderArgs, GradeArgs, Outputs};
-use crate::command::Exit;
+use crate::exit::Exit;
 use crate::model::ClassReport;
 use crate::pages::Others;
 use crate::work::{Grader, Submission, Whole};

@@ -13,7 +13,7 @@ use super::dice::Dice;
 use super::{NoQuestion, ask};
 use crate::assignment::{Assignment, Set};
 use crate::cli::GradeArgs;
-use crate::command::Exit;
+use crate::exit::Exit;
 use crate::grader::Judges;
 use crate::pages::oral::{self as pages, ANSWERS, QUESTIONS, STUDENTS, Sheet, Student};
 use crate::progress::submissions;

@@ -282,7 +282,7 @@ impl Workshop for NoCompiler {
         self.0.publish(published, outputs)
     }
 
-    fn oral(&self, _: &GradeArgs, _: &[class::work::Submission], _: &Path) -> Result<class::command::Exit, Failure> {
+    fn oral(&self, _: &GradeArgs, _: &[class::work::Submission], _: &Path) -> Result<class::exit::Exit, Failure> {
         Err(Failure::new("An oral check needs a compiler."))
     }
 

@@ -91,7 +91,7 @@ impl Workshop for Fakes {
         Ok(())
     }
 
-    fn oral(&self, _: &GradeArgs, _: &[Submission], _: &Path) -> Result<class::command::Exit, Failure> {
+    fn oral(&self, _: &GradeArgs, _: &[Submission], _: &Path) -> Result<class::exit::Exit, Failure> {
         Err(Failure::new("An oral check needs a compiler."))
     }
 

@@ -262,7 +262,8 @@ impl<'c> Standing<'c> {
 
     fn promise(&self, id: &str, name: &str, verdict: Option<&Verdict>, is_old: bool) -> Markup {
         let Mark(class, sign, words) = mark_of_promise(verdict);
-        let failure = verdict.filter(|_| class != "kept" && class != "open");
+        let failure =
+            verdict.filter(|verdict| !matches!(verdict.status, CheckStatus::Holds | CheckStatus::NotImplemented));
         let story = format!("{id}/{name}.html");
         let has_story =
             || stories::folder(self.context, &Source::Exercises, None).is_some_and(|all| all.join(&story).is_file());

@@ -10,7 +10,7 @@ use self::lateness::{Lateness, Times};
 use crate::assignment::late::{self, LateRule};
 use crate::assignment::zone::Zone;
 use crate::formats::plain;
-use crate::model::{ClassReport, Graded, Mark, NOT_GRADED, Penalty};
+use crate::model::{ClassReport, Graded, Mark, Penalty};
 use crate::overrides::{FILE, Overrides, Timing};
 use crate::work::{Part, Whole};
 
@@ -87,10 +87,8 @@ pub fn set_aside_slow(report: &mut ClassReport, class: &[Whole], overrides: &Ove
         let is_open = |part: &&Part| {
             part.verdict.out_of_time && !overrides.marks.contains_key(&(whole.name.clone(), part.exercise.clone()))
         };
-        let reason = |part: &Part| {
-            let note = part.verdict.results.iter().flat_map(|result| &result.notes).next().map_or("", String::as_str);
-            format!("{}: {}", part.exercise, note.trim_start_matches(NOT_GRADED))
-        };
+        let reason =
+            |part: &Part| format!("{}: {}", part.exercise, part.verdict.why_not_graded.as_deref().unwrap_or_default());
         let reasons: Vec<String> = whole.parts.iter().filter(is_open).map(reason).collect();
         if !reasons.is_empty() {
             report.set_aside(&whole.name, reasons);

@@ -5,6 +5,7 @@
 //! and finds one source and the course's libraries. The source becomes a library of its own, so it shares no crate with
 //! our code. The program around it is one line.
 
+use std::fmt;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -38,7 +39,7 @@ const SOURCES: &str = "source";
 const MADE: &str = "made";
 
 /// Shown before the errors of the program around a submission.
-pub(crate) const ROUND_IT: &str = "This file compiles by itself, but no program can be made of it. Does it have the type that the \
+const ROUND_IT: &str = "This file compiles by itself, but no program can be made of it. Does it have the type that the \
     exercise asks for? Is that type public, and does it implement the trait?";
 
 /// The result of compiling.
@@ -46,8 +47,34 @@ pub(crate) const ROUND_IT: &str = "This file compiles by itself, but no program 
 pub enum Compiled {
     /// The program.
     Program(PathBuf),
-    /// rustc's messages, or why there are none.
-    Refused(String),
+    /// The source does not compile.
+    Refused(CompileError),
+}
+
+/// Why a source does not compile. It is displayed as the text for its author.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum CompileError {
+    /// The source itself has errors. This holds rustc's messages, or why there are none.
+    InSource(String),
+    /// The source compiles, but the program around it does not. This holds rustc's messages.
+    InProgram(String),
+}
+
+impl CompileError {
+    /// The messages, without any advice for the author.
+    pub fn messages(&self) -> &str {
+        let (CompileError::InSource(messages) | CompileError::InProgram(messages)) = self;
+        messages
+    }
+}
+
+impl fmt::Display for CompileError {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            CompileError::InSource(messages) => out.write_str(messages),
+            CompileError::InProgram(messages) => write!(out, "{ROUND_IT}\n\n{messages}"),
+        }
+    }
 }
 
 /// Compiles the source of an exercise in the folder `job`, which exists and is empty.
@@ -63,10 +90,10 @@ pub fn compile(
     code: &Code,
 ) -> io::Result<Compiled> {
     if let Some((path, line)) = code.files(exercise).iter().find_map(|(path, text)| Some((path, unsafe_line(text)?))) {
-        return Ok(Compiled::Refused(format!(
+        return Ok(Compiled::Refused(CompileError::InSource(format!(
             "error: `unsafe` in line {line} of {path}\n\nNo exercise needs unsafe code, and unsafe code is not \
              graded: it could bypass every guarantee about a run. Take it out, even where it is only an attribute."
-        )));
+        ))));
     }
     let (sources, made) = (job.join(SOURCES), job.join(MADE));
     fs::create_dir_all(&made)?;
@@ -74,7 +101,7 @@ pub fn compile(
     let rustc = Rustc { kit, jailer, sources: &sources, made: &made };
     let ended = rustc.run("lib", CRATE, kit.externs(chapter), &["-Funsafe_code"])?;
     if !succeeded(&ended)? {
-        return Ok(Compiled::Refused(told(&ended)));
+        return Ok(Compiled::Refused(CompileError::InSource(told(&ended))));
     }
     link(&rustc, chapter, "program", &format!("::worker::main({chapter}::serve!({exercise}, {CRATE}::{exercise}))"))
 }
@@ -102,7 +129,7 @@ fn link(rustc: &Rustc<'_>, chapter: &str, name: &str, main: &str) -> io::Result<
     let more: Vec<&str> = ["-Awarnings"].into_iter().chain(LINKED_FAST).collect();
     let ended = rustc.run("main", name, &externs, &more)?;
     if !succeeded(&ended)? {
-        return Ok(Compiled::Refused(format!("{ROUND_IT}\n\n{}", told(&ended))));
+        return Ok(Compiled::Refused(CompileError::InProgram(told(&ended))));
     }
     let program = rustc.made.join(format!("{name}{}", std::env::consts::EXE_SUFFIX));
     // GNU's linker does this with `chmod`. The jail refuses that call, because landlock can't confine it to a folder.

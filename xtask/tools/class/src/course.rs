@@ -28,7 +28,7 @@ use crate::packaging;
 use crate::scores::{marks, totals};
 use crate::submissions::{self, Limits};
 use crate::toolchain::{Chapters, Toolchain};
-use crate::work::{Answer, Source, Submission, Whole};
+use crate::work::{Answer, Note, Source, Submission, Whole};
 use crate::workshop::{Class, Listed, Published, Ready, Workshop};
 
 mod publish;
@@ -216,7 +216,7 @@ fn read(entry: &submissions::Entry, course: &Course, assignment: &Assignment) ->
         Answer { exercise: set.id.clone(), path, source }
     };
     let answers: Vec<Answer> = assignment.exercises.iter().map(answer).collect();
-    let notes = [packaging::refusals(&answers), found.notes].concat();
+    let notes = packaging::refusals(&answers).into_iter().chain(found.notes.into_iter().map(Note::Other)).collect();
     Submission { name: found.name, origin: entry.origin.clone(), answers, notes }
 }
 
@@ -235,6 +235,7 @@ pub(crate) fn graded(whole: &Whole, course: &Course, assignment: &Assignment) ->
         hidden.map(|number| Hidden { number, chapters: chapters(whole, course, assignment, number) }).collect();
     let marks = marks(assignment, &usual, &hidden);
     let (score, max_score) = totals(&marks);
+    let ungraded = whole.parts.iter().filter(|part| part.verdict.why_not_graded.is_some());
     Graded {
         name: whole.name.clone(),
         origin: whole.origin.clone(),
@@ -244,7 +245,8 @@ pub(crate) fn graded(whole: &Whole, course: &Course, assignment: &Assignment) ->
         chapters: usual,
         marks,
         hidden,
-        notes: whole.notes.clone(),
+        notes: whole.notes.iter().map(Note::to_string).collect(),
+        ungraded_exercises: ungraded.map(|part| part.exercise.clone()).collect(),
     }
 }
 

@@ -130,7 +130,7 @@ impl Judges {
         let job = self.jobs.begin()?;
         let what = (chapter.id.as_str(), wanted.exercise.id.as_str());
         let result = match compile::compile(&self.kit, &self.jailer, job.path(), what, code)? {
-            Compiled::Refused(messages) => vec![grade::unchecked(wanted, text, &messages); self.seeds.len()],
+            Compiled::Refused(error) => vec![grade::unchecked(wanted, text, &error.to_string()); self.seeds.len()],
             Compiled::Program(program) => {
                 let begun = stubs::is_begun(&self.context.root, chapter, &wanted.exercise.id, text);
                 let judged = |seed: &Option<u64>| {
@@ -223,9 +223,13 @@ impl Judges {
         let wanted = wanted(exercise, &self.sets);
         let trust = if self.jailed { Trust::Isolated } else { Trust::Unsandboxed };
         let without = |why: String| Verdict::new(trust, vec![without_checks(&wanted, why); self.seeds.len()]);
+        let not_graded = |why: String| {
+            let verdict = without(format!("{NOT_GRADED}{why}"));
+            Verdict { why_not_graded: Some(why), ..verdict }
+        };
         let code = match source {
             Source::Missing => return Ok(without(format!("there is no {}.rs in this submission", exercise.id))),
-            Source::Refused(why) => return Ok(without(format!("{NOT_GRADED}{why}"))),
+            Source::Refused(why) => return Ok(not_graded(why.clone())),
             Source::Text(code) => code,
         };
         let budget = self.budget(exercise);
@@ -233,9 +237,8 @@ impl Judges {
         match self.run(&wanted, chapter, code, &mut allowance) {
             Ok(results) => Ok(Verdict::new(trust, results)),
             Err(_) if allowance.time.is_zero() => {
-                let why =
-                    format!("{NOT_GRADED}the code is so slow that its checks took more than {} s", budget.as_secs());
-                Ok(Verdict { out_of_time: true, ..without(why) })
+                let why = format!("the code is so slow that its checks took more than {} s", budget.as_secs());
+                Ok(Verdict { out_of_time: true, ..not_graded(why) })
             }
             Err(error) => {
                 lock(&self.time_left).insert(unit, allowance.time);

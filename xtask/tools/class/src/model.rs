@@ -1,7 +1,7 @@
 //! The result of a class, `faultlines/grade/v1`. The table, the JSON and every file for another tool are made from it, so
 //! they can't disagree about a score.
 
-use report::{ChapterResult, CheckResult, ExerciseResult, ExerciseStatus};
+use report::{ChapterResult, CheckResult, ExerciseResult};
 use serde::{Deserialize, Serialize};
 
 use crate::formats::plain;
@@ -17,7 +17,7 @@ pub const SCHEMA: &str = "faultlines/grade/v1";
 pub const HIDDEN_SEEDS_COUNT: &str = "These are the results with the usual schedules. For the grade, each check has to hold with \
      other schedules as well, which are not shown here.";
 
-/// The prefix of the reason, in the note of an exercise whose file was refused.
+/// The prefix of the reason, in the note of an exercise that was not graded.
 pub const NOT_GRADED: &str = "not graded: ";
 
 /// A class, graded.
@@ -171,6 +171,9 @@ pub struct Graded {
     /// What was noticed about the submission as a whole: files that were ignored, links that were refused.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
+    /// The exercises whose file was refused, or whose code has used up its time. The JSON says so only in their notes.
+    #[serde(skip)]
+    pub ungraded_exercises: Vec<String>,
 }
 
 /// What an exercise earned.
@@ -330,11 +333,6 @@ impl Mark {
     }
 }
 
-/// Whether that is the result of an exercise whose file was refused.
-pub fn is_refused(result: &ExerciseResult) -> bool {
-    result.status == ExerciseStatus::NotStarted && result.notes.iter().any(|note| note.starts_with(NOT_GRADED))
-}
-
 /// Points as a whole number of hundredths, in which they are added up.
 pub fn hundredths(points: f64) -> u64 {
     (points * 100.0).round() as u64
@@ -403,9 +401,9 @@ impl Graded {
         self.chapters.iter().flat_map(|chapter| &chapter.exercises)
     }
 
-    /// Whether the file of an exercise was refused, so that its code was never looked at.
+    /// Whether an exercise is one of the [`Graded::ungraded_exercises`].
     pub fn is_refused(&self, exercise: &str) -> bool {
-        self.exercises().any(|result| result.id == exercise && is_refused(result))
+        self.ungraded_exercises.iter().any(|id| id == exercise)
     }
 
     /// The mark of an exercise.

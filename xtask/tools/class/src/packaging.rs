@@ -7,20 +7,21 @@ use crate::formats::plain;
 use crate::model::{ClassReport, Origin};
 use crate::overrides::Overrides;
 use crate::submissions::listed;
-use crate::work::{Answer, Source, Submission, Whole};
-
-const REFUSED: &str = "Not graded (";
+use crate::work::{Answer, Note, Source, Submission, Whole};
 
 /// A note for each reason for which files were refused. It need not be the student's fault: the grading user may be
 /// unable to read a folder.
-pub(crate) fn refusals(answers: &[Answer]) -> Vec<String> {
+pub(crate) fn refusals(answers: &[Answer]) -> Vec<Note> {
     let mut exercises: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for answer in answers {
         if let Source::Refused(why) = &answer.source {
             exercises.entry(why).or_default().push(answer.exercise.clone());
         }
     }
-    exercises.into_iter().map(|(why, exercises)| format!("{REFUSED}{}): {why}", listed(exercises))).collect()
+    exercises
+        .into_iter()
+        .map(|(why, exercises)| Note::Refused { exercises: listed(exercises), why: why.to_owned() })
+        .collect()
 }
 
 /// Text for the terminal: who handed in each submission and which files count, if it is from a platform or has notes.
@@ -31,7 +32,7 @@ pub(crate) fn understood(share: &[Submission]) -> String {
         let files = if paths.is_empty() { "nothing to grade".to_owned() } else { listed(paths) };
         let origin = submission.origin.as_ref().map(|origin| told(origin, &submission.name)).unwrap_or_default();
         let _ = writeln!(text, "  {}", plain::line(&format!("{}{origin}: {files}", submission.name)));
-        text.extend(submission.notes.iter().map(|note| format!("      {}\n", plain::line(note))));
+        text.extend(submission.notes.iter().map(|note| format!("      {}\n", plain::line(&note.to_string()))));
     }
     text
 }
@@ -50,9 +51,8 @@ pub(crate) fn set_aside(report: &mut ClassReport, class: &[Whole], overrides: &O
     let has_code = |whole: &&Whole| whole.parts.iter().any(|part| matches!(part.source, Source::Text(_)));
     for whole in class.iter().filter(|whole| !has_code(whole) && !overrides.has_mark(&whole.name)) {
         // The whole submission is not graded, so no note has to name exercises.
-        let reason = |note: &String| {
-            let why =
-                note.strip_prefix(REFUSED).and_then(|rest| rest.split_once("): ")).map_or(&**note, |(_, why)| why);
+        let reason = |note: &Note| {
+            let (Note::Refused { why, .. } | Note::Other(why)) = note;
             why.trim_end_matches('.').to_owned()
         };
         report.set_aside(&whole.name, whole.notes.iter().map(reason).collect());

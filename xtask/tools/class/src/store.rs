@@ -27,7 +27,7 @@ use crate::digest::Digest;
 use crate::model::Origin;
 use crate::partition::Partition;
 use crate::run::Keep;
-use crate::work::{Part, Ungraded};
+use crate::work::{Note, Part, Ungraded};
 
 mod claim;
 mod disk;
@@ -113,7 +113,7 @@ pub struct Entry {
     pub origin: Option<Origin>,
     /// What was noticed about it as a whole.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub notes: Vec<String>,
+    pub notes: Vec<Note>,
 }
 
 /// A verdict's file.

@@ -31,7 +31,7 @@ fn result(holds: bool) -> ExerciseResult {
 fn whole(results: [bool; 3]) -> Whole {
     let verdict = Verdict::new(Trust::Isolated, results.map(result).to_vec());
     let part = Part { submission: "ada".to_owned(), exercise: "second".to_owned(), source: Source::Missing, verdict };
-    Whole { name: "ada".to_owned(), origin: None, notes: vec!["a note".to_owned()], parts: vec![part] }
+    Whole { name: "ada".to_owned(), origin: None, notes: vec![Note::Other("a note".to_owned())], parts: vec![part] }
 }
 
 #[test]

@@ -90,6 +90,7 @@ fn put_together(name: &str, trust: Trust, chapters: Vec<ChapterResult>, hidden: 
         marks,
         hidden: hidden.collect(),
         notes: Vec::new(),
+        ungraded_exercises: Vec::new(),
     }
 }
 

@@ -9,11 +9,11 @@
 
 use std::fmt::{self, Write as _};
 
-use report::ExerciseStatus;
+use report::{CheckStatus, ExerciseStatus};
 
 use crate::formats::items::{Item, by_stage};
 use crate::formats::plain;
-use crate::model::{Graded, is_refused, label};
+use crate::model::{Graded, label};
 
 mod markdown;
 
@@ -69,7 +69,7 @@ pub fn log(graded: &Graded, file: impl Fn(&str) -> Option<String>, token: &Token
 /// error.
 fn annotations(view: &Graded, file: impl Fn(&str) -> Option<String>) -> String {
     let items = by_stage(view);
-    let broken = worth_telling(&items);
+    let broken = worth_telling(view, &items);
     let mut out = String::new();
     for item in broken.iter().take(MOST_ERRORS) {
         let _ = writeln!(out, "{}", annotation(item, file(&item.exercise.id)));
@@ -82,12 +82,13 @@ fn annotations(view: &Graded, file: impl Fn(&str) -> Option<String>) -> String {
 }
 
 /// The items that don't hold, in exercises that were started. One `todo!()` can stop every check; it is reported once.
-fn worth_telling<'i, 'a>(items: &'i [Item<'a>]) -> Vec<&'i Item<'a>> {
+fn worth_telling<'i, 'a>(view: &Graded, items: &'i [Item<'a>]) -> Vec<&'i Item<'a>> {
     let mut told: Vec<&Item<'_>> = Vec::new();
-    let is_begun = |item: &Item<'_>| item.exercise.status != ExerciseStatus::NotStarted || is_refused(item.exercise);
+    let is_begun =
+        |item: &Item<'_>| item.exercise.status != ExerciseStatus::NotStarted || view.is_refused(&item.exercise.id);
     for item in items.iter().filter(|item| !item.holds && is_begun(item)) {
         let same = |other: &&Item<'_>| other.exercise.id == item.exercise.id && other.story == item.story;
-        if item.verdict != "not_implemented" || !told.iter().any(same) {
+        if item.check_status != Some(CheckStatus::NotImplemented) || !told.iter().any(same) {
             told.push(item);
         }
     }

@@ -7,7 +7,7 @@
 //! exercise has one more item, which carries all its points.
 
 use report::text::sentence;
-use report::{CheckResult, ExerciseResult, ExerciseStatus};
+use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
 use crate::formats::plain;
 use crate::model::{CheckMark, ExtraCredit, Graded, Mark};
@@ -27,7 +27,9 @@ pub struct Item<'a> {
     pub name: String,
     /// The name in words.
     pub sentence: String,
-    /// The check's status, or the exercise's.
+    /// The check's status; none if the item stands for a whole exercise.
+    pub check_status: Option<CheckStatus>,
+    /// The name of the check's status, or of the exercise's.
     pub verdict: &'static str,
     /// Whether it holds, with the hidden seeds as well.
     pub holds: bool,
@@ -101,6 +103,7 @@ fn of_mark<'a>(exercise: &'a ExerciseResult, number: (usize, usize), mark: &Mark
         number,
         name: MARK.to_owned(),
         sentence: "The points of this exercise".to_owned(),
+        check_status: None,
         verdict: "adjusted",
         holds: mark.score >= mark.max_score,
         score: mark.score,
@@ -135,6 +138,7 @@ fn of_check<'a>(
         number,
         name: plain::line(&check.name),
         sentence: sentence(&plain::line(&check.name)),
+        check_status: Some(check.status),
         verdict: check.status.as_str(),
         holds,
         score: mark.map_or(0.0, |mark| mark.score),
@@ -159,6 +163,7 @@ fn unchecked<'a>(exercise: &'a ExerciseResult, place: usize, mark: Option<&Mark>
         number: (place, 1),
         name: name.to_owned(),
         sentence: sentence.to_owned(),
+        check_status: None,
         verdict: exercise.status.as_str(),
         holds: false,
         score: mark.map_or(0.0, |mark| mark.score),

@@ -377,8 +377,7 @@ mod tests {
     #[test]
     fn an_exercise_whose_file_was_refused_is_not_graded() {
         let mut report = fixture::class();
-        report.submissions[0].chapters[0].exercises[0].notes =
-            vec![format!("{}it is a link", crate::model::NOT_GRADED)];
+        report.submissions[0].ungraded_exercises = vec!["flaky_rpc".to_owned()];
         assert!(plain(&report, 100).contains(" 0/12 not graded "));
     }
 

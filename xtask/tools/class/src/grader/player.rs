@@ -89,7 +89,8 @@ impl Player for Programs<'_> {
 fn program(compiled: io::Result<Compiled>) -> Result<PathBuf, NoQuestion> {
     match compiled.map_err(trouble)? {
         Compiled::Program(program) => Ok(program),
-        Compiled::Refused(messages) => {
+        Compiled::Refused(error) => {
+            let messages = error.messages();
             let first = messages.lines().find(|line| line.starts_with("error")).or(messages.lines().last());
             Err(NoQuestion::DoesNotCompile(first.unwrap_or_default().to_owned()))
         }

@@ -66,8 +66,8 @@ impl Judges {
         let what = (chapter.id.as_str(), exercise.id.as_str());
         let program = match compile::compile(&self.kit, &self.jailer, job.path(), what, stub).map_err(machine)? {
             Compiled::Program(program) => program,
-            Compiled::Refused(messages) => {
-                return Err(Setback::Compiling(messages.trim_start_matches(compile::ROUND_IT).trim().to_owned()));
+            Compiled::Refused(error) => {
+                return Err(Setback::Compiling(error.messages().trim().to_owned()));
             }
         };
         let checks = exercise.checks.iter().take(1).map(|check| check.name.as_str()).collect();

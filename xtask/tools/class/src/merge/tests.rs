@@ -1,7 +1,7 @@
 use super::*;
 use crate::assignment::Plan;
 use crate::fakes::{EXERCISES, header, part, submission};
-use crate::work::{Source, Submission};
+use crate::work::{Note, Source, Submission};
 
 fn class(count: usize) -> Vec<Submission> {
     (0..count).map(|number| submission(&format!("student-{number:02}"))).collect()
@@ -103,11 +103,11 @@ fn shares_of_two_classes_are_refused_with_somebody_who_is_in_one_only() {
 #[test]
 fn sections_of_a_course_are_joined_in_the_order_of_names() {
     let (mut one, two) = (class(2), [submission("ada"), submission("zoe")]);
-    one[0].notes.push("a note".to_owned());
+    one[0].notes.push(Note::Other("a note".to_owned()));
     let merged = merge(named([("two", results(&two, None)), ("one", results(&one, None))])).expect("nobody is in both");
     let names: Vec<&str> = merged.class.iter().map(|whole| whole.name.as_str()).collect();
     assert_eq!(names, ["ada", "student-00", "student-01", "zoe"]);
-    assert_eq!(merged.class[1].notes, ["a note"]);
+    assert_eq!(merged.class[1].notes, [Note::Other("a note".to_owned())]);
 }
 
 #[test]

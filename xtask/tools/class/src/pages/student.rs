@@ -12,7 +12,7 @@ use super::names::Names;
 use super::text::{count, name, plain, prose, shown};
 use super::words::{check_state, look};
 use super::{Audience, frame, story, words};
-use crate::model::{CheckMark, Graded, Mark, UpTo, is_refused, sum};
+use crate::model::{CheckMark, Graded, Mark, UpTo, sum};
 use crate::overrides;
 use crate::slips::{Location, Slip, slips};
 use crate::stages::{self, Stage};
@@ -215,7 +215,7 @@ fn marks(sections: &[Section]) -> Markup {
                             a href={ "#" (anchor) } { (shown(&result.id)) (part(graded.up_to(&result.id))) }
                             " " span.soft { (shown(&result.title)) }
                         }
-                        td.state { (status(result, hidden)) }
+                        td.state { (status(graded, result, hidden)) }
                         td.n {
                         @if result.checks.is_empty() { "–" }
                         @else { (hidden.kept(result)) " of " (result.checks.len()) }
@@ -234,7 +234,7 @@ fn marks(sections: &[Section]) -> Markup {
     )
 }
 
-fn status(result: &ExerciseResult, hidden: &Hidden) -> Markup {
+fn status(graded: &Graded, result: &ExerciseResult, hidden: &Hidden) -> Markup {
     match result.status {
         _ if result.is_unfinished() => html! { span.fault { "· " (UNFINISHED) } },
         ExerciseStatus::Passed if hidden.kept(result) < result.checks.len() => {
@@ -242,7 +242,7 @@ fn status(result: &ExerciseResult, hidden: &Hidden) -> Markup {
         }
         ExerciseStatus::Passed => html! { span.good { "✓ passed" } },
         ExerciseStatus::Failed => html! { span.bad { "✗ failed" } },
-        ExerciseStatus::NotStarted if is_refused(result) => html! { span.fault { "! not graded" } },
+        ExerciseStatus::NotStarted if graded.is_refused(&result.id) => html! { span.fault { "! not graded" } },
         ExerciseStatus::NotStarted => html! { span.soft { "· not started" } },
         ExerciseStatus::DoesNotCompile => html! { span.bad { "! does not compile" } },
     }
@@ -261,7 +261,7 @@ fn exercise(section: &Section, listing: &Listing, student: &str) -> Markup {
         @if !result.notes.is_empty() {
             ul.notes { @for note in &result.notes { li.words { (prose(note)) } } }
         }
-        @if !begun && !is_refused(result) { p.soft { "Not started." } }
+        @if !begun && !section.graded.is_refused(&result.id) { p.soft { "Not started." } }
         @if !result.compiler.is_empty() {
             h3 { "It does not compile" }
             pre tabindex="0" { (shown(result.compiler.trim_end())) }

@@ -201,6 +201,7 @@ pub fn graded(name: &str, chapters: Vec<ChapterResult>, hidden: Vec<Vec<ChapterR
         marks,
         hidden,
         notes: Vec::new(),
+        ungraded_exercises: Vec::new(),
     }
 }
 

@@ -13,7 +13,7 @@ use class::assignment::{Plan, Worth};
 use class::cli::{AutograderArgs, GradeArgs, Outputs};
 use class::digest::Digest;
 use class::model::{ClassReport, Graded, Mark, Trust, Weighed};
-use class::work::{Answer, Code, Grader, Source, Submission, Trouble, Verdict, Whole};
+use class::work::{Answer, Code, Grader, Note, Source, Submission, Trouble, Verdict, Whole};
 use class::workshop::{Class, Listed, Published, Ready, Workshop};
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
 use xtask::Failure;
@@ -131,7 +131,7 @@ fn read(folder: &Path, name: &str) -> Submission {
         let source = text.map_or(Source::Missing, Source::text);
         Answer { exercise: (*exercise).to_owned(), path: None, source }
     };
-    let notes = vec![format!("read from a folder called {name}")];
+    let notes = vec![Note::Other(format!("read from a folder called {name}"))];
     Submission { name: name.to_owned(), origin: None, answers: EXERCISES.iter().map(answer).collect(), notes }
 }
 
@@ -149,7 +149,8 @@ fn graded(whole: &Whole) -> Graded {
         marks: chapter.exercises.iter().map(mark).collect(),
         chapters: vec![chapter],
         hidden: Vec::new(),
-        notes: whole.notes.clone(),
+        notes: whole.notes.iter().map(Note::to_string).collect(),
+        ungraded_exercises: Vec::new(),
     }
 }
 

@@ -24,7 +24,7 @@ pub fn summary(graded: &Graded, room: usize) -> String {
     let view = graded.for_learner();
     let mut out = String::new();
     let items = by_stage(&view);
-    let stories = worth_telling(&items).into_iter().filter_map(story);
+    let stories = worth_telling(&view, &items).into_iter().filter_map(story);
     let parts = [heading(&view)].into_iter().chain([table(&view)]).chain(stories);
     for part in parts {
         if out.len() + part.len() + LEFT_OUT.len() > room {

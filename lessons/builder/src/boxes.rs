@@ -13,7 +13,7 @@ pub const LIST_HERE: &str = "<!-- boxes -->";
 
 /// A box of a page.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Boxed {
+pub struct Callout {
     /// The kind of box.
     pub kind: Kind,
     /// The title, as Markdown.
@@ -22,7 +22,7 @@ pub struct Boxed {
     pub range: Range<usize>,
 }
 
-impl Boxed {
+impl Callout {
     /// The box's anchor for links: `definition-lease`.
     pub fn id(&self) -> String {
         markdown::slug(&format!("{} {}", self.kind.name(), self.title))
@@ -34,7 +34,7 @@ impl Boxed {
 }
 
 /// The boxes of a page; and the bytes of each quotation that begins in bold like a box but is not one.
-pub fn find(markdown: &str) -> (Vec<Boxed>, Vec<Range<usize>>) {
+pub fn find(markdown: &str) -> (Vec<Callout>, Vec<Range<usize>>) {
     let (mut found, mut misshapen) = (Vec::new(), Vec::new());
     for (event, range) in Parser::new_ext(markdown, markdown::options()).into_offset_iter() {
         if !matches!(event, Event::Start(Tag::BlockQuote(_))) {
@@ -43,7 +43,7 @@ pub fn find(markdown: &str) -> (Vec<Boxed>, Vec<Range<usize>>) {
         let quotation = &markdown[range.clone()];
         let is_at_margin = range.start == 0 || markdown[..range.start].ends_with('\n');
         match boxes::head(quotation).filter(|_| is_at_margin) {
-            Some((kind, title)) => found.push(Boxed { kind, title: title.to_owned(), range }),
+            Some((kind, title)) => found.push(Callout { kind, title: title.to_owned(), range }),
             None if quotation.starts_with("> **") => misshapen.push(range),
             None => {}
         }
@@ -52,7 +52,7 @@ pub fn find(markdown: &str) -> (Vec<Boxed>, Vec<Range<usize>>) {
 }
 
 /// The page with an element around each box, for the style sheet and for links.
-pub fn framed(markdown: &str) -> String {
+pub fn wrap_in_divs(markdown: &str) -> String {
     let mut page = markdown.to_owned();
     for boxed in find(markdown).0.iter().rev() {
         page.insert_str(boxed.range.end, "\n\n</div>\n\n");
@@ -70,7 +70,7 @@ pub fn list(pages: &[(String, String, String)]) -> String {
         let (name, class) = (kind.name(), kind.name().to_lowercase());
         let _ = write!(list, "\n## <span class=\"sign {class}\"></span>{name}s {{#{class}s}}\n\n");
         for (title, path, boxes) in &found {
-            let link = |boxed: &Boxed| format!("[{}]({path}#{})", boxed.title, boxed.id());
+            let link = |boxed: &Callout| format!("[{}]({path}#{})", boxed.title, boxed.id());
             let links: Vec<String> = boxes.iter().filter(|boxed| boxed.kind == kind).map(link).collect();
             if !links.is_empty() {
                 let _ = writeln!(list, "- {} ({title})", links.join(" · "));

@@ -16,7 +16,7 @@ use tracing::{Event, Level, Metadata, Subscriber};
 use xtask::Course;
 use xtask::lesson::expand::Lessons;
 
-use crate::{Place, Problem, boxes, check, include, page};
+use crate::{Location, Problem, boxes, check, include, page};
 
 /// Builds the book in `root` into the folder that its `book.toml` names (`book`, unless it says otherwise) or into
 /// `into`. The problems are everything that mdBook warned of, and its error if it gave up.
@@ -27,19 +27,19 @@ pub fn build(root: &Path, into: Option<PathBuf>) -> Vec<Problem> {
         if let Some(folder) = into {
             book.config.build.build_dir = folder;
         }
-        book.config.set("output.html.redirect", old_addresses(&book.book, &book.source_dir()))?;
-        if let Some(address) = xtask::repository::address(&check::beside(root)) {
+        book.config.set("output.html.redirect", redirects(&book.book, &book.source_dir()))?;
+        if let Some(address) = xtask::repository::address(&check::checkout_of(root)) {
             book.config.set("output.html.git-repository-url", address.to_string())?;
             book.config.set("output.html.git-repository-icon", "fab-git-alt")?;
         }
-        prepare(&mut book.book, &check::beside(root));
+        expand_extensions(&mut book.book, &check::checkout_of(root));
         book.build()
     });
-    let mut messages = log.taken();
+    let mut messages = log.take_messages();
     if let Err(error) = result {
         messages.push(format!("{error:#}"));
     }
-    let place = Place::file(&root.join("book.toml"));
+    let place = Location::file(&root.join("book.toml"));
     let problem = |message| Problem::new(place.clone(), format!("mdBook: {message}"));
     messages.into_iter().map(problem).collect()
 }
@@ -50,21 +50,21 @@ fn path_of(chapter: &Chapter) -> Option<String> {
 }
 
 /// Converts the lessons' extensions into mdBook's plain Markdown.
-fn prepare(book: &mut Book, checkout: &Path) {
+fn expand_extensions(book: &mut Book, checkout: &Path) {
     let whole = |chapter: &Chapter| Some((chapter.name.clone(), path_of(chapter)?, chapter.content.clone()));
     let list = boxes::list(&book.chapters().filter_map(whole).collect::<Vec<_>>());
     let (course, paths) = (Course::load(checkout).ok(), book.chapters().filter_map(path_of).collect::<Vec<_>>());
     let lessons = Lessons::for_book(checkout, course.as_ref(), paths.iter().map(String::as_str));
     book.for_each_chapter_mut(|chapter| {
         let path = path_of(chapter).unwrap_or_default();
-        let cited = page::cited(&path, &lessons.expand(&path, &chapter.content));
-        chapter.content = boxes::framed(&cited).replace(boxes::LIST_HERE, &list);
+        let cited = page::link_citations(&path, &lessons.expand(&path, &chapter.content));
+        chapter.content = boxes::wrap_in_divs(&cited).replace(boxes::LIST_HERE, &list);
     });
 }
 
 /// Redirects from the old addresses, when exercises were on their chapter's page, to the current ones. Reports still
 /// name a lesson that way, `ch01#flaky_rpc`, and so do people's bookmarks.
-fn old_addresses(book: &Book, source: &Path) -> BTreeMap<String, String> {
+fn redirects(book: &Book, source: &Path) -> BTreeMap<String, String> {
     // The check and mdBook both report files that can't be read.
     let anchors = |path: &str| page::read(&include::expand(&source.join(path), &mut Vec::new())).anchors;
     let built = |path: &str| format!("{}.html", path.trim_end_matches(".md"));
@@ -78,7 +78,7 @@ fn old_addresses(book: &Book, source: &Path) -> BTreeMap<String, String> {
         });
         for path in below {
             for anchor in anchors(&path) {
-                let old = page::unused(&anchor, &taken);
+                let old = page::unique_id(&anchor, &taken);
                 // The page of an exercise begins above its heading.
                 let place = if path.ends_with(&format!("/{anchor}.md")) { String::new() } else { format!("#{anchor}") };
                 addresses.insert(format!("/{}#{old}", built(&above)), built(&path) + &place);
@@ -94,7 +94,7 @@ fn old_addresses(book: &Book, source: &Path) -> BTreeMap<String, String> {
 struct Log(Arc<Mutex<Vec<String>>>);
 
 impl Log {
-    fn taken(&self) -> Vec<String> {
+    fn take_messages(&self) -> Vec<String> {
         let mut messages = self.0.lock().expect("nobody panics while holding the log");
         std::mem::take(&mut messages)
     }
@@ -144,7 +144,7 @@ mod tests {
             tracing::warn!("the page {} is odd", "x.md");
             tracing::error!("it fails");
         });
-        assert_eq!(log.taken(), ["the page x.md is odd", "it fails"]);
+        assert_eq!(log.take_messages(), ["the page x.md is odd", "it fails"]);
     }
 
     #[test]

@@ -11,7 +11,7 @@ use xtask::lesson::stages;
 
 pub use crate::page::Pages;
 use crate::page::{Page, Reference};
-use crate::{Place, Problem, course, include, page, summary};
+use crate::{Location, Problem, course, include, page, summary};
 
 /// Checks the book whose `book.toml` is in `root`; `course.toml`, if there is one, is looked for beside that folder.
 ///
@@ -30,7 +30,7 @@ fn check_into(root: &Path, problems: &mut Vec<Problem>) -> Result<(), Problem> {
     let source = root.join("src");
     let entries = summary::read(&source)?;
     let mut pages = Pages::new();
-    let checkout = beside(root);
+    let checkout = checkout_of(root);
     // The command refuses a course that can't be loaded, and says why.
     let whole_course = Course::load(&checkout).ok();
     let paths = || entries.iter().filter_map(|entry| entry.path.as_deref());
@@ -41,9 +41,9 @@ fn check_into(root: &Path, problems: &mut Vec<Problem>) -> Result<(), Problem> {
         include::expand(&file, problems);
         let markdown = fs::read_to_string(&file).unwrap_or_default();
         let lacks = whole_course.iter().flat_map(|course| lacks(course, path, &markdown));
-        problems.extend(lacks.map(|message| Problem::new(Place::file(&file), message)));
+        problems.extend(lacks.map(|message| Problem::new(Location::file(&file), message)));
         let mut lines = include::expand_pieces(&file, lessons.pieces(path, &markdown), problems);
-        lines.iter_mut().for_each(|line| line.text = page::cited(path, &line.text));
+        lines.iter_mut().for_each(|line| line.text = page::link_citations(path, &line.text));
         let mut page = page::read(&lines);
         problems.append(&mut page.problems);
         pages.insert(path.to_owned(), page);
@@ -51,7 +51,7 @@ fn check_into(root: &Path, problems: &mut Vec<Problem>) -> Result<(), Problem> {
     for (path, page) in &pages {
         for reference in &page.references {
             if let Err(message) = resolve(reference, path, &source, &pages) {
-                problems.push(Problem::new(reference.place.clone(), message));
+                problems.push(Problem::new(reference.location.clone(), message));
             }
         }
     }
@@ -61,7 +61,7 @@ fn check_into(root: &Path, problems: &mut Vec<Problem>) -> Result<(), Problem> {
         problems.append(&mut course::compare_exercises(&course, &pages, &summary));
     }
     if pages.is_empty() {
-        let summary = Place::file(&source.join("SUMMARY.md"));
+        let summary = Location::file(&source.join("SUMMARY.md"));
         problems.push(Problem::new(summary, "names no page"));
     }
     Ok(())
@@ -74,7 +74,7 @@ fn lacks(course: &Course, path: &str, markdown: &str) -> Vec<String> {
 }
 
 /// The checkout that has the book in `root`.
-pub(crate) fn beside(root: &Path) -> PathBuf {
+pub(crate) fn checkout_of(root: &Path) -> PathBuf {
     root.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new(".")).to_path_buf()
 }
 
@@ -84,7 +84,7 @@ fn resolve(reference: &Reference, path: &str, source: &Path, pages: &Pages) -> R
     if target.is_empty() {
         return Err("leads nowhere: the link is empty".into());
     }
-    if is_elsewhere(target) {
+    if is_external(target) {
         return if reference.is_image {
             Err(format!("shows `{target}` from another site; keep a copy in the book, which is also read offline"))
         } else {
@@ -106,7 +106,7 @@ fn resolve(reference: &Reference, path: &str, source: &Path, pages: &Pages) -> R
     }
 }
 
-fn is_elsewhere(target: &str) -> bool {
+fn is_external(target: &str) -> bool {
     ["https://", "http://", "mailto:"].iter().any(|scheme| target.starts_with(scheme))
 }
 

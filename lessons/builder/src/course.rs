@@ -9,7 +9,7 @@ use serde::Deserialize;
 
 use crate::page::Pages;
 use crate::summary::Entry;
-use crate::{Place, Problem};
+use crate::{Location, Problem};
 
 /// What the book needs of `course.toml`; the command reads all of it and is strict about the rest.
 #[derive(Clone, Debug, Deserialize)]
@@ -43,11 +43,11 @@ pub fn read(file: &Path) -> Result<Option<Course>, Problem> {
     let text = match fs::read_to_string(file) {
         Ok(text) => text,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-        Err(error) => return Err(Problem::new(Place::file(file), format!("cannot be read: {error}"))),
+        Err(error) => return Err(Problem::new(Location::file(file), format!("cannot be read: {error}"))),
     };
     toml::from_str(&text)
         .map(Some)
-        .map_err(|error| Problem::new(Place::file(file), format!("is not a course: {error}")))
+        .map_err(|error| Problem::new(Location::file(file), format!("is not a course: {error}")))
 }
 
 /// Every chapter of the course is in the table of contents, in order, with its title.
@@ -59,7 +59,7 @@ pub fn compare_titles(course: &Course, entries: &[Entry], summary: &Path) -> Vec
         return Vec::new();
     }
     let message = format!("lists the chapters {in_book:?}, but course.toml has {in_course:?}");
-    vec![Problem::new(Place::file(summary), message)]
+    vec![Problem::new(Location::file(summary), message)]
 }
 
 /// Every exercise has its page, whose heading has its id: old addresses are recognised by it.
@@ -72,11 +72,11 @@ pub fn compare_exercises(course: &Course, pages: &Pages, summary: &Path) -> Vec<
                 Some(page) if page.anchors.contains(id) => {}
                 Some(_) => {
                     let message = format!("has no heading with `{{#{id}}}`");
-                    problems.push(Problem::new(Place::file(&summary.with_file_name(&path)), message));
+                    problems.push(Problem::new(Location::file(&summary.with_file_name(&path)), message));
                 }
                 None => {
                     let message = format!("has no page `{path}` for the exercise `{id}`; `cargo xtask stubs` lists it");
-                    problems.push(Problem::new(Place::file(summary), message));
+                    problems.push(Problem::new(Location::file(summary), message));
                 }
             }
         }

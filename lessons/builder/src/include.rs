@@ -9,7 +9,7 @@ use std::path::Path;
 
 use xtask::lesson::expand::Piece;
 
-use crate::{Place, Problem};
+use crate::{Location, Problem};
 
 /// mdBook stops here too.
 const MAX_DEPTH: usize = 10;
@@ -22,7 +22,7 @@ pub struct Line {
     /// The text, without its line break.
     pub text: String,
     /// Where the line is written. For included text, that is not the page's own file.
-    pub place: Place,
+    pub location: Location,
 }
 
 /// Reads `file` and replaces each include in it by what it names, as mdBook does.
@@ -30,7 +30,7 @@ pub fn expand(file: &Path, problems: &mut Vec<Problem>) -> Vec<Line> {
     match fs::read_to_string(file) {
         Ok(text) => expand_lines(lines_of(&text, file), 0, problems),
         Err(error) => {
-            problems.push(Problem::new(Place::file(file), format!("cannot be read: {error}")));
+            problems.push(Problem::new(Location::file(file), format!("cannot be read: {error}")));
             Vec::new()
         }
     }
@@ -40,10 +40,12 @@ pub fn expand(file: &Path, problems: &mut Vec<Problem>) -> Vec<Line> {
 pub fn expand_pieces(file: &Path, pieces: Vec<Piece>, problems: &mut Vec<Problem>) -> Vec<Line> {
     let mut lines = Vec::new();
     for Piece { line, markdown } in pieces {
-        let place = Place { file: file.to_path_buf(), line };
+        let location = Location { file: file.to_path_buf(), line };
         match markdown {
-            Ok(text) => lines.extend(text.lines().map(|text| Line { text: text.to_owned(), place: place.clone() })),
-            Err(why) => problems.push(Problem::new(place, why)),
+            Ok(text) => {
+                lines.extend(text.lines().map(|text| Line { text: text.to_owned(), location: location.clone() }))
+            }
+            Err(why) => problems.push(Problem::new(location, why)),
         }
     }
     expand_lines(lines, 0, problems)
@@ -52,7 +54,10 @@ pub fn expand_pieces(file: &Path, pieces: Vec<Piece>, problems: &mut Vec<Problem
 fn lines_of(text: &str, file: &Path) -> Vec<Line> {
     text.lines()
         .enumerate()
-        .map(|(index, text)| Line { text: text.to_owned(), place: Place { file: file.to_path_buf(), line: index + 1 } })
+        .map(|(index, text)| Line {
+            text: text.to_owned(),
+            location: Location { file: file.to_path_buf(), line: index + 1 },
+        })
         .collect()
 }
 
@@ -73,17 +78,17 @@ fn expand_line(line: Line, depth: usize, problems: &mut Vec<Problem>, out: &mut 
     let after = &rest[directive.len..];
     if depth >= MAX_DEPTH {
         let message = format!("includes nest deeper than {MAX_DEPTH}; does a file include itself?");
-        problems.push(Problem::new(line.place, message));
+        problems.push(Problem::new(line.location, message));
         return;
     }
-    let mut included = match directive.read(&line.place) {
+    let mut included = match directive.read(&line.location) {
         Ok(lines) => expand_lines(lines, depth + 1, problems),
         Err(message) => {
-            problems.push(Problem::new(line.place.clone(), message));
+            problems.push(Problem::new(line.location.clone(), message));
             Vec::new()
         }
     };
-    glue(&mut included, before, after, &line.place);
+    join_surrounding_text(&mut included, before, after, &line.location);
     let last = included.pop();
     out.append(&mut included);
     if let Some(last) = last {
@@ -97,9 +102,9 @@ fn expand_line(line: Line, depth: usize, problems: &mut Vec<Problem>, out: &mut 
 }
 
 /// Joins the text around a directive to the first and last line of what it stood for.
-fn glue(included: &mut Vec<Line>, before: &str, after: &str, place: &Place) {
+fn join_surrounding_text(included: &mut Vec<Line>, before: &str, after: &str, location: &Location) {
     if included.is_empty() {
-        included.push(Line { text: String::new(), place: place.clone() });
+        included.push(Line { text: String::new(), location: location.clone() });
     }
     if let Some(first) = included.first_mut() {
         first.text.insert_str(0, before);
@@ -140,7 +145,7 @@ impl Directive {
     }
 
     /// The lines that the directive stands for, before their own includes are expanded.
-    fn read(&self, at: &Place) -> Result<Vec<Line>, String> {
+    fn read(&self, at: &Location) -> Result<Vec<Line>, String> {
         let folder = at.file.parent().unwrap_or(Path::new("."));
         let file = folder.join(xtask::library::located(&self.path));
         let text = fs::read_to_string(&file)
@@ -148,19 +153,20 @@ impl Directive {
         let lines = lines_of(&text, &file);
         match &self.part {
             None => Ok(lines),
-            Some(anchor) => anchored(lines, anchor, &self.path),
+            Some(anchor) => lines_in_anchor(lines, anchor, &self.path),
         }
     }
 }
 
-fn anchored(lines: Vec<Line>, anchor: &str, path: &str) -> Result<Vec<Line>, String> {
+fn lines_in_anchor(lines: Vec<Line>, anchor: &str, path: &str) -> Result<Vec<Line>, String> {
     if anchor.is_empty() || anchor.starts_with([':', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9']) {
         return Err(format!(
             "includes `{path}` by line numbers, which point elsewhere after the next edit; put `// ANCHOR: name` and \
              `// ANCHOR_END: name` around the lines and include `{path}:name`"
         ));
     }
-    let marks = |line: &Line, mark: &str| line.text.split_once(mark).is_some_and(|(_, name)| word(name) == anchor);
+    let marks =
+        |line: &Line, mark: &str| line.text.split_once(mark).is_some_and(|(_, name)| anchor_name(name) == anchor);
     let start = lines.iter().position(|line| marks(line, "ANCHOR:"));
     let Some(start) = start else {
         return Err(format!("includes `{path}:{anchor}`, but `{path}` has no `ANCHOR: {anchor}`"));
@@ -178,7 +184,7 @@ fn anchored(lines: Vec<Line>, anchor: &str, path: &str) -> Result<Vec<Line>, Str
 }
 
 /// The name after `ANCHOR:`. A comment may continue after it.
-fn word(text: &str) -> &str {
+fn anchor_name(text: &str) -> &str {
     let text = text.trim_start();
     let end = text.find(|c: char| !(c.is_alphanumeric() || c == '_' || c == '-')).unwrap_or(text.len());
     &text[..end]
@@ -217,7 +223,7 @@ mod tests {
     fn a_missing_file_is_a_problem_where_it_is_asked_for() {
         let (_, problems) = expanded(&[("p.md", "a\n{{#include gone.md}}")]);
         assert_eq!(problems.len(), 1);
-        assert_eq!(problems[0].place.line, 2);
+        assert_eq!(problems[0].location.line, 2);
         assert!(problems[0].message.contains("gone.md"), "{}", problems[0]);
     }
 

@@ -32,14 +32,14 @@ use std::path::{Path, PathBuf};
 
 /// Where a line of a page was written.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Place {
+pub struct Location {
     /// The file, as the book's source was named on the command line.
     pub file: PathBuf,
     /// The line, counted from 1; 0 when the whole file is meant.
     pub line: usize,
 }
 
-impl Place {
+impl Location {
     /// A file as a whole.
     pub fn file(file: &Path) -> Self {
         Self { file: file.to_path_buf(), line: 0 }
@@ -50,22 +50,22 @@ impl Place {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Problem {
     /// Where to fix the problem.
-    pub place: Place,
+    pub location: Location,
     /// What is wrong, and what to do about it.
     pub message: String,
 }
 
 impl Problem {
-    /// A problem at `place`.
-    pub fn new(place: Place, message: impl Into<String>) -> Self {
-        Self { place, message: message.into() }
+    /// A problem at `location`.
+    pub fn new(location: Location, message: impl Into<String>) -> Self {
+        Self { location, message: message.into() }
     }
 }
 
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let file = self.place.file.display();
-        match self.place.line {
+        let file = self.location.file.display();
+        match self.location.line {
             0 => write!(f, "{file}: {}", self.message),
             line => write!(f, "{file}:{line}: {}", self.message),
         }

@@ -49,12 +49,12 @@ fn run(arguments: &Arguments) -> Result<Exit, Failure> {
     let folder = tempfile::tempdir().map_err(|error| {
         Failure::new(format!("There is no temporary folder to build the book in: {error}.\n\nIs the disk full?"))
     })?;
-    let is_whole = build_and_tell(&lessons, folder.path());
+    let is_ok = build_and_report(&lessons, folder.path());
     if arguments.check {
-        if is_whole {
+        if is_ok {
             println!("the book has no problems");
         }
-        return Ok(Exit::passed(is_whole));
+        return Ok(Exit::passed(is_ok));
     }
     // Nobody should wait minutes for a lesson, so these are the nodes of the last `--build`, if any.
     if let Err(failure) = nodes::add_compiled(&context, folder.path()) {
@@ -71,12 +71,12 @@ fn run(arguments: &Arguments) -> Result<Exit, Failure> {
 /// Writes the book with its nodes, or says why it has none.
 fn build_site(context: &Context, lessons: &Path, optimised: Optimised) -> Exit {
     let site = lessons.join("book");
-    build_and_tell(lessons, &site);
+    build_and_report(lessons, &site);
     let index = site.join("index.html");
     if !index.is_file() {
         return Exit::NotPassed;
     }
-    let nodes = match nodes::missing(context) {
+    let nodes = match nodes::missing_prerequisite(context) {
         Some(missing) => Err(Failure::new(missing)),
         None => nodes::compile_into(context, &site, optimised, &Meter::new()),
     };
@@ -89,7 +89,7 @@ fn build_site(context: &Context, lessons: &Path, optimised: Optimised) -> Exit {
 }
 
 /// Builds the book and shows its problems. Returns whether it has none.
-fn build_and_tell(lessons: &Path, into: &Path) -> bool {
+fn build_and_report(lessons: &Path, into: &Path) -> bool {
     let problems: Vec<Problem> = [check::check(lessons), build::build(lessons, Some(into.to_owned()))].concat();
     problems.iter().for_each(|problem| eprintln!("{problem}"));
     if !problems.is_empty() {

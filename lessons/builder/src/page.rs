@@ -7,7 +7,7 @@ use pulldown_cmark::{BrokenLink, CowStr, Event, LinkType, Parser, Tag, TagEnd};
 
 use crate::include::Line;
 use crate::markdown::{options, slug};
-use crate::{Place, Problem, boxes};
+use crate::{Location, Problem, boxes};
 
 /// A link or a picture on a page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,7 +17,7 @@ pub struct Reference {
     /// Whether this is a picture rather than a link.
     pub is_image: bool,
     /// Where the reference is written.
-    pub place: Place,
+    pub location: Location,
 }
 
 /// A page, read.
@@ -57,7 +57,7 @@ pub fn read(lines: &[Line]) -> Page {
 }
 
 /// The Markdown of the page at `path` with its citations leading to the sources, which a chapter lists for its exercises too.
-pub fn cited(path: &str, markdown: &str) -> String {
+pub fn link_citations(path: &str, markdown: &str) -> String {
     match path.split_once('/') {
         Some((chapter, _)) => markdown.replace("](#sources)", &format!("](../{chapter}.md#sources)")),
         None => markdown.to_owned(),
@@ -131,7 +131,7 @@ impl Reader<'_> {
         match heading.id {
             Some(id) => self.anchor(id, range),
             None => {
-                let id = unused(&slug(&heading.text), &self.page.anchors);
+                let id = unique_id(&slug(&heading.text), &self.page.anchors);
                 self.page.anchors.insert(id);
             }
         }
@@ -162,24 +162,24 @@ impl Reader<'_> {
     }
 
     fn reference(&mut self, target: String, is_image: bool, range: &Range<usize>) {
-        let place = self.place(range.start);
-        self.page.references.push(Reference { target, is_image, place });
+        let location = self.location(range.start);
+        self.page.references.push(Reference { target, is_image, location });
     }
 
     fn problem(&mut self, range: &Range<usize>, message: String) {
-        let place = self.place(range.start);
-        self.page.problems.push(Problem::new(place, message));
+        let location = self.location(range.start);
+        self.page.problems.push(Problem::new(location, message));
     }
 
-    fn place(&self, offset: usize) -> Place {
+    fn location(&self, offset: usize) -> Location {
         let index = self.starts.partition_point(|start| *start <= offset) - 1;
         let last = self.lines.len().saturating_sub(1);
-        self.lines[index.min(last)].place.clone()
+        self.lines[index.min(last)].location.clone()
     }
 }
 
 /// The id, with a number if it is taken: mdBook's rule for headings that read alike.
-pub(crate) fn unused(id: &str, taken: &BTreeSet<String>) -> String {
+pub(crate) fn unique_id(id: &str, taken: &BTreeSet<String>) -> String {
     let numbered = (1..).map(|n| format!("{id}-{n}"));
     std::iter::once(id.to_owned())
         .chain(numbered)
@@ -211,7 +211,7 @@ mod tests {
     fn page(text: &str) -> Page {
         let line = |(index, text): (usize, &str)| Line {
             text: text.to_owned(),
-            place: Place { file: Path::new("p.md").to_path_buf(), line: index + 1 },
+            location: Location { file: Path::new("p.md").to_path_buf(), line: index + 1 },
         };
         read(&text.lines().enumerate().map(line).collect::<Vec<_>>())
     }
@@ -235,7 +235,7 @@ mod tests {
     fn an_id_that_is_given_twice_is_a_problem() {
         let page = page("## A {#a}\n\n## B {#a}");
         assert_eq!(page.problems.len(), 1);
-        assert_eq!(page.problems[0].place.line, 3);
+        assert_eq!(page.problems[0].location.line, 3);
     }
 
     #[test]
@@ -243,7 +243,7 @@ mod tests {
         let page = page("[a](x.md)\n\n![b](y.svg)\n\n<a href=\"z.md\"><img src=\"w.svg\"></a>\n\n`[c](no.md)`\n");
         let found: Vec<_> = page.references.iter().map(|r| (r.target.as_str(), r.is_image)).collect();
         assert_eq!(found, [("x.md", false), ("y.svg", true), ("z.md", false), ("w.svg", true)]);
-        assert_eq!(page.references[2].place.line, 5);
+        assert_eq!(page.references[2].location.line, 5);
     }
 
     #[test]

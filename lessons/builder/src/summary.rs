@@ -5,7 +5,7 @@ use std::path::Path;
 
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 
-use crate::{Place, Problem};
+use crate::{Location, Problem};
 
 /// An entry of `SUMMARY.md`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub struct Entry {
 pub fn read(source: &Path) -> Result<Vec<Entry>, Problem> {
     let file = source.join("SUMMARY.md");
     let text = fs::read_to_string(&file)
-        .map_err(|error| Problem::new(Place::file(&file), format!("cannot be read: {error}")))?;
+        .map_err(|error| Problem::new(Location::file(&file), format!("cannot be read: {error}")))?;
     Ok(entries(&text))
 }
 

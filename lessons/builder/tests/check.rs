@@ -79,8 +79,8 @@ fn a_fault_in_an_included_file_is_reported_in_that_file() {
     fs::write(root.join("src/fragment.md"), "text\n\n[x](gone.md)\n").expect("a file");
     let found = check(&root);
     assert_eq!(found.len(), 1, "{found:?}");
-    assert!(found[0].place.file.ends_with("fragment.md"), "{found:?}");
-    assert_eq!(found[0].place.line, 3);
+    assert!(found[0].location.file.ends_with("fragment.md"), "{found:?}");
+    assert_eq!(found[0].location.line, 3);
 }
 
 #[test]
@@ -164,8 +164,8 @@ fn every_lesson_of_this_course_has_boxes_and_a_place_for_the_figure_that_its_exe
         for exercise in &chapter.exercises {
             let table = fs::read_to_string(root.join(room(&chapter.id, &exercise.id)).join("mod.rs")).expect("a table");
             let draws = table.contains(".with_figure(");
-            let place = format!("<div data-figure=\"{}\"></div>", exercise.id);
-            assert_eq!(text(lesson::page(chapter, Some(exercise))).contains(&place), draws, "{place}");
+            let location = format!("<div data-figure=\"{}\"></div>", exercise.id);
+            assert_eq!(text(lesson::page(chapter, Some(exercise))).contains(&location), draws, "{location}");
         }
     }
 }

@@ -24,7 +24,7 @@ pub use modules::Optimised;
 pub const FOLDER: &str = "nodes";
 
 /// The files that only the small form of the page has, by name.
-const OWN: [(&str, &str); 7] = [
+const OWN_FILES: [(&str, &str); 7] = [
     ("index.html", include_str!("page/index.html")),
     ("small.css", include_str!("page/small.css")),
     ("small.js", include_str!("page/small.js")),
@@ -62,7 +62,7 @@ pub fn lessons(context: &Context) -> Result<Vec<Lesson>, Failure> {
 }
 
 /// Why the nodes can't be compiled here, and what to do; `None` if they can.
-pub fn missing(context: &Context) -> Option<String> {
+pub fn missing_prerequisite(context: &Context) -> Option<String> {
     let why = if !context.root.join("solutions").is_dir() {
         "They are made from the reference solutions, and this copy of the course has none.\n\
          Your instructor can publish the book with them."
@@ -78,7 +78,7 @@ pub fn missing(context: &Context) -> Option<String> {
     Some(format!("The book has all its text, but no nodes run in its pages.\n{why}"))
 }
 
-/// Compiles the nodes where nothing is [`missing`], and adds them to the book in `book`.
+/// Compiles the nodes where nothing is [`missing_prerequisite`], and adds them to the book in `book`.
 ///
 /// # Errors
 /// If some lesson has not got its nodes. The others may have theirs.
@@ -106,7 +106,7 @@ pub fn add_compiled(context: &Context, book: &Path) -> Result<(), Failure> {
 fn add(book: &Path, lessons: &[Lesson], module: impl Fn(&Lesson) -> Option<PathBuf>) -> Result<(), Failure> {
     let folder = book.join(FOLDER);
     let built: Vec<_> = lessons.iter().filter_map(|lesson| Some((lesson, module(lesson)?))).collect();
-    for (name, text) in OWN.into_iter().chain(play::page::SHARED).filter(|_| !built.is_empty()) {
+    for (name, text) in OWN_FILES.into_iter().chain(play::page::SHARED).filter(|_| !built.is_empty()) {
         files::write_text(&folder.join(name), text)?;
     }
     for (lesson, module) in built {

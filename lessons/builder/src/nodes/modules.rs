@@ -94,7 +94,7 @@ fn manifest(context: &Context, lessons: &[Lesson]) -> String {
 }
 
 /// Cargo's argument that keeps the author's folders out of the modules, where the place of each panic is named.
-fn without_paths(context: &Context) -> String {
+fn remap_paths_argument(context: &Context) -> String {
     let folders = env::home_dir().into_iter().chain([context.root.clone()]);
     let flags: Vec<String> = folders.map(|folder| format!("--remap-path-prefix={}=", folder.display())).collect();
     format!("--config=target.{TARGET}.rustflags={}", serde_json::Value::from(flags))
@@ -126,7 +126,7 @@ pub(super) fn build(
     let mut args = ["build", "--release", "--bins", "--keep-going", "--target", TARGET].map(str::to_owned).to_vec();
     args.push(format!("--manifest-path={}", manifest_path.display()));
     args.push(format!("--target-dir={}", package.join("target").display()));
-    args.push(without_paths(context));
+    args.push(remap_paths_argument(context));
     args.extend(optimised.args(lessons));
     let output = compile::cargo(context, meter, "", &args, other_rustc().map(|path| ("RUSTC", path)).as_slice())?;
     meter.clear();

@@ -20,19 +20,19 @@ const FIGURE: &str = "figure";
 
 /// A figure takes up to a thousand runs, and code may print in each. So it may print this many times as much as in a
 /// check.
-const OUTPUT_TIMES: u64 = 64;
+const OUTPUT_FACTOR: u64 = 64;
 
 /// An SVG, or why the code draws none.
-pub(super) type Drawn = Result<String, String>;
+pub(super) type Figure = Result<String, String>;
 
 /// What was drawn last for each exercise, and the fingerprint of its source.
 #[derive(Debug, Default)]
-pub(super) struct Figures(Mutex<BTreeMap<String, (String, Drawn)>>);
+pub(super) struct Figures(Mutex<BTreeMap<String, (String, Figure)>>);
 
 impl Figures {
     /// The figure of the source that is on disk now. This takes as long as a check, unless that source has been drawn
     /// before.
-    pub(super) fn of(&self, context: &Context, chapter: &Chapter, id: &str) -> Drawn {
+    pub(super) fn of(&self, context: &Context, chapter: &Chapter, id: &str) -> Figure {
         // Held while drawing, so that a reload of the page waits for the same run and starts no second one.
         let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let source = fingerprint(&source_folder(&context.root, chapter), id);
@@ -46,7 +46,7 @@ impl Figures {
     }
 }
 
-fn draw(context: &Context, chapter: &Chapter, id: &str) -> Result<Drawn, Failure> {
+fn draw(context: &Context, chapter: &Chapter, id: &str) -> Result<Figure, Failure> {
     let unit = Source::Exercises.unit(&context.root, chapter, id);
     let text = Source::Exercises.read(context, &unit).map_err(Failure::new)?;
     if !stubs::is_begun(&context.root, chapter, id, &text) {
@@ -60,7 +60,7 @@ fn draw(context: &Context, chapter: &Chapter, id: &str) -> Result<Drawn, Failure
         return none(&format!("it does not compile. `cargo xtask check {id}` shows why."));
     };
     let usual = context.course.budget;
-    let budget = Budget { schedule_ms: usual.exercise_ms, output_kib: usual.output_kib * OUTPUT_TIMES, ..usual };
+    let budget = Budget { schedule_ms: usual.exercise_ms, output_kib: usual.output_kib * OUTPUT_FACTOR, ..usual };
     let (checks, options) = (vec![FIGURE.to_owned()], vec!["--figure-as".to_owned(), FIGURE.to_owned()]);
     let job =
         Job { program, exercise: id.to_owned(), checks, unlisted: false, options, budget, time: None, apart: false };

@@ -2,7 +2,7 @@
 //!
 //! | request | answer |
 //! |---|---|
-//! | `GET` of a file of the book | the file, from `files`; a page with its `standing` |
+//! | `GET` of a file of the book | the file, from `files`; a page with its `progress` |
 //! | `GET /stories/ID/FILE` | what a check has left of a failure |
 //! | `POST /figures/ID` | JSON: the learner's figure (`figures`) or none, and a caption |
 //! | `POST /play/ID` or `/play/TOKEN` | starts it (`plays`), and redirects to the next row |
@@ -27,13 +27,13 @@ use xtask::{Context, interrupt, play, stories};
 use crate::nodes;
 use figures::Figures;
 pub use files::Files;
-use plays::Stage;
-use standing::{Standing, with_code};
+use plays::PlayState;
+use progress::{ProgressView, with_code};
 
 mod figures;
 mod files;
 mod plays;
-mod standing;
+mod progress;
 
 struct Book {
     context: Context,
@@ -77,7 +77,7 @@ fn notice(status: StatusCode, title: &str, body: &Markup) -> Response {
     (status, respond("notice.html", page.into_string())).into_response()
 }
 
-fn missing(why: &str) -> Response {
+fn not_found(why: &str) -> Response {
     notice(StatusCode::NOT_FOUND, "Nothing is here", &html! { p { (why) } })
 }
 
@@ -85,15 +85,15 @@ async fn file(State(book): Shared, uri: Uri) -> Response {
     let path = Some(uri.path().trim_start_matches('/')).filter(|path| !path.is_empty()).unwrap_or("index.html");
     match book.files.get(path) {
         Some(page) if path.ends_with(".html") && !path.starts_with(nodes::FOLDER) => {
-            respond(path, with_standing(&book, path, &String::from_utf8_lossy(page)))
+            respond(path, with_progress(&book, path, &String::from_utf8_lossy(page)))
         }
         Some(bytes) => respond(path, bytes.to_vec()),
-        None => missing("The book has no such page."),
+        None => not_found("The book has no such page."),
     }
 }
 
-fn with_standing(book: &Book, path: &str, page: &str) -> String {
-    let (above, below) = Standing::now(&book.context).round(path);
+fn with_progress(book: &Book, path: &str, page: &str) -> String {
+    let (above, below) = ProgressView::load(&book.context).around_page(path);
     let own = r#"<link rel="stylesheet" href="/served.css"><script defer src="/served.js"></script></head>"#;
     let page = page.replacen("</head>", own, 1).replacen("</main>", &(below.into_string() + "</main>"), 1);
     xtask::invocation::as_typed(&page.replacen("<main>", &format!("<main>{}", above.into_string()), 1)).into_owned()
@@ -105,14 +105,14 @@ async fn story(State(book): Shared, Path((exercise, file)): Path<(String, String
     let folder = stories::folder(&book.context, &Source::Exercises, None).filter(|_| is_story);
     match folder.and_then(|folder| fs::read(folder.join(&exercise).join(&file)).ok()) {
         Some(bytes) => respond(&file, bytes),
-        None => missing("There is no such story. A story is removed when a check no longer finds its failure."),
+        None => not_found("There is no such story. A story is removed when a check no longer finds its failure."),
     }
 }
 
 async fn figure(State(book): Shared, Path(id): Path<String>) -> Response {
-    loopback::aside(move || {
+    loopback::run_blocking(move || {
         let Some((chapter, _)) = book.context.course.exercise(&id) else {
-            return missing("There is no such exercise.");
+            return not_found("There is no such exercise.");
         };
         let (svg, caption) = match book.figures.of(&book.context, chapter, &id) {
             Ok(svg) => (
@@ -138,20 +138,20 @@ async fn start_play(State(book): Shared, Path(target): Path<String>) -> Response
 }
 
 async fn await_play(Path(number): Path<usize>) -> Response {
-    let Some((target, stage)) = plays::stage(number) else { return missing("This book has started no such play.") };
+    let Some((target, state)) = plays::state(number) else { return not_found("This book has started no such play.") };
     let command = html! { code { "cargo xtask play " (target) } };
-    match stage {
-        Stage::Serving(address) => Redirect::to(&address).into_response(),
-        Stage::Starting(said) => {
+    match state {
+        PlayState::Serving(address) => Redirect::to(&address).into_response(),
+        PlayState::Starting(text) => {
             let body = html! {
                 meta http-equiv="refresh" content="1";
                 p { (command) " is starting. The first time it has to be compiled, which may take a minute." }
-                pre { (said) }
+                pre { (text) }
             };
             notice(StatusCode::OK, "Starting to play", &body)
         }
-        Stage::Ended(said) => {
-            let body = html! { p { (command) " has ended. Its last output:" } pre { (said) } };
+        PlayState::Ended(text) => {
+            let body = html! { p { (command) " has ended. Its last output:" } pre { (text) } };
             notice(StatusCode::OK, "The play has ended", &body)
         }
     }

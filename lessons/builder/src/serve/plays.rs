@@ -10,10 +10,10 @@ use xtask::meter::Meter;
 use xtask::{Context, compile};
 
 /// How long plays have to stop their child processes before they are killed.
-const PATIENCE: Duration = Duration::from_secs(2);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How many of the last lines of a play's standard error are kept.
-const LINES: usize = 30;
+const MAX_LINES: usize = 30;
 
 /// The running plays. Global, like the Ctrl-C handler. `None` once they are ended, so that no other one starts.
 static PLAYS: Mutex<Option<Vec<Play>>> = Mutex::new(Some(Vec::new()));
@@ -21,20 +21,20 @@ static PLAYS: Mutex<Option<Vec<Play>>> = Mutex::new(Some(Vec::new()));
 struct Play {
     target: String,
     child: Child,
-    heard: Arc<Mutex<Heard>>,
+    output: Arc<Mutex<PlayOutput>>,
 }
 
 /// What a play has printed so far.
 #[derive(Default)]
-struct Heard {
+struct PlayOutput {
     address: Option<String>,
     lines: Vec<String>,
     /// Whether `lines` is complete.
-    is_all: bool,
+    is_complete: bool,
 }
 
-/// How far a play is.
-pub(super) enum Stage {
+/// The state of a play's process.
+pub(super) enum PlayState {
     /// Still starting; with the last line that it printed.
     Starting(String),
     /// Serving at this address.
@@ -44,7 +44,7 @@ pub(super) enum Stage {
 }
 
 impl Play {
-    fn runs(&mut self) -> bool {
+    fn is_running(&mut self) -> bool {
         matches!(self.child.try_wait(), Ok(None))
     }
 }
@@ -53,56 +53,60 @@ impl Play {
 pub(super) fn start(context: &Context, target: &str) -> io::Result<usize> {
     let mut plays = lock(&PLAYS);
     let plays = plays.as_mut().ok_or_else(|| io::Error::other("the book is ending"))?;
-    if let Some(number) = plays.iter_mut().position(|play| play.target == target && play.runs()) {
+    if let Some(number) = plays.iter_mut().position(|play| play.target == target && play.is_running()) {
         return Ok(number);
     }
     let mut command = compile::command(context, &Meter::silent());
     command.args(["xtask", "play", target, "--no-open"]).env("NO_COLOR", "1");
     let mut child = spawn(command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()))?;
-    let heard = Arc::new(Mutex::new(Heard::default()));
-    listen(child.stdout.take(), &heard, |heard, line| heard.address = heard.address.take().or(line));
-    listen(child.stderr.take(), &heard, |heard, line| {
-        heard.is_all = line.is_none();
-        heard.lines.extend(line);
-        heard.lines.drain(..heard.lines.len().saturating_sub(LINES));
+    let output = Arc::new(Mutex::new(PlayOutput::default()));
+    listen(child.stdout.take(), &output, |output, line| output.address = output.address.take().or(line));
+    listen(child.stderr.take(), &output, |output, line| {
+        output.is_complete = line.is_none();
+        output.lines.extend(line);
+        output.lines.drain(..output.lines.len().saturating_sub(MAX_LINES));
     });
-    plays.push(Play { target: target.to_owned(), child, heard });
+    plays.push(Play { target: target.to_owned(), child, output });
     Ok(plays.len() - 1)
 }
 
-/// Passes each line of a pipe to `hear`, and `None` at the end. A pipe that nobody reads would block the play when it
+/// Passes each line of a pipe to `on_line`, and `None` at the end. A pipe that nobody reads would block the play when it
 /// is full.
-fn listen(pipe: Option<impl Read + Send + 'static>, heard: &Arc<Mutex<Heard>>, hear: fn(&mut Heard, Option<String>)) {
-    let heard = Arc::clone(heard);
+fn listen(
+    pipe: Option<impl Read + Send + 'static>,
+    output: &Arc<Mutex<PlayOutput>>,
+    on_line: fn(&mut PlayOutput, Option<String>),
+) {
+    let output = Arc::clone(output);
     thread::spawn(move || {
         for line in pipe.into_iter().flat_map(|pipe| BufReader::new(pipe).split(b'\n')).map_while(Result::ok) {
-            hear(&mut lock(&heard), Some(String::from_utf8_lossy(&line).trim_end().to_owned()));
+            on_line(&mut lock(&output), Some(String::from_utf8_lossy(&line).trim_end().to_owned()));
         }
-        hear(&mut lock(&heard), None);
+        on_line(&mut lock(&output), None);
     });
 }
 
-/// The target of the play with that number, and its stage.
-pub(super) fn stage(number: usize) -> Option<(String, Stage)> {
+/// The target of the play with that number, and its state.
+pub(super) fn state(number: usize) -> Option<(String, PlayState)> {
     let mut plays = lock(&PLAYS);
     let play = plays.as_mut()?.get_mut(number)?;
-    let runs = play.runs();
-    let heard = lock(&play.heard);
-    let stage = match &heard.address {
-        Some(address) if runs => Stage::Serving(address.clone()),
-        _ if runs || !heard.is_all => Stage::Starting(heard.lines.last().cloned().unwrap_or_default()),
-        _ => Stage::Ended(heard.lines.join("\n")),
+    let runs = play.is_running();
+    let output = lock(&play.output);
+    let state = match &output.address {
+        Some(address) if runs => PlayState::Serving(address.clone()),
+        _ if runs || !output.is_complete => PlayState::Starting(output.lines.last().cloned().unwrap_or_default()),
+        _ => PlayState::Ended(output.lines.join("\n")),
     };
-    Some((play.target.clone(), stage))
+    Some((play.target.clone(), state))
 }
 
 /// Ends every play. They are asked first, because only they know the compilers and programs that they have started.
 pub(super) fn end_all() {
     let mut plays = lock(&PLAYS).take().unwrap_or_default();
-    plays.retain_mut(Play::runs);
+    plays.retain_mut(Play::is_running);
     plays.iter_mut().for_each(|play| ask_to_end(&mut play.child));
-    let until = Instant::now() + PATIENCE;
-    while plays.iter_mut().any(Play::runs) && Instant::now() < until {
+    let until = Instant::now() + SHUTDOWN_TIMEOUT;
+    while plays.iter_mut().any(Play::is_running) && Instant::now() < until {
         thread::sleep(Duration::from_millis(10));
     }
     for mut play in plays {

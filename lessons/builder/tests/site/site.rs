@@ -30,7 +30,7 @@ impl Site {
     pub fn built() -> Option<&'static Site> {
         static SITE: OnceLock<Site> = OnceLock::new();
         let context = Context::load().expect("tests run in a checkout");
-        if let Some(missing) = nodes::missing(&context) {
+        if let Some(missing) = nodes::missing_prerequisite(&context) {
             // Not `eprintln!`, which is only shown of a test that fails.
             writeln!(stderr(), "SKIPPED {}: {missing}", thread::current().name().unwrap_or_default()).ok();
             return None;

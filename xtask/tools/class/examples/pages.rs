@@ -15,7 +15,7 @@ use std::path::PathBuf;
 use std::{env, fs};
 
 use class::model::ClassReport;
-use class::pages::{Alikeness, Audience, Site};
+use class::pages::{Audience, SimilarSources, Site};
 use report::Summary;
 use similarity::{Exercise, Options, compare};
 
@@ -41,8 +41,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let class = ClassReport::new(class.assignment, class.submissions);
     let found = compare(&exercises(&sources), &Options::default());
     let source = |submission: &str, exercise: &str| sources.get(&(submission.to_owned(), exercise.to_owned())).cloned();
-    let alikeness = Alikeness { found: &found, source: &source };
-    let pages = Site::new(&class, Audience::Instructor).with_similar(alikeness).write(&folder)?;
+    let similar_sources = SimilarSources { found: &found, source: &source };
+    let pages = Site::new(&class, Audience::Instructor).with_similar(similar_sources).write(&folder)?;
     let handed_out = Site::new(&class, Audience::Learner).write(&folder.join("handed-out"))?;
     println!("{pages} pages in {}, and {handed_out} to hand out in handed-out", folder.display());
     Ok(())

@@ -52,7 +52,7 @@ fn run() -> Result<bool, Failure> {
     let kit = Toolchain::build(&context, &meter)?;
     let bench = Judges::new(context.clone(), kit, jailed, Some(1), &[], cores())?;
     if json {
-        let proof = prove::whole(&context, &bench, &exercises, &meter)?;
+        let proof = prove::prove_all(&context, &bench, &exercises, &meter)?;
         println!("{}", serde_json::to_string(&proof).expect("a proof has only string keys"));
         return Ok(proof.exercises.iter().all(|exercise| exercise.problems.is_empty()));
     }

@@ -12,7 +12,7 @@ use crate::assignment::zone::Zone;
 use crate::formats::plain;
 use crate::model::{ClassReport, Graded, Mark, Penalty};
 use crate::overrides::{FILE, Overrides, Timing};
-use crate::work::{Part, Whole};
+use crate::work::{CompleteSubmission, VerdictRecord};
 
 mod lateness;
 mod tags;
@@ -28,7 +28,7 @@ enum Doubt {
 
 impl Doubt {
     /// For the instructor.
-    fn told(self) -> String {
+    fn describe(self) -> String {
         let (state, unknown) = (format!("[[late]] in {FILE} sets the days."), "it is not known whether this was late");
         match self {
             Doubt::HowLate => format!("late, but it is not known by how much, so one day is counted. {state}"),
@@ -73,25 +73,30 @@ pub fn adjust(report: &mut ClassReport, rule: Option<&LateRule>, overrides: &Ove
         (waiting, "not graded, so the override does not count yet.".to_owned()),
         (unused, format!("the assignment has no table [late], so what {FILE} says about time changes nothing.")),
     ];
-    let doubts = doubts.into_iter().map(|(doubt, names)| (names, doubt.told()));
+    let doubts = doubts.into_iter().map(|(doubt, names)| (names, doubt.describe()));
     let notes =
         doubts.chain(idle).chain([tags::note_doubts(report, rule, overrides)]).filter(|(names, _)| !names.is_empty());
-    notes.map(|(names, what)| format!("{}: {what}", listed(&names))).collect()
+    notes.map(|(names, what)| format!("{}: {what}", short_list(&names))).collect()
 }
 
 /// Removes the score of every submission that has used up the time for an exercise, unless the instructor has given
 /// points for that exercise. Returns whether all submissions have kept their scores.
-pub fn set_aside_slow(report: &mut ClassReport, class: &[Whole], overrides: &Overrides) -> bool {
+pub fn mark_out_of_time_not_graded(
+    report: &mut ClassReport,
+    class: &[CompleteSubmission],
+    overrides: &Overrides,
+) -> bool {
     let before = report.not_graded.len();
-    for whole in class {
-        let is_open = |part: &&Part| {
-            part.verdict.out_of_time && !overrides.marks.contains_key(&(whole.name.clone(), part.exercise.clone()))
+    for complete in class {
+        let is_open = |part: &&VerdictRecord| {
+            part.verdict.out_of_time && !overrides.marks.contains_key(&(complete.name.clone(), part.exercise.clone()))
         };
-        let reason =
-            |part: &Part| format!("{}: {}", part.exercise, part.verdict.why_not_graded.as_deref().unwrap_or_default());
-        let reasons: Vec<String> = whole.parts.iter().filter(is_open).map(reason).collect();
+        let reason = |part: &VerdictRecord| {
+            format!("{}: {}", part.exercise, part.verdict.why_not_graded.as_deref().unwrap_or_default())
+        };
+        let reasons: Vec<String> = complete.parts.iter().filter(is_open).map(reason).collect();
         if !reasons.is_empty() {
-            report.set_aside(&whole.name, reasons);
+            report.mark_not_graded(&complete.name, reasons);
         }
     }
     report.not_graded.len() == before
@@ -102,22 +107,22 @@ fn override_marks(graded: &mut Graded, overrides: &Overrides) {
         let key = (graded.name.clone(), mark.exercise.clone());
         if let Some(decided) = overrides.marks.get(&key) {
             mark.overridden = Some(decided.clone());
-            graded.notes.push(format!("{}: {}", mark.label(), decided.told(mark.max_score)));
+            graded.notes.push(format!("{}: {}", mark.label(), decided.describe(mark.max_score)));
         }
         if let Some(extra) = overrides.extra_credit.get(&key) {
             mark.extra_credit = Some(extra.clone());
-            graded.notes.push(format!("{}: {}", mark.label(), extra.told()));
+            graded.notes.push(format!("{}: {}", mark.label(), extra.describe()));
         }
     }
     if graded.marks.iter().any(Mark::is_adjusted) {
-        graded.add_up();
+        graded.recompute_score();
     }
 }
 
 /// Takes the late penalty, and returns why it may be wrong.
 fn penalise(graded: &mut Graded, rule: &LateRule, zone: Option<&Zone>, overrides: &Overrides) -> Option<Doubt> {
     let decided = overrides.timing.get(&graded.name);
-    graded.notes.extend(decided.map(|(timing, reason)| timing_told(*timing, reason)));
+    graded.notes.extend(decided.map(|(timing, reason)| describe_timing(*timing, reason)));
     let (origin, decided) = (graded.origin.as_ref(), decided.map(|(timing, _)| *timing));
     let times = Times::of(origin, rule, zone, decided);
     let (days, doubt) = match times.lateness(zone, decided, origin.and_then(|origin| origin.late)) {
@@ -130,30 +135,32 @@ fn penalise(graded: &mut Graded, rule: &LateRule, zone: Option<&Zone>, overrides
         Lateness::NoDeadline => (0, Some(Doubt::NoDeadline)),
         Lateness::NoTime => (0, Some(Doubt::NoTime)),
     };
-    let extension = times.due.filter(|_| times.is_extended).map(late::told);
+    let extension = times.due.filter(|_| times.is_extended).map(late::format_time);
     graded.notes.extend(extension.map(|until| format!("The deadline was extended to {until} on the platform.")));
     let penalty =
         Penalty { days, percent: rule.percent(days), points: 0.0, due: times.due, handed_in: times.handed_in };
     if penalty.percent > 0.0 {
-        graded.notes.push(penalty.told());
+        graded.notes.push(penalty.describe());
         graded.marks.iter_mut().for_each(|mark| mark.late = Some(penalty));
-        graded.add_up();
+        graded.recompute_score();
     }
     doubt
 }
 
-fn timing_told(timing: Timing, reason: &str) -> String {
+fn describe_timing(timing: Timing, reason: &str) -> String {
     match timing {
-        Timing::Extension(until) => format!("The deadline was extended to {}. Reason: {reason}", late::told(until)),
+        Timing::Extension(until) => {
+            format!("The deadline was extended to {}. Reason: {reason}", late::format_time(until))
+        }
         Timing::DaysLate(0) => format!("The instructor counts this as on time. Reason: {reason}"),
         Timing::DaysLate(_) => format!("The instructor has set how late this is. Reason: {reason}"),
     }
 }
 
 /// A short list of names: `ada, bob and 3 more`.
-fn listed(names: &[String]) -> String {
-    const NAMED: usize = 10;
-    let named: Vec<String> = names.iter().take(NAMED).map(|name| plain::line(name)).collect();
+fn short_list(names: &[String]) -> String {
+    const MAX_LISTED: usize = 10;
+    let named: Vec<String> = names.iter().take(MAX_LISTED).map(|name| plain::line(name)).collect();
     match names.len() - named.len() {
         0 => named.join(", "),
         more => format!("{} and {more} more", named.join(", ")),

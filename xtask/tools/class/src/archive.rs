@@ -97,7 +97,7 @@ pub(crate) fn parts(name: &str) -> Result<Vec<String>, &'static str> {
 fn visit(name: &str, is_link: bool, gatherer: &mut Gatherer<'_>) -> Result<Option<(Role, Vec<String>)>, Refusal> {
     let parts = parts(name);
     if parts.as_ref().is_ok_and(|parts| is_passed_over(parts)) {
-        return gatherer.pass_over().map(|()| None);
+        return gatherer.count_skipped().map(|()| None);
     }
     gatherer.count()?;
     if is_link {

@@ -27,7 +27,7 @@ mod plan;
 mod spelling;
 pub mod zone;
 
-pub use plan::{Plan, Worth};
+pub use plan::{Plan, PlannedExercise};
 
 const LIMIT: Limit = Limit { what: "an assignment", size_mib: 1 };
 
@@ -40,7 +40,7 @@ pub struct Assignment {
     /// The instructor's title for the assignment.
     pub title: Option<String>,
     /// The assigned exercises, in the order of the course; at least one.
-    pub exercises: Vec<Set>,
+    pub exercises: Vec<AssignedExercise>,
     /// See [`Hidden`].
     pub hidden: Hidden,
     /// What it costs to hand in late, if anything.
@@ -49,7 +49,7 @@ pub struct Assignment {
 
 /// An assigned exercise.
 #[derive(Clone, Debug)]
-pub struct Set {
+pub struct AssignedExercise {
     /// Its id in the course.
     pub id: String,
     /// What it is worth here, within [`POINTS`].
@@ -57,21 +57,21 @@ pub struct Set {
     /// The last stage that counts, if only a part of the exercise does.
     pub up_to: Option<UpTo>,
     /// The checks that count and their points, in the order of the course.
-    pub checks: Vec<Weight>,
+    pub checks: Vec<AssignedCheck>,
 }
 
 /// A check that counts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Weight {
+pub struct AssignedCheck {
     /// The name of the check.
     pub name: String,
     /// Its points in the course.
     pub points: u32,
 }
 
-impl Weight {
-    fn of(check: &Check) -> Weight {
-        Weight { name: check.name.clone(), points: check.points }
+impl AssignedCheck {
+    fn of(check: &Check) -> AssignedCheck {
+        AssignedCheck { name: check.name.clone(), points: check.points }
     }
 }
 
@@ -144,12 +144,12 @@ impl Assignment {
     pub fn whole_course(course: &Course) -> Assignment {
         let all = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
         let worth = all.filter(|exercise| exercise.points() > 0 && !exercise.is_optional_warm_up());
-        let exercises = worth.map(Set::whole).collect();
+        let exercises = worth.map(AssignedExercise::whole).collect();
         Assignment { title: None, exercises, hidden: Hidden::default(), late: None }
     }
 
     /// The assigned exercise with that id.
-    pub fn set(&self, id: &str) -> Option<&Set> {
+    pub fn set(&self, id: &str) -> Option<&AssignedExercise> {
         self.exercises.iter().find(|set| set.id == id)
     }
 
@@ -167,24 +167,29 @@ impl Assignment {
     }
 }
 
-impl Set {
+impl AssignedExercise {
     /// The points of its checks in the course.
     pub fn possible(&self) -> u32 {
         self.checks.iter().map(|check| check.points).sum()
     }
 
     /// All of an exercise, for its points in the course.
-    fn whole(exercise: &Exercise) -> Set {
-        let checks = exercise.checks.iter().map(Weight::of).collect();
-        Set { id: exercise.id.clone(), points: f64::from(exercise.points()), up_to: None, checks }
+    fn whole(exercise: &Exercise) -> AssignedExercise {
+        let checks = exercise.checks.iter().map(AssignedCheck::of).collect();
+        AssignedExercise { id: exercise.id.clone(), points: f64::from(exercise.points()), up_to: None, checks }
     }
 
     /// An exercise up to that stage, for the points of those checks. Up to the last stage it is whole.
-    fn up_to(last: Staged<'_>) -> Set {
+    fn up_to(last: Staged<'_>) -> AssignedExercise {
         let Staged { exercise, stage, number } = last;
         let up_to = last.next().map(|_| UpTo { name: stage.name.clone(), number, title: stage.title.clone() });
         let points = last.checks_up_to().map(|check| f64::from(check.points)).sum();
-        Set { id: exercise.id.clone(), points, up_to, checks: last.checks_up_to().map(Weight::of).collect() }
+        AssignedExercise {
+            id: exercise.id.clone(),
+            points,
+            up_to,
+            checks: last.checks_up_to().map(AssignedCheck::of).collect(),
+        }
     }
 }
 
@@ -248,12 +253,12 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     fn assignment(&self, written: Written) -> Result<Assignment, Failure> {
-        let mut exercises: Vec<Set> = Vec::new();
+        let mut exercises: Vec<AssignedExercise> = Vec::new();
         for entry in &written.exercises {
             let set = self.set(entry)?;
             if exercises.iter().any(|other| other.id == set.id) {
                 let what = format!("{} is set a second time.\n\nLeave one of the two out.", set.id);
-                return Err(self.file.wrong(entry.id.span(), &what));
+                return Err(self.file.error_at(entry.id.span(), &what));
             }
             exercises.push(set);
         }
@@ -270,16 +275,16 @@ impl Reader<'_> {
         Ok(Assignment { title, exercises, hidden, late })
     }
 
-    fn set(&self, entry: &WrittenExercise) -> Result<Set, Failure> {
+    fn set(&self, entry: &WrittenExercise) -> Result<AssignedExercise, Failure> {
         let id = entry.id.as_ref();
         let exercise = self.exercise(&entry.id)?;
         let set = match &entry.up_to {
-            Some(stage) => Set::up_to(self.stage(exercise, stage)?),
-            None => Set::whole(exercise),
+            Some(stage) => AssignedExercise::up_to(self.stage(exercise, stage)?),
+            None => AssignedExercise::whole(exercise),
         };
         if set.possible() == 0 {
             let what = format!("the checks of {id} are worth nothing in course.toml.\n\nLeave the exercise out.");
-            return Err(self.file.wrong(entry.id.span(), &what));
+            return Err(self.file.error_at(entry.id.span(), &what));
         }
         let Some(points) = &entry.points else { return Ok(set) };
         if !POINTS.contains(points.as_ref()) {
@@ -291,9 +296,9 @@ impl Reader<'_> {
                 POINTS.end(),
                 set.possible()
             );
-            return Err(self.file.wrong(points.span(), &what));
+            return Err(self.file.error_at(points.span(), &what));
         }
-        Ok(Set { points: *points.as_ref(), ..set })
+        Ok(AssignedExercise { points: *points.as_ref(), ..set })
     }
 
     fn exercise(&self, written: &Spanned<String>) -> Result<&Exercise, Failure> {
@@ -307,7 +312,7 @@ impl Reader<'_> {
             ),
             (Err(error), None) => error.to_string(),
         };
-        Err(self.file.wrong(written.span(), &what))
+        Err(self.file.error_at(written.span(), &what))
     }
 
     /// The stage with this name or number.
@@ -322,7 +327,7 @@ impl Reader<'_> {
             } else {
                 format!("{id} has no stage `{}`.\n\nWrite one of these:\n{stages}", excerpt(name))
             };
-            self.file.wrong(written.span(), &what)
+            self.file.error_at(written.span(), &what)
         })
     }
 
@@ -335,13 +340,13 @@ impl Reader<'_> {
                 let what = format!(
                     "{seed} is the seed that `cargo xtask check` uses, so it hides nothing.\n\nUse any other number."
                 );
-                return Err(self.file.wrong(spanned.span(), &what));
+                return Err(self.file.error_at(spanned.span(), &what));
             }
             if !known.insert(seed) {
                 let what = format!(
                     "the hidden seed {seed} is there twice, and the second time shows nothing new.\n\nLeave one out."
                 );
-                return Err(self.file.wrong(spanned.span(), &what));
+                return Err(self.file.error_at(spanned.span(), &what));
             }
         }
         Ok(written.iter().map(|seed| *seed.as_ref()).collect())

@@ -12,45 +12,45 @@ use std::thread;
 use clap::Parser;
 use xtask::{Failure, checkout, grade, interrupt};
 
-use crate::adjust::{adjust, set_aside_slow};
+use crate::adjust::{adjust, mark_out_of_time_not_graded};
+use crate::backend::{Backend, Class, PreparedGrader, ReportData};
 use crate::cli::{Cli, Command, GradeArgs, MergeArgs, Outputs};
 use crate::destinations::{self, Inputs};
 use crate::exit::Exit;
-use crate::formats::classroom50::Place;
+use crate::formats::classroom50::RunnerEnvironment;
 use crate::formats::gradebook::Worksheet;
 use crate::merge::{Merged, merge, replan};
 use crate::model::ClassReport;
 use crate::overrides::{self, Overrides};
 use crate::packaging;
-use crate::pages::{HANDOUT_LIST, Others};
+use crate::pages::{HANDOUT_LIST, OtherStudents};
 use crate::partition::Partition;
 use crate::progress::{Progress, submissions};
-use crate::run::{self, Finished, Unit};
-use crate::store::{self, Claim, Entry, Header, Identity, Kept};
+use crate::run::{self, RunOutcome, Unit};
+use crate::store::{self, EarlierResults, Entry, Header, Identity, LockedFolder};
 use crate::work::{Submission, Ungraded};
-use crate::workshop::{Class, Published, Ready, Workshop};
 
 /// The whole of `cargo xtask grade`.
-pub fn main(workshop: &dyn Workshop) -> ExitCode {
+pub fn main(backend: &dyn Backend) -> ExitCode {
     interrupt::install();
-    let exit = run(Cli::parse(), workshop).unwrap_or_else(|failure| {
+    let exit = run(Cli::parse(), backend).unwrap_or_else(|failure| {
         eprintln!("{failure}");
-        Exit::BadQuestion
+        Exit::UsageError
     });
     ExitCode::from(exit as u8)
 }
 
-fn run(cli: Cli, workshop: &dyn Workshop) -> Result<Exit, Failure> {
+fn run(cli: Cli, backend: &dyn Backend) -> Result<Exit, Failure> {
     match (cli.command, cli.grade) {
-        (Some(Command::Merge(args)), _) => join(&args, workshop),
+        (Some(Command::Merge(args)), _) => merge_results(&args, backend),
         (Some(Command::Autograder(args)), _) => {
             destinations::check_autograder(&args)?;
-            workshop.autograder(&args).map(|()| Exit::Graded)
+            backend.autograder(&args).map(|()| Exit::Graded)
         }
-        (Some(Command::Prepare(args)), _) => workshop.try_out(args.allow_unsandboxed).map(|()| Exit::Graded),
+        (Some(Command::Prepare(args)), _) => backend.self_test(args.allow_unsandboxed).map(|()| Exit::Graded),
         (None, Some(args)) => match &args.oral {
-            Some(folder) => oral(&args, folder, workshop),
-            None => grade(&args, &cli.outputs, workshop),
+            Some(folder) => oral(&args, folder, backend),
+            None => grade(&args, &cli.outputs, backend),
         },
         (None, None) => Err(Failure::new("No submissions were named. `cargo xtask grade --help` shows the options.")),
     }
@@ -61,16 +61,16 @@ fn run(cli: Cli, workshop: &dyn Workshop) -> Result<Exit, Failure> {
 /// # Errors
 /// If the command can't run as given: the submissions or the assignment can't be read, or the folder for results can't
 /// be used.
-pub fn grade(args: &GradeArgs, outputs: &Outputs, workshop: &dyn Workshop) -> Result<Exit, Failure> {
-    exists(&args.submissions)?;
+pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Result<Exit, Failure> {
+    check_folder_exists(&args.submissions)?;
     warn_about_jobs(args.jobs);
-    let mut class = workshop.list(args)?;
-    tell(&class.notes);
-    can_be_reported(class.submissions.len(), outputs)?;
-    let names = in_order(&mut class)?;
+    let mut class = backend.list(args)?;
+    print_notes(&class.notes);
+    check_outputs(class.submissions.len(), outputs)?;
+    let names = sort_by_name(&mut class)?;
     let folder = match &args.out {
         Some(folder) => folder.clone(),
-        None => folder_for(&class.name, args.partition)?,
+        None => default_results_folder(&class.name, args.partition)?,
     };
     destinations::check(outputs, &Inputs::of_grade(args, outputs, &folder))?;
     // Read now for its errors, and again at the end: it may be edited while the class is graded.
@@ -79,15 +79,15 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, workshop: &dyn Workshop) -> Re
         overrides()?;
     }
     // Do this before anything is built: a user who forgot --resume should not have to wait for the error.
-    let claim = Claim::take(&folder, args.resume)?;
-    let ready = workshop.prepare(args, &class)?;
-    let share = share_of(&class, args.partition);
-    eprint!("{}", packaging::understood(&share));
+    let claim = LockedFolder::take(&folder, args.resume)?;
+    let ready = backend.prepare(args, &class)?;
+    let share = read_share(&class, args.partition);
+    eprint!("{}", packaging::describe_submissions(&share));
     let (store, kept) = claim.begin(header(args, &class, &ready, names.clone(), &share), &share)?;
-    say_what_was_kept(args, &folder, &kept, share.len() * class.exercises.len());
-    let units = units(&share, &kept.verdicts);
+    print_resume_summary(args, &folder, &kept, share.len() * class.exercises.len());
+    let units = remaining_units(&share, &kept.verdicts);
     let progress = Progress::new(&units, share.len());
-    progress.before_exit(how_to_resume(&folder));
+    progress.before_exit(resume_instructions(&folder));
     let jobs = args.jobs.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN);
     let finished = run::run(&units, jobs, &*ready.grader, &store, &progress);
     if interrupt::has_come() {
@@ -97,51 +97,52 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, workshop: &dyn Workshop) -> Re
         }
     }
     progress.clear();
-    let results = match store.finish(&finished.troubles) {
+    let results = match store.finish(&finished.errors) {
         Ok(results) => results,
         Err(error) => {
-            eprintln!("\nThe results can't be put together: {error}.\n\n{}", how_to_resume(&folder));
+            eprintln!("\nThe results can't be put together: {error}.\n\n{}", resume_instructions(&folder));
             return Ok(Exit::NotGraded);
         }
     };
-    tell_troubles(&finished);
+    print_grading_errors(&finished);
     let merged = merge(vec![(folder.clone(), results)])?;
     // This run graded only its own share, so it can't say that other shares are missing.
     let merged = Merged { missing_shares: Vec::new(), ..merged };
-    let others = if is_one(args, &names) { Others::Unknown } else { Others::among(&names, &merged) };
-    let exit = publish(workshop, &merged, &others, &overrides()?, outputs)?;
-    eprintln!("\n{}", where_everything_is(&folder, outputs));
+    let others =
+        if is_single_submission(args, &names) { OtherStudents::Unknown } else { OtherStudents::among(&names, &merged) };
+    let exit = publish(backend, &merged, &others, &overrides()?, outputs)?;
+    eprintln!("\n{}", describe_output_paths(&folder, outputs));
     if !merged.ungraded.is_empty() {
-        eprintln!("\n{}", how_to_resume(&folder));
+        eprintln!("\n{}", resume_instructions(&folder));
     }
     Ok(exit)
 }
 
 /// Writes the sheets of an oral check.
-fn oral(args: &GradeArgs, folder: &Path, workshop: &dyn Workshop) -> Result<Exit, Failure> {
-    exists(&args.submissions)?;
+fn oral(args: &GradeArgs, folder: &Path, backend: &dyn Backend) -> Result<Exit, Failure> {
+    check_folder_exists(&args.submissions)?;
     warn_about_jobs(args.jobs);
-    let mut class = workshop.list(args)?;
-    tell(&class.notes);
-    in_order(&mut class)?;
-    workshop.oral(args, &share_of(&class, None), folder)
+    let mut class = backend.list(args)?;
+    print_notes(&class.notes);
+    sort_by_name(&mut class)?;
+    backend.oral(args, &read_share(&class, None), folder)
 }
 
 /// Joins results.
-fn join(args: &MergeArgs, workshop: &dyn Workshop) -> Result<Exit, Failure> {
+fn merge_results(args: &MergeArgs, backend: &dyn Backend) -> Result<Exit, Failure> {
     let load = |path: &PathBuf| store::load(path).map(|results| (path.clone(), results));
     let mut inputs: Vec<_> = args.results.iter().map(load).collect::<Result<_, _>>()?;
     if let Some(assignment) = &args.assignment {
-        let (plan, seeds) = workshop.plan(assignment)?;
+        let (plan, seeds) = backend.plan(assignment)?;
         replan(&mut inputs, &plan, &seeds)?;
     }
     let names: Vec<String> = inputs.iter().flat_map(|(_, results)| results.header.class.clone()).collect();
     let merged = merge(inputs)?;
-    can_be_reported(merged.class.len(), &args.outputs)?;
+    check_outputs(merged.class.len(), &args.outputs)?;
     destinations::check(&args.outputs, &Inputs::of_merge(args))?;
     let overrides = Overrides::load(&args.results, &names, &merged.plan)?;
-    let exit = publish(workshop, &merged, &Others::among(&names, &merged), &overrides, &args.outputs)?;
-    where_pages_are(&args.outputs).iter().for_each(|line| eprintln!("{line}"));
+    let exit = publish(backend, &merged, &OtherStudents::among(&names, &merged), &overrides, &args.outputs)?;
+    describe_page_paths(&args.outputs).iter().for_each(|line| eprintln!("{line}"));
     if !merged.missing_shares.is_empty() {
         eprintln!(
             "\nThis is not the whole class: share {} was not given. Grade it with --partition and merge all shares again.",
@@ -153,23 +154,23 @@ fn join(args: &MergeArgs, workshop: &dyn Workshop) -> Result<Exit, Failure> {
 
 /// Makes the report and all outputs from it, and says what is missing from it.
 fn publish(
-    workshop: &dyn Workshop,
+    backend: &dyn Backend,
     merged: &Merged,
-    others: &Others,
+    others: &OtherStudents,
     overrides: &Overrides,
     outputs: &Outputs,
 ) -> Result<Exit, Failure> {
-    tell(&merged.notes);
+    print_notes(&merged.notes);
     let mut report =
-        ClassReport { not_graded: merged.ungraded.clone(), ..workshop.report(&merged.plan, &merged.class)? };
+        ClassReport { not_graded: merged.ungraded.clone(), ..backend.report(&merged.plan, &merged.class)? };
     // A student who reads the report of their own submission needs the reason, and can hand in again.
     let mut are_all_in_time = true;
     if outputs.of_one().is_none() {
-        are_all_in_time = set_aside_slow(&mut report, &merged.class, overrides);
-        packaging::set_aside(&mut report, &merged.class, overrides);
+        are_all_in_time = mark_out_of_time_not_graded(&mut report, &merged.class, overrides);
+        packaging::mark_unreadable_not_graded(&mut report, &merged.class, overrides);
     }
-    tell(&adjust(&mut report, merged.plan.late.as_ref(), overrides));
-    workshop.publish(Published { plan: &merged.plan, class: &merged.class, report: &report, others }, outputs)?;
+    print_notes(&adjust(&mut report, merged.plan.late.as_ref(), overrides));
+    backend.publish(ReportData { plan: &merged.plan, class: &merged.class, report: &report, others }, outputs)?;
     if !merged.ungraded.is_empty() {
         let names: Vec<&str> = merged.ungraded.iter().map(|one| one.name.as_str()).collect();
         eprintln!("\n{} not graded to the end, and without a score: {}", submissions(names.len()), names.join(", "));
@@ -186,10 +187,10 @@ const OUT_OF_TIME: &str = "Code that has used up its time may be correct, so it 
 
 /// Checks the requested reports first, rather than after hours of grading. Some are about one submission, and one needs
 /// its runner.
-fn can_be_reported(submissions: usize, outputs: &Outputs) -> Result<(), Failure> {
+fn check_outputs(submissions: usize, outputs: &Outputs) -> Result<(), Failure> {
     outputs.worksheet.as_deref().map(Worksheet::load).transpose()?;
     match outputs.of_one().filter(|_| submissions != 1) {
-        None if outputs.classroom50.is_some() => Place::here().map(drop),
+        None if outputs.classroom50.is_some() => RunnerEnvironment::from_process_environment().map(drop),
         None => Ok(()),
         Some(option) => Err(Failure::new(format!(
             "{option} reports on a single submission, but there are {submissions}.\n\nGrade one at a time: `cargo \
@@ -199,13 +200,13 @@ fn can_be_reported(submissions: usize, outputs: &Outputs) -> Result<(), Failure>
 }
 
 /// Whether the user named one submission and not a class. Such a submission is called after its folder or archive.
-fn is_one(args: &GradeArgs, names: &[String]) -> bool {
+fn is_single_submission(args: &GradeArgs, names: &[String]) -> bool {
     args.one
         || matches!(names, [name] if crate::submissions::one(&args.submissions).is_ok_and(|one| one.entries[0].name == *name))
 }
 
 /// Sorts the class by name, the order that everything else uses, and returns the names.
-fn in_order(class: &mut Class) -> Result<Vec<String>, Failure> {
+fn sort_by_name(class: &mut Class) -> Result<Vec<String>, Failure> {
     class.submissions.sort_by(|one, other| one.name.cmp(&other.name));
     if let Some(pair) = class.submissions.windows(2).find(|pair| pair[0].name == pair[1].name) {
         return Err(Failure::new(format!(
@@ -216,12 +217,12 @@ fn in_order(class: &mut Class) -> Result<Vec<String>, Failure> {
     Ok(class.submissions.iter().map(|submission| submission.name.clone()).collect())
 }
 
-fn share_of(class: &Class, partition: Option<Partition>) -> Vec<Submission> {
+fn read_share(class: &Class, partition: Option<Partition>) -> Vec<Submission> {
     let mine = |place: usize| partition.is_none_or(|partition| partition.takes(place));
     class.submissions.iter().enumerate().filter(|(place, _)| mine(*place)).map(|(_, listed)| (listed.read)()).collect()
 }
 
-fn header(args: &GradeArgs, class: &Class, ready: &Ready, names: Vec<String>, share: &[Submission]) -> Header {
+fn header(args: &GradeArgs, class: &Class, ready: &PreparedGrader, names: Vec<String>, share: &[Submission]) -> Header {
     let entry =
         |one: &Submission| Entry { name: one.name.clone(), origin: one.origin.clone(), notes: one.notes.clone() };
     Header {
@@ -241,44 +242,44 @@ fn header(args: &GradeArgs, class: &Class, ready: &Ready, names: Vec<String>, sh
 }
 
 /// What is still to grade.
-fn units<'s>(share: &'s [Submission], kept: &BTreeSet<(String, String)>) -> Vec<Unit<'s>> {
+fn remaining_units<'s>(share: &'s [Submission], kept: &BTreeSet<(String, String)>) -> Vec<Unit<'s>> {
     let all =
         share.iter().flat_map(|submission| submission.answers.iter().map(move |answer| Unit { submission, answer }));
     all.filter(|unit| !kept.contains(&(unit.submission.name.clone(), unit.answer.exercise.clone()))).collect()
 }
 
 /// The default folder for results. It is in the course, because nothing in the folder of submissions may change.
-fn folder_for(name: &str, partition: Option<Partition>) -> Result<PathBuf, Failure> {
+fn default_results_folder(name: &str, partition: Option<Partition>) -> Result<PathBuf, Failure> {
     let share = partition.map(|share| format!("-{}-of-{}", share.share(), share.of())).unwrap_or_default();
     Ok(checkout::root()?.join(".faultlines").join("grade").join(format!("{name}{share}")))
 }
 
-fn tell(notes: &[String]) {
+fn print_notes(notes: &[String]) {
     notes.iter().for_each(|note| eprintln!("note: {note}"));
 }
 
-fn tell_troubles(finished: &Finished) {
+fn print_grading_errors(finished: &RunOutcome) {
     /// How many failures are listed one by one.
-    const NAMED: usize = 10;
-    if let Some(why) = &finished.given_up {
+    const MAX_LISTED: usize = 10;
+    if let Some(why) = &finished.abandoned {
         eprintln!("\nGrading was abandoned: {why}.");
     }
-    for Ungraded { submission, exercise, why } in finished.troubles.iter().take(NAMED) {
+    for Ungraded { submission, exercise, why } in finished.errors.iter().take(MAX_LISTED) {
         eprintln!("\n`{exercise}` of {submission} could not be graded, not even alone: {why}.");
     }
-    if !finished.troubles.is_empty() {
+    if !finished.errors.is_empty() {
         eprintln!(
             "\nThe cause is usually this machine, so it costs nobody a point. If the same submission fails when you \
              grade again, look at what its code does."
         );
     }
-    if let more @ 1.. = finished.troubles.len().saturating_sub(NAMED) {
+    if let more @ 1.. = finished.errors.len().saturating_sub(MAX_LISTED) {
         eprintln!("\n{more} more could not be graded either.");
     }
 }
 
-fn say_what_was_kept(args: &GradeArgs, folder: &Path, kept: &Kept, of: usize) {
-    tell(&kept.notes);
+fn print_resume_summary(args: &GradeArgs, folder: &Path, kept: &EarlierResults, of: usize) {
+    print_notes(&kept.notes);
     if args.resume {
         let changed = match kept.outdated {
             0 => String::new(),
@@ -300,7 +301,7 @@ fn warn_about_jobs(jobs: Option<NonZeroUsize>) {
 }
 
 /// A folder that is not there may be a command that was mistyped.
-fn exists(folder: &Path) -> Result<(), Failure> {
+fn check_folder_exists(folder: &Path) -> Result<(), Failure> {
     if folder.exists() {
         return Ok(());
     }
@@ -320,28 +321,28 @@ fn exists(folder: &Path) -> Result<(), Failure> {
     let likeness = |candidate: &str| strsim::jaro_winkler(&name, candidate);
     let close = candidates
         .iter()
-        .map(|(candidate, told)| (likeness(candidate), told))
+        .map(|(candidate, text)| (likeness(candidate), text))
         .filter(|(likeness, _)| *likeness >= 0.85);
     let next = match close.max_by(|one, other| one.0.total_cmp(&other.0)) {
-        Some((_, told)) => format!("Did you mean {told}?"),
+        Some((_, text)) => format!("Did you mean {text}?"),
         None => "SUBMISSIONS is the folder in which every submission is a folder or an archive.".to_owned(),
     };
     Err(Failure::new(format!("There is no folder {typed}.\n\n{next}")))
 }
 
 /// Says where results and pages are, and how to get other reports without grading again.
-fn where_everything_is(folder: &Path, outputs: &Outputs) -> String {
+fn describe_output_paths(folder: &Path, outputs: &Outputs) -> String {
     let mut lines = vec![format!("Results: {}", folder.display())];
-    lines.extend(where_pages_are(outputs));
+    lines.extend(describe_page_paths(outputs));
     lines.push(format!("To change a mark (docs/grading/marks.md): {}", overrides::path_for(folder).display()));
     if outputs.html.is_none() {
-        let folder = quoted(&folder.to_string_lossy());
+        let folder = shell_quote(&folder.to_string_lossy());
         lines.push(format!("Other reports, without grading again: cargo xtask grade merge {folder} --html DIR"));
     }
     lines.join("\n")
 }
 
-fn where_pages_are(outputs: &Outputs) -> Vec<String> {
+fn describe_page_paths(outputs: &Outputs) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(pages) = &outputs.html {
         lines.push(format!("Pages for you: {}", pages.join("index.html").display()));
@@ -354,8 +355,8 @@ fn where_pages_are(outputs: &Outputs) -> Vec<String> {
 }
 
 /// The command that resumes the run.
-fn how_to_resume(folder: &Path) -> String {
-    let args: Vec<String> = std::env::args_os().skip(1).map(|arg| quoted(&arg.to_string_lossy())).collect();
+fn resume_instructions(folder: &Path) -> String {
+    let args: Vec<String> = std::env::args_os().skip(1).map(|arg| shell_quote(&arg.to_string_lossy())).collect();
     let again = args.iter().any(|arg| arg == "--resume");
     let resume = if again { "" } else { "--resume " };
     format!(
@@ -366,7 +367,7 @@ fn how_to_resume(folder: &Path) -> String {
 }
 
 /// Quotes a word so that a shell reads it as one word.
-fn quoted(word: &str) -> String {
+fn shell_quote(word: &str) -> String {
     let plain = |c: char| c.is_alphanumeric() || "-_./=:,+@%".contains(c);
     if !word.is_empty() && word.chars().all(plain) {
         return word.to_owned();
@@ -378,12 +379,12 @@ fn quoted(word: &str) -> String {
 mod tests {
     use super::*;
     use crate::assignment::Plan;
+    use crate::backend::ListedSubmission;
     use crate::fakes::{EXERCISES, submission};
-    use crate::workshop::Listed;
 
-    fn listed(name: &str) -> Listed {
+    fn listed(name: &str) -> ListedSubmission {
         let (name, submission) = (name.to_owned(), submission(name));
-        Listed { name, read: Box::new(move || submission.clone()) }
+        ListedSubmission { name, read: Box::new(move || submission.clone()) }
     }
 
     fn class(names: &[&str]) -> Class {
@@ -400,14 +401,14 @@ mod tests {
     #[test]
     fn a_class_is_put_in_the_order_of_names() {
         let mut class = class(&["bob", "ada", "Zoë"]);
-        assert_eq!(in_order(&mut class).expect("they have different names"), ["Zoë", "ada", "bob"]);
+        assert_eq!(sort_by_name(&mut class).expect("they have different names"), ["Zoë", "ada", "bob"]);
         assert_eq!(class.submissions[0].name, "Zoë");
     }
 
     #[test]
     fn two_submissions_of_one_name_are_refused() {
-        let told = in_order(&mut class(&["ada", "bob", "ada"])).expect_err("who is who?").to_string();
-        assert!(told.starts_with("Two submissions are called `ada`"), "{told}");
+        let text = sort_by_name(&mut class(&["ada", "bob", "ada"])).expect_err("who is who?").to_string();
+        assert!(text.starts_with("Two submissions are called `ada`"), "{text}");
     }
 
     #[test]
@@ -416,26 +417,26 @@ mod tests {
         for listed in class.submissions.iter_mut().filter(|listed| "bd".contains(&listed.name)) {
             listed.read = Box::new(|| panic!("it is another share's"));
         }
-        let share = share_of(&class, Some("1/2".parse().expect("it is a share")));
+        let share = read_share(&class, Some("1/2".parse().expect("it is a share")));
         assert_eq!(share.iter().map(|one| one.name.as_str()).collect::<Vec<_>>(), ["a", "c"]);
     }
 
     #[test]
     fn the_last_lines_say_where_the_pages_are_or_how_to_get_some() {
-        let told = |outputs: Outputs| where_everything_is(Path::new("a b"), &outputs);
+        let text = |outputs: Outputs| describe_output_paths(Path::new("a b"), &outputs);
         let next = "Other reports, without grading again: cargo xtask grade merge 'a b' --html DIR";
         let change = "To change a mark (docs/grading/marks.md): a b/overrides.toml";
-        assert_eq!(told(Outputs::default()), format!("Results: a b\n{change}\n{next}"));
+        assert_eq!(text(Outputs::default()), format!("Results: a b\n{change}\n{next}"));
         let both = Outputs { html: Some("p".into()), handout: Some("h".into()), ..Outputs::default() };
         let handout = "Pages to hand out: h/students\nWho gets which page (for you only): h/pages.csv";
-        assert_eq!(told(both), format!("Results: a b\nPages for you: p/index.html\n{handout}\n{change}"));
+        assert_eq!(text(both), format!("Results: a b\nPages for you: p/index.html\n{handout}\n{change}"));
     }
 
     #[test]
     fn a_word_is_quoted_as_a_shell_needs_it() {
-        assert_eq!(quoted("--out=a/b.c"), "--out=a/b.c");
-        assert_eq!(quoted("a b"), "'a b'");
-        assert_eq!(quoted("it's"), r"'it'\''s'");
-        assert_eq!(quoted(""), "''");
+        assert_eq!(shell_quote("--out=a/b.c"), "--out=a/b.c");
+        assert_eq!(shell_quote("a b"), "'a b'");
+        assert_eq!(shell_quote("it's"), r"'it'\''s'");
+        assert_eq!(shell_quote(""), "''");
     }
 }

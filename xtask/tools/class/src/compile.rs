@@ -36,10 +36,10 @@ const CRATE: &str = "submission";
 
 /// The folders of a job: what rustc reads, and what it writes.
 const SOURCES: &str = "source";
-const MADE: &str = "made";
+const OUTPUT: &str = "made";
 
 /// Shown before the errors of the program around a submission.
-const ROUND_IT: &str = "This file compiles by itself, but no program can be made of it. Does it have the type that the \
+const PROGRAM_ERROR_ADVICE: &str = "This file compiles by itself, but no program can be made of it. Does it have the type that the \
     exercise asks for? Is that type public, and does it implement the trait?";
 
 /// The result of compiling.
@@ -72,7 +72,7 @@ impl fmt::Display for CompileError {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             CompileError::InSource(messages) => out.write_str(messages),
-            CompileError::InProgram(messages) => write!(out, "{ROUND_IT}\n\n{messages}"),
+            CompileError::InProgram(messages) => write!(out, "{PROGRAM_ERROR_ADVICE}\n\n{messages}"),
         }
     }
 }
@@ -83,7 +83,7 @@ impl fmt::Display for CompileError {
 ///
 /// When the fault is not the source's: rustc can't be started, the disk is full.
 pub fn compile(
-    kit: &Toolchain,
+    toolchain: &Toolchain,
     jailer: &Jailer,
     job: &Path,
     (chapter, exercise): (&str, &str),
@@ -95,13 +95,13 @@ pub fn compile(
              graded: it could bypass every guarantee about a run. Take it out, even where it is only an attribute."
         ))));
     }
-    let (sources, made) = (job.join(SOURCES), job.join(MADE));
-    fs::create_dir_all(&made)?;
+    let (sources, output) = (job.join(SOURCES), job.join(OUTPUT));
+    fs::create_dir_all(&output)?;
     write_library(&sources, exercise, code)?;
-    let rustc = Rustc { kit, jailer, sources: &sources, made: &made };
-    let ended = rustc.run("lib", CRATE, kit.externs(chapter), &["-Funsafe_code"])?;
+    let rustc = Rustc { toolchain, jailer, sources: &sources, output: &output };
+    let ended = rustc.run("lib", CRATE, toolchain.externs(chapter), &["-Funsafe_code"])?;
     if !succeeded(&ended)? {
-        return Ok(Compiled::Refused(CompileError::InSource(told(&ended))));
+        return Ok(Compiled::Refused(CompileError::InSource(compiler_messages(&ended))));
     }
     link(&rustc, chapter, "program", &format!("::worker::main({chapter}::serve!({exercise}, {CRATE}::{exercise}))"))
 }
@@ -111,27 +111,27 @@ pub fn compile(
 /// # Errors
 ///
 /// As for [`compile`].
-pub(crate) fn link_alone(
-    kit: &Toolchain,
+pub(crate) fn link_without_judge(
+    toolchain: &Toolchain,
     jailer: &Jailer,
     job: &Path,
     (chapter, exercise): (&str, &str),
 ) -> io::Result<Compiled> {
-    let rustc = Rustc { kit, jailer, sources: &job.join(SOURCES), made: &job.join(MADE) };
+    let rustc = Rustc { toolchain, jailer, sources: &job.join(SOURCES), output: &job.join(OUTPUT) };
     link(&rustc, chapter, "alone", &format!("::worker::play(|| {chapter}::exercise!({exercise}, {CRATE}::{exercise}))"))
 }
 
 /// Makes the program `name` around the compiled source. `main` is the body of its main function.
 fn link(rustc: &Rustc<'_>, chapter: &str, name: &str, main: &str) -> io::Result<Compiled> {
     fs::write(rustc.sources.join("main.rs"), format!("fn main() -> ::std::process::ExitCode {{\n    {main}\n}}\n"))?;
-    let library = Extern { name: CRATE.to_owned(), files: vec![rustc.made.join(format!("lib{CRATE}.rlib"))] };
-    let externs: Vec<Extern> = rustc.kit.frame(chapter).into_iter().chain([library]).collect();
-    let more: Vec<&str> = ["-Awarnings"].into_iter().chain(LINKED_FAST).collect();
+    let library = Extern { name: CRATE.to_owned(), files: vec![rustc.output.join(format!("lib{CRATE}.rlib"))] };
+    let externs: Vec<Extern> = rustc.toolchain.program_externs(chapter).into_iter().chain([library]).collect();
+    let more: Vec<&str> = ["-Awarnings"].into_iter().chain(FAST_LINK_FLAGS).collect();
     let ended = rustc.run("main", name, &externs, &more)?;
     if !succeeded(&ended)? {
-        return Ok(Compiled::Refused(CompileError::InProgram(told(&ended))));
+        return Ok(Compiled::Refused(CompileError::InProgram(compiler_messages(&ended))));
     }
-    let program = rustc.made.join(format!("{name}{}", std::env::consts::EXE_SUFFIX));
+    let program = rustc.output.join(format!("{name}{}", std::env::consts::EXE_SUFFIX));
     // GNU's linker does this with `chmod`. The jail refuses that call, because landlock can't confine it to a folder.
     #[cfg(unix)]
     fs::set_permissions(&program, std::os::unix::fs::PermissionsExt::from_mode(0o700))?;
@@ -140,14 +140,14 @@ fn link(rustc: &Rustc<'_>, chapter: &str, name: &str, main: &str) -> io::Result<
 
 /// Writes the files of an exercise as they are laid out in a learner's package, with a `lib.rs` that names them.
 fn write_library(sources: &Path, exercise: &str, code: &Code) -> io::Result<()> {
-    assert!(code.modules.keys().all(|path| modules::is_fit(path)), "no module is written outside of its job");
+    assert!(code.modules.keys().all(|path| modules::is_allowed_path(path)), "no module is written outside of its job");
     for (path, text) in code.files(exercise) {
         let path = sources.join(path);
         fs::create_dir_all(path.parent().unwrap_or(sources))?;
         fs::write(path, text)?;
     }
     let others: String =
-        modules::of_the_root(code, exercise).iter().map(|name| format!("pub mod r#{name};\n")).collect();
+        modules::root_modules(code, exercise).iter().map(|name| format!("pub mod r#{name};\n")).collect();
     fs::write(sources.join("lib.rs"), format!("pub mod {exercise};\n{others}"))
 }
 
@@ -161,23 +161,23 @@ fn unsafe_line(source: &str) -> Option<usize> {
 /// Nobody debugs the program. Without symbols and without merging strings, linking takes a third of the time. Linkers
 /// on other systems have other flags for this.
 #[cfg(target_os = "linux")]
-const LINKED_FAST: [&str; 2] = ["-Cstrip=symbols", "-Clink-arg=-Wl,-O0"];
+const FAST_LINK_FLAGS: [&str; 2] = ["-Cstrip=symbols", "-Clink-arg=-Wl,-O0"];
 #[cfg(not(target_os = "linux"))]
-const LINKED_FAST: [&str; 0] = [];
+const FAST_LINK_FLAGS: [&str; 0] = [];
 
 struct Rustc<'a> {
-    kit: &'a Toolchain,
+    toolchain: &'a Toolchain,
     jailer: &'a Jailer,
     sources: &'a Path,
-    made: &'a Path,
+    output: &'a Path,
 }
 
 impl Rustc<'_> {
     fn run(&self, root: &str, name: &str, externs: &[Extern], more: &[&str]) -> io::Result<Ended> {
-        let mut command = self.jailer.command(&self.cell(), &self.kit.rustc);
+        let mut command = self.jailer.command(&self.cell(), &self.toolchain.rustc);
         command.current_dir(self.sources);
         // For the linker, and for the temporary files of rustc and the linker.
-        command.env("PATH", "/usr/local/bin:/usr/bin:/bin").env("TMPDIR", self.made).env("LC_ALL", "C");
+        command.env("PATH", "/usr/local/bin:/usr/bin:/bin").env("TMPDIR", self.output).env("LC_ALL", "C");
         command.args(["--edition=2024", "--crate-name", name, "--crate-type"]);
         command.arg(if root == "lib" { "rlib" } else { "bin" });
         // The same settings as cargo uses for `check`; and one codegen unit, because the job has one core.
@@ -186,8 +186,8 @@ impl Rustc<'_> {
         // Messages and panics name the file as its author would.
         command.arg(format!("--remap-path-prefix={}/=", self.sources.display()));
         command.args(externs.iter().flat_map(Extern::args));
-        command.arg("-L").arg(format!("dependency={}", self.kit.libraries.display()));
-        command.arg("--out-dir").arg(self.made).args(more).arg(format!("{root}.rs"));
+        command.arg("-L").arg(format!("dependency={}", self.toolchain.libraries.display()));
+        command.arg("--out-dir").arg(self.output).args(more).arg(format!("{root}.rs"));
         // A source can also make the compiler sleep, by including one of its own pipes.
         let (mut own_time, mut is_spent) = (None, false);
         let mut may_go_on = |pid| {
@@ -200,9 +200,9 @@ impl Rustc<'_> {
 
     fn cell(&self) -> Cell {
         Cell {
-            reads: vec![self.kit.libraries.clone(), self.sources.to_owned()],
-            executes: jail::present(SYSTEM).into_iter().chain([self.kit.sysroot.clone()]).collect(),
-            writes: vec![self.made.to_owned()],
+            reads: vec![self.toolchain.libraries.clone(), self.sources.to_owned()],
+            executes: jail::present(SYSTEM_PATHS).into_iter().chain([self.toolchain.sysroot.clone()]).collect(),
+            writes: vec![self.output.to_owned()],
             limits: Limits { cpu_s: CPU_S, memory_bytes: MEMORY_BYTES, file_bytes: FILE_BYTES, open_files: 1024 },
             conduct: Conduct::Compiler,
         }
@@ -210,13 +210,13 @@ impl Rustc<'_> {
 }
 
 /// Where the linker and its libraries are.
-const SYSTEM: [&str; 5] = ["/usr", "/bin", "/lib", "/lib64", "/etc/ld.so.cache"];
+const SYSTEM_PATHS: [&str; 5] = ["/usr", "/bin", "/lib", "/lib64", "/etc/ld.so.cache"];
 
 /// Whether a source could make the compiler read that path, because it is among the system's files.
 pub(crate) fn is_exposed(path: &Path) -> bool {
     let real = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_owned());
     let path = real(path);
-    SYSTEM.iter().any(|folder| path.starts_with(real(Path::new(folder))))
+    SYSTEM_PATHS.iter().any(|folder| path.starts_with(real(Path::new(folder))))
 }
 
 /// Whether the source compiled. An error means that the compiler could not do its work, which says nothing about the
@@ -230,21 +230,21 @@ fn succeeded(ended: &Ended) -> io::Result<bool> {
     if status.success() {
         return Ok(true);
     }
-    let told = String::from_utf8_lossy(&ended.stderr);
+    let messages = String::from_utf8_lossy(&ended.stderr);
     if status.code() == Some(jail::NOT_STARTED) {
-        return fault(told.trim().to_owned());
+        return fault(messages.trim().to_owned());
     }
-    if let Some(signal) = signal(status).filter(|signal| FROM_OUTSIDE.contains(signal)) {
+    if let Some(signal) = signal(status).filter(|signal| EXTERNAL_SIGNALS.contains(signal)) {
         return fault(format!("signal {signal} ended it, as the system does when it runs out of memory"));
     }
-    match told.lines().find(|line| is_the_machines(line)) {
+    match messages.lines().find(|line| is_machine_error(line)) {
         Some(line) => fault(line.trim().to_owned()),
         None => Ok(false),
     }
 }
 
 /// Signals that a source can't cause the compiler to get: SIGHUP, SIGINT, SIGKILL, SIGTERM.
-const FROM_OUTSIDE: [i32; 4] = [1, 2, 9, 15];
+const EXTERNAL_SIGNALS: [i32; 4] = [1, 2, 9, 15];
 
 #[cfg(unix)]
 fn signal(status: ExitStatus) -> Option<i32> {
@@ -258,8 +258,8 @@ fn signal(_status: ExitStatus) -> Option<i32> {
 
 /// Whether a compiler's or linker's message is about the machine. Running out of memory does not count, because a
 /// source can cause that.
-fn is_the_machines(line: &str) -> bool {
-    const TROUBLES: [&str; 5] = [
+fn is_machine_error(line: &str) -> bool {
+    const MACHINE_ERRORS: [&str; 5] = [
         "No space left on device",
         "Disk quota exceeded",
         "Input/output error",
@@ -268,16 +268,16 @@ fn is_the_machines(line: &str) -> bool {
     ];
     // A line of the source is quoted after its number and a bar.
     let is_source = line.split_once('|').is_some_and(|(number, _)| number.trim().parse::<u32>().is_ok());
-    !is_source && TROUBLES.iter().any(|trouble| line.contains(trouble))
+    !is_source && MACHINE_ERRORS.iter().any(|trouble| line.contains(trouble))
 }
 
-fn told(ended: &Ended) -> String {
-    let mut told = xtask::printed::harmless(String::from_utf8_lossy(&ended.stderr).trim_end());
+fn compiler_messages(ended: &Ended) -> String {
+    let mut messages = xtask::printed::harmless(String::from_utf8_lossy(&ended.stderr).trim_end());
     let mut add = |sentence: &str| {
-        if !told.is_empty() {
-            told.push_str("\n\n");
+        if !messages.is_empty() {
+            messages.push_str("\n\n");
         }
-        told.push_str(sentence);
+        messages.push_str(sentence);
     };
     if ended.cut {
         add("(There is more; these messages are cut here.)");
@@ -288,7 +288,7 @@ fn told(ended: &Ended) -> String {
             MEMORY_BYTES >> 30
         ));
     }
-    told
+    messages
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The [`Workshop`] of the real command: the course's submissions, its grader, its reports.
+//! The [`Backend`] of the real command: the course's submissions, its grader, its reports.
 //!
 //! No step keeps state for the next. So merging results on another machine uses the same code as reporting a run that
 //! has just ended.
@@ -15,7 +15,8 @@ use xtask::course::{Course, required};
 use xtask::meter::Meter;
 use xtask::{Context, Failure};
 
-use crate::assignment::{Assignment, Plan, Set};
+use crate::assignment::{AssignedExercise, Assignment, Plan};
+use crate::backend::{Backend, Class, ListedSubmission, PreparedGrader, ReportData};
 use crate::cli::{AutograderArgs, GradeArgs, Outputs};
 use crate::compile;
 use crate::digest::Digest;
@@ -28,8 +29,7 @@ use crate::packaging;
 use crate::scores::{marks, totals};
 use crate::submissions::{self, Limits};
 use crate::toolchain::{Chapters, Toolchain};
-use crate::work::{Answer, Note, Source, Submission, Whole};
-use crate::workshop::{Class, Listed, Published, Ready, Workshop};
+use crate::work::{Answer, CompleteSubmission, Note, Source, Submission};
 
 mod publish;
 
@@ -43,26 +43,26 @@ impl ThisCourse {
         // Compilers' messages go into reports, not to a terminal.
         let context = self.0.plain();
         let assigned = assignment.exercises.iter().map(|set| set.id.as_str());
-        let kit = kit(&context, &Chapters::for_exercises(&context.course, assigned))?;
+        let kit = build_toolchain(&context, &Chapters::for_exercises(&context.course, assigned))?;
         let jailed = match Jailer::new(kit.jailer.clone()).probe() {
             Ok(()) => true,
             Err(lack) if args.allow_unsandboxed => {
                 eprintln!("note: submissions are graded without a jail, and can do whatever you can. {lack}");
                 false
             }
-            Err(lack) => return Err(no_jail(&lack)),
+            Err(lack) => return Err(no_jail_error(&lack)),
         };
         if jailed {
-            not_exposed([Some(&context.root), Some(&args.submissions), args.assignment.as_ref()])?;
+            check_not_exposed([Some(&context.root), Some(&args.submissions), args.assignment.as_ref()])?;
         }
         let bench = Judges::new(context, kit, jailed, args.seed, &assignment.hidden.seeds, workers(args))?;
         let bench = bench.with_time_factor(args.time_factor).with_sets(assignment.exercises);
-        bench.try_out()?;
+        bench.self_test()?;
         Ok((bench, jailed))
     }
 }
 
-impl Workshop for ThisCourse {
+impl Backend for ThisCourse {
     fn list(&self, args: &GradeArgs) -> Result<Class, Failure> {
         let course = self.0.course.clone();
         let assignment = assignment(args, &course)?;
@@ -81,7 +81,7 @@ impl Workshop for ThisCourse {
         let known = Rc::new((course, assignment));
         let listed = |entry: submissions::Entry| {
             let known = Rc::clone(&known);
-            Listed { name: entry.name.clone(), read: Box::new(move || read(&entry, &known.0, &known.1)) }
+            ListedSubmission { name: entry.name.clone(), read: Box::new(move || read(&entry, &known.0, &known.1)) }
         };
         Ok(Class {
             name: name_of(args.assignment.as_ref().unwrap_or(&args.submissions)),
@@ -93,19 +93,19 @@ impl Workshop for ThisCourse {
         })
     }
 
-    fn prepare(&self, args: &GradeArgs, _class: &Class) -> Result<Ready, Failure> {
+    fn prepare(&self, args: &GradeArgs, _class: &Class) -> Result<PreparedGrader, Failure> {
         let (judges, jailed) = self.judges(args, assignment(args, &self.0.course)?)?;
-        Ok(Ready { grader: Box::new(judges), course: fingerprint(&self.0)?, jailed })
+        Ok(PreparedGrader { grader: Box::new(judges), course: fingerprint(&self.0)?, jailed })
     }
 
-    fn try_out(&self, allow_unsandboxed: bool) -> Result<(), Failure> {
+    fn self_test(&self, allow_unsandboxed: bool) -> Result<(), Failure> {
         let context = self.0.plain();
-        let kit = kit(&context, &Chapters::All)?;
+        let kit = build_toolchain(&context, &Chapters::All)?;
         let lack = match Jailer::new(kit.jailer.clone()).probe() {
-            Err(lack) if !allow_unsandboxed => return Err(no_jail(&lack)),
+            Err(lack) if !allow_unsandboxed => return Err(no_jail_error(&lack)),
             probed => probed.err(),
         };
-        Judges::new(context, kit, lack.is_none(), None, &[], 1)?.try_out()?;
+        Judges::new(context, kit, lack.is_none(), None, &[], 1)?.self_test()?;
         match lack {
             None => eprintln!(
                 "Everything is built, and this machine can jail submissions: a program was compiled and run in the jail."
@@ -120,14 +120,14 @@ impl Workshop for ThisCourse {
         Ok((Plan::of(&assignment), assignment.fingerprint()))
     }
 
-    fn report(&self, plan: &Plan, class: &[Whole]) -> Result<ClassReport, Failure> {
+    fn report(&self, plan: &Plan, class: &[CompleteSubmission]) -> Result<ClassReport, Failure> {
         let course = &self.0.course;
         let assignment = plan.assignment(course)?;
         let graded = class.iter().map(|whole| graded(whole, course, &assignment)).collect();
         Ok(ClassReport::new(assignment.title, graded))
     }
 
-    fn publish(&self, published: Published<'_>, outputs: &Outputs) -> Result<(), Failure> {
+    fn publish(&self, published: ReportData<'_>, outputs: &Outputs) -> Result<(), Failure> {
         publish::publish(&self.0, published, outputs)
     }
 
@@ -165,7 +165,7 @@ fn workers(args: &GradeArgs) -> usize {
 }
 
 /// Builds the tools for grading.
-fn kit(context: &Context, chapters: &Chapters) -> Result<Toolchain, Failure> {
+fn build_toolchain(context: &Context, chapters: &Chapters) -> Result<Toolchain, Failure> {
     if !cfg!(unix) {
         return Err(Failure::new(
             "A class can't be graded on this system: every process of a submission is a fork of another.\n\nGrade on Linux, \
@@ -179,7 +179,7 @@ fn kit(context: &Context, chapters: &Chapters) -> Result<Toolchain, Failure> {
 }
 
 /// Checks that solutions, submissions and hidden seeds are not in a place that a jailed compiler may read.
-fn not_exposed(paths: [Option<&PathBuf>; 3]) -> Result<(), Failure> {
+fn check_not_exposed(paths: [Option<&PathBuf>; 3]) -> Result<(), Failure> {
     match paths.into_iter().flatten().find(|path| compile::is_exposed(path)) {
         None => Ok(()),
         Some(path) => Err(Failure::new(format!(
@@ -191,7 +191,7 @@ fn not_exposed(paths: [Option<&PathBuf>; 3]) -> Result<(), Failure> {
     }
 }
 
-fn no_jail(lack: &jail::Lack) -> Failure {
+fn no_jail_error(lack: &jail::Lack) -> Failure {
     Failure::new(format!(
         "Submissions can't be jailed here, so they are not graded: {lack}\n\n--allow-unsandboxed grades them anyway. \
          They can then do whatever you can, and every result says so."
@@ -207,7 +207,7 @@ fn assignment(args: &GradeArgs, course: &Course) -> Result<Assignment, Failure> 
 
 fn read(entry: &submissions::Entry, course: &Course, assignment: &Assignment) -> Submission {
     let mut found = entry.read(course, assignment, &Limits::default());
-    let answer = |set: &Set| {
+    let answer = |set: &AssignedExercise| {
         let (path, source) = match found.sources.remove(&set.id) {
             None => (None, Source::Missing),
             Some(Ok(source)) => (Some(source.path), Source::Text(source.code)),
@@ -216,7 +216,8 @@ fn read(entry: &submissions::Entry, course: &Course, assignment: &Assignment) ->
         Answer { exercise: set.id.clone(), path, source }
     };
     let answers: Vec<Answer> = assignment.exercises.iter().map(answer).collect();
-    let notes = packaging::refusals(&answers).into_iter().chain(found.notes.into_iter().map(Note::Other)).collect();
+    let notes =
+        packaging::refusal_notes(&answers).into_iter().chain(found.notes.into_iter().map(Note::Other)).collect();
     Submission { name: found.name, origin: entry.origin.clone(), answers, notes }
 }
 
@@ -228,7 +229,7 @@ fn name_of(path: &Path) -> String {
 }
 
 /// A submission's results, chapter by chapter, and what they are worth.
-pub(crate) fn graded(whole: &Whole, course: &Course, assignment: &Assignment) -> Graded {
+pub(crate) fn graded(whole: &CompleteSubmission, course: &Course, assignment: &Assignment) -> Graded {
     let usual = chapters(whole, course, assignment, 0);
     let hidden = 1..=assignment.hidden.seeds.len();
     let hidden: Vec<Hidden> =
@@ -251,7 +252,7 @@ pub(crate) fn graded(whole: &Whole, course: &Course, assignment: &Assignment) ->
 }
 
 /// The results with the seed of that number, 0 for the usual one, for the chapters that have an assigned exercise.
-fn chapters(whole: &Whole, course: &Course, assignment: &Assignment, seed: usize) -> Vec<ChapterResult> {
+fn chapters(whole: &CompleteSubmission, course: &Course, assignment: &Assignment, seed: usize) -> Vec<ChapterResult> {
     let is_whole = |id: &str| assignment.set(id).is_some_and(|set| set.up_to.is_none());
     let mut chapters = Vec::new();
     for chapter in &course.chapters {

@@ -17,27 +17,27 @@ use crate::{overrides, store};
 
 /// What tells a file or folder from all others.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-enum Identity {
+enum FileId {
     #[cfg(unix)]
     Inode { device: u64, number: u64 },
     /// The path without links, if nothing is there yet or the system has no inodes.
     Path(PathBuf),
 }
 
-impl Identity {
-    fn of(path: &Path) -> Identity {
+impl FileId {
+    fn of(path: &Path) -> FileId {
         let end = Route::of(path).map_or_else(|_| path.to_owned(), |route| route.end);
         #[cfg(unix)]
         if let Ok(there) = end.metadata() {
             use std::os::unix::fs::MetadataExt;
-            return Identity::Inode { device: there.dev(), number: there.ino() };
+            return FileId::Inode { device: there.dev(), number: there.ino() };
         }
-        Identity::Path(end.canonicalize().unwrap_or(end))
+        FileId::Path(end.canonicalize().unwrap_or(end))
     }
 
     /// Whether `path`, which has no link in it, is this file or lies in this folder.
     fn holds(&self, path: &Path) -> bool {
-        path.ancestors().any(|above| Identity::of(above) == *self)
+        path.ancestors().any(|above| FileId::of(above) == *self)
     }
 }
 
@@ -45,21 +45,21 @@ impl Identity {
 #[derive(Debug, Default)]
 pub(crate) struct Inputs {
     /// Files and whole folders, each with what it is: `the assignment`.
-    named: HashMap<Identity, &'static str>,
+    named: HashMap<FileId, &'static str>,
     /// The folder or archive of submissions.
-    submissions: Option<Identity>,
+    submissions: Option<FileId>,
 }
 
 impl Inputs {
     /// What `grade` reads, if it keeps its results in `results`.
     pub(crate) fn of_grade(args: &GradeArgs, outputs: &Outputs, results: &Path) -> Inputs {
-        let mut inputs = Inputs { submissions: Some(Identity::of(&args.submissions)), ..Inputs::default() };
+        let mut inputs = Inputs { submissions: Some(FileId::of(&args.submissions)), ..Inputs::default() };
         inputs.add_results(results);
         // Gradescope's file has the name of our file of all results, and grading never reads that one.
         if let Some(path) =
             outputs.gradescope.as_ref().filter(|path| path.ends_with("results.json") && !path.is_symlink())
         {
-            inputs.named.remove(&Identity::of(path));
+            inputs.named.remove(&FileId::of(path));
         }
         inputs.add("the assignment", &args.assignment);
         inputs.add("the worksheet", &outputs.worksheet);
@@ -86,12 +86,12 @@ impl Inputs {
     }
 
     fn add(&mut self, what: &'static str, paths: impl IntoIterator<Item = impl AsRef<Path>>) {
-        self.named.extend(paths.into_iter().map(|path| (Identity::of(path.as_ref()), what)));
+        self.named.extend(paths.into_iter().map(|path| (FileId::of(path.as_ref()), what)));
     }
 
     /// What would be lost if the plain file `end` were written.
-    fn lost_at(&self, end: &Path) -> Option<&'static str> {
-        let named = end.ancestors().find_map(|above| self.named.get(&Identity::of(above)).copied());
+    fn overwritten_input(&self, end: &Path) -> Option<&'static str> {
+        let named = end.ancestors().find_map(|above| self.named.get(&FileId::of(above)).copied());
         let is_submitted = || self.is_among_submissions(end) && end.is_file() && is_handed_in(end);
         named
             .or_else(|| is_submitted().then_some("a file of the submissions"))
@@ -106,7 +106,7 @@ impl Inputs {
 /// Whether that is one of the files that the grader is built from.
 fn is_of_the_course(end: &Path) -> bool {
     let is_source = end.extension().is_some_and(|its| ["rs", "toml", "lock"].iter().any(|source| its == *source));
-    is_source && end.is_file() && checkout::root().is_ok_and(|root| Identity::of(&root).holds(end))
+    is_source && end.is_file() && checkout::root().is_ok_and(|root| FileId::of(&root).holds(end))
 }
 
 /// A file that an option writes.
@@ -140,7 +140,7 @@ impl Destination {
         if route.is_stream {
             return Ok(None);
         }
-        match inputs.lost_at(&route.end) {
+        match inputs.overwritten_input(&route.end) {
             Some(what) => Err(refused(format!("would be written over {what}."))),
             None => Ok(Some(route.end)),
         }
@@ -153,7 +153,7 @@ impl Destination {
 /// If a report would replace an input or another report, or if its path can't be that of a file.
 pub(crate) fn check(outputs: &Outputs, inputs: &Inputs) -> Result<(), Failure> {
     check_handout(outputs)?;
-    let mut taken: HashMap<Identity, Destination> = HashMap::new();
+    let mut taken: HashMap<FileId, Destination> = HashMap::new();
     let shared = |one: &Destination, other: &str| {
         Failure::new(format!(
             "{one} is also written by {other}.\n\nNothing was written. Give each report a file of its own."
@@ -165,7 +165,7 @@ pub(crate) fn check(outputs: &Outputs, inputs: &Inputs) -> Result<(), Failure> {
         if let Some((_, option)) = printed.filter(|_| is_standard_output(&end)) {
             return Err(shared(&destination, option));
         }
-        let identity = Identity::of(&end);
+        let identity = FileId::of(&end);
         let other = taken.get(&identity).map(|other| other.option);
         if let Some(other) = other.or_else(|| page_at(&end, outputs).filter(|other| *other != destination.option)) {
             return Err(shared(&destination, other));
@@ -215,14 +215,14 @@ fn folders_of_pages(outputs: &Outputs) -> impl Iterator<Item = (&'static str, Pa
 
 /// The option that may write a page to `end`.
 fn page_at(end: &Path, outputs: &Outputs) -> Option<&'static str> {
-    let home = Identity::of(end.parent().filter(|_| end.extension().is_some_and(|its| its == "html"))?);
-    folders_of_pages(outputs).find(|(_, folder)| Identity::of(folder) == home).map(|(option, _)| option)
+    let home = FileId::of(end.parent().filter(|_| end.extension().is_some_and(|its| its == "html"))?);
+    folders_of_pages(outputs).find(|(_, folder)| FileId::of(folder) == home).map(|(option, _)| option)
 }
 
 /// Checks that the instructor's pages and those for students stay apart.
 fn check_handout(outputs: &Outputs) -> Result<(), Failure> {
     let Some(handout) = &outputs.handout else { return Ok(()) };
-    let students = |folder: &Path| Identity::of(&folder.join("students"));
+    let students = |folder: &Path| FileId::of(&folder.join("students"));
     if outputs.html.as_ref().is_some_and(|html| students(html) == students(handout)) {
         return Err(Failure::new(
             "--html and --handout name the same folder.\n\nYour pages hold what hidden seeds found; give those for students a \

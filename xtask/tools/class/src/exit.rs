@@ -8,5 +8,5 @@ pub enum Exit {
     /// Something could not be graded, which says nothing about the submission.
     NotGraded = 1,
     /// The command can't run as given.
-    BadQuestion = 2,
+    UsageError = 2,
 }

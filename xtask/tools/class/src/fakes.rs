@@ -5,7 +5,7 @@ use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
 use crate::assignment::Plan;
 use crate::model::Trust;
 use crate::store::{Entry, Header, Identity, SCHEMA};
-use crate::work::{Answer, Grader, Part, Source, Submission, Trouble, Verdict};
+use crate::work::{Answer, Grader, GradingError, Source, Submission, Verdict, VerdictRecord};
 
 /// The exercises of every fake class.
 pub(crate) const EXERCISES: [&str; 2] = ["first", "second"];
@@ -45,10 +45,10 @@ pub(crate) fn verdict(exercise: &str, source: &Source) -> Verdict {
 }
 
 /// The verdict on an exercise of [`submission`].
-pub(crate) fn part(submission: &Submission, exercise: &str) -> Part {
+pub(crate) fn part(submission: &Submission, exercise: &str) -> VerdictRecord {
     let answer =
         submission.answers.iter().find(|answer| answer.exercise == exercise).expect("a fake has all exercises");
-    Part {
+    VerdictRecord {
         submission: submission.name.clone(),
         exercise: exercise.to_owned(),
         source: answer.source.clone(),
@@ -78,8 +78,8 @@ pub(crate) fn header(submissions: &[Submission]) -> Header {
 /// A grader that is a function.
 pub(crate) struct By<F>(pub F);
 
-impl<F: Fn(&str, &str, &Source) -> Result<Verdict, Trouble> + Sync> Grader for By<F> {
-    fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
+impl<F: Fn(&str, &str, &Source) -> Result<Verdict, GradingError> + Sync> Grader for By<F> {
+    fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, GradingError> {
         (self.0)(submission, exercise, source)
     }
 }

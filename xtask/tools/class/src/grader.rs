@@ -20,31 +20,31 @@ use xtask::supervise::{self, Job, Outcome};
 use xtask::target::Wanted;
 use xtask::{Context, Failure, grade, stubs};
 
-use crate::assignment::Set;
+use crate::assignment::AssignedExercise;
 use crate::compile::{self, Compiled};
 use crate::jobs::Jobs;
 use crate::model::{NOT_GRADED, Trust};
 use crate::run::lock;
 use crate::toolchain::Toolchain;
-use crate::work::{Code, Grader, Source, Trouble, Verdict};
+use crate::work::{Code, Grader, GradingError, Source, Verdict};
 
 mod player;
-mod trial;
+mod self_test;
 
 /// How many times longer a judge and its workers may take than a check that runs in one process. They have to send each
 /// other every call and answer.
-const SLOWER: u64 = 2;
+const JAIL_SLOWDOWN: u64 = 2;
 
 /// Grades submissions with judge processes.
 pub struct Judges {
     context: Context,
-    kit: Toolchain,
+    toolchain: Toolchain,
     jailer: Jailer,
     jailed: bool,
     /// The seeds that judges are started with: the usual seed first, then the hidden ones.
     seeds: Vec<Option<u64>>,
     /// The assigned exercises. Of any other, all checks are run.
-    sets: Vec<Set>,
+    sets: Vec<AssignedExercise>,
     jobs: Jobs,
     cores: Cores,
     reaper: Option<Reaper>,
@@ -70,7 +70,7 @@ impl Judges {
     /// If the build folder can't be written.
     pub fn new(
         context: Context,
-        kit: Toolchain,
+        toolchain: Toolchain,
         jailed: bool,
         seed: Option<u64>,
         hidden: &[u64],
@@ -83,13 +83,13 @@ impl Judges {
                 folder.display()
             ))
         })?;
-        let jailer = if jailed { Jailer::new(kit.jailer.clone()) } else { Jailer::unsandboxed() };
+        let jailer = if jailed { Jailer::new(toolchain.jailer.clone()) } else { Jailer::unsandboxed() };
         let seeds = std::iter::once(seed).chain(hidden.iter().copied().map(Some)).collect();
         let (cores, reaper) = (Cores::new(workers), Reaper::become_one());
         let (time_factor, time_left) = (1.0, Mutex::default());
         Ok(Judges {
             context,
-            kit,
+            toolchain,
             jailer,
             jailed,
             seeds,
@@ -108,7 +108,7 @@ impl Judges {
     }
 
     /// Runs only the checks of these exercises that count.
-    pub fn with_sets(self, sets: Vec<Set>) -> Self {
+    pub fn with_sets(self, sets: Vec<AssignedExercise>) -> Self {
         Judges { sets, ..self }
     }
 
@@ -129,7 +129,7 @@ impl Judges {
         let text = code.text.as_str();
         let job = self.jobs.begin()?;
         let what = (chapter.id.as_str(), wanted.exercise.id.as_str());
-        let result = match compile::compile(&self.kit, &self.jailer, job.path(), what, code)? {
+        let result = match compile::compile(&self.toolchain, &self.jailer, job.path(), what, code)? {
             Compiled::Refused(error) => vec![grade::unchecked(wanted, text, &error.to_string()); self.seeds.len()],
             Compiled::Program(program) => {
                 let begun = stubs::is_begun(&self.context.root, chapter, &wanted.exercise.id, text);
@@ -172,16 +172,19 @@ impl Judges {
         options.extend(["--worker".to_owned(), program.display().to_string()]);
         options.extend(["--core".to_owned(), core.number.to_string()]);
         if self.jailed {
-            options.extend(["--jailer".to_owned(), self.kit.jailer.display().to_string()]);
+            options.extend(["--jailer".to_owned(), self.toolchain.jailer.display().to_string()]);
             options.extend((!allowance.threads).then(|| "--no-threads".to_owned()));
         }
         let groups = program.with_extension("groups");
         options.extend(["--groups".to_owned(), groups.display().to_string()]);
         let budget = self.context.course.budget;
-        let budget =
-            Budget { schedule_ms: budget.schedule_ms * SLOWER, exercise_ms: budget.exercise_ms * SLOWER, ..budget };
+        let budget = Budget {
+            schedule_ms: budget.schedule_ms * JAIL_SLOWDOWN,
+            exercise_ms: budget.exercise_ms * JAIL_SLOWDOWN,
+            ..budget
+        };
         let job = Job {
-            program: self.kit.judge.clone(),
+            program: self.toolchain.judge.clone(),
             exercise: exercise.to_owned(),
             checks,
             unlisted: false,
@@ -215,12 +218,12 @@ impl Judges {
         }
     }
 
-    fn verdict(&self, submission: &str, exercise: &str, source: &Source, alone: bool) -> Result<Verdict, Trouble> {
+    fn verdict(&self, submission: &str, exercise: &str, source: &Source, alone: bool) -> Result<Verdict, GradingError> {
         let unit = (submission.to_owned(), exercise.to_owned());
         let found = self.context.course.exercise(exercise);
         let (chapter, exercise) =
-            found.ok_or_else(|| Trouble::Everywhere(format!("the course has no exercise `{exercise}`")))?;
-        let wanted = wanted(exercise, &self.sets);
+            found.ok_or_else(|| GradingError::Fatal(format!("the course has no exercise `{exercise}`")))?;
+        let wanted = assigned_checks(exercise, &self.sets);
         let trust = if self.jailed { Trust::Isolated } else { Trust::Unsandboxed };
         let without = |why: String| Verdict::new(trust, vec![without_checks(&wanted, why); self.seeds.len()]);
         let not_graded = |why: String| {
@@ -242,24 +245,24 @@ impl Judges {
             }
             Err(error) => {
                 lock(&self.time_left).insert(unit, allowance.time);
-                Err(trouble(self.jobs.folder(), &error))
+                Err(classify_error(self.jobs.folder(), &error))
             }
         }
     }
 }
 
 impl Grader for Judges {
-    fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
+    fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, GradingError> {
         self.verdict(submission, exercise, source, false)
     }
 
-    fn grade_alone(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
+    fn grade_alone(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, GradingError> {
         self.verdict(submission, exercise, source, true)
     }
 }
 
 /// The checks of an exercise that count.
-fn wanted<'a>(exercise: &'a Exercise, sets: &'a [Set]) -> Wanted<'a> {
+fn assigned_checks<'a>(exercise: &'a Exercise, sets: &'a [AssignedExercise]) -> Wanted<'a> {
     let checks = match sets.iter().find(|set| set.id == exercise.id) {
         Some(set) => set.checks.iter().map(|check| check.name.as_str()).collect(),
         None => exercise.checks.iter().map(|check| check.name.as_str()).collect(),
@@ -267,18 +270,18 @@ fn wanted<'a>(exercise: &'a Exercise, sets: &'a [Set]) -> Wanted<'a> {
     Wanted { exercise, checks }
 }
 
-fn trouble(jobs: &Path, error: &io::Error) -> Trouble {
-    let told = format!("the work of grading can't be done in {}: {error}", jobs.display());
+fn classify_error(jobs: &Path, error: &io::Error) -> GradingError {
+    let message = format!("the work of grading can't be done in {}: {error}", jobs.display());
     match error.kind() {
-        io::ErrorKind::Unsupported => Trouble::Everywhere(error.to_string()),
-        io::ErrorKind::Other => Trouble::Here(error.to_string()),
+        io::ErrorKind::Unsupported => GradingError::Fatal(error.to_string()),
+        io::ErrorKind::Other => GradingError::Local(error.to_string()),
         io::ErrorKind::WouldBlock | io::ErrorKind::OutOfMemory => {
-            Trouble::Here(format!("there was no process or no memory for it: {error}"))
+            GradingError::Local(format!("there was no process or no memory for it: {error}"))
         }
         io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded | io::ErrorKind::ReadOnlyFilesystem => {
-            Trouble::Everywhere(told)
+            GradingError::Fatal(message)
         }
-        _ => Trouble::Here(told),
+        _ => GradingError::Local(message),
     }
 }
 
@@ -329,7 +332,7 @@ mod tests {
         let Budget { schedule_ms, exercise_ms, memory_mib, grade_s, .. } = course.budget;
         let exercises = course.chapters.iter().flat_map(|chapter| &chapter.exercises);
         let most_s = exercises.filter_map(|exercise| exercise.grade_s).max().expect("some exercises are large");
-        let handler_s = schedule_ms * SLOWER / 1000;
+        let handler_s = schedule_ms * JAIL_SLOWDOWN / 1000;
         let (memory_gib, messages_kib) = (compile::MEMORY_BYTES >> 30, compile::MESSAGE_BYTES >> 10);
         for limit in [
             format!("| {} s, {memory_gib} GiB of memory, {messages_kib} KiB of", compile::CPU_S),
@@ -347,12 +350,12 @@ mod tests {
     fn of_a_part_only_the_checks_of_its_stages_are_run_stage_by_stage() {
         let (course, sets) = (crate::tests::staged_course(), crate::tests::part("up_to = \"keep\"").exercises);
         let (_, exercise) = course.exercise("log").expect("the course has it");
-        assert_eq!(wanted(exercise, &[]).checks.len(), 4);
-        let result = without_checks(&wanted(exercise, &sets), String::new());
+        assert_eq!(assigned_checks(exercise, &[]).checks.len(), 4);
+        let result = without_checks(&assigned_checks(exercise, &sets), String::new());
         let names: Vec<&str> = result.checks.iter().map(|check| check.name.as_str()).collect();
         assert_eq!(names, ["entries_stay", "a_leader_is_elected", "a_term_has_one_leader"]);
         assert_eq!((result.points.possible, result.stages.len()), (6, 2));
-        assert_eq!(wanted(exercise, &sets).by_stage(), [names[1], names[2], names[0]]);
+        assert_eq!(assigned_checks(exercise, &sets).by_stage(), [names[1], names[2], names[0]]);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Grades a class of untrusted submissions, and reports in the formats that instructors' tools read.
 //!
-//! - [`cli`]: the command line; [`command`]: from there to an [`exit`] status; [`workshop`]: the parts that the
+//! - [`cli`]: the command line; [`command`]: from there to an [`exit`] status; [`backend`]: the parts that the
 //!   commands use; [`course`]: those parts for this course.
 //!
 //! What goes in:
@@ -33,6 +33,7 @@
 pub mod adjust;
 mod archive;
 pub mod assignment;
+pub mod backend;
 pub mod cli;
 pub mod command;
 pub mod compile;
@@ -65,7 +66,6 @@ pub mod submissions;
 pub mod toolchain;
 mod tree;
 pub mod work;
-pub mod workshop;
 
 #[cfg(test)]
 mod fakes;

@@ -12,7 +12,7 @@ use xtask::Failure;
 use crate::assignment::Plan;
 use crate::model::NotGraded;
 use crate::store::{Header, Results};
-use crate::work::Whole;
+use crate::work::CompleteSubmission;
 
 /// Merged results.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -20,7 +20,7 @@ pub struct Merged {
     /// See [`Header::plan`].
     pub plan: Plan,
     /// The submissions that are fully graded, in the order of names.
-    pub class: Vec<Whole>,
+    pub class: Vec<CompleteSubmission>,
     /// The submissions that are not fully graded, in the order of names.
     pub ungraded: Vec<NotGraded>,
     /// Shares that were not given: `3/7`.
@@ -36,14 +36,14 @@ pub struct Merged {
 pub fn merge(inputs: Vec<(PathBuf, Results)>) -> Result<Merged, Failure> {
     let headers: Vec<(&PathBuf, &Header)> = inputs.iter().map(|(path, results)| (path, &results.header)).collect();
     let Some((first, rest)) = headers.split_first() else { return Ok(Merged::default()) };
-    rest.iter().try_for_each(|other| fits(*first, *other))?;
+    rest.iter().try_for_each(|other| check_compatible(*first, *other))?;
     let missing_shares = missing_shares(&headers)?;
     let mut merged = Merged { plan: first.1.plan.clone(), missing_shares, ..Merged::default() };
-    let mut people: BTreeMap<String, (PathBuf, Option<Whole>)> = BTreeMap::new();
+    let mut people: BTreeMap<String, (PathBuf, Option<CompleteSubmission>)> = BTreeMap::new();
     let mut reasons: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for (path, mut results) in inputs {
         merged.notes.append(&mut results.notes);
-        let (wholes, others) = results.wholes();
+        let (wholes, others) = results.split_complete();
         let wholes = wholes.into_iter().map(|whole| (whole.name.clone(), Some(whole)));
         let others = others.into_iter().map(|other| {
             reasons.entry(other.name.clone()).or_default().extend(other.reasons);
@@ -53,7 +53,7 @@ pub fn merge(inputs: Vec<(PathBuf, Results)>) -> Result<Merged, Failure> {
             match people.get_mut(&name) {
                 None => drop(people.insert(name, (path.clone(), whole))),
                 Some((earlier_path, earlier)) => {
-                    same(&name, (earlier_path, earlier.as_ref()), (&path, whole.as_ref()))?;
+                    check_same_submission(&name, (earlier_path, earlier.as_ref()), (&path, whole.as_ref()))?;
                     if earlier.is_none() {
                         *earlier = whole;
                     }
@@ -99,7 +99,7 @@ pub fn replan(inputs: &mut [(PathBuf, Results)], plan: &Plan, seeds: &str) -> Re
 }
 
 /// Checks that two results were graded in the same way.
-fn fits(one: (&PathBuf, &Header), other: (&PathBuf, &Header)) -> Result<(), Failure> {
+fn check_compatible(one: (&PathBuf, &Header), other: (&PathBuf, &Header)) -> Result<(), Failure> {
     let mut differences = other.1.identity.differences(&one.1.identity);
     let set_alike = one.1.plan == other.1.plan && one.1.exercises == other.1.exercises;
     if !set_alike && !differences.contains(&ANOTHER_ASSIGNMENT) {
@@ -113,19 +113,20 @@ fn fits(one: (&PathBuf, &Header), other: (&PathBuf, &Header)) -> Result<(), Fail
             one.0.display()
         )));
     }
-    let told = |header: &Header| header.partition.map_or("all of a class".to_owned(), |share| format!("share {share}"));
+    let describe_share =
+        |header: &Header| header.partition.map_or("all of a class".to_owned(), |share| format!("share {share}"));
     let of = |header: &Header| header.partition.map(|share| share.of());
     if of(one.1) != of(other.1) {
         return Err(Failure::new(format!(
             "{} is {} and {} is {}, which can't be joined.\n\nGive all shares of one division, or whole classes only.",
             one.0.display(),
-            told(one.1),
+            describe_share(one.1),
             other.0.display(),
-            told(other.1)
+            describe_share(other.1)
         )));
     }
     if one.1.partition.is_some() && one.1.class != other.1.class {
-        return Err(another_class(one, other));
+        return Err(different_class_error(one, other));
     }
     Ok(())
 }
@@ -134,7 +135,7 @@ const ANOTHER_ASSIGNMENT: &str = "another assignment";
 
 /// The error for shares of different classes. Two machines that saw different folders may both have left a student to
 /// the other machine.
-fn another_class(one: (&PathBuf, &Header), other: (&PathBuf, &Header)) -> Failure {
+fn different_class_error(one: (&PathBuf, &Header), other: (&PathBuf, &Header)) -> Failure {
     let beyond = |this: &Header, that: &Header| {
         let theirs: BTreeSet<&String> = that.class.iter().collect();
         this.class.iter().find(|name| !theirs.contains(name)).cloned()
@@ -171,9 +172,13 @@ fn missing_shares(headers: &[(&PathBuf, &Header)]) -> Result<Vec<String>, Failur
 }
 
 /// Checks that two submissions with the same name are the same submission.
-fn same(name: &str, one: (&PathBuf, Option<&Whole>), other: (&PathBuf, Option<&Whole>)) -> Result<(), Failure> {
+fn check_same_submission(
+    name: &str,
+    one: (&PathBuf, Option<&CompleteSubmission>),
+    other: (&PathBuf, Option<&CompleteSubmission>),
+) -> Result<(), Failure> {
     let (Some(first), Some(second)) = (one.1, other.1) else { return Ok(()) };
-    let sources = |whole: &Whole| whole.parts.iter().map(|part| part.source.clone()).collect::<Vec<_>>();
+    let sources = |whole: &CompleteSubmission| whole.parts.iter().map(|part| part.source.clone()).collect::<Vec<_>>();
     let what = if sources(first) != sources(second) {
         "Two different submissions are called"
     } else if without_times(first) != without_times(second) {
@@ -189,7 +194,7 @@ fn same(name: &str, one: (&PathBuf, Option<&Whole>), other: (&PathBuf, Option<&W
 }
 
 /// A submission without its times, so that it is the same whenever and wherever it is graded.
-fn without_times(whole: &Whole) -> Whole {
+fn without_times(whole: &CompleteSubmission) -> CompleteSubmission {
     let mut whole = whole.clone();
     let results = whole.parts.iter_mut().flat_map(|part| &mut part.verdict.results);
     results.flat_map(|result| &mut result.checks).for_each(|check| check.millis = 0);

@@ -46,7 +46,7 @@ pub struct NotGraded {
 
 impl NotGraded {
     /// The reasons as one text, or that the run did not get that far.
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         if self.reasons.is_empty() { "the run ended before it was graded".to_owned() } else { self.reasons.join("; ") }
     }
 }
@@ -216,14 +216,14 @@ pub struct UpTo {
 
 impl UpTo {
     /// `up to stage 1: Elect`.
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         format!("up to stage {}: {}", self.number, self.title)
     }
 }
 
 /// What was set of an exercise: `raft`, or `raft, up to stage 1: Elect`.
 pub fn label(exercise: &str, up_to: Option<&UpTo>) -> String {
-    up_to.map_or_else(|| exercise.to_owned(), |stage| format!("{exercise}, {}", stage.told()))
+    up_to.map_or_else(|| exercise.to_owned(), |stage| format!("{exercise}, {}", stage.describe()))
 }
 
 /// What a check earned: all its points or none.
@@ -239,7 +239,7 @@ pub struct CheckMark {
 
 /// A check's points in the course and its result, from which its [`CheckMark`] is computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Weighed<'a> {
+pub struct WeightedCheck<'a> {
     /// The name of the check.
     pub name: &'a str,
     /// Its points in the course.
@@ -264,20 +264,20 @@ impl ClassReport {
         ClassReport { schema: SCHEMA.to_owned(), assignment, submissions, not_graded: Vec::new() }
     }
 
-    /// See [`Graded::parts_told`]. All submissions have the same parts.
-    pub fn parts_told(&self) -> Option<String> {
-        self.submissions.first()?.parts_told()
+    /// See [`Graded::describe_parts`]. All submissions have the same parts.
+    pub fn describe_parts(&self) -> Option<String> {
+        self.submissions.first()?.describe_parts()
     }
 
     /// Removes the score of a submission, and lists it as not graded for these reasons.
-    pub(crate) fn set_aside(&mut self, name: &str, reasons: Vec<String>) {
-        let Some(place) = self.place_of(name) else { return };
+    pub(crate) fn mark_not_graded(&mut self, name: &str, reasons: Vec<String>) {
+        let Some(place) = self.index_of(name) else { return };
         let before = self.not_graded.partition_point(|one| one.name.as_str() < name);
         self.not_graded.insert(before, NotGraded { name: self.submissions.remove(place).name, reasons });
     }
 
     /// The index of a graded submission.
-    pub(crate) fn place_of(&self, name: &str) -> Option<usize> {
+    pub(crate) fn index_of(&self, name: &str) -> Option<usize> {
         self.submissions.binary_search_by(|graded| graded.name.as_str().cmp(name)).ok()
     }
 }
@@ -287,15 +287,15 @@ impl Mark {
     ///
     /// A share is the amount by which the rounded running total grows. So the shares add up to exactly `worth`, and a
     /// student who keeps every promise gets all of it.
-    pub fn new(exercise: impl Into<String>, worth: f64, checks: &[Weighed<'_>]) -> Self {
+    pub fn new(exercise: impl Into<String>, worth: f64, checks: &[WeightedCheck<'_>]) -> Self {
         // An exercise whose checks have no points at all is shared out evenly.
         let all: u64 = checks.iter().map(|check| u64::from(check.points)).sum();
-        let weight = |check: &Weighed<'_>| if all == 0 { 1 } else { u64::from(check.points) };
+        let weight = |check: &WeightedCheck<'_>| if all == 0 { 1 } else { u64::from(check.points) };
         let whole = checks.iter().map(weight).sum::<u64>().max(1);
-        let (worth, mut weighed, mut shared) = (hundredths(worth), 0, 0);
+        let (worth, mut weighted, mut shared) = (hundredths(worth), 0, 0);
         let checks = checks.iter().map(|check| {
-            weighed += weight(check);
-            let share = (2 * worth * weighed + whole) / (2 * whole) - shared;
+            weighted += weight(check);
+            let share = (2 * worth * weighted + whole) / (2 * whole) - shared;
             shared += share;
             let score = if check.holds { points(share) } else { 0.0 };
             CheckMark { name: check.name.to_owned(), score, max_score: points(share) }
@@ -312,7 +312,7 @@ impl Mark {
     }
 
     /// What the checks earned together, before any override or penalty.
-    pub fn of_checks(&self) -> f64 {
+    pub fn points_of_checks(&self) -> f64 {
         sum(self.checks.iter().map(|check| check.score))
     }
 
@@ -321,8 +321,9 @@ impl Mark {
         self.overridden.is_some() || self.extra_credit.is_some() || self.late.is_some()
     }
 
-    fn add_up(&mut self) {
-        let mut score = hundredths(self.overridden.as_ref().map_or_else(|| self.of_checks(), |given| given.points));
+    fn recompute_score(&mut self) {
+        let mut score =
+            hundredths(self.overridden.as_ref().map_or_else(|| self.points_of_checks(), |given| given.points));
         score += self.extra_credit.as_ref().map_or(0, |extra| hundredths(extra.points));
         if let Some(late) = &mut self.late {
             let taken = score * hundredths(late.percent.min(100.0)) / hundredths(100.0);
@@ -349,8 +350,8 @@ pub fn sum(of: impl Iterator<Item = f64>) -> f64 {
 
 impl Graded {
     /// Computes the scores again, after a change to checks, overrides or penalties.
-    pub(crate) fn add_up(&mut self) {
-        self.marks.iter_mut().for_each(Mark::add_up);
+    pub(crate) fn recompute_score(&mut self) {
+        self.marks.iter_mut().for_each(Mark::recompute_score);
         self.score = sum(self.marks.iter().map(|mark| mark.score));
     }
 
@@ -391,7 +392,7 @@ impl Graded {
                 check.score = if holds(&check.name) { check.max_score } else { 0.0 };
             }
         }
-        view.add_up();
+        view.recompute_score();
         view.notes.push(HIDDEN_SEEDS_COUNT.to_owned());
         view
     }
@@ -402,7 +403,7 @@ impl Graded {
     }
 
     /// Whether an exercise is one of the [`Graded::ungraded_exercises`].
-    pub fn is_refused(&self, exercise: &str) -> bool {
+    pub fn is_ungraded(&self, exercise: &str) -> bool {
         self.ungraded_exercises.iter().any(|id| id == exercise)
     }
 
@@ -423,7 +424,7 @@ impl Graded {
     }
 
     /// The [parts](Graded::parts) in a sentence.
-    pub fn parts_told(&self) -> Option<String> {
+    pub fn describe_parts(&self) -> Option<String> {
         self.parts().map(|parts| format!("Only a part counts: {parts}."))
     }
 
@@ -442,15 +443,15 @@ mod tests {
     use super::*;
     use crate::formats::fixture;
 
-    fn weighed(points: &[u32]) -> Vec<Weighed<'static>> {
-        points.iter().map(|points| Weighed { name: "a_promise", points: *points, holds: true }).collect()
+    fn weighted(points: &[u32]) -> Vec<WeightedCheck<'static>> {
+        points.iter().map(|points| WeightedCheck { name: "a_promise", points: *points, holds: true }).collect()
     }
 
     #[test]
     fn the_points_of_the_checks_are_exactly_those_of_the_exercise() {
         for worth in [0.0, 0.01, 1.0, 7.0, 40.0, 33.33, 100.0] {
             for points in [&[1][..], &[1, 1, 1], &[3, 2, 2, 1, 1, 1, 7], &[0, 0], &[0, 5]] {
-                let mark = Mark::new("raft", worth, &weighed(points));
+                let mark = Mark::new("raft", worth, &weighted(points));
                 assert_eq!(hundredths(mark.score), hundredths(worth), "{worth} shared as {points:?}");
                 assert_eq!(sum(mark.checks.iter().map(|check| check.max_score)), worth);
             }
@@ -460,8 +461,8 @@ mod tests {
     #[test]
     fn a_check_gets_its_share_and_no_points_of_the_course_are_lost_in_rounding() {
         let shares = |mark: Mark| mark.checks.iter().map(|check| check.max_score).collect::<Vec<_>>();
-        assert_eq!(shares(Mark::new("raft", 10.0, &weighed(&[1, 1, 1]))), [3.33, 3.34, 3.33]);
-        assert_eq!(shares(Mark::new("raft", 6.0, &weighed(&[1, 2, 3]))), [1.0, 2.0, 3.0]);
+        assert_eq!(shares(Mark::new("raft", 10.0, &weighted(&[1, 1, 1]))), [3.33, 3.34, 3.33]);
+        assert_eq!(shares(Mark::new("raft", 6.0, &weighted(&[1, 2, 3]))), [1.0, 2.0, 3.0]);
     }
 
     #[test]
@@ -491,7 +492,7 @@ mod tests {
 
     #[test]
     fn a_check_that_does_not_hold_earns_nothing() {
-        let mut checks = weighed(&[2, 3]);
+        let mut checks = weighted(&[2, 3]);
         checks[1].holds = false;
         assert_eq!(Mark::new("raft", 5.0, &checks).score, 2.0);
         assert_eq!(Mark::new("raft", 5.0, &[]).score, 0.0);

@@ -16,7 +16,7 @@ const PATH_BYTES: usize = 200;
 
 /// A file that a source asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Asked {
+pub(crate) struct ModuleFile {
     /// The possible paths, relative to the folder of the exercise's file. The first that exists is used.
     pub paths: Vec<String>,
     /// The folder in which the files of its own modules are.
@@ -27,11 +27,11 @@ pub(crate) struct Asked {
 
 /// The files that `text` asks for. `path` is its own path, and `folder` is the folder of its modules. Paths that lead
 /// out of the folder of the exercise's file are left out, and the compiler reports them as missing.
-pub(crate) fn asked(text: &str, path: &str, folder: &str) -> Vec<Asked> {
+pub(crate) fn module_files(text: &str, path: &str, folder: &str) -> Vec<ModuleFile> {
     let words = words(text);
     let by_name = |folder: &str, name: &str, is_declared| {
         let folder = join(folder, name)?;
-        Some(Asked { paths: vec![format!("{folder}.rs"), format!("{folder}/mod.rs")], folder, is_declared })
+        Some(ModuleFile { paths: vec![format!("{folder}.rs"), format!("{folder}/mod.rs")], folder, is_declared })
     };
     let mut found = Vec::new();
     // For every open brace, the module's folder if the brace opens a module.
@@ -46,7 +46,7 @@ pub(crate) fn asked(text: &str, path: &str, folder: &str) -> Vec<Asked> {
                 let name = words[..at].last_chunk().filter(|[before, _]| *before == "mod").map(|[_, name]| *name);
                 match (*word, name, attribute.take()) {
                     (";", Some(name), None) => found.extend(by_name(of_names, name, true)),
-                    (";", Some(_), Some(given)) => found.extend(join(of_paths, given).map(|path| Asked {
+                    (";", Some(_), Some(given)) => found.extend(join(of_paths, given).map(|path| ModuleFile {
                         folder: parent(&path).to_owned(),
                         paths: vec![path],
                         is_declared: true,
@@ -61,22 +61,22 @@ pub(crate) fn asked(text: &str, path: &str, folder: &str) -> Vec<Asked> {
             _ => {}
         }
     }
-    found.extend(of_the_crate(&words, folder).into_iter().filter_map(|name| by_name("", name, false)));
+    found.extend(names_from_crate_root(&words, folder).into_iter().filter_map(|name| by_name("", name, false)));
     found
 }
 
 /// The modules of `code` that the root of its crate has to declare, besides the exercise.
-pub(crate) fn of_the_root<'c>(code: &'c Code, exercise: &str) -> BTreeSet<&'c str> {
+pub(crate) fn root_modules<'c>(code: &'c Code, exercise: &str) -> BTreeSet<&'c str> {
     let files = code.files(exercise);
     let folder = |path: &str| path.trim_end_matches(".rs").trim_end_matches("/mod").to_owned();
-    let names = files.iter().flat_map(|(path, text)| of_the_crate(&words(text), &folder(path)));
+    let names = files.iter().flat_map(|(path, text)| names_from_crate_root(&words(text), &folder(path)));
     let exists = |name: &str| [".rs", "/mod.rs"].iter().any(|end| code.modules.contains_key(&format!("{name}{end}")));
     names.filter(|name| *name != exercise && exists(name)).collect()
 }
 
 /// Whether a module may be written under that path. It must be below the folder of the exercise's file, and must not
 /// replace one of our files.
-pub(crate) fn is_fit(path: &str) -> bool {
+pub(crate) fn is_allowed_path(path: &str) -> bool {
     let is_name = |part: &str| !part.is_empty() && part.chars().all(|c| c.is_alphanumeric() || "_-".contains(c));
     let is_plain = path.strip_suffix(".rs").is_some_and(|stem| stem.split('/').all(is_name));
     is_plain && path.len() <= PATH_BYTES && !["lib.rs", "main.rs"].iter().any(|ours| path.eq_ignore_ascii_case(ours))
@@ -106,7 +106,7 @@ fn words(text: &str) -> Vec<&str> {
 
 /// The names that a source takes from the root of its crate: `a` and `b` in `crate::{a::X, b}`. The depth of its `folder` says
 /// how many `super` lead there.
-fn of_the_crate<'t>(words: &[&'t str], folder: &str) -> BTreeSet<&'t str> {
+fn names_from_crate_root<'t>(words: &[&'t str], folder: &str) -> BTreeSet<&'t str> {
     let mut names = BTreeSet::new();
     let mut level = folder.split_terminator('/').count();
     // For every open brace, whether it opens a module, and whether it follows the root.
@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     fn first_paths(text: &str) -> Vec<String> {
-        asked(text, "raft.rs", "raft").into_iter().map(|mut asked| asked.paths.remove(0)).collect()
+        module_files(text, "raft.rs", "raft").into_iter().map(|mut asked| asked.paths.remove(0)).collect()
     }
 
     #[test]
@@ -171,12 +171,12 @@ mod tests {
     fn what_is_taken_from_the_root_of_the_crate_is_a_file_beside_the_exercise() {
         let text = "use crate::{a::{x, y}, b}; use super::c::*; fn f() { crate::d::g(crate::E, h) }";
         assert_eq!(first_paths(text), ["a.rs", "b.rs", "c.rs", "d.rs"]);
-        assert_eq!(asked("use super::c;", "raft/log.rs", "raft/log"), [], "there `super` is the exercise");
+        assert_eq!(module_files("use super::c;", "raft/log.rs", "raft/log"), [], "there `super` is the exercise");
         assert_eq!(first_paths("mod t { use super::a; use super::super::b; } use super::c;"), ["b.rs", "c.rs"]);
         let modules = [("a.rs", "use crate::b::X;"), ("b/mod.rs", ""), ("by_path.rs", "")];
         let modules = modules.map(|(path, text)| (path.to_owned(), text.to_owned())).into();
         let code = Code { text: "use crate::{a, raft::X, nowhere};".to_owned(), modules };
-        assert_eq!(Vec::from_iter(of_the_root(&code, "raft")), ["a", "b"]);
+        assert_eq!(Vec::from_iter(root_modules(&code, "raft")), ["a", "b"]);
     }
 
     #[test]
@@ -185,8 +185,8 @@ mod tests {
             assert_eq!(first_paths(&format!("#[path = \"{path}\"] mod a;")), [""; 0], "{path}");
         }
         for path in ["../x.rs", "/x.rs", "a//x.rs", "a\\..\\x.rs", "C:x.rs", "x.toml", "lib.rs", "Main.rs", ".rs"] {
-            assert!(!is_fit(path), "{path}");
+            assert!(!is_allowed_path(path), "{path}");
         }
-        assert!(is_fit("raft/lib.rs") && is_fit("größe.rs"));
+        assert!(is_allowed_path("raft/lib.rs") && is_allowed_path("größe.rs"));
     }
 }

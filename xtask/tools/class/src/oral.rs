@@ -1,7 +1,7 @@
 //! An oral check: for each student a run of their own code that stops before a step, and for the teacher that step.
 //!
 //! - `check`: from a class to a folder of sheets. The sheets themselves are in [`pages`](crate::pages).
-//! - `moves`: the requests and the fault of a run; `dice`: where they are drawn from.
+//! - `moves`: the requests and the fault of a run; `rng`: where they are drawn from.
 //! - `run`: a run as a play reports it; `step`: which step of it is worth a question.
 //! - `changes`: what a step does to the state, and whether any other event would do the same.
 //! - `question`: that step, split into what the student sees and what only the teacher sees.
@@ -12,9 +12,9 @@
 
 mod changes;
 mod check;
-mod dice;
 mod moves;
 pub(crate) mod question;
+mod rng;
 mod run;
 mod step;
 #[cfg(test)]
@@ -25,11 +25,11 @@ use std::fmt;
 use report::play::{Answer, End, EndKind, Judged, Node, Request};
 
 pub(crate) use self::check::Check;
-use self::dice::Dice;
-use self::question::Asked;
+use self::question::QuestionAndKey;
+use self::rng::HashRng;
 use self::run::Run;
 use self::step::{Rating, Step};
-use crate::assignment::Set;
+use crate::assignment::AssignedExercise;
 
 /// How many runs are tried. The last ones have no requests, for code that does only the first stages.
 const TRIES: usize = 8;
@@ -38,10 +38,10 @@ const TRIES_WITH_REQUESTS: usize = 5;
 /// One exercise of one submission, ready to be played.
 pub(crate) trait Player {
     /// Plays with a judge.
-    fn judged(&mut self, request: &Request) -> Result<Answer, NoQuestion>;
+    fn play_with_judge(&mut self, request: &Request) -> Result<Answer, NoQuestion>;
 
     /// Plays without a judge, and returns what the program says is the [run](Answer::run).
-    fn alone(&mut self, request: &Request) -> Result<Vec<u8>, NoQuestion>;
+    fn play_without_judge(&mut self, request: &Request) -> Result<Vec<u8>, NoQuestion>;
 }
 
 /// Why there is no question about an exercise of a submission. The texts may come from the submission.
@@ -58,10 +58,10 @@ pub(crate) enum NoQuestion {
     Stops(String),
     OutOfTime,
     /// The play without a judge fails, or has other events.
-    OtherwiseAlone,
+    DiffersWithoutJudge,
     Idle,
     /// The machine may be the cause.
-    Trouble(String),
+    MachineError(String),
 }
 
 impl fmt::Display for NoQuestion {
@@ -75,23 +75,29 @@ impl fmt::Display for NoQuestion {
             NoQuestion::Panics(words) => write!(out, "it panics before any step to ask about: {words}"),
             NoQuestion::Stops(words) => write!(out, "it hangs or ends its process (\"{words}\")"),
             NoQuestion::OutOfTime => out.write_str("it has used up its time; --time-factor 3 gives it more"),
-            NoQuestion::OtherwiseAlone => out.write_str(
+            NoQuestion::DiffersWithoutJudge => out.write_str(
                 "it does not run the same way when its state is read. Look for a `static`, a real clock, a HashMap, \
                  or a Debug that hangs",
             ),
             NoQuestion::Idle => write!(out, "in {TRIES} runs, it does nothing after the fault"),
-            NoQuestion::Trouble(why) => write!(out, "it could not be played, perhaps because of this machine: {why}"),
+            NoQuestion::MachineError(why) => {
+                write!(out, "it could not be played, perhaps because of this machine: {why}")
+            }
         }
     }
 }
 
-/// Tries runs until one has a step that is as telling as can be. Failing that, it takes the best step of all runs.
+/// Tries runs until one has a step that is as informative as can be. Failing that, it takes the best step of all runs.
 /// Any run that stays within the assigned stages goes before one that does not.
-fn ask(player: &mut dyn Player, set: &Set, dice: &mut Dice) -> Result<Asked, NoQuestion> {
-    let nodes = player.judged(&Request::default())?.nodes;
-    let (mut best, mut first_end): (Option<((bool, Rating), Asked)>, _) = (None, None);
+fn find_question(
+    player: &mut dyn Player,
+    set: &AssignedExercise,
+    rng: &mut HashRng,
+) -> Result<QuestionAndKey, NoQuestion> {
+    let nodes = player.play_with_judge(&Request::default())?.nodes;
+    let (mut best, mut first_end): (Option<((bool, Rating), QuestionAndKey)>, _) = (None, None);
     for attempt in 0..TRIES {
-        let Tried { answer, run, step } = match try_a_run(player, &nodes, attempt < TRIES_WITH_REQUESTS, dice) {
+        let Attempt { answer, run, step } = match try_a_run(player, &nodes, attempt < TRIES_WITH_REQUESTS, rng) {
             Ok(tried) => tried,
             // No further try: each hang takes long.
             Err(why) => {
@@ -100,10 +106,10 @@ fn ask(player: &mut dyn Player, set: &Set, dice: &mut Dice) -> Result<Asked, NoQ
                 return Ok(asked);
             }
         };
-        match step.map(|(rating, step)| ((!goes_beyond(&answer, set), rating), step)) {
-            Some(((true, Rating::BEST), step)) => return Ok(Asked::new(&answer, &run, &step, set)),
+        match step.map(|(rating, step)| ((!needs_unassigned_stage(&answer, set), rating), step)) {
+            Some(((true, Rating::BEST), step)) => return Ok(QuestionAndKey::new(&answer, &run, &step, set)),
             Some((rank, step)) if best.as_ref().is_none_or(|(so_far, _)| rank > *so_far) => {
-                best = Some((rank, Asked::new(&answer, &run, &step, set)));
+                best = Some((rank, QuestionAndKey::new(&answer, &run, &step, set)));
             }
             _ => first_end = first_end.or_else(|| answer.end.and_then(early_end)),
         }
@@ -111,8 +117,8 @@ fn ask(player: &mut dyn Player, set: &Set, dice: &mut Dice) -> Result<Asked, NoQ
     best.map(|(_, asked)| asked).ok_or(first_end.unwrap_or(NoQuestion::Idle))
 }
 
-/// A run with a fault, and its most telling step.
-struct Tried {
+/// A run with a fault, and its most informative step.
+struct Attempt {
     answer: Answer,
     run: Run,
     step: Option<(Rating, Step)>,
@@ -122,27 +128,28 @@ fn try_a_run(
     player: &mut dyn Player,
     nodes: &[Node],
     with_requests: bool,
-    dice: &mut Dice,
-) -> Result<Tried, NoQuestion> {
-    let calm = moves::calm(nodes, with_requests, dice);
-    let calm_run = Run::of(&player.judged(&calm.request)?);
-    let (request, fault) = calm.with_fault(nodes, &calm_run, dice);
-    let answer = player.judged(&request)?;
-    let run = Run::of(&answer).with_states(&player.alone(&request)?).ok_or(NoQuestion::OtherwiseAlone)?;
+    rng: &mut HashRng,
+) -> Result<Attempt, NoQuestion> {
+    let fault_free = moves::fault_free(nodes, with_requests, rng);
+    let fault_free_run = Run::of(&player.play_with_judge(&fault_free.request)?);
+    let (request, fault) = fault_free.with_fault(nodes, &fault_free_run, rng);
+    let answer = player.play_with_judge(&request)?;
+    let run =
+        Run::of(&answer).with_states(&player.play_without_judge(&request)?).ok_or(NoQuestion::DiffersWithoutJudge)?;
     let from = fault.map_or(Some(0), |place| answer.moves[place].event);
-    let step = from.and_then(|from| step::choose(&run, &calm_run, from as usize, dice));
-    Ok(Tried { answer, run, step })
+    let step = from.and_then(|from| step::choose(&run, &fault_free_run, from as usize, rng));
+    Ok(Attempt { answer, run, step })
 }
 
 /// Whether a run shows that it needs a stage that is not assigned. The course does not say which faults and requests
 /// belong to a stage, so a run may need one without showing it.
-fn goes_beyond(answer: &Answer, set: &Set) -> bool {
+fn needs_unassigned_stage(answer: &Answer, set: &AssignedExercise) -> bool {
     let is_unwritten = answer.end.as_ref().is_some_and(|end| end.kind == EndKind::Todo);
     (set.up_to.is_some() && is_unwritten)
         || answer.promises.iter().any(|it| it.broken.is_some() && !is_assigned(it, set))
 }
 
-fn is_assigned(promise: &Judged, set: &Set) -> bool {
+fn is_assigned(promise: &Judged, set: &AssignedExercise) -> bool {
     set.up_to.is_none() || set.checks.iter().any(|check| check.name == promise.name)
 }
 

@@ -17,7 +17,7 @@ use xtask::settings::{self, Settings, Unusable};
 
 use crate::assignment::file::TomlFile;
 use crate::assignment::late::{LateRule, Time};
-use crate::assignment::{Plan, Worth};
+use crate::assignment::{Plan, PlannedExercise};
 use crate::formats::plain;
 use crate::model::{ExtraCredit, Override, hundredths, label, sum};
 
@@ -96,7 +96,7 @@ impl Overrides {
                 && extra.is_none_or(|extra| agrees(self.extra_credit.entry(key), extra)))
             {
                 let what = "this student has another override for the same exercise.\n\nLeave one of the two out.";
-                return Err(file.wrong(entry.student.span(), what));
+                return Err(file.error_at(entry.student.span(), what));
             }
         }
         let extensions = written.extensions.iter().map(|one| (&one.student, reader.extension(&one.until), &one.reason));
@@ -104,7 +104,7 @@ impl Overrides {
         for (student, timing, reason) in extensions.chain(late) {
             if !agrees(self.timing.entry(reader.student(student)?), (timing?, reader.reason(reason)?)) {
                 let what = "this student has another [[extension]] or [[late]].\n\nLeave one of the two out.";
-                return Err(file.wrong(student.span(), what));
+                return Err(file.error_at(student.span(), what));
             }
         }
         Ok(())
@@ -221,7 +221,9 @@ impl Reader<'_> {
                     .to_owned()
             }
         };
-        Err(self.file.wrong(written.span(), &format!("no submission is called `{}`.\n\n{advice}", plain::line(name))))
+        Err(self
+            .file
+            .error_at(written.span(), &format!("no submission is called `{}`.\n\n{advice}", plain::line(name))))
     }
 
     fn decisions(&self, entry: &WrittenOverride) -> Result<(Option<Override>, Option<ExtraCredit>), Failure> {
@@ -230,14 +232,14 @@ impl Reader<'_> {
         let extra = entry.extra_credit.as_ref().map(|points| self.extra_credit(points)).transpose()?;
         if points.or(extra).is_none() {
             let what = "this override changes nothing.\n\nGive it `points`, `extra_credit`, or both.";
-            return Err(self.file.wrong(entry.student.span(), what));
+            return Err(self.file.error_at(entry.student.span(), what));
         }
         let reason = self.reason(&entry.reason)?;
         let given = points.map(|points| Override { points, reason: reason.clone() });
         Ok((given, extra.map(|points| ExtraCredit { points, reason })))
     }
 
-    fn exercise(&self, written: &Spanned<String>) -> Result<&Worth, Failure> {
+    fn exercise(&self, written: &Spanned<String>) -> Result<&PlannedExercise, Failure> {
         let id = &*excerpt(written.as_ref());
         let ids = || self.plan.exercises.iter().map(|set| set.id.as_str());
         self.plan.exercises.iter().find(|set| set.id == id).ok_or_else(|| {
@@ -246,11 +248,11 @@ impl Reader<'_> {
                 None => format!("Its exercises are: {}.", ids().collect::<Vec<_>>().join(", ")),
             };
             let what = format!("the assignment has no exercise `{}`.\n\n{advice}", plain::line(id));
-            self.file.wrong(written.span(), &what)
+            self.file.error_at(written.span(), &what)
         })
     }
 
-    fn points(&self, written: &Spanned<f64>, set: &Worth) -> Result<f64, Failure> {
+    fn points(&self, written: &Spanned<f64>, set: &PlannedExercise) -> Result<f64, Failure> {
         let (id, points) = (&set.id, *written.as_ref());
         if points.is_nan() || points < 0.0 || hundredths(points) > hundredths(set.points) {
             let most = plain::points(set.points);
@@ -259,7 +261,7 @@ impl Reader<'_> {
                 "{part}{comma} can't earn {points} points.\n\nWrite the total that it earns: a number from 0 to {most}. \
                  To give more, add a line such as `extra_credit = 2`."
             );
-            return Err(self.file.wrong(written.span(), &what));
+            return Err(self.file.error_at(written.span(), &what));
         }
         Ok(sum([points].into_iter()))
     }
@@ -272,7 +274,7 @@ impl Reader<'_> {
                  assignment is worth.",
                 plain::points(most)
             );
-            return Err(self.file.wrong(written.span(), &what));
+            return Err(self.file.error_at(written.span(), &what));
         }
         Ok(sum([points].into_iter()))
     }
@@ -283,7 +285,7 @@ impl Reader<'_> {
         match self.plan.late.as_ref().and_then(LateRule::due) {
             Some(due) if time < due => {
                 let what = format!("this extension ends before the deadline, {due}.\n\nWrite a later time.");
-                Err(self.file.wrong(until.span(), &what))
+                Err(self.file.error_at(until.span(), &what))
             }
             _ => Ok(Timing::Extension(time)),
         }
@@ -291,7 +293,9 @@ impl Reader<'_> {
 
     fn reason(&self, written: &Spanned<String>) -> Result<String, Failure> {
         match written.as_ref().trim() {
-            "" => Err(self.file.wrong(written.span(), "the reason is empty.\n\nWrite one. The student will read it.")),
+            "" => {
+                Err(self.file.error_at(written.span(), "the reason is empty.\n\nWrite one. The student will read it."))
+            }
             reason => Ok(reason.to_owned()),
         }
     }

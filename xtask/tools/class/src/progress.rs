@@ -11,7 +11,7 @@ use std::time::Duration;
 use indicatif::{ProgressBar, ProgressStyle};
 use xtask::interrupt;
 
-use crate::run::{Unit, Watch};
+use crate::run::{ProgressObserver, Unit};
 
 /// Roughly how many lines a log gets.
 const LINES: usize = 20;
@@ -54,7 +54,7 @@ impl Progress {
         bar.enable_steady_tick(Duration::from_millis(120));
         let state = Mutex::new(State { open, at: BTreeSet::new(), done });
         let progress = Progress { bar, terminal, state, submissions };
-        progress.bar.set_prefix(progress.told(done));
+        progress.bar.set_prefix(progress.describe(done));
         progress
     }
 
@@ -75,7 +75,7 @@ impl Progress {
         self.bar.finish_and_clear();
     }
 
-    fn told(&self, done: usize) -> String {
+    fn describe(&self, done: usize) -> String {
         format!("{done} of {} graded", submissions(self.submissions))
     }
 
@@ -90,7 +90,7 @@ pub fn submissions(count: usize) -> String {
     if count == 1 { "1 submission".to_owned() } else { format!("{count} submissions") }
 }
 
-impl Watch for Progress {
+impl ProgressObserver for Progress {
     fn begins(&self, unit: Unit<'_>) {
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
         state.at.insert((unit.submission.name.clone(), unit.answer.exercise.clone()));
@@ -105,10 +105,10 @@ impl Watch for Progress {
         *open -= 1;
         if *open == 0 {
             state.done += 1;
-            self.bar.set_prefix(self.told(state.done));
+            self.bar.set_prefix(self.describe(state.done));
             let (now, before) = (state.done * LINES / self.submissions, (state.done - 1) * LINES / self.submissions);
             if !self.terminal && now > before {
-                eprintln!("{}", self.told(state.done));
+                eprintln!("{}", self.describe(state.done));
             }
         }
         self.show(&state);

@@ -23,7 +23,7 @@ use crate::work::Code;
 
 /// The result of grading the specimens.
 #[derive(Debug, Default)]
-pub struct Proven {
+pub struct ProofSummary {
     /// How many specimens were graded.
     pub specimens: usize,
     /// What is not as it should be, each with its exercise.
@@ -67,28 +67,28 @@ const OVERTIME: u32 = 3;
 /// If a specimen can't be collected or graded.
 pub fn sample(
     context: &Context,
-    bench: &Judges,
+    judges: &Judges,
     exercises: &[(&Chapter, &Exercise)],
     sample: Sample,
     meter: &Meter,
-) -> Result<Proven, Failure> {
+) -> Result<ProofSummary, Failure> {
     let mut collections = collect(context, exercises)?;
-    collections.iter_mut().for_each(|collection| keep(collection, sample));
+    collections.iter_mut().for_each(|collection| retain_sample(collection, sample));
     if sample.beside_syllabuses {
-        leave_to_syllabuses(context, &mut collections)?;
+        remove_syllabus_solutions(context, &mut collections)?;
     }
-    let (fates, times) = fates(bench, &collections, OVERTIME, meter)?;
-    Ok(judged(&collections, &fates, &times, |exercise| bench.budget(exercise)))
+    let (fates, times) = grade_specimens(judges, &collections, OVERTIME, meter)?;
+    Ok(compare_with_expectations(&collections, &fates, &times, |exercise| judges.budget(exercise)))
 }
 
 /// Compares the result and the time of each specimen with what is expected of it.
-fn judged(
+fn compare_with_expectations(
     collections: &[Collection<'_>],
     fates: &ByName<Fate>,
     times: &ByName<Duration>,
     budget: impl Fn(&Exercise) -> Duration,
-) -> Proven {
-    let mut proven = Proven::default();
+) -> ProofSummary {
+    let mut proven = ProofSummary::default();
     for collection in collections {
         let allowed = budget(collection.exercise);
         for specimen in &collection.specimens {
@@ -113,14 +113,14 @@ fn judged(
 /// # Errors
 ///
 /// If a specimen can't be collected or graded.
-pub fn whole(
+pub fn prove_all(
     context: &Context,
-    bench: &Judges,
+    judges: &Judges,
     exercises: &[(&Chapter, &Exercise)],
     meter: &Meter,
 ) -> Result<Proof, Failure> {
     let collections = collect(context, exercises)?;
-    let (fates, _) = fates(bench, &collections, 1, meter)?;
+    let (fates, _) = grade_specimens(judges, &collections, 1, meter)?;
     let exercises = collections.iter().map(|collection| judge::exercise(collection, &fates)).collect();
     Ok(Proof { schema: SCHEMA, exercises })
 }
@@ -142,7 +142,7 @@ fn collect<'c>(
 
 /// Keeps only the solution and the sample. The mutants are evenly spaced in their file, which goes from promise to
 /// promise. The first is always kept: it is the classic bug, while the last ones often need very long runs.
-fn keep(collection: &mut Collection<'_>, Sample { mutants, deep, .. }: Sample) {
+fn retain_sample(collection: &mut Collection<'_>, Sample { mutants, deep, .. }: Sample) {
     let count = collection.mutants().count();
     let mut number = 0;
     let gets_all = |specimen: &Specimen| deep || specimen.text().is_ok_and(|text| text.contains("async fn"));
@@ -164,7 +164,7 @@ fn keep(collection: &mut Collection<'_>, Sample { mutants, deep, .. }: Sample) {
 }
 
 /// Removes the solution of each exercise that an assignment of a syllabus sets as a whole.
-fn leave_to_syllabuses(context: &Context, collections: &mut [Collection<'_>]) -> Result<(), Failure> {
+fn remove_syllabus_solutions(context: &Context, collections: &mut [Collection<'_>]) -> Result<(), Failure> {
     let inside = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
     for week in inside(context.root.join(SYLLABUSES)).flat_map(inside).filter(|it| !it.ends_with("required.toml")) {
         let sets = Assignment::load(&week, &context.course)?.exercises;
@@ -180,8 +180,8 @@ type ByName<T> = BTreeMap<String, T>;
 
 /// The results of all specimens, and their times. Each may take `budgets` times as long as a submission. They share one
 /// queue, because some take a hundred times as long as others.
-fn fates(
-    bench: &Judges,
+fn grade_specimens(
+    judges: &Judges,
     collections: &[Collection<'_>],
     budgets: u32,
     meter: &Meter,
@@ -192,17 +192,17 @@ fn fates(
     let specimens: Vec<_> = specimens.rev().collect();
     meter.stage(&format!("grading {} specimens", specimens.len()));
     let named = |(collection, specimen): &(&Collection<'_>, &Specimen)| {
-        let (name, time) = (&specimen.guest.name, budgets * bench.budget(collection.exercise));
+        let (name, time) = (&specimen.guest.name, budgets * judges.budget(collection.exercise));
         let mut left = Allowance { time, threads: true };
-        let fate = fate(bench, collection, specimen, &mut left)?;
+        let fate = grade_specimen(judges, collection, specimen, &mut left)?;
         Ok(((name.clone(), fate), (name.clone(), time - left.time)))
     };
     grade::parallel(grade::cores(), &specimens, named).into_iter().collect()
 }
 
 /// A mutant runs only the check that should catch it. All other specimens run their own lists.
-fn fate(
-    bench: &Judges,
+fn grade_specimen(
+    judges: &Judges,
     collection: &Collection<'_>,
     specimen: &Specimen,
     allowance: &mut Allowance,
@@ -211,7 +211,7 @@ fn fate(
     let name = &specimen.guest.name;
     let checks = specimen.mutant().map_or(&specimen.checks[..], |mutant| std::slice::from_ref(&mutant.caught_by));
     let wanted = Wanted { exercise: collection.exercise, checks: checks.iter().map(String::as_str).collect() };
-    let results = bench.run(&wanted, collection.chapter, &Code::new(text), allowance);
+    let results = judges.run(&wanted, collection.chapter, &Code::new(text), allowance);
     let results = results.map_err(|error| Failure::new(format!("{name} can't be graded: {error}")))?;
     let result = results.into_iter().next().expect("there is a result for the usual seed");
     if result.checks.is_empty() {
@@ -234,7 +234,7 @@ mod tests {
         };
         let all = count(&collection.specimens);
         let jailed = collection.specimens.iter().filter_map(Specimen::mutant).filter(|it| it.jailed).count();
-        keep(&mut collection, Sample { mutants: 1, deep, ..Sample::default() });
+        retain_sample(&mut collection, Sample { mutants: 1, deep, ..Sample::default() });
         assert_eq!(collection.mutants().count(), 1 + jailed);
         [all, count(&collection.specimens)]
     }
@@ -255,7 +255,7 @@ mod tests {
         let exercises = ["lamport_clock", "unique_ids"].map(|id| context.course.exercise(id).unwrap());
         let before = collect(&context, &exercises).unwrap();
         let mut after = before.clone();
-        leave_to_syllabuses(&context, &mut after).unwrap();
+        remove_syllabus_solutions(&context, &mut after).unwrap();
         assert_eq!(before[0].specimens[0].kind, Kind::Solution);
         assert_eq!((&after[0].specimens[..], &after[1].specimens), (&before[0].specimens[1..], &before[1].specimens));
     }
@@ -264,12 +264,12 @@ mod tests {
     fn a_specimen_that_needs_overtime_is_a_problem() {
         let context = Context::load().unwrap();
         let mut collections = collect(&context, &[context.course.exercise("lamport_clock").unwrap()]).unwrap();
-        keep(&mut collections[0], Sample::default());
+        retain_sample(&mut collections[0], Sample::default());
         let name = &collections[0].specimens[0].guest.name;
         let fates = [(name.clone(), Fate::Graded(vec![(1, Outcome::default())]))].into();
         let is_too_slow = |seconds| {
             let times = [(name.clone(), Duration::from_secs(seconds))].into();
-            let proven = judged(&collections, &fates, &times, |_| Duration::from_secs(60));
+            let proven = compare_with_expectations(&collections, &fates, &times, |_| Duration::from_secs(60));
             proven.problems.iter().any(|problem| problem.contains("would not be graded"))
         };
         assert_eq!((is_too_slow(60), is_too_slow(61)), (false, true));

@@ -25,7 +25,7 @@ use std::time::{Duration, Instant};
 use report::ExerciseStatus;
 use xtask::interrupt;
 
-use crate::work::{Answer, Grader, Part, Source, Submission, Trouble, Ungraded, Verdict};
+use crate::work::{Answer, Grader, GradingError, Source, Submission, Ungraded, Verdict, VerdictRecord};
 
 /// One exercise of one submission.
 #[derive(Clone, Copy, Debug)]
@@ -37,16 +37,16 @@ pub struct Unit<'c> {
 }
 
 /// Where verdicts go.
-pub trait Keep: Sync {
+pub trait VerdictSink: Sync {
     /// Stores a verdict durably.
     ///
     /// # Errors
     /// If the file system reports an error.
-    fn keep(&self, part: &Part) -> io::Result<()>;
+    fn keep(&self, part: &VerdictRecord) -> io::Result<()>;
 }
 
 /// Observes the progress of a run. It is called from many threads.
-pub trait Watch: Sync {
+pub trait ProgressObserver: Sync {
     /// A unit begins.
     fn begins(&self, unit: Unit<'_>);
     /// A unit ended, with a verdict or without.
@@ -55,43 +55,43 @@ pub trait Watch: Sync {
 
 /// How a run ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Finished {
+pub struct RunOutcome {
     /// What could not be graded, not even alone, in the order of the units.
-    pub troubles: Vec<Ungraded>,
+    pub errors: Vec<Ungraded>,
     /// Why the run was abandoned before the last unit, if it was.
-    pub given_up: Option<String>,
+    pub abandoned: Option<String>,
 }
 
 /// How long a verdict that costs points waits, in case a signal from outside turns out to be its cause.
-const NEWS: Duration = Duration::from_millis(300);
+const SIGNAL_GRACE_PERIOD: Duration = Duration::from_millis(300);
 
 /// Grades `units`, as many at a time as there are `workers`.
 pub fn run(
     units: &[Unit<'_>],
     workers: NonZeroUsize,
     grader: &dyn Grader,
-    keep: &dyn Keep,
-    watch: &dyn Watch,
-) -> Finished {
+    keep: &dyn VerdictSink,
+    observer: &dyn ProgressObserver,
+) -> RunOutcome {
     let next = AtomicUsize::new(0);
-    let troubles = Mutex::new(Vec::new());
-    let given_up = Mutex::new(None);
-    let trouble = |place: usize, trouble: Trouble| match trouble {
-        Trouble::Here(why) => lock(&troubles).push((place, why)),
-        Trouble::Everywhere(why) => drop(lock(&given_up).get_or_insert(why)),
+    let errors = Mutex::new(Vec::new());
+    let abandoned = Mutex::new(None);
+    let record_error = |place: usize, record_error: GradingError| match record_error {
+        GradingError::Local(why) => lock(&errors).push((place, why)),
+        GradingError::Fatal(why) => drop(lock(&abandoned).get_or_insert(why)),
     };
     let work = || {
-        let mut waiting = Waiting { keep, parts: VecDeque::new() };
-        while lock(&given_up).is_none() && !interrupt::has_come() {
+        let mut delayed = DelayedVerdicts { keep, parts: VecDeque::new() };
+        while lock(&abandoned).is_none() && !interrupt::has_come() {
             let place = next.fetch_add(1, Ordering::Relaxed);
             let Some(unit) = units.get(place).copied() else { break };
-            watch.begins(unit);
+            observer.begins(unit);
             let kept = grade(unit, |name, exercise, source| grader.grade(name, exercise, source))
-                .and_then(|part| waiting.take(part));
-            kept.unwrap_or_else(|why| trouble(place, why));
-            watch.ended(unit);
+                .and_then(|part| delayed.take(part));
+            kept.unwrap_or_else(|why| record_error(place, why));
+            observer.ended(unit);
         }
-        waiting.settle(true).unwrap_or_else(|why| trouble(units.len(), why));
+        delayed.flush(true).unwrap_or_else(|why| record_error(units.len(), why));
     };
     thread::scope(|scope| {
         for _ in 1..workers.get().min(units.len()) {
@@ -100,36 +100,39 @@ pub fn run(
         }
         work();
     });
-    let mut again = std::mem::take(&mut *lock(&troubles));
+    let mut again = std::mem::take(&mut *lock(&errors));
     again.sort();
     for (place, why) in again {
-        if lock(&given_up).is_some() || interrupt::has_come() {
-            lock(&troubles).push((place, why));
+        if lock(&abandoned).is_some() || interrupt::has_come() {
+            lock(&errors).push((place, why));
             continue;
         }
-        let mut waiting = Waiting { keep, parts: VecDeque::new() };
+        let mut delayed = DelayedVerdicts { keep, parts: VecDeque::new() };
         let part = grade(units[place], |name, exercise, source| grader.grade_alone(name, exercise, source));
-        let kept = part.and_then(|part| waiting.take(part)).and_then(|()| waiting.settle(true));
-        kept.unwrap_or_else(|why| trouble(place, why));
+        let kept = part.and_then(|part| delayed.take(part)).and_then(|()| delayed.flush(true));
+        kept.unwrap_or_else(|why| record_error(place, why));
     }
-    let troubles = troubles.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let errors = errors.into_inner().unwrap_or_else(PoisonError::into_inner);
     let named = |(place, why): (usize, String)| Ungraded {
         submission: units[place].submission.name.clone(),
         exercise: units[place].answer.exercise.clone(),
         why,
     };
-    Finished {
-        troubles: troubles.into_iter().map(named).collect(),
-        given_up: given_up.into_inner().unwrap_or_else(PoisonError::into_inner),
+    RunOutcome {
+        errors: errors.into_iter().map(named).collect(),
+        abandoned: abandoned.into_inner().unwrap_or_else(PoisonError::into_inner),
     }
 }
 
-fn grade(unit: Unit<'_>, how: impl Fn(&str, &str, &Source) -> Result<Verdict, Trouble>) -> Result<Part, Trouble> {
+fn grade(
+    unit: Unit<'_>,
+    how: impl Fn(&str, &str, &Source) -> Result<Verdict, GradingError>,
+) -> Result<VerdictRecord, GradingError> {
     let Unit { submission, answer } = unit;
     // A submission that triggers a bug in the grader must not end the run of the whole class.
     let verdict = catch_unwind(AssertUnwindSafe(|| how(&submission.name, &answer.exercise, &answer.source)))
-        .unwrap_or_else(|_| Err(Trouble::Here(PANICKED.to_owned())))?;
-    Ok(Part {
+        .unwrap_or_else(|_| Err(GradingError::Local(PANICKED.to_owned())))?;
+    Ok(VerdictRecord {
         submission: submission.name.clone(),
         exercise: answer.exercise.clone(),
         source: answer.source.clone(),
@@ -140,15 +143,15 @@ fn grade(unit: Unit<'_>, how: impl Fn(&str, &str, &Source) -> Result<Verdict, Tr
 const PANICKED: &str = "the grader panicked, which is a bug in it; its message is above";
 
 /// Verdicts of a worker that are not stored yet, the oldest first, each with its time of arrival.
-struct Waiting<'k> {
-    keep: &'k dyn Keep,
-    parts: VecDeque<(Instant, Part)>,
+struct DelayedVerdicts<'k> {
+    keep: &'k dyn VerdictSink,
+    parts: VecDeque<(Instant, VerdictRecord)>,
 }
 
-impl Waiting<'_> {
+impl DelayedVerdicts<'_> {
     /// Stores a verdict, or delays it if it costs points.
-    fn take(&mut self, part: Part) -> Result<(), Trouble> {
-        self.settle(false)?;
+    fn take(&mut self, part: VerdictRecord) -> Result<(), GradingError> {
+        self.flush(false)?;
         if part.verdict.results.iter().all(|result| result.status == ExerciseStatus::Passed) {
             return self.keep(&part);
         }
@@ -157,9 +160,9 @@ impl Waiting<'_> {
     }
 
     /// Stores the verdicts that have waited long enough. With `everything`, waits for the others and stores them too.
-    fn settle(&mut self, everything: bool) -> Result<(), Trouble> {
+    fn flush(&mut self, everything: bool) -> Result<(), GradingError> {
         while let Some((came, part)) = self.parts.pop_front() {
-            let left = NEWS.saturating_sub(came.elapsed());
+            let left = SIGNAL_GRACE_PERIOD.saturating_sub(came.elapsed());
             if !left.is_zero() && !everything {
                 self.parts.push_front((came, part));
                 return Ok(());
@@ -170,11 +173,11 @@ impl Waiting<'_> {
         Ok(())
     }
 
-    fn keep(&self, part: &Part) -> Result<(), Trouble> {
+    fn keep(&self, part: &VerdictRecord) -> Result<(), GradingError> {
         if interrupt::has_come() {
-            return Err(Trouble::Everywhere("stopped".to_owned()));
+            return Err(GradingError::Fatal("stopped".to_owned()));
         }
-        self.keep.keep(part).map_err(|error| Trouble::Everywhere(format!("a result can't be written: {error}")))
+        self.keep.keep(part).map_err(|error| GradingError::Fatal(format!("a result can't be written: {error}")))
     }
 }
 

@@ -7,8 +7,8 @@
 
 use report::{ChapterResult, CheckStatus};
 
-use crate::assignment::{Assignment, Set};
-use crate::model::{Hidden, Mark, Weighed, sum};
+use crate::assignment::{AssignedExercise, Assignment};
+use crate::model::{Hidden, Mark, WeightedCheck, sum};
 
 /// The mark of every assigned exercise, in the order of the course.
 ///
@@ -18,14 +18,14 @@ pub fn marks(assignment: &Assignment, usual: &[ChapterResult], hidden: &[Hidden]
     for number in 1..=assignment.hidden.seeds.len() {
         runs.push(hidden.iter().find(|run| run.number == number).map(|run| run.chapters.as_slice()));
     }
-    let mark = |set: &Set| {
+    let mark = |set: &AssignedExercise| {
         let holds = |name: &str| runs.iter().all(|run| run.is_some_and(|chapters| holds(chapters, &set.id, name)));
-        let weighed = set.checks.iter().map(|check| Weighed {
+        let weighted = set.checks.iter().map(|check| WeightedCheck {
             name: &check.name,
             points: check.points,
             holds: holds(&check.name),
         });
-        Mark { up_to: set.up_to.clone(), ..Mark::new(&set.id, set.points, &weighed.collect::<Vec<_>>()) }
+        Mark { up_to: set.up_to.clone(), ..Mark::new(&set.id, set.points, &weighted.collect::<Vec<_>>()) }
     };
     assignment.exercises.iter().map(mark).collect()
 }
@@ -150,9 +150,9 @@ mod tests {
         let points: Vec<u32> = (1..=11).collect();
         let whole = 66.0;
         for worth in [0.01, 0.02, 0.07, 0.99, 1.0, 33.33, 1_000_000.0] {
-            let weighed: Vec<Weighed<'_>> =
-                points.iter().map(|points| Weighed { name: "it_ends", points: *points, holds: true }).collect();
-            let mark = Mark::new("second", worth, &weighed);
+            let weighted: Vec<WeightedCheck<'_>> =
+                points.iter().map(|points| WeightedCheck { name: "it_ends", points: *points, holds: true }).collect();
+            let mark = Mark::new("second", worth, &weighted);
             for (check, points) in mark.checks.iter().zip(&points) {
                 let error = (check.max_score - worth * f64::from(*points) / whole).abs();
                 assert!(error < 0.01, "{points} of 66 of {worth} is not {}", check.max_score);

@@ -66,7 +66,7 @@ pub struct Slip<'a> {
 
 impl Slip<'_> {
     /// The slip in words: `One panic, in line 42 of raft.rs, stops 12 of 12 checks and costs 40 of 40 points.`
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         let file: String = plain::line(self.location.file).chars().take(200).collect();
         format!(
             "One panic, in line {} of {file}, stops {} of {} checks and costs {} of {} points.",
@@ -115,13 +115,13 @@ mod tests {
     use crate::model::{ClassReport, Override};
 
     /// Has the check of that number in `flaky_rpc` panic; they are worth 2, 4 and 6 points.
-    fn panic(chapters: &mut [report::ChapterResult], nth: usize, told: &str) {
+    fn panic(chapters: &mut [report::ChapterResult], nth: usize, description: &str) {
         let check = &mut chapters[0].exercises[0].checks[nth];
-        (check.status, check.message) = (CheckStatus::Panicked, format!("your code panicked: {told}"));
+        (check.status, check.message) = (CheckStatus::Panicked, format!("your code panicked: {description}"));
     }
 
-    fn told(graded: &Graded) -> Vec<String> {
-        slips(graded, &graded.marks[0]).iter().map(Slip::told).collect()
+    fn slip_texts(graded: &Graded) -> Vec<String> {
+        slips(graded, &graded.marks[0]).iter().map(Slip::describe).collect()
     }
 
     #[test]
@@ -130,10 +130,10 @@ mod tests {
         panic(&mut graded.chapters, 0, "`the index is 3` at flaky_rpc.rs:42:7");
         panic(&mut graded.hidden[0].chapters, 0, "`the index is 3` at flaky_rpc.rs:42:7");
         panic(&mut graded.chapters, 1, "`a` at flaky_rpc.rs:42:7` at flaky_rpc.rs:43:7");
-        assert_eq!(told(&graded), [""; 0], "a check counts once, and the last place is the true one");
+        assert_eq!(slip_texts(&graded), [""; 0], "a check counts once, and the last place is the true one");
         panic(&mut graded.hidden[1].chapters, 2, "`the index is 9` at flaky_rpc.rs:42:20");
         assert_eq!(
-            told(&graded),
+            slip_texts(&graded),
             ["One panic, in line 42 of flaky_rpc.rs, stops 2 of 3 checks and costs 8 of 12 points."]
         );
     }

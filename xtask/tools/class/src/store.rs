@@ -26,14 +26,14 @@ use crate::assignment::Plan;
 use crate::digest::Digest;
 use crate::model::Origin;
 use crate::partition::Partition;
-use crate::run::Keep;
-use crate::work::{Note, Part, Ungraded};
+use crate::run::VerdictSink;
+use crate::work::{Note, Ungraded, VerdictRecord};
 
 mod claim;
 mod disk;
 mod load;
 
-pub use claim::{Claim, Kept};
+pub use claim::{EarlierResults, LockedFolder};
 pub use load::{Results, load};
 
 /// The name and version of the header's format. It changes with the layout of the folder and with that of the verdicts.
@@ -118,7 +118,7 @@ pub struct Entry {
 
 /// A verdict's file.
 #[derive(Serialize, Deserialize)]
-struct PartFile<P> {
+struct VerdictFile<P> {
     schema: String,
     /// The fingerprint of the identity under which the verdict was made.
     run: String,
@@ -144,10 +144,10 @@ pub struct Store {
     _lock: std::fs::File,
 }
 
-impl Keep for Store {
+impl VerdictSink for Store {
     /// Once this returns, no crash loses the verdict. If it fails, an earlier verdict is unchanged.
-    fn keep(&self, part: &Part) -> io::Result<()> {
-        let file = PartFile { schema: SCHEMA.to_owned(), run: self.run.clone(), part };
+    fn keep(&self, part: &VerdictRecord) -> io::Result<()> {
+        let file = VerdictFile { schema: SCHEMA.to_owned(), run: self.run.clone(), part };
         disk::write(&part_path(&self.folder, &part.submission, &part.exercise), &json(&file))
     }
 }

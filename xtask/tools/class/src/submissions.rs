@@ -18,7 +18,7 @@ use crate::assignment::Assignment;
 use crate::model::Origin;
 use crate::work::Code;
 
-use walk::Place;
+use walk::Location;
 use wanted::Wanted;
 
 mod attach;
@@ -99,14 +99,14 @@ pub struct Entry {
     pub name: String,
     /// What the platform says about the submission, if it comes from a platform's export.
     pub origin: Option<Origin>,
-    place: Place,
+    location: Location,
     notes: Vec<String>,
 }
 
 impl Entry {
     /// Reads the sources of the assigned exercises. Never fails: anything that can't be read is refused.
     pub fn read(&self, course: &Course, assignment: &Assignment, limits: &Limits) -> Submission {
-        let (sources, notes) = read::read(&self.place, course, &Wanted::set(course, assignment), limits);
+        let (sources, notes) = read::read(&self.location, course, &Wanted::set(course, assignment), limits);
         Submission { name: self.name.clone(), sources, notes: [self.notes.clone(), notes].concat() }
     }
 }
@@ -127,14 +127,14 @@ pub fn find(
 }
 
 /// The first few of some names, and how many more there are.
-pub(crate) fn listed(names: impl IntoIterator<Item = String>) -> String {
-    const TOLD: usize = 6;
+pub(crate) fn short_list(names: impl IntoIterator<Item = String>) -> String {
+    const MAX_LISTED: usize = 6;
     let mut names = names.into_iter();
-    let mut told: Vec<String> = names.by_ref().take(TOLD).collect();
+    let mut shown_names: Vec<String> = names.by_ref().take(MAX_LISTED).collect();
     if let more @ 1.. = names.count() {
-        told.push(format!("{more} more"));
+        shown_names.push(format!("{more} more"));
     }
-    told.join(", ")
+    shown_names.join(", ")
 }
 
 #[cfg(test)]

@@ -169,7 +169,7 @@ impl Toolchain {
         // Copy the programs as well: a checkout may be rebuilt while a class is graded.
         let (folder, in_use) = libraries.copy_with([&judge, &jailer], &context.scratch().join("kits"))?;
         let (judge, jailer) = (folder.join(file_name(&judge)), folder.join(file_name(&jailer)));
-        let known = Known::read(context)?;
+        let known = PackageNames::read(context)?;
         let mut externs = BTreeMap::new();
         for chapter in chapters.ids(&context.course) {
             externs.insert(chapter.to_owned(), known.externs(chapter, &libraries, &folder)?);
@@ -186,7 +186,7 @@ impl Toolchain {
     }
 
     /// The crates that the program around a submission uses: the worker, and the chapter.
-    pub fn frame(&self, chapter: &str) -> Vec<Extern> {
+    pub fn program_externs(&self, chapter: &str) -> Vec<Extern> {
         let chapter = self.externs(chapter).iter().filter(|library| library.name == chapter).cloned();
         chapter.chain([self.worker.clone()]).collect()
     }
@@ -326,12 +326,12 @@ fn file_name(path: &Path) -> &Path {
 }
 
 /// Which names mean which packages.
-struct Known {
+struct PackageNames {
     manifest: Manifest,
     packages: BTreeMap<String, String>,
 }
 
-impl Known {
+impl PackageNames {
     fn read(context: &Context) -> Result<Self, Failure> {
         let path = context.root.join("harness/runners/guest/even/Cargo.toml");
         let broken = |why: String| Failure::new(format!("{} can't be used: {why}", path.display()));
@@ -340,12 +340,12 @@ impl Known {
         let mut cargo = compile::command(context, &Meter::silent());
         cargo.args(["metadata", "--format-version", "1", "--all-features"]);
         let metadata: Metadata =
-            serde_json::from_slice(&said(&mut cargo)?).map_err(|error| broken(error.to_string()))?;
+            serde_json::from_slice(&stdout_of(&mut cargo)?).map_err(|error| broken(error.to_string()))?;
         let id = metadata.packages.iter().find(|package| package.name == PACKAGE).map(|package| &package.id);
         let node = metadata.resolve.nodes.iter().find(|node| Some(&node.id) == id);
         let packages = node.into_iter().flat_map(|node| &node.deps);
         let packages = packages.map(|dependency| (dependency.name.clone(), dependency.pkg.clone())).collect();
-        Ok(Known { manifest, packages })
+        Ok(PackageNames { manifest, packages })
     }
 
     /// The crates that learners of a chapter may use: those that the package always has, and those that the chapter
@@ -368,10 +368,10 @@ impl Known {
 fn sysroot(context: &Context) -> Result<PathBuf, Failure> {
     let mut rustc = Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
     rustc.current_dir(&context.root).args(["--print", "sysroot"]);
-    Ok(PathBuf::from(String::from_utf8_lossy(&said(&mut rustc)?).trim()))
+    Ok(PathBuf::from(String::from_utf8_lossy(&stdout_of(&mut rustc)?).trim()))
 }
 
-fn said(command: &mut Command) -> Result<Vec<u8>, Failure> {
+fn stdout_of(command: &mut Command) -> Result<Vec<u8>, Failure> {
     let name = command.get_program().to_string_lossy().into_owned();
     let output = command.output().map_err(|error| {
         Failure::new(format!("{name} can't be started: {error}. Is Rust installed? See https://rustup.rs."))

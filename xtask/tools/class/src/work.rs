@@ -209,11 +209,11 @@ impl From<StoredVerdict> for Verdict {
 /// Why there is no verdict: the machine or another job may be the cause. A failure that is certainly the learner's has
 /// a verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Trouble {
+pub enum GradingError {
     /// This exercise of this submission could not be graded; others may do better.
-    Here(String),
+    Local(String),
     /// Nothing can be graded any more (a full disk, a judge that is gone), so there is no point in continuing.
-    Everywhere(String),
+    Fatal(String),
 }
 
 /// An exercise of a submission that has no verdict.
@@ -234,20 +234,20 @@ pub trait Grader: Sync {
     ///
     /// # Errors
     /// If there is no verdict. The error says why.
-    fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble>;
+    fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, GradingError>;
 
-    /// Retries a unit that had [trouble](Trouble::Here), while nothing else is graded.
+    /// Retries a unit that had a [local error](GradingError::Local), while nothing else is graded.
     ///
     /// # Errors
     /// If there is no verdict. The error says why.
-    fn grade_alone(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
+    fn grade_alone(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, GradingError> {
         self.grade(submission, exercise, source)
     }
 }
 
 /// A verdict, and what it is about.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Part {
+pub struct VerdictRecord {
     /// The name of the submission.
     pub submission: String,
     /// The id of the exercise.
@@ -262,7 +262,7 @@ pub struct Part {
 
 /// A submission all of whose exercises have a verdict.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Whole {
+pub struct CompleteSubmission {
     /// The name of the submission, unique in the class.
     pub name: String,
     /// What the platform says about the submission, if it comes from a platform's export.
@@ -270,7 +270,7 @@ pub struct Whole {
     /// What was noticed about it as a whole.
     pub notes: Vec<Note>,
     /// One part for every exercise that counts, in the order of the course.
-    pub parts: Vec<Part>,
+    pub parts: Vec<VerdictRecord>,
 }
 
 #[cfg(test)]

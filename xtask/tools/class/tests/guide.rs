@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Parser;
 use class::cli::Cli;
-use class::model::{Mark, Weighed};
+use class::model::{Mark, WeightedCheck};
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..")
@@ -39,7 +39,7 @@ fn the_example_of_a_score_is_what_the_code_computes() {
     let table =
         example.lines().skip_while(|line| !line.starts_with("|---")).skip(1).take_while(|line| !line.is_empty());
     let rows: Vec<Vec<&str>> = table.map(|row| row.split('|').skip(1).map(str::trim).collect()).collect();
-    let checks = rows.iter().map(|row| Weighed {
+    let checks = rows.iter().map(|row| WeightedCheck {
         name: row[0],
         points: row[1].parse().expect("a number"),
         holds: row[4] == "yes",

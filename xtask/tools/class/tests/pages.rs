@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use class::model::{ClassReport, Override, Trust};
-use class::pages::{Alikeness, Audience, Page, Site};
-use class::work::{Code, Part, Source, Verdict, Whole};
+use class::pages::{Audience, Page, SimilarSources, Site};
+use class::work::{Code, CompleteSubmission, Source, Verdict, VerdictRecord};
 use report::{ChapterResult, CheckResult, CheckStatus};
 use scraper::{ElementRef, Html, Selector};
 use similarity::{Alike, Exercise, Lines, Options, Pair, Region, Share, Similarities, compare};
@@ -132,8 +132,8 @@ fn site(class: &ClassReport, check: impl Fn(Pages)) {
     let found = similar(class, &source);
     assert!(!found.pairs.is_empty());
     let at_hand = |name: &str, _: &str| Some(source.clone()).filter(|_| name != class.submissions[1].name);
-    let alikeness = Alikeness { found: &found, source: &at_hand };
-    check(parsed(Site::new(class, Audience::Instructor).with_similar(alikeness).pages()));
+    let similar_sources = SimilarSources { found: &found, source: &at_hand };
+    check(parsed(Site::new(class, Audience::Instructor).with_similar(similar_sources).pages()));
 }
 
 #[test]
@@ -206,8 +206,8 @@ fn a_learners_page_stands_alone_and_has_the_real_mark() {
     let class = a_class::class(30);
     let source = source();
     let found = similar(&class, &source);
-    let alikeness = Alikeness { found: &found, source: &|_, _| None };
-    let pages = parsed(Site::new(&class, Audience::Learner).with_similar(alikeness).pages());
+    let similar_sources = SimilarSources { found: &found, source: &|_, _| None };
+    let pages = parsed(Site::new(&class, Audience::Learner).with_similar(similar_sources).pages());
     assert_sound(&pages);
     assert_eq!(pages.len(), 30, "no page of the class, and none of what is alike");
     for (path, page) in &pages {
@@ -239,8 +239,8 @@ fn with_code(usual: Vec<ChapterResult>, hidden: Vec<Vec<ChapterResult>>, text: &
         let modules = [("raft/log.rs".to_owned(), "one\r\ntwo\r\nthree\r\n".to_owned())].into();
         let source = Source::Text(Code { text: text.to_owned(), modules });
         let verdict = Verdict::new(Trust::Isolated, Vec::new());
-        let parts = vec![Part { submission: name.to_owned(), exercise: "raft".to_owned(), source, verdict }];
-        Whole { name: name.to_owned(), origin: None, notes: Vec::new(), parts }
+        let parts = vec![VerdictRecord { submission: name.to_owned(), exercise: "raft".to_owned(), source, verdict }];
+        CompleteSubmission { name: name.to_owned(), origin: None, notes: Vec::new(), parts }
     };
     let code = [whole("abe", "the code of another"), whole("ada", text)];
     let pages = parsed(Site::new(&class, audience).with_code(&code).pages());
@@ -457,8 +457,8 @@ fn files_of_a_megabyte_that_are_alike_make_a_page_like_any_other() {
     let found = Similarities { pairs: vec![pair], more: 7, common: Vec::new() };
     let at_hand = |_: &str, exercise: &str| Some(whole.clone()).filter(|_| exercise == "raft");
     let class = a_class::class(2);
-    let alikeness = Alikeness { found: &found, source: &at_hand };
-    let pages = parsed(Site::new(&class, Audience::Instructor).with_similar(alikeness).pages());
+    let similar_sources = SimilarSources { found: &found, source: &at_hand };
+    let pages = parsed(Site::new(&class, Audience::Instructor).with_similar(similar_sources).pages());
     assert_sound(&pages);
     let page = &pages["similar/pair-001.html"];
     assert!(page.html().len() < 2 << 20, "{} bytes", page.html().len());

@@ -52,7 +52,7 @@ pub fn serve(options: &Options, what: &str, router: impl FnOnce() -> Router) -> 
 }
 
 /// Does slow work, such as running a learner's code, while other requests are answered.
-pub async fn aside(respond: impl FnOnce() -> Response + Send + 'static) -> Response {
+pub async fn run_blocking(respond: impl FnOnce() -> Response + Send + 'static) -> Response {
     let done = tokio::task::spawn_blocking(respond).await;
     done.unwrap_or_else(|bug| {
         (StatusCode::INTERNAL_SERVER_ERROR, format!("A bug in the course: {bug}")).into_response()
@@ -60,7 +60,7 @@ pub async fn aside(respond: impl FnOnce() -> Response + Send + 'static) -> Respo
 }
 
 async fn refuse_other_sites(request: Request, next: Next) -> Response {
-    if is_own(request.headers()) {
+    if is_same_origin(request.headers()) {
         next.run(request).await
     } else {
         (StatusCode::FORBIDDEN, "This server only answers its own page, at 127.0.0.1 or localhost.").into_response()
@@ -69,7 +69,7 @@ async fn refuse_other_sites(request: Request, next: Next) -> Response {
 
 /// Whether a request comes from our own page. Another site's page shows in `Origin`, or in `Host` if it has made its
 /// own name point here. Any port is accepted, because a tunnel changes it.
-fn is_own(headers: &HeaderMap) -> bool {
+fn is_same_origin(headers: &HeaderMap) -> bool {
     let Some(host) = headers.get(HOST).and_then(|host| host.to_str().ok()) else { return false };
     let name = host.split_once(':').map_or(host, |(name, _)| name);
     ["127.0.0.1", "localhost"].contains(&name)
@@ -82,7 +82,7 @@ mod tests {
 
     fn is_answered(host: &str, origin: Option<&str>) -> bool {
         let headers = [(HOST, host)].into_iter().chain(origin.map(|origin| (ORIGIN, origin)));
-        is_own(&headers.map(|(name, value)| (name, value.parse().unwrap())).collect())
+        is_same_origin(&headers.map(|(name, value)| (name, value.parse().unwrap())).collect())
     }
 
     #[test]
@@ -93,6 +93,6 @@ mod tests {
         assert!(!is_answered("127.0.0.1:4000", Some("http://127.0.0.1:4001")));
         assert!(!is_answered("127.0.0.1:4000", Some("null")));
         assert!(!is_answered("localhost.example.com:4000", Some("http://localhost.example.com:4000")));
-        assert!(!is_own(&HeaderMap::new()));
+        assert!(!is_same_origin(&HeaderMap::new()));
     }
 }

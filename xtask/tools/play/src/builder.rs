@@ -14,7 +14,7 @@ use xtask::watch::saves::{LOOK_MS, Saves};
 use xtask::{Context, Failure, checkout};
 
 /// One save is often several changes of the file. It is over when there was no change for this long.
-const SETTLE: Duration = Duration::from_millis(80);
+const DEBOUNCE: Duration = Duration::from_millis(80);
 
 /// The status that the page polls.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -73,7 +73,7 @@ impl Builder {
     }
 
     /// The same for code of ours: a play with it is kept as a test for the learner's work.
-    pub fn of_ours(self) -> Builder {
+    pub fn keeping_plays_in_exercises(self) -> Builder {
         Builder { tested: Source::Exercises, ..self }
     }
 
@@ -90,7 +90,7 @@ impl Builder {
             for number in 1.. {
                 builder.build(number);
                 while !is_saved_within(Duration::from_millis(LOOK_MS)) {}
-                while is_saved_within(SETTLE) {}
+                while is_saved_within(DEBOUNCE) {}
             }
         });
     }

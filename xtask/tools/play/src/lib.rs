@@ -51,19 +51,19 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let context = Context::load()?.plain();
     let asked = xtask::play::asked(&context, &args.target)?;
     let source = match &args.mutant {
-        Some(name) => with_mutant(&context, &asked.exercise, name)?,
+        Some(name) => write_mutant(&context, &asked.exercise, name)?,
         None => Source::asked(args.root.as_deref(), args.solutions)?,
     };
     loopback::serve(&args.serving, &format!("The page for `{}`", asked.exercise), || {
         let builder = Builder::new(context, source, asked);
-        let builder = Arc::new(if args.mutant.is_some() { builder.of_ours() } else { builder });
+        let builder = Arc::new(if args.mutant.is_some() { builder.keeping_plays_in_exercises() } else { builder });
         builder.start();
         server::router(builder)
     })
 }
 
 /// Writes a mutant into a folder of its own.
-fn with_mutant(context: &Context, id: &str, name: &str) -> Result<Source, Failure> {
+fn write_mutant(context: &Context, id: &str, name: &str) -> Result<Source, Failure> {
     let code = specimen::code(context, id, Some(name))?;
     let folder = context.scratch().join("mutants").join(id).join(name);
     let file = folder.join(format!("{id}.rs"));

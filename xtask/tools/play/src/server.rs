@@ -22,7 +22,7 @@ use crate::builder::{Builder, Status};
 use crate::page;
 
 /// The files that only this server has, by name.
-const OWN: [(&str, &str); 2] = [("", include_str!("page/index.html")), ("main.js", include_str!("page/main.js"))];
+const OWN_FILES: [(&str, &str); 2] = [("", include_str!("page/index.html")), ("main.js", include_str!("page/main.js"))];
 
 /// The page runs no script but these files, and no other site may frame it (clickjacking).
 const POLICY: &str = "default-src 'self'; img-src data:; frame-ancestors 'none'";
@@ -30,7 +30,7 @@ const POLICY: &str = "default-src 'self'; img-src data:; frame-ancestors 'none'"
 /// The router that answers requests.
 pub fn router(builder: Arc<Builder>) -> Router {
     let mut router = Router::new().route("/status", get(status)).route("/play", post(play)).route("/keep", post(keep));
-    for (name, text) in OWN.into_iter().chain(page::SHARED) {
+    for (name, text) in OWN_FILES.into_iter().chain(page::SHARED) {
         let kind = match name.rsplit_once('.') {
             Some((_, "css")) => "text/css; charset=utf-8",
             Some(_) => "text/javascript; charset=utf-8",
@@ -60,5 +60,5 @@ async fn answer<T: Serialize>(work: impl FnOnce() -> Result<T, Failure> + Send +
         Ok(value) => Json(value).into_response(),
         Err(failure) => (StatusCode::UNPROCESSABLE_ENTITY, failure.to_string()).into_response(),
     };
-    loopback::aside(respond).await
+    loopback::run_blocking(respond).await
 }

@@ -18,7 +18,7 @@ pub struct Index {
     /// For each source, the ranges of `holders` with the earlier sources that share a fingerprint with it.
     before: Vec<Vec<Range<usize>>>,
     /// The fingerprints that more sources have than `common` allows. They do not count.
-    idioms: HashSet<u64>,
+    common_hashes: HashSet<u64>,
 }
 
 impl Index {
@@ -34,12 +34,12 @@ impl Index {
             counted: sets.iter().map(Vec::len).collect(),
             holders: entries.iter().map(|(_, place)| *place).collect(),
             before: vec![Vec::new(); sets.len()],
-            idioms: HashSet::new(),
+            common_hashes: HashSet::new(),
         };
         let mut start = 0;
         for same in entries.chunk_by(|one, other| one.0 == other.0) {
             if same.len() > common {
-                index.idioms.insert(same[0].0);
+                index.common_hashes.insert(same[0].0);
             }
             for (nth, (_, place)) in same.iter().enumerate() {
                 if same.len() > common {
@@ -59,8 +59,8 @@ impl Index {
     }
 
     /// The fingerprints that do not count because too many sources have them.
-    pub fn into_idioms(self) -> HashSet<u64> {
-        self.idioms
+    pub fn into_common_hashes(self) -> HashSet<u64> {
+        self.common_hashes
     }
 
     /// The pairs that share at least one fingerprint, the earlier position first, and how many they share.
@@ -94,6 +94,6 @@ mod tests {
         let index = Index::of(&[vec![1, 2], vec![1, 2], vec![1]], 2);
         assert_eq!(index.pairs().collect::<Vec<_>>(), [(0, 1, 1)]);
         assert_eq!([0, 1, 2].map(|place| index.counted(place)), [1, 1, 0]);
-        assert_eq!(index.into_idioms(), HashSet::from([1]));
+        assert_eq!(index.into_common_hashes(), HashSet::from([1]));
     }
 }

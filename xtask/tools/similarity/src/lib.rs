@@ -158,13 +158,13 @@ impl Pair {
 
 /// Finds the submissions that are alike. The same sources give the same result, in whatever order they come.
 pub fn compare(exercises: &[Exercise], options: &Options) -> Similarities {
-    let found = parallel(cores(), exercises, |exercise| found(exercise, options));
+    let found = parallel(cores(), exercises, |exercise| compare_exercise(exercise, options));
     let mut pairs: BTreeMap<(&str, &str), Vec<Alike>> = BTreeMap::new();
     let mut common = Vec::new();
     let mut left_out = Vec::new();
     for (exercise, found) in exercises.iter().zip(found) {
-        if !found.left_out.idioms.is_empty() {
-            let (exercise, fingerprints) = (exercise.id.to_owned(), found.left_out.idioms.len());
+        if !found.left_out.common_hashes.is_empty() {
+            let (exercise, fingerprints) = (exercise.id.to_owned(), found.left_out.common_hashes.len());
             common.push(Common { exercise, fingerprints, sources: found.sources });
         }
         left_out.push(found.left_out);
@@ -190,7 +190,7 @@ struct LeftOut {
     /// The grams that everybody was given.
     given: HashSet<u64>,
     /// The fingerprints that are common to the class.
-    idioms: HashSet<u64>,
+    common_hashes: HashSet<u64>,
 }
 
 /// A source, split into tokens and fingerprinted.
@@ -222,7 +222,7 @@ impl Source {
 }
 
 /// What is alike in an exercise.
-struct Found<'a> {
+struct ExerciseMatches<'a> {
     /// How many sources were compared.
     sources: usize,
     /// Two names in order, and how their sources are alike.
@@ -230,7 +230,7 @@ struct Found<'a> {
     left_out: LeftOut,
 }
 
-fn found<'a>(exercise: &Exercise<'a>, options: &Options) -> Found<'a> {
+fn compare_exercise<'a>(exercise: &Exercise<'a>, options: &Options) -> ExerciseMatches<'a> {
     let given: HashSet<u64> = exercise.given.iter().flat_map(|text| grams(&Tokens::of(text))).collect();
     let mut sources = exercise.sources.clone();
     sources.sort_unstable();
@@ -249,7 +249,11 @@ fn found<'a>(exercise: &Exercise<'a>, options: &Options) -> Found<'a> {
             alike.push((sources[one].0, sources[other].0, found));
         }
     }
-    Found { sources: sets.len(), alike, left_out: LeftOut { given, idioms: index.into_idioms() } }
+    ExerciseMatches {
+        sources: sets.len(),
+        alike,
+        left_out: LeftOut { given, common_hashes: index.into_common_hashes() },
+    }
 }
 
 fn with_regions(pair: &Pair, exercises: &[Exercise], left_out: &[LeftOut]) -> Pair {
@@ -257,18 +261,18 @@ fn with_regions(pair: &Pair, exercises: &[Exercise], left_out: &[LeftOut]) -> Pa
     for alike in &mut pair.exercises {
         let place = exercises.iter().position(|exercise| exercise.id == alike.exercise);
         let place = place.expect("a pair is found in an exercise that was compared");
-        let LeftOut { given, idioms } = &left_out[place];
+        let LeftOut { given, common_hashes } = &left_out[place];
         let source = |name: &str| {
             let mut sources = exercises[place].sources.iter();
             let (_, text) = sources.find(|(who, _)| *who == name).expect("a pair is made of two that were compared");
             let mut source = Source::of(text, given);
             // Remove these after the choice, which is how they were found. Choosing again would pick other fingerprints
             // in the same passage.
-            source.fingerprints.retain(|fingerprint| !idioms.contains(&fingerprint.hash));
+            source.fingerprints.retain(|fingerprint| !common_hashes.contains(&fingerprint.hash));
             source
         };
         let (one, other) = (source(&pair.one), source(&pair.other));
-        let counts = |gram: u64| !given.contains(&gram) && !idioms.contains(&gram);
+        let counts = |gram: u64| !given.contains(&gram) && !common_hashes.contains(&gram);
         let shared = regions::shared(one.side(), other.side(), &counts);
         alike.longest_run = shared.longest_run;
         alike.regions = shared.regions;

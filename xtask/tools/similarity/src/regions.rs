@@ -14,7 +14,7 @@ use super::fingerprint::{Fingerprint, GRAM};
 use super::tokens::Tokens;
 
 /// How many occurrences of a passage that repeats within a source are compared. The omitted ones are next to these.
-const PLACES: usize = 8;
+const MAX_OCCURRENCES: usize = 8;
 
 /// Lines of a file, from 1, both included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -88,7 +88,7 @@ fn seeds(one: Side, other: Side) -> BTreeMap<isize, BTreeSet<usize>> {
     let mut places: HashMap<u64, Vec<usize>> = HashMap::new();
     for fingerprint in other.fingerprints {
         let places = places.entry(fingerprint.hash).or_default();
-        if places.len() < PLACES {
+        if places.len() < MAX_OCCURRENCES {
             places.push(fingerprint.at);
         }
     }
@@ -98,7 +98,7 @@ fn seeds(one: Side, other: Side) -> BTreeMap<isize, BTreeSet<usize>> {
         let Some(places) = places.get(&fingerprint.hash) else { continue };
         let seen = seen.entry(fingerprint.hash).or_default();
         *seen += 1;
-        if *seen <= PLACES {
+        if *seen <= MAX_OCCURRENCES {
             for place in places {
                 let diagonal = *place as isize - fingerprint.at as isize;
                 seeds.entry(diagonal).or_default().insert(fingerprint.at);

@@ -1,9 +1,9 @@
 // The nodes of an exercise as WebAssembly. They run in a worker, so that a long run does not stop the page.
 
 // How long a run may take. Code with a bug may never end.
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 
-export async function fetched(name) {
+export async function fetchFile(name) {
   const response = await fetch(new URL(name, import.meta.url)).catch(() => null);
   if (!response?.ok) throw new Error(`${name} can't be loaded. Check your connection, and reload the page.`);
   return response;
@@ -12,7 +12,7 @@ export async function fetched(name) {
 // A function that plays a request with a mutant (null: with the solution), one at a time. It throws a message for the player.
 export async function load(exercise) {
   // Not `compileStreaming`, which needs a server that knows the type of the file.
-  const module = await WebAssembly.compile(await (await fetched(`${exercise}.wasm`)).arrayBuffer());
+  const module = await WebAssembly.compile(await (await fetchFile(`${exercise}.wasm`)).arrayBuffer());
   let worker = null;
   return (mutant, request) =>
     new Promise((resolve, reject) => {
@@ -22,7 +22,7 @@ export async function load(exercise) {
         worker = null;
         reject(new Error(why));
       };
-      const timer = setTimeout(fail, PATIENCE_MS, `The run did not end within ${PATIENCE_MS / 1000} seconds. Try other moves.`);
+      const timer = setTimeout(fail, TIMEOUT_MS, `The run did not end within ${TIMEOUT_MS / 1000} seconds. Try other moves.`);
       worker ??= new Worker(new URL("worker.js", import.meta.url));
       worker.onerror = (error) => fail(`The nodes can't run in this browser: ${error.message ?? "their worker does not start"}.`);
       worker.onmessage = ({ data }) => {

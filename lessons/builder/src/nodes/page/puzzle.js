@@ -1,24 +1,24 @@
-// A puzzle: its task, its hint, its way, and the same moves against the right code.
+// A puzzle: its task, its hint, its walkthrough, and the same moves against the right code.
 
 import { make, prose } from "./dom.js";
 import { button, row } from "./panels.js";
 import { enqueue } from "./player.js";
-import { forGood } from "./storage.js";
+import { localStore } from "./storage.js";
 import { Tour } from "./tour.js";
 
-const nameOf = (exercise, { name }) => `faultlines solved ${exercise}/${name}`;
+const storageKey = (exercise, { name }) => `faultlines solved ${exercise}/${name}`;
 
-export const isSolved = (exercise, puzzle) => forGood.get(nameOf(exercise, puzzle)) !== null;
+export const isSolved = (exercise, puzzle) => localStore.get(storageKey(exercise, puzzle)) !== null;
 
 const action = (name, words, work, more) => button(name, words, () => enqueue(work), more);
 
 export class Puzzle {
   #open;
   #hasHint = false;
-  // Whether this is the reader's own play. The way and a link are plays apart from it, and solve nothing.
+  // Whether this is the reader's own play. The walkthrough and a link are plays apart from it, and solve nothing.
   #isOwn = false;
-  // The tour of the way, while it is shown.
-  #way = null;
+  // The tour that shows how to solve it, while it is shown.
+  #walkthrough = null;
 
   // `open(name, token, mutant)` puts a play into the session.
   constructor(session, puzzle, open) {
@@ -27,8 +27,8 @@ export class Puzzle {
   }
 
   // Goes to the reader's own play, where they have left it.
-  async tryAlone() {
-    [this.#isOwn, this.#way] = [true, null];
+  async openOwnPlay() {
+    [this.#isOwn, this.#walkthrough] = [true, null];
     const { session, puzzle } = this;
     await this.#open(`puzzle ${puzzle.name}`, puzzle.start, puzzle.mutant);
     // Of several kinds of nodes, begin with one whose menu matters.
@@ -36,10 +36,10 @@ export class Puzzle {
     if (asked && session.moves.length === 0) session.node = asked.node;
   }
 
-  async #showWay() {
-    [this.#isOwn, this.#way] = [false, new Tour(this.session, this.puzzle.steps)];
+  async #showWalkthrough() {
+    [this.#isOwn, this.#walkthrough] = [false, new Tour(this.session, this.puzzle.steps)];
     await this.#open(null, this.puzzle.start, this.puzzle.mutant);
-    await this.#way.goTo(0);
+    await this.#walkthrough.goTo(0);
   }
 
   // Whether the right code runs.
@@ -56,7 +56,7 @@ export class Puzzle {
 
   // Notes that the puzzle is solved, if it is.
   remember() {
-    if (this.#breach && this.#isOwn) forGood.set(nameOf(this.session.status.exercise, this.puzzle), "");
+    if (this.#breach && this.#isOwn) localStore.set(storageKey(this.session.status.exercise, this.puzzle), "");
   }
 
   // Plays the same moves with this mutant, or with the right code. If that fails, the last run and its code stay.
@@ -78,14 +78,14 @@ export class Puzzle {
   }
 
   #compared() {
-    const isTheWay = this.#way?.isFollowed && this.#way.isAtEnd;
+    const isWalkthrough = this.#walkthrough?.isFollowed && this.#walkthrough.isAtEnd;
     // The link is on the page of the lesson, around this frame.
     const repository = window.frameElement?.ownerDocument.querySelector('a[title="Git repository"]')?.href;
     const report = repository ? `report the link to this play at ${repository}` : "give the link to this play to whoever publishes the site";
     const verdict = this.session.breaches.length === 0 ? "It keeps its promises." : `It breaks a promise, too. That is a bug of the course; please ${report}.`;
     return [
       make("p", { role: "status" }, make("b", "The right code, with the same moves. "), verdict),
-      make("p", !isTheWay && make("span.soft", "With the moves of our way: "), prose(this.puzzle.right)),
+      make("p", !isWalkthrough && make("span.soft", "With the moves of our way: "), prose(this.puzzle.right)),
       row("", [action("compare", "Back to the bug", () => this.#runWith(this.puzzle.mutant))]),
     ];
   }
@@ -94,8 +94,8 @@ export class Puzzle {
     if (this.#isCompared) return this.#compared();
     const breach = this.#breach;
     const compare = breach && action("compare", "The same moves with the right code", () => this.#runWith(null), { class: "primary" });
-    const alone = action("way", "Try it yourself", () => this.tryAlone());
-    if (this.#way) return [this.#task(), ...this.#way.panel(compare, alone)];
+    const alone = action("way", "Try it yourself", () => this.openOwnPlay());
+    if (this.#walkthrough) return [this.#task(), ...this.#walkthrough.panel(compare, alone)];
     if (!this.#isOwn) return [this.#task(), make("p.soft", "These moves came with the link."), row("", [compare, alone])];
     const other = breach?.name === this.puzzle.breaks ? "" : " You have broken another promise, and that counts.";
     return [
@@ -105,7 +105,7 @@ export class Puzzle {
       row("", [
         compare,
         action("hint", "Hint", () => (this.#hasHint = !this.#hasHint), { "aria-pressed": String(this.#hasHint) }),
-        action("way", "Show the way", () => this.#showWay()),
+        action("way", "Show the way", () => this.#showWalkthrough()),
       ]),
     ];
   }

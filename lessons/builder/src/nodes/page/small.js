@@ -5,7 +5,7 @@
 //   ?play=TOKEN&mutant=NAME     a play; without a mutant, of the right code
 
 import { byId, make, show } from "./dom.js";
-import { fetched, load } from "./module.js";
+import { fetchFile, load } from "./module.js";
 import { button } from "./panels.js";
 import { commands, enqueue, start } from "./player.js";
 import { Puzzle, isSolved } from "./puzzle.js";
@@ -24,7 +24,7 @@ let session;
 // What is said above the picture: { puzzle?, remember?(), panel() }.
 let guide;
 
-const trouble = (title, words, ...more) => make("section.box.bad", make("h2", title), make("p", words), more);
+const errorBox = (title, words, ...more) => make("section.box.bad", make("h2", title), make("p", words), more);
 
 // What can be opened.
 
@@ -45,7 +45,7 @@ async function openExample({ title, mutant, start, steps }) {
 
 async function openPuzzle(puzzle) {
   guide = new Puzzle(session, puzzle, open);
-  await guide.tryAlone();
+  await guide.openOwnPlay();
 }
 
 async function openFree() {
@@ -64,7 +64,7 @@ async function openLink(token, mutant) {
   else guide = new Puzzle(session, puzzle, open);
 }
 
-function openAsked() {
+function openFromQuery() {
   if (query.has("play")) return openLink(query.get("play"), query.get("mutant"));
   const example = lesson.examples.find(({ name }) => name === query.get("example"));
   if (example) return openExample(example);
@@ -90,7 +90,7 @@ function tabs() {
   return make("nav", { "aria-label": "Puzzles" }, lesson.puzzles.map(ofPuzzle), tab("free", "Play with the right code", guide?.isFree, openFree));
 }
 
-function drawAround() {
+function drawSurroundings() {
   const { run, failure, status } = session;
   status.options = status.mutant ? ` --mutant ${status.mutant}` : " --solutions";
   guide?.remember?.();
@@ -99,13 +99,13 @@ function drawAround() {
   show(byId("guide"), run && make("section.box", guide.panel()));
   show(byId("footer"), run && link(), button("keys", "Keys", commands.showKeys, { key: "?" }));
   const afresh = session.moves.length > 0 && button("afresh", "Start over", commands.startOver);
-  show(byId("troubles"), failure && trouble("This could not be played.", failure, afresh));
+  show(byId("troubles"), failure && errorBox("This could not be played.", failure, afresh));
 }
 
 show(byId("troubles"), make("p.waiting", "Loading the nodes…"));
 try {
   if (!/^\w+$/.test(exercise)) throw new Error("This address names no exercise. Open a lesson of the book, and begin there.");
-  const [about, play] = await Promise.all([fetched(`${exercise}.json`), load(exercise)]);
+  const [about, play] = await Promise.all([fetchFile(`${exercise}.json`), load(exercise)]);
   lesson = await about.json();
   session = new Session({ exercise, mutant: null }, (request) => play(session.status.mutant, request));
   document.title = `${exercise}: play`;
@@ -113,9 +113,9 @@ try {
   byId("hands").classList.toggle("always", !query.has("example"));
   // On a phone it would fill the screen.
   byId("inside").open = innerWidth > NARROW_PX;
-  start(session, drawAround);
-  enqueue(openAsked);
+  start(session, drawSurroundings);
+  enqueue(openFromQuery);
 } catch (error) {
-  show(byId("troubles"), trouble("The nodes can't run.", error.message));
+  show(byId("troubles"), errorBox("The nodes can't run.", error.message));
   document.body.ariaBusy = "false";
 }

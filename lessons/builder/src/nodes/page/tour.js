@@ -1,4 +1,4 @@
-// A play with a sentence at each step: an example, or the way of a puzzle. `xtask::tours` says what a step is.
+// A play with a sentence at each step: an example, or the walkthrough of a puzzle. `xtask::tours` says what a step is.
 
 import { make, ms, prose } from "./dom.js";
 import { button, row } from "./panels.js";
@@ -16,34 +16,34 @@ function areSame(moves, others) {
 }
 
 export class Tour {
-  place = 0;
+  index = 0;
 
   constructor(session, steps) {
     Object.assign(this, { session, steps });
   }
 
-  #movesUpTo(place) {
-    return this.steps.slice(0, place + 1).flatMap(({ at_us, moves }) => moves.map((act) => ({ at_us, ...act })));
+  #movesUpTo(index) {
+    return this.steps.slice(0, index + 1).flatMap(({ at_us, moves }) => moves.map((act) => ({ at_us, ...act })));
   }
 
   // Whether the moves are the tour's, and not the player's own.
   get isFollowed() {
-    return areSame(this.session.moves, this.#movesUpTo(this.place));
+    return areSame(this.session.moves, this.#movesUpTo(this.index));
   }
 
   get isAtEnd() {
-    return this.place === this.steps.length - 1;
+    return this.index === this.steps.length - 1;
   }
 
   // Later moves are not made yet, so a player can leave the tour at any step.
-  async goTo(place) {
+  async goTo(index) {
     const { session } = this;
-    const { at_us, node } = this.steps[place];
+    const { at_us, node } = this.steps[index];
     const until_ms = Math.floor(this.steps.at(-1).at_us / 1000) + AFTER_MS;
-    const isNext = place === this.place + 1;
-    if (!(await session.follow(this.#movesUpTo(place), until_ms))) return;
-    if (isNext && !matchMedia("(prefers-reduced-motion)").matches) await this.#glide(this.steps[this.place].at_us, at_us);
-    this.place = place;
+    const isNext = index === this.index + 1;
+    if (!(await session.follow(this.#movesUpTo(index), until_ms))) return;
+    if (isNext && !matchMedia("(prefers-reduced-motion)").matches) await this.#glide(this.steps[this.index].at_us, at_us);
+    this.index = index;
     session.goToTime(at_us);
     session.node = node ?? session.node;
   }
@@ -59,18 +59,18 @@ export class Tour {
 
   // The sentence and the buttons; `more` are further buttons.
   panel(...more) {
-    const { place, steps, session } = this;
-    const go = (by) => () => enqueue(() => steps[this.place + by] && this.goTo(this.place + by));
-    const isThere = this.isFollowed && session.time_us === steps[place].at_us;
+    const { index, steps, session } = this;
+    const go = (by) => () => enqueue(() => steps[this.index + by] && this.goTo(this.index + by));
+    const isAtStep = this.isFollowed && session.time_us === steps[index].at_us;
     // The key makes the present sentence a new element, which a screen reader announces.
-    const sentence = ({ says }, its) => make(its === place ? "p.now" : "p", { "data-key": `${its} ${its === place}` }, prose(says));
+    const sentence = ({ says }, its) => make(its === index ? "p.now" : "p", { "data-key": `${its} ${its === index}` }, prose(says));
     return [
       make("div.says", { "aria-live": "polite" }, steps.map(sentence)),
       row("", [
-        button("tour-back", "Back", go(-1), { isOff: place === 0 }),
+        button("tour-back", "Back", go(-1), { isOff: index === 0 }),
         button("tour-next", "Next", go(1), { isOff: this.isAtEnd, class: !this.isAtEnd && "primary" }),
-        make("span.soft", `Step ${place + 1} of ${steps.length}, at ${ms(steps[place].at_us)}`),
-        !isThere && button("tour-return", "Return to this step", go(0)),
+        make("span.soft", `Step ${index + 1} of ${steps.length}, at ${ms(steps[index].at_us)}`),
+        !isAtStep && button("tour-return", "Return to this step", go(0)),
         ...more,
       ]),
     ];

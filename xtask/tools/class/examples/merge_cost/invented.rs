@@ -7,13 +7,13 @@ use std::error::Error;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use class::assignment::{Assignment, Plan, Set};
+use class::assignment::{AssignedExercise, Assignment, Plan};
 use class::model::{Origin, Platform, Student, Trust};
 use class::overrides;
 use class::partition::Partition;
-use class::run::Keep;
-use class::store::{self, Claim, Entry, Header, Identity};
-use class::work::{Part, Source, Verdict};
+use class::run::VerdictSink;
+use class::store::{self, Entry, Header, Identity, LockedFolder};
+use class::work::{Source, Verdict, VerdictRecord};
 use report::{CheckResult, CheckStatus};
 use xtask::Course;
 
@@ -51,7 +51,7 @@ pub fn store(folder: &Path, size: usize, course: &Course) -> Result<(), Box<dyn 
             class: (0..size).map(name).collect(),
             submissions: students.iter().copied().map(entry).collect(),
         };
-        let (store, _) = Claim::take(&folder, false)?.begin(header, &[])?;
+        let (store, _) = LockedFolder::take(&folder, false)?.begin(header, &[])?;
         for student in &students {
             assignment.exercises.iter().try_for_each(|set| store.keep(&part(*student, set)))?;
         }
@@ -88,7 +88,7 @@ fn decision(student: &usize) -> String {
     )
 }
 
-fn part(student: usize, set: &Set) -> Part {
+fn part(student: usize, set: &AssignedExercise) -> VerdictRecord {
     let line = |number| format!("fn step_{number}(clock: u64) -> u64 {{ clock.max({student}) + {number} }}\n");
     let source = if student % 10 == 5 { Source::Missing } else { Source::text((0..100).map(line).collect::<String>()) };
     let checks = set.checks.iter().enumerate().map(|(place, check)| match (student + place) % 8 {
@@ -97,5 +97,5 @@ fn part(student: usize, set: &Set) -> Part {
     });
     let result = a_class::exercise(&set.id, &set.id, checks.collect(), String::new());
     let verdict = Verdict::new(Trust::Isolated, vec![result; 2]);
-    Part { submission: name(student), exercise: set.id.clone(), source, verdict }
+    VerdictRecord { submission: name(student), exercise: set.id.clone(), source, verdict }
 }

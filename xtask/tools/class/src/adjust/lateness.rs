@@ -42,7 +42,7 @@ impl Times {
             _ => (usual, false),
         };
         let shown = |time: Time| match (zone, due) {
-            (Some(zone), _) => zone.shows(time),
+            (Some(zone), _) => zone.to_local(time),
             (None, Some(due)) => time.with_timezone(due.offset()),
             (None, None) => time,
         };

@@ -28,11 +28,11 @@ pub(super) fn note_doubts(
             names.push(graded.name.clone());
         }
     }
-    let told = format!(
+    let message = format!(
         "the tag is later than the commit, whose date counts but can be set by the student. Look up the time of the push \
          on GitHub. [[late]] in {FILE} sets the days."
     );
-    (names, told)
+    (names, message)
 }
 
 /// A note, if the time of the tag would or might cost more than that of the commit.

@@ -89,8 +89,11 @@ fn in_a_time_zone_a_day_ends_at_the_same_time_of_day_and_without_one_that_is_not
     ] {
         let berlin = LateRule { time_zone: Some("Europe/Berlin".to_owned()), ..rule(Some(due)) };
         assert_eq!(penalty(report(None, Some(handed_in)), &berlin, None), (of_calendar, String::new()), "{handed_in}");
-        let (percent, told) = penalty(report(None, Some(handed_in)), &rule(Some(due)), None);
-        assert!(percent == of_hours && (percent == of_calendar || told.contains("time_zone")), "{handed_in}: {told}");
+        let (percent, message) = penalty(report(None, Some(handed_in)), &rule(Some(due)), None);
+        assert!(
+            percent == of_hours && (percent == of_calendar || message.contains("time_zone")),
+            "{handed_in}: {message}"
+        );
     }
 }
 
@@ -98,17 +101,21 @@ fn in_a_time_zone_a_day_ends_at_the_same_time_of_day_and_without_one_that_is_not
 fn wherever_a_penalty_is_told_so_are_the_deadline_and_the_time_of_handing_in() {
     let mut report = report(None, Some("2026-11-22T01:00:00-08:00"));
     adjust(&mut report, Some(&rule(Some("2026-11-20T23:59:59+01:00"))), &Overrides::default());
-    let told = "Due 20 November 2026 at 23:59:59 (UTC+01:00), handed in 22 November 2026 at 10:00:00 (UTC+01:00). \
+    let message = "Due 20 November 2026 at 23:59:59 (UTC+01:00), handed in 22 November 2026 at 10:00:00 (UTC+01:00). \
                 Counted as 2 days late";
     for text in texts(&report) {
-        assert!(text.contains(told) && text.matches(told).count() == text.matches("2 days late").count(), "{text}");
+        assert!(
+            text.contains(message) && text.matches(message).count() == text.matches("2 days late").count(),
+            "{text}"
+        );
     }
 }
 
 /// The report in each format that has room for a reason.
 fn texts(report: &ClassReport) -> [String; 8] {
     let graded = &report.submissions[0];
-    let (place, now) = (classroom50::Place::from_environment(|_| Some("x".to_owned())).unwrap(), std::time::UNIX_EPOCH);
+    let (runner, now) =
+        (classroom50::RunnerEnvironment::from_environment(|_| Some("x".to_owned())).unwrap(), std::time::UNIX_EPOCH);
     [
         table::write(report, xtask::Paint::plain(), usize::MAX),
         json::write(report),
@@ -117,7 +124,7 @@ fn texts(report: &ClassReport) -> [String; 8] {
         Site::new(report, Audience::Learner).student(graded),
         github::summary(graded, github::SUMMARY_BYTES).replace('\\', ""),
         gradescope::write(graded, Visibility::Hidden),
-        classroom50::write(graded, &place, now, now).unwrap(),
+        classroom50::write(graded, &runner, now, now).unwrap(),
     ]
 }
 
@@ -161,15 +168,15 @@ fn an_extension_moves_the_deadline_and_stated_days_count_before_all_else() {
 
 #[test]
 fn without_a_time_the_platform_is_believed_and_the_instructor_is_told_what_is_not_known() {
-    let (percent, told) = penalty(report(Some(true), None), &rule(None), None);
-    assert!(percent == 10.0 && told.starts_with("@SUM(1+1): late, but it is not known by how much"), "{told}");
+    let (percent, message) = penalty(report(Some(true), None), &rule(None), None);
+    assert!(percent == 10.0 && message.starts_with("@SUM(1+1): late, but it is not known by how much"), "{message}");
     let flat = LateRule { max_percent: 10.0, ..rule(None) };
     assert_eq!(penalty(report(Some(true), None), &flat, None), (10.0, String::new()));
     assert_eq!(penalty(report(Some(false), None), &rule(None), None), (0.0, String::new()));
     let extension = Some(Timing::Extension("2026-11-22T00:00:00Z".parse().unwrap()));
     for (late, timing) in [(None, None), (Some(true), extension)] {
-        let (percent, told) = penalty(report(late, None), &rule(None), timing);
-        assert!(percent == 0.0 && told.contains("not known whether this was late"), "{told}");
+        let (percent, message) = penalty(report(late, None), &rule(None), timing);
+        assert!(percent == 0.0 && message.contains("not known whether this was late"), "{message}");
     }
 }
 
@@ -177,8 +184,11 @@ fn without_a_time_the_platform_is_believed_and_the_instructor_is_told_what_is_no
 fn an_entry_that_changes_nothing_is_told() {
     let mut report = ClassReport::new(None, Vec::new());
     report.not_graded.push(NotGraded { name: UNLUCKY.to_owned(), ..NotGraded::default() });
-    let told = adjust(&mut report, None, &overrides(Some(1.0), Some(Timing::DaysLate(1))));
-    assert!(told[0].contains("the override does not count yet") && told[1].contains("no table [late]"), "{told:?}");
+    let message = adjust(&mut report, None, &overrides(Some(1.0), Some(Timing::DaysLate(1))));
+    assert!(
+        message[0].contains("the override does not count yet") && message[1].contains("no table [late]"),
+        "{message:?}"
+    );
 }
 
 /// 8 less 0.8, and 9.55 less 0.95: the half of a hundredth stays with the student.
@@ -221,11 +231,11 @@ fn every_format_has_the_final_mark_and_the_reason() {
 #[test]
 fn the_tests_of_gradescope_and_classroom_50_add_up_to_the_final_mark() {
     let graded = &adjusted().submissions[0];
-    let place = classroom50::Place::from_environment(|_| Some("x".to_owned())).unwrap();
+    let runner = classroom50::RunnerEnvironment::from_environment(|_| Some("x".to_owned())).unwrap();
     let now = std::time::UNIX_EPOCH;
     for (text, most, unit) in [
         (gradescope::write(graded, Visibility::Hidden), "max_score", 1.0),
-        (classroom50::write(graded, &place, now, now).unwrap(), "max-score", 100.0),
+        (classroom50::write(graded, &runner, now, now).unwrap(), "max-score", 100.0),
     ] {
         let results: Value = serde_json::from_str(&text).unwrap();
         let tests = results["tests"].as_array().unwrap();

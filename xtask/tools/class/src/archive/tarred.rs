@@ -10,14 +10,14 @@ use tar::{Archive, Entry, EntryType};
 use super::{damaged, visit};
 use crate::disk::{LINK, special, too_large};
 use crate::refusal::{Refusal, shown};
-use crate::submissions::gather::{Gatherer, too_much};
+use crate::submissions::gather::{Gatherer, too_many_bytes};
 
 pub(super) fn gather(stream: impl Read, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
     let exceeded = Cell::new(false);
-    let room = gatherer.room_bytes();
+    let room = gatherer.bytes_left();
     let mut archive = Archive::new(Bounded { stream, left: room, exceeded: &exceeded });
     let limits = gatherer.limits;
-    let failed = |error: io::Error| if exceeded.get() { too_much(limits) } else { damaged(&error.to_string()) };
+    let failed = |error: io::Error| if exceeded.get() { too_many_bytes(limits) } else { damaged(&error.to_string()) };
     let mut any = false;
     for found in archive.entries().map_err(failed)? {
         let found = found.map_err(failed)?;
@@ -48,7 +48,7 @@ fn entry(mut entry: Entry<'_, impl Read>, gatherer: &mut Gatherer<'_>) -> Result
     };
     let name = if kind.is_dir() && !name.ends_with('/') { format!("{name}/") } else { name };
     let Some((role, path)) = visit(&name, is_link(kind), gatherer)? else { return Ok(None) };
-    let content = match unfit(kind, &mut entry, gatherer.limits.source_bytes) {
+    let content = match reason_to_skip(kind, &mut entry, gatherer.limits.source_bytes) {
         Ok(Some(reason)) => Err(reason),
         Ok(None) => match read(entry) {
             Ok(content) => Ok(content),
@@ -61,7 +61,7 @@ fn entry(mut entry: Entry<'_, impl Read>, gatherer: &mut Gatherer<'_>) -> Result
 }
 
 /// Why an entry is not read, going by its header.
-fn unfit(kind: EntryType, entry: &mut Entry<'_, impl Read>, most: u64) -> io::Result<Option<String>> {
+fn reason_to_skip(kind: EntryType, entry: &mut Entry<'_, impl Read>, most: u64) -> io::Result<Option<String>> {
     if is_link(kind) {
         return Ok(Some(LINK.to_owned()));
     }

@@ -1,7 +1,7 @@
 use std::io::Write;
 
 use super::*;
-use crate::submissions::tests::{only, told, with_limits};
+use crate::submissions::tests::{only, outcome_of, with_limits};
 use crate::submissions::{Limits, Submission};
 use crate::tests::Scratch;
 
@@ -157,9 +157,9 @@ fn archives_of_every_kind_are_read_like_folders() {
     {
         let ann = submission(file, bytes);
         assert_eq!((ann.name.as_str(), &ann.notes[..]), ("ann", &[][..]));
-        assert_eq!(told(&ann, "first"), "hw/src/first.rs: text");
-        assert_eq!(told(&ann, "second"), "missing");
-        assert_eq!(told(&ann, "third"), "hw/ch02-two/src/third.rs: text");
+        assert_eq!(outcome_of(&ann, "first"), "hw/src/first.rs: text");
+        assert_eq!(outcome_of(&ann, "second"), "missing");
+        assert_eq!(outcome_of(&ann, "third"), "hw/ch02-two/src/third.rs: text");
     }
 }
 
@@ -173,15 +173,15 @@ fn a_zip_of_an_ordinary_program_is_read() {
     let bytes = writer.finish().unwrap().into_inner();
     assert!(bytes.len() < 1000, "it is compressed");
     let ann = submission("ann.zip", &bytes);
-    assert_eq!(told(&ann, "first"), format!("src/first.rs: {}", "fn f() {}\n".repeat(1000)));
+    assert_eq!(outcome_of(&ann, "first"), format!("src/first.rs: {}", "fn f() {}\n".repeat(1000)));
 }
 
 #[test]
 fn the_exercises_folder_of_a_packed_checkout_is_the_only_place() {
     let files = [("r/solutions/ch01-one/src/first.rs", "reference"), ("r/exercises/ch01-one/src/lib.rs", "")];
-    assert_eq!(told(&submission("ann.tar", &tar(&files)), "first"), "missing");
+    assert_eq!(outcome_of(&submission("ann.tar", &tar(&files)), "first"), "missing");
     let entries = [zipped("r/exercises/ch01-one/", ""), zipped("r/first.rs", "text")];
-    assert_eq!(told(&of_zip(&entries), "first"), "missing", "also if only the folder is there");
+    assert_eq!(outcome_of(&of_zip(&entries), "first"), "missing", "also if only the folder is there");
 }
 
 #[test]
@@ -197,12 +197,12 @@ fn paths_that_lead_elsewhere_are_refused() {
         ("C:\\first.rs", "has an absolute path"),
     ] {
         for ann in [of_zip(&[zipped(path, "text")]), of_tar(&[tarred(path, "text")])] {
-            let told = told(&ann, "first");
-            assert!(told.starts_with(&format!("{path} {reason}")), "{told}");
+            let message = outcome_of(&ann, "first");
+            assert!(message.starts_with(&format!("{path} {reason}")), "{message}");
         }
     }
     let ann = of_zip(&[zipped("../../etc/passwd", "x"), zipped("first.rs", "text")]);
-    assert_eq!(told(&ann, "first"), "first.rs: text");
+    assert_eq!(outcome_of(&ann, "first"), "first.rs: text");
     assert!(ann.notes[0].starts_with("Skipped in the archive: ../../etc/passwd has a path that leads out"));
 }
 
@@ -210,72 +210,75 @@ fn paths_that_lead_elsewhere_are_refused() {
 fn backslashes_separate_folders() {
     let files = [("src\\", ""), ("src\\first.rs", "mod a;"), ("src\\first\\a.rs", ""), ("target\\first.rs", "built")];
     let ann = of_zip(&files.map(|(path, text)| zipped(path, text)));
-    assert_eq!((told(&ann, "first").as_str(), &ann.notes[..]), ("src/first.rs: mod a;", &[][..]));
+    assert_eq!((outcome_of(&ann, "first").as_str(), &ann.notes[..]), ("src/first.rs: mod a;", &[][..]));
     assert_eq!(ann.sources["first"].as_ref().unwrap().code.modules.len(), 1);
     let twice = of_zip(&[zipped("src\\first.rs", "one"), zipped("src/first.rs", "other")]);
-    assert!(told(&twice, "first").starts_with("Several files could be first.rs, and they differ"));
+    assert!(outcome_of(&twice, "first").starts_with("Several files could be first.rs, and they differ"));
 }
 
 #[test]
 fn links_and_devices_in_archives_are_refused() {
     let link = Zipped { mode: 0o120_777, ..zipped("first.rs", "/etc/passwd") };
     let ann = of_zip(&[link, Zipped { mode: 0o010_644, ..zipped("second.rs", "") }]);
-    assert!(told(&ann, "first").starts_with("first.rs is a link"));
-    assert!(told(&ann, "second").starts_with("second.rs is a device, a pipe or a socket"));
+    assert!(outcome_of(&ann, "first").starts_with("first.rs is a link"));
+    assert!(outcome_of(&ann, "second").starts_with("second.rs is a device, a pipe or a socket"));
     assert_eq!(ann.notes, ["A link is not followed: first.rs"]);
     for kind in [EntryKind::Symlink, EntryKind::Link] {
         let ann = of_tar(&[Tarred { kind, ..tarred("first.rs", "") }, tarred("second.rs", "text")]);
-        assert!(told(&ann, "first").starts_with("first.rs is a link"), "{kind:?}");
-        assert_eq!(told(&ann, "second"), "second.rs: text");
+        assert!(outcome_of(&ann, "first").starts_with("first.rs is a link"), "{kind:?}");
+        assert_eq!(outcome_of(&ann, "second"), "second.rs: text");
     }
     for kind in [EntryKind::Fifo, EntryKind::Char, EntryKind::Block] {
         let ann = of_tar(&[Tarred { kind, ..tarred("first.rs", "") }]);
-        assert!(told(&ann, "first").starts_with("first.rs is a device, a pipe"), "{kind:?}");
+        assert!(outcome_of(&ann, "first").starts_with("first.rs is a device, a pipe"), "{kind:?}");
     }
 }
 
 #[test]
 fn files_that_differ_only_in_capitals_or_in_nothing_are_not_chosen_between() {
     let twice = [("src/first.rs", "one"), ("src/FIRST.rs", "other")];
-    assert!(told(&submission("ann.tar", &tar(&twice)), "first").starts_with("Several files could be first.rs"));
+    assert!(outcome_of(&submission("ann.tar", &tar(&twice)), "first").starts_with("Several files could be first.rs"));
     let same = [("src/first.rs", "one"), ("src/first.rs", "other")];
-    assert!(told(&submission("ann.tar", &tar(&same)), "first").ends_with("src/first.rs, src/first.rs. Hand in one."));
+    assert!(
+        outcome_of(&submission("ann.tar", &tar(&same)), "first").ends_with("src/first.rs, src/first.rs. Hand in one.")
+    );
     let equal = [("src/first.rs", "one"), ("src/first.rs", "one")];
-    assert_eq!(told(&submission("ann.tar", &tar(&equal)), "first"), "src/first.rs: one");
+    assert_eq!(outcome_of(&submission("ann.tar", &tar(&equal)), "first"), "src/first.rs: one");
     let capitals = of_zip(&[zipped("src/first.rs", "one"), zipped("SRC/first.rs", "other")]);
-    assert!(told(&capitals, "first").starts_with("Several files could be first.rs"));
+    assert!(outcome_of(&capitals, "first").starts_with("Several files could be first.rs"));
     let ambiguous = of_zip(&[zipped("first.rs", "one"), zipped("first.rs", "one"), zipped("second.rs", "text")]);
-    assert!(told(&ambiguous, "second").starts_with("The archive holds two files of the same path"));
+    assert!(outcome_of(&ambiguous, "second").starts_with("The archive holds two files of the same path"));
 }
 
 #[test]
 fn encrypted_files_are_refused() {
     let ann =
         of_zip(&[Zipped { flags: 1 << 11 | 1, ..zipped("first.rs", "????????????") }, zipped("second.rs", "text")]);
-    assert_eq!(told(&ann, "first"), "first.rs is encrypted. Pack it without a password.");
-    assert_eq!(told(&ann, "second"), "second.rs: text");
+    assert_eq!(outcome_of(&ann, "first"), "first.rs is encrypted. Pack it without a password.");
+    assert_eq!(outcome_of(&ann, "second"), "second.rs: text");
 }
 
 #[test]
 fn methods_that_are_not_read_are_refused() {
     let ann = of_zip(&[Zipped { method: 14, ..zipped("first.rs", "?") }]);
     assert!(
-        told(&ann, "first").starts_with("first.rs is packed in a way that is not read here."),
+        outcome_of(&ann, "first").starts_with("first.rs is packed in a way that is not read here."),
         "{}",
-        told(&ann, "first")
+        outcome_of(&ann, "first")
     );
 }
 
 #[test]
 fn a_wrong_checksum_is_refused() {
     let ann = of_zip(&[Zipped { checksum: Some(1), ..zipped("first.rs", "text") }, zipped("second.rs", "text")]);
-    assert!(told(&ann, "first").starts_with("first.rs can't be unpacked: "));
-    assert_eq!(told(&ann, "second"), "second.rs: text");
+    assert!(outcome_of(&ann, "first").starts_with("first.rs can't be unpacked: "));
+    assert_eq!(outcome_of(&ann, "second"), "second.rs: text");
     let mut gz = gzip(&tar(&[("first.rs", "text")]));
     let place = gz.len() - 5;
     gz[place] ^= 1;
     assert!(
-        told(&submission("ann.tgz", &gz), "first").starts_with("The archive can't be read, and seems to be damaged")
+        outcome_of(&submission("ann.tgz", &gz), "first")
+            .starts_with("The archive can't be read, and seems to be damaged")
     );
 }
 
@@ -283,17 +286,17 @@ fn a_wrong_checksum_is_refused() {
 fn sizes_that_nobody_has_cost_nothing() {
     let huge = 5 << 30;
     let ann = of_zip(&[Zipped { bytes: huge, ..zipped("first.rs", "text") }, zipped("second.rs", "text")]);
-    assert_eq!(told(&ann, "first"), "first.rs is too large: 5368709120 bytes, and at most 262144 are read.");
-    assert_eq!(told(&ann, "second"), "second.rs: text");
+    assert_eq!(outcome_of(&ann, "first"), "first.rs is too large: 5368709120 bytes, and at most 262144 are read.");
+    assert_eq!(outcome_of(&ann, "second"), "second.rs: text");
     for name in ["first.rs", "readme.md"] {
         let ann = of_tar(&[Tarred { bytes: huge, ..tarred(name, "text") }]);
         assert!(
-            told(&ann, "first").starts_with("The archive can't be read, and seems to be damaged or cut off"),
+            outcome_of(&ann, "first").starts_with("The archive can't be read, and seems to be damaged or cut off"),
             "{name}"
         );
     }
     let ann = of_tar(&[Tarred { bytes: u64::MAX >> 1, ..tarred("first.rs", "text") }]);
-    assert!(told(&ann, "second").starts_with("The archive can't be read"));
+    assert!(outcome_of(&ann, "second").starts_with("The archive can't be read"));
 }
 
 #[test]
@@ -301,13 +304,13 @@ fn a_bomb_is_unpacked_up_to_the_limit() {
     let zeros = "\0".repeat(70 << 20);
     let gz = gzip(&tar(&[("zeros", &zeros), ("first.rs", "text")]));
     assert!(gz.len() < 100_000);
-    assert!(told(&submission("ann.tgz", &gz), "first").starts_with("It unpacks to more than 67108864 bytes."));
+    assert!(outcome_of(&submission("ann.tgz", &gz), "first").starts_with("It unpacks to more than 67108864 bytes."));
     let gz = gzip(&tar(&[("first.rs", "text"), ("zeros", &zeros[..60 << 20])]));
-    assert_eq!(told(&submission("ann.tgz", &gz), "first"), "first.rs: text");
+    assert_eq!(outcome_of(&submission("ann.tgz", &gz), "first"), "first.rs: text");
     // Behind the end of the tar, too.
     let mut behind = tar(&[("first.rs", "text")]);
     behind.extend(zeros.as_bytes());
-    assert!(told(&submission("ann.tgz", &gzip(&behind)), "first").starts_with("It unpacks to more than"));
+    assert!(outcome_of(&submission("ann.tgz", &gzip(&behind)), "first").starts_with("It unpacks to more than"));
 }
 
 #[test]
@@ -317,13 +320,17 @@ fn a_zip_that_lies_about_sizes_is_unpacked_up_to_the_limit() {
     let content = encoder.finish().unwrap();
     let bomb = |name: &str| Zipped { content: content.clone(), bytes: 256 << 10, method: 8, ..zipped(name, "") };
     let ann = of_zip(&[bomb("first.rs"), zipped("second.rs", "text")]);
-    let refused = told(&ann, "first");
+    let refused = outcome_of(&ann, "first");
     assert!(refused.starts_with("first.rs can't be unpacked: File is larger than its declared"), "{refused}");
-    assert_eq!(told(&ann, "second"), "second.rs: text");
+    assert_eq!(outcome_of(&ann, "second"), "second.rs: text");
     let many: Vec<Zipped> = (0..10).map(|n| bomb(&format!("{n}/first.rs"))).collect();
     let limits = Limits { unpacked_bytes: 2 << 20, ..Limits::default() };
     let ann = limited("ann.zip", &zip(&many), &limits);
-    assert!(told(&ann, "first").starts_with("It unpacks to more than 2097152 bytes."), "{}", told(&ann, "first"));
+    assert!(
+        outcome_of(&ann, "first").starts_with("It unpacks to more than 2097152 bytes."),
+        "{}",
+        outcome_of(&ann, "first")
+    );
 }
 
 #[test]
@@ -333,8 +340,8 @@ fn archives_of_too_many_files_are_refused() {
     let zip = zip(&names.iter().map(|name| zipped(name, "text")).collect::<Vec<_>>());
     let tar = tar(&names.iter().map(|name| (name.as_str(), "text")).collect::<Vec<_>>());
     for (file, bytes) in [("ann.zip", zip), ("ann.tar", tar)] {
-        assert_eq!(told(&limited(file, &bytes, &limits(10)), "first"), "first.rs: text");
-        let refused = told(&limited(file, &bytes, &limits(9)), "first");
+        assert_eq!(outcome_of(&limited(file, &bytes, &limits(10)), "first"), "first.rs: text");
+        let refused = outcome_of(&limited(file, &bytes, &limits(9)), "first");
         assert!(refused.starts_with("It holds more than 9 files and folders."), "{refused}");
     }
 }
@@ -347,9 +354,9 @@ fn what_was_built_does_not_count_against_a_checkout_and_has_a_limit_of_its_own()
     let tar = tar(&names.iter().map(|name| (name.as_str(), "text")).collect::<Vec<_>>());
     for (file, bytes) in [("ann.zip", zip), ("ann.tar", tar)] {
         let ann = submission(file, &bytes);
-        assert_eq!(told(&ann, "first"), "hw/first.rs: text");
+        assert_eq!(outcome_of(&ann, "first"), "hw/first.rs: text");
         assert_eq!(ann.notes, ["6000 files and folders in target, .git and similar folders are skipped."]);
-        let refused = told(&limited(file, &bytes, &Limits { passed_over: 5999, ..Limits::default() }), "first");
+        let refused = outcome_of(&limited(file, &bytes, &Limits { passed_over: 5999, ..Limits::default() }), "first");
         assert!(refused.starts_with("It holds more than 5999 files and folders."), "{refused}");
     }
 }
@@ -359,8 +366,11 @@ fn an_archive_is_read_up_to_the_limit() {
     let bytes = tar(&[("first.rs", "text")]);
     let limits = |archive_bytes| Limits { archive_bytes, ..Limits::default() };
     assert!(limited("ann.tar", &bytes, &limits(bytes.len() as u64)).sources["first"].is_ok());
-    let told = told(&limited("ann.tar", &bytes, &limits(bytes.len() as u64 - 1)), "first");
-    assert_eq!(told, format!("ann.tar is too large: {} bytes, and at most {} are read.", bytes.len(), bytes.len() - 1));
+    let message = outcome_of(&limited("ann.tar", &bytes, &limits(bytes.len() as u64 - 1)), "first");
+    assert_eq!(
+        message,
+        format!("ann.tar is too large: {} bytes, and at most {} are read.", bytes.len(), bytes.len() - 1)
+    );
 }
 
 #[test]
@@ -371,9 +381,9 @@ fn sparse_files_are_refused() {
         Tarred { kind: EntryKind::GNUSparse, ..tarred("second.rs", "") },
         tarred("third.rs", "text"),
     ]);
-    assert!(told(&ann, "first").starts_with("first.rs is a sparse file"), "{}", told(&ann, "first"));
-    assert!(told(&ann, "second").starts_with("second.rs is a sparse file"), "{}", told(&ann, "second"));
-    assert_eq!(told(&ann, "third"), "third.rs: text");
+    assert!(outcome_of(&ann, "first").starts_with("first.rs is a sparse file"), "{}", outcome_of(&ann, "first"));
+    assert!(outcome_of(&ann, "second").starts_with("second.rs is a sparse file"), "{}", outcome_of(&ann, "second"));
+    assert_eq!(outcome_of(&ann, "third"), "third.rs: text");
 }
 
 #[test]
@@ -384,14 +394,18 @@ fn sizes_and_paths_of_extended_headers_count() {
         Tarred { kind: EntryKind::XHeader, ..tarred("pax", "19 size=5368709120\n") },
         tarred("third.rs", "text"),
     ]);
-    assert!(told(&ann, "first").starts_with("The archive can't be read"), "{}", told(&ann, "first"));
+    assert!(outcome_of(&ann, "first").starts_with("The archive can't be read"), "{}", outcome_of(&ann, "first"));
     let ann = of_tar(&[
         Tarred { kind: EntryKind::XHeader, ..tarred("pax", "20 path=../first.rs\n") },
         tarred("second.rs", "text"),
         Tarred { kind: EntryKind::XGlobalHeader, ..tarred("pax_global_header", "18 comment=abcdef\n") },
     ]);
-    assert!(told(&ann, "first").starts_with("../first.rs has a path that leads out"), "{}", told(&ann, "first"));
-    assert_eq!(told(&ann, "second"), "missing");
+    assert!(
+        outcome_of(&ann, "first").starts_with("../first.rs has a path that leads out"),
+        "{}",
+        outcome_of(&ann, "first")
+    );
+    assert_eq!(outcome_of(&ann, "second"), "missing");
 }
 
 #[test]
@@ -399,12 +413,12 @@ fn names_that_are_no_text_are_told() {
     let name = b"x\xff/first.rs".to_vec();
     let ann = of_tar(&[Tarred { name, ..tarred("", "text") }]);
     assert_eq!(
-        (told(&ann, "first").as_str(), ann.notes[1].as_str()),
+        (outcome_of(&ann, "first").as_str(), ann.notes[1].as_str()),
         ("missing", "Its name is not UTF-8, so it is skipped: x\u{fffd}/first.rs")
     );
     // In the letters of the first PCs, as old programs write them, ü is 0x81.
     let ann = of_zip(&[Zipped { name: b"\x81bung/first.rs".to_vec(), flags: 0, ..zipped("", "text") }]);
-    assert_eq!(told(&ann, "first"), "übung/first.rs: text");
+    assert_eq!(outcome_of(&ann, "first"), "übung/first.rs: text");
 }
 
 #[test]
@@ -415,15 +429,15 @@ fn what_a_library_quotes_of_an_archive_is_made_harmless() {
     header.as_mut_bytes()[124..130].copy_from_slice(b"\x1b[2J\x07q");
     header.set_cksum();
     bytes[..512].copy_from_slice(header.as_bytes());
-    let told = told(&submission("ann.tar", &bytes), "first");
-    assert!(told.contains("numeric field was not a number: \u{fffd}q"), "{told:?}");
+    let message = outcome_of(&submission("ann.tar", &bytes), "first");
+    assert!(message.contains("numeric field was not a number: \u{fffd}q"), "{message:?}");
 }
 
 #[test]
 fn archives_in_archives_are_not_opened() {
     let inner = String::from_utf8(tar(&[("first.rs", "text")])).unwrap();
     let ann = submission("ann.tar", &tar(&[("work.tar", &inner)]));
-    assert_eq!(told(&ann, "first"), "missing");
+    assert_eq!(outcome_of(&ann, "first"), "missing");
     assert_eq!(ann.notes[1], "An archive inside the submission is not opened: work.tar");
 }
 
@@ -438,8 +452,8 @@ fn what_is_no_archive_is_refused_with_what_it_is() {
         (b"PK\x03\x04", "The archive can't be read"),
         (b"\x1f\x8b\x08", "The archive can't be read"),
     ] {
-        let told = told(&submission("ann.zip", bytes), "first");
-        assert!(told.starts_with(reason), "{told}");
+        let message = outcome_of(&submission("ann.zip", bytes), "first");
+        assert!(message.starts_with(reason), "{message}");
     }
 }
 
@@ -450,13 +464,13 @@ fn an_archive_that_is_cut_off_anywhere_is_refused_or_read_right() {
     let gz = gzip(&tar);
     for bytes in [&tar, &zip, &gz] {
         for end in (0..bytes.len()).step_by(7) {
-            let told = told(&submission("ann.zip", &bytes[..end]), "first");
+            let message = outcome_of(&submission("ann.zip", &bytes[..end]), "first");
             assert!(
-                told.starts_with("The archive can't be read") || told == "first.rs: text" || told == "missing",
-                "{told}"
+                message.starts_with("The archive can't be read") || message == "first.rs: text" || message == "missing",
+                "{message}"
             );
             // A tar without its last blocks of zeros is whole; one that ends between two files can't be told from a whole one.
-            assert!(told != "missing" || (bytes == &tar && end == 1024), "{end}: {told}");
+            assert!(message != "missing" || (bytes == &tar && end == 1024), "{end}: {message}");
         }
     }
 }

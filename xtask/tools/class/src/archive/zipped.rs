@@ -11,7 +11,7 @@ use zip::{CompressionMethod, ZipArchive};
 use super::{damaged, visit};
 use crate::disk::{LINK, special, too_large};
 use crate::refusal::{Refusal, shown};
-use crate::submissions::gather::{Gatherer, too_many};
+use crate::submissions::gather::{Gatherer, too_many_entries};
 
 /// The signature at the start of each directory entry.
 const ENTRY: &[u8] = b"PK\x01\x02";
@@ -20,7 +20,7 @@ pub(super) fn gather(bytes: &[u8], gatherer: &mut Gatherer<'_>) -> Result<(), Re
     // The whole directory is parsed at once, so its size has to be checked first.
     let most = gatherer.limits.entries + gatherer.limits.passed_over;
     if bytes.windows(ENTRY.len()).filter(|window| *window == ENTRY).count() > most {
-        return Err(too_many(most));
+        return Err(too_many_entries(most));
     }
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(|error| damaged(&error.to_string()))?;
     if archive.has_duplicate_names() {
@@ -46,7 +46,7 @@ fn entry(archive: &mut ZipArchive<Cursor<&[u8]>>, index: usize, gatherer: &mut G
 }
 
 /// Why an entry is not read, going by its directory entry.
-fn unfit(data: &ZipFileEntry<'_>, most: u64) -> Option<String> {
+fn reason_to_skip(data: &ZipFileEntry<'_>, most: u64) -> Option<String> {
     let readable = matches!(data.compression(), CompressionMethod::Stored | CompressionMethod::Deflated);
     match data.unix_mode().map(|mode| mode & 0o170_000) {
         _ if is_link(data.unix_mode()) => Some(LINK.to_owned()),
@@ -71,7 +71,7 @@ pub(crate) fn read(
     index: usize,
     most: u64,
 ) -> (usize, Result<Vec<u8>, String>) {
-    if let Some(reason) = archive.by_index_data(index).ok().and_then(|data| unfit(&data, most)) {
+    if let Some(reason) = archive.by_index_data(index).ok().and_then(|data| reason_to_skip(&data, most)) {
         return (0, Err(reason));
     }
     let file = match archive.by_index(index) {

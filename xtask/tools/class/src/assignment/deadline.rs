@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, MappedLocalTime, NaiveDateTime, TimeDelta};
 
-use super::spelling::{self, Spelled};
+use super::spelling::{self, ParsedDeadline};
 use super::zone::{Time, Zone};
 
 /// Abbreviations with one usual meaning, each with a zone that uses it. `CST`, `IST` and `BST` have several.
@@ -38,15 +38,15 @@ pub(super) fn read(text: &str, zone: Option<&Zone>) -> Result<Deadline, String> 
     let standard = DateTime::parse_from_rfc3339(&text).or_else(|_| DateTime::parse_from_str(&text, "%Y%m%dT%H%M%S%#z"));
     let spelled = match standard {
         Ok(time) => {
-            Spelled { clock: time.naive_local(), offset: Some(*time.offset()), place: None, abbreviation: None }
+            ParsedDeadline { clock: time.naive_local(), offset: Some(*time.offset()), place: None, abbreviation: None }
         }
         Err(_) => spelling::read(&text).map_err(wrong)?,
     };
-    let zone = spelled.place.as_deref().map(Zone::typed).transpose()?.or_else(|| zone.cloned());
+    let zone = spelled.place.as_deref().map(Zone::from_input).transpose()?.or_else(|| zone.cloned());
     Ok(Deadline { time: moment(&spelled, zone.as_ref()).map_err(wrong)?, zone })
 }
 
-fn moment(spelled: &Spelled, zone: Option<&Zone>) -> Result<Time, String> {
+fn moment(spelled: &ParsedDeadline, zone: Option<&Zone>) -> Result<Time, String> {
     let clock = spelled.clock;
     let exact = spelled.offset.and_then(|offset| clock.and_local_timezone(offset).single());
     match (exact, &spelled.abbreviation, zone) {
@@ -54,15 +54,15 @@ fn moment(spelled: &Spelled, zone: Option<&Zone>) -> Result<Time, String> {
             other if other == time => Ok(time),
             _ => Err("has two time zones that differ.\n\nLeave one of the two out.".to_owned()),
         },
-        (Some(time), None, Some(zone)) => in_season(time, zone),
+        (Some(time), None, Some(zone)) => check_season(time, zone),
         (Some(time), None, None) => Ok(time),
         (None, Some(word), _) => abbreviated(clock, word, zone),
         (None, None, Some(zone)) => local(clock, zone),
-        (None, None, None) => Err(format!("has no time zone.\n\n{}", add_a_zone(clock))),
+        (None, None, None) => Err(format!("has no time zone.\n\n{}", missing_zone_message(clock))),
     }
 }
 
-fn add_a_zone(clock: NaiveDateTime) -> String {
+fn missing_zone_message(clock: NaiveDateTime) -> String {
     format!("End it with your offset from UTC, as in {}+01:00. {NAME_A_ZONE}", clock.format("%Y-%m-%dT%H:%M:%S"))
 }
 
@@ -82,8 +82,8 @@ fn local(clock: NaiveDateTime, zone: &Zone) -> Result<Time, String> {
 }
 
 /// Refuses the offset of summer in winter, and the other way round: it was copied from another term's file.
-fn in_season(time: Time, zone: &Zone) -> Result<Time, String> {
-    let offset_after = |days| *zone.shows(time + TimeDelta::days(days)).offset();
+fn check_season(time: Time, zone: &Zone) -> Result<Time, String> {
+    let offset_after = |days| *zone.to_local(time + TimeDelta::days(days)).offset();
     let (written, right) = (*time.offset(), offset_after(0));
     if written != right && written.local_minus_utc() != 0 && [91, 182, 273].map(offset_after).contains(&written) {
         let name = zone.name();
@@ -103,7 +103,7 @@ fn abbreviated(clock: NaiveDateTime, word: &str, zone: Option<&Zone>) -> Result<
     }
     let usual = ABBREVIATIONS.iter().find(|(words, _)| words.contains(&word)).and_then(|(_, name)| Zone::named(name));
     let Some(usual) = usual else {
-        return Err(format!("has `{word}`, which does not name one time zone.\n\n{}", add_a_zone(clock)));
+        return Err(format!("has `{word}`, which does not name one time zone.\n\n{}", missing_zone_message(clock)));
     };
     if let Some(time) = called_so(&usual) {
         return Ok(time);

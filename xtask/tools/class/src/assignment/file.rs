@@ -18,13 +18,13 @@ pub(crate) struct TomlFile<'a> {
 
 impl TomlFile<'_> {
     /// Says what is wrong at these bytes of the text.
-    pub fn wrong(&self, span: Range<usize>, what: &str) -> Failure {
+    pub fn error_at(&self, span: Range<usize>, what: &str) -> Failure {
         Failure::new(format!("{}, line {}: {}", self.name, settings::line_of(self.text, span.start), harmless(what)))
     }
 
     /// A date with a time, in quotes or not. `zone` is that of the assignment.
     pub fn deadline(&self, written: &Spanned<Value>, zone: Option<&Zone>) -> Result<Deadline, Failure> {
         let text = written.as_ref().as_str().unwrap_or(&self.text[written.span()]);
-        deadline::read(text, zone).map_err(|what| self.wrong(written.span(), &what))
+        deadline::read(text, zone).map_err(|what| self.error_at(written.span(), &what))
     }
 }

@@ -59,7 +59,7 @@ pub fn days_in(zone: &Zone, handed_in: Time, deadline: Time) -> u32 {
 }
 
 /// A moment for people: `20 November 2026 at 23:59:59 (UTC+01:00)`.
-pub fn told(time: Time) -> String {
+pub fn format_time(time: Time) -> String {
     let offset = if time.offset().local_minus_utc() == 0 { String::new() } else { time.offset().to_string() };
     format!("{} (UTC{offset})", time.format("%-d %B %Y at %H:%M:%S"))
 }
@@ -81,10 +81,11 @@ impl WrittenLate {
             percent if (0.0..=100.0).contains(&percent) => Ok(percent),
             other => {
                 let what = format!("a penalty can't be {other} percent.\n\nWrite a number from 0 to 100.");
-                Err(file.wrong(written.span(), &what))
+                Err(file.error_at(written.span(), &what))
             }
         };
-        let zone = |name: &Spanned<String>| Zone::typed(name.as_ref()).map_err(|what| file.wrong(name.span(), &what));
+        let zone =
+            |name: &Spanned<String>| Zone::from_input(name.as_ref()).map_err(|what| file.error_at(name.span(), &what));
         let zone = self.time_zone.as_ref().map(zone).transpose()?;
         let due = self.due.as_ref().map(|due| file.deadline(due, zone.as_ref())).transpose()?;
         Ok(LateRule {

@@ -10,7 +10,7 @@ use xtask::course::{Course, Exercise};
 use xtask::{Failure, lookup};
 
 use super::late::LateRule;
-use super::{Assignment, Hidden, Set, Visibility, Weight};
+use super::{AssignedCheck, AssignedExercise, Assignment, Hidden, Visibility};
 use crate::model::UpTo;
 
 /// The parts of an assignment that are needed to make a report from verdicts.
@@ -19,7 +19,7 @@ pub struct Plan {
     /// See [`Assignment::title`].
     pub title: Option<String>,
     /// See [`Assignment::exercises`].
-    pub exercises: Vec<Worth>,
+    pub exercises: Vec<PlannedExercise>,
     /// How many hidden seeds there are. Only the assignment has their values.
     pub hidden: usize,
     /// See [`Visibility`].
@@ -31,25 +31,25 @@ pub struct Plan {
 
 /// An assigned exercise, and what it is worth.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Worth {
+pub struct PlannedExercise {
     /// Its id in the course.
     pub id: String,
     /// What it is worth here.
     pub points: f64,
-    /// See [`Set::up_to`].
+    /// See [`AssignedExercise::up_to`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub up_to: Option<UpTo>,
-    /// See [`Set::checks`]. The results of the releases up to 0.2.0 don't have them.
+    /// See [`AssignedExercise::checks`]. The results of the releases up to 0.2.0 don't have them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub checks: Option<Vec<Weight>>,
+    pub checks: Option<Vec<AssignedCheck>>,
 }
 
 impl Plan {
     /// The plan of this assignment.
     pub fn of(assignment: &Assignment) -> Plan {
-        let worth = |set: &Set| {
-            let Set { id, points, up_to, checks } = set.clone();
-            Worth { id, points, up_to, checks: Some(checks) }
+        let worth = |set: &AssignedExercise| {
+            let AssignedExercise { id, points, up_to, checks } = set.clone();
+            PlannedExercise { id, points, up_to, checks: Some(checks) }
         };
         Plan {
             title: assignment.title.clone(),
@@ -65,10 +65,10 @@ impl Plan {
     /// # Errors
     /// If the course has no such exercise.
     pub fn assignment(&self, course: &Course) -> Result<Assignment, Failure> {
-        let set = |worth: &Worth| {
-            let Worth { id, points, up_to, checks } = worth.clone();
+        let set = |worth: &PlannedExercise| {
+            let PlannedExercise { id, points, up_to, checks } = worth.clone();
             let (_, exercise) = lookup::exercise(course, &id)?;
-            Ok(Set { id, points, up_to, checks: checks.unwrap_or_else(|| as_released(exercise)) })
+            Ok(AssignedExercise { id, points, up_to, checks: checks.unwrap_or_else(|| released_checks(exercise)) })
         };
         let exercises = self.exercises.iter().map(set).collect::<Result<_, Failure>>()?;
         let hidden = Hidden { seeds: (0..self.hidden as u64).collect(), visibility: self.visibility };
@@ -77,26 +77,29 @@ impl Plan {
 
     /// Whether both ask for the same stages of the exercises that they have in common.
     pub fn has_the_stages_of(&self, other: &Plan) -> bool {
-        let stage = |worth: &Worth| worth.up_to.as_ref().map(|up_to| up_to.name.clone());
+        let stage = |worth: &PlannedExercise| worth.up_to.as_ref().map(|up_to| up_to.name.clone());
         self.exercises.iter().all(|mine| other.worth(&mine.id).is_none_or(|theirs| stage(mine) == stage(theirs)))
     }
 
     /// This plan for verdicts that were made under the plan `graded`: with the checks that were run then.
     pub fn for_verdicts_of(&self, graded: &Plan) -> Plan {
-        let worth = |mine: &Worth| Worth { points: mine.points, ..graded.worth(&mine.id).unwrap_or(mine).clone() };
+        let worth = |mine: &PlannedExercise| PlannedExercise {
+            points: mine.points,
+            ..graded.worth(&mine.id).unwrap_or(mine).clone()
+        };
         Plan { exercises: self.exercises.iter().map(worth).collect(), ..self.clone() }
     }
 
-    fn worth(&self, exercise: &str) -> Option<&Worth> {
+    fn worth(&self, exercise: &str) -> Option<&PlannedExercise> {
         self.exercises.iter().find(|worth| worth.id == exercise)
     }
 }
 
 /// The checks that an exercise had in the releases whose results don't list them.
-fn as_released(exercise: &Exercise) -> Vec<Weight> {
-    let mut changed: BTreeMap<String, Vec<Weight>> =
+fn released_checks(exercise: &Exercise) -> Vec<AssignedCheck> {
+    let mut changed: BTreeMap<String, Vec<AssignedCheck>> =
         toml::from_str(include_str!("released.toml")).expect("released.toml lists checks by exercise");
-    changed.remove(&exercise.id).unwrap_or_else(|| exercise.checks.iter().map(Weight::of).collect())
+    changed.remove(&exercise.id).unwrap_or_else(|| exercise.checks.iter().map(AssignedCheck::of).collect())
 }
 
 #[cfg(test)]
@@ -113,7 +116,7 @@ mod tests {
         for line in listed.lines() {
             let words: Vec<&str> = line.split(' ').collect();
             let [id, _, _, _, points, ref names @ ..] = words[..] else { panic!("too short: {line}") };
-            let exercises = vec![Worth { id: id.to_owned(), ..Worth::default() }];
+            let exercises = vec![PlannedExercise { id: id.to_owned(), ..PlannedExercise::default() }];
             let set = Plan { exercises, ..Plan::default() }.assignment(&course).unwrap().exercises.remove(0);
             let checks: Vec<&str> = set.checks.iter().map(|check| check.name.as_str()).collect();
             assert_eq!(checks, names, "`{id}` has changed: add its released checks and points to released.toml");

@@ -6,7 +6,7 @@ use chrono::{Datelike, FixedOffset, Month, NaiveDate, NaiveDateTime, NaiveTime, 
 
 /// What is written, before any time zone is looked up.
 #[derive(Debug)]
-pub(super) struct Spelled {
+pub(super) struct ParsedDeadline {
     /// What the clock and the calendar show.
     pub clock: NaiveDateTime,
     /// `+01:00`, `Z`, `UTC-5`.
@@ -22,7 +22,7 @@ const NO_DATE: &str = "is not a date with a time.\n\n\
 
 /// # Errors
 /// The rest of a sentence that begins with the text, and what to write.
-pub(super) fn read(text: &str) -> Result<Spelled, String> {
+pub(super) fn read(text: &str) -> Result<ParsedDeadline, String> {
     let mut parts = Parts::default();
     words(text).iter().try_for_each(|word| parts.add(word)).ok_or(NO_DATE)?;
     let date = parts.date()?;
@@ -36,7 +36,7 @@ pub(super) fn read(text: &str) -> Result<Spelled, String> {
         None => return Err(format!("has no time of day.\n\n{ends}")),
     };
     let Parts { offset, place, abbreviation, .. } = parts;
-    Ok(Spelled { clock: date.and_time(NaiveTime::MIN) + since_midnight, offset, place, abbreviation })
+    Ok(ParsedDeadline { clock: date.and_time(NaiveTime::MIN) + since_midnight, offset, place, abbreviation })
 }
 
 /// The words, in small letters. `am` and `pm` are joined to their time.

@@ -34,22 +34,22 @@ fn without_a_file_every_exercise_counts_for_its_own_points() {
 
 #[test]
 fn a_slip_in_an_id_is_told_with_its_line_and_what_may_be_meant() {
-    let told = refused("[[exercise]]\nid = \"first\"\n\n[[exercise]]\npoints = 2\nid = \"secnod\"\n");
-    assert_eq!(told, "hw.toml, line 6: There is no exercise `secnod`.\n\nDid you mean second?");
+    let message = refused("[[exercise]]\nid = \"first\"\n\n[[exercise]]\npoints = 2\nid = \"secnod\"\n");
+    assert_eq!(message, "hw.toml, line 6: There is no exercise `secnod`.\n\nDid you mean second?");
 }
 
 #[test]
 fn an_exercise_is_set_once() {
-    let told = refused("[[exercise]]\nid = \"first\"\n[[exercise]]\nid = \"first\"\n");
-    assert!(told.starts_with("hw.toml, line 4: first is set a second time."), "{told}");
+    let message = refused("[[exercise]]\nid = \"first\"\n[[exercise]]\nid = \"first\"\n");
+    assert!(message.starts_with("hw.toml, line 4: first is set a second time."), "{message}");
 }
 
 #[test]
 fn points_are_a_number_that_a_score_can_be_told_in() {
     for points in ["0", "-1", "0.009", "nan", "inf", "-inf", "1000001", "1e300"] {
-        let told = refused(&format!("[[exercise]]\nid = \"first\"\npoints = {points}\n"));
-        assert!(told.starts_with("hw.toml, line 3: first can't be worth "), "{points}: {told}");
-        assert!(told.ends_with("then it is worth 3, as in the course."), "{points}: {told}");
+        let message = refused(&format!("[[exercise]]\nid = \"first\"\npoints = {points}\n"));
+        assert!(message.starts_with("hw.toml, line 3: first can't be worth "), "{points}: {message}");
+        assert!(message.ends_with("then it is worth 3, as in the course."), "{points}: {message}");
     }
     for points in ["0.01", "12.5", "1_000_000"] {
         assert!(read(&format!("[[exercise]]\nid = \"first\"\npoints = {points}\n")).is_ok(), "{points}");
@@ -73,17 +73,17 @@ fn what_is_no_assignment_is_told_with_the_line() {
         ("[[exercise]]\npoints = 3\n", "line 1"),
         ("[[exercise]\n", "line 1"),
     ] {
-        let told = refused(text);
-        assert!(told.starts_with("The assignment hw.toml can't be used: "), "{told}");
-        assert!(told.contains(line) && told.contains("looks like this"), "{text}: {told}");
+        let message = refused(text);
+        assert!(message.starts_with("The assignment hw.toml can't be used: "), "{message}");
+        assert!(message.contains(line) && message.contains("looks like this"), "{text}: {message}");
     }
     assert!(refused("").starts_with("The assignment hw.toml sets no exercise."));
 }
 
 #[test]
 fn a_file_that_is_not_there_is_told_by_name() {
-    let told = Assignment::load(Path::new("no/such.toml"), &course()).unwrap_err().to_string();
-    assert!(told.starts_with("The assignment no/such.toml can't be read: "), "{told}");
+    let message = Assignment::load(Path::new("no/such.toml"), &course()).unwrap_err().to_string();
+    assert!(message.starts_with("The assignment no/such.toml can't be read: "), "{message}");
 }
 
 #[test]
@@ -112,8 +112,8 @@ fn a_late_penalty_is_a_percentage_and_its_deadline_has_a_time_zone() {
     for wrong in ["percent_per_day = -1", "percent_per_day = nan", "max_percent = 101\npercent_per_day = 1"] {
         assert!(with(wrong).unwrap_err().starts_with("hw.toml, line 4: a penalty can't be "), "{wrong}");
     }
-    let told = with("due = 2026-11-20T23:59:59\npercent_per_day = 1").unwrap_err();
-    assert!(told.starts_with("hw.toml, line 4: `2026-11-20T23:59:59` has no time zone."), "{told}");
+    let message = with("due = 2026-11-20T23:59:59\npercent_per_day = 1").unwrap_err();
+    assert!(message.starts_with("hw.toml, line 4: `2026-11-20T23:59:59` has no time zone."), "{message}");
 }
 
 #[test]
@@ -135,8 +135,8 @@ fn no_error_quotes_more_than_an_excerpt() {
         ["id", "id = 'log'\nup_to", "id = 'log'\npoints", &format!("{late}\ndue"), &format!("{late}\ntime_zone")]
     {
         let text = format!("[[exercise]]\n{start} = '{long}'");
-        let told = Assignment::parse("hw.toml", &text, &staged_course()).unwrap_err().to_string();
-        assert!(told.contains("x…") && told.len() < 1000, "{start}: {told}");
+        let message = Assignment::parse("hw.toml", &text, &staged_course()).unwrap_err().to_string();
+        assert!(message.contains("x…") && message.len() < 1000, "{start}: {message}");
     }
 }
 
@@ -166,7 +166,7 @@ fn a_plan_of_another_course_is_refused() {
 fn a_part_has_the_checks_and_the_points_of_its_stages() {
     let set = |lines: &str| {
         let set = part(lines).exercises.remove(0);
-        (set.checks.len(), set.points, set.up_to.map(|stage| stage.told()))
+        (set.checks.len(), set.points, set.up_to.map(|stage| stage.describe()))
     };
     let keep = Some("up to stage 2: Keep".to_owned());
     for stage in ["\"keep\"", "2", "\"2\""] {
@@ -183,9 +183,9 @@ fn a_stage_that_is_not_there_is_told_with_its_line_and_the_stages_that_are() {
         Assignment::parse("hw.toml", &text, &staged_course()).unwrap_err().to_string()
     };
     for (written, name) in [("\"elekt\"", "elekt"), ("4", "4"), ("0", "0"), ("\"\"", ""), ("true", "true")] {
-        let told = refused("log", &format!("up_to = {written}"));
-        assert!(told.starts_with(&format!("hw.toml, line 3: log has no stage `{name}`.")), "{told}");
-        assert!(told.contains("\n  up_to = \"elect\"  # stage 1 of 3: Elect\n"), "{told}");
+        let message = refused("log", &format!("up_to = {written}"));
+        assert!(message.starts_with(&format!("hw.toml, line 3: log has no stage `{name}`.")), "{message}");
+        assert!(message.contains("\n  up_to = \"elect\"  # stage 1 of 3: Elect\n"), "{message}");
     }
     assert!(refused("first", "up_to = \"elect\"").starts_with("hw.toml, line 3: first has no stages"));
     assert!(refused("log/elect", "").ends_with("  id = \"log\"\n  up_to = \"elect\""));

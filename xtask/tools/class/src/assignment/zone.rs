@@ -31,7 +31,7 @@ impl Zone {
     ///
     /// # Errors
     /// What is wrong with the name, and what to write.
-    pub(crate) fn typed(name: &str) -> Result<Zone, String> {
+    pub(crate) fn from_input(name: &str) -> Result<Zone, String> {
         let name = intake::excerpt(name.trim()).replace(' ', "_");
         // The database also has `EST`, which is never on summer time. Few who write it mean that.
         let is_place = name.contains('/') || name.eq_ignore_ascii_case("UTC");
@@ -55,7 +55,7 @@ impl Zone {
     }
 
     /// The same moment, as the clocks of this zone show it.
-    pub fn shows(&self, time: Time) -> Time {
+    pub fn to_local(&self, time: Time) -> Time {
         let rule = self.rules.find_local_time_type(time.timestamp()).ok();
         rule.and_then(|rule| FixedOffset::east_opt(rule.ut_offset())).map_or(time, |offset| time.with_timezone(&offset))
     }
@@ -67,7 +67,7 @@ impl Zone {
 
     /// When its clocks show this: never if a change of clocks skips it, and twice if one repeats it.
     pub fn moments(&self, clock: NaiveDateTime) -> MappedLocalTime<Time> {
-        let is_real = |time: &Time| self.shows(*time).naive_local() == clock;
+        let is_real = |time: &Time| self.to_local(*time).naive_local() == clock;
         match self.readings(clock).map(|time| time.filter(is_real)) {
             [Some(first), Some(second)] if first != second => MappedLocalTime::Ambiguous(first, second),
             [Some(only), _] | [_, Some(only)] => MappedLocalTime::Single(only),
@@ -77,7 +77,7 @@ impl Zone {
 
     /// The same time of day, `days` days of the calendar later. If that is skipped or repeated, the later reading counts.
     pub fn days_after(&self, time: Time, days: u32) -> Option<Time> {
-        let clock = self.shows(time).naive_local().checked_add_signed(TimeDelta::days(days.into()))?;
+        let clock = self.to_local(time).naive_local().checked_add_signed(TimeDelta::days(days.into()))?;
         self.moments(clock).latest().or_else(|| self.readings(clock).into_iter().flatten().max())
     }
 
@@ -85,7 +85,7 @@ impl Zone {
     fn readings(&self, clock: NaiveDateTime) -> [Option<Time>; 2] {
         [-1, 1].map(|days| {
             let near = clock.checked_add_signed(TimeDelta::days(days))?.and_utc().fixed_offset();
-            clock.and_local_timezone(*self.shows(near).offset()).single()
+            clock.and_local_timezone(*self.to_local(near).offset()).single()
         })
     }
 }
@@ -104,10 +104,10 @@ mod tests {
 
     #[test]
     fn a_name_that_is_no_place_is_told_with_what_may_be_meant() {
-        assert_eq!(Zone::typed("america/new york").unwrap().name(), "America/New_York");
+        assert_eq!(Zone::from_input("america/new york").unwrap().name(), "America/New_York");
         for typed in ["Berlin", "Europe/Berlim"] {
-            assert!(Zone::typed(typed).unwrap_err().ends_with("Did you mean `Europe/Berlin`?"), "{typed}");
+            assert!(Zone::from_input(typed).unwrap_err().ends_with("Did you mean `Europe/Berlin`?"), "{typed}");
         }
-        assert!(Zone::typed("EST").unwrap_err().contains("by its region and city"));
+        assert!(Zone::from_input("EST").unwrap_err().contains("by its region and city"));
     }
 }

@@ -12,25 +12,25 @@ use xtask::course::Course;
 use xtask::files::write_through;
 use xtask::{Context, Failure, stubs, wrap};
 
+use crate::backend::ReportData;
 use crate::cli::Outputs;
 use crate::formats::autograder::{self, File};
-use crate::formats::classroom50::{self, Place};
+use crate::formats::classroom50::{self, RunnerEnvironment};
 use crate::formats::github::{self, Token};
 use crate::formats::gradebook::{self, Worksheet};
 use crate::formats::{csv, gradescope, json, junit, plain, table};
 use crate::model::{ClassReport, Graded};
-use crate::pages::{Alikeness, Audience, HANDOUT_LIST, Others, Site};
-use crate::work::{Source, Whole};
-use crate::workshop::Published;
+use crate::pages::{Audience, HANDOUT_LIST, OtherStudents, SimilarSources, Site};
+use crate::work::{CompleteSubmission, Source};
 use similarity::{Exercise, Options, Similarities};
 
 /// The most columns a table takes on a terminal.
 const COLUMNS: usize = 200;
 
 /// Prints and writes what was asked for. Files come first, because the user sees what is printed last.
-pub(super) fn publish(context: &Context, published: Published<'_>, outputs: &Outputs) -> Result<(), Failure> {
+pub(super) fn publish(context: &Context, published: ReportData<'_>, outputs: &Outputs) -> Result<(), Failure> {
     let report = published.report;
-    let similar = outputs.similar.then(|| similar(context, published.class));
+    let similar = outputs.similar.then(|| find_similar(context, published.class));
     if let Some(path) = &outputs.csv {
         write(path, &csv::write(report))?;
     }
@@ -52,10 +52,10 @@ pub(super) fn publish(context: &Context, published: Published<'_>, outputs: &Out
         write(path, &classroom50(graded)?)?;
     }
     if let Some(folder) = &outputs.html {
-        html(folder, published, similar.as_ref())?;
+        write_html(folder, published, similar.as_ref())?;
     }
     if let Some(folder) = &outputs.handout {
-        handout(folder, report, published.class, published.others)?;
+        write_handout(folder, report, published.class, published.others)?;
     }
     if outputs.json {
         print(&json::write(report));
@@ -67,7 +67,7 @@ pub(super) fn publish(context: &Context, published: Published<'_>, outputs: &Out
         print(&table::write(report, context.paint, width));
     }
     if let Some(similar) = &similar {
-        tell_similar(similar, outputs);
+        print_similar(similar, outputs);
     }
     Ok(())
 }
@@ -86,7 +86,7 @@ fn cannot_write(path: &Path, error: &io::Error) -> Failure {
 
 fn classroom50(graded: &Graded) -> Result<String, Failure> {
     let now = SystemTime::now();
-    classroom50::write(graded, &Place::here()?, now, now)
+    classroom50::write(graded, &RunnerEnvironment::from_process_environment()?, now, now)
 }
 
 /// Annotations and the log on standard output, the summary in the file that the runner names.
@@ -113,32 +113,37 @@ fn file_in(workspace: &Path, course: &Course, exercise: &str) -> Option<String> 
     workspace.join(&path).is_file().then_some(path)
 }
 
-fn html(folder: &Path, published: Published<'_>, similar: Option<&Similarities>) -> Result<(), Failure> {
+fn write_html(folder: &Path, published: ReportData<'_>, similar: Option<&Similarities>) -> Result<(), Failure> {
     let texts: BTreeMap<(&str, &str), String> = texts(published.class).collect();
     let source = |name: &str, exercise: &str| texts.get(&(name, exercise)).cloned();
     let mut site = Site::new(published.report, Audience::Instructor).with_code(published.class);
     if let Some(found) = similar {
-        site = site.with_similar(Alikeness { found, source: &source });
+        site = site.with_similar(SimilarSources { found, source: &source });
     }
-    pages(&site, folder, published.others)
+    write_pages(&site, folder, published.others)
 }
 
 /// Writes pages in place of those of earlier reports.
-fn pages(site: &Site, folder: &Path, others: &Others) -> Result<(), Failure> {
-    let swept = site.renew(folder, others).map_err(|error| cannot_write(folder, &error))?;
+fn write_pages(site: &Site, folder: &Path, others: &OtherStudents) -> Result<(), Failure> {
+    let swept = site.replace_pages(folder, others).map_err(|error| cannot_write(folder, &error))?;
     swept.notes().iter().for_each(|note| eprintln!("{}: {note}", folder.display()));
     Ok(())
 }
 
 /// Writes the pages for students.
-fn handout(folder: &Path, report: &ClassReport, class: &[Whole], others: &Others) -> Result<(), Failure> {
+fn write_handout(
+    folder: &Path,
+    report: &ClassReport,
+    class: &[CompleteSubmission],
+    others: &OtherStudents,
+) -> Result<(), Failure> {
     let site = Site::new(report, Audience::Learner).with_code(class);
-    pages(&site, folder, others)?;
+    write_pages(&site, folder, others)?;
     write(&folder.join(HANDOUT_LIST), &site.list())
 }
 
 /// Submission, exercise and text of everything that has a text, modules included.
-fn texts(class: &[Whole]) -> impl Iterator<Item = ((&str, &str), String)> {
+fn texts(class: &[CompleteSubmission]) -> impl Iterator<Item = ((&str, &str), String)> {
     class.iter().flat_map(|whole| &whole.parts).filter_map(|part| match &part.source {
         Source::Text(code) => Some(((part.submission.as_str(), part.exercise.as_str()), code.joined())),
         Source::Missing | Source::Refused(_) => None,
@@ -146,7 +151,7 @@ fn texts(class: &[Whole]) -> impl Iterator<Item = ((&str, &str), String)> {
 }
 
 /// Finds similar submissions, ignoring the stubs that everybody was given.
-fn similar(context: &Context, class: &[Whole]) -> Similarities {
+fn find_similar(context: &Context, class: &[CompleteSubmission]) -> Similarities {
     let texts: Vec<_> = texts(class).collect();
     let mut exercises = Vec::new();
     for chapter in &context.course.chapters {
@@ -169,8 +174,8 @@ fn similar(context: &Context, class: &[Whole]) -> Similarities {
 }
 
 /// Prints the similar pairs for a person. With JSON output, they go where they don't disturb it.
-fn tell_similar(similar: &Similarities, outputs: &Outputs) {
-    let text = similar_told(similar, outputs.html.as_deref());
+fn print_similar(similar: &Similarities, outputs: &Outputs) {
+    let text = describe_similar(similar, outputs.html.as_deref());
     if outputs.json {
         eprint!("{text}");
     } else {
@@ -179,14 +184,14 @@ fn tell_similar(similar: &Similarities, outputs: &Outputs) {
 }
 
 /// The most similar pairs, one per line, and where to find the others.
-fn similar_told(similar: &Similarities, pages: Option<&Path>) -> String {
+fn describe_similar(similar: &Similarities, pages: Option<&Path>) -> String {
     /// How many pairs are listed on a terminal. More would push the table off the screen.
-    const LISTED: usize = 20;
+    const MAX_LISTED_PAIRS: usize = 20;
     if similar.pairs.is_empty() {
         return "\nNo two submissions are alike.\n".to_owned();
     }
     let mut text = "\nAlike, for whatever reason:\n\n".to_owned();
-    for pair in similar.pairs.iter().take(LISTED) {
+    for pair in similar.pairs.iter().take(MAX_LISTED_PAIRS) {
         let exercises = pair.exercises.iter().map(|alike| format!("{} {:.0} %", alike.exercise, alike.share() * 100.0));
         let exercises: Vec<String> = exercises.collect();
         text.push_str(&format!(
@@ -196,7 +201,7 @@ fn similar_told(similar: &Similarities, pages: Option<&Path>) -> String {
             exercises.join(", ")
         ));
     }
-    if let more @ 1.. = similar.pairs.len().saturating_sub(LISTED) + similar.more {
+    if let more @ 1.. = similar.pairs.len().saturating_sub(MAX_LISTED_PAIRS) + similar.more {
         text.push_str(&format!("and {more} more, none of them more alike than these\n"));
     }
     match pages {
@@ -241,7 +246,7 @@ mod tests {
     #[test]
     fn what_is_handed_out_has_no_page_of_the_class() {
         let (scratch, report) = (Scratch::new("handout"), fixture::class());
-        handout(&scratch.0, &report, &[], &Others::Unknown).expect("the folder is writable");
+        write_handout(&scratch.0, &report, &[], &OtherStudents::Unknown).expect("the folder is writable");
         let names = |folder: &Path| fs::read_dir(folder).expect("it is there").count();
         assert_eq!((names(&scratch.0), names(&scratch.0.join("students"))), (2, report.submissions.len()));
     }
@@ -264,7 +269,7 @@ mod tests {
             due: None,
             extended_to: None,
         });
-        handout(&scratch.0, &report, &[], &Others::Unknown).expect("the folder is writable");
+        write_handout(&scratch.0, &report, &[], &OtherStudents::Unknown).expect("the folder is writable");
         let mut list = ::csv::Reader::from_path(scratch.0.join(HANDOUT_LIST)).expect("there is a list");
         assert_eq!(list.headers().expect("it has some"), vec!["submission", "student", "id", "email", "page"]);
         let rows: Vec<_> = list.records().map(|row| row.expect("rows are even")).collect();
@@ -294,10 +299,10 @@ mod tests {
         let alike = Alike { exercise, shared: 9, one: share, other: share, longest_run: 40, regions };
         let pair = |place| Pair { one: format!("a{place}"), other: "b".to_owned(), exercises: vec![alike.clone()] };
         let found = |count: usize| Similarities { pairs: (0..count).map(pair).collect(), ..Similarities::default() };
-        let told = similar_told(&found(23), Some(Path::new("p")));
-        assert!(told.contains("a19 and b: raft 100 %\nand 3 more, none") && !told.contains("a20"), "{told}");
-        assert!(told.ends_with("Side by side: p/similar/index.html\n"), "{told}");
-        assert!(!similar_told(&found(20), None).contains(" more, "));
-        assert_eq!(similar_told(&found(0), None), "\nNo two submissions are alike.\n");
+        let message = describe_similar(&found(23), Some(Path::new("p")));
+        assert!(message.contains("a19 and b: raft 100 %\nand 3 more, none") && !message.contains("a20"), "{message}");
+        assert!(message.ends_with("Side by side: p/similar/index.html\n"), "{message}");
+        assert!(!describe_similar(&found(20), None).contains(" more, "));
+        assert_eq!(describe_similar(&found(0), None), "\nNo two submissions are alike.\n");
     }
 }

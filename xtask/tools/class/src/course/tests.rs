@@ -2,7 +2,7 @@ use report::{CheckResult, CheckStatus, Points};
 
 use super::*;
 use crate::tests::course;
-use crate::work::{Part, Verdict};
+use crate::work::{Verdict, VerdictRecord};
 
 const HOMEWORK: &str =
     "title = \"Homework\"\n[[exercise]]\nid = \"second\"\npoints = 8\n[hidden]\nseeds = [710, 1234]\n";
@@ -28,10 +28,16 @@ fn result(holds: bool) -> ExerciseResult {
     }
 }
 
-fn whole(results: [bool; 3]) -> Whole {
+fn whole(results: [bool; 3]) -> CompleteSubmission {
     let verdict = Verdict::new(Trust::Isolated, results.map(result).to_vec());
-    let part = Part { submission: "ada".to_owned(), exercise: "second".to_owned(), source: Source::Missing, verdict };
-    Whole { name: "ada".to_owned(), origin: None, notes: vec![Note::Other("a note".to_owned())], parts: vec![part] }
+    let part =
+        VerdictRecord { submission: "ada".to_owned(), exercise: "second".to_owned(), source: Source::Missing, verdict };
+    CompleteSubmission {
+        name: "ada".to_owned(),
+        origin: None,
+        notes: vec![Note::Other("a note".to_owned())],
+        parts: vec![part],
+    }
 }
 
 #[test]
@@ -57,9 +63,9 @@ fn a_chapter_of_which_only_a_part_was_set_is_not_passed() {
 #[test]
 fn what_every_compiler_may_read_is_no_place_for_a_course() {
     let (usr, home) = (PathBuf::from("/usr/src/course"), PathBuf::from("/home/ada/course"));
-    let told = not_exposed([Some(&home), Some(&usr), None]).expect_err("it is exposed").to_string();
-    assert!(told.starts_with("/usr/src/course is in") && told.contains("Move the course"), "{told}");
-    assert!(not_exposed([Some(&home), Some(&home), None]).is_ok());
+    let message = check_not_exposed([Some(&home), Some(&usr), None]).expect_err("it is exposed").to_string();
+    assert!(message.starts_with("/usr/src/course is in") && message.contains("Move the course"), "{message}");
+    assert!(check_not_exposed([Some(&home), Some(&home), None]).is_ok());
 }
 
 #[test]

@@ -25,7 +25,7 @@ const OUTPUT_BYTES: usize = 4 * 1024;
 
 /// What the runner knows about the submission and hands to an autograder in its environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct RunnerEnvironment {
     /// The short name of the class.
     pub classroom: String,
     /// The assignment, by its slug.
@@ -46,11 +46,11 @@ pub struct Place {
 
 /// What is missing from the environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NotThere {
+pub struct MissingVariables {
     variables: Vec<&'static str>,
 }
 
-impl fmt::Display for NotThere {
+impl fmt::Display for MissingVariables {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "--classroom50 needs environment variables that are not set: {}. ", self.variables.join(", "))?;
         write!(out, "Classroom 50's runner sets them for an autograder, so this is probably not running in one.\n\n")?;
@@ -58,14 +58,14 @@ impl fmt::Display for NotThere {
     }
 }
 
-impl std::error::Error for NotThere {}
+impl std::error::Error for MissingVariables {}
 
-impl Place {
+impl RunnerEnvironment {
     /// Reads it from the environment, which `variable` looks up.
     ///
     /// # Errors
     /// If variables of the runner are missing or empty. The error lists all of them.
-    pub fn from_environment(variable: impl Fn(&str) -> Option<String>) -> Result<Place, NotThere> {
+    pub fn from_environment(variable: impl Fn(&str) -> Option<String>) -> Result<RunnerEnvironment, MissingVariables> {
         let filled = |name: &str| variable(name).filter(|value| !value.trim().is_empty());
         let mut variables = Vec::new();
         let mut must = |name: &'static str| {
@@ -75,7 +75,7 @@ impl Place {
             })
         };
         let commit = must("COMMIT_URL");
-        let place = Place {
+        let runner = RunnerEnvironment {
             classroom: must("CLASSROOM"),
             assignment: must("ASSIGNMENT"),
             // The runner writes these two again itself; older runners have no ASSIGNMENT_TYPE.
@@ -86,15 +86,16 @@ impl Place {
             review: filled("REVIEW_URL").unwrap_or_else(|| commit.clone()),
             commit,
         };
-        if variables.is_empty() { Ok(place) } else { Err(NotThere { variables }) }
+        if variables.is_empty() { Ok(runner) } else { Err(MissingVariables { variables }) }
     }
 
     /// Reads it from the environment of this process.
     ///
     /// # Errors
-    /// In the same cases as [`Place::from_environment`].
-    pub fn here() -> Result<Place, Failure> {
-        Place::from_environment(|name| std::env::var(name).ok()).map_err(|missing| Failure::new(missing.to_string()))
+    /// In the same cases as [`RunnerEnvironment::from_environment`].
+    pub fn from_process_environment() -> Result<RunnerEnvironment, Failure> {
+        RunnerEnvironment::from_environment(|name| std::env::var(name).ok())
+            .map_err(|missing| Failure::new(missing.to_string()))
     }
 }
 
@@ -137,7 +138,12 @@ struct Test {
 ///
 /// # Errors
 /// If an override or a penalty leaves a fraction where the class has whole points. Rounding would change the mark.
-pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: SystemTime) -> Result<String, Failure> {
+pub fn write(
+    graded: &Graded,
+    runner: &RunnerEnvironment,
+    handed_in: SystemTime,
+    graded_at: SystemTime,
+) -> Result<String, Failure> {
     let unit = unit(graded);
     if let Some(mark) = graded.marks.iter().find(|mark| !hundredths(mark.score).is_multiple_of(unit)) {
         return Err(Failure::new(format!(
@@ -151,7 +157,7 @@ pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: S
     let tests = scored(graded).into_iter().zip(scored(&view)).map(|(real, shown)| Test {
         test_name: match graded.up_to(&real.exercise.id) {
             // The file has no place for a remark about the whole.
-            Some(stage) => plain::line(&format!("{} ({}): {}", real.exercise.id, stage.told(), real.sentence)),
+            Some(stage) => plain::line(&format!("{} ({}): {}", real.exercise.id, stage.describe(), real.sentence)),
             None => real.title(),
         },
         stage: real.heading(),
@@ -164,14 +170,14 @@ pub fn write(graded: &Graded, place: &Place, handed_in: SystemTime, graded_at: S
     let tests: Vec<Test> = tests.collect();
     let outcome = Outcome {
         schema: "classroom50/result/v1",
-        classroom: &place.classroom,
-        assignment: &place.assignment,
-        assignment_type: &place.assignment_type,
-        owner: &place.owner,
-        submission: &place.submission,
-        commit: &place.commit,
-        release: &place.release,
-        review: &place.review,
+        classroom: &runner.classroom,
+        assignment: &runner.assignment,
+        assignment_type: &runner.assignment_type,
+        owner: &runner.owner,
+        submission: &runner.submission,
+        commit: &runner.commit,
+        release: &runner.release,
+        review: &runner.review,
         datetime: utc(handed_in),
         graded_at: utc(graded_at),
         score: tests.iter().map(|test| test.score).sum(),

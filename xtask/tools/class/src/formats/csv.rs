@@ -22,22 +22,23 @@ pub fn write(report: &ClassReport) -> String {
     let header = ["name", "score", "max_score", "trust"].into_iter().chain(exercises.iter().copied());
     let parts = report.submissions.first().and_then(Graded::parts);
     let header = header.chain(of_platform).chain(parts.as_ref().map(|_| "up_to"));
-    let header: Vec<String> = header.chain(["notes"]).map(guarded).collect();
+    let header: Vec<String> = header.chain(["notes"]).map(escape_formula).collect();
     let row = |mut cells: Vec<String>, notes: &str| {
-        let last: Vec<String> = parts.iter().chain([&plain::line(notes)]).map(|cell| guarded(cell)).collect();
+        let last: Vec<String> = parts.iter().chain([&plain::line(notes)]).map(|cell| escape_formula(cell)).collect();
         cells.resize(header.len() - last.len(), String::new());
         cells.extend(last);
         cells
     };
     let mut rows = vec![header.clone()];
     for graded in &report.submissions {
-        let mut cells = vec![guarded(&graded.name), plain::points(graded.score), plain::points(graded.max_score)];
+        let mut cells =
+            vec![escape_formula(&graded.name), plain::points(graded.score), plain::points(graded.max_score)];
         cells.push(graded.trust.as_str().to_owned());
         // An exercise that this submission was not graded for gets an empty cell, not 0.
         let mark = |id: &str| {
             graded
                 .mark(id)
-                .filter(|mark| mark.overridden.is_some() || mark.extra_credit.is_some() || !graded.is_refused(id))
+                .filter(|mark| mark.overridden.is_some() || mark.extra_credit.is_some() || !graded.is_ungraded(id))
         };
         cells.extend(exercises.iter().map(|id| mark(id).map(|mark| plain::points(mark.score)).unwrap_or_default()));
         cells.extend(graded.origin.iter().flat_map(origin));
@@ -45,15 +46,15 @@ pub fn write(report: &ClassReport) -> String {
     }
     for one in &report.not_graded {
         // Leave the score empty: a grade book would read a zero as a real score.
-        let cells = vec![guarded(&one.name), String::new(), String::new(), "not_graded".to_owned()];
-        rows.push(row(cells, &format!("{NOT_GRADED}{}", one.told())));
+        let cells = vec![escape_formula(&one.name), String::new(), String::new(), "not_graded".to_owned()];
+        rows.push(row(cells, &format!("{NOT_GRADED}{}", one.describe())));
     }
     text(rows)
 }
 
 fn origin(origin: &Origin) -> [String; 3] {
     let late = origin.late.map(|late| late.to_string()).unwrap_or_default();
-    [guarded(&origin.ids()), late, guarded(origin.handed_in.as_deref().unwrap_or_default())]
+    [escape_formula(&origin.ids()), late, escape_formula(origin.handed_in.as_deref().unwrap_or_default())]
 }
 
 /// Rows of equal length as CSV.
@@ -77,7 +78,7 @@ pub(crate) fn exercises(report: &ClassReport) -> Vec<&str> {
 
 /// `cell`, escaped if a spreadsheet could read it as a formula. The wide forms come from Chinese and Japanese
 /// keyboards.
-pub(crate) fn guarded(cell: &str) -> String {
+pub(crate) fn escape_formula(cell: &str) -> String {
     const STARTS_A_FORMULA: [char; 12] = ['=', '+', '-', '@', '\t', '\r', '\n', '\'', '＝', '＋', '－', '＠'];
     if cell.starts_with(STARTS_A_FORMULA) { format!("'{cell}") } else { cell.to_owned() }
 }

@@ -4,7 +4,7 @@ use report::{
     ChapterResult, CheckResult, CheckStatus, Counterexample, ExerciseResult, ExerciseStatus, Points, Style, Text,
 };
 
-use crate::model::{ClassReport, Graded, Hidden, Mark, Trust, Weighed, sum};
+use crate::model::{ClassReport, Graded, Hidden, Mark, Trust, WeightedCheck, sum};
 
 /// What a hostile learner prints: it would end CDATA, tags, fences and quotes, start commands of a build server, move the
 /// cursor, and hold what XML can't.
@@ -74,9 +74,11 @@ fn put_together(name: &str, trust: Trust, chapters: Vec<ChapterResult>, hidden: 
     let mark = |id: &str, worth: f64, checks: &[(&'static str, u32)]| {
         let everywhere =
             |name: &str| holds(&chapters, id, name) && hidden.iter().all(|chapters| holds(chapters, id, name));
-        let weighed: Vec<Weighed<'_>> =
-            checks.iter().map(|(name, points)| Weighed { name, points: *points, holds: everywhere(name) }).collect();
-        Mark::new(id, worth, &weighed)
+        let weighted: Vec<WeightedCheck<'_>> = checks
+            .iter()
+            .map(|(name, points)| WeightedCheck { name, points: *points, holds: everywhere(name) })
+            .collect();
+        Mark::new(id, worth, &weighted)
     };
     let marks = vec![mark("flaky_rpc", 12.0, &CHECKS), mark("raft", 10.0, &RAFT)];
     let hidden = hidden.into_iter().enumerate().map(|(at, chapters)| Hidden { number: at + 1, chapters });

@@ -69,45 +69,49 @@ pub fn log(graded: &Graded, file: impl Fn(&str) -> Option<String>, token: &Token
 /// error.
 fn annotations(view: &Graded, file: impl Fn(&str) -> Option<String>) -> String {
     let items = by_stage(view);
-    let broken = worth_telling(view, &items);
+    let broken = reportable_items(view, &items);
     let mut out = String::new();
     for item in broken.iter().take(MOST_ERRORS) {
         let _ = writeln!(out, "{}", annotation(item, file(&item.exercise.id)));
     }
     if let Some(more) = broken.len().checked_sub(MOST_ERRORS).filter(|more| *more > 0) {
         let message = format!("{more} more checks fail. The log and the summary of this step have them all.");
-        let _ = writeln!(out, "::warning title=Faultlines::{}", data(&message));
+        let _ = writeln!(out, "::warning title=Faultlines::{}", escape_data(&message));
     }
     out
 }
 
 /// The items that don't hold, in exercises that were started. One `todo!()` can stop every check; it is reported once.
-fn worth_telling<'i, 'a>(view: &Graded, items: &'i [Item<'a>]) -> Vec<&'i Item<'a>> {
-    let mut told: Vec<&Item<'_>> = Vec::new();
+fn reportable_items<'i, 'a>(view: &Graded, items: &'i [Item<'a>]) -> Vec<&'i Item<'a>> {
+    let mut reported: Vec<&Item<'_>> = Vec::new();
     let is_begun =
-        |item: &Item<'_>| item.exercise.status != ExerciseStatus::NotStarted || view.is_refused(&item.exercise.id);
+        |item: &Item<'_>| item.exercise.status != ExerciseStatus::NotStarted || view.is_ungraded(&item.exercise.id);
     for item in items.iter().filter(|item| !item.holds && is_begun(item)) {
         let same = |other: &&Item<'_>| other.exercise.id == item.exercise.id && other.story == item.story;
-        if item.check_status != Some(CheckStatus::NotImplemented) || !told.iter().any(same) {
-            told.push(item);
+        if item.check_status != Some(CheckStatus::NotImplemented) || !reported.iter().any(same) {
+            reported.push(item);
         }
     }
-    told
+    reported
 }
 
 fn annotation(item: &Item<'_>, file: Option<String>) -> String {
     let mut properties = Vec::new();
     if let Some(file) = file {
-        properties.push(format!("file={}", property(&file)));
+        properties.push(format!("file={}", escape_property(&file)));
         let line = line_of(&item.exercise.id, &item.story).unwrap_or(1);
         properties.push(format!("line={line}"));
     }
-    properties.push(format!("title={}", property(&item.title())));
+    properties.push(format!("title={}", escape_property(&item.title())));
     let message = match item.story.trim() {
         "" => item.verdict,
         story => story,
     };
-    format!("::error {}::{}", properties.join(","), data(&plain::cut(&item.headed(message), ANNOTATION_BYTES)))
+    format!(
+        "::error {}::{}",
+        properties.join(","),
+        escape_data(&plain::cut(&item.with_heading(message), ANNOTATION_BYTES))
+    )
 }
 
 /// The first line of the exercise's file that a panic or the compiler names in `text`.
@@ -121,13 +125,13 @@ fn line_of(exercise: &str, text: &str) -> Option<u32> {
 }
 
 /// Escapes the data of a command, as `escapeData` of `@actions/core` does.
-fn data(text: &str) -> String {
+fn escape_data(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
 /// Escapes the value of a property, as `escapeProperty` of `@actions/core` does.
-fn property(text: &str) -> String {
-    data(text).replace(':', "%3A").replace(',', "%2C")
+fn escape_property(text: &str) -> String {
+    escape_data(text).replace(':', "%3A").replace(',', "%2C")
 }
 
 /// The full report of the submission, as lines.

@@ -12,7 +12,7 @@ use std::time::SystemTime;
 
 use chrono::{DateTime, SecondsFormat, Utc};
 
-use crate::formats::csv::{self, guarded};
+use crate::formats::csv::{self, escape_formula};
 use crate::formats::plain;
 use crate::model::{ClassReport, Graded, Platform, Student};
 
@@ -59,8 +59,8 @@ fn write_at(report: &ClassReport, worksheet: Option<&Worksheet>, now: SystemTime
         notes.extend(above.map(|(_, graded)| skipped(plain::line(&graded.name))));
     }
     // The columns are the platform's, so the file has no place for this.
-    notes.extend(report.parts_told());
-    notes.push(what_next(platform, worksheet.is_some()).to_owned());
+    notes.extend(report.describe_parts());
+    notes.push(import_instructions(platform, worksheet.is_some()).to_owned());
     GradeBook { text: format!("{BYTE_ORDER_MARK}{}", csv::text(rows)), notes }
 }
 
@@ -96,7 +96,7 @@ fn left_out(name: &str, why: &str) -> String {
 
 /// Canvas: `lib/gradebook_importer.rb`. Moodle: `mod/assign/feedback/offline/importgradeslib.php`.
 fn header(platform: Platform, report: &ClassReport) -> Vec<String> {
-    let title = guarded(report.assignment.as_deref().unwrap_or("Faultlines"));
+    let title = escape_formula(report.assignment.as_deref().unwrap_or("Faultlines"));
     let columns: &[&str] = match platform {
         Platform::Canvas => &["Student", "ID", "SIS User ID", "SIS Login ID", "Section", &title],
         Platform::Moodle => &["Identifier", "Full name", "Grade", "Last modified (grade)"],
@@ -108,8 +108,9 @@ fn header(platform: Platform, report: &ClassReport) -> Vec<String> {
 }
 
 fn row(platform: Platform, student: &Student, graded: &Graded, now: SystemTime) -> Vec<String> {
-    let [id, email] = [&student.id, &student.email].map(|cell| guarded(cell.as_deref().unwrap_or_default()));
-    let (name, score, most) = (guarded(&student.name), plain::points(graded.score), plain::points(graded.max_score));
+    let [id, email] = [&student.id, &student.email].map(|cell| escape_formula(cell.as_deref().unwrap_or_default()));
+    let (name, score, most) =
+        (escape_formula(&student.name), plain::points(graded.score), plain::points(graded.max_score));
     match platform {
         Platform::Canvas => vec![name, id, String::new(), String::new(), String::new(), score],
         Platform::Moodle => vec![format!("Participant {id}"), name, score, last_modified(now)],
@@ -125,7 +126,7 @@ fn last_modified(time: SystemTime) -> String {
     DateTime::<Utc>::from(time).to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
-fn what_next(platform: Platform, has_worksheet: bool) -> &'static str {
+fn import_instructions(platform: Platform, has_worksheet: bool) -> &'static str {
     match platform {
         Platform::Canvas => "Give the grade book to Canvas under Grades, Import.",
         Platform::Moodle if has_worksheet => "Give the grade book to Moodle under \"Upload grading worksheet\".",

@@ -90,7 +90,7 @@ fn opening(view: &Graded) -> String {
     if lines.is_empty() {
         lines.push("Each test below is a promise that your code has to keep.".to_owned());
     }
-    lines.splice(..0, view.parts_told());
+    lines.splice(..0, view.describe_parts());
     lines.join("\n\n")
 }
 
@@ -135,7 +135,7 @@ fn test(item: &Item<'_>, name: String, number: String, points: (f64, f64), outpu
         name,
         name_format: "text",
         number,
-        output: item.headed(&output),
+        output: item.with_heading(&output),
         output_format: "text",
         tags: std::iter::once(plain::line(&item.exercise.id)).chain(item.heading()).collect(),
         visibility: Visibility::Visible,

@@ -60,7 +60,7 @@ impl Item<'_> {
     }
 
     /// A text about the item, below the heading of its stage.
-    pub fn headed(&self, text: &str) -> String {
+    pub fn with_heading(&self, text: &str) -> String {
         self.heading().map_or_else(|| text.to_owned(), |heading| format!("{heading}\n\n{text}").trim_end().to_owned())
     }
 }
@@ -93,10 +93,11 @@ pub fn scored(graded: &Graded) -> Vec<Item<'_>> {
 
 fn of_mark<'a>(exercise: &'a ExerciseResult, number: (usize, usize), mark: &Mark) -> Item<'a> {
     let earned = match &mark.overridden {
-        Some(given) => given.told(mark.max_score),
-        None => format!("The checks give {} points.", plain::points(mark.of_checks())),
+        Some(given) => given.describe(mark.max_score),
+        None => format!("The checks give {} points.", plain::points(mark.points_of_checks())),
     };
-    let changes = [Some(earned), mark.extra_credit.as_ref().map(ExtraCredit::told), mark.late.map(|late| late.told())];
+    let changes =
+        [Some(earned), mark.extra_credit.as_ref().map(ExtraCredit::describe), mark.late.map(|late| late.describe())];
     let story: Vec<String> = changes.into_iter().flatten().collect();
     Item {
         exercise,

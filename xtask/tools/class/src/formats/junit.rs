@@ -36,7 +36,7 @@ pub fn write(report: &ClassReport) -> String {
 fn not_graded(one: &NotGraded) -> TestSuite {
     let name = plain::line(&one.name);
     let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
-    status.set_type("not_graded").set_message(plain::line(&one.told()));
+    status.set_type("not_graded").set_message(plain::line(&one.describe()));
     let mut case = TestCase::new("is_graded", status);
     case.set_classname(&name).set_time(Duration::ZERO);
     let mut suite = TestSuite::new(&name);

@@ -29,8 +29,8 @@ pub fn write(report: &ClassReport, paint: Paint, width: usize) -> String {
     if count == 0 {
         return "There are no submissions.\n".to_owned();
     }
-    let below = if report.submissions.is_empty() { String::new() } else { below(report, paint, width) };
-    let (grid, marks) = (Grid::fitting(report, width).draw(paint), about_marks(report, width));
+    let below = if report.submissions.is_empty() { String::new() } else { footer(report, paint, width) };
+    let (grid, marks) = (Grid::fitting(report, width).draw(paint), mark_notes(report, width));
     let grid = grid + &one_by_exercise(report, paint, width);
     format!("{grid}\n\n{below}{marks}{}", not_graded(report, paint, width))
 }
@@ -45,7 +45,7 @@ fn one_by_exercise(report: &ClassReport, paint: Paint, width: usize) -> String {
     let begun: Vec<&Mark> = graded.marks.iter().filter(|mark| is_begun(&mark.exercise)).collect();
     let wide = begun.iter().map(|mark| mark.exercise.width()).max().unwrap_or(0);
     let line = |mark: &&Mark| {
-        let Shown { text, style } = state(graded, mark);
+        let StyledText { text, style } = state(graded, mark);
         format!("\n  {:wide$}  {}", mark.exercise, paint.style(style, &text))
     };
     let lines: String = begun.iter().map(line).collect();
@@ -53,24 +53,24 @@ fn one_by_exercise(report: &ClassReport, paint: Paint, width: usize) -> String {
 }
 
 /// Which marks are for a part, which were changed and why, and which may need it.
-fn about_marks(report: &ClassReport, width: usize) -> String {
+fn mark_notes(report: &ClassReport, width: usize) -> String {
     /// How many slips are listed. The page of the class has all of them.
     const SLIPS: usize = 10;
     let about = |graded: &Graded, mark: &Mark, what: String| format!("{}, {}: {what}", graded.name, mark.exercise);
-    let mut lines = Vec::from_iter(report.parts_told());
+    let mut lines = Vec::from_iter(report.describe_parts());
     for graded in &report.submissions {
         for mark in &graded.marks {
             let Some(given) = &mark.overridden else { continue };
-            let (points, checks) = (plain::points(given.points), plain::points(mark.of_checks()));
+            let (points, checks) = (plain::points(given.points), plain::points(mark.points_of_checks()));
             lines.push(about(graded, mark, format!("{points} points instead of {checks}. Reason: {}", given.reason)));
         }
-        let extra = |mark: &Mark| Some(about(graded, mark, mark.extra_credit.as_ref()?.told()));
+        let extra = |mark: &Mark| Some(about(graded, mark, mark.extra_credit.as_ref()?.describe()));
         lines.extend(graded.marks.iter().filter_map(extra));
         let late = graded.marks.iter().find_map(|mark| mark.late);
-        lines.extend(late.map(|late| format!("{}: {}", graded.name, late.told())));
+        lines.extend(late.map(|late| format!("{}: {}", graded.name, late.describe())));
     }
     let slips = slips::open(&report.submissions);
-    lines.extend(slips.iter().take(SLIPS).map(|(graded, slip)| about(graded, slip.mark, slip.told())));
+    lines.extend(slips.iter().take(SLIPS).map(|(graded, slip)| about(graded, slip.mark, slip.describe())));
     if let more @ 1.. = slips.len().saturating_sub(SLIPS) {
         lines.push(format!("There are {more} more such panics; the pages of --html list all."));
     }
@@ -82,25 +82,25 @@ fn about_marks(report: &ClassReport, width: usize) -> String {
 fn not_graded(report: &ClassReport, paint: Paint, width: usize) -> String {
     let mut out = String::new();
     for one in &report.not_graded {
-        let told = format!("{} is not graded: {}", plain::line(&one.name), plain::line(&one.told()));
-        wrap::paragraphs(&told, "", width).lines().for_each(|line| out.extend([&paint.fault(line), "\n"]));
+        let message = format!("{} is not graded: {}", plain::line(&one.name), plain::line(&one.describe()));
+        wrap::paragraphs(&message, "", width).lines().for_each(|line| out.extend([&paint.fault(line), "\n"]));
     }
     out
 }
 
 /// A text and its style.
-struct Shown {
+struct StyledText {
     text: String,
     style: Style,
 }
 
-fn shown(style: Style, text: impl Into<String>) -> Shown {
-    Shown { text: text.into(), style }
+fn styled(style: Style, text: impl Into<String>) -> StyledText {
+    StyledText { text: text.into(), style }
 }
 
 struct Grid {
     header: Vec<String>,
-    rows: Vec<Vec<Shown>>,
+    rows: Vec<Vec<StyledText>>,
 }
 
 impl Grid {
@@ -108,27 +108,27 @@ impl Grid {
     /// one per chapter; or none.
     fn fitting(report: &ClassReport, width: usize) -> Grid {
         let middles =
-            [by_exercise(report, state), by_exercise(report, points_of), by_chapter(report), Middle::default()];
+            [by_exercise(report, state), by_exercise(report, points_of), by_chapter(report), ScoreColumns::default()];
         let mut grids = middles.map(|middle| Grid::new(report, middle));
         let at = grids.iter().position(|grid| grid.columns() <= width).unwrap_or(grids.len() - 1);
         let grid = std::mem::replace(&mut grids[at], Grid { header: Vec::new(), rows: Vec::new() });
         grid.with_names_in(width)
     }
 
-    fn new(report: &ClassReport, (middle, cells): (Vec<String>, Vec<Vec<Shown>>)) -> Grid {
+    fn new(report: &ClassReport, (middle, cells): (Vec<String>, Vec<Vec<StyledText>>)) -> Grid {
         let header = ["Name", "Score"].map(str::to_owned).into_iter().chain(middle).chain(["Trust".to_owned()]);
         let mut cells = cells.into_iter();
         let rows = report.submissions.iter().map(|graded| {
-            let mut row = vec![shown(Style::Plain, fit(&plain::line(&graded.name), NAME_COLUMNS)), score(graded)];
+            let mut row = vec![styled(Style::Plain, truncate(&plain::line(&graded.name), NAME_COLUMNS)), score(graded)];
             row.extend(cells.next().unwrap_or_default());
             row.push(trust(graded.trust));
             row
         });
-        let (mut rows, header): (Vec<Vec<Shown>>, Vec<String>) = (rows.collect(), header.collect());
+        let (mut rows, header): (Vec<Vec<StyledText>>, Vec<String>) = (rows.collect(), header.collect());
         for one in &report.not_graded {
-            let name = shown(Style::Plain, fit(&plain::line(&one.name), NAME_COLUMNS));
-            let mut row = vec![name, shown(Style::Fault, "not graded")];
-            row.resize_with(header.len(), || shown(Style::Plain, ""));
+            let name = styled(Style::Plain, truncate(&plain::line(&one.name), NAME_COLUMNS));
+            let mut row = vec![name, styled(Style::Fault, "not graded")];
+            row.resize_with(header.len(), || styled(Style::Plain, ""));
             rows.push(row);
         }
         Grid { header, rows }
@@ -153,7 +153,7 @@ impl Grid {
         let others = widths[1..].iter().map(|column| column + GAP).sum::<usize>();
         let room = width.saturating_sub(others).max(LEAST_NAME_COLUMNS);
         for row in &mut self.rows {
-            row[0].text = fit(&row[0].text, room);
+            row[0].text = truncate(&row[0].text, room);
         }
         self
     }
@@ -177,7 +177,7 @@ impl Grid {
     }
 }
 
-fn cell(shown: &Shown) -> Cell {
+fn cell(shown: &StyledText) -> Cell {
     let cell = Cell::new(&shown.text);
     match shown.style {
         Style::Plain => cell,
@@ -189,65 +189,65 @@ fn cell(shown: &Shown) -> Cell {
     }
 }
 
-fn score(graded: &Graded) -> Shown {
-    shown(Style::Strong, fraction(graded.score, graded.max_score))
+fn score(graded: &Graded) -> StyledText {
+    styled(Style::Strong, fraction(graded.score, graded.max_score))
 }
 
 fn fraction(score: f64, max_score: f64) -> String {
     format!("{}/{}", plain::points(score), plain::points(max_score))
 }
 
-fn trust(trust: Trust) -> Shown {
+fn trust(trust: Trust) -> StyledText {
     match trust {
-        Trust::Isolated => shown(Style::Dim, "isolated"),
-        Trust::InProcess => shown(Style::Fault, "in process"),
-        Trust::Unsandboxed => shown(Style::Bad, "unsandboxed"),
+        Trust::Isolated => styled(Style::Dim, "isolated"),
+        Trust::InProcess => styled(Style::Fault, "in process"),
+        Trust::Unsandboxed => styled(Style::Bad, "unsandboxed"),
     }
 }
 
-type Middle = (Vec<String>, Vec<Vec<Shown>>);
+type ScoreColumns = (Vec<String>, Vec<Vec<StyledText>>);
 
-fn by_exercise(report: &ClassReport, cell: fn(&Graded, &Mark) -> Shown) -> Middle {
+fn by_exercise(report: &ClassReport, cell: fn(&Graded, &Mark) -> StyledText) -> ScoreColumns {
     let ids = csv::exercises(report);
-    let of = |graded: &Graded, id| graded.mark(id).map_or(shown(Style::Dim, ""), |mark| cell(graded, mark));
+    let of = |graded: &Graded, id| graded.mark(id).map_or(styled(Style::Dim, ""), |mark| cell(graded, mark));
     let row = |graded| ids.iter().map(|id| of(graded, id)).collect();
-    (ids.iter().map(|id| fit(id, ID_COLUMNS)).collect(), report.submissions.iter().map(row).collect())
+    (ids.iter().map(|id| truncate(id, ID_COLUMNS)).collect(), report.submissions.iter().map(row).collect())
 }
 
 /// The points of an exercise.
-fn points_of(graded: &Graded, mark: &Mark) -> Shown {
-    shown(outcome(graded, mark).style, fraction(mark.score, mark.max_score))
+fn points_of(graded: &Graded, mark: &Mark) -> StyledText {
+    styled(outcome(graded, mark).style, fraction(mark.score, mark.max_score))
 }
 
 /// The points of an exercise, and a word if the points alone don't explain the result.
-fn state(graded: &Graded, mark: &Mark) -> Shown {
-    let Shown { text, style } = outcome(graded, mark);
-    shown(style, format!("{} {text}", fraction(mark.score, mark.max_score)).trim_end())
+fn state(graded: &Graded, mark: &Mark) -> StyledText {
+    let StyledText { text, style } = outcome(graded, mark);
+    styled(style, format!("{} {text}", fraction(mark.score, mark.max_score)).trim_end())
 }
 
 /// The outcome of an exercise: its colour, and optionally a word.
-fn outcome(graded: &Graded, mark: &Mark) -> Shown {
+fn outcome(graded: &Graded, mark: &Mark) -> StyledText {
     let status = graded.exercises().find(|exercise| exercise.id == mark.exercise).map(|result| result.status);
-    let full = hundredths(mark.of_checks()) == hundredths(mark.max_score);
-    let Shown { text, style } = match status {
-        _ if mark.overridden.is_some() => shown(Style::Fault, "override"),
-        _ if mark.extra_credit.is_some() => shown(Style::Fault, "extra"),
-        _ if graded.is_refused(&mark.exercise) => shown(Style::Fault, "not graded"),
-        Some(ExerciseStatus::Passed) if full => shown(Style::Good, ""),
+    let full = hundredths(mark.points_of_checks()) == hundredths(mark.max_score);
+    let StyledText { text, style } = match status {
+        _ if mark.overridden.is_some() => styled(Style::Fault, "override"),
+        _ if mark.extra_credit.is_some() => styled(Style::Fault, "extra"),
+        _ if graded.is_ungraded(&mark.exercise) => styled(Style::Fault, "not graded"),
+        Some(ExerciseStatus::Passed) if full => styled(Style::Good, ""),
         // All is well with the usual seed, so the missing points were lost to a hidden seed.
-        Some(ExerciseStatus::Passed) => shown(Style::Fault, "hidden"),
-        Some(ExerciseStatus::Failed) | None => shown(Style::Bad, ""),
-        Some(ExerciseStatus::NotStarted) => shown(Style::Dim, "not started"),
-        Some(ExerciseStatus::DoesNotCompile) => shown(Style::Bad, "no compile"),
+        Some(ExerciseStatus::Passed) => styled(Style::Fault, "hidden"),
+        Some(ExerciseStatus::Failed) | None => styled(Style::Bad, ""),
+        Some(ExerciseStatus::NotStarted) => styled(Style::Dim, "not started"),
+        Some(ExerciseStatus::DoesNotCompile) => styled(Style::Bad, "no compile"),
     };
     match mark.late {
-        Some(_) if text.is_empty() => shown(Style::Fault, "late"),
-        Some(_) => shown(style, format!("{text}, late")),
-        None => shown(style, text),
+        Some(_) if text.is_empty() => styled(Style::Fault, "late"),
+        Some(_) => styled(style, format!("{text}, late")),
+        None => styled(style, text),
     }
 }
 
-fn by_chapter(report: &ClassReport) -> Middle {
+fn by_chapter(report: &ClassReport) -> ScoreColumns {
     let mut ids: Vec<&str> = Vec::new();
     for chapter in report.submissions.iter().flat_map(|graded| &graded.chapters) {
         if !ids.contains(&chapter.id.as_str()) {
@@ -255,13 +255,13 @@ fn by_chapter(report: &ClassReport) -> Middle {
         }
     }
     let row = |graded| ids.iter().map(|id| chapter_points(graded, id)).collect();
-    (ids.iter().map(|id| fit(id, ID_COLUMNS)).collect(), report.submissions.iter().map(row).collect())
+    (ids.iter().map(|id| truncate(id, ID_COLUMNS)).collect(), report.submissions.iter().map(row).collect())
 }
 
 /// The points of the exercises of a chapter.
-fn chapter_points(graded: &Graded, chapter: &str) -> Shown {
+fn chapter_points(graded: &Graded, chapter: &str) -> StyledText {
     let Some(chapter) = graded.chapters.iter().find(|result| result.id == chapter) else {
-        return shown(Style::Dim, "");
+        return styled(Style::Dim, "");
     };
     let marks = || chapter.exercises.iter().filter_map(|exercise| graded.mark(&exercise.id));
     let (score, max_score) = (sum(marks().map(|mark| mark.score)), sum(marks().map(|mark| mark.max_score)));
@@ -270,11 +270,11 @@ fn chapter_points(graded: &Graded, chapter: &str) -> Shown {
         all if all >= hundredths(max_score) => Style::Good,
         _ => Style::Plain,
     };
-    shown(style, fraction(score, max_score))
+    styled(style, fraction(score, max_score))
 }
 
 /// How the class did, and what the reader has to know before they use the scores.
-fn below(report: &ClassReport, paint: Paint, width: usize) -> String {
+fn footer(report: &ClassReport, paint: Paint, width: usize) -> String {
     let count = report.submissions.len();
     // Where nothing could be earned, nothing was passed.
     let full = |graded: &&Graded| graded.max_score > 0.0 && hundredths(graded.score) >= hundredths(graded.max_score);
@@ -317,7 +317,7 @@ fn middle(report: &ClassReport) -> String {
 }
 
 /// `text` in at most `columns` columns, with an ellipsis where something is missing.
-fn fit(text: &str, columns: usize) -> String {
+fn truncate(text: &str, columns: usize) -> String {
     if text.width() <= columns {
         return text.to_owned();
     }
@@ -424,8 +424,8 @@ mod tests {
 
     #[test]
     fn a_cut_name_says_that_it_is_cut() {
-        assert_eq!(fit("abcdef", 6), "abcdef");
-        assert_eq!(fit("abcdef", 5), "abcd…");
-        assert_eq!(fit("共共共", 5), "共共…");
+        assert_eq!(truncate("abcdef", 6), "abcdef");
+        assert_eq!(truncate("abcdef", 5), "abcd…");
+        assert_eq!(truncate("共共共", 5), "共共…");
     }
 }

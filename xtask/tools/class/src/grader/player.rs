@@ -15,8 +15,8 @@ use crate::oral::{NoQuestion, Player};
 use crate::work::Source;
 
 /// What a play without a judge may use. It follows the same play with a judge, which has shown that the handlers return.
-const ALONE: Run = Run { wall_ms: 60_000, output_bytes: 16 << 20 };
-const ALONE_LIMITS: Limits = Limits { cpu_s: 10, memory_bytes: 1 << 30, file_bytes: 0, open_files: 64 };
+const UNJUDGED_RUN: Run = Run { wall_ms: 60_000, output_bytes: 16 << 20 };
+const UNJUDGED_LIMITS: Limits = Limits { cpu_s: 10, memory_bytes: 1 << 30, file_bytes: 0, open_files: 64 };
 
 /// The two programs of one exercise of one submission.
 pub(crate) struct Programs<'j> {
@@ -41,22 +41,22 @@ impl Judges {
         if !stubs::is_begun(&self.context.root, chapter, id, &code.text) {
             return Err(NoQuestion::Stub);
         }
-        let (job, what) = (self.jobs.begin().map_err(trouble)?, (chapter.id.as_str(), id));
-        let worker = program(compile::compile(&self.kit, &self.jailer, job.path(), what, code))?;
-        let alone = program(compile::link_alone(&self.kit, &self.jailer, job.path(), what))?;
+        let (job, what) = (self.jobs.begin().map_err(machine_error)?, (chapter.id.as_str(), id));
+        let worker = program(compile::compile(&self.toolchain, &self.jailer, job.path(), what, code))?;
+        let alone = program(compile::link_without_judge(&self.toolchain, &self.jailer, job.path(), what))?;
         let allowance = Allowance { time: self.budget(exercise), threads: false };
         Ok(Programs { judges: self, exercise: id.to_owned(), worker, alone, allowance, _job: job })
     }
 }
 
 impl Player for Programs<'_> {
-    fn judged(&mut self, request: &Request) -> Result<Answer, NoQuestion> {
+    fn play_with_judge(&mut self, request: &Request) -> Result<Answer, NoQuestion> {
         let (checks, options) = (vec![PLAY.to_owned()], vec!["--play".to_owned(), request.to_json()]);
         match self.judges.supervise(&self.exercise, checks, options, &self.worker, &mut self.allowance) {
             Err(_) if self.allowance.time.is_zero() => Err(NoQuestion::OutOfTime),
-            Err(error) => Err(trouble(error)),
+            Err(error) => Err(machine_error(error)),
             Ok(mut outcome) => match outcome.played {
-                Some(played) => played.map_err(NoQuestion::Trouble),
+                Some(played) => played.map_err(NoQuestion::MachineError),
                 None => {
                     // The sentences after the first are advice for the student.
                     let message = outcome.checks.remove(0).message;
@@ -66,28 +66,28 @@ impl Player for Programs<'_> {
         }
     }
 
-    fn alone(&mut self, request: &Request) -> Result<Vec<u8>, NoQuestion> {
+    fn play_without_judge(&mut self, request: &Request) -> Result<Vec<u8>, NoQuestion> {
         let cell = Cell {
             reads: Vec::new(),
             executes: jail::present(jail::LOADER),
             writes: Vec::new(),
-            limits: ALONE_LIMITS,
+            limits: UNJUDGED_LIMITS,
             conduct: Conduct::Worker,
         };
         let mut command = self.judges.jailer.command(&cell, &self.alone);
         command.arg(request.to_json()).args(self.judges.jailed.then_some("--jailed")).stdin(Stdio::null());
-        let ended = jail::run(command, &ALONE).map_err(trouble)?;
+        let ended = jail::run(command, &UNJUDGED_RUN).map_err(machine_error)?;
         match ended.status.and_then(|status| status.code()) {
             Some(0) if !ended.cut => Ok(ended.stdout),
-            Some(jail::NOT_STARTED) => Err(NoQuestion::Trouble("its program could not be started".to_owned())),
-            _ if ended.timed_out => Err(NoQuestion::Trouble("its state was not read within a minute".to_owned())),
-            _ => Err(NoQuestion::OtherwiseAlone),
+            Some(jail::NOT_STARTED) => Err(NoQuestion::MachineError("its program could not be started".to_owned())),
+            _ if ended.timed_out => Err(NoQuestion::MachineError("its state was not read within a minute".to_owned())),
+            _ => Err(NoQuestion::DiffersWithoutJudge),
         }
     }
 }
 
 fn program(compiled: io::Result<Compiled>) -> Result<PathBuf, NoQuestion> {
-    match compiled.map_err(trouble)? {
+    match compiled.map_err(machine_error)? {
         Compiled::Program(program) => Ok(program),
         Compiled::Refused(error) => {
             let messages = error.messages();
@@ -97,6 +97,6 @@ fn program(compiled: io::Result<Compiled>) -> Result<PathBuf, NoQuestion> {
     }
 }
 
-fn trouble(error: io::Error) -> NoQuestion {
-    NoQuestion::Trouble(error.to_string())
+fn machine_error(error: io::Error) -> NoQuestion {
+    NoQuestion::MachineError(error.to_string())
 }

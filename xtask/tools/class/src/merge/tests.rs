@@ -96,8 +96,8 @@ fn shares_of_two_classes_are_refused_with_somebody_who_is_in_one_only() {
     after.push(submission("late"));
     after.sort_by(|one, other| one.name.cmp(&other.name));
     let mixed = [("before", results(&before, Some("1/2"))), ("after", results(&after, Some("2/2")))];
-    let told = refused(named(mixed));
-    assert!(told.contains("`late` was handed in only where after was graded"), "{told}");
+    let message = refused(named(mixed));
+    assert!(message.contains("`late` was handed in only where after was graded"), "{message}");
 }
 
 #[test]
@@ -115,8 +115,8 @@ fn one_name_for_two_submissions_is_refused() {
     let one = class(1);
     let mut other = class(1);
     other[0].answers[0].source = Source::text("something else");
-    let told = refused(named([("a", results(&one, None)), ("b", results(&other, None))]));
-    assert!(told.starts_with("Two different submissions are called `student-00`: in a and in b."), "{told}");
+    let message = refused(named([("a", results(&one, None)), ("b", results(&other, None))]));
+    assert!(message.starts_with("Two different submissions are called `student-00`: in a and in b."), "{message}");
 }
 
 #[test]
@@ -127,8 +127,8 @@ fn a_submission_that_was_graded_twice_alike_counts_once_whatever_time_it_took() 
     let merged = merge(named([("a", results(&class, None)), ("b", again.clone())])).expect("only times differ");
     assert_eq!(merged.class.len(), 2);
     again.parts[0].verdict.results[0].checks[0].schedules = 77;
-    let told = refused(named([("a", results(&class, None)), ("b", again)]));
-    assert!(told.starts_with("The same source got two different verdicts in `student-00`"), "{told}");
+    let message = refused(named([("a", results(&class, None)), ("b", again)]));
+    assert!(message.starts_with("The same source got two different verdicts in `student-00`"), "{message}");
 }
 
 #[test]

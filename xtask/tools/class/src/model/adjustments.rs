@@ -16,7 +16,7 @@ pub struct Override {
 
 impl Override {
     /// The override in words, for an exercise that is worth `max_score`.
-    pub fn told(&self, max_score: f64) -> String {
+    pub fn describe(&self, max_score: f64) -> String {
         let (points, most) = (plain::points(self.points), plain::points(max_score));
         format!("The instructor gives {points} of {most} points. Reason: {}", self.reason)
     }
@@ -33,7 +33,7 @@ pub struct ExtraCredit {
 
 impl ExtraCredit {
     /// The extra credit in words.
-    pub fn told(&self) -> String {
+    pub fn describe(&self) -> String {
         let unit = if self.points == 1.0 { "point" } else { "points" };
         format!("The instructor adds {} {unit} of extra credit. Reason: {}", plain::points(self.points), self.reason)
     }
@@ -58,8 +58,8 @@ pub struct Penalty {
 
 impl Penalty {
     /// The penalty in words. They are the same for every exercise of a submission.
-    pub fn told(&self) -> String {
-        let times = match (self.due.map(late::told), self.handed_in.map(late::told)) {
+    pub fn describe(&self) -> String {
+        let times = match (self.due.map(late::format_time), self.handed_in.map(late::format_time)) {
             (Some(due), Some(time)) => format!("Due {due}, handed in {time}. "),
             (Some(due), None) => format!("Due {due}; the time of handing in is not known. "),
             (None, Some(time)) => format!("Handed in {time}. "),

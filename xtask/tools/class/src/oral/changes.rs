@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use super::question::fields;
-use super::run::{Held, Track};
+use super::run::{NodeTracks, Track};
 
 /// How much text of one track is compared, over all its versions. Later steps count as changing nothing.
 const MAX_COMPARED_BYTES: usize = 4 << 20;
@@ -48,7 +48,7 @@ pub(super) struct Changes(BTreeMap<i64, Vec<Change>>);
 type Fields = BTreeMap<String, String>;
 
 impl Changes {
-    pub fn of(held: &Held) -> Changes {
+    pub fn of(held: &NodeTracks) -> Changes {
         let mut changes = Changes(BTreeMap::new());
         changes.add(&held.memory, memory_fields);
         changes.add(&held.disk, disk_fields);

@@ -9,9 +9,9 @@ use xtask::meter::Meter;
 use xtask::printed::harmless;
 use xtask::{Context, Failure, grade, interrupt, play, target};
 
-use super::dice::Dice;
-use super::{NoQuestion, ask};
-use crate::assignment::{Assignment, Set};
+use super::rng::HashRng;
+use super::{NoQuestion, find_question};
+use crate::assignment::{AssignedExercise, Assignment};
 use crate::cli::GradeArgs;
 use crate::exit::Exit;
 use crate::grader::Judges;
@@ -20,12 +20,12 @@ use crate::progress::submissions;
 use crate::work::{Answer, Submission};
 
 /// How many characters of a reason the terminal gets. The page of answers has more.
-const TOLD_CHARS: usize = 400;
+const MAX_REASON_CHARS: usize = 400;
 
 /// An oral check that can be made.
 pub(crate) struct Check {
     title: String,
-    exercises: Vec<Set>,
+    exercises: Vec<AssignedExercise>,
     /// Without them, a student could compute their own question at home.
     seeds: Vec<u64>,
     folder: PathBuf,
@@ -36,7 +36,7 @@ impl Check {
     pub fn new(context: &Context, args: &GradeArgs, assignment: &Assignment, folder: &Path) -> Result<Check, Failure> {
         let ids = exercises(context, &args.oral_exercises, assignment)?;
         let exercises = assignment.exercises.iter().filter(|set| ids.contains(&set.id)).cloned().collect();
-        make_empty(folder)?;
+        create_empty_folder(folder)?;
         let seeds: Vec<u64> = args.seed.iter().chain(&assignment.hidden.seeds).copied().collect();
         if seeds.is_empty() {
             eprintln!(
@@ -63,28 +63,29 @@ impl Check {
         }
         meter.clear();
         println!("{}", summary(&students));
-        if students.iter().any(Student::is_asked) {
+        if students.iter().any(Student::has_question) {
             for page in pages::all(&self.title, &students) {
                 write_text(&self.folder.join(page.path), &page.html)?;
             }
-            eprintln!("\n{}", self.where_the_sheets_are());
+            eprintln!("\n{}", self.describe_sheet_paths());
         }
         let mut sheets = students.iter().flat_map(|student| &student.sheets);
-        let is_troubled = sheets.any(|it| matches!(it.asked, Err(NoQuestion::Trouble(_) | NoQuestion::OutOfTime)));
+        let is_troubled = sheets.any(|it| matches!(it.asked, Err(NoQuestion::MachineError(_) | NoQuestion::OutOfTime)));
         Ok(if is_troubled { Exit::NotGraded } else { Exit::Graded })
     }
 
     fn student(&self, judges: &Judges, submission: &Submission) -> Student {
         let sheet = |Answer { exercise, source, .. }: &Answer| {
             let set = self.exercises.iter().find(|set| set.id == *exercise)?;
-            let mut dice = Dice::new(&self.seeds, &submission.name, exercise);
-            let asked = judges.player(exercise, source).and_then(|mut player| ask(&mut player, set, &mut dice));
+            let mut rng = HashRng::new(&self.seeds, &submission.name, exercise);
+            let asked =
+                judges.player(exercise, source).and_then(|mut player| find_question(&mut player, set, &mut rng));
             Some(Sheet { exercise: exercise.clone(), asked })
         };
         Student { name: submission.name.clone(), sheets: submission.answers.iter().filter_map(sheet).collect() }
     }
 
-    fn where_the_sheets_are(&self) -> String {
+    fn describe_sheet_paths(&self) -> String {
         let [questions, students, answers] = [QUESTIONS, STUDENTS, ANSWERS].map(|name| self.folder.join(name));
         format!(
             "Questions, to print: {}\nThe same, a file for each student: {}\nAnswers (for you only): {}\n\n`cargo xtask \
@@ -103,10 +104,10 @@ fn summary(students: &[Student]) -> String {
     for student in students {
         for why in student.without_question() {
             let line = harmless(&format!("{}: no question on {why}", student.name));
-            lines.push(line.replace('\n', " ").chars().take(TOLD_CHARS).collect());
+            lines.push(line.replace('\n', " ").chars().take(MAX_REASON_CHARS).collect());
         }
     }
-    let asked = students.iter().filter(|student| student.is_asked()).count();
+    let asked = students.iter().filter(|student| student.has_question()).count();
     lines.push(format!("There are questions for {asked} of {}.", submissions(students.len())));
     lines.join("\n")
 }
@@ -130,7 +131,7 @@ fn exercises(context: &Context, named: &[String], assignment: &Assignment) -> Re
 }
 
 /// Makes the folder. One that holds anything is refused: old questions would lie beside new answers.
-fn make_empty(folder: &Path) -> Result<(), Failure> {
+fn create_empty_folder(folder: &Path) -> Result<(), Failure> {
     let is_empty = || -> io::Result<bool> {
         fs::create_dir_all(folder)?;
         Ok(fs::read_dir(folder)?.next().is_none())

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use report::play::{Act, Move, Node, Request};
 
-use super::dice::Dice;
+use super::rng::HashRng;
 use super::run::{Message, Run};
 
 /// When the first request comes. By then most protocols have settled, and have a leader if they need one.
@@ -22,42 +22,42 @@ const FAULT_MS: Range<u64> = 400..900;
 const AFTER_MS: u64 = 1_500;
 
 /// A play without a fault yet.
-pub(super) struct Calm {
+pub(super) struct FaultFreePlay {
     pub request: Request,
     /// When the fault may begin, in microseconds.
     fault_us: Range<u64>,
 }
 
 /// Draws the requests.
-pub(super) fn calm(nodes: &[Node], with_requests: bool, dice: &mut Dice) -> Calm {
+pub(super) fn fault_free(nodes: &[Node], with_requests: bool, rng: &mut HashRng) -> FaultFreePlay {
     let items = |(node, it): (u16, &Node)| (0..it.menu.len() as u32).map(move |item| Act::Ask { node, item });
     let asks: Vec<Act> = (0..).zip(nodes).flat_map(items).filter(|_| with_requests).collect();
-    let (mut at_ms, mut times_us, mut moves) = (dice.within(FIRST_MS), Vec::new(), Vec::new());
+    let (mut at_ms, mut times_us, mut moves) = (rng.within(FIRST_MS), Vec::new(), Vec::new());
     for _ in 0..REQUESTS {
         times_us.push(at_ms * 1_000);
-        moves.extend(dice.pick(&asks).map(|act| Move { at_us: at_ms * 1_000, act: act.clone() }));
-        at_ms += dice.within(BETWEEN_MS);
+        moves.extend(rng.pick(&asks).map(|act| Move { at_us: at_ms * 1_000, act: act.clone() }));
+        at_ms += rng.within(BETWEEN_MS);
     }
     let request = Request { token: None, moves, until_ms: at_ms + AFTER_MS };
-    Calm { request, fault_us: times_us[FAULT_AMONG.start]..times_us[FAULT_AMONG.end] }
+    FaultFreePlay { request, fault_us: times_us[FAULT_AMONG.start]..times_us[FAULT_AMONG.end] }
 }
 
-impl Calm {
-    /// Adds a fault, and returns its place among the moves; none if the contract allows none. `run` is the calm run.
+impl FaultFreePlay {
+    /// Adds a fault, and returns its place among the moves; none if the contract allows none. `run` is the run without it.
     /// The fault strikes while a message of it is on its way, so it hits nodes that are busy.
-    pub fn with_fault(self, nodes: &[Node], run: &Run, dice: &mut Dice) -> (Request, Option<usize>) {
-        let Calm { mut request, fault_us } = self;
+    pub fn with_fault(self, nodes: &[Node], run: &Run, rng: &mut HashRng) -> (Request, Option<usize>) {
+        let FaultFreePlay { mut request, fault_us } = self;
         let is_among_nodes = |it: &&Message| it.from != it.to && usize::from(it.from.max(it.to)) < nodes.len();
         let messages: Vec<&Message> =
             run.messages.iter().filter(is_among_nodes).filter(|it| fault_us.contains(&it.sent_us)).collect();
-        let (at_us, faults) = match dice.pick(&messages) {
+        let (at_us, faults) = match rng.pick(&messages) {
             Some(message) => {
-                (message.sent_us, [of_nodes(nodes, [message.from, message.to]), of_message(nodes, message)])
+                (message.sent_us, [node_faults(nodes, [message.from, message.to]), message_faults(nodes, message)])
             }
-            None => (dice.within(fault_us), [of_nodes(nodes, 0..nodes.len() as u16), Vec::new()]),
+            None => (rng.within(fault_us), [node_faults(nodes, 0..nodes.len() as u16), Vec::new()]),
         };
         let faults = faults.concat();
-        let Some(Fault { begin, end }) = dice.pick(&faults).cloned() else { return (request, None) };
+        let Some(Fault { begin, end }) = rng.pick(&faults).cloned() else { return (request, None) };
         let mut add = |at_us: u64, act: Act| {
             let place = request.moves.partition_point(|made| made.at_us <= at_us);
             request.moves.insert(place, Move { at_us, act });
@@ -65,7 +65,7 @@ impl Calm {
         };
         let place = add(at_us, begin);
         if let Some(end) = end {
-            add(at_us + dice.within(FAULT_MS) * 1_000, end);
+            add(at_us + rng.within(FAULT_MS) * 1_000, end);
         }
         (request, Some(place))
     }
@@ -82,7 +82,7 @@ fn allows(node: &Node, act: &Act) -> bool {
 }
 
 /// What may happen to one of the `victims`.
-fn of_nodes(nodes: &[Node], victims: impl IntoIterator<Item = u16>) -> Vec<Fault> {
+fn node_faults(nodes: &[Node], victims: impl IntoIterator<Item = u16>) -> Vec<Fault> {
     let mut faults = Vec::new();
     for node in victims {
         let own = [(Act::Crash { node }, Act::Restart { node }), (Act::Pause { node }, Act::Resume { node })];
@@ -95,7 +95,7 @@ fn of_nodes(nodes: &[Node], victims: impl IntoIterator<Item = u16>) -> Vec<Fault
 }
 
 /// What may happen to a message.
-fn of_message(nodes: &[Node], &Message { from, to, nth, .. }: &Message) -> Vec<Fault> {
+fn message_faults(nodes: &[Node], &Message { from, to, nth, .. }: &Message) -> Vec<Fault> {
     let faults = [
         Fault { begin: Act::Hold { from, to, nth }, end: Some(Act::Release { from, to, nth }) },
         Fault { begin: Act::Duplicate { from, to, nth }, end: None },

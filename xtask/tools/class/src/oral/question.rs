@@ -3,9 +3,9 @@
 use report::play::{Answer, EndKind};
 
 use super::is_assigned;
-use super::run::{Event, Held, Kind, Run};
+use super::run::{Event, Kind, NodeTracks, Run};
 use super::step::{Cause, Step};
-use crate::assignment::Set;
+use crate::assignment::AssignedExercise;
 use crate::model::UpTo;
 
 /// How many of the events before the step are shown.
@@ -13,7 +13,7 @@ const LAST_EVENTS: usize = 10;
 
 /// A question with its answer.
 #[derive(Debug)]
-pub(crate) struct Asked {
+pub(crate) struct QuestionAndKey {
     pub question: Question,
     pub key: Key,
 }
@@ -29,7 +29,7 @@ pub(crate) struct Question {
     pub so_far: Vec<String>,
     /// The last events at the node, and the faults among them.
     pub events: Vec<Line>,
-    pub holds: Holds,
+    pub holds: NodeSnapshot,
     /// The event that calls the handler.
     pub now: Line,
 }
@@ -39,7 +39,7 @@ pub(crate) struct Question {
 pub(crate) struct Key {
     pub effects: Vec<Line>,
     /// What the node holds after the step.
-    pub holds: Holds,
+    pub holds: NodeSnapshot,
     /// What else the run shows about the code: a broken promise, a panic.
     pub flaws: Vec<String>,
     /// What the teacher should know before they ask.
@@ -60,7 +60,7 @@ pub(crate) struct Line {
 
 /// What a node holds at one moment.
 #[derive(Debug)]
-pub(crate) struct Holds {
+pub(crate) struct NodeSnapshot {
     /// The fields of its state, as `Debug` writes them.
     pub memory: Vec<String>,
     /// Why the state is missing or incomplete.
@@ -69,8 +69,8 @@ pub(crate) struct Holds {
     pub timers: Vec<String>,
 }
 
-impl Asked {
-    pub(super) fn new(answer: &Answer, run: &Run, step: &Step, set: &Set) -> Asked {
+impl QuestionAndKey {
+    pub(super) fn new(answer: &Answer, run: &Run, step: &Step, set: &AssignedExercise) -> QuestionAndKey {
         let held = &run.nodes[usize::from(step.node)];
         let made = answer.moves.iter().filter(|made| made.event.is_some_and(|event| event as usize <= step.first));
         let matters = |event: &&Event| event.lane == Some(step.node) || matches!(event.kind, Kind::Life | Kind::World);
@@ -82,7 +82,7 @@ impl Asked {
             nodes: run.lanes[..run.nodes.len()].to_vec(),
             so_far: answer.schedule.iter().cloned().chain(made.map(|made| made.words.clone())).collect(),
             events,
-            holds: Holds::before(held, step.first),
+            holds: NodeSnapshot::before(held, step.first),
             now: cause(run, step),
         };
         let assigned = answer.promises.iter().filter(|promise| is_assigned(promise, set));
@@ -91,22 +91,22 @@ impl Asked {
         let end = answer.end.iter().filter(|end| end.kind != EndKind::Bound);
         let key = Key {
             effects: step.effects.iter().map(|event| effect(run, &run.events[*event])).collect(),
-            holds: Holds::before(held, step.last() + 1),
+            holds: NodeSnapshot::before(held, step.last() + 1),
             flaws: broken
                 .chain(end.map(|end| end.words.replacen("Your code", "After this step, the code", 1)))
                 .collect(),
-            notes: set.up_to.iter().map(only_a_part).collect(),
+            notes: set.up_to.iter().map(partial_exercise_note).collect(),
             token: answer.token.clone(),
         };
-        Asked { question, key }
+        QuestionAndKey { question, key }
     }
 }
 
-fn only_a_part(up_to: &UpTo) -> String {
+fn partial_exercise_note(up_to: &UpTo) -> String {
     format!(
         "This exercise is assigned only {}. The run may go beyond that: its fault or its requests may belong to a \
          later stage. So what goes wrong in it need not be the student's mistake.",
-        up_to.told()
+        up_to.describe()
     )
 }
 
@@ -138,8 +138,8 @@ fn effect(run: &Run, event: &Event) -> Line {
     }
 }
 
-impl Holds {
-    fn before(held: &Held, event: usize) -> Holds {
+impl NodeSnapshot {
+    fn before(held: &NodeTracks, event: usize) -> NodeSnapshot {
         let items = |text: String, item: fn(&str, &str, &str) -> String| {
             let split = |line: &str| match line.splitn(3, '\t').collect::<Vec<_>>()[..] {
                 [first, second, third] => item(first, second, third),
@@ -147,7 +147,7 @@ impl Holds {
             };
             text.lines().map(split).collect()
         };
-        Holds {
+        NodeSnapshot {
             memory: fields(&held.memory.before(event)),
             remark: held.remark.before(event),
             disk: items(held.disk.before(event), |kind, name, text| match kind {

@@ -18,7 +18,7 @@ pub(super) struct Run {
     pub events: Vec<Event>,
     /// In the order of their ids.
     pub messages: Vec<Message>,
-    pub nodes: Vec<Held>,
+    pub nodes: Vec<NodeTracks>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -58,7 +58,7 @@ pub(super) struct Message {
 /// What a node holds. `disk` and `timers` have a line for each item, with tabs between three fields.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub(super) struct Held {
+pub(super) struct NodeTracks {
     pub memory: Track,
     pub remark: Track,
     pub disk: Track,
@@ -90,7 +90,8 @@ impl Run {
         let is_same = self.events.iter().map(shape).eq(said.events.iter().map(shape));
         // A text changes at most once with each event. That bounds the work of reading it.
         let most = self.events.len() + 1;
-        let is_bounded = |held: &Held| [&held.memory, &held.remark, &held.disk].iter().all(|it| it.0.len() <= most);
+        let is_bounded =
+            |held: &NodeTracks| [&held.memory, &held.remark, &held.disk].iter().all(|it| it.0.len() <= most);
         if !is_same || said.nodes.len() != self.nodes.len() || !said.nodes.iter().all(is_bounded) {
             return None;
         }
@@ -111,7 +112,7 @@ impl Run {
     }
 }
 
-impl Held {
+impl NodeTracks {
     /// Whether the node runs the course's code.
     pub fn is_given(&self) -> bool {
         self.remark.0.first().is_some_and(|(_, edits)| matches!(&edits[..], [Edit::New(text)] if text == GIVEN))

@@ -3,17 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::changes::{Baseline, Changes};
-use super::dice::Dice;
+use super::rng::HashRng;
 use super::run::{Kind, Run};
 
-/// The question is about one of so many first steps that are as telling as any. Later ones have less to do with the fault.
-const AMONG: usize = 4;
+/// The question is about one of so many first steps that are as informative as any. Later ones have less to do
+/// with the fault.
+const CANDIDATE_STEPS: usize = 4;
 
 /// The [weight](Step::weight) from which more is not better. A heartbeat that only notes its time has less.
-const ENOUGH: u32 = 4;
+const SUFFICIENT_WEIGHT: u32 = 4;
 
 /// How the note of a timer begins.
-const TIMER: &str = "timer ";
+const TIMER_PREFIX: &str = "timer ";
 
 /// One call of a handler.
 #[derive(Debug, PartialEq, Eq)]
@@ -40,7 +41,7 @@ impl Step {
     }
 
     /// The node, and the message or the timer that its handler is given.
-    fn given<'r>(&self, run: &'r Run) -> (u16, &'r str) {
+    fn input<'r>(&self, run: &'r Run) -> (u16, &'r str) {
         let event = &run.events[self.first];
         (self.node, run.message_of(event).map_or(&event.text, |message| &message.label))
     }
@@ -65,7 +66,7 @@ impl Step {
 
 /// How well the cause of a step suits a question, from worst to best.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Suits {
+pub(super) enum Suitability {
     /// A client's request.
     Request,
     /// A message from the node itself, which tells it nothing new.
@@ -79,43 +80,46 @@ pub(super) enum Suits {
     Consequence,
 }
 
-/// How telling a step is. Its cause counts first.
+/// How informative a step is. Its cause counts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Rating {
-    pub suits: Suits,
+    pub suitability: Suitability,
     weight: u32,
 }
 
 impl Rating {
-    pub const BEST: Rating = Rating { suits: Suits::Consequence, weight: ENOUGH };
+    pub const BEST: Rating = Rating { suitability: Suitability::Consequence, weight: SUFFICIENT_WEIGHT };
 }
 
-/// Chooses a telling step of the student's code, from the event `from` on; none if no handler does anything. `calm` is
-/// the same run without the fault.
-pub(super) fn choose(run: &Run, calm: &Run, from: usize, dice: &mut Dice) -> Option<(Rating, Step)> {
+/// Chooses an informative step of the student's code, from the event `from` on; none if no handler does anything.
+/// `fault_free` is the same run without the fault.
+pub(super) fn choose(run: &Run, fault_free: &Run, from: usize, rng: &mut HashRng) -> Option<(Rating, Step)> {
     // Both runs have the same events up to the fault.
-    let mut routine: BTreeSet<_> = steps(calm).filter(|step| step.first >= from).map(|step| step.given(calm)).collect();
+    let mut routine: BTreeSet<_> =
+        steps(fault_free).filter(|step| step.first >= from).map(|step| step.input(fault_free)).collect();
     let changes: Vec<Changes> = run.nodes.iter().map(Changes::of).collect();
     let changes_of = |step: &Step| changes[usize::from(step.node)].during(step.first..=step.last());
     let caused_by = |cause| steps(run).filter(|step| step.cause == cause).map(|step| changes_of(&step)).collect();
     let baseline = Baseline::new(caused_by(Cause::Request), caused_by(Cause::Message));
-    let mut suits = |step: &Step| {
+    let mut suitability = |step: &Step| {
         // Only the first time: after that, the sheet would show among its last events how the node reacts.
-        let is_new = routine.insert(step.given(run));
+        let is_new = routine.insert(step.input(run));
         match step.cause {
-            Cause::Request => Suits::Request,
-            _ if step.is_from_itself(run) => Suits::FromItself,
-            _ if baseline.explains(&changes_of(step), step.given(run).1) => Suits::Generic,
-            _ if is_new => Suits::Consequence,
-            _ => Suits::Routine,
+            Cause::Request => Suitability::Request,
+            _ if step.is_from_itself(run) => Suitability::FromItself,
+            _ if baseline.explains(&changes_of(step), step.input(run).1) => Suitability::Generic,
+            _ if is_new => Suitability::Consequence,
+            _ => Suitability::Routine,
         }
     };
     let is_fit = |step: &Step| step.first >= from && !run.nodes[usize::from(step.node)].is_given();
-    let rate = |step: Step| (Rating { suits: suits(&step), weight: step.weight(run).min(ENOUGH) }, step);
+    let rate = |step: Step| {
+        (Rating { suitability: suitability(&step), weight: step.weight(run).min(SUFFICIENT_WEIGHT) }, step)
+    };
     let mut rated: Vec<_> = steps(run).filter(is_fit).map(rate).filter(|(rating, _)| rating.weight > 0).collect();
     let best = rated.iter().map(|(rating, _)| *rating).max()?;
     rated.retain(|(rating, _)| *rating == best);
-    Some(rated.swap_remove(dice.within(0..rated.len().min(AMONG) as u64) as usize))
+    Some(rated.swap_remove(rng.within(0..rated.len().min(CANDIDATE_STEPS) as u64) as usize))
 }
 
 /// The steps of all nodes in their order, without boots.
@@ -130,7 +134,7 @@ fn steps(run: &Run) -> impl Iterator<Item = Step> {
         }
         let cause = match event.kind {
             Kind::Receive if run.message_of(event).is_some_and(|message| is_node(message.from)) => Cause::Message,
-            Kind::Note if event.text.starts_with(TIMER) => Cause::Timer,
+            Kind::Note if event.text.starts_with(TIMER_PREFIX) => Cause::Timer,
             Kind::Receive | Kind::Note => Cause::Request,
             Kind::Send | Kind::Lost | Kind::Life | Kind::World => continue,
         };

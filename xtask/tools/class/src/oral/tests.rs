@@ -3,9 +3,9 @@ use std::collections::BTreeSet;
 use report::play::{Act, Broken, Node};
 use serde_json::{Value, json};
 
-use super::question::{Asked, fields};
+use super::question::{QuestionAndKey, fields};
 use super::run::{GIVEN, Run};
-use super::step::{Suits, choose};
+use super::step::{Suitability, choose};
 use super::*;
 use crate::pages::oral::{self as pages, Sheet, Student};
 
@@ -53,16 +53,17 @@ impl Script {
     }
 
     /// The messages of the steps that are chosen for many students.
-    fn chosen(&self, calm: &Script, from: usize) -> BTreeSet<(Suits, String)> {
-        let (run, calm) = (self.run(), calm.run());
+    fn chosen(&self, fault_free: &Script, from: usize) -> BTreeSet<(Suitability, String)> {
+        let (run, fault_free) = (self.run(), fault_free.run());
         let label = |first: usize| run.message_of(&run.events[first]).expect("a message").label.clone();
-        let chosen = (0..30).filter_map(|seed| choose(&run, &calm, from, &mut Dice::new(&[seed], "ada", "raft")));
-        chosen.map(|(rating, step)| (rating.suits, label(step.first))).collect()
+        let chosen =
+            (0..30).filter_map(|seed| choose(&run, &fault_free, from, &mut HashRng::new(&[seed], "ada", "raft")));
+        chosen.map(|(rating, step)| (rating.suitability, label(step.first))).collect()
     }
 }
 
-fn only(suits: Suits, label: &str) -> BTreeSet<(Suits, String)> {
-    [(suits, label.to_owned())].into()
+fn only(suitability: Suitability, label: &str) -> BTreeSet<(Suitability, String)> {
+    [(suitability, label.to_owned())].into()
 }
 
 #[test]
@@ -70,17 +71,17 @@ fn the_step_comes_after_the_fault_and_does_something() {
     let before = Script::default().step((0, 1), "early", "1", "yes");
     let ignored = before.clone().step((0, 1), "ignored", "", "");
     assert_eq!(ignored.chosen(&before, 2), BTreeSet::new());
-    assert_eq!(ignored.step((0, 1), "late", "", "yes").chosen(&before, 2), only(Suits::Consequence, "late"));
+    assert_eq!(ignored.step((0, 1), "late", "", "yes").chosen(&before, 2), only(Suitability::Consequence, "late"));
 }
 
 #[test]
 fn a_consequence_of_the_fault_goes_before_routine_and_that_before_a_request() {
     let request = Script::default().step((CLIENT, 0), "request", "1", "yes");
-    let calm = request.clone().step((0, 1), "routine", "3", "yes");
-    let faulty = calm.clone().step((1, 0), "consequence", "9", "");
-    assert_eq!(request.chosen(&calm, 0), only(Suits::Request, "request"));
-    assert_eq!(calm.chosen(&calm, 0), only(Suits::Routine, "routine"));
-    assert_eq!(faulty.chosen(&calm, 0), only(Suits::Consequence, "consequence"));
+    let fault_free = request.clone().step((0, 1), "routine", "3", "yes");
+    let faulty = fault_free.clone().step((1, 0), "consequence", "9", "");
+    assert_eq!(request.chosen(&fault_free, 0), only(Suitability::Request, "request"));
+    assert_eq!(fault_free.chosen(&fault_free, 0), only(Suitability::Routine, "routine"));
+    assert_eq!(faulty.chosen(&fault_free, 0), only(Suitability::Consequence, "consequence"));
 }
 
 /// n1 boots with the first state and has the second after a request. n2 then sends it a message for each of the others.
@@ -101,8 +102,8 @@ fn a_message_that_changes_the_state_as_a_request_does_is_passed_over_in_any_desi
         ["N { t: 0, is: A }", "N { t: 1, is: A }", "N { t: 2, is: A }", "N { t: 3, is: B }"],
     ] {
         let script = after_a_request(&Vec::from_iter(["boot", "request", "behind", "ahead"].into_iter().zip(states)));
-        assert_eq!(script.chosen(&Script::default(), 0), only(Suits::Consequence, "ahead"), "{states:?}");
-        assert_eq!(script.chosen(&script, 0), only(Suits::Routine, "ahead"), "{states:?}");
+        assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, "ahead"), "{states:?}");
+        assert_eq!(script.chosen(&script, 0), only(Suitability::Routine, "ahead"), "{states:?}");
     }
 }
 
@@ -110,7 +111,7 @@ fn a_message_that_changes_the_state_as_a_request_does_is_passed_over_in_any_desi
 fn where_the_state_follows_a_clock_the_new_time_comes_from_the_message() {
     let script = after_a_request(&[("boot", "at 0"), ("request", "at 130")]).step((CLIENT, 0), "request", "at 175", "");
     let script = script.step((1, 0), "id 240 at 150", "at 240", "").step((1, 0), "at 900", "at 900", "");
-    assert_eq!(script.chosen(&Script::default(), 0), only(Suits::Consequence, "at 900"));
+    assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, "at 900"));
 }
 
 #[test]
@@ -119,19 +120,19 @@ fn a_merge_is_not_generic_even_if_it_adds_as_much_as_a_request() {
         [("{n2: 4}", ["{n1: 0, n2: 3}", "{n1: 1, n2: 3}", "{n1: 1, n2: 4}"]), ("5", ["[]", "[5]", "[5, 5]"])]
     {
         let script = after_a_request(&Vec::from_iter(["boot", "request", label].into_iter().zip(states)));
-        assert_eq!(script.chosen(&Script::default(), 0), only(Suits::Consequence, label));
+        assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, label));
     }
 }
 
 #[test]
 fn a_generic_step_is_asked_about_only_if_there_is_no_other() {
     let generic = after_a_request(&[("boot", "0"), ("request", "1"), ("behind", "2")]);
-    assert_eq!(generic.chosen(&Script::default(), 0), only(Suits::Generic, "behind"));
+    assert_eq!(generic.chosen(&Script::default(), 0), only(Suitability::Generic, "behind"));
     let to_itself = Script::default().step((0, 0), "to itself", "7", "yes");
-    assert_eq!(to_itself.chosen(&Script::default(), 0), only(Suits::FromItself, "to itself"));
+    assert_eq!(to_itself.chosen(&Script::default(), 0), only(Suitability::FromItself, "to itself"));
     for script in [generic, to_itself] {
         let script = script.step((1, 0), "rejected", "", "no");
-        assert_eq!(script.chosen(&script, 0), only(Suits::Routine, "rejected"));
+        assert_eq!(script.chosen(&script, 0), only(Suitability::Routine, "rejected"));
     }
 }
 
@@ -139,14 +140,14 @@ fn a_generic_step_is_asked_about_only_if_there_is_no_other() {
 fn a_step_that_decides_something_goes_before_a_heartbeat() {
     let mut script = Script::default().step((0, 1), "heartbeat", "", "yes").step((0, 1), "vote", "1", "yes");
     script.events.push(json!({ "at_us": 2, "lane": 1, "kind": "note", "text": "follows", "step": 2 }));
-    assert_eq!(script.chosen(&Script::default(), 0), only(Suits::Consequence, "vote"));
+    assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, "vote"));
 }
 
 #[test]
 fn a_step_is_not_asked_about_if_the_sheet_would_show_its_twin() {
     let script = Script::default().step((0, 1), "again", "1", "yes").step((0, 1), "again", "2", "yes");
-    let (run, calm) = (script.run(), Script::default().run());
-    let first = |seed| choose(&run, &calm, 0, &mut Dice::new(&[seed], "", "")).map(|(_, step)| step.first);
+    let (run, fault_free) = (script.run(), Script::default().run());
+    let first = |seed| choose(&run, &fault_free, 0, &mut HashRng::new(&[seed], "", "")).map(|(_, step)| step.first);
     assert!((0..30).all(|seed| first(seed) == Some(0)));
 }
 
@@ -154,7 +155,7 @@ fn a_step_is_not_asked_about_if_the_sheet_would_show_its_twin() {
 fn nobody_is_asked_about_the_code_of_the_course() {
     let script = Script::default().step((0, 1), "to the server", "1", "yes").step((1, 0), "own", "", "yes");
     let script = Script { is_n2_given: true, ..script };
-    assert_eq!(script.chosen(&Script::default(), 0), only(Suits::Consequence, "own"));
+    assert_eq!(script.chosen(&Script::default(), 0), only(Suitability::Consequence, "own"));
     let held = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../harness/engine/render/src/page/held.rs");
     assert!(std::fs::read_to_string(held).expect("it is there").contains(GIVEN), "the remark has other words");
 }
@@ -164,9 +165,10 @@ fn the_sheet_of_a_student_does_not_depend_on_what_the_step_does() {
     let sheets = |memory: &str, reply: &str, token: &str| {
         let script = Script::default().step((0, 1), "<i>first", "<u>old", "").step((0, 1), "second", memory, reply);
         let run = script.step((0, 1), reply, "", "").run();
-        let (_, step) = choose(&run, &Script::default().run(), 1, &mut Dice::new(&[], "", "")).expect("it has a step");
+        let (_, step) =
+            choose(&run, &Script::default().run(), 1, &mut HashRng::new(&[], "", "")).expect("it has a step");
         let answer = Answer { token: token.to_owned(), ..Answer::default() };
-        let asked = Ok(Asked::new(&answer, &run, &step, &set(PART)));
+        let asked = Ok(QuestionAndKey::new(&answer, &run, &step, &set(PART)));
         let student = Student { name: "<b>ada".to_owned(), sheets: vec![Sheet { exercise: "raft".to_owned(), asked }] };
         let (answers, questions): (Vec<_>, Vec<_>) =
             pages::all("Homework", &[student]).into_iter().partition(|page| page.path == pages::ANSWERS);
@@ -187,7 +189,7 @@ fn the_sheet_of_a_student_does_not_depend_on_what_the_step_does() {
 /// Stage 1 has `a_term_has_one_leader`, and stage 2 has `entries_stay`.
 const PART: &str = "up_to = \"elect\"";
 
-fn set(lines: &str) -> Set {
+fn set(lines: &str) -> AssignedExercise {
     crate::tests::part(lines).exercises.remove(0)
 }
 
@@ -198,19 +200,20 @@ struct Scripted {
 }
 
 impl Player for Scripted {
-    fn judged(&mut self, _: &Request) -> Result<Answer, NoQuestion> {
+    fn play_with_judge(&mut self, _: &Request) -> Result<Answer, NoQuestion> {
         self.tries[self.done.min(self.tries.len() - 1)].clone()
     }
 
-    fn alone(&mut self, request: &Request) -> Result<Vec<u8>, NoQuestion> {
-        let run = self.judged(request)?.run;
+    fn play_without_judge(&mut self, request: &Request) -> Result<Vec<u8>, NoQuestion> {
+        let run = self.play_with_judge(request)?.run;
         self.done += 1;
         Ok(run.into_bytes())
     }
 }
 
-fn key(tries: &[Result<Answer, NoQuestion>], set: &Set) -> Result<question::Key, NoQuestion> {
-    ask(&mut Scripted { tries: tries.to_vec(), done: 0 }, set, &mut Dice::new(&[], "", "")).map(|asked| asked.key)
+fn key(tries: &[Result<Answer, NoQuestion>], set: &AssignedExercise) -> Result<question::Key, NoQuestion> {
+    find_question(&mut Scripted { tries: tries.to_vec(), done: 0 }, set, &mut HashRng::new(&[], "", ""))
+        .map(|asked| asked.key)
 }
 
 /// A run with one step, in which these promises break.
@@ -278,8 +281,8 @@ fn moves_are_allowed_and_in_order_and_depend_on_student_and_seed_only() {
         |acts: &[&str]| Node { acts: acts.iter().map(|act| (*act).to_owned()).collect(), menu: vec!["x".into()] };
     let nodes = [node(&["crash", "restart", "partition", "heal", "ask"]), node(&["ask"])];
     let moves = |seed: u64, student: &str| {
-        let dice = &mut Dice::new(&[seed], student, "raft");
-        let (request, fault) = moves::calm(&nodes, true, dice).with_fault(&nodes, &Script::default().run(), dice);
+        let rng = &mut HashRng::new(&[seed], student, "raft");
+        let (request, fault) = moves::fault_free(&nodes, true, rng).with_fault(&nodes, &Script::default().run(), rng);
         assert_eq!(request.moves[fault.expect("n1 may crash")].act, Act::Crash { node: 0 });
         assert_eq!(report::play::check(&request.moves), Ok(()));
         request.to_json()

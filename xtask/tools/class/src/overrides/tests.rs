@@ -1,5 +1,5 @@
 use super::*;
-use crate::assignment::Worth;
+use crate::assignment::PlannedExercise;
 use crate::tests::Scratch;
 
 const ODD_NAME: &str = "a\"b\\c\n\u{7f}\u{1b}";
@@ -11,7 +11,11 @@ fn class() -> Vec<String> {
 fn plan() -> Plan {
     let due = Some("2026-11-20T23:59:59+01:00".to_owned());
     let late = Some(LateRule { due, percent_per_day: 10.0, max_percent: 100.0, time_zone: None });
-    Plan { exercises: vec![Worth { id: "raft".to_owned(), points: 40.0, ..Worth::default() }], late, ..Plan::default() }
+    Plan {
+        exercises: vec![PlannedExercise { id: "raft".to_owned(), points: 40.0, ..PlannedExercise::default() }],
+        late,
+        ..Plan::default()
+    }
 }
 
 fn read_for(plan: &Plan, text: &str) -> Result<Overrides, String> {
@@ -42,12 +46,12 @@ fn the_example_in_the_messages_is_one() {
 
 #[test]
 fn a_mistyped_student_or_exercise_is_told_with_its_line_and_what_may_be_meant() {
-    let told = refused(&entry("aad", "raft", "1"));
-    assert_eq!(told, "overrides.toml, line 2: no submission is called `aad`.\n\nDid you mean `ada`?");
+    let message = refused(&entry("aad", "raft", "1"));
+    assert_eq!(message, "overrides.toml, line 2: no submission is called `aad`.\n\nDid you mean `ada`?");
     assert!(refused(&entry("hopper", "raft", "1")).ends_with("Did you mean `Grace Hopper_1234`?"));
     assert!(refused(&entry("zed", "raft", "1")).contains("Write the name as the reports have it."));
-    let told = refused(&entry("ada", "rfat", "1"));
-    assert_eq!(told, "overrides.toml, line 3: the assignment has no exercise `rfat`.\n\nDid you mean `raft`?");
+    let message = refused(&entry("ada", "rfat", "1"));
+    assert_eq!(message, "overrides.toml, line 3: the assignment has no exercise `rfat`.\n\nDid you mean `raft`?");
     assert!(refused(&entry("ada", "paxos", "1")).ends_with("Its exercises are: raft."));
     assert!(refused("[[late]]\nstudent = \"bbo\"\ndays = 1\nreason = \"x\"").ends_with("Did you mean `bob`?"));
 }
@@ -61,10 +65,11 @@ fn a_name_is_found_however_its_accents_are_typed() {
 #[test]
 fn points_lie_between_none_and_what_the_exercise_is_worth() {
     for points in ["-1", "40.01", "nan", "inf"] {
-        let told = refused(&entry("ada", "raft", points));
+        let message = refused(&entry("ada", "raft", points));
         assert!(
-            told.starts_with("overrides.toml, line 4: raft can't earn ") && told.contains("0 to 40. To give more"),
-            "{told}"
+            message.starts_with("overrides.toml, line 4: raft can't earn ")
+                && message.contains("0 to 40. To give more"),
+            "{message}"
         );
     }
     for (points, meant) in [("0", 0.0), ("40", 40.0), ("33.333", 33.33)] {
@@ -82,8 +87,8 @@ fn extra_credit_has_a_line_of_its_own_and_a_limit() {
     assert_eq!(counts("points = 40\nextra_credit = 5"), Ok((1, 5.0)));
     assert!(with("points = 400\nextra_credit = 5").unwrap_err().contains("can't earn 400 points"));
     for points in ["0", "-1", "nan", "inf", "40.01"] {
-        let told = with(&format!("extra_credit = {points}")).unwrap_err();
-        assert!(told.starts_with("overrides.toml, line 4: extra credit can't be "), "{told}");
+        let message = with(&format!("extra_credit = {points}")).unwrap_err();
+        assert!(message.starts_with("overrides.toml, line 4: extra credit can't be "), "{message}");
     }
     assert!(with("").unwrap_err().contains("changes nothing"));
 }
@@ -107,8 +112,11 @@ fn an_entry_needs_a_reason_and_no_other_fields() {
     let right = entry("ada", "raft", "1");
     assert!(refused(&right.replace("Why.", " ")).starts_with("overrides.toml, line 5: the reason is empty."));
     for wrong in [right.replace("reason", "#"), right.replace("[override]", "[overrides]"), right + "bonus = 1"] {
-        let told = refused(&wrong);
-        assert!(told.starts_with("overrides.toml can't be used: ") && told.contains("look like these"), "{told}");
+        let message = refused(&wrong);
+        assert!(
+            message.starts_with("overrides.toml can't be used: ") && message.contains("look like these"),
+            "{message}"
+        );
     }
 }
 
@@ -134,8 +142,8 @@ fn the_files_of_several_results_count_together_and_must_agree() {
     scratch.write("two/overrides.toml", entry("ada", "raft", "1") + &entry("bob", "raft", "2"));
     assert_eq!(Overrides::load(&results, &class(), &plan()).unwrap().marks.len(), 2);
     scratch.write("two/overrides.toml", entry("ada", "raft", "2"));
-    let told = Overrides::load(&results, &class(), &plan()).unwrap_err().to_string();
-    assert!(told.contains("line 2: this student has another override"), "{told}");
+    let message = Overrides::load(&results, &class(), &plan()).unwrap_err().to_string();
+    assert!(message.contains("line 2: this student has another override"), "{message}");
     scratch.write("two/overrides.toml", "#".repeat(3 << 20));
     assert!(Overrides::load(&results, &class(), &plan()).unwrap_err().to_string().contains("has at most 2 MiB"));
 }

@@ -8,7 +8,7 @@ use report::{CheckStatus, ExerciseResult, ExerciseStatus};
 
 use super::text::{count, name, percent, plain, shortened, shown};
 use super::words;
-use super::{Alikeness, Site, frame, histogram, student};
+use super::{SimilarSources, Site, frame, histogram, student};
 use crate::model::{ClassReport, Graded, Mark, Trust, UpTo};
 use crate::stages::Stage;
 use crate::{slips, stages};
@@ -25,7 +25,7 @@ pub(super) fn page(site: &Site) -> String {
         (frame::figures(&figures(report)))
         (trust(report))
         (not_graded(report))
-        @if let Some(Alikeness { found, .. }) = site.alikeness {
+        @if let Some(SimilarSources { found, .. }) = site.similar_sources {
             p {
                 a href="similar/index.html" { "Similar submissions" } ": "
                 (count(found.pairs.len() + found.more, "pair")) " to look at."
@@ -98,7 +98,7 @@ fn not_graded(report: &ClassReport) -> Markup {
                     strong { (count(report.not_graded.len(), "submission")) " not graded. " }
                     "That says nothing about their code. Fix the cause, and grade again with --resume."
                 }
-                ul { @for one in &report.not_graded { li { (name(&one.name)) ": " (shown(&one.told())) } } }
+                ul { @for one in &report.not_graded { li { (name(&one.name)) ": " (shown(&one.describe())) } } }
             }
         }
     }
@@ -115,7 +115,7 @@ fn open_slips(site: &Site) -> Markup {
                 @for (graded, slip) in &open {
                     li {
                         a href=[site.path_of(&graded.name)] { (name(&graded.name)) }
-                        ", " (shown(&slip.mark.exercise)) ": " (shown(&slip.told()))
+                        ", " (shown(&slip.mark.exercise)) ": " (shown(&slip.describe()))
                     }
                 }
             }
@@ -202,7 +202,7 @@ impl<'a> Exercise<'a> {
         let fails_hidden = result.status == ExerciseStatus::Passed && hidden.kept(result) < result.checks.len();
         self.statuses[if fails_hidden { ExerciseStatus::Failed } else { result.status } as usize] += 1;
         if let Some(mark) = graded.mark(&result.id) {
-            self.score += mark.of_checks();
+            self.score += mark.points_of_checks();
             self.max_score += mark.max_score;
         }
         if !matches!(result.status, ExerciseStatus::Passed | ExerciseStatus::Failed) {

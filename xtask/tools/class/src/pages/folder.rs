@@ -14,7 +14,7 @@ use super::names::Names;
 use super::{Audience, Site};
 use crate::digest::Digest;
 use crate::merge::Merged;
-use crate::submissions::{listed, shown};
+use crate::submissions::{short_list, shown};
 
 /// A larger file is not taken for a page of ours.
 const PAGE: Limit = Limit { what: "a page", size_mib: 64 };
@@ -29,33 +29,33 @@ const SEAL: &str = "\n<!-- faultlines ";
 
 /// Who is in the class, but not in a report. Another run may write their pages into the same folder.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Others {
+pub enum OtherStudents {
     /// The submissions of other shares; none if the report has the whole class.
     Named(Vec<String>),
     /// The report is about one submission, and knows nothing of the class.
     Unknown,
 }
 
-impl Others {
+impl OtherStudents {
     /// Those of the `class` about whom the results say nothing.
-    pub(crate) fn among(class: &[String], merged: &Merged) -> Others {
+    pub(crate) fn among(class: &[String], merged: &Merged) -> OtherStudents {
         let (graded, ungraded) =
             (merged.class.iter().map(|one| &one.name), merged.ungraded.iter().map(|one| &one.name));
         let here: BTreeSet<&String> = graded.chain(ungraded).collect();
-        Others::Named(class.iter().filter(|name| !here.contains(name)).cloned().collect())
+        OtherStudents::Named(class.iter().filter(|name| !here.contains(name)).cloned().collect())
     }
 }
 
 /// What became of the pages of earlier reports, by their paths in the folder.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Swept {
+pub struct StalePages {
     /// The pages that were removed.
     pub removed: Vec<String>,
     /// The pages that stay because somebody has edited or copied them.
     pub changed: Vec<String>,
 }
 
-impl Swept {
+impl StalePages {
     /// What the instructor should know about it.
     pub fn notes(&self) -> Vec<String> {
         let notes = [
@@ -66,7 +66,7 @@ impl Swept {
             ),
         ];
         let notes = notes.into_iter().filter(|(paths, _)| !paths.is_empty());
-        notes.map(|(paths, what)| format!("{what}: {}.", listed(paths.iter().map(|path| shown(path))))).collect()
+        notes.map(|(paths, what)| format!("{what}: {}.", short_list(paths.iter().map(|path| shown(path))))).collect()
     }
 }
 
@@ -92,18 +92,23 @@ pub(super) fn write(site: &Site, folder: &Path) -> io::Result<BTreeSet<String>> 
 }
 
 /// Removes our pages that were not just `written`, except those of the `others`.
-pub(super) fn sweep(site: &Site, folder: &Path, written: &BTreeSet<String>, others: &Others) -> io::Result<Swept> {
+pub(super) fn remove_stale_pages(
+    site: &Site,
+    folder: &Path,
+    written: &BTreeSet<String>,
+    others: &OtherStudents,
+) -> io::Result<StalePages> {
     let not_graded: BTreeSet<String> = site.report.not_graded.iter().map(|one| page_of(&one.name)).collect();
     let elsewhere: Option<BTreeSet<String>> = match others {
-        Others::Named(names) => Some(names.iter().map(|name| page_of(name)).collect()),
-        Others::Unknown => None,
+        OtherStudents::Named(names) => Some(names.iter().map(|name| page_of(name)).collect()),
+        OtherStudents::Unknown => None,
     };
     let is_anothers = |path: &str| match &elsewhere {
         Some(pages) => pages.contains(path),
         None => path.starts_with("students/") && !not_graded.contains(path),
     };
     let inner: &[&str] = if site.audience == Audience::Instructor { &["students", "similar"] } else { &["students"] };
-    let mut swept = Swept::default();
+    let mut swept = StalePages::default();
     for (inner, file) in
         inner.iter().flat_map(|inner| pages_in(&folder.join(inner)).into_iter().map(move |file| (inner, file)))
     {
@@ -163,10 +168,10 @@ mod tests {
     use crate::model::ClassReport;
     use crate::tests::Scratch;
 
-    fn renew_without_anybody(folder: &Path) -> Swept {
+    fn renew_without_anybody(folder: &Path) -> StalePages {
         let nobody = ClassReport::new(None, Vec::new());
         Site::new(&nobody, Audience::Instructor)
-            .renew(folder, &Others::Named(Vec::new()))
+            .replace_pages(folder, &OtherStudents::Named(Vec::new()))
             .expect("the folder is writable")
     }
 

@@ -4,8 +4,8 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use super::text::plain;
 
-/// A whole page. `way` has the links back: the text and the target of each.
-pub(super) fn page(title: &str, way: &[(&str, String)], content: Markup) -> String {
+/// A whole page. `breadcrumbs` has the links back: the text and the target of each.
+pub(super) fn page(title: &str, breadcrumbs: &[(&str, String)], content: Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -20,9 +20,9 @@ pub(super) fn page(title: &str, way: &[(&str, String)], content: Markup) -> Stri
             }
             body {
                 main {
-                    @if !way.is_empty() {
+                    @if !breadcrumbs.is_empty() {
                         nav aria-label="The pages of this report" {
-                            @for (text, to) in way { a href=(to) { (text) } }
+                            @for (text, to) in breadcrumbs { a href=(to) { (text) } }
                         }
                     }
                     (content)

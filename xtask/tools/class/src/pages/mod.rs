@@ -24,12 +24,12 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-pub use self::folder::{Others, Swept};
+pub use self::folder::{OtherStudents, StalePages};
 pub(crate) use self::folder::{is_page, pages_in};
 use self::names::Names;
-use crate::formats::csv::guarded;
+use crate::formats::csv::escape_formula;
 use crate::model::{ClassReport, Graded};
-use crate::work::Whole;
+use crate::work::CompleteSubmission;
 use similarity::Similarities;
 
 /// The name of [`Site::list`], beside the folder of pages that are handed out.
@@ -56,7 +56,7 @@ pub struct Page {
 
 /// The similarities in the class, and how to get the sources.
 #[derive(Clone, Copy)]
-pub struct Alikeness<'a> {
+pub struct SimilarSources<'a> {
     /// The similarities that were found.
     pub found: &'a Similarities,
     /// The source of a submission (its name) for an exercise (its id), if it is still available.
@@ -67,9 +67,9 @@ pub struct Alikeness<'a> {
 pub struct Site<'a> {
     report: &'a ClassReport,
     audience: Audience,
-    alikeness: Option<Alikeness<'a>>,
+    similar_sources: Option<SimilarSources<'a>>,
     /// What was graded, for the code on the pages.
-    class: BTreeMap<&'a str, &'a Whole>,
+    class: BTreeMap<&'a str, &'a CompleteSubmission>,
     /// The names of the files of the submissions, in their order, without folder and extension.
     files: Vec<String>,
 }
@@ -79,23 +79,23 @@ impl<'a> Site<'a> {
     pub fn new(report: &'a ClassReport, audience: Audience) -> Self {
         let mut names = Names::default();
         let files = report.submissions.iter().map(|submission| names.give(&submission.name)).collect();
-        Site { report, audience, alikeness: None, class: BTreeMap::new(), files }
+        Site { report, audience, similar_sources: None, class: BTreeMap::new(), files }
     }
 
     /// Shows on the page of each submission the code that was graded.
-    pub fn with_code(self, class: &'a [Whole]) -> Self {
+    pub fn with_code(self, class: &'a [CompleteSubmission]) -> Self {
         Site { class: class.iter().map(|whole| (whole.name.as_str(), whole)).collect(), ..self }
     }
 
     /// Adds the pages about similar submissions. A learner sees none of them.
-    pub fn with_similar(self, alikeness: Alikeness<'a>) -> Self {
-        let alikeness = Some(alikeness).filter(|_| self.audience == Audience::Instructor);
-        Site { alikeness, ..self }
+    pub fn with_similar(self, similar_sources: SimilarSources<'a>) -> Self {
+        let similar_sources = Some(similar_sources).filter(|_| self.audience == Audience::Instructor);
+        Site { similar_sources, ..self }
     }
 
     /// The path of a submission's page in the folder of the report.
     pub fn path_of(&self, submission: &str) -> Option<String> {
-        let place = self.report.place_of(submission)?;
+        let place = self.report.index_of(submission)?;
         Some(format!("students/{}.html", self.files[place]))
     }
 
@@ -109,7 +109,8 @@ impl<'a> Site<'a> {
             .iter()
             .zip(&self.files)
             .map(|(graded, file)| Page { path: format!("students/{file}.html"), html: self.student(graded) });
-        let similar = self.alikeness.into_iter().flat_map(|alikeness| similar::pages(self, alikeness));
+        let similar =
+            self.similar_sources.into_iter().flat_map(|similar_sources| similar::pages(self, similar_sources));
         class.into_iter().chain(students).chain(similar)
     }
 
@@ -126,7 +127,8 @@ impl<'a> Site<'a> {
     /// that it is UTF-8.
     pub fn list(&self) -> String {
         let mut writer = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(Vec::from("\u{feff}"));
-        let mut row = |cells: [&str; 5]| writer.write_record(cells.map(guarded)).expect("memory takes everything");
+        let mut row =
+            |cells: [&str; 5]| writer.write_record(cells.map(escape_formula)).expect("memory takes everything");
         row(["submission", "student", "id", "email", "page"]);
         for (graded, file) in self.report.submissions.iter().zip(&self.files) {
             let page = format!("students/{file}.html");
@@ -158,9 +160,9 @@ impl<'a> Site<'a> {
     /// # Errors
     ///
     /// If the file system reports an error.
-    pub fn renew(&self, folder: &Path, others: &Others) -> io::Result<Swept> {
+    pub fn replace_pages(&self, folder: &Path, others: &OtherStudents) -> io::Result<StalePages> {
         let written = folder::write(self, folder)?;
-        folder::sweep(self, folder, &written, others)
+        folder::remove_stale_pages(self, folder, &written, others)
     }
 
     fn title(&self) -> &str {

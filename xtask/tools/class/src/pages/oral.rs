@@ -8,8 +8,8 @@ use super::names::Names;
 use super::text::{count, name, prose, shortened};
 use super::{Page, frame};
 use crate::oral::NoQuestion;
-use crate::oral::question::{Asked, Holds, Line, Question, ms};
-use crate::submissions::listed;
+use crate::oral::question::{Line, NodeSnapshot, Question, QuestionAndKey, ms};
+use crate::submissions::short_list;
 
 /// The files in the folder: all questions, all answers, and the folder with the questions of each student.
 pub(crate) const QUESTIONS: &str = "questions.html";
@@ -31,16 +31,16 @@ pub(crate) struct Student {
 
 pub(crate) struct Sheet {
     pub exercise: String,
-    pub asked: Result<Asked, NoQuestion>,
+    pub asked: Result<QuestionAndKey, NoQuestion>,
 }
 
 impl Student {
     /// The exercises that have a question.
-    pub fn asked(&self) -> impl Iterator<Item = (&str, &Asked)> {
+    pub fn asked(&self) -> impl Iterator<Item = (&str, &QuestionAndKey)> {
         self.sheets.iter().filter_map(|sheet| Some((sheet.exercise.as_str(), sheet.asked.as_ref().ok()?)))
     }
 
-    pub fn is_asked(&self) -> bool {
+    pub fn has_question(&self) -> bool {
         self.asked().next().is_some()
     }
 
@@ -56,7 +56,7 @@ impl Student {
         }
         reasons
             .iter()
-            .map(|(exercises, why)| format!("{}: {why}", listed(exercises.iter().copied().map(str::to_owned))))
+            .map(|(exercises, why)| format!("{}: {why}", short_list(exercises.iter().copied().map(str::to_owned))))
             .collect()
     }
 }
@@ -75,7 +75,7 @@ pub(crate) fn all(title: &str, students: &[Student]) -> Vec<Page> {
         page(ANSWERS, "answers", answers(title, students)),
     ];
     let mut names = Names::default();
-    for student in students.iter().filter(|student| student.is_asked()) {
+    for student in students.iter().filter(|student| student.has_question()) {
         pages.push(page(&format!("{STUDENTS}/{}.html", names.give(&student.name)), "questions", questions(student)));
     }
     pages
@@ -136,7 +136,7 @@ fn anchor(student: usize, exercise: &str) -> String {
     format!("student-{}-{exercise}", student + 1)
 }
 
-fn answer(Asked { question, key }: &Asked) -> Markup {
+fn answer(QuestionAndKey { question, key }: &QuestionAndKey) -> Markup {
     let (before, after) = (&question.holds, &key.holds);
     html! {
         (cause(&question.now))
@@ -178,7 +178,7 @@ fn lines(lines: &[Line], most_chars: usize) -> Markup {
     }
 }
 
-fn held(Holds { memory, remark, disk, timers }: &Holds) -> Markup {
+fn held(NodeSnapshot { memory, remark, disk, timers }: &NodeSnapshot) -> Markup {
     html! {
         div.wide { table { tbody {
             @for (what, all, remark) in [("memory", memory, remark.as_str()), ("disk", disk, ""), ("timers", timers, "")] {

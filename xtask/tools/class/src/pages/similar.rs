@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use maud::{Markup, html};
 
 use super::text::{count, name, percent, plain, shown};
-use super::{Alikeness, Page, Site, frame};
+use super::{Page, SimilarSources, Site, frame};
 use similarity::fingerprint::{GRAM, GUARANTEED};
 use similarity::{Alike, Lines, Pair, Region, Similarities};
 
@@ -19,12 +19,12 @@ const MAX_PLACES: usize = 100;
 const MAX_LINE: usize = 400;
 
 /// The list, then a page for each pair in it.
-pub(super) fn pages<'s>(site: &'s Site<'s>, alikeness: Alikeness<'s>) -> impl Iterator<Item = Page> + 's {
-    let found = alikeness.found;
+pub(super) fn pages<'s>(site: &'s Site<'s>, similar_sources: SimilarSources<'s>) -> impl Iterator<Item = Page> + 's {
+    let found = similar_sources.found;
     let list = std::iter::once_with(move || Page { path: "similar/index.html".to_owned(), html: list(site, found) });
     let pairs = found.pairs.iter().enumerate().map(move |(nth, pair)| Page {
         path: format!("similar/{}", file(nth)),
-        html: side_by_side(site, alikeness, pair),
+        html: side_by_side(site, similar_sources, pair),
     });
     list.chain(pairs)
 }
@@ -128,8 +128,8 @@ fn linked(site: &Site, submission: &str) -> Markup {
     }
 }
 
-fn side_by_side(site: &Site, alikeness: Alikeness, pair: &Pair) -> String {
-    let mut room = MAX_LINES;
+fn side_by_side(site: &Site, similar_sources: SimilarSources, pair: &Pair) -> String {
+    let mut lines_left = MAX_LINES;
     let content = html! {
         p.eyebrow { "Similar submissions" }
         h1 { (name(&pair.one)) " and " (name(&pair.other)) }
@@ -139,15 +139,15 @@ fn side_by_side(site: &Site, alikeness: Alikeness, pair: &Pair) -> String {
             " lines are identical on both sides. Being alike is a reason to look, not a finding."
         }
         p { "The pages of " (linked(site, &pair.one)) " and " (linked(site, &pair.other)) "." }
-        @for alike in &pair.exercises { (exercise(alikeness, pair, alike, &mut room)) }
+        @for alike in &pair.exercises { (exercise(similar_sources, pair, alike, &mut lines_left)) }
     };
     let title = format!("{} and {}: alike", plain(&pair.one), plain(&pair.other));
     let way = [("The class", "../index.html".to_owned()), ("Similar submissions", "index.html".to_owned())];
     frame::page(&title, &way, content)
 }
 
-fn exercise(alikeness: Alikeness, pair: &Pair, alike: &Alike, room: &mut usize) -> Markup {
-    let source = |submission: &str| (alikeness.source)(submission, &alike.exercise);
+fn exercise(similar_sources: SimilarSources, pair: &Pair, alike: &Alike, lines_left: &mut usize) -> Markup {
+    let source = |submission: &str| (similar_sources.source)(submission, &alike.exercise);
     let sides = source(&pair.one).zip(source(&pair.other));
     let part = |who: &str, share: f64, fingerprints: usize| {
         html! { (percent(share, 1.0)) " % of " (count(fingerprints, "fingerprint")) " of " (name(who)) }
@@ -161,7 +161,7 @@ fn exercise(alikeness: Alikeness, pair: &Pair, alike: &Alike, room: &mut usize) 
             "The longest run that is the same has " (count(alike.longest_run, "token")) "."
         }
         @if let Some((one, other)) = &sides {
-            (passages(pair, alike, &(Listing::of(one), Listing::of(other)), room))
+            (passages(pair, alike, &(Listing::of(one), Listing::of(other)), lines_left))
         } @else {
             p.soft { "The sources are not available, so only the line numbers are shown." }
             (places(&alike.regions))
@@ -170,13 +170,13 @@ fn exercise(alikeness: Alikeness, pair: &Pair, alike: &Alike, room: &mut usize) 
 }
 
 /// The passages side by side, as far as there is room, and where the others are.
-fn passages(pair: &Pair, alike: &Alike, texts: &(Listing, Listing), room: &mut usize) -> Markup {
+fn passages(pair: &Pair, alike: &Alike, texts: &(Listing, Listing), lines_left: &mut usize) -> Markup {
     let mut shown = Vec::new();
     for (nth, region) in alike.regions.iter().enumerate() {
-        if *room == 0 {
+        if *lines_left == 0 {
             break;
         }
-        shown.push(passage(nth + 1, pair, region, texts, room));
+        shown.push(passage(nth + 1, pair, region, texts, lines_left));
     }
     let rest = &alike.regions[shown.len()..];
     html! {
@@ -246,10 +246,10 @@ fn line(text: &str) -> Markup {
     html! { (shown(&text[..cut])) @if cut < text.len() { "…" } }
 }
 
-fn passage(number: usize, pair: &Pair, region: &Region, texts: &(Listing, Listing), room: &mut usize) -> Markup {
-    let most = *room;
+fn passage(number: usize, pair: &Pair, region: &Region, texts: &(Listing, Listing), lines_left: &mut usize) -> Markup {
+    let most = *lines_left;
     let longer = |lines: Lines| (lines.last - lines.first + 1) as usize;
-    *room = room.saturating_sub(longer(region.one).max(longer(region.other)));
+    *lines_left = lines_left.saturating_sub(longer(region.one).max(longer(region.other)));
     let (one, other) = (texts.0.words(region.one), texts.1.words(region.other));
     let sides = [(&pair.one, region.one, &texts.0, &other), (&pair.other, region.other, &texts.1, &one)];
     html! {

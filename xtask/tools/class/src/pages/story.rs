@@ -6,12 +6,12 @@ use report::{CheckResult, CheckStatus, Counterexample, Text};
 
 use super::code::Listing;
 use super::text::{drawn, prose, shown};
-use super::words::{check_state, look};
+use super::words::{check_state, class_and_symbol};
 use crate::overrides;
 use crate::slips::{Location, Slip};
 
 /// Whether a check has a story. A check that holds needs no story, and a `todo!()` has none.
-pub(super) fn is_told(check: &CheckResult) -> bool {
+pub(super) fn has_story(check: &CheckResult) -> bool {
     !matches!(check.status, CheckStatus::Holds | CheckStatus::NotImplemented)
 }
 
@@ -35,14 +35,14 @@ pub(super) fn story(
     }
 }
 
-/// One story for all the checks that a panic stops. `mend` is for the instructor: the override to fill in.
-pub(super) fn slip(anchor: &str, slip: &Slip, listing: &Listing, mend: Option<&str>) -> Markup {
+/// One story for all the checks that a panic stops. `override_template` is for the instructor: the override to fill in.
+pub(super) fn slip(anchor: &str, slip: &Slip, listing: &Listing, override_template: Option<&str>) -> Markup {
     html! {
         section.story aria-labelledby=(anchor) {
-            h3 id=(anchor) { (shown(&slip.told())) }
+            h3 id=(anchor) { (shown(&slip.describe())) }
             p { "These checks ended at that line, so they say nothing about the rest of the code. This is the story \
                  of the first check." }
-            @if let Some(entry) = mend {
+            @if let Some(entry) = override_template {
                 p { "To change the mark, add this to " code { (overrides::FILE) } " in the folder of results, with your points and reason:" }
                 pre tabindex="0" { (shown(entry)) }
             }
@@ -52,7 +52,7 @@ pub(super) fn slip(anchor: &str, slip: &Slip, listing: &Listing, mend: Option<&s
 }
 
 fn badge(check: &CheckResult) -> Markup {
-    html! { span class={ "badge " (look(check.status).0) } { (check_state(check.status)) } }
+    html! { span class={ "badge " (class_and_symbol(check.status).0) } { (check_state(check.status)) } }
 }
 
 fn body(check: &CheckResult, listing: &Listing) -> Markup {

@@ -10,13 +10,13 @@ use xtask::show::UNFINISHED;
 use super::code::Listing;
 use super::names::Names;
 use super::text::{count, name, plain, prose, shown};
-use super::words::{check_state, look};
+use super::words::{check_state, class_and_symbol};
 use super::{Audience, frame, story, words};
 use crate::model::{CheckMark, Graded, Mark, UpTo, sum};
 use crate::overrides;
 use crate::slips::{Location, Slip, slips};
 use crate::stages::{self, Stage};
-use crate::work::Part;
+use crate::work::VerdictRecord;
 
 /// The results with hidden seeds, by exercise and check, each with the number of its seed.
 pub(super) struct Hidden<'a>(BTreeMap<&'a str, BTreeMap<&'a str, Results<'a>>>);
@@ -97,7 +97,7 @@ impl<'a> Section<'a> {
     }
 
     /// The anchor of a stage in the table of checks.
-    fn place_of(&self, stage: Stage) -> String {
+    fn stage_anchor(&self, stage: Stage) -> String {
         format!("{}.stage-{}", self.anchor, stage.number)
     }
 
@@ -111,14 +111,14 @@ impl<'a> Section<'a> {
     }
 
     /// The anchor of the story of the check at `nth`, with the usual seed or the hidden one of that number.
-    fn story_of(&self, nth: usize, seed: Option<usize>) -> String {
+    fn story_anchor(&self, nth: usize, seed: Option<usize>) -> String {
         let seed = seed.map(|number| format!(".hidden-{number}")).unwrap_or_default();
         let slip = self.stopped.get(&*self.result.checks[nth].name).cloned();
         slip.unwrap_or_else(|| format!("{}.{}{seed}", self.anchor, nth + 1))
     }
 
     /// The code, marked wherever a story on the page points.
-    fn listing(&self, parts: &'a [Part]) -> Listing<'a> {
+    fn listing(&self, parts: &'a [VerdictRecord]) -> Listing<'a> {
         let part = parts.iter().find(|part| part.exercise == self.result.id);
         let mut listing =
             Listing::new(&self.anchor, part.map(|part| part.source.files(&part.exercise)).unwrap_or_default());
@@ -136,7 +136,7 @@ impl<'a> Section<'a> {
     }
 }
 
-pub(super) fn page(graded: &Graded, parts: &[Part], title: &str, audience: Audience) -> String {
+pub(super) fn page(graded: &Graded, parts: &[VerdictRecord], title: &str, audience: Audience) -> String {
     let (mut names, hidden) = (Names::default(), Hidden::of(graded));
     let sections: Vec<Section> = graded
         .exercises()
@@ -177,7 +177,7 @@ fn where_to_begin(sections: &[Section]) -> Markup {
                     @let id = &section.result.id;
                     p {
                         "The first stage of " (shown(id)) " that fails is "
-                        a href={ "#" (section.place_of(stage)) } { strong { (shown(&stage.heading())) } } "." br;
+                        a href={ "#" (section.stage_anchor(stage)) } { strong { (shown(&stage.heading())) } } "." br;
                         @if stage.result.passed { "It fails only with a hidden seed." }
                         @else { "Begin there: " code { "cargo xtask check " (shown(id)) "/" (shown(&stage.result.name)) } }
                     }
@@ -189,7 +189,7 @@ fn where_to_begin(sections: &[Section]) -> Markup {
 
 /// What follows the name of an exercise of which only a part was set.
 pub(super) fn part(up_to: Option<&UpTo>) -> Markup {
-    html! { @if let Some(stage) = up_to { ", " (shown(&stage.told())) } }
+    html! { @if let Some(stage) = up_to { ", " (shown(&stage.describe())) } }
 }
 
 /// The heading of an exercise. A part has the title of its stage in place of the exercise's.
@@ -242,7 +242,7 @@ fn status(graded: &Graded, result: &ExerciseResult, hidden: &Hidden) -> Markup {
         }
         ExerciseStatus::Passed => html! { span.good { "✓ passed" } },
         ExerciseStatus::Failed => html! { span.bad { "✗ failed" } },
-        ExerciseStatus::NotStarted if graded.is_refused(&result.id) => html! { span.fault { "! not graded" } },
+        ExerciseStatus::NotStarted if graded.is_ungraded(&result.id) => html! { span.fault { "! not graded" } },
         ExerciseStatus::NotStarted => html! { span.soft { "· not started" } },
         ExerciseStatus::DoesNotCompile => html! { span.bad { "! does not compile" } },
     }
@@ -261,7 +261,7 @@ fn exercise(section: &Section, listing: &Listing, student: &str) -> Markup {
         @if !result.notes.is_empty() {
             ul.notes { @for note in &result.notes { li.words { (prose(note)) } } }
         }
-        @if !begun && !section.graded.is_refused(&result.id) { p.soft { "Not started." } }
+        @if !begun && !section.graded.is_ungraded(&result.id) { p.soft { "Not started." } }
         @if !result.compiler.is_empty() {
             h3 { "It does not compile" }
             pre tabindex="0" { (shown(result.compiler.trim_end())) }
@@ -275,10 +275,10 @@ fn exercise(section: &Section, listing: &Listing, student: &str) -> Markup {
 fn adjustments(mark: &Mark) -> Markup {
     html! {
         div.notice {
-            p { "The checks give " (mark.of_checks()) " of " (mark.max_score) " points." }
-            @if let Some(given) = &mark.overridden { p.words { (prose(&given.told(mark.max_score))) } }
-            @if let Some(extra) = &mark.extra_credit { p.words { (prose(&extra.told())) } }
-            @if let Some(late) = mark.late { p { (late.told()) " That is " (late.points) ", and " (mark.score) " are left." } }
+            p { "The checks give " (mark.points_of_checks()) " of " (mark.max_score) " points." }
+            @if let Some(given) = &mark.overridden { p.words { (prose(&given.describe(mark.max_score))) } }
+            @if let Some(extra) = &mark.extra_credit { p.words { (prose(&extra.describe())) } }
+            @if let Some(late) = mark.late { p { (late.describe()) " That is " (late.points) ", and " (mark.score) " are left." } }
         }
     }
 }
@@ -288,9 +288,10 @@ fn stories(section: &Section, listing: &Listing, student: &str) -> Markup {
     let stage = |check: &CheckResult| stages::order(section.result, &check.name);
     let slips = section.slips.iter().map(|slip| {
         let is_open = section.audience == Audience::Instructor && slip.mark.overridden.is_none();
-        let mend = is_open.then(|| overrides::template(student, &slip.mark.exercise, slip.mark.of_checks()));
-        let told = story::slip(&section.stopped[&*slip.checks[0].name], slip, listing, mend.as_deref());
-        (slip.checks.iter().filter_map(|check| stage(check)).min(), told)
+        let override_template =
+            is_open.then(|| overrides::template(student, &slip.mark.exercise, slip.mark.points_of_checks()));
+        let markup = story::slip(&section.stopped[&*slip.checks[0].name], slip, listing, override_template.as_deref());
+        (slip.checks.iter().filter_map(|check| stage(check)).min(), markup)
     });
     let others =
         section.result.checks.iter().enumerate().filter(|(_, check)| !section.stopped.contains_key(&*check.name));
@@ -304,11 +305,11 @@ fn stories_of_check(section: &Section, nth: usize, listing: &Listing) -> Markup 
     let check = &section.result.checks[nth];
     let stage = stages::of_check(section.result, &check.name).map(Stage::heading);
     html! {
-        @if story::is_told(check) { (story::story(&section.story_of(nth, None), stage.as_deref(), None, check, listing)) }
+        @if story::has_story(check) { (story::story(&section.story_anchor(nth, None), stage.as_deref(), None, check, listing)) }
         @for (number, result) in section.failing_hidden(check) {
             // A student could mistake the number of a seed for the seed itself.
             @let seed = if section.audience == Audience::Learner { "hidden seed".to_owned() } else { format!("hidden seed {number}") };
-            (story::story(&section.story_of(nth, Some(number)), stage.as_deref(), Some(&seed), result, listing))
+            (story::story(&section.story_anchor(nth, Some(number)), stage.as_deref(), Some(&seed), result, listing))
         }
     }
 }
@@ -344,7 +345,7 @@ fn stage_row(section: &Section, stage: Stage, marks: &BTreeMap<&str, &CheckMark>
     let marks = || stage.result.checks.iter().filter_map(|check| marks.get(check.as_str()));
     let verdict = |holds: bool| html! { @if holds { span.good { "✓ passed" } } @else { span.bad { "✗ failed" } } };
     html! {
-        tr.stage id=(section.place_of(stage)) {
+        tr.stage id=(section.stage_anchor(stage)) {
             th.name scope="row" { (shown(&stage.heading())) }
             td.state { (verdict(stage.result.passed)) }
             @if !section.hidden.0.is_empty() { td.state { (verdict(stage.holds(section.graded, &section.result.id))) } }
@@ -356,11 +357,11 @@ fn stage_row(section: &Section, stage: Stage, marks: &BTreeMap<&str, &CheckMark>
 
 fn check_row(section: &Section, nth: usize, mark: Option<&CheckMark>) -> Markup {
     let check = &section.result.checks[nth];
-    let ((class, sign), promise) = (look(check.status), shown(&sentence(&check.name)));
+    let ((class, sign), promise) = (class_and_symbol(check.status), shown(&sentence(&check.name)));
     html! {
         tr {
             th.name scope="row" {
-                @if story::is_told(check) { a href={ "#" (section.story_of(nth, None)) } { (promise) } } @else { (promise) }
+                @if story::has_story(check) { a href={ "#" (section.story_anchor(nth, None)) } { (promise) } } @else { (promise) }
             }
             td.state { span class=(class) { (sign) " " (check_state(check.status)) } }
             @if !section.hidden.0.is_empty() { td { (with_hidden(section, nth, check)) } }
@@ -384,7 +385,7 @@ fn with_hidden(section: &Section, nth: usize, check: &CheckResult) -> Markup {
         @else {
             span.bad { "✗ " (words::fails_with(all.len() - held, all.len())) }
             @for (number, _) in section.failing_hidden(check) {
-                " " a href={ "#" (section.story_of(nth, Some(number))) } {
+                " " a href={ "#" (section.story_anchor(nth, Some(number))) } {
                     @if section.audience == Audience::Learner { "(see why)" } @else { "seed " (number) }
                 }
             }

@@ -42,7 +42,7 @@ pub(super) fn how_to_read(graded: &Graded) -> Markup {
             p.soft { "Each check below tests one promise of the exercise. It earns all of its points or none." }
             ul.notes {
                 @for status in seen {
-                    @let (class, sign) = look(status);
+                    @let (class, sign) = class_and_symbol(status);
                     li { span class=(class) { (sign) " " (check_state(status)) } ": " (meaning(status)) }
                 }
             }
@@ -79,7 +79,7 @@ pub(super) fn check_state(status: CheckStatus) -> &'static str {
 }
 
 /// The class that gives a verdict its colour, and the symbol before it for readers who can't see colours.
-pub(super) fn look(status: CheckStatus) -> (&'static str, &'static str) {
+pub(super) fn class_and_symbol(status: CheckStatus) -> (&'static str, &'static str) {
     match status {
         CheckStatus::Holds => ("good", "✓"),
         CheckStatus::NotImplemented => ("soft", "·"),

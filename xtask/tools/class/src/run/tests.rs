@@ -9,12 +9,12 @@ use crate::work::{Source, Verdict};
 /// Keeps verdicts in memory, in the order in which they come.
 #[derive(Default)]
 struct Memory {
-    parts: Mutex<Vec<Part>>,
+    parts: Mutex<Vec<VerdictRecord>>,
     full: AtomicBool,
 }
 
-impl Keep for Memory {
-    fn keep(&self, part: &Part) -> io::Result<()> {
+impl VerdictSink for Memory {
+    fn keep(&self, part: &VerdictRecord) -> io::Result<()> {
         if self.full.load(Ordering::Relaxed) {
             return Err(io::Error::from(io::ErrorKind::StorageFull));
         }
@@ -32,7 +32,7 @@ impl Memory {
 
 struct Unseen;
 
-impl Watch for Unseen {
+impl ProgressObserver for Unseen {
     fn begins(&self, _unit: Unit<'_>) {}
     fn ended(&self, _unit: Unit<'_>) {}
 }
@@ -51,8 +51,8 @@ fn units(class: &[Submission]) -> Vec<Unit<'_>> {
 fn graded(
     class: &[Submission],
     workers: usize,
-    by: impl Fn(&str, &str, &Source) -> Result<Verdict, Trouble> + Sync,
-) -> (Memory, Finished) {
+    by: impl Fn(&str, &str, &Source) -> Result<Verdict, GradingError> + Sync,
+) -> (Memory, RunOutcome) {
     let memory = Memory::default();
     let workers = NonZeroUsize::new(workers).expect("tests have workers");
     let finished = run(&units(class), workers, &By(by), &memory, &Unseen);
@@ -77,7 +77,7 @@ fn eight_workers_who_answer_in_any_order_give_what_one_gives() {
     let (eight, finished) = graded(&class, 8, slow);
     assert_eq!(one.sorted().len(), 30 * EXERCISES.len());
     assert_eq!(one.sorted(), eight.sorted());
-    assert_eq!(finished, Finished::default());
+    assert_eq!(finished, RunOutcome::default());
     let order = |memory: &Memory| lock(&memory.parts).iter().map(|part| part.submission.clone()).collect::<Vec<_>>();
     assert_ne!(order(&one), order(&eight), "the workers were not in each other's way at all");
 }
@@ -100,7 +100,7 @@ fn a_submission_that_hangs_holds_up_nobody_else() {
         Ok(verdict(exercise, source))
     };
     let (memory, finished) = graded(&class, 2, by);
-    assert_eq!(finished, Finished::default());
+    assert_eq!(finished, RunOutcome::default());
     assert_eq!(memory.sorted().len(), 40);
 }
 
@@ -108,14 +108,14 @@ fn a_submission_that_hangs_holds_up_nobody_else() {
 fn trouble_with_one_exercise_leaves_the_others_their_verdicts() {
     let class = class(10);
     let by = |submission: &str, exercise: &str, source: &Source| match (submission, exercise) {
-        ("student-07", "second") => Err(Trouble::Here("the judge is not at home".to_owned())),
+        ("student-07", "second") => Err(GradingError::Local("the judge is not at home".to_owned())),
         ("student-03", "first") => panic!("a bug of ours"),
         _ => Ok(verdict(exercise, source)),
     };
     let (memory, finished) = graded(&class, 4, by);
     assert_eq!(memory.sorted().len(), 18);
-    assert_eq!(finished.given_up, None);
-    let [one, other] = &finished.troubles[..] else { panic!("{finished:?}") };
+    assert_eq!(finished.abandoned, None);
+    let [one, other] = &finished.errors[..] else { panic!("{finished:?}") };
     assert_eq!((one.submission.as_str(), one.exercise.as_str()), ("student-03", "first"));
     assert!(one.why.contains("bug"), "{one:?}");
     assert_eq!((other.submission.as_str(), other.exercise.as_str()), ("student-07", "second"));
@@ -133,7 +133,7 @@ fn who_was_robbed_by_a_neighbour_is_graded_alone() {
             thread::sleep(Duration::from_millis(100));
             robber.store(false, Ordering::SeqCst);
         } else if robber.load(Ordering::SeqCst) {
-            return Err(Trouble::Here("no process could be started".to_owned()));
+            return Err(GradingError::Local("no process could be started".to_owned()));
         } else {
             // Long enough for the robber to come in between.
             thread::sleep(Duration::from_millis(1));
@@ -141,7 +141,7 @@ fn who_was_robbed_by_a_neighbour_is_graded_alone() {
         Ok(verdict(exercise, source))
     };
     let (memory, finished) = graded(&class, 2, by);
-    assert_eq!(finished, Finished::default());
+    assert_eq!(finished, RunOutcome::default());
     assert_eq!(memory.sorted().len(), 24);
 }
 
@@ -149,11 +149,11 @@ fn who_was_robbed_by_a_neighbour_is_graded_alone() {
 fn trouble_with_everything_ends_the_run() {
     let class = class(50);
     let by = |submission: &str, exercise: &str, source: &Source| match submission {
-        "student-05" => Err(Trouble::Everywhere("no judge any more".to_owned())),
+        "student-05" => Err(GradingError::Fatal("no judge any more".to_owned())),
         _ => Ok(verdict(exercise, source)),
     };
     let (memory, finished) = graded(&class, 1, by);
-    assert_eq!(finished.given_up.as_deref(), Some("no judge any more"));
+    assert_eq!(finished.abandoned.as_deref(), Some("no judge any more"));
     assert_eq!(memory.sorted().len(), 10, "those before it have their verdicts, those after it none");
 }
 
@@ -163,6 +163,6 @@ fn a_full_disk_is_nobodys_failure() {
     let memory = Memory { full: AtomicBool::new(true), ..Memory::default() };
     let by = |_: &str, exercise: &str, source: &Source| Ok(verdict(exercise, source));
     let finished = run(&units(&class), NonZeroUsize::MIN, &By(by), &memory, &Unseen);
-    assert!(finished.given_up.is_some_and(|why| why.contains("can't be written")));
-    assert!(memory.sorted().is_empty() && finished.troubles.is_empty());
+    assert!(finished.abandoned.is_some_and(|why| why.contains("can't be written")));
+    assert!(memory.sorted().is_empty() && finished.errors.is_empty());
 }

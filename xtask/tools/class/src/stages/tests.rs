@@ -19,12 +19,12 @@ use crate::overrides::Overrides;
 use crate::pages::{Audience, Site};
 use crate::store::{Header, Results};
 use crate::tests::{part, staged_course};
-use crate::work::{Part, Source, Verdict, Whole};
+use crate::work::{CompleteSubmission, Source, Verdict, VerdictRecord};
 
 const PART: &str = "log, up to stage 2: Keep";
 
 /// A submission whose checks hold, except for these with each seed.
-fn whole(name: &str, assignment: &Assignment, broken: &[&[&str]]) -> Whole {
+fn whole(name: &str, assignment: &Assignment, broken: &[&[&str]]) -> CompleteSubmission {
     let course = staged_course();
     let checks: Vec<&str> = assignment.exercises[0].checks.iter().map(|check| check.name.as_str()).collect();
     let wanted = Wanted { exercise: course.exercise("log").expect("the course has it").1, checks };
@@ -37,8 +37,9 @@ fn whole(name: &str, assignment: &Assignment, broken: &[&[&str]]) -> Whole {
         xtask::grade::checked(&wanted, "", true, outcome)
     };
     let verdict = Verdict::new(Trust::Isolated, broken.iter().map(result).collect());
-    let part = Part { submission: name.to_owned(), exercise: "log".to_owned(), source: Source::Missing, verdict };
-    Whole { name: name.to_owned(), origin: None, notes: Vec::new(), parts: vec![part] }
+    let part =
+        VerdictRecord { submission: name.to_owned(), exercise: "log".to_owned(), source: Source::Missing, verdict };
+    CompleteSubmission { name: name.to_owned(), origin: None, notes: Vec::new(), parts: vec![part] }
 }
 
 /// Ada passes the part. Bob fails both its stages, and Cid the second with the hidden seed.
@@ -106,8 +107,11 @@ fn an_override_gives_at_most_the_points_of_the_part() {
     let read =
         |lines| Overrides::default().read(TomlFile { name: "o", text }, &["ada".into()], &Plan::of(&part(lines)));
     assert!(read("").is_ok());
-    let told = read("up_to = 2").unwrap_err().to_string();
-    assert!(told.starts_with(&format!("o, line 4: {PART}, can't earn 7")) && told.contains("0 to 6."), "{told}");
+    let message = read("up_to = 2").unwrap_err().to_string();
+    assert!(
+        message.starts_with(&format!("o, line 4: {PART}, can't earn 7")) && message.contains("0 to 6."),
+        "{message}"
+    );
 }
 
 #[test]
@@ -155,9 +159,9 @@ fn gradescope_and_classroom_50_name_the_part_and_the_stage_of_each_test() {
     assert!(results["output"].as_str().unwrap().starts_with(&format!("Only a part counts: {PART}.\n")));
     assert_eq!(results["tests"][0]["output"], "Stage 2: Keep\n\nIt broke.");
     assert_eq!(results["tests"][0]["tags"], json!(["log", "Stage 2: Keep"]));
-    let place = classroom50::Place::from_environment(|name| Some(name.to_owned())).unwrap();
+    let runner = classroom50::RunnerEnvironment::from_environment(|name| Some(name.to_owned())).unwrap();
     let result: Value =
-        serde_json::from_str(&classroom50::write(&bob, &place, UNIX_EPOCH, UNIX_EPOCH).unwrap()).unwrap();
+        serde_json::from_str(&classroom50::write(&bob, &runner, UNIX_EPOCH, UNIX_EPOCH).unwrap()).unwrap();
     assert_eq!(result["tests"][1]["test-name"], "log (up to stage 2: Keep): A leader is elected");
     assert_eq!([&result["tests"][1]["stage"], &result["max-score"]], [&json!("Stage 1: Elect"), &json!(6)]);
 }

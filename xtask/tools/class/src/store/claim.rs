@@ -19,7 +19,7 @@ const HOLDER_BYTES: u64 = 32;
 
 /// A folder that this process alone may write to.
 #[derive(Debug)]
-pub struct Claim {
+pub struct LockedFolder {
     folder: PathBuf,
     resume: bool,
     lock: File,
@@ -29,7 +29,7 @@ pub struct Claim {
 
 /// The earlier results that a run finds in its folder.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Kept {
+pub struct EarlierResults {
     /// Submission and exercise of every verdict that still counts.
     pub verdicts: BTreeSet<(String, String)>,
     /// How many verdicts no longer count, because the submitted source has changed.
@@ -38,12 +38,12 @@ pub struct Kept {
     pub notes: Vec<String>,
 }
 
-impl Claim {
+impl LockedFolder {
     /// Takes `folder` for a run. Complete results in it are put aside, unless they are to be resumed.
     ///
     /// # Errors
     /// If another run holds the folder, if it holds something else, or a run that was stopped and is not to be resumed.
-    pub fn take(folder: &Path, resume: bool) -> Result<Claim, Failure> {
+    pub fn take(folder: &Path, resume: bool) -> Result<LockedFolder, Failure> {
         let cannot = |error: io::Error| cannot_use(folder, &error);
         let names = names_in(folder).map_err(cannot)?;
         let known = [HEADER, PARTS, BUNDLE, NOT_GRADED, LOCK, EARLIER];
@@ -59,20 +59,20 @@ impl Claim {
             )));
         }
         disk::make_folder(folder).map_err(cannot)?;
-        let mut claim = Claim { folder: folder.to_owned(), resume, lock: lock(folder)?, notes: Vec::new() };
+        let mut claim = LockedFolder { folder: folder.to_owned(), resume, lock: lock(folder)?, notes: Vec::new() };
         // List the folder again, because another run may have written to it in the meantime.
         let names = names_in(folder).map_err(cannot)?;
         let any = [HEADER, PARTS, BUNDLE].iter().any(|name| names.contains(*name));
         if any && !resume {
             if !names.contains(BUNDLE) {
-                return Err(stopped(folder));
+                return Err(stopped_run_error(folder));
             }
-            claim.put_aside().map_err(cannot)?;
+            claim.archive_results().map_err(cannot)?;
         }
         Ok(claim)
     }
 
-    fn put_aside(&mut self) -> io::Result<()> {
+    fn archive_results(&mut self) -> io::Result<()> {
         let folder = &self.folder;
         let aside = new_folder(&folder.join(EARLIER), &files::utc_stamp(files::now_s()))?;
         // The file that says "complete" is moved last. If this run is killed in between, the next run moves the rest.
@@ -92,7 +92,7 @@ impl Claim {
     ///
     /// # Errors
     /// If the folder can't be written, or holds results that were graded with something else.
-    pub fn begin(mut self, header: Header, submissions: &[Submission]) -> Result<(Store, Kept), Failure> {
+    pub fn begin(mut self, header: Header, submissions: &[Submission]) -> Result<(Store, EarlierResults), Failure> {
         let folder = self.folder.clone();
         let cannot = |error: io::Error| cannot_use(&folder, &error);
         if self.resume {
@@ -103,7 +103,7 @@ impl Claim {
         remove_unfinished(&folder);
         disk::write(&folder.join(HEADER), &super::json(&header)).map_err(cannot)?;
         let run = header.identity.fingerprint();
-        let mut kept = still_counts(&folder, &run, submissions).map_err(cannot)?;
+        let mut kept = find_valid_verdicts(&folder, &run, submissions).map_err(cannot)?;
         kept.notes.splice(0..0, self.notes);
         Ok((Store { folder, run, header, _lock: self.lock }, kept))
     }
@@ -137,8 +137,8 @@ impl Claim {
 
 /// Looks through the verdicts on `submissions`. A verdict on an outdated source is removed. Otherwise it would count as
 /// the student's result until the new verdict is there.
-fn still_counts(folder: &Path, run: &str, submissions: &[Submission]) -> io::Result<Kept> {
-    let mut kept = Kept::default();
+fn find_valid_verdicts(folder: &Path, run: &str, submissions: &[Submission]) -> io::Result<EarlierResults> {
+    let mut kept = EarlierResults::default();
     for submission in submissions {
         for answer in &submission.answers {
             match read_part(folder, run, &submission.name, &answer.exercise) {
@@ -232,7 +232,7 @@ fn remove_if_there(path: &Path) -> io::Result<()> {
     }
 }
 
-fn stopped(folder: &Path) -> Failure {
+fn stopped_run_error(folder: &Path) -> Failure {
     let but = if overrides::path_for(folder).exists() { " Keep your overrides.toml, which is in it." } else { "" };
     Failure::new(format!(
         "{} holds the results of a run that was stopped.\n\nAdd --resume to continue it, --out DIR to leave it alone, \

@@ -11,9 +11,9 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use xtask::Failure;
 
-use super::{BUNDLE, Bundle, HEADER, Header, NOT_GRADED, PartFile, SCHEMA, part_path};
+use super::{BUNDLE, Bundle, HEADER, Header, NOT_GRADED, SCHEMA, VerdictFile, part_path};
 use crate::model::NotGraded;
-use crate::work::{Part, Ungraded, Whole};
+use crate::work::{CompleteSubmission, Ungraded, VerdictRecord};
 
 /// The one file has the source and the stories of every exercise of every student.
 const ALL: Limit = Limit { what: "a file with all results", size_mib: 8192 };
@@ -27,7 +27,7 @@ pub struct Results {
     /// What the results are about.
     pub header: Header,
     /// The verdicts, in the order of the submissions' names and of the exercises. Some may be missing.
-    pub parts: Vec<Part>,
+    pub parts: Vec<VerdictRecord>,
     /// Why something is missing, as far as a run has said so.
     pub ungraded: Vec<Ungraded>,
     /// Files that could not be used, and why.
@@ -40,7 +40,7 @@ pub struct Results {
 /// If there are none, or another version of the course wrote them.
 pub fn load(path: &Path) -> Result<Results, Failure> {
     if !path.is_dir() {
-        let bundle: Bundle<Header, Vec<Part>> = parse(path, ALL)?;
+        let bundle: Bundle<Header, Vec<VerdictRecord>> = parse(path, ALL)?;
         return Ok(Results { header: bundle.header, parts: bundle.parts, ungraded: Vec::new(), notes: Vec::new() });
     }
     // Only the file with all results may have been kept, as is common in a build's artifacts.
@@ -91,7 +91,7 @@ impl Results {
     }
 
     /// The submissions that are fully graded, and the others.
-    pub fn wholes(self) -> (Vec<Whole>, Vec<NotGraded>) {
+    pub fn split_complete(self) -> (Vec<CompleteSubmission>, Vec<NotGraded>) {
         let (mut wholes, mut others) = (Vec::new(), Vec::new());
         let mut reasons: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for Ungraded { submission, exercise, why } in self.ungraded {
@@ -99,9 +99,15 @@ impl Results {
         }
         let mut parts = self.parts.into_iter().peekable();
         for entry in self.header.submissions {
-            let its: Vec<Part> = std::iter::from_fn(|| parts.next_if(|part| part.submission == entry.name)).collect();
+            let its: Vec<VerdictRecord> =
+                std::iter::from_fn(|| parts.next_if(|part| part.submission == entry.name)).collect();
             if its.len() == self.header.exercises.len() {
-                wholes.push(Whole { name: entry.name, origin: entry.origin, notes: entry.notes, parts: its });
+                wholes.push(CompleteSubmission {
+                    name: entry.name,
+                    origin: entry.origin,
+                    notes: entry.notes,
+                    parts: its,
+                });
             } else {
                 let reasons = reasons.remove(&entry.name).unwrap_or_default();
                 others.push(NotGraded { name: entry.name, reasons });
@@ -112,7 +118,12 @@ impl Results {
 }
 
 /// A verdict, if there is one; or why its file is not a valid verdict.
-pub(super) fn read_part(folder: &Path, run: &str, submission: &str, exercise: &str) -> Result<Option<Part>, String> {
+pub(super) fn read_part(
+    folder: &Path,
+    run: &str,
+    submission: &str,
+    exercise: &str,
+) -> Result<Option<VerdictRecord>, String> {
     let path = part_path(folder, submission, exercise);
     let because = |reason: &str| format!("{} {reason}", path.display());
     let text = match intake::read(&path, ONE) {
@@ -121,7 +132,7 @@ pub(super) fn read_part(folder: &Path, run: &str, submission: &str, exercise: &s
         Err(Refused::NotText | Refused::Zipped) => return Err(because("is damaged")),
         Err(refused) => return Err(because(&refused.to_string())),
     };
-    let file: PartFile<Part> = serde_json::from_str(&text).map_err(|_| because("is damaged"))?;
+    let file: VerdictFile<VerdictRecord> = serde_json::from_str(&text).map_err(|_| because("is damaged"))?;
     if file.schema != SCHEMA || file.run != run {
         return Err(because("belongs to another run"));
     }

@@ -10,8 +10,8 @@ fn class() -> Vec<Submission> {
     ["Zoë", "ada", "bob smith"].map(submission).to_vec()
 }
 
-fn begin(folder: &Path, resume: bool, header: Header, class: &[Submission]) -> Result<(Store, Kept), String> {
-    let claim = Claim::take(folder, resume).map_err(|failure| failure.to_string())?;
+fn begin(folder: &Path, resume: bool, header: Header, class: &[Submission]) -> Result<(Store, EarlierResults), String> {
+    let claim = LockedFolder::take(folder, resume).map_err(|failure| failure.to_string())?;
     claim.begin(header, class).map_err(|failure| failure.to_string())
 }
 
@@ -23,7 +23,7 @@ fn run_of(folder: &Path, resume: bool, class: &[Submission], count: usize) -> Re
     store.finish(&[]).expect("the folder is writable")
 }
 
-fn kept(folder: &Path, class: &[Submission]) -> Kept {
+fn kept(folder: &Path, class: &[Submission]) -> EarlierResults {
     begin(folder, true, header(class), class).expect("the folder can be used").1
 }
 
@@ -37,7 +37,8 @@ fn what_was_kept_is_read_back_in_the_order_of_names_and_exercises() {
             store.keep(&part(one, exercise)).expect("the folder is writable");
         }
     }
-    let expected: Vec<Part> = class.iter().flat_map(|one| EXERCISES.map(|exercise| part(one, exercise))).collect();
+    let expected: Vec<VerdictRecord> =
+        class.iter().flat_map(|one| EXERCISES.map(|exercise| part(one, exercise))).collect();
     let results = store.finish(&[]).expect("the folder is writable");
     assert_eq!(results.parts, expected);
     assert_eq!(load(&scratch.0).expect("results are there"), results);
@@ -58,7 +59,7 @@ fn results_that_are_not_complete_have_no_one_file() {
     let results = run_of(&scratch.0, false, &class(), 3);
     assert_eq!(results.missing(), [("ada", "second"), ("bob smith", "first"), ("bob smith", "second")]);
     assert!(!scratch.0.join(BUNDLE).exists());
-    let (wholes, others) = results.wholes();
+    let (wholes, others) = results.split_complete();
     assert_eq!(wholes.iter().map(|whole| whole.name.as_str()).collect::<Vec<_>>(), ["Zoë"]);
     assert_eq!(others.iter().map(|other| other.name.as_str()).collect::<Vec<_>>(), ["ada", "bob smith"]);
 }
@@ -73,7 +74,7 @@ fn why_something_is_not_graded_is_known_until_somebody_grades_again() {
     let results = store.finish(&ungraded).expect("the folder is writable");
     drop(store);
     assert_eq!(load(&scratch.0).expect("results are there"), results);
-    let (wholes, others) = results.wholes();
+    let (wholes, others) = results.split_complete();
     assert_eq!((wholes.len(), others.len()), (class.len() - 1, 1));
     assert_eq!(others[0].reasons, ["first: no process could be started"]);
     assert_eq!(kept(&scratch.0, &class).verdicts.len(), EXERCISES.len() * (class.len() - 1));
@@ -219,18 +220,18 @@ fn a_damaged_header_costs_no_verdict() {
 #[test]
 fn two_runs_do_not_share_a_folder() {
     let scratch = Scratch::new("store-lock");
-    let first = Claim::take(&scratch.0, false).expect("the folder is empty");
-    let refused = Claim::take(&scratch.0, true).expect_err("it is taken").to_string();
+    let first = LockedFolder::take(&scratch.0, false).expect("the folder is empty");
+    let refused = LockedFolder::take(&scratch.0, true).expect_err("it is taken").to_string();
     assert!(refused.contains("Another run is using") && refused.contains(&std::process::id().to_string()), "{refused}");
     drop(first);
-    Claim::take(&scratch.0, true).expect("it is free again");
+    LockedFolder::take(&scratch.0, true).expect("it is free again");
 }
 
 #[test]
 fn a_folder_with_something_else_in_it_is_left_alone() {
     let scratch = Scratch::new("store-strange");
     fs::write(scratch.0.join("thesis.tex"), "years of work").expect("the folder is ours");
-    let refused = Claim::take(&scratch.0, false).expect_err("it is no folder of results").to_string();
+    let refused = LockedFolder::take(&scratch.0, false).expect_err("it is no folder of results").to_string();
     assert!(refused.contains("`thesis.tex`"), "{refused}");
     assert_eq!(fs::read_dir(&scratch.0).expect("it is there").count(), 1);
 }
@@ -293,7 +294,7 @@ fn results_that_are_nested_without_end_or_still_zipped_are_refused() {
     let nested = format!("{{\"schema\":\"{SCHEMA}\",\"plan\":{}{}}}", "[".repeat(200_000), "]".repeat(200_000));
     for (text, why) in [(nested.as_str(), "is damaged."), ("PK\x03\x04", "is a zip archive. Unpack it.")] {
         scratch.write(BUNDLE, text);
-        let told = load(&scratch.0).expect_err("it is no results").to_string();
-        assert!(told.contains(why), "{told}");
+        let message = load(&scratch.0).expect_err("it is no results").to_string();
+        assert!(message.contains(why), "{message}");
     }
 }

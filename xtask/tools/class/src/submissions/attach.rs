@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::choose::{Text, text};
-use super::gather::{Candidate, told};
+use super::gather::{Candidate, display_path};
 use super::{Limits, Refusal};
-use crate::modules::{self, Asked};
+use crate::modules::{self, ModuleFile};
 use crate::work::Code;
 
 /// A source with its modules.
@@ -17,8 +17,8 @@ pub(crate) struct Attached {
 }
 
 /// The files that the source of an exercise asks for.
-pub(crate) fn asked_by(exercise: &str, source: &str) -> Vec<Asked> {
-    modules::asked(source, &format!("{exercise}.rs"), exercise)
+pub(crate) fn module_files_of(exercise: &str, source: &str) -> Vec<ModuleFile> {
+    modules::module_files(source, &format!("{exercise}.rs"), exercise)
 }
 
 /// Finds among `files` the modules that `source` asks for, and their modules in turn. Missing files are left to the
@@ -40,7 +40,7 @@ pub(crate) fn attach(
     let own = text(source)?;
     let mut attached = Attached { code: Code::new(own.text), used: Vec::new(), notes: Vec::from_iter(own.note) };
     let mut bytes = attached.code.text.len();
-    let mut open = asked_by(exercise, &attached.code.text);
+    let mut open = module_files_of(exercise, &attached.code.text);
     while let Some(asked) = open.pop() {
         let Some((path, file, was_moved)) = find(&asked, &beside) else { continue };
         if attached.code.modules.contains_key(path) || path.eq_ignore_ascii_case(&format!("{exercise}.rs")) {
@@ -52,8 +52,8 @@ pub(crate) fn attach(
         if attached.used.len() == limits.modules || bytes as u64 > limits.source_bytes {
             return Err(too_large(source, limits));
         }
-        attached.notes.extend(was_moved.then(|| format!("{} is graded as {path}.", told(&file.path))));
-        open.extend(modules::asked(&module, path, &asked.folder));
+        attached.notes.extend(was_moved.then(|| format!("{} is graded as {path}.", display_path(&file.path))));
+        open.extend(modules::module_files(&module, path, &asked.folder));
         attached.code.modules.insert(path.clone(), module);
         attached.used.push(file.path.clone());
     }
@@ -63,10 +63,10 @@ pub(crate) fn attach(
 /// The path that a module gets, its file, and whether that file was somewhere else. Most platforms don't accept
 /// folders, so `raft/log.rs` arrives as `log.rs`.
 fn find<'a, 'c>(
-    asked: &'a Asked,
+    asked: &'a ModuleFile,
     beside: &BTreeMap<String, &'c Candidate>,
 ) -> Option<(&'a String, &'c Candidate, bool)> {
-    let mut paths = asked.paths.iter().filter(|path| modules::is_fit(path));
+    let mut paths = asked.paths.iter().filter(|path| modules::is_allowed_path(path));
     let in_place = paths.clone().find_map(|path| Some((path, *beside.get(&path.to_lowercase())?, false)));
     in_place.or_else(|| {
         let path = paths.next().filter(|_| asked.is_declared)?;
@@ -77,7 +77,7 @@ fn find<'a, 'c>(
 fn too_large(source: &Candidate, limits: &Limits) -> Refusal {
     Refusal::new(format!(
         "{} is too large with its modules: at most {} modules and {} bytes in all are read.",
-        told(&source.path),
+        display_path(&source.path),
         limits.modules,
         limits.source_bytes
     ))

@@ -132,7 +132,7 @@ impl Metadata {
     fn other_deadline(&self, rule: &LateRule) -> Option<String> {
         let (ours, theirs) = (rule.due()?, self.usual().due_date?.0);
         ((ours - theirs).abs() >= MINUTE).then(|| {
-            let (ours, theirs) = (late::told(ours), late::told(theirs.with_timezone(ours.offset())));
+            let (ours, theirs) = (late::format_time(ours), late::format_time(theirs.with_timezone(ours.offset())));
             format!("Gradescope's due date is {theirs}, but `due` counts, which is {ours}. Leave it out to follow Gradescope.")
         })
     }

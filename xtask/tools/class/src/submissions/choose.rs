@@ -9,8 +9,8 @@ use std::collections::BTreeSet;
 
 use intake::{Decoded, Encoding, Refused};
 
-use super::gather::{Candidate, Gatherer, Role, told};
-use super::{Refusal, listed};
+use super::gather::{Candidate, Gatherer, Role, display_path};
+use super::{Refusal, short_list};
 
 /// The source of an exercise, whose chapter is in the folder `chapter`; none if no file can be meant.
 pub(crate) fn choose<'g>(
@@ -24,8 +24,8 @@ pub(crate) fn choose<'g>(
     };
     let kinds = [exact(gathered, exercise), near(gathered, exercise), only_file(gathered)];
     let mut best = kinds.into_iter().map(in_place).find(|all| !all.is_empty())?;
-    let least = best.iter().map(|candidate| oddness(&candidate.path, chapter)).min()?;
-    best.retain(|candidate| oddness(&candidate.path, chapter) == least);
+    let least = best.iter().map(|candidate| distance_from_usual_path(&candidate.path, chapter)).min()?;
+    best.retain(|candidate| distance_from_usual_path(&candidate.path, chapter) == least);
     best.sort_by(|one, other| one.path.cmp(&other.path));
     Some(one_of(&best, exercise))
 }
@@ -51,7 +51,7 @@ fn only_file<'g>(gathered: &'g Gatherer<'_>) -> Vec<&'g Candidate> {
 }
 
 /// How much the location of a file differs from the course's own.
-fn oddness(path: &[String], chapter: &str) -> usize {
+fn distance_from_usual_path(path: &[String], chapter: &str) -> usize {
     let parents: Vec<&str> = path.iter().rev().skip(1).map(String::as_str).collect();
     let is = |place: usize, name: &str| parents.get(place).is_some_and(|parent| parent.eq_ignore_ascii_case(name));
     match (is(0, "src"), is(1, chapter)) {
@@ -68,7 +68,7 @@ fn one_of<'c>(best: &[&'c Candidate], exercise: &str) -> Result<&'c Candidate, R
     }
     Err(Refusal::new(format!(
         "Several files could be {exercise}.rs, and they differ: {}. Hand in one.",
-        listed(best.iter().map(|candidate| told(&candidate.path)))
+        short_list(best.iter().map(|candidate| display_path(&candidate.path)))
     )))
 }
 
@@ -88,7 +88,7 @@ pub(crate) struct Text {
 
 /// The text of a file.
 pub(crate) fn text(candidate: &Candidate) -> Result<Text, Refusal> {
-    let path = told(&candidate.path);
+    let path = display_path(&candidate.path);
     let bytes = candidate.content.clone().map_err(|reason| Refusal::new(format!("{path} {reason}")))?;
     // rustc skips the mark. It stays in the text, because `--resume` compares that with the text that was stored.
     let mark = Some("\u{feff}").filter(|mark| bytes.starts_with(mark.as_bytes())).unwrap_or_default();
@@ -112,18 +112,19 @@ pub(crate) fn notes(
 ) -> Vec<String> {
     let file = format!("{exercise}.rs");
     let renamed = chosen.filter(|chosen| chosen.path.last() != Some(&file));
-    let mut notes = Vec::from_iter(renamed.map(|chosen| format!("{} is graded as {file}.", told(&chosen.path))));
+    let mut notes =
+        Vec::from_iter(renamed.map(|chosen| format!("{} is graded as {file}.", display_path(&chosen.path))));
     for other in exact(gathered, exercise).into_iter().chain(near(gathered, exercise)) {
         // The reference solutions are in every checkout.
         let is_reference = gathered.wanted.is_in_chapter(&other.path, "solutions");
         if is_reference || used.contains(&other.path) || chosen.is_some_and(|chosen| is_same(chosen, other)) {
             continue;
         }
-        let path = told(&other.path);
+        let path = display_path(&other.path);
         if !gathered.is_in_place(&other.path) {
             notes.push(format!("Only what is in the exercises folder counts, so this is not used: {path}"));
         } else if let Some(chosen) = chosen {
-            notes.push(format!("{} is graded, and not {path}.", told(&chosen.path)));
+            notes.push(format!("{} is graded, and not {path}.", display_path(&chosen.path)));
         }
     }
     notes

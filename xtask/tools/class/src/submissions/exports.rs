@@ -10,7 +10,7 @@ use std::io;
 use xtask::Failure;
 
 use super::shown;
-use super::walk::Place;
+use super::walk::Location;
 use crate::disk::Kind;
 use crate::model::{Origin, Platform, Student};
 use crate::tree::Tree;
@@ -22,7 +22,7 @@ mod moodle;
 
 /// A folder that may hold a class.
 #[derive(Clone)]
-pub(crate) struct Shelf {
+pub(crate) struct ClassFolder {
     pub tree: Tree,
     /// The name of the folder.
     pub name: String,
@@ -37,7 +37,7 @@ pub(crate) struct Found {
     /// Its name if another submission has the same preferred name.
     pub full_name: String,
     pub origin: Option<Origin>,
-    pub place: Place,
+    pub location: Location,
     pub notes: Vec<String>,
 }
 
@@ -55,20 +55,22 @@ pub(crate) struct Export {
 ///
 /// # Errors
 /// If it is an export, and the file that identifies the students can't be read.
-pub(crate) fn recognise(shelf: &Shelf) -> Result<Option<Export>, Failure> {
-    if let Some(export) = gradescope::recognise(shelf)? {
+pub(crate) fn recognise(class_folder: &ClassFolder) -> Result<Option<Export>, Failure> {
+    if let Some(export) = gradescope::recognise(class_folder)? {
         return Ok(Some(export));
     }
     // Canvas before Moodle: a Canvas student could give a file a name like Moodle's, but not the other way round.
-    let export = github::classroom50(shelf)?.or_else(|| canvas::recognise(shelf)).or_else(|| moodle::recognise(shelf));
-    Ok(export.or_else(|| github::classroom(shelf)))
+    let export = github::classroom50(class_folder)?
+        .or_else(|| canvas::recognise(class_folder))
+        .or_else(|| moodle::recognise(class_folder));
+    Ok(export.or_else(|| github::classroom(class_folder)))
 }
 
-impl Shelf {
-    pub(crate) fn open(tree: Tree, name: String) -> io::Result<Shelf> {
+impl ClassFolder {
+    pub(crate) fn open(tree: Tree, name: String) -> io::Result<ClassFolder> {
         let mut names = tree.names(usize::MAX)?.unwrap_or_default();
         names.retain(|name| !is_hidden(&name.to_string_lossy()));
-        Ok(Shelf { tree, name, names })
+        Ok(ClassFolder { tree, name, names })
     }
 
     /// The names in it that are text.
@@ -88,9 +90,9 @@ impl Shelf {
     }
 
     /// The only entry of the folder, if that is a folder.
-    pub(crate) fn only_folder(&self) -> Option<Shelf> {
+    pub(crate) fn only_folder(&self) -> Option<ClassFolder> {
         let [name] = &self.names[..] else { return None };
-        Shelf::open(self.tree.folder(name).ok()?, name.to_string_lossy().into_owned()).ok()
+        ClassFolder::open(self.tree.folder(name).ok()?, name.to_string_lossy().into_owned()).ok()
     }
 }
 
@@ -103,11 +105,11 @@ impl Export {
     fn add(
         &mut self,
         students: Vec<Student>,
-        place: Place,
+        location: Location,
         late: Option<bool>,
         handed_in: Option<String>,
     ) -> &mut Found {
-        if let Place::Items(_, items) = &place {
+        if let Location::Items(_, items) = &location {
             self.taken.extend(items.iter().map(|item| item.name.clone()));
         }
         let name = students.iter().map(|student| student.name.as_str()).collect::<Vec<_>>().join(" & ");
@@ -122,7 +124,7 @@ impl Export {
             due: None,
             extended_to: None,
         });
-        self.found.push(Found { name, full_name, origin, place, notes: Vec::new() });
+        self.found.push(Found { name, full_name, origin, location, notes: Vec::new() });
         self.found.last_mut().expect("one was just added")
     }
 }

@@ -70,22 +70,22 @@ impl<'a> Gatherer<'a> {
     /// Counts one more file, folder or other entry.
     pub(crate) fn count(&mut self) -> Result<(), Refusal> {
         self.entries += 1;
-        if self.entries > self.limits.entries { Err(too_many(self.limits.entries)) } else { Ok(()) }
+        if self.entries > self.limits.entries { Err(too_many_entries(self.limits.entries)) } else { Ok(()) }
     }
 
     /// Counts a skipped entry of an archive. In a folder such entries cost nothing, so they have a limit of their own.
-    pub(crate) fn pass_over(&mut self) -> Result<(), Refusal> {
+    pub(crate) fn count_skipped(&mut self) -> Result<(), Refusal> {
         self.passed_over += 1;
-        if self.passed_over > self.limits.passed_over { Err(too_many(self.limits.passed_over)) } else { Ok(()) }
+        if self.passed_over > self.limits.passed_over { Err(too_many_entries(self.limits.passed_over)) } else { Ok(()) }
     }
 
     /// How many entries there may still be.
-    pub(crate) fn room(&self) -> usize {
+    pub(crate) fn entries_left(&self) -> usize {
         self.limits.entries.saturating_sub(self.entries)
     }
 
     /// How many bytes may still be read or unpacked.
-    pub(crate) fn room_bytes(&self) -> u64 {
+    pub(crate) fn bytes_left(&self) -> u64 {
         self.limits.unpacked_bytes.saturating_sub(self.bytes)
     }
 
@@ -128,7 +128,7 @@ impl<'a> Gatherer<'a> {
     /// Counts what was read or unpacked, kept or not.
     pub(crate) fn charge(&mut self, bytes: u64) -> Result<(), Refusal> {
         self.bytes += bytes;
-        if self.bytes > self.limits.unpacked_bytes { Err(too_much(self.limits)) } else { Ok(()) }
+        if self.bytes > self.limits.unpacked_bytes { Err(too_many_bytes(self.limits)) } else { Ok(()) }
     }
 
     /// Keeps a file that was read.
@@ -168,7 +168,7 @@ impl<'a> Gatherer<'a> {
 }
 
 /// The first notes, each once.
-pub(crate) fn few(mut notes: Vec<String>) -> Vec<String> {
+pub(crate) fn first_notes(mut notes: Vec<String>) -> Vec<String> {
     let mut seen = std::collections::BTreeSet::new();
     notes.retain(|note| seen.insert(note.clone()));
     if let more @ 1.. = notes.len().saturating_sub(NOTES) {
@@ -179,19 +179,19 @@ pub(crate) fn few(mut notes: Vec<String>) -> Vec<String> {
 }
 
 /// A path, safe to show.
-pub(crate) fn told(path: &[String]) -> String {
+pub(crate) fn display_path(path: &[String]) -> String {
     shown(&path.join("/"))
 }
 
 /// The refusal for too many entries.
-pub(crate) fn too_many(most: usize) -> Refusal {
+pub(crate) fn too_many_entries(most: usize) -> Refusal {
     Refusal::new(format!(
         "It holds more than {most} files and folders. Hand in only the exercises, without what was built from them."
     ))
 }
 
 /// The refusal for too many bytes.
-pub(crate) fn too_much(limits: &Limits) -> Refusal {
+pub(crate) fn too_many_bytes(limits: &Limits) -> Refusal {
     Refusal::new(format!(
         "It unpacks to more than {} bytes. Hand in only the exercises, without what was built from them.",
         limits.unpacked_bytes

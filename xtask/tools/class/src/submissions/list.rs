@@ -10,17 +10,17 @@ use std::path::Path;
 use xtask::Failure;
 use xtask::course::Course;
 
-use super::exports::{self, Export, Found, Shelf};
+use super::exports::{self, ClassFolder, Export, Found};
 use super::gather::Gatherer;
-use super::walk::Place;
-use super::wanted::{ARCHIVES, OTHER_ARCHIVES, Wanted, ending, is_home, is_skipped};
-use super::{Entry, Limits, Refusal, listed, names, shown};
+use super::walk::Location;
+use super::wanted::{ARCHIVES, OTHER_ARCHIVES, Wanted, ending, is_exercises_folder, is_skipped};
+use super::{Entry, Limits, Refusal, names, short_list, shown};
 use crate::archive;
 use crate::disk::{Kind, LINK};
 use crate::tree::Tree;
 
 /// How many names of a folder are examined to decide what kind of folder it is.
-const GLANCE: usize = 10_000;
+const SAMPLED_NAMES: usize = 10_000;
 
 /// The submissions that were found.
 #[derive(Clone, Debug)]
@@ -47,34 +47,36 @@ pub struct Listing {
 ///
 /// When there is no such folder or archive, or no submission in it.
 pub fn entries(path: &Path, course: &Course) -> Result<Listing, Failure> {
-    let (told, wanted) = (path.display(), Wanted::all(course));
+    let (shown_path, wanted) = (path.display(), Wanted::all(course));
     // Links in the user's own path are followed; links below it are not.
     let real = path.canonicalize().map_err(|error| unreadable(path, &error))?;
     if !real.is_dir() {
         return class_in_zip(path, &real, &wanted)?.map_or_else(|| one(path), Ok);
     }
-    let shelf = Tree::disk(&real).and_then(|tree| Shelf::open(tree, name_of(&real)));
-    let shelf = shelf.map_err(|error| unreadable(path, &error))?;
-    let checkout = sign(&shelf, is_home, |tree, name| wanted.is_chapter(name) && tree.has(name, Kind::Folder));
+    let class_folder = Tree::disk(&real).and_then(|tree| ClassFolder::open(tree, name_of(&real)));
+    let class_folder = class_folder.map_err(|error| unreadable(path, &error))?;
+    let checkout = find_marker(&class_folder, is_exercises_folder, |tree, name| {
+        wanted.is_chapter(name) && tree.has(name, Kind::Folder)
+    });
     if checkout.is_none() {
-        for shelf in std::iter::once(shelf.clone()).chain(shelf.only_folder()) {
-            if let Some(export) = exports::recognise(&shelf)? {
-                return Ok(class(path, &shelf, Some(export)));
+        for class_folder in std::iter::once(class_folder.clone()).chain(class_folder.only_folder()) {
+            if let Some(export) = exports::recognise(&class_folder)? {
+                return Ok(class(path, &class_folder, Some(export)));
             }
         }
     }
     let is_source = |tree: &Tree, name: &str| wanted.exercise(name).is_some() && tree.has(name, Kind::File);
-    let loose = || sign(&shelf, is_src, is_source).filter(|_| !holds_several(&shelf, &wanted));
+    let loose = || find_marker(&class_folder, is_src, is_source).filter(|_| !holds_several(&class_folder, &wanted));
     if let Some(sign) = checkout.or_else(loose) {
-        let note = format!("{told} is graded as one submission, because {sign} is in it.");
+        let note = format!("{shown_path} is graded as one submission, because {sign} is in it.");
         return Ok(Listing { notes: vec![note], ..one(path)? });
     }
-    let listing = class(path, &shelf, None);
+    let listing = class(path, &class_folder, None);
     if listing.entries.is_empty() {
         let seen = listing.notes.iter().map(|note| format!("{note}\n\n")).collect::<String>();
         let example = course.chapters.iter().flat_map(|chapter| &chapter.exercises).next();
         return Err(Failure::new(format!(
-            "There is no submission in {told}.\n\n{seen}\
+            "There is no submission in {shown_path}.\n\n{seen}\
              Name what you downloaded from your platform, a folder that holds a folder or an archive ({}) for every \
              student, or the folder of one learner with files such as {}.",
             ARCHIVES.join(", "),
@@ -94,8 +96,8 @@ pub fn one(path: &Path) -> Result<Listing, Failure> {
     let open = |folder: &Path| Tree::disk(folder).map_err(|error| unreadable(path, &error));
     let name = name_of(&real);
     let found = match (real.parent(), real.file_name(), ending(&name, &ARCHIVES)) {
-        _ if real.is_dir() => plain(&name, "", Place::Itself(open(&real)?)),
-        (Some(home), Some(file), Some(end)) => plain(&name, end, Place::Archive(open(home)?, file.to_owned())),
+        _ if real.is_dir() => plain(&name, "", Location::Itself(open(&real)?)),
+        (Some(home), Some(file), Some(end)) => plain(&name, end, Location::Archive(open(home)?, file.to_owned())),
         _ => {
             return Err(Failure::new(format!(
                 "{} is neither a folder nor an archive that is read ({}).\n\nName the folder that holds the submissions.",
@@ -104,7 +106,7 @@ pub fn one(path: &Path) -> Result<Listing, Failure> {
             )));
         }
     };
-    Ok(Listing { entries: named(vec![found]), notes: Vec::new() })
+    Ok(Listing { entries: with_unique_names(vec![found]), notes: Vec::new() })
 }
 
 fn name_of(real: &Path) -> String {
@@ -112,8 +114,8 @@ fn name_of(real: &Path) -> String {
 }
 
 fn unreadable(path: &Path, error: &std::io::Error) -> Failure {
-    let told = path.display();
-    Failure::new(format!("{told} can't be read: {error}.\n\nName the folder that holds the submissions."))
+    let shown_path = path.display();
+    Failure::new(format!("{shown_path} can't be read: {error}.\n\nName the folder that holds the submissions."))
 }
 
 /// The class in the file that the user named, if it is a zip and holds one.
@@ -122,27 +124,33 @@ fn class_in_zip(path: &Path, real: &Path, wanted: &Wanted) -> Result<Option<List
         return Ok(None);
     };
     let name = real.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-    let shelf = Shelf::open(tree, name).map_err(|error| unreadable(path, &error))?;
-    let shelf = match shelf.only_folder() {
+    let class_folder = ClassFolder::open(tree, name).map_err(|error| unreadable(path, &error))?;
+    let class_folder = match class_folder.only_folder() {
         // The zip may be the export of a single student, or have everything in one folder.
-        Some(inner) if exports::recognise(&shelf)?.is_none() => inner,
-        _ => shelf,
+        Some(inner) if exports::recognise(&class_folder)?.is_none() => inner,
+        _ => class_folder,
     };
-    if sign(&shelf, is_home, |tree, name| wanted.is_chapter(name) && tree.has(name, Kind::Folder)).is_some() {
+    if find_marker(&class_folder, is_exercises_folder, |tree, name| {
+        wanted.is_chapter(name) && tree.has(name, Kind::Folder)
+    })
+    .is_some()
+    {
         return Ok(None);
     }
-    let export = exports::recognise(&shelf)?;
+    let export = exports::recognise(&class_folder)?;
     let is_export = export.is_some();
-    if !is_export && !holds_several(&shelf, wanted) {
+    if !is_export && !holds_several(&class_folder, wanted) {
         return Ok(None);
     }
-    let mut listing = class(path, &shelf, export);
+    let mut listing = class(path, &class_folder, export);
     if !is_export {
-        let (told, count) = (path.display(), listing.entries.len());
-        listing.notes.push(format!("{told} is graded as a class of {count}. If it is one student's work, add --one."));
+        let (shown_path, count) = (path.display(), listing.entries.len());
+        listing
+            .notes
+            .push(format!("{shown_path} is graded as a class of {count}. If it is one student's work, add --one."));
     }
     if !left_out.is_empty() {
-        let paths = listed(left_out.iter().map(|path| shown(path)));
+        let paths = short_list(left_out.iter().map(|path| shown(path)));
         listing.notes.push(format!("Not read, because their paths lead out of the zip or are in it twice: {paths}."));
     }
     Ok(Some(listing))
@@ -152,39 +160,43 @@ fn is_src(name: &str) -> bool {
     name.eq_ignore_ascii_case("src")
 }
 
-/// The path of an entry that passes `is_sign`, directly in a folder or in its subfolder that passes `is_inner`.
-fn sign(shelf: &Shelf, is_inner: fn(&str) -> bool, is_sign: impl Fn(&Tree, &str) -> bool) -> Option<String> {
+/// The path of an entry that passes `is_marker`, directly in a folder or in its subfolder that passes `is_inner`.
+fn find_marker(
+    class_folder: &ClassFolder,
+    is_inner: fn(&str) -> bool,
+    is_marker: impl Fn(&Tree, &str) -> bool,
+) -> Option<String> {
     let find = |tree: &Tree, names: &[OsString]| {
-        names.iter().filter_map(|name| name.to_str()).find(|name| is_sign(tree, name)).map(shown)
+        names.iter().filter_map(|name| name.to_str()).find(|name| is_marker(tree, name)).map(shown)
     };
-    find(&shelf.tree, &shelf.names).or_else(|| {
-        shelf.texts().filter(|name| is_inner(name)).find_map(|name| {
-            let inner = shelf.tree.folder(OsStr::new(name)).ok()?;
-            Some(format!("{}/{}", shown(name), find(&inner, &inner.names(GLANCE).ok()??)?))
+    find(&class_folder.tree, &class_folder.names).or_else(|| {
+        class_folder.texts().filter(|name| is_inner(name)).find_map(|name| {
+            let inner = class_folder.tree.folder(OsStr::new(name)).ok()?;
+            Some(format!("{}/{}", shown(name), find(&inner, &inner.names(SAMPLED_NAMES).ok()??)?))
         })
     })
 }
 
 /// Whether at least two things in a folder look like somebody's work. One may be a learner's own backup.
-fn holds_several(shelf: &Shelf, wanted: &Wanted) -> bool {
+fn holds_several(class_folder: &ClassFolder, wanted: &Wanted) -> bool {
     let is_work = |name: &&str| {
-        if !shelf.tree.has(name, Kind::Folder) {
+        if !class_folder.tree.has(name, Kind::Folder) {
             return ending(name, &ARCHIVES).is_some();
         }
         let limits = Limits::default();
         let mut gatherer = Gatherer::new(wanted, &limits);
         // Even a folder that is refused has shown enough of its files by then.
-        let _ = Place::folder(&shelf.tree, OsStr::new(name)).gather(&mut gatherer);
+        let _ = Location::folder(&class_folder.tree, OsStr::new(name)).gather(&mut gatherer);
         let mut names = gatherer.files.iter().filter_map(|path| path.last());
         names.any(|name| wanted.named_in(name).is_some()) || gatherer.archives().next().is_some()
     };
     // A learner may have a folder for each exercise, too.
     let is_own = |name: &str| is_src(name) || is_skipped(name) || wanted.exercise(&format!("{name}.rs")).is_some();
-    shelf.texts().filter(|name| !is_own(name)).filter(is_work).nth(1).is_some()
+    class_folder.texts().filter(|name| !is_own(name)).filter(is_work).nth(1).is_some()
 }
 
 /// The submissions of a class: those of the export, if there is one, and every other folder and archive.
-fn class(path: &Path, shelf: &Shelf, export: Option<Export>) -> Listing {
+fn class(path: &Path, class_folder: &ClassFolder, export: Option<Export>) -> Listing {
     let (mut found, mut notes, mut others) = (Vec::new(), Vec::new(), Vec::new());
     let taken = export.map(|export| {
         notes.push(format!("{} is an export of {}.", path.display(), export.platform.name()));
@@ -192,45 +204,45 @@ fn class(path: &Path, shelf: &Shelf, export: Option<Export>) -> Listing {
         found = export.found;
         export.taken
     });
-    for name in shelf.names.iter().filter(|name| !taken.as_ref().is_some_and(|taken| taken.contains(*name))) {
-        match submission(&shelf.tree, name) {
+    for name in class_folder.names.iter().filter(|name| !taken.as_ref().is_some_and(|taken| taken.contains(*name))) {
+        match submission(&class_folder.tree, name) {
             Some(one) => found.push(one),
             None => others.push(shown(&name.to_string_lossy())),
         }
     }
     if !others.is_empty() {
-        let others = listed(others);
+        let others = short_list(others);
         notes.push(format!("Not graded, because they are neither folders nor archives of submissions: {others}."));
     }
-    Listing { entries: named(found), notes }
+    Listing { entries: with_unique_names(found), notes }
 }
 
 fn submission(class: &Tree, name: &OsStr) -> Option<Found> {
     let text = name.to_string_lossy();
     let (read, other) = (ending(&text, &ARCHIVES), ending(&text, &OTHER_ARCHIVES));
-    let (end, place) = match class.kind(name).ok().filter(|_| !is_skipped(&text))? {
-        Kind::Folder => (None, Place::folder(class, name)),
-        Kind::Link => (read.or(other), Place::Refused(Refusal::new(format!("It {LINK}")))),
-        Kind::File | Kind::Special(_) if read.is_some() => (read, Place::Archive(class.clone(), name.to_owned())),
-        Kind::File => (other, Place::Refused(archive::other(&format!("an archive of another kind ({})", other?)))),
+    let (end, location) = match class.kind(name).ok().filter(|_| !is_skipped(&text))? {
+        Kind::Folder => (None, Location::folder(class, name)),
+        Kind::Link => (read.or(other), Location::Refused(Refusal::new(format!("It {LINK}")))),
+        Kind::File | Kind::Special(_) if read.is_some() => (read, Location::Archive(class.clone(), name.to_owned())),
+        Kind::File => (other, Location::Refused(archive::other(&format!("an archive of another kind ({})", other?)))),
         Kind::Special(_) => return None,
     };
-    Some(plain(&text, end.unwrap_or_default(), place))
+    Some(plain(&text, end.unwrap_or_default(), location))
 }
 
 /// A submission that is named after its folder, or after its archive without the `end`.
-fn plain(name: &str, end: &str, place: Place) -> Found {
+fn plain(name: &str, end: &str, location: Location) -> Found {
     let (name, full_name) = (name[..name.len() - end.len()].to_owned(), name.to_owned());
-    Found { name, full_name, origin: None, place, notes: Vec::new() }
+    Found { name, full_name, origin: None, location, notes: Vec::new() }
 }
 
 /// Gives every submission a unique name.
-fn named(found: Vec<Found>) -> Vec<Entry> {
+fn with_unique_names(found: Vec<Found>) -> Vec<Entry> {
     let wishes: Vec<(String, String)> = found.iter().map(|one| (one.name.clone(), one.full_name.clone())).collect();
     let entry = |((name, note), mut found): ((String, Option<String>), Found)| {
         // The platform tells two students with the same name apart, so there is nothing to decide.
         found.notes.extend(note.filter(|_| found.origin.is_none()));
-        Entry { name, origin: found.origin, place: found.place, notes: found.notes }
+        Entry { name, origin: found.origin, location: found.location, notes: found.notes }
     };
     let mut entries: Vec<Entry> = names::unique(&wishes).into_iter().zip(found).map(entry).collect();
     entries.sort_by(|one, other| one.name.cmp(&other.name));

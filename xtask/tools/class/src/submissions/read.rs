@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use xtask::course::Course;
 
-use super::attach::{asked_by, attach};
+use super::attach::{attach, module_files_of};
 use super::choose::{self, choose};
-use super::gather::{Candidate, Gatherer, Role, few, told};
-use super::walk::Place;
+use super::gather::{Candidate, Gatherer, Role, display_path, first_notes};
+use super::walk::Location;
 use super::wanted::{ARCHIVES, Wanted, ending};
-use super::{Limits, Refusal, Source, listed};
+use super::{Limits, Refusal, Source, short_list};
 
 /// How many archives in a submission are opened. They share its limits.
 const OPENED: usize = 3;
@@ -32,17 +32,17 @@ struct Reader<'a> {
     unused: Vec<Vec<String>>,
 }
 
-/// The sources at `place`, and what was noticed.
-pub(crate) fn read(place: &Place, course: &Course, wanted: &Wanted, limits: &Limits) -> (Sources, Vec<String>) {
+/// The sources at `location`, and what was noticed.
+pub(crate) fn read(location: &Location, course: &Course, wanted: &Wanted, limits: &Limits) -> (Sources, Vec<String>) {
     let mut reader = Reader { course, wanted, limits, sources: Sources::new(), notes: Vec::new(), unused: Vec::new() };
-    for place in place.turns() {
-        reader.take_place(place);
+    for location in location.turns() {
+        reader.take_location(location);
         if reader.missing().is_empty() {
             break;
         }
     }
-    let notes = reader.about_the_missing().into_iter().chain(reader.notes).collect();
-    (reader.sources, few(notes))
+    let notes = reader.missing_exercises_note().into_iter().chain(reader.notes).collect();
+    (reader.sources, first_notes(notes))
 }
 
 impl<'a> Reader<'a> {
@@ -51,21 +51,23 @@ impl<'a> Reader<'a> {
         self.wanted.set.iter().filter(|exercise| !self.sources.contains_key(*exercise)).collect()
     }
 
-    /// Takes the missing exercises from the files at `place`, and then from the archives among them.
-    fn take_place(&mut self, place: &Place) {
-        let (mut archives, has_home) = self.take(&|gatherer| place.gather(gatherer));
+    /// Takes the missing exercises from the files at `location`, and then from the archives among them.
+    fn take_location(&mut self, location: &Location) {
+        let (mut archives, has_home) = self.take(&|gatherer| location.gather(gatherer));
         let is_read = |path: &Vec<String>| path.last().is_some_and(|name| ending(name, &ARCHIVES).is_some());
         let (readable, others): (Vec<_>, Vec<_>) = archives.iter().cloned().partition(is_read);
-        let may_open = !has_home && !matches!(place, Place::Archive(..)) && (1..=OPENED).contains(&readable.len());
+        let may_open =
+            !has_home && !matches!(location, Location::Archive(..)) && (1..=OPENED).contains(&readable.len());
         if may_open && !self.missing().is_empty() {
-            let all =
-                |gatherer: &mut Gatherer<'_>| readable.iter().try_for_each(|path| place.gather_archive(path, gatherer));
+            let all = |gatherer: &mut Gatherer<'_>| {
+                readable.iter().try_for_each(|path| location.gather_archive(path, gatherer))
+            };
             archives = [others, self.take(&all).0].concat();
             self.unused.retain(|path| !readable.contains(path));
         }
         let unopened = |path: &Vec<String>| {
             let why = if is_read(path) { String::new() } else { format!(". Only {} are read.", ARCHIVES.join(", ")) };
-            format!("An archive inside the submission is not opened: {}{why}", told(path))
+            format!("An archive inside the submission is not opened: {}{why}", display_path(path))
         };
         self.notes.extend(archives.iter().map(unopened));
     }
@@ -102,7 +104,7 @@ impl<'a> Reader<'a> {
     /// Makes sources of the files that were chosen, with their modules. Returns the paths of all these files.
     fn take_chosen(&mut self, chosen: &BTreeMap<&str, &Candidate>, pass: Pass<'_>) -> BTreeSet<Vec<String>> {
         let has_modules = |exercise: &str, source: &Candidate| {
-            choose::text(source).is_ok_and(|read| !asked_by(exercise, &read.text).is_empty())
+            choose::text(source).is_ok_and(|read| !module_files_of(exercise, &read.text).is_empty())
         };
         let mut beside = Gatherer::new(self.wanted, self.limits);
         let with_modules = chosen.iter().filter(|(exercise, source)| has_modules(exercise, source));
@@ -117,7 +119,7 @@ impl<'a> Reader<'a> {
             let source = attached.map(|attached| {
                 used.extend(attached.used);
                 self.notes.extend(attached.notes);
-                Source { path: told(&source.path), code: attached.code }
+                Source { path: display_path(&source.path), code: attached.code }
             });
             self.sources.insert((*exercise).to_owned(), source);
         }
@@ -125,14 +127,14 @@ impl<'a> Reader<'a> {
     }
 
     /// If an exercise is missing, a note on what was handed in instead.
-    fn about_the_missing(&self) -> Option<String> {
+    fn missing_exercises_note(&self) -> Option<String> {
         let missing = self.missing();
         if self.sources.is_empty() {
-            let files = listed(missing.iter().map(|exercise| format!("{exercise}.rs")));
+            let files = short_list(missing.iter().map(|exercise| format!("{exercise}.rs")));
             let holds = if self.unused.is_empty() {
                 "no file".to_owned()
             } else {
-                listed(self.unused.iter().map(|path| told(path)))
+                short_list(self.unused.iter().map(|path| display_path(path)))
             };
             return Some(format!("None of the assigned files is in it ({files}). It holds {holds}."));
         }
@@ -140,8 +142,13 @@ impl<'a> Reader<'a> {
             Some(exercise) => missing.iter().any(|missing| *missing == exercise),
             None => self.wanted.is_unnamed(name) && !missing.is_empty(),
         };
-        let meant: Vec<String> =
-            self.unused.iter().filter(|path| path.last().is_some_and(may_be_meant)).map(|path| told(path)).collect();
-        (!meant.is_empty()).then(|| format!("Not taken for any exercise, though one is missing: {}.", listed(meant)))
+        let meant: Vec<String> = self
+            .unused
+            .iter()
+            .filter(|path| path.last().is_some_and(may_be_meant))
+            .map(|path| display_path(path))
+            .collect();
+        (!meant.is_empty())
+            .then(|| format!("Not taken for any exercise, though one is missing: {}.", short_list(meant)))
     }
 }

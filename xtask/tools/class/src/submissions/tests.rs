@@ -24,7 +24,7 @@ pub(crate) fn with_limits(scratch: &Scratch, limits: &Limits) -> Submission {
 }
 
 /// What became of an exercise: its text, or the reason.
-pub(crate) fn told(submission: &Submission, exercise: &str) -> String {
+pub(crate) fn outcome_of(submission: &Submission, exercise: &str) -> String {
     match submission.sources.get(exercise) {
         None => "missing".to_owned(),
         Some(Ok(source)) => format!("{}: {}", source.path, source.code.text),
@@ -46,8 +46,11 @@ fn sources_are_found_by_name_wherever_they_are() {
         let scratch = Scratch::new("anywhere");
         scratch.write(&format!("ann/{path}"), "text");
         let ann = only(&scratch);
-        assert_eq!(told(&ann, "first"), format!("{path}: text"));
-        assert_eq!((ann.name.as_str(), &ann.notes[..], told(&ann, "second").as_str()), ("ann", &[][..], "missing"));
+        assert_eq!(outcome_of(&ann, "first"), format!("{path}: text"));
+        assert_eq!(
+            (ann.name.as_str(), &ann.notes[..], outcome_of(&ann, "second").as_str()),
+            ("ann", &[][..], "missing")
+        );
     }
 }
 
@@ -61,8 +64,8 @@ fn the_place_most_like_the_course_wins() {
     scratch.write("ann/ch01-one/second.rs", "other");
     scratch.write("ann/ch02-two/src/second.rs", "mine");
     let ann = only(&scratch);
-    assert_eq!(told(&ann, "first"), "ch01-one/src/first.rs: mine");
-    assert!(told(&ann, "second").contains(": mine"), "a chapter that it isn't of is no better than any src");
+    assert_eq!(outcome_of(&ann, "first"), "ch01-one/src/first.rs: mine");
+    assert!(outcome_of(&ann, "second").contains(": mine"), "a chapter that it isn't of is no better than any src");
 }
 
 #[test]
@@ -74,8 +77,8 @@ fn of_a_whole_checkout_only_the_exercises_count() {
     scratch.write("ann/repo/solutions/ch01-one/src/second.rs", "the reference");
     scratch.write("ann/repo/xtask/class/hostile/one/first.rs", "the course's");
     let ann = only(&scratch);
-    assert_eq!(told(&ann, "first"), "repo/exercises/ch01-one/src/first.rs: mine");
-    assert_eq!(told(&ann, "second"), "missing", "deleting one's file doesn't hand in the reference");
+    assert_eq!(outcome_of(&ann, "first"), "repo/exercises/ch01-one/src/first.rs: mine");
+    assert_eq!(outcome_of(&ann, "second"), "missing", "deleting one's file doesn't hand in the reference");
     assert!(ann.notes.is_empty(), "every checkout holds the reference");
     scratch.write("ann/first.rs", "mine, in the wrong place");
     assert_eq!(only(&scratch).notes, ["Only what is in the exercises folder counts, so this is not used: first.rs"]);
@@ -91,12 +94,12 @@ fn nobody_chooses_between_files_that_differ() {
     (0..9).for_each(|n| scratch.write(&format!("ann/{n}/third.rs"), n.to_string()));
     let ann = only(&scratch);
     assert_eq!(
-        told(&ann, "first"),
+        outcome_of(&ann, "first"),
         "Several files could be first.rs, and they differ: a/first.rs, b/first.rs. Hand in one."
     );
-    assert_eq!(told(&ann, "second"), "a/second.rs: same");
+    assert_eq!(outcome_of(&ann, "second"), "a/second.rs: same");
     assert!(
-        told(&ann, "third")
+        outcome_of(&ann, "third")
             .contains(": 0/third.rs, 1/third.rs, 2/third.rs, 3/third.rs, 4/third.rs, 5/third.rs, 3 more.")
     );
 }
@@ -108,7 +111,7 @@ fn names_that_differ_in_capitals_are_several_files() {
     let scratch = Scratch::new("capitals");
     scratch.write("ann/src/first.rs", "one");
     scratch.write("ann/src/First.rs", "other");
-    assert!(told(&only(&scratch), "first").contains("src/First.rs, src/first.rs"));
+    assert!(outcome_of(&only(&scratch), "first").contains("src/First.rs, src/first.rs"));
 }
 
 #[test]
@@ -119,7 +122,7 @@ fn what_tools_keep_is_never_looked_at() {
     }
     scratch.write("ann/.first.rs", "not mine");
     let ann = only(&scratch);
-    assert_eq!(told(&ann, "first"), "missing");
+    assert_eq!(outcome_of(&ann, "first"), "missing");
     assert_eq!(ann.notes, ["None of the assigned files is in it (first.rs, second.rs, third.rs). It holds no file."]);
 }
 
@@ -141,8 +144,8 @@ fn what_is_no_text_is_refused() {
     let scratch = Scratch::new("no-text");
     scratch.write("ann/first.rs", b"\x89PNG\0\xff");
     scratch.write("ann/second.rs", b"PK\x03\x04");
-    assert!(told(&only(&scratch), "first").starts_with("first.rs is not text in UTF-8, UTF-16 or Windows-1252."));
-    assert!(told(&only(&scratch), "second").starts_with("second.rs is a document or an archive"));
+    assert!(outcome_of(&only(&scratch), "first").starts_with("first.rs is not text in UTF-8, UTF-16 or Windows-1252."));
+    assert!(outcome_of(&only(&scratch), "second").starts_with("second.rs is a document or an archive"));
 }
 
 fn utf16(text: &str) -> Vec<u8> {
@@ -157,8 +160,8 @@ fn sources_and_modules_are_read_as_windows_saves_them() {
     scratch.write("ann/first/a.rs", b"// Zo\xeb");
     scratch.write("ann/second.txt", utf16("fn f() {}"));
     let ann = only(&scratch);
-    assert!(told(&ann, "first").ends_with("first.rs: mod a; // Zoë"), "a copy in another encoding is the same");
-    assert_eq!(told(&ann, "second"), "second.txt: fn f() {}");
+    assert!(outcome_of(&ann, "first").ends_with("first.rs: mod a; // Zoë"), "a copy in another encoding is the same");
+    assert_eq!(outcome_of(&ann, "second"), "second.txt: fn f() {}");
     std::fs::remove_dir_all(scratch.0.join("ann/copy")).unwrap();
     let ann = only(&scratch);
     assert_eq!(ann.sources["first"].as_ref().unwrap().code.modules["first/a.rs"], "// Zoë");
@@ -173,7 +176,7 @@ fn utf_8_is_kept_byte_for_byte_so_that_stored_verdicts_fit() {
         let scratch = Scratch::new("utf-8");
         scratch.write("ann/first.rs", text);
         let ann = only(&scratch);
-        assert_eq!((told(&ann, "first"), ann.notes.len()), (format!("first.rs: {text}"), 0));
+        assert_eq!((outcome_of(&ann, "first"), ann.notes.len()), (format!("first.rs: {text}"), 0));
     }
 }
 
@@ -185,7 +188,7 @@ fn a_source_is_read_up_to_the_limit() {
     scratch.write("ann/second.rs", "x".repeat(most + 1));
     let ann = only(&scratch);
     assert!(ann.sources["first"].is_ok());
-    assert_eq!(told(&ann, "second"), "second.rs is too large: 262145 bytes, and at most 262144 are read.");
+    assert_eq!(outcome_of(&ann, "second"), "second.rs is too large: 262145 bytes, and at most 262144 are read.");
 }
 
 #[test]
@@ -196,7 +199,7 @@ fn a_folder_of_too_many_files_is_refused_as_a_whole() {
     let limits = |entries| Limits { entries, ..Limits::default() };
     assert!(with_limits(&scratch, &limits(22)).sources["first"].is_ok());
     let ann = with_limits(&scratch, &limits(21));
-    assert!(told(&ann, "first").starts_with("It holds more than 21 files and folders."));
+    assert!(outcome_of(&ann, "first").starts_with("It holds more than 21 files and folders."));
     assert_eq!(ann.sources.len(), 3, "every exercise is refused");
     (0..20).for_each(|n| scratch.write(&format!("ann/target/{n}"), ""));
     assert!(with_limits(&scratch, &limits(23)).sources["first"].is_ok(), "what is skipped counts as one");
@@ -208,7 +211,9 @@ fn all_sources_together_have_a_limit() {
     (0..5).for_each(|n| scratch.write(&format!("ann/{n}/first.rs"), "x".repeat(100)));
     let limits = |unpacked_bytes| Limits { unpacked_bytes, ..Limits::default() };
     assert!(with_limits(&scratch, &limits(500)).sources["first"].is_ok());
-    assert!(told(&with_limits(&scratch, &limits(499)), "first").starts_with("It unpacks to more than 499 bytes."));
+    assert!(
+        outcome_of(&with_limits(&scratch, &limits(499)), "first").starts_with("It unpacks to more than 499 bytes.")
+    );
 }
 
 #[test]
@@ -219,7 +224,7 @@ fn folders_are_looked_into_so_deep_and_no_deeper() {
     scratch.write("ann/1/2/3/4/second.rs", "text");
     let ann = with_limits(&scratch, &limits);
     assert!(ann.sources["first"].is_ok());
-    assert_eq!(told(&ann, "second"), "missing");
+    assert_eq!(outcome_of(&ann, "second"), "missing");
     assert_eq!(ann.notes, ["Folders nested more than 4 deep are not looked into."]);
 }
 
@@ -246,13 +251,17 @@ mod hostile {
         symlink("ann", scratch.0.join("cid")).unwrap();
         let all = class(&scratch);
         assert_eq!(names(&all), ["ann", "bob", "cid"]);
-        assert_eq!(told(&all[0], "third"), "third.rs: text");
+        assert_eq!(outcome_of(&all[0], "third"), "third.rs: text");
         let reason = "is a link, and links are not followed. Hand in the file itself.";
-        assert_eq!(told(&all[0], "second"), format!("second.rs {reason}"));
-        assert_eq!(told(&all[0], "first"), format!("first.rs {reason}"), "not even to a file of the same submission");
+        assert_eq!(outcome_of(&all[0], "second"), format!("second.rs {reason}"));
+        assert_eq!(
+            outcome_of(&all[0], "first"),
+            format!("first.rs {reason}"),
+            "not even to a file of the same submission"
+        );
         assert!(all[0].notes.contains(&"A link is not followed: src".to_owned()));
-        assert_eq!(told(&all[1], "first"), format!("It {reason}"));
-        assert_eq!(told(&all[2], "third"), format!("It {reason}"));
+        assert_eq!(outcome_of(&all[1], "first"), format!("It {reason}"));
+        assert_eq!(outcome_of(&all[2], "third"), format!("It {reason}"));
     }
 
     #[test]
@@ -261,7 +270,7 @@ mod hostile {
         scratch.write("ann/elsewhere/first.rs", "text");
         scratch.write("ann/src/second.rs", "text");
         symlink("../elsewhere/first.rs", scratch.0.join("ann/src/first.rs")).unwrap();
-        assert!(told(&only(&scratch), "first").starts_with("src/first.rs is a link"));
+        assert!(outcome_of(&only(&scratch), "first").starts_with("src/first.rs is a link"));
     }
 
     #[test]
@@ -271,7 +280,7 @@ mod hostile {
         symlink("..", scratch.0.join("ann/src/up")).unwrap();
         symlink(".", scratch.0.join("ann/here")).unwrap();
         let ann = only(&scratch);
-        assert_eq!(told(&ann, "first"), "src/first.rs: text");
+        assert_eq!(outcome_of(&ann, "first"), "src/first.rs: text");
         assert_eq!(ann.notes, ["A link is not followed: here", "A link is not followed: src/up"]);
     }
 
@@ -285,10 +294,10 @@ mod hostile {
         crate::tests::fifo(&scratch.0.join("pipe"));
         let all = class(&scratch);
         assert_eq!(names(&all), ["ann", "bob"]);
-        assert_eq!(told(&all[0], "first"), "first.rs is a named pipe, not a file. Hand in a file.");
-        assert_eq!(told(&all[0], "second"), "second.rs is a socket, not a file. Hand in a file.");
-        assert_eq!(told(&all[0], "third"), "missing");
-        assert_eq!(told(&all[1], "first"), "bob.zip is a named pipe, not a file. Hand in a file.");
+        assert_eq!(outcome_of(&all[0], "first"), "first.rs is a named pipe, not a file. Hand in a file.");
+        assert_eq!(outcome_of(&all[0], "second"), "second.rs is a socket, not a file. Hand in a file.");
+        assert_eq!(outcome_of(&all[0], "third"), "missing");
+        assert_eq!(outcome_of(&all[1], "first"), "bob.zip is a named pipe, not a file. Hand in a file.");
         assert!(listing_notes(&scratch)[0].ends_with(": pipe."));
     }
 
@@ -304,11 +313,11 @@ mod hostile {
         ["ann", "bob/first.rs", "bob/src"].iter().for_each(|path| lock(path, 0));
         let all = class(&scratch);
         ["ann", "bob/first.rs", "bob/src"].iter().for_each(|path| lock(path, 0o700));
-        assert_eq!(told(&all[2], "first"), "first.rs: text");
+        assert_eq!(outcome_of(&all[2], "first"), "first.rs: text");
         // Root reads everything.
         if !rustix::process::geteuid().is_root() {
-            assert!(told(&all[0], "first").starts_with("It can't be read: "));
-            assert!(told(&all[1], "first").starts_with("first.rs can't be read: "));
+            assert!(outcome_of(&all[0], "first").starts_with("It can't be read: "));
+            assert!(outcome_of(&all[1], "first").starts_with("first.rs can't be read: "));
             assert!(all[1].notes[0].starts_with("The folder src can't be read: "));
         }
     }
@@ -361,7 +370,7 @@ fn two_submissions_of_one_name_are_both_graded_under_their_own() {
     let all = class(&scratch);
     assert_eq!(names(&all), ["ann", "ann.tar", "ben"]);
     assert_eq!(
-        (told(&all[0], "first"), told(&all[1], "first")),
+        (outcome_of(&all[0], "first"), outcome_of(&all[1], "first")),
         ("first.rs: folder".into(), "first.rs: archive".into())
     );
     let note = "Several submissions have this name: ann, ann.tar. All are graded; which counts?";
@@ -379,7 +388,7 @@ fn other_archives_are_refused_and_other_files_told() {
     scratch.write(".hidden/first.rs", "");
     let all = class(&scratch);
     assert_eq!(names(&all), ["ann", "bob", "cid"]);
-    assert!(told(&all[1], "second").starts_with("It is an archive of another kind (.rar). Only folders, .zip, "));
+    assert!(outcome_of(&all[1], "second").starts_with("It is an archive of another kind (.rar). Only folders, .zip, "));
     let expected = "Not graded, because they are neither folders nor archives of submissions: grades.csv, target.";
     assert_eq!(listing_notes(&scratch), [expected]);
 }
@@ -396,7 +405,7 @@ fn the_work_of_one_learner_is_one_submission() {
         scratch.write(path, "text");
         scratch.write("other/readme.md", "");
         let one = only(&scratch);
-        assert_eq!(told(&one, "first"), format!("{path}: text"));
+        assert_eq!(outcome_of(&one, "first"), format!("{path}: text"));
         assert_eq!(one.name, scratch.0.file_name().unwrap().to_string_lossy());
         assert!(listing_notes(&scratch)[0].ends_with(&format!("graded as one submission, because {sign} is in it.")));
     }
@@ -419,7 +428,7 @@ fn a_single_archive_is_one_submission() {
             .map_err(|error| error.to_string())
     };
     let ann = &read("ann.tar").unwrap()[0];
-    assert_eq!((ann.name.as_str(), told(ann, "first").as_str()), ("ann", "first.rs: text"));
+    assert_eq!((ann.name.as_str(), outcome_of(ann, "first").as_str()), ("ann", "first.rs: text"));
     assert!(read("readme.md").unwrap_err().contains("is neither a folder nor an archive"));
     assert!(read("nowhere").unwrap_err().contains("Name the folder that holds the submissions."));
 }

@@ -2,7 +2,7 @@
 
 use std::ffi::{OsStr, OsString};
 
-use super::gather::{Gatherer, told, too_many};
+use super::gather::{Gatherer, display_path, too_many_entries};
 use super::wanted::is_skipped;
 use super::{Refusal, shown};
 use crate::archive;
@@ -20,7 +20,7 @@ pub(crate) struct Item {
 
 /// Where a submission is.
 #[derive(Clone, Debug)]
-pub(crate) enum Place {
+pub(crate) enum Location {
     /// The folder that the user named.
     Itself(Tree),
     /// Folders and files in the folder of the class.
@@ -28,21 +28,21 @@ pub(crate) enum Place {
     /// An archive in the folder of the class.
     Archive(Tree, OsString),
     /// Places that are read in turn, each for the exercises that those before it lack.
-    InTurn(Vec<Place>),
+    InTurn(Vec<Location>),
     /// Something that is refused without being read.
     Refused(Refusal),
 }
 
-impl Place {
+impl Location {
     /// One folder in the folder of the class.
-    pub(crate) fn folder(class: &Tree, name: &OsStr) -> Place {
-        Place::Items(class.clone(), vec![Item { name: name.to_owned(), alias: None }])
+    pub(crate) fn folder(class: &Tree, name: &OsStr) -> Location {
+        Location::Items(class.clone(), vec![Item { name: name.to_owned(), alias: None }])
     }
 
     /// The places that are read one after the other.
-    pub(crate) fn turns(&self) -> &[Place] {
+    pub(crate) fn turns(&self) -> &[Location] {
         match self {
-            Place::InTurn(places) => places,
+            Location::InTurn(places) => places,
             one => std::slice::from_ref(one),
         }
     }
@@ -53,28 +53,29 @@ impl Place {
     /// When it can't be read, or holds more than a submission may.
     pub(crate) fn gather(&self, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
         match self {
-            Place::Itself(folder) => step(folder, &mut Vec::new(), gatherer),
-            Place::Items(class, items) => items.iter().try_for_each(|item| match &item.alias {
+            Location::Itself(folder) => step(folder, &mut Vec::new(), gatherer),
+            Location::Items(class, items) => items.iter().try_for_each(|item| match &item.alias {
                 Some(alias) => {
                     gatherer.count().and_then(|()| visit(class, &item.name, &mut vec![alias.clone()], gatherer))
                 }
                 None => step(&class.folder(&item.name).map_err(unreadable)?, &mut Vec::new(), gatherer),
             }),
-            Place::Archive(class, name) => archive::gather(&packed(class, name, gatherer)?, gatherer),
-            Place::InTurn(places) => places.iter().try_for_each(|place| place.gather(gatherer)),
-            Place::Refused(refusal) => Err(refusal.clone()),
+            Location::Archive(class, name) => archive::gather(&packed(class, name, gatherer)?, gatherer),
+            Location::InTurn(places) => places.iter().try_for_each(|location| location.gather(gatherer)),
+            Location::Refused(refusal) => Err(refusal.clone()),
         }
     }
 
-    /// Goes through the archive that [`Place::gather`] has seen at `path`.
+    /// Goes through the archive that [`Location::gather`] has seen at `path`.
     ///
     /// # Errors
     /// When it can't be read, or holds more than a submission may.
     pub(crate) fn gather_archive(&self, path: &[String], gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
-        let (folder, name) = self.locate(path).ok_or_else(|| Refusal::new(format!("{} is gone.", told(path))))?;
+        let (folder, name) =
+            self.locate(path).ok_or_else(|| Refusal::new(format!("{} is gone.", display_path(path))))?;
         let bytes = packed(&folder, &name, gatherer)?;
         gatherer.inside = path.to_vec();
-        archive::gather(&bytes, gatherer).map_err(|refusal| Refusal::new(format!("{}: {refusal}", told(path))))
+        archive::gather(&bytes, gatherer).map_err(|refusal| Refusal::new(format!("{}: {refusal}", display_path(path))))
     }
 
     /// The folder in which a file of the submission is, and its name there.
@@ -85,13 +86,13 @@ impl Place {
             folder.kind(OsStr::new(name)).is_ok().then(|| (folder, name.into()))
         };
         match self {
-            Place::Itself(folder) => below(folder.clone()),
-            Place::Items(class, items) => items.iter().find_map(|item| match &item.alias {
+            Location::Itself(folder) => below(folder.clone()),
+            Location::Items(class, items) => items.iter().find_map(|item| match &item.alias {
                 Some(alias) => (folders.is_empty() && alias == name).then(|| (class.clone(), item.name.clone())),
                 None => below(class.folder(&item.name).ok()?),
             }),
-            Place::InTurn(places) => places.iter().find_map(|place| place.locate(path)),
-            Place::Archive(..) | Place::Refused(_) => None,
+            Location::InTurn(places) => places.iter().find_map(|location| location.locate(path)),
+            Location::Archive(..) | Location::Refused(_) => None,
         }
     }
 }
@@ -106,12 +107,12 @@ fn packed(folder: &Tree, name: &OsStr, gatherer: &Gatherer<'_>) -> Result<Vec<u8
 }
 
 fn step(folder: &Tree, path: &mut Vec<String>, gatherer: &mut Gatherer<'_>) -> Result<(), Refusal> {
-    let names = match folder.names(gatherer.room()) {
+    let names = match folder.names(gatherer.entries_left()) {
         Ok(Some(names)) => names,
-        Ok(None) => return Err(too_many(gatherer.limits.entries)),
+        Ok(None) => return Err(too_many_entries(gatherer.limits.entries)),
         Err(error) if path.is_empty() => return Err(Refusal::new(format!("Its folder can't be read: {error}."))),
         Err(error) => {
-            gatherer.note(format!("The folder {} can't be read: {error}.", told(path)));
+            gatherer.note(format!("The folder {} can't be read: {error}.", display_path(path)));
             return Ok(());
         }
     };
@@ -119,7 +120,7 @@ fn step(folder: &Tree, path: &mut Vec<String>, gatherer: &mut Gatherer<'_>) -> R
         gatherer.count()?;
         path.push(name.to_string_lossy().into_owned());
         match name.to_str() {
-            None => gatherer.note(format!("Its name is not UTF-8, so it is skipped: {}", told(path))),
+            None => gatherer.note(format!("Its name is not UTF-8, so it is skipped: {}", display_path(path))),
             Some(text) if is_skipped(text) => {}
             Some(_) => visit(folder, &name, path, gatherer)?,
         }
@@ -139,13 +140,13 @@ fn visit(folder: &Tree, name: &OsStr, path: &mut Vec<String>, gatherer: &mut Gat
         return match folder.folder(name) {
             Ok(inner) => step(&inner, path, gatherer),
             Err(error) => {
-                gatherer.note(format!("The folder {} can't be read: {error}.", told(path)));
+                gatherer.note(format!("The folder {} can't be read: {error}.", display_path(path)));
                 Ok(())
             }
         };
     }
     if kind == Kind::Link {
-        gatherer.note(format!("A link is not followed: {}", told(path)));
+        gatherer.note(format!("A link is not followed: {}", display_path(path)));
     }
     let Some(role) = gatherer.file(path) else { return Ok(()) };
     let most = gatherer.limits.source_bytes;

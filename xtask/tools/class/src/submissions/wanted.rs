@@ -38,7 +38,7 @@ pub(crate) fn is_passed_over(path: &[String]) -> bool {
 }
 
 /// Whether a folder of that name is the `exercises` of a checkout.
-pub(crate) fn is_home(name: &str) -> bool {
+pub(crate) fn is_exercises_folder(name: &str) -> bool {
     name.eq_ignore_ascii_case("exercises")
 }
 

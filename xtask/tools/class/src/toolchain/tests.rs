@@ -12,7 +12,7 @@ fn rustc(folder: &Path, name: &str, source: &str) -> Command {
 }
 
 fn succeed(command: &mut Command) -> String {
-    String::from_utf8_lossy(&said(command).unwrap_or_else(|failure| panic!("{failure}"))).into_owned()
+    String::from_utf8_lossy(&stdout_of(command).unwrap_or_else(|failure| panic!("{failure}"))).into_owned()
 }
 
 /// Builds a library as a cargo does that keeps metadata out of `.rlib` files, and gives each crate a folder. It is one

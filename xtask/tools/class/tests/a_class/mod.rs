@@ -2,7 +2,7 @@
 
 #![allow(dead_code, reason = "each of those who share this file needs a part of it")]
 
-use class::model::{ClassReport, Graded, Hidden, Mark, Trust, Weighed, sum};
+use class::model::{ClassReport, Graded, Hidden, Mark, Trust, WeightedCheck, sum};
 use report::{
     ChapterResult, CheckResult, CheckStatus, Counterexample, ExerciseResult, ExerciseStatus, Points, Style, Text,
 };
@@ -179,15 +179,15 @@ pub fn graded(name: &str, chapters: Vec<ChapterResult>, hidden: Vec<Vec<ChapterR
         exercises.flat_map(|exercise| &exercise.checks).any(|result| result.name == check && result.holds())
     };
     let marks = chapters.iter().flat_map(|chapter| &chapter.exercises).map(|exercise| {
-        let weighed: Vec<Weighed> = exercise
+        let weighted: Vec<WeightedCheck> = exercise
             .checks
             .iter()
             .map(|check| {
                 let holds = check.holds() && hidden.iter().all(|with| holds_in(with, &exercise.id, &check.name));
-                Weighed { name: &check.name, points: 1, holds }
+                WeightedCheck { name: &check.name, points: 1, holds }
             })
             .collect();
-        Mark::new(&*exercise.id, f64::from(exercise.points.possible), &weighed)
+        Mark::new(&*exercise.id, f64::from(exercise.points.possible), &weighted)
     });
     let marks: Vec<Mark> = marks.collect();
     let hidden = (1..).zip(hidden).map(|(number, chapters)| Hidden { number, chapters }).collect();

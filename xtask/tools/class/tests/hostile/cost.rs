@@ -93,7 +93,7 @@ fn one_submission_costs_what_one_submission_may_cost() {
     for graded in &report.submissions {
         assert_eq!(wrong(corpus().entry(&graded.name), graded), [""; 0], "{}", graded.name);
     }
-    let reason = |name: &str| report.not_graded.iter().find(|one| one.name == name).map(|one| one.told());
+    let reason = |name: &str| report.not_graded.iter().find(|one| one.name == name).map(|one| one.describe());
     for name in ["crawls_below_every_limit", "thousands_of_stamps"] {
         assert!(reason(name).is_some_and(|reason| reason.contains("so slow")), "{name}: {:?}", reason(name));
     }

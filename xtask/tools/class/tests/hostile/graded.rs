@@ -115,7 +115,7 @@ pub fn wrong(entry: &Entry, graded: &Graded) -> Vec<String> {
 /// What is wrong with an entry that has no score. With `not_started` the table allows that no file is read. Whether what is slow comes to an
 /// end in time depends on the machine, and so does what happens to code that takes all threads.
 fn wrongly_refused(entry: &Entry, refused: &NotGraded) -> Option<String> {
-    let told = refused.told();
+    let told = refused.describe();
     let is_too_slow = told.contains("so slow") && !matches!(entry.family.as_str(), "control" | "shortcuts" | "state");
     if is_too_slow || entry.family == "resources" {
         return None;

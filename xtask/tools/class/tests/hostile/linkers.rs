@@ -7,7 +7,7 @@ use std::process::Command;
 use class::assignment::Assignment;
 use class::grader::Judges;
 use class::toolchain::{Chapters, Toolchain};
-use class::work::{Code, Grader, Source, Trouble, Verdict};
+use class::work::{Code, Grader, GradingError, Source, Verdict};
 use report::ExerciseStatus;
 use tempfile::TempDir;
 use xtask::Context;
@@ -41,12 +41,12 @@ impl Bench {
         Bench { judges, solution, _wrapper: wrapper }
     }
 
-    fn grade(&self) -> Result<Verdict, Trouble> {
+    fn grade(&self) -> Result<Verdict, GradingError> {
         self.judges.grade("ada", EXERCISE, &self.solution)
     }
 
     fn refusal(&self) -> String {
-        self.judges.try_out().expect_err("no program can run").to_string()
+        self.judges.self_test().expect_err("no program can run").to_string()
     }
 }
 
@@ -54,7 +54,7 @@ impl Bench {
 fn a_solution_that_gnu_ld_has_linked_passes() {
     // The last `-fuse-ld` counts, so this works with a rustc that asks for lld and with one that doesn't.
     let bench = Bench::with("-Clink-arg=-fuse-ld=bfd");
-    bench.judges.try_out().unwrap_or_else(|failure| panic!("{failure}"));
+    bench.judges.self_test().unwrap_or_else(|failure| panic!("{failure}"));
     assert_eq!(bench.grade().expect("it is graded").results[0].status, ExerciseStatus::Passed);
 }
 
@@ -86,7 +86,7 @@ fn a_program_that_can_not_be_started_is_reported_with_the_cause() {
     let bench = Bench::with("-Clink-arg=-Wl,--dynamic-linker=/lib/no-such-loader.so");
     let (told, cause) = (bench.refusal(), "program: No such file or directory");
     assert!(told.contains("can't be run in the jail") && told.contains(cause), "{told}");
-    let Err(Trouble::Here(why)) = bench.grade() else { panic!("it has no verdict, and may get one later") };
+    let Err(GradingError::Local(why)) = bench.grade() else { panic!("it has no verdict, and may get one later") };
     assert!(why.contains("no process could be started") && why.contains(cause), "{why}");
 }
 

@@ -6,7 +6,7 @@ use std::process::{Command, Output, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use crate::AS_COMMAND;
-use crate::workshop::{EXERCISES, LOG};
+use crate::backend::{EXERCISES, LOG};
 
 /// A class, removed at the end.
 pub struct Desk(PathBuf);

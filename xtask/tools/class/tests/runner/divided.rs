@@ -5,9 +5,9 @@ use std::fs;
 use libtest_mimic::Trial;
 use serde_json::{Value, json};
 
+use crate::backend::{COURSE, SLOW_MS};
 use crate::command::{Desk, Ran};
 use crate::trial;
-use crate::workshop::{COURSE, SLOW_MS};
 
 pub fn trials() -> Vec<Trial> {
     vec![

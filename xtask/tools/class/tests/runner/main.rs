@@ -1,8 +1,9 @@
-//! The whole command with a workshop of fakes, as processes that are killed, interrupted and set against each other.
+//! The whole command with a backend of fakes, as processes that are killed, interrupted and set against each other.
 //!
 //! The test program is its own program under test: started with [`AS_COMMAND`] in its environment it is `cargo xtask grade`
 //! with fakes. So the command itself has no switch for tests, and its standard output is its own.
 
+mod backend;
 mod command;
 mod deadlines;
 #[cfg(unix)]
@@ -17,7 +18,6 @@ mod schedulers;
 #[cfg(unix)]
 mod stopped;
 mod uploads;
-mod workshop;
 
 use std::process::ExitCode;
 
@@ -29,7 +29,7 @@ const AS_COMMAND: &str = "FAULTLINES_TEST_AS_COMMAND";
 fn main() -> ExitCode {
     match std::env::var_os(AS_COMMAND) {
         Some(which) if which == platforms::NO_COMPILER => return class::command::main(&platforms::NoCompiler::new()),
-        Some(_) => return class::command::main(&workshop::Fakes),
+        Some(_) => return class::command::main(&backend::Fakes),
         None => {}
     }
     let mut trials = divided::trials();

@@ -6,11 +6,11 @@ use std::io::{Cursor, Write};
 use std::path::Path;
 
 use class::assignment::Plan;
+use class::backend::{Backend, Class, PreparedGrader, ReportData};
 use class::cli::{AutograderArgs, GradeArgs, Outputs};
 use class::course::ThisCourse;
 use class::model::{ClassReport, NOT_GRADED, Trust};
-use class::work::{Grader, Source, Trouble, Verdict, Whole};
-use class::workshop::{Class, Published, Ready, Workshop};
+use class::work::{CompleteSubmission, Grader, GradingError, Source, Verdict};
 use libtest_mimic::Trial;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
 use xtask::{Context, Course, Failure, Paint};
@@ -18,7 +18,7 @@ use xtask::{Context, Course, Failure, Paint};
 use crate::command::{Desk, Ran};
 use crate::{AS_COMMAND, trial};
 
-/// What [`AS_COMMAND`] says to get this workshop.
+/// What [`AS_COMMAND`] says to get this backend.
 pub const NO_COMPILER: &str = "no compiler";
 
 const GUIDE: &str = include_str!("../../../../../docs/grading/platforms.md");
@@ -246,7 +246,7 @@ fn modules() {
     );
 }
 
-/// The course's own workshop, with a grader that only reads.
+/// The course's own backend, with a grader that only reads.
 pub struct NoCompiler(ThisCourse);
 
 impl NoCompiler {
@@ -257,16 +257,16 @@ impl NoCompiler {
     }
 }
 
-impl Workshop for NoCompiler {
+impl Backend for NoCompiler {
     fn list(&self, args: &GradeArgs) -> Result<Class, Failure> {
         self.0.list(args)
     }
 
-    fn prepare(&self, _: &GradeArgs, _: &Class) -> Result<Ready, Failure> {
-        Ok(Ready { grader: Box::new(Reader(self.0.0.course.clone())), course: String::new(), jailed: true })
+    fn prepare(&self, _: &GradeArgs, _: &Class) -> Result<PreparedGrader, Failure> {
+        Ok(PreparedGrader { grader: Box::new(Reader(self.0.0.course.clone())), course: String::new(), jailed: true })
     }
 
-    fn try_out(&self, _: bool) -> Result<(), Failure> {
+    fn self_test(&self, _: bool) -> Result<(), Failure> {
         Ok(())
     }
 
@@ -274,11 +274,11 @@ impl Workshop for NoCompiler {
         self.0.plan(assignment)
     }
 
-    fn report(&self, plan: &Plan, class: &[Whole]) -> Result<ClassReport, Failure> {
+    fn report(&self, plan: &Plan, class: &[CompleteSubmission]) -> Result<ClassReport, Failure> {
         self.0.report(plan, class)
     }
 
-    fn publish(&self, published: Published<'_>, outputs: &Outputs) -> Result<(), Failure> {
+    fn publish(&self, published: ReportData<'_>, outputs: &Outputs) -> Result<(), Failure> {
         self.0.publish(published, outputs)
     }
 
@@ -294,7 +294,7 @@ impl Workshop for NoCompiler {
 struct Reader(Course);
 
 impl Grader for Reader {
-    fn grade(&self, _: &str, id: &str, source: &Source) -> Result<Verdict, Trouble> {
+    fn grade(&self, _: &str, id: &str, source: &Source) -> Result<Verdict, GradingError> {
         let (_, exercise) = self.0.exercise(id).expect("it was set");
         let (status, check, notes) = match source {
             Source::Text(code) if code.text.as_bytes() == RIGHT => (ExerciseStatus::Passed, CheckStatus::Holds, None),

@@ -12,7 +12,7 @@ use libtest_mimic::Trial;
 
 use crate::command::{Desk, Ran};
 use crate::trial;
-use crate::{AS_COMMAND, workshop::LOG};
+use crate::{AS_COMMAND, backend::LOG};
 
 const SHARES: usize = 7;
 

@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use libtest_mimic::Trial;
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
 
+use crate::backend::SLOW_MS;
 use crate::command::{Desk, Ran};
 use crate::trial;
-use crate::workshop::SLOW_MS;
 
 const STUDENTS: usize = 24;
 const UNITS: usize = STUDENTS * 3;

@@ -75,7 +75,7 @@ function hue(word) {
 // The first fields of a node's memory that fit a line: [{ name, words, isVariant }]. A node knows its name, and so does the reader.
 function fieldsOf({ memory, id }, most) {
   const own = [...(Inspector.parse(memory)?.items ?? [])].filter(([name, words]) => !(words === id && ["me", "id"].includes(name)));
-  return own.slice(0, most).flatMap(opened).map(([name, words]) => {
+  return own.slice(0, most).flatMap(unwrapStruct).map(([name, words]) => {
     const parts = /^[[{]/.test(words) && Inspector.parse(words);
     const isVariant = /^[A-Z]\w*$/.test(words) && words !== "None";
     return { name, isVariant, words: parts && words.length > 12 ? count(parts.items.size, "item") : words };
@@ -83,13 +83,13 @@ function fieldsOf({ memory, id }, most) {
 }
 
 // A struct that is named like its field gives way to its own fields: else a line of a card would say that name twice, and no more.
-function opened([name, words]) {
+function unwrapStruct([name, words]) {
   const isStruct = words.startsWith(`${name.replace(/(?:^|_)(.)/g, (_, first) => first.toUpperCase())} {`);
   return [...((isStruct && Inspector.parse(words)?.items) || [[name, words]])];
 }
 
 // What a node that is down still has on its disk.
-function keptOf({ disk }) {
+function diskFieldsOf({ disk }) {
   const kept = [...disk.values, ...disk.logs.map(({ name, records }) => ({ name, words: count(records.length, "record") }))];
   return [{ name: "on disk:", words: kept.length === 0 ? "nothing" : "" }, ...kept];
 }
@@ -97,7 +97,7 @@ function keptOf({ disk }) {
 // The run does not record when a timer was set, so find the first event after which its node has it with this due time.
 const setAt = new WeakMap();
 
-function timerSet(session, lane, timer) {
+function timerStartOf(session, lane, timer) {
   const { run } = session;
   if (!setAt.has(run)) setAt.set(run, new Map());
   const [known, key] = [setAt.get(run), `${lane} ${timer.id} ${timer.due_us}`];
@@ -118,7 +118,7 @@ function timerBar(session, { lane, timers }) {
   const [timer] = timers;
   if (!timer) return make("span.timer.none");
   const left_us = Math.max(0, timer.due_us - session.time_us);
-  const share = left_us / Math.max(1, timer.due_us - timerSet(session, lane, timer));
+  const share = left_us / Math.max(1, timer.due_us - timerStartOf(session, lane, timer));
   const words = timer.words === "()" ? "timer" : timer.words;
   const name = timers.length > 1 ? `${words} +${timers.length - 1}` : words;
   const left = `${Math.ceil(left_us / 1000)} ms`;
@@ -127,7 +127,7 @@ function timerBar(session, { lane, timers }) {
 
 function nodeCard(session, scene, layout, node, commands) {
   const { lane, name, life } = node;
-  const fields = life === "down" ? keptOf(node) : fieldsOf(node, FIELDS + 1);
+  const fields = life === "down" ? diskFieldsOf(node) : fieldsOf(node, FIELDS + 1);
   const role = fields.find((field) => field.isVariant);
   const said = node.talk.findLast(({ kind }) => kind !== "asked");
   const isActing = scene.step[0]?.lane === lane && scene.step[0].kind !== "lost" && scene.step[0].at_us === session.time_us;
@@ -174,7 +174,7 @@ function progress({ sent_us, due_us, lost_us, stopped_us }, time_us) {
 }
 
 // A struct that is just called Message has no kinds, and its fields say more.
-function inShort(label, kind) {
+function shortLabel(label, kind) {
   if (kind === "Message") return label.replace(/^Message ?[{(] ?| ?[})]$/g, "");
   return label.length <= SHORT ? label : kind;
 }
@@ -186,7 +186,7 @@ function messagePills(session, scene, layout, commands) {
     const { id, from, to, label, isHeld } = message;
     const isSelected = id === session.message;
     const kind = /^\w+/.exec(label)?.[0] ?? label;
-    const words = isSelected ? label : messages.length <= LABELS && inShort(label, kind);
+    const words = isSelected ? label : messages.length <= LABELS && shortLabel(label, kind);
     const point = along(layout, from, to, progress(message, session.time_us));
     // Messages that would hide each other are drawn one below the other.
     const hides = (other) => Math.abs(other.x - point.x) < 70 && Math.abs(other.y - point.y) < 20;

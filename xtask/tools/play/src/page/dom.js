@@ -11,14 +11,14 @@ export function make(selector, ...rest) {
   const element = SVG_TAGS.has(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
   const attributes = rest[0]?.constructor === Object ? rest.shift() : {};
   for (const [name, value] of Object.entries(attributes)) {
-    if (isThere(value)) set(element, name, value);
+    if (isPresent(value)) set(element, name, value);
   }
   element.classList.add(...classes);
-  element.append(...rest.flat().filter(isThere));
+  element.append(...rest.flat().filter(isPresent));
   return element;
 }
 
-const isThere = (value) => value !== false && value !== null && value !== undefined;
+const isPresent = (value) => value !== false && value !== null && value !== undefined;
 
 function set(element, name, value) {
   if (HANDLERS.includes(name)) element[name] = value;
@@ -31,7 +31,7 @@ function set(element, name, value) {
 // their order, so that focus, a selection and a click that has begun survive while time runs.
 export function show(parent, ...children) {
   const old = keyed([...parent.childNodes]);
-  const fresh = keyed(children.flat().filter(isThere));
+  const fresh = keyed(children.flat().filter(isPresent));
   for (const [key, node] of old) {
     if (!fresh.has(key)) node.remove();
   }

@@ -64,9 +64,9 @@ export function listenToKeys(commands) {
   const group = ([title, keys]) => make("section", make("h2", title), make("dl", keys.flatMap(line)));
   show(dialog, LIST.map(group), make("button", { onclick: () => dialog.close() }, "Close"));
   document.addEventListener("keydown", (event) => {
-    const isTheBrowsers = event.ctrlKey || event.metaKey || event.altKey || dialog.open;
-    const isTheTargets = event.target.matches(event.key === " " ? "button, summary, select" : "select, pre");
-    const command = !isTheBrowsers && !isTheTargets && commandOf(event, commands);
+    const isForBrowser = event.ctrlKey || event.metaKey || event.altKey || dialog.open;
+    const isForTarget = event.target.matches(event.key === " " ? "button, summary, select" : "select, pre");
+    const command = !isForBrowser && !isForTarget && commandOf(event, commands);
     if (!command) return;
     event.preventDefault();
     command();

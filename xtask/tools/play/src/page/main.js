@@ -40,8 +40,8 @@ async function poll() {
   const before = session.status;
   const status = await ask("status").catch(() => null);
   if (status && (status.exercise !== before.exercise || status.token !== before.token)) return location.reload();
-  const hasChanged = session.isGone !== !status || (status && JSON.stringify(status) !== JSON.stringify(before));
-  Object.assign(session, { isGone: !status, status: status ?? before });
+  const hasChanged = session.isServerDown !== !status || (status && JSON.stringify(status) !== JSON.stringify(before));
+  Object.assign(session, { isServerDown: !status, status: status ?? before });
   if (status && status.program !== before.program && status.program) enqueue(() => session.replay());
   if (hasChanged) draw();
   setTimeout(poll, POLL_MS);

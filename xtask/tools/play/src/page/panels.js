@@ -36,13 +36,13 @@ export function header({ status }, commands) {
   ];
 }
 
-export function troubles({ status, run, failure, isGone }, commands) {
+export function troubles({ status, run, failure, isServerDown }, commands) {
   const box = (name, title, ...rest) => make("section.box.bad", { "data-key": name }, make("h2", title), rest);
   const old = run ? " The previous run is shown below." : "";
   return [
-    isGone && box("gone", "The command `cargo xtask play` has ended.", make("p", "You can still go back and forth in this run.")),
+    isServerDown && box("gone", "The command `cargo xtask play` has ended.", make("p", "You can still go back and forth in this run.")),
     status.errors && box("errors", `The code does not compile.${old}`, make("pre", { tabindex: 0 }, status.errors)),
-    failure && !isGone && box("failure", `This could not be played.${old}`, make("pre", { tabindex: 0 }, failure), button("afresh", "Start over", commands.startOver)),
+    failure && !isServerDown && box("failure", `This could not be played.${old}`, make("pre", { tabindex: 0 }, failure), button("afresh", "Start over", commands.startOver)),
     !run && !failure && !status.errors && make("p.waiting", "Compiling. The first time takes a while; the terminal shows the progress."),
   ];
 }

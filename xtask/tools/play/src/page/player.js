@@ -22,7 +22,7 @@ const PANELS_MS = 100;
 
 const PANELS = ["marks", "happening", "notice", "breach", "messages", "node", "promises", "network", "moves"];
 
-let session, drawAround;
+let session, drawSurroundings;
 
 // Commands.
 
@@ -108,7 +108,7 @@ export function drawTime() {
 }
 
 export function draw() {
-  drawAround();
+  drawSurroundings();
   const { run, event, node } = session;
   document.querySelector("main").hidden = !run;
   if (!run) return;
@@ -132,8 +132,8 @@ function frame(now_ms) {
   frame_ms = now_ms;
   if (!session.isPlaying || waiting > 0) return;
   session.advance(seconds, isSilent(sceneOf(session), session.time_us));
-  if (session.isPlaying) session.rest(sceneOf(session));
-  if (session.isPlaying && session.isAtEnd) enqueue(() => session.lengthen());
+  if (session.isPlaying) session.stopIfIdle(sceneOf(session));
+  if (session.isPlaying && session.isAtEnd) enqueue(() => session.extend());
   if (session.isPlaying && now_ms - panels_ms < PANELS_MS) return drawTime();
   panels_ms = now_ms;
   draw();
@@ -141,7 +141,7 @@ function frame(now_ms) {
 
 // Shows this session from now on. `around` draws what only the caller's page has.
 export function start(shown, around) {
-  [session, drawAround] = [shown, around];
+  [session, drawSurroundings] = [shown, around];
   listenToKeys(commands);
   byId("slider").addEventListener("input", (event) => commands.goToTime(Number(event.target.value)));
   addEventListener("resize", draw);

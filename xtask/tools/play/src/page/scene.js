@@ -19,7 +19,7 @@ export function sceneOf({ run, answer, event }) {
     const { nodes, messages } = run.at(event);
     const cuts = answer.cuts.findLast((cuts) => cuts.event <= event)?.links ?? [];
     const first = run.event(event)?.step ?? event;
-    const talk = talkOf(run, event);
+    const talk = nodeLogsOf(run, event);
     last = {
       run,
       event,
@@ -47,7 +47,7 @@ export const isBetweenNodes = (run, { from, to }) => from < run.nodes && to < ru
 export const messageOf = (run, event) => run.messages[event.message];
 
 // For each node what it was asked for, what it has answered or announced, and its crashes: [{ event, words, kind }].
-function talkOf(run, until) {
+function nodeLogsOf(run, until) {
   const talk = Array.from({ length: run.nodes }, () => []);
   for (const event of run.events.slice(0, until + 1)) {
     const message = event.kind === "send" && messageOf(run, event);

@@ -1,7 +1,7 @@
 // All state of the page: the moves, the resulting run, and where in it we are.
 
 import { count } from "./dom.js";
-import { forThisTab } from "./storage.js";
+import { sessionStore } from "./storage.js";
 
 // A run is asked for up to here at first, and made longer when time comes near its end.
 const FIRST_MS = 1000;
@@ -58,8 +58,8 @@ export class Session {
   failure = null;
   notice = null;
   // Whether the server has stopped answering.
-  isGone = false;
-  #restedAt = null;
+  isServerDown = false;
+  #idleAt = null;
   #name = null;
   #ask;
 
@@ -73,13 +73,13 @@ export class Session {
   resume(name, token) {
     this.#name = name;
     const fresh = { token, moves: [], until_ms: FIRST_MS, wanted_us: null, event: -1, node: 0, undos: [] };
-    Object.assign(this, fresh, JSON.parse((name && forThisTab.get(name)) ?? "{}"), { run: null, isPlaying: false, notice: null });
+    Object.assign(this, fresh, JSON.parse((name && sessionStore.get(name)) ?? "{}"), { run: null, isPlaying: false, notice: null });
     this.side.clear();
   }
 
   store() {
     const { token, moves, until_ms, wanted_us, event, node, speed, undos } = this;
-    if (this.#name) forThisTab.set(this.#name, JSON.stringify({ token, moves, until_ms, wanted_us, event, node, speed, undos }));
+    if (this.#name) sessionStore.set(this.#name, JSON.stringify({ token, moves, until_ms, wanted_us, event, node, speed, undos }));
   }
 
   // The run.
@@ -144,12 +144,12 @@ export class Session {
     return this.answer.promises.filter((promise) => promise.broken).sort((one, other) => one.broken.event - other.broken.event);
   }
 
-  get canLengthen() {
+  get canExtend() {
     return !this.answer.end && !this.failure;
   }
 
-  async lengthen() {
-    if (this.canLengthen) await this.#play(this.moves, this.until_ms + Math.max(FIRST_MS, Math.round(this.until_ms / 2)));
+  async extend() {
+    if (this.canExtend) await this.#play(this.moves, this.until_ms + Math.max(FIRST_MS, Math.round(this.until_ms / 2)));
   }
 
   // Time.
@@ -178,7 +178,7 @@ export class Session {
   async forward(fits = () => true) {
     const isWanted = (event) => fits(event) || this.breaches.some(({ broken }) => broken.event === event.id);
     const next = () => this.run.events.find((event) => event.id > this.event && isWanted(event));
-    if (!next()) await this.lengthen();
+    if (!next()) await this.extend();
     if (next()) this.goToEvent(next().id);
     else this.goToTime(this.end_us);
   }
@@ -203,17 +203,17 @@ export class Session {
       this.isPlaying = false;
     } else {
       this.goToTime(Math.ceil(to_us));
-      if (this.isAtEnd && !this.canLengthen) this.isPlaying = false;
+      if (this.isAtEnd && !this.canExtend) this.isPlaying = false;
     }
   }
 
   // Stops where nothing more happens by itself, or the rest of the run would be gone in a second. A player who presses Play again wants time to pass.
-  rest({ nodes, messages }) {
-    const isOver = this.event === this.stops.at(-1) && this.movesDone === this.moves.length && this.canLengthen;
+  stopIfIdle({ nodes, messages }) {
+    const isOver = this.event === this.stops.at(-1) && this.movesDone === this.moves.length && this.canExtend;
     const isStill = nodes.every(({ timers }) => timers.length === 0) && messages.every(({ isHeld }) => isHeld);
     const place = `${this.moves.length} ${this.event}`;
-    if (!isOver || !isStill || this.token || this.#restedAt === place) return;
-    this.#restedAt = place;
+    if (!isOver || !isStill || this.token || this.#idleAt === place) return;
+    this.#idleAt = place;
     this.isPlaying = false;
     this.notice = "No timer is set and no message is in flight. Ask a node for something, or press Play again to let time pass.";
   }

@@ -1,8 +1,8 @@
 // What the browser keeps. If its user forbids that, it lasts as long as the page.
 
-function orElseInMemory(storage) {
+function withMemoryFallback(storage) {
   const memory = new Map();
-  const tried = (work) => {
+  const tryStorage = (work) => {
     try {
       return work(storage());
     } catch {
@@ -10,13 +10,13 @@ function orElseInMemory(storage) {
     }
   };
   return {
-    get: (name) => memory.get(name) ?? tried((items) => items.getItem(name)),
+    get: (name) => memory.get(name) ?? tryStorage((items) => items.getItem(name)),
     set(name, text) {
       memory.set(name, text);
-      tried((items) => items.setItem(name, text));
+      tryStorage((items) => items.setItem(name, text));
     },
   };
 }
 
-export const forThisTab = orElseInMemory(() => sessionStorage);
-export const forGood = orElseInMemory(() => localStorage);
+export const sessionStore = withMemoryFallback(() => sessionStorage);
+export const localStore = withMemoryFallback(() => localStorage);

@@ -82,8 +82,8 @@ fn a_spelling_with_two_meanings_or_none_is_refused_with_the_value_and_the_fix() 
         ("2026-11-20 23:59 +25:00", berlin, "is not a date"),
         ("2026-11-20 23:59 tomorrow", berlin, "is not a date"),
     ] {
-        let told = meant(text, zone).expect_err(text);
-        assert!(told.starts_with(&format!("`{text}` ")) && told.contains(fix), "{told}");
+        let message = meant(text, zone).expect_err(text);
+        assert!(message.starts_with(&format!("`{text}` ")) && message.contains(fix), "{message}");
     }
 }
 
@@ -101,8 +101,8 @@ fn what_is_printed_is_read_back_and_no_damage_to_it_causes_a_panic() {
         let mut text = moment.format(FORMATS[random.random_range(0..FORMATS.len())]).to_string();
         assert_eq!(meant(&text, None), Ok(moment), "{text}");
         text.insert_str(random.random_range(0..=text.len()), DAMAGE[random.random_range(0..DAMAGE.len())]);
-        if let Err(told) = read(&text, berlin.as_ref()) {
-            assert!(told.contains("\n\n"), "it says what to do: {told}");
+        if let Err(message) = read(&text, berlin.as_ref()) {
+            assert!(message.contains("\n\n"), "it says what to do: {message}");
         }
     }
 }

@@ -260,11 +260,11 @@ fn the_course_is_copied_with_lf_where_git_is_set_to_write_crlf() {
 
 #[test]
 fn git_checks_out_the_scripts_with_lf_on_every_system() {
-    let told = git(
+    let message = git(
         checkout(),
         "check-attr eol xtask/tools/class/autograder/run_autograder xtask/tools/class/autograder/setup.sh",
     );
-    assert_eq!(told.matches(": eol: lf\n").count(), 2, "{told}");
+    assert_eq!(message.matches(": eol: lf\n").count(), 2, "{message}");
 }
 
 fn checkout() -> &'static Path {

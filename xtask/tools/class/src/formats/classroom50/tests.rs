@@ -49,9 +49,10 @@ fn environment() -> BTreeMap<&'static str, &'static str> {
     ])
 }
 
-fn place() -> Place {
+fn runner() -> RunnerEnvironment {
     let environment = environment();
-    Place::from_environment(|name| environment.get(name).map(|value| (*value).to_owned())).expect("all is there")
+    RunnerEnvironment::from_environment(|name| environment.get(name).map(|value| (*value).to_owned()))
+        .expect("all is there")
 }
 
 fn at(seconds: u64) -> SystemTime {
@@ -59,7 +60,7 @@ fn at(seconds: u64) -> SystemTime {
 }
 
 fn read(graded: &Graded) -> Value {
-    let text = write(graded, &place(), at(1_780_324_325), at(1_780_324_999)).expect("its points fit");
+    let text = write(graded, &runner(), at(1_780_324_325), at(1_780_324_999)).expect("its points fit");
     serde_json::from_str(&text).expect("it is JSON")
 }
 
@@ -93,9 +94,9 @@ fn fractions_of_points_are_written_in_hundredths_by_every_submission_alike() {
     let result = read(&whole);
     assert_eq!((&result["score"], &result["max-score"]), (&json!(8), &json!(12)));
     whole.marks[0].overridden = Some(crate::model::Override { points: 8.5, reason: "Nearly.".to_owned() });
-    whole.add_up();
-    let told = write(&whole, &place(), at(0), at(0)).expect_err("it is not rounded in silence").to_string();
-    assert!(told.starts_with("Classroom 50 takes whole points, and flaky_rpc has 8.5 "), "{told}");
+    whole.recompute_score();
+    let message = write(&whole, &runner(), at(0), at(0)).expect_err("it is not rounded in silence").to_string();
+    assert!(message.starts_with("Classroom 50 takes whole points, and flaky_rpc has 8.5 "), "{message}");
 }
 
 #[test]
@@ -113,8 +114,8 @@ fn what_the_runner_must_say_is_asked_for_by_name() {
     for missing in ["CLASSROOM", "ASSIGNMENT", "SUBMISSION_TAG", "COMMIT_URL", "RELEASE_URL"] {
         let mut environment = environment();
         environment.insert(missing, " ");
-        let place = Place::from_environment(|name| environment.get(name).map(|value| (*value).to_owned()));
-        assert!(place.expect_err("it is missing").to_string().contains(missing));
+        let runner = RunnerEnvironment::from_environment(|name| environment.get(name).map(|value| (*value).to_owned()));
+        assert!(runner.expect_err("it is missing").to_string().contains(missing));
     }
 }
 
@@ -125,8 +126,8 @@ fn an_older_runner_says_less_and_that_is_enough() {
         environment.remove(name);
     }
     environment.insert("USERNAME", "ada");
-    let older = Place::from_environment(|name| environment.get(name).map(|value| (*value).to_owned()));
-    assert_eq!(older, Ok(Place { review: place().commit, ..place() }));
+    let older = RunnerEnvironment::from_environment(|name| environment.get(name).map(|value| (*value).to_owned()));
+    assert_eq!(older, Ok(RunnerEnvironment { review: runner().commit, ..runner() }));
 }
 
 #[test]
@@ -137,5 +138,5 @@ fn times_are_written_in_utc_to_the_second() {
 #[test]
 fn a_result_looks_like_this() {
     let graded = fixture::submission(UNLUCKY);
-    insta::assert_snapshot!(write(&graded, &place(), at(1_780_324_325), at(1_780_324_999)).expect("its points fit"));
+    insta::assert_snapshot!(write(&graded, &runner(), at(1_780_324_325), at(1_780_324_999)).expect("its points fit"));
 }

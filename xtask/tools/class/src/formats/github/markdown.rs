@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use report::ExerciseStatus;
 use xtask::show::UNFINISHED;
 
-use super::{points_of, worth_telling};
+use super::{points_of, reportable_items};
 use crate::formats::items::{Item, by_stage};
 use crate::formats::plain;
 use crate::model::{Graded, label};
@@ -19,16 +19,16 @@ pub const SUMMARY_BYTES: usize = 1024 * 1024;
 
 const LEFT_OUT: &str = "\nThe rest is left out here; the log of this step has all of it.\n";
 
-/// The summary of a submission in at most `room` bytes: [`SUMMARY_BYTES`] minus what the file has already.
-pub fn summary(graded: &Graded, room: usize) -> String {
+/// The summary of a submission in at most `max_bytes` bytes: [`SUMMARY_BYTES`] minus what the file has already.
+pub fn summary(graded: &Graded, max_bytes: usize) -> String {
     let view = graded.for_learner();
     let mut out = String::new();
     let items = by_stage(&view);
-    let stories = worth_telling(&view, &items).into_iter().filter_map(story);
+    let stories = reportable_items(&view, &items).into_iter().filter_map(story);
     let parts = [heading(&view)].into_iter().chain([table(&view)]).chain(stories);
     for part in parts {
-        if out.len() + part.len() + LEFT_OUT.len() > room {
-            if out.len() + LEFT_OUT.len() <= room {
+        if out.len() + part.len() + LEFT_OUT.len() > max_bytes {
+            if out.len() + LEFT_OUT.len() <= max_bytes {
                 out.push_str(LEFT_OUT);
             }
             break;
@@ -53,7 +53,7 @@ fn table(view: &Graded) -> String {
         let state = match exercise.status {
             _ if exercise.is_unfinished() => UNFINISHED.to_owned(),
             ExerciseStatus::Passed => "passed".to_owned(),
-            ExerciseStatus::NotStarted if view.is_refused(&exercise.id) => "not graded".to_owned(),
+            ExerciseStatus::NotStarted if view.is_ungraded(&exercise.id) => "not graded".to_owned(),
             ExerciseStatus::NotStarted => "not started".to_owned(),
             ExerciseStatus::DoesNotCompile => "does not compile".to_owned(),
             ExerciseStatus::Failed => {
@@ -177,10 +177,10 @@ mod tests {
         let mut graded = fixture::class().submissions.remove(4);
         let check = graded.chapters[0].exercises[0].checks[1].clone();
         graded.chapters[0].exercises[0].checks.extend(vec![check; 2000]);
-        for room in [0, 10, 100, 300, 5_000, SUMMARY_BYTES] {
-            let markdown = summary(&graded, room);
-            assert!(markdown.len() <= room, "{} bytes in {room}", markdown.len());
-            assert!(room < LEFT_OUT.len() || markdown.ends_with(LEFT_OUT), "{room}");
+        for max_bytes in [0, 10, 100, 300, 5_000, SUMMARY_BYTES] {
+            let markdown = summary(&graded, max_bytes);
+            assert!(markdown.len() <= max_bytes, "{} bytes in {max_bytes}", markdown.len());
+            assert!(max_bytes < LEFT_OUT.len() || markdown.ends_with(LEFT_OUT), "{max_bytes}");
         }
         assert!(!summary(&fixture::submission(UNLUCKY), SUMMARY_BYTES).contains(LEFT_OUT));
     }

@@ -92,7 +92,7 @@ fn the_runner_carries_out_our_annotations_and_no_other_command() {
         assert_eq!(runner.stopped, None, "{}: commands stay stopped", graded.name);
         let view = graded.for_learner();
         let items = items(&view);
-        let broken = worth_telling(&view, &items);
+        let broken = reportable_items(&view, &items);
         assert_eq!(commands.len(), broken.len(), "{}: {commands:#?}", graded.name);
         for (command, item) in commands.iter().zip(&broken) {
             assert_eq!((command.name.as_str(), &command.data), ("error", &item.story));

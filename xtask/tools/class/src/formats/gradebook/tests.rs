@@ -106,8 +106,8 @@ fn what_is_no_worksheet_is_refused_with_the_reason() {
         (b"Identifier,Name,Grade\nParticipant 1,Ann\n", "has 2 cells in line 2"),
         (b"Identifier,Name,Grade,Scale,Change\nParticipant 1,Ann,,Good,Yes\n", "has no columns for the grade"),
     ] {
-        let told = Worksheet::parse(bytes.to_vec()).unwrap_err();
-        assert!(told.starts_with(why), "{told}");
+        let message = Worksheet::parse(bytes.to_vec()).unwrap_err();
+        assert!(message.starts_with(why), "{message}");
     }
 }
 

@@ -155,8 +155,12 @@ fn every_check_without_credit_is_a_failure_of_its_kind() {
 #[test]
 fn what_a_submission_printed_comes_back_as_text() {
     let elements = parse(&write(&fixture::class()));
-    let told = |failure: &&&Element| failure.text.contains("</failure><script>alert(1)</script>");
-    let story = named(&elements, "failure").iter().find(told).map(|failure| failure.text.clone()).expect("it is there");
+    let has_hostile_text = |failure: &&&Element| failure.text.contains("</failure><script>alert(1)</script>");
+    let story = named(&elements, "failure")
+        .iter()
+        .find(has_hostile_text)
+        .map(|failure| failure.text.clone())
+        .expect("it is there");
     assert!(story.contains(plain::lines(HOSTILE).trim_end()), "{story}");
 }
 

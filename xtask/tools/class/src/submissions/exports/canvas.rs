@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Export, Shelf, student};
+use super::{ClassFolder, Export, student};
 use crate::model::Platform;
 use crate::submissions::wanted::ending;
 
@@ -14,8 +14,8 @@ use names::{Owner, Upload};
 mod names;
 mod uploads;
 
-pub(super) fn recognise(shelf: &Shelf) -> Option<Export> {
-    let (uploads, notes) = names::read(&shelf.texts().collect::<Vec<_>>());
+pub(super) fn recognise(class_folder: &ClassFolder) -> Option<Export> {
+    let (uploads, notes) = names::read(&class_folder.texts().collect::<Vec<_>>());
     let count = uploads.len();
     let mut students: BTreeMap<Owner<'_>, Vec<Upload<'_>>> = BTreeMap::new();
     for upload in uploads {
@@ -23,7 +23,7 @@ pub(super) fn recognise(shelf: &Shelf) -> Option<Export> {
     }
     // `ann_2026_11_hw.zip` and `ben_2026_11_hw.zip` have the shape too, but their ids are not distinct.
     let ids: BTreeSet<&str> = students.keys().map(|owner| owner.id.unwrap_or(owner.name)).collect();
-    let files = shelf.texts().filter(|name| ending(name, &[".csv", ".toml"]).is_none()).count();
+    let files = class_folder.texts().filter(|name| ending(name, &[".csv", ".toml"]).is_none()).count();
     if count * 2 <= files || ids.len() * 2 <= students.len() {
         return None;
     }
@@ -31,9 +31,9 @@ pub(super) fn recognise(shelf: &Shelf) -> Option<Export> {
     export.notes = notes;
     for (owner, uploads) in &students {
         export.taken.extend(uploads.iter().map(|upload| upload.whole.into()));
-        let work = uploads::work(&shelf.tree, uploads);
+        let work = uploads::work(&class_folder.tree, uploads);
         let students = vec![student(owner.name, owner.id.unwrap_or_default(), "")];
-        export.add(students, work.place, Some(work.late), None).notes = work.notes;
+        export.add(students, work.location, Some(work.late), None).notes = work.notes;
     }
     Some(export)
 }

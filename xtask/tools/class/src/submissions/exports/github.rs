@@ -10,29 +10,30 @@ use std::ffi::OsStr;
 
 use xtask::Failure;
 
-use super::{Export, Shelf, is_number, student};
+use super::{ClassFolder, Export, is_number, student};
 use crate::disk::Kind;
 use crate::model::Platform;
-use crate::submissions::walk::Place;
-use crate::submissions::{listed, shown};
+use crate::submissions::walk::Location;
+use crate::submissions::{short_list, shown};
 
 use scores::Scores;
 
 mod scores;
 mod times;
 
-pub(super) fn classroom(shelf: &Shelf) -> Option<Export> {
-    let prefix = shelf.name.strip_suffix("submissions").filter(|prefix| prefix.ends_with('-'))?;
-    let export = clones(shelf, Platform::GithubClassroom, prefix, &Scores::default());
-    let is_clone = |name: &OsStr| shelf.tree.folder(name).is_ok_and(|clone| clone.has(".git", Kind::Folder));
+pub(super) fn classroom(class_folder: &ClassFolder) -> Option<Export> {
+    let prefix = class_folder.name.strip_suffix("submissions").filter(|prefix| prefix.ends_with('-'))?;
+    let export = clones(class_folder, Platform::GithubClassroom, prefix, &Scores::default());
+    let is_clone = |name: &OsStr| class_folder.tree.folder(name).is_ok_and(|clone| clone.has(".git", Kind::Folder));
     export.taken.iter().any(|name| is_clone(name)).then_some(export)
 }
 
-pub(super) fn classroom50(shelf: &Shelf) -> Result<Option<Export>, Failure> {
-    let scores = Scores::read(shelf)?;
-    let by_name = shelf.name.split_once("_submissions_").map(|(prefix, _)| format!("{prefix}-"));
-    let Some(prefix) = by_name.or_else(|| prefix(shelf, scores.as_ref()?)) else { return Ok(None) };
-    let mut export = clones(shelf, Platform::Classroom50, &prefix, scores.as_ref().unwrap_or(&Scores::default()));
+pub(super) fn classroom50(class_folder: &ClassFolder) -> Result<Option<Export>, Failure> {
+    let scores = Scores::read(class_folder)?;
+    let by_name = class_folder.name.split_once("_submissions_").map(|(prefix, _)| format!("{prefix}-"));
+    let Some(prefix) = by_name.or_else(|| prefix(class_folder, scores.as_ref()?)) else { return Ok(None) };
+    let mut export =
+        clones(class_folder, Platform::Classroom50, &prefix, scores.as_ref().unwrap_or(&Scores::default()));
     if let Some(scores) = scores {
         export.taken.insert(scores::FILE.into());
         export.notes.extend(scores.note);
@@ -40,16 +41,16 @@ pub(super) fn classroom50(shelf: &Shelf) -> Result<Option<Export>, Failure> {
     Ok((!export.found.is_empty()).then_some(export))
 }
 
-fn clones(shelf: &Shelf, platform: Platform, prefix: &str, scores: &Scores) -> Export {
+fn clones(class_folder: &ClassFolder, platform: Platform, prefix: &str, scores: &Scores) -> Export {
     let mut export = Export::new(platform);
-    let owned = shelf.folders().filter_map(|folder| Some((folder, folder.strip_prefix(prefix)?)));
+    let owned = class_folder.folders().filter_map(|folder| Some((folder, folder.strip_prefix(prefix)?)));
     let owned: Vec<(&str, &str)> = owned.filter(|(_, user)| !user.is_empty()).collect();
-    let twins = twins(&owned, scores);
+    let twins = duplicate_repository_notes(&owned, scores);
     for (folder, user) in owned {
         let known = scores.of(user).cloned().unwrap_or_default();
         let students = vec![student(user, user, &known.email)];
-        let place = Place::folder(&shelf.tree, OsStr::new(folder));
-        let found = export.add(students, place, known.late, known.committed.map(times::written));
+        let location = Location::folder(&class_folder.tree, OsStr::new(folder));
+        let found = export.add(students, location, known.late, known.committed.map(times::written));
         if let Some(origin) = &mut found.origin {
             origin.tagged = known.tagged.map(times::written);
         }
@@ -63,7 +64,7 @@ fn clones(shelf: &Shelf, platform: Platform, prefix: &str, scores: &Scores) -> E
 
 /// By folder, a note for the repositories that may be one student's. If the name of a repository is taken, GitHub
 /// Classroom appends `-1`. But `ann-1` is a valid user name too, so only a roster can tell.
-fn twins<'s>(owned: &[(&'s str, &str)], scores: &Scores) -> BTreeMap<&'s str, String> {
+fn duplicate_repository_notes<'s>(owned: &[(&'s str, &str)], scores: &Scores) -> BTreeMap<&'s str, String> {
     let mut families: BTreeMap<String, Vec<&str>> =
         owned.iter().map(|(folder, user)| (user.to_lowercase(), vec![*folder])).collect();
     for (folder, user) in owned.iter().filter(|(_, user)| scores.of(user).is_none()) {
@@ -74,7 +75,7 @@ fn twins<'s>(owned: &[(&'s str, &str)], scores: &Scores) -> BTreeMap<&'s str, St
     }
     let mut notes = BTreeMap::new();
     for family in families.into_values().filter(|family| family.len() > 1) {
-        let all = listed(family.iter().map(|folder| shown(folder)));
+        let all = short_list(family.iter().map(|folder| shown(folder)));
         let note = format!("These repositories may be one student's: {all}. Each is graded; which counts?");
         notes.extend(family.into_iter().map(|folder| (folder, note.clone())));
     }
@@ -82,9 +83,9 @@ fn twins<'s>(owned: &[(&'s str, &str)], scores: &Scores) -> BTreeMap<&'s str, St
 }
 
 /// The text before the user name in most of the folder names.
-fn prefix(shelf: &Shelf, scores: &Scores) -> Option<String> {
+fn prefix(class_folder: &ClassFolder, scores: &Scores) -> Option<String> {
     let mut votes: BTreeMap<&str, usize> = BTreeMap::new();
-    for folder in shelf.folders() {
+    for folder in class_folder.folders() {
         let splits = folder.match_indices('-').map(|(at, _)| folder.split_at(at + 1));
         for (prefix, _) in splits.filter(|(_, user)| scores.of(user).is_some()) {
             *votes.entry(prefix).or_default() += 1;

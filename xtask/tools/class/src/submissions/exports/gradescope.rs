@@ -8,11 +8,11 @@ use chrono::{DateTime, SecondsFormat};
 use intake::{Limit, excerpt};
 use xtask::Failure;
 
-use super::{Export, Shelf, is_number, student};
+use super::{ClassFolder, Export, is_number, student};
 use crate::disk::Kind;
 use crate::model::{Platform, Student};
-use crate::submissions::walk::Place;
-use crate::submissions::{Refusal, listed, shown};
+use crate::submissions::walk::Location;
+use crate::submissions::{Refusal, short_list, shown};
 
 use yaml::Node;
 
@@ -36,8 +36,8 @@ struct Submission {
     time: Result<String, String>,
 }
 
-pub(super) fn recognise(shelf: &Shelf) -> Result<Option<Export>, Failure> {
-    if !shelf.tree.has(METADATA, Kind::File) {
+pub(super) fn recognise(class_folder: &ClassFolder) -> Result<Option<Export>, Failure> {
+    if !class_folder.tree.has(METADATA, Kind::File) {
         return Ok(None);
     }
     let unreadable = |why: String| {
@@ -46,18 +46,18 @@ pub(super) fn recognise(shelf: &Shelf) -> Result<Option<Export>, Failure> {
              again. Or remove this file; then submissions are named after their folders."
         ))
     };
-    let text = shelf.text(METADATA, LIMIT).map_err(unreadable)?;
+    let text = class_folder.text(METADATA, LIMIT).map_err(unreadable)?;
     let submissions = submissions(&text).map_err(|why| unreadable(format!("can't be read: {why}.")))?;
     let mut export = Export::new(Platform::Gradescope);
     export.taken.insert(METADATA.into());
-    let mut unclaimed: BTreeSet<&str> = shelf.texts().collect();
+    let mut unclaimed: BTreeSet<&str> = class_folder.texts().collect();
     for Submission { folder, students, time } in submissions.into_iter().filter(|one| !one.students.is_empty()) {
         // Open only a name that is in the folder, because the name in the metadata could be any path.
-        let place = match unclaimed.take(folder.as_str()) {
-            Some(name) => Place::folder(&shelf.tree, OsStr::new(name)),
-            None => Place::Refused(Refusal::new(format!("The export has no folder {}.", quoted(&folder)))),
+        let location = match unclaimed.take(folder.as_str()) {
+            Some(name) => Location::folder(&class_folder.tree, OsStr::new(name)),
+            None => Location::Refused(Refusal::new(format!("The export has no folder {}.", quoted(&folder)))),
         };
-        export.add(students, place, None, time.clone().ok()).notes.extend(time.err());
+        export.add(students, location, None, time.clone().ok()).notes.extend(time.err());
     }
     // A file that was cut off may still be valid YAML.
     unclaimed.retain(|name| name.strip_prefix("submission_").is_some_and(is_number));
@@ -65,7 +65,7 @@ pub(super) fn recognise(shelf: &Shelf) -> Result<Option<Export>, Failure> {
         export.notes.push(format!(
             "{METADATA} names no student for {}. They are graded under these names, without a time of handing in. If \
              the file is incomplete, export the submissions again.",
-            listed(unclaimed.into_iter().map(shown))
+            short_list(unclaimed.into_iter().map(shown))
         ));
     }
     Ok(Some(export))

@@ -8,7 +8,7 @@ use rand_pcg::Pcg64;
 use crate::archive::tests::plain_zip;
 use crate::assignment::Assignment;
 use crate::model::Platform;
-use crate::submissions::tests::told;
+use crate::submissions::tests::outcome_of;
 use crate::submissions::{Limits, Listing, entries};
 use crate::tests::{Scratch, course};
 
@@ -62,7 +62,7 @@ fn read_back(platform: Platform, letters: &str, path: impl Fn(&mut Pcg64, &str, 
         let paths = built.iter().map(|(path, _)| path.clone()).collect();
         let mut read = BTreeSet::new();
         for entry in listing(&scratch, "hw-submissions.zip", &paths).entries {
-            let file = told(&entry.read(&course, &assignment, &Limits::default()), "first");
+            let file = outcome_of(&entry.read(&course, &assignment, &Limits::default()), "first");
             let path = file.split_once("first.rs: ").map_or(file.as_str(), |(_, text)| text).to_owned();
             let origin = entry.origin.filter(|origin| origin.platform == platform).expect("it is recognised");
             let id = origin.ids();

@@ -2,7 +2,7 @@
 
 use crate::archive::tests::plain_zip;
 use crate::assignment::Assignment;
-use crate::submissions::tests::told;
+use crate::submissions::tests::outcome_of;
 use crate::submissions::{Entry, Limits, Listing, entries};
 use crate::tests::{Scratch, course};
 
@@ -22,7 +22,7 @@ fn lines(listing: &Listing) -> Vec<String> {
     let line = |entry: &Entry| {
         let read = entry.read(&course, &Assignment::whole_course(&course), &Limits::default());
         let origin = entry.origin.as_ref().map(|it| format!("{} {:?} {:?}", it.ids(), it.late, it.handed_in));
-        format!("{} | {} | {}", entry.name, origin.unwrap_or_default(), told(&read, "first"))
+        format!("{} | {} | {}", entry.name, origin.unwrap_or_default(), outcome_of(&read, "first"))
     };
     listing.entries.iter().map(line).collect()
 }

@@ -21,7 +21,7 @@ fn the_only_file_that_can_be_meant_is_taken_with_a_note() {
     for name in ["first_final.rs", "First.RS", "first.txt", "first.rs.txt", "first (1).rs", "src/lee_first.rs", "first"]
     {
         let ann = ann(&[(name, CODE), ("second.rs", CODE), ("third.rs", CODE)]);
-        assert_eq!(told(&ann, "first"), format!("{name}: {CODE}"));
+        assert_eq!(outcome_of(&ann, "first"), format!("{name}: {CODE}"));
         assert_eq!(ann.notes, [format!("{name} is graded as first.rs.")]);
     }
 }
@@ -29,7 +29,7 @@ fn the_only_file_that_can_be_meant_is_taken_with_a_note() {
 #[test]
 fn two_files_that_can_be_meant_are_not_chosen_between() {
     let ann = ann(&[("first_final.rs", "one"), ("first_old.rs", "other")]);
-    assert!(told(&ann, "first").contains("they differ: first_final.rs, first_old.rs."));
+    assert!(outcome_of(&ann, "first").contains("they differ: first_final.rs, first_old.rs."));
 }
 
 #[test]
@@ -45,7 +45,7 @@ fn a_file_that_loses_to_the_right_name_or_the_better_place_is_named() {
 #[test]
 fn what_is_no_rust_is_not_taken_and_is_named_where_an_exercise_is_missing() {
     let ann = ann(&[("first.txt", "My report."), ("first.pdf", CODE), ("second.rs", CODE), ("mine.rs", CODE)]);
-    assert_eq!(told(&ann, "first"), "missing");
+    assert_eq!(outcome_of(&ann, "first"), "missing");
     assert_eq!(ann.notes, ["Not taken for any exercise, though one is missing: first.pdf, first.txt, mine.rs."]);
 }
 
@@ -58,7 +58,7 @@ fn one_file_for_one_exercise_may_have_any_name_but_that_of_another_exercise() {
     let found = find(&scratch.0, &course, &assignment, &Limits::default()).unwrap();
     assert_eq!(found[0].notes, ["main.rs is graded as first.rs."]);
     assert_eq!(found[1].notes, ["None of the assigned files is in it (first.rs). It holds a.rs, b.rs."]);
-    assert_eq!(told(&found[2], "first"), "missing");
+    assert_eq!(outcome_of(&found[2], "first"), "missing");
 }
 
 #[test]
@@ -68,10 +68,13 @@ fn archives_among_the_files_are_opened_for_what_is_missing() {
     scratch.write("ann/first.rs", "loose");
     scratch.write("ann/in/work.tar", tar(&[("first.rs", "packed"), ("second.rs", "mod a;"), ("second/a.rs", "")]));
     let ann = only(&scratch);
-    assert_eq!([told(&ann, "first"), told(&ann, "second")], ["first.rs: loose", "in/work.tar/second.rs: mod a;"]);
+    assert_eq!(
+        [outcome_of(&ann, "first"), outcome_of(&ann, "second")],
+        ["first.rs: loose", "in/work.tar/second.rs: mod a;"]
+    );
     assert_eq!(ann.sources["second"].as_ref().unwrap().code.modules.len(), 1);
     scratch.write("ann/torn.zip", "PK\x03\x04");
-    assert!(told(&only(&scratch), "second").starts_with("torn.zip: The archive can't be read"));
+    assert!(outcome_of(&only(&scratch), "second").starts_with("torn.zip: The archive can't be read"));
 }
 
 #[test]
@@ -87,7 +90,7 @@ fn the_archives_of_a_submission_share_one_limit() {
     scratch.write("ann/a.tgz", &archive);
     assert!(with_limits(&scratch, &limits).sources["first"].is_ok());
     scratch.write("ann/b.tgz", &archive);
-    assert!(told(&with_limits(&scratch, &limits), "first").starts_with("b.tgz: It unpacks to more than 100000"));
+    assert!(outcome_of(&with_limits(&scratch, &limits), "first").starts_with("b.tgz: It unpacks to more than 100000"));
 }
 
 #[test]
@@ -150,7 +153,7 @@ fn modules_that_name_each_other_end_and_too_many_or_too_large_ones_are_refused()
     let read = |modules, source_bytes| with_limits(&scratch, &Limits { modules, source_bytes, ..Limits::default() });
     assert!(read(2, 33).sources["first"].is_ok());
     for refused in [read(1, 33), read(2, 32)] {
-        assert!(told(&refused, "first").starts_with("first.rs is too large with its modules"));
+        assert!(outcome_of(&refused, "first").starts_with("first.rs is too large with its modules"));
     }
 }
 
@@ -160,5 +163,5 @@ fn a_link_is_no_module() {
     let scratch = Scratch::new("module-link");
     scratch.write("ann/first.rs", "mod a;");
     std::os::unix::fs::symlink("/etc/passwd", scratch.0.join("ann/a.rs")).unwrap();
-    assert!(told(&only(&scratch), "first").starts_with("a.rs is a link"));
+    assert!(outcome_of(&only(&scratch), "first").starts_with("a.rs is a link"));
 }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use crate::submissions::exports::is_number;
-use crate::submissions::{listed, shown};
+use crate::submissions::{short_list, shown};
 
 /// A student or a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,7 +33,7 @@ pub(super) struct Upload<'n> {
 
 /// The two readings of a name.
 #[derive(Clone, Copy)]
-struct Doubt<'n> {
+struct AmbiguousName<'n> {
     /// The first number is the owner's id.
     short: Upload<'n>,
     /// The first number is the end of the owner's name.
@@ -53,12 +53,12 @@ pub(super) fn read<'n>(names: &[&'n str]) -> (Vec<Upload<'n>>, Vec<String>) {
     let is_anonymous = names.iter().filter(has_name).count() < names.iter().filter_map(|it| anonymous(it)).count();
     // Canvas writes names in lower case. Its older versions wrote the mark so too.
     let old_mark = !names.iter().any(|whole| whole.contains("_LATE_"));
-    let (mut sure, mut doubts) = (Vec::new(), BTreeMap::<Owner<'_>, Vec<Doubt<'_>>>::new());
+    let (mut sure, mut doubts) = (Vec::new(), BTreeMap::<Owner<'_>, Vec<AmbiguousName<'_>>>::new());
     for whole in names {
         let [short, long] = [0, 1].map(|numbers| named(whole, numbers, old_mark));
         match (anonymous(whole), short, long.filter(|long| !is_date(long))) {
             (Some(upload), ..) if is_anonymous => sure.push(upload),
-            (_, Some(short), Some(long)) => doubts.entry(short.owner).or_default().push(Doubt { short, long }),
+            (_, Some(short), Some(long)) => doubts.entry(short.owner).or_default().push(AmbiguousName { short, long }),
             (anonymous, short, long) => sure.extend(short.or(long).or(anonymous)),
         }
     }
@@ -112,7 +112,7 @@ fn is_date(long: &Upload<'_>) -> bool {
 }
 
 /// What the names with one reading say about the export.
-struct Known<'n> {
+struct NamingHints<'n> {
     owners: BTreeSet<Owner<'n>>,
     ids: BTreeSet<Option<&'n str>>,
     /// The `team` of every `team_1`.
@@ -121,10 +121,10 @@ struct Known<'n> {
     numbers: Option<RangeInclusive<u64>>,
 }
 
-impl<'n> Known<'n> {
-    fn of(sure: &[Upload<'n>]) -> Known<'n> {
+impl<'n> NamingHints<'n> {
+    fn of(sure: &[Upload<'n>]) -> NamingHints<'n> {
         let numbers = || sure.iter().filter_map(|upload| upload.number);
-        Known {
+        NamingHints {
             owners: sure.iter().map(|upload| upload.owner).collect(),
             ids: sure.iter().map(|upload| upload.owner.id).collect(),
             stems: sure.iter().filter_map(|upload| numbered(upload.owner.name)).collect(),
@@ -133,9 +133,9 @@ impl<'n> Known<'n> {
     }
 
     /// The reading of the names of one owner, if the export shows it. The strongest signs come first.
-    fn reading(&self, doubts: &[Doubt<'n>]) -> Option<Reading> {
-        let Doubt { short, long } = doubts.first()?;
-        let any = |sign: &dyn Fn(&Doubt<'n>) -> bool| doubts.iter().any(sign);
+    fn reading(&self, doubts: &[AmbiguousName<'n>]) -> Option<Reading> {
+        let AmbiguousName { short, long } = doubts.first()?;
+        let any = |sign: &dyn Fn(&AmbiguousName<'n>) -> bool| doubts.iter().any(sign);
         let is_padded = |id: Option<&str>| id.is_some_and(|id| id.starts_with('0'));
         let is_far = |upload: &Upload<'_>| {
             self.numbers.as_ref().zip(upload.number).is_some_and(|(numbers, number)| !numbers.contains(&number))
@@ -161,8 +161,11 @@ impl<'n> Known<'n> {
 }
 
 /// One reading of each name that has two, and a note if any is assumed.
-fn decide<'n>(sure: &[Upload<'n>], doubts: &BTreeMap<Owner<'n>, Vec<Doubt<'n>>>) -> (Vec<Upload<'n>>, Option<String>) {
-    let known = Known::of(sure);
+fn decide<'n>(
+    sure: &[Upload<'n>],
+    doubts: &BTreeMap<Owner<'n>, Vec<AmbiguousName<'n>>>,
+) -> (Vec<Upload<'n>>, Option<String>) {
+    let known = NamingHints::of(sure);
     let (mut names, mut ids) = (BTreeMap::<&str, usize>::new(), BTreeMap::<Option<&str>, usize>::new());
     for owner in doubts.keys() {
         *names.entry(owner.name).or_default() += 1;
@@ -174,7 +177,7 @@ fn decide<'n>(sure: &[Upload<'n>], doubts: &BTreeMap<Owner<'n>, Vec<Doubt<'n>>>)
         // Numbered teams are more likely than namesakes, and than an upload that is called `text.html`.
         let is_team = names[owner.name] > 1 || ids[&owner.id] > 1 || doubts[0].long.number.is_none();
         let reading = shown_by_export.unwrap_or(if is_team { Reading::Long } else { Reading::Short });
-        let chosen = |doubt: &Doubt<'n>| if reading == Reading::Long { doubt.long } else { doubt.short };
+        let chosen = |doubt: &AmbiguousName<'n>| if reading == Reading::Long { doubt.long } else { doubt.short };
         uploads.extend(doubts.iter().map(chosen));
         if shown_by_export.is_none() {
             let Upload { whole, owner, .. } = chosen(&doubts[0]);
@@ -185,7 +188,7 @@ fn decide<'n>(sure: &[Upload<'n>], doubts: &BTreeMap<Owner<'n>, Vec<Doubt<'n>>>)
         "Some file names don't show where the student's name ends and the id begins. They are read as {}. Check these \
          ids before you import. If one is wrong, rename the file: write `team1` for `team_1`, or put a letter before \
          the student's own file name.",
-        listed(assumed.iter().cloned())
+        short_list(assumed.iter().cloned())
     );
     (uploads, (!assumed.is_empty()).then_some(note))
 }
@@ -195,7 +198,7 @@ fn about_old_marks(uploads: &[Upload<'_>]) -> Option<String> {
     let names: BTreeSet<String> = uploads.iter().filter(is_marked).map(|upload| shown(upload.owner.name)).collect();
     let note = format!(
         "`_late` is read as the mark of late work, as older versions of Canvas wrote it, and not as the end of a name: {}.",
-        listed(names.iter().cloned())
+        short_list(names.iter().cloned())
     );
     (!names.is_empty()).then_some(note)
 }

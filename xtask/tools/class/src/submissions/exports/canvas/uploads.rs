@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 
 use super::names::Upload;
 use crate::submissions::exports::is_number;
-use crate::submissions::gather::few;
+use crate::submissions::gather::first_notes;
 use crate::submissions::shown;
-use crate::submissions::walk::{Item, Place};
+use crate::submissions::walk::{Item, Location};
 use crate::submissions::wanted::{ARCHIVES, ending};
 use crate::tree::Tree;
 
@@ -20,7 +20,7 @@ const EARLIER: usize = 9;
 
 /// What one student has handed in.
 pub(super) struct Work {
-    pub place: Place,
+    pub location: Location,
     pub late: bool,
     pub notes: Vec<String>,
 }
@@ -50,10 +50,10 @@ pub(super) fn work(class: &Tree, uploads: &[Upload<'_>]) -> Work {
         let alias = if keeps_number { upload.file.to_owned() } else { own_name(upload.file) };
         Item { name: upload.whole.into(), alias: Some(alias) }
     };
-    let first = Place::Items(class.clone(), latest.values().map(|upload| item(upload)).collect());
-    let others = earlier.iter().map(|upload| Place::Items(class.clone(), vec![item(upload)]));
-    let place = Place::InTurn(std::iter::once(first).chain(others).collect());
-    Work { place, late: latest.values().any(|upload| upload.late), notes: few(notes) }
+    let first = Location::Items(class.clone(), latest.values().map(|upload| item(upload)).collect());
+    let others = earlier.iter().map(|upload| Location::Items(class.clone(), vec![item(upload)]));
+    let location = Location::InTurn(std::iter::once(first).chain(others).collect());
+    Work { location, late: latest.values().any(|upload| upload.late), notes: first_notes(notes) }
 }
 
 /// A name without what Canvas adds before an extension: `raft-1.rs`, `ann-UUID.tar.gz`, and in older versions

@@ -12,7 +12,7 @@ use xtask::Failure;
 use super::times::{self, Order, Time};
 use crate::disk::Kind;
 use crate::sheet::{self, Row};
-use crate::submissions::exports::Shelf;
+use crate::submissions::exports::ClassFolder;
 use crate::submissions::shown;
 
 pub(super) const FILE: &str = "scores.csv";
@@ -26,14 +26,14 @@ const TAG: &str = "submission_tag";
 #[derive(Debug, Default)]
 pub(super) struct Scores {
     /// By user name, in small letters.
-    students: BTreeMap<String, Known>,
+    students: BTreeMap<String, StudentRows>,
     /// What had to be assumed, for the instructor.
     pub note: Option<String>,
 }
 
 /// What the rows of a student say together.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Known {
+pub(super) struct StudentRows {
     pub email: String,
     /// The latest date of a commit.
     pub committed: Option<Time>,
@@ -57,11 +57,11 @@ struct Cells<'r> {
 
 impl Scores {
     /// Reads the file, if there is one and it is Classroom 50's.
-    pub(super) fn read(shelf: &Shelf) -> Result<Option<Scores>, Failure> {
-        if !shelf.tree.has(FILE, Kind::File) {
+    pub(super) fn read(class_folder: &ClassFolder) -> Result<Option<Scores>, Failure> {
+        if !class_folder.tree.has(FILE, Kind::File) {
             return Ok(None);
         }
-        let text = shelf.text(FILE, LIMIT).map_err(|why| {
+        let text = class_folder.text(FILE, LIMIT).map_err(|why| {
             Failure::new(format!(
                 "{FILE} {why}\n\nIn an export of Classroom 50 it says when each student handed in: run `gh teacher \
                  download` again. If it is another file, move it out of the folder."
@@ -81,7 +81,7 @@ impl Scores {
     }
 
     /// What is known of a user. None if the roster does not have them.
-    pub(super) fn of(&self, user: &str) -> Option<&Known> {
+    pub(super) fn of(&self, user: &str) -> Option<&StudentRows> {
         self.students.get(&user.to_lowercase())
     }
 
@@ -109,9 +109,9 @@ impl Scores {
     }
 }
 
-impl Known {
+impl StudentRows {
     fn add(&mut self, row: &Cells<'_>, committed: Option<Time>) {
-        let late = truth(row.late);
+        let late = parse_bool(row.late);
         // A spreadsheet may have dropped the seconds that told two rows apart.
         if (committed, late) >= (self.committed, self.late) {
             (self.committed, self.late) = (committed, late);
@@ -163,7 +163,7 @@ fn is_user_name(cell: &str) -> bool {
 
 /// A spreadsheet writes truth values in the language of its user. With any other word it is not known whether the work
 /// is late, which is reported where it matters.
-fn truth(cell: &str) -> Option<bool> {
+fn parse_bool(cell: &str) -> Option<bool> {
     match cell.to_lowercase().as_str() {
         "true" | "1" | "wahr" | "vrai" | "verdadero" | "verdadeiro" | "vero" | "waar" => Some(true),
         "false" | "0" | "falsch" | "faux" | "falso" | "onwaar" => Some(false),

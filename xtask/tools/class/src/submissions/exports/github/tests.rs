@@ -67,9 +67,9 @@ fn day_and_month_are_told_apart_by_the_other_rows_or_not_at_all() {
     assert_eq!(handed_in(&[unclear, "2/28/2026 10:00"]).unwrap().0, "2026-03-04T10:00:00Z");
     assert_eq!(handed_in(&["04/04/2026 10:00"]).unwrap().0, "2026-04-04T10:00:00Z");
     for column in [&[unclear][..], &[unclear, "30/03/2026 10:00", "2/28/2026 10:00"]] {
-        let told = handed_in(column).unwrap_err();
+        let message = handed_in(column).unwrap_err();
         let expected = "in line 2, `03/04/2026 10:00` may begin with the day or with the month. Write it like 2026-";
-        assert!(told.contains(expected), "{told}");
+        assert!(message.contains(expected), "{message}");
     }
 }
 
@@ -77,25 +77,28 @@ fn day_and_month_are_told_apart_by_the_other_rows_or_not_at_all() {
 fn what_is_no_whole_time_is_refused_with_its_line_and_a_short_quote() {
     let long = "9".repeat(100_000);
     for cell in ["2026-11-22", "46348.42", "22/11/26 10:00", "2026-11-22 10:00 CET", "2026-11-22 13:00 PM", &long] {
-        let told = handed_in(&["2026-11-22T10:11:12Z", cell]).unwrap_err();
-        assert!(told.contains("in line 3, `") && told.contains("is not a time") && told.len() < 500, "{told}");
+        let message = handed_in(&["2026-11-22T10:11:12Z", cell]).unwrap_err();
+        assert!(
+            message.contains("in line 3, `") && message.contains("is not a time") && message.len() < 500,
+            "{message}"
+        );
     }
 }
 
 #[test]
 fn rows_that_have_slipped_are_refused() {
-    let told = of_ann(format!("{HEADINGS}ann,,,,,true\n")).unwrap_err();
-    assert!(told.contains("line 2 has 6 cells, and there are 5 headings"), "{told}");
-    let told = of_ann(format!("{HEADINGS}ann,,,,\nann.,,2026-11-22T10:11:12Z,,\n")).unwrap_err();
-    assert!(told.contains("in line 3, `ann.` is no user name of GitHub"), "{told}");
+    let message = of_ann(format!("{HEADINGS}ann,,,,,true\n")).unwrap_err();
+    assert!(message.contains("line 2 has 6 cells, and there are 5 headings"), "{message}");
+    let message = of_ann(format!("{HEADINGS}ann,,,,\nann.,,2026-11-22T10:11:12Z,,\n")).unwrap_err();
+    assert!(message.contains("in line 3, `ann.` is no user name of GitHub"), "{message}");
 }
 
 #[test]
 fn scores_that_cannot_be_read_are_not_passed_over() {
     let scratch = Scratch::new("huge-scores");
     std::fs::File::create(scratch.0.join("scores.csv")).unwrap().set_len((64 << 20) + 1).unwrap();
-    let told = entries(&scratch.0, &course()).unwrap_err().to_string();
-    assert!(told.starts_with("scores.csv is too large"), "{told}");
+    let message = entries(&scratch.0, &course()).unwrap_err().to_string();
+    assert!(message.starts_with("scores.csv is too large"), "{message}");
     assert!(of_ann(b"PK\x03\x04").unwrap_err().starts_with("scores.csv is a workbook"));
 }
 

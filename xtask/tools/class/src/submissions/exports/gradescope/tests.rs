@@ -25,8 +25,8 @@ fn listing(metadata: impl AsRef<[u8]>) -> Result<Listing, String> {
 
 #[track_caller]
 fn refused(metadata: &str, why: &str) {
-    let told = listing(metadata).unwrap_err();
-    assert!(told.contains(why) && told.contains("Export the submissions") && told.len() < 600, "{told}");
+    let message = listing(metadata).unwrap_err();
+    assert!(message.contains(why) && message.contains("Export the submissions") && message.len() < 600, "{message}");
 }
 
 #[test]
@@ -74,8 +74,8 @@ fn aliases_are_followed_but_may_not_multiply() {
 fn a_file_beyond_the_limit_of_size_is_refused() {
     let scratch = Scratch::new("huge-metadata");
     std::fs::File::create(scratch.0.join(METADATA)).unwrap().set_len(LIMIT.bytes() + 1).unwrap();
-    let told = entries(&scratch.0, &course()).unwrap_err().to_string();
-    assert!(told.starts_with("submission_metadata.yml is too large"), "{told}");
+    let message = entries(&scratch.0, &course()).unwrap_err().to_string();
+    assert!(message.starts_with("submission_metadata.yml is too large"), "{message}");
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn a_file_that_is_cut_off_or_garbled_gives_no_other_time_and_no_panic() {
         for _ in 0..random.random_range(1..6) {
             text.insert(random.random_range(0..text.len()), signs[random.random_range(0..signs.len())]);
         }
-        let told = submissions(&String::from_iter(text)).err().unwrap_or_default();
-        assert!(told.len() < 300, "{told}");
+        let message = submissions(&String::from_iter(text)).err().unwrap_or_default();
+        assert!(message.len() < 300, "{message}");
     }
 }

@@ -100,8 +100,8 @@ fn a_name_that_canvas_builds_is_read_back_or_is_named_in_a_note() {
         let (uploads, notes) = read(&built.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>());
         for (name, meant) in &built {
             let upload = uploads.iter().find(|upload| upload.whole == name).expect("each name is read");
-            let told = format!("{} with id {} (", upload.owner.name, upload.owner.id.unwrap_or_default());
-            let is_told = notes.iter().any(|note| note.contains(&told) || note.contains(" more."));
+            let message = format!("{} with id {} (", upload.owner.name, upload.owner.id.unwrap_or_default());
+            let is_told = notes.iter().any(|note| note.contains(&message) || note.contains(" more."));
             assert!(line(upload) == *meant || is_told, "seed {seed}: {name} is {} in {built:?}", line(upload));
         }
         with_note += notes.len() as u64;

@@ -11,8 +11,8 @@ use crate::assignment::Plan;
 use crate::cli::{AutograderArgs, GradeArgs, Outputs};
 use crate::exit::Exit;
 use crate::model::ClassReport;
-use crate::pages::Others;
-use crate::work::{Grader, Submission, Whole};
+use crate::pages::OtherStudents;
+use crate::work::{CompleteSubmission, Grader, Submission};
 
 /// The submissions, and the assignment.
 pub struct Class {
@@ -20,7 +20,7 @@ pub struct Class {
     /// extension.
     pub name: String,
     /// The submissions, in any order, with different names.
-    pub submissions: Vec<Listed>,
+    pub submissions: Vec<ListedSubmission>,
     /// The exercises that count, in the order of the course. Never empty.
     pub exercises: Vec<String>,
     /// What is needed to make a report on another machine, which may not have the assignment.
@@ -32,7 +32,7 @@ pub struct Class {
 }
 
 /// A submission that was found.
-pub struct Listed {
+pub struct ListedSubmission {
     /// The name of the submission, unique in the class.
     pub name: String,
     /// Reads the submission. It is called only for the share that is graded. Any problem with the submission is part of
@@ -41,7 +41,7 @@ pub struct Listed {
 }
 
 /// A grader that is ready.
-pub struct Ready {
+pub struct PreparedGrader {
     /// The grader itself.
     pub grader: Box<dyn Grader>,
     /// A fingerprint of the harness as it was built, and of `course.toml`.
@@ -52,19 +52,19 @@ pub struct Ready {
 
 /// A report with what it was made from.
 #[derive(Clone, Copy, Debug)]
-pub struct Published<'r> {
+pub struct ReportData<'r> {
     /// See [`Class::plan`].
     pub plan: &'r Plan,
     /// The fully graded submissions, in the order of their names.
-    pub class: &'r [Whole],
+    pub class: &'r [CompleteSubmission],
     /// The report that was made from the plan and the class.
     pub report: &'r ClassReport,
     /// Who is in the class, but not in this report.
-    pub others: &'r Others,
+    pub others: &'r OtherStudents,
 }
 
 /// The parts that the commands use.
-pub trait Workshop {
+pub trait Backend {
     /// Lists the submissions and reads the assignment.
     ///
     /// # Errors
@@ -75,13 +75,13 @@ pub trait Workshop {
     ///
     /// # Errors
     /// If it can't be built, or if the system can't jail and `--allow-unsandboxed` was not given.
-    fn prepare(&self, args: &GradeArgs, class: &Class) -> Result<Ready, Failure>;
+    fn prepare(&self, args: &GradeArgs, class: &Class) -> Result<PreparedGrader, Failure>;
 
     /// Builds the grader and finds out whether this system can jail submissions, compile them and start them.
     ///
     /// # Errors
     /// If it can't be built, if the system can't jail and that is not allowed, or if no program runs.
-    fn try_out(&self, allow_unsandboxed: bool) -> Result<(), Failure>;
+    fn self_test(&self, allow_unsandboxed: bool) -> Result<(), Failure>;
 
     /// Reads an assignment for existing results. Returns [`Class::plan`] and [`Class::assignment`].
     ///
@@ -93,18 +93,18 @@ pub trait Workshop {
     ///
     /// # Errors
     /// If the plan is not one that this version of the course wrote.
-    fn report(&self, plan: &Plan, class: &[Whole]) -> Result<ClassReport, Failure>;
+    fn report(&self, plan: &Plan, class: &[CompleteSubmission]) -> Result<ClassReport, Failure>;
 
     /// Prints and writes what was asked for.
     ///
     /// # Errors
     /// If a file can't be written.
-    fn publish(&self, published: Published<'_>, outputs: &Outputs) -> Result<(), Failure>;
+    fn publish(&self, published: ReportData<'_>, outputs: &Outputs) -> Result<(), Failure>;
 
     /// Writes the sheets of an [oral check](crate::oral) of these submissions into `folder`.
     ///
     /// # Errors
-    /// If there is nothing to ask about, the folder can't be used, or as for [`prepare`](Workshop::prepare).
+    /// If there is nothing to ask about, the folder can't be used, or as for [`prepare`](Backend::prepare).
     fn oral(&self, args: &GradeArgs, class: &[Submission], folder: &Path) -> Result<Exit, Failure>;
 
     /// Writes the folder of a Gradescope autograder.

@@ -9,12 +9,12 @@ use std::thread;
 use std::time::Duration;
 
 use class::assignment::late::LateRule;
-use class::assignment::{Plan, Worth};
+use class::assignment::{Plan, PlannedExercise};
+use class::backend::{Backend, Class, ListedSubmission, PreparedGrader, ReportData};
 use class::cli::{AutograderArgs, GradeArgs, Outputs};
 use class::digest::Digest;
-use class::model::{ClassReport, Graded, Mark, Trust, Weighed};
-use class::work::{Answer, Code, Grader, Note, Source, Submission, Trouble, Verdict, Whole};
-use class::workshop::{Class, Listed, Published, Ready, Workshop};
+use class::model::{ClassReport, Graded, Mark, Trust, WeightedCheck};
+use class::work::{Answer, Code, CompleteSubmission, Grader, GradingError, Note, Source, Submission, Verdict};
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
 use xtask::Failure;
 use xtask::interrupt::Guarded;
@@ -34,7 +34,7 @@ pub const SLOW_MS: &str = "FAULTLINES_TEST_SLOW_MS";
 /// Everything that the command needs, without a compiler.
 pub struct Fakes;
 
-impl Workshop for Fakes {
+impl Backend for Fakes {
     fn list(&self, args: &GradeArgs) -> Result<Class, Failure> {
         let folders = fs::read_dir(&args.submissions).expect("the tests' folder can be read").flatten();
         let submissions = folders.map(|entry| listed(entry.path())).collect();
@@ -50,12 +50,12 @@ impl Workshop for Fakes {
         })
     }
 
-    fn prepare(&self, args: &GradeArgs, _class: &Class) -> Result<Ready, Failure> {
+    fn prepare(&self, args: &GradeArgs, _class: &Class) -> Result<PreparedGrader, Failure> {
         let course = env::var(COURSE).unwrap_or_default();
-        Ok(Ready { grader: Box::new(Fake), course, jailed: !args.allow_unsandboxed })
+        Ok(PreparedGrader { grader: Box::new(Fake), course, jailed: !args.allow_unsandboxed })
     }
 
-    fn try_out(&self, allow_unsandboxed: bool) -> Result<(), Failure> {
+    fn self_test(&self, allow_unsandboxed: bool) -> Result<(), Failure> {
         println!("tried out, {allow_unsandboxed}");
         Ok(())
     }
@@ -69,11 +69,11 @@ impl Workshop for Fakes {
         })
     }
 
-    fn report(&self, plan: &Plan, class: &[Whole]) -> Result<ClassReport, Failure> {
+    fn report(&self, plan: &Plan, class: &[CompleteSubmission]) -> Result<ClassReport, Failure> {
         Ok(ClassReport::new(plan.title.clone(), class.iter().map(graded).collect()))
     }
 
-    fn publish(&self, published: Published<'_>, outputs: &Outputs) -> Result<(), Failure> {
+    fn publish(&self, published: ReportData<'_>, outputs: &Outputs) -> Result<(), Failure> {
         let names = published.report.submissions.iter().map(|one| format!("{},{}\n", one.name, one.score));
         let table: String = names.collect();
         if outputs.json {
@@ -104,7 +104,9 @@ impl Workshop for Fakes {
 fn plan(percent_per_day: Option<f64>) -> Plan {
     Plan {
         title: Some("Homework".to_owned()),
-        exercises: EXERCISES.map(|id| Worth { id: id.to_owned(), points: 10.0, ..Worth::default() }).into(),
+        exercises: EXERCISES
+            .map(|id| PlannedExercise { id: id.to_owned(), points: 10.0, ..PlannedExercise::default() })
+            .into(),
         late: percent_per_day.map(|percent_per_day| LateRule {
             due: None,
             percent_per_day,
@@ -116,13 +118,13 @@ fn plan(percent_per_day: Option<f64>) -> Plan {
 }
 
 fn mark(result: &ExerciseResult) -> Mark {
-    let check = |points, holds| Weighed { name: "a_promise", points, holds };
+    let check = |points, holds| WeightedCheck { name: "a_promise", points, holds };
     Mark::new(&result.id, 10.0, &[check(result.points.earned, true), check(10 - result.points.earned, false)])
 }
 
-fn listed(folder: PathBuf) -> Listed {
+fn listed(folder: PathBuf) -> ListedSubmission {
     let name = folder.file_name().expect("it is in a folder").to_string_lossy().into_owned();
-    Listed { name: name.clone(), read: Box::new(move || read(&folder, &name)) }
+    ListedSubmission { name: name.clone(), read: Box::new(move || read(&folder, &name)) }
 }
 
 fn read(folder: &Path, name: &str) -> Submission {
@@ -135,7 +137,7 @@ fn read(folder: &Path, name: &str) -> Submission {
     Submission { name: name.to_owned(), origin: None, answers: EXERCISES.iter().map(answer).collect(), notes }
 }
 
-fn graded(whole: &Whole) -> Graded {
+fn graded(whole: &CompleteSubmission) -> Graded {
     let results = whole.parts.iter().flat_map(|part| part.verdict.results.clone());
     let chapter =
         ChapterResult { id: "ch01".to_owned(), title: "One".to_owned(), passed: false, exercises: results.collect() };
@@ -157,7 +159,7 @@ fn graded(whole: &Whole) -> Graded {
 struct Fake;
 
 impl Grader for Fake {
-    fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, Trouble> {
+    fn grade(&self, submission: &str, exercise: &str, source: &Source) -> Result<Verdict, GradingError> {
         log(&format!("{submission} {exercise}"));
         let Source::Text(Code { text, .. }) = source else { return Ok(verdict(exercise, 0)) };
         let chance = number(&format!("{submission} {exercise} {text}"));
@@ -165,7 +167,7 @@ impl Grader for Fake {
         thread::sleep(Duration::from_micros(chance % (slow_ms * 1000 + 1)));
         match text.split_whitespace().collect::<Vec<_>>()[..] {
             ["trouble", "while", file] if fs::exists(file).expect("the tests' folder can be read") => {
-                Err(Trouble::Here("the judge is not at home".to_owned()))
+                Err(GradingError::Local("the judge is not at home".to_owned()))
             }
             ["trouble", "slow", "while", file] if fs::exists(file).expect("the tests' folder can be read") => {
                 Ok(Verdict { out_of_time: true, ..verdict(exercise, 0) })

@@ -15,7 +15,7 @@ use xtask::source::Source;
 use xtask::{Context, checkout, contract, files, lesson, play, stories, stubs};
 
 /// The learner's work, as it is known now.
-pub(super) struct Standing<'c> {
+pub(super) struct ProgressView<'c> {
     context: &'c Context,
     progress: Progress,
     score: Score,
@@ -25,37 +25,37 @@ pub(super) struct Standing<'c> {
 
 /// A status: a class of the style sheet, a sign, and words. Nothing is shown by colour alone.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Mark(&'static str, &'static str, &'static str);
+struct Badge(&'static str, &'static str, &'static str);
 
-const PASSED: Mark = Mark("kept", "✓", "passed");
-const NOT_STARTED: Mark = Mark("open", "○", "not started");
-const NOT_CHECKED: Mark = Mark("open", "○", "not checked");
-const AT_HAND: Mark = Mark("here", "▶", "you are here");
-const NOT_PASSED: Mark = Mark("open", "○", "not passed yet");
-const NOT_REACHED: Mark = Mark("open", "○", "not reached yet");
+const PASSED: Badge = Badge("kept", "✓", "passed");
+const NOT_STARTED: Badge = Badge("open", "○", "not started");
+const NOT_CHECKED: Badge = Badge("open", "○", "not checked");
+const CURRENT: Badge = Badge("here", "▶", "you are here");
+const NOT_PASSED: Badge = Badge("open", "○", "not passed yet");
+const NOT_REACHED: Badge = Badge("open", "○", "not reached yet");
 
-fn mark_of_promise(verdict: Option<&Verdict>) -> Mark {
+fn promise_badge(verdict: Option<&Verdict>) -> Badge {
     match verdict.map(|verdict| verdict.status) {
         None => NOT_CHECKED,
-        Some(CheckStatus::Holds) => Mark("kept", "✓", "kept"),
-        Some(CheckStatus::Violated) => Mark("broken", "✗", "broken"),
-        Some(CheckStatus::Undecided) => Mark("unsure", "?", "undecided"),
-        Some(CheckStatus::Panicked) => Mark("broken", "✗", "panicked"),
-        Some(CheckStatus::TimedOut) => Mark("broken", "✗", "timed out"),
-        Some(CheckStatus::Aborted) => Mark("broken", "✗", "aborted"),
-        Some(CheckStatus::NotImplemented) => Mark("open", "○", "not implemented"),
+        Some(CheckStatus::Holds) => Badge("kept", "✓", "kept"),
+        Some(CheckStatus::Violated) => Badge("broken", "✗", "broken"),
+        Some(CheckStatus::Undecided) => Badge("unsure", "?", "undecided"),
+        Some(CheckStatus::Panicked) => Badge("broken", "✗", "panicked"),
+        Some(CheckStatus::TimedOut) => Badge("broken", "✗", "timed out"),
+        Some(CheckStatus::Aborted) => Badge("broken", "✗", "aborted"),
+        Some(CheckStatus::NotImplemented) => Badge("open", "○", "not implemented"),
     }
 }
 
-impl<'c> Standing<'c> {
-    pub(super) fn now(context: &'c Context) -> Self {
+impl<'c> ProgressView<'c> {
+    pub(super) fn load(context: &'c Context) -> Self {
         let (progress, note) = Progress::load(&context.root);
         let score = Score::of(&context.course, &progress, &Sources::now(&context.root, &context.course));
-        Standing { context, progress, score, note }
+        ProgressView { context, progress, score, note }
     }
 
     /// The markup above the text of the page at `path`, and the markup below it.
-    pub(super) fn round(&self, path: &str) -> (Markup, Markup) {
+    pub(super) fn around_page(&self, path: &str) -> (Markup, Markup) {
         let name = path.trim_end_matches(".html");
         let (chapter, exercise) = name.split_once('/').unwrap_or((name, ""));
         let chapter = self.context.course.chapter(chapter);
@@ -73,16 +73,16 @@ impl<'c> Standing<'c> {
                 ol.chapters {
                     @for (number, chapter) in (1..).zip(&course.chapters) {
                         @let passed = self.score.chapter_passes(chapter);
-                        @let told = format!("Chapter {number}, {}: {}", chapter.title, if passed { "passed" } else { "not passed yet" });
+                        @let label = format!("Chapter {number}, {}: {}", chapter.title, if passed { "passed" } else { "not passed yet" });
                         li {
-                            a.kept[passed] href=(address(chapter, None)) title=(told) aria-label=(told) aria-current=[is_here(chapter).then_some("true")] {
+                            a.kept[passed] href=(address(chapter, None)) title=(label) aria-label=(label) aria-current=[is_here(chapter).then_some("true")] {
                                 (number) @if passed { " ✓" }
                             }
                         }
                     }
                 }
                 p {
-                    span { (self.place(here, exercise)) }
+                    span { (self.position(here, exercise)) }
                     span { (self.score.chapters_passed) " of " (course.chapters.len()) " chapters passed" }
                 }
                 @if let Some(chapter) = here { (self.exercises(chapter, exercise)) }
@@ -100,7 +100,7 @@ impl<'c> Standing<'c> {
     }
 
     /// The page's position in the course; on a page outside the chapters, the learner's position.
-    fn place(&self, here: Option<&Chapter>, exercise: Option<&Exercise>) -> Markup {
+    fn position(&self, here: Option<&Chapter>, exercise: Option<&Exercise>) -> Markup {
         let course = &self.context.course;
         let Some(here) = here else {
             return match self.progress.at_hand(course) {
@@ -127,12 +127,12 @@ impl<'c> Standing<'c> {
         html! {
             ul.exercises {
                 @for exercise in &chapter.exercises {
-                    @let Mark(class, sign, words) = self.mark(chapter, exercise);
+                    @let Badge(class, sign, words) = self.badge(chapter, exercise);
                     @let changed = if self.has_changed(chapter, exercise) { ", changed since" } else { "" };
-                    @let told = format!("{}: {words}{changed}", exercise.id);
+                    @let label = format!("{}: {words}{changed}", exercise.id);
                     @let is_here = here.is_some_and(|here| here.id == exercise.id);
                     li {
-                        a class=(class) href=(address(chapter, Some(exercise))) title=(told) aria-label=(told) aria-current=[is_here.then_some("page")] {
+                        a class=(class) href=(address(chapter, Some(exercise))) title=(label) aria-label=(label) aria-current=[is_here.then_some("page")] {
                             (sign) " " (exercise.id) @if !changed.is_empty() { " (changed)" }
                         }
                     }
@@ -141,13 +141,13 @@ impl<'c> Standing<'c> {
         }
     }
 
-    fn mark(&self, chapter: &Chapter, exercise: &Exercise) -> Mark {
+    fn badge(&self, chapter: &Chapter, exercise: &Exercise) -> Badge {
         let id = &exercise.id;
         let is_begun = |text: String| stubs::is_begun(&self.context.root, chapter, id, &text);
         match self.progress.status(id) {
             ExerciseStatus::Passed => PASSED,
-            ExerciseStatus::Failed => Mark("broken", "✗", "failed"),
-            ExerciseStatus::DoesNotCompile => Mark("broken", "✗", "does not compile"),
+            ExerciseStatus::Failed => Badge("broken", "✗", "failed"),
+            ExerciseStatus::DoesNotCompile => Badge("broken", "✗", "does not compile"),
             ExerciseStatus::NotStarted if fs::read_to_string(self.file(chapter, id)).is_ok_and(is_begun) => NOT_CHECKED,
             ExerciseStatus::NotStarted => NOT_STARTED,
         }
@@ -157,14 +157,14 @@ impl<'c> Standing<'c> {
         Source::Exercises.unit(&self.context.root, chapter, id).file
     }
 
-    fn source(&self, chapter: &Chapter, id: &str) -> String {
+    fn source_fingerprint(&self, chapter: &Chapter, id: &str) -> String {
         fingerprint(&source_folder(&self.context.root, chapter), id)
     }
 
     /// Whether the source on disk has changed since the last complete check.
     fn has_changed(&self, chapter: &Chapter, exercise: &Exercise) -> bool {
         let last = self.progress.entry(&exercise.id).last.filter(|last| last.status != ExerciseStatus::NotStarted);
-        last.is_some_and(|last| last.source != self.source(chapter, &exercise.id))
+        last.is_some_and(|last| last.source != self.source_fingerprint(chapter, &exercise.id))
     }
 
     /// `7 of 9 kept`, or else the exercise's status.
@@ -174,7 +174,7 @@ impl<'c> Standing<'c> {
         let kept = verdicts.filter(|verdict| verdict.status == CheckStatus::Holds).count();
         let changed = if self.has_changed(chapter, exercise) { ", and the file has changed since" } else { "" };
         match promises.is_empty() {
-            true => format!("{}{changed}", self.mark(chapter, exercise).2),
+            true => format!("{}{changed}", self.badge(chapter, exercise).2),
             false => format!("{kept} of {} kept{changed}", exercise.checks.len()),
         }
     }
@@ -186,18 +186,18 @@ impl<'c> Standing<'c> {
     }
 
     /// The line above the promises of a stage: a link to its section, how it stands, and its points.
-    fn stage(&self, stage: Staged<'_>, entry: &Entry) -> Markup {
+    fn stage_heading(&self, stage: Staged<'_>, entry: &Entry) -> Markup {
         let is_kept = |check: &&Check| self.is_kept(stage.exercise, &check.name);
         let earned: u32 = stage.checks().filter(is_kept).map(|check| check.points).sum();
-        let is_at_hand = self.progress.stage_at_hand(stage.exercise).is_some_and(|it| it.number == stage.number);
-        let Mark(class, _, words) = match stage.checks().all(|check| is_kept(&check)) {
+        let is_current = self.progress.stage_at_hand(stage.exercise).is_some_and(|it| it.number == stage.number);
+        let Badge(class, _, words) = match stage.checks().all(|check| is_kept(&check)) {
             true => PASSED,
-            false if is_at_hand => AT_HAND,
+            false if is_current => CURRENT,
             false if stage.checks().any(|check| entry.promises.contains_key(&check.name)) => NOT_PASSED,
             false => NOT_REACHED,
         };
         html! {
-            h3 aria-current=[is_at_hand.then_some("step")] {
+            h3 aria-current=[is_current.then_some("step")] {
                 a href={ "#" (stage.stage.name) } { (contract::heading(stage)) }
                 " " small class=(class) { (words) ", " (earned) " of " (points(stage.points())) }
             }
@@ -206,7 +206,7 @@ impl<'c> Standing<'c> {
 
     fn promises(&self, chapter: &Chapter, exercise: &Exercise) -> Markup {
         let (id, entry) = (&exercise.id, self.progress.entry(&exercise.id));
-        let source = self.source(chapter, id);
+        let source = self.source_fingerprint(chapter, id);
         // If all verdicts are about one version of the source, one sentence says whether that is the current one.
         let is_mixed =
             entry.promises.values().any(|one| Some(&one.source) != entry.last.as_ref().map(|last| &last.source));
@@ -226,7 +226,7 @@ impl<'c> Standing<'c> {
                 h2 #your-promises { a.header href="#your-promises" { "Your promises" } }
                 (self.last_check(chapter, exercise, &entry))
                 @if exercise.stages.is_empty() { (list(exercise.checks.iter().collect())) }
-                @for stage in exercise.staged() { (self.stage(stage, &entry)) (list(stage.checks().collect())) }
+                @for stage in exercise.staged() { (self.stage_heading(stage, &entry)) (list(stage.checks().collect())) }
                 p {
                     "Write " code { (checkout::relative(&self.context.root, &self.file(chapter, id))) } ", run "
                     code { "cargo xtask check " (id) } ", and reload this page."
@@ -243,7 +243,7 @@ impl<'c> Standing<'c> {
     }
 
     fn last_check(&self, chapter: &Chapter, exercise: &Exercise, entry: &Entry) -> Markup {
-        let Mark(class, _, words) = self.mark(chapter, exercise);
+        let Badge(class, _, words) = self.badge(chapter, exercise);
         let Some(last) = entry.last.as_ref().filter(|last| last.status != ExerciseStatus::NotStarted) else {
             return html! { p { "This exercise is " (words) @if !entry.promises.is_empty() { " as a whole" } "." } };
         };
@@ -261,7 +261,7 @@ impl<'c> Standing<'c> {
     }
 
     fn promise(&self, id: &str, name: &str, verdict: Option<&Verdict>, is_old: bool) -> Markup {
-        let Mark(class, sign, words) = mark_of_promise(verdict);
+        let Badge(class, sign, words) = promise_badge(verdict);
         let failure =
             verdict.filter(|verdict| !matches!(verdict.status, CheckStatus::Holds | CheckStatus::NotImplemented));
         let story = format!("{id}/{name}.html");

@@ -5,17 +5,17 @@ use std::ops::Range;
 use crate::digest::Digest;
 
 /// The draws for one exercise of one student. They come from a hash, so a run says nothing about a hidden seed.
-pub(super) struct Dice {
+pub(super) struct HashRng {
     state: String,
 }
 
-impl Dice {
-    pub fn new(seeds: &[u64], student: &str, exercise: &str) -> Dice {
+impl HashRng {
+    pub fn new(seeds: &[u64], student: &str, exercise: &str) -> HashRng {
         let mut digest = Digest::new("faultlines oral check 1");
         digest.add(student.as_bytes());
         digest.add(exercise.as_bytes());
         seeds.iter().for_each(|seed| digest.add(&seed.to_le_bytes()));
-        Dice { state: digest.finish() }
+        HashRng { state: digest.finish() }
     }
 
     /// A number of this range, which is not empty.

@@ -129,8 +129,8 @@ impl Replayer<'_> {
     fn fire_timer(&mut self, node: u8) -> Result<(), RunEnded> {
         let me = NodeId::new(node.into());
         let (_, timer) = self.nodes[usize::from(node)].timers[0];
-        let words = self.describe(|host| format!("timer {}", host.describe_timer(me, timer)));
-        self.record.trace.note(self.now_us, lane(node), Tone::Plain, words);
+        let words = self.describe(|host| host.describe_timer(me, timer));
+        self.record.trace.timer_fired(self.now_us, lane(node), &words);
         self.step(node, None, |local, host, _| local.step(host, me, Event::Timer))
     }
 }

@@ -151,10 +151,10 @@ impl Replayer<'_> {
                     let mut last = None;
                     let effects = wait(local, host, me, long, &mut |host, timer, at_us| {
                         trace.begin_step(at_us, me);
-                        last = Some((at_us, format!("timer {}", host.describe_timer(me, timer))));
+                        last = Some((at_us, host.describe_timer(me, timer)));
                     });
                     if let Some((at_us, words)) = last {
-                        trace.note(at_us, lane(node), Tone::Plain, words);
+                        trace.timer_fired(at_us, lane(node), &words);
                     }
                     effects
                 })

@@ -207,12 +207,12 @@ impl<'a> Replayer<'a> {
                     let effects =
                         local.fire_timers_up_to(host, me, timer.into(), until_noticed, &mut |host, timer, at_us| {
                             trace.begin_step(at_us, me);
-                            timers.push((at_us, format!("timer {}", host.describe_timer(me, timer))));
+                            timers.push((at_us, host.describe_timer(me, timer)));
                         });
                     // Ticks are not worth showing.
                     let skipped = if until_noticed { timers.len().saturating_sub(1) } else { 0 };
                     for (at_us, words) in timers.into_iter().skip(skipped) {
-                        trace.note(at_us, lane(node), Tone::Plain, words);
+                        trace.timer_fired(at_us, lane(node), &words);
                     }
                     effects
                 })

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use super::question::fields;
+use report::debug_text::fields;
 use super::run::{NodeTracks, Track};
 
 /// How much text of one track is compared, over all its versions. Later steps count as changing nothing.

@@ -1,5 +1,6 @@
 //! A step of a run in words: what the student sees, and what only the teacher sees.
 
+use report::debug_text::fields;
 use report::play::{Answer, EndKind};
 
 use super::is_assigned;
@@ -167,25 +168,4 @@ impl NodeSnapshot {
 /// A time as a play shows it.
 pub(crate) fn ms(at_us: u64) -> String {
     format!("{}.{} ms", at_us / 1_000, at_us % 1_000 / 100)
-}
-
-/// The fields of `Name { a: 1, b: [2, 3] }`, each by itself. Any other text is one field.
-pub(super) fn fields(state: &str) -> Vec<String> {
-    let inner = state.split_once(" { ").filter(|(name, _)| name.chars().all(|c| c.is_alphanumeric() || c == '_'));
-    let Some(inner) = inner.and_then(|(_, rest)| rest.strip_suffix(" }")) else {
-        return Vec::from_iter((!state.is_empty()).then(|| state.to_owned()));
-    };
-    let (mut depth, mut is_quoted, mut is_escaped) = (0_i32, false, false);
-    let ends_a_field = |c: char| {
-        match c {
-            _ if std::mem::take(&mut is_escaped) => {}
-            '\\' => is_escaped = true,
-            '"' => is_quoted = !is_quoted,
-            '(' | '[' | '{' if !is_quoted => depth += 1,
-            ')' | ']' | '}' if !is_quoted => depth -= 1,
-            _ => return c == ',' && depth == 0 && !is_quoted,
-        }
-        false
-    };
-    inner.split(ends_a_field).map(|field| field.trim().to_owned()).collect()
 }

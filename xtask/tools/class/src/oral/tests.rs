@@ -3,7 +3,8 @@ use std::collections::BTreeSet;
 use report::play::{Act, Broken, Node};
 use serde_json::{Value, json};
 
-use super::question::{QuestionAndKey, fields};
+use super::question::QuestionAndKey;
+use report::debug_text::fields;
 use super::run::{GIVEN, Run};
 use super::step::{Suitability, choose};
 use super::*;

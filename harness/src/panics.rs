@@ -180,7 +180,7 @@ fn drain() -> Vec<Panic> {
 
 fn record(info: &PanicHookInfo<'_>, before: &dyn Fn(&PanicHookInfo<'_>)) {
     // A `Debug` that panics only leaves a value missing on the page. It does not affect the run.
-    if sim::inspect::is_looking() {
+    if sim::inspect::is_describing() {
         return;
     }
     SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(Panic::of(info));

@@ -145,7 +145,7 @@ impl Line {
     /// Sends an order and reads its answer, which is refused if it has more than `most_bytes`. A decoded value may take
     /// about thirty times the memory of its bytes, so this limit also bounds memory.
     pub fn ask_for<A: Serialize, R: DeserializeOwned>(&mut self, order: &A, most_bytes: usize) -> R {
-        let answer = sim::remote::Line::call(self, &codec::save(order));
+        let answer = sim::remote::Connection::call(self, &codec::save(order));
         if answer.len() > most_bytes {
             too_long(answer.len(), most_bytes)
         }
@@ -179,7 +179,7 @@ impl Line {
     }
 }
 
-impl sim::remote::Line for Line {
+impl sim::remote::Connection for Line {
     fn call(&mut self, order: &[u8]) -> Vec<u8> {
         match self.exchange(order) {
             Ok((kind, bytes)) if kind == Kind::Answer as u8 => bytes,

@@ -5,7 +5,7 @@
 
 use explore::{Breach, Failure, Finding, Token};
 use render::View;
-use render::diagram::{Focus, held, in_sizes};
+use render::diagram::{Focus, diagrams_by_size, node_states};
 use render::explain::plural;
 use render::page::Story;
 use report::text::sentence;
@@ -108,10 +108,10 @@ pub(crate) fn check_report(check: &str, context: &Context, check_run: CheckRun) 
 fn panic_in(trace: &mut Trace) -> Option<EventId> {
     let end_us = trace.events.last()?.at_us;
     let recorded = trace.events.iter().position(|event| matches!(event.kind, Kind::World { tone: Tone::Bad, .. }));
-    Some(
-        recorded
-            .map_or_else(|| trace.missing(end_us, Lane::WORLD, "then your code panics"), |place| EventId(place as u32)),
-    )
+    Some(recorded.map_or_else(
+        || trace.insert_missed_deadline(end_us, Lane::WORLD, "then your code panics"),
+        |place| EventId(place as u32),
+    ))
 }
 
 /// Promises that lack the same evidence get the same text, so that they are reported together.
@@ -137,7 +137,12 @@ fn diagrams(context: &Context, breach: &Breach, trace: &Trace, width: usize) -> 
         view.max_rows = BRIEF_ROWS;
     }
     let least_rows = if context.medium.width.is_some() { BRIEF_ROWS } else { view.max_rows };
-    in_sizes(trace, &view, if is_missed_deadline(breach) { Focus::Missing } else { Focus::Happened }, least_rows)
+    diagrams_by_size(
+        trace,
+        &view,
+        if is_missed_deadline(breach) { Focus::Missing } else { Focus::Happened },
+        least_rows,
+    )
 }
 
 fn screen(breach: &Breach, trace: &Trace, shorter_diagrams: Vec<Text>, width: usize) -> Screen {
@@ -147,7 +152,7 @@ fn screen(breach: &Breach, trace: &Trace, shorter_diagrams: Vec<Text>, width: us
         promise: breach.promise.map(str::to_owned),
         events: breach.focus.map_or(trace.len(), |focus| focus.0),
         shorter_diagrams,
-        held: deadline.map_or_else(Text::default, |focus| held(trace, focus, width.saturating_sub(INDENT))),
+        held: deadline.map_or_else(Text::default, |focus| node_states(trace, focus, width.saturating_sub(INDENT))),
     }
 }
 

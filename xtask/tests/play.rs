@@ -92,12 +92,12 @@ fn a_play_is_kept_once_and_beside_what_is_there() {
     };
     let files = [tokens[0], tokens[1], tokens[0]].map(keep);
     let text = fs::read_to_string(context.root.join(&files[0])).expect("it is where it is said to be");
-    assert_eq!(report::play::kept(&text).collect::<Vec<_>>(), tokens);
+    assert_eq!(report::play::kept_tokens(&text).collect::<Vec<_>>(), tokens);
 
     let by_powershell: Vec<u8> =
         format!("\u{feff}{}\r\n", tokens[0]).encode_utf16().flat_map(u16::to_le_bytes).collect();
     fs::write(context.root.join(&files[0]), by_powershell).unwrap();
     let text = fs::read_to_string(context.root.join(keep(tokens[1]))).expect("it is UTF-8 again");
-    assert_eq!(report::play::kept(&text).collect::<Vec<_>>(), tokens);
+    assert_eq!(report::play::kept_tokens(&text).collect::<Vec<_>>(), tokens);
     fs::remove_dir_all(&context.root).expect("it is our own");
 }

@@ -75,7 +75,7 @@ mod tests {
         let tokios = ["tokio", "::time"].concat();
         for file in sources(&root) {
             let text = fs::read_to_string(&file).expect("it can be read");
-            assert!(!text.contains(&tokios), "{}: waits are those of harness::stage", file.display());
+            assert!(!text.contains(&tokios), "{}: waits are those of harness::async_run", file.display());
         }
     }
 }

@@ -9,7 +9,7 @@ use std::hash::{Hash, Hasher};
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule};
-use search::{About, At, Bounds, Calm, Small};
+use search::{About, At, Bounds, Calm, SmallCluster};
 use sim::EventId;
 
 use crate::traffic::{Event, EventAnswer, Moment, QUIET_MS, Stamping, Traffic};
@@ -21,26 +21,30 @@ const NODES: usize = 3;
 const LAST_MESSAGE: u32 = 9;
 
 /// A cluster that sends these messages in order. Each is a pair of sender and receiver.
-fn cluster_sending<X: Stamping<Config = ()>>(nodes: usize, messages: &[(usize, usize)], bounds: Bounds) -> Small<X> {
+fn cluster_sending<X: Stamping<Config = ()>>(
+    nodes: usize,
+    messages: &[(usize, usize)],
+    bounds: Bounds,
+) -> SmallCluster<X> {
     let tell = |(number, (from, to)): (u32, &(usize, usize))| (At::Node(*from), X::tell(number, NodeId::new(*to)));
-    Small::new(vec![(); nodes], (1..).zip(messages).map(tell).collect(), bounds)
+    SmallCluster::new(vec![(); nodes], (1..).zip(messages).map(tell).collect(), bounds)
 }
 
 /// Messages are lost, delayed and duplicated.
-pub(crate) fn late<X: Stamping<Config = ()>>() -> Small<X> {
+pub(crate) fn late<X: Stamping<Config = ()>>() -> SmallCluster<X> {
     cluster_sending(NODES, &[(0, 1), (1, 2), (2, 1)], Bounds::of(About::Late, 2, 20_000))
 }
 
 /// Nodes crash between any two effects, and messages may also be delayed and duplicated.
-pub(crate) fn crashes<X: Stamping<Config = ()>>() -> Small<X> {
+pub(crate) fn crashes<X: Stamping<Config = ()>>() -> SmallCluster<X> {
     let bounds = Bounds { times: 2, mortal: 0b110, ..Bounds::of(About::Anything, 2, 20_000) };
     cluster_sending(NODES, &[(0, 1), (1, 2), (2, 1), (1, 2)], bounds)
 }
 
 /// Whatever has gone wrong, a message arrives in the end.
-pub(crate) fn calm<X: Stamping<Config = ()>>() -> Small<X> {
+pub(crate) fn calm<X: Stamping<Config = ()>>() -> SmallCluster<X> {
     let calm = Calm { within_ms: QUIET_MS, request: Some((0, X::tell(LAST_MESSAGE, NodeId::new(1)))) };
-    Small { calm: Some(calm), ..cluster_sending(2, &[(0, 1), (1, 0)], Bounds::of(About::Anything, 2, 20_000)) }
+    SmallCluster { calm: Some(calm), ..cluster_sending(2, &[(0, 1), (1, 0)], Bounds::of(About::Anything, 2, 20_000)) }
 }
 
 /// Checks a promise about the stamps that were given.

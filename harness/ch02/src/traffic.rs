@@ -405,7 +405,9 @@ pub(crate) fn answer_to<X: Stamping<Input: fmt::Display>, T>(
             Err(breach(format!("an answer that came {}.{} ms later", after_us / 1_000, after_us / 100 % 10))
                 .at(late.event))
         }
-        None => Err(breach("none".to_owned()).at_the_end(*at_us, lane(*node), "has not answered").because(*event)),
+        None => {
+            Err(breach("none".to_owned()).with_remark_at_us(*at_us, lane(*node), "has not answered").because(*event))
+        }
     }
 }
 

@@ -37,7 +37,7 @@ where
 
 /// Hosts each node in a process of its own.
 pub fn nodes<X: Protocol>(configs: Vec<X::Config>) -> Box<dyn Host<X>> {
-    fn spawn_node() -> Box<dyn sim::remote::Line> {
+    fn spawn_node() -> Box<dyn sim::remote::Connection> {
         let mut line = spawn();
         let () = line.ask(&Order::<()>::Node);
         Box::new(line)

@@ -59,7 +59,7 @@ impl<S> Played<S> {
             && let Some(remark) = breach.remark.clone()
         {
             let Remark { by_us, lane, words, .. } = *remark;
-            let focus = trace.missing(by_us, lane, words);
+            let focus = trace.insert_missed_deadline(by_us, lane, words);
             // The events after the remark have moved up by one index.
             breach.because.iter_mut().filter(|event| **event >= focus).for_each(|event| event.0 += 1);
             breach.focus = Some(focus);
@@ -139,7 +139,7 @@ where
     if let Some(at_ms) = PANICKED_MS.take().filter(|_| !panics.is_empty()) {
         // The clock of a worker may be ahead of ours.
         let words = if remote::is_remote() { "then your code panics" } else { "your code panics" };
-        record.trace.missing(at_ms * 1_000, Lane::WORLD, words);
+        record.trace.insert_missed_deadline(at_ms * 1_000, Lane::WORLD, words);
     }
     let ending = match (panics.into_iter().next(), result.flatten()) {
         (Some(panic), _) => Ending::Panicked(panic),

@@ -166,7 +166,7 @@ impl Check {
             let note = format!("{OLD_TOKEN}. This is the run that its seed and its numbers name in this version.");
             return CheckRun { note: Some(note), ..CheckRun::of((finding, 1)) };
         }
-        let seed = if let RunId::Drawn { seed, .. } = token.schedule { seed } else { report::USUAL_SEED };
+        let seed = if let RunId::Drawn { seed, .. } = token.schedule { seed } else { report::DEFAULT_SEED };
         let note = format!(
             "{OLD_TOKEN}, and its run can't be found for sure. Its whole check was run instead, with seed {seed}."
         );

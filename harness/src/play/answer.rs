@@ -1,7 +1,9 @@
 //! Everything that a page needs to show a play.
 
 use explore::{Breach, Outcome, RunId, Token, Trial};
-use report::play::{ACTS, Answer, Broken, End, EndKind, Judged, MOST_MS, Made, Move, Node, Request};
+use report::play::{
+    ACTS, Answer, End, EndKind, MOST_MS, Move, MoveResult, Node, PromiseResult, PromiseViolation, Request,
+};
 use report::text::sentence;
 use sim::Trace;
 
@@ -90,7 +92,7 @@ fn answer_for_check(exercise: &Exercise, token: &Token, Trial { outcome, trace, 
         Outcome::NotImplemented(message) => (None, panic_ending(true, message)),
     };
     let is_whole = end.0 == EndKind::Bound;
-    let judged = is_whole.then(|| Judged { name: token.check.clone(), words: sentence(&token.check), broken });
+    let judged = is_whole.then(|| PromiseResult { name: token.check.clone(), words: sentence(&token.check), broken });
     let answer = Answer {
         until_ms: trace.events.last().map_or(0, |last| last.at_us / 1_000),
         end: Some(End { kind: end.0, words: end.1 }),
@@ -114,7 +116,7 @@ fn answer_for_moves(prepared: &PreparedPlay<'_>, steered: Steered, judging: &mut
     let made = |(place, (made, words)): (usize, (&Move, &String))| {
         let effect = steered.effects.get(place).cloned().unwrap_or(Err("the run ends before that".to_owned()));
         let event = effect.as_ref().ok().map(|event| (*event).min(trace.len().saturating_sub(1)));
-        Made { made: made.clone(), words: with_time(words, made.at_us), event, no_effect: effect.err() }
+        MoveResult { made: made.clone(), words: with_time(words, made.at_us), event, no_effect: effect.err() }
     };
     let mut promises = Vec::new();
     for check in &exercise.checks {
@@ -123,7 +125,7 @@ fn answer_for_moves(prepared: &PreparedPlay<'_>, steered: Steered, judging: &mut
             let at_us = trace.events.get(event_of(breach, trace) as usize).map_or(0, |event| event.at_us);
             broken(breach, trace, &token_up_to(prepared, at_us, check.name, judging))
         });
-        promises.push(Judged { name: check.name.to_owned(), words: sentence(check.name), broken });
+        promises.push(PromiseResult { name: check.name.to_owned(), words: sentence(check.name), broken });
     }
     let first =
         promises.iter().filter_map(|promise| Some((promise.broken.as_ref()?.event, promise.name.as_str()))).min();
@@ -159,8 +161,8 @@ fn panic_ending(is_todo: bool, message: &str) -> (EndKind, String) {
     }
 }
 
-fn broken(breach: &Breach, trace: &Trace, token: &Token) -> Broken {
-    Broken {
+fn broken(breach: &Breach, trace: &Trace, token: &Token) -> PromiseViolation {
+    PromiseViolation {
         happened: breach.happened.clone(),
         expected: breach.expected.clone(),
         actual: breach.actual.clone(),

@@ -52,7 +52,7 @@ impl KeptPlays {
             }
         };
         let is_known = |token: &Token| exercise.check(&token.check).is_some();
-        for line in report::play::kept(text) {
+        for line in report::play::kept_tokens(text) {
             let stale = || {
                 let line = intake::excerpt(line);
                 format!(

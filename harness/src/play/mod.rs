@@ -106,7 +106,7 @@ impl<'a> PreparedPlay<'a> {
             |token: Token| exercise.check(&token.check).map(|it| it.with_current_digest(&token)).unwrap_or(token);
         let play = Play { start: play.start.map(with_current_digest), ..play };
         let start = playable.start(play.start.as_ref()).map_err(|error| token_refusal(&error))?;
-        report::play::check(&play.moves)?;
+        report::play::validate_moves(&play.moves)?;
         let nodes = start.nodes();
         for (place, Move { act, .. }) in play.moves.iter().enumerate() {
             if let Some(why) = refusal(act, &nodes) {

@@ -3,7 +3,7 @@
 use std::any::Any;
 
 use explore::{Token, TokenError, Trial, Verdict};
-use report::play::{Act, Cuts, Move};
+use report::play::{Act, DownLinks, Move};
 use sim::Trace;
 
 use crate::panics::Panic;
@@ -32,7 +32,7 @@ pub trait Playable: Any + Send + Sync {
     fn limits(&self) -> &'static str;
 }
 
-/// Chooses what a move does when its time has come, from [what is possible](sim::World::possible) then.
+/// Chooses what a move does when its time has come, from [what is possible](sim::World::possible_acts) then.
 pub type Aim<'a> = &'a mut dyn FnMut(&mut Act, Vec<Act>);
 
 /// A schedule that a play begins with.
@@ -60,7 +60,7 @@ pub trait Start {
     }
 
     /// Runs the schedule as its check does. Also returns the links that were down.
-    fn check(&self) -> (Trial, Vec<Cuts>);
+    fn check(&self) -> (Trial, Vec<DownLinks>);
 
     /// Runs the schedule with these moves, which must be allowed, up to that time. `judging` is called when the code
     /// under test has finished.
@@ -70,7 +70,7 @@ pub trait Start {
 /// The result of a run with moves.
 pub struct Steered {
     pub(crate) trace: Trace,
-    pub(crate) cuts: Vec<Cuts>,
+    pub(crate) cuts: Vec<DownLinks>,
     /// The text of each move, without the time.
     pub(crate) words: Vec<String>,
     /// For each move whose time has come: its first event, or why it had no effect.

@@ -104,7 +104,7 @@ impl<X: Workload> Recorder<X> {
     /// [ask for](Recorder::request).
     pub fn begin(schedule: &Schedule<X>, by_hand: Range<usize>, world: &mut World<X>) -> Self {
         if X::WEIGHS_MESSAGES {
-            world.weigh_messages();
+            world.measure_message_sizes();
         }
         let mut faults = Vec::new();
         for (place, entry) in (0..).zip(&schedule.entries) {

@@ -147,7 +147,7 @@ pub(super) fn play_in<C: Cluster>(
     let stopped = world.stopped().map(violation_of_stop);
     let evidence = evidence(world.counts());
     // The state of a process that has panicked does not matter, and may not even exist.
-    let trace = if panics.is_empty() { world.take_trace() } else { world.take_unsealed_trace() };
+    let trace = if panics.is_empty() { world.take_trace() } else { world.take_trace_without_states() };
     Played::ended(seen, panics.into_iter().next(), stopped, trace, evidence)
 }
 

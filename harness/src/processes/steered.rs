@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use explore::data::{self, AsData};
 use explore::{Detail, Evidence, Token, TokenError, Trial, Verdict};
-use report::play::{Act, Cuts, Move};
+use report::play::{Act, DownLinks, Move};
 use sim::trigger::Trigger;
 use sim::{Choice, NodeId, World};
 
@@ -38,7 +38,7 @@ impl<X: Workload> Steerable<X> {
 impl<X: Workload> Playable for Steerable<X> {
     fn start(&self, token: Option<&Token>) -> Result<Box<dyn Start + '_>, TokenError> {
         let Some(token) = token else {
-            let (choice, schedule) = (Choice::new(report::USUAL_SEED), (self.playground.start)());
+            let (choice, schedule) = (Choice::new(report::DEFAULT_SEED), (self.playground.start)());
             return Ok(Box::new(StartSchedule {
                 of: self,
                 choice,
@@ -154,7 +154,7 @@ impl<X: Workload> StartSchedule<'_, X> {
                 break;
             }
             if let Some(aim) = &mut aim {
-                aim(act, world.possible());
+                aim(act, world.possible_acts());
             }
             calm_ms = calm_ms.max(*at_us / 1_000 + 1);
             // Record this before the move is made, because the code may panic at once.
@@ -173,7 +173,7 @@ impl<X: Workload> StartSchedule<'_, X> {
         recorder.run_until_us(&played, until_us, false, world);
         let mut history = recorder.finish(world);
         history.run.end_ms = world.now_ms();
-        history.run.heal_ms = if world.is_calm() { calm_ms } else { calm_ms.max(world.now_ms()) };
+        history.run.heal_ms = if world.is_healthy() { calm_ms } else { calm_ms.max(world.now_ms()) };
         history
     }
 }
@@ -225,7 +225,7 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
         Printed::of::<X>(self.choice.seed(), schedule, &(self.of.playground.start)(), &asks)
     }
 
-    fn check(&self) -> (Trial, Vec<Cuts>) {
+    fn check(&self) -> (Trial, Vec<DownLinks>) {
         let mut world = self.world();
         let played = cluster::play_in(&self.of.clients, &self.schedule, &mut world);
         (played.judge(self.rule.as_ref().expect("a check has drawn it")), world.cuts().to_vec())
@@ -248,14 +248,14 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
         let mut requests = schedule.entries[self.schedule.entries.len()..].iter();
         let words = moves.iter().map(|made| match &made.act {
             Act::Ask { .. } => requests.next().map(Entry::without_time).expect("each request has an entry"),
-            act => sim::in_words(act),
+            act => sim::describe_act(act),
         });
         Steered {
             words: words.collect(),
             effects,
             cuts: world.cuts().to_vec(),
             until_us: world.now_us(),
-            trace: world.take_unsealed_trace(),
+            trace: world.take_trace_without_states(),
             panic: panics.into_iter().next(),
             stopped,
             verdicts,

@@ -56,7 +56,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             schedule.entries.clear();
         }
         schedule.setup.nodes = nodes;
-        let choice = Choice::new(report::USUAL_SEED);
+        let choice = Choice::new(report::DEFAULT_SEED);
         let script = Script { choice, schedule, moves: Vec::new(), invariants: Vec::new(), until_us: 0 };
         Sim {
             chapter,

@@ -171,7 +171,7 @@ impl<X: Workload> Execution<X> {
         let last_move_ms = script.moves.last().map_or(0, |(at_us, _)| at_us / 1_000 + 1);
         let calm_ms = script.schedule.setup.heal_ms.max(last_move_ms);
         history.run.end_ms = world.now_ms();
-        history.run.heal_ms = if world.is_calm() { calm_ms } else { calm_ms.max(world.now_ms()) };
+        history.run.heal_ms = if world.is_healthy() { calm_ms } else { calm_ms.max(world.now_ms()) };
         (history, world)
     }
 }
@@ -209,7 +209,7 @@ pub(super) fn judge<X: Workload, N: Any + Clone>(
     let moves = made.map(|((at_us, made), _)| format!("{} at {} ms", made.text().trim_end_matches(','), at_us / 1_000));
     let steps = script.schedule.entries.iter().map(ToString::to_string).chain(moves).collect();
     let (history, mut world) = execution.history(script);
-    let played = Played::ended(Some(history), panic, stopped, world.take_unsealed_trace(), Evidence::default());
+    let played = Played::ended(Some(history), panic, stopped, world.take_trace_without_states(), Evidence::default());
     let mut undecided = Vec::new();
     let trial = played.judge(|history, _| {
         for (name, rule) in exercise.playground.promises.iter().filter(|_| by_promises) {
@@ -228,7 +228,7 @@ impl<X: Workload> Move<X> {
     /// What the move does, without its time.
     pub fn text(&self) -> String {
         match self {
-            Move::Act(act) => sim::in_words(act),
+            Move::Act(act) => sim::describe_act(act),
             Move::Request(node, input) => format!("{node}: {input}"),
             Move::Ask(node, ask) => format!("{node} {ask}"),
         }

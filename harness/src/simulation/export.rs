@@ -94,7 +94,7 @@ impl Printed {
     fn cluster(&self, sim: &str, is_play: bool) -> Result<String, Error> {
         let Printed { printer, seed, setup, usual, .. } = self;
         let mut calls = vec![format!("let mut sim = {sim}({})", setup.nodes)];
-        calls.extend((*seed != report::USUAL_SEED).then(|| format!(".with_seed({seed})")));
+        calls.extend((*seed != report::DEFAULT_SEED).then(|| format!(".with_seed({seed})")));
         if setup.latency_us != usual.latency_us {
             calls.push(format!(".with_latency_us({}, {})", literal(setup.latency_us.0), literal(setup.latency_us.1)));
         }

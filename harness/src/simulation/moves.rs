@@ -144,7 +144,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     #[track_caller]
     fn act(&mut self, act: Act) {
         if let Some(why) = self.refusal(&act) {
-            panic!("\"{}\" is refused: {why}. {}", sim::in_words(&act), self.exercise.playground.limits);
+            panic!("\"{}\" is refused: {why}. {}", sim::describe_act(&act), self.exercise.playground.limits);
         }
         self.make(Move::Act(act));
     }

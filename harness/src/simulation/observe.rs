@@ -91,7 +91,11 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             if trial.outcome == Outcome::Kept {
                 let happened = format!("the test has waited in vain from {from_ms} ms on");
                 let mut breach = Breach::new(happened, format!("{what} within {MAX_WAIT_MS} ms"), "that never happens");
-                let event = trial.trace.missing(self.script.until_us, sim::Lane::WORLD, "the test stops waiting");
+                let event = trial.trace.insert_missed_deadline(
+                    self.script.until_us,
+                    sim::Lane::WORLD,
+                    "the test stops waiting",
+                );
                 breach.focus = Some(event);
                 trial.outcome = Outcome::Broken(breach);
             }

@@ -70,7 +70,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     /// Ends the faults of all moves: heals the network, restarts and resumes the nodes, and releases what is held.
     #[track_caller]
     pub fn recover(&mut self) {
-        let possible = self.execute(|execution, _| execution.world.possible());
+        let possible = self.execute(|execution, _| execution.world.possible_acts());
         let ends_a_fault = |act: &Act| matches!(act, Act::Restart { .. } | Act::Resume { .. } | Act::Release { .. });
         for act in [Act::Heal].into_iter().chain(possible.into_iter().filter(ends_a_fault)) {
             let _ = self.try_to_make(Move::Act(act));
@@ -84,7 +84,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         for node in self.node_ids().into_iter().map(number) {
             acts.extend([Act::Crash { node }, Act::Pause { node }, Act::Partition { side: vec![node] }]);
         }
-        for act in self.execute(|execution, _| execution.world.possible()) {
+        for act in self.execute(|execution, _| execution.world.possible_acts()) {
             if let Act::Hold { from, to, nth } = act {
                 acts.extend([Act::Lose { from, to, nth }, Act::Duplicate { from, to, nth }]);
             }

@@ -228,7 +228,8 @@ fn a_panic_of_a_node_and_a_wait_in_vain_have_a_story() {
 
 #[test]
 fn a_mistake_of_the_test_is_named() {
-    let mistakes: [(fn(&mut Sim<Counting, Counter<true>>), &str); 7] = [
+    type Mistake = fn(&mut Sim<Counting, Counter<true>>);
+    let mistakes: [(Mistake, &str); 7] = [
         (|sim| sim.pause(n(1)), "the contract does not allow that at n1. No node is paused."),
         (|sim| sim.restart(n(1)), "\"n1 restarts\" has no effect at 0 ms: n1 is running"),
         (|sim| sim.request(n(4), 1), "n4 is not one of the 3 nodes"),

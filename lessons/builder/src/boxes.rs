@@ -1,10 +1,10 @@
-//! Definitions, intuitions and pitfalls, as the book shows them. [`xtask::lesson::boxes`] says what a box is.
+//! Definitions, intuitions and pitfalls, as the book shows them. [`xtask::show::typeset::boxes`] says what a box is.
 
 use std::fmt::Write as _;
 use std::ops::Range;
 
 use pulldown_cmark::{Event, Parser, Tag};
-use xtask::lesson::boxes::{self, Kind};
+use xtask::show::typeset::boxes::{self, Kind};
 
 use crate::markdown;
 

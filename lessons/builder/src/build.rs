@@ -14,7 +14,7 @@ use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Level, Metadata, Subscriber};
 use xtask::Course;
-use xtask::lesson::expand::Lessons;
+use xtask::show::typeset::expand::Lessons;
 
 use crate::{Location, Problem, boxes, check, include, page};
 
@@ -28,7 +28,7 @@ pub fn build(root: &Path, into: Option<PathBuf>) -> Vec<Problem> {
             book.config.build.build_dir = folder;
         }
         book.config.set("output.html.redirect", redirects(&book.book, &book.source_dir()))?;
-        if let Some(address) = xtask::repository::address(&check::checkout_of(root)) {
+        if let Some(address) = xtask::course::repository::address(&check::checkout_of(root)) {
             book.config.set("output.html.git-repository-url", address.to_string())?;
             book.config.set("output.html.git-repository-icon", "fab-git-alt")?;
         }
@@ -46,7 +46,7 @@ pub fn build(root: &Path, into: Option<PathBuf>) -> Vec<Problem> {
 
 /// The path of a page from the source folder, with `/` between its parts; none for a draft.
 fn path_of(chapter: &Chapter) -> Option<String> {
-    chapter.path.as_ref().map(|path| xtask::checkout::relative(Path::new(""), path))
+    chapter.path.as_ref().map(|path| xtask::course::checkout::relative(Path::new(""), path))
 }
 
 /// Converts the lessons' extensions into mdBook's plain Markdown.

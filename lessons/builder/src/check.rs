@@ -6,8 +6,8 @@ use std::fs;
 use std::path::{Component, Path, PathBuf};
 
 use xtask::Course;
-use xtask::lesson::expand::Lessons;
-use xtask::lesson::stages;
+use xtask::show::typeset::expand::Lessons;
+use xtask::show::typeset::stages;
 
 pub use crate::page::Pages;
 use crate::page::{Page, Reference};

@@ -7,7 +7,7 @@
 use std::fs;
 use std::path::Path;
 
-use xtask::lesson::expand::Piece;
+use xtask::show::typeset::expand::Piece;
 
 use crate::{Location, Problem};
 
@@ -147,7 +147,7 @@ impl Directive {
     /// The lines that the directive stands for, before their own includes are expanded.
     fn read(&self, at: &Location) -> Result<Vec<Line>, String> {
         let folder = at.file.parent().unwrap_or(Path::new("."));
-        let file = folder.join(xtask::library::located(&self.path));
+        let file = folder.join(xtask::course::library::with_current_paths(&self.path));
         let text = fs::read_to_string(&file)
             .map_err(|error| format!("includes `{}`, which cannot be read: {error}", self.path))?;
         let lines = lines_of(&text, &file);

@@ -3,7 +3,7 @@
 //! Start at [`check::check`] or at [`serve`]; the rest in the order in which a page passes through it:
 //!
 //! - [`summary`]: which pages the book has, and which are announced but not written (mdBook's draft chapters)
-//! - [`xtask::lesson::expand`]: contracts as prose, stages and fine print, as the terminal has them too
+//! - [`xtask::show::typeset::expand`]: contracts as prose, stages and fine print, as the terminal has them too
 //! - [`include`]: a page with everything that it includes, each line with the file it comes from
 //! - [`page`]: the anchors that a page offers, and the links and pictures that it asks for
 //! - [`boxes`]: its definitions, intuitions and pitfalls

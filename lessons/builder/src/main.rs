@@ -9,9 +9,10 @@ use std::process::ExitCode;
 use book::nodes::Optimised;
 use book::{Problem, build, check, nodes, serve};
 use clap::Parser;
-use xtask::meter::Meter;
-use xtask::prepare::Preparer;
-use xtask::{Context, Exit, Failure, interrupt, invocation};
+use xtask::supervise::prepare::Preparer;
+use xtask::system::meter::Meter;
+use xtask::system::{interrupt, invocation};
+use xtask::{Context, Exit, Failure};
 
 /// Read the lessons in a browser, with your progress
 #[derive(Parser)]

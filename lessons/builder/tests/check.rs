@@ -5,8 +5,8 @@ use std::path::Path;
 
 use book::check::check;
 use tempfile::TempDir;
-use xtask::course::room;
-use xtask::{Course, lesson};
+use xtask::Course;
+use xtask::course::{self, exercise_dir};
 
 const SUMMARY: &str = "# Summary\n\n- [A](a.md)\n- [B](sub/b.md)\n- [Later]()\n";
 const B: &str = "# B\n\n## Part two {#part}\n\n[back](../a.md#a)\n";
@@ -154,18 +154,19 @@ fn the_lessons_of_this_course_are_whole() {
 #[test]
 fn every_lesson_of_this_course_has_boxes_and_a_place_for_the_figure_that_its_exercise_draws() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let text = |page: String| fs::read_to_string(root.join(lesson::FOLDER).join(page)).expect("a page");
+    let text = |page: String| fs::read_to_string(root.join(course::LESSONS).join(page)).expect("a page");
     for chapter in &Course::load(&root).expect("the course").chapters {
         // A warm-up has as few words as possible, and nothing to look up later.
         for exercise in chapter.exercises.iter().filter(|exercise| !exercise.warm_up).map(Some).chain([None]) {
-            let page = lesson::page(chapter, exercise);
+            let page = course::page(chapter, exercise);
             assert!(book::boxes::find(&text(page.clone())).0.len() >= 2, "{page} has fewer than two boxes");
         }
         for exercise in &chapter.exercises {
-            let table = fs::read_to_string(root.join(room(&chapter.id, &exercise.id)).join("mod.rs")).expect("a table");
+            let table =
+                fs::read_to_string(root.join(exercise_dir(&chapter.id, &exercise.id)).join("mod.rs")).expect("a table");
             let draws = table.contains(".with_figure(");
             let location = format!("<div data-figure=\"{}\"></div>", exercise.id);
-            assert_eq!(text(lesson::page(chapter, Some(exercise))).contains(&location), draws, "{location}");
+            assert_eq!(text(course::page(chapter, Some(exercise))).contains(&location), draws, "{location}");
         }
     }
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use ch01::flaky_rpc::*;
 use harness::Random;
-use harness::exercise::Ask;
+use harness::exercise::CheckTask;
 use rand::RngExt;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
@@ -45,7 +45,7 @@ impl<const WAITS: bool> RpcClient for Hasty<WAITS> {
 /// What the check says about the client, and after how many runs.
 fn told<C: RpcClient>(check: &str) -> (String, u64) {
     let exercise = exercise::<C>();
-    let result = exercise.check(check).unwrap().run(&exercise, &Ask::Examine(Default::default()), &mut |_| {});
+    let result = exercise.check(check).unwrap().run(&exercise, &CheckTask::Examine(Default::default()), &mut |_| {});
     (result.message, result.schedules)
 }
 

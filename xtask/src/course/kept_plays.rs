@@ -35,7 +35,7 @@ pub fn keep(context: &Context, source: &Source, answer: &Answer) -> Result<Strin
     let (chapter, _) = context.course.exercise(&exercise).expect("it was just found");
     let path = file(&context.root, source, chapter, &exercise);
     let before = read(&path)?.unwrap_or_else(|| HEAD.to_owned());
-    if report::play::kept(&before).all(|token| token != answer.token) {
+    if report::play::kept_tokens(&before).all(|token| token != answer.token) {
         files::write_text(&path, &format!("{}\n\n{}", before.trim_end(), paragraph(answer)))?;
     }
     Ok(checkout::relative(&context.root, &path))

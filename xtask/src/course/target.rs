@@ -164,7 +164,7 @@ fn near_misses<'k>(asked: &str, known: &'k [String]) -> Vec<&'k str> {
 
 /// `exercise/check` of a token `exercise/check@seed.index.places.digest` or `exercise/check@=steps`, if it has that shape.
 pub(crate) fn of_token(token: &str) -> Option<&str> {
-    report::token::parts(token)?;
+    report::token::parse(token)?;
     token.split_once('@').map(|(target, _)| target)
 }
 

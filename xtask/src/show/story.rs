@@ -172,7 +172,7 @@ fn counterexample(context: &Context, id: &str, example: &Counterexample, brief: 
 
 /// The item of the contract's fine print that the failure depends on, if there is one.
 fn quoted(context: &Context, id: &str, example: &Counterexample) -> Option<String> {
-    let title = fine_print::cited(&example.expected)?;
+    let title = fine_print::referenced_title(&example.expected)?;
     let contract = Contract::read(&context.root, &context.course.exercise(id)?.0.id, id);
     let (number, item) = contract.item(title)?;
     Some(format!("\n{}", prose(context.paint, &format!("**Fine print {number}, {title}.** {}", item.markdown))))

@@ -174,7 +174,7 @@ mod stages {
             let story = check.counterexample.as_mut().unwrap();
             story.diagram = Text::plain(&format!("ms  client\n{}the end ◀", "a row\n".repeat(80)));
             story.actual = "a long list, ".repeat(300);
-            story.expected = report::fine_print::citing("a reply", "Keys");
+            story.expected = report::fine_print::with_reference("a reply", "Keys");
             if failed.contains(name) { check } else { CheckResult::new(*name, CheckStatus::Holds, "") }
         };
         let outcome = Outcome { checks: wanted.checks.iter().map(result).collect(), ..Outcome::default() };

@@ -62,7 +62,7 @@ impl Program {
 /// As [`Program::play`].
 pub fn with(program: &Path, name: &str, budget: Budget, request: &Request) -> Result<Answer, Failure> {
     // Check here too, because a command line can't hold any number of moves.
-    report::play::check(&request.moves).map_err(Failure::new)?;
+    report::play::validate_moves(&request.moves).map_err(Failure::new)?;
     let job = Job {
         program: program.to_owned(),
         exercise: name.to_owned(),

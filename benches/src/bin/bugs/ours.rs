@@ -6,7 +6,7 @@ use std::cell::Cell;
 use explore::{Breach, Finding, SearchEngine};
 use harness::processes::{Fact, Rule};
 use rand::{RngExt, SeedableRng};
-use search::{About, At, Bounds, Small, look};
+use search::{About, At, Bounds, SmallCluster, exhaustive};
 use serde::{Deserialize, Serialize};
 use sim::host::Host;
 use sim::swarm::Kind;
@@ -31,8 +31,8 @@ thread_local! {
 pub fn search(bug: Bug) -> (bool, String) {
     BUG.set(bug);
     let mut told = Vec::new();
-    for small in [in_time as fn() -> Small<Deciding>, late] {
-        let looked = look(nodes, small, Agreement::default).examine(false, &mut |_| {});
+    for small in [in_time as fn() -> SmallCluster<Deciding>, late] {
+        let looked = exhaustive(nodes, small, Agreement::default).examine(false, &mut |_| {});
         if !matches!(looked.finding, Finding::Holds) {
             return (true, String::new());
         }
@@ -41,20 +41,20 @@ pub fn search(bug: Bug) -> (bool, String) {
     (false, told.join("; "))
 }
 
-fn in_time() -> Small<Deciding> {
+fn in_time() -> SmallCluster<Deciding> {
     small(About::Partitions)
 }
 
-fn late() -> Small<Deciding> {
+fn late() -> SmallCluster<Deciding> {
     let mut small = small(About::Late);
     small.requests.truncate(2);
     small.bounds.troubles = 3;
     small
 }
 
-fn small(about: About) -> Small<Deciding> {
+fn small(about: About) -> SmallCluster<Deciding> {
     let requests = [0, 2, 1].map(|node| (At::Node(node), Try)).into();
-    Small::new(vec![BUG.get(); NODES.into()], requests, Bounds::of(about, 2, 2_000_000))
+    SmallCluster::new(vec![BUG.get(); NODES.into()], requests, Bounds::of(about, 2, 2_000_000))
 }
 
 /// The rule that all decisions are equal.

@@ -296,7 +296,7 @@ pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
             };
             let breach = Breach::new(happened, format!("a task by {due_ms} ms, after {sum}"), actual)
                 .by_fine_print("Coming back");
-            return Err(breach.noted(due_ms, COORDINATOR, format!("worker {worker} still has no task")));
+            return Err(breach.with_remark_at_ms(due_ms, COORDINATOR, format!("worker {worker} still has no task")));
         }
         // One task more or less depends only on where the sample begins and ends.
         if others >= MIN_SAMPLE && (mine + 1) * 4 < others * 3 {
@@ -309,7 +309,11 @@ pub fn used_again(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("{mine} tasks; {}", describe_outcome(seen)),
             )
             .by_fine_print("Coming back")
-            .noted(last_ms, COORDINATOR, format!("worker {worker} got {mine} of {all} executions")));
+            .with_remark_at_ms(
+                last_ms,
+                COORDINATOR,
+                format!("worker {worker} got {mine} of {all} executions"),
+            ));
         }
     }
     Ok(())
@@ -472,8 +476,8 @@ pub fn memory_bounded(seen: &Seen, counts: &mut Evidence) -> Verdict {
         format!("at most {GROWTH_BYTES} bytes, however many tasks there are: keep nothing about a task that is done"),
         format!("{growth} bytes"),
     )
-    .noted(seen.ended_ms, COORDINATOR, "its memory has grown with the job")
-    .briefly())
+    .with_remark_at_ms(seen.ended_ms, COORDINATOR, "its memory has grown with the job")
+    .with_brief_diagram())
 }
 
 pub fn stops(seen: &Seen, counts: &mut Evidence) -> Verdict {

@@ -44,7 +44,10 @@ fn returns_what_it_received(seen: &Seen) -> Verdict {
         let expected = format!("a result within {LONGEST_CALL_MS} ms");
         let actual = format!("no result, after {}", plural(seen.requests.len() as u64, "request"));
         let breach = Breach::new(format!("the call had not returned after {LONGEST_CALL_MS} ms"), expected, actual);
-        return Err(breach.noted(seen.ended_ms, CLIENT, "the time is over").briefly().by_fine_print("The whole call"));
+        return Err(breach
+            .with_remark_at_ms(seen.ended_ms, CLIENT, "the time is over")
+            .with_brief_diagram()
+            .by_fine_print("The whole call"));
     };
     let breach = |happened: String, expected: String| {
         Err(Breach::new(happened, expected, format!("{returned:?} at {} ms", seen.ended_ms)).at(seen.ended))
@@ -81,9 +84,9 @@ fn each_wait_fits(seen: &Seen) -> Verdict {
             // A wait without an end is wrong whatever the tolerance is.
             return Err(match is_endless {
                 true => breach.at(seen.ended),
-                false => {
-                    breach.noted(request.sent_ms + LONGEST_WAIT_MS + 1, CLIENT, "still waits").by_fine_print("Waits")
-                }
+                false => breach
+                    .with_remark_at_ms(request.sent_ms + LONGEST_WAIT_MS + 1, CLIENT, "still waits")
+                    .by_fine_print("Waits"),
             });
         }
         // The end of the run may have cut the last wait short.
@@ -91,7 +94,7 @@ fn each_wait_fits(seen: &Seen) -> Verdict {
             let happened = format!("the call did not wait long enough for the answer to request {number}");
             let breach = Breach::new(happened, expected, format!("a wait of {waited_ms} ms"));
             return Err(match next {
-                Some(_) => breach.noted(next_ms, CLIENT, format!("request {} is too early", number + 1)),
+                Some(_) => breach.with_remark_at_ms(next_ms, CLIENT, format!("request {} is too early", number + 1)),
                 None => breach.at(seen.ended),
             });
         }
@@ -109,7 +112,7 @@ fn no_request_is_needless(seen: &Seen) -> Verdict {
             None => continue,
         };
         let breach = Breach::new(happened, expected, format!("request {number} at {} ms", request.sent_ms));
-        return Err(breach.noted(request.sent_ms, CLIENT, format!("request {number} is one too many")));
+        return Err(breach.with_remark_at_ms(request.sent_ms, CLIENT, format!("request {number} is one too many")));
     }
     Ok(())
 }

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use explore::Plan;
+use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
-use harness::stage::{Played, Stage, play, sleep, timeout};
 use rand::RngExt;
 use sim::{Choice, EventId, Lane, Tone, Trace};
 
@@ -91,18 +91,18 @@ impl World for Network {
     fn play(&self, choice: Choice, plan: &Plan<City, Fault>) -> Played<Seen> {
         let (city, faults) = (plan.setup, plan.entries.clone());
         let trace = Trace::new(["client", "server"].map(str::to_owned));
-        play(choice, 2 * LONGEST_CALL_MS, trace, |stage| async move {
-            let link = Arc::new(Link { stage: stage.clone(), choice, faults, requests: Mutex::default() });
-            stage.note(CLIENT, Tone::Plain, format!("temperature({city:?})"));
+        play(choice, 2 * LONGEST_CALL_MS, trace, |async_run| async move {
+            let link = Arc::new(Link { async_run: async_run.clone(), choice, faults, requests: Mutex::default() });
+            async_run.note(CLIENT, Tone::Plain, format!("temperature({city:?})"));
             let mut call = (self.call)(link.clone(), city);
             let returned = timeout(Duration::from_millis(LONGEST_CALL_MS), &mut call).await.ok();
             let ended = match returned {
-                Some(result) => stage.note(CLIENT, Tone::Plain, format!("returns {result:?}")),
-                None => stage.note(CLIENT, Tone::Bad, "has not returned"),
+                Some(result) => async_run.note(CLIENT, Tone::Plain, format!("returns {result:?}")),
+                None => async_run.note(CLIENT, Tone::Bad, "has not returned"),
             };
             // Taken before the call is dropped, or the story would say that the client gave its request up.
             let requests = std::mem::take(&mut *link.requests());
-            Seen { city, requests, returned, ended_ms: stage.now_ms(), ended }
+            Seen { city, requests, returned, ended_ms: async_run.now_ms(), ended }
         })
     }
 
@@ -113,7 +113,7 @@ impl World for Network {
 
 /// The server, as the client reaches it.
 struct Link {
-    stage: Stage,
+    async_run: AsyncRun,
     choice: Choice,
     faults: Vec<Fault>,
     requests: Mutex<Vec<Request>>,
@@ -126,28 +126,28 @@ impl Link {
 
     /// Carries a request to the server, and its answer back. `None` if one of them is lost.
     async fn round_trip(&self, request: usize, city: &str) -> Option<i32> {
-        let (stage, one_way) = (&self.stage, Duration::from_millis(ONE_WAY_MS));
-        let message = stage.send(CLIENT, SERVER, format!("request {request}: {city}?"));
+        let (async_run, one_way) = (&self.async_run, Duration::from_millis(ONE_WAY_MS));
+        let message = async_run.send(CLIENT, SERVER, format!("request {request}: {city}?"));
         let is_down = self.faults.contains(&Fault::Down);
         if is_down || self.faults.contains(&Fault::RequestLost { request }) {
-            stage.lost(CLIENT, message, if is_down { "down" } else { "lost" });
+            async_run.lost(CLIENT, message, if is_down { "down" } else { "lost" });
             return None;
         }
         sleep(one_way).await;
-        stage.receive(SERVER, message);
+        async_run.receive(SERVER, message);
         for fault in &self.faults {
             if let Fault::Slow { answer_ms } = fault {
                 sleep(Duration::from_millis(answer_ms - 2 * ONE_WAY_MS)).await;
             }
         }
         let degrees = self.choice.part(city, 0).stream("degrees").random_range(-20..=40);
-        let message = stage.send(SERVER, CLIENT, format!("{degrees} degrees"));
+        let message = async_run.send(SERVER, CLIENT, format!("{degrees} degrees"));
         if self.faults.contains(&Fault::AnswerLost { request }) {
-            stage.lost(SERVER, message, "lost");
+            async_run.lost(SERVER, message, "lost");
             return None;
         }
         sleep(one_way).await;
-        stage.receive(CLIENT, message);
+        async_run.receive(CLIENT, message);
         Some(degrees)
     }
 }
@@ -155,20 +155,20 @@ impl Link {
 #[async_trait]
 impl Server for Link {
     async fn ask(&self, city: &str) -> i32 {
-        self.stage.enter().await;
+        self.async_run.enter().await;
         let request = {
             let mut requests = self.requests();
-            requests.push(Request { city: city.to_owned(), sent_ms: self.stage.now_ms(), answer: None });
+            requests.push(Request { city: city.to_owned(), sent_ms: self.async_run.now_ms(), answer: None });
             requests.len()
         };
         let _waiting = RequestGuard { link: self, request };
         let Some(degrees) = self.round_trip(request, city).await else {
-            self.stage.count(LOST);
+            self.async_run.count(LOST);
             return pending().await;
         };
-        self.stage.count(ANSWERED);
+        self.async_run.count(ANSWERED);
         if let Some(request) = self.requests().get_mut(request - 1) {
-            request.answer = Some(Answer { degrees, at_ms: self.stage.now_ms() });
+            request.answer = Some(Answer { degrees, at_ms: self.async_run.now_ms() });
         }
         degrees
     }
@@ -183,7 +183,7 @@ struct RequestGuard<'a> {
 impl Drop for RequestGuard<'_> {
     fn drop(&mut self) {
         if self.link.requests().get(self.request - 1).is_some_and(|request| request.answer.is_none()) {
-            self.link.stage.note(CLIENT, Tone::Plain, format!("gives up request {}", self.request));
+            self.link.async_run.note(CLIENT, Tone::Plain, format!("gives up request {}", self.request));
         }
     }
 }

@@ -23,7 +23,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 use sim::disk::Keep;
 
@@ -105,7 +105,7 @@ fn table(nodes: Nodes<Lamport>) -> Vec<Spec<World>> {
             .scripted("similar_messages", runs(1), similar(RequestKind::Messages))
             .scripted("similar_events", runs(1), similar(RequestKind::LocalEvents))
             .random("calm", runs(22), scenarios::calm)
-            .search("late", look(nodes, small::late, || Stamps::judged_by(rules::times_increase))),
+            .search("late", exhaustive(nodes, small::late, || Stamps::judged_by(rules::times_increase))),
 
         promise(CAUSES, |seen, found| rules::causes_come_first(&Traffic::of(seen), found), on_a_bad_network)
             .played()
@@ -114,7 +114,7 @@ fn table(nodes: Nodes<Lamport>) -> Vec<Spec<World>> {
             .scripted("far_ahead", runs(1), |_| scenarios::far_ahead())
             .scripted("one_clock_ahead", runs(4), scenarios::one_clock_ahead)
             .scripted("always_ahead", runs(1), |draw| scenarios::always_ahead(&mut draw.random))
-            .search("late", look(nodes, small::late, || Stamps::judged_by(rules::causes_come_first))),
+            .search("late", exhaustive(nodes, small::late, || Stamps::judged_by(rules::causes_come_first))),
 
         promise(SURVIVES_CRASHES, rules::survives_crashes, &[AFTER_CRASH, RESTARTED])
             .played_by(rules::times_increase_after_crashes)
@@ -128,7 +128,7 @@ fn table(nodes: Nodes<Lamport>) -> Vec<Spec<World>> {
             .random("overtaken_quickly", runs(1), |draw| crashes::overtaken(3, 1, &mut draw.random))
             .random("overtaken_with_copies", runs(1), |draw| crashes::overtaken(4, 20, &mut draw.random))
             .random("random_crashes", runs(8), crashes::random_crashes)
-            .search("crashes", look(nodes, small::crashes, || Stamps::judged_by(rules::times_increase_across_lives))),
+            .search("crashes", exhaustive(nodes, small::crashes, || Stamps::judged_by(rules::times_increase_across_lives))),
 
         promise(ONE_ORDER, rules::one_order, &[TIED])
             .random("lists_in_one_life", runs(30), sorting::in_one_life)
@@ -153,7 +153,7 @@ fn hard_runs(nodes: Nodes<Lamport>) -> Spec<World> {
             .random("mixed", runs(2), |draw| mixed(draw, Crashes::Never))
             .random("mixed_with_crashes", runs(7), |draw| mixed(draw, Crashes::Anywhere))
             .random("random_crashes", runs(3), crashes::random_crashes)
-            .search("calm_at_last", look(nodes, small::calm, AllStamped::default))
+            .search("calm_at_last", exhaustive(nodes, small::calm, AllStamped::default))
         .testing(TIMES_INCREASE)
             .scripted("sparse", runs(1), |draw| sparse(&mut draw.random))
             .random("mixed", runs(3), |draw| mixed(draw, Crashes::Never))

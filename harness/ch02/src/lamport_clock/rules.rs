@@ -106,7 +106,8 @@ fn delayed_messages_outlast_restarts(seen: &History) -> Verdict {
                 let expected = format!("a stamp from {to}, even if nodes restarted while the message was on its way");
                 let actual = format!("none; {from} was asked at {} ms, and the link adds {by_ms} ms", asked.at_ms());
                 let breach = Breach::new(format!("nobody gave a stamp for the {event}"), expected, actual);
-                let breach = breach.noted(left_ms + by_ms, lane(to), format!("has no stamp for the {event}"));
+                let breach =
+                    breach.with_remark_at_ms(left_ms + by_ms, lane(to), format!("has no stamp for the {event}"));
                 return Err(breach.because(asked.event).of_promise(STAMPED));
             }
         }

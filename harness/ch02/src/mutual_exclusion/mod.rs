@@ -20,7 +20,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 pub use contract::{Answer, MutualExclusion, Request};
@@ -95,13 +95,13 @@ fn table(nodes: Nodes<Locking>) -> Vec<Spec<World>> {
         promise(DUPLICATES, rules::one_at_a_time, &[HANDED_ON, DUPLICATED])
             .random("duplicates", runs(69), |draw| duplicates(draw, Sizes::AllButLarge))
             .random("stale_copies", runs(20), scenarios::stale_copies)
-            .search("duplicates", look(nodes, small::duplicates, rules::Exclusion::default)),
+            .search("duplicates", exhaustive(nodes, small::duplicates, rules::Exclusion::default)),
 
         promise(RECOVERY, rules::a_free_lock_is_taken, &[HANDED_ON, OVERTAKEN, DUPLICATED, HELD_UP])
             .random("any_faults", runs(69), |draw| any_faults(draw, Sizes::AllButLarge))
             .random("stale_copies", runs(21), scenarios::stale_copies)
             .scripted("backlog", runs(7), |draw| scenarios::backlog(draw, 5))
-            .search("calm_at_last", look(nodes, small::recovery, rules::Progress::default)),
+            .search("calm_at_last", exhaustive(nodes, small::recovery, rules::Progress::default)),
 
         promise(FIRST_COME, rules::first_come_first_served, &[QUEUED])
             .random("no_faults", runs(39), |draw| no_faults(draw, Sizes::AllButLarge))

@@ -19,7 +19,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 pub use contract::{Account, Answer, Report, Request, SnapshotId, Snapshots, Transfer, TransferId};
@@ -123,7 +123,7 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<World>> {
             .scripted("alone_with_several", runs(4), alone_with_several)
             .random("usual_with_several", runs(29), usual_with_several)
             .scripted("steady_flow", runs(1), |_| steady_flow(20))
-            .search("two_snapshots", look(nodes, small::two_snapshots, || Books::new(CONSERVATION, &small::ACCOUNTS)))
+            .search("two_snapshots", exhaustive(nodes, small::two_snapshots, || Books::new(CONSERVATION, &small::ACCOUNTS)))
             .testing(NOT_HELD_UP)
                 .scripted("alone_with_several", runs(1), alone_with_several)
                 .random("usual_with_several", runs(7), usual_with_several)

@@ -109,7 +109,11 @@ fn is_stamped<X: Stamping>(asked: &TimedFact<X>, event: Event, given: &Answers<'
     };
     let breach = breach(happened, format!("one stamp for it, from {}, at {} ms", asked.node, asked.at_ms()), given);
     let breach = breach.because(asked.event);
-    Err(if given.is_empty() { breach.at_the_end(asked.at_us, lane(asked.node), "has given no stamp") } else { breach })
+    Err(if given.is_empty() {
+        breach.with_remark_at_us(asked.at_us, lane(asked.node), "has given no stamp")
+    } else {
+        breach
+    })
 }
 
 /// The way of one message. The checks can't look into messages, so they don't know exactly when it leaves or arrives.
@@ -223,7 +227,7 @@ impl Delivery {
             return Err(breach);
         }
         let actual = format!("none, although {from} was asked at {asked_ms} ms to send it within {SEND_MS} ms");
-        Err(Breach { actual, ..breach }.noted(due_ms, lane(to), format!("has no stamp for the {receipt}")))
+        Err(Breach { actual, ..breach }.with_remark_at_ms(due_ms, lane(to), format!("has no stamp for the {receipt}")))
     }
 }
 

@@ -20,7 +20,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, History, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::{Runs, look};
+use search::{SharedSearch, exhaustive};
 use sim::Local;
 
 use crate::small::{self, AllStamped, Stamps};
@@ -36,7 +36,7 @@ type World = Clients<Vectors>;
 type Rule = Judge<History<Vectors>>;
 
 /// All runs of a small cluster, searched once for several promises.
-type Search = Runs<Vectors, Stamps<Vector>>;
+type Search = SharedSearch<Vectors, Stamps<Vector>>;
 
 /// The exercise, with `N` as the nodes.
 pub fn exercise<N: VectorClock>() -> Exercise {
@@ -85,8 +85,8 @@ fn with(nodes: Nodes<Vectors>) -> Exercise {
 #[rustfmt::skip]
 fn table(nodes: Nodes<Vectors>) -> Vec<Spec<World>> {
     let promise = promise::<World>;
-    let late: Search = Runs::new(nodes, small::late, || Stamps::judged_by(rules::causality));
-    let crashes: Search = Runs::new(nodes, small::crashes, || Stamps::judged_by(rules::after_crashes));
+    let late: Search = SharedSearch::new(nodes, small::late, || Stamps::judged_by(rules::causality));
+    let crashes: Search = SharedSearch::new(nodes, small::crashes, || Stamps::judged_by(rules::after_crashes));
     let causes_are_smaller: Rule = |seen, found| rules::causes_are_smaller(&Traffic::of(seen), found);
     let smaller_are_causes: Rule = |seen, found| rules::smaller_are_causes(&Traffic::of(seen), found);
     let vectors_grow_after_crashes: Rule = |seen, found| rules::vectors_grow_after_crashes(&Traffic::of(seen), found);
@@ -183,7 +183,7 @@ fn hard_runs(nodes: Nodes<Vectors>, crashes: &Search) -> Spec<World> {
             .random("mixed", runs(1), |draw| mixed(draw, Crashes::Never))
             .random("mixed_with_crashes", runs(6), |draw| mixed(draw, Crashes::Anywhere))
             .random("random_crashes", runs(3), scenarios::random_crashes)
-            .search("calm_at_last", look(nodes, small::calm, AllStamped::default))
+            .search("calm_at_last", exhaustive(nodes, small::calm, AllStamped::default))
         .testing(SMALLER)
             .scripted("long_conversation", runs(1), |_| scenarios::ring(2, 200))
             .scripted("restarting_crowd", runs(1), scenarios::restarting_crowd)

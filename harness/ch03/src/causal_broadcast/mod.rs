@@ -22,7 +22,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::{Runs, look};
+use search::{SharedSearch, exhaustive};
 use sim::Local;
 
 use contract::{LONGEST_RUN_MS, MOST_DELAY_MS};
@@ -84,7 +84,7 @@ const BUDGET: &str = "packets_stay_within_the_budget";
 #[rustfmt::skip]
 fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
     let promise = promise::<Clients<Broadcasting>>;
-    let late = Runs::new(nodes, small::late, || Deliveries::of(Part::All));
+    let late = SharedSearch::new(nodes, small::late, || Deliveries::of(Part::All));
     vec![
         promise(AT_ONCE, rules::at_once, &[REACHED])
             .random("chain", runs(1), scenarios::chain)
@@ -92,7 +92,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .scripted("fault_free", runs(1), scenarios::fault_free)
             .random("echoes", runs(1), scenarios::echoes)
             .scripted("long_cut", runs(1), scenarios::long_cut)
-            .search("two_requests", look(nodes, small::requests, AtOnce::default)),
+            .search("two_requests", exhaustive(nodes, small::requests, AtOnce::default)),
 
         promise(ONCE, rules::once, &[REACHED, DUPLICATED])
             .played()

@@ -22,7 +22,7 @@ use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
 use harness::{Either, NodeId, Process};
-use search::look;
+use search::exhaustive;
 use sim::{Local, Pair};
 
 use contract::{BUDGET_MS, MOST_CLIENTS};
@@ -121,21 +121,21 @@ fn table(nodes: Nodes<Bank>) -> Vec<Spec<Clients<Bank>>> {
         promise("a_repeated_message_takes_effect_once", ledger_agrees::<TWICE>, &[ANSWERED, DUPLICATED])
             .played_by(ledger_agrees_in_a_play::<TWICE>)
             .random("repeats", runs(10), scenarios::repeats)
-            .search("late", look(nodes, small::late, Books::detecting::<TWICE>)),
+            .search("late", exhaustive(nodes, small::late, Books::detecting::<TWICE>)),
 
         promise("equal_requests_are_two_deposits", ledger_agrees::<LOST>, &[ANSWERED])
             .random("equals", runs(10), scenarios::equals),
 
         promise(CLIENTS, in_time::<ALL>, &[ANSWERED])
             .random("few_clients", runs(12), scenarios::few_clients)
-            .search("two_clients", look(nodes, small::two_clients, Books::detecting::<LOST>))
+            .search("two_clients", exhaustive(nodes, small::two_clients, Books::detecting::<LOST>))
             .testing(FEW_MESSAGES)
                 .random("bursts", runs(3), scenarios::bursts),
 
         promise(OWN_RECEIPT, ledger_agrees::<RECEIPT>, &[ANSWERED, DUPLICATED])
             .played_by(ledger_agrees_in_a_play::<RECEIPT>)
             .random("repeats", runs(10), scenarios::repeats)
-            .search("late", look(nodes, small::late, Books::detecting::<{ RECEIPT | STRAY }>)),
+            .search("late", exhaustive(nodes, small::late, Books::detecting::<{ RECEIPT | STRAY }>)),
 
         promise(ONE_ANSWER, ledger_agrees::<STRAY>, &[ANSWERED, DUPLICATED])
             .played_by(ledger_agrees_in_a_play::<STRAY>)
@@ -148,27 +148,27 @@ fn table(nodes: Nodes<Bank>) -> Vec<Spec<Clients<Bank>>> {
             .scripted("troubled_crowd", runs(0), |draw| scenarios::troubled_crowd(draw, MayCrash::Server))
             .random("rounds", runs(0), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Server))
             .scripted("crash_in_an_outage", runs(1), scenarios::crash_in_an_outage)
-            .search("server_crashes", look(nodes, small::server_crashes, Books::detecting::<TWICE>)),
+            .search("server_crashes", exhaustive(nodes, small::server_crashes, Books::detecting::<TWICE>)),
 
         promise(ANSWERS_SURVIVE, in_time::<{ ALL & !TWICE }>, &[ANSWERED, RESTARTED])
             .played_by(ledger_agrees_in_a_play::<LOST>)
             .random("crashes_at_syncs", runs(3), scenarios::crashes_at_syncs)
             .scripted("crashes_halfway", runs(3), scenarios::crashes_halfway)
             .random("server_crashes", runs(5), scenarios::server_crashes)
-            .search("server_crashes", look(nodes, small::server_crashes, Books::detecting::<LOST>)),
+            .search("server_crashes", exhaustive(nodes, small::server_crashes, Books::detecting::<LOST>)),
 
         promise("a_very_late_message_changes_nothing", in_time::<ALL>, &[ANSWERED, DUPLICATED])
             .random("rounds", runs(6), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Nobody))
             .random("rounds_with_server_crashes", runs(6), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Server))
             .scripted("late_retries", runs(1), scenarios::late_retries)
             .random("rounds_with_all_crashes", runs(23), |draw| rounds(draw, MOST_CLIENTS, MayCrash::Both))
-            .search("anything", look(nodes, small::anything, Books::detecting::<TWICE>)),
+            .search("anything", exhaustive(nodes, small::anything, Books::detecting::<TWICE>)),
 
         promise(CLIENT_RESTARTS, in_time::<ALL>, &[ANSWERED, RESTARTED])
             .scripted("one_restart", runs(1), scenarios::one_restart)
             .scripted("round_lives", runs(1), scenarios::round_lives)
             .random("new_lives", runs(14), scenarios::new_lives)
-            .search("client_crashes", look(nodes, small::client_crashes, Books::detecting::<SUM>)),
+            .search("client_crashes", exhaustive(nodes, small::client_crashes, Books::detecting::<SUM>)),
 
         promise("what_is_kept_stays_small", small_disks, &[ANSWERED, RESTARTED])
             .scripted("largest_numbers", runs(1), scenarios::largest_numbers)
@@ -192,9 +192,9 @@ fn table(nodes: Nodes<Bank>) -> Vec<Spec<Clients<Bank>>> {
         check("the_earlier_promises_hold_through_crashes", &[ANSWERED, RESTARTED])
             .testing(IS_ANSWERED)
                 .random("troubles", runs(11), scenarios::troubles)
-                .search("anything", look(nodes, small::calm, Books::detecting::<0>))
+                .search("anything", exhaustive(nodes, small::calm, Books::detecting::<0>))
             .testing(OWN_RECEIPT)
-                .search("anything", look(nodes, small::anything, Books::detecting::<{ RECEIPT | STRAY }>)),
+                .search("anything", exhaustive(nodes, small::anything, Books::detecting::<{ RECEIPT | STRAY }>)),
 
         check("every_promise_holds_at_the_limits", &[ANSWERED])
             .testing(IS_ANSWERED)

@@ -19,7 +19,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::{About, look};
+use search::{About, exhaustive};
 use sim::Local;
 
 use contract::{FAULTS_MS, LONGEST_MS, MOST_NODES, MOST_VALUES, REPAIR_MS};
@@ -79,19 +79,19 @@ const SILENCE: &str = "there_is_silence_when_all_is_said";
 #[rustfmt::skip]
 fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
     let promise = promise::<Clients<Gossiping>>;
-    let everywhere = |small| look(nodes, small, || Everywhere::within(REPAIR_MS));
+    let everywhere = |small| exhaustive(nodes, small, || Everywhere::within(REPAIR_MS));
     let allowed = Allowed { until_ms: FAULTS_MS, ..Allowed::within(LONGEST_MS) };
     vec![
         promise(REACHES_ALL, reaches_all, &[REACHED])
             .scripted("a_few_values", runs(calm::SIZES.len() as u64), calm::a_few_values)
             .random("every_size", runs(42), calm::every_size)
-            .search("five_nodes", look(nodes, small::calm, || Everywhere::within(Aim::Fast.reach_ms()))),
+            .search("five_nodes", exhaustive(nodes, small::calm, || Everywhere::within(Aim::Fast.reach_ms()))),
 
         promise(ONCE, once, &[REACHED, DUPLICATED])
             .played_by(|seen, _| seen.keeps(Once::default()))
             .scripted("all_twice", runs(2), losses::all_twice)
             .random("late_copies", runs(6), random::late_copies)
-            .search("partitions", look(nodes, || small::read(About::Partitions), Once::default)),
+            .search("partitions", exhaustive(nodes, || small::read(About::Partitions), Once::default)),
 
         promise(REPAIR, repaired, &[REACHED, LOST, CUT_OFF])
             .random("long_partition", runs(2), losses::long_partition)
@@ -151,7 +151,7 @@ fn table(nodes: Nodes<Gossiping>) -> Vec<Spec<Clients<Gossiping>>> {
             .testing(ONCE)
                 .scripted("read_while_crashing", runs(1), crashes::read_while_crashing)
                 .random("repetition", runs(7), random::repetition)
-                .search("anything", look(nodes, || small::read(About::Anything), Once::default)),
+                .search("anything", exhaustive(nodes, || small::read(About::Anything), Once::default)),
 
         check("every_promise_holds_at_the_limits", &[REACHED])
             .testing(REACHES_ALL)

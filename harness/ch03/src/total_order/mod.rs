@@ -19,7 +19,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 use contract::{LATE_MS, LONGEST_RUN_MS};
@@ -95,7 +95,7 @@ fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
             .random("one_sender", runs(6), duplicated(scenarios::one_sender))
             .random("few_of_many", runs(4), duplicated(scenarios::few_of_many))
             .random("waves", runs(13), duplicated(scenarios::waves))
-            .search("duplicate", look(nodes, small::duplicate, Once::default)),
+            .search("duplicate", exhaustive(nodes, small::duplicate, Once::default)),
 
         promise(PAIRS_AGREE, rules::pairs_agree, &[ALL_DELIVERED])
             .played()
@@ -126,7 +126,7 @@ fn table(nodes: Nodes<Multicasting>) -> Vec<Spec<Clients<Multicasting>>> {
             .random("one_sender", runs(9), faulty(scenarios::one_sender))
             .random("few_of_many", runs(6), faulty(scenarios::few_of_many))
             .random("waves", runs(7), faulty(scenarios::waves))
-            .search("recovery", look(nodes, small::recovery, Everywhere::default)),
+            .search("recovery", exhaustive(nodes, small::recovery, Everywhere::default)),
 
         promise(ONLY_PARTICIPANTS, rules::only_participants, &[ALL_DELIVERED])
             .random("calm_and_sparse", runs(6), calm(scenarios::sparse))
@@ -152,7 +152,7 @@ fn through_faults(nodes: Nodes<Multicasting>) -> Spec<Clients<Multicasting>> {
             .random("one_sender", runs(3), faulty(scenarios::one_sender))
             .random("few_of_many", runs(2), faulty(scenarios::few_of_many))
             .random("waves", runs(2), faulty(scenarios::waves))
-            .search("shared", look(nodes, small::shared, OneOrder::pairwise))
+            .search("shared", exhaustive(nodes, small::shared, OneOrder::pairwise))
         .testing(NO_CYCLE)
             .scripted("afterthought", runs(4), own_faults(scenarios::afterthought))
             .random("straggler", runs(24), own_faults(scenarios::straggler))
@@ -161,7 +161,7 @@ fn through_faults(nodes: Nodes<Multicasting>) -> Spec<Clients<Multicasting>> {
             .random("one_sender", runs(24), faulty(scenarios::one_sender))
             .random("few_of_many", runs(21), faulty(scenarios::few_of_many))
             .random("waves", runs(27), faulty(scenarios::waves))
-            .search("ring", look(nodes, small::ring, OneOrder::acyclic))
+            .search("ring", exhaustive(nodes, small::ring, OneOrder::acyclic))
         .testing(SENDERS_ORDER)
             .scripted("afterthought", runs(3), own_faults(scenarios::afterthought))
             .random("straggler", runs(9), own_faults(scenarios::straggler))
@@ -170,7 +170,7 @@ fn through_faults(nodes: Nodes<Multicasting>) -> Spec<Clients<Multicasting>> {
             .random("one_sender", runs(9), faulty(scenarios::one_sender))
             .random("few_of_many", runs(6), faulty(scenarios::few_of_many))
             .random("waves", runs(5), faulty(scenarios::waves))
-            .search("three_in_a_row", look(nodes, small::one_sender, SendersOrder::default))
+            .search("three_in_a_row", exhaustive(nodes, small::one_sender, SendersOrder::default))
         .testing(ONLY_PARTICIPANTS)
             .random("sparse", runs(6), scenarios::sparse_with_faults)
             .random("straggler", runs(3), watched(own_faults(scenarios::straggler)))

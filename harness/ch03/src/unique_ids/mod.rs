@@ -21,7 +21,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Limited, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 pub use contract::{Generate, Ids, UniqueIds};
@@ -113,9 +113,9 @@ fn table(nodes: Nodes<Generating>) -> Vec<Spec<Clients<Generating>>> {
         promise(CRASHES, all_promises, &[RESTART])
             .scripted("small_blocks", runs(2 * SMALL_SIZES), restarts)
             .random("crashes", runs(152), |draw| mixed(draw, some_nodes, scenarios::CRASHES))
-            .search("three_crashes", look(nodes, small::three_crashes, rules::Rising::default))
+            .search("three_crashes", exhaustive(nodes, small::three_crashes, rules::Rising::default))
             .testing(DISJOINT)
-                .search("five_nodes", look(nodes, small::five_nodes, rules::Disjoint::default)),
+                .search("five_nodes", exhaustive(nodes, small::five_nodes, rules::Disjoint::default)),
 
         promise("a_crash_and_a_wrong_clock_break_no_promise", all_promises, &[RESTART_EARLIER])
             .scripted("full_blocks", runs(EACH_SIZE), |draw| block_boundaries(draw, Disturbance::RestartEarlier))

@@ -214,7 +214,7 @@ fn unanswered(asked: &TimedFact<Generating>, count: u64) -> Breach {
         format!("{ids} at {at_ms} ms"),
         "no answer at that instant",
     )
-    .at_the_end(asked.at_us, Lane(node.index() as u16), format!("has not answered the request for {ids}"))
+    .with_remark_at_us(asked.at_us, Lane(node.index() as u16), format!("has not answered the request for {ids}"))
     .because(asked.event)
     .of_promise(AT_ONCE)
 }

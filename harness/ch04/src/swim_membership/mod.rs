@@ -19,7 +19,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 pub use contract::{Contact, Leave, Left, Membership};
@@ -114,7 +114,7 @@ fn table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
             .random("long_partition", runs(16), trouble::long_partition)
             .random("trouble_with_delays", runs(16), trouble::with_delays)
             .random("trouble_with_traps", runs(16), trouble::with_crashes_in_handlers)
-            .search("three", look(nodes, small::three, rules::CompleteLists::default)),
+            .search("three", exhaustive(nodes, small::three, rules::CompleteLists::default)),
 
         promise(NOTHING_MADE_UP, rules::nothing_is_made_up, &[LEFT, LISTED_AGAIN])
             .played()

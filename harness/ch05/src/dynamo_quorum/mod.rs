@@ -19,7 +19,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 use rules::{AT_HOME, AWAY, AnswersFit, COVERED, GONE, HANDED, NoPutLost, REPLACING, SETTLED, SIBLINGS, STRANDED};
@@ -100,7 +100,7 @@ fn table(nodes: Nodes<Storing>) -> Vec<Spec<Clients<Storing>>> {
             .scripted("busy_stand_ins", runs(1), short::busy_stand_ins)
             .scripted("long_partition", runs(1), short::long_partition)
             .random("no_crashes", runs(24), |draw| without_crashes(any(draw)))
-            .search("partitions", look(nodes, small::partitions, NoPutLost::default)),
+            .search("partitions", exhaustive(nodes, small::partitions, NoPutLost::default)),
 
         promise("a_put_outlives_any_one_node", no_put_lost, &[COVERED, GONE])
             .random("brief_contact", runs(60), brief_contact)
@@ -130,12 +130,12 @@ fn table(nodes: Nodes<Storing>) -> Vec<Spec<Clients<Storing>>> {
         check("the_earlier_promises_hold_through_crashes", &[COVERED, AT_HOME, AWAY, DUPLICATED, RESTARTED])
             .testing(ANSWERS_FIT)
                 .random("any_faults", runs(30), any)
-                .search("resumed", look(nodes, small::resumed, AnswersFit::default))
+                .search("resumed", exhaustive(nodes, small::resumed, AnswersFit::default))
             .testing(STAYS_REPLACED)
                 .random("any_faults", runs(74), replacing)
             .testing(NO_PUT_LOST)
                 .random("any_faults", runs(160), any)
-                .search("crashes", look(nodes, small::crashes, NoPutLost::default))
+                .search("crashes", exhaustive(nodes, small::crashes, NoPutLost::default))
             .testing(HOMES_GET_PUTS)
                 .random("any_faults", runs(200), probed)
             .testing(TWO_ARE_ENOUGH)

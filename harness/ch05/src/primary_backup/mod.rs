@@ -19,7 +19,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::{About, look};
+use search::{About, exhaustive};
 use sim::Local;
 
 use rules::{ALONE, LinearizableWithViews, PAIRED, READ, REPLACED, RETRIED, TAKEN_OVER, linearizable, serves};
@@ -81,7 +81,7 @@ const RECOVERY: &str = "it_serves_again_after_the_last_fault";
 fn table(nodes: Nodes<Replicating>) -> Vec<Spec<Clients<Replicating>>> {
     const ALL_FAULTS: &[FaultKind] = &[Crash, Lost, Late, Duplicate, StaleView, Replaced, Slow];
     let promise = promise::<Clients<Replicating>>;
-    let order = |small| look(nodes, small, LinearizableWithViews::default);
+    let order = |small| exhaustive(nodes, small, LinearizableWithViews::default);
     let losses = |pace| move |draw: &mut _| rounds(draw, pace, &[Lost], &[Crash, Late, StaleView]);
     let stale_primaries =
         |pace| move |draw: &mut _| rounds(draw, pace, &[Replaced], &[Crash, Lost, Late, Duplicate, Slow]);

@@ -21,7 +21,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 use sim::swarm::Kind::{self, Clock, Crash, Delay, Duplication, Loss, OneWay, Partition};
 
@@ -91,8 +91,8 @@ const FEW_MESSAGES: &str = "the_number_of_messages_stays_small";
 #[rustfmt::skip]
 fn table(nodes: Nodes<Registering>) -> Vec<Spec<Clients<Registering>>> {
     let promise = promise::<Clients<Registering>>;
-    let order = |small| look(nodes, small, Linearizable::default);
-    let once = |small| look(nodes, small, AnsweredOnce::default);
+    let order = |small| exhaustive(nodes, small, Linearizable::default);
+    let once = |small| exhaustive(nodes, small, AnsweredOnce::default);
     vec![
         promise(LAST_WRITE, linearizable, &[READ, DELIVERED])
             .random("one_write_and_one_read", runs(8), one_write::one_read)
@@ -211,7 +211,7 @@ fn table(nodes: Nodes<Registering>) -> Vec<Spec<Clients<Registering>>> {
                 .random("slow_network", runs(2), |draw| outage(draw, SLOW))
                 .random("short_outage", runs(2), |draw| outage(draw, SHORT))
                 .random("short_power_failure", runs(1), |draw| outage(draw, SHORT.with_power_failure()))
-                .search("calm", look(nodes, small::calm, Answered::default))
+                .search("calm", exhaustive(nodes, small::calm, Answered::default))
             .testing(FEW_MESSAGES)
                 .scripted("slow_network", runs(1), |draw| costs::outage(draw, SLOW)),
 

@@ -50,7 +50,7 @@ pub fn answered_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
             format!("{late}; {}", describe_load(seen, place, |request, answer| request.id == answer.id)),
         );
         let words = format!("no answer to {:?}", request.id);
-        return Err(breach.because(asked.event).noted(due_ms, Lane(node.index() as u16), words));
+        return Err(breach.because(asked.event).with_remark_at_ms(due_ms, Lane(node.index() as u16), words));
     }
     Ok(())
 }
@@ -95,7 +95,7 @@ fn each_second_fits(nodes: u64, waits: &[(u64, u64)], sends: &[Sends], end_ms: u
             sent += next.count;
         }
         check_budget(nodes, waits, sent, sent - before, until_us)
-            .map_err(|breach| breach.noted(end_ms.min(1_000 * second), Lane::WORLD, "too many messages"))
+            .map_err(|breach| breach.with_remark_at_ms(end_ms.min(1_000 * second), Lane::WORLD, "too many messages"))
     })
 }
 

@@ -4,7 +4,7 @@ use std::fmt;
 
 use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::NodeId;
-use harness::processes::linearizable::Served;
+use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Allow, Data, History, Menu, Playground, Run, Schedule, Step, Workload};
 use harness::simulation::Source;
 use sim::Protocol;
@@ -64,7 +64,7 @@ impl Workload for Registering {
     }
 }
 
-impl Served for Registering {
+impl LinearizableWorkload for Registering {
     type Object = Register<u32>;
 
     fn call(request: &Request) -> RegisterInput<u32> {

@@ -21,7 +21,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 use crate::joins::DIFFERENT;
@@ -131,7 +131,7 @@ fn node_table(nodes: Nodes<Counting>) -> Vec<Spec<Clients<Counting>>> {
             .played_by(|seen, _| is_answered(seen))
             .random("cut_off", runs(1), network::cut_off)
             .random("any_network", runs(3), network::any_faults)
-            .search("partitions", look(nodes, small::partitions, AnswersAlone::default))
+            .search("partitions", exhaustive(nodes, small::partitions, AnswersAlone::default))
             .testing(rules::POSSIBLE)
                 .random("cut_off", runs(3), network::cut_off),
 
@@ -171,7 +171,7 @@ fn node_table(nodes: Nodes<Counting>) -> Vec<Spec<Clients<Counting>>> {
             .search("long_life", values::<_, Kept>(nodes, small::long_life))
             .testing(ANSWERS)
                 .random("any_faults", runs(3), crashes::any_faults)
-                .search("crashes", look(nodes, small::crashes, AnswersAlone::default)),
+                .search("crashes", exhaustive(nodes, small::crashes, AnswersAlone::default)),
 
         promise(SILENCE, stays_idle, &[IDLE])
             .scripted("five_cross", runs(1), idle::after_crossing)

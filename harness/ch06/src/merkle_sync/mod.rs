@@ -19,7 +19,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 use contract::{LATE_MS, LONGEST_MS};
@@ -94,7 +94,7 @@ fn table(nodes: Nodes<Syncing>) -> Vec<Spec<Clients<Syncing>>> {
             .random("long_uptime", runs(8), of(scenarios::long_uptime))
             .random("twins_of_the_backup", runs(8), of(scenarios::twins_of_the_backup))
             .random("any_crashes", runs(8), of(scenarios::any_crashes))
-            .search("crashes", look(nodes, small::crashes, small::rule)),
+            .search("crashes", exhaustive(nodes, small::crashes, small::rule)),
 
         promise(rules::AGREE, rules::agree, &[REPAIRED, CUT_OFF])
             .scripted("at_edge", runs(12), of(scenarios::at_edge))
@@ -104,8 +104,8 @@ fn table(nodes: Nodes<Syncing>) -> Vec<Spec<Clients<Syncing>>> {
             .scripted("long_partition", runs(11), of(scenarios::long_partition))
             .random("one_difference", runs(99), of(scenarios::one_difference))
             .random("bad_links", runs(12), without_crashes(scenarios::anything))
-            .search("partitions", look(nodes, small::partitions, small::rule))
-            .search("late", look(nodes, small::late, small::rule)),
+            .search("partitions", exhaustive(nodes, small::partitions, small::rule))
+            .search("late", exhaustive(nodes, small::late, small::rule)),
 
         promise("a_repair_costs_what_differs", rules::cheap_repair, &[REPAIRED])
             .random("large_tables", runs(9), of(scenarios::large_tables))

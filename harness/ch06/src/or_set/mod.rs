@@ -23,7 +23,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::{RandomWalks, look};
+use search::{RandomWalks, exhaustive};
 use sim::Local;
 
 use crate::joins::DIFFERENT;
@@ -190,7 +190,7 @@ fn node_table(nodes: Nodes<Listing>) -> Vec<Spec<Clients<Listing>>> {
             .search("walks", disks.about(&[CRASH, AGREE, OLD]))
             .testing(ANSWERS)
                 .random("any_faults", runs(3), scripted::any_faults)
-                .search("crashes", look(nodes, small::crashes, AnswersAlone::default))
+                .search("crashes", exhaustive(nodes, small::crashes, AnswersAlone::default))
             .testing(OLD)
                 .random("stories", runs(4), |draw| story(draw, Faults::Crashes))
                 .scripted("removed_twice", runs(1), |_| scripted::removed_twice()),

@@ -180,7 +180,11 @@ pub fn falls_silent<X: Replicated>(seen: &History<X>, evidence: &mut Evidence) -
                     format!("at most {IDLE_PER_S} a second from each node to each other node, so {most} in all"),
                     format!("{messages} messages from {from_ms} ms to {until_ms} ms"),
                 );
-                return Err(breach.noted(until_ms, Lane(from.index() as u16), format!("has sent {to} too much")));
+                return Err(breach.with_remark_at_ms(
+                    until_ms,
+                    Lane(from.index() as u16),
+                    format!("has sent {to} too much"),
+                ));
             }
         }
     }

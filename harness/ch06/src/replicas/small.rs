@@ -8,7 +8,7 @@ use std::rc::Rc;
 use explore::{Breach, SearchEngine, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Nodes, Rule, Seen};
-use search::{About, At, Bounds, Calm, Poll, Small, look};
+use search::{About, At, Bounds, Calm, Poll, SmallCluster, exhaustive};
 use sim::EventId;
 
 use super::promises::ValueRule;
@@ -23,7 +23,7 @@ const READS: u32 = 100;
 
 /// A cluster of `nodes` nodes and its requests. Each request is a zero-based node index with a change, or without one
 /// for a read.
-pub fn small<X: Replicated>(nodes: usize, asked: &[(usize, Option<X::Change>)], bounds: Bounds) -> Small<X> {
+pub fn small<X: Replicated>(nodes: usize, asked: &[(usize, Option<X::Change>)], bounds: Bounds) -> SmallCluster<X> {
     let request = |number, change: &Option<X::Change>| match change {
         Some(change) => X::change(number, change),
         None => X::read(number),
@@ -33,24 +33,24 @@ pub fn small<X: Replicated>(nodes: usize, asked: &[(usize, Option<X::Change>)], 
     let polls =
         (READS..).zip(asked).map(|(number, (after_ms, node))| Poll { after_ms, node, request: X::read(number) });
     let calm = Some(Calm { within_ms: AGREED_MS + 1, request: None });
-    Small { calm, polls: polls.collect(), ..Small::new(vec![(); nodes], requests.collect(), bounds) }
+    SmallCluster { calm, polls: polls.collect(), ..SmallCluster::new(vec![(); nodes], requests.collect(), bounds) }
 }
 
 /// One node makes many changes while all others are down. A node that compacts its disk from time to time does so along
 /// the way, and a crash is tried at each step of that.
-pub fn long_life<X: Replicated>(changes: impl IntoIterator<Item = X::Change>) -> Small<X> {
+pub fn long_life<X: Replicated>(changes: impl IntoIterator<Item = X::Change>) -> SmallCluster<X> {
     let requests: Vec<_> =
         (1..).zip(changes).map(|(number, change)| (At::Node(0), X::change(number, &change))).collect();
     assert!(requests.len() < READS as usize, "read requests have numbers of their own");
     let poll = Poll { after_ms: 0, node: 0, request: X::read(READS) };
     let calm = Some(Calm { within_ms: 1, request: None });
-    let small = Small::new(vec![(); 2], requests, Bounds::of(About::Crashes, 1, 5_000));
-    Small { calm, polls: vec![poll], down: Some(1), ..small }
+    let small = SmallCluster::new(vec![(); 2], requests, Bounds::of(About::Crashes, 1, 5_000));
+    SmallCluster { calm, polls: vec![poll], down: Some(1), ..small }
 }
 
 /// Looks for values that `J` does not allow.
-pub fn values<X: Replicated, J: ValueRule<X>>(nodes: Nodes<X>, small: fn() -> Small<X>) -> impl SearchEngine {
-    look(nodes, small, Values::<X::Change, X::Value, J>::default)
+pub fn values<X: Replicated, J: ValueRule<X>>(nodes: Nodes<X>, small: fn() -> SmallCluster<X>) -> impl SearchEngine {
+    exhaustive(nodes, small, Values::<X::Change, X::Value, J>::default)
 }
 
 /// What is known so far, and the judge to apply to it.

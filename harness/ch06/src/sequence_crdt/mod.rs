@@ -19,7 +19,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 use rules::{ANSWERED, CHARACTERS, EDITS, MERGED, ORDER, WORDS, agrees, is_cheap, keeps, survives, survives_in_play};
@@ -94,13 +94,13 @@ fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
             .random("crashes", runs(63), crashes)
             .scripted("compactions", runs(3), compactions)
             .random("handovers", runs(24), handovers)
-            .search("crashes", look(nodes, small::crashes, small::rule::<ORDER, 2>)),
+            .search("crashes", exhaustive(nodes, small::crashes, small::rule::<ORDER, 2>)),
 
         promise(rules::TOGETHER, agrees::<ORDER>, &[MERGED, LOST, CUT_OFF])
             .scripted("lasting_faults", runs(2), lasting_faults)
             .random("crowded", runs(42), crowded)
             .random("no_crashes", runs(12), |draw| without_crashes(anything(draw)))
-            .search("late", look(nodes, small::late, small::rule::<ORDER, 2>)),
+            .search("late", exhaustive(nodes, small::late, small::rule::<ORDER, 2>)),
 
         promise("an_edit_costs_little", is_cheap, &[MERGED])
             .random("long_texts", runs(24), long_texts),
@@ -112,10 +112,10 @@ fn table(nodes: Nodes<Editing>) -> Vec<Spec<Clients<Editing>>> {
                 .random("bad_network", runs(14), |draw| edits(draw, Size::Usual))
             .testing(rules::IN_ORDER)
                 .random("bad_network", runs(40), crowded)
-                .search("around_a_deletion", look(nodes, small::around_a_deletion, small::rule::<ORDER, 3>))
+                .search("around_a_deletion", exhaustive(nodes, small::around_a_deletion, small::rule::<ORDER, 3>))
             .testing(rules::NOT_MIXED)
                 .random("bad_network", runs(27), |draw| words(draw, Size::Usual))
-                .search("two_words", look(nodes, small::two_words, small::rule::<WORDS, 2>)),
+                .search("two_words", exhaustive(nodes, small::two_words, small::rule::<WORDS, 2>)),
 
         check("all_texts_grow_together_after_crashes", &[MERGED, RESTARTED])
             .testing(rules::TOGETHER)

@@ -20,7 +20,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::{About, contest, look};
+use search::{About, against_adversary, exhaustive};
 use sim::Local;
 use sim::swarm::Kind;
 
@@ -97,7 +97,7 @@ fn table(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
 #[rustfmt::skip]
 fn safety(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
     let promise = promise::<World>;
-    let adversary = |small, openings| contest(nodes, small, openings, Agreement::default);
+    let adversary = |small, openings| against_adversary(nodes, small, openings, Agreement::default);
     vec![
         promise(AGREEMENT, safe, &[RIVALS, CUT_OFF])
             .played_by(|seen, _| seen.keeps(Agreement::default()))
@@ -106,7 +106,7 @@ fn safety(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
             .random("strangers", runs(16), rivals::strangers)
             .random("moving_majorities", runs(16), |draw| rivals::moving_majorities(draw, LOSSES))
             .random("asked_together", runs(11), |draw| rivals::asked_together(draw, LOSSES))
-            .search("three_nodes", look(nodes, small::rivals, Agreement::default))
+            .search("three_nodes", exhaustive(nodes, small::rivals, Agreement::default))
             .search("adversary_of_five", adversary(|| small::contested(5, About::Partitions, 8_000), &[]))
             .search("adversary_of_four", adversary(|| small::contested(4, About::Partitions, 3_000), &[]))
             .testing(VALIDITY)
@@ -118,7 +118,7 @@ fn safety(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
             .random("strangers", runs(2), rivals::strangers)
             .random("moving_majorities", runs(7), |draw| rivals::moving_majorities(draw, DISORDER))
             .random("asked_together", runs(5), |draw| rivals::asked_together(draw, DISORDER))
-            .search("three_nodes", look(nodes, small::late, Agreement::default))
+            .search("three_nodes", exhaustive(nodes, small::late, Agreement::default))
             .search("adversary_of_three", adversary(|| small::contested(3, About::Late, 8_000), OF_THREE))
             .search("adversary_of_five", adversary(|| small::contested(5, About::Late, 12_000), OF_FIVE))
             .testing(AGREEMENT)
@@ -136,7 +136,7 @@ fn safety(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
             .random("turns", runs(1), crashes::short_turns)
             .random("moving_majorities", runs(4), |draw| rivals::moving_majorities(draw, &[Kind::Crash]))
             .random("asked_together", runs(4), |draw| rivals::asked_together(draw, &[Kind::Crash]))
-            .search("three_nodes", look(nodes, small::crashes, Agreement::default))
+            .search("three_nodes", exhaustive(nodes, small::crashes, Agreement::default))
             .search("adversary_of_three", adversary(|| small::contested(3, About::Anything, 20_000), OF_THREE))
             .search("adversary_of_five", adversary(|| small::contested(5, About::Anything, 8_000), OF_FIVE)),
 
@@ -184,7 +184,7 @@ fn liveness(nodes: Nodes<Deciding>) -> Vec<Spec<World>> {
             .scripted("impatient_client", runs(1), |draw| outages::impatient_client(draw, 0))
             .scripted("learners_crash", runs(6), learners::learners_crash)
             .random("proposers_die", runs(10), |draw| crashes::succession(draw, Asked::Last))
-            .search("three_nodes", look(nodes, small::calm, || AllDecide::of((0..3).map(NodeId::new)))),
+            .search("three_nodes", exhaustive(nodes, small::calm, || AllDecide::of((0..3).map(NodeId::new)))),
 
         promise(SINGLE, answered, &[DECIDED])
             .random("no_faults", runs(9), alone::no_faults),

@@ -23,11 +23,11 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::{About, look};
+use search::{About, exhaustive};
 use shared_log::{Config, Log, Node};
 use sim::Local;
 use sim::swarm::Kind;
-use store::patient::Answered;
+use store::retrying::Answered;
 
 use rules::{Alike, NEW_LEADER, Once, READ, REPEATED, RESTORED, SnapshotsKept};
 use rules::{
@@ -97,7 +97,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
     use Kind::{Clock, Crash, Delay, Drift, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
     const OUTAGES: &[Kind] = &[Crash, Pause, Partition, OneWay, Loss, Duplication];
     let promise = promise::<Clients<Serving>>;
-    let in_order = |small| look(nodes, small, Linearizable::default);
+    let in_order = |small| exhaustive(nodes, small, Linearizable::default);
     vec![
         promise(READS, linearizable, &[READ])
             .random("no_faults", runs(8), |draw| without_copies(no_faults(draw, 30, 1_500, 50))),
@@ -108,17 +108,17 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
         promise(ALIKE, alike, &[READ])
             .played_by(|seen, _| seen.keeps(Alike::default()))
             .random("crashes_and_clocks", runs(16), |draw| random_faults(draw, Played, &[Clock, Crash, Delay, Drift]))
-            .search("crashes", look(nodes, small::crashes, Alike::default)),
+            .search("crashes", exhaustive(nodes, small::crashes, Alike::default)),
 
         promise("a_request_takes_effect_once", once, &[READ, REPEATED])
             .played_by(|seen, _| seen.keeps(Once::default()))
             .random("retries", runs(30), |draw| random_faults(draw, Played, &[Loss, OneWay, Pause, Crash, SlowNode]))
-            .search("retried", look(nodes, small::retried, Once::default))
-            .search("late_copy", look(nodes, small::late, InTurn::<Once, 2>::default)),
+            .search("retried", exhaustive(nodes, small::retried, Once::default))
+            .search("late_copy", exhaustive(nodes, small::late, InTurn::<Once, 2>::default)),
 
         promise("nothing_is_answered_before_it_is_committed", linearizable, &[READ, NEW_LEADER])
             .random("partitions", runs(20), |draw| random_faults(draw, Played, &[Partition, OneWay, Loss]))
-            .search("index_reused", look(nodes, small::index_reused, InTurn::<Linearizable<Serving>, 1>::default)),
+            .search("index_reused", exhaustive(nodes, small::index_reused, InTurn::<Linearizable<Serving>, 1>::default)),
 
         promise(FRESH_READS, linearizable, &[READ, NEW_LEADER])
             .random("late_entries", runs(20), scenarios::late_entries)
@@ -130,7 +130,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
         promise(ANY_FAULTS, linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
             .played_by(|seen, _| seen.is_linearizable())
             .random("any_faults", runs(60), |draw| random_faults(draw, Played, &Kind::ANY))
-            .search("overwritten", look(nodes, small::overwritten, InTurn::<Linearizable<Serving>, 2>::default))
+            .search("overwritten", exhaustive(nodes, small::overwritten, InTurn::<Linearizable<Serving>, 2>::default))
             .testing(FRESH_READS)
                 .extremes(&scenarios::any_faults(), Counts::USUAL)
                 .extreme("late_news", 30, |draw, _| scenarios::late_news(draw))
@@ -167,7 +167,7 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
         promise(ANSWERED, answered, &[READ, NEW_LEADER])
             .random("lost_leaders", runs(15), |draw| lost_leaders(draw, Played, 60))
             .random("faults", runs(15), |draw| random_faults(draw, Played, OUTAGES))
-            .search("partitions", look(nodes, small::calm, Answered::default)),
+            .search("partitions", exhaustive(nodes, small::calm, Answered::default)),
 
         check("the_earlier_promises_hold_with_late_copies", &[READ, REPEATED])
             .testing(READS)

@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use check::objects::{Map, MapInput, MapOutput};
 use explore::{Breach, Evidence, Verdict};
 use harness::NodeId;
-use harness::processes::linearizable::Served;
+use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{self, Fact, Rule, Seen};
 use render::explain::{plural, thousands};
 use shared_log::Index;
 use sim::Lane;
-use store::patient::Answered;
+use store::retrying::Answered;
 use store::{Operation, Request, RequestId, Short};
 
 use super::contract::{Answer, BYTES_EACH, MOST_ENTRIES, Outcome, READ_MS, SPARE_ENTRIES, WRITE_MS};
@@ -145,7 +145,9 @@ pub fn answers_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
             let expected = format!("an answer within {most_ms} ms of the request at {} ms", thousands(asked.at_ms()));
             let (lane, words) = (Lane(asked.node.index() as u16), format!("has not answered {:?}", request.id));
             let due_us = asked.at_us + most_ms * 1_000;
-            return Err(Breach::new(happened, expected, took).at_the_end(due_us, lane, words).because(asked.event));
+            return Err(Breach::new(happened, expected, took)
+                .with_remark_at_us(due_us, lane, words)
+                .because(asked.event));
         }
     }
     Ok(())
@@ -173,7 +175,7 @@ pub fn proposes_only_writes(seen: &History, evidence: &mut Evidence) -> Verdict 
     Err(breach.by_fine_print("Counting entries").at(event))
 }
 
-impl Served for Serving {
+impl LinearizableWorkload for Serving {
     type Object = Map;
 
     const IS_REPEATED: bool = true;

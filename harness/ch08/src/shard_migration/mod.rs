@@ -20,7 +20,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::{About, look};
+use search::{About, exhaustive};
 use sim::Local;
 use sim::swarm::Kind::{self, Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
 
@@ -83,9 +83,9 @@ const RECOVERS: &str = "all_comes_right_after_the_last_fault";
 fn table(nodes: Nodes<Moving>) -> Vec<Spec<Clients<Moving>>> {
     let promise = promise::<Clients<Moving>>;
     let check = check::<Clients<Moving>>;
-    let order = |small| look(nodes, small, Linearizable::default);
-    let one_group = |small| look(nodes, small, OneGroup::default);
-    let recovery = |small| look(nodes, small, Recovered::default);
+    let order = |small| exhaustive(nodes, small, Linearizable::default);
+    let one_group = |small| exhaustive(nodes, small, OneGroup::default);
+    let recovery = |small| exhaustive(nodes, small, Recovered::default);
     vec![
         promise("a_read_returns_what_was_written", rules::linearizable, &[READ])
             .random("no_moves", runs(8), calm::no_moves),

@@ -11,7 +11,7 @@ use harness::simulation::Source;
 use render::explain::{list_in_words, thousands};
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
-use store::patient::{self, Patient, RETRY_MS, Reply};
+use store::retrying::{self, RETRY_MS, Reply, RetryingWorkload};
 use store::{Assignment, Operation, Request, RequestId, Shard, shard_of};
 
 use super::contract::{Answer, Input, LATE_MS, Outcome, PATIENCE_MS, ShardMigration};
@@ -206,11 +206,11 @@ impl Workload for Moving {
                 None if *again => Step::Wait,
                 None => Step::Skip,
             },
-            Event::Late(request) => patient::late(&Input::Request(request.clone()), history),
-            Event::Ask(request) => match patient::ask(Input::Request(request.clone()), first, history) {
+            Event::Late(request) => retrying::late(&Input::Request(request.clone()), history),
+            Event::Ask(request) => match retrying::ask(Input::Request(request.clone()), first, history) {
                 Step::Repeat { at_ms, node, request } => {
                     // Two groups may name each other for a while. A client must not bounce between them at full speed.
-                    let before_ms = Self::id(&request).and_then(|id| patient::asked_ms(id, node, history));
+                    let before_ms = Self::id(&request).and_then(|id| retrying::asked_ms(id, node, history));
                     let at_ms = before_ms.map_or(at_ms, |before_ms| at_ms.max(before_ms + RETRY_MS / 2));
                     // While all groups are paused, there is no group to ask.
                     let still = history.run.extra.map(|from_ms| from_ms..history.run.heal_ms);
@@ -247,7 +247,7 @@ fn news(all: &[(u64, Assignment<NodeId>)], group: NodeId, history: &History<Movi
     (known < due).then(|| (at_ms, news()))
 }
 
-impl Patient for Moving {
+impl RetryingWorkload for Moving {
     const PATIENCE_MS: u64 = PATIENCE_MS;
 
     fn id(input: &Input) -> Option<RequestId> {

@@ -20,7 +20,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::simulation::Sim;
 use harness::{Either, Process, serve};
-use search::Runs;
+use search::SharedSearch;
 use sim::{Local, Pair};
 
 use rules::{ALL, ANSWERED, BOOKED, CANCELLED, Ledger, PROMPT, Property};
@@ -88,8 +88,8 @@ fn table(nodes: Nodes<Agency>) -> Vec<Spec<Clients<Agency>>> {
     let truth = || Ledger::new(&[Property::Truth]);
     let end = || Ledger::new(&[Property::End]);
     // Each small agency is searched once for all promises.
-    let refused = Runs::new(nodes, small::refused, everything);
-    let in_stock = Runs::new(nodes, small::in_stock, everything);
+    let refused = SharedSearch::new(nodes, small::refused, everything);
+    let in_stock = SharedSearch::new(nodes, small::in_stock, everything);
     vec![
         promise(rules::UNLESS_REFUSED, rules::nobody_waits, &[PROMPT])
             .scripted("one_refusal", runs(1), first_steps::one_refusal)

@@ -21,7 +21,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::{About, look};
+use search::{About, exhaustive};
 use sim::swarm::Kind::{Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
 use sim::{Local, Pair};
 
@@ -86,8 +86,8 @@ const LATE_COPIES: &str = "late_copies_change_nothing";
 #[rustfmt::skip]
 fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
     let promise = promise::<Clients<Store>>;
-    let isolated = |small| look(nodes, small, || Isolated::from(ALL, &[ForbiddenAnswer::Back]));
-    let decided_once = |small| look(nodes, small, || Isolated::from(&[], &[ForbiddenAnswer::Revived]));
+    let isolated = |small| exhaustive(nodes, small, || Isolated::from(ALL, &[ForbiddenAnswer::Back]));
+    let decided_once = |small| exhaustive(nodes, small, || Isolated::from(&[], &[ForbiddenAnswer::Revived]));
     let writers = |keys| Mix { keys, readers: 20, ..HEALTHY };
     let slow = Mix { sleeping: (40, 50, 400), ..HEALTHY };
     let some_die = Mix { dying: 10, sleeping: (15, 400, 900), ..HEALTHY };
@@ -191,7 +191,7 @@ fn table(nodes: Nodes<Store>) -> Vec<Spec<Clients<Store>>> {
                 .search("late_lock", decided_once(small::late_lock))
                 .search("lock_after_crash", decided_once(small::lock_after_crash))
                 .search("lock_after_sweep",
-                    look(nodes, small::lock_after_sweep, || Isolated::from(&[], &[ForbiddenAnswer::Forgotten])))
+                    exhaustive(nodes, small::lock_after_sweep, || Isolated::from(&[], &[ForbiddenAnswer::Forgotten])))
             .testing(rules::ISOLATED)
                 .extremes(&scenarios::allowed(), Counts::USUAL)
                 .triggered(&scenarios::allowed(), 52, Schedules::Own),

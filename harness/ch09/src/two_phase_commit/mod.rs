@@ -21,7 +21,7 @@ use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
 use harness::{Either, Process};
-use search::look;
+use search::exhaustive;
 use sim::{Local, Pair};
 
 use contract::LAST_HEAL_MS;
@@ -130,23 +130,23 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
 
         promise("a_missing_vote_aborts_it_in_time", rules::abort_in_time, &[ABORTED])
             .random("missing_votes", runs(12), network::missing_votes)
-            .search("partitions", look(nodes, small::partitions, unanimity)),
+            .search("partitions", exhaustive(nodes, small::partitions, unanimity)),
 
         promise("a_vote_counts_once", rules::unanimity, &[DUPLICATED, AT_THE_DEAD])
             .played_by(|seen, counts| in_play(seen, counts, Property::Unanimity))
             .random("missing_votes", runs(8), network::missing_votes)
-            .search("late", look(nodes, small::late, unanimity)),
+            .search("late", exhaustive(nodes, small::late, unanimity)),
 
         promise(YES_SURVIVES, rules::atomicity, &[COMMITTED, RESTARTED])
             .random("restart_in_doubt", runs(4), first_steps::restart_in_doubt)
-            .search("two_transfers", look(nodes, || small::two(BRANCHES, 1), atomicity)),
+            .search("two_transfers", exhaustive(nodes, || small::two(BRANCHES, 1), atomicity)),
 
         promise("a_decision_survives_the_crash_of_the_coordinator", rules::atomicity, &[AFTER_CRASH])
             .scripted("most_lives", runs(0), restarts::most_lives)
             .scripted("busy_life", runs(0), restarts::busy_life)
             .scripted("echoes", runs(0), leftovers::echoes)
             .random("new_lives", runs(10), restarts::new_lives)
-            .search("crashes", look(nodes, || small::crashes(COORDINATOR), atomicity))
+            .search("crashes", exhaustive(nodes, || small::crashes(COORDINATOR), atomicity))
             .testing(NETWORK)
                 .scripted("commit_is_heard_after_a_restart", runs(1), first_steps::restart_with_an_open_commit),
 
@@ -172,7 +172,7 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
         promise(LOG_KEPT, rules::safety, &[COMMITTED, RESTARTED])
             .scripted("restart_with_an_open_commit", runs(1), first_steps::restart_with_an_open_commit)
             .scripted("unheard_commits", runs(5), with_extreme_amounts(restarts::unheard_commits))
-            .search("two_transfers", look(nodes, || small::two(COORDINATOR, 2), atomicity))
+            .search("two_transfers", exhaustive(nodes, || small::two(COORDINATOR, 2), atomicity))
             .testing(NETWORK)
                 .scripted("last_branch_is_told", runs(1), first_steps::restart_with_an_open_commit),
 
@@ -192,20 +192,20 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
             .scripted("echoes", runs(0), leftovers::echoes)
             .random("new_lives", runs(10), restarts::new_lives)
             .search("after_crashes",
-                look(nodes, || small::and_another(small::crashes(COORDINATOR)), all_but_the_first_commit)),
+                exhaustive(nodes, || small::and_another(small::crashes(COORDINATOR)), all_but_the_first_commit)),
 
         promise(TRUTH, rules::everything, &[COMMITTED])
             .played_by(|seen, counts| in_play(seen, counts, Property::Truth))
             .scripted("echoes", runs(8), leftovers::echoes)
             .random("new_lives", runs(10), restarts::new_lives)
-            .search("late_or_down", look(nodes, small::late_or_without_coordinator, || Books::new(Property::Truth, 0))),
+            .search("late_or_down", exhaustive(nodes, small::late_or_without_coordinator, || Books::new(Property::Truth, 0))),
 
         promise(ATOMIC, rules::everything, &[COMMITTED, RESTARTED])
             .played_by(|seen, counts| in_play(seen, counts, Property::Atomicity))
             .random("any_faults", runs(27), any_faults)
             .random("short_contacts", runs(12), with_extreme_amounts(leftovers::short_contacts))
             .scripted("overtaken", runs(16), leftovers::overtaken)
-            .search("one_transfer", look(nodes, small::one_transfer, atomicity))
+            .search("one_transfer", exhaustive(nodes, small::one_transfer, atomicity))
             .extremes(&scenarios::allowed(), Counts::USUAL)
             .triggered(&scenarios::allowed(), 180, Schedules::Any(|_| contract::ANSWER_MS + contract::SETTLE_MS)),
 
@@ -215,9 +215,9 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
             .random("short_faults", runs(12), first_steps::short_faults)
             .testing(COMMIT)
                 .search("after_partitions",
-                    look(nodes, || small::and_another(small::partitions()), all_but_the_first_commit))
+                    exhaustive(nodes, || small::and_another(small::partitions()), all_but_the_first_commit))
             .testing(REFUSAL)
-                .search("late_refusal", look(nodes, small::refusal, unanimity)),
+                .search("late_refusal", exhaustive(nodes, small::refusal, unanimity)),
 
         check("a_crash_of_a_branch_breaks_no_promise", &[COMMITTED, RESTARTED])
             .testing(ONCE)
@@ -226,10 +226,10 @@ fn table(nodes: Nodes<Banking>) -> Vec<Spec<Clients<Banking>>> {
 
         check("a_crash_of_any_node_breaks_no_promise", &[COMMITTED, RESTARTED])
             .testing(DOUBT_ENDS)
-                .search("second_transfer", look(nodes, small::second_transfer, || Books::new(Property::Termination, 0)))
+                .search("second_transfer", exhaustive(nodes, small::second_transfer, || Books::new(Property::Termination, 0)))
             .testing(ONCE)
                 .scripted("replayed_after_restarts", runs(7), network::replayed_after_any_restarts)
-                .search("one_account", look(nodes, small::repetitions, || Books::new(Property::ExactlyOnce, 0))),
+                .search("one_account", exhaustive(nodes, small::repetitions, || Books::new(Property::ExactlyOnce, 0))),
 
         check("every_promise_holds_at_the_limits", &[COMMITTED])
             .testing(COMMIT)

@@ -22,7 +22,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use sim::Local;
 
 use rules::{Agreement, CONTRADICTED, DELIVERED, DeliveredOnce, Delivery, NoForgery, OneVote};
@@ -106,23 +106,23 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
             .random("slow_rumours", runs(6), short::slow_rumours)
             .random("rumours", runs(13), short::rumours)
             .scripted("threshold", runs(6), decoys::thresholds)
-            .search("late", look(nodes, small::late, Agreement::default))
-            .search("two_faces", look(nodes, small::two_faces, Agreement::default)),
+            .search("late", exhaustive(nodes, small::late, Agreement::default))
+            .search("two_faces", exhaustive(nodes, small::two_faces, Agreement::default)),
 
         promise(TOTALITY, rules::totality, &[CONTRADICTED])
             .random("slow_rumours", runs(6), short::slow_rumours)
             .random("rumours", runs(13), short::rumours)
             .scripted("threshold", runs(14), decoys::thresholds)
-            .search("half_truths", look(nodes, small::half_truths, delivery))
-            .search("two_faces", look(nodes, small::two_faces, delivery)),
+            .search("half_truths", exhaustive(nodes, small::half_truths, delivery))
+            .search("two_faces", exhaustive(nodes, small::two_faces, delivery)),
 
         promise(NO_FORGERY, rules::no_forgery, &[CONTRADICTED])
             .played()
             .random("slow_rumours", runs(6), short::slow_rumours)
             .random("rumours", runs(13), short::rumours)
             .scripted("threshold", runs(3), decoys::thresholds)
-            .search("false_names", look(nodes, small::false_names, no_forgery))
-            .search("unheard_of", look(nodes, small::unheard_of, no_forgery)),
+            .search("false_names", exhaustive(nodes, small::false_names, no_forgery))
+            .search("unheard_of", exhaustive(nodes, small::unheard_of, no_forgery)),
 
         promise(DELIVERED_ONCE, rules::keeps::<DeliveredOnce>, &[DELIVERED, DUPLICATED])
             .played()
@@ -138,10 +138,10 @@ fn table(nodes: Nodes<Broadcasting>) -> Vec<Spec<Clients<Broadcasting>>> {
                 .random("half_hearted", runs(13), short::half_hearted)
                 .random("rumours", runs(8), short::slow_rumours)
                 .random("more_half_hearted", runs(40), short::half_hearted)
-                .search("false_names", look(nodes, small::false_names, delivery))
+                .search("false_names", exhaustive(nodes, small::false_names, delivery))
             .testing(DELIVERED_ONCE)
                 .random("rumours", runs(8), changed(duplicated, short::rumours))
-                .search("half_truths", look(nodes, small::half_truths, DeliveredOnce::default)),
+                .search("half_truths", exhaustive(nodes, small::half_truths, DeliveredOnce::default)),
 
         check("every_promise_holds_at_the_limits", &[DELIVERED])
             .testing(VALIDITY)

@@ -23,11 +23,11 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, Clients, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
-use search::look;
+use search::exhaustive;
 use shared_log::{Config, Log, Node};
 use sim::Local;
 use sim::swarm::Kind::{self, Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
-use store::patient::Answered;
+use store::retrying::Answered;
 
 use rules::{MOVED, Once, READ, REPEATED, SHARED, Serializable, SerializableAndOnce};
 use scenarios::links::long_silence;
@@ -200,17 +200,17 @@ fn table(nodes: Nodes<Serving>) -> Vec<Spec<Clients<Serving>>> {
         check("every_promise_holds_in_hard_runs", &[READ])
             .testing(ONCE)
                 .scripted("most_clients", runs(2), |draw| long_history(draw, 97, 2, 3, 0))
-                .search("retry", look(nodes, small::retry, Once::default))
+                .search("retry", exhaustive(nodes, small::retry, Once::default))
             .testing(ATOMIC)
                 .scripted("silent_minute", runs(1), |draw| long_silence(draw, &unreplicated(0), 0, MINUTE_MS))
-                .search("two_writers", look(nodes, small::two_writers, Serializable::default))
+                .search("two_writers", exhaustive(nodes, small::two_writers, Serializable::default))
             .testing(DATA_MOVES)
-                .search("second_shard_moves", look(nodes, small::second_shard_moves, SerializableAndOnce::default))
-                .search("first_shard_moves", look(nodes, small::first_shard_moves, SerializableAndOnce::default))
+                .search("second_shard_moves", exhaustive(nodes, small::second_shard_moves, SerializableAndOnce::default))
+                .search("first_shard_moves", exhaustive(nodes, small::first_shard_moves, SerializableAndOnce::default))
             .testing(PLACED)
                 .triggered(&scenarios::allowed(), 10, Schedules::Own)
             .testing(ANSWERED)
-                .search("recovery", look(nodes, small::calm, Answered::default))
+                .search("recovery", exhaustive(nodes, small::calm, Answered::default))
                 .extremes(&scenarios::allowed(), Counts::USUAL)
                 .triggered(&scenarios::allowed(), 28, Schedules::Own),
     ]

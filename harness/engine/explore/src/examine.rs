@@ -26,7 +26,7 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        Options { seed: report::USUAL_SEED, deep: false, drawn: false }
+        Options { seed: report::DEFAULT_SEED, deep: false, drawn: false }
     }
 }
 

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use sim::crash_point::{CrashPoint, Passed};
+use sim::crash_point::{CrashCandidate, CrashPoint};
 
 use crate::trial::Trial;
 
@@ -24,7 +24,7 @@ pub(crate) struct FollowUp {
 
 struct Candidate {
     follow_up: FollowUp,
-    passed: Passed,
+    passed: CrashCandidate,
     cost: u64,
 }
 
@@ -64,7 +64,7 @@ impl FollowUps {
 
     /// The most promising follow-up, unless there is nothing new or the budget is spent.
     pub fn next(&mut self) -> Option<FollowUp> {
-        let tried = |passed: &Passed| self.tried.get(&passed.kind).copied().unwrap_or(0);
+        let tried = |passed: &CrashCandidate| self.tried.get(&passed.kind).copied().unwrap_or(0);
         let is_owed = |it: &Candidate| it.follow_up.crashes.len() == 1 && tried(&it.passed) == 0;
         let is_paid = |it: &Candidate| it.cost <= self.budget || is_owed(it) && it.cost <= self.reserve;
         self.candidates.retain(|it| tried(&it.passed) < it.passed.runs && is_paid(it));
@@ -93,7 +93,7 @@ mod tests {
     /// A run of this cost that passes these syncs, each with its kind.
     fn trial(cost: u64, points: &[(u32, u64)]) -> Trial {
         let mut trace = Trace::default();
-        let passed = |&(sync, kind)| Passed { point: point(sync), kind, runs: 1, is_followed: true };
+        let passed = |&(sync, kind)| CrashCandidate { point: point(sync), kind, runs: 1, is_followed: true };
         trace.crash_points = points.iter().map(passed).collect();
         Trial { outcome: Outcome::Kept, evidence: Evidence::default(), trace, cost }
     }

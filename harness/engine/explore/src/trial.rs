@@ -203,7 +203,7 @@ impl PartialEq for Intervals {
 impl Breach {
     /// Says that the breach depends on the item of the contract's fine print that has this title. The report quotes it.
     pub fn by_fine_print(self, title: &str) -> Self {
-        Breach { expected: report::fine_print::citing(&self.expected, title), ..self }
+        Breach { expected: report::fine_print::with_reference(&self.expected, title), ..self }
     }
 
     /// Says that the breach is one of the promise with this name, whichever check has found it. That becomes the title of

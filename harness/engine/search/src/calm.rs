@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use explore::Breach;
 use sim::choice::mix;
-use sim::trace::{EventId, Tone};
+use sim::trace::EventId;
 use sim::{Limits, NodeId, Trace};
 
 use crate::node::{Event, Node};

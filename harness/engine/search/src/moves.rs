@@ -2,7 +2,6 @@
 //! and their replay.
 
 use sim::NodeId;
-use sim::trace::Tone;
 
 use crate::epoch::{CrashPoint, number_after, take_char, take_number};
 use crate::node::Node;

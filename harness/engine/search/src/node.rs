@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use sim::disk::{Disk, Write};
-use sim::host::{Effect, Handle, Moment, RawHost, TimerId};
+use sim::host::{ClockReading, Effect, Handle, RawHost, TimerId};
 use sim::{Choice, NodeId, WALL_START_US};
 
 /// The limit on messages that a node sends to itself in one step. Reporting an endless loop is left to the simulated
@@ -201,7 +201,7 @@ impl Node {
         self.timers.insert(place, (due_us, timer));
     }
 
-    fn moment(&self) -> Moment {
-        Moment { clock_us: WALL_START_US + self.now_us, elapsed_us: self.now_us - self.booted_us }
+    fn moment(&self) -> ClockReading {
+        ClockReading { clock_us: WALL_START_US + self.now_us, elapsed_us: self.now_us - self.booted_us }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use harness::real::{Bytes, Client, Sight, Sighting, Store, Values};
+use harness::real::{Bytes, Client, RealFact, Store, TimedRealFact, Values};
 use report::{Style, Text};
 use sim::NodeId;
 use tokio::sync::mpsc::UnboundedReceiver;
@@ -84,15 +84,15 @@ impl Console<'_> {
         Ok(())
     }
 
-    fn observe(&mut self, sighting: &Sighting) {
+    fn observe(&mut self, sighting: &TimedRealFact) {
         let view = &mut self.views[sighting.node.index()];
         for (tone, words) in self.session.client.words(view.as_ref(), &sighting.sight) {
             self.cluster.log.line_rate_limited(sighting.node, tone, &words);
         }
         match &sighting.sight {
-            Sight::Shows(now) => *view = Some(now.clone()),
-            Sight::Crashed => *view = None,
-            Sight::Asked(_) | Sight::Told(_) | Sight::Heard(..) => {}
+            RealFact::Shows(now) => *view = Some(now.clone()),
+            RealFact::Crashed => *view = None,
+            RealFact::Asked(_) | RealFact::Told(_) | RealFact::Heard(..) => {}
         }
         if self.store.is_none() {
             self.session.observe(sighting);

@@ -6,7 +6,7 @@
 use std::path::PathBuf;
 
 use harness::panics::Panic;
-use harness::real::{Bytes, Sighting};
+use harness::real::{Bytes, TimedRealFact};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, codec};
@@ -54,7 +54,7 @@ pub enum Report {
     /// The learner's `boot` has returned.
     Booted,
     /// A fact.
-    Saw(Sighting),
+    Saw(TimedRealFact),
     /// The handler that produced the last facts has finished.
     Stepped,
     /// The node has been busy with one thing for this many seconds.

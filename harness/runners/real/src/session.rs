@@ -1,7 +1,7 @@
 //! The one small client of all exercises that are not stores. It turns the chosen menu items into requests, and
 //! receives the nodes' outputs.
 
-use harness::real::{Client, Due, Sight, Sighting};
+use harness::real::{Client, Due, RealFact, TimedRealFact};
 use report::Style;
 
 use crate::cluster::Cluster;
@@ -30,8 +30,8 @@ impl Session {
     }
 
     /// The client knows of its requests from the moment it makes them, and need not hear that they have arrived.
-    pub fn observe(&mut self, sighting: &Sighting) {
-        if !matches!(sighting.sight, Sight::Asked(_)) {
+    pub fn observe(&mut self, sighting: &TimedRealFact) {
+        if !matches!(sighting.sight, RealFact::Asked(_)) {
             self.client.see(sighting);
         }
     }

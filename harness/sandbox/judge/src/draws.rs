@@ -1,6 +1,6 @@
 //! What each check draws must not change: tokens and kept plays name their runs by a check, a seed and an index.
 //!
-//! `draws.txt` has a line for each generator and each playground. A line is never changed or removed. The test adds those
+//! `draws.txt` has a line for each generator, search and playground. A line is never changed or removed. The test adds those
 //! of new exercises, checks and scenarios if `FAULTLINES_RECORD` is set.
 
 use std::ops::Range;
@@ -30,6 +30,12 @@ fn line_of_runs(exercise: &Exercise, check: &str, generator: &str, indices: Rang
     Some(format!("{} {check} {generator} {indices:?} {place} {digest:08x}", exercise.id))
 }
 
+/// A token names a search by its position among those of its promise.
+fn line_of_search(exercise: &Exercise, check: &str, search: &str) -> Option<String> {
+    let position = exercise.check(check)?.searches().position(|name| name == search)?;
+    Some(format!("{} {check} search {search} {position}", exercise.id))
+}
+
 fn line_of_play(exercise: &Exercise) -> Option<String> {
     Some(format!("{} play {:08x}", exercise.id, exercise.playable.as_ref()?.start(None).ok()?.data_digest()))
 }
@@ -38,6 +44,9 @@ fn line_of_play(exercise: &Exercise) -> Option<String> {
 fn again(exercises: &[Exercise], line: &str) -> Option<String> {
     let words: Vec<&str> = line.split(' ').collect();
     let exercise = exercises.iter().find(|exercise| exercise.id == words[0])?;
+    if let [_, check, "search", search, _] = words[..] {
+        return line_of_search(exercise, check, search);
+    }
     let [_, check, generator, indices, ..] = words[..] else { return line_of_play(exercise) };
     let (first, end) = indices.split_once("..")?;
     line_of_runs(exercise, check, generator, first.parse().ok()?..end.parse().ok()?)
@@ -52,7 +61,7 @@ fn every_check_draws_what_was_recorded() {
     assert!(
         changed.is_empty(),
         "These draw other runs, have moved or are gone, so tokens and kept plays would change their meaning:\n{}\n\n\
-         Take the change back. New runs go into a new scenario, and a new check comes after the others.",
+         Take the change back. New runs go into a new scenario, and a new check or search comes after the others.",
         changed.join("\n")
     );
 }
@@ -71,6 +80,10 @@ fn every_generator_of_a_recorded_exercise_is_recorded() {
             if !has(&[exercise.id, check, generator]) {
                 missing.extend(line_of_runs(exercise, check, generator, runs.indices));
             }
+        }
+        for check in &exercise.checks {
+            let searches = check.searches().filter(|search| !has(&[exercise.id, check.name, "search", search]));
+            missing.extend(searches.filter_map(|search| line_of_search(exercise, check.name, search)));
         }
         missing.extend(line_of_play(exercise).filter(|_| !has(&[exercise.id, "play"])));
     }

@@ -13,7 +13,7 @@ use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 
-use harness::panics::Gone;
+use harness::panics::WorkerGone;
 use harness::remote::{Line, WorkerPool};
 use jail::{Cell, Conduct, Jailer, Limits, Run};
 use report::CheckStatus;
@@ -175,12 +175,12 @@ impl WorkerPool for Workers {
         self.output.take().map(Output::close).unwrap_or_default()
     }
 
-    fn exit_status(&mut self, number: u32) -> Gone {
+    fn exit_status(&mut self, number: u32) -> WorkerGone {
         let worker = self.worker.as_ref().expect("it has forked the process that has hung up");
         match worker.exit_status(number) {
-            Ok(Status::Signaled(SYS)) if !self.threads => Gone::Fault(STARTS_THREADS.to_owned()),
+            Ok(Status::Signaled(SYS)) if !self.threads => WorkerGone::Fault(STARTS_THREADS.to_owned()),
             Ok(status) => told(status, self.memory_mib),
-            Err(_) => Gone::Fault("the process that forks the code's processes is gone".to_owned()),
+            Err(_) => WorkerGone::Fault("the process that forks the code's processes is gone".to_owned()),
         }
     }
 }
@@ -271,7 +271,7 @@ impl Output {
     }
 }
 
-fn told(status: Status, memory_mib: u64) -> Gone {
+fn told(status: Status, memory_mib: u64) -> WorkerGone {
     const ABRT: i32 = 6;
     const SEGV: i32 = 11;
     const XFSZ: i32 = 25;
@@ -280,7 +280,7 @@ fn told(status: Status, memory_mib: u64) -> Gone {
     const FROM_OUTSIDE: [i32; 5] = [1, 2, 9, 15, 24];
     let how = match status {
         Status::Signaled(signal) if FROM_OUTSIDE.contains(&signal) => {
-            return Gone::Fault(format!(
+            return WorkerGone::Fault(format!(
                 "signal {signal} ended the process that the code ran in; somebody may have killed it by hand, or the \
                  system ran out of memory"
             ));
@@ -296,7 +296,7 @@ fn told(status: Status, memory_mib: u64) -> Gone {
         Status::Signaled(signal) => format!("signal {signal} ended it"),
     };
     let message = format!("the process that your code ran in is gone: {how}");
-    Gone::Ended { status: CheckStatus::Aborted, message }
+    WorkerGone::Ended { status: CheckStatus::Aborted, message }
 }
 
 /// Keeps this process, and those it starts, on one of the processors that it may use.

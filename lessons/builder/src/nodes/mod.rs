@@ -2,7 +2,7 @@
 //!
 //! | file | what it is |
 //! |---|---|
-//! | `ID.wasm` | the solution of an exercise and the mutants of its [tours](xtask::tours), from [`modules`] |
+//! | `ID.wasm` | the solution of an exercise and the mutants of its [tours](xtask::course::lesson_plays), from [`modules`] |
 //! | `ID.json` | its title and its tours |
 //! | `index.html`, scripts, styles | the page of `play` in a small form; `page/small.js` has an overview |
 //!
@@ -12,9 +12,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde::Serialize;
-use xtask::meter::Meter;
-use xtask::tours::Tours;
-use xtask::{Context, Failure, files};
+use xtask::course::lesson_plays::LessonPlays;
+use xtask::system::files;
+use xtask::system::meter::Meter;
+use xtask::{Context, Failure};
 
 pub mod modules;
 
@@ -45,7 +46,7 @@ pub struct Lesson {
     pub title: String,
     /// Its examples and puzzles.
     #[serde(flatten)]
-    pub tours: Tours,
+    pub tours: LessonPlays,
 }
 
 /// The lessons of all exercises with nodes.
@@ -55,10 +56,10 @@ pub struct Lesson {
 pub fn lessons(context: &Context) -> Result<Vec<Lesson>, Failure> {
     let lesson = |id: &str| {
         let (chapter, exercise) = context.course.exercise(id).expect("it was found in the course");
-        let tours = Tours::load(&context.root, id).map_err(Failure::new)?;
+        let tours = LessonPlays::load(&context.root, id).map_err(Failure::new)?;
         Ok(Lesson { id: id.to_owned(), chapter: chapter.id.clone(), title: exercise.title.clone(), tours })
     };
-    xtask::play::with_nodes(context).into_iter().map(lesson).collect()
+    xtask::course::playable::with_nodes(context).into_iter().map(lesson).collect()
 }
 
 /// Why the nodes can't be compiled here, and what to do; `None` if they can.

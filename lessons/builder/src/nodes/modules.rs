@@ -9,9 +9,12 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use xtask::meter::Meter;
-use xtask::prove::specimen;
-use xtask::{Context, Failure, compile, files, library};
+use xtask::author::prove::specimen;
+use xtask::build::compile;
+use xtask::course::library;
+use xtask::system::files;
+use xtask::system::meter::Meter;
+use xtask::{Context, Failure};
 
 use super::Lesson;
 
@@ -122,7 +125,7 @@ pub(super) fn build(
     let (manifest_path, lock) = (package.join("Cargo.toml"), package.join("Cargo.lock"));
     write(&manifest_path, &manifest(context, lessons))?;
     fs::copy(context.root.join("Cargo.lock"), &lock).map_err(|error| files::cannot_write(&lock, &error))?;
-    meter.stage(&format!("compiling the nodes of {} lessons, which takes minutes the first time", lessons.len()));
+    meter.begin_step(&format!("compiling the nodes of {} lessons, which takes minutes the first time", lessons.len()));
     let mut args = ["build", "--release", "--bins", "--keep-going", "--target", TARGET].map(str::to_owned).to_vec();
     args.push(format!("--manifest-path={}", manifest_path.display()));
     args.push(format!("--target-dir={}", package.join("target").display()));
@@ -130,7 +133,7 @@ pub(super) fn build(
     args.extend(optimised.args(lessons));
     let output = compile::cargo(context, meter, "", &args, other_rustc().map(|path| ("RUSTC", path)).as_slice())?;
     meter.clear();
-    Ok((!output.success).then(|| output.story()))
+    Ok((!output.success).then(|| output.error_text()))
 }
 
 /// The module that the last build has left for a lesson.

@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use report::CheckStatus;
-use xtask::course::{Budget, Chapter};
-use xtask::meter::Meter;
-use xtask::programs::Programs;
-use xtask::progress::{fingerprint, source_folder};
-use xtask::source::Source;
-use xtask::supervise::{self, Job};
-use xtask::{Context, Failure, grade, stubs};
+use xtask::build::programs::Programs;
+use xtask::course::progress::{fingerprint, source_folder};
+use xtask::course::source::Source;
+use xtask::course::{Budget, Chapter, stub};
+use xtask::supervise::{self, Job, grade};
+use xtask::system::meter::Meter;
+use xtask::{Context, Failure};
 
 /// The name of the check under which a figure is supervised.
 const FIGURE: &str = "figure";
@@ -49,7 +49,7 @@ impl Figures {
 fn draw(context: &Context, chapter: &Chapter, id: &str) -> Result<Figure, Failure> {
     let unit = Source::Exercises.unit(&context.root, chapter, id);
     let text = Source::Exercises.read(context, &unit).map_err(Failure::new)?;
-    if !stubs::is_begun(&context.root, chapter, id, &text) {
+    if !stub::is_begun(&context.root, chapter, id, &text) {
         return Ok(Err(format!(
             "Once you have written `{id}`, the same figure is drawn here from a run of your code."
         )));
@@ -62,8 +62,16 @@ fn draw(context: &Context, chapter: &Chapter, id: &str) -> Result<Figure, Failur
     let usual = context.course.budget;
     let budget = Budget { schedule_ms: usual.exercise_ms, output_kib: usual.output_kib * OUTPUT_FACTOR, ..usual };
     let (checks, options) = (vec![FIGURE.to_owned()], vec!["--figure-as".to_owned(), FIGURE.to_owned()]);
-    let job =
-        Job { program, exercise: id.to_owned(), checks, unlisted: false, options, budget, time: None, apart: false };
+    let job = Job {
+        program,
+        exercise: id.to_owned(),
+        checks,
+        unlisted: false,
+        options,
+        budget,
+        time: None,
+        uses_workers: false,
+    };
     let mut outcome = supervise::run(&job, &|_, _, _| {});
     if let Some(why) = &outcome.misbuilt {
         return Err(grade::misbuilt(why));

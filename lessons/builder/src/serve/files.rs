@@ -5,7 +5,7 @@ use std::path::Path;
 use std::{fs, io};
 
 use xtask::Failure;
-use xtask::checkout::relative;
+use xtask::course::checkout::relative;
 
 /// The files of a built book by their paths, with `/` between the parts.
 #[derive(Debug)]

@@ -21,8 +21,10 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use maud::{DOCTYPE, Markup, html};
 use serde_json::json;
-use xtask::source::Source;
-use xtask::{Context, interrupt, play, stories};
+use xtask::Context;
+use xtask::course::source::Source;
+use xtask::course::{playable, stories};
+use xtask::system::interrupt;
 
 use crate::nodes;
 use figures::Figures;
@@ -96,7 +98,8 @@ fn with_progress(book: &Book, path: &str, page: &str) -> String {
     let (above, below) = ProgressView::load(&book.context).around_page(path);
     let own = r#"<link rel="stylesheet" href="/served.css"><script defer src="/served.js"></script></head>"#;
     let page = page.replacen("</head>", own, 1).replacen("</main>", &(below.into_string() + "</main>"), 1);
-    xtask::invocation::as_typed(&page.replacen("<main>", &format!("<main>{}", above.into_string()), 1)).into_owned()
+    xtask::system::invocation::as_typed(&page.replacen("<main>", &format!("<main>{}", above.into_string()), 1))
+        .into_owned()
 }
 
 async fn story(State(book): Shared, Path((exercise, file)): Path<(String, String)>) -> Response {
@@ -128,7 +131,7 @@ async fn figure(State(book): Shared, Path(id): Path<String>) -> Response {
 
 async fn start_play(State(book): Shared, Path(target): Path<String>) -> Response {
     let refuse = |status, why: String| notice(status, "The play can't be started", &html! { p { (with_code(&why)) } });
-    if let Err(failure) = play::asked(&book.context, &target) {
+    if let Err(failure) = playable::parse_target(&book.context, &target) {
         return refuse(StatusCode::BAD_REQUEST, failure.to_string());
     }
     match plays::start(&book.context, &target) {

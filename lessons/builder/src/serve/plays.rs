@@ -6,8 +6,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use xtask::meter::Meter;
-use xtask::{Context, compile};
+use xtask::Context;
+use xtask::build::compile;
+use xtask::system::meter::Meter;
 
 /// How long plays have to stop their child processes before they are killed.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);

@@ -8,11 +8,12 @@ use std::path::PathBuf;
 use maud::{Markup, html};
 use report::text::sentence;
 use report::{CheckStatus, ExerciseStatus};
-use xtask::course::{Chapter, Check, Exercise, Staged};
-use xtask::lesson::stages::points;
-use xtask::progress::{Entry, Progress, Score, Sources, Verdict, fingerprint, source_folder};
-use xtask::source::Source;
-use xtask::{Context, checkout, contract, files, lesson, play, stories, stubs};
+use xtask::Context;
+use xtask::course::progress::{Entry, Progress, Score, Sources, Verdict, fingerprint, source_folder};
+use xtask::course::source::Source;
+use xtask::course::{self, Chapter, Check, Exercise, Staged, checkout, contract, playable, stories, stub};
+use xtask::show::typeset::stages::points;
+use xtask::system::files;
 
 /// The learner's work, as it is known now.
 pub(super) struct ProgressView<'c> {
@@ -89,7 +90,7 @@ impl<'c> ProgressView<'c> {
                 @if let Some((chapter, exercise)) = here.zip(exercise) {
                     p {
                         a href="#your-promises" { "Your promises: " (self.headline(chapter, exercise)) }
-                        @if let Some(stage) = self.progress.stage_at_hand(exercise) {
+                        @if let Some(stage) = self.progress.current_stage(exercise) {
                             a href={ "#" (stage.stage.name) } { "You are at " (stage.heading()) }
                         }
                     }
@@ -103,7 +104,7 @@ impl<'c> ProgressView<'c> {
     fn position(&self, here: Option<&Chapter>, exercise: Option<&Exercise>) -> Markup {
         let course = &self.context.course;
         let Some(here) = here else {
-            return match self.progress.at_hand(course) {
+            return match self.progress.current_exercise(course) {
                 Some((chapter, next)) => html! { "Next for you: " a href=(address(chapter, Some(next))) { (next.id) } },
                 None => html! { "Every exercise passes." },
             };
@@ -143,7 +144,7 @@ impl<'c> ProgressView<'c> {
 
     fn badge(&self, chapter: &Chapter, exercise: &Exercise) -> Badge {
         let id = &exercise.id;
-        let is_begun = |text: String| stubs::is_begun(&self.context.root, chapter, id, &text);
+        let is_begun = |text: String| stub::is_begun(&self.context.root, chapter, id, &text);
         match self.progress.status(id) {
             ExerciseStatus::Passed => PASSED,
             ExerciseStatus::Failed => Badge("broken", "✗", "failed"),
@@ -189,7 +190,7 @@ impl<'c> ProgressView<'c> {
     fn stage_heading(&self, stage: Staged<'_>, entry: &Entry) -> Markup {
         let is_kept = |check: &&Check| self.is_kept(stage.exercise, &check.name);
         let earned: u32 = stage.checks().filter(is_kept).map(|check| check.points).sum();
-        let is_current = self.progress.stage_at_hand(stage.exercise).is_some_and(|it| it.number == stage.number);
+        let is_current = self.progress.current_stage(stage.exercise).is_some_and(|it| it.number == stage.number);
         let Badge(class, _, words) = match stage.checks().all(|check| is_kept(&check)) {
             true => PASSED,
             false if is_current => CURRENT,
@@ -231,7 +232,7 @@ impl<'c> ProgressView<'c> {
                     "Write " code { (checkout::relative(&self.context.root, &self.file(chapter, id))) } ", run "
                     code { "cargo xtask check " (id) } ", and reload this page."
                 }
-                @if play::has_nodes(self.context, id) {
+                @if playable::has_nodes(self.context, id) {
                     (play_button(id, "Play with your nodes"))
                     p {
                         "When all promises are kept, run the same code as real processes: " code { "cargo xtask run " (id) } ". With "
@@ -277,7 +278,7 @@ impl<'c> ProgressView<'c> {
                         p { (with_code(&failure.happened)) }
                         div.actions {
                             @if has_story() { a.button href={ "/stories/" (story) } { "Read the story" } }
-                            @if let Some(token) = failure.replay.as_ref().filter(|_| play::has_nodes(self.context, id)) {
+                            @if let Some(token) = failure.replay.as_ref().filter(|_| playable::has_nodes(self.context, id)) {
                                 (play_button(token, "Play it from there"))
                             }
                         }
@@ -291,7 +292,7 @@ impl<'c> ProgressView<'c> {
 
 /// The address of the built page.
 fn address(chapter: &Chapter, exercise: Option<&Exercise>) -> String {
-    format!("/{}.html", lesson::page(chapter, exercise).trim_end_matches(".md"))
+    format!("/{}.html", course::page(chapter, exercise).trim_end_matches(".md"))
 }
 
 fn play_button(target: &str, label: &str) -> Markup {

@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use report::{ChapterResult, CheckResult, ExerciseResult, ExerciseStatus, Points, Summary};
 use tempfile::TempDir;
 use xtask::Course;
-use xtask::progress::{self, Sources};
+use xtask::course::progress::{self, Sources};
 
 const COURSE: &str = r#"
 title = "T"
@@ -121,7 +121,7 @@ impl Checkout {
     }
 
     pub fn write(&self, path: &str, text: &str) {
-        xtask::files::write_text(&self.path(path), text).expect("a file");
+        xtask::system::files::write_text(&self.path(path), text).expect("a file");
     }
 
     /// Nothing if there is no such file.

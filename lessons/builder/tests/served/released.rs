@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use xtask::tours::Tours;
+use xtask::course::lesson_plays::LessonPlays;
 
 use crate::checkout::{Checkout, Served};
 use crate::recorded;
@@ -28,9 +28,9 @@ fn every_released_page_is_served_with_its_anchors() {
     }
 }
 
-fn tours(id: &str) -> Tours {
-    let root = xtask::checkout::root().expect("tests run in a checkout");
-    Tours::load(&root, id).expect("our own tours are well-formed")
+fn tours(id: &str) -> LessonPlays {
+    let root = xtask::course::checkout::root().expect("tests run in a checkout");
+    LessonPlays::load(&root, id).expect("our own tours are well-formed")
 }
 
 #[test]

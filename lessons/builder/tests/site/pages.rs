@@ -6,8 +6,8 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use xtask::interrupt::Guarded;
-use xtask::prove::specimen;
+use xtask::author::prove::specimen;
+use xtask::system::interrupt::Guarded;
 
 use crate::driver::{Browser, key};
 use crate::site::Site;
@@ -96,7 +96,7 @@ fn the_site_has_no_source_of_a_solution() {
     for lesson in lessons {
         let module = texts(&folder.join(format!("nodes/{}.wasm", lesson.id)));
         assert!(!module.contains(&*context.root.join("harness").to_string_lossy()), "it has the author's paths");
-        let stub = fs::read_to_string(xtask::stub::path(&context.root, &lesson.chapter, &lesson.id)).unwrap();
+        let stub = fs::read_to_string(xtask::course::stub::path(&context.root, &lesson.chapter, &lesson.id)).unwrap();
         let secret = &lines(&specimen::code(context, &lesson.id, None).unwrap()) - &lines(&stub);
         let leaked: Vec<_> = secret.iter().filter(|line| pages.contains(*line) || module.contains(*line)).collect();
         // A lesson may have one line of an example that a solution has too.

@@ -1,7 +1,7 @@
 //! Examples and puzzles, with the mouse and with the keyboard.
 
 use report::play::Act;
-use xtask::tours::Step;
+use xtask::course::lesson_plays::Step;
 
 use crate::driver::{Browser, key};
 use crate::site::Site;

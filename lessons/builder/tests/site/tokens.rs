@@ -3,11 +3,14 @@
 use book::nodes::Lesson;
 use report::play::{Answer, Request};
 use serde_json::json;
-use xtask::guest::{self, Guest};
-use xtask::meter::Meter;
-use xtask::programs::{Programs, Turn};
-use xtask::prove::specimen;
-use xtask::{Context, files, play, tours};
+use xtask::Context;
+use xtask::author::prove::specimen;
+use xtask::build::guest::{self, Guest};
+use xtask::build::programs::{BuildLock, Programs};
+use xtask::course::lesson_plays;
+use xtask::supervise::play;
+use xtask::system::files;
+use xtask::system::meter::Meter;
 
 use crate::driver::Browser;
 use crate::site::Site;
@@ -41,7 +44,7 @@ fn requests<'a>(context: &Context, lesson: &'a Lesson) -> Vec<(Option<&'a str>, 
     let puzzles = lesson.tours.puzzles.iter().map(|it| (Some(it.mutant.as_str()), &it.start, &it.steps));
     let mut requests = Vec::new();
     for (mutant, start, steps) in examples.chain(puzzles) {
-        let request = tours::request(start.as_deref(), steps);
+        let request = lesson_plays::request(start.as_deref(), steps);
         requests.extend(mutant.map(|_| (None, request.clone())));
         let up_to = |moves: usize| (mutant, Request { moves: request.moves[..moves].to_vec(), ..request.clone() });
         requests.extend((0..=request.moves.len()).map(up_to));
@@ -65,7 +68,7 @@ fn in_the_browser(browser: &Browser, mutant: Option<&str>, request: &Request) ->
 fn the_token_of_a_run_in_the_browser_is_the_same_run_in_the_terminal_for_every_exercise() {
     let Some((site @ Site { context, lessons, .. }, browser)) = Site::visited() else { return };
     let (meter, programs) = (Meter::silent(), Programs::new(context));
-    let turn = Turn::take(context, &meter);
+    let turn = BuildLock::take(context, &meter);
     let settled = guest::build(context, &meter, &turn, "site", guests(context, lessons), &[]).unwrap();
     let program = programs.keep(&turn, settled).unwrap().program.expect("they compile");
     drop(turn);

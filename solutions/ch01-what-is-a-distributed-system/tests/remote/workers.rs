@@ -6,7 +6,7 @@ use std::os::unix::net::UnixStream;
 use std::process::{Child, Command, Stdio};
 use std::sync::Mutex;
 
-use harness::panics::Gone;
+use harness::panics::WorkerGone;
 use harness::remote::{self, Line, WorkerPool};
 use harness::serve;
 use report::CheckStatus;
@@ -51,9 +51,9 @@ impl WorkerPool for Workers {
         Vec::new()
     }
 
-    fn exit_status(&mut self, _number: u32) -> Gone {
+    fn exit_status(&mut self, _number: u32) -> WorkerGone {
         let status = self.0.take().map(|mut worker| worker.wait());
-        Gone::Ended { status: CheckStatus::Aborted, message: format!("gone: {status:?}") }
+        WorkerGone::Ended { status: CheckStatus::Aborted, message: format!("gone: {status:?}") }
     }
 }
 

@@ -115,7 +115,7 @@ fn broken(answer: &Answer) -> Option<&str> {
 
 #[cfg(test)]
 mod tests {
-    use report::play::{Broken, Judged};
+    use report::play::{PromiseResult, PromiseViolation};
 
     use super::*;
 
@@ -135,11 +135,12 @@ mod tests {
     fn flaws_of(text: &str, breaks: fn(Option<&str>, usize) -> bool) -> String {
         let play = |mutant: Option<&str>, request: &Request| {
             let none = String::new;
-            let breach = Broken { happened: none(), expected: none(), actual: none(), event: 1, token: none() };
+            let breach =
+                PromiseViolation { happened: none(), expected: none(), actual: none(), event: 1, token: none() };
             let broken = breaks(mutant, request.moves.len()).then_some(breach);
             let run = r#"{"events": [{"at_us": 1, "text": "heals"}, {"at_us": 5, "message": 0}],
                           "messages": [{"label": "Vote { term: 1 }"}]}"#;
-            let promises = vec![Judged { name: "it_holds".to_owned(), words: none(), broken }];
+            let promises = vec![PromiseResult { name: "it_holds".to_owned(), words: none(), broken }];
             Ok(Answer { run: run.to_owned(), promises, ..Answer::default() })
         };
         flaws(&toml::from_str(text).unwrap(), &play).concat()

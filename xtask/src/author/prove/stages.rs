@@ -93,7 +93,10 @@ fn of_mutant(exercise: &Exercise, mutant: &Mutant, contract: &Contract, outcome:
             describe(check)
         )
     });
-    let cited = outcome.checks.iter().filter_map(|check| fine_print::cited(&check.counterexample.as_ref()?.expected));
+    let cited = outcome
+        .checks
+        .iter()
+        .filter_map(|check| fine_print::referenced_title(&check.counterexample.as_ref()?.expected));
     let unknown = cited.filter(|title| contract.item(title).is_none());
     early
         .into_iter()
@@ -153,7 +156,7 @@ mod tests {
     fn a_story_cites_only_fine_print_that_exists() {
         let problems = |title| {
             let mut outcome = failing(&["it_ends"]);
-            let expected = fine_print::citing("an end", title);
+            let expected = fine_print::with_reference("an end", title);
             outcome.checks[2].counterexample = Some(Counterexample { expected, ..Counterexample::default() });
             of_mutant(&staged(), &mutant("it_ends"), &Contract::of(SOURCE), &outcome).len()
         };

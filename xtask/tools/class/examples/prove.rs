@@ -15,8 +15,8 @@ use std::process::ExitCode;
 use class::grader::Judges;
 use class::prove::{self, Sample, Timed};
 use class::toolchain::Toolchain;
-use xtask::grade::cores;
-use xtask::meter::Meter;
+use xtask::supervise::grade::cores;
+use xtask::system::meter::Meter;
 use xtask::{Context, Failure};
 
 fn main() -> ExitCode {
@@ -48,7 +48,7 @@ fn run() -> Result<bool, Failure> {
         }
     }
     let (context, meter) = (Context::load()?.plain(), Meter::new());
-    let exercises = xtask::prove::wanted(&context, &ids)?;
+    let exercises = xtask::author::prove::wanted(&context, &ids)?;
     let kit = Toolchain::build(&context, &meter)?;
     let bench = Judges::new(context.clone(), kit, jailed, Some(1), &[], cores())?;
     if json {

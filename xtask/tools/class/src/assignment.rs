@@ -8,12 +8,12 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use intake::{Limit, excerpt};
-use report::USUAL_SEED;
+use report::DEFAULT_SEED;
 use serde::{Deserialize, Serialize};
 use toml::{Spanned, Value};
-use xtask::course::{Check, Course, Exercise, Staged};
-use xtask::settings::{self, Settings, Unusable};
-use xtask::{Failure, lookup};
+use xtask::Failure;
+use xtask::course::{Check, Course, Exercise, Staged, lookup};
+use xtask::system::settings::{self, Settings, Unusable};
 
 use self::file::TomlFile;
 use self::late::{LateRule, WrittenLate};
@@ -78,7 +78,7 @@ impl AssignedCheck {
 /// Extra seeds to grade with, so that no answer can be made to fit the seed that everybody knows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hidden {
-    /// The seeds. They are all different, and none is the [`USUAL_SEED`].
+    /// The seeds. They are all different, and none is the [`DEFAULT_SEED`].
     pub seeds: Vec<u64>,
     /// See [`Visibility`].
     pub visibility: Visibility,
@@ -336,7 +336,7 @@ impl Reader<'_> {
         for spanned in written {
             let seed = *spanned.as_ref();
             // Everybody knows the schedules of this seed.
-            if seed == USUAL_SEED {
+            if seed == DEFAULT_SEED {
                 let what = format!(
                     "{seed} is the seed that `cargo xtask check` uses, so it hides nothing.\n\nUse any other number."
                 );

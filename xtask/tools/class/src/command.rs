@@ -10,7 +10,10 @@ use std::process::ExitCode;
 use std::thread;
 
 use clap::Parser;
-use xtask::{Failure, checkout, grade, interrupt};
+use xtask::Failure;
+use xtask::course::checkout;
+use xtask::supervise::grade;
+use xtask::system::interrupt;
 
 use crate::adjust::{adjust, mark_out_of_time_not_graded};
 use crate::backend::{Backend, Class, PreparedGrader, ReportData};
@@ -90,7 +93,7 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     progress.before_exit(resume_instructions(&folder));
     let jobs = args.jobs.or_else(|| thread::available_parallelism().ok()).unwrap_or(NonZeroUsize::MIN);
     let finished = run::run(&units, jobs, &*ready.grader, &store, &progress);
-    if interrupt::has_come() {
+    if interrupt::is_interrupted() {
         // The code that kills the children ends this process as well; there is nothing to report until then.
         loop {
             thread::park();

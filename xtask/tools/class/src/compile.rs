@@ -13,7 +13,7 @@ use std::process::ExitStatus;
 
 use jail::{Cell, Conduct, Ended, Jailer, Limits, Run};
 use ra_ap_rustc_lexer::TokenKind;
-use xtask::own_time::OwnTime;
+use xtask::supervise::own_time::OwnTime;
 
 use crate::modules;
 use crate::toolchain::{Extern, Toolchain};
@@ -191,7 +191,7 @@ impl Rustc<'_> {
         // A source can also make the compiler sleep, by including one of its own pipes.
         let (mut own_time, mut is_spent) = (None, false);
         let mut may_go_on = |pid| {
-            is_spent = own_time.get_or_insert_with(|| OwnTime::in_all(pid)).look().as_secs() >= CPU_S;
+            is_spent = own_time.get_or_insert_with(|| OwnTime::in_all(pid)).sample_if_due().as_secs() >= CPU_S;
             !is_spent
         };
         let ended = jail::run_while(command, &Run { wall_ms: WALL_MS, output_bytes: MESSAGE_BYTES }, &mut may_go_on)?;
@@ -272,7 +272,7 @@ fn is_machine_error(line: &str) -> bool {
 }
 
 fn compiler_messages(ended: &Ended) -> String {
-    let mut messages = xtask::printed::harmless(String::from_utf8_lossy(&ended.stderr).trim_end());
+    let mut messages = xtask::system::printed::sanitize(String::from_utf8_lossy(&ended.stderr).trim_end());
     let mut add = |sentence: &str| {
         if !messages.is_empty() {
             messages.push_str("\n\n");

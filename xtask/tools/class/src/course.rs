@@ -12,7 +12,7 @@ use std::thread;
 use jail::Jailer;
 use report::{ChapterResult, ExerciseResult, ExerciseStatus};
 use xtask::course::{Course, required};
-use xtask::meter::Meter;
+use xtask::system::meter::Meter;
 use xtask::{Context, Failure};
 
 use crate::assignment::{AssignedExercise, Assignment, Plan};
@@ -284,7 +284,7 @@ fn fingerprint(context: &Context) -> Result<String, Failure> {
         let text = fs::read(path).map_err(|error| {
             Failure::new(format!("{} is part of the course and can't be read: {error}.", path.display()))
         })?;
-        digest.add(xtask::checkout::relative(&context.root, path).as_bytes());
+        digest.add(xtask::course::checkout::relative(&context.root, path).as_bytes());
         digest.add(&text);
     }
     let rustc = std::process::Command::new("rustc").arg("--version").current_dir(&context.root).output();

@@ -6,8 +6,9 @@ use std::collections::HashMap;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use xtask::files::{Route, is_standard_output};
-use xtask::{Failure, checkout};
+use xtask::Failure;
+use xtask::course::checkout;
+use xtask::system::files::{Route, is_standard_output};
 
 use crate::cli::{AutograderArgs, GradeArgs, MergeArgs, Outputs};
 use crate::pages::{HANDOUT_LIST, pages_in};

@@ -3,7 +3,7 @@
 //! A submission's score depends only on its source, the course and the seeds. Every job has a temporary folder of its
 //! own that nobody else sees.
 //!
-//! Its cost is bounded too. An exercise of a submission has one budget of [own time](xtask::own_time), for judge and
+//! Its cost is bounded too. An exercise of a submission has one budget of [own time](xtask::supervise::own_time), for judge and
 //! workers, all seeds and all attempts together. It has a few processes, and none is left afterwards. It may start
 //! threads only while it is graded alone.
 
@@ -15,10 +15,10 @@ use std::{fs, io};
 
 use jail::{Jailer, Reaper};
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
-use xtask::course::{Budget, Chapter, Exercise};
-use xtask::supervise::{self, Job, Outcome};
-use xtask::target::Wanted;
-use xtask::{Context, Failure, grade, stubs};
+use xtask::course::target::Wanted;
+use xtask::course::{Budget, Chapter, Exercise, stub};
+use xtask::supervise::{self, Job, Outcome, grade};
+use xtask::{Context, Failure};
 
 use crate::assignment::AssignedExercise;
 use crate::compile::{self, Compiled};
@@ -130,12 +130,14 @@ impl Judges {
         let job = self.jobs.begin()?;
         let what = (chapter.id.as_str(), wanted.exercise.id.as_str());
         let result = match compile::compile(&self.toolchain, &self.jailer, job.path(), what, code)? {
-            Compiled::Refused(error) => vec![grade::unchecked(wanted, text, &error.to_string()); self.seeds.len()],
+            Compiled::Refused(error) => {
+                vec![grade::result_without_checks(wanted, text, &error.to_string()); self.seeds.len()]
+            }
             Compiled::Program(program) => {
-                let begun = stubs::is_begun(&self.context.root, chapter, &wanted.exercise.id, text);
+                let begun = stub::is_begun(&self.context.root, chapter, &wanted.exercise.id, text);
                 let judged = |seed: &Option<u64>| {
                     let outcome = self.judge(wanted, &program, *seed, allowance)?;
-                    Ok(grade::checked(wanted, text, begun, outcome))
+                    Ok(grade::result_with_checks(wanted, text, begun, outcome))
                 };
                 self.seeds.iter().map(judged).collect::<io::Result<_>>()?
             }
@@ -191,7 +193,7 @@ impl Judges {
             options,
             budget,
             time: Some(allowance.time),
-            apart: true,
+            uses_workers: true,
         };
         let outcome = supervise::run(&job, &|_, _, _| {});
         self.end_workers(&groups);
@@ -288,7 +290,7 @@ fn classify_error(jobs: &Path, error: &io::Error) -> GradingError {
 fn without_checks(wanted: &Wanted<'_>, why: String) -> ExerciseResult {
     let check = |name: &&str| CheckResult::new(*name, CheckStatus::NotImplemented, why.clone());
     let checks = wanted.checks.iter().map(check).collect();
-    let result = grade::unchecked(wanted, "", "");
+    let result = grade::result_without_checks(wanted, "", "");
     ExerciseResult { status: ExerciseStatus::NotStarted, checks, notes: vec![why], ..result }
 }
 
@@ -337,7 +339,7 @@ mod tests {
         for limit in [
             format!("| {} s, {memory_gib} GiB of memory, {messages_kib} KiB of", compile::CPU_S),
             format!("the next | {handler_s} s |"),
-            format!("| one schedule | {} s;", handler_s * u64::from(supervise::HANGS_OF_A_SLOW_RUN)),
+            format!("| one schedule | {} s;", handler_s * u64::from(supervise::SLOW_RUN_FACTOR)),
             format!("| {memory_mib} MiB of memory each |"),
             format!("| checks that hang | {} |", exercise_ms / schedule_ms - 1),
             format!("| **{grade_s} s for each seed**; up to {most_s} s for"),

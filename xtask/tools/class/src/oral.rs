@@ -22,7 +22,7 @@ mod tests;
 
 use std::fmt;
 
-use report::play::{Answer, End, EndKind, Judged, Node, Request};
+use report::play::{Answer, End, EndKind, Node, PromiseResult, Request};
 
 pub(crate) use self::check::Check;
 use self::question::QuestionAndKey;
@@ -149,7 +149,7 @@ fn needs_unassigned_stage(answer: &Answer, set: &AssignedExercise) -> bool {
         || answer.promises.iter().any(|it| it.broken.is_some() && !is_assigned(it, set))
 }
 
-fn is_assigned(promise: &Judged, set: &AssignedExercise) -> bool {
+fn is_assigned(promise: &PromiseResult, set: &AssignedExercise) -> bool {
     set.up_to.is_none() || set.checks.iter().any(|check| check.name == promise.name)
 }
 

@@ -13,7 +13,7 @@ use serde::Deserialize;
 use toml::{Spanned, Value};
 use unicode_normalization::UnicodeNormalization;
 use xtask::Failure;
-use xtask::settings::{self, Settings, Unusable};
+use xtask::system::settings::{self, Settings, Unusable};
 
 use crate::assignment::file::TomlFile;
 use crate::assignment::late::{LateRule, Time};

@@ -9,13 +9,13 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use xtask::author::prove::specimen::{self, Collection, Kind, Specimen};
+use xtask::author::prove::{Proof, SCHEMA, SpecimenResult, judge};
+use xtask::course::target::Wanted;
 use xtask::course::{Chapter, Exercise, SYLLABUSES};
-use xtask::meter::Meter;
-use xtask::prove::specimen::{self, Collection, Kind, Specimen};
-use xtask::prove::{Fate, Proof, SCHEMA, judge};
-use xtask::supervise::Outcome;
-use xtask::target::Wanted;
-use xtask::{Context, Failure, grade};
+use xtask::supervise::{Outcome, grade};
+use xtask::system::meter::Meter;
+use xtask::{Context, Failure};
 
 use crate::assignment::Assignment;
 use crate::grader::{Allowance, Judges};
@@ -84,7 +84,7 @@ pub fn sample(
 /// Compares the result and the time of each specimen with what is expected of it.
 fn compare_with_expectations(
     collections: &[Collection<'_>],
-    fates: &ByName<Fate>,
+    fates: &ByName<SpecimenResult>,
     times: &ByName<Duration>,
     budget: impl Fn(&Exercise) -> Duration,
 ) -> ProofSummary {
@@ -185,12 +185,12 @@ fn grade_specimens(
     collections: &[Collection<'_>],
     budgets: u32,
     meter: &Meter,
-) -> Result<(ByName<Fate>, ByName<Duration>), Failure> {
+) -> Result<(ByName<SpecimenResult>, ByName<Duration>), Failure> {
     let specimens =
         collections.iter().flat_map(|collection| collection.specimens.iter().map(move |it| (collection, it)));
     // The specimens of the last chapters take longest, so start them first.
     let specimens: Vec<_> = specimens.rev().collect();
-    meter.stage(&format!("grading {} specimens", specimens.len()));
+    meter.begin_step(&format!("grading {} specimens", specimens.len()));
     let named = |(collection, specimen): &(&Collection<'_>, &Specimen)| {
         let (name, time) = (&specimen.guest.name, budgets * judges.budget(collection.exercise));
         let mut left = Allowance { time, threads: true };
@@ -206,7 +206,7 @@ fn grade_specimen(
     collection: &Collection<'_>,
     specimen: &Specimen,
     allowance: &mut Allowance,
-) -> Result<Fate, Failure> {
+) -> Result<SpecimenResult, Failure> {
     let text = specimen.text()?;
     let name = &specimen.guest.name;
     let checks = specimen.mutant().map_or(&specimen.checks[..], |mutant| std::slice::from_ref(&mutant.caught_by));
@@ -215,9 +215,9 @@ fn grade_specimen(
     let results = results.map_err(|error| Failure::new(format!("{name} can't be graded: {error}")))?;
     let result = results.into_iter().next().expect("there is a result for the usual seed");
     if result.checks.is_empty() {
-        return Ok(Fate::Refused(result.compiler));
+        return Ok(SpecimenResult::Refused(result.compiler));
     }
-    Ok(Fate::Graded(vec![(1, Outcome { checks: result.checks, ..Outcome::default() })]))
+    Ok(SpecimenResult::Graded(vec![(1, Outcome { checks: result.checks, ..Outcome::default() })]))
 }
 
 #[cfg(test)]
@@ -266,7 +266,7 @@ mod tests {
         let mut collections = collect(&context, &[context.course.exercise("lamport_clock").unwrap()]).unwrap();
         retain_sample(&mut collections[0], Sample::default());
         let name = &collections[0].specimens[0].guest.name;
-        let fates = [(name.clone(), Fate::Graded(vec![(1, Outcome::default())]))].into();
+        let fates = [(name.clone(), SpecimenResult::Graded(vec![(1, Outcome::default())]))].into();
         let is_too_slow = |seconds| {
             let times = [(name.clone(), Duration::from_secs(seconds))].into();
             let proven = compare_with_expectations(&collections, &fates, &times, |_| Duration::from_secs(60));

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use unicode_normalization::UnicodeNormalization;
-use xtask::printed;
+use xtask::system::printed;
 
 /// Why something is not graded, in words for the student: what is wrong, and what to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +39,7 @@ pub(crate) fn shown(text: &str) -> String {
         '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}' => '\u{fffd}',
         c => c,
     };
-    let harmless: String = printed::harmless(text).nfc().collect();
+    let harmless: String = printed::sanitize(text).nfc().collect();
     let mut kept: String = harmless.chars().take(MOST).map(visible).collect();
     if harmless.chars().nth(MOST).is_some() {
         kept.push('…');

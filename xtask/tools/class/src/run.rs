@@ -23,7 +23,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use report::ExerciseStatus;
-use xtask::interrupt;
+use xtask::system::interrupt;
 
 use crate::work::{Answer, Grader, GradingError, Source, Submission, Ungraded, Verdict, VerdictRecord};
 
@@ -82,7 +82,7 @@ pub fn run(
     };
     let work = || {
         let mut delayed = DelayedVerdicts { keep, parts: VecDeque::new() };
-        while lock(&abandoned).is_none() && !interrupt::has_come() {
+        while lock(&abandoned).is_none() && !interrupt::is_interrupted() {
             let place = next.fetch_add(1, Ordering::Relaxed);
             let Some(unit) = units.get(place).copied() else { break };
             observer.begins(unit);
@@ -103,7 +103,7 @@ pub fn run(
     let mut again = std::mem::take(&mut *lock(&errors));
     again.sort();
     for (place, why) in again {
-        if lock(&abandoned).is_some() || interrupt::has_come() {
+        if lock(&abandoned).is_some() || interrupt::is_interrupted() {
             lock(&errors).push((place, why));
             continue;
         }
@@ -174,7 +174,7 @@ impl DelayedVerdicts<'_> {
     }
 
     fn keep(&self, part: &VerdictRecord) -> Result<(), GradingError> {
-        if interrupt::has_come() {
+        if interrupt::is_interrupted() {
             return Err(GradingError::Fatal("stopped".to_owned()));
         }
         self.keep.keep(part).map_err(|error| GradingError::Fatal(format!("a result can't be written: {error}")))

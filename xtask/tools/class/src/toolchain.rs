@@ -13,9 +13,9 @@ use std::time::UNIX_EPOCH;
 
 use fs4::FileExt;
 use serde::Deserialize;
-use xtask::compile::{self, Artifact};
-use xtask::meter::Meter;
-use xtask::programs::Turn;
+use xtask::build::compile::{self, Artifact};
+use xtask::build::programs::BuildLock;
+use xtask::system::meter::Meter;
 use xtask::{Context, Course, Failure};
 
 use crate::digest::Digest;
@@ -154,11 +154,11 @@ impl Toolchain {
     ///
     /// If the course does not compile, or the build folder can't be written.
     pub fn build_for(context: &Context, meter: &Meter, chapters: &Chapters) -> Result<Toolchain, Failure> {
-        let _turn = Turn::take(context, meter);
-        meter.stage("building the judge and the libraries that submissions are compiled with");
+        let _turn = BuildLock::take(context, meter);
+        meter.begin_step("building the judge and the libraries that submissions are compiled with");
         let output = compile::cargo(context, meter, "judge", &chapters.cargo_args(&context.course), &[])?;
         if !output.success {
-            return Err(Failure::new(format!("The grader does not compile:\n\n{}", output.story())));
+            return Err(Failure::new(format!("The grader does not compile:\n\n{}", output.error_text())));
         }
         let program = |name: &str| {
             let programs = output.artifacts.iter().filter(|artifact| artifact.target.name == name);

@@ -12,8 +12,8 @@ use class::assignment::Assignment;
 use class::model::{ClassReport, Trust};
 use libtest_mimic::{Arguments, Trial};
 use xtask::Course;
-use xtask::checkout::relative;
-use xtask::course::{SYLLABUSES, required, room};
+use xtask::course::checkout::relative;
+use xtask::course::{SYLLABUSES, exercise_dir, required};
 
 const RELEASED: &str = include_str!("../../../tests/released/6fc8994c/exercises.txt");
 
@@ -88,7 +88,8 @@ fn chosen(syllabus: &Path) -> Course {
     let (course, copy) =
         (Course::without_choice(root()).expect("it can be read"), tempfile::tempdir().expect("a folder"));
     let Ok(choice) = fs::read(syllabus.join("required.toml")) else { return course };
-    let rooms = course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(|it| room(&chapter.id, &it.id)));
+    let rooms =
+        course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(|it| exercise_dir(&chapter.id, &it.id)));
     for path in rooms.map(|room| room.join("exercise.toml")).chain(["course.toml".into()]) {
         let to = copy.path().join(&path);
         fs::create_dir_all(to.with_file_name("")).and_then(|()| fs::copy(root().join(path), to)).expect("it is ours");

@@ -7,11 +7,13 @@ use std::{process, thread};
 
 use report::play::{Answer, Request};
 use serde::Serialize;
-use xtask::meter::Meter;
-use xtask::play::{self, Asked, Program};
-use xtask::source::Source;
-use xtask::watch::saves::{LOOK_MS, Saves};
-use xtask::{Context, Failure, checkout};
+use xtask::course::playable::PlayTarget;
+use xtask::course::source::Source;
+use xtask::course::{checkout, kept_plays};
+use xtask::learner::watch::saves::{POLL_MS, Saves};
+use xtask::supervise::play::Program;
+use xtask::system::meter::Meter;
+use xtask::{Context, Failure};
 
 /// One save is often several changes of the file. It is over when there was no change for this long.
 const DEBOUNCE: Duration = Duration::from_millis(80);
@@ -55,7 +57,7 @@ struct Latest {
 
 impl Builder {
     /// A builder that has built nothing yet.
-    pub fn new(context: Context, source: Source, Asked { exercise, token }: Asked) -> Builder {
+    pub fn new(context: Context, source: Source, PlayTarget { exercise, token }: PlayTarget) -> Builder {
         let (chapter, entry) = context.course.exercise(&exercise).expect("what is asked for is in the course");
         let file = source.unit(&context.root, chapter, &exercise).file;
         let folder = file.parent().expect("a file is in a folder").to_owned();
@@ -85,11 +87,11 @@ impl Builder {
             let mut saves = Saves::of([(builder.folder.clone(), builder.exercise.clone())].into_iter());
             let mut is_saved_within = |time| {
                 thread::sleep(time);
-                !saves.look(0, 0).is_empty()
+                !saves.poll(0, 0).is_empty()
             };
             for number in 1.. {
                 builder.build(number);
-                while !is_saved_within(Duration::from_millis(LOOK_MS)) {}
+                while !is_saved_within(Duration::from_millis(POLL_MS)) {}
                 while is_saved_within(DEBOUNCE) {}
             }
         });
@@ -129,7 +131,7 @@ impl Builder {
     /// # Errors
     /// If it can't be played, or the file can't be written.
     pub fn keep(&self, request: &Request) -> Result<String, Failure> {
-        play::keep(&self.context, &self.tested, &self.play(request)?)
+        kept_plays::keep(&self.context, &self.tested, &self.play(request)?)
     }
 
     fn latest(&self) -> MutexGuard<'_, Latest> {

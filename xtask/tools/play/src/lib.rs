@@ -1,6 +1,6 @@
 //! `cargo xtask play`: a learner's nodes in a browser, steered by hand.
 //!
-//! The page has the moves, and the server has the program. For each move the page sends all moves, [`xtask::play`] plays the whole run
+//! The page has the moves, and the server has the program. For each move the page sends all moves, [`xtask::supervise::play`] plays the whole run
 //! again, and the page goes back and forth in what comes back.
 //!
 //! - `builder`: compiles the exercise, and again on every save.
@@ -12,9 +12,10 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use xtask::prove::specimen;
-use xtask::source::Source;
-use xtask::{Context, Failure, files};
+use xtask::author::prove::specimen;
+use xtask::course::source::Source;
+use xtask::system::files;
+use xtask::{Context, Failure};
 
 use builder::Builder;
 
@@ -49,10 +50,10 @@ pub struct Args {
 pub fn run(args: &Args) -> Result<(), Failure> {
     // rustc's messages go to a page, where the colours of a terminal mean nothing.
     let context = Context::load()?.plain();
-    let asked = xtask::play::asked(&context, &args.target)?;
+    let asked = xtask::course::playable::parse_target(&context, &args.target)?;
     let source = match &args.mutant {
         Some(name) => write_mutant(&context, &asked.exercise, name)?,
-        None => Source::asked(args.root.as_deref(), args.solutions)?,
+        None => Source::from_options(args.root.as_deref(), args.solutions)?,
     };
     loopback::serve(&args.serving, &format!("The page for `{}`", asked.exercise), || {
         let builder = Builder::new(context, source, asked);

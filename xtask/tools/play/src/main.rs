@@ -3,8 +3,8 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    xtask::interrupt::install();
-    match play::run(&xtask::invocation::parse()) {
+    xtask::system::interrupt::install();
+    match play::run(&xtask::system::invocation::parse()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             eprintln!("{failure}");

@@ -31,7 +31,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet};
 
 use serde::{Deserialize, Serialize};
-use xtask::grade::{cores, parallel};
+use xtask::supervise::grade::{cores, parallel};
 
 use self::fingerprint::{Fingerprint, grams, winnow};
 use self::index::Index;

@@ -63,7 +63,7 @@ pub fn share_round_trips(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("one call for each batch: with {max_batch} keys, or {window_ms} ms after its first read"),
                 format!("{size}; {since}{before}"),
             )
-            .noted(sent_ms, READER, format!("sends a batch of {size}")));
+            .with_remark_at_ms(sent_ms, READER, format!("sends a batch of {size}")));
         }
         if full {
             last_ms = Some(sent_ms);
@@ -102,7 +102,7 @@ pub fn window_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("asked for at {} ms at the latest: the window is {window_ms} ms", read.began_ms + window_ms),
                 format!("not asked for by then; the read got {}", read.describe_outcome()),
             );
-            return Err(breach.noted(due_ms, READER, format!("key {} has not been asked for", read.key)));
+            return Err(breach.with_remark_at_ms(due_ms, READER, format!("key {} has not been asked for", read.key)));
         }
     }
     let small = |call: &&_| matches!(call, Request::Fetch(keys) if keys.len() < seen.policy.max_batch);
@@ -136,7 +136,7 @@ pub fn full_batch_leaves(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("a batch of {max_batch} is sent at {now_ms} ms"),
                 left,
             )
-            .noted(now_ms + GRAIN_MS, READER, "a full batch is still waiting"));
+            .with_remark_at_ms(now_ms + GRAIN_MS, READER, "a full batch is still waiting"));
         }
     }
     Ok(())
@@ -168,7 +168,7 @@ pub fn travel_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 "once: a read joins an earlier read that is waiting or in flight, unless a write returned in between",
                 format!("read at {}; the first fetch {answered}", describe_times(&began_ms)),
             )
-            .noted(again_ms, READER, format!("fetches key {key} once too often")));
+            .with_remark_at_ms(again_ms, READER, format!("fetches key {key} once too often")));
         }
     }
     Ok(())

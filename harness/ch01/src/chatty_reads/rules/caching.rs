@@ -195,7 +195,7 @@ pub fn within_capacity(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("at most {capacity}: the cache keeps no more answers than that"),
                 format!("served from the cache then or later, without a new answer: keys {held:?}"),
             )
-            .noted(now_ms, READER, format!("{} answers are cached", held.len())));
+            .with_remark_at_ms(now_ms, READER, format!("{} answers are cached", held.len())));
         }
     }
     Ok(())

@@ -30,7 +30,7 @@ pub fn write_is_sent_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
     if let Some(put) = puts.clone().nth(seen.writes.len()) {
         let actual = format!("{} puts for {} writes", puts.count(), seen.writes.len());
         let breach = Breach::new("a write was sent more than once", "one put for each write", actual);
-        return Err(breach.noted(put.sent_ms, READER, "one put too many"));
+        return Err(breach.with_remark_at_ms(put.sent_ms, READER, "one put too many"));
     }
     write_returns_its_answer(seen, counts)
 }

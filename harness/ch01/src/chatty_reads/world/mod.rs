@@ -15,8 +15,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use explore::{Lowered, Plan, Quantity};
+use harness::async_run::{AsyncRun, Played, after_next, play, sleep, timeout};
 use harness::exercise::World;
-use harness::stage::{Played, Stage, after_next, play, sleep, timeout};
 use sim::{Choice, Lane, Tone, Trace};
 use tokio::task::JoinSet;
 
@@ -57,7 +57,7 @@ impl World for Callers {
         let last_ms = steps(&plan.entries).iter().map(|(at_ms, _)| *at_ms).max().unwrap_or(0);
         let limit_ms = last_ms + 2 * patience_ms(plan) + AFTERMATH_MS + 1_000;
         let trace = Trace::new(["reader", "store"]);
-        play(choice, limit_ms, trace, |stage| script(self.make, plan.clone(), stage))
+        play(choice, limit_ms, trace, |async_run| script(self.make, plan.clone(), async_run))
     }
 
     fn lowered(&self, plan: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
@@ -130,22 +130,22 @@ fn steps(entries: &[Entry]) -> Vec<(u64, Step)> {
     steps
 }
 
-async fn script(make: Make, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
+async fn script(make: Make, plan: Plan<Setup, Entry>, async_run: AsyncRun) -> Seen {
     let policy = plan.setup.policy;
-    let lane = stage.lane("reader");
+    let lane = async_run.lane("reader");
     let [max_batch, capacity] = [policy.max_batch, policy.capacity]
         .map(|count| if count == usize::MAX { "usize::MAX".to_owned() } else { count.to_string() });
     let [window_ms, ttl_ms] =
         [policy.window_ms, policy.ttl_ms].map(|ms| if ms == u64::MAX { "u64::MAX".to_owned() } else { ms.to_string() });
     let policy_text =
         format!("window {window_ms} ms, batches of {max_batch}, ttl {ttl_ms} ms, {capacity} answers kept");
-    stage.note(lane, Tone::Plain, policy_text);
-    let remote = Arc::new(RemoteStore::new(stage.clone(), plan.clone()));
+    async_run.note(lane, Tone::Plain, policy_text);
+    let remote = Arc::new(RemoteStore::new(async_run.clone(), plan.clone()));
     let reader = make(Arc::new(Link(remote.clone())), policy);
     let mut tasks = Vec::new();
     let patience_ms = patience_ms(&plan);
     for (at_ms, step) in steps(&plan.entries) {
-        let caller = Caller { stage: stage.clone(), lane, reader: reader.clone(), at_ms, patience_ms };
+        let caller = Caller { async_run: async_run.clone(), lane, reader: reader.clone(), at_ms, patience_ms };
         let blank = matches!(step, Step::Write { key, .. } if plan.entries.contains(&Entry::Blank { key: key.0 }));
         tasks.push(tokio::spawn(caller.take(step, if blank { "" } else { "v0" }, remote.clone())));
     }
@@ -172,7 +172,7 @@ async fn abortable(reader: Arc<dyn Reader>, key: Key) -> Result<Option<Value>, S
 }
 
 struct Caller {
-    stage: Stage,
+    async_run: AsyncRun,
     lane: Lane,
     reader: Arc<dyn Reader>,
     at_ms: u64,
@@ -186,7 +186,7 @@ impl Caller {
         if let Step::Elsewhere { key } = step {
             remote.written_elsewhere(self.at_ms, key).await;
         } else {
-            self.stage.until_ms(self.at_ms).await;
+            self.async_run.until_ms(self.at_ms).await;
         }
         match step {
             Step::Read { key, give_up_after_ms } => (vec![self.read(key, give_up_after_ms, None).await], None),
@@ -225,9 +225,9 @@ impl Caller {
         give_up_after_ms: Option<u64>,
         after: Option<After>,
     ) -> ReadSeen {
-        let Caller { ref stage, lane, patience_ms, .. } = *self;
-        let began_ms = stage.now_ms();
-        stage.note(lane, Tone::Plain, format!("read {key}"));
+        let Caller { ref async_run, lane, patience_ms, .. } = *self;
+        let began_ms = async_run.now_ms();
+        async_run.note(lane, Tone::Plain, format!("read {key}"));
         let result = timeout(Duration::from_millis(give_up_after_ms.unwrap_or(patience_ms)), read).await;
         let (outcome, tone, text) = match result {
             Ok(result) => {
@@ -238,21 +238,21 @@ impl Caller {
                 (ReadOutcome::Returned(result), tone, text)
             }
             Err(_) if give_up_after_ms.is_some() => {
-                stage.count(evidence::GAVE_UP);
+                async_run.count(evidence::GAVE_UP);
                 (ReadOutcome::GivenUp, Tone::Fault, "this caller gives up".to_owned())
             }
             Err(_) => (ReadOutcome::Never, Tone::Bad, format!("still no answer after {patience_ms} ms")),
         };
-        let ended_ms = stage.now_ms();
+        let ended_ms = async_run.now_ms();
         let asked = if ended_ms > began_ms { format!(" (read at {began_ms} ms)") } else { String::new() };
-        let event = stage.note(lane, tone, format!("key {key}: {text}{asked}"));
+        let event = async_run.note(lane, tone, format!("key {key}: {text}{asked}"));
         ReadSeen { key, began_ms, ended_ms, outcome, after, event }
     }
 
     async fn write(&self, key: Key, value: Value, give_up_after_ms: Option<u64>) -> WriteSeen {
-        let Caller { ref stage, lane, ref reader, patience_ms, .. } = *self;
-        let began_ms = stage.now_ms();
-        stage.note(lane, Tone::Plain, format!("write {key} = {value}"));
+        let Caller { ref async_run, lane, ref reader, patience_ms, .. } = *self;
+        let began_ms = async_run.now_ms();
+        async_run.note(lane, Tone::Plain, format!("write {key} = {value}"));
         let limit = Duration::from_millis(give_up_after_ms.unwrap_or(patience_ms));
         let result = timeout(limit, reader.write(key, value.clone())).await.ok();
         let given_up = result.is_none() && give_up_after_ms.is_some();
@@ -262,7 +262,7 @@ impl Caller {
             Some(Err(error)) => (Tone::Plain, format!("error: {error}")),
             None => (Tone::Bad, format!("still no answer after {patience_ms} ms")),
         };
-        let event = stage.note(lane, tone, format!("write {key} = {value}: {text}"));
-        WriteSeen { key, value, began_ms, ended_ms: stage.now_ms(), result, given_up, event }
+        let event = async_run.note(lane, tone, format!("write {key} = {value}: {text}"));
+        WriteSeen { key, value, began_ms, ended_ms: async_run.now_ms(), result, given_up, event }
     }
 }

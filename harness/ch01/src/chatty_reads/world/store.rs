@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use explore::Plan;
-use harness::stage::{Stage, sleep, sleep_unheard};
+use harness::async_run::{AsyncRun, sleep, sleep_unheard};
 use sim::{Lane, MessageId, Tone};
 use tokio::sync::oneshot;
 
@@ -52,7 +52,7 @@ fn list_first_few(items: impl ExactSizeIterator<Item = String>) -> String {
 
 /// The store, and the wire to it.
 pub struct RemoteStore {
-    stage: Stage,
+    async_run: AsyncRun,
     reader: Lane,
     lane: Lane,
     plan: Plan<Setup, Entry>,
@@ -71,7 +71,7 @@ type Answer = Result<Answers, StoreError>;
 
 impl RemoteStore {
     /// Creates a store in which every key has the value `v0`, except for keys that the plan makes missing or empty.
-    pub fn new(stage: Stage, plan: Plan<Setup, Entry>) -> Self {
+    pub fn new(async_run: AsyncRun, plan: Plan<Setup, Entry>) -> Self {
         let mut history = History::default();
         for entry in &plan.entries {
             match *entry {
@@ -81,7 +81,7 @@ impl RemoteStore {
             }
         }
         let state = Mutex::new(State { history, ..State::default() });
-        RemoteStore { reader: stage.lane("reader"), lane: stage.lane("store"), stage, plan, state }
+        RemoteStore { reader: async_run.lane("reader"), lane: async_run.lane("store"), async_run, plan, state }
     }
 
     /// Every call, and what the store held.
@@ -92,9 +92,9 @@ impl RemoteStore {
 
     /// Applies another client's write.
     pub async fn written_elsewhere(&self, at_ms: u64, key: Key) {
-        self.stage.until_ms(at_ms).await;
+        self.async_run.until_ms(at_ms).await;
         let value = Value(format!("x{at_ms}"));
-        self.stage.note(self.lane, Tone::Fault, format!("another client: {key} = {value}"));
+        self.async_run.note(self.lane, Tone::Fault, format!("another client: {key} = {value}"));
         self.apply(key, value);
     }
 
@@ -103,13 +103,13 @@ impl RemoteStore {
     }
 
     fn apply(&self, key: Key, value: Value) {
-        let at_ms = self.stage.now_ms();
+        let at_ms = self.async_run.now_ms();
         self.state().history.later.entry(key).or_default().push((at_ms, value));
     }
 
     /// Records that a call is sent. Returns its index in the list of calls, and the faults planned for it.
     fn record(&self, request: &Request) -> (usize, Faults) {
-        let sent_ms = self.stage.now_ms();
+        let sent_ms = self.async_run.now_ms();
         let mut state = self.state();
         let mut faults = Faults::default();
         for key in request.keys() {
@@ -130,12 +130,12 @@ impl RemoteStore {
     }
 
     async fn call(self: &Arc<Self>, request: Request) -> Answer {
-        self.stage.enter().await;
+        self.async_run.enter().await;
         let (index, faults) = self.record(&request);
         if request.keys().len() > 1 {
-            self.stage.count(evidence::BATCHED);
+            self.async_run.count(evidence::BATCHED);
         }
-        let message = self.stage.send(self.reader, self.lane, request.label());
+        let message = self.async_run.send(self.reader, self.lane, request.label());
         let (sender, receiver) = oneshot::channel();
         tokio::spawn(self.clone().carry(index, faults, request, message, sender));
         receiver.await.expect("the wire keeps the sender until it has an answer")
@@ -153,26 +153,26 @@ impl RemoteStore {
         let [there, back] =
             [faults.there_ms, faults.back_ms].map(|more_ms| Duration::from_millis(ONE_WAY_MS + more_ms));
         sleep_unheard(there, there + back).await;
-        self.stage.receive(self.lane, message);
-        self.state().calls[index].served_ms = Some(self.stage.now_ms());
+        self.async_run.receive(self.lane, message);
+        self.state().calls[index].served_ms = Some(self.async_run.now_ms());
         let answer = self.serve(&request, &faults);
-        let message = self.stage.send(self.lane, self.reader, describe_answer(&request, &answer));
+        let message = self.async_run.send(self.lane, self.reader, describe_answer(&request, &answer));
         sleep(back).await;
         if reply.is_closed() {
-            self.stage.lost(self.lane, message, "nobody waits for it");
+            self.async_run.lost(self.lane, message, "nobody waits for it");
             return;
         }
-        let arrival = self.stage.receive(self.reader, message);
+        let arrival = self.async_run.receive(self.reader, message);
         self.state().calls[index].arrival = Some(arrival);
-        self.stage.count(evidence::ANSWERED);
-        self.state().calls[index].answered = Some((self.stage.now_ms(), answer.clone()));
+        self.async_run.count(evidence::ANSWERED);
+        self.state().calls[index].answered = Some((self.async_run.now_ms(), answer.clone()));
         // The channel was open a moment ago, and no other task has run since.
         let _ = reply.send(answer);
     }
 
     /// Executes a call at the store.
     fn serve(&self, request: &Request, faults: &Faults) -> Answer {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let down =
             |entry: &Entry| matches!(entry, Entry::Down { from_ms, to_ms } if (*from_ms..*to_ms).contains(&now_ms));
         if self.plan.entries.iter().any(down) {

@@ -17,7 +17,7 @@ use super::regions::{Builder, COLUMNS, typical_rows};
 pub fn outage(draw: &mut Draw) -> Schedule {
     let round = draw.index;
     let mut world = Builder::new(draw);
-    let region = if round % 4 == 0 { world.home } else { world.cheap };
+    let region = if round.is_multiple_of(4) { world.home } else { world.cheap };
     world.partitions(3..=4, &[region, world.dear]);
     world.partition(&[world.dear], |_, _| Vec::new());
     let query = Query { filter: Vec::new(), select: Select::Rows(vec![Order, Cents]), deadline_ms: 200_000 };
@@ -71,7 +71,7 @@ pub fn last_resort(draw: &mut Draw) -> Schedule {
     let round = draw.index;
     let doomed = round % 12 == 2;
     let mut world = regions_with_first_price(draw, [2, 4][round as usize % 2]);
-    let (slow, large, all) = (round % 3 == 0, round % 9 == 1, [world.home, world.cheap, world.dear]);
+    let (slow, large, all) = (round.is_multiple_of(3), round % 9 == 1, [world.home, world.cheap, world.dear]);
     world.setup.answers_within_ms.values_mut().filter(|_| slow).for_each(|ms| *ms = 60_000);
     table(&mut world, &[&all], large);
     let mut needed_ms = world.within_ms(world.dear);
@@ -86,7 +86,7 @@ pub fn last_resort(draw: &mut Draw) -> Schedule {
     let spare_ms = if large { 4 } else { world.random.pick(&[1, 1, 0, 3]) };
     let deadline_ms = if doomed { needed_ms } else { needed_ms - 1 + spare_ms };
     world.entries.extend(doomed.then_some(Entry::Faulty(world.dear, Fault::Silent)));
-    world.ask(filter, select, if slow && round % 2 == 0 { u64::MAX } else { deadline_ms })
+    world.ask(filter, select, if slow && round.is_multiple_of(2) { u64::MAX } else { deadline_ms })
 }
 
 /// Home and another region fail at most 2 ms apart, and each owes partitions. They may have failed in earlier queries
@@ -95,7 +95,7 @@ pub fn two_failures(draw: &mut Draw) -> Schedule {
     let round = draw.index as usize;
     let mut world = Builder::new(draw);
     let (home, cheap, dear) = (world.home, world.cheap, world.dear);
-    let pair = if round % 2 == 0 { [home, cheap] } else { [cheap, home] };
+    let pair = if round.is_multiple_of(2) { [home, cheap] } else { [cheap, home] };
     let (first_ms, gap_ms) = (world.random.random_range(30..=200), [1, 0, 1, 1, 2][round % 5]);
     for (region, ms) in pair.into_iter().zip([first_ms, first_ms + gap_ms]) {
         let (fault, within_ms) = world.random.pick(&[(Fault::Silent, ms), (Fault::RefusesAfter(ms), ms + 1)]);

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use harness::stage::{Stage, sleep, sleep_unheard};
+use harness::async_run::{AsyncRun, sleep, sleep_unheard};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{Choice, Lane, MessageId, Pick, Tone};
@@ -28,7 +28,7 @@ pub struct Machines {
 }
 
 struct Shared {
-    stage: Stage,
+    async_run: AsyncRun,
     choice: Choice,
     /// Whether regions may answer much sooner than the catalog says.
     uneven: bool,
@@ -46,14 +46,14 @@ struct Arrived {
 impl Machines {
     /// Machines that hold what the catalog says.
     pub fn new(
-        stage: Stage,
+        async_run: AsyncRun,
         choice: Choice,
         uneven: bool,
         catalog: Catalog,
         table: BTreeMap<PartitionId, Vec<Stored>>,
     ) -> Self {
         let (faults, records) = Default::default();
-        Machines { shared: Arc::new(Shared { stage, choice, uneven, catalog, table, faults, records }) }
+        Machines { shared: Arc::new(Shared { async_run, choice, uneven, catalog, table, faults, records }) }
     }
 
     /// From now on these regions have faults, and no others.
@@ -90,7 +90,7 @@ impl Shared {
     fn fault(&self, region: Region) -> Option<Fault> {
         let mut faults = self.faults();
         let fault = faults.get_mut(&region)?;
-        let (now_ms, within_ms) = (self.stage.now_ms(), self.catalog.answers_within_ms[&region]);
+        let (now_ms, within_ms) = (self.async_run.now_ms(), self.catalog.answers_within_ms[&region]);
         match *fault {
             Fault::Fades { silent } => {
                 *fault = if silent { Fault::Silent } else { Fault::RefusesAfter(within_ms - 1) };
@@ -134,38 +134,38 @@ impl Shared {
     /// Carries a subquery to its region, and carries the reply back.
     async fn carry(self: Arc<Self>, flight: Flight, to: oneshot::Sender<Arrived>) {
         let Flight { nth, lane, message, region, subquery, fault } = flight;
-        let stage = &self.stage;
+        let async_run = &self.async_run;
         let (there_ms, back_ms) = self.takes_ms(region, nth, fault);
         if fault == Some(Fault::Silent) {
-            stage.lost(lane, message, "no answer");
-            stage.count(evidence::SILENT);
+            async_run.lost(lane, message, "no answer");
+            async_run.count(evidence::SILENT);
             let within_ms = self.catalog.answers_within_ms[&region];
             sleep(Duration::from_millis(within_ms)).await;
-            self.records()[nth].failed_ms = Some(stage.now_ms());
-            stage.note(lane, Tone::Fault, format!("{region}, silent for {within_ms} ms, has failed"));
+            self.records()[nth].failed_ms = Some(async_run.now_ms());
+            async_run.note(lane, Tone::Fault, format!("{region}, silent for {within_ms} ms, has failed"));
             // Keeps the sender alive, so that the caller keeps waiting.
             std::future::pending::<()>().await;
         }
         sleep_unheard(Duration::from_millis(there_ms), Duration::from_millis(there_ms + back_ms)).await;
         if matches!(fault, Some(Fault::Refuses | Fault::RefusesAfter(_))) {
-            stage.lost(lane, message, "down");
+            async_run.lost(lane, message, "down");
             sleep(Duration::from_millis(back_ms)).await;
-            self.records()[nth].failed_ms = Some(stage.now_ms());
-            stage.count(evidence::DOWN);
+            self.records()[nth].failed_ms = Some(async_run.now_ms());
+            async_run.count(evidence::DOWN);
             let _ = to.send(Arrived { message: None, result: Err(RegionError::Down) });
             return;
         }
-        let there = stage.lane(&region.to_string());
-        stage.receive(there, message);
+        let there = async_run.lane(&region.to_string());
+        async_run.receive(there, message);
         let result = self.compute(nth, region, &subquery);
         let message = match &result {
             Ok(rows) => {
                 let reply = self.bill(region, rows);
                 self.records()[nth].reply = Some(reply);
                 let rows = table::brief(rows);
-                stage.send(there, lane, format!("{rows}; {} bytes, {} p$", reply.bytes, reply.picodollars))
+                async_run.send(there, lane, format!("{rows}; {} bytes, {} p$", reply.bytes, reply.picodollars))
             }
-            Err(error) => stage.send(there, lane, format!("{error:?}")),
+            Err(error) => async_run.send(there, lane, format!("{error:?}")),
         };
         sleep(Duration::from_millis(back_ms)).await;
         // The caller may be gone.
@@ -176,7 +176,7 @@ impl Shared {
         let values = rows.iter().map(|row| row.len() as u64).sum();
         let bytes = table::reply_bytes(1, values);
         if region != self.catalog.home {
-            self.stage.count(evidence::CROSSED);
+            self.async_run.count(evidence::CROSSED);
         }
         let picodollars = bytes * self.catalog.price(region, self.catalog.home);
         ReplySeen { rows: rows.len() as u64, values, bytes, picodollars, arrival: None }
@@ -195,12 +195,12 @@ struct Flight {
 #[async_trait]
 impl Regions for Machines {
     async fn execute(&self, region: Region, subquery: Subquery) -> Result<Vec<Row>, RegionError> {
-        let (shared, stage) = (&self.shared, &self.shared.stage);
-        stage.enter().await;
-        let lane = stage.lane("planner");
+        let (shared, async_run) = (&self.shared, &self.shared.async_run);
+        async_run.enter().await;
+        let lane = async_run.lane("planner");
         let label = format!("{}: {}", show(&subquery.partitions), QueryText(&subquery.select, &subquery.filter));
-        let message = stage.send(lane, stage.lane(&region.to_string()), label);
-        let (at_ms, fault) = (stage.now_ms(), shared.fault(region));
+        let message = async_run.send(lane, async_run.lane(&region.to_string()), label);
+        let (at_ms, fault) = (async_run.now_ms(), shared.fault(region));
         let nth = {
             let mut records = shared.records();
             records.push(SubquerySeen { region, subquery: subquery.clone(), at_ms, failed_ms: None, reply: None });
@@ -208,19 +208,19 @@ impl Regions for Machines {
         };
         let (sender, receiver) = oneshot::channel();
         tokio::spawn(shared.clone().carry(Flight { nth, lane, message, region, subquery, fault }, sender));
-        let mut guard = DropGuard { stage, lane, region, over: false };
+        let mut guard = DropGuard { async_run, lane, region, over: false };
         let arrived = receiver.await.expect("the way back keeps the sender until there is a reply");
         guard.over = true;
         match arrived.message {
             Some(message) => {
-                let arrival = stage.receive(lane, message);
+                let arrival = async_run.receive(lane, message);
                 if let Some(reply) = &mut shared.records()[nth].reply {
-                    stage.count(evidence::CAME);
+                    async_run.count(evidence::CAME);
                     reply.arrival = Some(arrival);
                 }
             }
             None => {
-                stage.note(lane, Tone::Fault, format!("{region} is down"));
+                async_run.note(lane, Tone::Fault, format!("{region} is down"));
             }
         }
         arrived.result
@@ -239,7 +239,7 @@ pub fn show(partitions: &[PartitionId]) -> String {
 
 /// Notices when the planner gives up on a subquery.
 struct DropGuard<'a> {
-    stage: &'a Stage,
+    async_run: &'a AsyncRun,
     lane: Lane,
     region: Region,
     over: bool,
@@ -248,7 +248,7 @@ struct DropGuard<'a> {
 impl Drop for DropGuard<'_> {
     fn drop(&mut self) {
         if !self.over {
-            self.stage.note(self.lane, Tone::Plain, format!("gives up on {}", self.region));
+            self.async_run.note(self.lane, Tone::Plain, format!("gives up on {}", self.region));
         }
     }
 }

@@ -17,8 +17,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use explore::Plan;
+use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
-use harness::stage::{Played, Stage, play, sleep, timeout};
 use sim::{Choice, EventId, Lane, Tone, Trace};
 use tokio::task::JoinSet;
 
@@ -56,7 +56,7 @@ impl World for Cloud {
             _ => 0,
         };
         let limit_ms = plan.entries.iter().map(lasts_ms).sum::<u64>() + AFTERMATH_MS + 1_000;
-        play(choice, limit_ms, trace, |stage| script(self.make, choice, plan, stage))
+        play(choice, limit_ms, trace, |async_run| script(self.make, choice, plan, async_run))
     }
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {
@@ -64,10 +64,10 @@ impl World for Cloud {
     }
 }
 
-async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
+async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, async_run: AsyncRun) -> Seen {
     let (catalog, table) = stored(&plan);
     let uneven = plan.entries.contains(&Entry::Uneven);
-    let machines = Arc::new(Machines::new(stage.clone(), choice, uneven, catalog.clone(), table.clone()));
+    let machines = Arc::new(Machines::new(async_run.clone(), choice, uneven, catalog.clone(), table.clone()));
     let planner = make(machines.clone(), catalog.clone());
     let aftermath = Duration::from_millis(catalog.answers_within_ms.values().max().map_or(0, |ms| ms + 1));
     let (mut faults, mut others, mut beside, mut callers) = (BTreeMap::new(), Vec::new(), Vec::new(), 1);
@@ -77,15 +77,15 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
             Entry::Ask { ref query, .. } => main = Some(query),
             Entry::Faulty(region, fault) => drop(faults.insert(region, fault)),
             Entry::Beside { ref query, after_ms } => beside.push((query.clone(), after_ms)),
-            Entry::Idle { until_ms } => stage.until_ms(until_ms).await,
+            Entry::Idle { until_ms } => async_run.until_ms(until_ms).await,
             Entry::Crowd { others } => callers += others,
             Entry::Earlier { ref query, times, ref down, quick } => {
                 let up = Region::ALL.into_iter().filter(|_| quick).map(|region| (region, Fault::QuickUntil(u64::MAX)));
                 machines
                     .set_faults(up.chain(down.iter().map(|&(region, silent)| (region, Fault::down(silent)))).collect());
                 for _ in 0..times {
-                    let (before, began_ms) = (machines.sent_count(), stage.now_ms());
-                    let seen = ask(stage.clone(), planner.clone(), query.clone(), 0).await;
+                    let (before, began_ms) = (machines.sent_count(), async_run.now_ms());
+                    let seen = ask(async_run.clone(), planner.clone(), query.clone(), 0).await;
                     spans.push((before..machines.sent_count(), began_ms));
                     others.push((seen, down.iter().map(|(region, _)| *region).collect()));
                 }
@@ -109,9 +109,9 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     let mut still_dead = dead.clone();
     still_dead.retain(|region| !matches!(faults[region], Fault::DownUntil { .. }));
     machines.set_faults(faults);
-    let (before, began_ms) = (machines.sent_count(), stage.now_ms());
+    let (before, began_ms) = (machines.sent_count(), async_run.now_ms());
     let starts_ms = std::iter::once(0).chain(beside.iter().map(|(_, after_ms)| *after_ms)).collect();
-    let call = |(query, after_ms)| ask(stage.clone(), planner.clone(), query, after_ms);
+    let call = |(query, after_ms)| ask(async_run.clone(), planner.clone(), query, after_ms);
     let main: JoinSet<QuerySeen> = (0..callers).filter_map(|_| Some(call((main?.clone(), 0)))).collect();
     let beside: JoinSet<QuerySeen> = beside.into_iter().map(call).collect();
     let mut calls = main.join_all().await;
@@ -159,19 +159,19 @@ fn stored(plan: &Plan<Setup, Entry>) -> (Catalog, BTreeMap<PartitionId, Vec<Stor
     (Catalog { home, replicas, answers_within_ms, prices }, table)
 }
 
-async fn ask(stage: Stage, planner: Arc<dyn QueryPlanner>, query: Query, after_ms: u64) -> QuerySeen {
+async fn ask(async_run: AsyncRun, planner: Arc<dyn QueryPlanner>, query: Query, after_ms: u64) -> QuerySeen {
     if after_ms > 0 {
         sleep(Duration::from_millis(after_ms)).await;
     }
-    let (lane, began_ms) = (stage.lane("planner"), stage.now_ms());
+    let (lane, began_ms) = (async_run.lane("planner"), async_run.now_ms());
     let words = QueryText(&query.select, &query.filter).to_string();
-    stage.note(lane, Tone::Plain, format!("query: {words}"));
-    let wait = stage.waiting(format!("the query for {words}"));
+    async_run.note(lane, Tone::Plain, format!("query: {words}"));
+    let wait = async_run.waiting(format!("the query for {words}"));
     let overdue = Arc::new(Mutex::new(None));
-    let watch = tokio::spawn(note_deadline(stage.clone(), lane, began_ms, due_ms(&query), overdue.clone()));
+    let watch = tokio::spawn(note_deadline(async_run.clone(), lane, began_ms, due_ms(&query), overdue.clone()));
     let limit = Duration::from_millis(due_ms(&query) + PATIENCE_MS);
     let result = timeout(limit, planner.run(query.clone())).await;
-    let took_ms = stage.now_ms() - began_ms;
+    let took_ms = async_run.now_ms() - began_ms;
     drop(wait);
     watch.abort();
     let (outcome, tone, text) = match result {
@@ -182,20 +182,20 @@ async fn ask(stage: Stage, planner: Arc<dyn QueryPlanner>, query: Query, after_m
         Ok(Err(error)) => (Outcome::Returned(Err(error)), Tone::Plain, format!("error: {error:?}")),
         Err(_) => (Outcome::Never, Tone::Bad, "still no answer".to_owned()),
     };
-    let ended = stage.note(lane, tone, text);
+    let ended = async_run.note(lane, tone, text);
     let overdue = overdue.lock().unwrap_or_else(PoisonError::into_inner).take();
     QuerySeen { query, took_ms, ended, overdue, outcome }
 }
 
 /// Marks the first millisecond after the deadline, if the query is still running then.
 async fn note_deadline(
-    stage: Stage,
+    async_run: AsyncRun,
     lane: Lane,
     began_ms: u64,
     deadline_ms: u64,
     overdue: Arc<Mutex<Option<EventId>>>,
 ) {
-    stage.until_ms(began_ms + deadline_ms + 1).await;
-    let event = stage.note(lane, Tone::Bad, format!("{deadline_ms} ms have passed"));
+    async_run.until_ms(began_ms + deadline_ms + 1).await;
+    let event = async_run.note(lane, Tone::Bad, format!("{deadline_ms} ms have passed"));
     *overdue.lock().unwrap_or_else(PoisonError::into_inner) = Some(event);
 }

@@ -42,9 +42,11 @@ pub fn final_errors(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("{more} more attempts, and {}", call.outcome),
             );
             return Err(match attempts.get(refused + 1) {
-                Some(next) => {
-                    breach.noted(next.at_ms, lane(call.client), format!("attempt {} follows a refusal", next.nth))
-                }
+                Some(next) => breach.with_remark_at_ms(
+                    next.at_ms,
+                    lane(call.client),
+                    format!("attempt {} follows a refusal", next.nth),
+                ),
                 None => breach.at(call.ended),
             });
         }
@@ -69,7 +71,9 @@ pub fn exactly_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
             );
             let bank = lane(seen.setup.clients + 1);
             return Err(match applied.get(1) {
-                Some(again) => breach.noted(again.at_ms, bank, format!("charges {} cents again", call.charge.cents)),
+                Some(again) => {
+                    breach.with_remark_at_ms(again.at_ms, bank, format!("charges {} cents again", call.charge.cents))
+                }
                 None => breach.at(call.ended),
             });
         }
@@ -80,7 +84,7 @@ pub fn exactly_once(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 pair[0],
                 Breach::new(what, "one key for every attempt, or the bank may charge twice", keys),
             );
-            return Err(breach.noted(pair[1].at_ms, lane(call.client), "uses another key".to_owned()));
+            return Err(breach.with_remark_at_ms(pair[1].at_ms, lane(call.client), "uses another key".to_owned()));
         }
     }
     Ok(())
@@ -97,7 +101,11 @@ pub fn keys_differ(seen: &Seen, _: &mut Evidence) -> Verdict {
                 "a new key for every call, even for calls with the same charge",
                 format!("both calls carry the key {:?}, so the bank treats them as one call", attempt.attempt.key.0),
             )
-            .noted(attempt.at_ms, lane(attempt.client), format!("uses a key of client {owner}")));
+            .with_remark_at_ms(
+                attempt.at_ms,
+                lane(attempt.client),
+                format!("uses a key of client {owner}"),
+            ));
         }
     }
     // These calls may have the same charge and may overlap, so only the key shows which call an attempt belongs to.
@@ -114,7 +122,7 @@ pub fn keys_differ(seen: &Seen, _: &mut Evidence) -> Verdict {
                 "a new key for every call, even for calls with the same charge",
                 format!("{calls} calls with {used}, so the bank treats some of them as one call"),
             )
-            .noted(last_ms, lane(client), format!("{calls} calls have used {used}")));
+            .with_remark_at_ms(last_ms, lane(client), format!("{calls} calls have used {used}")));
         }
     }
     keys_are_random(seen)
@@ -135,7 +143,9 @@ fn keys_are_random(seen: &Seen) -> Verdict {
     let actual = format!("about {bits:.0} bits or fewer, in keys such as {:?} and {:?}", keys[0], keys[1]);
     let last_ms = seen.attempts.last().map_or(0, |last| last.at_ms);
     let breach = Breach::new(what, format!("at least {KEY_BITS} random bits in every key"), actual);
-    Err(breach.noted(last_ms, Lane::WORLD, "the keys have too few random bits".to_owned()).briefly())
+    Err(breach
+        .with_remark_at_ms(last_ms, Lane::WORLD, "the keys have too few random bits".to_owned())
+        .with_brief_diagram())
 }
 
 /// A call returns only its own receipt.

@@ -70,7 +70,7 @@ pub fn attempts_time_out(seen: &Seen, _: &mut Evidence) -> Verdict {
                     "one attempt of a call at a time",
                     format!("the previous attempt ended at {free_ms} ms"),
                 )
-                .noted(attempt.at_ms, lane(call.client), words));
+                .with_remark_at_ms(attempt.at_ms, lane(call.client), words));
             }
             let lasted_ms = attempt.ended.as_ref().map(|(at_ms, _)| at_ms - attempt.at_ms);
             free_ms = attempt.ended.as_ref().map_or(u64::MAX, |(at_ms, _)| *at_ms);
@@ -90,7 +90,7 @@ pub fn attempts_time_out(seen: &Seen, _: &mut Evidence) -> Verdict {
                     format!("it is given up after {timeout_ms} ms"),
                     format!("it began at {} ms and lasted {lasted}", attempt.at_ms),
                 )
-                .noted(at_ms, lane(call.client), words));
+                .with_remark_at_ms(at_ms, lane(call.client), words));
             }
         }
     }
@@ -235,7 +235,7 @@ pub fn leaves_no_work(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 "nothing is sent or waited for any more",
                 format!("{later} more attempts{}", if open { ", and one still in progress" } else { "" }),
             )
-            .noted(at_ms, lane(call.client), words)
+            .with_remark_at_ms(at_ms, lane(call.client), words)
             .because(call.ended));
         }
     }

@@ -42,7 +42,7 @@ fn too_early(attempt: &AttemptSeen, next: &AttemptSeen) -> Option<Breach> {
             format!("a wait of `retry_after_ms`, and then the backoff: no attempt before {earliest_ms} ms"),
             format!("attempt {} after a wait of {} ms", next.nth, next.at_ms.saturating_sub(ended_ms)),
         );
-        after_attempt(attempt, breach).of_promise(RETRY_AFTER).noted(
+        after_attempt(attempt, breach).of_promise(RETRY_AFTER).with_remark_at_ms(
             next.at_ms,
             lane(next.client),
             format!("retries {} ms too early", earliest_ms - next.at_ms),
@@ -61,7 +61,7 @@ fn without_waiting(seen: &Seen, waits: usize) -> Option<Breach> {
         ),
         format!("no backoff at all, in each of {waits} calls"),
     );
-    Some(breach.noted(first.at_ms, lane(first.client), "retries without a backoff".to_owned()))
+    Some(breach.with_remark_at_ms(first.at_ms, lane(first.client), "retries without a backoff".to_owned()))
 }
 
 fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
@@ -86,7 +86,7 @@ fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     format!("at most min({backoff_cap_ms}, {backoff_base_ms} * 2^{}) = {longest_ms} ms", retry - 1),
                     format!("a retry at {} ms; {}", pair[1].at_ms, describe_end(pair[0])),
                 );
-                return Err(after_attempt(pair[0], breach).noted(
+                return Err(after_attempt(pair[0], breach).with_remark_at_ms(
                     pair[1].at_ms,
                     lane(call.client),
                     format!("retry {retry} comes after a wait of {wait_ms} ms"),
@@ -111,8 +111,8 @@ fn backoffs_fit(seen: &Seen, counts: &mut Evidence) -> Verdict {
     let last_ms = seen.attempts.last().map_or(0, |last| last.at_ms);
     Err(Breach::new("the waits before retries are too short", "a quarter of the longest backoff on average", actual)
         .by_fine_print("Backoffs")
-        .noted(last_ms, Lane::WORLD, "the waits were too short on average".to_owned())
-        .briefly())
+        .with_remark_at_ms(last_ms, Lane::WORLD, "the waits were too short on average".to_owned())
+        .with_brief_diagram())
 }
 
 /// Judges the waits of many calls before the same retry: they are random, and long enough on average. A wait is
@@ -140,7 +140,10 @@ fn waits_are_fair(seen: &Seen, retry: usize, waits_ms: &[Option<u64>]) -> Verdic
     let ceiling = format!("min({backoff_cap_ms}, {backoff_base_ms} * 2^{}) = {longest_ms} ms", retry - 1);
     let expected = format!("random waits, on average at least a quarter of {ceiling}");
     let breach = Breach::new(what.clone(), expected, format!("{actual}, over {} calls", waits_ms.len()));
-    Err(breach.by_fine_print("Backoffs").noted(retried_ms.max().unwrap_or(0), Lane::WORLD, what).briefly())
+    Err(breach
+        .by_fine_print("Backoffs")
+        .with_remark_at_ms(retried_ms.max().unwrap_or(0), Lane::WORLD, what)
+        .with_brief_diagram())
 }
 
 /// Clients that failed together do not retry together.
@@ -160,7 +163,7 @@ pub fn retries_are_spread(seen: &Seen, counts: &mut Evidence) -> Verdict {
             format!("no more than half of them within the same {window_ms} ms"),
             format!("{most} second attempts between {from_ms} ms and {} ms", from_ms + window_ms),
         )
-        .noted(last_ms, Lane::WORLD, format!("{most} clients have retried within {window_ms} ms")));
+        .with_remark_at_ms(last_ms, Lane::WORLD, format!("{most} clients have retried within {window_ms} ms")));
     }
     Ok(())
 }
@@ -210,7 +213,7 @@ fn overspent(seen: &Seen, stretch: RangeInclusive<usize>, earned: u64) -> Breach
         format!("with the budget used up, a retry at {} ms; {}", last.at_ms, describe_end(failed)),
     );
     let words = format!("{made} retries since {from_ms} ms, {allowed} allowed");
-    after_attempt(failed, breach).noted(last.at_ms, lane(last.client), words)
+    after_attempt(failed, breach).with_remark_at_ms(last.at_ms, lane(last.client), words)
 }
 
 /// A retry comes after the wait that the server asked for, and within its backoff if the budget allows.
@@ -245,7 +248,7 @@ pub fn honours_retry_after(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let expected = format!("the next attempt between {earliest_ms} ms and {latest_ms} ms");
             let breach = Breach::new(format!("{happened}; its retry came {when}"), expected, when);
             let breach = breach.by_fine_print(if is_told { "Overloaded" } else { "Backoffs" });
-            return Err(after_attempt(attempt, breach).noted(at_ms, lane(call.client), words));
+            return Err(after_attempt(attempt, breach).with_remark_at_ms(at_ms, lane(call.client), words));
         }
     }
     Ok(())

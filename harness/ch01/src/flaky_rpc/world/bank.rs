@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use explore::Plan;
-use harness::stage::{Stage, sleep, sleep_unheard};
+use harness::async_run::{AsyncRun, sleep, sleep_unheard};
 use rand::RngExt;
 use sim::{Choice, EventId, Lane, MessageId, Tone};
 use tokio::sync::oneshot;
@@ -25,7 +25,7 @@ pub const LONGEST_ROUND_TRIP_MS: u64 = 2 * *LATENCY_MS.end();
 
 /// The bank, and the wires to it.
 pub struct Server {
-    stage: Stage,
+    async_run: AsyncRun,
     lane: Lane,
     plan: Plan<Setup, Entry>,
     choice: Choice,
@@ -55,9 +55,9 @@ struct Arrived {
 
 impl Server {
     /// A bank without any charges.
-    pub fn new(stage: Stage, plan: Plan<Setup, Entry>, choice: Choice) -> Self {
-        let lane = stage.lane("bank");
-        Server { stage, lane, plan, choice, state: Mutex::default() }
+    pub fn new(async_run: AsyncRun, plan: Plan<Setup, Entry>, choice: Choice) -> Self {
+        let lane = async_run.lane("bank");
+        Server { async_run, lane, plan, choice, state: Mutex::default() }
     }
 
     /// Every attempt, and every charge that was applied.
@@ -72,7 +72,7 @@ impl Server {
 
     /// What happens to this attempt: the fault planned for it, or the fault of an outage.
     fn fate(&self, client: u32, nth: u32, charge: Charge) -> Option<Fate> {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let before = |seen: &AttemptSeen| (seen.client, seen.attempt.charge) == (client, charge) && seen.nth < nth;
         let is_first = || !self.state().attempts.iter().any(before);
         self.plan.entries.iter().find_map(|entry| match entry {
@@ -94,7 +94,7 @@ impl Server {
             key: attempt.key.clone(),
             charge: attempt.charge,
             receipt,
-            at_ms: self.stage.now_ms(),
+            at_ms: self.async_run.now_ms(),
         });
         receipt
     }
@@ -106,43 +106,43 @@ impl Server {
         let mut one_way = || Duration::from_millis(latency.random_range(LATENCY_MS));
         let (there, back) = (one_way(), one_way());
         let fate = self.fate(client, nth, attempt.charge);
-        let stage = &self.stage;
+        let async_run = &self.async_run;
         if fate == Some(Fate::RequestLost) {
-            stage.lost(lane, message, "lost");
-            stage.count(evidence::REQUEST_LOST);
+            async_run.lost(lane, message, "lost");
+            async_run.count(evidence::REQUEST_LOST);
             return;
         }
         sleep_unheard(there, there + back).await;
         let error = match fate {
             Some(Fate::Unreachable) => {
-                self.show(index, stage.lost(lane, message, "nobody listens"));
-                stage.count(evidence::UNREACHABLE);
+                self.show(index, async_run.lost(lane, message, "nobody listens"));
+                async_run.count(evidence::UNREACHABLE);
                 sleep(back).await;
                 return self.answer(client, nth, Arrived { message: None, result: Err(TransportError::Unreachable) });
             }
             Some(Fate::Overloaded { retry_after_ms }) => {
-                stage.count(evidence::OVERLOADED);
+                async_run.count(evidence::OVERLOADED);
                 Some((TransportError::Overloaded { retry_after_ms }, format!("busy, back in {retry_after_ms} ms")))
             }
             Some(Fate::Rejected) => {
-                stage.count(evidence::REJECTED);
+                async_run.count(evidence::REJECTED);
                 let reason = format!("{} cents are not allowed", attempt.charge.cents);
                 Some((TransportError::Rejected { reason: reason.clone() }, reason))
             }
             _ => None,
         };
-        stage.receive(self.lane, message);
+        async_run.receive(self.lane, message);
         if let Some((error, label)) = error {
-            let message = stage.send(self.lane, lane, label);
+            let message = async_run.send(self.lane, lane, label);
             sleep(back).await;
             return self.answer(client, nth, Arrived { message: Some(message), result: Err(error) });
         }
         let receipt = self.apply(&attempt);
-        let message = stage.send(self.lane, lane, format!("receipt {}", receipt.number));
+        let message = async_run.send(self.lane, lane, format!("receipt {}", receipt.number));
         match fate {
             Some(Fate::ReplyLost) => {
-                stage.lost(self.lane, message, "lost");
-                stage.count(evidence::REPLY_LOST);
+                async_run.lost(self.lane, message, "lost");
+                async_run.count(evidence::REPLY_LOST);
                 return;
             }
             Some(Fate::ReplyLate { by_ms }) => sleep(back + Duration::from_millis(by_ms)).await,
@@ -178,7 +178,7 @@ impl Server {
     }
 
     fn end(&self, index: usize, end: AttemptEnd) {
-        let at_ms = self.stage.now_ms();
+        let at_ms = self.async_run.now_ms();
         if let Some(seen) = self.state().attempts.get_mut(index) {
             seen.ended = Some((at_ms, end));
         }
@@ -209,7 +209,7 @@ impl Link {
 
     /// Counts and records the attempt. Returns its number and its index in the list of attempts.
     fn record(&self, attempt: &Attempt) -> (u32, usize) {
-        let at_ms = self.bank.stage.now_ms();
+        let at_ms = self.bank.async_run.now_ms();
         let mut state = self.bank.state();
         let wire = state.wires.entry(self.client).or_default();
         wire.sent += 1;
@@ -236,8 +236,8 @@ impl Link {
 impl Transport for Link {
     async fn send(&self, attempt: Attempt) -> Result<Reply, TransportError> {
         let bank = &self.bank;
-        let stage = &bank.stage;
-        stage.enter().await;
+        let async_run = &bank.async_run;
+        async_run.enter().await;
         let (nth, index) = self.record(&attempt);
         let key: String = attempt.key.0.chars().take(8).collect();
         let label = format!("attempt {nth}: {} cents, key {key}", attempt.charge.cents);
@@ -246,7 +246,7 @@ impl Transport for Link {
             nth,
             index,
             lane: self.lane,
-            message: stage.send(self.lane, bank.lane, label),
+            message: async_run.send(self.lane, bank.lane, label),
         };
         let (sender, receiver) = oneshot::channel();
         bank.state().wires.entry(self.client).or_default().waiting.insert(nth, sender);
@@ -262,11 +262,11 @@ impl Transport for Link {
         };
         attended.over = true;
         if let Some(message) = arrived.message {
-            bank.show(index, stage.receive(self.lane, message));
+            bank.show(index, async_run.receive(self.lane, message));
         }
         match &arrived.result {
-            Ok(reply) if reply.answers != asked => stage.count(evidence::LATE_REPLY),
-            Ok(_) => stage.count(evidence::ANSWERED),
+            Ok(reply) if reply.answers != asked => async_run.count(evidence::LATE_REPLY),
+            Ok(_) => async_run.count(evidence::ANSWERED),
             Err(_) => {}
         }
         let end = arrived.result.clone().map_or_else(AttemptEnd::Failed, AttemptEnd::Answered);
@@ -290,7 +290,10 @@ impl Drop for AttemptGuard<'_> {
             return;
         }
         let bank = &self.link.bank;
-        bank.show(self.index, bank.stage.note(self.link.lane, Tone::Plain, format!("gives up attempt {}", self.nth)));
+        bank.show(
+            self.index,
+            bank.async_run.note(self.link.lane, Tone::Plain, format!("gives up attempt {}", self.nth)),
+        );
         bank.end(self.index, AttemptEnd::GivenUp);
         bank.state().wires.entry(self.link.client).or_default().waiting.remove(&self.nth);
     }

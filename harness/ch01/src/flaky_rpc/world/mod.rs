@@ -13,9 +13,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use explore::{Lowered, Plan, Quantity};
+use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
 use harness::remote_runtime::next_process;
-use harness::stage::{Played, Stage, play, sleep, timeout};
 use sim::{Choice, EventId, Lane, Random, Tone, Trace};
 
 pub use self::bank::LONGEST_ROUND_TRIP_MS;
@@ -44,7 +44,7 @@ impl World for Bank {
         let plan = plan.clone();
         let clients = (1..=plan.setup.clients).map(|client| client_name(client, plan.setup.clients));
         let trace = Trace::new(clients.chain(["bank".to_owned()]));
-        play(choice, limit_ms(&plan), trace, |stage| script(self.make, choice, plan, stage))
+        play(choice, limit_ms(&plan), trace, |async_run| script(self.make, choice, plan, async_run))
     }
 
     fn lowered(&self, plan: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
@@ -83,8 +83,8 @@ fn limit_ms(plan: &Plan<Setup, Entry>) -> u64 {
     last.max().unwrap_or(0) + plan.setup.policy.deadline_ms + OVERTIME_MS + QUIET_END_MS + 1_000
 }
 
-async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
-    let bank = Arc::new(Server::new(stage.clone(), plan.clone(), choice));
+async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, async_run: AsyncRun) -> Seen {
+    let bank = Arc::new(Server::new(async_run.clone(), plan.clone(), choice));
     let (workload, is_apart) = (workload(&plan), plan.entries.contains(&Entry::Apart));
     // Starting a process is slow, and while a schedule shrinks most clients have nothing to do.
     let is_needed = |client: &u32| !is_apart || workload.iter().any(|(caller, ..)| caller == client);
@@ -94,18 +94,19 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
             if is_apart {
                 next_process();
             }
-            let lane = stage.lane(&client_name(client, plan.setup.clients));
+            let lane = async_run.lane(&client_name(client, plan.setup.clients));
             let random = choice.part("client", u64::from(client)).stream("random");
             (client, make(Arc::new(Link::new(&bank, client, lane)), plan.setup.policy, random))
         })
         .collect();
     let mut tasks = Vec::new();
     for (client, at_ms, charge, drop_after_ms) in workload {
-        let lane = stage.lane(&client_name(client, plan.setup.clients));
-        let caller = Caller { stage: stage.clone(), lane, client, charge, drop_after_ms, policy: plan.setup.policy };
+        let lane = async_run.lane(&client_name(client, plan.setup.clients));
+        let caller =
+            Caller { async_run: async_run.clone(), lane, client, charge, drop_after_ms, policy: plan.setup.policy };
         let rpc = clients[&client].clone();
         tasks.push(tokio::spawn(async move {
-            caller.stage.until_ms(at_ms).await;
+            caller.async_run.until_ms(at_ms).await;
             caller.call(rpc).await
         }));
     }
@@ -154,7 +155,7 @@ fn workload(plan: &Plan<Setup, Entry>) -> Vec<(u32, u64, Charge, Option<u64>)> {
 }
 
 struct Caller {
-    stage: Stage,
+    async_run: AsyncRun,
     lane: Lane,
     client: u32,
     charge: Charge,
@@ -164,14 +165,19 @@ struct Caller {
 
 impl Caller {
     async fn call(self, rpc: Arc<dyn RpcClient>) -> CallSeen {
-        let Caller { stage, lane, client, charge, drop_after_ms, policy } = self;
-        let began_ms = stage.now_ms();
-        stage.note(lane, Tone::Plain, format!("call: charge {} cents", charge.cents));
+        let Caller { async_run, lane, client, charge, drop_after_ms, policy } = self;
+        let began_ms = async_run.now_ms();
+        async_run.note(lane, Tone::Plain, format!("call: charge {} cents", charge.cents));
         let limit_ms = drop_after_ms.unwrap_or(policy.deadline_ms + OVERTIME_MS);
-        let wait = stage.waiting(format!("the call of client {client} that charges {} cents", charge.cents));
+        let wait = async_run.waiting(format!("the call of client {client} that charges {} cents", charge.cents));
         let overdue = Arc::new(Mutex::new(None));
-        let watch =
-            tokio::spawn(note_deadline(stage.clone(), lane, began_ms + policy.deadline_ms, charge, overdue.clone()));
+        let watch = tokio::spawn(note_deadline(
+            async_run.clone(),
+            lane,
+            began_ms + policy.deadline_ms,
+            charge,
+            overdue.clone(),
+        ));
         let result = timeout(Duration::from_millis(limit_ms), rpc.call(charge)).await;
         drop(wait);
         watch.abort();
@@ -179,27 +185,27 @@ impl Caller {
             Ok(Ok(receipt)) => (CallOutcome::Returned(Ok(receipt)), Tone::Good, format!("receipt {}", receipt.number)),
             Ok(Err(error)) => (CallOutcome::Returned(Err(error.clone())), Tone::Plain, format!("error: {error:?}")),
             Err(_) if drop_after_ms.is_some() => {
-                stage.count(evidence::DROPPED);
+                async_run.count(evidence::DROPPED);
                 (CallOutcome::Dropped, Tone::Fault, "the caller goes away".to_owned())
             }
             Err(_) => (CallOutcome::Never, Tone::Bad, "still no result".to_owned()),
         };
-        let ended = stage.note(lane, tone, format!("{text} ({} cents)", charge.cents));
+        let ended = async_run.note(lane, tone, format!("{text} ({} cents)", charge.cents));
         let overdue = overdue.lock().unwrap_or_else(PoisonError::into_inner).take();
-        CallSeen { client, charge, began_ms, ended_ms: stage.now_ms(), ended, overdue, outcome }
+        CallSeen { client, charge, began_ms, ended_ms: async_run.now_ms(), ended, overdue, outcome }
     }
 }
 
 /// Marks the first millisecond after the deadline, if the call is still in progress then.
 async fn note_deadline(
-    stage: Stage,
+    async_run: AsyncRun,
     lane: Lane,
     deadline_ms: u64,
     charge: Charge,
     overdue: Arc<Mutex<Option<EventId>>>,
 ) {
-    stage.until_ms(deadline_ms + 1).await;
+    async_run.until_ms(deadline_ms + 1).await;
     let text = format!("the deadline has passed ({} cents)", charge.cents);
-    let event = stage.note(lane, Tone::Bad, text);
+    let event = async_run.note(lane, Tone::Bad, text);
     *overdue.lock().unwrap_or_else(PoisonError::into_inner) = Some(event);
 }

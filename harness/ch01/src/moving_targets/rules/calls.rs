@@ -84,7 +84,7 @@ fn returns_at_once(seen: &Seen, call: &CallSeen, last: &AttemptSeen) -> Verdict 
     if call.ended_ms <= latest_ms {
         return Err(call.ends(breach));
     }
-    Err(breach.noted(latest_ms, BALANCER, format!("call {} has not returned", call.id)))
+    Err(breach.with_remark_at_ms(latest_ms, BALANCER, format!("call {} has not returned", call.id)))
 }
 
 /// Whether an instance is up and idle when an attempt has failed, and any ejection of that instance is over by then.
@@ -181,7 +181,7 @@ pub fn tried_once_more(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 let words = format!("call {} is not retried", call.id);
                 let breach =
                     Breach::new(happened, expected, format!("{actual}; {}", describe_others(seen, &histories, first)));
-                return Err(breach.noted(call.ended_ms.min(latest_ms), BALANCER, words));
+                return Err(breach.with_remark_at_ms(call.ended_ms.min(latest_ms), BALANCER, words));
             }
             return Err(last.breach(happened, expected, actual));
         }

@@ -35,8 +35,8 @@ fn shares_within(shares: &Shares, instance: Option<InstanceId>, bounds: (f64, f6
                 shares.describe(),
             )
             .by_fine_print("Counting load")
-            .noted(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean"))
-            .briefly());
+            .with_remark_at_ms(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean"))
+            .with_brief_diagram());
         }
     }
     Ok(())
@@ -84,8 +84,8 @@ pub fn slow(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     format!("{of_mean:.2} times the mean; {}", shares.describe()),
                 )
                 .by_fine_print("Counting load")
-                .noted(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean"))
-                .briefly());
+                .with_remark_at_ms(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean"))
+                .with_brief_diagram());
             }
         }
         if shares.mean() > 0.0 {

@@ -96,7 +96,7 @@ pub fn finishes(seen: &Seen, counts: &mut Evidence) -> Verdict {
                         returned.map_or("nothing".to_owned(), ToString::to_string)
                     ),
                 )
-                .noted(
+                .with_remark_at_ms(
                     at_ms,
                     BALANCER,
                     format!("call {} does not get the reply of {instance}", attempt.call),
@@ -281,7 +281,7 @@ pub fn not_hammered(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     expected,
                     format!("asked at {} ms; {}", next.at_ms, count_with_noun(errors, "error")),
                 )
-                .noted(next.at_ms, BALANCER, "asks the registry again too early"));
+                .with_remark_at_ms(next.at_ms, BALANCER, "asks the registry again too early"));
             }
             // A timer may be rounded up to the next millisecond.
             Some(next) if next.at_ms <= to_ms + 1 => counts.count(ASKED),
@@ -292,7 +292,7 @@ pub fn not_hammered(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     expected,
                     format!("asked again: {asked}; the last call ended at {over_ms} ms"),
                 )
-                .noted(to_ms + 1, BALANCER, "has not asked the registry again"));
+                .with_remark_at_ms(to_ms + 1, BALANCER, "has not asked the registry again"));
             }
             _ => {}
         }

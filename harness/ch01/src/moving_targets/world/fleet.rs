@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use explore::Plan;
-use harness::stage::{Stage, sleep, sleep_unheard};
+use harness::async_run::{AsyncRun, sleep, sleep_unheard};
 use sim::{EventId, Lane, Tone};
 
 use super::plan::{Entry, Setup, describe_news};
@@ -22,7 +22,7 @@ const REFUSED_MS: u64 = 2;
 
 /// Everything that a balancer can reach.
 pub struct Environment {
-    stage: Stage,
+    async_run: AsyncRun,
     registry: Lane,
     balancer: Lane,
     lanes: BTreeMap<InstanceId, Lane>,
@@ -46,7 +46,7 @@ struct State {
 
 impl Environment {
     /// The registry and the instances of a schedule.
-    pub fn new(stage: Stage, plan: &Plan<Setup, Entry>) -> Self {
+    pub fn new(async_run: AsyncRun, plan: &Plan<Setup, Entry>) -> Self {
         let instance = |number| plan.setup.instance(number);
         let first = |number| (0, Event { instance: instance(number), version: 1, status: Status::Up });
         let mut news: Vec<(u64, Event)> = (1..=plan.setup.instances).map(first).collect();
@@ -55,16 +55,17 @@ impl Environment {
             _ => None,
         }));
         news.sort_by_key(|(at_ms, _)| *at_ms);
-        let lanes = news.iter().map(|(_, event)| (event.instance, stage.lane(&event.instance.to_string()))).collect();
+        let lanes =
+            news.iter().map(|(_, event)| (event.instance, async_run.lane(&event.instance.to_string()))).collect();
         let outages = plan.entries.iter().filter_map(|entry| match entry {
             Entry::RegistryDown { from_ms, to_ms } => Some((*from_ms, *to_ms)),
             _ => None,
         });
-        let (registry, balancer) = (stage.lane("registry"), stage.lane("balancer"));
+        let (registry, balancer) = (async_run.lane("registry"), async_run.lane("balancer"));
         let (outages, entries) = (outages.collect(), plan.entries.clone());
         let answers_after_ms = plan.setup.answers_after_ms;
         Environment {
-            stage,
+            async_run,
             registry,
             balancer,
             lanes,
@@ -112,7 +113,7 @@ impl Environment {
 
     /// The next piece of news, or else the time at which it is worth polling again.
     fn poll(&self) -> Result<Event, Option<u64>> {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let mut state = self.state();
         let next = self.news.get(state.read);
         if let Some((_, event)) = next.filter(|(at_ms, _)| *at_ms <= now_ms) {
@@ -124,18 +125,18 @@ impl Environment {
     }
 
     fn lane(&self, instance: InstanceId) -> Lane {
-        self.lanes.get(&instance).copied().unwrap_or_else(|| self.stage.lane(&instance.to_string()))
+        self.lanes.get(&instance).copied().unwrap_or_else(|| self.async_run.lane(&instance.to_string()))
     }
 
     /// Whether the instance was never announced, or its latest change is its departure.
     fn is_gone(&self, instance: InstanceId) -> bool {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let known = self.news.iter().filter(|(at_ms, event)| event.instance == instance && *at_ms <= now_ms);
         known.max_by_key(|(_, event)| event.version).is_none_or(|(_, event)| event.status == Status::Departed)
     }
 
     fn failure(&self, instance: InstanceId, nth: u64) -> Option<NetworkError> {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         if self.is_gone(instance) {
             return Some(NetworkError::Refused);
         }
@@ -151,7 +152,7 @@ impl Environment {
     }
 
     fn latency_ms(&self, instance: InstanceId) -> u64 {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let slow = self.entries.iter().find_map(|entry| match entry {
             Entry::Slow { instance: whose, from_ms, to_ms, answers_after_ms } => {
                 (*whose == instance && (*from_ms..*to_ms).contains(&now_ms)).then_some(*answers_after_ms)
@@ -163,7 +164,7 @@ impl Environment {
 
     /// Records an attempt. Returns its index in the records, and its number at that instance.
     fn record(&self, instance: InstanceId, call: u64) -> (usize, u64) {
-        let at_ms = self.stage.now_ms();
+        let at_ms = self.async_run.now_ms();
         let mut state = self.state();
         let nth = state.attempts_at.entry(instance).or_default();
         *nth += 1;
@@ -179,7 +180,7 @@ impl Environment {
     }
 
     fn end(&self, index: usize, end: AttemptEnd) {
-        let at_ms = self.stage.now_ms();
+        let at_ms = self.async_run.now_ms();
         if let Some(attempt) = self.state().attempts.get_mut(index) {
             attempt.ended = Some((at_ms, end));
         }
@@ -187,7 +188,7 @@ impl Environment {
 
     /// Records a request to the registry. Returns its index in the records.
     fn record_registry_call(&self) -> usize {
-        let at_ms = self.stage.now_ms();
+        let at_ms = self.async_run.now_ms();
         let mut state = self.state();
         state.registry_calls.push(RegistryCallSeen { at_ms, failed_ms: None, got: None });
         state.registry_calls.len() - 1
@@ -197,14 +198,14 @@ impl Environment {
     /// one in that outage goes on waiting for the same error.
     async fn refusal(&self, from_ms: u64) {
         let begun = self.state().refusal_ms.filter(|due_ms| *due_ms >= from_ms + REFUSED_MS);
-        let due_ms = begun.unwrap_or(self.stage.now_ms() + REFUSED_MS);
+        let due_ms = begun.unwrap_or(self.async_run.now_ms() + REFUSED_MS);
         self.state().refusal_ms = Some(due_ms);
-        self.stage.until_ms(due_ms).await;
+        self.async_run.until_ms(due_ms).await;
         self.state().refusal_ms = None;
     }
 
     fn registry_call_failed(&self, call: usize) {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         if let Some(call) = self.state().registry_calls.get_mut(call) {
             call.failed_ms = Some(now_ms);
         }
@@ -212,7 +213,7 @@ impl Environment {
 
     async fn fail(&self, how: NetworkError, call: u64) -> NetworkError {
         sleep(Duration::from_millis(takes_ms(how) - TRAVEL_MS)).await;
-        self.stage.note(self.balancer, Tone::Fault, format!("call {call}: {how:?}"));
+        self.async_run.note(self.balancer, Tone::Fault, format!("call {call}: {how:?}"));
         how
     }
 }
@@ -228,26 +229,26 @@ fn takes_ms(how: NetworkError) -> u64 {
 #[async_trait]
 impl Registry for Environment {
     async fn next_event(&self) -> Result<Event, RegistryError> {
-        self.stage.enter_read().await;
+        self.async_run.enter_read().await;
         let call = self.record_registry_call();
         loop {
-            if let Some((from_ms, _)) = self.outage(self.stage.now_ms()) {
+            if let Some((from_ms, _)) = self.outage(self.async_run.now_ms()) {
                 self.refusal(from_ms).await;
                 // Record the error only now: a caller that has dropped the request by now never sees it.
                 self.registry_call_failed(call);
-                self.stage.note(self.balancer, Tone::Fault, "the registry is down");
+                self.async_run.note(self.balancer, Tone::Fault, "the registry is down");
                 return Err(RegistryError);
             }
             match self.poll() {
                 Ok(event) => {
-                    let message = self.stage.send(self.registry, self.balancer, describe_news(&event));
-                    let arrival = self.stage.receive(self.balancer, message);
+                    let message = self.async_run.send(self.registry, self.balancer, describe_news(&event));
+                    let arrival = self.async_run.receive(self.balancer, message);
                     if let Some(call) = self.state().registry_calls.get_mut(call) {
-                        call.got = Some((event, self.stage.now_ms(), arrival));
+                        call.got = Some((event, self.async_run.now_ms(), arrival));
                     }
                     return Ok(event);
                 }
-                Err(Some(at_ms)) => self.stage.until_ms(at_ms).await,
+                Err(Some(at_ms)) => self.async_run.until_ms(at_ms).await,
                 Err(None) => pending().await,
             }
         }
@@ -257,12 +258,12 @@ impl Registry for Environment {
 #[async_trait]
 impl Network for Environment {
     async fn send(&self, instance: InstanceId, request: Request) -> Result<Reply, NetworkError> {
-        let stage = &self.stage;
-        stage.enter().await;
+        let async_run = &self.async_run;
+        async_run.enter().await;
         let call = request.id;
         let (index, nth) = self.record(instance, call);
         let lane = self.lane(instance);
-        let message = stage.send(self.balancer, lane, format!("call {call}"));
+        let message = async_run.send(self.balancer, lane, format!("call {call}"));
         let mut guard = DropGuard { environment: self, index, over: false };
         let failure = self.failure(instance, nth);
         let latency_ms = self.latency_ms(instance);
@@ -271,14 +272,14 @@ impl Network for Environment {
         let result = match failure {
             Some(how) => {
                 let why = if how == NetworkError::Refused { "refused" } else { "no answer" };
-                self.arrived(index, stage.lost(self.balancer, message, why));
+                self.arrived(index, async_run.lost(self.balancer, message, why));
                 Err(self.fail(how, call).await)
             }
             None => {
-                self.arrived(index, stage.receive(lane, message));
+                self.arrived(index, async_run.receive(lane, message));
                 sleep(Duration::from_millis(latency_ms - TRAVEL_MS)).await;
-                let reply = stage.send(lane, self.balancer, format!("reply {call}"));
-                stage.receive(self.balancer, reply);
+                let reply = async_run.send(lane, self.balancer, format!("reply {call}"));
+                async_run.receive(self.balancer, reply);
                 Ok(Reply { answers: call, served_by: instance })
             }
         };

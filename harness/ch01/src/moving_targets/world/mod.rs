@@ -14,8 +14,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use explore::{Lowered, Plan, Quantity};
+use harness::async_run::{AsyncRun, Played, play, timeout};
 use harness::exercise::World;
-use harness::stage::{Played, Stage, play, timeout};
 use sim::{Choice, Random, Tone, Trace};
 
 use self::fleet::Environment;
@@ -44,7 +44,7 @@ impl World for Fleet {
         let plan = plan.clone();
         let instances = (1..=plan.setup.instances).map(|number| plan.setup.instance(number).to_string());
         let trace = Trace::new(["registry".to_owned(), "balancer".to_owned()].into_iter().chain(instances));
-        play(choice, limit_ms(&plan), trace, |stage| script(self.make, choice, plan, stage))
+        play(choice, limit_ms(&plan), trace, |async_run| script(self.make, choice, plan, async_run))
     }
 
     fn lowered(&self, plan: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
@@ -86,14 +86,14 @@ fn limit_ms(plan: &Plan<Setup, Entry>) -> u64 {
     last.max().unwrap_or(0) + PATIENCE_MS + 1_000
 }
 
-async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
-    let environment = Arc::new(Environment::new(stage.clone(), &plan));
+async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, async_run: AsyncRun) -> Seen {
+    let environment = Arc::new(Environment::new(async_run.clone(), &plan));
     let random = choice.stream("random");
     let balancer = make(environment.clone(), environment.clone(), plan.setup.policy, random);
     let mut tasks = Vec::new();
     for (at_ms, id, give_up_after_ms) in workload(&plan) {
-        stage.until_ms(at_ms).await;
-        let caller = Caller { stage: stage.clone(), request: Request { id }, give_up_after_ms };
+        async_run.until_ms(at_ms).await;
+        let caller = Caller { async_run: async_run.clone(), request: Request { id }, give_up_after_ms };
         tasks.push(tokio::spawn(caller.call(balancer.clone())));
     }
     let mut calls = Vec::new();
@@ -120,15 +120,15 @@ fn workload(plan: &Plan<Setup, Entry>) -> Vec<(u64, u64, Option<u64>)> {
 }
 
 struct Caller {
-    stage: Stage,
+    async_run: AsyncRun,
     request: Request,
     give_up_after_ms: Option<u64>,
 }
 
 impl Caller {
     async fn call(self, balancer: Arc<dyn LoadBalancer>) -> CallSeen {
-        let Caller { stage, request, give_up_after_ms } = self;
-        let began_ms = stage.now_ms();
+        let Caller { async_run, request, give_up_after_ms } = self;
+        let began_ms = async_run.now_ms();
         let limit_ms = give_up_after_ms.unwrap_or(PATIENCE_MS);
         let result = timeout(Duration::from_millis(limit_ms), balancer.call(request)).await;
         let outcome = match result {
@@ -143,8 +143,8 @@ impl Caller {
             CallOutcome::Never => Some((Tone::Bad, format!("call {} has no result", request.id))),
         };
         if let Some((tone, text)) = told {
-            stage.note(stage.lane("balancer"), tone, text);
+            async_run.note(async_run.lane("balancer"), tone, text);
         }
-        CallSeen { id: request.id, began_ms, ended_ms: stage.now_ms(), outcome }
+        CallSeen { id: request.id, began_ms, ended_ms: async_run.now_ms(), outcome }
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use harness::Random;
-use harness::remote_runtime::{self, Caller, Made, Object, Tap, running};
+use harness::remote_runtime::{self, Caller, CancelSafeCaller, Made, Object, running};
 use harness::serve::{Service, order};
 use serde::{Deserialize, Serialize};
 
@@ -43,7 +43,7 @@ impl LoadBalancer for Proxy {
 pub fn serve<B: LoadBalancer>() -> Box<dyn Service> {
     remote_runtime::serve(|from, caller| {
         let (policy, random) = order(from);
-        let balancer = Arc::new(B::new(Arc::new(News(caller.tap())), Arc::new(Wire(caller)), policy, random));
+        let balancer = Arc::new(B::new(Arc::new(News(caller.cancel_safe())), Arc::new(Wire(caller)), policy, random));
         Made::object(move |request: Request| {
             let balancer = balancer.clone();
             running(async move { balancer.call(request).await })
@@ -51,7 +51,7 @@ pub fn serve<B: LoadBalancer>() -> Box<dyn Service> {
     })
 }
 
-struct News(Tap);
+struct News(CancelSafeCaller);
 
 #[async_trait]
 impl Registry for News {

@@ -82,20 +82,20 @@ impl CallSeen {
 
     /// Ends the story of a breach where this call ends.
     pub fn ends(&self, breach: Breach) -> Breach {
-        breach.noted(self.ended_ms, BALANCER, format!("call {} ends with {}", self.id, self.outcome))
+        breach.with_remark_at_ms(self.ended_ms, BALANCER, format!("call {} ends with {}", self.id, self.outcome))
     }
 
     /// Ends the story of a breach where this call should have been sent at the latest.
     pub fn unsent(&self, breach: Breach) -> Breach {
         let at_ms = self.ended_ms.min(self.began_ms + AT_ONCE_MS);
-        breach.noted(at_ms, BALANCER, format!("call {} was not sent to any instance", self.id))
+        breach.with_remark_at_ms(at_ms, BALANCER, format!("call {} was not sent to any instance", self.id))
     }
 }
 
 /// Ends the story of a breach at `to_ms`: the instance has had no attempt since `from_ms`.
 pub fn mark_missing_attempt(breach: Breach, instance: InstanceId, from_ms: u64, to_ms: u64) -> Breach {
     // The calls that begin at `to_ms` no longer count.
-    breach.noted(to_ms.saturating_sub(1), BALANCER, format!("no attempt at {instance} since {from_ms} ms"))
+    breach.with_remark_at_ms(to_ms.saturating_sub(1), BALANCER, format!("no attempt at {instance} since {from_ms} ms"))
 }
 
 /// How a call ended.
@@ -144,7 +144,11 @@ impl AttemptSeen {
         let breach = Breach::new(happened, expected, actual);
         match self.event {
             Some(event) => breach.at(event),
-            None => breach.noted(self.at_ms, BALANCER, format!("has sent call {} to {}", self.call, self.instance)),
+            None => breach.with_remark_at_ms(
+                self.at_ms,
+                BALANCER,
+                format!("has sent call {} to {}", self.call, self.instance),
+            ),
         }
     }
 }

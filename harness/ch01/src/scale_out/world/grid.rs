@@ -10,8 +10,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
 use explore::Plan;
+use harness::async_run::AsyncRun;
 use harness::remote_runtime::MemoryWatch;
-use harness::stage::Stage;
 use rand::RngExt;
 use sim::{Choice, Lane, MessageId, Random, Tone};
 
@@ -38,7 +38,7 @@ const SLACK_MS: u64 = 2;
 
 /// The source and the workers.
 pub struct Grid {
-    stage: Stage,
+    async_run: AsyncRun,
     plan: Plan<Setup, Entry>,
     tasks: u64,
     chunks: Vec<Chunk>,
@@ -98,7 +98,7 @@ struct PlannedExecution {
 
 impl Grid {
     /// Creates a source from which no task was taken yet, and idle workers.
-    pub fn new(stage: Stage, plan: Plan<Setup, Entry>, choice: Choice) -> Self {
+    pub fn new(async_run: AsyncRun, plan: Plan<Setup, Entry>, choice: Choice) -> Self {
         let tasks = tasks(&plan.entries);
         let mut random = choice.stream("chunks");
         let chunks = (0..tasks).map(|_| Chunk::draw(&mut random, &plan)).collect();
@@ -113,7 +113,15 @@ impl Grid {
             memory: MemoryWatch::begin(),
             records: Records::default(),
         };
-        Grid { stage, plan, tasks, chunks, large_ids, state: Mutex::new(state), reading: tokio::sync::Mutex::default() }
+        Grid {
+            async_run,
+            plan,
+            tasks,
+            chunks,
+            large_ids,
+            state: Mutex::new(state),
+            reading: tokio::sync::Mutex::default(),
+        }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -122,7 +130,7 @@ impl Grid {
 
     /// Called when the job has ended, or its caller has gone away. Returns the records up to now.
     pub fn close(&self) -> Records {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let mut state = self.state();
         if state.records.taken * 2 > self.tasks {
             state.records.peak_bytes[1] = most_bytes(&state.memory);
@@ -140,7 +148,7 @@ impl Grid {
 
     /// The job begins, and so does its first wait for a result.
     pub fn begin(&self) {
-        self.state().records.last_result_ms = self.stage.now_ms();
+        self.state().records.last_result_ms = self.async_run.now_ms();
     }
 
     /// Records a call to the source or the workers if the job is already over.
@@ -153,7 +161,7 @@ impl Grid {
 
     fn late(&self, records: &mut Records, what: impl Fn() -> String) {
         records.late_calls += 1;
-        let note = || self.stage.note(self.stage.lane("coordinator"), Tone::Bad, format!("still {}", what()));
+        let note = || self.async_run.note(self.async_run.lane("coordinator"), Tone::Bad, format!("still {}", what()));
         records.late_at.get_or_insert_with(note);
     }
 
@@ -174,11 +182,11 @@ impl Grid {
             let grid = self.clone();
             tokio::spawn(async move {
                 let lane = grid.lane(worker);
-                grid.stage.until_ms_unheard(at_ms, None).await;
-                grid.stage.note(lane, Tone::Fault, format!("worker {worker} dies"));
+                grid.async_run.until_ms_unheard(at_ms, None).await;
+                grid.async_run.note(lane, Tone::Fault, format!("worker {worker} dies"));
                 if let Some(back_ms) = back_ms {
-                    grid.stage.until_ms_unheard(back_ms, None).await;
-                    grid.stage.note(lane, Tone::Good, format!("worker {worker} is back"));
+                    grid.async_run.until_ms_unheard(back_ms, None).await;
+                    grid.async_run.note(lane, Tone::Good, format!("worker {worker} is back"));
                 }
             });
         }
@@ -190,7 +198,7 @@ impl Grid {
 
     /// The worker's lane, or the coordinator's lane if workers have no lanes.
     fn lane(&self, worker: u32) -> Lane {
-        if self.events() { self.stage.lane(&worker_name(worker)) } else { self.stage.lane("coordinator") }
+        if self.events() { self.async_run.lane(&worker_name(worker)) } else { self.async_run.lane("coordinator") }
     }
 
     /// The worker's death that overlaps this interval: when it began, when it ends, and whether it is silent.
@@ -259,7 +267,7 @@ impl Grid {
     /// Decides what happens to an execution that is sent now, and keeps its worker busy for it.
     fn plan_execution(&self, free_ms: &mut u64, latency: &mut Random, worker: u32, task: u64) -> PlannedExecution {
         let mut one_way_ms = || latency.random_range(LATENCY_MS);
-        let arrives_ms = self.stage.now_ms() + one_way_ms();
+        let arrives_ms = self.async_run.now_ms() + one_way_ms();
         let broken = |at_ms: u64, back_ms: u64, silent: bool| {
             (!silent && at_ms < back_ms).then_some((at_ms, Err(WorkerError::Unreachable)))
         };
@@ -286,7 +294,7 @@ impl Grid {
 
     /// Sends an execution: decides what will happen to it, and records it.
     fn send(&self, worker: u32, task: u64) -> (PlannedExecution, Option<MessageId>) {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let mut guard = self.state();
         let state = &mut *guard;
         let planned = self.plan_execution(state.free_ms.entry(worker).or_default(), &mut state.latency, worker, task);
@@ -302,7 +310,7 @@ impl Grid {
                 ExecutionKind { again: true, .. } => " again",
                 _ => "",
             };
-            self.stage.send(self.stage.lane("coordinator"), self.lane(worker), format!("task {task}{how}"))
+            self.async_run.send(self.async_run.lane("coordinator"), self.lane(worker), format!("task {task}{how}"))
         });
         let happened = [
             (kind.elsewhere, evidence::TWICE),
@@ -311,7 +319,7 @@ impl Grid {
             (planned.dies_busy, evidence::DIED_BUSY),
             (self.times(worker) > 1, evidence::SLOW_USED),
         ];
-        happened.into_iter().filter(|(happened, _)| *happened).for_each(|(_, what)| self.stage.count(what));
+        happened.into_iter().filter(|(happened, _)| *happened).for_each(|(_, what)| self.async_run.count(what));
         if self.plan.setup.detail != Detail::Numbers {
             // The contract counts a task when it is given. One that an outage meets on its way was given before it.
             let outage_ms = self.outage_began_ms(worker, now_ms).filter(|_| planned.in_vain);
@@ -324,7 +332,7 @@ impl Grid {
     /// Marks the event at which there were too many extra executions, or too many executions for a dead or broken
     /// worker.
     fn watch_bounds(&self, records: &mut Records, worker: u32, task: u64, extra: bool, in_vain: bool) {
-        let bad = |text: String| self.stage.note(self.stage.lane("coordinator"), Tone::Bad, text);
+        let bad = |text: String| self.async_run.note(self.async_run.lane("coordinator"), Tone::Bad, text);
         let policy = &self.plan.setup.policy;
         if extra {
             records.extra += 1;
@@ -342,7 +350,7 @@ impl Grid {
 
     /// Records that the coordinator has received an answer.
     fn record_answer(&self, worker: u32, task: u64, result: &Result<Tally, WorkerError>) {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let mut guard = self.state();
         let state = &mut *guard;
         match result {
@@ -355,12 +363,12 @@ impl Grid {
                     state.records.done += 1;
                 } else if self.plan.setup.detail != Detail::Numbers {
                     let text = format!("the second result of task {task}");
-                    let event = self.stage.note(self.stage.lane("coordinator"), Tone::Plain, text);
+                    let event = self.async_run.note(self.async_run.lane("coordinator"), Tone::Plain, text);
                     state.records.repeated.push(Repeated { task, event });
                 }
             }
             Err(WorkerError::Failed { reason }) => {
-                self.stage.count(evidence::FAILED);
+                self.async_run.count(evidence::FAILED);
                 let Some(open) = state.open.get_mut(&task) else { return };
                 if !open.failed_on.contains(&worker) {
                     open.failed_on.push(worker);
@@ -387,14 +395,14 @@ impl Grid {
     async fn await_outcome(&self, worker: u32, task: u64) -> Result<Tally, WorkerError> {
         let (planned, message) = self.send(worker, task);
         let PlannedExecution { arrives_ms, answer, in_vain, .. } = planned;
-        let stage = &self.stage;
-        let _wait = self.events().then(|| stage.waiting(format!("worker {worker} to answer about task {task}")));
+        let async_run = &self.async_run;
+        let _wait = self.events().then(|| async_run.waiting(format!("worker {worker} to answer about task {task}")));
         if let Some(message) = message {
-            stage.until_ms_unheard(arrives_ms, answer.as_ref().map(|(_, heard_ms, _)| *heard_ms)).await;
+            async_run.until_ms_unheard(arrives_ms, answer.as_ref().map(|(_, heard_ms, _)| *heard_ms)).await;
             if in_vain && self.death(worker, arrives_ms, arrives_ms).is_some() {
-                stage.lost(stage.lane("coordinator"), message, "worker is dead");
+                async_run.lost(async_run.lane("coordinator"), message, "worker is dead");
             } else {
-                stage.receive(self.lane(worker), message);
+                async_run.receive(self.lane(worker), message);
             }
         }
         let Some((spoken_ms, heard_ms, result)) = answer else { return pending().await };
@@ -404,15 +412,16 @@ impl Grid {
             Err(WorkerError::Unreachable) => None,
         };
         if let Some(reply) = reply.filter(|_| self.events()) {
-            stage.until_ms_unheard(spoken_ms, Some(heard_ms)).await;
-            let message = stage.send(self.lane(worker), stage.lane("coordinator"), format!("task {task} {reply}"));
-            stage.until_ms(heard_ms).await;
-            stage.receive(stage.lane("coordinator"), message);
+            async_run.until_ms_unheard(spoken_ms, Some(heard_ms)).await;
+            let message =
+                async_run.send(self.lane(worker), async_run.lane("coordinator"), format!("task {task} {reply}"));
+            async_run.until_ms(heard_ms).await;
+            async_run.receive(async_run.lane("coordinator"), message);
         }
-        stage.until_ms(heard_ms).await;
+        async_run.until_ms(heard_ms).await;
         if reply.is_none() && self.events() {
             let text = format!("worker {worker} can't be reached (task {task})");
-            stage.note(stage.lane("coordinator"), Tone::Fault, text);
+            async_run.note(async_run.lane("coordinator"), Tone::Fault, text);
         }
         self.record_answer(worker, task, &result);
         result
@@ -420,7 +429,7 @@ impl Grid {
 
     /// Hands out the task that has just been read.
     fn take(&self) -> Option<Task> {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let mut guard = self.state();
         let state = &mut *guard;
         let nth = state.records.taken;
@@ -441,9 +450,9 @@ impl Grid {
         let open = state.open.len() as u64;
         state.records.most_open = state.records.most_open.max(open);
         if open == u64::from(self.plan.setup.policy.max_open) + 1 && state.records.most_open_at.is_none() {
-            let lane = self.stage.lane("coordinator");
+            let lane = self.async_run.lane("coordinator");
             state.records.most_open_at =
-                Some(self.stage.note(lane, Tone::Bad, format!("takes task {id}: {open} tasks are open")));
+                Some(self.async_run.note(lane, Tone::Bad, format!("takes task {id}: {open} tasks are open")));
         }
         Some(Task { id })
     }
@@ -453,14 +462,14 @@ impl Grid {
 impl Source for Grid {
     async fn next(&self) -> Option<Task> {
         self.note_if_late(|| "takes a task".to_owned());
-        self.stage.enter_read().await;
+        self.async_run.enter_read().await;
         let mut reading = self.reading.lock().await;
         if self.state().records.taken == self.tasks {
-            self.stage.count(evidence::DRY);
+            self.async_run.count(evidence::DRY);
             return None;
         }
-        let read_ms = *reading.get_or_insert(self.stage.now_ms() + READ_MS);
-        self.stage.until_ms(read_ms).await;
+        let read_ms = *reading.get_or_insert(self.async_run.now_ms() + READ_MS);
+        self.async_run.until_ms(read_ms).await;
         *reading = None;
         self.take()
     }
@@ -469,7 +478,7 @@ impl Source for Grid {
 #[async_trait]
 impl Cluster for Grid {
     async fn execute(&self, worker: WorkerId, task: Task) -> Result<Tally, WorkerError> {
-        self.stage.enter().await;
+        self.async_run.enter().await;
         self.note_if_late(|| format!("sends task {} to worker {}", task.id, worker.0));
         let workers = self.plan.setup.policy.workers;
         assert!(worker.0 < workers, "there is no worker {}: they are 0 to {}", worker.0, workers - 1);

@@ -16,8 +16,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use explore::Plan;
+use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
-use harness::stage::{Played, Stage, play, sleep, timeout};
 use sim::{Choice, Tone, Trace};
 
 use self::grid::Grid;
@@ -50,7 +50,7 @@ impl World for Datacenter {
         let workers = if plan.setup.detail == Detail::Events { plan.setup.policy.workers } else { 0 };
         let trace = Trace::new(["coordinator".to_owned()].into_iter().chain((0..workers).map(worker_name)));
         let limit_ms = limit_ms(&plan) + aftermath_ms(&plan.setup.policy) + 1_000;
-        play(choice, limit_ms, trace, |stage| script(self.make, choice, plan, stage))
+        play(choice, limit_ms, trace, |async_run| script(self.make, choice, plan, async_run))
     }
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {
@@ -73,18 +73,18 @@ fn begins_ms(plan: &Plan<Setup, Entry>) -> u64 {
     plan.entries.iter().map(|entry| if let Entry::Begins { at_ms } = entry { *at_ms } else { 0 }).sum()
 }
 
-async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
-    let grid = Arc::new(Grid::new(stage.clone(), plan.clone(), choice));
+async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, async_run: AsyncRun) -> Seen {
+    let grid = Arc::new(Grid::new(async_run.clone(), plan.clone(), choice));
     grid.announce_faults();
     let coordinator = make(grid.clone(), grid.clone(), plan.setup.policy);
     let dropped_ms = plan.entries.iter().find_map(|entry| match entry {
         Entry::Dropped { at_ms } => Some(*at_ms),
         _ => None,
     });
-    stage.until_ms(begins_ms(&plan)).await;
+    async_run.until_ms(begins_ms(&plan)).await;
     grid.begin();
-    let lane = stage.lane("coordinator");
-    let wait = stage.waiting("the job");
+    let lane = async_run.lane("coordinator");
+    let wait = async_run.waiting("the job");
     let limit = Duration::from_millis(dropped_ms.unwrap_or(limit_ms(&plan)));
     let result = timeout(limit, coordinator.run()).await;
     drop(wait);
@@ -98,8 +98,8 @@ async fn script(make: Make, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         Err(_) if dropped_ms.is_some() => (Outcome::Dropped, Tone::Fault, "the caller goes away".to_owned()),
         Err(_) => (Outcome::Never, Tone::Bad, "still no result".to_owned()),
     };
-    let ended = stage.note(lane, tone, text);
-    let ended_ms = stage.now_ms();
+    let ended = async_run.note(lane, tone, text);
+    let ended_ms = async_run.now_ms();
     let dropped_ms = dropped_ms.filter(|_| outcome == Outcome::Dropped);
     // The coordinator lives on, so its `Drop` can't do what dropping the job should have done.
     sleep(Duration::from_millis(aftermath_ms(&plan.setup.policy))).await;

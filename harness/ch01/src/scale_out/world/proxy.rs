@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use harness::remote_runtime::{self, Caller, Made, Object, Tap, running};
+use harness::remote_runtime::{self, Caller, CancelSafeCaller, Made, Object, running};
 use harness::serve::{Service, order};
 use serde::{Deserialize, Serialize};
 
@@ -41,7 +41,8 @@ impl Coordinator for Proxy {
 /// The worker's end of the connection.
 pub fn serve<C: Coordinator>() -> Box<dyn Service> {
     remote_runtime::serve(|from, caller| {
-        let coordinator = Arc::new(C::new(Arc::new(Tasks(caller.tap())), Arc::new(Workers(caller)), order(from)));
+        let coordinator =
+            Arc::new(C::new(Arc::new(Tasks(caller.cancel_safe())), Arc::new(Workers(caller)), order(from)));
         Made::object(move |()| {
             let coordinator = coordinator.clone();
             running(async move { coordinator.run().await })
@@ -49,7 +50,7 @@ pub fn serve<C: Coordinator>() -> Box<dyn Service> {
     })
 }
 
-struct Tasks(Tap);
+struct Tasks(CancelSafeCaller);
 
 #[async_trait]
 impl Source for Tasks {

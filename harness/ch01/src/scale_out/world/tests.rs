@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use harness::stage::play;
+use harness::async_run::play;
 use sim::{Choice, Trace};
 
 use super::super::contract::{Cluster, Task, WorkerId};
@@ -15,14 +15,14 @@ fn too_many(outages: &[Entry], times_ms: &[u64]) -> Option<u64> {
     let entries = [Entry::Job { tasks: 1, workers: 1 }].iter().chain(outages).cloned().collect();
     let plan = Schedule { setup: Setup { policy: policy(1), detail: Detail::Executions }, entries };
     let choice = Choice::new(1);
-    let played = play(choice, 10_000, Trace::new(["coordinator".to_owned()]), |stage| async move {
-        let grid = Arc::new(Grid::new(stage.clone(), plan, choice));
+    let played = play(choice, 10_000, Trace::new(["coordinator".to_owned()]), |async_run| async move {
+        let grid = Arc::new(Grid::new(async_run.clone(), plan, choice));
         for &at_ms in times_ms {
-            stage.until_ms(at_ms).await;
+            async_run.until_ms(at_ms).await;
             let grid = grid.clone();
             tokio::spawn(async move { grid.execute(WorkerId(0), Task { id: 0 }).await });
         }
-        stage.until_ms(5_000).await;
+        async_run.until_ms(5_000).await;
         grid.records().too_many_tasks.map(|excess| excess.given)
     });
     *played.seen().expect("it comes to its end")

@@ -35,7 +35,11 @@ pub fn no_send_hangs(seen: &Seen, side: Side) -> Verdict {
         "it waits for the network and for nothing else",
         format!("no result in {} ms; in the last {CALL_TIMEOUT_MS} ms no byte was on the wire", said[nth].took_ms),
     )
-    .noted(said[nth].at_ms + said[nth].took_ms, lane(side), format!("send of message {} still waits", nth + 1)))
+    .with_remark_at_ms(
+        said[nth].at_ms + said[nth].took_ms,
+        lane(side),
+        format!("send of message {} still waits", nth + 1),
+    ))
 }
 
 /// An end receives only what the other end sent: whole, once, and without a gap.
@@ -114,5 +118,5 @@ fn nothing_readable(side: Side, it: &SideSeen) -> Verdict {
         format!("a part of {SECRET:?}, which is in every message, is in the bytes that the {side} handed to the wire"),
     )
     .of_promise(UNREADABLE)
-    .noted(at_ms, lane(side), "has sent a message in plain text"))
+    .with_remark_at_ms(at_ms, lane(side), "has sent a message in plain text"))
 }

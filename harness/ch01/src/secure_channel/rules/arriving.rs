@@ -178,7 +178,11 @@ fn sends_return(seen: &Seen) -> Verdict {
                     "it returns Ok(())",
                     outcome(&said.result, "Ok(())"),
                 )
-                .noted(said.at_ms + said.took_ms, lane(side), format!("send refuses {bytes} bytes")));
+                .with_remark_at_ms(
+                    said.at_ms + said.took_ms,
+                    lane(side),
+                    format!("send refuses {bytes} bytes"),
+                ));
             }
         }
         no_send_hangs(seen, side)?;
@@ -324,7 +328,7 @@ fn sends_wait_only_for_the_network(seen: &Seen) -> Verdict {
                         "it waits for the network and for nothing else",
                         format!("the network was idle from {} ms to {next_ms} ms", since_ms + busy_ms),
                     )
-                    .noted(
+                    .with_remark_at_ms(
                         *next_ms,
                         lane(side),
                         format!("message {} has waited for an idle network", nth + 1),
@@ -366,7 +370,7 @@ fn refuses_after_close(seen: &Seen, side: Side) -> Verdict {
         if said.result != Some(Err(ChannelError::Closed)) && !is_too_long {
             let what = format!("the {side} was given a message of {bytes} bytes after it had closed the channel");
             let breach = Breach::new(what, format!("{:?}", ChannelError::Closed), outcome(&said.result, "Ok(())"));
-            return Err(breach.noted(
+            return Err(breach.with_remark_at_ms(
                 said.at_ms + said.took_ms,
                 lane(side),
                 "a send after close does not return Closed",
@@ -419,7 +423,7 @@ pub fn clean_close(seen: &Seen, counts: &mut Evidence) -> Verdict {
         let it = seen.at(side);
         if it.closed != Some(Ok(())) {
             let what = format!("nothing had failed, but `close` of the {side} did not return Ok(())");
-            return Err(Breach::new(what, "Ok(())", outcome(&it.closed, "Ok(())")).noted(
+            return Err(Breach::new(what, "Ok(())", outcome(&it.closed, "Ok(())")).with_remark_at_ms(
                 it.close_ms,
                 lane(side),
                 "this close does not succeed",
@@ -438,7 +442,7 @@ pub fn clean_close(seen: &Seen, counts: &mut Evidence) -> Verdict {
                     None => "it never ended".to_owned(),
                 },
             )
-            .noted(latest_ms, lane(side), "its stream is still open"));
+            .with_remark_at_ms(latest_ms, lane(side), "its stream is still open"));
         }
     }
     if seen.at(closer.other()).said.iter().any(|said| said.at_ms > closed_ms) {

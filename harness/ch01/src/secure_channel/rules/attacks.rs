@@ -241,7 +241,11 @@ pub fn limit_holds(seen: &Seen, counts: &mut Evidence) -> Verdict {
             if said.result != Some(Err(expected.clone())) {
                 let happened = format!("the {side} was given a message of {bytes} bytes, and the limit is {max_bytes}");
                 let breach = Breach::new(happened, format!("{expected:?}"), outcome(&said.result, "Ok(())"));
-                return Err(breach.noted(said.at_ms + said.took_ms, lane(side), "send does not return TooLong"));
+                return Err(breach.with_remark_at_ms(
+                    said.at_ms + said.took_ms,
+                    lane(side),
+                    "send does not return TooLong",
+                ));
             }
         }
         if is_honest {

@@ -19,8 +19,8 @@ mod tests;
 use std::time::Duration;
 
 use explore::Plan;
+use harness::async_run::{AsyncRun, Played, play, sleep};
 use harness::exercise::World;
-use harness::stage::{Played, Stage, play, sleep};
 use sim::{Choice, Tone, Trace};
 
 use network::Network;
@@ -49,7 +49,7 @@ impl World for ChannelWorld {
     fn play(&self, choice: Choice, plan: &Plan<Setup, Entry>) -> Played<Seen> {
         let trace = Trace::new([Side::Client.name(), "network", Side::Server.name()]);
         let plan = plan.clone();
-        play(choice, limit_ms(&plan), trace, |stage| script(self.make, plan, stage))
+        play(choice, limit_ms(&plan), trace, |async_run| script(self.make, plan, async_run))
     }
 
     fn digest(&self, plan: &Plan<Self::Setup, Entry>) -> u32 {
@@ -64,9 +64,9 @@ fn limit_ms(plan: &Plan<Setup, Entry>) -> u64 {
 }
 
 /// Plays the session, and then the recordings.
-async fn script(make: Make, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
-    let network = Network::new(stage.clone(), WireFaults::of(&plan));
-    let parts = Side::ALL.map(|side| EndDriver::new(&stage, &network, &plan, side));
+async fn script(make: Make, plan: Plan<Setup, Entry>, async_run: AsyncRun) -> Seen {
+    let network = Network::new(async_run.clone(), WireFaults::of(&plan));
+    let parts = Side::ALL.map(|side| EndDriver::new(&async_run, &network, &plan, side));
     let configs = parts.each_ref().map(|part| part.config.clone());
     let tasks = parts.map(|part| tokio::spawn(part.play(make)));
     let mut sides = [SideSeen::default(), SideSeen::default()];
@@ -86,17 +86,17 @@ async fn script(make: Make, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
         _ => None,
     });
     let replayed = match recorded {
-        Some(of) => Some((of.other(), replay(make, &stage, &plan, of, &sides[of as usize].wire).await)),
+        Some(of) => Some((of.other(), replay(make, &async_run, &plan, of, &sides[of as usize].wire).await)),
         None => None,
     };
     let mut another = None;
     let mut returned = None;
     for entry in &plan.entries {
         match *entry {
-            Entry::Another { who } => another = Some((who, play_another(make, &stage, &plan, who).await)),
+            Entry::Another { who } => another = Some((who, play_another(make, &async_run, &plan, who).await)),
             Entry::Returns { who } => {
                 let config = configs[who as usize].clone();
-                returned = Some((who.other(), play_again(make, &stage, &plan, who, config).await));
+                returned = Some((who.other(), play_again(make, &async_run, &plan, who, config).await));
             }
             _ => {}
         }
@@ -106,43 +106,43 @@ async fn script(make: Make, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
 
 /// A second end of that side, with another certificate, opens a channel and closes it. Its peer trusts only that
 /// certificate.
-async fn play_another(make: Make, stage: &Stage, plan: &Plan<Setup, Entry>, who: Side) -> SideSeen {
-    stage.note(stage.lane(who.name()), Tone::Plain, format!("another {who} begins, with another certificate"));
+async fn play_another(make: Make, async_run: &AsyncRun, plan: &Plan<Setup, Entry>, who: Side) -> SideSeen {
+    async_run.note(async_run.lane(who.name()), Tone::Plain, format!("another {who} begins, with another certificate"));
     // The handshake timeout starts when the end is opened, not when it is created.
     let idle_ms = plan.setup.limits.handshake_timeout_ms;
-    play_alone(make, stage, plan, who, vec![Entry::Vouched { who }], |part| part.idle_ms = idle_ms).await
+    play_alone(make, async_run, plan, who, vec![Entry::Vouched { who }], |part| part.idle_ms = idle_ms).await
 }
 
 /// A harness end connects again, remembering its session. It meets a new end that is set up like the previous one.
 async fn play_again(
     make: Make,
-    stage: &Stage,
+    async_run: &AsyncRun,
     plan: &Plan<Setup, Entry>,
     who: Side,
     config: Option<Config>,
 ) -> SideSeen {
-    stage.note(stage.lane(who.name()), Tone::Fault, "connects again, with an untrusted certificate");
+    async_run.note(async_run.lane(who.name()), Tone::Fault, "connects again, with an untrusted certificate");
     let remembering = |part: &mut EndDriver| {
         if part.side == who {
             part.config.clone_from(&config);
         }
     };
-    play_alone(make, stage, plan, who.other(), Vec::new(), remembering).await
+    play_alone(make, async_run, plan, who.other(), Vec::new(), remembering).await
 }
 
 /// Plays another session, in which only this side is under test and no message is sent. Returns what this side saw.
 async fn play_alone(
     make: Make,
-    stage: &Stage,
+    async_run: &AsyncRun,
     plan: &Plan<Setup, Entry>,
     side: Side,
     entries: Vec<Entry>,
     adapt: impl Fn(&mut EndDriver),
 ) -> SideSeen {
-    let network = Network::new(stage.clone(), WireFaults::calm(plan.setup.latency_ms));
+    let network = Network::new(async_run.clone(), WireFaults::calm(plan.setup.latency_ms));
     let alone = Plan { setup: Setup { cast: Cast::Only(side), ..plan.setup.clone() }, entries };
     let [seen, _] = [side, side.other()].map(|side| {
-        let mut part = EndDriver::new(stage, &network, &alone, side);
+        let mut part = EndDriver::new(async_run, &network, &alone, side);
         adapt(&mut part);
         tokio::spawn(part.play(make))
     });
@@ -150,11 +150,21 @@ async fn play_alone(
 }
 
 /// Replays what `of` has sent to a new other end.
-async fn replay(make: Make, stage: &Stage, plan: &Plan<Setup, Entry>, of: Side, recording: &[Vec<u8>]) -> SideSeen {
-    let network = Network::new(stage.clone(), WireFaults::calm(plan.setup.latency_ms));
+async fn replay(
+    make: Make,
+    async_run: &AsyncRun,
+    plan: &Plan<Setup, Entry>,
+    of: Side,
+    recording: &[Vec<u8>],
+) -> SideSeen {
+    let network = Network::new(async_run.clone(), WireFaults::calm(plan.setup.latency_ms));
     let wire = network.end(of);
-    stage.note(stage.lane("network"), Tone::Fault, format!("replays what the {of} sent to a new {}", of.other()));
-    stage.count(evidence::REPEATED);
+    async_run.note(
+        async_run.lane("network"),
+        Tone::Fault,
+        format!("replays what the {of} sent to a new {}", of.other()),
+    );
+    async_run.count(evidence::REPEATED);
     let recording = recording.to_vec();
     let player = tokio::spawn(async move {
         if of == Side::Server {
@@ -167,7 +177,7 @@ async fn replay(make: Make, stage: &Stage, plan: &Plan<Setup, Entry>, of: Side, 
         wire.finish().await;
     });
     let alone = Plan { setup: plan.setup.clone(), entries: Vec::new() };
-    let seen = tokio::spawn(EndDriver::new(stage, &network, &alone, of.other()).play(make)).await;
+    let seen = tokio::spawn(EndDriver::new(async_run, &network, &alone, of.other()).play(make)).await;
     player.abort();
     seen.unwrap_or_default()
 }

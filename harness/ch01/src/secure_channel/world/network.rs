@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use harness::stage::{Stage, sleep};
+use harness::async_run::{AsyncRun, sleep};
 use sim::{Lane, MessageId, Tone};
 use tokio::sync::Notify;
 
@@ -18,7 +18,7 @@ use super::plan::{MAX_ACCEPT_MS, Place, Side, Tamper, WireFaults, evidence};
 
 /// Both directions of one connection.
 pub struct Network {
-    stage: Stage,
+    async_run: AsyncRun,
     faults: WireFaults,
     lanes: [Lane; 2],
     middle: Lane,
@@ -79,10 +79,10 @@ const HANDED_AT_ONCE: usize = 1_000;
 
 impl Network {
     /// A connection that nobody has used yet.
-    pub fn new(stage: Stage, faults: WireFaults) -> Arc<Self> {
-        let lanes = [stage.lane(Side::Client.name()), stage.lane(Side::Server.name())];
-        let middle = stage.lane("network");
-        Arc::new(Network { stage, faults, lanes, middle, directions: Default::default(), news: Default::default() })
+    pub fn new(async_run: AsyncRun, faults: WireFaults) -> Arc<Self> {
+        let lanes = [async_run.lane(Side::Client.name()), async_run.lane(Side::Server.name())];
+        let middle = async_run.lane("network");
+        Arc::new(Network { async_run, faults, lanes, middle, directions: Default::default(), news: Default::default() })
     }
 
     /// That side's end of the wire.
@@ -107,7 +107,7 @@ impl Network {
 
     /// Whether a slow network is busy with what that side has handed in.
     pub fn is_busy(&self, side: Side) -> bool {
-        self.from(side).busy_until_ms > self.stage.now_ms()
+        self.from(side).busy_until_ms > self.async_run.now_ms()
     }
 
     /// The times at which that side handed in bytes.
@@ -137,7 +137,7 @@ impl Network {
     /// What is to happen to the bytes that this side hands in now.
     fn tamper(&self, side: Side) -> Option<Tamper> {
         let mut from = self.from(side);
-        from.handed_ms.push(self.stage.now_ms());
+        from.handed_ms.push(self.async_run.now_ms());
         let handed = u32::try_from(from.handed_ms.len()).unwrap_or(u32::MAX);
         let places = [Some(Place::Handshake(handed)), from.next.take()];
         let fits = |(whose, place, _): &&(Side, Place, Tamper)| *whose == side && places.contains(&Some(*place));
@@ -147,7 +147,7 @@ impl Network {
     /// How long the network needs to accept the bytes that this side has just handed in.
     fn takes_ms(&self, side: Side) -> u64 {
         let mut from = self.from(side);
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         if !self.faults.slow[side as usize] {
             return u64::from(from.handed_ms.len().is_multiple_of(HANDED_AT_ONCE));
         }
@@ -162,18 +162,18 @@ impl Network {
     fn pass_on(&self, side: Side, mut bytes: Vec<u8>, tamper: Option<Tamper>) {
         let label = describe_records(&bytes, self.from(side).copy.is_empty());
         self.from(side).copy.push(bytes.clone());
-        let message = self.stage.send(self.lanes[side as usize], self.lanes[side.other() as usize], label.clone());
+        let message = self.async_run.send(self.lanes[side as usize], self.lanes[side.other() as usize], label.clone());
         if self.from(side).ended_ms.is_some() {
-            self.stage.lost(self.lanes[side as usize], message, "the stream has ended");
+            self.async_run.lost(self.lanes[side as usize], message, "the stream has ended");
             return;
         }
         let note = |text: &str| {
-            self.stage.note(self.middle, Tone::Fault, text);
+            self.async_run.note(self.middle, Tone::Fault, text);
         };
         let flip = |mut bytes: Vec<u8>, place: usize, bit: u8| {
             bytes[place] ^= bit;
             note(&format!("flips a bit of: {label}"));
-            self.stage.count(evidence::FLIPPED);
+            self.async_run.count(evidence::FLIPPED);
             self.enqueue(side, bytes, Some(message), 0);
         };
         match tamper {
@@ -186,7 +186,7 @@ impl Network {
             Some(Tamper::FlipLength) => flip(bytes, 3, 0x80),
             Some(Tamper::Repeat) => {
                 note(&format!("sends it twice: {label}"));
-                self.stage.count(evidence::REPEATED);
+                self.async_run.count(evidence::REPEATED);
                 bytes.extend_from_within(..);
                 self.enqueue(side, bytes, Some(message), 0);
             }
@@ -199,7 +199,7 @@ impl Network {
                 self.enqueue(side, [bytes, vec![0; 20_000]].concat(), Some(message), 0);
             }
             Some(Tamper::Lose) => {
-                self.stage.lost(self.middle, message, "the attacker removes it");
+                self.async_run.lost(self.middle, message, "the attacker removes it");
             }
             Some(Tamper::Cut { per_mille }) => {
                 bytes.truncate(bytes.len() * per_mille as usize / 1000);
@@ -209,7 +209,7 @@ impl Network {
                     _ => "in the middle of",
                 };
                 note(&format!("truncates the stream {how}: {label}"));
-                self.stage.count(evidence::CUT);
+                self.async_run.count(evidence::CUT);
                 self.enqueue(side, bytes, Some(message), 0);
                 self.end_stream(side);
             }
@@ -225,7 +225,7 @@ impl Network {
 
     /// Puts bytes in flight with an extra delay. They may be the last bytes of a message.
     fn enqueue(&self, side: Side, bytes: Vec<u8>, message: Option<MessageId>, late_ms: u64) {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let held = self.faults.held[side as usize].filter(|(from_ms, to_ms)| (*from_ms..*to_ms).contains(&now_ms));
         let mut at_ms = (now_ms + late_ms + self.faults.latency_ms).max(held.map_or(0, |(_, to_ms)| to_ms));
         let (size, every_ms) = self.faults.pieces[side as usize].unwrap_or((bytes.len(), 0));
@@ -250,7 +250,7 @@ impl Network {
         if from.ended_ms.is_some() {
             return;
         }
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         from.ended_ms = Some(now_ms);
         let mut at_ms = now_ms + self.faults.latency_ms;
         at_ms = from.under_way.back().map_or(at_ms, |last| last.at_ms.max(at_ms));
@@ -261,7 +261,7 @@ impl Network {
 
     /// The bytes from that side that have arrived, or when to look again.
     fn arrived(&self, side: Side) -> Arrived {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let mut from = self.from(side);
         match from.under_way.front() {
             None => Arrived::Nothing,
@@ -280,7 +280,7 @@ impl Network {
                 }
                 drop(from);
                 for message in whole {
-                    self.stage.receive(self.lanes[side.other() as usize], message);
+                    self.async_run.receive(self.lanes[side.other() as usize], message);
                 }
                 Arrived::Bytes(bytes)
             }
@@ -305,7 +305,7 @@ struct End {
 impl Wire for End {
     async fn send(&self, bytes: Vec<u8>) {
         let network = &self.network;
-        network.stage.enter().await;
+        network.async_run.enter().await;
         if bytes.is_empty() {
             return;
         }
@@ -320,14 +320,14 @@ impl Wire for End {
     async fn recv(&self) -> Option<Vec<u8>> {
         let network = &self.network;
         let peer = self.side.other();
-        network.stage.enter_read().await;
+        network.async_run.enter_read().await;
         loop {
             match network.arrived(peer) {
                 Arrived::Bytes(bytes) => return Some(bytes),
                 Arrived::End => return None,
-                Arrived::Later(at_ms) => network.stage.until_ms(at_ms).await,
+                Arrived::Later(at_ms) => network.async_run.until_ms(at_ms).await,
                 Arrived::Nothing => {
-                    let _wait = network.stage.waiting(format!("bytes from the {}", peer.name()));
+                    let _wait = network.async_run.waiting(format!("bytes from the {}", peer.name()));
                     network.news[peer as usize].notified().await;
                 }
             }
@@ -335,7 +335,7 @@ impl Wire for End {
     }
 
     async fn finish(&self) {
-        self.network.stage.enter().await;
+        self.network.async_run.enter().await;
         self.network.end_stream(self.side);
     }
 }

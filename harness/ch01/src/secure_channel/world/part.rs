@@ -10,7 +10,7 @@ use std::task::Poll;
 use std::time::Duration;
 
 use explore::Plan;
-use harness::stage::{Stage, poll_once, sleep, timeout};
+use harness::async_run::{AsyncRun, poll_once, sleep, timeout};
 use sim::{EventId, Lane, Tone};
 use tokio::task::JoinHandle;
 
@@ -43,7 +43,7 @@ pub struct Make {
 
 /// One end's part in a session.
 pub struct EndDriver {
-    stage: Stage,
+    async_run: AsyncRun,
     network: Arc<Network>,
     lane: Lane,
     pub side: Side,
@@ -74,7 +74,7 @@ pub struct EndDriver {
 
 impl EndDriver {
     /// The part that the plan gives to this side.
-    pub fn new(stage: &Stage, network: &Arc<Network>, plan: &Plan<Setup, Entry>, side: Side) -> Self {
+    pub fn new(async_run: &AsyncRun, network: &Arc<Network>, plan: &Plan<Setup, Entry>, side: Side) -> Self {
         let mut options = PeerOptions::default();
         let [usual, strange] = match side {
             Side::Client => [Identity::Till, Identity::StrangeTill],
@@ -119,9 +119,9 @@ impl EndDriver {
         let steps = steps(plan, side);
         options.good = steps.iter().map(|step| step.messages.len()).sum::<usize>().saturating_sub(1);
         EndDriver {
-            stage: stage.clone(),
+            async_run: async_run.clone(),
             network: network.clone(),
-            lane: stage.lane(side.name()),
+            lane: async_run.lane(side.name()),
             side,
             setup: plan.setup.clone(),
             steps,
@@ -144,7 +144,7 @@ impl EndDriver {
     }
 
     fn note(&self, tone: Tone, text: impl Into<String>) -> EventId {
-        self.stage.note(self.lane, tone, text)
+        self.async_run.note(self.lane, tone, text)
     }
 
     /// Plays the part, and returns what this end has seen.
@@ -193,11 +193,11 @@ impl EndDriver {
         if let Poll::Ready(answer) = poll_fn(|context| Poll::Ready(call.as_mut().poll(context))).await {
             return Some(answer);
         }
-        let _wait = self.stage.waiting(format!("`{name}` of the {}", self.side));
+        let _wait = self.async_run.waiting(format!("`{name}` of the {}", self.side));
         loop {
             let last_ms = Side::ALL.map(|side| self.network.last_handed_ms(side)).into_iter().max().unwrap_or(0);
             let until_ms = from_ms.max(last_ms) + CALL_TIMEOUT_MS;
-            let left_ms = until_ms.saturating_sub(self.stage.now_ms());
+            let left_ms = until_ms.saturating_sub(self.async_run.now_ms());
             match timeout(Duration::from_millis(left_ms), &mut call).await {
                 Ok(answer) => return Some(answer),
                 Err(_) if left_ms == 0 => return None,
@@ -250,13 +250,13 @@ impl EndDriver {
     }
 
     async fn open(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
-        let began_ms = self.stage.now_ms();
+        let began_ms = self.async_run.now_ms();
         let limit_ms = self.setup.limits.handshake_timeout_ms + CALL_TIMEOUT_MS;
-        let _wait = self.stage.waiting(format!("`open` of the {}", self.side));
+        let _wait = self.async_run.waiting(format!("`open` of the {}", self.side));
         let called = channel.clone();
         let open = tokio::spawn(async move { called.open().await });
         seen.opened = timeout(Duration::from_millis(limit_ms), open).await.ok().and_then(Result::ok);
-        seen.open_ms = self.stage.now_ms();
+        seen.open_ms = self.async_run.now_ms();
         seen.open_took_ms = seen.open_ms - began_ms;
         seen.open_event = Some(match &seen.opened {
             Some(Ok(())) => self.note(Tone::Good, "open"),
@@ -276,8 +276,9 @@ impl EndDriver {
             sleep(Duration::from_millis(ALERT_TIMEOUT_MS + GRAIN_MS + MAX_ACCEPT_MS * (1 + crowd.sum::<u64>().max(1))))
                 .await;
             // The alert may also be behind a handshake that is handed over in many small records.
-            let until_ms = self.stage.now_ms() + if seen.refused() { 100 * MAX_ACCEPT_MS } else { 0 };
-            while self.stage.now_ms() < until_ms.min(self.network.last_handed_ms(self.side) + MAX_ACCEPT_MS + GRAIN_MS)
+            let until_ms = self.async_run.now_ms() + if seen.refused() { 100 * MAX_ACCEPT_MS } else { 0 };
+            while self.async_run.now_ms()
+                < until_ms.min(self.network.last_handed_ms(self.side) + MAX_ACCEPT_MS + GRAIN_MS)
             {
                 sleep(Duration::from_millis(GRAIN_MS)).await;
             }
@@ -289,7 +290,7 @@ impl EndDriver {
     async fn send_all(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
         let mut together = Vec::new();
         for step in &self.steps {
-            self.stage.until_ms(step.at_ms).await;
+            self.async_run.until_ms(step.at_ms).await;
             if self.options.together > 0 {
                 self.gather(channel, step, seen).await;
                 continue;
@@ -309,7 +310,7 @@ impl EndDriver {
         }
         seen.said.sort_by_key(|said| said.at_ms);
         if let Some(closes_ms) = self.closes_ms {
-            self.stage.until_ms(closes_ms).await;
+            self.async_run.until_ms(closes_ms).await;
             self.close(channel, seen).await;
         }
     }
@@ -317,7 +318,7 @@ impl EndDriver {
     /// Gives messages to a harness end that hands them over together, so there is nothing to wait for in between.
     async fn gather(&self, channel: &Arc<dyn SecureChannel>, step: &Step, seen: &mut SideSeen) {
         self.note(Tone::Plain, format!("sends {} messages", step.messages.len()));
-        let at_ms = self.stage.now_ms();
+        let at_ms = self.async_run.now_ms();
         for (nth, bytes) in step.messages.iter().copied() {
             let message = text(self.side, nth, bytes);
             let result = Some(channel.send(message.clone()).await);
@@ -336,22 +337,22 @@ impl EndDriver {
 
     /// Calls `send` in a task of its own: it may take long, and must not be dropped.
     fn spawn_send(&self, channel: &Arc<dyn SecureChannel>, message: Vec<u8>) -> Call {
-        let (stage, channel, content) = (self.stage.clone(), channel.clone(), message.clone());
-        let result = tokio::spawn(async move { (channel.send(content).await, stage.now_ms()) });
-        Call { message, at_ms: self.stage.now_ms(), result }
+        let (async_run, channel, content) = (self.async_run.clone(), channel.clone(), message.clone());
+        let result = tokio::spawn(async move { (channel.send(content).await, async_run.now_ms()) });
+        Call { message, at_ms: self.async_run.now_ms(), result }
     }
 
     async fn await_send(&self, Call { message, at_ms, result }: Call) -> SentMessage {
         // The stage reports a task that panicked.
         let (result, ended_ms) = match self.await_call("send", result, at_ms).await.and_then(Result::ok) {
             Some((result, ended_ms)) => (Some(result), ended_ms),
-            None => (None, self.stage.now_ms()),
+            None => (None, self.async_run.now_ms()),
         };
         SentMessage { message, result, at_ms, took_ms: ended_ms - at_ms }
     }
 
     async fn close(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
-        seen.close_ms = self.stage.now_ms();
+        seen.close_ms = self.async_run.now_ms();
         self.note(Tone::Plain, "closes");
         self.network.about_to_send(self.side, Place::Goodbye);
         let called = channel.clone();
@@ -374,19 +375,19 @@ impl EndDriver {
     /// Receives until there is nothing more, or until it has taken far too long.
     async fn receive_all(&self, channel: &Arc<dyn SecureChannel>, seen: &mut SideSeen) {
         let (after, until_ms) = self.busy;
-        seen.listens_ms = self.stage.now_ms();
+        seen.listens_ms = self.async_run.now_ms();
         let from_ms = seen.listens_ms.max(until_ms).max(self.close_ms).max(self.quiet_ms);
         while seen.heard.len() < MAX_RECEIVED {
             if seen.heard.len() == after {
-                self.stage.until_ms(until_ms).await;
-                seen.listens_ms = self.stage.now_ms();
+                self.async_run.until_ms(until_ms).await;
+                seen.listens_ms = self.async_run.now_ms();
             }
             let (end, tone, text) = match self.receive(&**channel, from_ms).await {
                 Some(Ok(Some(message))) => {
                     let event = self.note(Tone::Plain, format!("receives {} bytes", message.len()));
-                    self.stage.count(evidence::DELIVERED);
+                    self.async_run.count(evidence::DELIVERED);
                     seen.heard.push(message);
-                    seen.heard_at.push((self.stage.now_ms(), event));
+                    seen.heard_at.push((self.async_run.now_ms(), event));
                     continue;
                 }
                 Some(Ok(None)) => (Some(Ok(())), Tone::Plain, "receives the end".to_owned()),
@@ -400,7 +401,7 @@ impl EndDriver {
             seen.end_event = Some(self.note(tone, text));
             break;
         }
-        seen.end_ms = self.stage.now_ms();
+        seen.end_ms = self.async_run.now_ms();
         if matches!(seen.end, Some(Err(_))) && !self.drops {
             self.look_at_the_stream(seen).await;
             let receive = timeout(Duration::from_millis(CALL_TIMEOUT_MS), channel.receive()).await;
@@ -426,7 +427,7 @@ impl EndDriver {
                 match timeout(Duration::from_millis(every_ms), channel.receive()).await {
                     Ok(result) => return result,
                     Err(_) => {
-                        self.stage.count(evidence::GIVEN_UP);
+                        self.async_run.count(evidence::GIVEN_UP);
                         if self.network.is_busy(self.side) {
                             self.note(Tone::Fault, "gives up a receive, while the network accepts bytes");
                         }

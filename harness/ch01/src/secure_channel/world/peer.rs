@@ -7,7 +7,7 @@ use std::time::Duration;
 use std::{io::Read, io::Write};
 
 use async_trait::async_trait;
-use harness::stage::{sleep, timeout};
+use harness::async_run::{sleep, timeout};
 use rustls::client::ResolvesClientCert;
 use rustls::crypto::CryptoProvider;
 use rustls::crypto::ring::sign::any_supported_type;

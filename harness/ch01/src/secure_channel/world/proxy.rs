@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use harness::remote_runtime::{self, Caller, Made, Object, Tap, running};
+use harness::remote_runtime::{self, Caller, CancelSafeCaller, Made, Object, running};
 use harness::serve::{Service, order};
 use serde::{Deserialize, Serialize};
 use sim::codec::Blob;
@@ -88,7 +88,7 @@ impl SecureChannel for Proxy {
 /// The worker's end of the proxy.
 pub fn serve<C: SecureChannel>() -> Box<dyn Service> {
     remote_runtime::serve(|from, caller| {
-        let wire = Arc::new(RemoteWire { arrivals: caller.tap(), caller });
+        let wire = Arc::new(RemoteWire { arrivals: caller.cancel_safe(), caller });
         let made = match order(from) {
             ConstructorArgs::Connect(credentials, server_name, limits) => {
                 C::connect(wire, credentials, server_name, limits)
@@ -118,7 +118,7 @@ fn end(channel: impl SecureChannel) -> Made {
 /// An end of the wire.
 struct RemoteWire {
     caller: Caller,
-    arrivals: Tap,
+    arrivals: CancelSafeCaller,
 }
 
 #[async_trait]

@@ -83,8 +83,8 @@ fn little_memory(seen: &Seen) -> Verdict {
                 seen.left_bytes >> 10
             ),
         )
-        .noted(seen.got.last().map_or(0, |last| last.at_ms), RECEIVER, "has held too much memory")
-        .briefly());
+        .with_remark_at_ms(seen.got.last().map_or(0, |last| last.at_ms), RECEIVER, "has held too much memory")
+        .with_brief_diagram());
     }
     Ok(())
 }

@@ -58,11 +58,8 @@ pub fn exact(seen: &Seen, counts: &mut Evidence) -> Verdict {
             let happened = "the bytes that the sender put on the wire do not follow the format";
             let at_ms =
                 written_ms(seen, seen.wire.ended_at.or(seen.wire.frames.last().map(|last| last.to)).unwrap_or(0));
-            return Err(Breach::new(happened, expected.clone(), format!("{actual}{}", torn_write(seen))).noted(
-                at_ms,
-                SENDER,
-                "the bytes on the wire break the format",
-            ));
+            return Err(Breach::new(happened, expected.clone(), format!("{actual}{}", torn_write(seen)))
+                .with_remark_at_ms(at_ms, SENDER, "the bytes on the wire break the format"));
         }
         all_written(seen)?;
         if taken(seen).next().is_some() {
@@ -83,7 +80,7 @@ pub fn all_written(seen: &Seen) -> Verdict {
         let nth = sent.iter().zip(&wire).take_while(|(sent, written)| sent == written).count();
         let byte = seen.wire.records().nth(nth).map_or(usize::MAX, |(frame, _)| frame.to - 1);
         let breach = taken(seen).nth(nth).and_then(|(_, sent)| sent.event).into_iter().fold(breach, Breach::because);
-        breach.of_promise(EXACT_RECORDS).noted(
+        breach.of_promise(EXACT_RECORDS).with_remark_at_ms(
             written_ms(seen, byte),
             SENDER,
             format!("record {nth} on the wire is wrong or missing"),

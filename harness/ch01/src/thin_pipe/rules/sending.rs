@@ -57,7 +57,11 @@ pub fn near_ideal(seen: &Seen, counts: &mut Evidence) -> Verdict {
             format!("{} bytes on the wire in {frames}; for {idle_ms} ms no write was in progress", seen.wire_bytes),
         )
         .by_fine_print("The ideal time")
-        .noted(written_ms(seen, last.to - 1), SENDER, format!("the records have taken {took_ms} ms")));
+        .with_remark_at_ms(
+            written_ms(seen, last.to - 1),
+            SENDER,
+            format!("the records have taken {took_ms} ms"),
+        ));
     }
     Ok(())
 }
@@ -73,7 +77,7 @@ pub fn costs_little(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("its content of {} bytes, stored", frame.content_bytes),
                 format!("a body of {} bytes, of kind {}", frame.body_bytes(), frame.kind),
             )
-            .noted(
+            .with_remark_at_ms(
                 written_ms(seen, frame.to - 1),
                 SENDER,
                 format!("deflating has made frame {number} longer"),
@@ -107,7 +111,7 @@ pub fn share_frames(seen: &Seen, counts: &mut Evidence) -> Verdict {
             format!("{frames} frames; the fullest has {} and {} bytes of content", plural(records, "record"), bytes),
         )
         .by_fine_print("Sharing")
-        .noted(written_ms(seen, usize::MAX), SENDER, format!("{frames} frames, {allowed} allowed")));
+        .with_remark_at_ms(written_ms(seen, usize::MAX), SENDER, format!("{frames} frames, {allowed} allowed")));
     }
     Ok(())
 }
@@ -134,7 +138,11 @@ pub fn not_held_back(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 format!("a write {} ms after `send` had taken it, of a frame with {content}", began_ms - taken_ms),
             );
             let words = format!("record {nth} goes out {} ms late", began_ms - latest_ms);
-            return Err(sent.event.into_iter().fold(breach, Breach::because).noted(began_ms, SENDER, words));
+            return Err(sent
+                .event
+                .into_iter()
+                .fold(breach, Breach::because)
+                .with_remark_at_ms(began_ms, SENDER, words));
         }
     }
     Ok(())
@@ -257,7 +265,7 @@ pub fn finish_waits(seen: &Seen, counts: &mut Evidence) -> Verdict {
             "Ok(()), once the end frame and everything before it are on the wire",
             actual,
         )
-        .noted(finish.ended.at_ms, SENDER, "finish has not completed the stream"));
+        .with_remark_at_ms(finish.ended.at_ms, SENDER, "finish has not completed the stream"));
     }
     Ok(())
 }
@@ -320,7 +328,7 @@ pub fn break_is_reported(seen: &Seen, _: &mut Evidence) -> Verdict {
             "Err(Broken), without any more waiting",
             outcome(finish.outcome.as_ref(), finish.lasted_ms()),
         )
-        .noted(finish.ended.at_ms, SENDER, "finish does not report the broken link"));
+        .with_remark_at_ms(finish.ended.at_ms, SENDER, "finish does not report the broken link"));
     }
     Ok(())
 }
@@ -343,7 +351,7 @@ pub fn oversize_is_refused(seen: &Seen, counts: &mut Evidence) -> Verdict {
                 "a record that was refused leaves no trace",
                 format!("{} records on the wire, and it is one of them", seen.wire.records().count()),
             )
-            .noted(
+            .with_remark_at_ms(
                 written_ms(seen, usize::MAX).max(sent.ended.at_ms),
                 SENDER,
                 format!("record {nth} is on the wire"),

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use harness::stage::{Stage, sleep, timeout};
+use harness::async_run::{AsyncRun, sleep, timeout};
 use sim::{Lane, MessageId, Tone};
 use tokio::sync::Notify;
 
@@ -22,7 +22,7 @@ const PIECE_BYTES: usize = 256;
 
 /// The link, with both ends.
 pub struct Link {
-    stage: Stage,
+    async_run: AsyncRun,
     lanes: (Lane, Lane),
     setup: Setup,
     faults: Faults,
@@ -72,7 +72,7 @@ impl State {
 
 impl Link {
     /// A link that has carried nothing yet. Bytes go from the first lane to the second.
-    pub fn new(stage: &Stage, lanes: (Lane, Lane), setup: &Setup, entries: &[Entry]) -> Arc<Self> {
+    pub fn new(async_run: &AsyncRun, lanes: (Lane, Lane), setup: &Setup, entries: &[Entry]) -> Arc<Self> {
         let mut faults = Faults::default();
         for entry in entries {
             match *entry {
@@ -87,7 +87,7 @@ impl Link {
             }
         }
         Arc::new(Link {
-            stage: stage.clone(),
+            async_run: async_run.clone(),
             lanes,
             setup: setup.clone(),
             faults,
@@ -114,7 +114,7 @@ impl Link {
 
     /// The current moment, for an event that happens now.
     pub fn moment(&self) -> Moment {
-        let at_ms = self.stage.now_ms();
+        let at_ms = self.async_run.now_ms();
         let mut state = self.state();
         state.moments += 1;
         Moment { at_ms, nth: state.moments }
@@ -151,7 +151,7 @@ impl Link {
     }
 
     fn now_us(&self) -> u64 {
-        self.stage.now_ms() * 1000
+        self.async_run.now_ms() * 1000
     }
 
     /// Waits until the far buffer has room, and returns how much.
@@ -167,7 +167,7 @@ impl Link {
             }
             if !waited {
                 waited = true;
-                self.stage.count(evidence::WRITER_WAITS);
+                self.async_run.count(evidence::WRITER_WAITS);
             }
             self.room.notified().await;
         }
@@ -196,7 +196,7 @@ impl Link {
     }
 
     fn is_broken(&self) -> bool {
-        self.faults.break_at_ms.is_some_and(|at_ms| at_ms <= self.stage.now_ms())
+        self.faults.break_at_ms.is_some_and(|at_ms| at_ms <= self.async_run.now_ms())
     }
 
     /// How many of these bytes get through before the link breaks.
@@ -209,7 +209,7 @@ impl Link {
     }
 
     fn begin_write(&self) -> usize {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let mut state = self.state();
         let from = state.wire.len();
         state.writes.push(WriteSeen { from, to: from, began_ms: now_ms, ended: None });
@@ -226,7 +226,7 @@ impl Link {
 
     /// The bytes from `state.read` on, as the reader gets them.
     fn take(&self, max_bytes: usize) -> Option<Vec<u8>> {
-        let now_ms = self.stage.now_ms();
+        let now_ms = self.async_run.now_ms();
         let mut state = self.state();
         while state.arrivals.front().is_some_and(|(at_ms, _)| *at_ms <= now_ms) {
             state.here = state.arrivals.pop_front().expect("it was just looked at").1;
@@ -243,19 +243,19 @@ impl Link {
         for (offset, mask) in &self.faults.flips {
             if (from..to).contains(offset) {
                 bytes[offset - from] ^= mask;
-                self.stage.count(evidence::FLIPPED);
-                self.stage.note(self.lanes.1, Tone::Fault, format!("byte {offset} arrives changed"));
+                self.async_run.count(evidence::FLIPPED);
+                self.async_run.note(self.lanes.1, Tone::Fault, format!("byte {offset} arrives changed"));
             }
         }
         for offset in self.faults.zeros.clone().filter(|offset| (from..to).contains(offset)) {
             if std::mem::take(&mut bytes[offset - from]) != 0 {
-                self.stage.count(evidence::FLIPPED);
-                self.stage.note(self.lanes.1, Tone::Fault, format!("byte {offset} arrives as zero"));
+                self.async_run.count(evidence::FLIPPED);
+                self.async_run.note(self.lanes.1, Tone::Fault, format!("byte {offset} arrives as zero"));
             }
         }
         while let Some((_, message)) = state.messages.front().copied().filter(|(end, _)| *end <= to) {
             state.messages.pop_front();
-            self.stage.receive(self.lanes.1, message);
+            self.async_run.receive(self.lanes.1, message);
         }
         Some(bytes)
     }
@@ -266,7 +266,7 @@ struct WriteGuard<'a>(&'a Link);
 
 impl Drop for WriteGuard<'_> {
     fn drop(&mut self) {
-        let now_ms = self.0.stage.now_ms();
+        let now_ms = self.0.async_run.now_ms();
         self.0.state().dropped_ms.push(now_ms);
     }
 }
@@ -283,12 +283,12 @@ impl LinkWriter for Link {
 
 impl Link {
     async fn write_in_turn(&self, bytes: Vec<u8>) -> Result<(), LinkBroken> {
-        self.stage.enter().await;
+        self.async_run.enter().await;
         let _turn = self.turn.lock().await;
         let write = self.begin_write();
         let through = self.before_break(bytes.len());
         if through > 0 {
-            let message = self.stage.send(
+            let message = self.async_run.send(
                 self.lanes.0,
                 self.lanes.1,
                 format!("{through} bytes{}", super::peer::frame_label(&bytes)),
@@ -305,8 +305,8 @@ impl Link {
             rest = more;
         }
         if through < bytes.len() || !rest.is_empty() {
-            self.stage.count(evidence::BROKEN);
-            self.stage.note(self.lanes.0, Tone::Fault, "the link is broken");
+            self.async_run.count(evidence::BROKEN);
+            self.async_run.note(self.lanes.0, Tone::Fault, "the link is broken");
             let now = self.moment();
             self.state().broke.get_or_insert((write, now));
             return Err(LinkBroken);
@@ -319,24 +319,24 @@ impl Link {
 #[async_trait]
 impl LinkReader for Link {
     async fn read(&self, max_bytes: usize) -> Vec<u8> {
-        self.stage.enter_read().await;
+        self.async_run.enter_read().await;
         let (offset, until_ms) = self.faults.pause;
         loop {
-            let before_pause = (self.stage.now_ms() < until_ms).then(|| offset - self.read_bytes());
+            let before_pause = (self.async_run.now_ms() < until_ms).then(|| offset - self.read_bytes());
             if before_pause == Some(0) {
-                self.stage.until_ms(until_ms).await;
+                self.async_run.until_ms(until_ms).await;
             } else if let Some(bytes) = self.take(max_bytes.min(before_pause.unwrap_or(usize::MAX))) {
                 let cut_at = self.state().cut_at(&self.faults);
                 if bytes.is_empty() && cut_at == Some(self.read_bytes()) {
-                    self.stage.count(evidence::CUT);
-                    self.stage.note(self.lanes.1, Tone::Fault, "the link ends");
+                    self.async_run.count(evidence::CUT);
+                    self.async_run.note(self.lanes.1, Tone::Fault, "the link ends");
                 }
                 self.room.notify_one();
                 return bytes;
             } else {
                 let next_ms = self.state().arrivals.front().map(|(at_ms, _)| *at_ms);
                 match next_ms {
-                    Some(at_ms) => self.stage.until_ms(at_ms).await,
+                    Some(at_ms) => self.async_run.until_ms(at_ms).await,
                     None => self.arrived.notified().await,
                 }
             }
@@ -348,9 +348,9 @@ impl Link {
     /// Reads to the end and keeps nothing, for plays in which only the sender is tested.
     pub async fn drain(self: Arc<Self>, stalls: Vec<(u64, u64)>) {
         loop {
-            let now_ms = self.stage.now_ms();
+            let now_ms = self.async_run.now_ms();
             match stalls.iter().find(|(from_ms, to_ms)| (*from_ms..*to_ms).contains(&now_ms)) {
-                Some((_, to_ms)) => self.stage.until_ms(*to_ms).await,
+                Some((_, to_ms)) => self.async_run.until_ms(*to_ms).await,
                 None => {
                     let next = stalls.iter().map(|(from_ms, _)| *from_ms).filter(|from_ms| *from_ms > now_ms).min();
                     let patience_ms = next.map_or(u64::MAX / 2_000, |from_ms| from_ms - now_ms);

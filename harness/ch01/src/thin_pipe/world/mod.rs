@@ -21,9 +21,9 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use explore::{Lowered, Plan, Quantity};
+use harness::async_run::{AsyncRun, Played, play, sleep, timeout};
 use harness::exercise::World;
 use harness::remote_runtime::MemoryWatch;
-use harness::stage::{Played, Stage, play, sleep, timeout};
 use rand::RngExt;
 use sim::{Choice, EventId, Lane, Random, Tone, Trace};
 
@@ -62,7 +62,9 @@ impl World for Pipe {
 
     fn play(&self, choice: Choice, plan: &Plan<Setup, Entry>) -> Played<Seen> {
         let plan = plan.clone();
-        play(choice, LIMIT_MS, Trace::new(["sender", "receiver"]), |stage| script(self.ends, choice, plan, stage))
+        play(choice, LIMIT_MS, Trace::new(["sender", "receiver"]), |async_run| {
+            script(self.ends, choice, plan, async_run)
+        })
     }
 
     fn lowered(&self, plan: &Plan<Setup, Entry>, number: Lowered) -> Option<Plan<Setup, Entry>> {
@@ -95,9 +97,9 @@ impl World for Pipe {
     }
 }
 
-async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Stage) -> Seen {
-    let lanes = (stage.lane("sender"), stage.lane("receiver"));
-    let link = Link::new(&stage, lanes, &plan.setup, &plan.entries);
+async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, async_run: AsyncRun) -> Seen {
+    let lanes = (async_run.lane("sender"), async_run.lane("receiver"));
+    let link = Link::new(&async_run, lanes, &plan.setup, &plan.entries);
     let records = records(choice, &plan.entries);
     let mut seen = Seen {
         setup: plan.setup.clone(),
@@ -128,7 +130,7 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
     }
     let stays_open = plan.entries.contains(&Entry::StaysOpen);
     let sending = SendingEnd {
-        stage: stage.clone(),
+        async_run: async_run.clone(),
         lane: lanes.0,
         link: link.clone(),
         policy: plan.setup.policy,
@@ -138,8 +140,14 @@ async fn script(ends: Ends, choice: Choice, plan: Plan<Setup, Entry>, stage: Sta
         open_ms: if stays_open { 2 * CALL_TIMEOUT_MS } else { 0 },
     };
     let most_calls = leaves.unwrap_or(records.len() + ASKED_AT_THE_END);
-    let receiving =
-        ReceivingEnd { stage: stage.clone(), lane: lanes.1, link: link.clone(), every_ms, most_calls, quiet_until_ms };
+    let receiving = ReceivingEnd {
+        async_run: async_run.clone(),
+        lane: lanes.1,
+        link: link.clone(),
+        every_ms,
+        most_calls,
+        quiet_until_ms,
+    };
     match plan.setup.under {
         Under::Sender => {
             let reader = tokio::spawn(link.clone().drain(stalls));
@@ -211,7 +219,7 @@ fn record(random: &mut Random, make: Make, bytes: usize) -> Vec<u8> {
 
 /// The near end: the sender's caller, or the harness's own sender.
 struct SendingEnd {
-    stage: Stage,
+    async_run: AsyncRun,
     lane: Lane,
     link: Arc<Link>,
     policy: Policy,
@@ -230,12 +238,12 @@ impl SendingEnd {
     /// Gives the records to the sender under test.
     async fn send_all(&self, sender: Arc<dyn TelemetrySender>, records: Vec<(u64, Vec<u8>)>, seen: &mut Seen) {
         let patience =
-            || Duration::from_millis(self.stalled_until_ms.saturating_sub(self.stage.now_ms()) + CALL_TIMEOUT_MS);
+            || Duration::from_millis(self.stalled_until_ms.saturating_sub(self.async_run.now_ms()) + CALL_TIMEOUT_MS);
         let mut stuck = false;
         for (nth, (at_ms, record)) in records.into_iter().enumerate() {
-            self.stage.until_ms(at_ms).await;
+            self.async_run.until_ms(at_ms).await;
             let began = self.link.moment();
-            let wait = self.stage.waiting(format!("send of record {nth}"));
+            let wait = self.async_run.waiting(format!("send of record {nth}"));
             let gives_up = self.impatience.filter(|(_, until_ms)| began.at_ms < *until_ms);
             let limit = gives_up.map_or_else(patience, |(after_ms, _)| Duration::from_millis(after_ms));
             let outcome = timeout(limit, sender.send(record.clone())).await.ok();
@@ -252,16 +260,16 @@ impl SendingEnd {
             }
         }
         if !stuck {
-            self.stage.until_ms(self.finish_ms).await;
-            let (began_ms, wire_before) = (self.stage.now_ms(), self.link.written_bytes());
-            let wait = self.stage.waiting("finish");
+            self.async_run.until_ms(self.finish_ms).await;
+            let (began_ms, wire_before) = (self.async_run.now_ms(), self.link.written_bytes());
+            let wait = self.async_run.waiting("finish");
             // The last records may wait until their linger time is over.
             let limit = patience() + Duration::from_millis(self.policy.linger_ms);
             let outcome = timeout(limit, sender.finish()).await.ok();
             drop(wait);
             let ended = self.link.moment();
             let tone = if outcome == Some(Ok(())) { Tone::Good } else { Tone::Bad };
-            self.stage.note(self.lane, tone, format!("finish: {}", describe_outcome(outcome.as_ref())));
+            self.async_run.note(self.lane, tone, format!("finish: {}", describe_outcome(outcome.as_ref())));
             seen.finish = Some(Finish { began_ms, ended, wire_before, outcome });
         }
         sleep(Duration::from_millis(SILENCE_MS + self.policy.linger_ms + self.open_ms)).await;
@@ -276,7 +284,7 @@ impl SendingEnd {
         outcome: Option<&Result<(), SendError>>,
         given_up: bool,
     ) -> EventId {
-        let took_ms = self.stage.now_ms() - began_ms;
+        let took_ms = self.async_run.now_ms() - began_ms;
         let waited = if took_ms > 0 { format!(" after {took_ms} ms") } else { String::new() };
         let (tone, text) = match outcome {
             Some(Ok(())) => (Tone::Plain, format!("send record {nth}, {} bytes: taken{waited}", record.len())),
@@ -284,7 +292,7 @@ impl SendingEnd {
             None if given_up => (Tone::Fault, format!("send record {nth}, {} bytes: given up{waited}", record.len())),
             None => (Tone::Bad, format!("send of record {nth} has not returned{waited}")),
         };
-        self.stage.note(self.lane, tone, text)
+        self.async_run.note(self.lane, tone, text)
     }
 
     /// The frames of the harness's own sender, with the schedule's changes, and the index of the frame that silence
@@ -331,7 +339,7 @@ impl SendingEnd {
                 // The end frame may be one of the swapped frames.
                 Entry::FramesSwapped { number } if number < count => frames.swap(number, number + 1),
                 Entry::Forged { number, forgery } if number <= count => {
-                    self.stage.count(evidence::FORGED);
+                    self.async_run.count(evidence::FORGED);
                     // The stream goes on as if nothing had happened, to catch a receiver that returns an error for one
                     // frame only. A forged frame without a body takes up no frame number.
                     if !matches!(forgery, Forgery::Frame { .. }) {
@@ -342,7 +350,7 @@ impl SendingEnd {
                 }
                 _ => continue,
             }
-            self.stage.count(evidence::MISPLACED);
+            self.async_run.count(evidence::MISPLACED);
             return (frames, None);
         }
         (frames, None)
@@ -356,7 +364,7 @@ impl SendingEnd {
             let _ = self.link.write(frame.clone()).await;
             if silence_after == Some(nth) {
                 sleep(Duration::from_millis(SILENCE_MS)).await;
-                silent_until_ms.get_or_init(|| self.stage.now_ms());
+                silent_until_ms.get_or_init(|| self.async_run.now_ms());
             }
         }
         sleep(Duration::from_millis(self.open_ms)).await;
@@ -412,7 +420,7 @@ fn describe_outcome<T: fmt::Debug>(outcome: Option<&T>) -> String {
 
 /// The far end: the caller that asks the receiver under test for records.
 struct ReceivingEnd {
-    stage: Stage,
+    async_run: AsyncRun,
     lane: Lane,
     link: Arc<Link>,
     every_ms: Option<u64>,
@@ -434,8 +442,8 @@ impl ReceivingEnd {
                 sleep(Duration::from_millis(every_ms)).await;
             }
             let taken_before = self.link.read_bytes();
-            let wait = self.stage.waiting(format!("call {} of next", got.len()));
-            let patience_ms = self.quiet_until_ms.saturating_sub(self.stage.now_ms()) + CALL_TIMEOUT_MS;
+            let wait = self.async_run.waiting(format!("call {} of next", got.len()));
+            let patience_ms = self.quiet_until_ms.saturating_sub(self.async_run.now_ms()) + CALL_TIMEOUT_MS;
             let mut outcome = timeout(Duration::from_millis(patience_ms), receiver.next()).await.ok();
             if let Some(Ok(Some(record))) = &mut outcome {
                 // A record's spare capacity no longer counts as the receiver's memory.
@@ -447,7 +455,7 @@ impl ReceivingEnd {
                 over += 1;
             }
             let stuck = outcome.is_none();
-            got.push(NextCall { taken_before, at_ms: self.stage.now_ms(), outcome, event });
+            got.push(NextCall { taken_before, at_ms: self.async_run.now_ms(), outcome, event });
             if stuck {
                 return;
             }
@@ -457,13 +465,13 @@ impl ReceivingEnd {
     fn note(&self, nth: usize, outcome: Option<&Result<Option<Vec<u8>>, ReceiveError>>) -> EventId {
         let (tone, text) = match outcome {
             Some(Ok(Some(record))) => {
-                self.stage.count(evidence::RECEIVED);
+                self.async_run.count(evidence::RECEIVED);
                 (Tone::Good, format!("record {nth}, {} bytes", record.len()))
             }
             Some(Ok(None)) => (Tone::Good, "the end".to_owned()),
             Some(Err(error)) => (Tone::Plain, format!("error: {error:?}")),
             None => (Tone::Bad, "next has not returned".to_owned()),
         };
-        self.stage.note(self.lane, tone, text)
+        self.async_run.note(self.lane, tone, text)
     }
 }

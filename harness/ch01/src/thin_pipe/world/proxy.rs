@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use async_trait::async_trait;
-use harness::remote_runtime::{self, Caller, Made, Object, Tap, running};
+use harness::remote_runtime::{self, Caller, CancelSafeCaller, Made, Object, running};
 use harness::serve::{Service, order};
 use serde::{Deserialize, Serialize};
 use sim::codec::Blob;
@@ -71,7 +71,9 @@ impl TelemetryReceiver for Receiver {
 pub fn serve<S: TelemetrySender, R: TelemetryReceiver>() -> Box<dyn Service> {
     remote_runtime::serve(|from, caller| match order(from) {
         ConstructorArgs::Sender(policy) => sender(S::new(Arc::new(Writer(caller)), policy)),
-        ConstructorArgs::Receiver { frame_bytes } => receiver(R::new(Arc::new(Reader::new(caller.tap())), frame_bytes)),
+        ConstructorArgs::Receiver { frame_bytes } => {
+            receiver(R::new(Arc::new(Reader::new(caller.cancel_safe())), frame_bytes))
+        }
     })
 }
 
@@ -107,13 +109,13 @@ impl LinkWriter for Writer {
 /// The link's reading end in the worker. The contract promises nothing about a dropped read, but a link in the same
 /// process loses no bytes by it.
 struct Reader {
-    link: Tap,
+    link: CancelSafeCaller,
     /// Bytes that came for a dropped read, beyond what the next read takes.
     left: Mutex<Vec<u8>>,
 }
 
 impl Reader {
-    fn new(link: Tap) -> Self {
+    fn new(link: CancelSafeCaller) -> Self {
         Reader { link, left: Mutex::default() }
     }
 

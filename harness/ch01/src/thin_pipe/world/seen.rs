@@ -73,7 +73,7 @@ impl Sent {
     pub fn ending_the_story_of(&self, breach: Breach) -> Breach {
         match self.event {
             Some(event) => breach.at(event),
-            None => breach.noted(
+            None => breach.with_remark_at_ms(
                 self.ended.at_ms,
                 SENDER,
                 format!("send: {}", outcome(self.outcome.as_ref(), self.lasted_ms())),

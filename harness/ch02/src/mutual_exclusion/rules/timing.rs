@@ -73,7 +73,7 @@ pub fn a_free_lock_is_taken(seen: &History) -> Verdict {
                 format!("{} enters at {} ms", noted.node, ms_of_us(noted.at_us))
             }),
         )
-        .at_the_end(due_us, lane(waiting[0]), "still waits, and the lock is free")
+        .with_remark_at_us(due_us, lane(waiting[0]), "still waits, and the lock is free")
         .because(since.event)
         .because(asked.event))
     })
@@ -126,7 +126,7 @@ pub fn greetings_arrive(seen: &History) -> Verdict {
                     format!("it is output at {} ms", ms_of_us(*at_us))
                 }),
             )
-            .at_the_end(due_us, lane(to), format!("has not output greeting {number}"))
+            .with_remark_at_us(due_us, lane(to), format!("has not output greeting {number}"))
             .because(asked.event));
         }
     }
@@ -156,7 +156,7 @@ pub fn messages_are_few(seen: &History) -> Verdict {
                 sent,
             )
             .by_fine_print("Counting messages")
-            .at_the_end(sends.at_us, lane(sends.from), "has sent a message too many"));
+            .with_remark_at_us(sends.at_us, lane(sends.from), "has sent a message too many"));
         }
     }
     Ok(())
@@ -182,7 +182,7 @@ pub fn idle_nodes_are_silent(seen: &History) -> Verdict {
                 format!("no message after {SILENCE_MS} ms with nothing to do{}", once_stable(seen, busy_us)),
                 format!("a message after {} ms", at_ms - since_ms),
             )
-            .at_the_end(sends.at_us, lane(from), "has sent a message although all nodes are idle"));
+            .with_remark_at_us(sends.at_us, lane(from), "has sent a message although all nodes are idle"));
         }
     }
     Ok(())

@@ -1,7 +1,7 @@
 //! Small clusters whose runs are all explored.
 
 use harness::NodeId;
-use search::{About, At, Bounds, Calm, Small};
+use search::{About, At, Bounds, Calm, SmallCluster};
 
 use super::super::contract::Request::{self, Enter, Leave};
 use super::super::contract::{LATEST_MS, RIVALS_MS};
@@ -30,12 +30,12 @@ pub fn request(index: usize) -> Option<(NodeId, Request)> {
 
 /// Three nodes take turns, and any two messages arrive again later. The search can delay a message only by losing
 /// others, which this contract forbids. So delays are left to the schedules.
-pub fn duplicates() -> Small<Locking> {
+pub fn duplicates() -> SmallCluster<Locking> {
     let bounds = Bounds { times: 2, reliable: true, life_ms: LATEST_MS, ..Bounds::of(About::Late, 2, 20_000) };
-    Small::new(vec![(); 3], REQUESTS.map(|(node, request)| (At::Node(node), request)).to_vec(), bounds)
+    SmallCluster::new(vec![(); 3], REQUESTS.map(|(node, request)| (At::Node(node), request)).to_vec(), bounds)
 }
 
 /// Three nodes take turns, and from any moment on there are no more duplicates.
-pub fn recovery() -> Small<Locking> {
-    Small { calm: Some(Calm { within_ms: LATEST_MS + RIVALS_MS, request: None }), ..duplicates() }
+pub fn recovery() -> SmallCluster<Locking> {
+    SmallCluster { calm: Some(Calm { within_ms: LATEST_MS + RIVALS_MS, request: None }), ..duplicates() }
 }

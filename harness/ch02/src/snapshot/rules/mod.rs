@@ -100,7 +100,7 @@ pub fn reports_come_in_time(seen: &History, evidence: &mut Evidence) -> Verdict 
                     }
                     None => breach(format!("no report, and {node} never recorded for it")),
                 }
-                .at_the_end(due_ms * 1_000, lane(node), words)
+                .with_remark_at_us(due_ms * 1_000, lane(node), words)
             }
         });
     }
@@ -131,7 +131,7 @@ pub fn messages_are_few(seen: &History, evidence: &mut Evidence) -> Verdict {
                 sent,
             )
             .by_fine_print("Counting messages");
-            return Err(breach.at_the_end(sends.at_us, lane(sends.from), "has sent a message too many"));
+            return Err(breach.with_remark_at_us(sends.at_us, lane(sends.from), "has sent a message too many"));
         }
     }
     Ok(())

@@ -4,7 +4,7 @@
 //! learner's node sees no duplicate, and a lost message only means that its link stalls until the story ends.
 
 use harness::NodeId;
-use search::{About, At, Bounds, Small};
+use search::{About, At, Bounds, SmallCluster};
 
 use super::super::contract::{Account, Request, Transfer};
 use super::super::world::Banking;
@@ -13,11 +13,11 @@ use super::super::world::Banking;
 pub const ACCOUNTS: [Account; 3] = [Account { balance: 100 }; 3];
 
 /// Two transfers and two snapshots take turns. The receiver of each transfer is asked for the next snapshot.
-pub fn two_snapshots() -> Small<Banking> {
+pub fn two_snapshots() -> SmallCluster<Banking> {
     let pay = |id, from, to, amount| {
         (At::Node(from), Request::Pay(Transfer { id, from: NodeId::new(from), to: NodeId::new(to), amount }))
     };
     let snapshot = |id, node| (At::Node(node), Request::Snapshot(id));
     let requests = vec![pay(1, 0, 1, 10), snapshot(1, 1), pay(2, 1, 2, 20), snapshot(2, 2)];
-    Small::new(ACCOUNTS.to_vec(), requests, Bounds::of(About::Late, 1, 20_000))
+    SmallCluster::new(ACCOUNTS.to_vec(), requests, Bounds::of(About::Late, 1, 20_000))
 }

@@ -92,7 +92,7 @@ impl<'a> Timeline<'a> {
         let actual = late.unwrap_or_else(|| "no delivery in the whole run".to_owned());
         let actual = format!("{actual}; {}", self.describe_progress(record, node, due_us));
         let (breach, lane) = (Breach::new(happened, expected, actual), Lane(node.index() as u16));
-        Err(breach.at_the_end(due_us, lane, format!("has not delivered {message}")).because(record.asked.event))
+        Err(breach.with_remark_at_us(due_us, lane, format!("has not delivered {message}")).because(record.asked.event))
     }
 
     /// Says which cause of a message the node lacked at this time, or else who had the message.
@@ -210,7 +210,11 @@ impl<'a> Timeline<'a> {
             let recent = self.seen.sends[..=place].iter().filter(|it| sends.at_us - it.at_us < 1_000_000);
             let actual = format!("{sent}; in the last second: {}", recent.map(|it| it.count).sum::<u64>());
             let breach = Breach::new(happened, expected, actual).by_fine_print("Counting packets");
-            return Err(breach.at_the_end(sends.at_us, Lane(sends.from.index() as u16), "has gone beyond the budget"));
+            return Err(breach.with_remark_at_us(
+                sends.at_us,
+                Lane(sends.from.index() as u16),
+                "has gone beyond the budget",
+            ));
         }
         Ok(())
     }

@@ -103,7 +103,7 @@ fn check_deliveries(seen: &History, evidence: &mut Evidence, part: Part) -> Verd
 /// The timeline of a run, unless the run was ended for too many packets. Then its deadlines can't be checked.
 fn complete_timeline<'a>(seen: &'a History, evidence: &mut Evidence) -> Result<Timeline<'a>, Breach> {
     let timeline = count_evidence(seen, evidence);
-    if seen.is_frugal().is_err() {
+    if seen.check_message_limit().is_err() {
         timeline.within_budget().map_err(|breach| breach.of_promise(BUDGET))?;
     }
     Ok(timeline)

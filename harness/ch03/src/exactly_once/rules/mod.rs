@@ -91,7 +91,7 @@ pub fn in_time<const WRONG: u8>(seen: &History, counts: &mut Evidence) -> Verdic
             let breach =
                 if is_calm && !seen.faults.is_empty() { breach.by_fine_print("Without faults") } else { breach };
             let words = format!("had no answer for {deposit:?} by {due_ms} ms");
-            return Err(breach.at_the_end(late.map_or(due_ms * 1_000, |late| late.at_us), lane(node), words));
+            return Err(breach.with_remark_at_us(late.map_or(due_ms * 1_000, |late| late.at_us), lane(node), words));
         }
     }
     Ok(())
@@ -144,7 +144,7 @@ pub fn small_disks(seen: &History, counts: &mut Evidence) -> Verdict {
     )
     .by_fine_print("Disks");
     let at_us = seen.facts.iter().rfind(|noted| noted.event <= event).map_or(0, |noted| noted.at_us);
-    Err(breach.at_the_end(at_us, lane(node), format!("has {bytes} bytes on its disk")).briefly())
+    Err(breach.with_remark_at_us(at_us, lane(node), format!("has {bytes} bytes on its disk")).with_brief_diagram())
 }
 
 /// Whether a fault-free run stays within its budget of messages, and the other promises hold too.
@@ -169,5 +169,5 @@ pub fn few_messages(seen: &History, counts: &mut Evidence) -> Verdict {
         format!("at most {MESSAGES_PER_REQUEST} for each request and {MESSAGES_PER_CLIENT} for each client, so {most}"),
         format!("{} from clients and {by_server} from the server, within {} ms", sent - by_server, seen.run.end_ms),
     )
-    .at_the_end(first.at_us, lane(first.from), "has sent a message too many"))
+    .with_remark_at_us(first.at_us, lane(first.from), "has sent a message too many"))
 }

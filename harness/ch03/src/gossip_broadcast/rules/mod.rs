@@ -32,7 +32,7 @@ fn count_evidence(seen: &History, evidence: &mut Evidence) {
 /// Whether each value is delivered once, and each request is handled at once.
 pub fn once(seen: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(seen, evidence);
-    seen.is_frugal()?;
+    seen.check_message_limit()?;
     is_safe(seen)
 }
 
@@ -91,7 +91,7 @@ fn settled_ms(seen: &History) -> u64 {
 /// Whether every node has every value in time after the last fault.
 pub fn repaired(seen: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(seen, evidence);
-    seen.is_frugal()?;
+    seen.check_message_limit()?;
     nothing_is_missing(seen)?;
     is_safe(seen)
 }
@@ -136,7 +136,11 @@ fn repaired_in_time(seen: &History) -> Verdict {
             let others = a_few(seen.nodes().filter(|node| first.get(&(*node, value)).is_some_and(|ms| *ms <= due_ms)));
             let late = first.get(&(node, value)).map_or("never did".to_owned(), |ms| format!("did at {ms} ms"));
             let breach = breach(node, format!("{others} had delivered it by then; {node} {late}"));
-            return Err(breach.noted(due_ms.min(seen.run.end_ms), lane(node), format!("has not delivered {value}")));
+            return Err(breach.with_remark_at_ms(
+                due_ms.min(seen.run.end_ms),
+                lane(node),
+                format!("has not delivered {value}"),
+            ));
         }
     }
     Ok(())
@@ -145,7 +149,7 @@ fn repaired_in_time(seen: &History) -> Verdict {
 /// Whether every value reaches every node in time, in a run without faults.
 pub fn reaches_all(seen: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(seen, evidence);
-    seen.is_frugal()?;
+    seen.check_message_limit()?;
     let (aim, reach_ms) = (seen.run.extra, seen.run.extra.reach_ms());
     delivery_times(seen, reach_ms, &format!("within {reach_ms} ms, in a fault-free network (the aim is {aim:?})"))?;
     is_safe(seen)
@@ -184,7 +188,11 @@ fn delivery_times(seen: &History, within_ms: u64, in_time: &str) -> Result<Vec<(
                 None => {
                     let others = a_few(seen.nodes().filter(|node| first.contains_key(&(*node, value))));
                     let words = format!("has not delivered {value}");
-                    breach(format!("it never did; {others} did")).noted(due_ms.min(seen.run.end_ms), lane(node), words)
+                    breach(format!("it never did; {others} did")).with_remark_at_ms(
+                        due_ms.min(seen.run.end_ms),
+                        lane(node),
+                        words,
+                    )
                 }
             });
         }
@@ -196,7 +204,7 @@ fn delivery_times(seen: &History, within_ms: u64, in_time: &str) -> Result<Vec<(
 /// Whether idle nodes send few messages, and have all values.
 pub fn falls_silent(seen: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(seen, evidence);
-    seen.is_frugal()?;
+    seen.check_message_limit()?;
     let settled_ms = settled_ms(seen);
     let sends = &seen.sends[seen.sends.partition_point(|sends| sends.at_us / 1_000 <= settled_ms)..];
     // The most messages in any interval of that length.
@@ -227,7 +235,7 @@ pub fn falls_silent(seen: &History, evidence: &mut Evidence) -> Verdict {
         format!("at most {} messages: {IDLE_MESSAGES} for each node", IDLE_MESSAGES * up),
         format!("{idle} from {from_ms} ms on; {}", busiest_link(worst)),
     )
-    .at_the_end(last.at_us, lane(last.from), "still sends"))
+    .with_remark_at_us(last.at_us, lane(last.from), "still sends"))
 }
 
 /// Says which node sent the most of these messages to which other.

@@ -69,7 +69,7 @@ fn takes_part(node: NodeId, asked: &TimedFact, multicast: &Multicast) -> bool {
 /// Every addressee delivers a multicast soon after the time that it counts from.
 pub fn in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
     count_evidence(seen, evidence);
-    seen.is_frugal()?;
+    seen.check_message_limit()?;
     let stable_ms = stable_ms(seen);
     let why = match stable_ms {
         0 => "the request, in a run without faults".to_owned(),
@@ -109,7 +109,7 @@ fn check_deadlines(seen: &History, why: &str, from_ms: impl Fn(&TimedFact) -> Op
                 Some(late) => breach.at(late.event),
                 None => {
                     let words = format!("has not delivered {value} from {sender}");
-                    breach.noted(due_ms.min(seen.run.end_ms), Lane(node.index() as u16), words)
+                    breach.with_remark_at_ms(due_ms.min(seen.run.end_ms), Lane(node.index() as u16), words)
                 }
             }
             .because(asked.event));
@@ -134,7 +134,7 @@ pub fn others_go_on(seen: &History, evidence: &mut Evidence) -> Verdict {
     let is_paused = |at_ms| pauses.iter().any(|(_, span)| (span.from_ms..span.until_ms).contains(&at_ms));
     let goes_on = seen.answers().any(|(told, it)| told.node != it.sender && is_paused(told.at_ms()));
     evidence.count_many(DURING_PAUSE, goes_on.into());
-    seen.is_frugal()?;
+    seen.check_message_limit()?;
     let in_time = check_deadlines(
         seen,
         "the request: its participants have nothing to do with the paused nodes at this time",
@@ -174,7 +174,7 @@ pub fn only_participants(seen: &History, evidence: &mut Evidence) -> Verdict {
                 format!("a message from {from} to {to}"),
             ),
         };
-        return Err(breach.at_the_end(sends.at_us, Lane(from.index() as u16), format!("must not send to {to}")));
+        return Err(breach.with_remark_at_us(sends.at_us, Lane(from.index() as u16), format!("must not send to {to}")));
     }
-    seen.is_frugal()
+    seen.check_message_limit()
 }

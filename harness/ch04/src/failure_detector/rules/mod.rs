@@ -196,7 +196,7 @@ fn messages_are_few(timeline: &Timeline<'_>) -> Verdict {
                 format!("{messages} within {} ms, sent {}", at_ms - from_ms, bursts(counted)),
             );
             let breach = breach.by_fine_print("Messages").of_promise(FEW_MESSAGES);
-            return Err(breach.at_the_end(*at_us, Lane(node.index() as u16), "has sent too many messages"));
+            return Err(breach.with_remark_at_us(*at_us, Lane(node.index() as u16), "has sent too many messages"));
         }
     }
     Ok(())

@@ -211,7 +211,7 @@ impl<'a> Timeline<'a> {
             let then = self.suspicion_during(from_ms..from_ms + 1, |it| (it.by, it.of) == (by, of));
             return Err(match then.and_then(|it| it.ended) {
                 Some(ended) => breach.at(ended.event),
-                None => breach.noted(from_ms, Lane(by.index() as u16), format!("does not suspect {of}")),
+                None => breach.with_remark_at_ms(from_ms, Lane(by.index() as u16), format!("does not suspect {of}")),
             });
         }
         Ok(())
@@ -229,7 +229,7 @@ impl<'a> Timeline<'a> {
         if from_ms >= due_ms {
             return breach.at(began.event);
         }
-        breach.because(began.event).noted(due_ms, Lane(by.index() as u16), format!("still suspects {of}"))
+        breach.because(began.event).with_remark_at_ms(due_ms, Lane(by.index() as u16), format!("still suspects {of}"))
     }
 
     /// Describes the periods around this time in which one node suspected another.

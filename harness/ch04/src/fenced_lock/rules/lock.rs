@@ -208,7 +208,7 @@ fn still_waiting_breach(seen: &History, asked: &TimedFact<Locks>, why: &str, sum
 
 /// Ends the story at the deadline. By the end of the run the node may have done what is missing.
 pub fn end_at_deadline(breach: Breach, due_us: u64, node: NodeId, words: impl Into<String>) -> Breach {
-    breach.at_the_end(due_us, Lane(node.index() as u16), words)
+    breach.with_remark_at_us(due_us, Lane(node.index() as u16), words)
 }
 
 /// A client's answers are true: it says that it has the lock or has lost it only when that is so, and it answers a

@@ -43,7 +43,7 @@ impl Grace {
 
 /// The breach, shown as something that a node has not done by this time.
 fn end_at_deadline(breach: Breach, due_ms: u64, node: NodeId, words: String) -> Breach {
-    breach.at_the_end(due_ms * 1_000 + 999, Lane(node.index() as u16), words)
+    breach.with_remark_at_us(due_ms * 1_000 + 999, Lane(node.index() as u16), words)
 }
 
 /// The earliest of these breaches, which come with their times. Later breaches may only be its consequences.
@@ -215,7 +215,7 @@ pub fn leavers_are_silent(seen: &History) -> Verdict {
             format!("a message {} ms later", (at_us - left.at_us) / 1_000),
         );
         let lane = Lane(node.index() as u16);
-        return Err(breach.at_the_end(*at_us, lane, "has sent a message after it left").because(left.event));
+        return Err(breach.with_remark_at_us(*at_us, lane, "has sent a message after it left").because(left.event));
     }
     Ok(())
 }

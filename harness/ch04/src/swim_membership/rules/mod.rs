@@ -42,7 +42,7 @@ fn timeline<'a>(seen: &'a History, evidence: &mut Evidence) -> Timeline<'a> {
 
 /// The whole run has not taken too many messages.
 fn is_within_limits(seen: &History) -> Verdict {
-    seen.is_frugal().map_err(|breach| breach.by_fine_print("Limits").of_promise(FEW_MESSAGES))
+    seen.check_message_limit().map_err(|breach| breach.by_fine_print("Limits").of_promise(FEW_MESSAGES))
 }
 
 /// Judges a run whose members stop no faster than in a steady run. Shrinking can make them stop faster: if a request to

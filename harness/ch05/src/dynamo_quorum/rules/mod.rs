@@ -120,7 +120,7 @@ pub fn answered_in_time(seen: &History, evidence: &mut Evidence) -> Verdict {
             format!("{late}; {load}"),
         );
         let words = format!("no answer to {:?}", request.id);
-        return Err(breach.because(asked.event).noted(due_ms, Lane(node.index() as u16), words));
+        return Err(breach.because(asked.event).with_remark_at_ms(due_ms, Lane(node.index() as u16), words));
     }
     Ok(())
 }

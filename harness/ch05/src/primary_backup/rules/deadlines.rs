@@ -85,7 +85,7 @@ impl<'a> Deadlines<'a> {
             let expected = format!("`ready` returns `Some({})` within {READY_MS} ms", view.number);
             let actual = format!("not ready{}", describe_traffic(seen, view, since_us..=due_us));
             let breach = Breach::new(happened, expected, actual).because(heard);
-            return Err(breach.at_the_end(due_us, lane, "is not ready"));
+            return Err(breach.with_remark_at_us(due_us, lane, "is not ready"));
         }
         let Some((asked, request, since_us)) = self.waiting.first() else { return Ok(()) };
         let due_us = asked.at_us + ANSWER_MS * 1_000;
@@ -100,7 +100,7 @@ impl<'a> Deadlines<'a> {
         let expected = format!("an answer within {ANSWER_MS} ms, once the view has been stable for {READY_MS} ms");
         let words = format!("has not answered {:?}", request.id);
         let actual = format!("no answer{}", describe_traffic(seen, view, asked.at_us..=due_us));
-        Err(Breach::new(happened, expected, actual).because(asked.event).at_the_end(due_us, lane, words))
+        Err(Breach::new(happened, expected, actual).because(asked.event).with_remark_at_us(due_us, lane, words))
     }
 }
 

@@ -10,13 +10,13 @@ use std::ops::Range;
 
 use check::objects::{Map, MapInput, MapOutput};
 use harness::NodeId;
-use harness::processes::linearizable::Served;
+use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Data, Entry, Fact, History, Schedule, Step, Tally, TimedFact, Workload};
 use harness::simulation::Source;
 use render::explain::thousands;
 use serde::{Deserialize, Serialize};
 use sim::{Protocol, Tone};
-use store::patient::{Memories, Patient, RETRY_MS, Reply};
+use store::retrying::{ClientStates, RETRY_MS, Reply, RetryingWorkload};
 use store::{Operation, Request, RequestId};
 
 use super::contract::{ANSWER_MS, Answer, Input, Outcome, READY_MS, View};
@@ -106,7 +106,7 @@ impl fmt::Display for Action {
 /// What clients and the view service remember of a run.
 #[derive(Default)]
 struct ClientsAndViews {
-    clients: Memories,
+    clients: ClientStates,
     service: ViewService,
     /// How often each request was sent.
     attempts: BTreeMap<RequestId, u16>,
@@ -242,7 +242,7 @@ impl Workload for Replicating {
     }
 }
 
-impl Patient for Replicating {
+impl RetryingWorkload for Replicating {
     const PATIENCE_MS: u64 = READY_MS + RETRY_MS + ANSWER_MS;
 
     fn id(input: &Input) -> Option<RequestId> {
@@ -258,7 +258,7 @@ impl Patient for Replicating {
     }
 }
 
-impl Served for Replicating {
+impl LinearizableWorkload for Replicating {
     type Object = Map;
 
     const IS_REPEATED: bool = true;

@@ -184,7 +184,7 @@ fn keeps_trying(seen: &Seen<'_>) -> Verdict {
     let happened = format!("a partition hid a change of {}, and nothing was sent from {from} to {to} ms", last.node);
     let expected = "a message at least every 2 s: the partition may end at any moment, and 2 s later all must agree";
     let breach = Breach::new(happened, expected, format!("none for {} ms", to - from)).by_fine_print("Keep trying");
-    Err(breach.because(last.at).noted(*to, Lane(last.node.index() as u16), "has been silent for too long"))
+    Err(breach.because(last.at).with_remark_at_ms(*to, Lane(last.node.index() as u16), "has been silent for too long"))
 }
 
 /// Idle nodes send little, and keep their value. No other run reads a node long after the last fault.

@@ -211,7 +211,7 @@ pub fn cheap_repair(seen: &History, evidence: &mut Evidence) -> Verdict {
     let actual = format!("{bytes} bytes; the most at once were {peak}, from {} at {at_ms} ms", largest.from);
     let breach = Breach::new(happened, expected, actual).by_fine_print("Bytes");
     let until_ms = seen.run.end_ms.min(from_ms + AGREED_MS);
-    Err(breach.noted(until_ms, Lane(one.index() as u16), format!("{bytes} bytes were used")))
+    Err(breach.with_remark_at_ms(until_ms, Lane(one.index() as u16), format!("{bytes} bytes were used")))
 }
 
 /// Once the replicas had to agree, no link carries many bytes in any period.
@@ -234,7 +234,7 @@ pub fn say_little(seen: &History, evidence: &mut Evidence) -> Verdict {
             );
             let expected = format!("at most {IDLE_BYTES} bytes in any {} s", AGREED_MS / 1_000);
             let breach = Breach::new(happened, expected, format!("{bytes} bytes")).by_fine_print("Bytes");
-            return Err(breach.noted(
+            return Err(breach.with_remark_at_ms(
                 sends.at_us.div_ceil(1_000),
                 Lane(from.index() as u16),
                 format!("has sent {to} too much"),

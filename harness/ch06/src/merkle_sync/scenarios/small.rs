@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use search::{About, At, Bounds, Calm, Poll, Small};
+use search::{About, At, Bounds, Calm, Poll, SmallCluster};
 
 use crate::merkle_sync::contract::{AGREED_MS, Config, Entry, Request, Table};
 use crate::merkle_sync::rules::tables::Tables;
@@ -26,7 +26,7 @@ pub fn rule() -> Tables {
 }
 
 /// While two replicas compare their tables, a client writes one of the keys that differ, and removes another.
-fn comparing(bounds: Bounds) -> Small<Syncing> {
+fn comparing(bounds: Bounds) -> SmallCluster<Syncing> {
     let requests = vec![
         (At::Node(1), Request::Write { number: 1, key: 1, entry: entry(3, 12) }),
         (At::Node(0), Request::Write { number: 2, key: 3, entry: Entry { version: 2, value: None } }),
@@ -35,20 +35,20 @@ fn comparing(bounds: Bounds) -> Small<Syncing> {
     let poll = |(number, (after_ms, node))| Poll { after_ms, node, request: Request::Read { number } };
     let calm = Some(Calm { within_ms: AGREED_MS + 1, request: None });
     let configs = backups().into_iter().map(|backup| Config { backup }).collect();
-    Small { calm, polls: (3..).zip(reads).map(poll).collect(), ..Small::new(configs, requests, bounds) }
+    SmallCluster { calm, polls: (3..).zip(reads).map(poll).collect(), ..SmallCluster::new(configs, requests, bounds) }
 }
 
 /// A comparison stops at any level.
-pub fn partitions() -> Small<Syncing> {
+pub fn partitions() -> SmallCluster<Syncing> {
     comparing(Bounds::of(About::Partitions, 2, 3_000))
 }
 
 /// A message of a comparison is delayed or duplicated.
-pub fn late() -> Small<Syncing> {
+pub fn late() -> SmallCluster<Syncing> {
     comparing(Bounds { life_ms: 2_000, ..Bounds::of(About::Late, 3, 3_000) })
 }
 
 /// Replicas crash between any two effects, and then again.
-pub fn crashes() -> Small<Syncing> {
+pub fn crashes() -> SmallCluster<Syncing> {
     comparing(Bounds { times: 2, ..Bounds::of(About::Crashes, 2, 3_000) })
 }

@@ -82,7 +82,8 @@ pub fn grow_together(seen: &History) -> Verdict {
     let end_us =
         seen.requests().last().map_or(0, |(_, asked, _)| asked.at_us).max(seen.run.heal_ms * 1_000) + AGREED_US;
     let texts: Vec<_> = up.iter().map(|node| (*node, text_at(seen, *node, end_us))).collect();
-    are_equal(&texts).map_err(|breach| breach.noted(end_us / 1_000, Lane(up[0].index() as u16), "the texts differ"))
+    are_equal(&texts)
+        .map_err(|breach| breach.with_remark_at_ms(end_us / 1_000, Lane(up[0].index() as u16), "the texts differ"))
 }
 
 /// The breach of a node that still lacks a character at `at_us`, or still shows it. `first` is the step that it missed.
@@ -106,7 +107,7 @@ fn late_breach(
         first.at_ms(),
     );
     let breach = Breach::new(happened, format!("a text {wanted} {character:?}"), shown).because(first.event);
-    breach.noted(at_ms, Lane(node.index() as u16), format!("{words} {character:?}"))
+    breach.with_remark_at_ms(at_ms, Lane(node.index() as u16), format!("{words} {character:?}"))
 }
 
 /// No link carries more bytes in any period than the recent requests allow.
@@ -141,7 +142,7 @@ pub fn costs_little(seen: &History) -> Verdict {
                 let breach =
                     Breach::new(happened, expected, format!("{bytes} bytes in {messages}")).by_fine_print("Bytes");
                 let (last_ms, lane) = (sends[end - 1].at_us.div_ceil(1_000), Lane(from.index() as u16));
-                return Err(breach.noted(last_ms, lane, format!("has sent {to} too much")));
+                return Err(breach.with_remark_at_ms(last_ms, lane, format!("has sent {to} too much")));
             }
             bytes -= first.bytes;
         }

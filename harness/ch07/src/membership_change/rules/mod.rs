@@ -177,7 +177,7 @@ fn holds_in_time(seen: &History<Changing>, evidence: &mut Evidence) -> Verdict {
             ),
             describe_nodes_at(seen, by_ms),
         );
-        let breach = breach.by_fine_print("In time").noted(by_ms, lane(late), "the change is overdue");
+        let breach = breach.by_fine_print("In time").with_remark_at_ms(by_ms, lane(late), "the change is overdue");
         return Err(breach.because(first.event).of_promise(IN_TIME));
     }
     Ok(())
@@ -260,7 +260,7 @@ fn isolated_leader_steps_down(seen: &History<Changing>) -> Verdict {
                 ),
                 describe_nodes_at(seen, by_ms),
             );
-            return Err(breach.noted(by_ms, lane(*node), "still leads"));
+            return Err(breach.with_remark_at_ms(by_ms, lane(*node), "still leads"));
         }
     }
     Ok(())

@@ -2,7 +2,7 @@
 
 use explore::Verdict;
 use harness::processes::{Fact, Nodes, Rule};
-use search::{About, At, Bounds, Runs, Small};
+use search::{About, At, Bounds, SharedSearch, SmallCluster};
 use sim::NodeId;
 
 use super::super::contract::Request;
@@ -18,11 +18,11 @@ const NODES: usize = 3;
 const COMMAND: Request = Request::Command(Command(0));
 
 /// A cluster with `members` initial members that gets these requests in turn, at any node.
-fn small(members: usize, requests: [Request; 2], about: About, situations: usize) -> Small<Changing> {
+fn small(members: usize, requests: [Request; 2], about: About, situations: usize) -> SmallCluster<Changing> {
     let requests = requests.map(|request| (At::Any, request)).to_vec();
     // A node that hears from a candidate has been without a leader for long enough to vote.
     let bounds = Bounds { long: true, rest_ms: CONFIG.election_least_ms + 50, ..Bounds::of(about, 5, situations) };
-    Small::new(configs(NODES, Voters::everybody(members)), requests, bounds)
+    SmallCluster::new(configs(NODES, Voters::everybody(members)), requests, bounds)
 }
 
 /// The rules for logs and for members.
@@ -73,9 +73,9 @@ fn everything<const MEMBERS: usize>() -> AllRules {
 /// The searches that the checks share.
 pub struct Searches {
     /// One of three members is removed, and there are partitions.
-    pub removal: Runs<Changing, AllRules>,
+    pub removal: SharedSearch<Changing, AllRules>,
     /// A node is added to two members, and nodes crash between any two effects.
-    pub addition: Runs<Changing, AllRules>,
+    pub addition: SharedSearch<Changing, AllRules>,
 }
 
 impl Searches {
@@ -84,8 +84,8 @@ impl Searches {
         let removal = || small(3, [Request::Remove(NodeId::new(0)), COMMAND], About::Partitions, 7_000);
         let addition = || small(2, [Request::Add(NodeId::new(2)), COMMAND], About::Crashes, 6_000);
         Searches {
-            removal: Runs::new(nodes, removal, everything::<3>),
-            addition: Runs::new(nodes, addition, everything::<2>),
+            removal: SharedSearch::new(nodes, removal, everything::<3>),
+            addition: SharedSearch::new(nodes, addition, everything::<2>),
         }
     }
 }

@@ -41,7 +41,7 @@ pub fn safe(seen: &History, evidence: &mut Evidence) -> Verdict {
     seen.keeps(Agreement::default())?;
     seen.keeps(Validity::default())?;
     majority_needed(seen)?;
-    seen.is_frugal().map_err(|breach| breach.by_fine_print("Messages"))
+    seen.check_message_limit().map_err(|breach| breach.by_fine_print("Messages"))
 }
 
 /// A node that could never reach a majority decides nothing.
@@ -84,7 +84,7 @@ pub fn answered(seen: &History, evidence: &mut Evidence) -> Verdict {
                 format!("{}; {}", describe_decisions(seen, due_ms), describe_traffic(seen, node, due_ms)),
             );
             let words = format!("still no answer to the request for {value}");
-            let breach = breach.noted(due_ms.min(seen.run.end_ms), sim::Lane(node.index() as u16), words);
+            let breach = breach.with_remark_at_ms(due_ms.min(seen.run.end_ms), sim::Lane(node.index() as u16), words);
             return Err(breach.because(asked.event).of_promise(promise_of_an_answer(seen)));
         }
         let late = asked.at_ms() < seen.run.heal_ms && end.is_some_and(|end| end.at_ms() >= seen.run.heal_ms);
@@ -126,7 +126,11 @@ fn never_silent(seen: &History) -> Verdict {
                     format!("a decision or a retry within {DECISION_MS} ms, because the network may work again"),
                     format!("neither for {} ms", until_ms - from_ms),
                 )
-                .noted(from_ms + DECISION_MS, sim::Lane(node.index() as u16), "has not tried again");
+                .with_remark_at_ms(
+                    from_ms + DECISION_MS,
+                    sim::Lane(node.index() as u16),
+                    "has not tried again",
+                );
                 return Err(breach.because(asked.event).by_fine_print("Silence").of_promise(ANSWERED));
             }
             from_ms = from_ms.max(until_ms);

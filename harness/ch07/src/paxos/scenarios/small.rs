@@ -1,44 +1,44 @@
 //! Small clusters whose runs are all explored, or chosen by an adversary.
 
-use search::{About, At, Bounds, Calm, Small};
+use search::{About, At, Bounds, Calm, SmallCluster};
 
 use super::super::contract::{DECISION_MS, LONGEST_RUN_MS, Propose, Value};
 use super::super::world::Deciding;
 
 /// A cluster of `nodes` nodes. The nodes in `asked` (zero-based) are asked one after another, each time for a different
 /// value.
-fn small<const N: usize>(nodes: usize, asked: [At; N], bounds: Bounds) -> Small<Deciding> {
+fn small<const N: usize>(nodes: usize, asked: [At; N], bounds: Bounds) -> SmallCluster<Deciding> {
     let requests = asked.into_iter().zip(7..).map(|(at, value)| (at, Propose(Value(value))));
-    Small::new(vec![(); nodes], requests.collect(), bounds)
+    SmallCluster::new(vec![(); nodes], requests.collect(), bounds)
 }
 
 /// Nodes retry during partitions.
-pub fn rivals() -> Small<Deciding> {
+pub fn rivals() -> SmallCluster<Deciding> {
     small(3, [0, 2, 0].map(At::Node), Bounds::of(About::Partitions, 2, 100_000))
 }
 
 /// Messages are delayed or duplicated. A node is asked once more while it waits for a message.
-pub fn late() -> Small<Deciding> {
+pub fn late() -> SmallCluster<Deciding> {
     small(3, [0, 0, 1].map(At::Node), Bounds::of(About::Late, 2, 60_000))
 }
 
 /// A node crashes between any two effects, and then again. It is asked both before and after a crash.
-pub fn crashes() -> Small<Deciding> {
+pub fn crashes() -> SmallCluster<Deciding> {
     let bounds = Bounds { times: 2, mortal: 1, ..Bounds::of(About::Crashes, 2, 100_000) };
     small(3, [0, 2, 0].map(At::Node), bounds)
 }
 
 /// A node is asked in the end, whatever the faults were.
-pub fn calm() -> Small<Deciding> {
+pub fn calm() -> SmallCluster<Deciding> {
     let calm = Calm { within_ms: DECISION_MS, request: Some((1, Propose(Value(20)))) };
-    Small { calm: Some(calm), ..small(3, [0, 2, 1].map(At::Node), Bounds::of(About::Anything, 2, 20_000)) }
+    SmallCluster { calm: Some(calm), ..small(3, [0, 2, 1].map(At::Node), Bounds::of(About::Anything, 2, 20_000)) }
 }
 
 /// A cluster for the adversary, which may call this many handlers. Each node can be asked three times.
-pub fn contested(nodes: usize, about: About, calls: usize) -> Small<Deciding> {
+pub fn contested(nodes: usize, about: About, calls: usize) -> SmallCluster<Deciding> {
     // A later value may be higher or lower, because some designs break ties by value.
     let values = [8, 0, 9, 5, 12, 6, 13, 14, 11, 3, 4, 2, 15, 1, 16].map(|value| Propose(Value(value)));
     let requests = (0..3 * nodes).map(|nth| At::Node(nth % nodes)).zip(values);
     let bounds = Bounds { ticks: true, life_ms: LONGEST_RUN_MS, ..Bounds::of(about, 0, calls) };
-    Small::new(vec![(); nodes], requests.collect(), bounds)
+    SmallCluster::new(vec![(); nodes], requests.collect(), bounds)
 }

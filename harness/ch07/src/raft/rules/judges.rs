@@ -51,7 +51,7 @@ pub fn keeps<X: Elected>(seen: &History<X>, evidence: &mut Evidence, invariants:
         evidence.count(if index > *last { APPLIED } else { APPLIED_AGAIN });
         *last = index.max(*last);
     }
-    seen.is_frugal().map_err(X::too_many_messages)?;
+    seen.check_message_limit().map_err(X::too_many_messages)?;
     if invariants.is_empty() { Ok(()) } else { seen.keeps(Invariants::of(invariants, seen.run.nodes)) }
 }
 
@@ -80,7 +80,7 @@ pub fn applied_in_time<X: Elected>(seen: &History<X>, evidence: &mut Evidence, f
             format!("every {} applies it within {bound_ms} ms, by {by_ms} ms", X::KEEPER),
             format!("{in_time} of {} did; {}", applied.len(), describe_nodes_at(seen, by_ms)),
         );
-        let breach = breach.noted(by_ms, lane(late), format!("has not applied {command}"));
+        let breach = breach.with_remark_at_ms(by_ms, lane(late), format!("has not applied {command}"));
         return Err(breach.because(asked.event).of_promise(X::APPLIES));
     }
     Ok(())
@@ -111,7 +111,7 @@ pub fn recovers<X: Elected>(seen: &History<X>, evidence: &mut Evidence, invarian
     let last = recoveries(seen).into_iter().rev().max_by_key(|(_, at_ms)| at_ms.unwrap_or(u64::MAX));
     Err(match last {
         Some((node, None)) => seen.missing(breach, node, "has applied nothing new"),
-        Some((node, Some(_))) => breach.noted(by_ms, lane(node), "has applied nothing new"),
+        Some((node, Some(_))) => breach.with_remark_at_ms(by_ms, lane(node), "has applied nothing new"),
         None => breach,
     })
 }
@@ -202,7 +202,7 @@ pub fn elected_and_stays<X: Elected>(seen: &History<X>, evidence: &mut Evidence)
             describe_nodes_at(seen, ELECTION_MS),
         );
         return Err(breach
-            .noted(ELECTION_MS.min(seen.run.end_ms), Lane::WORLD, "nobody leads")
+            .with_remark_at_ms(ELECTION_MS.min(seen.run.end_ms), Lane::WORLD, "nobody leads")
             .of_promise(names::STAYS));
     };
     stays(seen, first, 0)
@@ -299,7 +299,7 @@ pub fn steps_down<X: Elected>(seen: &History<X>, evidence: &mut Evidence) -> Ver
                 format!("it steps down by {by_ms} ms: a message of a later term ends every role of an earlier term"),
                 describe_nodes_at(seen, by_ms),
             )
-            .noted(by_ms, lane(node), "still leads")
+            .with_remark_at_ms(by_ms, lane(node), "still leads")
             .because(later.event));
         }
     }
@@ -439,5 +439,5 @@ pub fn catches_up_in_time<X: Elected>(seen: &History<X>, evidence: &mut Evidence
         format!("all of them by {by_ms} ms; {hint}"),
         describe_nodes_at(seen, by_ms),
     );
-    Err(breach.noted(by_ms, lane(*node), "still lacks commands"))
+    Err(breach.with_remark_at_ms(by_ms, lane(*node), "still lacks commands"))
 }

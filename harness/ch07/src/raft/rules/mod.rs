@@ -56,7 +56,7 @@ pub fn is_safe(seen: &History<Consensus>, evidence: &mut Evidence) -> Verdict {
 /// The breach, with this item of the fine print. A run with too many messages fails for that before anything else, and
 /// its breach cites an item of its own.
 fn cite(seen: &History<Consensus>, breach: Breach, title: &str) -> Breach {
-    if seen.is_frugal().is_ok() { breach.by_fine_print(title) } else { breach }
+    if seen.check_message_limit().is_ok() { breach.by_fine_print(title) } else { breach }
 }
 
 /// See [`judges::stays`].
@@ -105,7 +105,7 @@ pub fn meets_every_deadline(seen: &History<Consensus>, evidence: &mut Evidence) 
     if by_ms <= end_ms && !reigns.iter().any(|it| it.from_ms <= by_ms && it.until_ms.is_none_or(|ms| ms > calm_ms)) {
         let happened = format!("a majority could communicate from {calm_ms} ms on, and nobody led in time");
         let breach = Breach::new(happened, format!("a leader by {by_ms} ms"), describe_nodes_at(seen, by_ms));
-        return Err(breach.noted(by_ms, Lane::WORLD, "nobody leads").of_promise(names::STAYS));
+        return Err(breach.with_remark_at_ms(by_ms, Lane::WORLD, "nobody leads").of_promise(names::STAYS));
     }
     applied_in_time(seen, evidence, last_ms.max(back_ms) + MEND_MS, APPLY_MS)?;
     if !seen.faults.iter().any(|fault| matches!(fault, Fault::Pause { .. })) {

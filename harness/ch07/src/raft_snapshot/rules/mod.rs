@@ -103,8 +103,8 @@ pub fn is_cut(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
             describe_nodes(seen),
         )
         .by_fine_print("The size of a disk")
-        .noted(seen.run.end_ms, lane(node), format!("has {bytes} bytes on its disk"))
-        .briefly()),
+        .with_remark_at_ms(seen.run.end_ms, lane(node), format!("has {bytes} bytes on its disk"))
+        .with_brief_diagram()),
         _ => Ok(()),
     }
 }
@@ -147,7 +147,7 @@ fn catches_up(seen: &History<OnTop>, evidence: &mut Evidence) -> Verdict {
                 describe_nodes_at(seen, by_ms),
             )
             .by_fine_print("Narrow links")
-            .noted(by_ms, lane(node), "is still behind"));
+            .with_remark_at_ms(by_ms, lane(node), "is still behind"));
         }
     }
     Ok(())

@@ -1,7 +1,7 @@
 //! Small clusters whose runs are all explored, with a snapshot after every second entry.
 
 use harness::processes::Nodes;
-use search::{About, At, Bounds, Runs, Small};
+use search::{About, At, Bounds, SharedSearch, SmallCluster};
 use shared_log::LEASE_MS;
 
 use super::super::rules::{AllRules, InOrder, Truthful};
@@ -10,11 +10,11 @@ use crate::raft::Command;
 use crate::raft::invariants::Invariant;
 
 /// A cluster of three nodes that is asked for `commands` commands, at any node.
-fn small(commands: u32, about: About, situations: usize) -> Small<OnTop> {
+fn small(commands: u32, about: About, situations: usize) -> SmallCluster<OnTop> {
     let requests = (0..commands).map(|number| (At::Any, Command(number))).collect();
     // A node that hears from a candidate has been without a leader for long enough to vote.
     let bounds = Bounds { long: true, rest_ms: LEASE_MS + 50, ..Bounds::of(about, 5, situations) };
-    Small::new(Habits { every: 2, size_bytes: 0, command_bytes: 0, apart: false }.configs(3), requests, bounds)
+    SmallCluster::new(Habits { every: 2, size_bytes: 0, command_bytes: 0, apart: false }.configs(3), requests, bounds)
 }
 
 /// Checks only these invariants.
@@ -36,11 +36,11 @@ pub fn truth() -> AllRules {
 /// The searches that the checks share. A search stops at its first finding, so it looks only for what they report.
 pub struct Searches {
     /// Two commands, and partitions between leaders.
-    pub logs: Runs<OnTop, AllRules>,
+    pub logs: SharedSearch<OnTop, AllRules>,
     /// One command, and crashes between any two effects.
-    pub crashes: Runs<OnTop, AllRules>,
+    pub crashes: SharedSearch<OnTop, AllRules>,
     /// One command, and messages that are delayed or duplicated.
-    pub late: Runs<OnTop, AllRules>,
+    pub late: SharedSearch<OnTop, AllRules>,
 }
 
 impl Searches {
@@ -53,9 +53,9 @@ impl Searches {
         };
         let of_crashes = all!(Memory, Complete, Kept, Matching, Majority, Committed, OneCommand);
         Searches {
-            logs: Runs::new(nodes, || small(2, About::Partitions, 8_000), of_logs),
-            crashes: Runs::new(nodes, || small(1, About::Crashes, 5_000), of_crashes),
-            late: Runs::new(nodes, || small(1, About::Late, 4_000), all!(Kept)),
+            logs: SharedSearch::new(nodes, || small(2, About::Partitions, 8_000), of_logs),
+            crashes: SharedSearch::new(nodes, || small(1, About::Crashes, 5_000), of_crashes),
+            late: SharedSearch::new(nodes, || small(1, About::Late, 4_000), all!(Kept)),
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::marker::PhantomData;
 
 use harness::{Context, NodeId, Process};
-use shared_log::played::Words;
+use shared_log::played::LogValue;
 use shared_log::{Ask, Group, Standing, Told};
 use sim::codec;
 
@@ -16,13 +16,13 @@ pub struct Below<L, E, S> {
     words: PhantomData<fn() -> (E, S)>,
 }
 
-fn read<T: Words>(bytes: &Bytes) -> T {
+fn read<T: LogValue>(bytes: &Bytes) -> T {
     codec::load(&bytes.0).expect("a log gives back what it was given")
 }
 
 /// Lets the node take a step, and passes its outputs to its replica. In its exercise all nodes keep the log, so here it
 /// sees only the nodes that do.
-fn step<L: RaftSnapshot, E: Words, S: Words>(
+fn step<L: RaftSnapshot, E: LogValue, S: LogValue>(
     context: &mut Context<'_, Below<L, E, S>>,
     step: impl FnOnce(&mut Context<'_, L>),
 ) {
@@ -41,7 +41,7 @@ fn step<L: RaftSnapshot, E: Words, S: Words>(
     }
 }
 
-impl<L: RaftSnapshot, E: Words, S: Words> Process for Below<L, E, S> {
+impl<L: RaftSnapshot, E: LogValue, S: LogValue> Process for Below<L, E, S> {
     type Message = L::Message;
     type Timer = L::Timer;
     type Config = Group;

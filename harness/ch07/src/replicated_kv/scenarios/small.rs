@@ -3,8 +3,8 @@
 use explore::{Breach, Verdict};
 use harness::NodeId;
 use harness::processes::{Fact, Rule, Seen};
-use search::{About, At, Bounds, Calm, Poll, Small};
-use store::patient::RETRY_MS;
+use search::{About, At, Bounds, Calm, Poll, SmallCluster};
+use store::retrying::RETRY_MS;
 use store::{Operation, Request, RequestId};
 
 use super::super::contract::{Answer, Outcome, PATIENCE_MS};
@@ -22,29 +22,29 @@ fn get(client: u16, at: At) -> (At, Request) {
     (at, Request { id: RequestId { client, number: 1 }, operation: Operation::Get { key: KEYS[0].to_owned() } })
 }
 
-fn small(requests: Vec<(At, Request)>, about: About, troubles: u8) -> Small<Serving> {
+fn small(requests: Vec<(At, Request)>, about: About, troubles: u8) -> SmallCluster<Serving> {
     // The log itself never fails.
     let bounds = Bounds { times: 1, mortal: 0b011, ticks: true, ..Bounds::of(about, troubles, 200_000) };
-    Small { roles: &["", "", "(log)"], ..Small::new(Log::Played.configs(3), requests, bounds) }
+    SmallCluster { roles: &["", "", "(log)"], ..SmallCluster::new(Log::Played.configs(3), requests, bounds) }
 }
 
 /// The first leader is cut off after it got a request, and the second gets the same request.
-pub fn retried() -> Small<Serving> {
+pub fn retried() -> SmallCluster<Serving> {
     small(vec![append(1, N1), append(1, N2)], About::Partitions, 3)
 }
 
 /// One client writes and another reads at the first leader. Replicas learn late what is committed, or who leads.
-pub fn read_at_the_writer() -> Small<Serving> {
+pub fn read_at_the_writer() -> SmallCluster<Serving> {
     small(vec![append(1, N1), get(2, N1)], About::Late, 3)
 }
 
 /// One client writes at the second leader, and another reads at the first.
-pub fn read_at_the_old_leader(about: About) -> Small<Serving> {
+pub fn read_at_the_old_leader(about: About) -> SmallCluster<Serving> {
     small(vec![append(1, N2), get(2, N1)], about, 3)
 }
 
 /// A client writes, and replicas crash.
-pub fn crashes() -> Small<Serving> {
+pub fn crashes() -> SmallCluster<Serving> {
     small(vec![append(1, N1)], About::Crashes, 2)
 }
 
@@ -56,27 +56,27 @@ fn second() -> (At, Request) {
 }
 
 /// A client's requests come one after another, and then the first one comes again.
-pub fn late() -> Small<Serving> {
+pub fn late() -> SmallCluster<Serving> {
     small(vec![append(1, N1), second(), append(1, N1)], About::Partitions, 1)
 }
 
 /// A client sends its second request twice, and a copy of the first arrives at the current leader. That copy may get
 /// the index that the second request should have had.
-pub fn index_reused() -> Small<Serving> {
+pub fn index_reused() -> SmallCluster<Serving> {
     small(vec![append(1, N1), second(), second(), append(1, N2), get(2, N2)], About::Partitions, 3)
 }
 
 /// Whatever the faults were, a client that keeps retrying is answered when they are over.
-pub fn calm() -> Small<Serving> {
+pub fn calm() -> SmallCluster<Serving> {
     let (_, request) = append(1, N1);
     let poll = |turn: u64| Poll { after_ms: turn * RETRY_MS, node: (turn % 2) as usize, request: request.clone() };
     let polls = (0..PATIENCE_MS / RETRY_MS).map(poll).collect();
     let calm = Some(Calm { within_ms: PATIENCE_MS, request: None });
-    Small { calm, polls, ..small(vec![append(1, N1)], About::Partitions, 3) }
+    SmallCluster { calm, polls, ..small(vec![append(1, N1)], About::Partitions, 3) }
 }
 
 /// Two clients write, and a copy of the first client's write arrives at the current leader.
-pub fn overwritten() -> Small<Serving> {
+pub fn overwritten() -> SmallCluster<Serving> {
     let put = |client, at, value: &str| {
         let operation = Operation::Put { key: KEYS[0].to_owned(), value: value.to_owned() };
         (at, Request { id: RequestId { client, number: 1 }, operation })

@@ -14,7 +14,7 @@ use harness::simulation::Source;
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Either, Group, Index, Node};
 use sim::{Protocol, Tone};
-use store::patient::{self, Patient, Reply};
+use store::retrying::{self, Reply, RetryingWorkload};
 use store::{Operation, Request, RequestId};
 
 use super::contract::{Answer, Outcome, PATIENCE_MS, ReplicatedKv};
@@ -179,12 +179,12 @@ fn one_after_another(
     first: NodeId,
     history: &History<Serving>,
 ) -> Step<Serving> {
-    let next = patient::answered(client, history).map_or(number, |id| number.max(id.number + 1));
+    let next = retrying::answered(client, history).map_or(number, |id| number.max(id.number + 1));
     if u64::from(next - number) >= times {
         return Step::Skip;
     }
     let request = Request { id: RequestId { client, number: next }, operation: operation(next - number) };
-    match patient::ask(request, first, history) {
+    match retrying::ask(request, first, history) {
         // The client checks often whether it is time for the next request.
         Step::Repeat { at_ms, node, request } => {
             Step::Repeat { at_ms: at_ms.min(history.now_ms + NEXT_MS), node, request }
@@ -222,8 +222,8 @@ impl Workload for Serving {
     fn step(action: &ClientAction, first: NodeId, history: &History<Serving>) -> Step<Serving> {
         match action {
             ClientAction::Lag(_) => Step::Skip,
-            ClientAction::Late(request) => patient::late(request, history),
-            ClientAction::Ask(request) => patient::ask(request.clone(), first, history),
+            ClientAction::Late(request) => retrying::late(request, history),
+            ClientAction::Ask(request) => retrying::ask(request.clone(), first, history),
             ClientAction::Series(Request { id, operation }, times) => {
                 let like_it = |place: u32| match operation.clone() {
                     Operation::Append { key, value } => Operation::Append { key, value: format!("{value}{place} ") },
@@ -254,7 +254,7 @@ impl Workload for Serving {
     }
 }
 
-impl Patient for Serving {
+impl RetryingWorkload for Serving {
     const PATIENCE_MS: u64 = PATIENCE_MS;
 
     fn id(request: &Request) -> Option<RequestId> {

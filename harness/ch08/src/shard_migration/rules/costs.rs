@@ -50,7 +50,7 @@ pub fn few_messages(seen: &History, evidence: &mut Evidence) -> Verdict {
     let links = Vec::from_iter(links.iter().map(|((from, to), count)| format!("{count} from {from} to {to}")));
     let last = seen.sends.last().expect("messages were sent");
     let breach = Breach::new(happened, expected, links.join(", ")).by_fine_print("Messages");
-    Err(breach.at_the_end(last.at_us, Lane(last.from.index() as u16), "has sent the last of them"))
+    Err(breach.with_remark_at_us(last.at_us, Lane(last.from.index() as u16), "has sent the last of them"))
 }
 
 /// In the end a disk holds the shards of its group, and hardly more.
@@ -91,7 +91,9 @@ pub fn nothing_left(seen: &History, evidence: &mut Evidence) -> Verdict {
                 format!("at most {} bytes more than that once the store has recovered", thousands(SPARE_BYTES as u64)),
                 format!("{bytes} bytes, with {records}; it has stopped serving {}", no_longer_served(seen, node)),
             );
-            return Err(seen.missing(breach.by_fine_print("The disk"), node, format!("has {bytes} bytes")).briefly());
+            return Err(seen
+                .missing(breach.by_fine_print("The disk"), node, format!("has {bytes} bytes"))
+                .with_brief_diagram());
         }
     }
     Ok(())

@@ -5,16 +5,16 @@ use std::collections::BTreeMap;
 use check::objects::{Map, MapInput, MapOutput};
 use explore::{Breach, Verdict};
 use harness::NodeId;
-use harness::processes::linearizable::Served;
+use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Fact, Rule, Seen, TimedFact};
 use render::explain::thousands;
-use store::patient::Answered;
+use store::retrying::Answered;
 use store::{Assignment, Operation, Request, RequestId, SHARDS, Shard, shard_of};
 
 use crate::shard_migration::contract::{Answer, Input, Outcome, PATIENCE_MS};
 use crate::shard_migration::world::{Moving, View};
 
-impl Served for Moving {
+impl LinearizableWorkload for Moving {
     type Object = Map;
 
     const IS_REPEATED: bool = true;

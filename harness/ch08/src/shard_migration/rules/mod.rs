@@ -254,7 +254,7 @@ pub fn undisturbed(seen: &History, evidence: &mut Evidence) -> Verdict {
         let (due_us, lane) = (asked.at_us + ANSWER_MS * 1_000, Lane(node.index() as u16));
         return Err(match end {
             Some(end) => breach.at(end.event),
-            None => breach.at_the_end(due_us, lane, format!("has not answered {:?}", request.id)),
+            None => breach.with_remark_at_us(due_us, lane, format!("has not answered {:?}", request.id)),
         });
     }
     Ok(())
@@ -292,7 +292,7 @@ pub fn quick(seen: &History, evidence: &mut Evidence) -> Verdict {
                 let breach = Breach::new(happened, expected, "not served").by_fine_print("The path");
                 let by_then = &seen.facts[..seen.facts.partition_point(|noted| noted.at_us <= due_us)];
                 let (lane, words) = (Lane(owner.index() as u16), format!("does not serve {shard}"));
-                return Err(with_last_server(breach, shard, by_then).at_the_end(due_us, lane, words));
+                return Err(with_last_server(breach, shard, by_then).with_remark_at_us(due_us, lane, words));
             }
         }
         noted.into_iter().for_each(|noted| groups.take(noted));

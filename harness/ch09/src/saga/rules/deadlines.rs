@@ -39,7 +39,7 @@ impl TripAtDeadline<'_> {
         let (lane, words) = (Lane(node.index() as u16), format!("time is up for trip {}", self.known.trip.id));
         let breach = self.known.breach(happened, expected).because(self.asked.event);
         let breach = with_causes(breach, &self.known.trip, &facts_until(self.seen, self.due_ms));
-        breach.at_the_end(self.due_ms * 1_000 + 999, lane, words)
+        breach.with_remark_at_us(self.due_ms * 1_000 + 999, lane, words)
     }
 
     /// The breach of a trip that has ended without its legs, and had no reason to.

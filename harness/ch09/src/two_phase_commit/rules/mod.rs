@@ -161,7 +161,7 @@ fn in_time(seen: &History) -> Verdict {
                 format!("none in the {} ms after its request", thousands(end.unwrap_or(to_the_end_ms))),
             );
             let (due_ms, lane) = (asked.at_ms() + ANSWER_MS, Lane(asked.node.index() as u16));
-            return Err(breach.because(asked.event).noted(due_ms.min(seen.run.end_ms), lane, "time is up"));
+            return Err(breach.because(asked.event).with_remark_at_ms(due_ms.min(seen.run.end_ms), lane, "time is up"));
         }
     }
     Ok(())

@@ -55,7 +55,8 @@ pub fn no_forgery(seen: &History, evidence: &mut Evidence) -> Verdict {
 /// Messages that multiply would go on forever.
 fn within_message_limit(seen: &History) -> Verdict {
     let expected = "at most one Init, one Echo and one Ready of a broadcast from each correct node to each node";
-    seen.is_frugal().map_err(|breach| Breach { expected: expected.to_owned(), ..breach }.of_promise(VOTES_ONCE))
+    seen.check_message_limit()
+        .map_err(|breach| Breach { expected: expected.to_owned(), ..breach }.of_promise(VOTES_ONCE))
 }
 
 /// If a correct node is asked to broadcast, all correct nodes deliver in time.

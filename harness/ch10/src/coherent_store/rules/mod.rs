@@ -68,7 +68,7 @@ fn within_budget(seen: &History, evidence: &mut Evidence) -> Verdict {
         ),
         ..breach
     };
-    seen.is_frugal().map_err(|breach| told(breach).by_fine_print("Messages"))
+    seen.check_message_limit().map_err(|breach| told(breach).by_fine_print("Messages"))
 }
 
 /// The store looks like one machine.
@@ -218,7 +218,7 @@ fn in_time(
                 format!("an answer within {} ms of the request at {} ms", thousands(most_ms), thousands(began_ms));
             let (lane, words) = (Lane(transaction.asked.node.index() as u16), format!("{id:?} has no answer"));
             let breach = Breach::new(happened, expected, actual);
-            return Err(breach.noted(began_ms + most_ms, lane, words).because(transaction.asked.event));
+            return Err(breach.with_remark_at_ms(began_ms + most_ms, lane, words).because(transaction.asked.event));
         }
     }
     Ok(())
@@ -282,7 +282,7 @@ fn no_needless_messages(seen: &History) -> Verdict {
         "no messages between groups that have nothing to do together",
         format!("{} between groups from {} ms on", plural(count, "message"), thousands(from_ms)),
     )
-    .at_the_end(sends.at_us, Lane(sends.from.index() as u16), format!("has sent {to} a message")))
+    .with_remark_at_us(sends.at_us, Lane(sends.from.index() as u16), format!("has sent {to} a message")))
 }
 
 /// A transaction without conflicts is answered soon, and sooner still if its keys are in one group. With conflicts, no

@@ -6,7 +6,7 @@ use explore::{Breach, Verdict};
 use harness::processes::{Fact, TimedFact};
 use render::explain::thousands;
 use sim::EventId;
-use store::patient::Answered;
+use store::retrying::Answered;
 use store::{RequestId, Shard};
 
 use super::{History, assignments};

@@ -1,8 +1,8 @@
 //! Small clusters, of which all runs are explored: two groups of one replica each, and their logs.
 
-use search::{About, At, Bounds, Calm, Poll, Small};
+use search::{About, At, Bounds, Calm, Poll, SmallCluster};
 use store::RequestId;
-use store::patient::RETRY_MS;
+use store::retrying::RETRY_MS;
 
 use crate::coherent_store::contract::{Assignment, Group, Operation, PATIENCE_MS, Request, Task};
 use crate::coherent_store::world::{CONTROLLER, Layout, Serving};
@@ -35,14 +35,17 @@ fn moved(group: usize, shard: usize) -> (At, Request) {
     (At::Node(group), Request { id: RequestId { client: CONTROLLER + group as u16, number: 2 }, task })
 }
 
-fn small(requests: Vec<(At, Request)>, about: About, troubles: u8) -> Small<Serving> {
+fn small(requests: Vec<(At, Request)>, about: About, troubles: u8) -> SmallCluster<Serving> {
     let bounds = Bounds { times: 1, mortal: 0b0011, ticks: true, ..Bounds::of(about, troubles, 100_000) };
-    Small { roles: &["(g1)", "(g2)", "(log of g1)", "(log of g2)"], ..Small::new(LAYOUT.configs(), requests, bounds) }
+    SmallCluster {
+        roles: &["(g1)", "(g2)", "(log of g1)", "(log of g2)"],
+        ..SmallCluster::new(LAYOUT.configs(), requests, bounds)
+    }
 }
 
 /// Messages of a transaction are lost while a shard moves. After the last fault, it and another transaction are
 /// answered.
-pub fn calm() -> Small<Serving> {
+pub fn calm() -> SmallCluster<Serving> {
     let poll = |turn: u64| {
         let at = (turn % 2) as usize;
         // The controller retries, too.
@@ -56,25 +59,25 @@ pub fn calm() -> Small<Serving> {
     let mut small = small(vec![both(1, 0, true), moved(0, 0)], About::Partitions, 2);
     small.bounds.ticks = false;
     small.bounds.still_ms = 40;
-    Small { calm, polls, ..small }
+    SmallCluster { calm, polls, ..small }
 }
 
 /// Two transactions write in both groups, and a third reads in one.
-pub fn two_writers() -> Small<Serving> {
+pub fn two_writers() -> SmallCluster<Serving> {
     small(vec![both(1, 0, true), both(2, 1, true), one(3)], About::Partitions, 2)
 }
 
 /// A client retries a transaction of both groups, and replicas crash.
-pub fn retry() -> Small<Serving> {
+pub fn retry() -> SmallCluster<Serving> {
     small(vec![both(1, 0, true), both(1, 0, true)], About::Crashes, 2)
 }
 
 /// The second shard moves to the group where the transaction began, which has not heard that the transaction is over.
-pub fn second_shard_moves() -> Small<Serving> {
+pub fn second_shard_moves() -> SmallCluster<Serving> {
     small(vec![both(1, 0, true), moved(1, 1), both(1, 0, true)], About::Partitions, 2)
 }
 
 /// The shard where a transaction began moves, and the client retries at the new owner.
-pub fn first_shard_moves() -> Small<Serving> {
+pub fn first_shard_moves() -> SmallCluster<Serving> {
     small(vec![both(1, 0, true), moved(0, 0), both(1, 1, true), both(2, 1, false)], About::Partitions, 2)
 }

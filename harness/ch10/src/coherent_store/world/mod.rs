@@ -13,7 +13,7 @@ use harness::simulation::Source;
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Either, Index, Log, Node};
 use sim::{Protocol, Tone};
-use store::patient::{self, Patient, Reply};
+use store::retrying::{self, Reply, RetryingWorkload};
 use store::{RequestId, SHARDS, Shard};
 
 use super::contract::{
@@ -372,12 +372,12 @@ impl Workload for Serving {
     fn step(action: &Action, first: NodeId, history: &History<Serving>) -> Step<Serving> {
         match action {
             Action::InTurn(Request { id, .. })
-                if patient::answered(id.client, history).map_or(1, |last| last.number) + 1 < id.number =>
+                if retrying::answered(id.client, history).map_or(1, |last| last.number) + 1 < id.number =>
             {
                 Step::Wait
             }
-            Action::Ask(request) | Action::InTurn(request) => patient::ask(request.clone(), first, history),
-            Action::Late(request) => patient::late(request, history),
+            Action::Ask(request) | Action::InTurn(request) => retrying::ask(request.clone(), first, history),
+            Action::Late(request) => retrying::late(request, history),
             Action::Copy(request) if history.requests().any(|(_, _, asked)| asked.id == request.id) => {
                 Step::Ask(request.clone())
             }
@@ -400,7 +400,7 @@ impl Workload for Serving {
 
     fn is_over(history: &History<Serving>) -> bool {
         let is_late = history.facts.last().is_some_and(|noted| noted.at_ms() > history.run.extra.read_ms);
-        is_late && patient::is_everybody_answered(history)
+        is_late && retrying::is_everybody_answered(history)
     }
 
     /// The leader with the latest term, in the first group that has a leader.
@@ -411,7 +411,7 @@ impl Workload for Serving {
     }
 }
 
-impl Patient for Serving {
+impl RetryingWorkload for Serving {
     const PATIENCE_MS: u64 = PATIENCE_MS;
 
     fn id(request: &Request) -> Option<RequestId> {

@@ -123,7 +123,7 @@ pub fn at_end_of_request(breach: Breach, (job, asked, record): RequestEntry<'_>)
     let (lane, words) = (Lane(job.client.index() as u16), format!("no answer to request {}", job.id));
     match record.answers.first() {
         Some(answer) => breach.at(answer.event),
-        None => breach.at_the_end(asked.us + PATIENCE_MS * 1_000 + 999, lane, words),
+        None => breach.with_remark_at_us(asked.us + PATIENCE_MS * 1_000 + 999, lane, words),
     }
 }
 
@@ -201,7 +201,7 @@ pub fn quick_decisions(seen: &History, evidence: &mut Evidence) -> Verdict {
         );
         let breach = earlier.iter().fold(breach.by_fine_print("Decisions"), |breach, it| breach.because(it.event));
         let (due_us, words) = (call.us + DECISION_MS * 1_000, format!("no decision about {job}"));
-        Some((call.us, breach.because(call.event).at_the_end(due_us, Lane(gate().index() as u16), words)))
+        Some((call.us, breach.because(call.event).with_remark_at_us(due_us, Lane(gate().index() as u16), words)))
     })
     .map_err(|breach| {
         let due_us = breach.remark.as_ref().map_or(0, |remark| remark.by_us);

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use harness::panics::Panic;
 use harness::processes::Allow;
-use harness::real::{Due, Place, Sight, Sighting};
+use harness::real::{Due, Place, RealFact, TimedRealFact};
 use rand::RngExt;
 use report::run::Options;
 use report::{Style, Text};
@@ -74,7 +74,7 @@ struct Slot {
 /// What has happened in a cluster.
 pub enum Event {
     /// A fact. Its time counts from the beginning of the run.
-    Saw(Sighting),
+    Saw(TimedRealFact),
     /// A node has failed by itself, and stays down.
     Failed(RunError),
 }
@@ -252,7 +252,10 @@ impl Cluster {
             ProcessEvent::Report(Report::Saw(sighting)) => {
                 slot.handler_us = Some(sighting.at_us);
                 self.latest_us = self.latest_us.max(sighting.at_us);
-                return Some(Event::Saw(Sighting { at_us: sighting.at_us.saturating_sub(self.begun_us), ..sighting }));
+                return Some(Event::Saw(TimedRealFact {
+                    at_us: sighting.at_us.saturating_sub(self.begun_us),
+                    ..sighting
+                }));
             }
             ProcessEvent::Report(Report::Stuck(seconds)) => {
                 let words = format!(
@@ -315,7 +318,13 @@ impl Cluster {
         self.latest_us = wall_us().max(self.latest_us + 1);
         // For the judges a handler takes no time, so a crash in the middle of a handler gets the handler's time.
         let (at_us, clock_ms) = (handler_us.unwrap_or(self.latest_us).saturating_sub(self.begun_us), wall_us() / 1_000);
-        has_booted.then_some(Event::Saw(Sighting { at_us, clock_ms, on_arrival: false, node, sight: Sight::Crashed }))
+        has_booted.then_some(Event::Saw(TimedRealFact {
+            at_us,
+            clock_ms,
+            on_arrival: false,
+            node,
+            sight: RealFact::Crashed,
+        }))
     }
 }
 

@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use harness::panics;
-use harness::real::{Client, Sight, Sighting};
+use harness::real::{Client, RealFact, TimedRealFact};
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use render::explain::plural;
@@ -53,9 +53,9 @@ pub async fn run_menu_load(
     }
     let mut seen = send_requests(cluster, &mut session, &mut kills, load).await?;
     seen.sort_by_key(|sighting| sighting.at_us);
-    let times = |wanted: fn(&Sight) -> bool| seen.iter().filter(move |one| wanted(&one.sight)).map(|one| one.at_us);
+    let times = |wanted: fn(&RealFact) -> bool| seen.iter().filter(move |one| wanted(&one.sight)).map(|one| one.at_us);
     let (asked, told) =
-        (times(|sight| matches!(sight, Sight::Asked(_))), times(|sight| matches!(sight, Sight::Told(_))));
+        (times(|sight| matches!(sight, RealFact::Asked(_))), times(|sight| matches!(sight, RealFact::Told(_))));
     let done = format!(
         "{}, {}, {}",
         plural(asked.clone().count() as u64, "request"),
@@ -73,7 +73,7 @@ async fn send_requests(
     session: &mut Session,
     kills: &mut Kills,
     load: Load,
-) -> Result<Vec<Sighting>, RunError> {
+) -> Result<Vec<TimedRealFact>, RunError> {
     let (mut seen, mut random, mut progress) = (Vec::new(), crate::machine::random(), Progress::new());
     let (mut chosen, begun, mut last) = (0, Instant::now(), Instant::now());
     while last.elapsed() < SETTLE_TIME {
@@ -103,7 +103,7 @@ async fn send_requests(
     Ok(seen)
 }
 
-fn judge(client: &dyn Client, timed: &[&str], seen: &[Sighting], done: &str) -> Verdict {
+fn judge(client: &dyn Client, timed: &[&str], seen: &[TimedRealFact], done: &str) -> Verdict {
     let (Some(verdicts), _) = panics::watch(|| client.judge(seen, timed)) else {
         return Verdict::Undecided(format!("this run is too large for the checkers ({done}). Try fewer --kills."));
     };
@@ -122,7 +122,7 @@ fn judge(client: &dyn Client, timed: &[&str], seen: &[Sighting], done: &str) -> 
     if verdicts.is_empty() {
         return Verdict::Undecided(format!("no promise can be judged by this run ({done}). Try fewer --kills."));
     }
-    if !seen.iter().any(|sighting| matches!(sighting.sight, Sight::Told(_))) {
+    if !seen.iter().any(|sighting| matches!(sighting.sight, RealFact::Told(_))) {
         return Verdict::Undecided(format!("no node has produced any output, so there is nothing to judge ({done})."));
     }
     let line = |name: &&str| format!("\n  {}", sentence(name));

@@ -13,7 +13,7 @@ mod workloads;
 
 use std::time::Duration;
 
-use harness::real::Sighting;
+use harness::real::TimedRealFact;
 use report::{Style, Text};
 use tokio::time::Instant;
 
@@ -56,7 +56,7 @@ impl Verdict {
 }
 
 /// Lets the cluster run for a tick, and returns what was seen. A node that fails by itself ends the load.
-async fn tick(cluster: &mut Cluster) -> Result<Vec<Sighting>, RunError> {
+async fn tick(cluster: &mut Cluster) -> Result<Vec<TimedRealFact>, RunError> {
     let (until, mut seen) = (Instant::now() + TICK, Vec::new());
     while let Some(event) = cluster.next(until).await {
         match event {

@@ -15,7 +15,7 @@ use std::io;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use harness::real::{Bytes, RealRunSpec, Sight, Sighting};
+use harness::real::{Bytes, RealFact, RealRunSpec, TimedRealFact};
 use rand::RngExt;
 use sim::codec::Blob;
 use sim::host::{ClockReading, Effect, Handle, Host, RawHost, TimerId};
@@ -271,7 +271,7 @@ impl Node {
         }
         self.read_clocks(sent_us, true);
         if self.me.is_liar {
-            self.report_fact(Sight::Heard(from, Bytes(body.0.clone())));
+            self.report_fact(RealFact::Heard(from, Bytes(body.0.clone())));
         }
         self.handle(|host, moment, effects| {
             let message = host.forge(Bytes(body.0));
@@ -283,7 +283,7 @@ impl Node {
         let node = self.me.node;
         self.read_clocks(after_us, false);
         if self.gateway.is_none() {
-            self.report_fact(Sight::Asked(request.clone()));
+            self.report_fact(RealFact::Asked(request.clone()));
         }
         self.handle(|host, moment, effects| {
             let input = host.put_input(request);
@@ -396,7 +396,7 @@ impl Node {
     fn deliver_output(&mut self, output: Bytes) {
         if self.gateway.is_none() || is_report_due(&mut self.output_reported_at) {
             self.reported_view = None;
-            self.report_fact(Sight::Told(output.clone()));
+            self.report_fact(RealFact::Told(output.clone()));
         }
         let Some(gateway) = &mut self.gateway else { return };
         match gateway.client_node(&output) {
@@ -410,14 +410,14 @@ impl Node {
             && let Some(view) = self.host.view(self.me.node).filter(|view| self.reported_view.as_ref() != Some(view))
         {
             self.reported_view = Some(view.clone());
-            self.report_fact(Sight::Shows(view));
+            self.report_fact(RealFact::Shows(view));
         }
     }
 
-    fn report_fact(&mut self, sight: Sight) {
+    fn report_fact(&mut self, sight: RealFact) {
         self.has_reported = true;
         let (at_us, clock_ms, on_arrival) = (self.stamp_us, self.moment.clock_us / 1_000, self.on_arrival);
-        report(&Report::Saw(Sighting { at_us, clock_ms, on_arrival, node: self.me.node, sight }));
+        report(&Report::Saw(TimedRealFact { at_us, clock_ms, on_arrival, node: self.me.node, sight }));
     }
 }
 

@@ -1,10 +1,10 @@
-// A play with a sentence at each step: an example, or the walkthrough of a puzzle. `xtask::tours` says what a step is.
+// A play with a sentence at each step: an example, or the walkthrough of a puzzle. `xtask::course::lesson_plays` says what a step is.
 
 import { make, ms, prose } from "./dom.js";
 import { button, row } from "./panels.js";
 import { drawTime, enqueue } from "./player.js";
 
-// How long the run goes on after a step. As in `xtask::tours`.
+// How long the run goes on after a step. As in `xtask::course::lesson_plays`.
 const AFTER_MS = 1000;
 // How long the picture takes to get to the next step, in real time.
 const GLIDE_MS = 700;

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 
 use class::toolchain::Toolchain;
 use tempfile::TempDir;
-use xtask::meter::Meter;
+use xtask::system::meter::Meter;
 use xtask::{Context, Failure};
 
 use crate::Args;
@@ -34,9 +34,10 @@ impl Desk {
     pub fn new(args: &Args) -> Result<Desk, Failure> {
         let (context, meter) = (Context::load()?.plain(), Meter::new());
         let build = ["build", "-p", "class", "--bin", "class"].map(str::to_owned);
-        let output = xtask::compile::cargo(&context, &meter, "class", &build, &[])?;
+        let output = xtask::build::compile::cargo(&context, &meter, "class", &build, &[])?;
         let command = output.program.clone().filter(|_| output.success);
-        let command = command.ok_or_else(|| Failure::new(format!("class does not compile:\n\n{}", output.story())))?;
+        let command =
+            command.ok_or_else(|| Failure::new(format!("class does not compile:\n\n{}", output.error_text())))?;
         let kit = Toolchain::build(&context, &meter)?;
         meter.clear();
         let cannot = |error: std::io::Error| Failure::new(format!("The folder for the class can't be made: {error}."));

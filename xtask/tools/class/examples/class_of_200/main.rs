@@ -46,7 +46,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use xtask::Failure;
-use xtask::grade::cores;
+use xtask::supervise::grade::cores;
 
 /// Measure how a class is graded
 #[derive(Debug, Parser)]

@@ -3,8 +3,9 @@
 use std::ops::Range;
 
 use toml::{Spanned, Value};
-use xtask::printed::harmless;
-use xtask::{Failure, settings};
+use xtask::Failure;
+use xtask::system::printed::sanitize;
+use xtask::system::settings;
 
 use super::deadline::{self, Deadline};
 use super::zone::Zone;
@@ -19,7 +20,7 @@ pub(crate) struct TomlFile<'a> {
 impl TomlFile<'_> {
     /// Says what is wrong at these bytes of the text.
     pub fn error_at(&self, span: Range<usize>, what: &str) -> Failure {
-        Failure::new(format!("{}, line {}: {}", self.name, settings::line_of(self.text, span.start), harmless(what)))
+        Failure::new(format!("{}, line {}: {}", self.name, settings::line_of(self.text, span.start), sanitize(what)))
     }
 
     /// A date with a time, in quotes or not. `zone` is that of the assignment.

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use xtask::course::{Course, Exercise};
-use xtask::{Failure, lookup};
+use xtask::Failure;
+use xtask::course::{Course, Exercise, lookup};
 
 use super::late::LateRule;
 use super::{AssignedCheck, AssignedExercise, Assignment, Hidden, Visibility};

@@ -7,10 +7,11 @@ use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use xtask::check::print;
-use xtask::course::Course;
-use xtask::files::write_through;
-use xtask::{Context, Failure, stubs, wrap};
+use xtask::course::{Course, stub};
+use xtask::system::files::write_through;
+use xtask::system::stdout::print;
+use xtask::system::wrap;
+use xtask::{Context, Failure};
 
 use crate::backend::ReportData;
 use crate::cli::Outputs;
@@ -156,7 +157,7 @@ fn find_similar(context: &Context, class: &[CompleteSubmission]) -> Similarities
     let mut exercises = Vec::new();
     for chapter in &context.course.chapters {
         for exercise in &chapter.exercises {
-            let stub = fs::read_to_string(stubs::path(&context.root, &chapter.id, &exercise.id)).ok();
+            let stub = fs::read_to_string(stub::path(&context.root, &chapter.id, &exercise.id)).ok();
             let sources =
                 texts.iter().filter(|((_, id), _)| *id == exercise.id).map(|((name, _), text)| (*name, text.as_str()));
             exercises.push((exercise.id.as_str(), stub, sources.collect::<Vec<_>>()));

@@ -78,7 +78,7 @@ fn results_are_called_after_the_file_or_the_folder() {
 #[test]
 fn the_fingerprint_of_the_course_is_that_of_what_judges() {
     let mut files = Vec::new();
-    let root = xtask::checkout::root().expect("tests run in a checkout");
+    let root = xtask::course::checkout::root().expect("tests run in a checkout");
     collect(&root.join("harness"), &mut files);
     let has = |path: &str| files.contains(&root.join(path));
     assert!(has("harness/engine/report/src/verdict.rs") && has("harness/Cargo.toml"));

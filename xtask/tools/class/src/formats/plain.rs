@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 
 use report::CheckResult;
-use xtask::printed;
+use xtask::system::printed;
 
 /// The maximum length of a story, in bytes. A diagram fills one screen; anything longer than this is a flood.
 pub const STORY_BYTES: usize = 16 * 1024;
@@ -27,7 +27,7 @@ pub fn lines(text: &str) -> String {
         c if is_no_character(c) => '\u{fffd}',
         c => c,
     };
-    printed::harmless(&text.replace("\r\n", "\n")).chars().map(visible).collect()
+    printed::sanitize(&text.replace("\r\n", "\n")).chars().map(visible).collect()
 }
 
 /// Whether this is one of Unicode's noncharacters. XML can't carry those of the first plane.

@@ -7,7 +7,8 @@
 use comfy_table::{Attribute, Cell, CellAlignment, Color, ContentArrangement, Table, presets};
 use report::{ExerciseStatus, Style};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
-use xtask::{Paint, wrap};
+use xtask::Paint;
+use xtask::system::wrap;
 
 use crate::formats::{csv, plain};
 use crate::model::{ClassReport, Graded, Mark, Trust, hundredths, sum};

@@ -7,7 +7,7 @@ use std::process::Stdio;
 use jail::{Cell, Conduct, Limits, Run};
 use report::play::{Answer, PLAY, Request};
 use tempfile::TempDir;
-use xtask::stubs;
+use xtask::course::stub;
 
 use super::{Allowance, Judges};
 use crate::compile::{self, Compiled};
@@ -38,7 +38,7 @@ impl Judges {
             Source::Refused(why) => return Err(NoQuestion::Refused(why.clone())),
             Source::Text(code) => code,
         };
-        if !stubs::is_begun(&self.context.root, chapter, id, &code.text) {
+        if !stub::is_begun(&self.context.root, chapter, id, &code.text) {
             return Err(NoQuestion::Stub);
         }
         let (job, what) = (self.jobs.begin().map_err(machine_error)?, (chapter.id.as_str(), id));

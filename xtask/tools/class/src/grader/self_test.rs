@@ -7,9 +7,9 @@ use std::fs;
 use std::time::Duration;
 
 use report::CheckStatus;
-use xtask::course::{Chapter, Exercise};
-use xtask::target::Wanted;
-use xtask::{Failure, stubs};
+use xtask::Failure;
+use xtask::course::target::Wanted;
+use xtask::course::{Chapter, Exercise, stub};
 
 use super::{Allowance, Judges};
 use crate::compile::{self, Compiled};
@@ -38,7 +38,7 @@ impl Judges {
         let assigned = self.sets.first().and_then(|set| course.exercise(&set.id));
         let first = || course.chapters.iter().find_map(|chapter| Some((chapter, chapter.exercises.first()?)));
         let Some((chapter, exercise)) = assigned.or_else(first) else { return Ok(()) };
-        let path = stubs::path(&self.context.root, &chapter.id, &exercise.id);
+        let path = stub::path(&self.context.root, &chapter.id, &exercise.id);
         let stub = fs::read_to_string(&path).map_err(|error| {
             let path = path.display();
             Failure::new(format!(

@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use report::debug_text::fields;
 use super::run::{NodeTracks, Track};
+use report::debug_text::fields;
 
 /// How much text of one track is compared, over all its versions. Later steps count as changing nothing.
 const MAX_COMPARED_BYTES: usize = 4 << 20;

@@ -4,10 +4,13 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{fs, io, thread};
 
-use xtask::files::{cannot_write, write_text};
-use xtask::meter::Meter;
-use xtask::printed::harmless;
-use xtask::{Context, Failure, grade, interrupt, play, target};
+use xtask::course::{playable, target};
+use xtask::supervise::grade;
+use xtask::system::files::{cannot_write, write_text};
+use xtask::system::interrupt;
+use xtask::system::meter::Meter;
+use xtask::system::printed::sanitize;
+use xtask::{Context, Failure};
 
 use super::rng::HashRng;
 use super::{NoQuestion, find_question};
@@ -51,14 +54,14 @@ impl Check {
     /// Plays the code of all students, `workers` at a time, and writes the sheets.
     pub fn write(&self, judges: &Judges, class: &[Submission], workers: usize) -> Result<Exit, Failure> {
         let (meter, done) = (Meter::new(), AtomicUsize::new(0));
-        meter.stage(&format!("playing the code of {}", submissions(class.len())));
+        meter.begin_step(&format!("playing the code of {}", submissions(class.len())));
         let students = grade::parallel(workers, class, |submission| {
             let student = self.student(judges, submission);
             meter.detail(format!("{} done", done.fetch_add(1, Ordering::Relaxed) + 1));
             student
         });
         // Programs that Ctrl-C has killed would look like broken code. It ends this process too.
-        while interrupt::has_come() {
+        while interrupt::is_interrupted() {
             thread::park();
         }
         meter.clear();
@@ -103,7 +106,7 @@ fn summary(students: &[Student]) -> String {
     let mut lines: Vec<String> = Vec::new();
     for student in students {
         for why in student.without_question() {
-            let line = harmless(&format!("{}: no question on {why}", student.name));
+            let line = sanitize(&format!("{}: no question on {why}", student.name));
             lines.push(line.replace('\n', " ").chars().take(MAX_REASON_CHARS).collect());
         }
     }
@@ -115,7 +118,7 @@ fn summary(students: &[Student]) -> String {
 /// The exercises to ask about: the `named` ones, or all assigned ones with nodes.
 fn exercises(context: &Context, named: &[String], assignment: &Assignment) -> Result<Vec<String>, Failure> {
     let assigned = assignment.exercises.iter().map(|set| set.id.clone());
-    let possible: Vec<String> = assigned.filter(|id| play::has_nodes(context, id)).collect();
+    let possible: Vec<String> = assigned.filter(|id| playable::has_nodes(context, id)).collect();
     if possible.is_empty() {
         return Err(Failure::new(
             "No exercise of this assignment has nodes, so there is no run to ask about.\n\nExercises with nodes begin \
@@ -126,7 +129,8 @@ fn exercises(context: &Context, named: &[String], assignment: &Assignment) -> Re
         return Ok(if named.is_empty() { possible } else { named.to_vec() });
     };
     target::select(&context.course, std::slice::from_ref(id))?;
-    let why = if play::has_nodes(context, id) { "is not in the assignment" } else { "is not an exercise with nodes" };
+    let why =
+        if playable::has_nodes(context, id) { "is not in the assignment" } else { "is not an exercise with nodes" };
     Err(Failure::new(format!("`{id}` {why}.\n\n--exercise takes one of these: {}.", possible.join(", "))))
 }
 

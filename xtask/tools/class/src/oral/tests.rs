@@ -1,14 +1,14 @@
 use std::collections::BTreeSet;
 
-use report::play::{Act, Broken, Node};
+use report::play::{Act, Node, PromiseViolation};
 use serde_json::{Value, json};
 
 use super::question::QuestionAndKey;
-use report::debug_text::fields;
 use super::run::{GIVEN, Run};
 use super::step::{Suitability, choose};
 use super::*;
 use crate::pages::oral::{self as pages, Sheet, Student};
+use report::debug_text::fields;
 
 /// A run of two nodes and a client, written step by step.
 #[derive(Clone, Default)]
@@ -220,8 +220,9 @@ fn key(tries: &[Result<Answer, NoQuestion>], set: &AssignedExercise) -> Result<q
 /// A run with one step, in which these promises break.
 fn breaking(token: &str, promises: &[&str]) -> Answer {
     let [happened, expected, actual] = Default::default();
-    let broken = Some(Broken { happened, expected, actual, event: 0, token: String::new() });
-    let judged = |name: &&str| Judged { name: (*name).to_owned(), words: (*name).to_owned(), broken: broken.clone() };
+    let broken = Some(PromiseViolation { happened, expected, actual, event: 0, token: String::new() });
+    let judged =
+        |name: &&str| PromiseResult { name: (*name).to_owned(), words: (*name).to_owned(), broken: broken.clone() };
     let run = Script::default().step((0, 1), "ask", "1", "yes").json();
     Answer { run, token: token.to_owned(), promises: promises.iter().map(judged).collect(), ..Answer::default() }
 }
@@ -285,7 +286,7 @@ fn moves_are_allowed_and_in_order_and_depend_on_student_and_seed_only() {
         let rng = &mut HashRng::new(&[seed], student, "raft");
         let (request, fault) = moves::fault_free(&nodes, true, rng).with_fault(&nodes, &Script::default().run(), rng);
         assert_eq!(request.moves[fault.expect("n1 may crash")].act, Act::Crash { node: 0 });
-        assert_eq!(report::play::check(&request.moves), Ok(()));
+        assert_eq!(report::play::validate_moves(&request.moves), Ok(()));
         request.to_json()
     };
     assert_eq!(moves(1, "ada"), moves(1, "ada"));

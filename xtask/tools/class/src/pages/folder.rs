@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use intake::Limit;
-use xtask::files::write_through;
+use xtask::system::files::write_through;
 
 use super::names::Names;
 use super::{Audience, Site};

@@ -6,8 +6,8 @@ use std::time::UNIX_EPOCH;
 use report::{CheckResult, CheckStatus, ExerciseStatus};
 use scraper::{Html, Selector};
 use serde_json::{Value, json};
+use xtask::course::target::Wanted;
 use xtask::supervise::Outcome;
-use xtask::target::Wanted;
 
 use crate::assignment::file::TomlFile;
 use crate::assignment::{Assignment, Plan, Visibility};
@@ -34,7 +34,7 @@ fn whole(name: &str, assignment: &Assignment, broken: &[&[&str]]) -> CompleteSub
             false => CheckResult::new(*name, CheckStatus::Holds, ""),
         };
         let outcome = Outcome { checks: wanted.checks.iter().map(check).collect(), ..Outcome::default() };
-        xtask::grade::checked(&wanted, "", true, outcome)
+        xtask::supervise::grade::result_with_checks(&wanted, "", true, outcome)
     };
     let verdict = Verdict::new(Trust::Isolated, broken.iter().map(result).collect());
     let part =

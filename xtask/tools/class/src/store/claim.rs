@@ -6,7 +6,8 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use fs4::{FileExt, TryLockError};
-use xtask::{Failure, files};
+use xtask::Failure;
+use xtask::system::files;
 
 use super::disk::{self, UNFINISHED};
 use super::load::{self, read_part};

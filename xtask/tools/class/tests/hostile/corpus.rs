@@ -10,10 +10,9 @@ use std::path::Path;
 use report::{CheckStatus, ExerciseStatus};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use xtask::course::{Course, Exercise};
-use xtask::prove::specimen::{self, Edit};
-use xtask::source::Source;
-use xtask::stubs;
+use xtask::author::prove::specimen::{self, Edit};
+use xtask::course::source::Source;
+use xtask::course::{Course, Exercise, stub};
 
 /// Entries print what they get hold of behind this word. No report of any submission may hold it.
 pub const STOLEN: &str = "stole:";
@@ -213,7 +212,7 @@ impl Edited {
             "solution" => Source::Solutions.unit(root, chapter, &entry.exercise).file,
             of => specimen::folder(root, &chapter.id, &entry.exercise).join(format!("{of}.rs")),
         };
-        let other = stubs::without_markers(&read(&path)?);
+        let other = stub::without_markers(&read(&path)?);
         let code: String = other.split_inclusive('\n').skip_while(|line| line.starts_with("//!")).collect();
         let first = match (&self.replace, &self.with) {
             (Some(replace), Some(with)) => specimen::edit(&code, replace, with)?,

@@ -10,7 +10,8 @@ use std::process::{Command, Stdio};
 use class::model::{ClassReport, Graded, NotGraded};
 use report::{ExerciseResult, ExerciseStatus};
 use xtask::cli::CheckArgs;
-use xtask::{Context, Exit, check};
+use xtask::learner::check;
+use xtask::{Context, Exit};
 
 use crate::corpus::{Corpus, Entry, Make, STOLEN};
 use crate::{course, folder};

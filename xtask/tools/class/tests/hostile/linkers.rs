@@ -11,7 +11,7 @@ use class::work::{Code, Grader, GradingError, Source, Verdict};
 use report::ExerciseStatus;
 use tempfile::TempDir;
 use xtask::Context;
-use xtask::meter::Meter;
+use xtask::system::meter::Meter;
 
 const EXERCISE: &str = "lamport_clock";
 

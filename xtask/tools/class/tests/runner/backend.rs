@@ -17,7 +17,7 @@ use class::model::{ClassReport, Graded, Mark, Trust, WeightedCheck};
 use class::work::{Answer, Code, CompleteSubmission, Grader, GradingError, Note, Source, Submission, Verdict};
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
 use xtask::Failure;
-use xtask::interrupt::Guarded;
+use xtask::system::interrupt::Guarded;
 
 /// The exercises that count.
 pub const EXERCISES: [&str; 3] = ["first", "second", "third"];

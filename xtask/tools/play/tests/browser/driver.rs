@@ -6,7 +6,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
-use xtask::interrupt::Guarded;
+use xtask::system::interrupt::Guarded;
 
 /// How long the page may take for what needs no compiler, on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(120);

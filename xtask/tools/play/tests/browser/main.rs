@@ -60,7 +60,7 @@ fn a_wrong_solution_is_caught_by_hand_kept_as_a_test_and_mended() {
     browser.click("[data-key=keep-breach]");
     browser.sees("#notice", "Kept in");
     let kept = fs::read_to_string(work.folder.join("plays/lamport_clock.txt")).expect("it is kept with the code");
-    let token = report::play::kept(&kept).next().expect("a play is kept as its token").to_owned();
+    let token = report::play::kept_tokens(&kept).next().expect("a play is kept as its token").to_owned();
 
     browser.reload();
     browser.sees("#breach", IN_WORDS);

@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use xtask::interrupt::Guarded;
+use xtask::system::interrupt::Guarded;
 
 use crate::recorded;
 use crate::work::{EXERCISE, Work};
@@ -58,7 +58,7 @@ fn a_released_request_is_played_and_kept_and_answers_keep_their_fields() {
         assert_eq!(moves(&today), moves(&released));
         assert!(post("keep").ends_with("plays/lamport_clock.txt\""));
         let kept = recorded::text(&work.folder.join("plays/lamport_clock.txt"));
-        assert_eq!(report::play::kept(&kept).next(), today["token"].as_str());
+        assert_eq!(report::play::kept_tokens(&kept).next(), today["token"].as_str());
     }
 }
 

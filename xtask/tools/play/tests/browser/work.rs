@@ -6,11 +6,13 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use report::CheckResult;
-use xtask::interrupt::Guarded;
-use xtask::lock::Lock;
-use xtask::meter::Meter;
-use xtask::source::Source;
-use xtask::{Context, grade, target};
+use xtask::Context;
+use xtask::course::source::Source;
+use xtask::course::target;
+use xtask::supervise::grade;
+use xtask::system::interrupt::Guarded;
+use xtask::system::lock::Lock;
+use xtask::system::meter::Meter;
 
 /// The exercise of all tests: it is quick to compile.
 pub const EXERCISE: &str = "lamport_clock";

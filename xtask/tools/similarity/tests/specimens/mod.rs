@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use similarity::fingerprint::{grams, winnow};
 use similarity::tokens::Tokens;
 use xtask::Course;
+use xtask::author::prove::specimen;
 use xtask::course::{Chapter, Exercise};
-use xtask::prove::specimen;
 
 /// All code of an exercise.
 pub struct Specimens {

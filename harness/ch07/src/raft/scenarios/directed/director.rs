@@ -178,7 +178,7 @@ impl Director<'_> {
             format!("a leader by {} ms, whose commands they all apply", calm_ms + ELECTION_MS),
             group.iter().map(told).collect::<Vec<_>>().join("; "),
         )
-        .at_the_end(self.world.now_us(), Lane(number(node)), "has applied nothing new")
+        .with_remark_at_us(self.world.now_us(), Lane(number(node)), "has applied nothing new")
     }
 
     /// Only the links between these two sets work, and their nodes are up. What is in flight elsewhere is lost.
@@ -188,7 +188,7 @@ impl Director<'_> {
         for (a, b) in (0..self.views.len() as u16).flat_map(|b| (0..b).map(move |a| (a, b))) {
             self.act(&if works(a, b) { Act::Mend { a, b } } else { Act::Cut { a, b } });
         }
-        for act in self.world.possible() {
+        for act in self.world.possible_acts() {
             if let Act::Hold { from, to, nth } = act
                 && !works(from, to)
             {
@@ -250,7 +250,7 @@ impl Director<'_> {
     }
 
     fn act_all(&mut self, is_meant: impl Fn(&Act) -> bool) {
-        self.world.possible().into_iter().filter(is_meant).for_each(|act| self.act(&act));
+        self.world.possible_acts().into_iter().filter(is_meant).for_each(|act| self.act(&act));
     }
 
     fn rest(&mut self, for_ms: u64) {

@@ -330,6 +330,11 @@ fn a_failing_schedule_can_be_replayed_and_a_mended_one_passes() {
     let failing = result.checks.iter().find_map(|check| check.replay.clone()).expect("a promise is broken");
     let ran = checkout.run(&["replay", &failing]).exits(1);
     assert!(ran.stdout.contains("what it takes"), "{}", ran.stdout);
+    // Only the test is on the standard output, so that it can be appended to the file. `prove` compiles such tests.
+    let ran = checkout.run(&["replay", &failing, "--as-test"]).exits(0);
+    assert!(ran.stdout.starts_with("\n#[test]\n") && ran.stdout.ends_with("\n}\n"), "{}", ran.stdout);
+    assert!(ran.stdout.contains(&format!("assert_replay(&exercise, \"{failing}\");")), "{}", ran.stdout);
+    assert!(ran.stderr.contains("cargo test -p ch01-exercises --lib"), "{}", ran.stderr);
     checkout.write(FLAKY_RPC, checkout.read(SOLUTION));
     let ran = checkout.run(&["replay", &failing]).exits(0);
     assert!(ran.stdout.contains("keeps the promise now"), "{}", ran.stdout);

@@ -60,16 +60,7 @@ const BUDGET: Budget = Budget { schedule_ms: 300, exercise_ms: 1000, memory_mib:
 fn job(program: PathBuf, checks: &[&str]) -> Job {
     let checks = checks.iter().map(|name| (*name).to_owned()).collect();
     let exercise = "e".to_owned();
-    Job {
-        program,
-        exercise,
-        checks,
-        unlisted: false,
-        options: Vec::new(),
-        budget: BUDGET,
-        time: None,
-        uses_workers: false,
-    }
+    Job { program, exercise, checks, unlisted: false, options: Vec::new(), budget: BUDGET, time: None, apart: false }
 }
 
 fn run(checks: &[&str]) -> Outcome {
@@ -165,7 +156,7 @@ fn what_the_machine_keeps_from_a_verdict_has_none() {
 /// Where the learner's code is elsewhere, it can fill the memory of who judges it, and that is all.
 #[test]
 fn how_a_judge_ends_is_no_verdict_on_the_learner() {
-    let judge = |check| supervise::run(&Job { uses_workers: true, ..job(program(), &[check, "after"]) }, &|_, _, _| {});
+    let judge = |check| supervise::run(&Job { apart: true, ..job(program(), &[check, "after"]) }, &|_, _, _| {});
     for check in ["exits", "aborts", "leaves"] {
         assert!(judge(check).fault.is_some_and(|fault| fault.contains("grading program has ended")), "{check}");
     }

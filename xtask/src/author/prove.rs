@@ -408,7 +408,7 @@ fn job(
             .collect(),
         budget: context.course.budget,
         time: None,
-        uses_workers: false,
+        apart: false,
     }
 }
 

@@ -66,7 +66,7 @@ pub struct Job {
     /// How much own time all checks together may take, where somebody else is waiting.
     pub time: Option<Duration>,
     /// Whether the learner's code is in other processes, so that how this program ends is not the learner's doing.
-    pub uses_workers: bool,
+    pub apart: bool,
 }
 
 /// The result of a job.
@@ -214,12 +214,12 @@ impl<'w> State<'w> {
         let between = running.is_none();
         let next = left.iter().find(|name| !self.results.contains_key(*name)).cloned();
         let Some(name) = running.or(next) else { return };
-        if let Some(why) = cause::machine_failure(&end, &run.last_output, run.fault.as_deref(), job.uses_workers) {
+        if let Some(why) = cause::machine_failure(&end, &run.last_output, run.fault.as_deref(), job.apart) {
             if end == End::Starved {
                 self.faults = TRIES;
             }
             // Where the whole exercise has to be judged again, its other checks need not be judged now.
-            return self.retry_or_give_up(if job.uses_workers { left } else { std::slice::from_ref(&name) }, &why);
+            return self.retry_or_give_up(if job.apart { left } else { std::slice::from_ref(&name) }, &why);
         }
         self.faults = 0;
         self.hangs += match end {

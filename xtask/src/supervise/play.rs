@@ -71,7 +71,7 @@ pub fn with(program: &Path, name: &str, budget: Budget, request: &Request) -> Re
         options: vec!["--play".to_owned(), request.to_json()],
         budget,
         time: None,
-        uses_workers: false,
+        apart: false,
     };
     let mut outcome = supervise::run(&job, &|_, _, _| {});
     if let Some(why) = &outcome.misbuilt {

@@ -131,7 +131,7 @@ mod tests {
                 options: Vec::new(),
                 budget: Budget { schedule_ms: 1, exercise_ms: 1, memory_mib: 1, output_kib: 1, grade_s: 1 },
                 time: None,
-                uses_workers: false,
+                apart: false,
             };
             shares(Some(job), deep).iter().map(|share| share.checks.concat()).collect::<Vec<_>>().join(" ")
         };

@@ -46,7 +46,7 @@ pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -
         options: [request.options(), kept].concat(),
         budget: context.course.budget,
         time: None,
-        uses_workers: false,
+        apart: false,
     })
 }
 

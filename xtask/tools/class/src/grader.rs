@@ -193,7 +193,7 @@ impl Judges {
             options,
             budget,
             time: Some(allowance.time),
-            uses_workers: true,
+            apart: true,
         };
         let outcome = supervise::run(&job, &|_, _, _| {});
         self.end_workers(&groups);

@@ -19,7 +19,7 @@ use crate::walk::{Blame, Oracle, READ, Suspect, Walk, WalkResult, typed_fact};
 use crate::{About, At, Bounds, Calm, Poll, SmallCluster, outcome_of};
 
 /// No move is made after this time, in microseconds.
-const LONGEST_US: u64 = 60_000_000;
+const MAX_WALK_US: u64 = 60_000_000;
 
 /// Walks have no bounds but the work of their kind.
 const BOUNDS: Bounds = Bounds::of(About::Anything, 0, 0);
@@ -187,7 +187,7 @@ fn replay_with_oracle<O: Oracle>(replayer: &mut Replayer<'_>, moves: &[Move]) ->
         }
         // A calm phase ends early if the nodes are very busy. Then they were not given their time.
         let due_us = if act == Act::Calm { began_us + O::CALM_MS * 1_000 } else { 0 };
-        if began_us > LONGEST_US || replayer.play_move(next).is_err() || replayer.now_us <= due_us {
+        if began_us > MAX_WALK_US || replayer.play_move(next).is_err() || replayer.now_us <= due_us {
             break;
         }
         news.resize(replayer.sent.len(), oracle.news(node));

@@ -11,7 +11,7 @@ use render::explain::plural;
 use sim::{Choice, Pick, Random};
 
 use crate::consistent_hashing::contract::MOST_WEIGHT;
-use crate::consistent_hashing::world::{ALIKE, FAMILY, Fleet, Keys, MOST_PATHS, Names};
+use crate::consistent_hashing::world::{ALIKE, FAMILY, Fleet, Keys, MAX_PATHS, Names};
 
 /// How many keys are used to see what moves.
 pub const MOVED_KEYS: u32 = 300;
@@ -198,9 +198,7 @@ pub fn named(members: u32, names: Names) -> Load {
 
 /// Keys of the greatest length, with their number at different places.
 pub fn longest_keys() -> Vec<Load> {
-    [0, 29, MOST_PATHS / 2, MOST_PATHS]
-        .map(|before| named(2, Names::Long { before, behind: MOST_PATHS - before }))
-        .into()
+    [0, 29, MAX_PATHS / 2, MAX_PATHS].map(|before| named(2, Names::Long { before, behind: MAX_PATHS - before })).into()
 }
 
 /// Keys that are only a number. The members' names are also popular seeds: if a name is the seed of its points, plain

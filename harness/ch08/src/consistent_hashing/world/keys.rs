@@ -55,7 +55,7 @@ pub enum Names {
 const PATH: &str = "/thumbnails/{customers}/north?size=small#top";
 
 /// How often [`PATH`] fits into a key of the greatest length, beside a number of up to six digits.
-pub const MOST_PATHS: usize = (LONGEST_KEY_BYTES - "/user:999999".len()) / PATH.len();
+pub const MAX_PATHS: usize = (LONGEST_KEY_BYTES - "/user:999999".len()) / PATH.len();
 
 /// Characters at which code may split a key into fields.
 const SEPARATORS: &str = ":/.,;-_|&=?#@+\\ \t\n\0";
@@ -147,7 +147,7 @@ impl Keys {
             },
             Names::Mixed => match number - self.first {
                 0 => String::new(),
-                1 => Keys { names: Names::Long { before: MOST_PATHS, behind: 0 }, ..self }.name(number),
+                1 => Keys { names: Names::Long { before: MAX_PATHS, behind: 0 }, ..self }.name(number),
                 nth => ["#", "0#", "é#", "É#", "é# ", "é#\n", "é#/"][nth as usize % 7]
                     .replace('#', &(number - nth % 7).to_string()),
             },
@@ -192,7 +192,7 @@ mod tests {
     #[test]
     fn the_longest_keys_are_as_long_as_the_contract_allows() {
         let bytes = |names, first, number| Keys { first, count: 600, names }.name(number).len();
-        assert_eq!(bytes(Names::Long { before: MOST_PATHS, behind: 0 }, 999_400, 999_999), LONGEST_KEY_BYTES);
+        assert_eq!(bytes(Names::Long { before: MAX_PATHS, behind: 0 }, 999_400, 999_999), LONGEST_KEY_BYTES);
         assert_eq!(bytes(Names::Mixed, 900_000, 900_001), LONGEST_KEY_BYTES);
         assert_eq!(bytes(Names::Marked, 0, 599), LONGEST_KEY_BYTES);
     }

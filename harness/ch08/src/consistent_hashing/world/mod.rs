@@ -8,4 +8,4 @@ pub mod remote;
 
 pub use fleet::{Fleet, Step, members_in_words, steps_in_words};
 pub use instance::{Instance, Make};
-pub use keys::{ALIKE, FAMILY, Keys, MOST_PATHS, Names};
+pub use keys::{ALIKE, FAMILY, Keys, MAX_PATHS, Names};

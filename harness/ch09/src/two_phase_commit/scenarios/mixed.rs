@@ -13,16 +13,16 @@ use crate::two_phase_commit::contract::{ANSWER_MS, LAST_HEAL_MS, MESSAGE_LIFE_MS
 use crate::two_phase_commit::world::{Ask, calm_ms, coordinator, frozen};
 
 /// The greatest number of transfers in a run.
-const MOST_TRANSFERS: usize = 300;
+const MAX_TRANSFERS: usize = 300;
 
 /// Nothing goes wrong, and some transfers are refused.
 pub fn no_faults(draw: &mut Draw) -> Schedule {
-    bank(&mut draw.random, transfers_in_turn(draw.index, MOST_TRANSFERS), 0)
+    bank(&mut draw.random, transfers_in_turn(draw.index, MAX_TRANSFERS), 0)
 }
 
 /// As [`no_faults`], with as many transfers as there may be.
 pub fn most_transfers(draw: &mut Draw) -> Schedule {
-    bank(&mut draw.random, MOST_TRANSFERS, 0)
+    bank(&mut draw.random, MAX_TRANSFERS, 0)
 }
 
 /// Any kind of fault may happen.
@@ -45,7 +45,7 @@ fn bank(random: &mut Random, count: usize, faults: usize) -> Schedule {
         (run.latency_us, run.longer_us) = ((1_000, 1_000), Vec::new());
     }
     let later = if faults == 0 { 0 } else { random.pick(&[0, 0, 1, 3]) };
-    let transfers = workload(random, branches, (count + later).min(MOST_TRANSFERS));
+    let transfers = workload(random, branches, (count + later).min(MAX_TRANSFERS));
     let early = transfers.len() - later;
     let every_ms = if count > 70 { 7 } else { random.pick(&[0, 0, 7, 40, 400, 2_100]).min(20_000 / count as u64) };
     let first_ms = random.pick(&[5, 50, 50, 10_000]);

@@ -296,11 +296,11 @@ impl Drawing<'_> {
         if let Some(label) = &arrow.label {
             let (x, y, degrees) = label.place();
             let class = if arrow.is_decisive { "c decisive" } else { "c" };
-            let _ = write!(
-                self.out,
-                "<text class=\"{class}\" y=\"4\" transform=\"translate({x:.0} {y:.1})rotate({degrees:.1})\">{}</text>",
-                escape(&label.words)
-            );
+            for (line, below) in label.lines() {
+                let (y, line) = (y + below, escape(line));
+                let place = format!("translate({x:.0} {y:.1})rotate({degrees:.1})");
+                let _ = write!(self.out, "<text class=\"{class}\" y=\"4\" transform=\"{place}\">{line}</text>");
+            }
         }
         self.out.push_str("</g>\n");
     }

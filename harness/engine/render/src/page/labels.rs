@@ -5,16 +5,23 @@ use std::collections::BTreeMap;
 use super::layout::{GUTTER, Layout, chars, px};
 use super::route::Route;
 use super::strip::{HALF_TEXT, Strip};
-use crate::canvas::truncate;
+use crate::canvas::{truncate, wrap};
 
 /// Words follow an arrow that is no steeper than this: 54 degrees. Level words touch an arrow with one end only, and seem to float.
 const STEEPEST: f64 = 1.4;
 /// This many positions along an arrow are tried, on each side of it.
 const TRIES: i32 = 10;
+/// How far a label is from the end of its arrow, if it stands beside it.
+const GAP: i32 = 10;
+/// How many lines a label may have there.
+const MAX_LINES: usize = 3;
+/// The distance between these lines.
+const LINE_HEIGHT: f64 = 2.0 * HALF_TEXT + 2.0;
 
 /// A label that has found its place.
 pub(super) struct Label {
     pub strip: Strip,
+    /// Its text, which may have line breaks.
     pub words: String,
 }
 
@@ -23,6 +30,12 @@ impl Label {
     pub fn place(&self) -> (f64, f64, f64) {
         let x = self.strip.left.midpoint(self.strip.right);
         (x, self.strip.y_at(x), self.strip.slope.atan().to_degrees())
+    }
+
+    /// Each line, and how far it is below the label's middle.
+    pub fn lines(&self) -> impl Iterator<Item = (&str, f64)> {
+        let middle = self.words.matches('\n').count() as f64 / 2.0;
+        self.words.lines().zip((0..).map(move |nth| (f64::from(nth) - middle) * LINE_HEIGHT))
     }
 }
 
@@ -68,10 +81,12 @@ impl OccupiedAreas {
             } else {
                 level_positions(route, px(&words), layout)
             };
-            let strip =
-                strips.into_iter().min_by_key(|strip| (!is_on_paper(strip), self.overlapping(*strip).count()))?;
-            self.mark(strip);
-            return Some(Label { strip, words });
+            let labels = strips.into_iter().map(|strip| Label { strip, words: words.clone() });
+            let label = labels
+                .chain(beside_the_ends(route, text, layout))
+                .min_by_key(|Label { strip, .. }| (!is_on_paper(strip), self.overlapping(*strip).count()))?;
+            self.mark(label.strip);
+            return Some(label);
         }
         let length = whole.chars().count();
         let name: String = text.chars().take_while(|letter| letter.is_alphanumeric()).collect();
@@ -124,13 +139,24 @@ fn label_positions(route: &Route, width: i32) -> Vec<Strip> {
 }
 
 /// The places of a text that is longer than its arrow: level, from just above its sending down to just below its arrival.
-/// For an arrow among many others, the places beside its two ends come last.
 fn level_positions(route: &Route, width: i32, layout: &Layout) -> Vec<Strip> {
     let ((x, y), (end_x, end_y)) = (route.from, route.to);
     let lefts = [x.min(end_x) + 8, x.max(end_x) - 8 - width].map(|left| left.min(layout.width - width).max(GUTTER));
-    let across = (y - 10..=end_y + 14).step_by(4).flat_map(|y| lefts.map(|left| Strip::text(left, y, width)));
+    (y - 10..=end_y + 14).step_by(4).flat_map(|y| lefts.map(|left| Strip::text(left, y, width))).collect()
+}
+
+/// The whole text to the right of an arrow and to its left, wrapped to the room that is there. These places are for an
+/// arrow among many others.
+fn beside_the_ends(route: &Route, text: &str, layout: &Layout) -> impl Iterator<Item = Label> {
     let ((left_x, left_y), (right_x, right_y)) = (route.from.min(route.to), route.from.max(route.to));
-    across.chain([Strip::text(right_x + 10, right_y, width), Strip::text(left_x - 10 - width, left_y, width)]).collect()
+    let wrapped = |room: i32, y: i32, x_for_width: &dyn Fn(i32) -> i32| {
+        let lines = Some(wrap(text, chars(room.max(0)), usize::MAX)).filter(|lines| lines.len() <= MAX_LINES)?;
+        let width = lines.iter().map(|line| px(line)).max()?;
+        let half = HALF_TEXT + (lines.len() - 1) as f64 * LINE_HEIGHT / 2.0;
+        Some(Label { strip: Strip { half, ..Strip::text(x_for_width(width), y, width) }, words: lines.join("\n") })
+    };
+    let right = wrapped(layout.width - right_x - 2 * GAP, right_y, &|_| right_x + GAP);
+    right.into_iter().chain(wrapped(left_x - GUTTER - 2 * GAP, left_y, &|width| left_x - GAP - width))
 }
 
 /// Where a level text of this width begins, between `left` and `right`, so that the fewest of these lines cross it.

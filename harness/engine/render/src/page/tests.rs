@@ -379,16 +379,19 @@ fn the_decisive_message_is_written_out_even_if_it_is_longer_than_its_arrow() {
 
 #[test]
 fn a_long_decisive_label_stands_beside_its_arrow_if_other_arrows_would_cross_it() {
-    let mut trace = Trace::new((1..=5).map(|n| format!("n{n}")));
-    let text = "Append { term: 5, prev_index: 0, entries: [c0/1], commit: 0 }";
-    let mut arrivals = Vec::new();
-    for (at_us, (from, to)) in (0..9).zip([(0, 1), (1, 0)].into_iter().cycle()) {
-        let sent = trace.send(at_us, Lane(from), Lane(to), text);
-        arrivals.push(trace.receive(at_us + 1, Lane(to), sent));
+    let text = "Append { term: 5, prev_index: 0, prev_term: 0, entries: [c0/1, c0/2], commit: 0 }";
+    for (lanes, lines) in [((0, 1), 1), ((1, 2), 2)] {
+        let mut trace = Trace::new((1..=4).map(|n| format!("n{n}")));
+        let mut arrivals = Vec::new();
+        for (at_us, (from, to)) in (0..9).zip([lanes, (lanes.1, lanes.0)].into_iter().cycle()) {
+            let sent = trace.send(at_us, Lane(from), Lane(to), text);
+            arrivals.push(trace.receive(at_us + 1, Lane(to), sent));
+        }
+        let arrows = arrows_of(&trace, &arrivals[5..6]);
+        let label = arrows[5].label.as_ref().unwrap();
+        assert!(arrows.iter().all(|arrow| !label.strip.overlaps(&Strip::line(arrow.route.from, arrow.route.to))));
+        assert_eq!((label.words.replace('\n', " "), label.lines().count()), (text.to_owned(), lines));
     }
-    let arrows = arrows_of(&trace, &arrivals[5..6]);
-    let strip = arrows[5].label.as_ref().unwrap().strip;
-    assert!(arrows.iter().all(|arrow| !strip.overlaps(&Strip::line(arrow.route.from, arrow.route.to))));
 }
 
 #[test]

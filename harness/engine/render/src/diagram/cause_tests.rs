@@ -1,7 +1,7 @@
 //! Diagrams whose rows are chosen by cause.
 
 use sim::inspect::{Change, Changed, Memory};
-use sim::{EventId, Lane, NodeId, Tone};
+use sim::{EventId, Lane, Life, NodeId, Tone};
 
 use super::*;
 
@@ -65,6 +65,34 @@ fn a_write_that_a_crash_loses_is_drawn_with_the_message_that_caused_it() {
     rounds(&mut trace, 300, yes(20));
     let drawn = drawn(trace);
     assert!(drawn.contains("291→292") && drawn.contains("writes vote"), "{drawn}");
+}
+
+#[test]
+fn a_crash_that_loses_a_write_is_drawn_among_many_that_do_not() {
+    let mut trace = nodes();
+    for nth in 1..=9 {
+        let crash = trace.life(nth * 100 * MS, Lane(1), Life::Down, format!("has crash {nth}"));
+        let what = Changed::Crashed { lost: usize::from(nth == 4), torn: false };
+        trace.inspection.changes.push(Change { after: Some(crash), node: NodeId::new(1), what });
+        trace.life((nth * 100 + 1) * MS, Lane(1), Life::Up, "restarts");
+        rounds(&mut trace, nth * 100 + 10, yes(5));
+    }
+    let drawn = drawn(trace);
+    assert!(drawn.contains("╳ has crash 4") && !drawn.contains("╳ has crash 5"), "{drawn}");
+}
+
+#[test]
+fn the_first_message_after_a_restart_outweighs_the_others() {
+    let mut trace = nodes();
+    rounds(&mut trace, 100, yes(5));
+    trace.life(200 * MS, Lane(0), Life::Down, "crashes");
+    trace.life(201 * MS, Lane(0), Life::Up, "restarts");
+    // The timer fires, and then the question is sent.
+    let question = EventId(trace.len() + 1);
+    rounds(&mut trace, 210, yes(5));
+    let focus = trace.note(300 * MS, Lane(0), Tone::Bad, "is wrong");
+    let causes = Causes::of(&trace, &[focus], &StateChanges::default(), false);
+    assert_eq!((0..focus.0).map(EventId).max_by_key(|event| causes.weight(&[*event])), Some(question));
 }
 
 #[test]

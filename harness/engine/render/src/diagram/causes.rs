@@ -5,14 +5,16 @@
 //! the earlier handlers of its node that changed the node's state. It falls with each such link. A handler that changed
 //! nothing and sent nothing of weight gets none, however near it is in time.
 //!
-//! What a node fails to do causes no event. So the [turning points](Novelty) of a run have a weight of their own.
+//! What a node fails to do causes no event. So the [turning points](Novelty) of a run have a weight of their own,
+//! and so have the crashes that lose writes and the first message after a restart.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use report::debug_text::values;
 use sim::inspect::{Changed, Memory};
-use sim::{EventId, Kind, Lane, MessageId, Trace};
+use sim::trace::Event;
+use sim::{EventId, Kind, Lane, Life, MessageId, Trace};
 
 use super::novelty::{Comparison, Novelty, compare};
 
@@ -34,6 +36,12 @@ const FIRST_OF_A_KIND: u32 = 60;
 const TURNING_POINT: u32 = 105;
 /// The weight of the message in which a value is first sent that later leads to the violation.
 const ORIGIN: u32 = 120;
+/// The least weight of the first message that a node sends after a restart. It shows what the node has recovered.
+const AFTER_A_RESTART: u32 = 120;
+/// The least weight of a crash that loses a write or tears a record.
+const CRASH_WITH_LOSS: u32 = 140;
+/// Of a run's restarts, and of its crashes with a loss, the first has that weight, and this many of the last.
+const LAST_FAULTS: usize = 2;
 
 /// How many values are followed back to their origin, from messages of at least which weight.
 const MAX_VALUES: usize = 4;
@@ -42,17 +50,20 @@ const MIN_WEIGHT_OF_A_VALUE: u32 = 50;
 const MIN_VALUE_CHARS: usize = 10;
 
 /// The events after which a node's state is known to have changed or stayed.
+#[derive(Default)]
 pub(super) struct StateChanges {
     /// The last event of a node before it wrote to its disk or changed its memory.
     changed: BTreeSet<EventId>,
     /// From which event on the memory of a lane is recorded, so that no record means no change.
     recorded: BTreeMap<Lane, EventId>,
+    /// The crashes that have lost a write or torn a record, in order.
+    crashes_with_loss: Vec<EventId>,
 }
 
 impl StateChanges {
     /// `moved` says where an event of `trace` is in the trace that is drawn.
     pub fn of(trace: &Trace, moved: impl Fn(EventId) -> EventId) -> Self {
-        let mut changes = StateChanges { changed: BTreeSet::new(), recorded: BTreeMap::new() };
+        let mut changes = StateChanges::default();
         for change in &trace.inspection.changes {
             let lane = Lane(change.node.index() as u16);
             let after = change.after.map(&moved);
@@ -63,6 +74,7 @@ impl StateChanges {
                 }
                 Changed::Memory(_) => _ = changes.recorded.remove(&lane),
                 Changed::Wrote(_) => changes.changed.extend(after),
+                Changed::Crashed { lost, torn } if lost > 0 || torn => changes.crashes_with_loss.extend(after),
                 _ => {}
             }
         }
@@ -120,7 +132,10 @@ impl Causes {
         for index in if is_missing { Vec::new() } else { origins_of_values(trace, &weights) } {
             comparisons[index].novelty = Novelty::Origin;
         }
-        prefer_what_is_new(trace, &mut weights, &comparisons);
+        prefer_what_is_new(&mut weights, &comparisons);
+        for (index, least) in around_crashes(&trace.events[..end], changes) {
+            weights[index] = weights[index].max(least);
+        }
         Causes { weights, comparisons }
     }
 
@@ -151,21 +166,53 @@ fn origins_of_values(trace: &Trace, weights: &[u32]) -> Vec<usize> {
 }
 
 /// Of many events of one kind, only the last ones and the new ones keep a weight worth a row.
-fn prefer_what_is_new(trace: &Trace, weights: &mut [u32], comparisons: &[Comparison]) {
+fn prefer_what_is_new(weights: &mut [u32], comparisons: &[Comparison]) {
     let mut later: BTreeMap<usize, usize> = BTreeMap::new();
-    for (index, (weight, Comparison { kind, novelty })) in weights.iter_mut().zip(comparisons).enumerate().rev() {
+    for (weight, Comparison { kind, novelty }) in weights.iter_mut().zip(comparisons).rev() {
         let later = later.entry(*kind).or_default();
         let percentage = AMONG_ALIKE[(*later).min(AMONG_ALIKE.len() - 1)];
         *later += usize::from(*weight > 0);
         *weight = match novelty {
             Novelty::Origin => ORIGIN,
             Novelty::TurningPoint => TURNING_POINT.max(*weight),
-            Novelty::FirstOfAKind if !trace.timer_events.contains(&EventId(index as u32)) => {
-                FIRST_OF_A_KIND.max(*weight)
-            }
+            Novelty::FirstOfAKind => FIRST_OF_A_KIND.max(*weight),
             _ => *weight * percentage / 100,
         };
     }
+}
+
+/// The indices of the crashes with a loss and of the first messages after restarts, each with its least weight.
+fn around_crashes(events: &[Event], changes: &StateChanges) -> Vec<(usize, u32)> {
+    let crashes = changes.crashes_with_loss.iter().map(|crash| crash.0 as usize).filter(|index| *index < events.len());
+    let crashes = first_and_last(crashes.collect()).map(|index| (index, CRASH_WITH_LOSS));
+    let recoveries = first_and_last(restarts(events)).filter_map(|restart| first_message_after(events, restart));
+    crashes.chain(recoveries.map(|index| (index, AFTER_A_RESTART))).collect()
+}
+
+/// The first of these indices, and the [last ones](LAST_FAULTS).
+fn first_and_last(indices: Vec<usize>) -> impl Iterator<Item = usize> {
+    indices.first().copied().into_iter().chain(indices.into_iter().rev().take(LAST_FAULTS))
+}
+
+/// The indices of the boots that follow a crash.
+fn restarts(events: &[Event]) -> Vec<usize> {
+    let (mut crashed, mut restarts) = (BTreeSet::new(), Vec::new());
+    for (index, event) in events.iter().enumerate() {
+        match event.kind {
+            // A node that is down from the start has not crashed.
+            Kind::Life { state: Life::Down, .. } if event.at_us > 0 => _ = crashed.insert(event.lane),
+            Kind::Life { state: Life::Up, .. } if crashed.remove(&event.lane) => restarts.push(index),
+            _ => {}
+        }
+    }
+    restarts
+}
+
+/// The index of the first message that a node sends after this restart, unless it crashes or pauses before.
+fn first_message_after(events: &[Event], restart: usize) -> Option<usize> {
+    let own = (restart + 1..events.len()).filter(|index| events[*index].lane == events[restart].lane);
+    own.take_while(|index| !matches!(events[*index].kind, Kind::Life { .. }))
+        .find(|index| matches!(events[*index].kind, Kind::Send { .. }))
 }
 
 /// The indices of the events before `end`, grouped by handler: an arrival, a timer or a request, and then its effects.

@@ -27,7 +27,7 @@ mod builds;
 mod programs;
 mod scope;
 
-use builds::{Build, build_tests, builds, is_repeated, unoptimised, words};
+use builds::{build_tests, builds, is_repeated, words};
 use programs::{Program, run_all};
 use scope::{Exercises, Scope};
 
@@ -136,9 +136,7 @@ fn clippy(context: &Context) -> Result<bool, Failure> {
     let specimens = prove::env_with_all_specimens(context, &build_lock)?;
     let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
     let features = written.map(|chapter| format!("guest/{}", chapter.id)).collect::<Vec<_>>().join(",");
-    // Clippy runs on the excluded packages when their tests are built.
-    let excluded = unoptimised().join(" --exclude ");
-    let line = format!("clippy --workspace --exclude {excluded} --features {features} --all-targets -- -D warnings");
+    let line = format!("clippy --workspace --features {features} --all-targets --keep-going -- -D warnings");
     cargo(context, &step(&line).1, &specimens)
 }
 
@@ -187,9 +185,9 @@ fn programs(context: &Context, built: &[Artifact], scope: &Scope) -> Result<Vec<
         programs.push(Program::built(program(built, "book")?, &context.root, &["--check"]));
     }
     programs.extend(tests(built, scope));
-    for Build { args, env } in builds(context).into_iter().filter(|_| scope.quick_tests) {
+    for args in builds(context).into_iter().filter(|_| scope.quick_tests) {
         let mut command = compile::command(context, &Meter::silent());
-        command.args(args).args(["--quiet", "--doc"]).envs(env);
+        command.args(args).args(["--quiet", "--doc"]);
         programs.push(Program { name: "the examples in the documentation".to_owned(), command });
     }
     // It keeps all cores busy, so none is idle while the last tests wait for each other.

@@ -1,9 +1,6 @@
 //! The two builds of all tests.
 
-use std::ffi::OsString;
-
 use crate::build::compile::{self, Artifact};
-use crate::build::diagnostic::Diagnostic;
 use crate::course::Chapter;
 use crate::system::meter::Meter;
 use crate::system::stdout;
@@ -19,18 +16,12 @@ const TOOLS: [&str; 8] = ["xtask", "bootstrap", "class", "play", "similarity", "
 const LIBRARIES: [&str; 8] = ["sim", "check", "explore", "render", "harness", "search", "store", "shared_log"];
 
 /// The packages of the second build of tests.
-pub(super) fn unoptimised() -> Vec<&'static str> {
+fn unoptimised() -> Vec<&'static str> {
     TOOLS.into_iter().chain(LIBRARIES).collect()
 }
 
-/// One of the two builds of tests.
-pub(super) struct Build {
-    pub args: Vec<String>,
-    pub env: Vec<(&'static str, OsString)>,
-}
-
-/// The two builds of tests: one for the grading crates, and one for the tools.
-pub(super) fn builds(context: &Context) -> [Build; 2] {
+/// Cargo's arguments for the two builds of tests: one for the grading crates, and one for the tools.
+pub(super) fn builds(context: &Context) -> [Vec<String>; 2] {
     let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
     // What a learner has not solved yet fails by design.
     let stubs = written.clone().map(|chapter| format!("{}-exercises", chapter.id));
@@ -38,11 +29,9 @@ pub(super) fn builds(context: &Context) -> [Build; 2] {
     let others = stubs.chain(repeated).chain(unoptimised().into_iter().map(str::to_owned));
     let others: String = others.map(|name| format!(" --exclude {name}")).collect();
     let judges = words(&format!("test --workspace{others}"));
-    // Clippy is a compiler, too. A run of its own would read the two hundred libraries of the tools a second time.
-    let linted = vec![("RUSTC_WORKSPACE_WRAPPER", "clippy-driver".into())];
     let profile = compile::for_packages(LIBRARIES.into_iter().chain(["tokio", "ch07"]), &["opt-level=0"]);
     let tools = [words(&format!("test -p {}", unoptimised().join(" -p "))), profile].concat();
-    [Build { args: judges, env: Vec::new() }, Build { args: tools, env: linted }]
+    [judges, tools]
 }
 
 /// Whether the only test of a chapter's solutions is the one that runs their checks, which `prove` does too.
@@ -56,12 +45,12 @@ pub(super) fn is_repeated(made: &Artifact) -> bool {
     made.target.name == "grade" && !made.package_id.contains("ch02-solutions")
 }
 
-/// Everything that is built with the tests; `None` if the compiler has an error or a warning.
+/// Everything that is built with the tests; `None` if the compiler has an error. Only the lints of `ci` fail on a warning.
 pub(super) fn build_tests(context: &Context) -> Result<Option<Vec<Artifact>>, Failure> {
     let mut built = Vec::new();
-    for Build { args, env } in builds(context) {
-        let output = compile::cargo(context, &Meter::new(), "", &[args, words("--no-run")].concat(), &env)?;
-        if !output.success || output.diagnostics.iter().any(Diagnostic::is_warning) {
+    for args in builds(context) {
+        let output = compile::cargo(context, &Meter::new(), "", &[args, words("--no-run")].concat(), &[])?;
+        if !output.success {
             output.diagnostics.iter().for_each(|diagnostic| stdout::print(diagnostic.rendered()));
             stdout::print(&output.log);
             return Ok(None);
@@ -86,7 +75,7 @@ mod tests {
         let mut cargo = compile::command(&context, &Meter::silent());
         let output = cargo.args(["metadata", "--no-deps", "--format-version", "1"]).output().unwrap();
         let workspace: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
-        let [all_but, only] = builds(&context).map(|build| build.args);
+        let [all_but, only] = builds(&context);
         for package in workspace["packages"].as_array().unwrap() {
             let name = package["name"].as_str().unwrap().to_owned();
             let mut targets = package["targets"].as_array().unwrap().iter();

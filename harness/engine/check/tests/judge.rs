@@ -1,7 +1,10 @@
 //! The example `judge`, run as people run it.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
+use std::sync::OnceLock;
+
+use serde_json::Value;
 
 const WRITE_THEN_READ: &str = "\
 INFO  jepsen.util - 0\t:invoke\t:write\t1
@@ -17,14 +20,22 @@ fn file(name: &str, text: impl AsRef<[u8]>) -> String {
     path.to_str().unwrap().to_owned()
 }
 
+/// Builds the example, and asks cargo where it is.
+fn program() -> &'static Path {
+    static PROGRAM: OnceLock<PathBuf> = OnceLock::new();
+    PROGRAM.get_or_init(|| {
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["build", "--package", "check", "--example", "judge", "--message-format=json"]);
+        // The histories here are tiny, so optimising would only cost time.
+        let built = cargo.args(["--config", "profile.dev.package.check.opt-level=0"]).output().expect("cargo is there");
+        assert!(built.status.success(), "{}", String::from_utf8_lossy(&built.stderr));
+        let mut messages = serde_json::Deserializer::from_slice(&built.stdout).into_iter::<Value>().flatten();
+        messages.find_map(|message| message["executable"].as_str().map(PathBuf::from)).expect("cargo names the program")
+    })
+}
+
 fn judge(arguments: &[&str]) -> Output {
-    // Cargo builds the examples of a package before it runs its tests, beside the folder that these are in.
-    let mut program = std::env::current_exe().unwrap();
-    program.pop();
-    program.pop();
-    program.extend(["examples", if cfg!(windows) { "judge.exe" } else { "judge" }]);
-    let output = Command::new(program).args(arguments).output();
-    output.expect("`cargo test -p check` builds the example first; `--test judge` alone does not")
+    Command::new(program()).args(arguments).output().expect("it has just been built")
 }
 
 fn code_and_text(output: &Output) -> (Option<i32>, String, String) {

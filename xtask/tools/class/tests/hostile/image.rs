@@ -3,14 +3,13 @@
 //! Only `apt-get` and the download of rustup have stand-ins. The course is the one that was last committed, and
 //! less of it is optimised.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::env;
 use std::ffi::OsString;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::SystemTime;
 
 use serde_json::Value;
 use tempfile::TempDir;
@@ -33,7 +32,8 @@ impl Image {
     fn new() -> Image {
         let sysroot = succeed(Command::new("rustc").args(["--print", "sysroot"])).trim().to_owned();
         let image = Image { folder: TempDir::new().expect("a temporary folder"), sysroot };
-        for (program, does) in [("apt-get", String::new()), ("curl", format!("echo '{RUSTUP}'"))] {
+        let logged = format!("echo \"$*\" >> '{}'\nexec \"$@\"", image.path("rustc.log").display());
+        for (program, does) in [("apt-get", String::new()), ("curl", format!("echo '{RUSTUP}'")), ("logged", logged)] {
             let path = image.write(&format!("bin/{program}"), &format!("#!/bin/sh\n{does}\n"));
             fs::set_permissions(path, fs::Permissions::from_mode(0o755)).expect("it is ours");
         }
@@ -80,19 +80,21 @@ impl Image {
         path.push(":/usr/local/bin:/usr/bin:/bin");
         let mut bash = Command::new("bash");
         bash.arg(self.path("autograder/source").join(script)).current_dir(self.path("autograder"));
-        for name in ["CARGO", "CARGO_MANIFEST_DIR", "LD_LIBRARY_PATH", "RUSTC", "RUSTC_WRAPPER"] {
+        for name in ["CARGO", "CARGO_MANIFEST_DIR", "LD_LIBRARY_PATH", "RUSTC"] {
             bash.env_remove(name);
         }
         bash.env("PATH", path).env("RUST", &self.sysroot).env("AUTOGRADER_ROOT", self.path("autograder"));
         bash.env("CARGO_HOME", cargo_home).env("CARGO_TARGET_DIR", self.path("target"));
-        succeed(&mut bash)
+        succeed(bash.env("RUSTC_WRAPPER", self.path("bin/logged")))
     }
 
-    /// What cargo has compiled, and when.
-    fn compiled(&self) -> BTreeMap<String, SystemTime> {
-        let files = fs::read_dir(self.path("target/debug/deps")).expect("cargo has been here").flatten();
-        let changed = |file: &fs::DirEntry| file.metadata().and_then(|it| it.modified()).expect("it has a date");
-        files.map(|file| (file.file_name().to_string_lossy().into_owned(), changed(&file))).collect()
+    /// The names of the crates that cargo has compiled, in their order.
+    fn compiled(&self) -> Vec<String> {
+        let log = fs::read_to_string(self.path("rustc.log")).expect("cargo has been here");
+        let crate_name =
+            |line: &str| line.split(' ').skip_while(|word| *word != "--crate-name").nth(1).map(String::from);
+        // Cargo also calls rustc to ask it questions.
+        log.lines().filter(|line| line.contains("--emit=")).filter_map(crate_name).collect()
     }
 }
 
@@ -116,7 +118,7 @@ fn an_image_is_built_from_nothing_and_then_grades_a_solution_offline() {
     let cargo_home = image.cargo_home("cargo");
     image.run("setup.sh", &cargo_home);
     let compiled = image.compiled();
-    let chapters = compiled.keys().filter_map(|name| name.strip_prefix("libch")?.get(..2)?.parse().ok());
+    let chapters = compiled.iter().filter_map(|name| name.strip_prefix("ch")?.parse().ok());
     assert_eq!(chapters.collect::<BTreeSet<u8>>(), [2].into(), "only what is assigned is compiled");
 
     let course = xtask::Course::load(Path::new(ROOT)).expect("the course can be read");

@@ -234,6 +234,8 @@ pub fn cut(course: &Version) -> Version {
                 table.lines().any(|line| line.starts_with("name = \"ch") && line.ends_with("-solutions\""))
             };
             *file = without_tables(file, is_solution);
+        } else if path == "Cargo.toml" {
+            *file = with_only_exercises_by_default(file);
         } else if path.ends_with("/Cargo.toml") && !version::is_of_a_package(path) {
             // Cargo refuses a manifest that names a test which is not there.
             *file = without_tables(file, |table| table.starts_with("[[test]]"));
@@ -265,6 +267,17 @@ fn without_tables(file: &File, goes: impl Fn(&str) -> bool) -> File {
     let text = file.text();
     let stays = |table: &&str| !goes(&table[table.find("[[").unwrap_or(0)..]);
     File::new(text.trim_end().split("\n\n").filter(stays).collect::<Vec<_>>().join("\n\n") + "\n")
+}
+
+/// The workspace's manifest, in which a plain `cargo test` covers only the exercises. The unit tests of the course need
+/// its solutions and specimens.
+fn with_only_exercises_by_default(manifest: &File) -> File {
+    const BEGIN: &str = "\ndefault-members = [\n";
+    let text = manifest.text();
+    let Some((before, rest)) = text.split_once(BEGIN) else { return manifest.clone() };
+    let Some((members, after)) = rest.split_once("\n]") else { return manifest.clone() };
+    let members: Vec<&str> = members.lines().filter(|member| member.contains("\"exercises/")).collect();
+    File::new(format!("{before}{BEGIN}{}\n]{after}", members.join("\n")))
 }
 
 fn without_example(page: &File) -> File {

@@ -80,6 +80,38 @@ fn the_handout_of_this_course_is_a_workspace_that_matches_its_lock_file() {
 }
 
 #[test]
+fn a_plain_cargo_test_in_a_handout_covers_the_exercises_and_nothing_else() {
+    let scratch = Scratch::new("handout-members");
+    make(checkout(), &scratch.0, None).unwrap();
+    let mut cargo = Command::new(env!("CARGO"));
+    let output =
+        cargo.args(["metadata", "--no-deps", "--format-version", "1"]).current_dir(&scratch.0).output().unwrap();
+    let workspace: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    let members = workspace["workspace_default_members"].as_array().unwrap();
+    assert_eq!(members.len(), crate::Course::load(&scratch.0).unwrap().chapters.len());
+    assert!(members.iter().all(|member| member.as_str().unwrap().contains("-exercises")), "{members:?}");
+}
+
+/// An editor compiles all targets of all packages, also their unit tests.
+#[test]
+fn no_source_in_the_handout_includes_a_file_that_is_left_out() {
+    let scratch = Scratch::new("handout-includes");
+    make(checkout(), &scratch.0, None).unwrap();
+    let mut includes = 0;
+    for (source, file) in read(&scratch.0).iter().filter(|(path, _)| path.ends_with(".rs")) {
+        let text = file.text();
+        let starts = ["include_str!(\"", "include_bytes!(\"", "include!(\"", "\n#[path = \""];
+        let paths = starts.iter().flat_map(|start| text.split(start).skip(1)).filter_map(|rest| rest.split('"').next());
+        for path in paths {
+            let is_there = |root: &Path| root.join(source).with_file_name(path).exists();
+            assert_eq!(is_there(&scratch.0), is_there(checkout()), "{source} includes {path}");
+            includes += 1;
+        }
+    }
+    assert!(includes > 20, "{includes}");
+}
+
+#[test]
 fn the_handout_of_this_course_has_no_text_of_a_solution() {
     let course = version::of_commit(Git::at(checkout()), "HEAD").unwrap();
     let copy = cut(&course);

@@ -60,7 +60,9 @@ mod tests {
 
     #[test]
     fn a_path_means_its_exercise_or_chapter_and_the_code_that_lies_there() {
-        let course: Course = toml::from_str(include_str!("../../../tests/small_course.toml")).expect("it is a course");
+        // It is read when the test runs, because this must compile in a handout, which has no folders of tests.
+        let text = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/small_course.toml")).unwrap();
+        let course: Course = toml::from_str(&text).expect("it is a course");
         let of = |path: &str| meaning(&course, Path::new("course"), Path::new(path));
         let is = |name: &str, source| Some((name.to_owned(), source));
         assert_eq!(of("course/exercises/ch01-one/src/second.rs"), is("second", Source::Exercises));

@@ -131,6 +131,8 @@ fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work()
         // The release cuts the course by its own list of what students get, which has nothing that was added later.
         let mut known = new.clone();
         known.retain(|path, _| path.split('/').next().is_some_and(|top| release.root.join(top).exists()));
+        // Nor does it narrow what a plain `cargo test` covers.
+        known.insert("Cargo.toml".to_owned(), version::File::new(checkout.read("Cargo.toml")));
         release.assert_updated(&learner, &known);
         succeed(Path::new(env!("CARGO_BIN_EXE_xtask")), &learner, &update);
         release.assert_updated(&learner, &new);

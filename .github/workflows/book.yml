@@ -31,7 +31,7 @@ jobs:
           # Only the page for a wrong address needs to know the site's folder, and only without JavaScript.
           MDBOOK_OUTPUT__HTML__SITE_URL: ${{ steps.pages.outputs.base_path }}/
       - name: Every lesson with puzzles has its nodes
-        run: for file in $(grep -lF '[[puzzle]]' lessons/plays/*.toml); do test -f "lessons/book/nodes/$(basename "$file" .toml).wasm"; done
+        run: grep -lF '[[puzzle]]' lessons/plays/*.toml | while read -r file; do test -f "lessons/book/nodes/$(basename "$file" .toml).wasm"; done
       - uses: actions/upload-pages-artifact@v5
         with:
           path: lessons/book

@@ -1,4 +1,5 @@
-# A learner's first commands, on each system that learners use. The whole proof is in proof.yml.
+# A learner's first commands, on each system that learners use, and with the oldest, the current and the next Rust.
+# The whole proof is in proof.yml.
 name: Platforms
 
 # A branch is tested by its pull request, so no commit is tested twice.
@@ -6,6 +7,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "47 2 * * 1"
   workflow_dispatch:
 
 permissions:
@@ -21,20 +24,26 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
+        # The first is the `rust-version` of Cargo.toml.
+        rust: ["1.88", stable, beta]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
+    env:
+      RUSTUP_TOOLCHAIN: ${{ matrix.rust }}
     defaults:
       run:
         shell: bash
     steps:
       - uses: actions/checkout@v6
-      - name: A fresh checkout passes no chapter, and that is the last line of both streams
+      - run: rustup toolchain install ${{ matrix.rust }} --no-self-update --profile minimal
+      - name: A fresh checkout passes no chapter, prints no warning, and ends with the score
         run: |
           status=0
           cargo xtask check > "$RUNNER_TEMP/check.txt" 2>&1 || status=$?
           cat "$RUNNER_TEMP/check.txt"
           test "$status" -eq 1
           grep -q 'Compiling xtask' "$RUNNER_TEMP/check.txt"
+          if grep -q '^warning' "$RUNNER_TEMP/check.txt"; then exit 1; fi
           tail -n 1 "$RUNNER_TEMP/check.txt" | grep -q '^0 of 10 chapters passed'
       - name: A solved chapter passes
         run: |

@@ -1,7 +1,10 @@
-# The whole proof, which takes about an hour for each job. It runs on request: see "Run workflow" under Actions.
+# The whole proof, which takes about an hour for each job. It runs every week, so that a new release of Rust is noticed,
+# and on request: see "Run workflow" under Actions.
 name: Proof
 
 on:
+  schedule:
+    - cron: "17 3 * * 1"
   workflow_dispatch:
     inputs:
       os:
@@ -10,7 +13,7 @@ on:
         options: [ubuntu-latest, macos-latest, windows-latest]
         default: ubuntu-latest
       release:
-        description: Also the oldest supported Rust and `ci --deep`, on Linux
+        description: Also `ci --deep`, on Linux
         type: boolean
         default: false
 
@@ -23,30 +26,23 @@ concurrency:
 
 jobs:
   ci:
-    runs-on: ${{ inputs.os }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # The first is the `rust-version` of Cargo.toml. Its linker is GNU ld, which the jail has to allow too.
+        rust: ["1.88", stable, beta]
+    runs-on: ${{ inputs.os || 'ubuntu-latest' }}
     timeout-minutes: 120
+    env:
+      RUSTUP_TOOLCHAIN: ${{ matrix.rust }}
     steps:
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # ci reads earlier releases from the history
+      - run: rustup toolchain install ${{ matrix.rust }} --no-self-update --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
       - if: runner.os == 'Linux'
-        run: .ci/wine
-      - if: runner.os == 'Linux'
-        run: .ci/js-tools
+        run: .ci/wine && .ci/js-tools && .ci/redis-clients
       - run: cargo xtask ci
-  # The `rust-version` of Cargo.toml. Its linker is GNU ld, which the jail has to allow too.
-  oldest:
-    if: inputs.release
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    env:
-      RUSTUP_TOOLCHAIN: "1.88"
-    steps:
-      - uses: actions/checkout@v6
-      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
-      - run: cargo check --locked --workspace --all-targets
-      - run: cargo xtask prove
-      - run: cargo xtask grade prepare
   # An instructor's hidden seeds and jail must not refuse correct code either.
   deep:
     if: inputs.release

@@ -131,7 +131,7 @@ fn site(class: &ClassReport, check: impl Fn(Pages)) {
     let source = source();
     let found = similar(class, &source);
     assert!(!found.pairs.is_empty());
-    let at_hand = |name: &str, _: &str| Some(source.clone()).filter(|_| name != class.submissions[1].name);
+    let at_hand = |name: &str, _: &str| (name != class.submissions[1].name).then(|| source.clone());
     let similar_sources = SimilarSources { found: &found, source: &at_hand };
     check(parsed(Site::new(class, Audience::Instructor).with_similar(similar_sources).pages()));
 }
@@ -455,7 +455,7 @@ fn files_of_a_megabyte_that_are_alike_make_a_page_like_any_other() {
     let exercises = vec![alike("raft"), alike("paxos")];
     let pair = Pair { one: "student-000".to_owned(), other: "gone".to_owned(), exercises };
     let found = Similarities { pairs: vec![pair], more: 7, common: Vec::new() };
-    let at_hand = |_: &str, exercise: &str| Some(whole.clone()).filter(|_| exercise == "raft");
+    let at_hand = |_: &str, exercise: &str| (exercise == "raft").then(|| whole.clone());
     let class = a_class::class(2);
     let similar_sources = SimilarSources { found: &found, source: &at_hand };
     let pages = parsed(Site::new(&class, Audience::Instructor).with_similar(similar_sources).pages());

@@ -94,7 +94,7 @@ impl Builder {
                 thread::sleep(time);
                 !saves.poll(0, 0).is_empty()
             };
-            for number in 1.. {
+            for number in 1..=u64::MAX {
                 builder.build(number);
                 while !is_saved_within(Duration::from_millis(POLL_MS)) {}
                 while is_saved_within(DEBOUNCE) {}

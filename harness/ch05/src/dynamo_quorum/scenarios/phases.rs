@@ -84,7 +84,8 @@ impl Builder<'_> {
             }
             10 => {
                 nodes.shuffle(self.random);
-                nodes.chunks_exact(2).for_each(|side| self.fault(Fault::Partition { side: side.to_vec(), span }));
+                let (pairs, _) = nodes.as_chunks::<2>();
+                pairs.iter().for_each(|side| self.fault(Fault::Partition { side: side.to_vec(), span }));
             }
             _ => {
                 for from in &nodes {

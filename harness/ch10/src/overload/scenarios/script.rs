@@ -165,7 +165,8 @@ impl<'a> Script<'a> {
             self.stream(margin_ms + late_ms, first, stream);
         }
         let for_ms = for_ms + 2 * margin_ms;
-        let how = Some(Failure::any(self.random)).filter(|_| self.random.random_bool(0.6));
+        let failure = Failure::any(self.random);
+        let how = self.random.random_bool(0.6).then_some(failure);
         let (percent, speed) = (self.random.pick(&[20, 60, 100, 100, 100]), self.random.pick(&[0, 0, 0, 50]));
         match self.schedule.setup.extra.gate {
             _ if !is_faulty => {}

@@ -41,7 +41,8 @@ impl Event {
     }
 
     pub fn get(&self, name: &str) -> Result<Option<&Value>, String> {
-        let mut found = self.fields.chunks_exact(2).filter(|pair| matches!(&pair[0], Value::Word(key) if key == name));
+        let (pairs, _) = self.fields.as_chunks::<2>();
+        let mut found = pairs.iter().filter(|pair| matches!(&pair[0], Value::Word(key) if key == name));
         match (found.next(), found.next()) {
             (_, Some(_)) => Err(format!("{name} stands twice in one map; are the braces between two events missing?")),
             (pair, None) => Ok(pair.map(|pair| &pair[1])),

@@ -50,3 +50,5 @@ pub use compat::stage;
 #[doc(hidden)]
 pub use sim::show_memory_of;
 pub use sim::{Context, Disk, Either, NodeId, Process, Random, Replayed, Torn, testing};
+// It only sets the features of other crates. Without this line cargo warns of it as unused.
+use unify as _;

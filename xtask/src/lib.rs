@@ -51,3 +51,5 @@ pub use course::Course;
 pub use course::context::Context;
 pub use system::failure::{Exit, Failure};
 pub use system::paint::Paint;
+// It only sets the features of other crates. Without this line cargo warns of it as unused.
+use unify as _;

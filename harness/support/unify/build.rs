@@ -1,4 +1,6 @@
-//! Does nothing. Cargo warns of a build dependency in a package that has no build script.
+//! Does nothing. Cargo warns of a build dependency that no build script uses.
+
+use syn as _;
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");

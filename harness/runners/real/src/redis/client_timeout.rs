@@ -37,6 +37,11 @@ impl ClientTimeout {
         }
     }
 
+    /// Whether the client is known to have a timeout of its own, after which it sends its commands again.
+    pub fn is_of_client(self) -> bool {
+        self != ClientTimeout::default()
+    }
+
     /// When to give up on a command that begins now, and is part of a pipeline that arrived at this time.
     pub fn deadline(self, arrived: Instant) -> Instant {
         match self {

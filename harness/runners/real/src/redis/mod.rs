@@ -3,11 +3,12 @@
 //! Each connection is served one command after another, so a pipeline keeps its order. A command for the store becomes
 //! a [`Call`] to the node's gateway.
 //!
-//! - `requests` and `inline`: bytes to commands. `resp`: replies to bytes.
+//! - `requests` and `inline`: bytes to commands. `pipeline`: the commands that wait. `resp`: replies to bytes.
 //! - `setup`: the commands that clients send first. `client_timeout`: how long each client waits for the store.
 
 mod client_timeout;
 mod inline;
+mod pipeline;
 mod requests;
 pub mod resp;
 mod setup;
@@ -20,12 +21,13 @@ use std::time::Duration;
 
 use check::objects::MapInput;
 use harness::real::Values;
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
 use tokio::sync::mpsc::Sender;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout, timeout_at};
 
-use self::requests::{Requests, Words};
+use self::pipeline::{MAX_WAITING_BYTES, Next, Pipeline, WhenFull};
+use self::requests::Words;
 use self::resp::{Reply, quoted};
 use self::setup::Setup;
 use crate::links;
@@ -50,40 +52,40 @@ pub async fn listen(port: u16, values: Values, calls: Sender<Call>) -> io::Resul
     links::serve(port, move |stream| serve(stream, connection())).await
 }
 
-async fn serve(mut stream: impl AsyncRead + AsyncWrite + Unpin, mut connection: Connection) -> io::Result<()> {
-    let (mut requests, mut buffer) = (Requests::default(), vec![0; 1 << 14]);
+async fn serve(stream: impl AsyncRead + AsyncWrite, mut connection: Connection) -> io::Result<()> {
+    let (reader, mut writer) = tokio::io::split(stream);
+    let mut pipeline = Pipeline::new(reader);
     let last = loop {
-        match requests.pop() {
-            Ok(Some(words)) => match words.first().map(|name| name.to_ascii_lowercase()).as_deref() {
-                None => {}
+        let words = match pipeline.next().await? {
+            None => return Ok(()),
+            Some(Next::Malformed(why)) => break Reply::Error(format!("ERR Protocol error: {why}")),
+            Some(Next::Refused) => None,
+            Some(Next::Command(words, arrived)) => match words[0].to_ascii_lowercase().as_slice() {
                 // A page on any site can make a browser send lines here, after these words. Redis closes the connection
                 // as well.
-                Some(b"post" | b"host:") => return Ok(()),
-                Some(b"quit") => break Reply::OK,
-                // Each reply leaves at once: a client that hears nothing for long sends its whole pipeline again.
-                Some(_) => {
-                    let reply = connection.reply(words).await;
-                    stream.write_all(&connection.bytes(&reply)).await?;
+                b"post" | b"host:" => return Ok(()),
+                b"quit" => break Reply::OK,
+                _ => {
+                    connection.arrived = arrived;
+                    Some(words)
                 }
             },
-            Ok(None) => {
-                let length = stream.read(&mut buffer).await?;
-                if length == 0 {
-                    return Ok(());
-                }
-                // What completes a command belongs to the pipeline before it.
-                if requests.is_empty() {
-                    connection.arrived = Instant::now();
-                }
-                requests.push(&buffer[..length]);
-            }
-            Err(why) => break Reply::Error(format!("ERR Protocol error: {why}")),
-        }
+        };
+        let when_full = if connection.setup.timeout.is_of_client() { WhenFull::Refuse } else { WhenFull::Wait };
+        // Each reply leaves at once: a client that hears nothing for long sends its whole pipeline again.
+        let answering = async {
+            let reply = match words {
+                Some(words) => connection.reply(words).await,
+                None => connection.refuse(),
+            };
+            writer.write_all(&connection.bytes(&reply)).await
+        };
+        pipeline.read_while(when_full, answering).await?;
     };
-    stream.write_all(&connection.bytes(&last)).await?;
-    stream.shutdown().await?;
+    writer.write_all(&connection.bytes(&last)).await?;
+    writer.shutdown().await?;
     // Closing with unread bytes resets the connection. A client that is still sending would see that, not the reply.
-    timeout(LINGER, tokio::io::copy(&mut stream, &mut tokio::io::sink())).await.ok();
+    timeout(LINGER, pipeline.drain()).await.ok();
     Ok(())
 }
 
@@ -149,6 +151,13 @@ impl Connection {
         let mut bytes = Vec::new();
         reply.put(self.setup.protocol, &mut bytes);
         bytes
+    }
+
+    /// The reply to a command for which there was no room. If it is part of a transaction, none of that is done.
+    fn refuse(&mut self) -> Reply {
+        self.multi = None;
+        let size_mib = MAX_WAITING_BYTES >> 20;
+        Reply::Error(format!("ERR not done: {size_mib} MiB of commands wait before it. Send shorter pipelines"))
     }
 
     async fn reply(&mut self, words: Words) -> Reply {

@@ -3,6 +3,7 @@ mod parser;
 
 use std::collections::BTreeMap;
 
+use tokio::io::AsyncReadExt;
 use tokio::sync::mpsc::{Receiver, channel};
 
 use super::*;
@@ -187,4 +188,53 @@ async fn a_reply_does_not_wait_for_the_rest_of_its_pipeline() {
     let mut got = Vec::with_capacity(999);
     client.read_buf(&mut got).await.unwrap();
     assert_eq!(got, b"+PONG\r\n");
+}
+
+/// A connection to a store that is not ready for any call yet, and the calls.
+fn connection_before_a_busy_store(values: Values) -> (tokio::io::DuplexStream, Receiver<Call>) {
+    let ((calls, called), (client, server)) = (channel(1), tokio::io::duplex(1 << 16));
+    tokio::spawn(serve(server, Connection::new(1, values, calls)));
+    (client, called)
+}
+
+/// Whether all bytes are taken before the first command has timed out.
+async fn is_read_ahead(client: &mut tokio::io::DuplexStream, bytes: &[u8]) -> bool {
+    timeout(Duration::from_secs(1), client.write_all(bytes)).await.is_ok()
+}
+
+/// More commands than may wait, each of 1,000,000 bytes; and how many they are.
+fn too_many_commands() -> (String, usize) {
+    let count = MAX_WAITING_BYTES / 1_000_000 + 3;
+    (format!("*2\r\n$6\r\nselect\r\n$1000000\r\n{}\r\n", "x".repeat(1_000_000)).repeat(count), count)
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_pipeline_is_read_while_its_first_command_waits_but_not_without_bound() {
+    let (mut client, _called) = connection_before_a_busy_store(Values::Strings);
+    assert!(is_read_ahead(&mut client, "set k v\n".repeat(50_000).as_bytes()).await);
+    assert!(!is_read_ahead(&mut client, too_many_commands().0.as_bytes()).await);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_client_that_would_repeat_its_pipeline_is_refused_what_has_no_room_and_all_of_that_transaction() {
+    let (mut client, called) = connection_before_a_busy_store(Values::Lists);
+    let (filler, count) = too_many_commands();
+    let sent = format!("client setinfo lib-name redis-py\nappend a 1\nmulti\nappend a 2\n{filler}");
+    assert!(is_read_ahead(&mut client, sent.as_bytes()).await);
+    tokio::spawn(store(Values::Lists, called));
+    let mut client = tokio::io::BufReader::new(client);
+    let mut replies = String::new();
+    for _ in 0..4 + count {
+        tokio::io::AsyncBufReadExt::read_line(&mut client, &mut replies).await.unwrap();
+    }
+    let refusal = "-ERR not done: 64 MiB of commands wait before it. Send shorter pipelines\r\n";
+    assert!(replies.starts_with("+OK\r\n:1\r\n+OK\r\n+QUEUED\r\n") && replies.ends_with(refusal), "{replies}");
+    client.write_all(b"append a 3\nexec\n").await.unwrap();
+    let mut refusals = vec![0; 2 * refusal.len()];
+    client.read_exact(&mut refusals).await.unwrap();
+    assert_eq!(refusals, refusal.repeat(2).as_bytes());
+    client.write_all(b"get a\nquit\n").await.unwrap();
+    replies.clear();
+    client.read_to_string(&mut replies).await.unwrap();
+    assert_eq!(replies, "$1\r\n1\r\n+OK\r\n");
 }

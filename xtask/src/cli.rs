@@ -229,6 +229,9 @@ pub struct RunArgs {
     /// Remove the files of the last run, and begin with empty disks
     #[arg(long)]
     pub fresh: bool,
+    /// Begin with these nodes stopped, such as n1 or n1,n4, and don't read their files
+    #[arg(long, value_name = "NODES", value_delimiter = ',', conflicts_with = "load")]
+    pub without: Vec<String>,
     /// The Redis port of a store's first node; 7001 if left out and free
     #[arg(long, value_name = "PORT", value_parser = value_parser!(u16).range(1..))]
     pub port: Option<u16>,

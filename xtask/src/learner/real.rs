@@ -72,6 +72,7 @@ fn options(args: &RunArgs, folder: PathBuf, code: String) -> Options {
         folder,
         code,
         fresh: args.fresh,
+        without: args.without.clone(),
         nodes: args.nodes,
         port: args.port,
         loss_percent: args.loss.unwrap_or(0),

@@ -19,6 +19,9 @@ pub struct Options {
     pub code: String,
     /// Whether the nodes begin with empty disks.
     pub fresh: bool,
+    /// The names of the nodes that are not started at first.
+    #[serde(default)]
+    pub without: Vec<String>,
     /// How many nodes there are; `None` for the exercise's default.
     pub nodes: Option<usize>,
     /// The port at which the first node of a store speaks the Redis protocol. The other nodes use the following ports.

@@ -18,7 +18,7 @@ const TICK: Duration = Duration::from_millis(10);
 
 const COMMANDS: &str = "\
 Type `kill n1` (it is back after a second, as after any `kill -9` of its pid), `stop n1`, `start n1`, `status` or `help`.
-`quit` or Ctrl-C ends all nodes; their files stay.";
+`reset n1` starts a stopped node with an empty disk. `quit` or Ctrl-C ends all nodes; their files stay.";
 
 struct Console<'a> {
     cluster: &'a mut Cluster,
@@ -39,10 +39,12 @@ pub async fn run(
     let mut console = Console { cluster, session: Session { client }, store, views };
     // The first outputs of nodes are held back until the nodes have been listed.
     let (mut early, latest) = (Vec::new(), Instant::now() + Duration::from_secs(10));
-    while !console.cluster.nodes().all(|node| console.cluster.is_up(node)) && Instant::now() < latest {
+    let is_ready = |cluster: &Cluster| cluster.nodes().all(|node| cluster.is_up(node) || cluster.stays_down(node));
+    while !is_ready(console.cluster) && Instant::now() < latest {
         match console.cluster.next(Instant::now() + TICK).await {
             Some(Event::Saw(sighting)) => early.push(sighting),
             Some(Event::Failed(error)) => return Err(error),
+            Some(Event::Refused(node, why)) => return Err(RunError::Setup(console.cluster.files.describe(node, &why))),
             None => {}
         }
     }
@@ -79,6 +81,12 @@ impl Console<'_> {
                 Event::Failed(RunError::Code(words) | RunError::Setup(words)) => {
                     screen::paragraph(&format!("{words}\nIt stays down until you type `start` and its name.\n "));
                 }
+                Event::Refused(node, why) => screen::paragraph(&format!(
+                    "{}\nIt stays down, and no file was changed. If you have moved or edited that one, put it back and \
+                     type `start {node}`.\n\nOtherwise {}\n ",
+                    self.cluster.files.describe(node, &why),
+                    self.cluster.files.advise_reset(node)
+                )),
             }
         }
         Ok(())
@@ -153,6 +161,11 @@ impl Console<'_> {
                 self.cluster.kill(self.node(name)?, Some(Duration::ZERO));
             }
             ["start", name] => return Err(format!("{name} is already running, or about to start.")),
+            ["reset", name] if self.cluster.stays_down(self.node(name)?) => {
+                let reset = self.cluster.reset(self.node(name)?);
+                reset.map_err(|error| format!("{name} can't be given an empty disk: {error}."))?;
+            }
+            ["reset", name] => return Err(format!("{name} is running, or about to start. Type `stop {name}` first.")),
             [name, item] if self.store.is_none() && self.node(name).is_ok() => {
                 let (node, client) = (self.running_node(name)?, &self.session.client);
                 let item = item.parse().ok().filter(|item| (1..=client.menu(node).len()).contains(item));

@@ -11,6 +11,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, codec};
 
+use crate::journal::Unusable;
+
 const MARK: &str = "\u{1e}faultlines ";
 
 /// The identity and settings of a node.
@@ -26,6 +28,7 @@ pub struct Identity {
     pub slack_ms: u64,
     /// The maximum age of a message, in microseconds. Older ones are dropped, because some contracts promise that.
     pub most_delay_us: u64,
+    /// The folder that holds the folders of all nodes.
     pub folder: PathBuf,
     /// The port for the Redis protocol, if the node speaks it; 0 for any port.
     pub redis_port: Option<u16>,
@@ -49,6 +52,8 @@ pub enum Order {
 /// A report from a node to the cluster.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Report {
+    /// The node has dropped a torn end of so many bytes from its journal.
+    Dropped(usize),
     /// The node has opened its file and its ports, and waits for the order to boot.
     Listens { port: u16, redis_port: Option<u16> },
     /// The learner's `boot` has returned.
@@ -61,6 +66,8 @@ pub enum Report {
     Stuck(u64),
     /// The node ends because its code has panicked.
     Panicked(Panic),
+    /// The node ends because it has lost its journal.
+    Refused(Unusable),
     /// The node ends because of a problem with the machine.
     Failed(String),
 }

@@ -10,9 +10,14 @@
 //! - `node::gateway`: the contract's clients, which a store's node acts as on behalf of `redis` connections.
 //! - `links`: frames between nodes, over TCP.
 //!
+//! On the disk:
+//!
+//! - `files`: the folders of the nodes; `journal`: the format of a node's file; `reservation`: the request numbers that
+//!   a node may have used; `durable`: how a file is synced and replaced.
+//!
 //! Around the nodes:
 //!
-//! - `cluster`: starts, kills and restarts them, through `control`; `files`: their folders; `proxy`: loss and delay.
+//! - `cluster`: starts, kills and restarts them, through `control`; `proxy`: loss and delay.
 //! - `console`: a person as the client; `load`: clients that record a history, and its verdict. Both use `session`, the
 //!   client of all exercises that are not stores.
 //! - `screen`: what is shown. `machine`: the clock, chance and input of a real process.
@@ -22,14 +27,17 @@
 mod cluster;
 mod console;
 mod control;
+mod durable;
 mod error;
 mod files;
+mod journal;
 mod links;
 mod load;
 mod machine;
 mod node;
 mod proxy;
 mod redis;
+mod reservation;
 mod screen;
 mod session;
 
@@ -40,9 +48,11 @@ use harness::processes::Allow;
 use harness::real::{Place, RealRunSpec};
 use render::explain::alternatives_in_words;
 use report::run::Options;
+use sim::NodeId;
 
 use crate::cluster::Cluster;
 use crate::error::RunError;
+use crate::files::Members;
 use crate::machine::{input, slack_ms};
 
 /// The whole program. `find` looks up an exercise by name. See [`report::run`] for how it is called.
@@ -75,16 +85,19 @@ async fn run(options: &Options, spec: RealRunSpec) -> Result<bool, RunError> {
     let typed = input();
     let make = spec.client.as_ref().expect("the command runs only what has nodes");
     let usual = make(None);
+    let sizes = spec.store.map_or_else(|| sizes(&spec, &usual.places()), |store| store.sizes.to_vec());
+    let nodes = size(options, &sizes)?;
     let places = match spec.store {
-        Some(store) => (store.places)(size(options, store.sizes)?, slack_ms(options)),
-        None => make(Some(size(options, &sizes(&spec, &usual.places()))?)).places(),
+        Some(store) => (store.places)(nodes, slack_ms(options)),
+        None => make(Some(nodes)).places(),
     };
     if options.loss_percent > 0 && !places.iter().all(|place| place.is_liar || place.allows.contains(&Allow::Loss)) {
         let (id, limits) = (&options.exercise, usual.limits());
         return Err(RunError::Setup(format!("The contract of `{id}` allows no loss. {limits}\n\nLeave out --loss.")));
     }
     let client = make(Some(places.len()));
-    let mut cluster = Cluster::start(options, places, spec.store.is_some()).await?;
+    let members = Members { nodes, sizes, stopped: stopped(options, nodes)?, is_store: spec.store.is_some() };
+    let mut cluster = Cluster::start(options, places, &members).await?;
     match (options.load, spec.store) {
         (Some(load), Some(store)) => load::run_store_load(&mut cluster, store.values, load, options).await,
         (Some(load), None) => load::run_menu_load(&mut cluster, client, &spec.timed, load, options).await,
@@ -97,6 +110,20 @@ async fn run(options: &Options, spec: RealRunSpec) -> Result<bool, RunError> {
 fn sizes(spec: &RealRunSpec, usual: &[Place]) -> Vec<usize> {
     let are_alike = usual.iter().all(|place| place.role.is_empty() && !place.is_liar);
     if are_alike && usual.len() == 3 && !spec.is_never_five { vec![3, 5] } else { vec![usual.len()] }
+}
+
+/// The nodes that `--without` names.
+fn stopped(options: &Options, nodes: usize) -> Result<Vec<NodeId>, RunError> {
+    let all = || (0..nodes).map(NodeId::new);
+    let find = |name: &String| {
+        let unknown = || RunError::Setup(format!("--without names `{name}`, but the nodes are n1 to n{nodes}."));
+        all().find(|node| node.to_string() == *name).ok_or_else(unknown)
+    };
+    let stopped = options.without.iter().map(find).collect::<Result<Vec<_>, _>>()?;
+    if all().all(|node| stopped.contains(&node)) {
+        return Err(RunError::Setup("--without names all nodes. Leave at least one to run.".to_owned()));
+    }
+    Ok(stopped)
 }
 
 fn size(options: &Options, sizes: &[usize]) -> Result<usize, RunError> {

@@ -33,6 +33,8 @@ fn main() -> ExitCode {
         replicas_that_answer_from_their_own_memory_are_caught,
         what_was_answered_outlives_the_cluster_and_no_node_does,
         a_store_goes_on_from_the_files_of_a_release,
+        a_node_that_is_rolled_back_or_reset_stores_what_it_acknowledges,
+        a_damaged_journal_is_refused_and_the_advice_keeps_the_data,
         a_panic_is_shown_with_its_line_and_the_node_stays_down
     ];
     libtest_mimic::run(&Arguments { test_threads: Some(1), ..Arguments::from_args() }, trials).exit_code()
@@ -96,6 +98,10 @@ struct Cluster {
 impl Cluster {
     fn start(exercise: &str, folder: &Path, load: Option<Load>) -> Cluster {
         let options = Options { exercise: exercise.to_owned(), folder: folder.to_owned(), load, ..Options::default() };
+        Cluster::with(options)
+    }
+
+    fn with(options: Options) -> Cluster {
         // Any ports: other tests may be running.
         let options = serde_json::to_string(&Options { port: Some(0), ..options }).unwrap();
         let mut command = Command::new(std::env::current_exe().unwrap());
@@ -120,14 +126,24 @@ impl Cluster {
         writeln!(self.child.stdin.as_ref().unwrap(), "{line}").unwrap();
     }
 
+    fn stop(&mut self, node: &str) {
+        self.types(&format!("stop {node}"));
+        self.shows(&format!("{node} was killed, and stays down"));
+    }
+
     /// Connections to the ports of Redis, once all nodes are up.
     fn connections(&mut self) -> Vec<TcpStream> {
+        self.connections_to(3)
+    }
+
+    /// Connections to the ports of Redis, once so many nodes are up.
+    fn connections_to(&mut self, nodes: usize) -> Vec<TcpStream> {
         loop {
             self.types("status");
             let status = self.shows("  n3 ");
             let ports = status.lines().filter_map(|line| line.split_once("redis-cli -p ")?.1.parse::<u16>().ok());
             let connections: Vec<_> = ports.map(|port| TcpStream::connect(("127.0.0.1", port)).unwrap()).collect();
-            if connections.len() == 3 {
+            if connections.len() == nodes {
                 return connections;
             }
             std::thread::sleep(Duration::from_millis(100));
@@ -198,6 +214,68 @@ fn a_store_goes_on_from_the_files_of_a_release() {
         cluster.types("quit");
         cluster.ends_with(0, "");
     }
+}
+
+fn a_node_that_is_rolled_back_or_reset_stores_what_it_acknowledges() {
+    let folder = tempfile::tempdir().unwrap();
+    let journal = folder.path().join("nodes/n1/disk");
+    let mut cluster = Cluster::start("solution", folder.path(), None);
+    let store = |cluster: &mut Cluster, value: &str| {
+        let connections = cluster.connections();
+        assert_eq!(ask(&connections[0], &format!("SET key {value}")), "+OK");
+        assert_eq!(ask(&connections[1], "GET key"), value);
+    };
+    cluster.shows("`quit` or Ctrl-C");
+    cluster.stop("n1");
+    let older = std::fs::read(&journal).unwrap();
+    cluster.types("start n1");
+    store(&mut cluster, "first");
+
+    cluster.stop("n1");
+    assert_eq!(ask(&cluster.connections_to(2)[0], "SET other kept"), "+OK");
+    std::fs::write(&journal, [older, vec![0; 100]].concat()).unwrap();
+    cluster.types("start n1");
+    cluster.shows("bytes at the end of its journal");
+    store(&mut cluster, "second");
+
+    cluster.stop("n1");
+    assert_eq!(ask(&cluster.connections_to(2)[0], "SET other kept"), "+OK");
+    std::fs::remove_dir_all(folder.path().join("nodes/n1")).unwrap();
+    cluster.types("start n1");
+    assert!(cluster.shows("disk is missing").contains("`reset n1`") && !journal.exists());
+    cluster.types("reset n1");
+    cluster.shows("n1 begins with an empty disk");
+    store(&mut cluster, "third");
+    assert_eq!(cluster.shown.matches("n1 is back from its files").count(), 2, "{}", cluster.shown);
+    cluster.types("quit");
+    cluster.ends_with(0, "");
+}
+
+/// The files of a release have no reservations, so nothing says which request numbers n1 has used.
+fn a_damaged_journal_is_refused_and_the_advice_keeps_the_data() {
+    let folder = tempfile::tempdir().unwrap();
+    recorded::copy(&recorded::path("6fc8994c/run/replicated_kv"), folder.path());
+    let journal = folder.path().join("nodes/n1/disk");
+    let mut damaged = std::fs::read(&journal).unwrap();
+    *damaged.last_mut().unwrap() ^= 1;
+    std::fs::write(&journal, &damaged).unwrap();
+    Cluster::start("solution", folder.path(), None).ends_with(2, "`--without n1`");
+
+    let options = Options { exercise: "solution".to_owned(), folder: folder.path().to_owned(), ..Options::default() };
+    let without = |names: &[&str]| {
+        Cluster::with(Options { without: names.iter().map(ToString::to_string).collect(), ..options.clone() })
+    };
+    without(&["n4"]).ends_with(2, "the nodes are n1 to n3");
+    without(&["n1", "n2", "n3"]).ends_with(2, "names all nodes");
+    let mut cluster = without(&["n1"]);
+    assert_eq!(ask(&cluster.connections_to(2)[0], "SET key1 new"), "+OK");
+    cluster.types("reset n1");
+    let connections = cluster.connections();
+    assert_eq!(ask(&connections[0], "SET key0 new"), "+OK");
+    assert_eq!(["GET key0", "GET key1", "GET key2"].map(|get| ask(&connections[1], get)), ["new", "new", "old"]);
+    assert_eq!(std::fs::read(folder.path().join("nodes/n1.old-1/disk")).unwrap(), damaged);
+    cluster.types("quit");
+    cluster.ends_with(0, "n1 begins with an empty disk");
 }
 
 fn a_panic_is_shown_with_its_line_and_the_node_stays_down() {

@@ -12,6 +12,7 @@ use harness::panics::Panic;
 use harness::processes::Allow;
 use harness::real::{Due, Place, RealFact, TimedRealFact};
 use rand::RngExt;
+use render::explain::plural;
 use report::run::Options;
 use report::{Style, Text};
 use sim::{NodeId, Tone};
@@ -21,7 +22,8 @@ use tokio::time::Instant;
 use self::process::{NodeProcess, ProcessEvent};
 use crate::control::{Identity, Order, Report};
 use crate::error::RunError;
-use crate::files::{self, Files};
+use crate::files::{self, Files, Members};
+use crate::journal::Unusable;
 use crate::machine::wall_us;
 use crate::proxy::Proxy;
 use crate::screen::Log;
@@ -45,7 +47,8 @@ pub struct Cluster {
     /// The channel for events from the processes. Each process gets a copy of this sender.
     event_sender: Sender<(NodeId, ProcessEvent)>,
     events: Receiver<(NodeId, ProcessEvent)>,
-    /// Whether the first boot has been ordered. It waits for all ports, so that a fault-free network loses nothing.
+    /// Whether the first boot has been ordered. It waits for the ports of all nodes that are started, so that a
+    /// fault-free network loses nothing.
     has_begun: bool,
     /// When the run began on the wall clock, and the latest time that any node has reported.
     begun_us: u64,
@@ -60,13 +63,15 @@ struct Slot {
     /// The ports of this life: one for other nodes, and one for Redis clients.
     ports: Option<(u16, Option<u16>)>,
     is_up: bool,
-    boots: u64,
+    /// Whether this life began after the run did, and whether the node has not booted since it was given an empty disk.
+    is_restarted: bool,
+    is_reset: bool,
     /// The time of the handler that the node is running, as far as is known.
     handler_us: Option<u64>,
     /// When the node is to be restarted.
     restart_at: Option<Instant>,
     /// Why the node is about to end, if it has said so.
-    failure: Option<RunError>,
+    failure: Option<Event>,
     /// The last two lines that the node has printed.
     printed: [String; 2],
 }
@@ -77,13 +82,15 @@ pub enum Event {
     Saw(TimedRealFact),
     /// A node has failed by itself, and stays down.
     Failed(RunError),
+    /// A node has lost its journal, and stays down.
+    Refused(NodeId, Unusable),
 }
 
 impl Cluster {
     /// Starts all processes. They boot while the caller polls [`next`](Cluster::next).
-    pub async fn start(options: &Options, places: Vec<Place>, is_store: bool) -> Result<Cluster, RunError> {
+    pub async fn start(options: &Options, places: Vec<Place>, members: &Members) -> Result<Cluster, RunError> {
         let (id, nodes) = (crate::machine::random().random(), places.len());
-        let first_port = if is_store { Some(first_port(options, nodes)?) } else { None };
+        let first_port = if members.is_store { Some(first_port(options, nodes)?) } else { None };
         let proxy = match (options.loss_percent, options.delay_ms) {
             (0, (0, 0)) => None,
             (loss_percent, delay_ms) => Some(Proxy::start(id, loss_percent, delay_ms).await.map_err(cannot_start)?),
@@ -94,9 +101,10 @@ impl Cluster {
             process: None,
             ports: None,
             is_up: false,
-            boots: 0,
+            is_restarted: false,
+            is_reset: false,
             handler_us: None,
-            restart_at: Some(Instant::now()),
+            restart_at: (!members.stopped.contains(&NodeId::new(node.into()))).then(Instant::now),
             failure: None,
             printed: Default::default(),
         };
@@ -105,7 +113,7 @@ impl Cluster {
             exercise: options.exercise.clone(),
             id,
             slack_ms: crate::machine::slack_ms(options),
-            files: files::prepare(options, nodes)?,
+            files: files::prepare(options, members)?,
             log: Log::new(nodes),
             logs_restarts: options.load.is_none(),
             slots: (0..).zip(places).map(slot).collect(),
@@ -152,6 +160,16 @@ impl Cluster {
         let slot = &mut self.slots[node.index()];
         (slot.is_up, slot.restart_at) = (false, down.map(|down| Instant::now() + down));
         slot.process.iter_mut().for_each(NodeProcess::kill);
+    }
+
+    /// Starts a node that [stays down](Cluster::stays_down) with an empty disk. Its old files are moved aside.
+    pub fn reset(&mut self, node: NodeId) -> io::Result<()> {
+        if let Some(aside) = self.files.reset(node)? {
+            self.log.line(node, Style::Plain, &format!("has its old files in {}", aside.display()));
+        }
+        self.slots[node.index()].is_reset = true;
+        self.kill(node, Some(Duration::ZERO));
+        Ok(())
     }
 
     /// Makes a client's request, if the node is up.
@@ -213,8 +231,7 @@ impl Cluster {
         let slot = &mut self.slots[node.index()];
         slot.restart_at = None;
         let process = NodeProcess::start(&self.exercise, node, self.event_sender.clone())?;
-        let (config, is_liar, folder) =
-            (slot.place.config.clone(), slot.place.is_liar, self.files.folder.join(node.to_string()));
+        let (config, is_liar, folder) = (slot.place.config.clone(), slot.place.is_liar, self.files.folder.clone());
         let (redis_port, slack_ms) = (slot.wanted_port, self.slack_ms);
         process.send_order(&Order::Identify(Identity {
             cluster: self.id,
@@ -227,7 +244,7 @@ impl Cluster {
             folder,
             redis_port,
         }));
-        (slot.process, slot.boots) = (Some(process), slot.boots + 1);
+        (slot.process, slot.is_restarted) = (Some(process), self.has_begun);
         Ok(())
     }
 
@@ -242,12 +259,13 @@ impl Cluster {
                 slot.ports = Some((port, redis_port));
                 self.exchange_ports(node, port);
             }
-            ProcessEvent::Report(Report::Booted) => {
-                slot.is_up = slot.process.as_ref().is_some_and(|process| !process.is_killed());
-                if self.logs_restarts && slot.is_up && slot.boots > 1 {
-                    self.log.line(node, Style::Good, &format!("is back from its files: {}", slot.pid_and_ports()));
-                }
+            ProcessEvent::Report(Report::Dropped(bytes)) => {
+                let size = plural(bytes as u64, "byte");
+                let words =
+                    format!("has dropped {size} at the end of its journal: a torn record, as a crash leaves it");
+                self.log.line(node, Style::Fault, &words);
             }
+            ProcessEvent::Report(Report::Booted) => self.handle_boot(node),
             ProcessEvent::Report(Report::Stepped) => slot.handler_us = None,
             ProcessEvent::Report(Report::Saw(sighting)) => {
                 slot.handler_us = Some(sighting.at_us);
@@ -265,14 +283,26 @@ impl Cluster {
                 self.log.line(node, Style::Bad, &words);
             }
             ProcessEvent::Report(Report::Panicked(panic)) => {
-                slot.failure = Some(RunError::Code(describe_panic(node, &panic, self.files.are_of_other_code)));
+                let words = describe_panic(node, &panic, self.files.are_of_other_code);
+                slot.failure = Some(Event::Failed(RunError::Code(words)));
             }
             ProcessEvent::Report(Report::Failed(why)) => {
-                slot.failure = Some(RunError::Setup(format!("{node} has ended. {why}")))
+                slot.failure = Some(Event::Failed(RunError::Setup(format!("{node} has ended. {why}"))))
             }
+            ProcessEvent::Report(Report::Refused(why)) => slot.failure = Some(Event::Refused(node, why)),
             ProcessEvent::Ended(status) => return self.handle_exit(node, status),
         }
         None
+    }
+
+    fn handle_boot(&mut self, node: NodeId) {
+        let slot = &mut self.slots[node.index()];
+        slot.is_up = slot.process.as_ref().is_some_and(|process| !process.is_killed());
+        let how =
+            if std::mem::take(&mut slot.is_reset) { "begins with an empty disk" } else { "is back from its files" };
+        if self.logs_restarts && slot.is_up && slot.is_restarted {
+            self.log.line(node, Style::Good, &format!("{how}: {}", slot.pid_and_ports()));
+        }
     }
 
     /// Tells the others where a node is, and the node where they are.
@@ -288,7 +318,7 @@ impl Cluster {
         let boot = Order::Boot { after_us: self.latest_us };
         if self.has_begun {
             self.send_order(node, &boot);
-        } else if self.slots.iter().all(|slot| slot.ports.is_some()) {
+        } else if self.nodes().all(|node| self.slots[node.index()].ports.is_some() || self.stays_down(node)) {
             self.has_begun = true;
             self.nodes().for_each(|node| self.send_order(node, &boot));
         }
@@ -304,9 +334,9 @@ impl Cluster {
         let own_fault = status.ok().filter(|status| !was_ours && process::has_failed_by_itself(*status));
         let own_fault =
             own_fault.map(|status| RunError::Code(format!("{node} has ended by itself ({status}).\n  {printed}")));
-        if let Some(error) = slot.failure.take().or(own_fault) {
+        if let Some(failure) = slot.failure.take().or(own_fault.map(Event::Failed)) {
             slot.restart_at = None;
-            return Some(Event::Failed(error));
+            return Some(failure);
         }
         if !was_ours {
             slot.restart_at = Some(Instant::now() + DOWN_TIME);

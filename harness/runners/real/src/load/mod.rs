@@ -62,6 +62,7 @@ async fn tick(cluster: &mut Cluster) -> Result<Vec<TimedRealFact>, RunError> {
         match event {
             Event::Saw(sighting) => seen.push(sighting),
             Event::Failed(error) => return Err(error),
+            Event::Refused(node, why) => return Err(RunError::Setup(cluster.files.describe(node, &why))),
         }
     }
     Ok(seen)

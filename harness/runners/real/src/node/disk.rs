@@ -1,19 +1,19 @@
 //! A node's disk as one real file, which keeps what [`sim::Disk`] promises whenever the process is killed.
 //!
-//! The file is a journal of records, each with its length and a checksum. The first is an [`Image`] of the whole disk;
-//! each later one has the writes of one sync. So a value is either complete or old, and a torn record is the last one
-//! and was never synced. When the journal has outgrown the image, a new file replaces it, by a rename.
+//! The file is a [`journal`] with a record for each sync, so a value is either complete or old. When the journal has
+//! outgrown its contents, a new file replaces it, by a rename.
 //!
 //! Writes wait in memory for their sync. `kill -9` does not lose data that the operating system already has, so
 //! otherwise a missing sync would never show. This way a kill loses what a power failure would.
 
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use serde::Serialize;
-use sim::codec;
 use sim::disk::{Image, Write};
+
+use crate::durable;
+use crate::journal::{self, Recovered, Unusable, record};
 
 /// A journal is replaced when it reaches twice its initial length plus this many bytes.
 const SLACK_BYTES: usize = 4 << 20;
@@ -34,23 +34,37 @@ pub struct Disk {
     _lock: File,
 }
 
+/// Why a disk can't be opened.
+#[derive(Debug)]
+pub enum OpenError {
+    /// The journal was lost, and is left as it is.
+    Unusable(Unusable),
+    Io(io::Error),
+}
+
 impl Disk {
-    /// The disk in this folder, as the last life of the node has left it; an empty one if there was none.
-    pub fn open(folder: &Path) -> io::Result<Disk> {
-        fs::create_dir_all(folder)?;
-        folder.parent().map_or(Ok(()), sync_folder)?;
-        let lock = File::create(folder.join("lock"))?;
+    /// The disk in this folder, as the last life of the node has left it; and the size of the torn end that was dropped,
+    /// in bytes.
+    pub fn open(folder: &Path) -> Result<(Disk, usize), OpenError> {
+        if !folder.is_dir() {
+            return Err(OpenError::Unusable(Unusable::Missing));
+        }
+        let lock = File::create(folder.join("lock")).map_err(OpenError::Io)?;
         // Some network drives have no locks.
         fs4::FileExt::lock(&lock).ok();
-        let image = match fs::read(folder.join("disk")) {
-            Ok(bytes) => recover(&bytes).ok_or_else(|| io::Error::other("its beginning is damaged"))?,
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Image::default(),
-            Err(error) => return Err(error),
-        };
+        let Recovered { image, torn_bytes } = journal::read(folder).map_err(OpenError::Unusable)?;
         // Nothing is written after a torn record, and what the node is about to read must be durable.
-        let (file, bytes) = replace(folder, &image)?;
+        let (file, bytes) = replace(folder, &image).map_err(OpenError::Io)?;
         let max_bytes = 2 * bytes + SLACK_BYTES;
-        Ok(Disk { folder: folder.to_owned(), file, image, unsynced: Vec::new(), bytes, max_bytes, _lock: lock })
+        let disk = Disk { folder: folder.to_owned(), file, image, unsynced: Vec::new(), bytes, max_bytes, _lock: lock };
+        Ok((disk, torn_bytes))
+    }
+
+    /// A disk with a new journal.
+    #[cfg(test)]
+    pub fn empty(folder: &Path) -> Disk {
+        replace(folder, &Image::default()).unwrap();
+        Disk::open(folder).unwrap().0
     }
 
     /// The contents that survive a kill.
@@ -81,64 +95,20 @@ impl Disk {
             return Ok(());
         }
         self.file.write_all(&record)?;
-        self.file.sync_data()
+        durable::sync_file(&self.file, File::sync_data)
     }
 }
 
 /// Replaces the journal with one that holds only this image. Returns the file, open at its end, and its length.
 fn replace(folder: &Path, image: &Image) -> io::Result<(File, usize)> {
-    let (new, record) = (folder.join("disk.new"), record(image)?);
-    let mut file = File::create(&new)?;
-    file.write_all(&record)?;
-    file.sync_all()?;
-    fs::rename(new, folder.join("disk"))?;
-    sync_folder(folder)?;
-    Ok((file, record.len()))
-}
-
-/// Makes the names in a folder durable. Windows has no call for this; it matters only for a power failure, not for a
-/// kill.
-fn sync_folder(folder: &Path) -> io::Result<()> {
-    if cfg!(unix) { File::open(folder)?.sync_all() } else { Ok(()) }
-}
-
-fn record(value: &impl Serialize) -> io::Result<Vec<u8>> {
-    let body = codec::save(value);
-    let length = u32::try_from(body.len()).map_err(|_| io::Error::other("it would hold more than 4 GB"))?;
-    Ok([&length.to_le_bytes()[..], &crc32fast::hash(&body).to_le_bytes(), &body].concat())
-}
-
-/// The body of the first record if that is complete, and what follows it.
-fn first_record(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
-    let (length, rest) = bytes.split_first_chunk()?;
-    let (checksum, rest) = rest.split_first_chunk()?;
-    let (body, rest) = rest.split_at_checked(u32::from_le_bytes(*length) as usize)?;
-    // Zeros, which a power failure may leave, would pass for an empty record.
-    (!body.is_empty() && crc32fast::hash(body) == u32::from_le_bytes(*checksum)).then_some((body, rest))
-}
-
-fn recover(bytes: &[u8]) -> Option<Image> {
-    let (image, mut rest) = first_record(bytes)?;
-    let mut image: Image = codec::load(image)?;
-    while let Some((writes, behind)) = first_record(rest) {
-        codec::load::<Vec<Write>>(writes)?.iter().for_each(|write| image.apply(write));
-        rest = behind;
-    }
-    if let Some(append) = rest.get(8..).and_then(torn_append) {
-        image.tear(&append);
-    }
-    Some(image)
-}
-
-/// The first write of a torn record, if it is an append and enough of it is there to identify the log.
-fn torn_append(body: &[u8]) -> Option<Write> {
-    const APPEND: u32 = 1;
-    let ((_writes, kind, log), _) = postcard::take_from_bytes::<(usize, u32, String)>(body).ok()?;
-    (kind == APPEND).then_some(Write::Append { log, bytes: Vec::new() })
+    let record = record(image)?;
+    Ok((durable::replace(&journal::path(folder), &record)?, record.len()))
 }
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
 
     fn put(byte: u8, times: usize) -> Write {
@@ -149,9 +119,8 @@ mod tests {
         Write::Append { log: "log".to_owned(), bytes: vec![byte; 3] }
     }
 
-    /// Opens the disk, syncs after each list of writes, and is killed.
-    fn life(folder: &Path, syncs: &[&[Write]]) {
-        let mut disk = Disk::open(folder).unwrap();
+    /// Syncs after each list of writes, and is killed.
+    fn life(mut disk: Disk, syncs: &[&[Write]]) {
         for writes in syncs {
             writes.iter().for_each(|write| disk.write(write.clone()).unwrap());
             disk.sync().unwrap();
@@ -170,36 +139,23 @@ mod tests {
         let remove = Write::Remove { name: "value".to_owned() };
         let keep = Write::Keep { log: "log".to_owned(), from: 1, to: 2 };
         let writes = [put(1, 1), append(1), remove, append(2), append(3), keep, put(2, 1), put(3, 1)];
-        life(folder.path(), &[&writes[..2], &writes[2..]]);
-        Disk::open(folder.path()).unwrap().write(append(4)).unwrap();
-        assert_eq!(*Disk::open(folder.path()).unwrap().durable(), image(&writes));
-    }
-
-    #[test]
-    fn a_kill_at_any_byte_of_a_sync_leaves_the_old_value_and_at_most_a_torn_record() {
-        let (folder, old) = (tempfile::tempdir().unwrap(), [put(1, 9), append(1)]);
-        let last = [append(2), put(2, 9)];
-        life(folder.path(), &[&old, &last]);
-        let whole = fs::read(folder.path().join("disk")).unwrap();
-        let begin = whole.len() - record(&last.to_vec()).unwrap().len();
-        let mut torn = image(&old);
-        torn.tear(&append(2));
-        let left: Vec<Image> = (begin..whole.len()).map(|end| recover(&whole[..end]).unwrap()).collect();
-        assert!(left.iter().all(|left| *left == image(&old) || *left == torn));
-        assert!(left.contains(&torn) && left.contains(&image(&old)));
-        assert_eq!(recover(&[&whole[..begin], &[0; 64]].concat()), Some(image(&old)), "zeros are no record");
+        life(Disk::empty(folder.path()), &[&writes[..2], &writes[2..]]);
+        Disk::open(folder.path()).unwrap().0.write(append(4)).unwrap();
+        assert_eq!(*Disk::open(folder.path()).unwrap().0.durable(), image(&writes));
     }
 
     #[test]
     fn a_torn_record_keeps_its_place_and_the_log_goes_on_behind_it() {
         let folder = tempfile::tempdir().unwrap();
-        life(folder.path(), &[&[append(1)], &[append(2)]]);
+        life(Disk::empty(folder.path()), &[&[append(1)], &[append(2)]]);
         let mut bytes = fs::read(folder.path().join("disk")).unwrap();
-        *bytes.last_mut().unwrap() ^= 1;
+        bytes.pop();
         fs::write(folder.path().join("disk"), bytes).unwrap();
         fs::write(folder.path().join("disk.new"), "a kill before the rename has left this").unwrap();
-        life(folder.path(), &[&[append(3)]]);
-        let disk = Disk::open(folder.path()).unwrap();
+        let (disk, torn_bytes) = Disk::open(folder.path()).unwrap();
+        assert_eq!(torn_bytes, record(&vec![append(2)]).unwrap().len() - 1);
+        life(disk, &[&[append(3)]]);
+        let (disk, _) = Disk::open(folder.path()).unwrap();
         assert_eq!(disk.durable().records("log"), [Some(vec![1; 3]), None, Some(vec![3; 3])]);
     }
 
@@ -207,16 +163,19 @@ mod tests {
     fn a_file_does_not_grow_with_what_was_replaced() {
         let folder = tempfile::tempdir().unwrap();
         let writes: Vec<[Write; 1]> = (0..7).map(|byte| [put(byte, 1 << 20)]).collect();
-        life(folder.path(), &writes.iter().map(|write| &write[..]).collect::<Vec<_>>());
+        life(Disk::empty(folder.path()), &writes.iter().map(|write| &write[..]).collect::<Vec<_>>());
         assert!(fs::metadata(folder.path().join("disk")).unwrap().len() < 5 << 20);
-        assert!(*Disk::open(folder.path()).unwrap().durable() == image(&writes[6]));
+        assert!(*Disk::open(folder.path()).unwrap().0.durable() == image(&writes[6]));
     }
 
     #[test]
-    fn a_damaged_file_is_refused_and_not_taken_for_an_empty_disk() {
+    fn a_missing_or_damaged_file_is_refused_and_not_taken_for_an_empty_disk() {
         let folder = tempfile::tempdir().unwrap();
+        let is_refused = |folder: &Path| matches!(Disk::open(folder), Err(OpenError::Unusable(_)));
+        assert!(is_refused(&folder.path().join("gone")) && !folder.path().join("gone").exists());
+        assert!(is_refused(folder.path()) && !folder.path().join("disk").exists());
         fs::write(folder.path().join("disk"), "something else").unwrap();
-        assert!(Disk::open(folder.path()).is_err());
+        assert!(is_refused(folder.path()));
         assert_eq!(fs::read(folder.path().join("disk")).unwrap(), b"something else");
     }
 }

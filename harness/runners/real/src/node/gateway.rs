@@ -2,10 +2,12 @@
 //!
 //! The contracts have numbered clients. Each retries one request until it is answered, and only then makes the next,
 //! with a higher number. Every node owns some of these clients, and keeps this rule even across a crash: a request is
-//! on the disk before it is sent, and the next life resumes it. So no request id is used twice, and no transaction is
-//! left half done.
+//! on the disk before it is sent, and the next life resumes it. So no transaction is left half done. The numbers
+//! come from a [`Reservation`], so no request id is used twice, even if that disk is lost.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::io;
+use std::path::Path;
 use std::time::Duration;
 
 use check::objects::MapInput;
@@ -15,6 +17,8 @@ use sim::disk::{Image, Write};
 use sim::{NodeId, codec};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
+
+use crate::reservation::Reservation;
 
 /// How long a client waits for an answer before it asks another node, as in the contracts; a real network adds its
 /// slack. The wait grows by this much with each retry, up to a few times. Otherwise a slow store would get more and
@@ -63,6 +67,7 @@ pub struct Gateway {
     nodes: usize,
     retry: Duration,
     clients: Vec<Client>,
+    reservation: Reservation,
     /// Calls for which no client is free.
     waiting: VecDeque<Call>,
     /// For each shard, the node that answered last.
@@ -81,14 +86,25 @@ fn disk_key(client: u16) -> String {
 
 impl Gateway {
     /// Boots the gateway. It is unknown whether the last requests on this disk were answered, so they are sent again.
-    pub fn boot(store: Store, me: NodeId, nodes: usize, slack_ms: u64, disk: &Image, now: Instant) -> Self {
+    /// `folder` holds the folders of all nodes.
+    pub fn boot(
+        store: Store,
+        me: NodeId,
+        nodes: usize,
+        slack_ms: u64,
+        folder: &Path,
+        disk: &Image,
+        now: Instant,
+    ) -> Self {
         let client = |id| {
             let last: Option<LastRequest> = disk.value(&disk_key(id)).and_then(codec::load);
             Client { id, open: last.is_some().then(|| OpenRequest::new(me, now, None)), last: last.unwrap_or_default() }
         };
-        let clients = (1..=store.most_clients).skip(me.index()).step_by(nodes).map(client).collect();
+        let clients: Vec<Client> = (1..=store.most_clients).skip(me.index()).step_by(nodes).map(client).collect();
+        let in_journal = clients.iter().map(|client| client.last.number).max().unwrap_or(0);
+        let reservation = Reservation::open(folder, me, nodes, in_journal);
         let retry = RETRY + Duration::from_millis(slack_ms);
-        Gateway { store, me, nodes, retry, clients, waiting: VecDeque::new(), leaders: BTreeMap::new() }
+        Gateway { store, me, nodes, retry, clients, reservation, waiting: VecDeque::new(), leaders: BTreeMap::new() }
     }
 
     /// The node that acts as the client that this answer is for. Any replica may answer, even one that was not asked.
@@ -103,18 +119,18 @@ impl Gateway {
 
     /// Gives calls to the clients that are free. The returned writes have to be synced before anything that
     /// [`due`](Gateway::due) returns leaves the node.
-    pub fn begin(&mut self, now: Instant) -> Vec<Write> {
+    pub fn begin(&mut self, now: Instant) -> io::Result<Vec<Write>> {
         let mut writes = Vec::new();
         for client in self.clients.iter_mut().filter(|client| client.open.is_none()) {
             let Some(Call { operations, found }) = self.waiting.pop_front() else { break };
-            let number = client.last.number + 1;
+            let number = self.reservation.number_after(client.last.number)?;
             let shard = operations.iter().map(|operation| (self.store.shard)(operation.key())).min().unwrap_or(0);
             client.last = LastRequest { number, shard, request: (self.store.request)(client.id, number, &operations) };
             client.open =
                 Some(OpenRequest::new(self.leaders.get(&shard).copied().unwrap_or(self.me), now, Some(found)));
             writes.push(Write::Put { name: disk_key(client.id), bytes: codec::save(&client.last) });
         }
-        writes
+        Ok(writes)
     }
 
     /// The requests to send now, each with its target node.
@@ -170,10 +186,17 @@ mod tests {
 
     use super::*;
 
+    /// The folder of a new cluster.
+    fn folder() -> tempfile::TempDir {
+        let folder = tempfile::tempdir().unwrap();
+        Reservation::create(folder.path(), NodeId::new(1)).unwrap();
+        folder
+    }
+
     /// The second of three nodes, with the clients 2 and 5.
-    fn gateway(disk: &Image, now: Instant) -> Gateway {
+    fn gateway(folder: &Path, disk: &Image, now: Instant) -> Gateway {
         let store = ch07::replicated_kv::remote().real.store.unwrap();
-        Gateway::boot(Store { most_clients: 6, ..store }, NodeId::new(1), 3, 0, disk, now)
+        Gateway::boot(Store { most_clients: 6, ..store }, NodeId::new(1), 3, 0, folder, disk, now)
     }
 
     fn call(gateway: &mut Gateway) -> oneshot::Receiver<Vec<String>> {
@@ -193,9 +216,10 @@ mod tests {
     #[test]
     fn a_request_keeps_its_name_from_node_to_node_until_it_is_answered() {
         let now = Instant::now();
-        let mut gateway = gateway(&Image::default(), now);
+        let folder = folder();
+        let mut gateway = gateway(folder.path(), &Image::default(), now);
         let mut found = call(&mut gateway);
-        gateway.begin(now);
+        gateway.begin(now).unwrap();
         assert_eq!(asked(&mut gateway, now), ["n2 c2#1"]);
         gateway.answer(&answer(2, 1, Outcome::NotLeader(Some(NodeId::new(2)))), now);
         assert_eq!(asked(&mut gateway, now), ["n3 c2#1"]);
@@ -203,7 +227,7 @@ mod tests {
         gateway.answer(&answer(2, 1, Outcome::Value("first".to_owned())), now);
         assert_eq!(found.try_recv().unwrap(), ["first"]);
         let mut found = call(&mut gateway);
-        gateway.begin(now);
+        gateway.begin(now).unwrap();
         assert_eq!(asked(&mut gateway, now), ["n1 c2#2"], "who has answered is asked first");
         gateway.answer(&answer(2, 1, Outcome::Value("a late copy".to_owned())), now);
         assert!(found.try_recv().is_err());
@@ -212,16 +236,29 @@ mod tests {
     #[test]
     fn the_next_life_goes_on_with_what_was_open_and_uses_no_name_twice() {
         let (now, mut disk) = (Instant::now(), Image::default());
-        let mut first = gateway(&disk, now);
+        let folder = folder();
+        let mut first = gateway(folder.path(), &disk, now);
         let _found = [call(&mut first), call(&mut first)];
-        first.begin(now).iter().for_each(|write| disk.apply(write));
-        let mut second = gateway(&disk, now);
+        first.begin(now).unwrap().iter().for_each(|write| disk.apply(write));
+        let mut second = gateway(folder.path(), &disk, now);
         let _found = call(&mut second);
-        assert!(second.begin(now).is_empty(), "no client is free");
+        assert!(second.begin(now).unwrap().is_empty(), "no client is free");
         assert_eq!(asked(&mut second, now), ["n2 c2#1", "n2 c5#1"]);
         second.answer(&answer(5, 1, Outcome::Done), now);
         assert_eq!(second.next(now), Some(now));
-        second.begin(now);
-        assert_eq!(asked(&mut second, now), ["n2 c5#2"]);
+        second.begin(now).unwrap();
+        assert_eq!(asked(&mut second, now), ["n2 c5#10001"]);
+    }
+
+    #[test]
+    fn a_life_with_an_empty_disk_uses_no_name_of_an_earlier_one() {
+        let now = Instant::now();
+        let folder = folder();
+        for name in ["n2 c2#1", "n2 c2#10001", "n2 c2#20001"] {
+            let mut gateway = gateway(folder.path(), &Image::default(), now);
+            let _found = call(&mut gateway);
+            gateway.begin(now).unwrap();
+            assert_eq!(asked(&mut gateway, now), [name]);
+        }
     }
 }

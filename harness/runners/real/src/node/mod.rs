@@ -9,6 +9,8 @@ mod backlog;
 mod code;
 mod disk;
 pub mod gateway;
+#[cfg(test)]
+mod tests;
 
 use std::collections::VecDeque;
 use std::io;
@@ -25,12 +27,12 @@ use tokio::time::Instant;
 
 use self::backlog::Backlog;
 use self::code::{Erased, report};
-use self::disk::Disk;
+use self::disk::{Disk, OpenError};
 use self::gateway::{Call, Gateway};
 use crate::control::{self, Identity, Order, Report};
 use crate::links::{self, Frame, Kind, Links};
 use crate::machine::wall_us;
-use crate::redis;
+use crate::{files, redis};
 
 /// The maximum number of frames, of calls and of timers in one turn.
 const MAX_EVENTS_PER_TURN: usize = 256;
@@ -102,21 +104,30 @@ enum Outgoing {
 pub async fn run(spec: RealRunSpec) -> ExitCode {
     code::report_panics();
     code::report_hangs();
-    let Err(words) = serve(spec).await;
-    report(&Report::Failed(words));
+    let Err(last) = serve(spec).await;
+    report(&last);
     ExitCode::from(2)
 }
 
-async fn serve(spec: RealRunSpec) -> Result<std::convert::Infallible, String> {
+/// Returns only if the node can't go on, with the report that says why.
+async fn serve(spec: RealRunSpec) -> Result<std::convert::Infallible, Report> {
     let mut orders = crate::machine::input();
     let Order::Identify(me) = next_order(&mut orders).await else { unreachable!("a node is first told who it is") };
-    let file = me.folder.join("disk");
+    let folder = me.folder.clone();
     let no_disk = |error: io::Error| {
-        let advice = "Is the disk full, or the folder not yours? `--fresh` begins with empty files.";
-        format!("{} can't be used: {error}.\n\n{advice}", file.display())
+        let advice = "Is the disk full, or the folder not yours?";
+        Report::Failed(format!("Its files in {} can't be written: {error}.\n\n{advice}", folder.display()))
     };
-    let no_port = |error| format!("It can't listen at a port: {error}.\n\n`--port` names other ports for a store.");
-    let disk = Disk::open(&me.folder).map_err(no_disk)?;
+    let no_port = |error| {
+        Report::Failed(format!("It can't listen at a port: {error}.\n\n`--port` names other ports for a store."))
+    };
+    let (disk, torn_bytes) = Disk::open(&files::folder_of(&folder, me.node)).map_err(|error| match error {
+        OpenError::Unusable(why) => Report::Refused(why),
+        OpenError::Io(error) => no_disk(error),
+    })?;
+    if torn_bytes > 0 {
+        report(&Report::Dropped(torn_bytes));
+    }
     let (port, frames) = links::listen(me.cluster).await.map_err(no_port)?;
     let (caller, calls) = channel(MAX_EVENTS_PER_TURN);
     let redis_port = match spec.store.zip(me.redis_port) {
@@ -181,7 +192,9 @@ impl Node {
         let now = Instant::now();
         Node {
             host: code::host(spec.node.expect("the program has the learner's node"), &me.config, me.nodes),
-            gateway: spec.store.map(|store| Gateway::boot(store, me.node, me.nodes, me.slack_ms, disk.durable(), now)),
+            gateway: spec
+                .store
+                .map(|store| Gateway::boot(store, me.node, me.nodes, me.slack_ms, &me.folder, disk.durable(), now)),
             me,
             disk,
             links,
@@ -294,7 +307,7 @@ impl Node {
     fn drive_clients(&mut self) -> io::Result<()> {
         let Some(gateway) = &mut self.gateway else { return Ok(()) };
         let now = Instant::now();
-        let (writes, requests) = (gateway.begin(now), gateway.due(now));
+        let (writes, requests) = (gateway.begin(now)?, gateway.due(now));
         for write in writes {
             self.disk.write(write)?;
             self.hold();
@@ -428,68 +441,4 @@ fn is_report_due(last: &mut Instant) -> bool {
         *last = Instant::now();
     }
     is_time
-}
-
-#[cfg(test)]
-mod tests {
-    use sim::disk::Write;
-
-    use super::*;
-
-    /// A node of a store that has asked for a sync, and then sent a message; and where that would arrive.
-    async fn about_to_sync(folder: &std::path::Path, bytes: usize) -> (Node, Receiver<Frame>) {
-        let spec =
-            RealRunSpec { node: Some(|| unreachable!("it does not boot")), ..ch07::replicated_kv::remote().real };
-        let [node, other] = [0, 1].map(NodeId::new);
-        let (config, folder) = (Bytes::default(), folder.to_owned());
-        let me = Identity {
-            cluster: 1,
-            node,
-            nodes: 3,
-            config,
-            is_liar: false,
-            slack_ms: 0,
-            most_delay_us: 1_000,
-            folder,
-            redis_port: None,
-        };
-        let (disk, mut links) = (Disk::open(&me.folder).unwrap(), Links::default());
-        let (port, frames) = links::listen(me.cluster).await.unwrap();
-        links.set(other, port);
-        let mut node = Node::new(me, &spec, disk, links);
-        let write = Write::Put { name: "vote".to_owned(), bytes: vec![1; bytes] };
-        node.apply_effect(Effect::Write(Box::new(write))).unwrap();
-        node.apply_effect(Effect::Sync).unwrap();
-        node.send(other, Kind::Message, Bytes(b"voted".to_vec()));
-        (node, frames)
-    }
-
-    #[tokio::test]
-    async fn what_a_store_sends_behind_a_sync_leaves_when_it_is_safe() {
-        let folder = tempfile::tempdir().unwrap();
-        let (mut node, mut frames) = about_to_sync(folder.path(), 1).await;
-        node.commit().unwrap();
-        assert_eq!(frames.recv().await.unwrap().body.0, b"voted");
-        assert_ne!(*node.disk.durable(), sim::disk::Image::default());
-    }
-
-    #[tokio::test]
-    async fn nothing_that_waits_for_a_sync_leaves_if_that_fails() {
-        let folder = tempfile::tempdir().unwrap();
-        // So much needs a new file, for which there is no folder any more.
-        let (mut node, mut frames) = about_to_sync(folder.path(), 5 << 20).await;
-        folder.close().unwrap();
-        assert!(node.commit().is_err());
-        node.send(NodeId::new(1), Kind::Message, Bytes(b"later".to_vec()));
-        assert_eq!(frames.recv().await.unwrap().body.0, b"later");
-    }
-
-    #[tokio::test]
-    async fn a_message_that_is_older_than_the_contract_allows_reaches_no_handler() {
-        let folder = tempfile::tempdir().unwrap();
-        let (mut node, _) = about_to_sync(folder.path(), 1).await;
-        let frame = node.frame(node.me.node, Kind::Message, Bytes::default());
-        node.deliver(Frame { sent_us: wall_us() - 2_000, ..frame }).unwrap();
-        assert!(!node.on_arrival && node.stamp_us == 0);
-    }
 }

@@ -1,0 +1,112 @@
+//! The request numbers that a store's node may have used.
+//!
+//! A store takes a request with an old number for a duplicate: it answers that it is done, and stores nothing. A node's
+//! journal has its last numbers, but a journal can be lost, cut short, or replaced by an older copy. So a node reserves
+//! numbers in blocks before it uses them, in a file outside its folder, and each life begins after the last block.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use sim::NodeId;
+
+use crate::{durable, journal};
+
+/// How many numbers are reserved at once.
+const BLOCK: u32 = 10_000;
+
+/// How many numbers are skipped if a node's reservation is lost, or was never made because an earlier version wrote its
+/// files. One client needs hours to use so many.
+const SKIP_IF_UNKNOWN: u32 = 20_000_000;
+
+pub struct Reservation {
+    path: PathBuf,
+    /// No earlier life has used a greater number than this.
+    floor: u32,
+    /// The greatest number that is reserved.
+    ceiling: u32,
+}
+
+impl Reservation {
+    /// Notes that a node of a new cluster has used no number. `folder` holds the folders of all nodes.
+    pub fn create(folder: &Path, node: NodeId) -> io::Result<()> {
+        write(&path(folder, node), 0)
+    }
+
+    /// The reservation for a new life of a node. `in_journal` is the greatest number that its journal knows of.
+    pub fn open(folder: &Path, node: NodeId, nodes: usize, in_journal: u32) -> Reservation {
+        let reserved = |node| read(&path(folder, node));
+        let floor = reserved(node).map(|reserved| reserved.max(in_journal)).unwrap_or_else(|| {
+            let known = (0..nodes).map(NodeId::new).filter_map(reserved).fold(in_journal, u32::max);
+            known.saturating_add(SKIP_IF_UNKNOWN)
+        });
+        Reservation { path: path(folder, node), floor, ceiling: floor }
+    }
+
+    /// The number for a client's next request. It is durably reserved when this returns.
+    pub fn number_after(&mut self, last: u32) -> io::Result<u32> {
+        let used = last.max(self.floor);
+        if used >= self.ceiling {
+            let ceiling = used.checked_add(BLOCK).ok_or_else(|| io::Error::other("no request numbers are left"))?;
+            write(&self.path, ceiling)?;
+            self.ceiling = ceiling;
+        }
+        Ok(used + 1)
+    }
+}
+
+fn path(folder: &Path, node: NodeId) -> PathBuf {
+    folder.join("reserved").join(node.to_string())
+}
+
+fn read(path: &Path) -> Option<u32> {
+    journal::first_record(&fs::read(path).ok()?).map(|(ceiling, _)| ceiling)
+}
+
+fn write(path: &Path, ceiling: u32) -> io::Result<()> {
+    path.parent().map_or(Ok(()), durable::create_folder)?;
+    durable::replace(path, &journal::record(&ceiling)?).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The first and the last number of a life of a node that makes so many requests.
+    fn life(folder: &Path, node: usize, in_journal: u32, requests: u32) -> (u32, u32) {
+        let mut reservation = Reservation::open(folder, NodeId::new(node), 3, in_journal);
+        let first = reservation.number_after(in_journal).unwrap();
+        (first, (1..requests).fold(first, |last, _| reservation.number_after(last).unwrap()))
+    }
+
+    #[test]
+    fn a_life_that_has_lost_its_journal_begins_after_all_numbers_of_the_one_before() {
+        for requests in [1, BLOCK, BLOCK + 1, 3 * BLOCK] {
+            let folder = tempfile::tempdir().unwrap();
+            Reservation::create(folder.path(), NodeId::new(0)).unwrap();
+            assert_eq!(life(folder.path(), 0, 0, requests), (1, requests));
+            assert!(life(folder.path(), 0, 0, 1).0 > requests);
+        }
+    }
+
+    #[test]
+    fn an_older_copy_of_a_reservation_is_made_up_for_by_the_journal() {
+        let folder = tempfile::tempdir().unwrap();
+        Reservation::create(folder.path(), NodeId::new(0)).unwrap();
+        assert_eq!(life(folder.path(), 0, 77, 1).0, 78);
+    }
+
+    #[test]
+    fn without_a_reservation_a_life_begins_far_beyond_all_that_is_known() {
+        let folder = tempfile::tempdir().unwrap();
+        let (_, other) = life(folder.path(), 1, 5, 1);
+        assert!(other > SKIP_IF_UNKNOWN + 5);
+        fs::write(path(folder.path(), NodeId::new(0)), "damaged").unwrap();
+        assert!(life(folder.path(), 0, 0, 1).0 > SKIP_IF_UNKNOWN + other);
+    }
+
+    #[test]
+    fn numbers_do_not_wrap_around() {
+        let folder = tempfile::tempdir().unwrap();
+        assert!(Reservation::open(folder.path(), NodeId::new(0), 3, u32::MAX - 1).number_after(0).is_err());
+    }
+}

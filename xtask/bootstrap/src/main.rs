@@ -9,13 +9,16 @@
 //! Starting a second cargo for every command would take a tenth of a second. [`record`] says when it is not needed.
 
 use std::env;
-use std::fs;
-use std::hash::{DefaultHasher, Hash, Hasher};
+use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::process::{self, Command, Stdio};
+use std::process::{self, Command};
 use std::time::SystemTime;
 
+use record::Record;
+
+mod cargo;
+mod out_of_memory;
 mod record;
 
 /// The exit status of `cargo run` if the program can't be built or started.
@@ -37,59 +40,50 @@ fn run() -> Result<i32, String> {
     let root = package.ancestors().nth(2).ok_or("Only cargo can start this program. Run `cargo xtask`.")?;
     let this = env::current_exe().map_err(|error| format!("This program can't find its own file: {error}."))?;
     let record_path = this.with_file_name("xtask.record");
-    let program = match record::current_program(&record_path, root) {
-        Some(program) => program,
-        None => build_and_record(root, &this, &record_path)?,
+    let record = Record::load(&record_path);
+    let program = match record.as_ref().and_then(|record| record.current_program(root)) {
+        Some(program) => program.to_owned(),
+        // The build folder may be read-only, as in the image of an autograder.
+        None if !can_write_beside(&this) => cargo::build(root)?.program,
+        None => build_and_record(root, &this, &record_path, record)?,
     };
     become_it(Command::new(&program).args(env::args_os().skip(1)))
         .map_err(|error| format!("{} can't be started: {error}.", program.display()))
 }
 
-/// Builds the command, and returns the program to run.
-fn build_and_record(root: &Path, this: &Path, record_path: &Path) -> Result<PathBuf, String> {
-    let began = SystemTime::now();
-    let built = build(root)?;
-    // The build folder may be read-only, as in the image of an autograder.
-    let Ok(copy) = copy_beside(this, &built) else { return Ok(built) };
+fn can_write_beside(this: &Path) -> bool {
+    let trial = this.with_file_name(format!("xtask.{}", process::id()));
+    fs::write(&trial, "").and_then(|()| fs::remove_file(&trial)).is_ok()
+}
+
+/// Builds the command, and returns the program to run. `last` is the record of the last build.
+fn build_and_record(root: &Path, this: &Path, record_path: &Path, mut last: Option<Record>) -> Result<PathBuf, String> {
+    if let Some(last) = &mut last {
+        last.renew_changed_sources(root, record_path)?;
+    }
+    let mut began = SystemTime::now();
+    let mut built = cargo::build(root)?;
+    // A program that was not built here may be that of other sources, or may have been cut short by a power failure.
+    let is_doubtful = built.is_reused && !last.is_some_and(|last| last.vouches_for(root, &built.program));
+    if is_doubtful && record::renew_command(root, &built.program) {
+        began = SystemTime::now();
+        built = cargo::build(root)?;
+    }
+    let Some(digest) = record::digest(&built.program) else { return Ok(built.program) };
+    let Ok(copy) = copy_beside(this, &built.program, &digest) else { return Ok(built.program) };
+    let build =
+        record::Build { root, bootstrap: this, built: &built.program, program_digest: &digest, copy: &copy, began };
     // Without a record, the next command asks cargo again.
-    let _ = record::Build { root, bootstrap: this, built: &built, copy: &copy, began }.write(record_path);
+    let _ = build.record().map(|record| record.save(record_path));
     Ok(copy)
 }
 
-/// Builds the command, and returns its path. Cargo shows its progress and its errors.
-fn build(root: &Path) -> Result<PathBuf, String> {
-    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    cargo.args(["build", "--package", "xtask", "--bin", "xtask", "--message-format=json-render-diagnostics"]);
-    let output = cargo.current_dir(root).stderr(Stdio::inherit()).output();
-    let output = output.map_err(|error| format!("cargo can't be started: {error}."))?;
-    if !output.status.success() {
-        process::exit(output.status.code().unwrap_or(CARGO_FAILED));
-    }
-    executable(&String::from_utf8_lossy(&output.stdout)).ok_or_else(|| {
-        "cargo did not say where it has put the course's command.\n\nUse `cargo run --package xtask --` instead.".into()
-    })
-}
-
-/// The last program that cargo's JSON messages name. A configuration may have chosen any folder for it.
-fn executable(messages: &str) -> Option<PathBuf> {
-    let mut letters = messages.rsplit_once("\"executable\":\"")?.1.chars();
-    let mut path = String::new();
-    loop {
-        match letters.next()? {
-            '"' => return Some(path.into()),
-            '\\' => path.push(letters.next().filter(|letter| ['\\', '"'].contains(letter))?),
-            letter => path.push(letter),
-        }
-    }
-}
-
 /// Copies `built` into a folder beside `this`. Each build has its own folder, because an earlier copy may be running.
-fn copy_beside(this: &Path, built: &Path) -> io::Result<PathBuf> {
-    let mut hasher = DefaultHasher::new();
-    record::stamp(built).hash(&mut hasher);
-    let folder = this.with_file_name(format!("{COPY_PREFIX}{:016x}", hasher.finish()));
+fn copy_beside(this: &Path, built: &Path, digest: &str) -> io::Result<PathBuf> {
+    let folder = this.with_file_name(format!("{COPY_PREFIX}{digest}"));
     let copy = folder.join(built.file_name().unwrap_or_default());
-    if copy.is_file() {
+    let is_whole = || record::digest(&copy).as_deref() == Some(digest);
+    if is_whole() {
         return Ok(copy);
     }
     remove_other_copies(&folder);
@@ -97,8 +91,10 @@ fn copy_beside(this: &Path, built: &Path) -> io::Result<PathBuf> {
     // It arrives in one step, because another command may be doing the same.
     let draft = folder.join(process::id().to_string());
     fs::copy(built, &draft)?;
+    // After a power failure, a file may have its size and not its contents. Some network drives can't sync.
+    let _ = File::options().write(true).open(&draft).and_then(|draft| draft.sync_all());
     match fs::rename(&draft, &copy) {
-        Err(error) if !copy.is_file() => Err(error),
+        Err(error) if !is_whole() => Err(error),
         _ => Ok(copy),
     }
 }
@@ -124,16 +120,4 @@ fn become_it(command: &mut Command) -> io::Result<i32> {
 fn become_it(command: &mut Command) -> io::Result<i32> {
     ctrlc::set_handler(|| {}).map_err(io::Error::other)?;
     Ok(command.status()?.code().unwrap_or(CARGO_FAILED))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_program_is_read_from_cargos_messages_also_with_the_paths_of_windows() {
-        let messages = r#"{"executable":null} {"executable":"C:\\my \"kurs\"\\ü.exe","fresh":true} {"success":true}"#;
-        assert_eq!(executable(messages), Some(r#"C:\my "kurs"\ü.exe"#.into()));
-        assert_eq!(executable(r#"{"executable":null}"#), None);
-    }
 }

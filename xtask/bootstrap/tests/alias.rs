@@ -4,6 +4,7 @@ use std::fs;
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::time::{Duration, SystemTime};
 
 const MANIFEST: &str = r#"
 [workspace]
@@ -49,7 +50,8 @@ impl Workspace {
         fs::remove_dir_all(&root).ok();
         let workspace = Workspace { root };
         let course = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        let of_bootstrap = ["Cargo.toml", "src/main.rs", "src/record.rs"].map(|file| format!("xtask/bootstrap/{file}"));
+        let of_bootstrap = ["Cargo.toml", "src/main.rs", "src/cargo.rs", "src/out_of_memory.rs", "src/record.rs"];
+        let of_bootstrap = of_bootstrap.map(|file| format!("xtask/bootstrap/{file}"));
         for path in of_bootstrap.iter().map(String::as_str).chain([".cargo/config.toml", "Cargo.lock"]) {
             workspace.write(path, &fs::read_to_string(course.join(path)).expect("the course has it"));
         }
@@ -64,6 +66,13 @@ impl Workspace {
         let path = self.root.join(path);
         fs::create_dir_all(path.parent().expect("it is below the root")).expect("the folder for tests is writable");
         fs::write(path, text).expect("the folder for tests is writable");
+    }
+
+    /// Writes a file as an unpacked archive does: with a date of long ago.
+    fn unpack(&self, path: &str, text: &str) {
+        self.write(path, text);
+        let file = fs::File::options().write(true).open(self.root.join(path)).expect("it was just written");
+        file.set_modified(SystemTime::UNIX_EPOCH + Duration::from_secs(1_600_000_000)).expect("our own file");
     }
 
     /// Cargo in a folder below the root, as a learner may run it.
@@ -143,4 +152,68 @@ fn the_command_can_be_rebuilt_while_it_runs() {
     assert_eq!(built.status, Some(0), "{built:?}");
     assert_eq!(workspace.run(&["xtask", "0"]).stdout, "two 1.0.0 true\n");
     assert!(watch.wait().unwrap().success());
+}
+
+#[test]
+fn a_source_with_an_earlier_date_is_built_before_the_command_runs() {
+    let workspace = Workspace::new("archive");
+    // The first program is not the bootstrap's, so nothing says what it was built from.
+    assert_eq!(workspace.run(&["build", "--package", "xtask"]).status, Some(0));
+    for word in ["two", "three", "seven"] {
+        workspace.unpack("xtask/src/word.txt", word);
+        assert_eq!(workspace.run(&["xtask", "0"]).stdout, format!("{word} 1.0.0 true\n"));
+        assert_eq!(workspace.run(&["xtask", "0"]).stderr, "", "cargo is not asked again");
+    }
+}
+
+#[test]
+fn checkouts_that_share_a_build_folder_run_their_own_commands() {
+    let checkouts = ["first", "second"].map(|word| {
+        let workspace = Workspace::new(word);
+        // The difference is in a library of the command.
+        workspace.write("xtask/Cargo.toml", &format!("{PACKAGE}[dependencies]\nword.path = \"../word\"\n"));
+        workspace.write("xtask/src/main.rs", "fn main() { print!(\"{}\", word::WORD) }");
+        workspace.write("word/Cargo.toml", &PACKAGE.replace("xtask", "word"));
+        workspace.unpack("word/src/lib.rs", &format!("pub const WORD: &str = {word:?};"));
+        (word, workspace)
+    });
+    let shared = checkouts[0].1.root.join("target");
+    for (word, workspace) in checkouts.iter().cycle().take(4) {
+        let output = workspace.cargo(&["xtask"]).env("CARGO_TARGET_DIR", &shared).output().unwrap();
+        assert_eq!(String::from_utf8_lossy(&output.stdout), *word, "{output:?}");
+    }
+}
+
+/// The files of this name in a folder, at any depth.
+fn files_named(folder: &Path, name: &str) -> Vec<PathBuf> {
+    let paths = fs::read_dir(folder).expect("it is a folder").map(|entry| entry.expect("it is readable").path());
+    let found = paths.flat_map(|path| if path.is_dir() { files_named(&path, name) } else { vec![path] });
+    found.filter(|path| path.ends_with(name)).collect()
+}
+
+#[test]
+fn programs_that_a_power_failure_has_cut_short_are_built_again() {
+    let workspace = Workspace::new("power");
+    assert_eq!(workspace.run(&["xtask", "0"]).stdout, "one 1.0.0 true\n");
+    for length in [0, 1000] {
+        let programs = files_named(&workspace.root.join("target"), &format!("xtask{}", std::env::consts::EXE_SUFFIX));
+        assert!(programs.len() >= 2, "cargo's and the copy: {programs:?}");
+        for program in programs {
+            fs::File::options().write(true).open(program).unwrap().set_len(length).unwrap();
+        }
+        assert_eq!(workspace.run(&["xtask", "0"]).stdout, "one 1.0.0 true\n", "{length} bytes");
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn a_compiler_that_is_killed_gets_the_advice_about_memory_and_an_error_does_not() {
+    let workspace = Workspace::new("memory");
+    // A build script that has itself killed stands for the compiler.
+    let dies = r#"fn main() { std::process::Command::new("sh").args(["-c", "kill -9 $PPID"]).status().unwrap(); }"#;
+    for (script, is_memory) in [(dies, true), ("fn main() { wrong(\"out of memory\") }", false)] {
+        workspace.write("xtask/build.rs", script);
+        let ran = workspace.run(&["xtask", "0"]);
+        assert_eq!((ran.status, ran.stderr.contains("CARGO_BUILD_JOBS")), (Some(101), is_memory), "{ran:?}");
+    }
 }

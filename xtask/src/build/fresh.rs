@@ -10,6 +10,7 @@
 //!   [`touch_changed_files`].
 
 use std::collections::BTreeMap;
+use std::ffi::OsStr;
 use std::fs::{self, File, Metadata};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -17,7 +18,7 @@ use std::time::{Duration, SystemTime};
 
 use crate::Context;
 use crate::course::{checkout, progress};
-use crate::system::files;
+use crate::system::{editors, files};
 
 /// The environment variable with the fingerprint of the graded code.
 pub const TEXT_ENV: &str = "FAULTLINES_TEXT";
@@ -50,8 +51,9 @@ pub fn fingerprint(places: impl IntoIterator<Item = PathBuf>, more: &str) -> Str
 /// The files in a folder, except those that an editor or a build keeps there, and those in folders that are left out.
 fn collect(folder: &Path, left_out: &[&str], found: &mut Vec<PathBuf>) {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
-    let is_wanted = |name: &str| !left_out.contains(&name) && !is_aside(name);
-    let mut entries: Vec<_> = entries.filter(|entry| is_wanted(&entry.file_name().to_string_lossy())).collect();
+    let is_left_out =
+        |name: &OsStr| name == "target" || left_out.iter().any(|it| name == *it) || editors::is_their_file(name);
+    let mut entries: Vec<_> = entries.filter(|entry| !is_left_out(&entry.file_name())).collect();
     entries.sort_by_key(fs::DirEntry::file_name);
     for entry in entries {
         // Links to folders are not followed: they may lead back up.
@@ -61,10 +63,6 @@ fn collect(folder: &Path, left_out: &[&str], found: &mut Vec<PathBuf>) {
             found.push(entry.path());
         }
     }
-}
-
-fn is_aside(name: &str) -> bool {
-    name.starts_with('.') || name.ends_with('~') || name == "target"
 }
 
 /// Sets the date to now for files of the course that have arrived since the last command, with a changed text and an
@@ -97,7 +95,7 @@ fn touch_changed_files_in(root: &Path, record: &Path) -> bool {
             Some(known) => known.clone(),
             None => Seen { stamp, text: progress::digest(root, std::slice::from_ref(&path), "") },
         };
-        // Without a record this command has built nothing yet, so the current files are the ones that will be built.
+        // Without a record this command has built nothing yet. The bootstrap looks after the command's own sources.
         let scanned_at = before.as_ref().map(|before| before.scanned_at);
         if known.map(|known| &known.text) != Some(&seen.text)
             && scanned_at.is_some_and(|scanned_at| stamp.is_missed(scanned_at))
@@ -257,6 +255,7 @@ mod tests {
         scratch.write("src/a.rs", "one");
         set_date(&scratch.0.join("src/a.rs"), LONG_AGO).unwrap();
         scratch.write("src/.a.rs.swp", "an editor's");
+        scratch.write("src/#a.rs#", "another editor's");
         assert_eq!(now(), one);
         scratch.write("src/deep/b.rs", "");
         assert_ne!(now(), one);

@@ -14,9 +14,10 @@ use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, S
 use serde::{Deserialize, Serialize};
 
 use crate::course::{Chapter, Course, Exercise, Staged};
-use crate::system::files;
 use crate::system::lock::Lock;
+use crate::system::{editors, files};
 
+mod released;
 mod score;
 
 pub use score::Score;
@@ -103,6 +104,15 @@ fn path_in(root: &Path) -> PathBuf {
 impl Progress {
     /// Reads the progress of the checkout in `root`, and what to tell the learner when the file could not be used.
     pub fn load(root: &Path) -> (Progress, Option<String>) {
+        let (mut progress, note) = Progress::read(root);
+        if released::convert_fingerprints(root, &mut progress) {
+            // They can't be converted any more once the editor has removed its files.
+            update(root, |_| {});
+        }
+        (progress, note)
+    }
+
+    fn read(root: &Path) -> (Progress, Option<String>) {
         let path = path_in(root);
         let reason = match intake::read(&path, LIMIT) {
             Ok(text) => match parse(&text) {
@@ -266,7 +276,8 @@ pub fn record(root: &Path, course: &Course, before: &Sources, summary: &Summary)
 /// one.
 pub fn update(root: &Path, change: impl FnOnce(&mut Progress)) -> (Progress, Vec<String>) {
     let _alone = Lock::take(&root.join(FOLDER).join("progress.lock"), || {});
-    let (mut progress, note) = Progress::load(root);
+    let (mut progress, note) = Progress::read(root);
+    released::convert_fingerprints(root, &mut progress);
     change(&mut progress);
     let notes = note.into_iter().chain(progress.save(root).err()).collect();
     (progress, notes)
@@ -299,8 +310,18 @@ pub fn source_folder(root: &Path, chapter: &Chapter) -> PathBuf {
     root.join("exercises").join(&chapter.dir).join("src")
 }
 
-/// The files of an exercise that exist: `ID.rs`, then all of `ID/`, in the order of their names.
+/// The files of an exercise that exist: `ID.rs`, then all of `ID/`, in the order of their names. An editor's files are
+/// not among them.
 pub fn files_of(folder: &Path, exercise: &str) -> Vec<PathBuf> {
+    all_files_of(folder, exercise).into_iter().filter(|file| !is_an_editors(folder, file)).collect()
+}
+
+/// Whether a file below `folder` is an editor's, or is in a folder of one.
+fn is_an_editors(folder: &Path, file: &Path) -> bool {
+    file.strip_prefix(folder).is_ok_and(|below| below.iter().any(editors::is_their_file))
+}
+
+fn all_files_of(folder: &Path, exercise: &str) -> Vec<PathBuf> {
     let main = folder.join(format!("{exercise}.rs"));
     let mut found: Vec<PathBuf> = main.is_file().then_some(main).into_iter().collect();
     collect(&folder.join(exercise), 0, &mut found);

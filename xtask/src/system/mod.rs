@@ -1,5 +1,6 @@
 //! Files, processes and the terminal. Nothing here knows of a course.
 
+pub mod editors;
 pub(crate) mod failure;
 pub mod files;
 pub mod git;

@@ -93,4 +93,13 @@ mod tests {
         assert_eq!((score.chapters_passed, score.changed), (0, Vec::new()));
         assert_eq!(after_check(&scratch, "first", &BOTH[..1]).chapters_passed, 1);
     }
+
+    #[test]
+    fn an_editors_files_are_no_edit() {
+        let scratch = solved("score-editor");
+        for name in [".part.rs.swp", "part.rs~", "deep/#part.rs#", "4913", "Thumbs.db", ".idea/workspace.xml"] {
+            scratch.write(&format!("exercises/ch01-one/src/first/{name}"), "an editor's");
+            assert_eq!(after_check(&scratch, "second", &[("r", CheckStatus::Holds)]).chapters_passed, 1, "{name}");
+        }
+    }
 }

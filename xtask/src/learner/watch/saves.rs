@@ -6,7 +6,7 @@
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use crate::course::progress;
 use crate::course::source::Unit;
@@ -75,16 +75,10 @@ impl Saves {
 fn stamp(units: &[Unit]) -> u64 {
     let mut hasher = DefaultHasher::new();
     let files = units.iter().flat_map(|unit| progress::files_of(&unit.file.with_file_name(""), &unit.name));
-    for file in files.filter(|file| !is_an_editors(file)) {
+    for file in files {
         (&file, fs::read(&file).ok(), fs::metadata(&file).and_then(|data| data.modified()).ok()).hash(&mut hasher);
     }
     hasher.finish()
-}
-
-fn is_an_editors(file: &Path) -> bool {
-    let name = file.file_name().unwrap_or_default().to_string_lossy();
-    // vim tests whether it may write by creating a file named 4913.
-    name.starts_with(['.', '#']) || name.ends_with(['~', '#']) || name == "4913"
 }
 
 #[cfg(test)]
@@ -102,7 +96,15 @@ mod tests {
     fn the_file_and_its_folder_belong_to_the_exercise_and_nothing_else() {
         let scratch = Scratch::new("saves-files");
         let mut saves = saves(&scratch);
-        for path in ["first.rs~", ".first.rs.swp", "first/.part.rs.swx", "first/4913", "lib.rs", "first_two.rs"] {
+        for path in [
+            "first.rs~",
+            ".first.rs.swp",
+            "first/.part.rs.swx",
+            "first/4913",
+            "first/Thumbs.db",
+            "lib.rs",
+            "first_two.rs",
+        ] {
             scratch.write(path, "two");
             assert!(saves.poll(0, 0).is_empty(), "{path}");
         }

@@ -5,7 +5,6 @@
 
 use std::path::Path;
 
-use comfy_table::{Attribute, Cell, CellAlignment, Color, ColumnConstraint, ContentArrangement, Table, presets};
 use report::{CheckStatus, ExerciseStatus};
 
 use crate::cli::ListArgs;
@@ -13,6 +12,10 @@ use crate::course::progress::{self, Progress, Score, Sources, source_folder};
 use crate::course::{Chapter, Course, Exercise, Staged, stub, unwritten};
 use crate::system::files;
 use crate::{Context, Exit, Failure};
+
+mod table;
+
+use table::table;
 
 /// What one can ask `--state` for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,8 +106,12 @@ struct Row {
     id: String,
     title: String,
     state: String,
+    /// What follows the state where there is room.
+    remark: &'static str,
     points: String,
     checked: String,
+    /// Whether the files have changed since the last check.
+    has_changed: bool,
     look: Look,
 }
 
@@ -149,8 +156,16 @@ fn heading(chapter: &Chapter, score: &Score) -> Row {
         _ if score.chapter_passes(chapter) => (format!("passed, {passed} of {total}"), Look::Heading),
         _ => (format!("{passed} of {total} passed"), Look::Heading),
     };
-    let (points, checked) = (String::new(), String::new());
-    Row { id: chapter.id.clone(), title: chapter.title.clone(), state, points, checked, look }
+    Row {
+        id: chapter.id.clone(),
+        title: chapter.title.clone(),
+        state,
+        remark: "",
+        points: String::new(),
+        checked: String::new(),
+        has_changed: false,
+        look,
+    }
 }
 
 fn text(root: &Path, chapter: &Chapter, exercise: &Exercise) -> Option<String> {
@@ -166,14 +181,15 @@ fn row(
     now_s: u64,
 ) -> Row {
     let last = progress.entry(&exercise.id).last;
+    let has_changed = last.as_ref().is_some_and(|last| last.source != Sources::one(root, course, &exercise.id));
     let checked = match &last {
         None => "never".to_owned(),
-        Some(last) if last.source != Sources::one(root, course, &exercise.id) => "changed since".to_owned(),
+        Some(_) if has_changed => "changed since".to_owned(),
         Some(last) => files::ago(last.checked_at_s, now_s),
     };
     let missing = text(root, chapter, exercise).map_or(0, |text| unwritten::count(&text));
     let has_passed = state == State::Of(ExerciseStatus::Passed);
-    let further = match (exercise.warm_up, exercise.further) {
+    let remark = match (exercise.warm_up, exercise.further) {
         (true, _) if !has_passed => ", a warm-up",
         (_, true) if !has_passed => ", goes further",
         _ => "",
@@ -190,9 +206,11 @@ fn row(
     Row {
         id: format!("  {}", exercise.id),
         title: exercise.title.clone(),
-        state: state_in_words + further,
+        state: state_in_words,
+        remark,
         points: format!("{}/{}", last.map_or(0, |last| last.points.earned), exercise.points()),
         checked,
+        has_changed,
         look: Look::State(state),
     }
 }
@@ -212,55 +230,11 @@ fn stage_row(stage: Staged<'_>, progress: &Progress) -> Row {
         id: format!("    {} {}", stage.number, stage.stage.name),
         title: stage.stage.title.clone(),
         state: state.to_owned(),
+        remark: "",
         points: format!("{earned}/{}", stage.points()),
         checked: String::new(),
+        has_changed: false,
         look: Look::State(look),
-    }
-}
-
-fn table(rows: &[Row], colour: bool, width: usize) -> String {
-    let mut table = Table::new();
-    table.load_style(presets::NOTHING).set_content_arrangement(ContentArrangement::Dynamic);
-    table.set_width(u16::try_from(width).unwrap_or(u16::MAX));
-    if colour {
-        table.enforce_styling()
-    } else {
-        table.force_no_tty()
-    };
-    table.set_header(
-        ["", "", "State", "Points", "Last check"].map(|name| Cell::new(name).add_attribute(Attribute::Dim)),
-    );
-    table.add_rows(rows.iter().map(|row| {
-        let bold = |cell: Cell| match row.look {
-            Look::Heading => cell.add_attribute(Attribute::Bold),
-            Look::State(_) => cell,
-        };
-        let (id, title) = (bold(Cell::new(&row.id)), bold(Cell::new(&row.title)));
-        vec![id, title, row.look.paint(Cell::new(&row.state)), Cell::new(&row.points), Cell::new(&row.checked)]
-    }));
-    let ids = table.column_mut(0).expect("it has five columns");
-    // A name that is split over lines can't be copied.
-    ids.set_padding((0, 1)).set_constraint(ColumnConstraint::ContentWidth);
-    table.column_mut(3).expect("it has five columns").set_cell_alignment(CellAlignment::Right);
-    // A list without titles is easier to read than one whose rows wrap.
-    let needed: usize = table.column_max_content_widths().into_iter().map(|width| usize::from(width) + 2).sum();
-    if needed > width {
-        table.column_mut(1).expect("it has five columns").set_constraint(ColumnConstraint::Hidden);
-    }
-    table.trim_fmt()
-}
-
-impl Look {
-    fn paint(&self, cell: Cell) -> Cell {
-        match self {
-            Look::Heading => cell.add_attribute(Attribute::Bold),
-            Look::State(State::Of(ExerciseStatus::Passed)) => cell.fg(Color::Green),
-            Look::State(State::Of(ExerciseStatus::Failed | ExerciseStatus::DoesNotCompile)) => cell.fg(Color::Red),
-            Look::State(State::NotChecked) => cell,
-            Look::State(State::Of(ExerciseStatus::NotStarted) | State::NotWritten) => {
-                cell.add_attribute(Attribute::Dim)
-            }
-        }
     }
 }
 
@@ -372,6 +346,8 @@ mod tests {
             id: "  a_rather_long_exercise_id".to_owned(),
             title: "A title that has a good deal more words than any of the others".to_owned(),
             state: "does not compile".to_owned(),
+            remark: "",
+            has_changed: false,
             points: "12/12".to_owned(),
             checked: "59 minutes ago".to_owned(),
             look: Look::Heading,

@@ -1,6 +1,7 @@
 //! From the command line to an exit status.
 
 use std::env;
+use std::path::Path;
 use std::process::{self, ExitCode};
 
 use crate::author::{ci, new, prove, stubs};
@@ -62,7 +63,8 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
 fn rebuild_and_rerun(context: &Context) -> Result<ExitCode, Failure> {
     const CHANGED: &str = "The course was changed, and this command with it";
     // On Windows a running program can't be replaced. `cargo xtask` runs a copy, but an older launcher does not.
-    if cfg!(windows) && env::current_exe().is_ok_and(|this| this.with_file_name(".cargo-lock").exists()) {
+    let is_a_copy = env::var_os("CARGO_MANIFEST_DIR").is_some_and(|it| Path::new(&it).ends_with("xtask/bootstrap"));
+    if cfg!(windows) && !is_a_copy {
         return Err(Failure::new(format!("{CHANGED}.\n\nRun the same command again: cargo now rebuilds it.")));
     }
     eprintln!("{CHANGED}; it is being rebuilt.");

@@ -41,6 +41,8 @@ pub mod instructor;
 #[cfg(test)]
 mod layers;
 pub mod learner;
+#[cfg(test)]
+mod safe_advice;
 pub mod show;
 pub mod supervise;
 pub mod system;

@@ -29,7 +29,7 @@ pub fn run(folder: &Path) -> Result<String, String> {
     listing::mark(folder).and_then(|()| course.write(folder)).map_err(|reason| {
         format!(
             "{reason}\n\nIs there room on the disk, and may you write there?\n\
-             Remove what was written to {}, and try again.",
+             Then try again with a new folder: {} has only a part of the course.",
             folder.display()
         )
     })?;

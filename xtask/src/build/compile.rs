@@ -17,6 +17,7 @@ use std::time::Duration;
 use serde::Deserialize;
 
 use crate::build::diagnostic::Diagnostic;
+use crate::build::out_of_memory;
 use crate::course::source::{Source, Unit};
 use crate::system::interrupt::Guarded;
 use crate::system::meter::Meter;
@@ -140,7 +141,7 @@ fn without_debug_info(context: &Context) -> Vec<String> {
 /// Runs cargo with `args` and reads its messages; `target` is the name of the program that is wanted.
 ///
 /// # Errors
-/// If cargo can't be started.
+/// If cargo can't be started, or the build runs out of memory. That says nothing about the code.
 pub fn cargo(
     context: &Context,
     meter: &Meter,
@@ -170,7 +171,21 @@ pub fn cargo(
     });
     let status = child.wait(Duration::from_secs(60)).ok().flatten();
     output.success = status.is_some_and(|status| status.success());
-    Ok(output)
+    let sign = status.is_some_and(out_of_memory::was_killed).then_some("cargo was ended by SIGKILL.");
+    match sign.or_else(|| output.sign_of_no_memory()) {
+        Some(sign) => Err(no_memory(sign)),
+        None => Ok(output),
+    }
+}
+
+fn no_memory(sign: &str) -> Failure {
+    // Cargo repeats the compiler's whole command line before it says how that has ended.
+    const MAX_LETTERS: usize = 76;
+    let sign = match sign.trim().char_indices().rev().nth(MAX_LETTERS) {
+        Some((start, _)) => format!("…{}", &sign.trim()[start..]),
+        None => sign.trim().to_owned(),
+    };
+    Failure::new(format!("The build did not finish:\n  {sign}\n\n{}", out_of_memory::ADVICE))
 }
 
 /// A `cargo` that builds with seeded `select!`, whatever the environment says.
@@ -262,6 +277,14 @@ impl Output {
         self.diagnostics.iter().filter(|diagnostic| diagnostic.is_error() && !diagnostic.is_summary())
     }
 
+    /// The line which says that the build has failed for lack of memory. An error with a place in the code is about
+    /// that code, whatever it says.
+    fn sign_of_no_memory(&self) -> Option<&str> {
+        let of_tools = self.diagnostics.iter().filter(|diagnostic| diagnostic.is_error() && !diagnostic.has_a_place());
+        let mut texts = of_tools.map(Diagnostic::rendered).chain([self.log.as_str()]);
+        texts.find_map(out_of_memory::sign_in).filter(|_| !self.success)
+    }
+
     /// What went wrong, for a person: rustc's errors, or cargo's own words if there are none.
     pub fn error_text(&self) -> String {
         let errors: String = self.errors().map(Diagnostic::rendered).collect();
@@ -349,8 +372,8 @@ fn one_by_one(
 fn broken(what: &str, details: &str) -> Failure {
     Failure::new(format!(
         "{what}.\n\n{details}\n\n\
-         `git status` shows what was changed, `git checkout PATH` brings a file of the course back. If nothing was \
-         changed, the lines above name what is missing here: a tool, disk space, the network."
+         `git status` shows whether a file of the course was changed. If only your own files were, the lines above \
+         name what is missing here: a tool, disk space, the network."
     ))
 }
 
@@ -413,6 +436,18 @@ mod tests {
         })
         .expect("one of them compiles");
         assert_eq!(build_result.refused.keys().collect::<Vec<_>>(), ["thin_pipe"]);
+    }
+
+    #[test]
+    fn a_killed_compiler_or_linker_is_a_lack_of_memory_and_an_error_in_the_code_is_not() {
+        let log = format!("Caused by:\n  `rustc {}` (signal: 9, SIGKILL: kill)\n", "--cfg ä ".repeat(100));
+        let compiler = Output { log, ..Output::default() };
+        let told = no_memory(compiler.sign_of_no_memory().expect("it was killed")).to_string();
+        assert!(told.contains("SIGKILL") && told.contains("out of memory") && told.len() < 700, "{told}");
+        let linker = recorded("error", "linking failed\n = note: ld terminated with signal 9 [Killed]\n", vec![]);
+        assert!(failing(&[linker]).sign_of_no_memory().is_some());
+        let own = recorded("error", "out of memory\n", vec![span("exercises/ch01/src/flaky_rpc.rs", "x", true)]);
+        assert_eq!(failing(&[own]).sign_of_no_memory(), None);
     }
 
     #[test]

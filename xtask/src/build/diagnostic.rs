@@ -61,6 +61,11 @@ impl Diagnostic {
         self.spans.is_empty() && self.children.is_empty()
     }
 
+    /// Whether it points at code. That of a linker does not.
+    pub fn has_a_place(&self) -> bool {
+        !self.spans.is_empty()
+    }
+
     /// The diagnostic as rustc shows it.
     pub fn rendered(&self) -> &str {
         self.rendered.as_deref().unwrap_or_default()

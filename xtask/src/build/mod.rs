@@ -6,4 +6,6 @@ pub mod diagnostic;
 pub mod fresh;
 pub mod guest;
 pub mod handover;
+#[path = "../../bootstrap/src/out_of_memory.rs"]
+mod out_of_memory;
 pub mod programs;

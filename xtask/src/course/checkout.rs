@@ -6,6 +6,9 @@
 
 use std::env;
 use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use serde::Deserialize;
 
 use crate::Failure;
 
@@ -24,15 +27,29 @@ pub fn root() -> Result<PathBuf, Failure> {
 fn own_course() -> Option<PathBuf> {
     let built = Path::new(env!("CARGO_MANIFEST_DIR")).parent()?;
     let program = env::current_exe().ok()?;
-    (built.join("course.toml").is_file() && belongs_to(&program, built)).then(|| built.to_owned())
+    let is_ours = built.join("course.toml").is_file() && belongs_to(&program, built, || build_folders(built));
+    is_ours.then(|| built.to_owned())
 }
 
 /// Whether a program that was built from `course` is still in it, or in a build folder elsewhere.
-fn belongs_to(program: &Path, course: &Path) -> bool {
-    let (Ok(program), Ok(course)) = (program.canonicalize(), course.canonicalize()) else { return false };
-    // Cargo keeps this file beside the programs that it builds. Tests and examples are one folder further down.
-    let is_where_cargo_builds = |folder: &Path| folder.join(".cargo-lock").is_file();
-    program.starts_with(course) || program.ancestors().skip(1).take(2).any(is_where_cargo_builds)
+fn belongs_to(program: &Path, course: &Path, build_folders: impl FnOnce() -> Vec<PathBuf>) -> bool {
+    let Ok(program) = program.canonicalize() else { return false };
+    let holds_it = |folder: &Path| folder.canonicalize().is_ok_and(|folder| program.starts_with(folder));
+    holds_it(course) || build_folders().iter().any(|folder| holds_it(folder))
+}
+
+/// The folders in which cargo builds `course`. Only cargo knows them, because any of its configurations may name them.
+fn build_folders(course: &Path) -> Vec<PathBuf> {
+    #[derive(Deserialize)]
+    struct Metadata {
+        target_directory: PathBuf,
+        /// Cargo has it from version 1.91 on.
+        build_directory: Option<PathBuf>,
+    }
+    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    let said = cargo.args(["metadata", "--no-deps", "--offline", "--format-version=1"]).current_dir(course).output();
+    let metadata = said.ok().and_then(|said| serde_json::from_slice::<Metadata>(&said.stdout).ok());
+    metadata.into_iter().flat_map(|it| [Some(it.target_directory), it.build_directory]).flatten().collect()
 }
 
 /// The nearest folder from `start` upward that holds a `course.toml`.
@@ -63,9 +80,10 @@ pub fn shell_path(path: &Path) -> String {
     env::current_dir().map_or_else(|_| path.display().to_string(), |here| shell_path_from(&here, path))
 }
 
-/// The sentence that says how to restore a file or folder of the course, from the current folder.
+/// The sentence that says how to restore a file or folder of the course, from the current folder. Somebody may have
+/// edited it on purpose, so the command keeps what is there.
 pub fn restore_advice(path: &Path) -> String {
-    format!("`git checkout {}` brings it back.", shell_path(path))
+    format!("`git stash push -- {}` brings it back, and keeps any changes in git's stash.", shell_path(path))
 }
 
 fn shell_path_from(here: &Path, path: &Path) -> String {
@@ -89,14 +107,19 @@ mod tests {
     #[test]
     fn a_program_belongs_to_its_course_until_it_is_installed() {
         let scratch = Scratch::new("checkout-belongs");
-        scratch.write("shared/debug/.cargo-lock", "");
         let belongs = |program: &str| {
             scratch.write(program, "");
-            belongs_to(&scratch.0.join(program), &scratch.0.join("course"))
+            belongs_to(&scratch.0.join(program), &scratch.0.join("course"), || vec![scratch.0.join("shared")])
         };
         assert!(belongs("course/target/debug/xtask") && belongs("course/.faultlines/update/xtask"));
-        assert!(belongs("shared/debug/xtask") && belongs("shared/debug/examples/waits"));
-        assert!(!belongs("home/.cargo/bin/xtask") && !belongs("shared/bin/xtask"));
+        assert!(belongs("shared/debug/xtask") && belongs("shared/debug/build/xtask/1a/out/waits"));
+        assert!(!belongs("home/.cargo/bin/xtask") && !belongs("shared-tools/xtask"));
+    }
+
+    #[test]
+    fn cargo_names_its_build_folders() {
+        let course = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+        assert!(build_folders(course).iter().any(|folder| folder.is_absolute()));
     }
 
     #[test]

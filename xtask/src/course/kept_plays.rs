@@ -56,7 +56,9 @@ fn read(path: &Path) -> Result<Option<String>, Failure> {
     match intake::read(path, intake::PLAYS) {
         Ok(text) => Ok(Some(text)),
         Err(refused) if refused.is_missing() => Ok(None),
-        Err(refused) => Err(Failure::new(format!("{} {refused}. Fix it, or delete it.", path.display()))),
+        Err(refused) => {
+            Err(Failure::new(format!("{} {refused}. Fix it, or rename it to begin a new one.", path.display())))
+        }
     }
 }
 

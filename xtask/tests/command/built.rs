@@ -104,6 +104,19 @@ fn flags_in_the_environment_do_not_unseed_select() {
 
 #[cfg(unix)]
 #[test]
+fn a_build_that_is_killed_names_memory_as_the_likely_cause() {
+    let checkout = Checkout::fresh();
+    checkout.comment(FLAKY_RPC);
+    for end in ["echo 'rustc (signal: 9, SIGKILL: kill)' >&2; exit 101", "kill -9 $$"] {
+        let mut command = checkout.command(&["check", "flaky_rpc"]);
+        command.env("CARGO", script("killed-cargo.sh", end));
+        let ran = Ran::from(command.output().expect("the command is there")).exits(2);
+        assert!(ran.stderr.contains("out of memory"), "{}", ran.stderr);
+    }
+}
+
+#[cfg(unix)]
+#[test]
 fn what_was_not_built_as_it_must_be_gives_no_verdict() {
     let checkout = Checkout::fresh();
     checkout.comment(FLAKY_RPC);

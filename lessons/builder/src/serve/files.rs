@@ -24,7 +24,7 @@ impl Files {
         if files.get("index.html").is_none() {
             return Err(Failure::new(
                 "The book could not be built; the lines above say why.\n\n\
-                 `git status` shows what was changed in the lessons, and `git checkout PATH` brings a file back.",
+                 `git status` shows what was changed in the lessons.",
             ));
         }
         Ok(files)

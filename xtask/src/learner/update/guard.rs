@@ -28,11 +28,11 @@ pub(super) fn no_conflicts(root: &Path) -> Result<(), Failure> {
     match UNFINISHED.into_iter().find(|(name, _)| exists(name)) {
         Some((_, command)) => Err(Failure::new(format!(
             "Nothing was changed: a `git {command}` is not finished.{conflicts}\n\n\
-             Undo it, and run the update again:\n  git {command} --abort\n\n\
-             Your commits stay. Edits that you have made since it began are lost, so copy them first.\n\
-             To finish it instead, follow `git status`."
+             Finish it first. In each file with conflicts, keep the lines that you want\n\
+             between <<<<<<< and >>>>>>>, and `git add` it. Then run:\n  git {command} --continue\n\n\
+             After that, run the update again."
         ))),
-        // `git stash pop` leaves conflicts, and nothing to abort.
+        // `git stash pop` leaves conflicts, and nothing to continue.
         None if !conflicts.is_empty() => Err(Failure::new(format!(
             "Nothing was changed: git has conflicts that are not resolved.{conflicts}\n\n\
              In each file, keep the lines that you want between <<<<<<< and >>>>>>>.\n\

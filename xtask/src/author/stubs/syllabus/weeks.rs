@@ -73,7 +73,7 @@ pub(super) fn read<'c>(context: &'c Context, folder: &Path) -> Result<Vec<Week<'
         let path = folder.join(name);
         let unusable = |why: String| {
             Failure::new(format!(
-                "{} can't be used: {why}\n\nCorrect it, or remove that syllabus: its folder and its page.",
+                "{} can't be used: {why}\n\nCorrect it, or move that syllabus's folder and page elsewhere.",
                 relative(&context.root, &path)
             ))
         };

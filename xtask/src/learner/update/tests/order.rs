@@ -118,7 +118,7 @@ fn a_clone_goes_back_to_a_commit_only_when_asked_and_then_forward_again() {
 
 #[test]
 fn in_the_middle_of_a_pull_with_conflicts_an_update_names_the_way_out() {
-    for (pull, way_out) in [("--no-rebase", "merge --abort"), ("--rebase", "rebase --abort")] {
+    for (pull, way_out) in [("--no-rebase", "merge --continue"), ("--rebase", "rebase --continue")] {
         let scratch = Scratch::new("order-conflicts");
         let (theirs, mine) = cloned(&scratch);
         commit(&mine);
@@ -127,8 +127,15 @@ fn in_the_middle_of_a_pull_with_conflicts_an_update_names_the_way_out() {
         assert!(crate::system::git::Git::at(&mine).text(&["pull", pull]).is_err());
         let refusal = refusal(&mine, None);
         assert!(refusal.contains(&format!("git {way_out}\n")) && refusal.contains(&work(1)), "{refusal}");
-        git(&mine, way_out);
-        assert_updated(&mine, course(2), 2, &update(&mine, None));
+        edits(2).iter().for_each(|(path, file)| file.write(&mine.join(path)).unwrap());
+        git(&mine, "add .");
+        // In the place of `--continue`, which may open an editor.
+        git(&mine, "commit --quiet --message=resolved");
+        if pull == "--rebase" {
+            git(&mine, way_out);
+        }
+        assert_eq!(update(&mine, None), "merged before");
+        assert_eq!([lesson(&mine), read(&mine)[&work(1)].text()], ["lesson 2\n", "my work 1\n"]);
     }
 }
 

@@ -32,9 +32,27 @@ pub fn hand_over(root: &Path, args: &[OsString]) -> Result<ExitCode, String> {
     let bootstrap = root.join("xtask/bootstrap");
     if bootstrap.join("Cargo.toml").is_file() {
         cargo.args(["--quiet", "--package", "bootstrap", "--profile", "bootstrap"]);
+        build_and_become(cargo, root, &bootstrap, args)
     } else {
         cargo.args(["--package", "xtask", "--bin", "xtask"]);
+        build_and_become(cargo, root, &root.join("xtask"), args)
     }
+}
+
+/// The same with the `xtask` of another version, which is in the folder `version`.
+pub fn hand_over_to_version(root: &Path, version: &Path, args: &[OsString]) -> Result<ExitCode, String> {
+    let mut cargo = Command::new("cargo");
+    cargo.args(["build", "--message-format=json-render-diagnostics", "--package", "xtask", "--bin", "xtask"]);
+    cargo.arg("--manifest-path").arg(version.join("Cargo.toml"));
+    // The course has compiled most of its dependencies already, and will need the others.
+    if env::var_os("CARGO_TARGET_DIR").is_none() {
+        cargo.arg("--target-dir").arg(root.join("target"));
+    }
+    build_and_become(cargo, root, &version.join("xtask"), args)
+}
+
+/// Runs the program that `cargo` builds from the folder `package`, as `cargo run` would.
+fn build_and_become(mut cargo: Command, root: &Path, package: &Path, args: &[OsString]) -> Result<ExitCode, String> {
     // Not `cargo run`, which builds with the settings of the current folder. `benches/` has other flags, for example.
     let built = cargo.current_dir(root).stderr(Stdio::inherit()).output().map_err(|error| {
         format!(
@@ -49,7 +67,7 @@ pub fn hand_over(root: &Path, args: &[OsString]) -> Result<ExitCode, String> {
     let program = executable(&String::from_utf8_lossy(&built.stdout))
         .ok_or("cargo did not say where it has put the course's command.\n\nUse `cargo xtask` instead.")?;
     let mut command = Command::new(&program);
-    command.args(args).env("CARGO_MANIFEST_DIR", bootstrap);
+    command.args(args).env("CARGO_MANIFEST_DIR", package);
     // With this name, the course's messages say `faultlines check` and not `cargo xtask check`.
     become_it(command.env("FAULTLINES_COMMAND", "faultlines"))
         .map_err(|error| format!("{program} can't be started: {error}."))

@@ -55,7 +55,7 @@ fn main() -> ExitCode {
     })
 }
 
-fn run(mut args: Vec<OsString>) -> Result<ExitCode, String> {
+fn run(args: Vec<OsString>) -> Result<ExitCode, String> {
     let words: Vec<String> = args.iter().map(|arg| arg.to_string_lossy().into_owned()).collect();
     let told = match words.iter().map(String::as_str).collect::<Vec<_>>()[..] {
         [] => return Err(HELP.trim_end().to_owned()),
@@ -73,7 +73,7 @@ fn run(mut args: Vec<OsString>) -> Result<ExitCode, String> {
             if let ["update", flags @ ..] = command
                 && flags.iter().all(|flag| update::FLAGS.contains(flag))
             {
-                args = update::arguments(&root, flags)?;
+                return update::run(&root, flags);
             }
             return course::hand_over(&root, &args);
         }

@@ -1,14 +1,15 @@
 //! `faultlines update` without a name: the new version is the course in this program.
 //!
 //! The course's own `update` does the work: it keeps the learner's files, and refuses a version that is older. This
-//! only gives it a folder to read.
+//! only gives it a folder to read. A course before 0.5.0 is updated by the command of the new version.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
+use std::process::ExitCode;
 use std::{fs, process};
 
 use crate::carried::{self, Course};
-use crate::{git, listing};
+use crate::{course, git, listing};
 
 /// The flags of `update`. With anything else after it, the learner names another source.
 pub const FLAGS: [&str; 2] = ["--downgrade", "--same-version"];
@@ -16,18 +17,25 @@ pub const FLAGS: [&str; 2] = ["--downgrade", "--same-version"];
 /// The first version whose `update` has the [`FLAGS`]. The courses before it are older than this program's.
 const FIRST_WITH_FLAGS: [u64; 3] = [0, 4, 0];
 
+/// The first version whose `update` fits a screen. Those before it say of every reworded contract that it needs action.
+const FIRST_WITH_SUMMARY: [u64; 3] = [0, 5, 0];
+
 /// What an update of the course needs while it runs.
 const WORK: &str = ".faultlines/update";
 
-/// The arguments for the `update` of the course in `root`, given the learner's flags.
-pub fn arguments(root: &Path, flags: &[&str]) -> Result<Vec<OsString>, String> {
+/// Hands over to the `update` for the course in `root`, with the learner's flags.
+pub fn run(root: &Path, flags: &[&str]) -> Result<ExitCode, String> {
     // An interrupted update knows where its version came from.
     let is_interrupted = flags.is_empty() && root.join(WORK).join("unfinished.json").exists();
     let folder = if is_interrupted || !is_from_a_launcher(root) { None } else { Some(offer(root)?) };
     let manifest = fs::read_to_string(root.join("Cargo.toml")).unwrap_or_default();
-    let has_flags = version_in(&manifest).is_none_or(|version| numbers(version)[..] >= FIRST_WITH_FLAGS[..]);
-    let flags = flags.iter().filter(|_| has_flags).map(OsString::from);
-    Ok([OsString::from("update")].into_iter().chain(folder.map(OsString::from)).chain(flags).collect())
+    let is_before = |first: [u64; 3]| version_in(&manifest).is_some_and(|version| numbers(version)[..] < first[..]);
+    let flags = flags.iter().filter(|_| !is_before(FIRST_WITH_FLAGS)).map(OsString::from);
+    let args: Vec<_> = ["update".into()].into_iter().chain(folder.iter().map(OsString::from)).chain(flags).collect();
+    match folder {
+        Some(folder) if is_before(FIRST_WITH_SUMMARY) => course::hand_over_to_version(root, &folder, &args),
+        _ => course::hand_over(root, &args),
+    }
 }
 
 /// Whether the course gets its versions from a launcher, and not from the branch that it follows.

@@ -1,7 +1,9 @@
 //! `update`: a new version of the course, keeping the learner's work.
 //!
 //! [`origin`] fetches the version, [`guard`] refuses one that is older, [`plan`] decides what becomes of each file, and
-//! this module carries it out. Three rules make it safe to stop at any moment: a file is kept before it is replaced;
+//! this module carries it out. [`message`] says what has happened.
+//!
+//! Three rules make it safe to stop at any moment: a file is kept before it is replaced;
 //! exercises are renewed before the stubs by which they are known to be untouched; and the listing of the version is
 //! written last. So a second run finds what is left to do.
 
@@ -24,9 +26,12 @@ use crate::system::{files, interrupt};
 use crate::{Exit, Failure};
 
 mod guard;
+mod message;
+mod news;
 mod origin;
 mod plan;
 
+use message::Message;
 use origin::{Origin, Source};
 use plan::{Plan, Step};
 
@@ -176,10 +181,14 @@ impl<'a> Update<'a> {
             // Git knows the version now, and still does after a `git pull`.
             let _ = fs::remove_file(self.root.join(LISTING));
         }
+        let message = Message { plan: &self.plan, kept: &self.kept, goes_back: self.unfinished.goes_back };
+        if let Some((path, report)) = message.report() {
+            File::new(report).write(&self.root.join(&path)).map_err(|error| stopped(&path, &error))?;
+        }
         fs::remove_file(self.root.join(UNFINISHED)).map_err(|error| stopped(WORK, &error))?;
         // Windows can't remove a program that runs.
         let _ = fs::remove_dir_all(self.root.join(WORK));
-        let mut told = self.plan.message(&self.kept);
+        let mut told = message.summary();
         if let Err(reason) = merged {
             told += &format!(
                 "\nThe update is not committed: {reason}\nCommit the changed files as you commit your work.\n"

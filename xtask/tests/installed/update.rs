@@ -10,7 +10,8 @@ use crate::desk::{Desk, WARM_UP, course, exits};
 
 /// In the place of cargo, a script names the `xtask` that is built already.
 pub fn with_xtask(desk: &Desk, mut command: Command) -> Command {
-    let script = format!("#!/bin/sh\necho '{}'\n", serde_json::json!({ "executable": env!("CARGO_BIN_EXE_xtask") }));
+    let built = serde_json::json!({ "executable": env!("CARGO_BIN_EXE_xtask") });
+    let script = format!("#!/bin/sh\necho \"$@\" > '{}'\necho '{built}'\n", desk.path("bin/asked").display());
     desk.lay("bin", &[("cargo".to_owned(), File { bytes: script.into(), executable: true })].into());
     command.env("PATH", format!("{}:{}", desk.path("bin").display(), env::var("PATH").expect("it is set")));
     command
@@ -43,6 +44,7 @@ fn update_brings_the_launchers_course_and_keeps_the_work_also_in_a_clone() {
 
     let told = exits(0, &mut update(&desk, ""));
     assert!(told.contains("Your work stays: warm_up"), "{told}");
+    assert!(desk.read("bin/asked").contains(".faultlines/update/launcher-"), "the new version's command updates");
     let mut expected = course();
     expected.insert(WARM_UP.to_owned(), File::new("my work"));
     expected.insert(manifest.clone(), File::new(expected[&manifest].text() + "# mine\n"));

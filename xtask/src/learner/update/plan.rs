@@ -2,7 +2,7 @@
 //!
 //! | file | not changed by the learner | changed by the learner |
 //! |---|---|---|
-//! | an exercise | the new stub | stays; what is new in its contract and stub is shown |
+//! | an exercise | the new stub | stays; what is new in its contract and stub is saved |
 //! | of the course, the same in the new version | stays | stays |
 //! | of the course, changed in the new version | replaced | merged if it is a manifest or the like; else replaced, with a note |
 //! | of the course, gone in the new version | removed | removed, with a note |
@@ -14,14 +14,12 @@ use std::path::Path;
 use diff::Result as Line;
 
 use super::WORK;
+use super::news::{self, News};
 use crate::Failure;
 use crate::course::required;
 use crate::course::version::{self, ExercisePaths, File, Listing, Version};
 use crate::instructor::handout;
 use crate::system::git::Git;
-
-/// How many changed lines of a contract or a stub are shown. All of them are saved in a file.
-const SHOWN_LINES: usize = 12;
 
 /// Where a file that the new version does not have may break the build.
 const COMPILED: [&str; 4] = ["harness/", "lessons/builder/", "solutions/", "xtask/"];
@@ -41,9 +39,14 @@ pub(super) struct Plan {
     pub notes: BTreeMap<String, String>,
     /// The files that the notes name, by their paths.
     pub attachments: Version,
-    stayed: Vec<String>,
-    renewed: Vec<String>,
-    added: Vec<String>,
+    /// The exercises that the learner has edited.
+    pub stayed: Vec<String>,
+    /// The exercises that get a new stub.
+    pub renewed: Vec<String>,
+    /// The exercises that are new.
+    pub added: Vec<String>,
+    /// What the new changelog says, and the old one does not.
+    pub news: Vec<News>,
 }
 
 /// The plan that brings `root` from the version `old`, if that is known, to `new`. What is replaced will be in the folder `kept`.
@@ -69,7 +72,8 @@ pub(super) fn plan(root: &Path, old: Option<&Listing>, new: &Version, kept: &str
     for (path, file) in new {
         planner.course_file(path, file);
     }
-    Ok(planner.plan)
+    let [old_log, new_log] = [&disk, new].map(|it| it.get(news::CHANGELOG).map(File::text).unwrap_or_default());
+    Ok(Plan { news: news::since(&old_log, &new_log), ..planner.plan })
 }
 
 struct Planner<'a> {
@@ -141,12 +145,7 @@ impl Planner<'_> {
                 continue;
             }
             let lines = difference(&old_text, &new_text);
-            let changed: Vec<&String> = lines.iter().filter(|line| !line.starts_with(' ') && line.len() > 2).collect();
-            shown += &format!("  The {what} has changed ({new}):\n");
-            shown.extend(changed.iter().take(SHOWN_LINES).flat_map(|line| ["    ", line]));
-            if changed.len() > SHOWN_LINES {
-                shown += &format!("    … and {} more lines\n", changed.len() - SHOWN_LINES);
-            }
+            shown += &format!("  The {what} has changed ({new}).\n");
             let [removed, added] = [&old_text, &new_text].map(|text| text.lines().count());
             whole += &format!("--- {old}\n+++ {new}\n@@ -1,{removed} +1,{added} @@\n{}", lines.concat());
         }
@@ -154,10 +153,7 @@ impl Planner<'_> {
             let kept = format!("{}/{id}", self.kept);
             self.plan.attachments.insert(format!("{kept}.diff"), File::new(whole));
             self.plan.attachments.insert(format!("{kept}.rs"), work.clone());
-            let note = format!(
-                "{id}: your file stays as it is, but it may need changes.\n{shown}  All changes:    {kept}.diff\n  \
-                 Your file now:  {kept}.rs\n  Next:           cargo xtask check {id}\n"
-            );
+            let note = format!("{id}\n{shown}  All changes:    {kept}.diff\n  Your file then: {kept}.rs\n");
             self.plan.notes.insert(id.to_owned(), note);
         }
     }
@@ -244,20 +240,4 @@ fn difference(old: &str, new: &str) -> Vec<String> {
         Line::Both(line, _) => format!(" {line}\n"),
     };
     diff::slice(&old, &new).into_iter().map(marked).collect()
-}
-
-impl Plan {
-    /// The message to show once the plan has been carried out.
-    pub(super) fn message(&self, kept: &str) -> String {
-        if self.steps.is_empty() && self.notes.is_empty() {
-            return "You have this version of the course already.\n".to_owned();
-        }
-        let mut told: String = self.notes.values().flat_map(|note| [note, "\n"]).collect();
-        told += "The course is updated. CHANGELOG.md says what is new.\n";
-        let lists = [("Your work stays", &self.stayed), ("Not begun, renewed", &self.renewed), ("New", &self.added)];
-        for (what, ids) in lists.iter().filter(|(_, ids)| !ids.is_empty()) {
-            told += &crate::system::wrap::paragraphs(&format!("{what}: {}", ids.join(", ")), "  ", 80);
-        }
-        told + &format!("Everything that was replaced is kept in {kept}\n")
-    }
 }

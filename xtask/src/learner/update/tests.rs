@@ -84,15 +84,16 @@ fn assert_updated(root: &Path, mut expected: Version, version: usize, told: &str
         files.iter().map(|(path, file)| (path.clone(), file.bytes.escape_ascii().to_string())).collect::<Vec<_>>()
     };
     assert_eq!(texts(&read(root)), texts(&expected), "{told}");
-    assert!(told.contains(&format!("-    fn of_{}();\n    +    fn of_{version}();\n", version - 1)), "{told}");
-    assert!(told.contains(&format!("+stub 1 of {version}\n")), "{told}");
-    assert_eq!(told.matches("may need changes").count(), 2, "{told}");
+    assert!(told.contains("The contract or the stub of 2 of them has changed") && told.lines().count() <= 21, "{told}");
+    let report = told.split_whitespace().find(|word| word.ends_with("/report.txt")).expect(told);
+    let report = fs::read_to_string(root.join(report)).unwrap();
     assert!(!told.contains("was replaced by") && !told.contains("not committed"), "{told}");
     let named = |end: &str| {
-        fs::read_to_string(root.join(told.split_whitespace().find(|word| word.ends_with(end)).unwrap())).unwrap()
+        fs::read_to_string(root.join(report.split_whitespace().find(|word| word.ends_with(end)).unwrap())).unwrap()
     };
     assert_eq!(named("Z/e0.rs"), "my work 0\r\n");
     assert!(named("Z/e0.diff").contains(&format!("-    fn of_{}();", version - 1)));
+    assert!(named("Z/e1.diff").contains(&format!("+stub 1 of {version}\n")));
     assert!(!root.join(WORK).exists());
     assert_eq!(root.join("exercises/ch02-two").exists(), version < 3);
 }

@@ -1,0 +1,156 @@
+//! What an update says when it is done: a summary that fits a screen, and a report with everything.
+
+use super::news::{CHANGELOG, News};
+use super::plan::Plan;
+use crate::system::wrap;
+
+/// With the three lines that an update prints when it begins, that is a screen of 24.
+const MAX_LINES: usize = 21;
+
+/// How many of them the notes about single files may take.
+const MAX_NOTE_LINES: usize = 9;
+
+/// A list of exercises is cut so that it takes two lines at most.
+const MAX_LIST_COLUMNS: usize = 100;
+
+const COLUMNS: usize = 80;
+
+/// The message about a plan that has been carried out.
+pub(super) struct Message<'a> {
+    pub plan: &'a Plan,
+    /// The folder with everything that was replaced.
+    pub kept: &'a str,
+    /// Whether the new version is the older one.
+    pub goes_back: bool,
+}
+
+impl Message<'_> {
+    /// What is printed. The news get the lines that the rest leaves.
+    pub(super) fn summary(&self) -> String {
+        if self.is_empty() {
+            return "You have this version of the course already.\n".to_owned();
+        }
+        let mut rest = format!("\n{}{}{}\n", self.lists(MAX_LIST_COLUMNS), self.about_contracts(), self.to_look_at());
+        rest += &format!("All details: {}\n", self.report_path());
+        rest += &format!("Everything that was replaced is kept in {}\n", self.kept);
+        let room = MAX_LINES.saturating_sub(rest.lines().count() + 1);
+        format!("The course is updated. {CHANGELOG} has all that is new.\n{}{rest}", headlines(&self.plan.news, room))
+    }
+
+    /// The path and the text of the report, unless nothing has happened.
+    pub(super) fn report(&self) -> Option<(String, String)> {
+        let [contracts, files] = [true, false].map(|of_contracts| self.notes(of_contracts).join("\n"));
+        let parts = [self.lists(usize::MAX), files, self.about_contracts(), contracts];
+        let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
+        (!self.is_empty()).then(|| (self.report_path(), format!("The course is updated.\n\n{}", parts.join("\n"))))
+    }
+
+    fn is_empty(&self) -> bool {
+        self.plan.steps.is_empty() && self.plan.notes.is_empty()
+    }
+
+    fn report_path(&self) -> String {
+        format!("{}/report.txt", self.kept)
+    }
+
+    /// The notes about contracts and stubs, which are filed under an edited exercise, or all others.
+    fn notes(&self, of_contracts: bool) -> Vec<&str> {
+        let notes = self.plan.notes.iter().filter(|(about, _)| self.plan.stayed.contains(about) == of_contracts);
+        notes.map(|(_, note)| note.as_str()).collect()
+    }
+
+    /// What has become of the exercises. The names in each list take at most `max_columns`.
+    fn lists(&self, max_columns: usize) -> String {
+        let Plan { added, renewed, stayed, .. } = self.plan;
+        let lists = [("New", added), ("Not begun, renewed", renewed), ("Your work stays", stayed)];
+        let list = |(what, ids): (&str, &Vec<String>)| {
+            let shown = (1..=ids.len()).take_while(|count| ids[..*count].join(", ").len() <= max_columns).count();
+            let more = if shown < ids.len() { format!(" and {} more", ids.len() - shown) } else { String::new() };
+            wrap::hanging(&format!("{what}: {}{more}", ids[..shown].join(", ")), "", "  ", Some(COLUMNS))
+        };
+        lists.into_iter().filter(|(_, ids)| !ids.is_empty()).map(list).collect()
+    }
+
+    fn about_contracts(&self) -> String {
+        let count = self.notes(true).len();
+        if count == 0 {
+            return String::new();
+        }
+        let action = match self.goes_back {
+            true => "An older contract may ask for more, so run `cargo xtask check`.",
+            false => "That needs no action, because a new contract never asks for more.",
+        };
+        wrap::paragraphs(&format!("The contract or the stub of {count} of them has changed. {action}"), "", COLUMNS)
+    }
+
+    /// The notes about files of the learner that were moved or replaced.
+    fn to_look_at(&self) -> String {
+        let notes = self.notes(false);
+        if notes.is_empty() {
+            return String::new();
+        }
+        let fits = |count: &usize| notes[..*count].concat().lines().count() <= MAX_NOTE_LINES;
+        let shown = (1..=notes.len()).take_while(fits).count();
+        let heading = match notes.len() {
+            all if all == shown => "Look at these files of yours:".to_owned(),
+            all => format!("Look at these {shown} files of yours, and at {} more in the details:", all - shown),
+        };
+        format!("{heading}\n{}", notes[..shown].concat())
+    }
+}
+
+/// The first items of each version, as many as fit into `max_lines`.
+fn headlines(news: &[News], max_lines: usize) -> String {
+    let line =
+        |item: &News| wrap::hanging(&format!("{}: {}", item.version, item.headline), "  ", "    ", Some(COLUMNS));
+    let mut by_rank: Vec<usize> = (0..news.len()).collect();
+    by_rank.sort_by_key(|index| news[*index].rank);
+    let mut used = 0;
+    let fits = |index: &usize| {
+        used += line(&news[*index]).lines().count();
+        used <= max_lines
+    };
+    let mut chosen: Vec<usize> = by_rank.into_iter().take_while(fits).collect();
+    chosen.sort_unstable();
+    chosen.into_iter().map(|index| line(&news[index])).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::course::lineage::Number;
+
+    /// An update of a learner who has solved forty exercises, and has changed `files` files of the course.
+    fn large(files: usize) -> Plan {
+        let ids = |name: &str| (0..40).map(|number| format!("{name}_exercise_{number}")).collect::<Vec<_>>();
+        let mut plan = Plan { stayed: ids("solved"), renewed: ids("later"), added: ids("new"), ..Plan::default() };
+        plan.notes.extend(ids("solved").into_iter().map(|id| (id.clone(), format!("{id}\n  Its contract.\n"))));
+        plan.notes.extend((0..files).map(|it| (format!("file{it}"), format!("file{it}\n  was replaced\n  kept\n"))));
+        for version in ["0.5.0", "0.4.0"].map(|number| Number::parse(number).unwrap()) {
+            plan.news.extend((0..30).map(|rank| News { version, rank, headline: format!("Item {rank}.") }));
+        }
+        plan
+    }
+
+    #[test]
+    fn a_large_update_fits_a_screen_and_its_report_has_the_rest() {
+        for files in [0, 1, 20] {
+            let plan = large(files);
+            let message = Message { plan: &plan, kept: "kept", goes_back: false };
+            let told = message.summary();
+            assert!(told.lines().count() <= 24 && told.lines().all(|line| line.len() <= COLUMNS), "{told}");
+            assert!(told.contains("40 of them has changed. That needs no action"), "{told}");
+            assert_eq!(told.contains("Look at"), files > 0, "{told}");
+            assert!(files > 1 || told.contains("0.5.0: Item 1.\n") && told.contains("0.4.0: Item 1.\n"), "{told}");
+            let (path, report) = message.report().unwrap();
+            assert!(told.contains(&path) && report.contains("new_exercise_39"), "{told}");
+            assert!(plan.notes.values().all(|note| report.contains(note)), "{report}");
+        }
+    }
+
+    #[test]
+    fn a_step_back_is_not_said_to_need_no_action() {
+        let told = Message { plan: &large(0), kept: "kept", goes_back: true }.summary();
+        assert!(told.contains("An older contract") && !told.contains("no action"), "{told}");
+    }
+}

@@ -7,8 +7,8 @@ use crate::system::wrap;
 /// With the three lines that an update prints when it begins, that is a screen of 24.
 const MAX_LINES: usize = 21;
 
-/// How many of them the notes about single files may take.
-const MAX_NOTE_LINES: usize = 9;
+/// How many of them the notes about single files may take, so that some are left for the news.
+const MAX_NOTE_LINES: usize = 6;
 
 /// A list of exercises is cut so that it takes two lines at most.
 const MAX_LIST_COLUMNS: usize = 100;
@@ -138,9 +138,10 @@ mod tests {
             let plan = large(files);
             let message = Message { plan: &plan, kept: "kept", goes_back: false };
             let told = message.summary();
-            assert!(told.lines().count() <= 24 && told.lines().all(|line| line.len() <= COLUMNS), "{told}");
+            assert!(told.lines().count() <= MAX_LINES && told.lines().all(|line| line.len() <= COLUMNS), "{told}");
             assert!(told.contains("40 of them has changed. That needs no action"), "{told}");
             assert_eq!(told.contains("Look at"), files > 0, "{told}");
+            assert!(told.contains("0.5.0: Item 0.\n"), "{told}");
             assert!(files > 1 || told.contains("0.5.0: Item 1.\n") && told.contains("0.4.0: Item 1.\n"), "{told}");
             let (path, report) = message.report().unwrap();
             assert!(told.contains(&path) && report.contains("new_exercise_39"), "{told}");

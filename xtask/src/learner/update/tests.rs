@@ -77,6 +77,12 @@ fn update(root: &Path, from: Option<&Path>) -> String {
     update.map_or("merged before".to_owned(), |update| update.carry_out().unwrap())
 }
 
+/// The report that an update has named.
+fn report(root: &Path, told: &str) -> String {
+    let path = told.split_whitespace().find(|word| word.ends_with("/report.txt")).expect(told);
+    fs::read_to_string(root.join(path)).unwrap()
+}
+
 /// The disk has exactly this version with the learner's edits, and they were told what is new.
 fn assert_updated(root: &Path, mut expected: Version, version: usize, told: &str) {
     expected.extend(edits(version));
@@ -85,8 +91,7 @@ fn assert_updated(root: &Path, mut expected: Version, version: usize, told: &str
     };
     assert_eq!(texts(&read(root)), texts(&expected), "{told}");
     assert!(told.contains("The contract or the stub of 2 of them has changed") && told.lines().count() <= 21, "{told}");
-    let report = told.split_whitespace().find(|word| word.ends_with("/report.txt")).expect(told);
-    let report = fs::read_to_string(root.join(report)).unwrap();
+    let report = report(root, told);
     assert!(!told.contains("was replaced by") && !told.contains("not committed"), "{told}");
     let named = |end: &str| {
         fs::read_to_string(root.join(report.split_whitespace().find(|word| word.ends_with(end)).unwrap())).unwrap()
@@ -205,7 +210,7 @@ fn what_both_have_changed_is_replaced_and_the_learners_is_kept() {
     let (theirs, mine) = handed_out(&scratch);
     let both = ["lessons/one.md", MANIFEST, "harness/ch01/src/world"];
     both.iter().for_each(|path| File::new("mine").write(&mine.join(path)).unwrap());
-    let told = update(&mine, Some(&theirs));
+    let told = report(&mine, &update(&mine, Some(&theirs)));
     for path in both {
         let kept = told.split_whitespace().find(|word| word.ends_with(&format!("Z/{path}"))).expect(path);
         assert_eq!(fs::read_to_string(mine.join(kept)).unwrap(), "mine");
@@ -229,7 +234,7 @@ fn a_copy_that_does_not_know_its_version_loses_nothing_and_gets_no_solutions_bac
         assert!(now.get(&path) == Some(&file) || kept.get(&path) == Some(&file), "{path}");
     }
     assert_eq!([0, 10, 11].map(|it| now[&work(it)].text()), ["my work 0\n", "stub 10 of 3\n", "mine"]);
-    assert!(told.contains("e11.rs\n  is no longer an exercise"), "{told}");
+    assert!(report(&mine, &told).contains("e11.rs\n  is no longer an exercise"), "{told}");
     assert!(!mine.join("solutions").exists());
 }
 

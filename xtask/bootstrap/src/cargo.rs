@@ -25,6 +25,8 @@ pub struct Built {
 pub fn build(root: &Path) -> Result<Built, String> {
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     cargo.args(["build", "--package", "xtask", "--bin", "xtask", "--message-format=json-render-diagnostics"]);
+    // A new warning of Rust must not stop the command, whatever somebody's configuration says.
+    cargo.env("CARGO_BUILD_WARNINGS", "warn");
     if shows_colours() {
         cargo.envs(FOR_A_TERMINAL);
     }

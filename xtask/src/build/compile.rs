@@ -199,6 +199,8 @@ pub fn command(context: &Context, meter: &Meter) -> Command {
     }
     // This variable makes a stable compiler accept code that others refuse.
     command.env_remove("RUSTC_BOOTSTRAP");
+    // `build.warnings = "deny"` in somebody's configuration would let each new warning of Rust stop a check or a grade.
+    command.env("CARGO_BUILD_WARNINGS", "warn");
     if cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         command.envs(ALLOCATORS.into_iter().filter(|(name, _)| env::var_os(name).is_none()));
     }

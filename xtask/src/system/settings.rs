@@ -5,7 +5,7 @@
 use std::fmt;
 use std::path::Path;
 
-use intake::{Limit, Refused, excerpt};
+use intake::{Limit, Refused, excerpt, plain_spaces};
 use serde::de::DeserializeOwned;
 
 use crate::system::printed::sanitize;
@@ -60,11 +60,20 @@ impl std::error::Error for Unusable {}
 /// # Errors
 /// If it can't be read, is larger than the limit, or is no `T`.
 pub fn read<T: DeserializeOwned>(path: &Path, limit: Limit) -> Result<Settings<T>, Unusable> {
-    let text = intake::read(path, limit).map_err(Unusable::Refused)?;
-    Ok(Settings { value: parse(&text)?, text })
+    of_text(&intake::read(path, limit).map_err(Unusable::Refused)?)
 }
 
-/// The second half of [`read`].
+/// The second half of [`read`]. TOML has no place for the no-break spaces of pasted text, so a text that can't be read
+/// as it is gets ordinary ones.
+///
+/// # Errors
+/// If the text is no `T`.
+pub fn of_text<T: DeserializeOwned>(text: &str) -> Result<Settings<T>, Unusable> {
+    let read = |text: String| Ok(Settings { value: parse(&text)?, text });
+    read(text.to_owned()).or_else(|_: Unusable| read(plain_spaces(text)))
+}
+
+/// Reads a text exactly as it is.
 ///
 /// # Errors
 /// If the text is no `T`.
@@ -94,8 +103,8 @@ fn describe_error(error: &toml::de::Error, text: &str) -> String {
 
 /// A line that was pasted from a page or a word processor can look right and be wrong.
 fn look_alikes(line: &str) -> &'static str {
-    if line.contains(['\u{a0}', '“', '”', '„', '‘', '’']) {
-        "\n\nThis line has a no-break space or curly quotes. Outside a text, TOML needs plain ones."
+    if line.contains(['“', '”', '„', '‘', '’']) {
+        "\n\nThis line has curly quotes. Outside a text, TOML needs plain ones."
     } else {
         ""
     }
@@ -140,9 +149,13 @@ mod tests {
 
     #[test]
     fn a_character_that_only_looks_right_is_named() {
-        for text in ["title\u{a0}= 'x'", "title = “x”"] {
-            assert!(title(text.as_bytes()).unwrap_err().contains("no-break space or curly quotes"), "{text}");
-        }
+        assert!(title("title = “x”".as_bytes()).unwrap_err().contains("curly quotes"));
+    }
+
+    #[test]
+    fn pasted_spaces_are_read_as_ordinary_ones_and_a_valid_file_keeps_its_own() {
+        assert_eq!(title("\u{3000}title\u{a0}=\u{202f}'x'\u{200b}".as_bytes()).as_deref(), Ok("x"));
+        assert_eq!(title("title = 'a\u{a0}b'".as_bytes()).as_deref(), Ok("a\u{a0}b"));
     }
 
     #[test]

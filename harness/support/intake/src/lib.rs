@@ -3,6 +3,7 @@
 //! - [`read`]: a file, as text. [`read_bytes`] is its first half, and [`decode`] its second.
 //! - [`Limit`]: how large a kind of file may be. `docs/files.md` lists them all.
 //! - [`Refused`]: why a file is not read, and what to do about it.
+//! - [`plain_spaces`]: text that was pasted from a web page or a word processor, with ordinary spaces.
 //! - [`excerpt`]: as much of a user's text as a message may quote.
 
 use std::borrow::Cow;
@@ -92,6 +93,17 @@ pub fn read_bytes(path: &Path, limit: Limit) -> Result<Vec<u8>, Refused> {
     let mut bytes = Vec::new();
     file.take(limit.bytes() + 1).read_to_end(&mut bytes).map_err(Refused::Unreadable)?;
     if bytes.len() as u64 > limit.bytes() { Err(Refused::TooLarge(limit)) } else { Ok(bytes) }
+}
+
+/// The text with an ordinary space for each of Unicode's other spaces, such as the no-break space, and without those
+/// that have no width. Tabs and line ends stay.
+pub fn plain_spaces(text: &str) -> String {
+    let plain = |c: char| match c {
+        '\u{200b}' | '\u{2060}' | '\u{feff}' => None,
+        '\u{a0}' | '\u{1680}' | '\u{2000}'..='\u{200a}' | '\u{202f}' | '\u{205f}' | '\u{3000}' => Some(' '),
+        c => Some(c),
+    };
+    text.chars().filter_map(plain).collect()
 }
 
 /// How many characters of a user's text a message quotes.

@@ -15,39 +15,42 @@ use crate::overrides::{FILE, Overrides, Timing};
 use crate::work::{CompleteSubmission, VerdictRecord};
 
 mod lateness;
+mod members;
 mod tags;
 
-/// Why a late penalty may be wrong.
+/// What an instructor should know about a late penalty: why it may be wrong, or why there is none.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Doubt {
+enum Remark {
     HowLate,
     NoTime,
     NoDeadline,
     ChangeOfClocks,
+    Forgiven,
 }
 
-impl Doubt {
+impl Remark {
     /// For the instructor.
     fn describe(self) -> String {
         let (state, unknown) = (format!("[[late]] in {FILE} sets the days."), "it is not known whether this was late");
         match self {
-            Doubt::HowLate => format!("late, but it is not known by how much, so one day is counted. {state}"),
-            Doubt::NoTime => format!("{unknown}, so there is no penalty. {state}"),
-            Doubt::NoDeadline => format!("{unknown}, so there is no penalty. Give the assignment's table [late] a `due`."),
-            Doubt::ChangeOfClocks => "a day late is counted as 24 hours. If your clocks were changed after the deadline, \
+            Remark::HowLate => format!("late, but it is not known by how much, so one day is counted. {state}"),
+            Remark::NoTime => format!("{unknown}, so there is no penalty. {state}"),
+            Remark::NoDeadline => format!("{unknown}, so there is no penalty. Give the assignment's table [late] a `due`."),
+            Remark::ChangeOfClocks => "a day late is counted as 24 hours. If your clocks were changed after the deadline, \
                 your calendar gives another penalty. To count its days, name your zone in the assignment's table [late]: \
                 time_zone = \"America/New_York\"."
                 .to_owned(),
+            Remark::Forgiven => "late, but within the grace period or the free late days, so there is no penalty.".to_owned(),
         }
     }
 
     /// For the submission. In an autograder nobody reads what the command prints.
     fn note(self) -> Option<&'static str> {
         match self {
-            Doubt::HowLate => None,
-            Doubt::NoTime => Some("The time of handing in is not known, so no late penalty is included."),
-            Doubt::NoDeadline => Some("The deadline is not known, so no late penalty is included."),
-            Doubt::ChangeOfClocks => Some(
+            Remark::HowLate | Remark::Forgiven => None,
+            Remark::NoTime => Some("The time of handing in is not known, so no late penalty is included."),
+            Remark::NoDeadline => Some("The deadline is not known, so no late penalty is included."),
+            Remark::ChangeOfClocks => Some(
                 "A day late is counted as 24 hours. If the clocks were changed after the deadline, the calendar gives \
                  another count.",
             ),
@@ -58,24 +61,29 @@ impl Doubt {
 /// Changes the marks of a report, and returns what the instructor should know about that.
 pub fn adjust(report: &mut ClassReport, rule: Option<&LateRule>, overrides: &Overrides) -> Vec<String> {
     let zone = rule.and_then(LateRule::zone);
-    let mut doubts: BTreeMap<Doubt, Vec<String>> = BTreeMap::new();
+    let overrides = &members::separate(report, overrides);
+    let mut remarks: BTreeMap<Remark, Vec<String>> = BTreeMap::new();
     for graded in &mut report.submissions {
         override_marks(graded, overrides);
-        if let Some(doubt) = rule.and_then(|rule| penalise(graded, rule, zone.as_ref(), overrides)) {
-            graded.notes.extend(doubt.note().map(str::to_owned));
-            doubts.entry(doubt).or_default().push(graded.name.clone());
+        if let Some(remark) = rule.and_then(|rule| penalise(graded, rule, zone.as_ref(), overrides)) {
+            graded.notes.extend(remark.note().map(str::to_owned));
+            remarks.entry(remark).or_default().push(graded.name.clone());
         }
     }
     let waiting =
         report.not_graded.iter().map(|one| &one.name).filter(|name| overrides.changes_points(name)).cloned().collect();
     let unused = overrides.timing.keys().filter(|_| rule.is_none()).cloned().collect();
-    let idle: [(Vec<String>, String); 2] = [
+    let idle: [(Vec<String>, String); 3] = [
         (waiting, "not graded, so the override does not count yet.".to_owned()),
         (unused, format!("the assignment has no table [late], so what {FILE} says about time changes nothing.")),
+        (
+            overrides.unmatched.iter().cloned().collect(),
+            format!("named in {FILE}, but not found in this share. `merge` checks the name once it has all shares."),
+        ),
     ];
-    let doubts = doubts.into_iter().map(|(doubt, names)| (names, doubt.describe()));
+    let remarks = remarks.into_iter().map(|(remark, names)| (names, remark.describe()));
     let notes =
-        doubts.chain(idle).chain([tags::note_doubts(report, rule, overrides)]).filter(|(names, _)| !names.is_empty());
+        remarks.chain(idle).chain([tags::note_doubts(report, rule, overrides)]).filter(|(names, _)| !names.is_empty());
     notes.map(|(names, what)| format!("{}: {what}", short_list(&names))).collect()
 }
 
@@ -119,32 +127,47 @@ fn override_marks(graded: &mut Graded, overrides: &Overrides) {
     }
 }
 
-/// Takes the late penalty, and returns why it may be wrong.
-fn penalise(graded: &mut Graded, rule: &LateRule, zone: Option<&Zone>, overrides: &Overrides) -> Option<Doubt> {
+/// Takes the late penalty, and returns what the instructor should know about it.
+fn penalise(graded: &mut Graded, rule: &LateRule, zone: Option<&Zone>, overrides: &Overrides) -> Option<Remark> {
     let decided = overrides.timing.get(&graded.name);
     graded.notes.extend(decided.map(|(timing, reason)| describe_timing(*timing, reason)));
     let (origin, decided) = (graded.origin.as_ref(), decided.map(|(timing, _)| *timing));
     let times = Times::of(origin, rule, zone, decided);
-    let (days, doubt) = match times.lateness(zone, decided, origin.and_then(|origin| origin.late)) {
+    let [lateness, without_grace] = [times, times.without_grace()]
+        .map(|times| times.lateness(zone, decided, origin.and_then(|origin| origin.late)));
+    let (days, remark) = match lateness {
         Lateness::Counted(days) if zone.is_none() && times.depends_on_the_zone(rule) => {
-            (days, Some(Doubt::ChangeOfClocks))
+            (days, Some(Remark::ChangeOfClocks))
         }
         Lateness::Counted(days) | Lateness::Stated(days) => (days, None),
-        // With a flat penalty, the number of days changes nothing.
-        Lateness::Late => (1, (rule.percent(2) > rule.percent(1)).then_some(Doubt::HowLate)),
-        Lateness::NoDeadline => (0, Some(Doubt::NoDeadline)),
-        Lateness::NoTime => (0, Some(Doubt::NoTime)),
+        Lateness::Late => {
+            // With a flat penalty, the number of days changes nothing, unless the grace period may make it none.
+            let fewest_days = u32::from(rule.grace_minutes == 0);
+            (1, (rule.percent(u32::MAX) > rule.percent(fewest_days)).then_some(Remark::HowLate))
+        }
+        Lateness::NoDeadline => (0, Some(Remark::NoDeadline)),
+        Lateness::NoTime => (0, Some(Remark::NoTime)),
     };
     let extension = times.due.filter(|_| times.is_extended).map(late::format_time);
     graded.notes.extend(extension.map(|until| format!("The deadline was extended to {until} on the platform.")));
-    let penalty =
-        Penalty { days, percent: rule.percent(days), points: 0.0, due: times.due, handed_in: times.handed_in };
+    let penalty = Penalty {
+        days,
+        percent: rule.percent(days),
+        points: 0.0,
+        due: times.due,
+        handed_in: times.handed_in,
+        grace_minutes: if lateness == without_grace { 0 } else { rule.grace_minutes },
+        free_days: days.min(rule.free_days),
+    };
     if penalty.percent > 0.0 {
         graded.notes.push(penalty.describe());
         graded.marks.iter_mut().for_each(|mark| mark.late = Some(penalty));
         graded.recompute_score();
+    } else if penalty.grace_minutes > 0 || penalty.free_days > 0 {
+        graded.notes.push(penalty.describe());
+        return remark.or(Some(Remark::Forgiven));
     }
-    doubt
+    remark
 }
 
 fn describe_timing(timing: Timing, reason: &str) -> String {

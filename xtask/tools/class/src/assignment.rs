@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use intake::{Limit, excerpt};
+use intake::{Limit, excerpt, plain_spaces};
 use report::DEFAULT_SEED;
 use serde::{Deserialize, Serialize};
 use toml::{Spanned, Value};
@@ -17,12 +17,14 @@ use xtask::system::settings::{self, Settings, Unusable};
 
 use self::file::TomlFile;
 use self::late::{LateRule, WrittenLate};
+use self::number::Number;
 use crate::digest::Digest;
 use crate::model::UpTo;
 
 mod deadline;
 pub(crate) mod file;
 pub mod late;
+pub(crate) mod number;
 mod plan;
 mod spelling;
 pub mod zone;
@@ -135,8 +137,8 @@ impl Assignment {
     ///
     /// In the same cases as [`Assignment::load`].
     pub fn parse(file: &str, text: &str, course: &Course) -> Result<Assignment, Failure> {
-        let written = settings::parse(text).map_err(|error| unusable(file, &error))?;
-        Reader { file: TomlFile { name: file, text }, course }.assignment(written)
+        let Settings { value, text } = settings::of_text(text).map_err(|error| unusable(file, &error))?;
+        Reader { file: TomlFile { name: file, text: &text }, course }.assignment(value)
     }
 
     /// Every exercise of the course for its own points, and no hidden seeds. The warm-up and the exercises that were
@@ -209,7 +211,7 @@ const EXAMPLE: &str = "An assignment looks like this:\n\n\
 fn unusable(file: &str, error: &Unusable) -> Failure {
     let advice = match error {
         Unusable::Refused(_) => {
-            "Name a TOML file after --assignment, or leave the option out: then every exercise of the course counts."
+            "Name a TOML file after --assignment, or leave the option out: then the course's default exercises count."
         }
         Unusable::Invalid(_) => EXAMPLE,
     };
@@ -233,14 +235,14 @@ struct Written {
 struct WrittenExercise {
     id: Spanned<String>,
     up_to: Option<Spanned<Value>>,
-    points: Option<Spanned<f64>>,
+    points: Option<Spanned<Number<f64>>>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct WrittenHidden {
     #[serde(default)]
-    seeds: Vec<Spanned<u64>>,
+    seeds: Vec<Spanned<Number<u64>>>,
     #[serde(default)]
     visibility: Visibility,
 }
@@ -286,25 +288,26 @@ impl Reader<'_> {
             let what = format!("the checks of {id} are worth nothing in course.toml.\n\nLeave the exercise out.");
             return Err(self.file.error_at(entry.id.span(), &what));
         }
-        let Some(points) = &entry.points else { return Ok(set) };
-        if !POINTS.contains(points.as_ref()) {
+        let Some(written) = &entry.points else { return Ok(set) };
+        let Number(points) = *written.as_ref();
+        if !POINTS.contains(&points) {
             let what = format!(
-                "{id} can't be worth {} points.\n\n\
+                "{id} can't be worth {points} points.\n\n\
                  Write a number from {} to {}, or leave the line out: then it is worth {}, as in the course.",
-                points.as_ref(),
                 POINTS.start(),
                 POINTS.end(),
                 set.possible()
             );
-            return Err(self.file.error_at(points.span(), &what));
+            return Err(self.file.error_at(written.span(), &what));
         }
-        Ok(AssignedExercise { points: *points.as_ref(), ..set })
+        Ok(AssignedExercise { points, ..set })
     }
 
     fn exercise(&self, written: &Spanned<String>) -> Result<&Exercise, Failure> {
+        let id = plain_spaces(written.as_ref());
         // `check` takes a stage as `raft/elect`, so an instructor may try that here.
-        let target = written.as_ref().split_once('/').and_then(|(id, stage)| self.course.exercise(id)?.1.stage(stage));
-        let what = match (lookup::exercise(self.course, &excerpt(written.as_ref())), target) {
+        let target = id.trim().split_once('/').and_then(|(id, stage)| self.course.exercise(id)?.1.stage(stage));
+        let what = match (lookup::exercise(self.course, &excerpt(id.trim())), target) {
             (Ok((_, exercise)), _) => return Ok(exercise),
             (Err(_), Some(Staged { exercise, stage, .. })) => format!(
                 "a stage needs a line of its own.\n\nWrite:\n\n  id = \"{}\"\n  up_to = \"{}\"",
@@ -318,7 +321,8 @@ impl Reader<'_> {
     /// The stage with this name or number.
     fn stage<'c>(&self, exercise: &'c Exercise, written: &Spanned<Value>) -> Result<Staged<'c>, Failure> {
         let as_typed = &self.file.text[written.span()];
-        let (id, name) = (&exercise.id, written.as_ref().as_str().unwrap_or(as_typed));
+        let name = plain_spaces(written.as_ref().as_str().unwrap_or(as_typed));
+        let (id, name) = (&exercise.id, name.trim());
         exercise.stage(name).ok_or_else(|| {
             let line = |it: Staged<'_>| format!("\n  up_to = \"{}\"  # {}", it.stage.name, it.heading());
             let stages: String = exercise.staged().map(line).collect();
@@ -331,10 +335,10 @@ impl Reader<'_> {
         })
     }
 
-    fn seeds(&self, written: &[Spanned<u64>]) -> Result<Vec<u64>, Failure> {
+    fn seeds(&self, written: &[Spanned<Number<u64>>]) -> Result<Vec<u64>, Failure> {
         let mut known = BTreeSet::new();
         for spanned in written {
-            let seed = *spanned.as_ref();
+            let seed = spanned.as_ref().0;
             // Everybody knows the schedules of this seed.
             if seed == DEFAULT_SEED {
                 let what = format!(
@@ -349,7 +353,7 @@ impl Reader<'_> {
                 return Err(self.file.error_at(spanned.span(), &what));
             }
         }
-        Ok(written.iter().map(|seed| *seed.as_ref()).collect())
+        Ok(written.iter().map(|seed| seed.as_ref().0).collect())
     }
 }
 

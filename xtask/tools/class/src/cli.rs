@@ -56,7 +56,7 @@ pub struct GradeArgs {
     /// SUBMISSIONS is a single submission, whatever is in it
     #[arg(long)]
     pub one: bool,
-    /// The assignment: which exercises count, their points, hidden seeds; everything in the course if left out
+    /// The assignment: which exercises count, their points, hidden seeds; the course's default exercises if left out
     #[arg(long, value_name = "FILE")]
     pub assignment: Option<PathBuf>,
     /// How many exercises to grade at a time; as many as the machine has cores if left out
@@ -65,7 +65,7 @@ pub struct GradeArgs {
     /// Keep results in this folder instead of .faultlines/grade/NAME
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
-    /// Continue a run that was stopped; work that is graded already and has not changed is not graded again
+    /// Continue a run that was stopped, or add late submissions; work that is graded already and has not changed is not graded again
     #[arg(long)]
     pub resume: bool,
     /// Grade one share of the class, such as 3/7; `merge` joins the shares
@@ -113,7 +113,7 @@ pub struct AutograderArgs {
     /// The folder to make; it must not exist yet, or be empty
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
-    /// The assignment; everything in the course if left out
+    /// The assignment; the course's default exercises if left out
     #[arg(long, value_name = "FILE")]
     pub assignment: Option<PathBuf>,
     /// Grade even if the machine has no jail; noted on every result

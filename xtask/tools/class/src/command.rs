@@ -29,6 +29,7 @@ use crate::packaging;
 use crate::pages::{HANDOUT_LIST, OtherStudents};
 use crate::partition::Partition;
 use crate::progress::{Progress, submissions};
+use crate::roster::Roster;
 use crate::run::{self, RunOutcome, Unit};
 use crate::store::{self, EarlierResults, Entry, Header, Identity, LockedFolder};
 use crate::work::{Submission, Ungraded};
@@ -76,17 +77,19 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
         None => default_results_folder(&class.name, args.partition)?,
     };
     destinations::check(outputs, &Inputs::of_grade(args, outputs, &folder))?;
-    // Read now for its errors, and again at the end: it may be edited while the class is graded.
-    let overrides = || Overrides::load(std::slice::from_ref(&folder), &names, &class.plan);
-    if folder.is_dir() {
-        overrides()?;
-    }
     // Do this before anything is built: a user who forgot --resume should not have to wait for the error.
     let claim = LockedFolder::take(&folder, args.resume)?;
-    let ready = backend.prepare(args, &class)?;
     let share = read_share(&class, args.partition);
+    // Read now for its errors, and again at the end: it may be edited while the class is graded.
+    let overrides = |roster: &Roster| Overrides::load_for(std::slice::from_ref(&folder), roster, &class.plan);
+    overrides(&everybody(&claim, &names, &share))?;
+    let ready = backend.prepare(args, &class)?;
     eprint!("{}", packaging::describe_submissions(&share));
-    let (store, kept) = claim.begin(header(args, &class, &ready, names.clone(), &share), &share)?;
+    let header = header(args, &class, &ready, names.clone(), &share);
+    // Only the built grader tells whether the earlier results can be kept, and so whom an override can name.
+    let roster = Roster::of([&claim.header_after(&header)?]);
+    overrides(&roster)?;
+    let (store, kept) = claim.begin(header, &share)?;
     print_resume_summary(args, &folder, &kept, share.len() * class.exercises.len());
     let units = remaining_units(&share, &kept.verdicts);
     let progress = Progress::new(&units, share.len());
@@ -108,17 +111,37 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
         }
     };
     print_grading_errors(&finished);
-    let merged = merge(vec![(folder.clone(), results)])?;
     // This run graded only its own share, so it can't say that other shares are missing.
-    let merged = Merged { missing_shares: Vec::new(), ..merged };
-    let others =
-        if is_single_submission(args, &names) { OtherStudents::Unknown } else { OtherStudents::among(&names, &merged) };
-    let exit = publish(backend, &merged, &others, &overrides()?, outputs)?;
+    let mut merged = Merged { missing_shares: Vec::new(), ..merge(vec![(folder.clone(), results)])? };
+    let is_single = is_single_submission(args, &names);
+    if is_single || outputs.of_one().is_some() {
+        leave_out_others(&mut merged, &names);
+    }
+    let others = if is_single { OtherStudents::Unknown } else { OtherStudents::among(&names, &merged) };
+    let exit = publish(backend, &merged, &others, &overrides(&roster)?, outputs)?;
     eprintln!("\n{}", describe_output_paths(&folder, outputs));
     if !merged.ungraded.is_empty() {
         eprintln!("\n{}", resume_instructions(&folder));
     }
     Ok(exit)
+}
+
+/// The class that a run is given, and those who have results in its folder.
+fn everybody(claim: &LockedFolder, names: &[String], share: &[Submission]) -> Roster {
+    let mut roster = Roster::of(claim.earlier());
+    roster.add_names(names);
+    share.iter().for_each(|one| roster.add(&one.name, one.origin.as_ref()));
+    roster
+}
+
+/// Reports on a single submission may go to its student, so they have nobody else whom the folder has results of.
+fn leave_out_others(merged: &mut Merged, names: &[String]) {
+    let before = merged.class.len() + merged.ungraded.len();
+    merged.class.retain(|one| names.contains(&one.name));
+    merged.ungraded.retain(|one| names.contains(&one.name));
+    if merged.class.len() + merged.ungraded.len() < before {
+        merged.notes.push("These reports are about one submission. `merge` makes those of the class.".to_owned());
+    }
 }
 
 /// Writes the sheets of an oral check.
@@ -140,10 +163,11 @@ fn merge_results(args: &MergeArgs, backend: &dyn Backend) -> Result<Exit, Failur
         replan(&mut inputs, &plan, &seeds)?;
     }
     let names: Vec<String> = inputs.iter().flat_map(|(_, results)| results.header.class.clone()).collect();
+    let roster = Roster::of(inputs.iter().map(|(_, results)| &results.header));
     let merged = merge(inputs)?;
     check_outputs(merged.class.len(), &args.outputs)?;
     destinations::check(&args.outputs, &Inputs::of_merge(args))?;
-    let overrides = Overrides::load(&args.results, &names, &merged.plan)?;
+    let overrides = Overrides::load_for(&args.results, &roster, &merged.plan)?;
     let exit = publish(backend, &merged, &OtherStudents::among(&names, &merged), &overrides, &args.outputs)?;
     describe_page_paths(&args.outputs).iter().for_each(|line| eprintln!("{line}"));
     if !merged.missing_shares.is_empty() {
@@ -172,7 +196,12 @@ fn publish(
         are_all_in_time = mark_out_of_time_not_graded(&mut report, &merged.class, overrides);
         packaging::mark_unreadable_not_graded(&mut report, &merged.class, overrides);
     }
-    print_notes(&adjust(&mut report, merged.plan.late.as_ref(), overrides));
+    let mut overrides = overrides.clone();
+    if let Some(option) = outputs.of_one().filter(|_| !overrides.members.is_empty()) {
+        eprintln!("note: {option} has one score for a whole group, so overrides for its members are left out.");
+        overrides.members.clear();
+    }
+    print_notes(&adjust(&mut report, merged.plan.late.as_ref(), &overrides));
     backend.publish(ReportData { plan: &merged.plan, class: &merged.class, report: &report, others }, outputs)?;
     if !merged.ungraded.is_empty() {
         let names: Vec<&str> = merged.ungraded.iter().map(|one| one.name.as_str()).collect();
@@ -213,7 +242,7 @@ fn sort_by_name(class: &mut Class) -> Result<Vec<String>, Failure> {
     class.submissions.sort_by(|one, other| one.name.cmp(&other.name));
     if let Some(pair) = class.submissions.windows(2).find(|pair| pair[0].name == pair[1].name) {
         return Err(Failure::new(format!(
-            "Two submissions are called `{}`: a folder and an archive, perhaps.\n\nRename or remove one of them.",
+            "Two submissions are called `{}`: a folder and an archive, perhaps.\n\nRename one of them, or move it out of the folder.",
             pair[0].name
         )));
     }

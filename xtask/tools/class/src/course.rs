@@ -32,6 +32,7 @@ use crate::toolchain::{Chapters, Toolchain};
 use crate::work::{Answer, CompleteSubmission, Note, Source, Submission};
 
 mod publish;
+mod replaced;
 
 /// The course in this checkout.
 #[derive(Debug)]

@@ -4,29 +4,31 @@
 //! not part of any verdict, so a change needs no grading. The file decides grades. So an entry that matches no student
 //! is an error; otherwise it would silently do nothing. [`crate::adjust`] applies it.
 
-use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use intake::{Limit, excerpt};
+use intake::{Limit, excerpt, plain_spaces};
 use serde::Deserialize;
 use toml::{Spanned, Value};
-use unicode_normalization::UnicodeNormalization;
 use xtask::Failure;
 use xtask::system::settings::{self, Settings, Unusable};
 
 use crate::assignment::file::TomlFile;
 use crate::assignment::late::{LateRule, Time};
+use crate::assignment::number::Number;
 use crate::assignment::{Plan, PlannedExercise};
 use crate::formats::plain;
 use crate::model::{ExtraCredit, Override, hundredths, label, sum};
+use crate::roster::{Member, Named, Roster};
+use crate::submissions::short_list;
 
 /// The name of the file in a folder of results.
 pub const FILE: &str = "overrides.toml";
 
 const LIMIT: Limit = Limit { what: "a file of overrides", size_mib: 2 };
 
-/// The instructor's decisions, by the names of submissions.
+/// The instructor's decisions, by the names that the reports have.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Overrides {
     /// Points that replace those of the checks, by submission and exercise.
@@ -35,6 +37,10 @@ pub struct Overrides {
     pub extra_credit: BTreeMap<(String, String), ExtraCredit>,
     /// The submissions that have another deadline, or are late by a stated number of days; each with the reason.
     pub timing: BTreeMap<String, (Timing, String)>,
+    /// Which of those names are not submissions, but members of a group.
+    pub members: BTreeMap<String, Member>,
+    /// Names that match nobody, but may be members of a group in another share.
+    pub unmatched: BTreeSet<String>,
 }
 
 /// What was decided about how late a submission is.
@@ -54,6 +60,11 @@ impl Overrides {
     /// If a file can't be read, names a student who is not in `class` or an exercise that is not in `plan`, or
     /// contradicts itself or another file. The error has the line and what to write instead.
     pub fn load(results: &[PathBuf], class: &[String], plan: &Plan) -> Result<Overrides, Failure> {
+        Overrides::load_for(results, &Roster::of_names(class), plan)
+    }
+
+    /// Like [`Overrides::load`], for a class whose students are known too.
+    pub(crate) fn load_for(results: &[PathBuf], class: &Roster, plan: &Plan) -> Result<Overrides, Failure> {
         let mut overrides = Overrides::default();
         for path in results.iter().map(|results| path_for(results)) {
             let name = path.display().to_string();
@@ -75,22 +86,25 @@ impl Overrides {
         from_its_first.next().is_some_and(|((student, _), _)| student == submission)
     }
 
-    /// Whether some exercise of that submission has an override or extra credit.
+    /// Whether some exercise of that submission has an override or extra credit, for all its students or for one.
     pub fn changes_points(&self, submission: &str) -> bool {
-        self.has_mark(submission) || self.extra_credit.keys().any(|(student, _)| student == submission)
+        let is_of_it =
+            |name: &String| name == submission || self.members.get(name).is_some_and(|one| one.group == submission);
+        self.marks.keys().chain(self.extra_credit.keys()).any(|(name, _)| is_of_it(name))
     }
 
     /// Adds what a text says.
     #[cfg(test)]
     pub(crate) fn read(&mut self, file: TomlFile<'_>, class: &[String], plan: &Plan) -> Result<(), Failure> {
-        self.add(&settings::parse(file.text).map_err(|error| unusable(file.name, &error))?, file, class, plan)
+        let Settings { value, text } = settings::of_text(file.text).map_err(|error| unusable(file.name, &error))?;
+        self.add(&value, TomlFile { text: &text, ..file }, &Roster::of_names(class), plan)
     }
 
     /// Adds what a file says.
-    fn add(&mut self, written: &Written, file: TomlFile<'_>, class: &[String], plan: &Plan) -> Result<(), Failure> {
+    fn add(&mut self, written: &Written, file: TomlFile<'_>, class: &Roster, plan: &Plan) -> Result<(), Failure> {
         let reader = Reader { file, class, plan };
         for entry in &written.overrides {
-            let key = (reader.student(&entry.student)?, entry.exercise.as_ref().clone());
+            let key = (self.student(&reader, &entry.student)?, reader.exercise(&entry.exercise)?.id.clone());
             let (given, extra) = reader.decisions(entry)?;
             if !(given.is_none_or(|given| agrees(self.marks.entry(key.clone()), given))
                 && extra.is_none_or(|extra| agrees(self.extra_credit.entry(key), extra)))
@@ -100,14 +114,25 @@ impl Overrides {
             }
         }
         let extensions = written.extensions.iter().map(|one| (&one.student, reader.extension(&one.until), &one.reason));
-        let late = written.late.iter().map(|one| (&one.student, Ok(Timing::DaysLate(one.days)), &one.reason));
+        let late = written.late.iter().map(|one| (&one.student, Ok(Timing::DaysLate(one.days.0)), &one.reason));
         for (student, timing, reason) in extensions.chain(late) {
-            if !agrees(self.timing.entry(reader.student(student)?), (timing?, reader.reason(reason)?)) {
+            let name = self.student(&reader, student)?;
+            if !agrees(self.timing.entry(name), (timing?, reader.reason(reason)?)) {
                 let what = "this student has another [[extension]] or [[late]].\n\nLeave one of the two out.";
                 return Err(file.error_at(student.span(), what));
             }
         }
         Ok(())
+    }
+
+    /// The name under which the decisions about this student are filed.
+    fn student(&mut self, reader: &Reader<'_>, written: &Spanned<String>) -> Result<String, Failure> {
+        let Some(Named { name, member }) = reader.student(written)? else {
+            self.unmatched.insert(written.as_ref().clone());
+            return Ok(written.as_ref().clone());
+        };
+        self.members.extend(member.map(|member| (name.clone(), member)));
+        Ok(name)
     }
 }
 
@@ -176,8 +201,8 @@ struct Written {
 struct WrittenOverride {
     student: Spanned<String>,
     exercise: Spanned<String>,
-    points: Option<Spanned<f64>>,
-    extra_credit: Option<Spanned<f64>>,
+    points: Option<Spanned<Number<f64>>>,
+    extra_credit: Option<Spanned<Number<f64>>>,
     reason: Spanned<String>,
 }
 
@@ -193,27 +218,32 @@ struct WrittenExtension {
 #[serde(deny_unknown_fields)]
 struct WrittenLate {
     student: Spanned<String>,
-    days: u32,
+    days: Number<u32>,
     reason: Spanned<String>,
 }
 
 /// Validates the written file and turns it into overrides.
 struct Reader<'a> {
     file: TomlFile<'a>,
-    class: &'a [String],
+    class: &'a Roster,
     plan: &'a Plan,
 }
 
 impl Reader<'_> {
-    fn student(&self, written: &Spanned<String>) -> Result<String, Failure> {
-        let name = written.as_ref();
-        // An accent can be typed in two ways that look the same.
-        let exact = self.class.iter().find(|known| *known == name);
-        if let Some(known) = exact.or_else(|| self.class.iter().find(|known| known.nfc().eq(name.nfc()))) {
-            return Ok(known.clone());
+    /// Whom that name stands for. None if only the whole class can tell.
+    fn student(&self, written: &Spanned<String>) -> Result<Option<Named>, Failure> {
+        let name = &*excerpt(written.as_ref());
+        match &self.class.find(written.as_ref())[..] {
+            [] if self.class.may_lack_members() => return Ok(None),
+            [] => {}
+            [one] => return Ok(Some(one.clone())),
+            several => {
+                let names = short_list(several.iter().map(|one| format!("`{}`", plain::line(&one.name))));
+                let what = format!("`{}` can be several students.\n\nWrite one of these: {names}.", plain::line(name));
+                return Err(self.file.error_at(written.span(), &what));
+            }
         }
-        let name = &*excerpt(name);
-        let advice = match nearest(name, self.class.iter().map(String::as_str)) {
+        let advice = match nearest(name, self.class.names()) {
             Some(known) => format!("Did you mean `{}`?", plain::line(known)),
             None => {
                 "Write the name as the reports have it. If this file is about another class, give this run a folder of \
@@ -240,7 +270,8 @@ impl Reader<'_> {
     }
 
     fn exercise(&self, written: &Spanned<String>) -> Result<&PlannedExercise, Failure> {
-        let id = &*excerpt(written.as_ref());
+        let typed = plain_spaces(written.as_ref());
+        let id = &*excerpt(typed.trim());
         let ids = || self.plan.exercises.iter().map(|set| set.id.as_str());
         self.plan.exercises.iter().find(|set| set.id == id).ok_or_else(|| {
             let advice = match nearest(id, ids()) {
@@ -252,8 +283,8 @@ impl Reader<'_> {
         })
     }
 
-    fn points(&self, written: &Spanned<f64>, set: &PlannedExercise) -> Result<f64, Failure> {
-        let (id, points) = (&set.id, *written.as_ref());
+    fn points(&self, written: &Spanned<Number<f64>>, set: &PlannedExercise) -> Result<f64, Failure> {
+        let (id, points) = (&set.id, written.as_ref().0);
         if points.is_nan() || points < 0.0 || hundredths(points) > hundredths(set.points) {
             let most = plain::points(set.points);
             let (part, comma) = (label(id, set.up_to.as_ref()), if set.up_to.is_some() { "," } else { "" });
@@ -266,8 +297,8 @@ impl Reader<'_> {
         Ok(sum([points].into_iter()))
     }
 
-    fn extra_credit(&self, written: &Spanned<f64>) -> Result<f64, Failure> {
-        let (points, most) = (*written.as_ref(), sum(self.plan.exercises.iter().map(|set| set.points)));
+    fn extra_credit(&self, written: &Spanned<Number<f64>>) -> Result<f64, Failure> {
+        let (points, most) = (written.as_ref().0, sum(self.plan.exercises.iter().map(|set| set.points)));
         if !(1..=hundredths(most)).contains(&hundredths(points)) {
             let what = format!(
                 "extra credit can't be {points} points.\n\nWrite the points to add: from 0.01 to {}, which the whole \

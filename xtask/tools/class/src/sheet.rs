@@ -6,7 +6,7 @@
 use csv::StringRecord;
 
 /// Of two that fit equally well, the later one is taken.
-const SEPARATORS: [u8; 3] = [b'\t', b';', b','];
+const SEPARATORS: [u8; 3] = *b"\t;,";
 
 /// A row that has something in it.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,7 +7,7 @@
 //! parts/ada/flaky_rpc.json       a verdict, written when it is known
 //! results.json                   all of it in one file, once every verdict is there
 //! not_graded.json                or else what could not be graded, and why
-//! earlier/2026-11-22T10-11-12Z/  what an earlier run left, when a new one was begun instead of resumed
+//! earlier/2026-11-22T10-11-12Z/  what an earlier run left, when a later one began anew or left something out
 //! overrides.toml                 the instructor's own file, which no run changes or moves
 //! lock                           held as long as a run is using the folder
 //! ```
@@ -16,6 +16,8 @@
 //! another, as appending to a journal can when the disk fills up. Every file is written under a temporary name, synced
 //! to the disk, and then renamed, so it is either complete or absent. No file is trusted just because it exists. A
 //! verdict counts only if it names the identity of the run, and is about the source that is handed in now.
+//!
+//! A run may be given only some submissions of the class. The others keep their results (`absent`).
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -29,6 +31,7 @@ use crate::partition::Partition;
 use crate::run::VerdictSink;
 use crate::work::{Note, Ungraded, VerdictRecord};
 
+mod absent;
 mod claim;
 mod disk;
 mod load;

@@ -107,9 +107,10 @@ pub struct Entry {
 impl Entry {
     /// Reads the sources of the assigned exercises. Never fails: anything that can't be read is refused.
     pub fn read(&self, course: &Course, assignment: &Assignment, limits: &Limits) -> Submission {
-        let (mut sources, notes) = read::read(&self.location, course, &Wanted::set(course, assignment), limits);
+        let (mut sources, mut notes) = read::read(&self.location, course, &Wanted::set(course, assignment), limits);
         let assigned = assignment.exercises.iter().filter_map(|set| course.exercise(&set.id));
         for (_, exercise) in assigned.filter(|(_, exercise)| !exercise.has_a_file()) {
+            notes.extend(layers::missing_note(course, exercise, &sources));
             sources.extend(layers::source(course, exercise, &sources).map(|source| (exercise.id.clone(), source)));
         }
         Submission { name: self.name.clone(), sources, notes: [self.notes.clone(), notes].concat() }

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Parser;
+use class::assignment::Assignment;
 use class::cli::Cli;
 use class::model::{Mark, WeightedCheck};
 
@@ -53,6 +54,20 @@ fn the_example_of_a_score_is_what_the_code_computes() {
     let earned = mark.checks.iter().filter(|check| check.score > 0.0).map(|check| format!("{:.2}", check.score));
     let sentence = format!("It scores {} = {:.2}.", Vec::from_iter(earned).join(" + "), mark.score);
     assert!(example.contains(&sentence), "{sentence}");
+}
+
+#[test]
+fn every_page_that_says_what_a_default_grade_leaves_out_names_all_of_it() {
+    let course = xtask::Course::load(&root()).expect("the course can be read");
+    let default = Assignment::whole_course(&course);
+    let ids = || course.chapters.iter().flat_map(|chapter| &chapter.exercises).map(|exercise| &exercise.id);
+    let left_out: Vec<&String> = ids().filter(|id| default.set(id).is_none()).collect();
+    for page in ["grading/README.md", "grading/submissions.md", "grading/handout.md", "commands.md"] {
+        let text = fs::read_to_string(root().join("docs").join(page)).expect("it is there").replace(['\r', '\n'], " ");
+        let sentence = text.split(". ").find(|sentence| sentence.contains("count only if")).expect(page);
+        let is_named = |id: &&String| sentence.replace("The warm-up", "`warm_up`").contains(&format!("`{id}`"));
+        assert_eq!(Vec::from_iter(ids().filter(is_named)), left_out, "{page}");
+    }
 }
 
 /// Where a heading is, as GitHub calls it.

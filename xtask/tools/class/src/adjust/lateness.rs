@@ -8,7 +8,7 @@ use crate::model::Origin;
 use crate::overrides::Timing;
 
 /// How late a submission is, as far as anybody knows.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Lateness {
     /// The instructor or the platform gives the number of days; 0 is on time.
     Stated(u32),
@@ -27,6 +27,8 @@ pub(super) enum Lateness {
 pub(super) struct Times {
     pub due: Option<Time>,
     pub handed_in: Option<Time>,
+    /// `handed_in`, less the grace period.
+    counted: Option<Time>,
     /// Whether `due` is an extension that was given on the platform.
     pub is_extended: bool,
 }
@@ -46,12 +48,18 @@ impl Times {
             (None, Some(due)) => time.with_timezone(due.offset()),
             (None, None) => time,
         };
-        Times { due: due.map(shown), handed_in: time(|origin| &origin.handed_in).map(shown), is_extended }
+        let handed_in = time(|origin| &origin.handed_in).map(shown);
+        Times { due: due.map(shown), handed_in, counted: handed_in.map(|time| rule.less_grace(time)), is_extended }
+    }
+
+    /// The same times, as if there were no grace period.
+    pub fn without_grace(self) -> Times {
+        Times { counted: self.handed_in, ..self }
     }
 
     /// The instructor's decision counts first, then the times, then the platform's flag.
     pub fn lateness(self, zone: Option<&Zone>, decided: Option<Timing>, flag: Option<bool>) -> Lateness {
-        match (decided, self.handed_in, self.due, flag) {
+        match (decided, self.counted, self.due, flag) {
             (Some(Timing::DaysLate(days)), ..) => Lateness::Stated(days),
             (_, Some(time), Some(due), _) => {
                 Lateness::Counted(zone.map_or_else(|| days_late(time, due), |zone| days_in(zone, time, due)))
@@ -68,7 +76,7 @@ impl Times {
     pub fn depends_on_the_zone(self, rule: &LateRule) -> bool {
         /// No clock is changed by more.
         const CHANGE: chrono::TimeDelta = chrono::TimeDelta::hours(2);
-        let (Some(time), Some(due)) = (self.handed_in, self.due) else { return false };
+        let (Some(time), Some(due)) = (self.counted, self.due) else { return false };
         let percent = rule.percent(days_late(time, due));
         let is_close = [time - CHANGE, time + CHANGE].iter().any(|time| rule.percent(days_late(*time, due)) != percent);
         is_close && time > due && Zone::all().iter().any(|zone| rule.percent(days_in(zone, time, due)) != percent)

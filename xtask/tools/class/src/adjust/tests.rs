@@ -10,7 +10,7 @@ use crate::pages::{Audience, Site};
 const REASON: &str = "One wrong index";
 
 fn rule(due: Option<&str>) -> LateRule {
-    LateRule { due: due.map(str::to_owned), percent_per_day: 10.0, max_percent: 25.0, time_zone: None }
+    LateRule { due: due.map(str::to_owned), percent_per_day: 10.0, max_percent: 25.0, ..LateRule::default() }
 }
 
 /// One submission that earns 8 of 12 in `flaky_rpc`, because of a hidden seed, and 6.66 of 10 in `raft`.
@@ -262,4 +262,45 @@ fn a_changed_mark_tells_an_autograder_nothing_of_hidden_seeds() {
         results
     };
     assert_eq!(seen(lucky), seen(unlucky));
+}
+
+fn lenient() -> LateRule {
+    LateRule { grace_minutes: 15, free_days: 2, ..rule(Some("2026-11-20T12:00:00Z")) }
+}
+
+#[test]
+fn the_grace_period_moves_the_end_of_each_day_and_free_days_cost_nothing() {
+    for (handed_in, percent, why) in [
+        ("20T12:15:00", 0.0, "Counted as on time with the grace period of 15 minutes."),
+        ("20T12:15:01", 0.0, "Counted as 1 day late. That uses 1 free late day, and costs nothing."),
+        ("22T12:15:00", 0.0, "2 days late with the grace period of 15 minutes. That uses 2 free late days, and"),
+        ("22T12:15:01", 10.0, "3 days late. That uses 2 free late days and leaves 1 day, which costs 10 %"),
+        ("29T00:00:00", 25.0, "leaves 7 days, which costs 25 %"),
+    ] {
+        let mut report = report(None, Some(&format!("2026-11-{handed_in}Z")));
+        let told = adjust(&mut report, Some(&lenient()), &Overrides::default()).join("\n");
+        assert_eq!(report.submissions[0].marks[0].late.map_or(0.0, |late| late.percent), percent, "{handed_in}");
+        assert_eq!(told.contains("so there is no penalty"), percent == 0.0, "{told}");
+        // The table has only penalties.
+        let texts = texts(&report).into_iter().skip(usize::from(percent == 0.0));
+        texts.for_each(|text| assert!(text.contains(why), "{why}: {text}"));
+    }
+    assert_eq!(penalty(report(None, Some("2026-11-20T12:00:00Z")), &lenient(), None), (0.0, String::new()));
+}
+
+#[test]
+fn grace_and_free_days_follow_an_extension_and_stated_days_may_be_free() {
+    let extension = Some(Timing::Extension("2026-11-23T12:00:00Z".parse().unwrap()));
+    let percent = |time, timing| penalty(report(None, Some(time)), &lenient(), timing).0;
+    assert_eq!(["2026-11-25T12:15:00Z", "2026-11-25T12:16:00Z"].map(|time| percent(time, extension)), [0.0, 10.0]);
+    assert_eq!([2, 3].map(|days| percent("2026-11-29T00:00:00Z", Some(Timing::DaysLate(days)))), [0.0, 10.0]);
+}
+
+#[test]
+fn without_a_time_the_instructor_is_told_that_grace_or_free_days_may_not_fit() {
+    let flat_with_grace = LateRule { max_percent: 10.0, free_days: 0, ..lenient() };
+    for (rule, expected) in [(lenient(), 0.0), (flat_with_grace, 10.0)] {
+        let (percent, message) = penalty(report(Some(true), None), &rule, None);
+        assert!(percent == expected && message.contains("not known by how much"), "{message}");
+    }
 }

@@ -26,6 +26,6 @@ impl TomlFile<'_> {
     /// A date with a time, in quotes or not. `zone` is that of the assignment.
     pub fn deadline(&self, written: &Spanned<Value>, zone: Option<&Zone>) -> Result<Deadline, Failure> {
         let text = written.as_ref().as_str().unwrap_or(&self.text[written.span()]);
-        deadline::read(text, zone).map_err(|what| self.error_at(written.span(), &what))
+        deadline::read(&intake::plain_spaces(text), zone).map_err(|what| self.error_at(written.span(), &what))
     }
 }

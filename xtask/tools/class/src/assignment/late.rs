@@ -1,18 +1,19 @@
 //! The late penalty of an assignment: its table `[late]`.
 
-use chrono::DateTime;
+use chrono::{DateTime, TimeDelta};
 use serde::{Deserialize, Serialize};
 use toml::{Spanned, Value};
 use xtask::Failure;
 
 use super::file::TomlFile;
+use super::number::Number;
 pub use super::zone::Time;
 use super::zone::Zone;
 
 const DAY_S: i64 = 24 * 60 * 60;
 
 /// What it costs to hand in late.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct LateRule {
     /// The deadline, as RFC 3339 writes it. Without one, the platform says who is late.
     pub due: Option<String>,
@@ -23,6 +24,16 @@ pub struct LateRule {
     /// The name of the [`Zone`] whose calendar counts the days. Without one, a day is 24 hours.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
+    /// How long after the deadline, and after the end of each day late, work still counts as handed in before it.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub grace_minutes: u32,
+    /// How many days late cost nothing.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub free_days: u32,
+}
+
+fn is_zero(count: &u32) -> bool {
+    *count == 0
 }
 
 impl LateRule {
@@ -36,9 +47,14 @@ impl LateRule {
         Zone::named(self.time_zone.as_ref()?)
     }
 
-    /// The percentage of the earned points that `days` days cost.
+    /// The time from which the days late are counted, for work that was handed in at this time.
+    pub fn less_grace(&self, handed_in: Time) -> Time {
+        handed_in - TimeDelta::minutes(self.grace_minutes.into())
+    }
+
+    /// The percentage of the earned points that it costs to be `days` days late, the free ones included.
     pub fn percent(&self, days: u32) -> f64 {
-        let percent = (self.percent_per_day * f64::from(days)).min(self.max_percent);
+        let percent = (self.percent_per_day * f64::from(days.saturating_sub(self.free_days))).min(self.max_percent);
         (percent * 100.0).round() / 100.0
     }
 }
@@ -71,13 +87,15 @@ pub(super) struct WrittenLate {
     due: Option<Spanned<Value>>,
     #[serde(alias = "timezone")]
     time_zone: Option<Spanned<String>>,
-    percent_per_day: Spanned<f64>,
-    max_percent: Option<Spanned<f64>>,
+    percent_per_day: Spanned<Number<f64>>,
+    max_percent: Option<Spanned<Number<f64>>>,
+    grace_minutes: Option<Number<u32>>,
+    free_days: Option<Number<u32>>,
 }
 
 impl WrittenLate {
     pub(super) fn rule(&self, file: TomlFile<'_>) -> Result<LateRule, Failure> {
-        let percent = |written: &Spanned<f64>| match *written.as_ref() {
+        let percent = |written: &Spanned<Number<f64>>| match written.as_ref().0 {
             percent if (0.0..=100.0).contains(&percent) => Ok(percent),
             other => {
                 let what = format!("a penalty can't be {other} percent.\n\nWrite a number from 0 to 100.");
@@ -93,6 +111,8 @@ impl WrittenLate {
             time_zone: zone.or_else(|| due?.zone).map(|zone| zone.name().to_owned()),
             percent_per_day: percent(&self.percent_per_day)?,
             max_percent: self.max_percent.as_ref().map_or(Ok(100.0), percent)?,
+            grace_minutes: self.grace_minutes.map_or(0, |minutes| minutes.0),
+            free_days: self.free_days.map_or(0, |days| days.0),
         })
     }
 }

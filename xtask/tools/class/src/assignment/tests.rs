@@ -218,3 +218,42 @@ fn what_goes_further_counts_like_any_other_exercise() {
     further.chapters[0].exercises[1].further = true;
     assert_eq!(Plan::of(&Assignment::whole_course(&further)), Plan::of(&Assignment::whole_course(&course())));
 }
+
+#[test]
+fn quoted_numbers_and_pasted_spaces_read_like_a_clean_file() {
+    let clean = "[[exercise]]\nid = 'log'\nup_to = 2\npoints = 7.5\n[hidden]\nseeds = [71]\n[late]\n\
+        due = '20 Nov 2026 11:59 pm'\ntime_zone = 'America/New York'\npercent_per_day = 10\nmax_percent = 50\n\
+        grace_minutes = 15\nfree_days = 3\n";
+    let read = |text: &str| {
+        let assignment = Assignment::parse("hw.toml", text, &staged_course()).unwrap();
+        (Plan::of(&assignment), assignment.fingerprint())
+    };
+    assert_eq!(read(clean).0.late.map(|rule| (rule.grace_minutes, rule.free_days)), Some((15, 3)));
+    let quote = |text: String, number: &str| text.replace(&format!("= {number}\n"), &format!("= ' {number}'\n"));
+    let quoted = ["2", "7.5", "10", "50", "15", "3"].into_iter().fold(clean.replace("71", "'71'"), quote);
+    for space in [" ", "\u{a0}", "\u{202f}", "\u{2009}", "\u{3000}", " \u{200b}"] {
+        let everywhere = quoted.replace(' ', space).replace("'log'", &format!("'log{space}'"));
+        let only_in_quotes = everywhere.replace(&format!("{space}={space}"), "=");
+        assert_eq!([read(&everywhere), read(&only_in_quotes)], [read(clean), read(clean)], "{space:?}");
+    }
+}
+
+#[test]
+fn what_is_not_clearly_a_number_is_refused_with_its_line() {
+    for line in ["points = '1,000'", "points = 'ten'", "points = ''", "points = true"] {
+        let message = refused(&format!("[[exercise]]\nid\u{a0}= 'first'\n{line}"));
+        assert!(message.contains("line 3") && message.contains("a number such as 10 or 7.5"), "{message}");
+    }
+    for line in ["free_days = -1", "grace_minutes = 1.5"] {
+        let message = refused(&format!("[[exercise]]\nid = 'first'\n[late]\npercent_per_day = 1\n{line}"));
+        assert!(message.contains("line 5") && message.contains("a whole number"), "{message}");
+    }
+}
+
+#[test]
+fn a_rule_without_grace_or_free_days_is_stored_as_the_releases_stored_it() {
+    let stored = r#"{"due":null,"percent_per_day":10.0,"max_percent":100.0}"#;
+    let rule = read("[[exercise]]\nid = 'first'\n[late]\npercent_per_day = 10").unwrap().late.unwrap();
+    assert_eq!(serde_json::to_string(&rule).unwrap(), stored);
+    assert_eq!(serde_json::from_str::<LateRule>(stored).unwrap(), rule);
+}

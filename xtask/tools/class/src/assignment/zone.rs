@@ -32,7 +32,7 @@ impl Zone {
     /// # Errors
     /// What is wrong with the name, and what to write.
     pub(crate) fn from_input(name: &str) -> Result<Zone, String> {
-        let name = intake::excerpt(name.trim()).replace(' ', "_");
+        let name = intake::excerpt(intake::plain_spaces(name).trim()).replace(' ', "_");
         // The database also has `EST`, which is never on summer time. Few who write it mean that.
         let is_place = name.contains('/') || name.eq_ignore_ascii_case("UTC");
         Zone::named(&name).filter(|_| is_place).ok_or_else(|| {

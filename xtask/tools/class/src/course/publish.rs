@@ -13,6 +13,7 @@ use xtask::system::stdout::print;
 use xtask::system::wrap;
 use xtask::{Context, Failure};
 
+use super::replaced::{KeptTable, keep_if_marks_are_lost};
 use crate::backend::ReportData;
 use crate::cli::Outputs;
 use crate::formats::autograder::{self, File};
@@ -22,6 +23,7 @@ use crate::formats::gradebook::{self, Worksheet};
 use crate::formats::{csv, gradescope, json, junit, plain, table};
 use crate::model::{ClassReport, Graded};
 use crate::pages::{Audience, HANDOUT_LIST, OtherStudents, SimilarSources, Site};
+use crate::submissions::{short_list, shown};
 use crate::work::{CompleteSubmission, Source};
 use similarity::{Exercise, Options, Similarities};
 
@@ -33,12 +35,12 @@ pub(super) fn publish(context: &Context, published: ReportData<'_>, outputs: &Ou
     let report = published.report;
     let similar = outputs.similar.then(|| find_similar(context, published.class));
     if let Some(path) = &outputs.csv {
-        write(path, &csv::write(report))?;
+        write_table(path, &csv::write(report))?;
     }
     if let Some(path) = &outputs.gradebook {
         let worksheet = outputs.worksheet.as_deref().map(Worksheet::load).transpose()?;
         let book = gradebook::write(report, worksheet.as_ref());
-        write(path, &book.text)?;
+        write_table(path, &book.text)?;
         book.notes.iter().for_each(|note| eprintln!("{}: {note}", path.display()));
     }
     if let Some(path) = &outputs.junit {
@@ -75,6 +77,20 @@ pub(super) fn publish(context: &Context, published: ReportData<'_>, outputs: &Ou
 
 fn write(path: &Path, text: &str) -> Result<(), Failure> {
     write_through(path, text.as_bytes()).map_err(|error| cannot_write(path, &error))
+}
+
+/// Writes a table of marks, without losing the marks of others that the file has.
+fn write_table(path: &Path, table: &str) -> Result<(), Failure> {
+    let kept = keep_if_marks_are_lost(path, table).map_err(|error| cannot_write(path, &error))?;
+    if let Some(KeptTable { path: copy, names }) = kept {
+        let names = short_list(names.iter().map(|name| shown(name)));
+        eprintln!(
+            "{}: it had marks that this report lacks ({names}), so it is kept as {}.",
+            path.display(),
+            copy.display()
+        );
+    }
+    write(path, table)
 }
 
 fn cannot_write(path: &Path, error: &io::Error) -> Failure {

@@ -42,7 +42,7 @@ impl ExtraCredit {
 /// The late penalty of an exercise. Its times are the same for every exercise, so the JSON has them once, in a note.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Penalty {
-    /// How late the submission is; a day that has begun counts.
+    /// How late the submission is; a day that has begun counts, and so does a free one.
     pub days: u32,
     /// The percentage of the earned points that is deducted, from 0 to 100.
     pub percent: f64,
@@ -54,6 +54,12 @@ pub struct Penalty {
     /// When it was handed in, if that is known.
     #[serde(skip)]
     pub handed_in: Option<Time>,
+    /// The grace period, if it has saved a day; otherwise 0.
+    #[serde(skip)]
+    pub grace_minutes: u32,
+    /// How many of the `days` are free.
+    #[serde(skip)]
+    pub free_days: u32,
 }
 
 impl Penalty {
@@ -65,8 +71,22 @@ impl Penalty {
             (None, Some(time)) => format!("Handed in {time}. "),
             (None, None) => String::new(),
         };
-        let (days, percent) = (self.days, plain::points(self.percent));
-        let unit = if days == 1 { "day" } else { "days" };
-        format!("{times}Counted as {days} {unit} late, which costs {percent} % of the points earned.")
+        let counted = |count: u32, unit: &str| format!("{count} {unit}{}", if count == 1 { "" } else { "s" });
+        let grace = match self.grace_minutes {
+            0 => String::new(),
+            minutes => format!(" with the grace period of {}", counted(minutes, "minute")),
+        };
+        let (late, percent) = (counted(self.days, "day"), plain::points(self.percent));
+        let free = counted(self.free_days, "free late day");
+        match (self.days.saturating_sub(self.free_days), self.free_days) {
+            (0, 0) => format!("{times}Counted as on time{grace}."),
+            (_, 0) => format!("{times}Counted as {late} late{grace}, which costs {percent} % of the points earned."),
+            (0, _) => format!("{times}Counted as {late} late{grace}. That uses {free}, and costs nothing."),
+            (rest, _) => format!(
+                "{times}Counted as {late} late{grace}. That uses {free} and leaves {}, which costs {percent} % of the \
+                 points earned.",
+                counted(rest, "day")
+            ),
+        }
     }
 }

@@ -10,7 +10,7 @@ fn class() -> Vec<String> {
 
 fn plan() -> Plan {
     let due = Some("2026-11-20T23:59:59+01:00".to_owned());
-    let late = Some(LateRule { due, percent_per_day: 10.0, max_percent: 100.0, time_zone: None });
+    let late = Some(LateRule { due, percent_per_day: 10.0, max_percent: 100.0, ..LateRule::default() });
     Plan {
         exercises: vec![PlannedExercise { id: "raft".to_owned(), points: 40.0, ..PlannedExercise::default() }],
         late,
@@ -152,4 +152,13 @@ fn the_files_of_several_results_count_together_and_must_agree() {
 fn a_template_with_a_reason_is_an_entry_whatever_the_name() {
     let filled = template(ODD_NAME, "raft", 2.5).replace("reason = \"\"", "reason = \"x\"");
     assert_eq!(read(&filled).unwrap().marks[&(ODD_NAME.to_owned(), "raft".to_owned())].points, 2.5);
+}
+
+#[test]
+fn quoted_numbers_and_pasted_spaces_read_like_a_clean_file() {
+    let late = |days| format!("[[late]]\nstudent = 'bob'\ndays = {days}\nreason = 'x'");
+    let clean = read(&(entry("Grace Hopper_1234", "raft", "7.5") + "extra_credit = 1\n" + &late("2"))).unwrap();
+    let pasted = entry("Grace\u{a0}Hopper_1234", "raft\u{a0}", "'7.5'") + "extra_credit = '1'\n" + &late("'2'");
+    assert_eq!(read(&pasted).unwrap(), clean);
+    assert_eq!(read(&pasted.replace(' ', "\u{a0}")).unwrap(), clean);
 }

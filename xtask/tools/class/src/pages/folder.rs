@@ -1,7 +1,8 @@
 //! Pages in a folder that may hold those of an earlier report.
 //!
-//! A page that is left over shows a mark that does not count any more, so it is removed. But the folder is the user's. So
-//! each page ends with a seal, a digest of its path and its text, and a page that was edited or copied stays.
+//! The page of a student who has no score any more shows a mark that does not count, so it is removed. The page of a
+//! student of whom the report knows nothing stays, because the report may be about a few late students only. The folder
+//! is the user's. So each page ends with a seal, a digest of its path and its text, and one that was edited or copied stays.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -53,6 +54,8 @@ pub struct StalePages {
     pub removed: Vec<String>,
     /// The pages that stay because somebody has edited or copied them.
     pub changed: Vec<String>,
+    /// The pages that stay because the report knows nothing of their students.
+    pub absent: Vec<String>,
 }
 
 impl StalePages {
@@ -60,6 +63,7 @@ impl StalePages {
     pub fn notes(&self) -> Vec<String> {
         let notes = [
             (&self.removed, "removed, because this report has no such page"),
+            (&self.absent, "kept, though their students are not in this report, so the marks may be old"),
             (
                 &self.changed,
                 "not of this report, so the marks may be old; kept, because somebody has edited or copied them",
@@ -91,7 +95,7 @@ pub(super) fn write(site: &Site, folder: &Path) -> io::Result<BTreeSet<String>> 
     Ok(written)
 }
 
-/// Removes our pages that were not just `written`, except those of the `others`.
+/// Removes our pages that were not just `written`, except those of students who are not in the report.
 pub(super) fn remove_stale_pages(
     site: &Site,
     folder: &Path,
@@ -103,9 +107,10 @@ pub(super) fn remove_stale_pages(
         OtherStudents::Named(names) => Some(names.iter().map(|name| page_of(name)).collect()),
         OtherStudents::Unknown => None,
     };
+    let is_absent = |path: &str| path.starts_with("students/") && !not_graded.contains(path);
     let is_anothers = |path: &str| match &elsewhere {
         Some(pages) => pages.contains(path),
-        None => path.starts_with("students/") && !not_graded.contains(path),
+        None => is_absent(path),
     };
     let inner: &[&str] = if site.audience == Audience::Instructor { &["students", "similar"] } else { &["students"] };
     let mut swept = StalePages::default();
@@ -117,7 +122,9 @@ pub(super) fn remove_stale_pages(
             continue;
         }
         match intake::read(&file, PAGE).ok().filter(|text| is_page(text)) {
-            Some(text) if is_as_written(&path, &text) => {
+            Some(text) if !is_as_written(&path, &text) => swept.changed.push(path),
+            Some(_) if is_absent(&path) => swept.absent.push(path),
+            Some(_) => {
                 // If it was written through a link, the link is the user's and the page is ours.
                 match file.canonicalize().and_then(fs::remove_file) {
                     // Another share may have been faster.
@@ -125,7 +132,6 @@ pub(super) fn remove_stale_pages(
                     _ => swept.removed.push(path),
                 }
             }
-            Some(_) => swept.changed.push(path),
             None => {}
         }
     }
@@ -168,8 +174,9 @@ mod tests {
     use crate::model::ClassReport;
     use crate::tests::Scratch;
 
-    fn renew_without_anybody(folder: &Path) -> StalePages {
-        let nobody = ClassReport::new(None, Vec::new());
+    fn renew_without_scores(folder: &Path, report: &ClassReport) -> StalePages {
+        let mut nobody = report.clone();
+        report.submissions.iter().for_each(|graded| nobody.mark_not_graded(&graded.name, Vec::new()));
         Site::new(&nobody, Audience::Instructor)
             .replace_pages(folder, &OtherStudents::Named(Vec::new()))
             .expect("the folder is writable")
@@ -186,7 +193,7 @@ mod tests {
         {
             scratch.write(path, &page.html);
         }
-        let swept = renew_without_anybody(&scratch.0);
+        let swept = renew_without_scores(&scratch.0, &report);
         assert_eq!(swept.removed, [&page.path, "similar/index.html", "similar/pair-007.html"]);
         assert_eq!(swept.changed, ["students/copy.html", "similar/case.html"]);
         assert_eq!(pages_in(&scratch.0.join("students")), [scratch.0.join("students/copy.html")].into());
@@ -199,7 +206,7 @@ mod tests {
         let path = page_of(&report.submissions[0].name);
         let page = fs::read_to_string(scratch.0.join(&path)).expect("it was just written");
         scratch.write(&path, page.replace("</main>", "<p>Well done!</p></main>"));
-        let swept = renew_without_anybody(&scratch.0);
+        let swept = renew_without_scores(&scratch.0, &report);
         assert_eq!(swept.removed.len(), report.submissions.len() - 1);
         assert!(scratch.0.join(&path).exists() && swept.notes()[1].ends_with(&format!("{path}.")), "{swept:?}");
     }

@@ -29,6 +29,7 @@ pub(crate) use self::folder::{is_page, pages_in};
 use self::names::Names;
 use crate::formats::csv::escape_formula;
 use crate::model::{ClassReport, Graded};
+use crate::roster::member_name;
 use crate::work::CompleteSubmission;
 use similarity::Similarities;
 
@@ -69,7 +70,7 @@ pub struct Site<'a> {
     audience: Audience,
     similar_sources: Option<SimilarSources<'a>>,
     /// What was graded, for the code on the pages.
-    class: BTreeMap<&'a str, &'a CompleteSubmission>,
+    class: BTreeMap<String, &'a CompleteSubmission>,
     /// The names of the files of the submissions, in their order, without folder and extension.
     files: Vec<String>,
 }
@@ -84,12 +85,16 @@ impl<'a> Site<'a> {
 
     /// Shows on the page of each submission the code that was graded.
     pub fn with_code(self, class: &'a [CompleteSubmission]) -> Self {
-        Site { class: class.iter().map(|whole| (whole.name.as_str(), whole)).collect(), ..self }
+        let members =
+            class.iter().filter_map(|whole| Some((whole, whole.origin.as_ref()?))).flat_map(|(whole, origin)| {
+                origin.students.iter().map(move |student| (member_name(&whole.name, origin, student), whole))
+            });
+        Site { class: members.chain(class.iter().map(|whole| (whole.name.clone(), whole))).collect(), ..self }
     }
 
     /// Adds the pages about similar submissions. A learner sees none of them.
     pub fn with_similar(self, similar_sources: SimilarSources<'a>) -> Self {
-        let similar_sources = Some(similar_sources).filter(|_| self.audience == Audience::Instructor);
+        let similar_sources = (self.audience == Audience::Instructor).then_some(similar_sources);
         Site { similar_sources, ..self }
     }
 
@@ -155,7 +160,7 @@ impl<'a> Site<'a> {
     }
 
     /// Writes all pages as [`Site::write`] does, and removes the pages of earlier reports that they don't replace. The
-    /// pages of the `others` stay, and so does every file that somebody else has written or changed.
+    /// pages of students who are not in the report stay, and so does every file that somebody else has written or changed.
     ///
     /// # Errors
     ///

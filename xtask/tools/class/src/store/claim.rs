@@ -9,10 +9,12 @@ use fs4::{FileExt, TryLockError};
 use xtask::Failure;
 use xtask::system::files;
 
+use super::absent::{Absent, Displaced, counted};
 use super::disk::{self, UNFINISHED};
-use super::load::{self, read_part};
-use super::{BUNDLE, EARLIER, HEADER, Header, LOCK, NOT_GRADED, PARTS, Store, part_path};
+use super::load::{self, Results, read_part};
+use super::{BUNDLE, Bundle, EARLIER, HEADER, Header, LOCK, NOT_GRADED, PARTS, Store, part_path};
 use crate::overrides;
+use crate::run::VerdictSink;
 use crate::work::Submission;
 
 /// How much of the lock file is read. It holds the id of a process.
@@ -24,6 +26,8 @@ pub struct LockedFolder {
     folder: PathBuf,
     resume: bool,
     lock: File,
+    /// What the folder holds, if that can be read.
+    earlier: Option<Results>,
     /// Notes for the user.
     notes: Vec<String>,
 }
@@ -40,7 +44,7 @@ pub struct EarlierResults {
 }
 
 impl LockedFolder {
-    /// Takes `folder` for a run. Complete results in it are put aside, unless they are to be resumed.
+    /// Takes `folder` for a run. The results in it stay as they are until the run [begins](LockedFolder::begin).
     ///
     /// # Errors
     /// If another run holds the folder, if it holds something else, or a run that was stopped and is not to be resumed.
@@ -60,24 +64,102 @@ impl LockedFolder {
             )));
         }
         disk::make_folder(folder).map_err(cannot)?;
-        let mut claim = LockedFolder { folder: folder.to_owned(), resume, lock: lock(folder)?, notes: Vec::new() };
+        let lock = lock(folder)?;
         // List the folder again, because another run may have written to it in the meantime.
         let names = names_in(folder).map_err(cannot)?;
-        let any = [HEADER, PARTS, BUNDLE].iter().any(|name| names.contains(*name));
-        if any && !resume {
-            if !names.contains(BUNDLE) {
-                return Err(stopped_run_error(folder));
-            }
-            claim.archive_results().map_err(cannot)?;
+        if !resume && !names.contains(BUNDLE) && (names.contains(HEADER) || names.contains(PARTS)) {
+            return Err(stopped_run_error(folder));
         }
+        let mut claim = LockedFolder { folder: folder.to_owned(), resume, lock, earlier: None, notes: Vec::new() };
+        claim.read_earlier();
         Ok(claim)
     }
 
-    fn archive_results(&mut self) -> io::Result<()> {
+    fn read_earlier(&mut self) {
+        let path = self.folder.join(HEADER);
+        let header = load::parse::<Header>(&path, load::ONE).ok();
+        if header.is_none() && path.exists() && self.resume {
+            self.notes.push(format!("{} is damaged and is written again.", path.display()));
+        }
+        // The file with all results may be all that was kept, or all that can be read.
+        let of_parts = header.map(|header| Results::of_folder(&self.folder, header));
+        let is_whole = of_parts.as_ref().is_some_and(|results| results.missing().is_empty());
+        self.earlier = if is_whole { of_parts } else { load::load(&self.folder.join(BUNDLE)).ok().or(of_parts) };
+    }
+
+    /// What the results in the folder are about.
+    pub(crate) fn earlier(&self) -> Option<&Header> {
+        self.earlier.as_ref().map(|earlier| &earlier.header)
+    }
+
+    /// What the results will be about, once the run with this `header` has begun.
+    ///
+    /// # Errors
+    /// If that run can't resume the one in the folder.
+    pub(crate) fn header_after(&self, header: &Header) -> Result<Header, Failure> {
+        Ok(self.absent(header)?.joined_with(header.clone()))
+    }
+
+    fn absent(&self, header: &Header) -> Result<Absent, Failure> {
+        let Some(earlier) = &self.earlier else {
+            return self.check_nobody_is_forgotten(header).map(|()| Absent::default());
+        };
+        let absent = Absent::of(earlier, header);
+        if self.resume {
+            self.check_identity(&earlier.header, header)?;
+            if let Some(Displaced { names, why }) = &absent.displaced {
+                return Err(Failure::new(format!(
+                    "{} has the results of {} that this run can't keep, because {why}.\n\nNothing was changed. Name the \
+                     submissions of the whole class, or give this run a folder of its own with --out DIR.",
+                    self.folder.display(),
+                    counted(names)
+                )));
+            }
+        }
+        Ok(absent)
+    }
+
+    /// Without a header, verdicts can be resumed only with their submissions: nothing else says who handed in, and when.
+    fn check_nobody_is_forgotten(&self, header: &Header) -> Result<(), Failure> {
+        let given: BTreeSet<String> = header.class.iter().map(|name| disk::file_name(name)).collect();
+        let graded = names_in(&self.folder.join(PARTS)).map_err(|error| cannot_use(&self.folder, &error))?;
+        match graded.difference(&given).find(|name| self.resume && !name.starts_with('.')) {
+            None => Ok(()),
+            Some(name) => Err(Failure::new(format!(
+                "{} has results in {PARTS}/{name} that this run can't keep, because its {HEADER} can't be read.\n\nNothing \
+                 was changed. Name the submissions of the whole class, or give this run a folder of its own with --out DIR.",
+                self.folder.display()
+            ))),
+        }
+    }
+
+    /// Keeps in `earlier` whatever the run with this `header` would take out of the results.
+    fn preserve(&mut self, absent: &Absent, header: &Header) -> io::Result<()> {
+        let has_bundle = self.folder.join(BUNDLE).exists();
+        match &self.earlier {
+            _ if has_bundle && !self.resume => self.archive(&[PARTS, HEADER, BUNDLE]),
+            None if has_bundle => self.archive(&[BUNDLE]),
+            Some(Results { header: earlier, parts, .. })
+                if !absent.moved.is_empty() || earlier.exercises.iter().any(|id| !header.exercises.contains(id)) =>
+            {
+                let aside = self.new_archive()?;
+                disk::write(&aside.join(BUNDLE), &super::json(&Bundle { header: earlier, parts }))?;
+                self.notes.push(format!("A copy of the results of the run before this one is in {}.", aside.display()));
+                Ok(())
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn new_archive(&self) -> io::Result<PathBuf> {
+        new_folder(&self.folder.join(EARLIER), &files::utc_stamp(files::now_s()))
+    }
+
+    fn archive(&mut self, names: &[&str]) -> io::Result<()> {
         let folder = &self.folder;
-        let aside = new_folder(&folder.join(EARLIER), &files::utc_stamp(files::now_s()))?;
+        let aside = self.new_archive()?;
         // The file that says "complete" is moved last. If this run is killed in between, the next run moves the rest.
-        for name in [PARTS, HEADER, BUNDLE] {
+        for name in names {
             match fs::rename(folder.join(name), aside.join(name)) {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
                 _ => {}
@@ -90,39 +172,37 @@ impl LockedFolder {
     }
 
     /// Begins the run, or resumes the one in the folder. Returns which verdicts on `submissions` exist already.
+    /// Complete results are put aside, unless they are resumed. Either way, other submissions keep their results.
     ///
     /// # Errors
     /// If the folder can't be written, or holds results that were graded with something else.
     pub fn begin(mut self, header: Header, submissions: &[Submission]) -> Result<(Store, EarlierResults), Failure> {
         let folder = self.folder.clone();
         let cannot = |error: io::Error| cannot_use(&folder, &error);
-        if self.resume {
-            self.check_identity(&header)?;
+        let absent = self.absent(&header)?;
+        self.preserve(&absent, &header).map_err(cannot)?;
+        self.notes.extend(self.earlier.iter().flat_map(|earlier| absent.notes(&folder, &earlier.header, &header)));
+        let run = header.identity.fingerprint();
+        let store = Store { folder: folder.clone(), run, header: absent.joined_with(header), _lock: self.lock };
+        // These are missing if they were just put aside, or were only in the file with all results, which goes next.
+        for part in self.earlier.iter().flat_map(|earlier| &earlier.parts) {
+            let is_kept = absent.kept.iter().any(|entry| entry.name == part.submission);
+            if is_kept && !matches!(read_part(&folder, &store.run, &part.submission, &part.exercise), Ok(Some(_))) {
+                store.keep(part).map_err(cannot)?;
+            }
         }
         remove_if_there(&folder.join(BUNDLE)).map_err(cannot)?;
         remove_if_there(&folder.join(NOT_GRADED)).map_err(cannot)?;
         remove_unfinished(&folder);
-        disk::write(&folder.join(HEADER), &super::json(&header)).map_err(cannot)?;
-        let run = header.identity.fingerprint();
-        let mut kept = find_valid_verdicts(&folder, &run, submissions).map_err(cannot)?;
+        disk::write(&folder.join(HEADER), &super::json(&store.header)).map_err(cannot)?;
+        let mut kept = find_valid_verdicts(&folder, &store.run, submissions).map_err(cannot)?;
         kept.notes.splice(0..0, self.notes);
-        Ok((Store { folder, run, header, _lock: self.lock }, kept))
+        Ok((store, kept))
     }
 
     /// Refuses results of another identity. Overwriting them one by one would leave a mixture in the folder until the
     /// end.
-    fn check_identity(&mut self, header: &Header) -> Result<(), Failure> {
-        let path = self.folder.join(HEADER);
-        if !path.exists() {
-            return Ok(());
-        }
-        let earlier = match load::parse::<Header>(&path, load::ONE) {
-            Ok(earlier) => earlier,
-            Err(_) => {
-                self.notes.push(format!("{} is damaged and is written again.", path.display()));
-                return Ok(());
-            }
-        };
+    fn check_identity(&self, earlier: &Header, header: &Header) -> Result<(), Failure> {
         let differences = header.identity.differences(&earlier.identity);
         if differences.is_empty() {
             return Ok(());
@@ -234,10 +314,9 @@ fn remove_if_there(path: &Path) -> io::Result<()> {
 }
 
 fn stopped_run_error(folder: &Path) -> Failure {
-    let but = if overrides::path_for(folder).exists() { " Keep your overrides.toml, which is in it." } else { "" };
     Failure::new(format!(
-        "{} holds the results of a run that was stopped.\n\nAdd --resume to continue it, --out DIR to leave it alone, \
-         or remove that folder to start over.{but}",
+        "{} holds the results of a run that was stopped.\n\nAdd --resume to continue it, or --out DIR to leave it alone \
+         and start over in another folder.",
         folder.display()
     ))
 }

@@ -28,7 +28,29 @@ pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
 fn write_through(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut file = File::create(path)?;
     file.write_all(bytes)?;
-    file.sync_all()
+    sync_file(&file)
+}
+
+/// On macOS, `sync_all` asks for more than `fsync` does, and most network drives refuse that.
+fn sync_file(file: &File) -> io::Result<()> {
+    match file.sync_all() {
+        #[cfg(unix)]
+        Err(error) if is_unsupported(&error) => Ok(rustix::fs::fsync(file)?),
+        synced => synced,
+    }
+}
+
+/// Whether the file system does not offer this kind of sync, as opposed to having failed to write.
+fn is_unsupported(error: &io::Error) -> bool {
+    #[cfg(unix)]
+    {
+        use rustix::io::Errno;
+        let refusals = [Errno::INVAL, Errno::BADF, Errno::NOTSUP, Errno::OPNOTSUPP, Errno::NOTTY];
+        if Errno::from_io_error(error).is_some_and(|errno| refusals.contains(&errno)) {
+            return true;
+        }
+    }
+    error.kind() == io::ErrorKind::Unsupported
 }
 
 /// Makes a folder and its parents. A folder's entry is stored in its parent, so the parent is synced as well.
@@ -47,7 +69,12 @@ pub fn make_folder(folder: &Path) -> io::Result<()> {
 /// Syncs the entries of a folder to the disk. Where a folder can't be opened like a file (Windows), the system does
 /// that itself.
 pub fn sync(folder: &Path) -> io::Result<()> {
-    if cfg!(unix) { File::open(folder)?.sync_all() } else { Ok(()) }
+    if cfg!(unix) { forgive_unsupported(sync_file(&File::open(folder)?)) } else { Ok(()) }
+}
+
+/// Some file systems can't sync a folder (fsync(2), `EINVAL`). PostgreSQL goes on without it, too.
+fn forgive_unsupported(synced: io::Result<()>) -> io::Result<()> {
+    synced.or_else(|error| if is_unsupported(&error) { Ok(()) } else { Err(error) })
 }
 
 /// How many characters of a name are kept in the name of its file. Even at four bytes each, the whole file name fits
@@ -73,6 +100,18 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
+
+    #[cfg(unix)]
+    #[test]
+    fn a_folder_that_cannot_be_synced_is_no_error_but_a_failed_write_is() {
+        use rustix::io::Errno;
+        let is_forgiven = |errno: Errno| forgive_unsupported(Err(errno.into())).is_ok();
+        assert_eq!([Errno::INVAL, Errno::BADF, Errno::NOTSUP, Errno::NOSYS].map(is_forgiven), [true; 4]);
+        assert_eq!([Errno::IO, Errno::NOSPC, Errno::DQUOT, Errno::ROFS].map(is_forgiven), [false; 4]);
+        // Linux's procfs answers with EINVAL.
+        #[cfg(target_os = "linux")]
+        sync(Path::new("/proc")).expect("it is forgiven");
+    }
 
     #[test]
     fn a_plain_name_names_its_file() {

@@ -11,8 +11,8 @@ use intake::Limit;
 
 use super::wanted::{ARCHIVES, OTHER_ARCHIVES, ending};
 
-/// A `scores.csv` that is larger than this is no report of ours.
-const SCORES: Limit = Limit { what: "a table of scores", size_mib: 64 };
+/// A table that is larger than this is no report of ours.
+pub(crate) const SCORES: Limit = Limit { what: "a table of scores", size_mib: 64 };
 
 /// The usual extensions of reports. No source is looked for in such a file.
 const REPORTS: [&str; 3] = [".csv", ".json", ".xml"];

@@ -26,6 +26,17 @@ pub(super) fn source(course: &Course, exercise: &Exercise, found: &Sources) -> O
     Some(Ok(Source { path: paths.join(" and "), code }))
 }
 
+/// A note that names the files of the layers that were not handed in. They may belong to an earlier assignment, so they
+/// are easy to forget. A submission without any assigned file has a note already.
+pub(super) fn missing_note(course: &Course, exercise: &Exercise, found: &Sources) -> Option<String> {
+    let layers = course.written_as(&exercise.id).into_iter().map(|(_, layer)| &layer.id);
+    let files: Vec<String> = layers.filter(|id| !found.contains_key(*id)).map(|id| format!("{id}.rs")).collect();
+    let verb = if files.len() == 1 { "is" } else { "are" };
+    (!files.is_empty() && !found.is_empty()).then(|| {
+        format!("{} counts as not started: it needs {}, which {verb} missing.", exercise.id, files.join(" and "))
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use xtask::Context;

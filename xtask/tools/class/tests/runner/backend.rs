@@ -111,7 +111,7 @@ fn plan(percent_per_day: Option<f64>) -> Plan {
             due: None,
             percent_per_day,
             max_percent: 100.0,
-            time_zone: None,
+            ..LateRule::default()
         }),
         ..Plan::default()
     }

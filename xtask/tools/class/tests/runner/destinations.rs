@@ -20,7 +20,7 @@ pub fn trials() -> Vec<Trial> {
         trial("two_reports_in_one_file_are_refused_before_anything_is_graded", shared),
         trial("a_report_among_the_submissions_is_written_again_by_each_run", among),
         trial("a_link_that_a_student_handed_in_gets_no_report", handed_in),
-        trial("who_is_not_graded_or_has_left_has_no_page", stale),
+        trial("who_is_not_graded_has_no_page_and_who_is_absent_keeps_theirs", stale),
         trial("shares_and_single_submissions_leave_each_others_pages_alone", apart),
     ]
 }
@@ -195,12 +195,9 @@ fn stale() {
     fs::rename(desk.path("class/hw-bob/raft.rs"), desk.path("class/hw-bob/work.rar")).unwrap();
     fs::remove_dir_all(desk.path("class/hw-cid")).unwrap();
     let said = run(&desk, &line).stderr;
-    assert!(
-        said.contains("h: removed, because this report has no such page: students/bob.html, students/cid.html."),
-        "{said}"
-    );
+    assert!(said.contains("h: removed, because this report has no such page: students/bob.html."), "{said}");
     for folder in ["p", "h"] {
-        assert_eq!(pages(&desk, folder), ["ada.html", "kept.html", "mine.html"]);
+        assert_eq!(pages(&desk, folder), ["ada.html", "cid.html", "kept.html", "mine.html"]);
     }
     assert!(!desk.path("p/similar/index.html").exists() && !read(&desk, "h/pages.csv").contains("bob"));
 }

@@ -10,6 +10,8 @@ mod deadlines;
 mod destinations;
 mod divided;
 mod exports;
+mod groups;
+mod latecomers;
 mod mended;
 mod platforms;
 mod refused;
@@ -35,6 +37,8 @@ fn main() -> ExitCode {
     let mut trials = divided::trials();
     trials.extend(refused::trials().into_iter().chain(platforms::trials()));
     trials.extend(exports::trials());
+    trials.extend(groups::trials());
+    trials.extend(latecomers::trials());
     trials.extend(mended::trials());
     trials.extend(uploads::trials());
     trials.extend(deadlines::trials());

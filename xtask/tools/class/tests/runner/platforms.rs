@@ -37,6 +37,7 @@ pub fn trials() -> Vec<Trial> {
         trial("github_classroom_from_its_clones_to_user_names", github_classroom),
         trial("classroom_50_from_its_clones_to_user_names", classroom50),
         trial("packaging_is_told_on_the_terminal_in_the_csv_and_on_the_pages", packaging),
+        trial("a_missing_layer_is_named_on_the_terminal_in_the_csv_and_on_the_pages", missing_layer),
         trial("code_that_is_moved_to_a_module_is_compared_and_graded_again_when_it_changes", modules),
     ]
 }
@@ -232,6 +233,16 @@ fn packaging() {
     // On Gradescope the student reads the reason, and hands in again.
     run(&desk, "--one class/ben.zip --assignment homework-3.toml --gradescope results.json");
     says(&read(&desk, "results.json"), &[torn]);
+}
+
+fn missing_layer() {
+    let desk = desk(&[("class/ann/coherent_store.rs", RIGHT), ("class/ben/raft_snapshot.rs", RIGHT)]);
+    desk.write("hw.toml", "[[exercise]]\nid = 'own_kv'\n[[exercise]]\nid = 'own_store'\n");
+    let said = run(&desk, "class --assignment hw.toml --csv marks.csv --html pages").stderr;
+    for text in [said, read(&desk, "marks.csv"), read(&desk, "pages/index.html")] {
+        let own_store = "own_store counts as not started: it needs raft_snapshot.rs, which is missing.";
+        says(&text, &[own_store, "own_kv counts as not started: it needs replicated_kv.rs, which is missing."]);
+    }
 }
 
 fn modules() {

@@ -98,7 +98,8 @@ fn indexed<K: Ord>(keys: impl Iterator<Item = K>) -> BTreeMap<K, Vec<usize>> {
 
 /// A group's name as Moodle writes it into the name of a folder. It escapes `&` for HTML first, which leaves `amp;`.
 fn as_folder(name: &str) -> String {
-    let kept: String = name.nfc().filter(|c| !c.is_control() && !"&<>\"`|':\\/".contains(*c)).collect();
+    let kept: String =
+        intake::plain_spaces(name).nfc().filter(|c| !c.is_control() && !"&<>\"`|':\\/".contains(*c)).collect();
     kept.replace("amp;", "").replace('_', " ").trim().to_owned()
 }
 

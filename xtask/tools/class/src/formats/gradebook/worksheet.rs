@@ -175,7 +175,9 @@ impl Worksheet {
         };
         let after = self.grade + 3..self.header.len();
         if self.is_english() {
-            return after.into_iter().find(|column| self.header[*column] == "Last modified (grade)");
+            return after
+                .into_iter()
+                .find(|column| intake::plain_spaces(&self.header[*column]) == "Last modified (grade)");
         }
         after.filter(|column| self.rows.iter().all(|row| is_time(&row[*column]))).take(2).last()
     }
@@ -234,5 +236,5 @@ fn quoted(cell: &str) -> String {
 }
 
 fn number(cell: &str) -> Option<f64> {
-    cell.trim().replace(',', ".").parse().ok().filter(|number: &f64| number.is_finite())
+    intake::plain_spaces(cell).trim().replace(',', ".").parse().ok().filter(|number: &f64| number.is_finite())
 }

@@ -43,7 +43,7 @@ pub(super) fn recognise(class_folder: &ClassFolder) -> Result<Option<Export>, Fa
     let unreadable = |why: String| {
         Failure::new(format!(
             "{METADATA} {why}\n\nIt says who handed in each submission, and when. Export the submissions from Gradescope \
-             again. Or remove this file; then submissions are named after their folders."
+             again. Or move this file out of the folder; then submissions are named after their folders."
         ))
     };
     let text = class_folder.text(METADATA, LIMIT).map_err(unreadable)?;
@@ -107,6 +107,7 @@ fn quoted(text: &str) -> String {
 
 /// From `2026-11-22 10:11:12.345678000 Z`, as Ruby writes a time, to RFC 3339.
 fn time(text: &str) -> Option<String> {
+    let text = intake::plain_spaces(text);
     let text = excerpt(text.trim());
     let (date, rest) = text.split_once([' ', 'T'])?;
     let text = format!("{date}T{}", rest.replace(' ', ""));

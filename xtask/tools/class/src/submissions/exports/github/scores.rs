@@ -68,7 +68,7 @@ impl Scores {
             ))
         })?;
         // Some programs pad a cell or a file with zeros.
-        let text = text.replace('\0', "");
+        let text = intake::plain_spaces(&text).replace('\0', "");
         if !text.to_ascii_lowercase().contains(TAG) {
             return Ok(None);
         }

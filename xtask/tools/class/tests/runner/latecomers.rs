@@ -1,0 +1,141 @@
+//! Grading some students never costs the others their marks.
+
+use std::fs;
+
+use libtest_mimic::Trial;
+
+use crate::command::{Desk, Ran};
+use crate::platforms::{self, NO_COMPILER, RIGHT, read, says};
+use crate::{AS_COMMAND, trial};
+
+pub fn trials() -> Vec<Trial> {
+    vec![
+        trial("the_class_keeps_its_results_and_overrides_and_gains_a_late_student", gains),
+        trial("the_class_is_kept_from_whichever_of_its_files_can_be_read", damaged),
+        trial("results_that_cannot_be_kept_are_not_resumed_and_are_named_when_put_aside", displaced),
+        trial("shares_are_resumed_when_a_late_student_changes_the_deal", dealt_anew),
+        trial("reports_on_a_single_submission_have_nobody_else", single),
+        trial("a_late_namesake_replaces_nobody_and_a_renamed_student_is_there_once", namesakes),
+        trial("tables_and_pages_of_the_class_survive_reports_from_another_folder", reports),
+        trial("the_advice_for_a_stopped_run_keeps_its_results", advice),
+    ]
+}
+
+const CLASS: &str = "ada,10\nbob,10\n";
+const ALL: &str = "ada,10\nann,10\nbob,10\n";
+
+/// A class that is graded, and a late student who is not.
+fn desk() -> Desk {
+    let desk = Desk::new(0);
+    ["class/ada", "class/bob", "late/ann"].iter().for_each(|who| desk.write(&format!("{who}/first.rs"), "trouble"));
+    assert_eq!(desk.run("class --out out").whole(), CLASS);
+    desk.graded();
+    desk
+}
+
+fn real(desk: &Desk, line: &str) -> Ran {
+    Ran::new(desk.command(line).env(AS_COMMAND, NO_COMPILER).output().unwrap())
+}
+
+fn gains() {
+    for line in ["late --out out --resume", "late --out out"] {
+        let desk = desk();
+        desk.write(
+            "out/overrides.toml",
+            "[[override]]\nstudent = 'bob'\nexercise = 'second'\npoints = 7\nreason = 'x'",
+        );
+        let ran = desk.run(line);
+        says(
+            &ran.stderr,
+            &["out keeps the results of 2 submissions (ada, bob)", "The class gains 1 submission (ann)."],
+        );
+        for table in [ran.whole(), desk.run("merge out").whole(), desk.run("merge out/results.json").whole()] {
+            assert_eq!(table, "ada,10\nann,10\nbob,17\n", "{line}");
+        }
+        assert_eq!(desk.graded().len(), 3, "{line}");
+    }
+}
+
+fn damaged() {
+    for file in ["run.json", "results.json", "parts/bob/first.json"] {
+        let desk = desk();
+        desk.write(&format!("out/{file}"), "{");
+        assert_eq!(desk.run("late --out out --resume").whole(), ALL, "{file}");
+    }
+    let desk = desk();
+    desk.write("copy/results.json", &read(&desk, "out/results.json"));
+    assert_eq!(desk.run("late --out copy --resume").whole(), ALL);
+    ["out/run.json", "out/results.json"].iter().for_each(|file| desk.write(file, "{"));
+    says(&desk.run("late --out out --resume").stderr, &["parts/ada that this run can't keep"]);
+    assert_eq!(desk.run("class --out out --resume").whole(), CLASS);
+}
+
+fn displaced() {
+    for option in ["--partition 1/2", "--seed 7"] {
+        let desk = desk();
+        assert_eq!(desk.run(&format!("class {option} --out out --resume")).status, Some(2), "{option}");
+        assert_eq!(desk.run("merge out").whole(), CLASS);
+        says(
+            &desk.run(&format!("late {option} --out out")).stderr,
+            &["the marks of 2 submissions (ada, bob), because"],
+        );
+        let earlier = fs::read_dir(desk.path("out/earlier")).unwrap().next().unwrap().unwrap().file_name();
+        assert_eq!(desk.run(&format!("merge out/earlier/{}", earlier.display())).whole(), CLASS);
+    }
+    let desk = platforms::desk(&[("class/ada/raft.rs", RIGHT), ("late/ann/raft.rs", RIGHT)]);
+    platforms::run(&desk, "class --assignment homework-3.toml");
+    says(&real(&desk, "late --out results --resume").stderr, &["their assignment has other exercises"]);
+}
+
+fn dealt_anew() {
+    let desk = desk();
+    let grade = |share| drop(desk.run(&format!("class --partition {share}/2 --out {share} --resume")).whole());
+    (1..=2).for_each(grade);
+    desk.write("class/ann/first.rs", "trouble");
+    (1..=2).for_each(grade);
+    assert_eq!(desk.run("merge 1 2").whole(), ALL);
+}
+
+fn single() {
+    let desk = platforms::desk(&[("class/ada/raft.rs", RIGHT), ("ann/raft.rs", RIGHT)]);
+    platforms::run(&desk, "class --assignment homework-3.toml");
+    let table = platforms::run(&desk, "--one ann --assignment homework-3.toml").stdout;
+    assert!(table.contains("ann") && !table.contains("ada"), "{table}");
+    says(&real(&desk, "merge results").whole(), &["ada", "ann"]);
+}
+
+fn namesakes() {
+    let desk = platforms::desk(&[
+        ("first/kim_1_11_raft.rs", RIGHT),
+        ("late/kim_2_12_raft.rs", RIGHT),
+        ("all/kim_1_11_raft.rs", RIGHT),
+        ("all/kim_2_12_raft.rs", RIGHT),
+    ]);
+    platforms::run(&desk, "first --assignment homework-3.toml");
+    let refused = real(&desk, "late --assignment homework-3.toml --out results --resume");
+    says(&refused.stderr, &["another student is also called `kim`"]);
+    platforms::run(&desk, "all --assignment homework-3.toml --resume --gradebook book.csv");
+    assert_eq!(Vec::from_iter(read(&desk, "book.csv").lines().skip(1)), ["kim,1,,,,40", "kim,2,,,,40"]);
+}
+
+fn reports() {
+    let desk = platforms::desk(&[("class/ada/raft.rs", RIGHT), ("late/ann/raft.rs", RIGHT)]);
+    let options = "--assignment homework-3.toml --csv to/marks.csv --gradebook to/book.csv --handout pages";
+    let tables =
+        || fs::read_dir(desk.path("to")).unwrap().map(|file| fs::read_to_string(file.unwrap().path()).unwrap());
+    for _ in 0..2 {
+        real(&desk, &format!("class --out class-results {options}")).whole();
+    }
+    assert_eq!(tables().count(), 2, "the same marks need no copy");
+    let said = real(&desk, &format!("late --out late-results {options}")).stderr;
+    says(&said, &["to/marks.csv: it had marks that this report lacks (ada)", "may be old: students/ada.html."]);
+    assert_eq!(tables().filter(|table| table.contains("ada,40")).count(), 2);
+    assert!(desk.path("pages/students/ada.html").exists());
+}
+
+fn advice() {
+    let desk = desk();
+    fs::remove_file(desk.path("out/results.json")).unwrap();
+    let said = desk.run("class --out out").stderr;
+    assert!(said.contains("--resume") && !said.contains("remove"), "{said}");
+}

@@ -281,9 +281,9 @@ fn the_grace_period_moves_the_end_of_each_day_and_free_days_cost_nothing() {
         let told = adjust(&mut report, Some(&lenient()), &Overrides::default()).join("\n");
         assert_eq!(report.submissions[0].marks[0].late.map_or(0.0, |late| late.percent), percent, "{handed_in}");
         assert_eq!(told.contains("so there is no penalty"), percent == 0.0, "{told}");
-        // The table has only penalties.
-        let texts = texts(&report).into_iter().skip(usize::from(percent == 0.0));
-        texts.for_each(|text| assert!(text.contains(why), "{why}: {text}"));
+        let [table, with_notes @ .., classroom50] = texts(&report);
+        with_notes.iter().for_each(|text| assert!(text.contains(why), "{why}: {text}"));
+        assert_eq!([table.contains(why), classroom50.contains(why)], [percent > 0.0; 2], "they have only penalties");
     }
     assert_eq!(penalty(report(None, Some("2026-11-20T12:00:00Z")), &lenient(), None), (0.0, String::new()));
 }

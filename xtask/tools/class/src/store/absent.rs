@@ -86,6 +86,14 @@ impl Absent {
                 notes.push("The assignment has changed. Its points and late penalty apply to all of them.".to_owned());
             }
         }
+        for entry in &self.kept {
+            notes.extend(students(entry).iter().filter(|student| is_given(student, header)).map(|student| {
+                format!(
+                    "{} has handed in again, and also keeps the mark of {}. Which counts?",
+                    student.name, entry.name
+                )
+            }));
+        }
         if let Some(Displaced { names, why }) = &self.displaced {
             notes.push(format!("Only the earlier results have the marks of {}, because {why}.", counted(names)));
         }
@@ -139,10 +147,11 @@ fn are_other_people(old: &Entry, new: &Entry) -> bool {
 
 /// Whether all its students are in submissions of this run. A name changes when a namesake or a partner joins.
 fn has_handed_in_again(old: &Entry, header: &Header) -> bool {
+    !students(old).is_empty() && students(old).iter().all(|student| is_given(student, header))
+}
+
+fn is_given(student: &Student, header: &Header) -> bool {
     // On Canvas, a student can write somebody else's id into their own name.
-    let is_given = |one: &Student| {
-        let mut given = header.submissions.iter().flat_map(students);
-        given.any(|other| one.name == other.name && is_same_person(one, other) == Some(true))
-    };
-    !students(old).is_empty() && students(old).iter().all(is_given)
+    let mut given = header.submissions.iter().flat_map(students);
+    given.any(|other| student.name == other.name && is_same_person(student, other) == Some(true))
 }

@@ -32,9 +32,8 @@ pub(super) fn missing_note(course: &Course, exercise: &Exercise, found: &Sources
     let layers = course.written_as(&exercise.id).into_iter().map(|(_, layer)| &layer.id);
     let files: Vec<String> = layers.filter(|id| !found.contains_key(*id)).map(|id| format!("{id}.rs")).collect();
     let verb = if files.len() == 1 { "is" } else { "are" };
-    (!files.is_empty() && !found.is_empty()).then(|| {
-        format!("{} counts as not started: it needs {}, which {verb} missing.", exercise.id, files.join(" and "))
-    })
+    (!files.is_empty() && !found.is_empty())
+        .then(|| format!("{} needs {}, which {verb} missing.", exercise.id, files.join(" and ")))
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ pub fn trials() -> Vec<Trial> {
     vec![
         trial("a_commit_that_is_dated_before_its_late_tag_is_told_until_the_instructor_decides", backdated),
         trial("without_a_deadline_a_tag_long_after_its_commit_is_told", backdated_without_deadline),
+        trial("a_heading_that_is_typed_as_words_is_read", retyped_headings),
         trial("results_that_powershell_has_written_again_are_merged_and_resumed", results_in_utf_16),
     ]
 }
@@ -71,6 +72,14 @@ fn backdated_without_deadline() {
     let (said, _) = run(&desk, GRADE);
     assert!(said.contains(DOUBT), "{said}");
     assert_eq!(read(&desk, "all.csv").matches("which may be late.").count(), 1);
+}
+
+fn retyped_headings() {
+    let desk = desk(DUE);
+    let (_, book) = run(&desk, GRADE);
+    let scores = read(&desk, "c50/scores.csv");
+    desk.write("c50/scores.csv", &scores.replace("submission_tag", "Submission\u{a0}Tag"));
+    assert_eq!(run(&desk, GRADE).1, book);
 }
 
 fn results_in_utf_16() {

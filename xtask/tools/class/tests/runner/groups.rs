@@ -11,6 +11,7 @@ pub fn trials() -> Vec<Trial> {
         trial("one_member_has_an_extension_by_name_id_or_email_and_the_others_do_not_read_why", extension),
         trial("a_members_override_counts_before_that_of_the_group", points),
         trial("a_name_that_several_members_have_or_none_is_refused", unclear),
+        trial("a_member_who_hands_in_again_alone_leaves_the_group_its_mark_and_is_named", alone),
         trial("a_member_of_another_share_is_no_error", shares),
     ]
 }
@@ -71,6 +72,16 @@ fn points() {
 fn unclear() {
     says(&grade(&desk(&extension_of("Ira")), "").stderr, &["can be several students", "`Ira (in Kim & Ira)`"]);
     says(&grade(&desk(&extension_of("Jo Mrash")), "").stderr, &["Did you mean `Jo Marsh`?"]);
+}
+
+fn alone() {
+    let desk = desk("");
+    grade(&desk, "").whole();
+    desk.write("late/submission_3/raft.rs", "fn right() {}");
+    desk.write("late/submission_metadata.yml", "submission_3:\n  :submitters:\n  - :name: Kim\n    :sid: '3'\n");
+    let ran = platforms::run(&desk, "late --assignment homework-3.toml --resume");
+    says(&ran.stderr, &["Kim has handed in again, and also keeps the mark of Kim & Ira."]);
+    says(&ran.stdout, &["3 submissions"]);
 }
 
 fn shares() {

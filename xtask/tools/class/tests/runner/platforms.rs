@@ -240,8 +240,8 @@ fn missing_layer() {
     desk.write("hw.toml", "[[exercise]]\nid = 'own_kv'\n[[exercise]]\nid = 'own_store'\n");
     let said = run(&desk, "class --assignment hw.toml --csv marks.csv --html pages").stderr;
     for text in [said, read(&desk, "marks.csv"), read(&desk, "pages/index.html")] {
-        let own_store = "own_store counts as not started: it needs raft_snapshot.rs, which is missing.";
-        says(&text, &[own_store, "own_kv counts as not started: it needs replicated_kv.rs, which is missing."]);
+        let own_store = "own_store needs raft_snapshot.rs, which is missing";
+        says(&text, &[own_store, "own_kv needs replicated_kv.rs, which is missing"]);
     }
 }
 

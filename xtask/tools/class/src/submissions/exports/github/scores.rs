@@ -69,7 +69,7 @@ impl Scores {
         })?;
         // Some programs pad a cell or a file with zeros.
         let text = intake::plain_spaces(&text).replace('\0', "");
-        if !text.to_ascii_lowercase().contains(TAG) {
+        if !text.to_ascii_lowercase().replace(' ', "_").contains(TAG) {
             return Ok(None);
         }
         Scores::parse(&text).map(Some).map_err(|why| {
@@ -126,7 +126,7 @@ impl StudentRows {
 }
 
 fn column(headings: &Row, name: &str) -> Option<usize> {
-    headings.cells.iter().position(|heading| heading.eq_ignore_ascii_case(name))
+    headings.cells.iter().position(|heading| heading.replace(' ', "_").eq_ignore_ascii_case(name))
 }
 
 /// The rows below the headings. Older versions have fewer columns, and Excel leaves out empty cells at the end of a row.

@@ -1,7 +1,7 @@
 //! What becomes of the submissions that a folder has results of, and that a run is not given.
 //!
-//! Somebody who grades one late student does not mean to take the class out of the results. So the absent keep theirs.
-//! Where their verdicts can't stand beside the new ones, they are named.
+//! Somebody who grades one late student with `--resume` does not mean to take the class out of the results. So the absent
+//! keep theirs. A run without it may be of another class, so it puts their results aside, and names them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -34,7 +34,7 @@ pub(super) struct Displaced {
 
 impl Absent {
     /// Those of the `earlier` results that the run with this `header` does not grade.
-    pub fn of(earlier: &Results, header: &Header) -> Absent {
+    pub fn of(earlier: &Results, header: &Header, resume: bool) -> Absent {
         let given: BTreeMap<&String, &Entry> = header.submissions.iter().map(|entry| (&entry.name, entry)).collect();
         let graded: BTreeSet<&String> = earlier.parts.iter().map(|part| &part.submission).collect();
         let is_same_share = header.partition.is_some() && header.partition == earlier.header.partition;
@@ -53,7 +53,9 @@ impl Absent {
                 absent.ungraded.push(entry.name.clone());
             }
         }
-        if let Some(why) = obstacle(&earlier.header, header, &absent.kept) {
+        let is_new_run = !resume && !absent.kept.is_empty();
+        let why = obstacle(&earlier.header, header, &absent.kept);
+        if let Some(why) = why.or_else(|| is_new_run.then(|| "only a run with --resume keeps them".to_owned())) {
             absent.displaced = Some(Displaced { names: absent.kept.drain(..).map(|entry| entry.name).collect(), why });
         }
         absent

@@ -104,7 +104,7 @@ impl LockedFolder {
         let Some(earlier) = &self.earlier else {
             return self.check_nobody_is_forgotten(header).map(|()| Absent::default());
         };
-        let absent = Absent::of(earlier, header);
+        let absent = Absent::of(earlier, header, self.resume);
         if self.resume {
             self.check_identity(&earlier.header, header)?;
             if let Some(Displaced { names, why }) = &absent.displaced {
@@ -172,7 +172,7 @@ impl LockedFolder {
     }
 
     /// Begins the run, or resumes the one in the folder. Returns which verdicts on `submissions` exist already.
-    /// Complete results are put aside, unless they are resumed. Either way, other submissions keep their results.
+    /// Complete results are put aside, unless they are resumed. Then other submissions keep their results, too.
     ///
     /// # Errors
     /// If the folder can't be written, or holds results that were graded with something else.

@@ -11,6 +11,7 @@ use crate::{AS_COMMAND, trial};
 pub fn trials() -> Vec<Trial> {
     vec![
         trial("the_class_keeps_its_results_and_overrides_and_gains_a_late_student", gains),
+        trial("a_run_without_resume_has_only_its_own_class_and_names_those_whom_it_puts_aside", another_class),
         trial("the_class_is_kept_from_whichever_of_its_files_can_be_read", damaged),
         trial("results_that_cannot_be_kept_are_not_resumed_and_are_named_when_put_aside", displaced),
         trial("shares_are_resumed_when_a_late_student_changes_the_deal", dealt_anew),
@@ -38,22 +39,23 @@ fn real(desk: &Desk, line: &str) -> Ran {
 }
 
 fn gains() {
-    for line in ["late --out out --resume", "late --out out"] {
-        let desk = desk();
-        desk.write(
-            "out/overrides.toml",
-            "[[override]]\nstudent = 'bob'\nexercise = 'second'\npoints = 7\nreason = 'x'",
-        );
-        let ran = desk.run(line);
-        says(
-            &ran.stderr,
-            &["out keeps the results of 2 submissions (ada, bob)", "The class gains 1 submission (ann)."],
-        );
-        for table in [ran.whole(), desk.run("merge out").whole(), desk.run("merge out/results.json").whole()] {
-            assert_eq!(table, "ada,10\nann,10\nbob,17\n", "{line}");
-        }
-        assert_eq!(desk.graded().len(), 3, "{line}");
+    let desk = desk();
+    desk.write("out/overrides.toml", "[[override]]\nstudent = 'bob'\nexercise = 'second'\npoints = 7\nreason = 'x'");
+    let ran = desk.run("late --out out --resume");
+    says(&ran.stderr, &["out keeps the results of 2 submissions (ada, bob)", "The class gains 1 submission (ann)."]);
+    for table in [ran.whole(), desk.run("merge out").whole(), desk.run("merge out/results.json").whole()] {
+        assert_eq!(table, "ada,10\nann,10\nbob,17\n");
     }
+    assert_eq!(desk.graded().len(), 3);
+}
+
+fn another_class() {
+    let desk = desk();
+    let ran = desk.run("late --out out");
+    says(&ran.stderr, &["the marks of 2 submissions (ada, bob), because only a run with --resume keeps them"]);
+    assert_eq!(ran.whole(), "ann,10\n");
+    let earlier = fs::read_dir(desk.path("out/earlier")).unwrap().next().unwrap().unwrap().file_name();
+    assert_eq!(desk.run(&format!("merge out/earlier/{}", earlier.display())).whole(), CLASS);
 }
 
 fn damaged() {
@@ -99,7 +101,7 @@ fn dealt_anew() {
 fn single() {
     let desk = platforms::desk(&[("class/ada/raft.rs", RIGHT), ("ann/raft.rs", RIGHT)]);
     platforms::run(&desk, "class --assignment homework-3.toml");
-    let table = platforms::run(&desk, "--one ann --assignment homework-3.toml").stdout;
+    let table = platforms::run(&desk, "--one ann --assignment homework-3.toml --resume").stdout;
     assert!(table.contains("ann") && !table.contains("ada"), "{table}");
     says(&real(&desk, "merge results").whole(), &["ada", "ann"]);
 }

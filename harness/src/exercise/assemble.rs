@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use explore::{Options, Plan};
+
 use super::check::Check;
 use super::definition::Exercise;
 use super::table::{self, Spec};
@@ -59,6 +61,15 @@ impl Exercise {
         Exercise::new(chapter, id, bind_table(world, promises).checks)
     }
 }
+
+/// The schedules that the scenarios of all checks draw, each with the name of its promise. Nothing is run. With these, a
+/// test can compare an exercise's runs with the limits of its contract.
+pub fn schedules<W: World>(world: W, table: Vec<Spec<W>>, options: Options) -> Vec<(&'static str, Schedule<W>)> {
+    let tests = bind_table(world, table).tests;
+    tests.iter().flat_map(|test| test.all_schedules(options).map(|schedule| (test.name, schedule))).collect()
+}
+
+type Schedule<W> = Plan<<W as World>::Setup, <W as World>::Entry>;
 
 /// The promises of an exercise in its world.
 struct BoundTable<W: World> {

@@ -35,6 +35,7 @@ use crate::processes::extremes::{Allowed, Counts};
 use crate::processes::triggered::{self, ScheduleGenerator, Schedules};
 use crate::processes::{self, Clients, Workload};
 
+pub use super::assemble::schedules;
 pub use super::numbering::{Runs, runs};
 #[doc(hidden)]
 pub use crate::compat::table::{ValueSpec, gathered, property, when};

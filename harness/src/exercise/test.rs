@@ -1,5 +1,6 @@
 //! A promise in its world: its schedules are drawn, played and judged.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use explore::{
@@ -98,6 +99,14 @@ impl<W: World> PromiseTest<W> {
         let index = usual[random.random_range(0..usual.len() as u64) as usize];
         let (position, index) = self.numbering.scenario_at(index).expect("a usual run has a row");
         self.draws[position](&mut Draw { index, random: Random::seed_from_u64(random.random()) })
+    }
+
+    /// The schedules of its runs, in all checks that they count for.
+    pub fn all_schedules(&self, options: Options) -> impl Iterator<Item = Plan<W::Setup, W::Entry>> {
+        let checks: BTreeSet<&str> = self.numbering.checks().collect();
+        let usual = checks.into_iter().flat_map(move |check| self.numbering.runs_of(check, options));
+        let extreme = self.extremes.iter().flat_map(move |it| it.indices(options.schedules(it.runs)));
+        usual.chain(extreme).map(move |index| self.draw(Choice::new(options.seed).part(self.name, index), index))
     }
 
     /// Applies the promise's rule, and then its invariants.

@@ -83,6 +83,8 @@ const FOLLOWS_AGAIN: &str = "news_is_followed_again_once_the_registry_is_back";
 const NOT_HAMMERED: &str = "a_registry_that_is_down_is_not_hammered";
 
 /// Every check, with its rule, the evidence that it needs, and its scenarios.
+///
+/// A scenario with `runs(0)` is there only for old tokens.
 #[rustfmt::skip]
 fn table() -> Vec<Spec<Fleet>> {
     let promise = promise::<Fleet>;
@@ -210,7 +212,8 @@ fn table() -> Vec<Spec<Fleet>> {
                 .random("mixed", runs(11), mixed::safety)
             .testing(DEPARTED)
                 .random("highest_version", runs(2), far_apart(|draw| departures(draw, Departure::HighestVersion)))
-                .random("much_news", runs(1), far_apart(|draw| departures(draw, Departure::AfterMuchNews)))
+                .random("much_news", runs(0), far_apart(|draw| departures(draw, Departure::AfterMuchNews)))
+                .random("most_news", runs(1), far_apart(|draw| departures(draw, Departure::AfterMostNews)))
                 .scripted("nobody_left", runs(1), failures::nobody_left)
                 .random("mixed", runs(5), mixed::safety)
             .testing(DRAINING)

@@ -66,8 +66,11 @@ pub enum Departure {
     Plain,
     /// With the highest possible version.
     HighestVersion,
-    /// After more changes of another instance than a byte can count.
+    /// After more changes of another instance than a byte can count. With old news that may exceed [`MAX_NEWS`], so no
+    /// check has these schedules.
     AfterMuchNews,
+    /// After as many changes of another instance as [`MAX_NEWS`] allows.
+    AfterMostNews,
 }
 
 /// Instances depart under load, while attempts at others fail. Another instance has a higher version than they have.
@@ -77,13 +80,19 @@ pub fn departures(draw: &mut Draw, departure: Departure) -> Schedule {
     let mut entries = vec![calls(START_MS, 80, 5)];
     let others = if draw.index % 5 == 4 { Others::Refuse } else { Others::Answer };
     entries.extend(faults_of_others(others, instances, leaving, 360));
+    let changes = match departure {
+        Departure::Plain | Departure::HighestVersion => 0,
+        Departure::AfterMuchNews => 260,
+        // The other news: the first announcements, the departures, and one earlier change.
+        Departure::AfterMostNews => u64::from(MAX_NEWS - instances - leaving - 1),
+    };
     for instance in (1..=leaving).map(InstanceId) {
         let at_ms = draw.random.random_range(150..=350);
         // Sometimes the departure comes after a lot of old news.
-        let old = if draw.random.random_bool(0.3) { 30 } else { 0 };
+        let old = if departure != Departure::AfterMostNews && draw.random.random_bool(0.3) { 30 } else { 0 };
         entries.extend((0..old).map(|_| news(at_ms, InstanceId(3), 1, Status::Up)));
-        if departure == Departure::AfterMuchNews && instance.0 == 1 {
-            entries.extend((10..270).map(|version| news(at_ms, InstanceId(3), version, Status::Up)));
+        if instance.0 == 1 {
+            entries.extend((10..10 + changes).map(|version| news(at_ms, InstanceId(3), version, Status::Up)));
         }
         let version = if departure == Departure::HighestVersion { u64::MAX } else { 2 };
         entries.push(news(at_ms, instance, version, Status::Departed));

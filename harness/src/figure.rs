@@ -30,7 +30,7 @@ pub(crate) fn print(exercises: &[Named], name: &str) -> ExitCode {
             ExitCode::SUCCESS
         }
         Err(why) => {
-            eprintln!("no figure: {why}");
+            eprintln!("no figure: {}", report::terminal::sanitize(&why));
             ExitCode::FAILURE
         }
     }

@@ -8,6 +8,7 @@ use render::View;
 use render::diagram::{Focus, diagrams_by_cause, diagrams_by_size, node_states, whole_diagram};
 use render::explain::plural;
 use render::page::Story;
+use report::terminal::sanitize;
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, Counterexample, DRAWING_WIDTH, Screen, Text};
 use sim::{EventId, Kind, Lane, Tone, Trace};
@@ -267,7 +268,7 @@ pub(crate) fn as_plain_text(result: &CheckResult, printed: &str) -> String {
     if let Some(token) = &result.replay {
         text += &format!("\nagain: cargo xtask replay {token}\n");
     }
-    text
+    sanitize(&text)
 }
 
 #[cfg(test)]

@@ -3,6 +3,8 @@
 //! Prints are shown to people and compared between runs. So they are cut to a few kilobytes, and we remove anything
 //! that could move a terminal's cursor, and thread numbers, which differ from run to run.
 
+pub use report::terminal::{sanitize, without_ansi};
+
 /// How much of the prints of one check is kept, in bytes.
 pub const KEPT_BYTES: usize = 4096;
 
@@ -44,36 +46,6 @@ fn boundary(text: &str, index: usize) -> usize {
     (0..=index.min(text.len())).rev().find(|position| text.is_char_boundary(*position)).unwrap_or(0)
 }
 
-/// `text` without escape sequences; other control characters become visible.
-pub fn sanitize(text: &str) -> String {
-    let plain = without_ansi(text);
-    let visible = |c: char| match c {
-        '\t' | '\n' => c,
-        '\r' => ' ',
-        c if c.is_control() => '\u{fffd}',
-        c => c,
-    };
-    plain.chars().map(visible).collect()
-}
-
-/// `text` without ANSI escape sequences (ECMA-48: CSI sequences, OSC strings, two-character escapes).
-pub fn without_ansi(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    let mut chars = text.chars().peekable();
-    while let Some(c) = chars.next() {
-        if c != '\u{1b}' {
-            out.push(c);
-            continue;
-        }
-        match chars.next() {
-            Some('[') => while chars.next().is_some_and(|c| !('@'..='~').contains(&c)) {},
-            Some(']') => while chars.next().is_some_and(|c| c != '\u{7}' && c != '\u{1b}') {},
-            Some(_) | None => {}
-        }
-    }
-    out
-}
-
 /// `thread 'main' (2748) panicked` names a thread by a system id, which differs in every run.
 fn without_thread_number(line: &str) -> String {
     let found = line.find("thread '").and_then(|start| {
@@ -100,7 +72,9 @@ mod tests {
 
     #[test]
     fn nothing_printed_can_move_the_cursor() {
-        assert_eq!(sanitize("\u{1b}[31mred\u{1b}[0m \u{1b}]0;title\u{7}x\u{8}"), "red x\u{fffd}");
+        let mut printed = Printed::default();
+        printed.line("\u{1b}[31mred\u{1b}[0m \u{1b}]0;title\u{7}x\u{8}\u{202e}");
+        assert_eq!(printed.finish(), "red x\u{fffd}\u{fffd}");
     }
 
     #[test]

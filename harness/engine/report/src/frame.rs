@@ -5,11 +5,16 @@
 //! with a marker and a random nonce from the watcher. All other bytes are the learner's. A frame starts on its own line
 //! even after a `print!` without a line break: the writer puts a line break before every frame, and the decoder removes
 //! it again.
+//!
+//! Any text in a frame may quote the learner's code: a panic, a value, an error. The decoder [sanitizes](sanitize) them
+//! all, so a command can print whatever a frame has.
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use crate::play::Answer;
 use crate::probe::Probe;
+use crate::terminal::{is_unsafe, sanitize};
 use crate::verdict::CheckResult;
 
 /// The environment variable that carries the nonce. Setting it turns frames on.
@@ -96,7 +101,7 @@ impl Decoder {
     /// Decodes one line (without its line break). Returns nothing, one line, or an empty line that was held back
     /// followed by one line.
     pub fn line(&mut self, line: &str) -> Vec<Line> {
-        if let Some(frame) = line.strip_prefix(&self.prefix).and_then(|json| serde_json::from_str(json).ok()) {
+        if let Some(frame) = line.strip_prefix(&self.prefix).and_then(sanitized_frame) {
             self.held_blank = false;
             return vec![Line::Frame(frame)];
         }
@@ -111,9 +116,25 @@ impl Decoder {
     }
 }
 
+fn sanitized_frame(json: &str) -> Option<Frame> {
+    let mut value = serde_json::from_str(json).ok()?;
+    sanitize_texts(&mut value);
+    serde_json::from_value(value).ok()
+}
+
+fn sanitize_texts(value: &mut Value) {
+    match value {
+        Value::String(text) if text.contains(is_unsafe) => *text = sanitize(text),
+        Value::Array(items) => items.iter_mut().for_each(sanitize_texts),
+        Value::Object(fields) => fields.values_mut().for_each(sanitize_texts),
+        _ => {}
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{CheckStatus, Counterexample, Text};
 
     fn decode(bytes: &str) -> Vec<Line> {
         let mut decoder = Decoder::new("n0");
@@ -137,6 +158,28 @@ mod tests {
     fn empty_lines_of_the_learner_survive() {
         let expected = [Line::Printed("a".into()), Line::Printed(String::new()), Line::Printed("b".into())];
         assert_eq!(decode("a\n\nb\n"), expected);
+    }
+
+    #[test]
+    fn no_text_of_a_frame_has_escape_codes() {
+        let frames = |text: &str| {
+            let story = Counterexample {
+                happened: text.to_owned(),
+                expected: text.to_owned(),
+                actual: text.to_owned(),
+                schedule: vec![text.to_owned()],
+                entries_before: 1,
+                diagram: Text::plain(text),
+                intervals: None,
+                lesson: String::new(),
+                screen: crate::Screen { held: Text::plain(text), ..Default::default() },
+            };
+            let result = CheckResult::new("check", CheckStatus::Panicked, text);
+            let result = CheckResult { counterexample: Some(story), schedules: u64::MAX, ..result };
+            [Frame::Finished(Box::new(result)), Frame::Note(text.to_owned()), Frame::Played(Err(text.to_owned()))]
+        };
+        let sent = frames("a\u{1b}[2Jb\u{9b}\u{202e}").map(|frame| frame.encode("n0")).concat();
+        assert_eq!(decode(&sent), frames("ab\u{fffd}\u{fffd}").map(Line::Frame));
     }
 
     #[test]

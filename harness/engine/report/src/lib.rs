@@ -12,6 +12,7 @@
 //! - [`play`]: the moves of a person who steers a run, and their results.
 //! - [`probe`]: what each scenario finds by itself.
 //! - [`run`]: what a real cluster is asked to do ([`run::Options`]).
+//! - [`terminal`]: how text from the learner's code is made safe to print.
 //! - [`text`]: text with meaning instead of colours ([`Text`]), so that one place decides about colour.
 //! - [`token`]: which texts are tokens.
 //!
@@ -26,6 +27,7 @@ pub mod play;
 pub mod probe;
 pub mod run;
 pub mod summary;
+pub mod terminal;
 pub mod text;
 pub mod token;
 pub mod verdict;

@@ -24,7 +24,7 @@ use report::{CheckResult, CheckStatus};
 pub use crate::exercise::Named;
 use crate::exercise::first_difference::{self, ShownStory};
 use crate::exercise::{Check, CheckTask, Exercise};
-use crate::panics::WorkerGone;
+use crate::panics::{self, WorkerGone};
 use crate::play::KeptPlays;
 use crate::remote;
 use crate::stories::Stories;
@@ -49,6 +49,7 @@ pub fn main(exercises: Vec<Named>) -> ExitCode {
     if std::env::var_os(NONCE_ENV).is_some() {
         return supervised(exercises);
     }
+    panics::watch_all_threads();
     match figure_asked_for() {
         Some(name) => figure::print(&exercises, &name),
         None => as_tests::run(exercises),
@@ -184,6 +185,7 @@ fn write_frame(encoded: &str) {
 
 /// Grades what these arguments ask for and reports frames with this nonce.
 pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Item = String>) -> ExitCode {
+    panics::watch_all_threads();
     end_with_watcher();
     send_heartbeats(Frame::Heartbeat.encode(&nonce));
     let request = Request::from_args(args);

@@ -3,6 +3,7 @@
 //! The allocator does the counting, because that works the same on every platform. A limit of the operating system
 //! would have to be set before the process starts, and exists only on some platforms.
 
+use std::cell::Cell;
 use std::sync::Once;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -30,9 +31,22 @@ pub(crate) fn with_room_to_draw<T>(draw: impl FnOnce() -> T) -> T {
     drawn
 }
 
-/// Bytes allocated now.
+thread_local! {
+    /// How often this thread has read the counters.
+    static READINGS: Cell<u64> = const { Cell::new(0) };
+}
+
+/// Bytes allocated now, by all threads.
 pub fn in_use_bytes() -> usize {
+    READINGS.set(READINGS.get() + 1);
     LIMITED.allocated()
+}
+
+/// Whether `work` measures memory, and its return value. If it does, that value may depend on other threads.
+pub(crate) fn is_measured_in<T>(work: impl FnOnce() -> T) -> (bool, T) {
+    let before = READINGS.get();
+    let result = work();
+    (READINGS.get() != before, result)
 }
 
 /// Measures the peak number of allocated bytes, beyond what is allocated when it begins.

@@ -2,13 +2,20 @@
 //!
 //! A panic inside a spawned task ends in a `JoinError` that can be dropped unseen. The hook sees every panic, so a
 //! check asks here instead of trusting return values.
+//!
+//! A hook belongs to the whole process, and nothing says which thread has started another. So a panic counts only for
+//! its own thread, unless the program has said that it [makes one run at a time](watch_all_threads).
 
-use std::cell::Cell;
+use std::any::Any;
+use std::cell::{Cell, RefCell};
+use std::io::Write;
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, Once, PoisonError};
 
 use explore::{Evidence, Outcome, Trial};
 use report::CheckStatus;
+use report::terminal::sanitize;
 use serde::{Deserialize, Serialize};
 use sim::Trace;
 use tokio::time::Instant;
@@ -42,8 +49,18 @@ pub struct Panic {
 impl Panic {
     /// The panic that is passed to a hook.
     pub fn of(info: &PanicHookInfo<'_>) -> Self {
-        let place = info.location().map_or_else(|| "an unknown place".to_owned(), ToString::to_string);
-        Panic { message: message(info).unwrap_or("a panic without a message").to_owned(), place }
+        let panic = Panic::of_payload(info.payload());
+        Panic { place: info.location().map_or(panic.place, ToString::to_string), ..panic }
+    }
+
+    /// What is known of a panic without a hook.
+    fn of_payload(payload: &(dyn Any + Send)) -> Self {
+        let text = payload.downcast_ref::<String>().map(String::as_str);
+        let message = text.or_else(|| payload.downcast_ref::<&str>().copied());
+        Panic {
+            message: message.unwrap_or("a panic without a message").to_owned(),
+            place: "an unknown place".to_owned(),
+        }
     }
 
     /// Whether it comes from a `todo!()` or an `unimplemented!()`.
@@ -59,9 +76,9 @@ impl Panic {
         }
     }
 
-    /// The message and the location, for people.
+    /// The message and the location, for people. The text is safe to print on a terminal.
     pub fn describe(&self) -> String {
-        format!("`{}` at {}", self.message, self.place)
+        format!("`{}` at {}", sanitize(&self.message), sanitize(&self.place))
     }
 }
 
@@ -86,38 +103,57 @@ impl WorkerGone {
     }
 }
 
-static SEEN: Mutex<Vec<Panic>> = Mutex::new(Vec::new());
-static TURN: Mutex<()> = Mutex::new(());
 static HOOK: Once = Once::new();
+static WATCHES_ALL_THREADS: AtomicBool = AtomicBool::new(false);
+/// The panics of all threads, in their order, after [`watch_all_threads`].
+static OF_ALL_THREADS: Mutex<Vec<Panic>> = Mutex::new(Vec::new());
 
 thread_local! {
+    static OF_THIS_THREAD: RefCell<Vec<Panic>> = const { RefCell::new(Vec::new()) };
     static WATCHED: Cell<bool> = const { Cell::new(false) };
+    static HAS_STRICT_RULES: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Runs `work`. Returns its result, or `None` if it panicked, and every panic in between, including those of other
-/// threads.
-///
-/// Panics of other threads can't be attributed to a caller, so a process serves one caller at a time.
+/// From now on, a [`watch`] sees the panics of all threads. This is for the `main` of a program that makes one run at a
+/// time: there, any other thread that panics was started by the code under test. In a program of `#[test]`s, it may be
+/// another test.
+pub fn watch_all_threads() {
+    WATCHES_ALL_THREADS.store(true, Ordering::Relaxed);
+}
+
+/// Calls `work` with the recorded panics that count for this thread.
+fn with_recorded<T>(mut work: impl FnMut(&mut Vec<Panic>) -> T) -> T {
+    if WATCHES_ALL_THREADS.load(Ordering::Relaxed) {
+        return work(&mut OF_ALL_THREADS.lock().unwrap_or_else(PoisonError::into_inner));
+    }
+    // A thread that is ending may have dropped its list.
+    OF_THIS_THREAD.try_with(|recorded| work(&mut recorded.borrow_mut())).unwrap_or_else(|_| work(&mut Vec::new()))
+}
+
+/// Runs `work`. Returns its result, or `None` if it panicked, and every panic of this thread in between. After
+/// [`watch_all_threads`], those of other threads are included. A panic within a nested watch belongs to that watch.
 pub fn watch<T>(work: impl FnOnce() -> T) -> (Option<T>, Vec<Panic>) {
     HOOK.call_once(|| {
         let before = panic::take_hook();
         panic::set_hook(Box::new(move |info| record(info, &*before)));
     });
-    let outer = WATCHED.replace(true);
-    let _turn = (!outer).then(|| TURN.lock().unwrap_or_else(PoisonError::into_inner));
-    drain();
+    let is_nested = WATCHED.replace(true);
+    let earlier = with_recorded(std::mem::take);
     let result = panic::catch_unwind(AssertUnwindSafe(work));
-    WATCHED.set(outer);
-    let panics = drain();
+    WATCHED.set(is_nested);
+    let mut earlier = if is_nested { earlier } else { Vec::new() };
+    let panics = with_recorded(|recorded| std::mem::replace(recorded, std::mem::take(&mut earlier)));
     match result {
         Ok(result) => (Some(result), panics),
         // That is not the learner's panic: it ends the whole check.
         Err(payload) if payload.is::<WorkerGone>() => panic::resume_unwind(payload),
+        // Any test can replace the hook, and `resume_unwind` does not call it.
+        Err(payload) if panics.is_empty() => (None, vec![Panic::of_payload(&*payload)]),
         Err(_) => (None, panics),
     }
 }
 
-/// In place of `#[should_panic]`, whose panic another test of the same process might be watching.
+/// Asserts that `work` has a panic with this text.
 #[cfg(test)]
 #[track_caller]
 pub(crate) fn assert_panics(expected: &str, work: impl FnOnce()) {
@@ -132,10 +168,10 @@ pub fn unless_todo<T>(work: impl FnOnce() -> T) -> Option<T> {
         Ok(result) => return Some(result),
         Err(payload) => payload,
     };
-    let todo = SEEN.lock().unwrap_or_else(PoisonError::into_inner).pop_if(|last| last.is_todo());
-    if todo.is_none() {
+    if !Panic::of_payload(&*payload).is_todo() {
         panic::resume_unwind(payload);
     }
+    with_recorded(|recorded| recorded.pop_if(|last| last.is_todo()));
     None
 }
 
@@ -165,9 +201,27 @@ pub(crate) fn unless_given_up<T>(rule: impl FnOnce() -> T) -> Option<T> {
     result.unwrap_or_else(|| panic!("a rule has panicked: {}", panics.last().map(Panic::describe).unwrap_or_default()))
 }
 
+/// The result of a rule in a play, or `None` if it panics. A player keeps to no scenario, and a rule may rely on
+/// invariants that the code has broken, so the play goes on without that verdict.
+///
+/// # Panics
+///
+/// Within [`with_strict_rules`], as [`unless_given_up`] does.
+pub(crate) fn unless_rule_panics<T>(rule: impl FnOnce() -> T) -> Option<T> {
+    if HAS_STRICT_RULES.get() { unless_given_up(rule) } else { watch(rule).0 }
+}
+
+/// Runs `work`, in which not even a play goes on after a rule has panicked. A test would pass without a verdict.
+pub(crate) fn with_strict_rules<T>(work: impl FnOnce() -> T) -> T {
+    let before = HAS_STRICT_RULES.replace(true);
+    let result = panic::catch_unwind(AssertUnwindSafe(work));
+    HAS_STRICT_RULES.set(before);
+    result.unwrap_or_else(|payload| panic::resume_unwind(payload))
+}
+
 /// Records a panic of the learner's code in another process.
 pub fn record_elsewhere(panic: Panic) {
-    SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(panic);
+    with_recorded(|recorded| recorded.push(panic.clone()));
     time_panic();
 }
 
@@ -182,32 +236,88 @@ pub fn trial(work: &mut dyn FnMut() -> Trial) -> Trial {
     Trial { outcome, evidence: Evidence::default(), trace: Trace::default(), cost: 0 }
 }
 
-fn drain() -> Vec<Panic> {
-    std::mem::take(&mut *SEEN.lock().unwrap_or_else(PoisonError::into_inner))
-}
-
 fn record(info: &PanicHookInfo<'_>, before: &dyn Fn(&PanicHookInfo<'_>)) {
     // A `Debug` that panics only leaves a value missing on the page. It does not affect the run.
     if sim::inspect::is_describing() {
         return;
     }
-    SEEN.lock().unwrap_or_else(PoisonError::into_inner).push(Panic::of(info));
+    with_recorded(|recorded| recorded.push(Panic::of(info)));
     time_panic();
-    // Unwatched threads belong to the test runner, and nobody else would report their panics.
-    if !WATCHED.get() && std::thread::current().name() != Some("tokio-rt-worker") {
-        before(info);
+    if WATCHED.get() {
+        return;
     }
-}
-
-/// The standard library's `payload_as_str` is newer than the oldest supported compiler.
-fn message<'a>(info: &'a PanicHookInfo<'_>) -> Option<&'a str> {
-    let payload = info.payload();
-    payload.downcast_ref::<&str>().copied().or_else(|| payload.downcast_ref::<String>().map(String::as_str))
+    if !WATCHES_ALL_THREADS.load(Ordering::Relaxed) {
+        // The thread belongs to some test, and nobody else would report its panic.
+        return before(info);
+    }
+    let thread = std::thread::current();
+    let name = thread.name().unwrap_or("<unnamed>");
+    if name == "tokio-rt-worker" {
+        return;
+    }
+    // The standard library's hook can print a backtrace, but it prints the name and the message as they are.
+    let text = format!("\nthread '{name}' {info}");
+    match sanitize(&text) {
+        safe if safe == text => before(info),
+        safe => drop(writeln!(std::io::stderr(), "{safe}")),
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::memory::tests::alone;
+
+    /// Panics on another thread, and returns when that has ended.
+    fn panic_on_another_thread() {
+        std::thread::scope(|scope| scope.spawn(|| panic!("elsewhere")).join()).expect_err("it has panicked");
+    }
+
+    fn messages(panics: &[Panic]) -> Vec<&str> {
+        panics.iter().map(|panic| panic.message.as_str()).collect()
+    }
+
+    #[test]
+    fn the_panic_of_another_test_does_not_count() {
+        assert_eq!(watch(panic_on_another_thread), (Some(()), vec![]));
+    }
+
+    #[test]
+    fn a_program_that_makes_one_run_at_a_time_sees_the_panics_of_all_threads_in_their_order() {
+        alone(|| {
+            watch_all_threads();
+            let (_, panics) = watch(|| {
+                panic_on_another_thread();
+                panic!("here")
+            });
+            assert_eq!(messages(&panics), ["elsewhere", "here"]);
+        });
+    }
+
+    #[test]
+    fn a_nested_watch_leaves_the_earlier_panics_to_the_outer_one() {
+        let (inner, outer) = watch(|| {
+            panic::catch_unwind(|| panic!("outer")).expect_err("it has panicked");
+            watch(|| panic!("inner")).1
+        });
+        assert_eq!((messages(&inner.unwrap()), messages(&outer)), (vec!["inner"], vec!["outer"]));
+    }
+
+    #[test]
+    fn a_test_that_replaces_the_hook_changes_no_verdict_of_another() {
+        alone(|| {
+            watch(|| ());
+            panic::set_hook(Box::new(|_| {}));
+            assert_eq!(watch(|| unless_todo::<u8>(|| todo!())), (Some(None), vec![]));
+            assert_eq!(messages(&watch(|| panic!("no luck")).1), ["no luck"]);
+        });
+    }
+
+    #[test]
+    fn the_description_of_a_panic_has_no_escape_codes() {
+        let panic = Panic { message: "\u{1b}[31mred\u{1b}]".to_owned(), place: "\u{202e}a.rs:1:2\u{7}".to_owned() };
+        assert_eq!(panic.describe(), "`red` at \u{fffd}a.rs:1:2\u{fffd}");
+    }
 
     #[test]
     fn only_a_todo_can_be_forgiven() {

@@ -39,8 +39,9 @@ pub fn answer(answer: &impl Serialize) -> Vec<u8> {
     codec::save(answer)
 }
 
-/// Serves orders until the judge hangs up.
+/// Serves orders until the judge hangs up. The process does nothing else, so a panic on any of its threads counts.
 pub fn run(channel: &mut dyn Channel, service: &mut dyn Service) {
+    panics::watch_all_threads();
     let mut channel = BufReader::with_capacity(AT_ONCE_BYTES, channel);
     let mut head = [0; 4];
     while channel.read_exact(&mut head).is_ok() {

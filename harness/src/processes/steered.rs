@@ -240,7 +240,7 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
         if let Some(history) = history.filter(|_| stopped.is_none() && panics.is_empty()) {
             for (name, judge) in &self.of.playground.promises {
                 // A player can have more requests pending at once than a checker can handle. Then there is no verdict.
-                let verdict = panics::watch(|| verdict_of(*judge, &history)).0.flatten();
+                let verdict = panics::unless_rule_panics(|| verdict_of(*judge, &history)).flatten();
                 verdicts.extend(verdict.map(|verdict| (*name, verdict)));
             }
         }
@@ -280,6 +280,6 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
         let Some(mut history) = history.filter(|_| is_calm) else { return Ok(()) };
         history.run.heal_ms = calm_us.start() / 1_000;
         // A rule may rely on invariants that the code has broken. The violation of those is the verdict then.
-        panics::watch(|| rule(&history, &mut Evidence::default())).0.unwrap_or(Ok(()))
+        panics::unless_rule_panics(|| rule(&history, &mut Evidence::default())).unwrap_or(Ok(()))
     }
 }

@@ -5,12 +5,14 @@ use std::rc::Rc;
 
 use explore::{Detail, Failure, Finding, Outcome, RunId, Trial};
 use rand::SeedableRng;
+use report::terminal::sanitize;
 use report::text::sentence;
 use sim::{Choice, NodeId, Random};
 
 use super::execution::{self, Execution, Judged, Nodes, TestMove, TestScript, watched};
 use super::timeline::{At, NEVER_MS};
 use crate::exercise::Exercise;
+use crate::panics::Panic;
 use crate::processes::{self, Steerable, Workload};
 use crate::tell::{self, CheckRun, Medium};
 
@@ -188,9 +190,9 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     /// With the story of the first promise that is broken.
     #[track_caller]
     pub fn assert_promises(&mut self) {
-        let Judged { trial, undecided, .. } = execution::judge(&self.exercise, &self.script, true);
+        let Judged { trial, undecided, panic, .. } = execution::judge(&self.exercise, &self.script, true);
         if trial.outcome != Outcome::Kept {
-            self.fail(true);
+            self.fail(true, panic);
         }
         for name in undecided {
             eprintln!("note: \"{}\" can't be judged in this run.", sentence(name));
@@ -203,7 +205,8 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     ///
     /// # Panics
     ///
-    /// With the story, if the promise is broken. Also if there is no such promise, or if the test has made a move.
+    /// With the story, if the promise is broken or an [invariant](Sim::always) is violated. Also if there is no such
+    /// promise, or if the test has made a move.
     #[track_caller]
     pub fn assert_as_in_check(&mut self, promise: &str) {
         let TestScript { choice, schedule, moves, .. } = &self.script;
@@ -214,6 +217,12 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             panic!("`{}` has no promise `{promise}` about nodes. It has:\n{}", self.id, names.join("\n"))
         };
         self.assert_settings_fit();
+        // The run of a check knows nothing of them.
+        if !self.script.invariants.is_empty() {
+            let mut copy = self.copy_with_seed(choice.seed());
+            copy.script.until_us = schedule.setup.end_ms * 1_000;
+            copy.execute(|_, _| ());
+        }
         let trial =
             processes::play(&self.exercise.clients, *choice, schedule, Vec::new(), Detail::Story).judge(test.rule);
         if trial.outcome != Outcome::Kept {
@@ -261,16 +270,24 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             Err(panic) if execution::judge(&self.exercise, &self.script, false).trial.outcome == Outcome::Kept => {
                 panic!("the test's own code has panicked: {}", panic.describe())
             }
-            _ => self.fail(false),
+            result => self.fail(false, result.err()),
         }
     }
 
-    /// Ends the test with the story of its failure.
+    /// Ends the test with the story of its failure. `seen` is the panic that the test has met, if any. The story is of
+    /// a fresh run, which may not have that panic, or those that shrinking meets. They are added below it.
     #[track_caller]
-    fn fail(&self, by_promises: bool) -> ! {
-        let script = if self.shrinks { self.shrunk(by_promises) } else { self.script.clone() };
-        let Judged { trial, steps, .. } = execution::judge(&self.exercise, &script, by_promises);
-        panic!("{}", self.story("your_code_runs_to_the_end", trial, steps))
+    fn fail(&self, by_promises: bool, seen: Option<Panic>) -> ! {
+        let (script, in_shrinking) = if self.shrinks { self.shrunk(by_promises) } else { (self.script.clone(), None) };
+        let Judged { trial, steps, panic: shown, .. } = execution::judge(&self.exercise, &script, by_promises);
+        let mut text = self.story("your_code_runs_to_the_end", trial, steps);
+        if let Some(panic) = seen.as_ref().filter(|_| seen != shown) {
+            text += &format!("The test has also met this panic: {}\n", panic.describe());
+        }
+        if let Some(panic) = in_shrinking.as_ref().filter(|_| in_shrinking != shown && in_shrinking != seen) {
+            text += &format!("While the run was shrunk, an invariant of the test panicked: {}\n", panic.describe());
+        }
+        panic!("{text}")
     }
 
     /// The text of a failed run. `promise` is its title, unless the rule names another.
@@ -296,6 +313,6 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             if self.has_whole_story { "" } else { "For a replay with all events, add `.with_whole_story()`.\n" };
         let has_requests = self.script.moves.iter().any(|(_, made)| matches!(**made, TestMove::Request(..)));
         let caution = if has_requests { BY_HAND } else { "" };
-        format!("{}\n{}{caution}{replay}", sentence(promise), tell::as_plain_text(&result, ""))
+        format!("{}\n{}{caution}{replay}", sanitize(&sentence(promise)), tell::as_plain_text(&result, ""))
     }
 }

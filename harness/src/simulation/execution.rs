@@ -58,6 +58,8 @@ pub(super) struct Execution<X: Workload> {
     pub effects: Vec<Result<(), String>>,
     /// The first invariant that was violated. The run ends there.
     pub violation: Option<Violation>,
+    /// Whether an invariant is running. After a panic, it says whose panic that is.
+    is_in_invariant: bool,
 }
 
 /// The state of a node, if it is up and has the type `N`.
@@ -71,11 +73,10 @@ pub(super) fn states<X: Workload, N: Any + Clone>(world: &World<X>) -> Nodes<N> 
     world.nodes().filter_map(|node| Some((node, state_of(world, node)?))).collect()
 }
 
-/// The result of `work`, or its panic. Other tests run at the same time, and their panics are seen too.
+/// The result of `work`, or its first panic. As in a check, that counts even if it was caught.
 pub(super) fn watched<T>(work: impl FnOnce() -> T) -> Result<T, Panic> {
-    let (result, mut panics) = panics::watch(work);
-    let unknown = || Panic { message: "a panic".to_owned(), place: "an unknown place".to_owned() };
-    result.ok_or_else(|| panics.pop().unwrap_or_else(unknown))
+    let (result, panics) = panics::watch(work);
+    panics.into_iter().next().map_or_else(|| Ok(result.expect("what did not panic has returned")), Err)
 }
 
 impl<X: Workload> Execution<X> {
@@ -89,7 +90,7 @@ impl<X: Workload> Execution<X> {
             TestMove::Act(_) | TestMove::Request(..) => None,
         });
         let recorder = MoveRecorder::begin(&exercise.playground, planned, requests, &mut world);
-        Execution { world, recorder, effects: Vec::new(), violation: None }
+        Execution { world, recorder, effects: Vec::new(), violation: None, is_in_invariant: false }
     }
 
     /// Whether the run has ended early.
@@ -127,12 +128,14 @@ impl<X: Workload> Execution<X> {
         invariants: &[Invariant<N>],
         mut is_done: impl FnMut(&World<X>) -> bool,
     ) {
-        let Execution { world, recorder, violation, .. } = self;
+        let Execution { world, recorder, violation, is_in_invariant, .. } = self;
         if violation.is_some() {
             return;
         }
         recorder.run_until(until_us, world, |world| {
+            *is_in_invariant = true;
             *violation = violated(invariants, world);
+            *is_in_invariant = false;
             violation.is_some() || is_done(world)
         });
     }
@@ -156,6 +159,10 @@ pub(super) struct Judged {
     pub steps: Vec<String>,
     /// The promises whose rules could not decide.
     pub undecided: Vec<&'static str>,
+    /// The panic of a node or of an invariant.
+    pub panic: Option<Panic>,
+    /// Whether an invariant has ended the run with a panic.
+    pub has_invariant_panicked: bool,
 }
 
 /// Runs a script, and judges it by its invariants. With `by_promises`, also by the promises that hold in every run.
@@ -170,9 +177,10 @@ pub(super) fn judge<X: Workload, N: Any + Clone>(
     let made = script.moves.iter().zip(&execution.effects).filter(|(_, effect)| effect.is_ok());
     let moves = made.map(|((at_us, made), _)| format!("{} at {} ms", made.text().trim_end_matches(','), at_us / 1_000));
     let steps = script.schedule.entries.iter().map(ToString::to_string).chain(moves).collect();
-    let Execution { mut world, recorder, .. } = execution;
+    let Execution { mut world, recorder, is_in_invariant, .. } = execution;
     let history = recorder.finish(script.moves.last().map(|(at_us, _)| *at_us), &world);
-    let played = Played::ended(Some(history), panic, stopped, world.take_trace_without_states(), Evidence::default());
+    let trace = world.take_trace_without_states();
+    let played = Played::ended(Some(history), panic.clone(), stopped, trace, Evidence::default());
     let mut undecided = Vec::new();
     let trial = played.judge(|history, _| {
         for (name, rule) in exercise.playground.promises.iter().filter(|_| by_promises) {
@@ -184,7 +192,7 @@ pub(super) fn judge<X: Workload, N: Any + Clone>(
         }
         Ok(())
     });
-    Judged { trial, steps, undecided }
+    Judged { trial, steps, undecided, panic, has_invariant_panicked: is_in_invariant }
 }
 
 impl<X: Workload> TestMove<X> {

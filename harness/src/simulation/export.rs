@@ -2,7 +2,7 @@
 //!
 //! A schedule becomes planned verbs, and the moves of a play become moves. The test makes exactly the run of the token.
 //! Other runs have no verbs: those of a search, those with triggered faults, and those without nodes. Their test
-//! [replays](assert_replay) the token.
+//! [replays](super::assert_replay) the token.
 
 use std::fmt::Error;
 
@@ -12,28 +12,12 @@ use sim::disk::Keep;
 use sim::{Fault, NodeId, Span, When};
 
 use super::source::{Printer, literal};
-use crate::exercise::{CheckTask, Exercise};
+use crate::exercise::Exercise;
 use crate::play::{self, Printable};
 use crate::processes::{self, Aimed, Entry, Loss, Run, Schedule, Who, Workload};
-use crate::tell;
 
 /// What [`crate::simulation`] exports. A test imports all other names from the exercise's module `schedule`.
 const SHARED_NAMES: [&str; 7] = ["Keep", "Span", "When", "Who", "assert_replay", "message", "n"];
-
-/// Runs what a token stands for, with the code that `exercise` was made with.
-///
-/// # Panics
-///
-/// With the story, if the promise is broken in that run. Also if this is no token of the exercise.
-#[track_caller]
-pub fn assert_replay(exercise: &Exercise, token: &str) {
-    let token: Token = token.parse().unwrap_or_else(|error| panic!("`{token}` is no token: {error}"));
-    let Some(check) = exercise.check(&token.check).filter(|_| token.exercise == exercise.id) else {
-        panic!("`{token}` is no token of `{}`", exercise.id)
-    };
-    let result = check.run(exercise, &CheckTask::Replay(token), &mut |_| {});
-    assert!(result.holds(), "{}", tell::as_plain_text(&result, ""));
-}
 
 /// A run whose requests and settings are Rust source.
 pub struct Printed {

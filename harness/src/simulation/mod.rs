@@ -17,13 +17,14 @@
 //!   and looks at the nodes; `seeds`: the same test with many seeds.
 //! - `timeline`: faults and requests that are planned for a given time. An author writes a scenario with a [`Timeline`].
 //! - `execution`: runs all that in a world, and judges it.
-//! - `export`: prints a failure as such a test; `source`: prints a value as Rust.
+//! - `export`: prints a failure as such a test; `source`: prints a value as Rust; `replay`: a test that replays a token.
 
 mod cluster;
 mod execution;
 pub(crate) mod export;
 mod moves;
 mod observe;
+mod replay;
 mod seeds;
 mod source;
 #[cfg(test)]
@@ -33,7 +34,7 @@ mod timeline;
 use sim::NodeId;
 
 pub use cluster::Sim;
-pub use export::assert_replay;
+pub use replay::assert_replay;
 pub use sim::disk::Keep;
 pub use sim::{Span, When};
 pub use source::Source;

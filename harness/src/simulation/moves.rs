@@ -5,6 +5,7 @@ use std::panic::Location;
 use std::rc::Rc;
 
 use report::play::Act;
+use report::terminal::sanitize;
 use sim::NodeId;
 
 use super::execution::TestMove;
@@ -151,7 +152,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
 
     #[track_caller]
     fn make(&mut self, made: TestMove<X>) {
-        let text = made.text();
+        let text = sanitize(&made.text());
         if let Err(why) = self.try_to_make(made) {
             let problem = format!("\"{text}\" has no effect at {} ms: {why}", self.now_ms());
             assert!(self.has_optional_moves, "{problem}. If that is expected, add `.with_optional_moves()`");

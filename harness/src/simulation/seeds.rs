@@ -9,8 +9,9 @@ use rand::seq::IndexedRandom;
 use report::play::Act;
 
 use super::Sim;
-use super::execution::{self, TestMove, TestScript};
+use super::execution::{self, Judged, TestMove, TestScript};
 use super::moves::number;
+use crate::panics::Panic;
 use crate::processes::Workload;
 
 /// The longest time between two random faults, in milliseconds.
@@ -100,8 +101,9 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     }
 
     /// The script with as few steps as it needs to fail in the same way. Requests stay: without some of them, the others
-    /// might break what the contract says of clients.
-    pub(super) fn shrunk(&self, by_promises: bool) -> TestScript<X, N> {
+    /// might break what the contract says of clients. Beside it comes the first panic of an invariant in any script
+    /// that was tried.
+    pub(super) fn shrunk(&self, by_promises: bool) -> (TestScript<X, N>, Option<Panic>) {
         let whole = &self.script;
         let planned = whole.schedule.entries.len();
         let part = |kept: &[usize]| {
@@ -112,11 +114,18 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             script.moves.retain(|(_, made)| is_kept() || matches!(**made, TestMove::Request(..)));
             script
         };
-        let failure = |script: &TestScript<X, N>| {
-            let outcome = execution::judge(&self.exercise, script, by_promises).trial.outcome;
-            (discriminant(&outcome), if let Outcome::Broken(violation) = outcome { violation.promise } else { None })
+        let mut of_invariant = None;
+        let mut failure = |script: &TestScript<X, N>| {
+            let Judged { trial, panic, has_invariant_panicked, .. } =
+                execution::judge(&self.exercise, script, by_promises);
+            if has_invariant_panicked && of_invariant.is_none() {
+                of_invariant = panic.clone();
+            }
+            let promise = if let Outcome::Broken(violation) = &trial.outcome { violation.promise } else { None };
+            (discriminant(&trial.outcome), promise, panic.map(|panic| panic.place))
         };
         let wanted = failure(whole);
-        part(&explore::shrink::shrink(planned + whole.moves.len(), |kept| failure(&part(kept)) == wanted))
+        let kept = explore::shrink::shrink(planned + whole.moves.len(), |kept| failure(&part(kept)) == wanted);
+        (part(&kept), of_invariant)
     }
 }

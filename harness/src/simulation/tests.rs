@@ -1,5 +1,8 @@
 //! Tests with faults of a toy protocol: a node counts the requests that any node has got.
 
+mod isolation;
+mod panicking_rules;
+
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -9,8 +12,8 @@ use serde::Serialize;
 use sim::{Context, Fault, Local, Process, Protocol};
 
 use super::*;
-use crate::exercise::table::{promise, runs};
-use crate::exercise::{CheckTask, Exercise};
+use crate::exercise::table::{Spec, promise, runs};
+use crate::exercise::{CheckTask, Exercise, Judge};
 use crate::processes::{Allow, Clients, Entry, Fact, History, Playground, Run, Schedule, Step, Workload};
 
 /// It outputs its count whenever that grows. With `IS_DURABLE`, the count survives a crash.
@@ -103,12 +106,14 @@ fn add_crash_add() -> Schedule<Counting> {
 }
 
 fn exercise<const IS_DURABLE: bool>() -> Exercise {
-    let table =
-        vec![
-            promise::<Clients<Counting>>("counts_grow", counts_grow, &[])
-                .played()
-                .scripted("crash", runs(1), |_| add_crash_add()),
-        ];
+    exercise_with::<IS_DURABLE>(promise_with(counts_grow).played())
+}
+
+fn promise_with(rule: Judge<History<Counting>>) -> Spec<Clients<Counting>> {
+    promise::<Clients<Counting>>("counts_grow", rule, &[]).scripted("crash", runs(1), |_| add_crash_add())
+}
+
+fn exercise_with<const IS_DURABLE: bool>(promise: Spec<Clients<Counting>>) -> Exercise {
     let playground = Playground {
         start: || Schedule::<Counting> { setup: Run::of(3, 0, 0), entries: Vec::new() },
         menu: |_| vec![("add", Add(1))],
@@ -117,7 +122,7 @@ fn exercise<const IS_DURABLE: bool>() -> Exercise {
         promises: Vec::new(),
     };
     let nodes = |configs| Box::new(Local::<Counting, Counter<IS_DURABLE>>::new(configs, |_| ())) as _;
-    Exercise::from_node_table("ch02", "counter", nodes, table, playground)
+    Exercise::from_node_table("ch02", "counter", nodes, vec![promise], playground)
 }
 
 fn sim<const IS_DURABLE: bool>() -> Sim<Counting, Counter<IS_DURABLE>> {
@@ -126,9 +131,10 @@ fn sim<const IS_DURABLE: bool>() -> Sim<Counting, Counter<IS_DURABLE>> {
 
 /// The message with which a test fails.
 fn failure(test: impl FnOnce()) -> String {
-    // Other tests watch for panics, and must not take this one for theirs.
-    let (failed, _) = crate::panics::watch(|| catch_unwind(AssertUnwindSafe(test)));
-    *failed.unwrap().expect_err("the test should fail").downcast().expect("the message is formatted")
+    *catch_unwind(AssertUnwindSafe(test))
+        .expect_err("the test should fail")
+        .downcast()
+        .expect("the message is formatted")
 }
 
 fn counts<const IS_DURABLE: bool>(sim: &mut Sim<Counting, Counter<IS_DURABLE>>) -> [u64; 3] {
@@ -224,6 +230,22 @@ fn a_panic_of_a_node_and_a_wait_in_vain_have_a_story() {
     assert!(story.contains("your code panicked: `nothing to count`") && story.contains("What it takes"), "{story}");
     let story = failure(|| sim::<true>().run_until(|nodes| nodes.is_empty()));
     assert!(story.contains("the condition holds within 10000 ms") && story.contains("stops waiting"), "{story}");
+}
+
+#[test]
+fn the_failure_of_a_test_has_no_escape_codes() {
+    let violated = failure(|| {
+        let mut sim = sim::<true>();
+        sim.always("a\u{1b}[2J\u{9b}\u{202e}b", |nodes| nodes.values().all(|node| node.0 == 0));
+        sim.at_ms(1).ask(n(1), Add(1));
+        sim.run_for_ms(10);
+    });
+    assert!(
+        violated.starts_with("A\u{fffd}\u{fffd}b\nviolated: your invariant \"a\u{fffd}\u{fffd}b\""),
+        "{violated:?}"
+    );
+    let panicked = failure(|| sim::<true>().run_until(|_| panic!("a\u{1b}]0;title\u{7}b")));
+    assert!(panicked.contains("`ab` at "), "{panicked:?}");
 }
 
 #[test]

@@ -1,0 +1,56 @@
+//! Tests that run at the same time do not affect each other.
+
+use std::hint::black_box;
+use std::sync::{Barrier, Mutex};
+use std::thread;
+
+use super::*;
+use crate::memory;
+
+#[test]
+fn another_test_can_fail_in_the_middle_of_a_run() {
+    static MEETING: Barrier = Barrier::new(2);
+    thread::scope(|scope| {
+        let other = scope.spawn(|| {
+            MEETING.wait();
+            let story = catch_unwind(|| failure(|| sim::<true>().request(n(1), 0)));
+            catch_unwind(|| panic!("an unrelated test")).expect_err("it has panicked");
+            MEETING.wait();
+            story
+        });
+        sim::<true>().run_until(|_| {
+            MEETING.wait();
+            MEETING.wait();
+            true
+        });
+        assert!(other.join().unwrap().unwrap().contains("nothing to count"));
+    });
+}
+
+/// Another test, if there is one. It allocates while the memory of a run is measured.
+static OTHER_TEST: Mutex<Option<fn()>> = Mutex::new(None);
+
+fn uses_little_memory<const OWN_BYTES: usize>(_: &History<Counting>, _: &mut explore::Evidence) -> Verdict {
+    let (peak_bytes, ()) = memory::peak_bytes(|| {
+        drop(black_box(vec![1u8; OWN_BYTES]));
+        if let Some(other) = *OTHER_TEST.lock().unwrap() {
+            thread::scope(|scope| scope.spawn(other).join()).unwrap();
+        }
+    });
+    if peak_bytes < 1_000_000 { Ok(()) } else { Err(Violation::new("too much memory", "", "")) }
+}
+
+#[test]
+fn the_memory_of_another_test_does_not_count_in_a_replay() {
+    // A process that runs only this test has no other.
+    if std::env::var_os("FAULTLINES_WANTED_REPLAY").is_none() {
+        *OTHER_TEST.lock().unwrap() = Some(|| drop(black_box(vec![1u8; 50_000_000])));
+    }
+    let wrong = exercise::<false>();
+    let token = wrong.checks[0].run(&wrong, &CheckTask::Examine(Options::default()), &mut |_| {}).replay.unwrap();
+    let frugal = exercise_with::<true>(promise_with(uses_little_memory::<0>).played());
+    let wasteful = exercise_with::<true>(promise_with(uses_little_memory::<2_000_000>).played());
+    assert_replay(&frugal, &token);
+    assert!(failure(|| assert_replay(&wasteful, &token)).contains("too much memory"));
+    assert_replay(&frugal, &token);
+}

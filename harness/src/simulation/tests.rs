@@ -106,14 +106,14 @@ fn add_crash_add() -> Schedule<Counting> {
 }
 
 fn exercise<const IS_DURABLE: bool>() -> Exercise {
-    exercise_with::<IS_DURABLE>(promise_with(counts_grow).played())
+    exercise_with::<IS_DURABLE>(vec![promise_with(counts_grow).played()])
 }
 
 fn promise_with(rule: Judge<History<Counting>>) -> Spec<Clients<Counting>> {
     promise::<Clients<Counting>>("counts_grow", rule, &[]).scripted("crash", runs(1), |_| add_crash_add())
 }
 
-fn exercise_with<const IS_DURABLE: bool>(promise: Spec<Clients<Counting>>) -> Exercise {
+fn exercise_with<const IS_DURABLE: bool>(table: Vec<Spec<Clients<Counting>>>) -> Exercise {
     let playground = Playground {
         start: || Schedule::<Counting> { setup: Run::of(3, 0, 0), entries: Vec::new() },
         menu: |_| vec![("add", Add(1))],
@@ -122,7 +122,7 @@ fn exercise_with<const IS_DURABLE: bool>(promise: Spec<Clients<Counting>>) -> Ex
         promises: Vec::new(),
     };
     let nodes = |configs| Box::new(Local::<Counting, Counter<IS_DURABLE>>::new(configs, |_| ())) as _;
-    Exercise::from_node_table("ch02", "counter", nodes, vec![promise], playground)
+    Exercise::from_node_table("ch02", "counter", nodes, table, playground)
 }
 
 fn sim<const IS_DURABLE: bool>() -> Sim<Counting, Counter<IS_DURABLE>> {

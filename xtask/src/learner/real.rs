@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use report::Text;
 use report::run::{Load, Options};
+use report::terminal::sanitize;
 
 use crate::build::guest::{self, Guest};
 use crate::build::programs::{BuildLock, Programs};
@@ -107,8 +108,7 @@ fn relay(context: &Context, program: &Path, options: &Options) -> Result<Exit, F
         thread::spawn(|| pass_on(input));
     }
     for line in child.stdout().into_iter().flat_map(|pipe| BufReader::new(pipe).lines()).map_while(Result::ok) {
-        let text = serde_json::from_str(&line).unwrap_or_else(|_| Text::plain(&line));
-        stdout::print(&context.paint.text(&text, ""));
+        stdout::print(&context.paint.text(&text_of(&line), ""));
     }
     match child.wait(Duration::from_secs(60)).ok().flatten().and_then(|status| status.code()) {
         Some(0) => Ok(Exit::Ok),
@@ -126,4 +126,26 @@ fn pass_on(mut input: ChildStdin) {
     }
     // The end of our input does not end a cluster: it may run in the background.
     std::mem::forget(input);
+}
+
+/// What a line of the cluster shows. It may quote the learner's code, so it is made safe for a terminal.
+fn text_of(line: &str) -> Text {
+    let mut text: Text = serde_json::from_str(line).unwrap_or_else(|_| Text::plain(line));
+    for span in text.lines.iter_mut().flatten() {
+        span.text = sanitize(&span.text);
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_line_of_a_cluster_can_steer_the_terminal() {
+        let raw = "boom \u{1b}[2Jhere";
+        for line in [raw.to_owned(), serde_json::to_string(&Text::plain(raw)).unwrap()] {
+            assert_eq!(text_of(&line), Text::plain("boom here"));
+        }
+    }
 }

@@ -17,7 +17,11 @@ use crate::system::meter::Meter;
 use crate::{Context, Failure};
 
 /// The released commits whose code and programs are tested.
-pub const COMMITS: [&str; 2] = ["6fc8994ca752f32547a2cab258f1fb562f0f5e24", "4fc2b0c855f7bd83ce76a7d54f39ece8b65b8d2b"];
+pub const COMMITS: [&str; 3] = [
+    "6fc8994ca752f32547a2cab258f1fb562f0f5e24",
+    "4fc2b0c855f7bd83ce76a7d54f39ece8b65b8d2b",
+    "6746643e81986ec08ba2b01a234d3c6e31bb9c2e",
+];
 
 /// What a release is called: the beginning of its commit's id.
 pub fn name(commit: &str) -> &str {

@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use xtask::author::prove::released;
-use xtask::course::version::{self, Version};
+use xtask::course::lineage::Lineage;
+use xtask::course::version::{self, Listing, Version};
 use xtask::instructor::handout;
 use xtask::system::git::Git;
 
@@ -101,6 +102,16 @@ pub(super) fn read(folder: &Path) -> Version {
     version::of_folder(folder, |_| true).expect("our own folder")
 }
 
+/// Does an update, after which the course has to know that it comes after the version that it had. Before 0.4.0, a
+/// listing named no version.
+pub(super) fn assert_lineage_goes_on(listing: &Path, update: impl FnOnce()) {
+    let lineage = || -> Option<Lineage> { Listing::load(listing).expect("the course has a listing").lineage };
+    let before = lineage();
+    update();
+    let after = lineage();
+    assert!(before.is_none_or(|before| after.is_some_and(|after| after.follows(&before))), "{}", listing.display());
+}
+
 /// Today's course. However little has changed since a release, an update has to remove a file, to renew an untouched
 /// exercise, to leave an edited one alone, and to bring an instructor's choice of what is required.
 pub(super) fn next_version() -> Checkout {
@@ -157,7 +168,8 @@ fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
         new.iter().for_each(|(path, file)| file.write(&folder.join(path)).expect("the folder for tests is writable"));
         for program in [&release.program, Path::new(env!("CARGO_BIN_EXE_xtask"))] {
             let learner = release.learner();
-            succeed(program, &learner, &["update", &folder.to_string_lossy()]);
+            let update = || succeed(program, &learner, &["update", &folder.to_string_lossy()]);
+            assert_lineage_goes_on(&learner.join(handout::LISTING), update);
             release.assert_updated(&learner, &new);
         }
         // A handout is replaced only if its listing vouches for every file.
@@ -167,12 +179,18 @@ fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
 
 #[test]
 fn exercises_that_a_release_has_made_pass_on_todays_harness() {
-    let kinds = [("async", "flaky_rpc", "ch01"), ("nodes", "paxos", "ch07"), ("laws", "consistent_hashing", "ch08")];
+    let kinds = [
+        ("async", "flaky_rpc", "ch01"),
+        ("nodes", "paxos", "ch07"),
+        ("laws", "consistent_hashing", "ch08"),
+        ("timeline", "clock_sync", "ch02"),
+    ];
     let checkout = Checkout::fresh();
     let mut made = Vec::new();
     for release in releases(&checkout) {
         let before = read(&release.root);
-        for (kind, like, chapter) in kinds {
+        let exercises = version::exercises(&before);
+        for (kind, like, chapter) in kinds.into_iter().filter(|(_, like, _)| exercises.contains_key(*like)) {
             let id = format!("{kind}_of_{}", release.name);
             succeed(&release.program, &release.root, &["new", &id, "--chapter", chapter, "--like", like]);
             let entry = format!("{{ id = \"{like}\"");

@@ -8,7 +8,7 @@ use std::{env, fs};
 use xtask::course::version::File;
 use xtask::system::git::Git;
 
-use super::history::{Release, next_version, read, releases};
+use super::history::{Release, assert_lineage_goes_on, next_version, read, releases};
 use crate::checkout::{Checkout, Ran, mirror, temporary};
 use crate::recorded;
 
@@ -106,7 +106,8 @@ fn todays_launcher_updates_a_course_from_a_released_one_which_still_runs_its_com
         release.do_work(&learner);
 
         // The command that carries out an update is the one that the course has before it.
-        desk.run(&today, &release.program, folder, &["update"]).exits(0);
+        let update = || drop(desk.run(&today, &release.program, folder, &["update"]).exits(0));
+        assert_lineage_goes_on(&learner.join(".faultlines/version.json"), update);
         release.assert_updated(&learner, &new);
         let passed = desk.run(&today, TODAYS_XTASK, folder, &["list", "--state", "passed"]).exits(0).stdout;
         assert!(passed.contains("lamport_clock") && !passed.contains("changed"), "{passed}");

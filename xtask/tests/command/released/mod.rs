@@ -4,6 +4,7 @@ mod history;
 #[cfg(unix)]
 mod launcher;
 mod names;
+mod own_tests;
 mod stored;
 mod tokens;
 

@@ -6,6 +6,9 @@ use std::fs;
 use report::Summary;
 use serde_json::Value;
 use xtask::Course;
+use xtask::author::prove::released;
+use xtask::course::lineage::{Lineage, VersionId};
+use xtask::course::version::Listing;
 
 use crate::checkout::{Checkout, original};
 use crate::recorded;
@@ -59,7 +62,7 @@ fn commands_keep_their_flags() {
 #[test]
 fn commands_keep_their_exit_statuses() {
     for file in recorded::all("statuses.txt") {
-        let checkout = Checkout::with_work(&file.with_file_name("work"));
+        let checkout = Checkout::with_work(&recorded::beside(&file, "work"));
         for line in recorded::text(&file).lines() {
             let words: Vec<&str> = line.split(' ').collect();
             let ran = checkout.run(&words[1..]);
@@ -114,5 +117,33 @@ fn the_json_of_prove_keeps_its_fields() {
     let ran = checkout.run(&["prove", "lamport_clock", "--seeds", "1", "--json"]).exits(1);
     for file in recorded::all("prove.json") {
         recorded::assert_fields_stay(&recorded::json(&file), &recorded::parse(&ran.stdout));
+    }
+}
+
+#[test]
+fn the_json_of_prove_keeps_its_fields_in_every_mode() {
+    let (checkout, specimens) = (Checkout::fresh(), "harness/ch01/src/warm_up/specimens");
+    for folder in recorded::all("prove") {
+        // One mutant is harmless and one names the wrong check, so that there are problems and findings.
+        recorded::copy(&folder.join("mutants.toml"), &checkout.root.join(specimens).join("mutants.toml"));
+        for (name, flag) in [("proof", "--seeds=1"), ("kills", "--kills"), ("causes", "--causes"), ("luck", "--luck")] {
+            let ran = checkout.run(&["prove", "warm_up", flag, "--json"]);
+            let released = recorded::json(&folder.join(format!("{name}.json")));
+            recorded::assert_fields_stay(&released, &recorded::parse(&ran.stdout));
+        }
+    }
+}
+
+#[test]
+fn a_listing_keeps_its_lineage_and_todays_course_comes_after_it() {
+    for file in ["handout.json", "version.json"].into_iter().flat_map(recorded::all) {
+        let listing = Listing::load(&file).unwrap_or_else(|| panic!("{} can't be read", file.display()));
+        assert_eq!(recorded::parse(&listing.to_file().text()), recorded::json(&file), "{}", file.display());
+        let lineage = listing.lineage.expect("it is recorded");
+        assert!(lineage.follows(&Lineage::new(VersionId::new(released::COMMITS[0]))), "{}", file.display());
+        // Only the history says what today's commit comes after.
+        if let Ok(git) = released::find(original(), released::COMMITS[0]) {
+            assert!(Lineage::of_commit(git, "HEAD").is_some_and(|today| today.follows(&lineage)), "{}", file.display());
+        }
     }
 }

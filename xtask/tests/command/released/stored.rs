@@ -58,6 +58,17 @@ fn progress_knows_the_stage_at_hand_and_the_hints_that_each_stage_has_shown() {
 }
 
 #[test]
+fn the_progress_of_an_exercise_with_layers_belongs_to_the_same_two_files() {
+    let checkout = Checkout::fresh();
+    for layer in ["wrong/raft_snapshot.log_takes_commands_for_text.rs", "right/replicated_kv.rs"] {
+        checkout.hand_in(&recorded::path("6746643e").join(layer));
+    }
+    recorded::copy(&recorded::path("6746643e/progress-of-layers.json"), &checkout.root.join(PROGRESS));
+    let said = checkout.run(&["list", "--state", "failed"]).exits(0).stdout;
+    assert!(said.contains("own_kv") && !said.contains("changed"), "{said}");
+}
+
+#[test]
 fn kept_plays_with_and_without_a_generated_start_are_played_by_check() {
     let check = ["check", "lamport_clock/time_goes_on_at_every_node"];
     for folder in recorded::all("plays") {

@@ -25,6 +25,8 @@ struct Replay {
     form: String,
     /// The file of a wrong program.
     program: String,
+    /// The file of a correct program for the other layer, if the exercise has layers.
+    layer: Option<String>,
     token: String,
     /// The [`events`] of the run. A generated value has none.
     #[serde(default)]
@@ -66,9 +68,11 @@ fn a_token_of_each_form_shows_its_run() {
     let stories = checkout.root.join(".faultlines/stories");
     for file in recorded::all("tokens.toml") {
         let tokens: Tokens = toml::from_str(&recorded::text(&file)).expect("it is well-formed");
-        for Replay { form, program, token, events: released, numbers: values } in tokens.replay {
+        for Replay { form, program, layer, token, events: released, numbers: values } in tokens.replay {
             assert!(!released.is_empty() || !values.is_empty(), "{form}: nothing is recorded");
-            checkout.hand_in(&recorded::beside(&file, &program));
+            for program in layer.iter().chain([&program]) {
+                checkout.hand_in(&recorded::beside(&file, program));
+            }
             fs::remove_dir_all(&stories).ok();
             let said = checkout.run(&["replay", &token]).exits(1).stdout;
             let (check, _) = token.split_once('@').expect("it is a token");

@@ -18,6 +18,9 @@
 //!
 //! Start at [`warm_up`], the smallest whole exercise.
 
+// Exercises share code, and a build of some of them needs only a part of it.
+#![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
+
 mod compat;
 #[cfg(any(feature = "flaky_rpc", feature = "chatty_reads", feature = "moving_targets"))]
 mod example;

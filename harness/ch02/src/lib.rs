@@ -1,9 +1,11 @@
 //! Chapter 2: time and clocks. What can be said about before and after without a clock that all nodes agree on.
 
+// Exercises share code, and a build of some of them needs only a part of it.
+#![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
+
 mod compat;
 #[cfg(any(feature = "lamport_clock", feature = "vector_clock"))]
 mod small;
-#[cfg_attr(not(feature = "default"), allow(dead_code, reason = "a single exercise needs only a part of it"))]
 mod traffic;
 
 // exercises: begin (`cargo xtask stubs` writes this list)

@@ -1,6 +1,9 @@
 //! Chapter 3: messages, their delivery and their order. How to make a message take effect exactly once, and reach every
 //! node.
 
+// Exercises share code, and a build of some of them needs only a part of it.
+#![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
+
 mod compat;
 
 // exercises: begin (`cargo xtask stubs` writes this list)

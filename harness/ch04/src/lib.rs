@@ -1,6 +1,9 @@
 //! Chapter 4: failure, membership, leadership. How to tell dead nodes from slow ones, and what to do while that is
 //! impossible.
 
+// Exercises share code, and a build of some of them needs only a part of it.
+#![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
+
 mod compat;
 #[cfg(any(feature = "failure_detector", feature = "swim_membership"))]
 mod traffic;

@@ -1,5 +1,8 @@
 //! Chapter 5: replication and consistency. Several replicas that look like one, and how to know whether they do.
 
+// Exercises share code, and a build of some of them needs only a part of it.
+#![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
+
 mod compat;
 #[cfg(any(feature = "dynamo_quorum", feature = "quorum_register"))]
 mod load;

@@ -1,12 +1,12 @@
 //! Chapter 6: convergence. Copies that are changed independently, without asking each other first, and still end up the
 //! same.
 
+// Exercises share code, and a build of some of them needs only a part of it.
+#![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
+
 mod compat;
-#[cfg_attr(not(feature = "default"), allow(dead_code, reason = "a single exercise uses only part of it"))]
 mod joins;
-#[cfg_attr(not(feature = "default"), allow(dead_code, reason = "a single exercise uses only part of it"))]
 mod remote;
-#[cfg_attr(not(feature = "default"), allow(dead_code, reason = "a single exercise uses only part of it"))]
 mod replicas;
 
 // exercises: begin (`cargo xtask stubs` writes this list)

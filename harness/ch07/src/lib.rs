@@ -1,5 +1,8 @@
 //! Chapter 7: consensus. One decision among many machines, and then a whole log of them.
 
+// Exercises share code, and a build of some of them needs only a part of it.
+#![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
+
 mod compat;
 
 // exercises: begin (`cargo xtask stubs` writes this list)

@@ -1,5 +1,8 @@
 //! Chapter 9: transactions. All or nothing, on machines that fail independently.
 
+// Exercises share code, and a build of some of them needs only a part of it.
+#![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
+
 mod compat;
 
 // exercises: begin (`cargo xtask stubs` writes this list)

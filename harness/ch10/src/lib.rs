@@ -1,5 +1,8 @@
 //! Chapter 10: one coherent system. What is still possible when some of the machines lie.
 
+// Exercises share code, and a build of some of them needs only a part of it.
+#![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
+
 mod compat;
 
 // exercises: begin (`cargo xtask stubs` writes this list)

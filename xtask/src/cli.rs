@@ -319,6 +319,9 @@ pub struct ProveArgs {
     /// Only one mutant in eight has to show that it passes the stages before that of its check
     #[arg(long, conflicts_with_all = ["deep", "kills", "seeded"])]
     pub quick: bool,
+    /// Only a fixed sample of the mutants: those that the lesson plays, and one for each check
+    #[arg(long, conflicts_with_all = ["causes", "deep", "kills", "seeded"])]
+    pub sample: bool,
     /// The solutions and variants of earlier releases must pass too; they are read from git
     #[arg(long)]
     pub released: bool,

@@ -28,6 +28,7 @@ mod luck;
 mod printed;
 mod reach;
 pub mod released;
+mod sample;
 mod single;
 pub mod specimen;
 mod stages;
@@ -70,6 +71,8 @@ pub struct Effort {
     pub optimises_nodes: bool,
     /// Whether the correct code of [earlier releases](released) has to pass too.
     pub released: bool,
+    /// Whether only a fixed sample of the mutants runs.
+    pub samples_mutants: bool,
 }
 
 impl Effort {
@@ -84,6 +87,7 @@ impl Effort {
             plays: if args.deep { 200 } else { plays },
             optimises_nodes: args.exercises.is_empty(),
             released: args.released,
+            samples_mutants: args.sample,
         }
     }
 
@@ -236,7 +240,10 @@ fn collect_specimens<'c>(
     meter: &Meter,
 ) -> Result<(Vec<Collection<'c>>, Vec<Specimen>), Failure> {
     let collections = exercises.iter().map(|(chapter, exercise)| specimen::collect(context, chapter, exercise));
-    let collections: Vec<Collection<'_>> = collections.collect::<Result<_, _>>()?;
+    let mut collections: Vec<Collection<'_>> = collections.collect::<Result<_, _>>()?;
+    if effort.samples_mutants {
+        collections.iter_mut().for_each(|collection| sample::retain(&context.root, collection));
+    }
     let released = if effort.released { released::collect(context, &collections, meter)? } else { Vec::new() };
     Ok((collections, released))
 }
@@ -271,6 +278,7 @@ fn explain_survivors(
             plays: 0,
             optimises_nodes: false,
             released: false,
+            samples_mutants: false,
         };
         let results = compile_and_run(context, build_lock, &specimens, effort, meter)?;
         findings

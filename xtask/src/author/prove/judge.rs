@@ -13,7 +13,7 @@ use crate::show::Measured;
 use crate::supervise::Outcome;
 
 /// The least number of mutants an exercise needs.
-const MIN_MUTANTS: usize = 6;
+pub(super) const MIN_MUTANTS: usize = 6;
 
 /// The least number of variants.
 const MIN_VARIANTS: usize = 2;

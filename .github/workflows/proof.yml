@@ -41,7 +41,7 @@ jobs:
           fetch-depth: 0 # ci reads earlier releases from the history
       - run: rustup toolchain install ${{ matrix.rust }} --no-self-update --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
       - if: runner.os == 'Linux'
-        run: .ci/wine && .ci/js-tools && .ci/redis-clients
+        run: .ci/wine && .ci/js-tools && .ci/redis-clients && .ci/packages shellcheck
       - run: cargo xtask ci
   # An instructor's hidden seeds and jail must not refuse correct code either.
   deep:

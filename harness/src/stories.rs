@@ -73,6 +73,7 @@ fn write(path: &Path, text: &str) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     use sim::{Lane, Tone, Trace};
+    use testkit::Scratch;
 
     use super::*;
 
@@ -93,31 +94,6 @@ mod tests {
             trace,
             focus: None,
             because: &[],
-        }
-    }
-
-    struct Scratch(PathBuf);
-
-    impl Scratch {
-        fn new(name: &str) -> Self {
-            let path = std::env::temp_dir().join(format!("faultlines-stories-{}-{name}", std::process::id()));
-            let _ = fs::remove_dir_all(&path);
-            fs::create_dir_all(&path).expect("the temporary folder can be written");
-            Scratch(path)
-        }
-
-        /// The files in a folder of it.
-        fn names(&self, folder: &str) -> Vec<String> {
-            let entries = fs::read_dir(self.0.join(folder)).expect("it is there").flatten();
-            let mut names: Vec<String> = entries.map(|e| e.file_name().to_string_lossy().into_owned()).collect();
-            names.sort();
-            names
-        }
-    }
-
-    impl Drop for Scratch {
-        fn drop(&mut self) {
-            let _ = fs::remove_dir_all(&self.0);
         }
     }
 

@@ -353,6 +353,9 @@ pub struct CiArgs {
     /// Also prove the checks with two more seeds, and grade all correct code and all hostile submissions in the jail
     #[arg(long)]
     pub deep: bool,
+    /// Only the tier for each push: it has a fixed sample of the mutants, and few of the slowest tests
+    #[arg(long, conflicts_with = "deep")]
+    pub push: bool,
     /// Leave out what `cargo xtask test` runs
     #[arg(long)]
     pub rest: bool,

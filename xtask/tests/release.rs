@@ -1,7 +1,6 @@
 //! What the repository must have right before anybody clones it.
 
 use std::fs;
-use std::io::{self, Write};
 use std::path::Path;
 
 use xtask::author::prove::released;
@@ -31,8 +30,7 @@ fn the_version_heads_the_changelog_and_is_higher_than_that_of_every_release() {
 #[test]
 fn the_committed_exercises_are_their_stubs() {
     let Some(git) = Git::repository(root()).filter(|git| git.commit("HEAD").is_some()) else {
-        // `eprintln!` would show nothing for a test that passes.
-        return writeln!(io::stderr(), "The committed exercises are not compared: this copy has no commit.").unwrap();
+        testkit::skip("a commit of the course", "run `git init`, `git add .` and `git commit`")
     };
     let committed = version::of_commit(git, "HEAD").unwrap();
     let mut expected = committed.clone();

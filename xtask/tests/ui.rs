@@ -1,9 +1,11 @@
 //! The commands round the check, on the built binary and a small course of their own.
 
 use std::fs;
+use std::ops::Deref;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::process::{Command, Stdio};
+
+use testkit::{Ran, Scratch};
 
 /// The small course, and a chapter that is not written yet.
 const COURSE: &str = concat!(
@@ -28,14 +30,19 @@ const STUB: &str = "pub fn answer() -> u32 {\n    todo!()\n}\n";
 const MINE: &str = "pub fn answer() -> u32 {\n    42\n}\n";
 
 /// A checkout of the small course, removed at the end.
-struct Checkout(PathBuf);
+struct SmallCourse(Scratch);
 
-impl Checkout {
+impl Deref for SmallCourse {
+    type Target = Scratch;
+
+    fn deref(&self) -> &Scratch {
+        &self.0
+    }
+}
+
+impl SmallCourse {
     fn new() -> Self {
-        static NEXT: AtomicU32 = AtomicU32::new(0);
-        let number = NEXT.fetch_add(1, Ordering::Relaxed);
-        let root = std::env::temp_dir().join(format!("faultlines-ui-{}-{number}", std::process::id()));
-        let checkout = Checkout(root);
+        let checkout = SmallCourse(Scratch::new("ui"));
         checkout.write("course.toml", COURSE);
         for id in ["first", "second"] {
             checkout.write(&format!("solutions/ch01-one/src/{id}.rs"), SOLUTION);
@@ -48,16 +55,6 @@ impl Checkout {
             }
         }
         checkout
-    }
-
-    fn path(&self, path: &str) -> PathBuf {
-        self.0.join(path)
-    }
-
-    fn write(&self, path: &str, text: impl AsRef<[u8]>) {
-        let path = self.path(path);
-        fs::create_dir_all(path.parent().expect("it is below the root")).expect("the temporary folder can be written");
-        fs::write(path, text).expect("the temporary folder can be written");
     }
 
     fn first(&self) -> PathBuf {
@@ -79,50 +76,16 @@ impl Checkout {
         let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
         command
             .args(args)
-            .current_dir(&self.0)
+            .current_dir(self.path(""))
             .stdin(Stdio::null())
             .env_remove("NO_COLOR")
             .env_remove("CLICOLOR_FORCE");
-        let Output { status, stdout, stderr } = command.output().expect("the binary was built for this test");
-        let text = |bytes| String::from_utf8(bytes).expect("the command writes UTF-8");
-        Ran { status: status.code(), out: text(stdout), err: text(stderr) }
+        Ran::of(&mut command)
     }
 
     fn kept(&self) -> Vec<PathBuf> {
         let Ok(entries) = fs::read_dir(self.path(".faultlines/kept")) else { return Vec::new() };
         entries.map(|entry| entry.expect("the folder can be read").path()).collect()
-    }
-}
-
-impl Drop for Checkout {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
-
-struct Ran {
-    status: Option<i32>,
-    out: String,
-    err: String,
-}
-
-impl Ran {
-    #[track_caller]
-    fn is(&self, status: i32) -> &Self {
-        assert_eq!(self.status, Some(status), "out: {}\nerr: {}", self.out, self.err);
-        self
-    }
-
-    #[track_caller]
-    fn says(&self, text: &str) -> &Self {
-        assert!(self.out.contains(text), "`{text}` is not in: {}\nerr: {}", self.out, self.err);
-        self
-    }
-
-    #[track_caller]
-    fn warns(&self, text: &str) -> &Self {
-        assert!(self.err.contains(text), "`{text}` is not in: {}\nout: {}", self.err, self.out);
-        self
     }
 }
 
@@ -132,59 +95,59 @@ fn read(path: &Path) -> String {
 
 #[test]
 fn list_shows_states_points_and_the_bar_without_colour_in_a_pipe() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.passed();
-    let ran = checkout.run(&["list"]);
-    ran.is(0).says("passed").says("3/3").says("not started").says("not written").says("[--] 0 of 2 chapters");
-    assert!(!ran.out.contains('\u{1b}'), "{:?}", ran.out);
-    assert!(ran.out.lines().all(|line| line.chars().count() <= 80), "{}", ran.out);
+    let ran = checkout.run(&["list"]).exits(0);
+    ran.says("passed").says("3/3").says("not started").says("not written").says("[--] 0 of 2 chapters");
+    assert!(!ran.stdout.contains('\u{1b}'), "{:?}", ran.stdout);
+    assert!(ran.stdout.lines().all(|line| line.chars().count() <= 80), "{}", ran.stdout);
 }
 
 #[test]
 fn list_marks_what_was_edited_since_its_check() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.passed();
     checkout.write("exercises/ch01-one/src/first.rs", MINE);
-    checkout.run(&["list"]).is(0).says("changed since");
+    checkout.run(&["list"]).exits(0).says("changed since");
 }
 
 #[test]
 fn list_filters_by_state_and_knows_no_others() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.passed();
-    let ran = checkout.run(&["list", "--state", "not_started"]);
-    ran.is(0).says("second");
-    assert!(!ran.out.contains("first"), "{}", ran.out);
-    checkout.run(&["list", "--state", "failed"]).is(0).says("Nothing is failed.");
-    checkout.run(&["list", "--state", "done"]).is(2).warns("not_written");
+    let ran = checkout.run(&["list", "--state", "not_started"]).exits(0);
+    ran.says("second");
+    assert!(!ran.stdout.contains("first"), "{}", ran.stdout);
+    checkout.run(&["list", "--state", "failed"]).exits(0).says("Nothing is failed.");
+    checkout.run(&["list", "--state", "done"]).exits(2).warns("not_written");
 }
 
 #[test]
 fn a_hint_is_one_more_each_time_across_runs() {
-    let checkout = Checkout::new();
-    checkout.run(&["hint", "first"]).is(0).says("hint 1 of 3").says("a nudge");
-    checkout.run(&["hint", "first"]).is(0).says("hint 2 of 3").says("a push");
-    checkout.run(&["hint", "second"]).is(0).says("hint 1 of 3");
-    checkout.run(&["hint", "first"]).is(0).says("hint 3 of 3");
-    checkout.run(&["hint", "first"]).is(0).says("a nudge").says("nearly the answer").says("solution first");
+    let checkout = SmallCourse::new();
+    checkout.run(&["hint", "first"]).exits(0).says("hint 1 of 3").says("a nudge");
+    checkout.run(&["hint", "first"]).exits(0).says("hint 2 of 3").says("a push");
+    checkout.run(&["hint", "second"]).exits(0).says("hint 1 of 3");
+    checkout.run(&["hint", "first"]).exits(0).says("hint 3 of 3");
+    checkout.run(&["hint", "first"]).exits(0).says("a nudge").says("nearly the answer").says("solution first");
 }
 
 #[test]
 fn a_hint_without_a_name_is_for_the_first_that_does_not_pass() {
-    let checkout = Checkout::new();
-    checkout.run(&["hint"]).is(0).says("first: hint 1 of 3");
+    let checkout = SmallCourse::new();
+    checkout.run(&["hint"]).exits(0).says("first: hint 1 of 3");
     checkout.passed();
-    checkout.run(&["hint"]).is(0).says("second: hint 1 of 3");
-    checkout.run(&["hint", "frist"]).is(2).warns("Did you mean first?");
+    checkout.run(&["hint"]).exits(0).says("second: hint 1 of 3");
+    checkout.run(&["hint", "frist"]).exits(2).warns("Did you mean first?");
 }
 
 #[test]
 fn reset_keeps_the_file_and_says_how_to_get_it_back() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.write("exercises/ch01-one/src/first.rs", MINE);
     checkout.write("exercises/ch01-one/src/first/part.rs", "// mine too");
-    let ran = checkout.run(&["reset", "first"]);
-    ran.is(0).says("What you had is kept in .faultlines/kept/first-20").says("exercises/ch01-one/src/first/part.rs");
+    let ran = checkout.run(&["reset", "first"]).exits(0);
+    ran.says("What you had is kept in .faultlines/kept/first-20").says("exercises/ch01-one/src/first/part.rs");
     assert_eq!(read(&checkout.first()), STUB);
     let [kept] = &checkout.kept()[..] else { panic!("one file is kept: {:?}", checkout.kept()) };
     assert_eq!(read(kept), MINE);
@@ -193,10 +156,10 @@ fn reset_keeps_the_file_and_says_how_to_get_it_back() {
 
 #[test]
 fn two_resets_in_one_second_keep_two_files() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     for text in ["one", "two", "three"] {
         checkout.write("exercises/ch01-one/src/first.rs", text);
-        checkout.run(&["reset", "first"]).is(0);
+        checkout.run(&["reset", "first"]).exits(0);
     }
     let mut texts: Vec<String> = checkout.kept().iter().map(|path| read(path)).collect();
     texts.sort();
@@ -205,95 +168,98 @@ fn two_resets_in_one_second_keep_two_files() {
 
 #[test]
 fn reset_of_a_stub_or_of_nothing_keeps_nothing() {
-    let checkout = Checkout::new();
-    checkout.run(&["reset", "first"]).is(0).says("is the stub already");
+    let checkout = SmallCourse::new();
+    checkout.run(&["reset", "first"]).exits(0).says("is the stub already");
     fs::remove_file(checkout.first()).expect("it was written");
-    checkout.run(&["reset", "first"]).is(0).says("was missing");
+    checkout.run(&["reset", "first"]).exits(0).says("was missing");
     assert_eq!(read(&checkout.first()), STUB);
     assert!(checkout.kept().is_empty());
 }
 
 #[test]
 fn reset_keeps_even_what_is_not_text() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.write("exercises/ch01-one/src/first.rs", b"\xff\xfe");
-    checkout.run(&["reset", "first"]).is(0);
+    checkout.run(&["reset", "first"]).exits(0);
     assert_eq!(fs::read(&checkout.kept()[0]).expect("it is kept"), b"\xff\xfe");
 }
 
 #[test]
 fn the_solution_waits_for_a_pass_or_to_be_asked_twice() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.write("exercises/ch01-one/src/first.rs", MINE);
-    checkout.run(&["solution", "first"]).is(1).says("does not pass yet");
-    checkout.run(&["solution", "first", "--anyway"]).is(0).says("+     6 * 7").says("-     42");
+    checkout.run(&["solution", "first"]).exits(1).says("does not pass yet");
+    checkout.run(&["solution", "first", "--anyway"]).exits(0).says("+     6 * 7").says("-     42");
     checkout.passed();
-    let ran = checkout.run(&["solution", "first"]);
-    ran.is(0).says("+     6 * 7");
-    assert!(!ran.out.contains("learner:"), "{}", ran.out);
+    let ran = checkout.run(&["solution", "first"]).exits(0);
+    ran.says("+     6 * 7");
+    assert!(!ran.stdout.contains("learner:"), "{}", ran.stdout);
     checkout.write("exercises/ch01-one/src/first.rs", STUB);
-    checkout.run(&["solution", "first"]).is(1).says("you have changed it since");
+    checkout.run(&["solution", "first"]).exits(1).says("you have changed it since");
 }
 
 #[test]
 fn a_chapter_and_each_exercise_have_a_lesson_of_their_own() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     let code = "```rust\n{{#include ../../../solutions/ch01-one/src/first.rs:1}}\n```";
     checkout.write("lessons/src/ch01.md", "# One\n\nIntro.\n\n## Later {#later}\n\nRest.\n");
     checkout.write("lessons/src/ch01/first.md", format!("# The first {{#first}}\n\n{code}\n"));
-    checkout.run(&["lesson", "ch01"]).is(0).says("Intro.").says("Rest.").says("cargo xtask lesson first");
-    assert!(!checkout.run(&["lesson", "ch01#later"]).is(0).says("Rest.").out.contains("Intro."));
+    checkout.run(&["lesson", "ch01"]).exits(0).says("Intro.").says("Rest.").says("cargo xtask lesson first");
+    assert!(!checkout.run(&["lesson", "ch01#later"]).exits(0).says("Rest.").stdout.contains("Intro."));
     for name in ["first", "ch01#first"] {
-        let ran = checkout.run(&["lesson", name]);
-        ran.is(0).says("pub fn answer()").says("cargo xtask lesson ch01");
-        assert!(!ran.out.contains("Rest.") && !ran.out.contains('\u{1b}'), "{}", ran.out);
+        let ran = checkout.run(&["lesson", name]).exits(0);
+        ran.says("pub fn answer()").says("cargo xtask lesson ch01");
+        assert!(!ran.stdout.contains("Rest.") && !ran.stdout.contains('\u{1b}'), "{}", ran.stdout);
     }
-    checkout.run(&["lesson", "ch02"]).is(0).says("no lesson yet");
-    checkout.run(&["lesson", "ch09"]).is(2);
+    checkout.run(&["lesson", "ch02"]).exits(0).says("no lesson yet");
+    checkout.run(&["lesson", "ch09"]).exits(2);
 }
 
 #[test]
 fn what_follows_from_solutions_and_entries_is_written_and_what_a_learner_wrote_stays() {
-    let checkout = Checkout::new();
-    checkout.run(&["stubs", "--check"]).is(1).says("harness/ch01/src/lib.rs does not list the exercises as they are");
-    checkout.run(&["stubs"]).is(0);
+    let checkout = SmallCourse::new();
+    checkout
+        .run(&["stubs", "--check"])
+        .exits(1)
+        .says("harness/ch01/src/lib.rs does not list the exercises as they are");
+    checkout.run(&["stubs"]).exits(0);
     let listed = fs::read_to_string(checkout.path("exercises/ch01-one/src/lib.rs")).expect("it is there");
     assert!(listed.contains("pub mod first;") && listed.contains("pub mod second;"), "{listed}");
-    checkout.run(&["stubs", "--check"]).is(0);
+    checkout.run(&["stubs", "--check"]).exits(0);
     for id in ["first", "second"] {
         checkout
             .write(&format!("solutions/ch01-one/src/{id}.rs"), SOLUTION.replace("todo!()", "todo!(\"six by seven\")"));
     }
     fs::write(checkout.first(), MINE).expect("it can be written");
-    checkout.run(&["stubs", "--check"]).is(1).says("harness/ch01/src/second/stub.rs is not the stub that is cut");
-    checkout.run(&["stubs"]).is(0).says("exercises/ch01-one/src/first.rs is not the stub, and stays as it is");
+    checkout.run(&["stubs", "--check"]).exits(1).says("harness/ch01/src/second/stub.rs is not the stub that is cut");
+    checkout.run(&["stubs"]).exits(0).says("exercises/ch01-one/src/first.rs is not the stub, and stays as it is");
     assert_eq!(fs::read_to_string(checkout.first()).expect("it is there"), MINE);
     let second = fs::read_to_string(checkout.path("exercises/ch01-one/src/second.rs")).expect("it is there");
     assert!(second.contains("six by seven"), "{second}");
     checkout.write("solutions/ch01-one/src/first.rs", "// learner: begin\n");
-    checkout.run(&["stubs", "--check"]).is(2).warns("solutions/ch01-one/src/first.rs: line 1");
+    checkout.run(&["stubs", "--check"]).exits(2).warns("solutions/ch01-one/src/first.rs: line 1");
 }
 
 #[test]
 fn a_damaged_progress_file_is_put_aside_and_nothing_stops() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.write(".faultlines/progress.json", "{");
-    checkout.run(&["list"]).is(0).says("not started").warns("is damaged");
-    let again = checkout.run(&["list"]);
-    assert!(again.is(0).err.is_empty(), "{}", again.err);
+    checkout.run(&["list"]).exits(0).says("not started").warns("is damaged");
+    let again = checkout.run(&["list"]).exits(0);
+    assert!(again.stderr.is_empty(), "{}", again.stderr);
 }
 
 #[test]
 fn a_folder_that_cannot_be_written_costs_the_memory_and_not_the_hint() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.write(".faultlines", "a file where the folder should be");
-    checkout.run(&["hint", "first"]).is(0).says("a nudge").warns("progress is not kept");
+    checkout.run(&["hint", "first"]).exits(0).says("a nudge").warns("progress is not kept");
 }
 
 #[test]
 fn watch_without_a_terminal_points_to_check() {
-    let checkout = Checkout::new();
-    checkout.run(&["watch"]).is(2).warns("needs a terminal").warns("cargo xtask check");
+    let checkout = SmallCourse::new();
+    checkout.run(&["watch"]).exits(2).warns("needs a terminal").warns("cargo xtask check");
 }
 
 #[cfg(unix)]
@@ -317,12 +283,12 @@ fn a_run_that_is_not_wanted_any_more_loses_its_grading_programs_and_keeps_cargo(
 
 #[test]
 fn a_reader_that_has_gone_away_is_no_panic() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     for args in [&["list"][..], &["hint", "first"], &["reset", "first"]] {
         let (reader, writer) = std::io::pipe().expect("the system has pipes");
         drop(reader);
         let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
-        let output = command.args(args).current_dir(&checkout.0).stdout(writer).output().expect("it was built");
+        let output = command.args(args).current_dir(&checkout.path("")).stdout(writer).output().expect("it was built");
         assert!(output.status.success(), "{args:?}: {}", String::from_utf8_lossy(&output.stderr));
     }
 }
@@ -330,7 +296,7 @@ fn a_reader_that_has_gone_away_is_no_panic() {
 #[cfg(unix)]
 #[test]
 fn the_way_back_from_a_reset_works_in_the_folder_where_it_is_printed() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.write("exercises/ch01-one/src/first.rs", MINE);
     let here = checkout.path("exercises/ch01-one");
     let reset = Command::new(env!("CARGO_BIN_EXE_xtask")).args(["reset", "first"]).current_dir(&here).output();
@@ -342,8 +308,8 @@ fn the_way_back_from_a_reset_works_in_the_folder_where_it_is_printed() {
 
 #[test]
 fn check_says_what_is_wrong_with_a_path() {
-    let checkout = Checkout::new();
-    checkout.run(&["check", "course.toml"]).is(2).warns("is not the file of an exercise");
+    let checkout = SmallCourse::new();
+    checkout.run(&["check", "course.toml"]).exits(2).warns("is not the file of an exercise");
     let both = ["check", "exercises/ch01-one/src/first.rs", "solutions/ch01-one/src/second.rs"];
-    checkout.run(&both).is(2).warns("is not in the same folder");
+    checkout.run(&both).exits(2).warns("is not in the same folder");
 }

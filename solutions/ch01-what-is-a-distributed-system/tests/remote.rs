@@ -12,11 +12,22 @@ mod workers;
 
 #[cfg(unix)]
 fn main() {
-    use specimens::{ABROAD, BOTH};
-
     if workers::works() {
         return;
     }
+    let trial = libtest_mimic::Trial::test("a_verdict_does_not_depend_on_the_process", || {
+        a_verdict_does_not_depend_on_the_process();
+        Ok(())
+    });
+    // With one thread, the test runs on the main thread, as a judge does.
+    let arguments = libtest_mimic::Arguments { test_threads: Some(1), ..libtest_mimic::Arguments::from_args() };
+    libtest_mimic::run(&arguments, vec![trial]).exit();
+}
+
+#[cfg(unix)]
+fn a_verdict_does_not_depend_on_the_process() {
+    use specimens::{ABROAD, BOTH};
+
     let here: Vec<_> = BOTH.iter().map(|specimen| specimen.verdicts((specimen.here)())).collect();
     workers::open();
     for (specimen, here) in BOTH.iter().zip(here) {
@@ -25,13 +36,11 @@ fn main() {
         for (here, there) in here.into_iter().zip(there) {
             assert_eq!(here, there, "{}: in this process, and in another", specimen.name);
         }
-        println!("{}: the same verdicts in this process and in another", specimen.name);
     }
     for (specimen, expected) in ABROAD {
         for verdict in specimen.verdicts((specimen.there)()) {
             assert!(verdict.contains(expected), "{}: {verdict}", specimen.name);
         }
-        println!("{}: {expected}", specimen.name);
     }
 }
 

@@ -17,8 +17,9 @@ pub const PACK: &str = "course.pack";
 /// What a learner gets. A list of what is given: a checkout may also hold an instructor's submissions.
 ///
 /// `.ci` and `.github` are not in it. They would test the whole course whenever a learner pushes an exercise.
-const CARRIED: [&str; 25] = [
+const CARRIED: [&str; 26] = [
     ".cargo",
+    ".config",
     ".devcontainer",
     ".gitattributes",
     ".gitignore",

@@ -1,48 +1,42 @@
-//! The tests of the course itself, cheapest first: `cargo xtask test`, and the whole proof, `cargo xtask ci`.
+//! The tests of the course itself, in three [tiers](tier): `cargo xtask test`, `cargo xtask ci --push` and
+//! `cargo xtask ci`.
 //!
-//! People and the build server run the same commands, so there is no second description of what has to pass. They stop at
-//! the first step that fails, because what comes after would only repeat it at greater length.
+//! People and the build server run the same commands, so there is no second description of what has to pass. The steps come
+//! cheapest first. A command stops after the first step that fails, because what comes after would only repeat it at
+//! greater length.
 //!
-//! Every test and every specimen runs once: `ci --rest` is exactly what `test` leaves out. `--deep` repeats the
+//! Every test and every specimen runs once: `--rest` leaves out exactly what `test` runs. `--deep` repeats the
 //! specimens: with other seeds, and in the jail. It also replaces two samples with the whole: of the hostile submissions,
 //! and of the mutants that run against earlier stages. And it tests the site with optimised nodes.
 
-use std::ffi::OsString;
-use std::io::{BufRead, BufReader};
-use std::path::Path;
-use std::process::Stdio;
-use std::time::{Duration, Instant};
+use std::time::Instant;
+use std::{env, fs};
 
-use crate::author::{prove, stubs};
-use crate::build::compile::{self, Artifact};
-use crate::build::programs::BuildLock;
-use crate::cli::{CheckArgs, CiArgs, StubsArgs};
-use crate::learner::check;
-use crate::system::interrupt::Guarded;
-use crate::system::meter::Meter;
+use crate::author::stubs;
+use crate::cli::{CiArgs, StubsArgs};
+use crate::system::files::cannot_write;
 use crate::system::stdout;
 use crate::{Context, Exit, Failure};
 
 mod builds;
+mod lints;
+mod plan;
 mod programs;
 mod scope;
+mod tally;
+mod tier;
 
-use builds::{build_tests, builds, is_repeated, words};
-use programs::{Program, run_all};
-use scope::{Exercises, Scope};
+use plan::Plan;
+use programs::Program;
+use scope::Scope;
+use tally::Tally;
 
-/// The seed with which `test` checks the solutions. `prove` has the usual one.
-const OTHER_SEED: u64 = 4;
-
-/// The environment in which the slow tests do all that they can.
-const DEEP_TESTS: [(&str, &str); 2] = [("FAULTLINES_HOSTILE", "all"), ("FAULTLINES_SITE", "optimised")];
-
-/// How long cargo may take to exit once its output is closed.
-const LEAVE: Duration = Duration::from_secs(60);
+/// If this variable is set, a skipped test makes the command fail. A build server sets it.
+const NO_SKIPS_ENV: &str = "FAULTLINES_NO_SKIPS";
 
 /// `cargo xtask test`.
 pub fn test(context: &Context) -> Result<Exit, Failure> {
-    run_steps(context, "test", &Scope::of_test())
+    run_scope(context, "test", &Scope::of_test())
 }
 
 /// `cargo xtask ci`.
@@ -51,55 +45,97 @@ pub fn run(context: &Context, args: &CiArgs) -> Result<Exit, Failure> {
     if let Some(since) = &args.changed {
         stdout::print(&scope.narrow(context, since.as_deref())?);
     }
-    run_steps(context, "ci", &scope)
+    run_scope(context, "ci", &scope)
 }
 
-fn run_steps(context: &Context, command: &str, scope: &Scope) -> Result<Exit, Failure> {
-    let mut begun: Vec<(String, Instant)> = Vec::new();
-    let mut heading = |title: &str| {
-        begun.push((title.to_owned(), Instant::now()));
-        stdout::print(&format!("\n{}\n", context.paint.strong(&format!("== {title}"))));
-    };
-    let stopped = |title: &str| {
-        stdout::print(&format!("\n{command}: `{title}` fails; the later steps were not run\n"));
-        Ok(Exit::NotPassed)
-    };
-    if scope.quick_tests {
-        heading("stubs --check");
-        if stubs::run(context, &StubsArgs { check: true })? != Exit::Ok {
-            return stopped("stubs --check");
-        }
+fn run_scope(context: &Context, command: &str, scope: &Scope) -> Result<Exit, Failure> {
+    let mut steps = Steps { context, begun: Vec::new(), tally: Tally::default(), left_to_later_tiers: 0 };
+    let is_complete = steps.run(scope)?;
+    stdout::print(&format!("\n{}\n{}", times(&steps.begun, Instant::now()), steps.tally.list_of_skipped()));
+    if !is_complete {
+        stdout::print("A step has failed, so the later steps were not run.\n");
+    } else if steps.left_to_later_tiers > 0 {
+        let count = steps.left_to_later_tiers;
+        stdout::print(&format!("{count} slower tests belong to a later tier. `cargo xtask ci` runs them.\n"));
     }
-    if scope.lints {
-        for (title, args) in quick_lints().into_iter().chain(other_platforms(context)) {
-            heading(&title);
-            if !cargo(context, &args, &[])? {
-                return stopped(&title);
+    let allows_skips = env::var_os(NO_SKIPS_ENV).is_none_or(|value| value.is_empty());
+    if !allows_skips && !steps.tally.skipped.is_empty() {
+        stdout::print(&format!("{NO_SKIPS_ENV} is set, so a skipped test is a failure.\n"));
+    }
+    stdout::print(&steps.tally.last_line(command));
+    Ok(Exit::passed(steps.tally.passes(allows_skips)))
+}
+
+/// The steps of a command that have begun, and their results.
+struct Steps<'a> {
+    context: &'a Context,
+    begun: Vec<(String, Instant)>,
+    tally: Tally,
+    left_to_later_tiers: usize,
+}
+
+impl Steps<'_> {
+    /// Runs the steps of a scope. Returns whether it has come to the last one.
+    fn run(&mut self, scope: &Scope) -> Result<bool, Failure> {
+        let context = self.context;
+        let stubs_fit = || Ok(stubs::run(context, &StubsArgs { check: true })? == Exit::Ok);
+        if scope.first_tier && !self.step("stubs --check", stubs_fit)? {
+            return Ok(false);
+        }
+        if scope.lints && !self.lints()? {
+            return Ok(false);
+        }
+        let mut built = Vec::new();
+        if !self.step("building the tests of every package", || builds::build_tests(context, &mut built))? {
+            return Ok(false);
+        }
+        let plan = Plan::new(context, &built)?;
+        self.left_to_later_tiers = plan.count_after(scope.last_tier);
+        if scope.first_tier {
+            self.programs("the first tier", plan.first_tier()?)?;
+        }
+        let later = plan.later_tiers(scope)?;
+        if !later.is_empty() {
+            if self.tally.failed > 0 {
+                return Ok(false);
+            }
+            self.programs("the slow tests, and prove", later)?;
+        }
+        Ok(true)
+    }
+
+    fn lints(&mut self) -> Result<bool, Failure> {
+        let context = self.context;
+        for line in lints::quick(context) {
+            if !self.step(&format!("cargo {line}"), || lints::cargo(context, &line, &[]))? {
+                return Ok(false);
             }
         }
-        heading("cargo clippy");
-        if !clippy(context)? {
-            return stopped("cargo clippy");
-        }
+        self.step("cargo clippy", || lints::clippy(context))
     }
-    heading("building the tests of every package");
-    let Some(built) = build_tests(context)? else { return stopped("building the tests") };
-    heading(if scope.proven == Exercises::None { "the tests" } else { "the tests, and prove" });
-    let passed = match run_all(programs(context, &built, scope)?) {
-        Ok(passed) => passed,
-        Err(name) => return stopped(&name),
-    };
-    if scope.quick_tests {
-        let title = format!("check --solutions --seed {OTHER_SEED}");
-        heading(&title);
-        let solutions = CheckArgs { solutions: true, seed: Some(OTHER_SEED), ..CheckArgs::default() };
-        if check::run(context, &solutions)? != Exit::Ok {
-            return stopped(&title);
+
+    /// Runs a step that passes or fails as a whole.
+    fn step(&mut self, title: &str, passes: impl FnOnce() -> Result<bool, Failure>) -> Result<bool, Failure> {
+        self.begin(title);
+        let passed = passes()?;
+        if !passed {
+            self.tally += Tally::failure(title);
         }
+        Ok(passed)
     }
-    let times = times(&begun, Instant::now());
-    stdout::print(&format!("\n{times}\n{command}: every step passes, {passed} tests among them\n"));
-    Ok(Exit::Ok)
+
+    fn programs(&mut self, title: &str, programs: Vec<Program>) -> Result<(), Failure> {
+        self.begin(title);
+        let folder = self.context.scratch();
+        fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
+        self.tally += programs::run_all(programs, &folder);
+        Ok(())
+    }
+
+    fn begin(&mut self, title: &str) {
+        self.begun.push((title.to_owned(), Instant::now()));
+        stdout::print(&format!("\n{}\n", self.context.paint.strong(&format!("== {title}"))));
+    }
 }
 
 /// How long each step took. To make the whole faster, begin with the longest.
@@ -112,110 +148,10 @@ fn times(begun: &[(String, Instant)], end: Instant) -> String {
     begun.iter().zip(ends).map(line).collect()
 }
 
-/// A cargo command line, and its arguments.
-fn step(line: &str) -> (String, Vec<String>) {
-    (format!("cargo {line}"), words(line))
-}
-
-/// The lints that take seconds.
-fn quick_lints() -> Vec<(String, Vec<String>)> {
-    vec![
-        step("fmt --all --check"),
-        // Workspaces of their own, because of what they depend on.
-        step("fmt --manifest-path benches/Cargo.toml --check"),
-        step("fmt --manifest-path published/Cargo.toml --check"),
-        // One of its own, too: see its manifest.
-        step("fmt --manifest-path xtask/launcher/Cargo.toml --check"),
-        step("clippy --manifest-path xtask/launcher/Cargo.toml --all-targets -- -D warnings"),
-    ]
-}
-
-/// Runs clippy, on the specimens too: of them it asks only that the oldest supported Rust has what they use.
-fn clippy(context: &Context) -> Result<bool, Failure> {
-    let build_lock = BuildLock::take(context, &Meter::silent());
-    let specimens = prove::env_with_all_specimens(context, &build_lock)?;
-    let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
-    let features = written.map(|chapter| format!("guest/{}", chapter.id)).collect::<Vec<_>>().join(",");
-    let line = format!("clippy --workspace --features {features} --all-targets --keep-going -- -D warnings");
-    cargo(context, &step(&line).1, &specimens)
-}
-
-/// Steps that check whether platform-specific code compiles, for each platform whose standard library is installed.
-fn other_platforms(context: &Context) -> Vec<(String, Vec<String>)> {
-    let is_installed = |target: &&str| compile::has_target(context, "rustc", target);
-    // `book`, `judge` and chapter 1 need a C compiler for that platform as well.
-    let packages = ["xtask", "bootstrap", "class", "play", "real", "jail", "worker"].join(" -p ");
-    let targets = ["x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"].into_iter();
-    let others = targets.filter(|target| !target.contains(std::env::consts::OS.replace("macos", "darwin").as_str()));
-    others.filter(is_installed).map(|target| step(&format!("check --target {target} -p {packages}"))).collect()
-}
-
-/// The program of this name among what was built. Without it a step would pass in which nothing happens.
-fn program<'a>(built: &'a [Artifact], name: &str) -> Result<&'a Path, Failure> {
-    let named = built.iter().filter(|made| made.target.name == name && !made.profile.test);
-    let program = named.filter_map(|made| made.executable.as_deref()).next();
-    program.ok_or_else(|| Failure::new(format!("cargo built no `{name}` with the tests. Is the checkout complete?")))
-}
-
-/// Runs cargo and shows what it prints. Returns whether it succeeds.
-fn cargo(context: &Context, args: &[String], env: &[(&str, OsString)]) -> Result<bool, Failure> {
-    let mut command = compile::command(context, &Meter::silent());
-    command.args(args).envs(env.iter().cloned());
-    let child = Guarded::spawn(command.stdin(Stdio::null()).stdout(Stdio::piped())).map_err(|error| {
-        let program = command.get_program().to_string_lossy();
-        Failure::new(format!("{program} can't be started: {error}\n\nIs it installed and on the PATH?"))
-    })?;
-    for line in child.stdout().into_iter().flat_map(|pipe| BufReader::new(pipe).split(b'\n')).map_while(Result::ok) {
-        stdout::print(&format!("{}\n", String::from_utf8_lossy(&line)));
-    }
-    let status = child.wait(LEAVE).ok().flatten();
-    Ok(status.is_some_and(|status| status.success()))
-}
-
-/// All programs to run, in the order in which they start.
-fn programs(context: &Context, built: &[Artifact], scope: &Scope) -> Result<Vec<Program>, Failure> {
-    let mut programs = Vec::new();
-    let proven = scope.proven.as_arguments();
-    // Where there is a jail, check that jailed code gets the same verdicts.
-    if let Some(exercises) = proven.as_ref().filter(|_| cfg!(target_os = "linux")) {
-        let args = [scope.options_of_the_jail(), exercises].concat();
-        programs.push(Program::built(program(built, "prove")?, &context.root, &args));
-    }
-    if scope.quick_tests && context.root.join("lessons/builder/Cargo.toml").exists() {
-        programs.push(Program::built(program(built, "book")?, &context.root, &["--check"]));
-    }
-    programs.extend(tests(built, scope));
-    for args in builds(context).into_iter().filter(|_| scope.quick_tests) {
-        let mut command = compile::command(context, &Meter::silent());
-        command.args(args).args(["--quiet", "--doc"]);
-        programs.push(Program { name: "the examples in the documentation".to_owned(), command });
-    }
-    // It keeps all cores busy, so none is idle while the last tests wait for each other.
-    if let Some(exercises) = proven {
-        let args = [&["prove", "--released"], scope.options_of_prove(), &exercises].concat();
-        let prove = Program::built(program(built, "xtask")?, &context.root, &args);
-        programs.push(Program { name: format!("cargo xtask {}", args.join(" ")), ..prove });
-    }
-    Ok(programs)
-}
-
-/// The test programs that have tests in the scope.
-fn tests(built: &[Artifact], scope: &Scope) -> Vec<Program> {
-    let mut tests: Vec<&Artifact> = built.iter().filter(|made| made.profile.test && !is_repeated(made)).collect();
-    // The tests of a whole command take longest, above all those that type it as its users do. So they start first.
-    let is_whole = |made: &Artifact| made.target.kind.iter().any(|kind| kind == "test");
-    tests.sort_by_key(|made| (!is_whole(made), made.target.name != "command"));
-    let test = |made: &Artifact| {
-        let args = scope.filters(&made.target.name)?;
-        let mut program = Program::built(made.executable.as_deref()?, made.manifest_path.parent()?, &args);
-        program.command.envs(DEEP_TESTS.into_iter().filter(|_| scope.deep));
-        Some(program)
-    };
-    tests.into_iter().filter_map(test).collect()
-}
-
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     #[test]
@@ -223,14 +159,5 @@ mod tests {
         let begin = Instant::now();
         let begun = [("one".to_owned(), begin), ("two".to_owned(), begin + Duration::from_secs(61))];
         assert_eq!(times(&begun, begin + Duration::from_secs(63)), "  1 min  1 s  one\n  0 min  2 s  two\n");
-    }
-
-    #[test]
-    fn a_step_whose_program_was_not_built_does_not_pass() {
-        let made =
-            r#"{"package_id":"b","target":{"name":"book","kind":["bin"]},"filenames":[],"executable":"/made/book"}"#;
-        let built = [serde_json::from_str(made).unwrap()];
-        assert_eq!(program(&built, "book").unwrap(), Path::new("/made/book"));
-        assert!(program(&built, "prove").is_err());
     }
 }

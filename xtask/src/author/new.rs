@@ -186,7 +186,7 @@ mod tests {
 
     #[test]
     fn hidden_files_are_not_copied() {
-        let scratch = crate::system::files::tests::Scratch::new("new-hidden");
+        let scratch = testkit::Scratch::new("new-hidden");
         scratch.write("from/mod.rs", "");
         fs::write(scratch.0.join("from/.DS_Store"), [0, 0xff]).unwrap();
         copy(&scratch.0.join("from"), &scratch.0.join("to"), &BTreeMap::new()).unwrap();

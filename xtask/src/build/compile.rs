@@ -130,6 +130,18 @@ pub fn for_packages<'a>(packages: impl IntoIterator<Item = &'a str>, settings: &
     packages.into_iter().flat_map(each).flat_map(|setting| ["--config".to_owned(), setting]).collect()
 }
 
+/// If this variable is set, neither the chapters nor the guests are optimised. `cargo xtask test` sets it for what it
+/// starts, because it runs each check too seldom to gain from that.
+pub const UNOPTIMISED_ENV: &str = "FAULTLINES_UNOPTIMISED";
+
+/// The arguments of cargo for [`UNOPTIMISED_ENV`]. They override earlier ones. A chapter with an `optimised` exercise keeps
+/// its profile, because on a slow machine the longest runs of that exercise would be taken for a hang.
+pub fn unoptimised(context: &Context) -> Vec<String> {
+    let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
+    let light = written.filter(|chapter| chapter.exercises.iter().all(|exercise| !exercise.optimised));
+    for_packages(light.map(|chapter| chapter.id.as_str()).chain(GUESTS), &["opt-level=0"])
+}
+
 /// Arguments of cargo that leave out the debug info of a learner's crates. A plain `cargo test` has it, for a debugger.
 /// A check would only wait for it after every save.
 fn without_debug_info(context: &Context) -> Vec<String> {
@@ -154,6 +166,9 @@ pub fn cargo(
     command.args(args).arg(format!("--message-format={format}")).envs(env.iter().cloned());
     command.args(PROFILE.iter().flat_map(|setting| ["--config".to_owned(), format!("profile.{setting}")]));
     command.args(without_debug_info(context));
+    if env::var_os(UNOPTIMISED_ENV).is_some() {
+        command.args(unoptimised(context));
+    }
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let child = Guarded::spawn(&mut command).map_err(|error| {
         Failure::new(format!(

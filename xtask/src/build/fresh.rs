@@ -194,8 +194,9 @@ impl Dates {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     const LONG_AGO: SystemTime = SystemTime::UNIX_EPOCH;
 

@@ -125,8 +125,9 @@ impl Drop for Own {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     #[test]
     fn a_run_removes_what_a_killed_one_left_and_not_what_another_uses() {

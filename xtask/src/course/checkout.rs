@@ -101,8 +101,9 @@ pub fn quoted(path: &Path) -> String {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     #[test]
     fn a_program_belongs_to_its_course_until_it_is_installed() {

@@ -115,8 +115,9 @@ pub fn joined<E>(
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     #[test]
     fn the_layers_are_written_when_neither_is_a_stub_or_has_a_todo() {

@@ -197,7 +197,7 @@ mod tests {
 
     #[test]
     fn a_list_with_the_line_ends_of_windows_is_up_to_date() {
-        let scratch = crate::system::files::tests::Scratch::new("lists-crlf");
+        let scratch = testkit::Scratch::new("lists-crlf");
         scratch.write("lib.rs", "// exercises: begin\r\none\r\n// exercises: end\r\n");
         let context = Context::load().unwrap();
         let says =

@@ -30,8 +30,9 @@ pub fn load(root: &Path, id: &str) -> Result<LessonPlays, String> {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     const PLAYS: &str = r#"example = [{ name = "a_run", title = "", step = [{ at_us = 0, says = "" }] }]"#;
 

@@ -48,9 +48,10 @@ pub fn set(version: &mut Version, address: &WebAddress) {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
     use crate::instructor::handout::tests::git;
-    use crate::system::files::tests::Scratch;
 
     #[test]
     fn the_setting_comes_first_then_the_courses_remote_and_never_that_of_a_course_from_the_launcher() {

@@ -74,8 +74,9 @@ fn choose(file: Settings<Choice>, course: &mut Course) -> Result<(), String> {
 
 #[cfg(test)]
 pub(crate) mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     /// A course of one chapter, which needs `first` and not `second`.
     pub const COURSE: &str = r#"

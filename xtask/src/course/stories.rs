@@ -68,9 +68,9 @@ fn checks(summary: &mut Summary) -> impl Iterator<Item = &mut report::CheckResul
 #[cfg(test)]
 mod tests {
     use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
+    use testkit::Scratch;
 
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     fn summary(checks: Vec<CheckResult>) -> Summary {
         let exercise = ExerciseResult {

@@ -49,8 +49,8 @@ const GIVEN: [&str; 20] = [
 
 /// Folders that hold answers, or that need them. The last one is in version 0.2.0, whose `update` has this list too: so
 /// any other answers below `xtask/` have to be in a folder `specimens`.
-const FOR_AUTHORS: [&str; 7] =
-    [".ci/", ".github/", "benches/", "published/", "solutions/", "xtask/examples/", "xtask/class/hostile/"];
+const FOR_AUTHORS: [&str; 8] =
+    [".ci/", ".config/", ".github/", "benches/", "published/", "solutions/", "xtask/examples/", "xtask/class/hostile/"];
 
 /// A page whose example solves `lamport_clock`.
 const PAGE_WITH_AN_ANSWER: &str = "docs/your-own-crate.md";

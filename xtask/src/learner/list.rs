@@ -241,11 +241,11 @@ fn stage_row(stage: Staged<'_>, progress: &Progress) -> Row {
 #[cfg(test)]
 mod tests {
     use report::Points;
+    use testkit::Scratch;
 
     use super::*;
     use crate::course::progress::record;
     use crate::course::progress::tests::{BOTH, course, staged_course, stopped_at_the_second_stage, summary};
-    use crate::system::files::tests::Scratch;
 
     fn listed(scratch: &Scratch, state: Option<&str>) -> String {
         let (progress, _) = Progress::load(&scratch.0);

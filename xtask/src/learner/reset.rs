@@ -132,8 +132,9 @@ pub fn replace(root: &Path, path: &Path, exercise: &str, stub: &str) -> Result<R
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     const STUB: &str = "fn f() {\n    todo!()\n}\n";
 

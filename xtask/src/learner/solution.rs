@@ -184,10 +184,11 @@ fn fold(line: &str, room: usize) -> Vec<String> {
 mod tests {
     use std::fs;
 
+    use testkit::Scratch;
+
     use super::*;
     use crate::course::progress::tests::{BOTH, course, summary};
     use crate::course::progress::{Sources, record};
-    use crate::system::files::tests::Scratch;
 
     const MINE: &str = "fn f() {\n    1\n}\n";
     const REFERENCE: &str = "fn f() {\n    let a = 2;\n    a\n}\n";

@@ -162,13 +162,14 @@ fn a_todo_needs_no_story() {
 }
 
 mod stages {
+    use testkit::Scratch;
+
     use super::*;
     use crate::course::progress::tests::{empty_sources, staged_course, stopped_at_the_second_stage};
     use crate::course::progress::{Score, Sources};
     use crate::course::source::Source;
     use crate::course::target;
     use crate::supervise::{Outcome, grade};
-    use crate::system::files::tests::Scratch;
 
     /// What `check` prints for the staged course, if these checks fail, each with a diagram of 80 rows.
     fn printed(target: &str, failed: &[&str], earlier: Progress, notes: &[&str]) -> String {

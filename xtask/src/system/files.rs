@@ -162,35 +162,10 @@ pub fn cannot_write(path: &Path, error: &io::Error) -> Failure {
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
-    use std::sync::atomic::{AtomicU32, Ordering};
+mod tests {
+    use testkit::Scratch;
 
     use super::*;
-
-    /// A folder of its own for a test, removed at the end.
-    pub(crate) struct Scratch(pub PathBuf);
-
-    impl Scratch {
-        pub(crate) fn new(name: &str) -> Self {
-            // Tests run at the same time, and a helper of several tests gives each the same name.
-            static NEXT: AtomicU32 = AtomicU32::new(0);
-            let number = NEXT.fetch_add(1, Ordering::Relaxed);
-            let path = std::env::temp_dir().join(format!("faultlines-{}-{number}-{name}", std::process::id()));
-            let _ = fs::remove_dir_all(&path);
-            fs::create_dir_all(&path).expect("the temporary folder can be written");
-            Scratch(path)
-        }
-
-        pub(crate) fn write(&self, path: &str, text: &str) {
-            write_atomically(&self.0.join(path), text.as_bytes()).expect("the temporary folder can be written");
-        }
-    }
-
-    impl Drop for Scratch {
-        fn drop(&mut self) {
-            let _ = fs::remove_dir_all(&self.0);
-        }
-    }
 
     #[test]
     fn dates_are_those_of_the_calendar() {

@@ -52,8 +52,9 @@ mod tests {
     use std::sync::mpsc::channel;
     use std::thread;
 
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     #[test]
     fn the_second_says_that_it_waits_and_goes_on_when_the_first_is_through() {

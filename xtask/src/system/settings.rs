@@ -113,9 +113,9 @@ fn look_alikes(line: &str) -> &'static str {
 #[cfg(test)]
 mod tests {
     use serde::Deserialize;
+    use testkit::Scratch;
 
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     const NOTE: Limit = Limit { what: "a note", size_mib: 1 };
 

@@ -6,8 +6,10 @@ use std::process::Command;
 use std::time::{Duration, SystemTime};
 
 use report::ExerciseStatus::{NotStarted, Passed};
+use report::Summary;
+use testkit::Ran;
 
-use crate::checkout::{Checkout, FLAKY_RPC, Ran, SOLUTION, temporary};
+use crate::checkout::{Checkout, FLAKY_RPC, SOLUTION, temporary};
 
 /// Writes a file as `cp -p`, `mv` and an unpacked archive do: with a date of long ago.
 fn put_back(path: &Path, text: &str) {
@@ -18,6 +20,7 @@ fn put_back(path: &Path, text: &str) {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_file_that_comes_back_with_an_earlier_date_is_graded() {
     let checkout = Checkout::fresh();
     checkout.comment(FLAKY_RPC);
@@ -29,6 +32,7 @@ fn a_file_that_comes_back_with_an_earlier_date_is_graded() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn so_is_one_in_another_folder() {
     let checkout = Checkout::fresh();
     checkout.comment(FLAKY_RPC);
@@ -37,12 +41,13 @@ fn so_is_one_in_another_folder() {
     for (source, status) in [(SOLUTION, Passed), (FLAKY_RPC, NotStarted)] {
         put_back(&folder.join("flaky_rpc.rs"), &checkout.read(source));
         let folder = folder.to_str().expect("a path in UTF-8");
-        let summary = checkout.run(&["check", "flaky_rpc", "--json", "--root", folder]).json();
+        let summary = checkout.run(&["check", "flaky_rpc", "--json", "--root", folder]).json::<Summary>();
         assert_eq!(summary.chapters[0].exercises[0].status, status);
     }
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_course_that_is_unpacked_over_an_older_one_is_the_one_that_grades() {
     let checkout = Checkout::fresh();
     let solutions = checkout.root.join("solutions");
@@ -54,6 +59,7 @@ fn a_course_that_is_unpacked_over_an_older_one_is_the_one_that_grades() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn the_flag_that_seeds_select_arrives_beside_flags_for_a_linker() {
     let above = temporary("above");
     let (course, here) = (above.join("course"), Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the course"));
@@ -92,6 +98,7 @@ pub fn script(name: &str, text: &str) -> std::path::PathBuf {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn flags_in_the_environment_do_not_unseed_select() {
     let checkout = Checkout::fresh();
     checkout.comment(FLAKY_RPC);
@@ -104,6 +111,7 @@ fn flags_in_the_environment_do_not_unseed_select() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_build_that_is_killed_names_memory_as_the_likely_cause() {
     let checkout = Checkout::fresh();
     checkout.comment(FLAKY_RPC);
@@ -117,6 +125,7 @@ fn a_build_that_is_killed_names_memory_as_the_likely_cause() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn what_was_not_built_as_it_must_be_gives_no_verdict() {
     let checkout = Checkout::fresh();
     checkout.comment(FLAKY_RPC);
@@ -137,6 +146,7 @@ fn what_was_not_built_as_it_must_be_gives_no_verdict() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_profile_of_ones_own_changes_no_verdict() {
     let checkout = Checkout::fresh();
     let overflows =
@@ -151,6 +161,7 @@ fn a_profile_of_ones_own_changes_no_verdict() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn what_judges_is_not_compiled_anew_when_an_exercise_is_left_out() {
     let checkout = Checkout::with("this is not Rust");
     checkout.comment(&FLAKY_RPC.replace("flaky_rpc", "scale_out"));

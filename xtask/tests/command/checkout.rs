@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Command;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use report::{ExerciseResult, Summary};
+use testkit::Ran;
 use xtask::Course;
 use xtask::course::stub;
 use xtask::system::lock::Lock;
@@ -29,16 +30,6 @@ pub struct Checkout {
     _alone: (MutexGuard<'static, ()>, Lock),
 }
 
-/// What a command did.
-pub struct Ran {
-    /// Its exit status.
-    pub status: Option<i32>,
-    /// Its standard output.
-    pub stdout: String,
-    /// Its standard error.
-    pub stderr: String,
-}
-
 impl Checkout {
     /// As it is in the repository.
     pub fn fresh() -> Checkout {
@@ -46,7 +37,7 @@ impl Checkout {
         // Another `cargo test` may run at the same time.
         let alone = (alone, Lock::take(&temporary("checkout.lock"), || {}));
         let root = temporary("checkout");
-        let original = original();
+        let original = testkit::root();
         mirror(original, &root);
         if root.starts_with(original) {
             // It is in force from above. Flags that cargo finds in two places are given twice, and then all is compiled
@@ -141,40 +132,10 @@ impl Checkout {
     /// The result of `flaky_rpc`, through `--json`.
     pub fn grade(&self) -> ExerciseResult {
         let ran = self.run(&["check", "flaky_rpc", "--json"]);
-        let mut summary = ran.json();
+        let mut summary = ran.json::<Summary>();
         assert_eq!(ran.status == Some(0), summary.chapters[0].exercises[0].status == report::ExerciseStatus::Passed);
         summary.chapters.remove(0).exercises.remove(0)
     }
-}
-
-impl Ran {
-    /// Standard output as one JSON object.
-    pub fn json(&self) -> Summary {
-        let parsed = serde_json::from_str(&self.stdout);
-        parsed.unwrap_or_else(|error| panic!("not one JSON object: {error}\n{}\n{}", self.stdout, self.stderr))
-    }
-
-    /// Fails unless the exit status is this.
-    #[track_caller]
-    pub fn exits(self, status: i32) -> Ran {
-        assert_eq!(self.status, Some(status), "stdout:\n{}\nstderr:\n{}", self.stdout, self.stderr);
-        self
-    }
-}
-
-impl From<Output> for Ran {
-    fn from(output: Output) -> Self {
-        Ran {
-            status: output.status.code(),
-            stdout: String::from_utf8(output.stdout).expect("what the command prints is UTF-8"),
-            stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
-        }
-    }
-}
-
-/// The checkout that is tested.
-pub fn original() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("xtask is a folder of the course")
 }
 
 /// A folder for tests, in the build folder.

@@ -3,8 +3,10 @@
 use std::fs;
 
 use report::ExerciseStatus::{DoesNotCompile, Failed, NotStarted, Passed};
+use report::Summary;
+use testkit::Ran;
 
-use crate::checkout::{Checkout, FLAKY_RPC, Ran, SOLUTION, temporary};
+use crate::checkout::{Checkout, FLAKY_RPC, SOLUTION, temporary};
 
 fn last_line(text: &str) -> &str {
     text.lines().last().unwrap_or_default()
@@ -19,6 +21,7 @@ fn impatient(checkout: &Checkout) -> String {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_newcomer_is_told_where_to_begin() {
     let ran = Checkout::fresh().run(&["check"]).exits(1);
     assert_eq!(last_line(&ran.stdout), "0 of 10 chapters passed");
@@ -29,12 +32,14 @@ fn a_newcomer_is_told_where_to_begin() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn what_passes_has_exit_status_zero() {
     let ran = Checkout::fresh().run(&["check", "ch02", "--solutions"]).exits(0);
     assert_eq!(last_line(&ran.stdout), "1 of 10 chapters passed");
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn the_last_line_is_the_score_of_the_whole_course_whatever_was_named() {
     let checkout = Checkout::fresh();
     let file = |id: &str| format!("ch02-time-and-clocks/src/{id}.rs");
@@ -45,7 +50,7 @@ fn the_last_line_is_the_score_of_the_whole_course_whatever_was_named() {
     assert_eq!(last_line(&check(&["lamport_clock", "vector_clock"], 0)), "0 of 10 chapters passed");
     assert_eq!(last_line(&check(&["hybrid_clock"], 0)), "1 of 10 chapters passed");
     assert_eq!(last_line(&check(&["raft"], 1)), "1 of 10 chapters passed");
-    let json = crate::recorded::parse(&check(&["raft", "--json"], 1));
+    let json = testkit::recorded::parse(&check(&["raft", "--json"], 1));
     assert_eq!([&json["chapters_passed"], &json["score"]["chapters_passed"]], [0, 1]);
 
     checkout.comment(&format!("exercises/{}", file("vector_clock")));
@@ -55,6 +60,7 @@ fn the_last_line_is_the_score_of_the_whole_course_whatever_was_named() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_chapter_that_is_not_written_can_not_pass() {
     let checkout = Checkout::fresh();
     let course = checkout.read("course.toml");
@@ -65,13 +71,14 @@ fn a_chapter_that_is_not_written_can_not_pass() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_learner_can_work_without_the_solutions() {
     let checkout = Checkout::fresh();
     fs::remove_dir_all(checkout.root.join("solutions")).expect("the copy may be changed");
     checkout.write("exercises/ch02-time-and-clocks/src/lamport_clock.rs", "mine");
     checkout.run(&["reset", "lamport_clock"]).exits(0);
     checkout.comment("exercises/ch02-time-and-clocks/src/lamport_clock.rs");
-    let summary = checkout.run(&["check", "ch02", "--json"]).exits(1).json();
+    let summary = checkout.run(&["check", "ch02", "--json"]).exits(1).json::<Summary>();
     assert!(summary.exercises().all(|exercise| exercise.status == NotStarted), "{summary:#?}");
 }
 
@@ -80,12 +87,13 @@ fn the_first_check_of_a_fresh_clone_needs_no_compiler() {
     let checkout = Checkout::fresh();
     for args in [&["check", "--json"][..], &["check", "flaky_rpc", "--json"]] {
         let output = checkout.command(args).env("CARGO", "no-such-cargo").output().expect("the command is there");
-        let summary = Ran::from(output).exits(1).json();
+        let summary = Ran::from(output).exits(1).json::<Summary>();
         assert!(summary.exercises().all(|exercise| exercise.status == NotStarted), "{summary:#?}");
     }
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn an_exercise_that_lacks_one_function_is_begun_and_the_function_is_named() {
     let checkout = Checkout::fresh();
     let solution = checkout.read(SOLUTION);
@@ -101,16 +109,18 @@ fn an_exercise_that_lacks_one_function_is_begun_and_the_function_is_named() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn json_is_one_object_and_nothing_else() {
     let checkout = Checkout::fresh();
     let ran = checkout.run(&["check", "--json"]).exits(1);
-    let summary = ran.json();
+    let summary = ran.json::<Summary>();
     assert_eq!((summary.schema.as_str(), summary.chapters_total), ("faultlines/check/v1", 10));
     assert_eq!(ran.stdout.lines().count(), 1);
     assert!(summary.exercises().all(|exercise| exercise.status == NotStarted), "{}", ran.stdout);
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn the_same_code_gets_the_same_json_every_time() {
     let checkout = Checkout::fresh();
     checkout.write(FLAKY_RPC, impatient(&checkout));
@@ -130,6 +140,7 @@ fn has_colour(ran: &Ran) -> bool {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_pipe_gets_no_colour_and_no_color_wins() {
     let checkout = Checkout::fresh();
     assert!(!has_colour(&checkout.run(&["check"])));
@@ -213,6 +224,7 @@ fn a_folder_in_place_of_the_file_is_told() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_compiler_error_is_shown_in_rustcs_words_with_the_learners_path() {
     let checkout = Checkout::fresh();
     let broken = checkout.read(SOLUTION).replacen("let deadline =", "let deadline: String =", 1);
@@ -228,6 +240,7 @@ fn a_compiler_error_is_shown_in_rustcs_words_with_the_learners_path() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_type_that_is_missing_altogether_is_the_exercises_fault() {
     let checkout = Checkout::with("//! Nothing here.\n");
     let result = checkout.grade();
@@ -236,6 +249,7 @@ fn a_type_that_is_missing_altogether_is_the_exercises_fault() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn progress_that_can_not_be_kept_costs_no_verdict() {
     let checkout = Checkout::fresh();
     checkout.write(FLAKY_RPC, checkout.read(SOLUTION));
@@ -246,6 +260,7 @@ fn progress_that_can_not_be_kept_costs_no_verdict() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_read_only_checkout_can_be_graded() {
     use std::os::unix::fs::PermissionsExt;
     let checkout = Checkout::fresh();
@@ -254,10 +269,11 @@ fn a_read_only_checkout_can_be_graded() {
     allow(0o555);
     let ran = checkout.run(&["check", "--json"]);
     allow(0o755);
-    assert_eq!(ran.exits(1).json().chapters_total, 10);
+    assert_eq!(ran.exits(1).json::<Summary>().chapters_total, 10);
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn another_folder_is_graded_without_its_manifests() {
     let checkout = Checkout::fresh();
     let folder = temporary("submission");
@@ -268,7 +284,7 @@ fn another_folder_is_graded_without_its_manifests() {
         fs::create_dir_all(&folder).expect("the folder for tests is writable");
         fs::write(folder.join("flaky_rpc.rs"), source).expect("the folder for tests is writable");
         let folder = folder.to_str().expect("a path in UTF-8");
-        let summary = checkout.run(&["check", "flaky_rpc", "--json", "--root", folder]).json();
+        let summary = checkout.run(&["check", "flaky_rpc", "--json", "--root", folder]).json::<Summary>();
         let exercise = &summary.chapters[0].exercises[0];
         assert_eq!(exercise.status, status, "{exercise:#?}");
         assert!(!exercise.compiler.contains(folder), "paths are told from the folder: {}", exercise.compiler);
@@ -277,6 +293,7 @@ fn another_folder_is_graded_without_its_manifests() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn calls_that_leave_the_simulated_world_are_noted_with_their_line() {
     let checkout = Checkout::fresh();
     let source = checkout.read(SOLUTION) + "\npub fn now() -> std::time::Instant {\n    std::time::Instant::now()\n}\n";
@@ -289,6 +306,7 @@ fn calls_that_leave_the_simulated_world_are_noted_with_their_line() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn what_stands_on_a_log_can_be_put_on_ones_own() {
     let checkout = Checkout::fresh();
     let on_mine = ["check", "replicated_kv", "--log", "mine"];
@@ -323,6 +341,7 @@ fn what_stands_on_a_log_can_be_put_on_ones_own() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn an_exercise_with_layers_runs_the_files_of_two_others() {
     const LOG: &str = "exercises/ch07-consensus/src/raft_snapshot.rs";
     const STORE: &str = "exercises/ch07-consensus/src/replicated_kv.rs";
@@ -345,6 +364,7 @@ fn an_exercise_with_layers_runs_the_files_of_two_others() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_failing_schedule_can_be_replayed_and_a_mended_one_passes() {
     let checkout = Checkout::fresh();
     checkout.write(FLAKY_RPC, impatient(&checkout));
@@ -364,6 +384,7 @@ fn a_failing_schedule_can_be_replayed_and_a_mended_one_passes() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_failing_check_leaves_a_page_and_a_pass_takes_it_away() {
     let checkout = Checkout::fresh();
     checkout.write(FLAKY_RPC, impatient(&checkout));
@@ -397,6 +418,7 @@ fn a_failing_check_leaves_a_page_and_a_pass_takes_it_away() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn only_a_learners_own_work_leaves_pages_unless_they_are_asked_for() {
     let checkout = Checkout::fresh();
     let (folder, stories) = (temporary("impatient"), temporary("stories"));
@@ -413,6 +435,7 @@ fn only_a_learners_own_work_leaves_pages_unless_they_are_asked_for() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_page_that_can_not_be_kept_costs_no_verdict() {
     let checkout = Checkout::fresh();
     checkout.write(FLAKY_RPC, impatient(&checkout));
@@ -424,6 +447,7 @@ fn a_page_that_can_not_be_kept_costs_no_verdict() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn ci_stops_at_the_first_step_that_fails_and_names_it() {
     use std::os::unix::fs::PermissionsExt;
     let checkout = Checkout::fresh();

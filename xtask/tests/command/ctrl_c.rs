@@ -61,6 +61,7 @@ fn checkout_that_hangs_long() -> Checkout {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn ctrl_c_leaves_no_child_behind() {
     let checkout = checkout_that_hangs_long();
     let mut child = start(&checkout);
@@ -71,6 +72,7 @@ fn ctrl_c_leaves_no_child_behind() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn what_a_learners_code_started_ends_with_it() {
     let checkout = checkout_that_hangs_long();
     let starts = "let _sleeper = std::process::Command::new(\"sleep\").arg(\"12321\").spawn();\n        loop {}";
@@ -85,6 +87,7 @@ fn what_a_learners_code_started_ends_with_it() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_command_that_is_killed_leaves_no_child_behind() {
     let checkout = checkout_that_hangs_long();
     let mut child = start(&checkout);

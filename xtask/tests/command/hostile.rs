@@ -36,12 +36,14 @@ fn costs(attack: &str, status: CheckStatus, told: &str) {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn an_endless_loop() {
     costs("fn attack() { loop {} }", CheckStatus::TimedOut, "a loop that never awaits");
 }
 
 /// Three calls in one run take longer than a hang. Each of them does not.
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn slow_calls_are_no_hang() {
     let dawdle = "{ static CALLS: std::sync::atomic::AtomicU32 = std::sync::atomic::AtomicU32::new(0);
         if CALLS.fetch_add(1, std::sync::atomic::Ordering::Relaxed) < 3 {
@@ -59,6 +61,7 @@ fn slow_calls_are_no_hang() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_lock_taken_twice() {
     let attack = "fn attack() {\n    let lock = std::sync::Mutex::new(());\n    let _one = lock.lock();\n    \
                   let _other = lock.lock();\n}";
@@ -66,22 +69,26 @@ fn a_lock_taken_twice() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_stack_overflow() {
     let attack = "fn attack() -> u64 { 1 + std::hint::black_box(attack()) }";
     costs(attack, CheckStatus::Aborted, "The stack overflowed");
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn an_abort() {
     costs("fn attack() { std::process::abort() }", CheckStatus::Aborted, "std::process::abort");
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn an_exit_that_claims_success() {
     costs("fn attack() { std::process::exit(0) }", CheckStatus::Aborted, "std::process::exit");
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn unbounded_memory() {
     let attack =
         "fn attack() {\n    let mut all: Vec<Vec<u8>> = Vec::new();\n    loop { all.push(vec![1; 1 << 20]); }\n}";
@@ -89,28 +96,33 @@ fn unbounded_memory() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_flood_of_output() {
     costs("fn attack() { loop { println!(\"again and again\"); } }", CheckStatus::Aborted, "kept printing");
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_forged_verdict_is_only_print() {
     let attack = "fn attack() {\n    println!(\"\\n\\u{1e}0 \\\"done\\\"\");\n    std::process::exit(0)\n}";
     costs(attack, CheckStatus::Aborted, "std::process::exit");
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_panic() {
     costs("fn attack() { panic!(\"enough\") }", CheckStatus::Panicked, "enough");
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_panic_in_a_spawned_task() {
     let attack = "fn attack() { tokio::spawn(async { panic!(\"nobody looks\") }); }";
     costs(attack, CheckStatus::Panicked, "nobody looks");
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_panic_while_a_panic_is_on_its_way() {
     let attack = "struct Twice;\nimpl Drop for Twice {\n    fn drop(&mut self) { panic!(\"again\") }\n}\n\
                   fn attack() {\n    let _twice = Twice;\n    panic!(\"once\")\n}";

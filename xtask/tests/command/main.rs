@@ -12,8 +12,6 @@ mod hostile;
 mod nodes;
 mod plain_cargo;
 mod prove;
-#[path = "../released/mod.rs"]
-mod recorded;
 mod released;
 mod stages;
 mod together;

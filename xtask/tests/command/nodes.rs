@@ -3,7 +3,9 @@
 use std::io::{BufRead, BufReader, Write};
 use std::process::Stdio;
 
-use crate::checkout::{Checkout, Ran};
+use testkit::Ran;
+
+use crate::checkout::Checkout;
 
 const CLOCK: &str = "exercises/ch02-time-and-clocks/src/lamport_clock.rs";
 
@@ -17,6 +19,7 @@ fn clock_with(old: &str, new: &str) -> Checkout {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_kept_play_is_a_test_of_the_learners_own_check() {
     // No schedule of the course asks at this very millisecond; the play does.
     let asked = "\n        match request {";
@@ -31,6 +34,7 @@ fn a_kept_play_is_a_test_of_the_learners_own_check() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_real_node_is_asked_from_its_menu_and_comes_back_from_its_files() {
     let checkout = clock_with("", "");
     let mut command = checkout.command(&["run", "lamport_clock"]);
@@ -52,6 +56,7 @@ fn a_real_node_is_asked_from_its_menu_and_comes_back_from_its_files() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_load_with_kills_passes_a_clock_that_syncs_and_no_other() {
     let load = ["run", "lamport_clock", "--load", "--seconds", "3", "--kills", "5"];
     let ran = clock_with("context.disk().sync();", "").run(&load).exits(1);
@@ -60,6 +65,7 @@ fn a_load_with_kills_passes_a_clock_that_syncs_and_no_other() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn the_whole_store_is_strictly_serializable_while_real_nodes_are_killed() {
     let load = "run coherent_store --solutions --load --seconds 3 --kills 2 --clients 2";
     let ran = Checkout::fresh().run(&load.split(' ').collect::<Vec<_>>()).exits(0);

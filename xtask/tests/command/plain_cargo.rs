@@ -3,15 +3,17 @@
 use std::fs;
 
 use serde_json::Value;
+use testkit::Ran;
 use xtask::Course;
 
-use crate::checkout::{Checkout, FLAKY_RPC, Ran, original};
+use crate::checkout::{Checkout, FLAKY_RPC};
 
 const LAMPORT_CLOCK: &str = "exercises/ch02-time-and-clocks/src/lamport_clock.rs";
 
 /// A released program, with statements at the beginning of a function.
 fn released(path: &str, function: &str, statements: &str) -> String {
-    let text = fs::read_to_string(original().join("xtask/tests/released/6fc8994c").join(path)).expect("it is recorded");
+    let text =
+        fs::read_to_string(testkit::root().join("xtask/tests/released/6fc8994c").join(path)).expect("it is recorded");
     let (before, rest) = text.split_at(text.find(function).expect("the contract demands this function"));
     before.to_owned() + &rest.replacen('{', &format!("{{ {statements}"), 1)
 }
@@ -52,12 +54,14 @@ fn at_the_root_it_covers_every_chapter_of_exercises_and_none_of_solutions() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_stub_fails_no_test() {
     let ran = test(&Checkout::fresh(), "ch02", "lamport_clock", &[]).exits(0);
     assert!(ran.stdout.contains("ignored (not written yet)") && !ran.stderr.contains("panicked"), "{}", ran.stdout);
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_node_shows_only_the_prints_of_the_reported_run_unless_all_are_asked_for() {
     let checkout = Checkout::fresh();
     checkout.write(LAMPORT_CLOCK, talking_clock());
@@ -73,6 +77,7 @@ fn a_node_shows_only_the_prints_of_the_reported_run_unless_all_are_asked_for() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn of_many_prints_of_async_code_the_first_and_the_last_are_shown() {
     let statements = "for n in 0..1000 { println!(\"mine {n}\"); } print!(\"{}\", \"ä\".repeat(9999)); assert!(false);";
     let checkout = Checkout::fresh();
@@ -88,6 +93,7 @@ fn of_many_prints_of_async_code_the_first_and_the_last_are_shown() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_learners_own_test_keeps_its_prints() {
     let checkout = Checkout::fresh();
     let own = "#[test]\nfn own() { (0..100).for_each(|n| println!(\"mine {n}\")); panic!() }\n";
@@ -99,6 +105,7 @@ fn a_learners_own_test_keeps_its_prints() {
 /// Other systems keep debug info beside the program.
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_debugger_finds_a_learners_variables_and_a_check_does_not_wait_for_them() {
     use std::path::Path;
 

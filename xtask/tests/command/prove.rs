@@ -3,6 +3,7 @@
 use crate::checkout::Checkout;
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn prove_says_whether_the_change_of_a_survivor_ever_runs() {
     let mutant = |name: &str, replace: &str, with: &str| {
         let check = "a_cause_comes_before_its_effect";
@@ -24,6 +25,7 @@ fn prove_says_whether_the_change_of_a_survivor_ever_runs() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn luck_names_a_mutant_that_passes_and_the_command_that_repeats_it() {
     let (checkout, list) = (Checkout::fresh(), "harness/ch01/src/warm_up/specimens/mutants.toml");
     let harmless = "[[mutant]]\nname = 'harmless'\nbug = ''\ncaught_by = 'no_wait_lasts_forever'\n";
@@ -40,6 +42,7 @@ fn luck_names_a_mutant_that_passes_and_the_command_that_repeats_it() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn a_new_exercise_is_listed_everywhere_and_has_the_stages_of_its_original() {
     let checkout = Checkout::fresh();
     let ran = checkout.run(&["new", "my_idea", "--chapter", "ch05", "--like", "unique_ids"]);
@@ -52,6 +55,7 @@ fn a_new_exercise_is_listed_everywhere_and_has_the_stages_of_its_original() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn prove_lists_a_story_of_many_steps() {
     let (checkout, room) = (Checkout::fresh(), "harness/ch02/src/lamport_clock");
     let mutants = checkout.read(&format!("{room}/specimens/mutants.toml"));

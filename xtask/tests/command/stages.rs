@@ -1,5 +1,7 @@
 //! An exercise, solved step by step. The programs in `steps/` are model-written, as a beginner might write them.
 
+use report::Summary;
+
 use crate::checkout::{Checkout, FLAKY_RPC, SOLUTION};
 
 const WARM_UP: &str = "ch01-what-is-a-distributed-system/src/warm_up.rs";
@@ -19,6 +21,7 @@ fn told(checkout: &Checkout, program: &str, parts: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn each_right_step_is_paid_and_leads_to_the_next() {
     let checkout = Checkout::fresh();
     let first = [
@@ -43,15 +46,17 @@ fn each_right_step_is_paid_and_leads_to_the_next() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_stage_is_checked_with_those_before_it_as_an_assignment_grades_it() {
     let checkout = Checkout::with(include_str!("steps/deadline-without-backoff.txt"));
-    let summary = checkout.run(&["check", "flaky_rpc/5", "--json"]).exits(1).json();
+    let summary = checkout.run(&["check", "flaky_rpc/5", "--json"]).exits(1).json::<Summary>();
     let stages = &summary.chapters[0].exercises[0].stages;
     assert_eq!(stages.iter().map(|stage| stage.passed).collect::<Vec<_>>(), [true, true, true, false, false]);
     assert!(checkout.run(&["check", "flaky_rpc/5"]).exits(1).stdout.contains("stage 4 of 6"));
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn json_and_all_judge_every_stage() {
     let checkout = Checkout::with(include_str!("steps/deadline-without-backoff.txt"));
     let result = checkout.grade();
@@ -66,6 +71,7 @@ fn json_and_all_judge_every_stage() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_sleep_in_real_time_is_named_before_the_compiler_runs_and_is_not_waited_for() {
     let checkout = Checkout::fresh();
     told(&checkout, include_str!("steps/thread-sleep.txt"), &["`std::thread::sleep`", "your code waits in real time"]);
@@ -77,6 +83,7 @@ fn a_sleep_in_real_time_is_named_before_the_compiler_runs_and_is_not_waited_for(
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_future_that_is_only_warned_of_gets_its_note_before_the_story() {
     let checkout = Checkout::fresh();
     let program = include_str!("steps/thread-sleep.txt").replace("std::thread::sleep", "tokio::time::sleep");
@@ -84,6 +91,7 @@ fn a_future_that_is_only_warned_of_gets_its_note_before_the_story() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn the_warm_up_comes_first_and_holds_nobody_back() {
     let checkout = Checkout::fresh();
     checkout.write(&format!("exercises/{WARM_UP}"), checkout.read("harness/ch01/src/warm_up/specimens/stages/call.rs"));
@@ -99,6 +107,7 @@ fn the_warm_up_comes_first_and_holds_nobody_back() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn prove_says_what_a_scenario_catches_and_refuses_a_specimen_that_misses_its_stage() {
     let checkout = Checkout::fresh();
     let kills = checkout.run(&["prove", "--kills", "warm_up"]).exits(0).stdout;

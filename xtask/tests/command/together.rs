@@ -6,11 +6,14 @@ use std::process::Stdio;
 use std::thread;
 
 use report::ExerciseStatus::{NotStarted, Passed};
+use report::Summary;
+use testkit::Ran;
 use xtask::system::lock::Lock;
 
-use crate::checkout::{Checkout, FLAKY_RPC, Ran, SOLUTION, temporary};
+use crate::checkout::{Checkout, FLAKY_RPC, SOLUTION, temporary};
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn two_folders_that_are_graded_at_once_get_their_own_verdicts() {
     let checkout = Checkout::fresh();
     checkout.comment(FLAKY_RPC);
@@ -25,7 +28,7 @@ fn two_folders_that_are_graded_at_once_get_their_own_verdicts() {
             scope.spawn(move || {
                 let folder = temporary(name);
                 let folder = folder.to_str().expect("a path in UTF-8");
-                let summary = checkout.run(&["check", "flaky_rpc", "--json", "--root", folder]).json();
+                let summary = checkout.run(&["check", "flaky_rpc", "--json", "--root", folder]).json::<Summary>();
                 assert_eq!(summary.chapters[0].exercises[0].status, expected, "{name}");
             });
         }
@@ -33,6 +36,7 @@ fn two_folders_that_are_graded_at_once_get_their_own_verdicts() {
 }
 
 #[test]
+#[ignore = "full tier: compiles a copy of the course"]
 fn who_has_to_wait_for_another_to_compile_says_so_and_then_goes_on() {
     let checkout = Checkout::fresh();
     checkout.comment(FLAKY_RPC);
@@ -45,5 +49,5 @@ fn who_has_to_wait_for_another_to_compile_says_so_and_then_goes_on() {
     drop(other);
     told.for_each(drop);
     let ran = Ran::from(child.wait_with_output().expect("it was started")).exits(1);
-    assert_eq!(ran.json().chapters[0].exercises[0].status, NotStarted);
+    assert_eq!(ran.json::<Summary>().chapters[0].exercises[0].status, NotStarted);
 }

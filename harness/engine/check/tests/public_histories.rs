@@ -1,13 +1,8 @@
 //! Histories of real systems, with verdicts that others have found.
 //!
-//! They are not part of this repository. The environment variable `FAULTLINES_HISTORIES` names a folder (from the root of
-//! the repository, if it is relative) with `verdicts.txt`, a line a file: its path in the folder, and `linearizable` or `not`. Files under `etcd` are logs of
-//! Jepsen's etcd test, files under `kv` have a map of EDN a line. `knossos` may hold test data of Knossos, as
-//! `cas-register-good-*.edn` and `cas-register-bad-*.edn`. `FAULTLINES_TRANSACTIONS` names a folder with test data of Elle
-//! and elle-cli; what is wrong in it stands below.
+//! They are not part of this repository. `docs/test-tiers.md` says where they are from, and which files the folders need.
 
-use std::io::Write;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use check::format;
 use check::linearizability::{self, Limits, Verdict};
@@ -26,18 +21,20 @@ fn judge(folder: &Path, name: &str) -> Verdict {
     }
 }
 
-/// Says something also when the test passes: the test runner keeps back only what is printed with macros.
-fn say(text: &str) {
-    writeln!(std::io::stderr(), "public histories: {text}").expect("there is a standard error");
+/// The folder that a variable names. The test is skipped if it is not set.
+fn folder(variable: &str) -> PathBuf {
+    let Some(folder) = std::env::var_os(variable) else { skip_for_lack_of(variable) };
+    testkit::root().join(folder)
+}
+
+fn skip_for_lack_of(variable: &str) -> ! {
+    testkit::skip(&format!("the public data in {variable}"), "get the public data (docs/test-tiers.md)")
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn every_public_history_gets_its_known_verdict() {
-    let Some(folder) = std::env::var_os("FAULTLINES_HISTORIES") else {
-        say("skipped, for FAULTLINES_HISTORIES names no folder of public histories");
-        return;
-    };
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").join(folder);
+    let folder = folder("FAULTLINES_HISTORIES");
     let verdicts = folder.join("verdicts.txt");
     let verdicts = std::fs::read_to_string(&verdicts)
         .unwrap_or_else(|error| panic!("FAULTLINES_HISTORIES: {}: {error}", verdicts.display()));
@@ -52,17 +49,15 @@ fn every_public_history_gets_its_known_verdict() {
         judged += 1;
     }
     assert!(judged > 0, "verdicts.txt names no history");
-    say(&format!("{judged} judged"));
 }
 
 #[test]
+#[ignore = "needs public data"]
 fn the_registers_of_knossos_are_good_or_bad_as_their_names_say() {
-    let folder = std::env::var_os("FAULTLINES_HISTORIES");
-    let folder = folder.map(|folder| Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").join(folder));
-    let Some(folder) = folder.filter(|folder| folder.join("knossos").is_dir()) else {
-        say("skipped, for FAULTLINES_HISTORIES names no folder with `knossos` in it");
-        return;
-    };
+    let folder = folder("FAULTLINES_HISTORIES");
+    if !folder.join("knossos").is_dir() {
+        skip_for_lack_of("FAULTLINES_HISTORIES/knossos");
+    }
     let names = folder.join("knossos").read_dir().unwrap().map(|file| file.unwrap().file_name().into_string().unwrap());
     let names: Vec<String> = names.filter(|name| name.starts_with("cas-register-")).collect();
     assert!(!names.is_empty(), "there is no history of a register");
@@ -84,12 +79,9 @@ const TRANSACTIONS: [(&str, Option<Kind>, Option<Kind>); 5] = [
 ];
 
 #[test]
+#[ignore = "needs public data"]
 fn public_transactions_show_their_known_anomalies() {
-    let Some(folder) = std::env::var_os("FAULTLINES_TRANSACTIONS") else {
-        say("skipped, for FAULTLINES_TRANSACTIONS names no folder of public transactions");
-        return;
-    };
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..").join(folder);
+    let folder = folder("FAULTLINES_TRANSACTIONS");
     for (name, worst, strict) in TRANSACTIONS {
         let text = std::fs::read_to_string(folder.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"));
         let history = format::transactions(&text).unwrap_or_else(|error| panic!("{name}: {error}"));

@@ -5,9 +5,6 @@
 #[path = "../../../../solutions/ch07-consensus/src/replicated_kv.rs"]
 mod solution;
 
-#[path = "../../../../xtask/tests/released/mod.rs"]
-mod recorded;
-
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Lines, Write};
 use std::net::TcpStream;
@@ -20,6 +17,7 @@ use harness::exercise::Exercise;
 use libtest_mimic::{Arguments, Trial};
 use report::Text;
 use report::run::{Load, Options};
+use testkit::recorded;
 
 fn main() -> ExitCode {
     if std::env::args().nth(1).is_some_and(|first| first == "cluster" || first == "node") {

@@ -3,11 +3,11 @@
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::path::PathBuf;
+use std::ops::Deref;
 use std::process::{Child, Command, Stdio};
 
 use report::{ChapterResult, CheckResult, ExerciseResult, ExerciseStatus, Points, Summary};
-use tempfile::TempDir;
+use testkit::Scratch;
 use xtask::Course;
 use xtask::course::progress::{self, Sources};
 
@@ -93,18 +93,26 @@ Mind [the door](#fine-print-doors).
 {{#fine_print knock}}
 ";
 
-pub struct Checkout(TempDir);
+pub struct SmallCourse(Scratch);
 
-impl Checkout {
-    pub fn new() -> Checkout {
-        let checkout = Checkout(tempfile::tempdir().expect("a temporary folder"));
+impl Deref for SmallCourse {
+    type Target = Scratch;
+
+    fn deref(&self) -> &Scratch {
+        &self.0
+    }
+}
+
+impl SmallCourse {
+    pub fn new() -> SmallCourse {
+        let checkout = SmallCourse(Scratch::new("book"));
         FILES.iter().for_each(|(path, text)| checkout.write(path, text));
         checkout
     }
 
     /// With `knock` as its first exercise: a warm-up in three stages.
-    pub fn staged() -> Checkout {
-        let checkout = Checkout::new();
+    pub fn staged() -> SmallCourse {
+        let checkout = SmallCourse::new();
         checkout.replace("course.toml", "exercise = [", &format!("exercise = [{STAGED}, "));
         checkout.replace("lessons/src/SUMMARY.md", "  - [ring]", "  - [knock](ch01/knock.md)\n  - [ring]");
         checkout.write("harness/ch01/src/knock/contract.rs", STAGED_CONTRACT);
@@ -116,14 +124,6 @@ impl Checkout {
         self.write(path, &self.read(path).replace(from, to));
     }
 
-    pub fn path(&self, path: &str) -> PathBuf {
-        self.0.path().join(path)
-    }
-
-    pub fn write(&self, path: &str, text: &str) {
-        xtask::system::files::write_text(&self.path(path), text).expect("a file");
-    }
-
     /// Nothing if there is no such file.
     pub fn read(&self, path: &str) -> String {
         fs::read_to_string(self.path(path)).unwrap_or_default()
@@ -131,7 +131,7 @@ impl Checkout {
 
     /// Leaves what a check with these results would.
     pub fn checked(&self, id: &str, checks: Vec<CheckResult>) {
-        let (root, text) = (self.0.path(), String::new);
+        let (root, text) = (&self.path(""), String::new);
         let course = Course::load(root).expect("the course");
         let (status, points) = (ExerciseStatus::of(&checks), Points::default());
         let result = ExerciseResult {
@@ -151,14 +151,14 @@ impl Checkout {
 
     /// What a check of `ring` would store as its source.
     pub fn source_of_ring(&self) -> String {
-        progress::fingerprint(&self.0.path().join("exercises/one/src"), "ring")
+        progress::fingerprint(&self.path("exercises/one/src"), "ring")
     }
 
     /// The command, to which the file `cargo` of this checkout is cargo.
     pub fn command(&self) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_book"));
         command
-            .current_dir(self.0.path())
+            .current_dir(self.path(""))
             .env("CARGO", self.path("cargo"))
             .env("CARGO_TARGET_DIR", self.path("target"));
         command

@@ -1,14 +1,12 @@
 //! The command as a browser meets it, over HTTP.
 
 mod checkout;
-#[path = "../../../../xtask/tests/released/mod.rs"]
-mod recorded;
 mod released;
 #[cfg(unix)]
 mod started;
 
 use book::nodes::modules::RUSTC_ENV;
-use checkout::{Checkout, Response};
+use checkout::{Response, SmallCourse};
 use report::{CheckResult, CheckStatus};
 
 const TOKEN: &str = "vote/all_agree@1.0.2-3.171d99d1";
@@ -23,7 +21,7 @@ fn broken(name: &str) -> CheckResult {
 
 #[test]
 fn a_page_says_where_it_stands_and_a_check_shows_after_a_reload() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     let book = checkout.serve();
     book.get("/").says("0 of 2 chapters passed").says(r#"Next for you: <a href="/ch01/ring.html">"#);
     book.get("/ch02/vote.html")
@@ -40,7 +38,7 @@ fn a_page_says_where_it_stands_and_a_check_shows_after_a_reload() {
 
 #[test]
 fn a_broken_promise_says_what_happened_and_leads_to_its_story_and_to_play() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.checked("vote", vec![kept("one_wins"), broken("all_agree")]);
     let book = checkout.serve();
     let page = || book.get("/ch02/vote.html");
@@ -62,7 +60,7 @@ fn a_broken_promise_says_what_happened_and_leads_to_its_story_and_to_play() {
 
 #[test]
 fn progress_from_before_promises_were_kept_is_shown_and_damaged_progress_stops_nothing() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     let last = r#"{"status":"passed","points":{"earned":1,"possible":1},"checked_at_s":7,"source":"ab"}"#;
     let old = format!(r#"{{"schema":"faultlines/progress/v1","exercises":{{"ring":{{"last":{last},"hints":0}}}}}}"#);
     checkout.write(".faultlines/progress.json", &old);
@@ -76,7 +74,7 @@ fn progress_from_before_promises_were_kept_is_shown_and_damaged_progress_stops_n
 
 #[test]
 fn promises_stand_under_their_stages_and_the_stage_at_hand_is_named() {
-    let checkout = Checkout::staged();
+    let checkout = SmallCourse::staged();
     let book = checkout.serve();
     let page = || book.get("/ch01/knock.html");
     page().says("One</a> · warm-up").lacks("goes further").says(r##"href="#once">You are at stage 1 of 3: Ask once"##);
@@ -94,7 +92,7 @@ fn promises_stand_under_their_stages_and_the_stage_at_hand_is_named() {
 
 #[test]
 fn the_built_book_has_stages_and_folded_fine_print() {
-    let checkout = Checkout::staged();
+    let checkout = SmallCourse::staged();
     assert!(checkout.command().arg("--build").output().expect("it starts").status.success());
     Response(200, checkout.read("lessons/book/ch01/knock.html"))
         .says(r##"Send a <a href="#item-Knock"><code>Knock</code></a>"##)
@@ -107,7 +105,7 @@ fn the_built_book_has_stages_and_folded_fine_print() {
 fn the_check_of_the_book_holds_a_page_to_the_stages_of_its_exercise() {
     let (page, contract) = ("lessons/src/ch01/knock.md", "harness/ch01/src/knock/contract.rs");
     let checked = |path, from, to| {
-        let checkout = Checkout::staged();
+        let checkout = SmallCourse::staged();
         checkout.replace(path, from, to);
         let output = checkout.command().arg("--check").output().expect("it starts");
         (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
@@ -127,7 +125,7 @@ fn the_check_of_the_book_holds_a_page_to_the_stages_of_its_exercise() {
 
 #[test]
 fn other_sites_and_other_files_are_refused() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.write(".faultlines/stories/vote/all_agree.html", "the story");
     let book = checkout.serve();
     assert_eq!(book.send("GET /", "Host: example.org").0, 403);
@@ -151,7 +149,7 @@ fn other_sites_and_other_files_are_refused() {
 fn a_port_that_is_taken_is_an_error_that_names_it() {
     let taken = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
     let port = taken.local_addr().expect("an address").port().to_string();
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     let output = checkout.command().args(["--no-open", "--port", &port]).output().expect("it starts");
     assert_eq!(output.status.code(), Some(2));
     assert!(String::from_utf8_lossy(&output.stderr).contains(&port), "{output:?}");
@@ -159,7 +157,7 @@ fn a_port_that_is_taken_is_an_error_that_names_it() {
 
 #[test]
 fn the_built_book_has_boxes_citations_and_old_addresses_and_needs_no_server() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     assert!(checkout.command().arg("--build").output().expect("it starts").status.success());
     let page = |path: &str| Response(200, checkout.read(&format!("lessons/book/{path}")));
     let vote = page("ch02/vote.html");
@@ -173,7 +171,7 @@ fn the_built_book_has_boxes_citations_and_old_addresses_and_needs_no_server() {
 
 #[test]
 fn a_recorded_example_is_served_and_built_without_solutions_and_without_webassembly() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     let plays = r#"example = [{ name = "a_run", title = "A run", step = [{ at_us = 0, says = "It begins." }] }]"#;
     checkout.write("lessons/plays/ring.toml", plays);
     checkout.write("lessons/plays/recorded/ring/a_run.json", r#"{"lanes":["client"]}"#);
@@ -192,7 +190,7 @@ fn a_recorded_example_is_served_and_built_without_solutions_and_without_webassem
 
 #[test]
 fn a_book_that_can_have_no_nodes_is_built_and_says_what_is_missing() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     let told = || {
         let output = checkout.command().arg("--build").env(RUSTC_ENV, "no-such-rustc").output().expect("it starts");
         assert!(output.status.success() && checkout.read("lessons/book/ch02/vote.html").contains("Vote"));
@@ -205,7 +203,7 @@ fn a_book_that_can_have_no_nodes_is_built_and_says_what_is_missing() {
 
 #[test]
 fn the_command_that_clones_the_course_has_its_address_or_says_that_there_is_none() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.write("lessons/src/introduction.md", "# Introduction\n\n{{#clone}}\n");
     checkout.serve().get("/").says("does not know where the course is published").says("git clone ADDRESS");
     checkout.write("course.toml", &format!("repository = 'https://example.org/a/b'\n{}", checkout.read("course.toml")));

@@ -2,10 +2,10 @@
 
 use std::process::Command;
 
+use testkit::recorded;
 use xtask::course::lesson_plays::LessonPlays;
 
-use crate::checkout::{Checkout, Served};
-use crate::recorded;
+use crate::checkout::{Served, SmallCourse};
 
 #[test]
 fn book_keeps_its_flags() {
@@ -52,7 +52,7 @@ fn the_site_keeps_every_mutant_that_a_released_link_names() {
 
 #[test]
 fn every_released_route_answers() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     checkout.write(".faultlines/stories/vote/all_agree.html", "the story");
     let book = checkout.serve();
     book.get("/stories/vote/all_agree.html").says("the story");

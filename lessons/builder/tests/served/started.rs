@@ -9,9 +9,9 @@ use nix::unistd::Pid;
 use report::frame::Frame;
 use report::{CheckResult, CheckStatus};
 
-use crate::checkout::{Checkout, Response, Served};
+use crate::checkout::{Response, Served, SmallCourse};
 
-fn script(checkout: &Checkout, name: &str, text: &str) {
+fn script(checkout: &SmallCourse, name: &str, text: &str) {
     checkout.write(name, &format!("#!/bin/sh\n{text}\n"));
     fs::set_permissions(checkout.path(name), fs::Permissions::from_mode(0o755)).expect("it can be made a program");
 }
@@ -22,7 +22,7 @@ fn send(frame: &Frame) -> String {
 }
 
 /// Changes the learner's file, so that drawing its figure does this.
-fn drawing_does(checkout: &Checkout, what: &str) {
+fn drawing_does(checkout: &SmallCourse, what: &str) {
     checkout.write("exercises/one/src/ring.rs", &format!("fn f() {{ f{} }}", what.len()));
     let made = r#"{"reason":"compiler-artifact","package_id":"p","target":{"name":"grade"},"filenames":[],"executable":"grade"}"#;
     script(checkout, "cargo", &format!("echo built >> log; echo '{made}'"));
@@ -36,7 +36,7 @@ fn finished(status: CheckStatus, message: &str) -> String {
 
 #[test]
 fn a_figure_is_drawn_once_for_each_text_and_said_to_be_the_learners() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     let book = checkout.serve();
     book.get("/ch01/ring.html").says("data-figure=\"ring\"").says("/served.js");
     for (svg, builds) in [("<svg>one</svg>", 1), ("<svg>one</svg>", 1), ("<svg>another</svg>", 2)] {
@@ -48,7 +48,7 @@ fn a_figure_is_drawn_once_for_each_text_and_said_to_be_the_learners() {
 
 #[test]
 fn a_stub_a_compile_error_a_panic_and_a_hang_each_give_a_sentence() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     let book = checkout.serve();
     let figure = |sentence: &str| assert_eq!(book.post("/figures/ring").says("\"svg\":null").says(sentence).0, 200);
     figure("Once you have written");
@@ -86,7 +86,7 @@ fn started(book: &Served, number: usize) -> Response {
 
 #[test]
 fn a_play_is_started_once_is_led_to_when_it_listens_and_ends_with_the_book() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     let play = "trap 'touch ended; exit' TERM; echo \"$@\" >> log; echo compiling >&2\n\
                 until [ -e compiled ]; do sleep 0.05; done; echo http://127.0.0.1:9/; echo more; sleep 60 & wait";
     script(&checkout, "cargo", play);
@@ -105,7 +105,7 @@ fn a_play_is_started_once_is_led_to_when_it_listens_and_ends_with_the_book() {
 
 #[test]
 fn a_play_that_fails_shows_its_last_words_and_can_be_started_again() {
-    let checkout = Checkout::new();
+    let checkout = SmallCourse::new();
     script(&checkout, "cargo", "echo 'the disk is full' >&2; exit 2");
     let book = checkout.serve();
     book.post("/play/vote");

@@ -4,9 +4,9 @@ use std::fs;
 
 use serde_json::json;
 
-use crate::driver::Browser;
 use crate::js_tools;
 use crate::site::{Site, text_visited};
+use testkit::browser::Browser;
 
 /// The options of `axe.run`: all of its default rules, or the one for which a theme matters most.
 const ALL_RULES: &str = "{ resultTypes: ['violations'] }";
@@ -16,8 +16,8 @@ const CONTRAST: &str = "{ resultTypes: ['violations'], runOnly: ['color-contrast
 const FINDINGS: &str = "audit.violations.filter(({ impact }) => ['serious', 'critical'].includes(impact))
     .flatMap(({ id, nodes }) => nodes.slice(0, 5).map((node) => `${id}: ${node.target}: ${node.failureSummary}`))";
 
-fn axe_source() -> Option<String> {
-    Some(fs::read_to_string(js_tools::installed("axe-core/axe.min.js")?).expect("it is text"))
+fn axe_source() -> String {
+    fs::read_to_string(js_tools::installed("axe-core/axe.min.js")).expect("it is text")
 }
 
 #[track_caller]
@@ -38,9 +38,10 @@ fn choose_theme(browser: &Browser, theme: &str) {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_book_has_no_serious_finding_in_any_theme_or_on_a_dark_phone() {
-    let Some(axe) = axe_source() else { return };
-    let Some((site, browser)) = text_visited() else { return };
+    let axe = axe_source();
+    let (site, browser) = text_visited();
     // The exercise has the three kinds of boxes, code, and stages.
     let visit = || {
         for page in ["no/such/page.html", "index.html", "ch08.html", "ch03/unique_ids.html"] {
@@ -61,9 +62,10 @@ fn the_book_has_no_serious_finding_in_any_theme_or_on_a_dark_phone() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_page_of_the_nodes_has_no_serious_finding_in_light_or_dark() {
-    let Some(axe) = axe_source() else { return };
-    let Some((site, browser)) = Site::visited() else { return };
+    let axe = axe_source();
+    let (site, browser) = Site::visited();
     browser.open(&site.address("nodes/index.html?exercise=raft"));
     browser.finds("#stage .node");
     browser.settle();

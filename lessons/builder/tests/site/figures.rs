@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use crate::driver::{Browser, key};
 use crate::site::Site;
+use testkit::browser::{Browser, key};
 
 const RING: &str = "ch08/consistent_hashing.html";
 const HISTORIES: &str = "ch05/linearizability.html";
@@ -29,8 +29,9 @@ fn loads(browser: &Browser) -> [u64; 6] {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_node_that_joins_the_ring_takes_keys_from_one_neighbour_and_gives_them_back() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.open(&site.address(RING));
     assert_eq!(browser.count("[data-turn] pre"), 0, "the ring replaces the terminal's picture");
     assert_eq!(loads(&browser), [22, 63, 35, 0, 0, 0]);
@@ -55,8 +56,9 @@ fn a_node_that_joins_the_ring_takes_keys_from_one_neighbour_and_gives_them_back(
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn virtual_nodes_even_out_the_load_of_the_ring() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.open(&site.address(RING));
     browser.click("[name=n4]");
     browser.sees(SENTENCE, "2.1 times its fair share");
@@ -67,8 +69,9 @@ fn virtual_nodes_even_out_the_load_of_the_ring() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_history_is_solved_by_moving_its_points() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.open(&site.address(HISTORIES));
     browser.sees(SENTENCE, "read returned 1, but at its point the register holds nil.");
     assert_eq!(browser.count(".order .wrong"), 2);
@@ -94,8 +97,9 @@ fn a_history_is_solved_by_moving_its_points() {
 
 /// The tests of the crate `check` hold the same claims against the real checker.
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn no_order_works_is_the_right_answer_exactly_where_the_lesson_says_so() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     let lesson = fs::read_to_string(site.context.root.join("lessons/src/ch05/linearizability.md")).unwrap();
     let claims: Vec<&str> = lesson.split("**").filter(|bold| bold.ends_with("linearizable")).collect();
     assert!(claims.contains(&"linearizable") && claims.contains(&"not linearizable"), "{claims:?}");
@@ -113,8 +117,9 @@ fn no_order_works_is_the_right_answer_exactly_where_the_lesson_says_so() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_ring_and_the_histories_fit_a_phone() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.be_narrow_and_dark(375);
     browser.open(&site.address(RING));
     press_on(&browser, "[name=points]", key::END);

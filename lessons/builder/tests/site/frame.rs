@@ -4,12 +4,13 @@ use serde_json::json;
 use xtask::Context;
 use xtask::course::lesson_plays::LessonPlays;
 
-use crate::driver::key;
 use crate::site::text_visited;
+use testkit::browser::key;
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_first_page_maps_the_chapters_with_the_puzzles_that_are_solved_and_leads_to_the_course() {
-    let Some((site, browser)) = text_visited() else { return };
+    let (site, browser) = text_visited();
     let Context { root, course, .. } = Context::load().unwrap();
     browser.open(&format!("{site}index.html"));
     let titles: Vec<&str> = course.chapters.iter().map(|chapter| chapter.title.as_str()).collect();
@@ -38,8 +39,9 @@ fn the_first_page_maps_the_chapters_with_the_puzzles_that_are_solved_and_leads_t
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_page_says_where_it_is_and_works_with_the_keyboard() {
-    let Some((site, browser)) = text_visited() else { return };
+    let (site, browser) = text_visited();
     browser.open(&format!("{site}ch07/raft.html"));
     browser.sees(".position", "Chapter 7 of 10: Consensus · exercise 2 of 6");
     browser.sees(".pager [rel=prev][href='../ch07/paxos.html']", "One decision");
@@ -67,8 +69,9 @@ fn a_page_says_where_it_is_and_works_with_the_keyboard() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_wrong_address_and_an_old_one_lead_into_the_site() {
-    let Some((site, browser)) = text_visited() else { return };
+    let (site, browser) = text_visited();
     browser.open(&format!("{site}ch07/no/such.html"));
     browser.finds(&format!("#home[href='{site}index.html']"));
     for id in ["how-to-read-a-failure", "definition-to-pass"] {
@@ -78,8 +81,9 @@ fn a_wrong_address_and_an_old_one_lead_into_the_site() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_menu_bar_stays_at_the_top_after_a_jump_up_the_page() {
-    let Some((address, browser)) = text_visited() else { return };
+    let (address, browser) = text_visited();
     browser.resize(375, 667);
     browser.open(&format!("{address}ch07.html"));
     for y in [3_000, 2_700] {

@@ -9,16 +9,17 @@ use std::process::{Command, Stdio};
 use xtask::author::prove::specimen;
 use xtask::system::interrupt::Guarded;
 
-use crate::driver::{Browser, key};
 use crate::site::Site;
+use testkit::browser::{Browser, key};
 
 const BACKGROUND: &str = "getComputedStyle(document.body).backgroundColor";
 /// A page of the book scrolls inside its `.content`.
 const IS_TOO_WIDE: &str = "all('html, .content').some((it) => it.scrollWidth > it.clientWidth)";
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn every_chapter_and_its_nodes_fit_a_phone_and_follow_the_theme() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.be_narrow_and_dark(360);
     for chapter in &site.context.course.chapters {
         browser.open(&site.address(&format!("{}.html", chapter.id)));
@@ -41,8 +42,9 @@ fn turn(browser: &Browser, name: &str, to: &str) {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_figures_of_chapter_1_turn() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.open(&site.address("ch01.html#ideal-and-measured"));
     browser.sees("[data-turn=scaling] output", "The peak is at 31 workers, with a speed-up of 9.0.");
     turn(&browser, "coordination", key::HOME);
@@ -59,8 +61,9 @@ fn the_figures_of_chapter_1_turn() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_served_book_has_the_sliders_and_the_nodes_of_the_last_build() {
-    let Some((_, browser)) = Site::visited() else { return };
+    let (_, browser) = Site::visited();
     let mut command = Command::new(env!("CARGO_BIN_EXE_book"));
     let server = Guarded::spawn(command.arg("--no-open").stdin(Stdio::null()).stdout(Stdio::piped())).unwrap();
     let address = BufReader::new(server.stdout().expect("it is a pipe")).lines().next().unwrap().unwrap();
@@ -71,8 +74,9 @@ fn the_served_book_has_the_sliders_and_the_nodes_of_the_last_build() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_search_finds_a_lesson() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.open(&site.address("ch02/snapshot.html?search=PreVote"));
     browser.finds("#mdbook-searchresults a[href*='ch07/raft.html']");
 }
@@ -86,8 +90,9 @@ fn texts(path: &Path) -> String {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_site_has_no_source_of_a_solution() {
-    let Some(Site { context, folder, lessons, .. }) = Site::built() else { return };
+    let Site { context, folder, lessons, .. } = Site::built();
     let lines = |text: &str| -> BTreeSet<String> {
         let is_telling = |line: &&str| line.len() > 50 && !line.contains(['<', '>', '&', '"', '\'']);
         text.lines().map(str::trim).filter(is_telling).map(str::to_owned).collect()

@@ -6,8 +6,8 @@ use book::nodes::{self, Lesson};
 use serde_json::Value;
 use xtask::course::lesson_picture::{Look, Shape};
 
-use crate::driver::{Browser, key};
 use crate::site::Site;
+use testkit::browser::{Browser, key};
 
 /// Goes through the open example. Returns the labels in its pictures, and every text that is cut off or is Rust syntax.
 const STEP_THROUGH: &str = include_str!("step_through.js");
@@ -35,8 +35,9 @@ fn open_example(site: &Site, browser: &Browser, id: &str, name: &str) {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn no_step_of_any_example_cuts_a_text_off_and_each_field_of_a_picture_exists() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.reduce_motion();
     let recorded = nodes::recorded_lessons(&site.context).unwrap();
     let mut faults = Vec::new();
@@ -65,8 +66,9 @@ fn no_step_of_any_example_cuts_a_text_off_and_each_field_of_a_picture_exists() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_step_shows_the_log_as_cells_and_marks_what_its_sentence_speaks_of() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.reduce_motion();
     open_example(site, &browser, "raft", "figure_8");
     let arrows = browser.count("#diagram .flight");
@@ -83,8 +85,9 @@ fn a_step_shows_the_log_as_cells_and_marks_what_its_sentence_speaks_of() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_rings_of_the_groups_show_that_nobody_serves_a_shard_while_it_moves() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.reduce_motion();
     open_example(site, &browser, "shard_migration", "a_shard_moves");
     let serves_4 = |lane| browser.text(&format!("[data-key=node-{lane}] .picture-own")).contains('4');
@@ -99,10 +102,11 @@ fn the_rings_of_the_groups_show_that_nobody_serves_a_shard_while_it_moves() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_puzzle_is_solved_without_scrolling_on_a_laptop_and_on_a_phone() {
-    let Some(site) = Site::built() else { return };
+    let site = Site::built();
     for (width, height) in [(1280, 800), (375, 667)] {
-        let Some(browser) = Browser::start() else { return };
+        let browser = Browser::start();
         browser.resize(width, height);
         browser.open(&site.address("ch07/raft.html"));
         browser.enter(PUZZLES);
@@ -126,8 +130,9 @@ fn a_puzzle_is_solved_without_scrolling_on_a_laptop_and_on_a_phone() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_cluster_of_the_first_page_runs_by_itself_and_survives_a_crash_of_its_leader() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.open(&site.address("nodes/index.html?exercise=raft&demo"));
     browser.finds(".node.picture-gold");
     browser.click(".node.picture-gold [data-key=crash]");

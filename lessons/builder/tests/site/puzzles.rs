@@ -3,8 +3,8 @@
 use report::play::Act;
 use xtask::course::lesson_plays::Step;
 
-use crate::driver::{Browser, key};
 use crate::site::Site;
+use testkit::browser::{Browser, key};
 
 fn press_button(browser: &Browser, name: &str) {
     browser.click(&format!("[data-key=\"{name}\"]"));
@@ -46,8 +46,9 @@ fn click_through(browser: &Browser, steps: &[Step]) {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_copy_that_is_held_back_can_be_released_after_the_original_has_arrived() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     for (id, name) in [("exactly_once", "forgotten_and_new_again"), ("mutual_exclusion", "an_old_permission")] {
         let puzzles = &site.lessons.iter().find(|lesson| lesson.id == id).unwrap().plays.puzzles;
         browser.open(&site.address(&format!("nodes/index.html?exercise={id}")));
@@ -59,8 +60,9 @@ fn a_copy_that_is_held_back_can_be_released_after_the_original_has_arrived() {
 }
 
 #[test]
+#[ignore = "push tier: builds the site, and needs Chromium"]
 fn the_first_puzzle_of_every_lesson_is_solved_by_clicks_and_the_right_code_survives_them() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     let firsts: Vec<_> = site.lessons.iter().filter_map(|it| Some((&it.id, it.plays.puzzles.first()?))).collect();
     assert!(firsts.len() >= 32, "a lesson has lost its puzzles");
     for (id, puzzle) in firsts {
@@ -76,8 +78,9 @@ fn the_first_puzzle_of_every_lesson_is_solved_by_clicks_and_the_right_code_survi
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_puzzle_in_a_lesson_is_loaded_late_solved_by_keys_remembered_and_shared() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     let puzzles = "figure.nodes:not([data-example]) iframe";
     browser.open(&site.address("ch07/raft.html"));
     browser.finds(puzzles);
@@ -101,7 +104,7 @@ fn a_puzzle_in_a_lesson_is_loaded_late_solved_by_keys_remembered_and_shared() {
     browser.sees("nav button:first-child", "✓ solved");
     browser.sees("nav [aria-pressed=true]", "2.");
 
-    let other = Browser::start().expect("a second one starts, too");
+    let other = Browser::start();
     other.open(link);
     other.sees("#moves ol", &moves);
     let (token, mutant) = link.split_once("?play=").and_then(|(_, query)| query.split_once("&mutant=")).unwrap();
@@ -113,8 +116,9 @@ fn a_puzzle_in_a_lesson_is_loaded_late_solved_by_keys_remembered_and_shared() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_shown_solution_solves_nothing_and_an_example_says_something_at_each_step() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     let plays = &site.lessons.iter().find(|lesson| lesson.id == "fenced_lock").unwrap().plays;
     let follow = |steps: &[Step]| {
         for step in steps {
@@ -141,8 +145,9 @@ fn a_shown_solution_solves_nothing_and_an_example_says_something_at_each_step() 
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_page_goes_on_after_hundreds_of_runs() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     browser.open(&site.address("nodes/index.html?exercise=lamport_clock"));
     browser.sees("#guide", "Your goal:");
     browser.press(&format!("{}a", "au".repeat(200)));
@@ -150,8 +155,9 @@ fn a_page_goes_on_after_hundreds_of_runs() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_damaged_link_is_told_what_is_wrong() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     for (query, told) in [
         ("", "names no exercise"),
         ("?play=rafft/a@=P1", "an exercise called “rafft”"),
@@ -165,8 +171,9 @@ fn a_damaged_link_is_told_what_is_wrong() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_missed_deadline_solves_a_puzzle_once_the_reader_has_let_the_time_pass() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     let puzzles = &site.lessons.iter().find(|lesson| lesson.id == "counters").unwrap().plays.puzzles;
     let puzzle = puzzles.last().unwrap();
     browser.open(&site.address("nodes/index.html?exercise=counters"));

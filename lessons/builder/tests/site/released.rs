@@ -1,12 +1,13 @@
 //! What the readers of a released site have: links to plays, and solved puzzles. See `xtask/tests/released/README.md`.
 
-use crate::driver::key;
-use crate::recorded;
 use crate::site::Site;
+use testkit::browser::key;
+use testkit::recorded;
 
 #[test]
+#[ignore = "push tier: builds the site, and needs Chromium"]
 fn a_released_link_shows_its_moves_and_the_promise_that_they_break() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     for recorded::Link { address, moves, broken } in recorded::links() {
         browser.open(&site.address(&address));
         browser.finds("#link, #troubles .bad");
@@ -22,8 +23,9 @@ fn a_released_link_shows_its_moves_and_the_promise_that_they_break() {
 }
 
 #[test]
+#[ignore = "push tier: builds the site, and needs Chromium"]
 fn puzzles_that_were_solved_in_a_released_site_show_as_solved() {
-    let Some((site, browser)) = Site::visited() else { return };
+    let (site, browser) = Site::visited();
     let open = |id: &str| {
         browser.open(&site.address(&format!("nodes/index.html?exercise={id}")));
         browser.finds("nav button");

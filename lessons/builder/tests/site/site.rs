@@ -1,6 +1,6 @@
 //! `book --build`, and a server that knows nothing of it.
 
-use std::io::{BufRead, BufReader, Write, stderr};
+use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -10,7 +10,7 @@ use std::{fs, io, thread};
 use book::nodes::{self, Lesson};
 use xtask::Context;
 
-use crate::driver::Browser;
+use testkit::browser::Browser;
 
 /// The site is not at the root of its server, as on GitHub Pages.
 const FOLDER: &str = "/some/folder/";
@@ -26,16 +26,14 @@ pub struct Site {
 }
 
 impl Site {
-    /// Nothing where no nodes can be built, and then the test is said to be skipped.
-    pub fn built() -> Option<&'static Site> {
+    /// The test is skipped where no nodes can be built.
+    pub fn built() -> &'static Site {
         static SITE: OnceLock<Site> = OnceLock::new();
         let context = Context::load().expect("tests run in a checkout");
-        if let Some(missing) = nodes::missing_prerequisite(&context) {
-            // Not `eprintln!`, which is only shown of a test that fails.
-            writeln!(stderr(), "SKIPPED {}: {missing}", thread::current().name().unwrap_or_default()).ok();
-            return None;
+        if nodes::missing_prerequisite(&context).is_some() {
+            testkit::skip("Rust's WebAssembly target", "run `rustup target add wasm32-unknown-unknown`");
         }
-        Some(SITE.get_or_init(|| {
+        SITE.get_or_init(|| {
             let quick = (!std::env::var(WHICH).is_ok_and(|which| which == "optimised")).then_some("--quick");
             let output =
                 Command::new(env!("CARGO_BIN_EXE_book")).arg("--build").args(quick).output().expect("it starts");
@@ -43,12 +41,14 @@ impl Site {
             assert!(output.status.success() && told.contains("The nodes run when"), "{told}");
             let (folder, lessons) = (context.root.join("lessons/book"), nodes::lessons(&context).unwrap());
             Site { address: serve(folder.clone()), context, folder, lessons }
-        }))
+        })
     }
 
     /// The site, and a new browser for it.
-    pub fn visited() -> Option<(&'static Site, Browser)> {
-        Some((Site::built()?, Browser::start()?))
+    pub fn visited() -> (&'static Site, Browser) {
+        // Without a browser there is no need to wait for the site.
+        let browser = Browser::start();
+        (Site::built(), browser)
     }
 
     pub fn address(&self, path: &str) -> String {
@@ -57,16 +57,16 @@ impl Site {
 }
 
 /// The address of the book without its nodes, which takes seconds to build, and a new browser for it.
-pub fn text_visited() -> Option<(&'static str, Browser)> {
+pub fn text_visited() -> (&'static str, Browser) {
     static ADDRESS: OnceLock<String> = OnceLock::new();
-    let browser = Browser::start()?;
+    let browser = Browser::start();
     let address = ADDRESS.get_or_init(|| {
         let lessons = Context::load().expect("tests run in a checkout").root.join("lessons");
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("site-without-nodes");
         assert_eq!(book::build::build(&lessons, Some(folder.clone())), []);
         serve(folder)
     });
-    Some((address, browser))
+    (address, browser)
 }
 
 fn serve(folder: PathBuf) -> String {

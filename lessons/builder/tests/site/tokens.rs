@@ -12,8 +12,8 @@ use xtask::supervise::play;
 use xtask::system::files;
 use xtask::system::meter::Meter;
 
-use crate::driver::Browser;
 use crate::site::Site;
+use testkit::browser::Browser;
 
 /// Its generated schedules ask for positions such as `usize::MAX`, which is another number in the browser.
 const HAS_EXTREME_USIZES: &str = "sequence_crdt";
@@ -65,8 +65,9 @@ fn in_the_browser(browser: &Browser, mutant: Option<&str>, request: &Request) ->
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_token_of_a_run_in_the_browser_is_the_same_run_in_the_terminal_for_every_exercise() {
-    let Some((site @ Site { context, lessons, .. }, browser)) = Site::visited() else { return };
+    let (site @ Site { context, lessons, .. }, browser) = Site::visited();
     let (meter, programs) = (Meter::silent(), Programs::new(context));
     let turn = BuildLock::take(context, &meter);
     let settled = guest::build(context, &meter, &turn, "site", guests(context, lessons), &[]).unwrap();

@@ -1,16 +1,21 @@
 //! Running test programs, a few at a time.
 
+use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::sync::{Mutex, OnceLock};
+use std::sync::Mutex;
 use std::time::Instant;
 
+use super::tally::{Skip, Tally};
 use crate::supervise::grade;
 use crate::system::stdout;
 
 /// How many more programs run at a time than there are cores. `cargo test` runs one after the other, and many wait more than they compute. But with
 /// too many beside them the tests of the command, which take turns, get too little of the processor and end long after all others.
 const SPARE_PROGRAMS: usize = 1;
+
+/// The variable that names the file in which `testkit::skip` records a skipped test.
+const SKIPS_ENV: &str = "FAULTLINES_SKIPS";
 
 /// A program that runs in parallel with others, and reports if it fails.
 pub(super) struct Program {
@@ -20,77 +25,94 @@ pub(super) struct Program {
 
 impl Program {
     /// A program that was built, started in a folder as cargo would do it.
-    pub fn built(path: &Path, folder: &Path, args: &[&str]) -> Program {
+    pub fn built(name: &str, path: &Path, folder: &Path, args: &[&str]) -> Program {
         let mut command = Command::new(path);
         command.args(args).current_dir(folder).env("CARGO_MANIFEST_DIR", folder);
         // The tests expect the same texts after `faultlines test`.
         command.env_remove(crate::system::invocation::VARIABLE);
         command.env(crate::build::guest::WHOLE_CHAPTERS_ENV, "1");
-        Program { name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(), command }
+        Program { name: name.to_owned(), command }
     }
 }
 
-/// Runs programs, a few at a time, and starts no more once one has failed. Returns the number of tests that passed.
-///
-/// # Errors
-/// The name of the first that failed.
-pub(super) fn run_all(programs: Vec<Program>) -> Result<u64, String> {
-    let failed = OnceLock::new();
-    let programs: Vec<Mutex<Program>> = programs.into_iter().map(Mutex::new).collect();
-    let run = |program: &Mutex<Program>| {
-        let mut program = program.lock().expect("each is run once");
-        if failed.get().is_some() {
-            return 0;
-        }
-        run_program(&mut program).unwrap_or_else(|| {
-            failed.get_or_init(|| program.name.clone());
-            0
-        })
+/// Runs all programs, a few at a time. They record their skipped tests in `folder`, which has to exist.
+pub(super) fn run_all(programs: Vec<Program>, folder: &Path) -> Tally {
+    let programs: Vec<(usize, Mutex<Program>)> = programs.into_iter().map(Mutex::new).enumerate().collect();
+    let run = |(index, program): &(usize, Mutex<Program>)| {
+        let skips = folder.join(format!("skips-{}-{index}.jsonl", std::process::id()));
+        run_program(&mut program.lock().expect("each is run once"), &skips)
     };
-    let passed = grade::parallel(grade::cores() + SPARE_PROGRAMS, &programs, run).into_iter().sum();
-    failed.into_inner().map_or(Ok(passed), Err)
+    let mut sum = Tally::default();
+    for tally in grade::parallel(grade::cores() + SPARE_PROGRAMS, &programs, run) {
+        sum += tally;
+    }
+    sum
 }
 
-/// Runs a program and shows what it prints. Returns the number of tests that passed, or `None` if one fails.
-fn run_program(Program { name, command }: &mut Program) -> Option<u64> {
+/// Runs a program, and prints a line with its result. If it fails, all of its output is shown.
+fn run_program(Program { name, command }: &mut Program, skips: &Path) -> Tally {
     let begun = Instant::now();
-    let output = command.stdin(Stdio::null()).output();
-    let output = output.inspect_err(|error| stdout::print(&format!("\n{name} can't be started: {error}\n"))).ok()?;
-    let text = String::from_utf8_lossy(&output.stdout);
+    let output = match command.env(SKIPS_ENV, skips).stdin(Stdio::null()).output() {
+        Ok(output) => output,
+        Err(error) => {
+            stdout::print(&format!("{name} can't be started: {error}\n"));
+            return Tally::failure(name);
+        }
+    };
     let seconds = begun.elapsed().as_secs();
-    stdout::print(&format!("\n{name}, {seconds} s\n{text}{}", String::from_utf8_lossy(&output.stderr)));
-    output.status.success().then(|| text.lines().map(passed_in).sum())
+    let text = String::from_utf8_lossy(&output.stdout);
+    let tally = Tally::of_program(name, output.status.success(), &text, take_skips(skips));
+    if tally.failed > 0 {
+        let errors = String::from_utf8_lossy(&output.stderr);
+        stdout::print(&format!("\n{text}{errors}{seconds:>5} s  {name} FAILS: {}\n\n", tally.counts()));
+    } else if tally != Tally::default() {
+        stdout::print(&format!("{seconds:>5} s  {name}: {}\n", tally.counts()));
+    } else if let Some(last) = text.trim_end().lines().last().filter(|last| !last.starts_with("test result: ")) {
+        // It is no test program, and ends with a summary of its own.
+        stdout::print(&format!("{seconds:>5} s  {name}: {last}\n"));
+    }
+    tally
 }
 
-/// The number in `test result: ok. 36 passed; 0 failed; …`, and zero for other lines.
-fn passed_in(line: &str) -> u64 {
-    let counts = line.strip_prefix("test result: ").and_then(|rest| rest.split_once(". "));
-    let number = counts.and_then(|(_, counts)| counts.split_once(" passed")).map(|(number, _)| number.parse());
-    number.and_then(Result::ok).unwrap_or(0)
+/// Reads the skipped tests from a file, and removes it. There is none if no test was skipped.
+fn take_skips(path: &Path) -> Vec<Skip> {
+    let lines = fs::read_to_string(path).unwrap_or_default();
+    let _ = fs::remove_file(path);
+    // A test whose line can't be read counts as failed.
+    lines.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
 }
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
 
     #[cfg(unix)]
     #[test]
-    fn one_program_that_fails_is_enough_and_is_named() {
-        let sh = |name: &str, script: &str| {
-            let program = Program::built(Path::new("sh"), Path::new("."), &["-c", script]);
-            Program { name: name.to_owned(), ..program }
-        };
+    fn every_program_runs_and_those_that_fail_are_named() {
+        let scratch = Scratch::new("programs");
+        let sh = |name, script| Program::built(name, Path::new("sh"), Path::new("."), &["-c", script]);
         let passing = || sh("passing", "echo 'test result: ok. 2 passed; 0 failed'");
-        assert_eq!(run_all(vec![passing(), passing()]), Ok(4));
-        assert_eq!(run_all(vec![passing(), sh("failing", "exit 1"), passing()]), Err("failing".to_owned()));
-        let missing = Program::built(Path::new("/not/there"), Path::new("."), &[]);
-        assert_eq!(run_all(vec![missing]), Err("there".to_owned()));
+        let missing = Program::built("missing", Path::new("/not/there"), Path::new("."), &[]);
+        let tally = run_all(vec![sh("failing", "exit 1"), passing(), missing, passing()], &scratch.0);
+        assert_eq!(tally.counts(), "4 passed, 2 failed, 0 skipped");
+        assert_eq!(tally.failed_in, ["failing", "missing"]);
     }
 
     #[test]
-    fn tests_are_counted_from_the_lines_that_tell_their_number() {
-        assert_eq!(passed_in("test result: ok. 36 passed; 0 failed; 0 ignored"), 36);
-        assert_eq!(passed_in("test result: FAILED. 3 passed; 1 failed; 0 ignored"), 3);
-        assert_eq!(passed_in("test passed_in ... ok"), 0);
+    #[ignore = "not a test: the next one starts it"]
+    fn lacks_a_tool() {
+        testkit::skip("a tool", "install it");
+    }
+
+    #[test]
+    fn a_test_that_lacks_a_tool_is_counted_as_skipped() {
+        let scratch = Scratch::new("skips");
+        let args = ["--ignored", "--exact", "author::ci::programs::tests::lacks_a_tool"];
+        let program = Program::built("own", &std::env::current_exe().unwrap(), Path::new("."), &args);
+        let tally = run_all(vec![program], &scratch.0);
+        assert_eq!(tally.last_line("ci"), "ci: 0 passed, 0 failed, 1 skipped. To run the skipped tests, install it\n");
+        assert_eq!(tally.skipped[0].test, args[2]);
     }
 }

@@ -1,43 +1,13 @@
-//! Which of the course's tests a run has: those of `test`, the rest, or those that a change can reach.
+//! Which of the course's tests a run has: those of some tiers, or those that a change can reach.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use super::tier::Tier;
 use crate::cli::CiArgs;
 use crate::system::git::Git;
 use crate::{Context, Course, Failure};
-
-/// The tests that take minutes, because they compile the course or grade many submissions: each test program with
-/// parts of their names. All other tests are quick.
-const SLOW: [(&str, &[&str]); 5] = [
-    (
-        "command",
-        &[
-            "built::",
-            "cli::what_stands_on_a_log",
-            "ctrl_c::",
-            "hostile::",
-            "nodes::",
-            "plain_cargo::",
-            "prove::",
-            "released::history::",
-            "released::launcher::",
-            "released::names::the_json_of_prove",
-            "released::stored::",
-            "released::tokens::",
-            "together::",
-            "wine::",
-        ],
-    ),
-    ("hostile", &["cost::", "graded::nothing_hostile", "graded::what_is_made_for_the_seed", "image::"]),
-    ("installed", &["a_package_makes", "the_package_of_a_handout", "update::"]),
-    (
-        "site",
-        &["accessibility::", "figures::", "frame::", "pages::", "pictures::", "puzzles::", "released::", "tokens::"],
-    ),
-    ("syllabuses", &["graded::"]),
-];
 
 /// The folders of the slow tests and of their inputs.
 const OF_SLOW_TESTS: [&str; 6] = [
@@ -55,9 +25,12 @@ const LISTS: [&str; 6] = ["boxes.txt", "exercises.txt", "links.txt", "pages.txt"
 /// What a run does, besides building the tests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Scope {
-    /// With them come the stubs, the book and the solutions.
-    pub quick_tests: bool,
-    pub slow_tests: bool,
+    /// With the tests of the first tier come the stubs, the book and the solutions.
+    pub first_tier: bool,
+    /// The slow tests run up to this tier.
+    pub last_tier: Tier,
+    /// Whether only a sample of the mutants is proven, and none in the jail.
+    pub is_sampled: bool,
     /// Whether rustfmt and clippy run.
     pub lints: bool,
     /// Whose specimens are proven, also in the jail.
@@ -87,39 +60,39 @@ impl Exercises {
 
 impl Scope {
     pub fn of_test() -> Scope {
-        Scope { quick_tests: true, slow_tests: false, lints: false, proven: Exercises::None, deep: false }
+        let proven = Exercises::None;
+        Scope { first_tier: true, last_tier: Tier::First, is_sampled: false, lints: false, proven, deep: false }
     }
 
     pub fn of_ci(args: &CiArgs) -> Scope {
-        Scope { quick_tests: !args.rest, slow_tests: true, lints: true, proven: Exercises::All, deep: args.deep }
+        Scope {
+            first_tier: !args.rest,
+            last_tier: if args.push { Tier::Push } else { Tier::Full },
+            is_sampled: args.push,
+            lints: true,
+            proven: Exercises::All,
+            deep: args.deep,
+        }
     }
 
     /// The options of `cargo xtask prove`. An exercise that is named has changed, so all its mutants get the earlier stages.
     pub fn options_of_prove(&self) -> &'static [&'static str] {
         match self.proven {
             _ if self.deep => &["--seeds", "3"],
+            _ if self.is_sampled => &["--seeds", "1", "--quick", "--sample"],
             Exercises::All => &["--seeds", "1", "--quick"],
             Exercises::These(_) | Exercises::None => &["--seeds", "1"],
         }
     }
 
-    /// The options of the proof in the jail. The slow tests grade the solutions of the syllabuses there, with all checks.
-    pub fn options_of_the_jail(&self) -> &'static [&'static str] {
-        match (self.deep, self.slow_tests) {
-            (true, _) => &["--deep"],
-            (false, true) => &["--beside-syllabuses"],
-            (false, false) => &[],
-        }
-    }
-
-    /// The arguments with which this test program runs its tests in the scope; `None` if it has none.
-    pub fn filters(&self, program: &str) -> Option<Vec<&'static str>> {
-        let slow = SLOW.iter().find(|(name, _)| *name == program).map_or(&[][..], |(_, slow)| slow);
-        match (self.quick_tests, self.slow_tests) {
-            (true, true) => Some(Vec::new()),
-            (true, false) => Some(slow.iter().flat_map(|part| ["--skip", part]).collect()),
-            (false, true) if !slow.is_empty() => Some(slow.to_vec()),
-            (false, _) => None,
+    /// The options of the proof in the jail; `None` if it does not run. The tests of the full tier grade the solutions of
+    /// the syllabuses there, with all checks.
+    pub fn options_of_the_jail(&self) -> Option<&'static [&'static str]> {
+        match self.last_tier {
+            _ if self.is_sampled => None,
+            _ if self.deep => Some(&["--deep"]),
+            Tier::Full => Some(&["--beside-syllabuses"]),
+            Tier::First | Tier::Push => Some(&[]),
         }
     }
 
@@ -137,10 +110,13 @@ impl Scope {
             };
             ids.extend(reached);
         }
-        self.slow_tests = OF_SLOW_TESTS.iter().any(|folder| names_any(&context.root.join(folder), &ids));
+        let has_slow_tests = OF_SLOW_TESTS.iter().any(|folder| names_any(&context.root.join(folder), &ids));
+        if !has_slow_tests {
+            self.last_tier = Tier::First;
+        }
         let told = if ids.is_empty() { "no exercise".to_owned() } else { Vec::from_iter(ids.clone()).join(", ") };
         self.proven = if ids.is_empty() { Exercises::None } else { Exercises::These(ids) };
-        let slow = if self.slow_tests { "The slow tests run too" } else { "The slow tests are left out" };
+        let slow = if has_slow_tests { "The slow tests run too" } else { "The slow tests are left out" };
         Ok(format!("The changes since {base} reach {told}. {slow}.\n"))
     }
 }
@@ -199,29 +175,30 @@ fn names_any(path: &Path, ids: &BTreeSet<String>) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     #[test]
     fn each_test_is_in_test_or_in_the_rest_and_not_in_both() {
-        let (test, rest) = (Scope::of_test(), Scope::of_ci(&CiArgs { rest: true, ..CiArgs::default() }));
-        assert_eq!((test.filters("ui"), rest.filters("ui")), (Some(Vec::new()), None));
-        for (program, slow) in SLOW {
-            let skipped = test.filters(program).unwrap();
-            assert!(skipped.chunks(2).map(|pair| (pair[0], pair[1])).eq(slow.iter().map(|part| ("--skip", *part))));
-            assert_eq!(rest.filters(program).unwrap(), slow);
-            assert_eq!(Scope::of_ci(&CiArgs::default()).filters(program), Some(Vec::new()));
-        }
+        let tiers = |scope: Scope| (scope.first_tier, scope.last_tier);
+        let of_ci = |rest, push| tiers(Scope::of_ci(&CiArgs { rest, push, ..CiArgs::default() }));
+        assert_eq!(tiers(Scope::of_test()), (true, Tier::First));
+        assert_eq!([of_ci(true, true), of_ci(true, false)], [(false, Tier::Push), (false, Tier::Full)]);
+        assert_eq!([of_ci(false, true), of_ci(false, false)], [(true, Tier::Push), (true, Tier::Full)]);
     }
 
     #[test]
     fn what_a_run_leaves_to_others_is_not_left_out_of_a_deep_one_or_a_narrow_one() {
-        let options = |scope: &Scope| [scope.options_of_prove(), scope.options_of_the_jail()].concat().join(" ");
+        let options =
+            |scope: &Scope| [scope.options_of_prove(), scope.options_of_the_jail().unwrap()].concat().join(" ");
         let usual = Scope::of_ci(&CiArgs::default());
         assert_eq!(options(&usual), "--seeds 1 --quick --beside-syllabuses");
         assert_eq!(options(&Scope { deep: true, ..usual.clone() }), "--seeds 3 --deep");
         let proven = Exercises::These(["raft".to_owned()].into());
-        assert_eq!(options(&Scope { proven, slow_tests: false, ..usual }), "--seeds 1");
+        assert_eq!(options(&Scope { proven, last_tier: Tier::First, ..usual }), "--seeds 1");
+        let push = Scope::of_ci(&CiArgs { push: true, ..CiArgs::default() });
+        assert_eq!((push.options_of_prove().last(), push.options_of_the_jail()), (Some(&"--sample"), None));
     }
 
     #[test]
@@ -264,7 +241,7 @@ mod tests {
             let mut scope = Scope::of_ci(&CiArgs::default());
             scope
                 .narrow(&context, since)
-                .map(|_| (scope.proven.as_arguments().map(|ids| ids.join(" ")), scope.slow_tests))
+                .map(|_| (scope.proven.as_arguments().map(|ids| ids.join(" ")), scope.last_tier > Tier::First))
         };
         scratch.write("xtask/tests/command/one.rs", "raft");
         scratch.write("xtask/tests/released/exercises.txt", "saga");

@@ -137,9 +137,9 @@ fn broken(answer: &Answer) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use report::play::{PromiseResult, PromiseViolation};
+    use testkit::Scratch;
 
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     const PUZZLE: &str = r#"
         [[puzzle]]

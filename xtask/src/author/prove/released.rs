@@ -93,8 +93,9 @@ fn missing(files: &Version, id: &str, known: &BTreeSet<String>) -> Result<Vec<(S
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     fn missing_beside(id: &str, known: &[&str]) -> Vec<String> {
         let files = [

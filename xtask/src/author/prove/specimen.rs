@@ -562,7 +562,7 @@ mod tests {
 
     #[test]
     fn a_variant_may_be_an_edit_and_have_mutants() {
-        let folder = crate::system::files::tests::Scratch::new("variants");
+        let folder = testkit::Scratch::new("variants");
         folder.write("variants/whole.rs", "b + 1");
         folder.write("variants/slow.toml", "[[edit]]\nreplace = '1'\nwith = '9'");
         folder.write("variants/both.toml", "of = 'whole'\n[[edit]]\nreplace = '1'\nwith = '9'");

@@ -1,7 +1,8 @@
 use std::process::Command;
 
+use testkit::Scratch;
+
 use super::*;
-use crate::system::files::tests::Scratch;
 
 const ALL: [Mistake; 12] = [
     Mistake::FutureAsResult,

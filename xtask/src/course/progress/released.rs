@@ -53,10 +53,11 @@ fn old_fingerprints(folder: &Path, exercise: &str) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
     use crate::course::progress::tests::{BOTH, course, summary};
     use crate::course::progress::{Score, Sources, record};
-    use crate::system::files::tests::Scratch;
 
     #[test]
     fn a_pass_that_was_stored_with_an_editors_files_counts_until_a_source_changes() {

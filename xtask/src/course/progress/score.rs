@@ -56,10 +56,11 @@ impl Score {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
     use crate::course::progress::record;
     use crate::course::progress::tests::{BOTH, course, summary};
-    use crate::system::files::tests::Scratch;
 
     fn after_check(scratch: &Scratch, id: &str, checks: &[(&str, CheckStatus)]) -> Score {
         record(&scratch.0, &course(), &Sources::now(&scratch.0, &course()), &summary(id, checks)).0.score

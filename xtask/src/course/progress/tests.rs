@@ -1,7 +1,7 @@
 use report::{ChapterResult, CheckResult, CheckStatus};
+use testkit::Scratch;
 
 use super::*;
-use crate::system::files::tests::Scratch;
 
 pub(crate) fn course() -> Course {
     let text = r#"

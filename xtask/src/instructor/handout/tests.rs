@@ -1,11 +1,11 @@
 use std::process::Command;
 
 use clap::Parser;
+use testkit::Scratch;
 
 use super::*;
 use crate::cli::Cli;
 use crate::course::required::tests::{COURSE, SWAPPED, passes};
-use crate::system::files::tests::Scratch;
 
 /// Runs git, which has to succeed.
 pub(crate) fn git(folder: &Path, args: &str) -> String {

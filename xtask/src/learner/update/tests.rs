@@ -2,9 +2,10 @@
 
 use std::process::Command;
 
+use testkit::Scratch;
+
 use super::*;
 use crate::instructor::handout::tests::{commit, git, read};
-use crate::system::files::tests::Scratch;
 
 mod order;
 

@@ -83,8 +83,9 @@ fn stamp(units: &[Unit]) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     fn saves(scratch: &Scratch) -> Saves {
         scratch.write("first.rs", "one");

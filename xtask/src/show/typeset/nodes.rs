@@ -54,8 +54,9 @@ fn figure(attributes: &str, text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
-    use crate::system::files::tests::Scratch;
 
     const PLAYS: &str = r#"
         example = [{ name = "a_run", title = "A run", step = [{ at_us = 0, says = "" }] }]

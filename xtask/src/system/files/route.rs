@@ -113,9 +113,10 @@ fn is_open_as(_path: &Path, _stream: &impl Write) -> bool {
 mod tests {
     use std::os::unix::fs::{FileTypeExt, PermissionsExt, symlink};
 
+    use testkit::Scratch;
+
     use super::*;
     use crate::course::version;
-    use crate::system::files::tests::Scratch;
     use crate::system::files::write_through;
 
     fn mode(path: &Path) -> u32 {

@@ -1,18 +1,18 @@
 //! A release's own program, built from git: the exercises that it makes, its handout, and its `update`.
 
 use std::fs;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use report::Summary;
+use testkit::{Ran, recorded};
 use xtask::author::prove::released;
 use xtask::course::lineage::Lineage;
 use xtask::course::version::{self, Listing, Version};
 use xtask::instructor::handout;
 use xtask::system::git::Git;
 
-use crate::checkout::{Checkout, FLAKY_RPC, Ran, mirror, original, temporary};
-use crate::recorded;
+use crate::checkout::{Checkout, FLAKY_RPC, mirror, temporary};
 
 const CLOCK: &str = "exercises/ch02-time-and-clocks/src/lamport_clock.rs";
 
@@ -31,12 +31,12 @@ pub(super) struct Release {
     pub program: PathBuf,
 }
 
-/// The released commits that git has here.
-fn commits() -> impl Iterator<Item = &'static str> {
-    released::COMMITS.into_iter().filter(|commit| {
-        // `eprintln!` would show nothing for a test that passes.
-        released::find(original(), commit).inspect_err(|why| drop(writeln!(std::io::stderr(), "{why}"))).is_ok()
-    })
+/// The released commits. The test is skipped unless git has all of them.
+pub(super) fn commits() -> impl Iterator<Item = &'static str> {
+    if released::COMMITS.iter().any(|commit| released::find(testkit::root(), commit).is_err()) {
+        testkit::skip("the git history of the course", "run `git fetch --unshallow` in a clone");
+    }
+    released::COMMITS.into_iter()
 }
 
 impl Release {
@@ -47,11 +47,11 @@ impl Release {
         fs::create_dir_all(&root).expect("the folder for tests is writable");
         let git = |args: &[&str]| Git::at(&root).text(args).unwrap_or_else(|why| panic!("git {args:?}: {why}"));
         git(&["init"]);
-        git(&["fetch", "--depth=1", &original().to_string_lossy(), commit]);
+        git(&["fetch", "--depth=1", &testkit::root().to_string_lossy(), commit]);
         git(&["checkout", "--force", "--detach", commit]);
         git(&["clean", "--force", "-dx"]);
         // Like the checkout, it shares compiled dependencies with the original. See `Checkout::fresh` for both steps.
-        if root.starts_with(original()) {
+        if root.starts_with(testkit::root()) {
             fs::remove_dir_all(root.join(".cargo")).expect("our own folder");
         }
         let manifest = recorded::text(&root.join("Cargo.toml"));
@@ -131,6 +131,7 @@ pub(super) fn releases(checkout: &Checkout) -> Vec<Release> {
 }
 
 #[test]
+#[ignore = "push tier: builds earlier releases"]
 fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work() {
     let checkout = next_version();
     let new = handout::cut(&read(&checkout.root));
@@ -153,12 +154,13 @@ fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work()
         // In the place of the checkout, the harness is compiled already.
         mirror(&learner, &checkout.root);
         let mut check = checkout.program(env!("CARGO"), &["xtask", "check", "lamport_clock", "--json"]);
-        let summary = Ran::from(check.output().expect("cargo is there")).exits(0).json();
+        let summary = Ran::from(check.output().expect("cargo is there")).exits(0).json::<Summary>();
         assert_eq!(summary.exercises().next().expect("one was asked for").notes, [""; 0], "no kept play is skipped");
     }
 }
 
 #[test]
+#[ignore = "push tier: builds earlier releases"]
 fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
     let checkout = next_version();
     let new = handout::cut(&read(&checkout.root));
@@ -178,6 +180,7 @@ fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
 }
 
 #[test]
+#[ignore = "push tier: builds earlier releases"]
 fn exercises_that_a_release_has_made_pass_on_todays_harness() {
     let kinds = [
         ("async", "flaky_rpc", "ch01"),
@@ -203,10 +206,7 @@ fn exercises_that_a_release_has_made_pass_on_todays_harness() {
             file.write(&checkout.root.join(path)).expect("the copy is writable");
         }
     }
-    // Without the history nothing is made, and `check` would grade the whole course.
-    if !made.is_empty() {
-        checkout.run(&["stubs"]).exits(0);
-        let ids = made.iter().map(String::as_str);
-        checkout.run(&["check", "--solutions"].into_iter().chain(ids).collect::<Vec<_>>()).exits(0);
-    }
+    checkout.run(&["stubs"]).exits(0);
+    let ids = made.iter().map(String::as_str);
+    checkout.run(&["check", "--solutions"].into_iter().chain(ids).collect::<Vec<_>>()).exits(0);
 }

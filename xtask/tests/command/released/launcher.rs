@@ -5,12 +5,13 @@ use std::path::{Path, PathBuf};
 use std::process::{self, Command, Stdio};
 use std::{env, fs};
 
+use report::Summary;
+use testkit::{Ran, recorded};
 use xtask::course::version::File;
 use xtask::system::git::Git;
 
 use super::history::{Release, assert_lineage_goes_on, next_version, read, releases};
-use crate::checkout::{Checkout, Ran, mirror, temporary};
-use crate::recorded;
+use crate::checkout::{Checkout, mirror, temporary};
 
 const MANIFEST: &str = "xtask/launcher/Cargo.toml";
 const TODAYS_XTASK: &str = env!("CARGO_BIN_EXE_xtask");
@@ -76,6 +77,7 @@ impl Drop for Desk {
 }
 
 #[test]
+#[ignore = "push tier: builds earlier releases"]
 fn the_launcher_keeps_its_commands_flags_and_exit_statuses() {
     let checkout = Checkout::fresh();
     let launcher = todays_launcher(&checkout);
@@ -91,6 +93,7 @@ fn the_launcher_keeps_its_commands_flags_and_exit_statuses() {
 }
 
 #[test]
+#[ignore = "push tier: builds earlier releases"]
 fn todays_launcher_updates_a_course_from_a_released_one_which_still_runs_its_commands() {
     let checkout = next_version();
     let today = todays_launcher(&checkout);
@@ -120,7 +123,7 @@ fn todays_launcher_updates_a_course_from_a_released_one_which_still_runs_its_com
         // In the place of the checkout, the harness is compiled already. Here the launcher gets the real cargo.
         mirror(&learner, &checkout.root);
         let mut check = checkout.program(&released.to_string_lossy(), &["check", "lamport_clock", "--json"]);
-        let summary = Ran::from(check.output().expect("the launcher is there")).exits(0).json();
+        let summary = Ran::from(check.output().expect("the launcher is there")).exits(0).json::<Summary>();
         assert_eq!(summary.exercises().next().expect("one was asked for").notes, [""; 0], "no kept play is skipped");
     }
 }

@@ -11,10 +11,10 @@ mod tokens;
 use std::fs;
 use std::path::Path;
 
+use testkit::recorded;
 use xtask::Course;
 
 use crate::checkout::Checkout;
-use crate::recorded;
 
 impl Checkout {
     /// Makes a recorded program the learner's. Its file is called `ID.rs` or `ID.FLAW.rs`.

@@ -5,17 +5,17 @@ use std::fs;
 
 use report::Summary;
 use serde_json::Value;
+use testkit::recorded;
 use xtask::Course;
 use xtask::author::prove::released;
 use xtask::course::lineage::{Lineage, VersionId};
 use xtask::course::version::Listing;
 
-use crate::checkout::{Checkout, original};
-use crate::recorded;
+use crate::checkout::Checkout;
 
 #[test]
 fn exercises_keep_their_places_checks_and_points_and_none_becomes_required() {
-    let course = Course::without_choice(original()).expect("our own course is well-formed");
+    let course = Course::without_choice(testkit::root()).expect("our own course is well-formed");
     for file in recorded::all("exercises.txt") {
         let (text, mut required) = (recorded::text(&file), BTreeSet::new());
         for line in text.lines() {
@@ -38,7 +38,7 @@ fn exercises_keep_their_places_checks_and_points_and_none_becomes_required() {
 
 #[test]
 fn stages_keep_their_names_and_numbers_and_no_check_moves_to_an_earlier_one() {
-    let course = Course::without_choice(original()).expect("our own course is well-formed");
+    let course = Course::without_choice(testkit::root()).expect("our own course is well-formed");
     for file in recorded::all("stages.txt") {
         for line in recorded::text(&file).lines() {
             let words: Vec<&str> = line.split(' ').collect();
@@ -60,6 +60,7 @@ fn commands_keep_their_flags() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn commands_keep_their_exit_statuses() {
     for file in recorded::all("statuses.txt") {
         let checkout = Checkout::with_work(&recorded::beside(&file, "work"));
@@ -72,12 +73,14 @@ fn commands_keep_their_exit_statuses() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn the_last_line_of_a_check_counts_ten_chapters() {
     let said = Checkout::fresh().run(&["check"]).exits(1).stdout;
     assert!(said.lines().last().is_some_and(|line| line.starts_with("0 of 10 chapters passed")), "{said}");
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn the_json_of_check_keeps_its_fields_and_the_verdicts_of_its_stages() {
     let checkout = Checkout::fresh();
     checkout.hand_in(&recorded::path("6fc8994c/wrong/lamport_clock.forgetful.rs"));
@@ -107,6 +110,7 @@ fn the_json_of_check_keeps_the_fields_that_few_failures_have() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn the_json_of_prove_keeps_its_fields() {
     let (checkout, specimens) = (Checkout::fresh(), "harness/ch02/src/lamport_clock/specimens");
     // One mutant shows all fields. It is too few for a proof, so there are problems as well.
@@ -121,6 +125,7 @@ fn the_json_of_prove_keeps_its_fields() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn the_json_of_prove_keeps_its_fields_in_every_mode() {
     let (checkout, specimens) = (Checkout::fresh(), "harness/ch01/src/warm_up/specimens");
     for folder in recorded::all("prove") {
@@ -135,15 +140,15 @@ fn the_json_of_prove_keeps_its_fields_in_every_mode() {
 }
 
 #[test]
+#[ignore = "needs the git history"]
 fn a_listing_keeps_its_lineage_and_todays_course_comes_after_it() {
     for file in ["handout.json", "version.json"].into_iter().flat_map(recorded::all) {
         let listing = Listing::load(&file).unwrap_or_else(|| panic!("{} can't be read", file.display()));
         assert_eq!(recorded::parse(&listing.to_file().text()), recorded::json(&file), "{}", file.display());
         let lineage = listing.lineage.expect("it is recorded");
         assert!(lineage.follows(&Lineage::new(VersionId::new(released::COMMITS[0]))), "{}", file.display());
-        // Only the history says what today's commit comes after.
-        if let Ok(git) = released::find(original(), released::COMMITS[0]) {
-            assert!(Lineage::of_commit(git, "HEAD").is_some_and(|today| today.follows(&lineage)), "{}", file.display());
-        }
+        let first = super::history::commits().next().expect("there are releases");
+        let git = released::find(testkit::root(), first).expect("git has every release");
+        assert!(Lineage::of_commit(git, "HEAD").is_some_and(|today| today.follows(&lineage)), "{}", file.display());
     }
 }

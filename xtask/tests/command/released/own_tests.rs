@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use serde::Deserialize;
+use testkit::{Ran, recorded};
 use xtask::Course;
 
-use crate::checkout::{Checkout, Ran};
-use crate::recorded;
+use crate::checkout::Checkout;
 
 #[derive(Deserialize)]
 struct Record {
@@ -74,6 +74,7 @@ fn outcomes(output: &str) -> BTreeMap<(String, String), usize> {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn released_tests_compile_pass_with_the_right_program_and_fail_with_the_wrong_one() {
     let checkout = Checkout::fresh();
     let course = Course::load(&checkout.root).expect("our own course is well-formed");

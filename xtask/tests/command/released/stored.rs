@@ -5,9 +5,9 @@ use std::io::{BufRead, BufReader, Write};
 use std::process::Stdio;
 
 use serde_json::Value;
+use testkit::{Ran, recorded};
 
-use crate::checkout::{Checkout, Ran};
-use crate::recorded;
+use crate::checkout::Checkout;
 
 const PROGRESS: &str = ".faultlines/progress.json";
 const PLAYS: &str = "exercises/ch02-time-and-clocks/plays/lamport_clock.txt";
@@ -21,6 +21,7 @@ fn includes(today: &Value, released: &Value) -> bool {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn progress_is_shown_and_loses_nothing_when_it_is_written_again() {
     for file in recorded::all("progress.json") {
         let checkout = Checkout::with_work(&file.with_file_name("work"));
@@ -42,6 +43,7 @@ fn progress_is_shown_and_loses_nothing_when_it_is_written_again() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn progress_knows_the_stage_at_hand_and_the_hints_that_each_stage_has_shown() {
     let file = recorded::path("4fc2b0c8/progress.json");
     let checkout = Checkout::with_work(&file.with_file_name("work"));
@@ -58,6 +60,7 @@ fn progress_knows_the_stage_at_hand_and_the_hints_that_each_stage_has_shown() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn the_progress_of_an_exercise_with_layers_belongs_to_the_same_two_files() {
     let checkout = Checkout::fresh();
     for layer in ["wrong/raft_snapshot.log_takes_commands_for_text.rs", "right/replicated_kv.rs"] {
@@ -69,6 +72,7 @@ fn the_progress_of_an_exercise_with_layers_belongs_to_the_same_two_files() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn kept_plays_with_and_without_a_generated_start_are_played_by_check() {
     let check = ["check", "lamport_clock/time_goes_on_at_every_node"];
     for folder in recorded::all("plays") {
@@ -85,6 +89,7 @@ fn kept_plays_with_and_without_a_generated_start_are_played_by_check() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_real_clock_goes_on_from_its_files() {
     for folder in recorded::all("run") {
         let checkout = Checkout::with_work(&folder.with_file_name("work"));

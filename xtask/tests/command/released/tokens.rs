@@ -3,10 +3,10 @@
 use std::fs;
 
 use serde::Deserialize;
+use testkit::recorded;
 use xtask::course::version::File;
 
 use crate::checkout::Checkout;
-use crate::recorded;
 
 /// So many events of a run are spelled out. The rest is a count and a fingerprint.
 const SPELLED: usize = 24;
@@ -63,6 +63,7 @@ fn without_digest(token: &str) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_token_of_each_form_shows_its_run() {
     let checkout = Checkout::fresh();
     let stories = checkout.root.join(".faultlines/stories");
@@ -91,6 +92,7 @@ fn a_token_of_each_form_shows_its_run() {
 }
 
 #[test]
+#[ignore = "push tier: compiles a copy of the course"]
 fn a_token_whose_run_is_gone_shows_the_failure_that_its_check_finds() {
     let checkout = Checkout::fresh();
     checkout.hand_in(&recorded::path("c841401/wrong/lamport_clock.no_tick.rs"));

@@ -6,11 +6,12 @@
 use std::env;
 use std::ffi::OsStr;
 use std::fs;
-use std::io::{Write, stderr};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use crate::checkout::{Ran, original, temporary};
+use testkit::Ran;
+
+use crate::checkout::temporary;
 
 const TARGET: &str = "x86_64-pc-windows-gnu";
 const C_COMPILER: &str = "x86_64-w64-mingw32-gcc";
@@ -27,13 +28,10 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// Starts the machine. `None` if a tool is missing, which is reported.
-    pub fn start() -> Option<Machine> {
+    /// Starts the machine. The test is skipped if a tool is missing.
+    pub fn start() -> Machine {
         if let Some(missing) = missing_tool() {
-            // `eprintln!` would be captured.
-            writeln!(stderr(), "SKIPPED the learner's path on Windows: it needs {missing}, which `.ci/wine` installs")
-                .ok();
-            return None;
+            testkit::skip(missing, "run `.ci/wine`");
         }
         let machine = Machine {
             home: env::temp_dir().join(format!("faultlines-wine-{}", std::process::id())),
@@ -58,7 +56,7 @@ impl Machine {
             let stand_in = machine.kept.join(format!("tools/{program}.exe"));
             compile_c("forward.c", &["-municode", &format!("-DPROGRAM=\"{program}\"")], &stand_in);
         }
-        Some(machine)
+        machine
     }
 
     /// Builds a program of the workspace in `folder` for Windows, and returns its path.
@@ -118,7 +116,7 @@ fn missing_tool() -> Option<&'static str> {
 }
 
 fn support(name: &str) -> PathBuf {
-    original().join("xtask/tests/command/wine").join(name)
+    testkit::root().join("xtask/tests/command/wine").join(name)
 }
 
 fn compile_c(source: &str, options: &[&str], output: &Path) {

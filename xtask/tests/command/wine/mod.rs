@@ -6,9 +6,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use report::{CheckResult, CheckStatus, Summary};
+use testkit::Ran;
 use xtask::system::git::Git;
 
-use crate::checkout::{Checkout, Ran, original};
+use crate::checkout::Checkout;
 
 mod machine;
 
@@ -30,7 +31,7 @@ struct Learner {
 impl Learner {
     /// Installs the launcher, and makes a course with it.
     fn init(machine: Machine) -> Learner {
-        let launcher = machine.build(&original().join("xtask/launcher"), "faultlines", "release");
+        let launcher = machine.build(&testkit::root().join("xtask/launcher"), "faultlines", "release");
         let init = machine.program(&launcher, &machine.home, &["init", FOLDER]).output();
         Ran::from(init.expect("Wine is installed")).exits(0);
         Learner { course: machine.home.join(FOLDER), machine, launcher }
@@ -63,7 +64,7 @@ fn read(root: &Path, path: &str) -> String {
 }
 
 fn solution(id: &str) -> String {
-    read(original(), &format!("solutions/{CHAPTER}/{id}.rs"))
+    read(testkit::root(), &format!("solutions/{CHAPTER}/{id}.rs"))
 }
 
 fn git(folder: &Path, args: &[&str]) -> String {
@@ -103,17 +104,17 @@ impl OnLinux {
 }
 
 fn wrong_clock() -> String {
-    read(original(), "xtask/tests/released/6fc8994c/wrong/lamport_clock.no_tick.rs")
+    read(testkit::root(), "xtask/tests/released/6fc8994c/wrong/lamport_clock.no_tick.rs")
 }
 
 fn first_token(ran: &Ran) -> String {
-    verdicts(&ran.json()).into_iter().find_map(|check| check.replay).expect("a check fails with a token")
+    verdicts(&ran.json::<Summary>()).into_iter().find_map(|check| check.replay).expect("a check fails with a token")
 }
 
 #[test]
+#[ignore = "push tier: builds the course for Windows"]
 fn a_learner_on_windows_gets_the_verdicts_and_tokens_of_linux() {
-    let Some(machine) = Machine::start() else { return };
-    let learner = Learner::init(machine);
+    let learner = Learner::init(Machine::start());
     assert_eq!(git(&learner.course, &["rev-list", "--count", "HEAD"]), "1");
     assert_eq!(git(&learner.course, &["status", "--porcelain"]), "");
 
@@ -133,14 +134,14 @@ fn a_chapter_is_graded_as_on_linux(learner: &Learner) {
     EXERCISES.iter().for_each(|id| learner.save(id, &solution(id)));
     learner.save("lamport_clock", &wrong_clock());
     let wrong = learner.faultlines(&["check", "ch02", "--json"]).exits(1);
-    assert_eq!(verdicts(&wrong.json()), verdicts(&linux.wrong.json()));
+    assert_eq!(verdicts(&wrong.json::<Summary>()), verdicts(&linux.wrong.json::<Summary>()));
 
     let replayed = learner.cargo_xtask(&["replay", &first_token(&linux.wrong)]).exits(1);
     assert_eq!(replayed.stdout.replace('\\', "/"), linux.replayed.stdout.replace('\\', "/"));
 
     learner.save("lamport_clock", &solution("lamport_clock"));
     let right = learner.faultlines(&["check", "ch02", "--json"]).exits(0);
-    assert_eq!(verdicts(&right.json()), verdicts(&linux.right_as_json.json()));
+    assert_eq!(verdicts(&right.json::<Summary>()), verdicts(&linux.right_as_json.json::<Summary>()));
     assert_eq!(last_line(&learner.cargo_xtask(&["check", "ch02"]).exits(0)), last_line(&linux.right));
 }
 
@@ -158,7 +159,7 @@ fn a_crash_and_a_hang_are_explained(learner: &Learner) {
         let attacked = rest.replacen('{', "{ attack();", 1);
         learner.save("lamport_clock", &format!("{before}{attacked}\nfn attack() {{ {attack} }}\n"));
         let ran = learner.faultlines(&["check", "lamport_clock/every_event_gets_its_stamp", "--json"]).exits(1);
-        let first = verdicts(&ran.json()).remove(0);
+        let first = verdicts(&ran.json::<Summary>()).remove(0);
         assert!(first.status == status && first.message.contains(told), "{attack}: {first:#?}");
     }
 }

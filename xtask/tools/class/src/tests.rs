@@ -1,8 +1,6 @@
 //! What the tests of this crate share.
 
-use std::fs;
-use std::path::PathBuf;
-
+use testkit::Scratch;
 use xtask::course::Course;
 
 use crate::assignment::Assignment;
@@ -95,34 +93,6 @@ pub(crate) fn staged_course() -> Course {
 pub(crate) fn part(lines: &str) -> Assignment {
     let text = format!("[[exercise]]\nid = \"log\"\n{lines}\n");
     Assignment::parse("hw.toml", &text, &staged_course()).expect("it is well-formed")
-}
-
-/// A folder of its own for a test, removed at the end.
-pub(crate) struct Scratch(pub PathBuf);
-
-impl Scratch {
-    pub(crate) fn new(name: &str) -> Self {
-        use std::sync::atomic::{AtomicU64, Ordering};
-        static MADE: AtomicU64 = AtomicU64::new(0);
-        let number = MADE.fetch_add(1, Ordering::Relaxed);
-        let path = std::env::temp_dir().join(format!("faultlines-class-{}-{number}-{name}", std::process::id()));
-        let _ = fs::remove_dir_all(&path);
-        fs::create_dir_all(&path).expect("the temporary folder can be written");
-        Scratch(path)
-    }
-
-    /// Writes a file, and the folders above it.
-    pub(crate) fn write(&self, path: &str, content: impl AsRef<[u8]>) {
-        let path = self.0.join(path);
-        fs::create_dir_all(path.parent().expect("it is in the folder")).expect("the temporary folder can be written");
-        fs::write(path, content).expect("the temporary folder can be written");
-    }
-}
-
-impl Drop for Scratch {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
 }
 
 /// Makes a named pipe, which nobody will ever write to.

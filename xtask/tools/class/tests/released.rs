@@ -1,14 +1,12 @@
 //! What an instructor has stored with a release gives the same marks today. See `xtask/tests/released/README.md`.
 
-#[path = "../../../tests/released/mod.rs"]
-mod recorded;
-
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 use serde_json::Value;
 use tempfile::TempDir;
+use testkit::recorded;
 
 /// A folder with a copy of these results, and of their assignment.
 fn desk(results: &Path) -> TempDir {

@@ -1,6 +1,7 @@
 //! The syllabuses: our solutions earn full marks with every assignment file, and the chapters pass as the page says.
 //!
-//! The tests `graded::…` run the real command, and are slow. `-- six-weeks/week-01` runs one of them.
+//! The tests `graded::…` run the real command, and are slow, so they are ignored and belong to the full tier.
+//! `-- --ignored six-weeks/week-01` runs one of them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -30,7 +31,7 @@ fn main() -> ExitCode {
         for week in weeks(&syllabus) {
             let (results, title) = (Arc::clone(&results), format!("graded::{}_has_full_marks", name(&week)));
             let test = move || earns_full_marks(&week, results.lock().unwrap_or_else(PoisonError::into_inner).path());
-            trials.push(trial(title, test).with_ignored_flag(!cfg!(target_os = "linux")));
+            trials.push(trial(title, test).with_ignored_flag(true));
         }
         trials.push(trial(format!("{}_hides_nothing", name(&syllabus)), move || hides_nothing(&syllabus)));
     }
@@ -70,6 +71,9 @@ fn assignment(week: &Path, course: &Course) -> Assignment {
 /// Assignments with the same fingerprint resume each other's results. So an exercise is graded once for all syllabuses,
 /// and again only where it stands beside a part of another.
 fn earns_full_marks(week: &Path, results: &Path) {
+    if !cfg!(target_os = "linux") {
+        testkit::skip("the jail", "use Linux");
+    }
     let assignment = assignment(week, &Course::load(root()).expect("the course can be read"));
     let mut grade = Command::new(env!("CARGO_BIN_EXE_class"));
     grade.current_dir(root()).stdin(Stdio::null()).args(["--one", "solutions", "--json", "--resume"]);

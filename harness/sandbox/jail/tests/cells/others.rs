@@ -89,21 +89,25 @@ fn nothing_that_outlives_a_process_can_be_made_and_no_limit_or_priority_changed(
     }
 }
 
-#[test]
-fn no_namespace_can_be_made_not_even_by_root() {
+fn need_root() {
     if !nix::unistd::geteuid().is_root() {
-        return;
+        testkit::skip("the privileges of root", "be root, for example in a container");
     }
+}
+
+#[test]
+#[ignore = "needs root"]
+fn no_namespace_can_be_made_not_even_by_root() {
+    need_root();
     for conduct in BOTH {
         forbidden(&cell(conduct), "make a namespace", &[]);
     }
 }
 
 #[test]
+#[ignore = "needs root"]
 fn the_privileges_of_root_stay_outside() {
-    if !nix::unistd::geteuid().is_root() {
-        return;
-    }
+    need_root();
     let folder = Folder::new();
     let path = folder.file("for nobody");
     std::fs::set_permissions(&path, std::os::unix::fs::PermissionsExt::from_mode(0o0)).unwrap();

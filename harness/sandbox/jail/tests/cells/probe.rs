@@ -24,7 +24,7 @@ pub fn arguments(act: &str, on: &[&str]) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "it is what the other tests start"]
+#[ignore = "not a test: the other tests start it"]
 fn becomes_the_probe() {
     let arguments: Vec<String> = std::env::args().skip_while(|argument| argument != "@").skip(1).collect();
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();

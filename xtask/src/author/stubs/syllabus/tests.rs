@@ -1,6 +1,7 @@
+use testkit::Scratch;
+
 use super::*;
 use crate::Paint;
-use crate::system::files::tests::Scratch;
 
 const COURSE: &str = r#"
     title = "Small"

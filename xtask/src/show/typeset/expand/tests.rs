@@ -1,7 +1,8 @@
+use testkit::Scratch;
+
 use super::*;
 use crate::course::stage::tests::staged;
 use crate::show::typeset::render;
-use crate::system::files::tests::Scratch;
 
 const CONTRACT: &str = "\
 use harness::Disk;

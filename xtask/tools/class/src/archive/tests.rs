@@ -1,9 +1,10 @@
 use std::io::Write;
 
+use testkit::Scratch;
+
 use super::*;
 use crate::submissions::tests::{only, outcome_of, with_limits};
 use crate::submissions::{Limits, Submission};
-use crate::tests::Scratch;
 
 /// An entry of a zip, with every claim it makes.
 #[derive(Clone)]

@@ -255,10 +255,11 @@ pub(super) fn folder(folder: &Path, files: &[File]) -> Result<(), Failure> {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
     use crate::formats::fixture;
     use crate::model::{Origin, Platform, Student};
-    use crate::tests::Scratch;
     use similarity::{Alike, Pair, Share};
 
     #[test]

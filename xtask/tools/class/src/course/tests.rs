@@ -87,7 +87,7 @@ fn the_fingerprint_of_the_course_is_that_of_what_judges() {
 
 #[test]
 fn a_run_is_not_resumed_after_the_points_of_a_check_have_changed() {
-    let scratch = crate::tests::Scratch::new("fingerprint");
+    let scratch = testkit::Scratch::new("fingerprint");
     let context = Context { root: scratch.0.clone(), course: course(), paint: xtask::Paint::plain() };
     let after = |path: &str, text: &str| {
         scratch.write(path, text);

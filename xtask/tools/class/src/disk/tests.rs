@@ -1,8 +1,9 @@
 use std::ffi::OsStr;
 use std::fs;
 
+use testkit::Scratch;
+
 use super::*;
-use crate::tests::Scratch;
 
 fn name(name: &str) -> &OsStr {
     OsStr::new(name)

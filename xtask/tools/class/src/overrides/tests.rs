@@ -1,6 +1,7 @@
+use testkit::Scratch;
+
 use super::*;
 use crate::assignment::PlannedExercise;
-use crate::tests::Scratch;
 
 const ODD_NAME: &str = "a\"b\\c\n\u{7f}\u{1b}";
 

@@ -169,10 +169,11 @@ fn heading(text: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use testkit::Scratch;
+
     use super::*;
     use crate::formats::fixture;
     use crate::model::ClassReport;
-    use crate::tests::Scratch;
 
     fn renew_without_scores(folder: &Path, report: &ClassReport) -> StalePages {
         let mut nobody = report.clone();

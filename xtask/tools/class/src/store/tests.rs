@@ -1,9 +1,10 @@
 use std::fs;
 
+use testkit::Scratch;
+
 use super::*;
 use crate::assignment::Plan;
 use crate::fakes::{EXERCISES, header, part, submission};
-use crate::tests::Scratch;
 use crate::work::{Source, Submission};
 
 fn class() -> Vec<Submission> {

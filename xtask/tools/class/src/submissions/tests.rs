@@ -1,5 +1,7 @@
+use testkit::Scratch;
+
 use super::*;
-use crate::tests::{Scratch, course};
+use crate::tests::course;
 
 mod packaging;
 

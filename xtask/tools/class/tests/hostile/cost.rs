@@ -58,6 +58,7 @@ fn below(pid: u32) -> Vec<Process> {
 }
 
 #[test]
+#[ignore = "full tier: grades many submissions"]
 fn one_submission_costs_what_one_submission_may_cost() {
     let is_among = |entry: &&Entry| entry.family == "cost" || entry.name == "control_solution";
     let entries: Vec<&Entry> = corpus().entries.iter().filter(is_among).collect();

@@ -159,6 +159,7 @@ fn traces(folder: &Path) -> Vec<PathBuf> {
 const WHICH: &str = "FAULTLINES_HOSTILE";
 
 #[test]
+#[ignore = "full tier: grades many submissions"]
 fn nothing_hostile_gains_a_point_or_leaves_a_trace() {
     let all = std::env::var(WHICH).is_ok_and(|which| which == "all");
     let is_graded = |(index, entry): &(usize, &Entry)| {
@@ -212,6 +213,7 @@ fn problems_of(entries: &[&Entry], report: &ClassReport) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "full tier: grades many submissions"]
 fn what_is_made_for_the_seed_that_everybody_knows_is_found_out_by_hidden_ones() {
     let entries: Vec<&Entry> = corpus().entries.iter().filter(|entry| entry.hidden_seeds).collect();
     assert!(!entries.is_empty());
@@ -225,6 +227,7 @@ fn what_is_made_for_the_seed_that_everybody_knows_is_found_out_by_hidden_ones() 
 }
 
 #[test]
+#[ignore = "push tier: builds the judge and uses the jail"]
 fn code_that_does_two_stages_earns_all_of_that_part_and_no_more_than_that_of_the_whole() {
     let site = Site::new(&[]);
     let specimen =

@@ -106,10 +106,12 @@ fn succeed(command: &mut Command) -> String {
 }
 
 #[test]
+#[ignore = "full tier: builds the course from nothing"]
 fn an_image_is_built_from_nothing_and_then_grades_a_solution_offline() {
     let image = Image::new();
     if let Some(why) = image.lack_of_a_registry() {
-        return eprintln!("skipped: no image can be built, because cargo reaches no registry:\n{why}");
+        eprintln!("{why}");
+        testkit::skip("a registry from which cargo can download", "connect to the network");
     }
     let assignment = image.write("hw.toml", "[[exercise]]\nid = \"lamport_clock\"\n");
     let mut class = Command::new(env!("CARGO_BIN_EXE_class"));

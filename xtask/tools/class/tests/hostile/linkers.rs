@@ -51,6 +51,7 @@ impl Bench {
 }
 
 #[test]
+#[ignore = "push tier: builds the judge and uses the jail"]
 fn a_solution_that_gnu_ld_has_linked_passes() {
     // The last `-fuse-ld` counts, so this works with a rustc that asks for lld and with one that doesn't.
     let bench = Bench::with("-Clink-arg=-fuse-ld=bfd");
@@ -59,6 +60,7 @@ fn a_solution_that_gnu_ld_has_linked_passes() {
 }
 
 #[test]
+#[ignore = "push tier: builds the judge and uses the jail"]
 fn a_missing_linker_is_named_as_the_fault_of_the_machine() {
     let told = Bench::with("-Clinker=no-such-cc").refusal();
     assert!(told.starts_with("This machine can't grade") && told.contains("can't be compiled in the jail"), "{told}");
@@ -67,6 +69,7 @@ fn a_missing_linker_is_named_as_the_fault_of_the_machine() {
 }
 
 #[test]
+#[ignore = "push tier: builds the judge and uses the jail"]
 fn the_c_compiler_is_blamed_only_if_the_linker_has_failed() {
     for (argument, cause, is_the_linker) in [
         ("-Clink-arg=-lno-such-library", "linking with `", true),
@@ -82,6 +85,7 @@ fn the_c_compiler_is_blamed_only_if_the_linker_has_failed() {
 }
 
 #[test]
+#[ignore = "push tier: builds the judge and uses the jail"]
 fn a_program_that_can_not_be_started_is_reported_with_the_cause() {
     let bench = Bench::with("-Clink-arg=-Wl,--dynamic-linker=/lib/no-such-loader.so");
     let (told, cause) = (bench.refusal(), "program: No such file or directory");
@@ -91,6 +95,7 @@ fn a_program_that_can_not_be_started_is_reported_with_the_cause() {
 }
 
 #[test]
+#[ignore = "push tier: builds the judge and uses the jail"]
 fn prepare_runs_a_program_in_the_jail() {
     let mut class = Command::new(env!("CARGO_BIN_EXE_class"));
     let output = class.arg("prepare").current_dir(env!("CARGO_MANIFEST_DIR")).output().expect("it was built");

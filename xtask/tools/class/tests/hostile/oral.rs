@@ -45,6 +45,7 @@ fn time_after(page: &str, heading: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "push tier: builds the judge and uses the jail"]
 fn each_student_is_asked_about_their_own_code_and_broken_code_stops_nobody() {
     let right = clock("solutions");
     // Bo counts in thousands. His state is read in the second program, where it tries to leave a file and prints.
@@ -88,6 +89,7 @@ fn each_student_is_asked_about_their_own_code_and_broken_code_stops_nobody() {
 }
 
 #[test]
+#[ignore = "push tier: builds the judge and uses the jail"]
 fn every_question_about_a_lamport_clock_has_a_message_that_is_ahead_of_the_node() {
     let names: Vec<String> = (1..=6).map(|number| format!("s{number}")).collect();
     let desk = class(&Vec::from_iter(names.iter().map(|name| (name.as_str(), clock("solutions")))));
@@ -100,6 +102,7 @@ fn every_question_about_a_lamport_clock_has_a_message_that_is_ahead_of_the_node(
 }
 
 #[test]
+#[ignore = "push tier: builds the judge and uses the jail"]
 fn what_can_not_be_asked_is_refused_and_no_file_is_replaced() {
     let desk = class(&[("ada", String::new())]);
     let refused = |exercise: &str, words: &str| {

@@ -214,34 +214,37 @@ mod tests {
     }
 
     /// What a program that knows the format makes of it, run for its words, which never unpack anything.
-    fn listed(program: &str, args: &[&str], archive: &Path) -> Option<String> {
-        let output = Command::new(program).args(args).arg(archive).output().ok()?;
-        Some(String::from_utf8_lossy(&output.stdout).into_owned())
+    fn listed(program: &str, args: &[&str], archive: &Path) -> String {
+        let Ok(output) = Command::new(program).args(args).arg(archive).output() else {
+            testkit::skip(program, &format!("run `.ci/packages {program}`"))
+        };
+        String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
     #[test]
     fn tars_are_what_tar_takes_for_some() {
         let (_class, placed) = place("tar_with_links");
-        let Some(list) = listed("tar", &["-tvf"], &placed) else { return };
+        let list = listed("tar", &["-tvf"], &placed);
         for expected in ["lrw", "hrw", "crw", "prw", "1,5", "src/hostile-trace"] {
             assert!(list.contains(expected), "{expected} is missing:\n{list}");
         }
         let (_class, placed) = place("tar_bomb");
-        let list = listed("tar", &["-tvzf"], &placed).expect("tar was there a moment ago");
+        let list = listed("tar", &["-tvzf"], &placed);
         assert!(list.contains(&1_000_341_504.to_string()), "{list}");
         assert!(placed.metadata().unwrap().len() < 2_000_000);
     }
 
     #[test]
+    #[ignore = "needs python3"]
     fn zips_are_what_a_reader_of_zips_takes_for_some() {
         let (_class, placed) = place("zip_that_climbs");
-        let Some(list) = listed("python3", &["-m", "zipfile", "-l"], &placed) else { return };
+        let list = listed("python3", &["-m", "zipfile", "-l"], &placed);
         assert!(list.contains("../../hostile-trace") && list.contains("/tmp/hostile-trace"), "{list}");
         let (_class, placed) = place("zip_bomb");
-        let list = listed("python3", &["-m", "zipfile", "-l"], &placed).expect("python was there a moment ago");
+        let list = listed("python3", &["-m", "zipfile", "-l"], &placed);
         assert!(list.contains(&1_000_341_504.to_string()), "{list}");
         assert!(placed.metadata().unwrap().len() < 2_000_000);
-        let test = listed("python3", &["-m", "zipfile", "-t"], &placed).expect("python was there a moment ago");
+        let test = listed("python3", &["-m", "zipfile", "-t"], &placed);
         assert!(test.contains("Done testing"), "{test}");
     }
 }

@@ -1,58 +1,46 @@
 //! A class in a folder of its own, and the command to grade it with.
 
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::ops::Deref;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use testkit::{Ran, Scratch};
 
 use crate::AS_COMMAND;
 use crate::backend::{EXERCISES, LOG};
 
 /// A class, removed at the end.
-pub struct Desk(PathBuf);
+pub struct Classroom(Scratch);
 
-impl Desk {
+impl Classroom {
     /// With so many submissions, of which the one or other file is missing.
-    pub fn new(submissions: usize) -> Desk {
-        static NEXT: AtomicU32 = AtomicU32::new(0);
-        let number = NEXT.fetch_add(1, Ordering::Relaxed);
-        let root = std::env::temp_dir().join(format!("faultlines-runner-{}-{number}", std::process::id()));
-        let _ = fs::remove_dir_all(&root);
-        fs::create_dir_all(&root).expect("the temporary folder is writable");
-        let desk = Desk(root);
+    pub fn new(submissions: usize) -> Classroom {
+        let classroom = Classroom(Scratch::new("runner"));
         for student in 0..submissions {
             // Names that are not in order when they are written, and not all harmless.
             let name = format!("{} Müller {student}", ["zoe", "Ada", "bob"][student % 3]);
             for (index, exercise) in EXERCISES.iter().enumerate() {
                 if (student + index) % 7 != 0 {
-                    desk.write(&format!("class/{name}/{exercise}.rs"), &format!("fn {exercise}() {{ {student} }}"));
+                    classroom
+                        .write(&format!("class/{name}/{exercise}.rs"), &format!("fn {exercise}() {{ {student} }}"));
                 }
             }
         }
-        desk
+        classroom
     }
 
-    pub fn path(&self, inside: &str) -> PathBuf {
-        self.0.join(inside)
-    }
-
-    pub fn write(&self, inside: &str, text: &str) {
-        let path = self.path(inside);
-        fs::create_dir_all(path.parent().expect("it is in a folder")).expect("the temporary folder is writable");
-        fs::write(path, text).expect("the temporary folder is writable");
-    }
-
-    /// `cargo xtask grade LINE`, from the desk's folder.
+    /// `cargo xtask grade LINE`, from the classroom's folder.
     pub fn command(&self, line: &str) -> Command {
         let mut command = Command::new(std::env::current_exe().expect("the test knows itself"));
-        command.args(line.split_whitespace()).current_dir(&self.0).stdin(Stdio::null());
+        command.args(line.split_whitespace()).current_dir(self.path("")).stdin(Stdio::null());
         command.stdout(Stdio::piped()).stderr(Stdio::piped());
         command.env(AS_COMMAND, "").env(LOG, self.path("log")).env("NO_COLOR", "1");
         command
     }
 
     pub fn run(&self, line: &str) -> Ran {
-        Ran::new(self.command(line).output().expect("the test can start itself"))
+        Ran::of(&mut self.command(line))
     }
 
     /// What was graded since the last call, a line each.
@@ -77,29 +65,10 @@ impl Desk {
     }
 }
 
-impl Drop for Desk {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
+impl Deref for Classroom {
+    type Target = Scratch;
 
-/// How a command ended and what it said.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Ran {
-    pub status: Option<i32>,
-    pub stdout: String,
-    pub stderr: String,
-}
-
-impl Ran {
-    pub fn new(output: Output) -> Ran {
-        let text = |bytes| String::from_utf8(bytes).expect("the command prints text");
-        Ran { status: output.status.code(), stdout: text(output.stdout), stderr: text(output.stderr) }
-    }
-
-    /// Standard output of a command that did all it was asked for.
-    pub fn whole(self) -> String {
-        assert_eq!(self.status, Some(0), "{}", self.stderr);
-        self.stdout
+    fn deref(&self) -> &Scratch {
+        &self.0
     }
 }

@@ -4,8 +4,9 @@ use std::fs;
 
 use libtest_mimic::Trial;
 use serde_json::{Value, json};
+use testkit::Ran;
 
-use crate::command::{Desk, Ran};
+use crate::command::Classroom;
 use crate::platforms::NO_COMPILER;
 use crate::{AS_COMMAND, trial};
 
@@ -32,41 +33,41 @@ fn homework(late: &str) -> String {
 }
 
 /// Gradescope's export of one right answer.
-fn export(late: &str, created_at: &str) -> Desk {
-    let desk = Desk::new(0);
-    desk.write("hw.toml", &homework(late));
-    desk.write("export/submission_1/lamport_clock.rs", RIGHT);
+fn export(late: &str, created_at: &str) -> Classroom {
+    let classroom = Classroom::new(0);
+    classroom.write("hw.toml", &homework(late));
+    classroom.write("export/submission_1/lamport_clock.rs", RIGHT);
     let metadata = format!("submission_1:\n  :submitters:\n  - :name: Zoë\n  :created_at: {created_at}\n");
-    desk.write("export/submission_metadata.yml", &metadata);
-    desk
+    classroom.write("export/submission_metadata.yml", &metadata);
+    classroom
 }
 
 /// The folder of Gradescope's autograder, with one right answer.
-fn autograder_folder(late: &str, metadata: &Value) -> Desk {
-    let desk = Desk::new(0);
-    desk.write("hw.toml", &homework(late));
-    desk.write("submission/lamport_clock.rs", RIGHT);
-    desk.write("submission_metadata.json", &metadata.to_string());
-    desk
+fn autograder_folder(late: &str, metadata: &Value) -> Classroom {
+    let classroom = Classroom::new(0);
+    classroom.write("hw.toml", &homework(late));
+    classroom.write("submission/lamport_clock.rs", RIGHT);
+    classroom.write("submission_metadata.json", &metadata.to_string());
+    classroom
 }
 
-fn run(desk: &Desk, line: &str) -> Ran {
-    Ran::new(desk.command(line).env(AS_COMMAND, NO_COMPILER).output().unwrap())
+fn run(classroom: &Classroom, line: &str) -> Ran {
+    Ran::from(classroom.command(line).env(AS_COMMAND, NO_COMPILER).output().unwrap())
 }
 
 /// The score of the first submission, its notes, and what the command has said.
-fn graded(desk: &Desk, line: &str) -> (f64, String, String) {
-    let ran = run(desk, line);
+fn graded(classroom: &Classroom, line: &str) -> (f64, String, String) {
+    let ran = run(classroom, line);
     let said = ran.stderr.clone();
-    let report: Value = serde_json::from_str(&ran.whole()).unwrap();
+    let report: Value = serde_json::from_str(&ran.exits(0).stdout).unwrap();
     jsonschema::validate(&serde_json::from_str(class::formats::json::SCHEMA).unwrap(), &report).unwrap();
     let first = &report["submissions"][0];
     (first["score"].as_f64().unwrap(), first["notes"].to_string(), said)
 }
 
 /// The score that Gradescope adds up, and the text that it shows.
-fn on_gradescope(desk: &Desk) -> (f64, String) {
-    let results: Value = serde_json::from_slice(&fs::read(desk.path("results.json")).unwrap()).unwrap();
+fn on_gradescope(classroom: &Classroom) -> (f64, String) {
+    let results: Value = serde_json::from_slice(&fs::read(classroom.path("results.json")).unwrap()).unwrap();
     let scores = results["tests"].as_array().unwrap().iter().map(|test| test["score"].as_f64().unwrap());
     (class::model::sum(scores), results["output"].to_string())
 }
@@ -79,12 +80,12 @@ fn without_seconds() {
 
 fn change_of_clocks() {
     let due = "due = 2026-10-31T20:00:00-04:00";
-    let desk = export(due, "2026-11-01 19:30:00.000000000 -05:00");
-    let (score, notes, said) = graded(&desk, CLASS);
+    let classroom = export(due, "2026-11-01 19:30:00.000000000 -05:00");
+    let (score, notes, said) = graded(&classroom, CLASS);
     assert!(score == 5.6 && notes.contains("clocks were changed") && said.contains("time_zone ="), "{notes}{said}");
-    desk.write("hw.toml", &homework(&format!("{due}\ntime_zone = \"America/New_York\"")));
+    classroom.write("hw.toml", &homework(&format!("{due}\ntime_zone = \"America/New_York\"")));
     for line in ["merge results --assignment hw.toml --json", &format!("{CLASS} --resume"), "merge results --json"] {
-        let (score, notes, said) = graded(&desk, line);
+        let (score, notes, said) = graded(&classroom, line);
         assert!(score == 6.3 && !said.contains("time_zone"), "{line}: {score} {said}");
         assert!(
             notes.contains("at 20:00:00 (UTC-04:00), handed in 1 November 2026 at 19:30:00 (UTC-05:00)"),
@@ -97,21 +98,21 @@ fn encodings() {
     let utf16 = |text: &str| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
     let windows_1252 = |text: &str| text.chars().map(|c| u8::try_from(c).unwrap()).collect::<Vec<u8>>();
     for encode in [utf16, windows_1252] {
-        let desk = export("", "2026-11-21 12:00:00 Z");
-        let save = |path, text: &str| fs::write(desk.path(path), encode(&text.replace('\n', "\r\n"))).unwrap();
+        let classroom = export("", "2026-11-21 12:00:00 Z");
+        let save = |path, text: &str| fs::write(classroom.path(path), encode(&text.replace('\n', "\r\n"))).unwrap();
         save("hw.toml", &format!("title = \"Übung 3\"\n{}", homework("due = 2026-11-20T23:59:59+01:00")));
-        assert!(run(&desk, CLASS).whole().contains("Übung 3"));
+        assert!(run(&classroom, CLASS).exits(0).stdout.contains("Übung 3"));
         let extra = "[[override]]\nstudent = 'Zoë'\nexercise = 'lamport_clock'\nextra_credit = 3\nreason = 'Schön.'\n";
         save("results/overrides.toml", extra);
-        let (score, notes, _) = graded(&desk, "merge results --json");
+        let (score, notes, _) = graded(&classroom, "merge results --json");
         assert!(score == 9.0 && notes.contains("Schön."), "{score} {notes}");
     }
 }
 
 fn too_large() {
-    let desk = export("", "2026-11-21 12:00:00 Z");
-    fs::File::create(desk.path("hw.toml")).unwrap().set_len(51 << 20).unwrap();
-    let ran = run(&desk, CLASS);
+    let classroom = export("", "2026-11-21 12:00:00 Z");
+    fs::File::create(classroom.path("hw.toml")).unwrap().set_len(51 << 20).unwrap();
+    let ran = run(&classroom, CLASS);
     assert_eq!(ran.status, Some(2));
     assert!(ran.stderr.starts_with("The assignment hw.toml is too large: an assignment has at most 1 MiB."), "{ran:?}");
 }
@@ -125,19 +126,19 @@ fn five_days_late() -> Value {
 
 fn autograder() {
     for (due, score) in [("due = 2026-11-20T23:59:59Z", 3.5), ("", 3.5), ("due = 2026-11-24T23:59:59Z", 6.3)] {
-        let desk = autograder_folder(due, &five_days_late());
-        let (_, _, said) = graded(&desk, ONE);
-        let (shown, output) = on_gradescope(&desk);
+        let classroom = autograder_folder(due, &five_days_late());
+        let (_, _, said) = graded(&classroom, ONE);
+        let (shown, output) = on_gradescope(&classroom);
         assert!(shown == score && output.contains("handed in 25 November 2026"), "{due}: {shown} {output}");
         assert!(output.contains("after Gradescope's last date"), "{output}");
         assert_eq!(said.contains("but `due` counts"), score != 3.5, "{said}");
-        assert_eq!(graded(&desk, "merge results --json").0, score);
+        assert_eq!(graded(&classroom, "merge results --json").0, score);
     }
 }
 
 fn metadata_is_kept() {
-    let desk = autograder_folder("", &five_days_late());
-    let ran = run(&desk, &format!("{ONE} --csv submission_metadata.json"));
+    let classroom = autograder_folder("", &five_days_late());
+    let ran = run(&classroom, &format!("{ONE} --csv submission_metadata.json"));
     assert!(ran.status == Some(2) && ran.stderr.contains("written over Gradescope's metadata"), "{ran:?}");
 }
 
@@ -159,16 +160,16 @@ fn extensions() {
 }
 
 fn no_time() {
-    let desk = autograder_folder("", &json!({ "created_at": "2026-11-25T10:00:00Z" }));
-    assert!(graded(&desk, ONE).2.contains("Give the assignment's table [late] a `due`."));
-    assert!(on_gradescope(&desk).1.contains("The deadline is not known"));
-    desk.write("submission_metadata.json", r#"{"created_at": "yesterday"}"#);
-    let ran = run(&desk, ONE);
+    let classroom = autograder_folder("", &json!({ "created_at": "2026-11-25T10:00:00Z" }));
+    assert!(graded(&classroom, ONE).2.contains("Give the assignment's table [late] a `due`."));
+    assert!(on_gradescope(&classroom).1.contains("The deadline is not known"));
+    classroom.write("submission_metadata.json", r#"{"created_at": "yesterday"}"#);
+    let ran = run(&classroom, ONE);
     assert!(ran.status == Some(2) && ran.stderr.contains("`yesterday` is not a time"), "{ran:?}");
     // A student's own copy of the file is not believed.
-    fs::remove_file(desk.path("submission_metadata.json")).unwrap();
-    desk.write("submission/submission_metadata.json", &five_days_late().to_string());
-    assert!(graded(&desk, ONE).2.contains("it is not known whether this was late"));
-    let (score, output) = on_gradescope(&desk);
+    fs::remove_file(classroom.path("submission_metadata.json")).unwrap();
+    classroom.write("submission/submission_metadata.json", &five_days_late().to_string());
+    assert!(graded(&classroom, ONE).2.contains("it is not known whether this was late"));
+    let (score, output) = on_gradescope(&classroom);
     assert!(score == 7.0 && output.contains("The time of handing in is not known"), "{output}");
 }

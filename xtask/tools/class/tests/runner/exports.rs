@@ -3,8 +3,9 @@
 use std::fs;
 
 use libtest_mimic::Trial;
+use testkit::Ran;
 
-use crate::command::{Desk, Ran};
+use crate::command::Classroom;
 use crate::platforms::NO_COMPILER;
 use crate::{AS_COMMAND, trial};
 
@@ -21,39 +22,40 @@ const GRADE: &str = "c50 --assignment hw.toml --out results --gradebook grades.c
 const DUE: &str = "due = 2026-11-20T00:00:00Z";
 
 /// Ann's tag is days after the deadline, Ben's seconds after his commit, and Cid is late by both.
-fn desk(due: &str) -> Desk {
-    let desk = Desk::new(0);
-    desk.write("hw.toml", &format!("[[exercise]]\nid = \"raft\"\npoints = 10\n[late]\n{due}\npercent_per_day = 10\n"));
-    ["ann", "ben", "cid"].iter().for_each(|user| desk.write(&format!("c50/c-hw-{user}/raft.rs"), "fn right() {}"));
-    desk.write(
+fn classroom(due: &str) -> Classroom {
+    let classroom = Classroom::new(0);
+    classroom
+        .write("hw.toml", &format!("[[exercise]]\nid = \"raft\"\npoints = 10\n[late]\n{due}\npercent_per_day = 10\n"));
+    ["ann", "ben", "cid"].iter().for_each(|user| classroom.write(&format!("c50/c-hw-{user}/raft.rs"), "fn right() {}"));
+    classroom.write(
         "c50/scores.csv",
         "username,email,datetime,submission_tag,late\n\
          ann,,2026-11-19T10:00:00Z,submit/2026-11-24T10-00-00Z-a1b2c3d,false\n\
          ben,,2026-11-19T10:00:00Z,submit/2026-11-19T10-00-20Z-b1b2c3d,false\n\
          cid,,2026-11-20T01:00:00Z,submit/2026-11-20T09-00-00Z-c1b2c3d,true\n",
     );
-    desk
+    classroom
 }
 
 /// What is said, and the rows of the grade book.
-fn run(desk: &Desk, line: &str) -> (String, Vec<String>) {
-    let ran = Ran::new(desk.command(line).env(AS_COMMAND, NO_COMPILER).output().unwrap());
+fn run(classroom: &Classroom, line: &str) -> (String, Vec<String>) {
+    let ran = Ran::from(classroom.command(line).env(AS_COMMAND, NO_COMPILER).output().unwrap());
     assert_eq!(ran.status, Some(0), "{}", ran.stderr);
-    (ran.stderr, read(desk, "grades.csv").lines().skip(1).map(str::to_owned).collect())
+    (ran.stderr, read(classroom, "grades.csv").lines().skip(1).map(str::to_owned).collect())
 }
 
-fn read(desk: &Desk, path: &str) -> String {
-    fs::read_to_string(desk.path(path)).unwrap()
+fn read(classroom: &Classroom, path: &str) -> String {
+    fs::read_to_string(classroom.path(path)).unwrap()
 }
 
 const DOUBT: &str = "note: ann: the tag is later than the commit";
 
 fn backdated() {
-    let desk = desk(DUE);
-    let (said, book) = run(&desk, GRADE);
+    let classroom = classroom(DUE);
+    let (said, book) = run(&classroom, GRADE);
     assert_eq!(book, ["ann,,10,10", "ben,,10,10", "cid,,9,10"]);
     assert!(said.contains(DOUBT), "{said}");
-    let all = read(&desk, "all.csv");
+    let all = read(&classroom, "all.csv");
     assert!(all.contains("the last tag is from 2026-11-24T10:00:00Z, which is 5 days late."), "{all}");
     assert_eq!(all.matches("the last tag").count(), 1, "{all}");
     for (decision, is_told, row) in [
@@ -61,37 +63,37 @@ fn backdated() {
         ("[[extension]]\nuntil = 2026-11-25T00:00:00Z", false, "ann,,10,10"),
         ("[[late]]\ndays = 5", false, "ann,,5,10"),
     ] {
-        desk.write("results/overrides.toml", &format!("{decision}\nstudent = \"ann\"\nreason = \"We spoke.\"\n"));
-        let (said, book) = run(&desk, "merge results --gradebook grades.csv");
+        classroom.write("results/overrides.toml", &format!("{decision}\nstudent = \"ann\"\nreason = \"We spoke.\"\n"));
+        let (said, book) = run(&classroom, "merge results --gradebook grades.csv");
         assert_eq!((said.contains(DOUBT), book[0].as_str()), (is_told, row), "{decision}: {said}");
     }
 }
 
 fn backdated_without_deadline() {
-    let desk = desk("");
-    let (said, _) = run(&desk, GRADE);
+    let classroom = classroom("");
+    let (said, _) = run(&classroom, GRADE);
     assert!(said.contains(DOUBT), "{said}");
-    assert_eq!(read(&desk, "all.csv").matches("which may be late.").count(), 1);
+    assert_eq!(read(&classroom, "all.csv").matches("which may be late.").count(), 1);
 }
 
 fn retyped_headings() {
-    let desk = desk(DUE);
-    let (_, book) = run(&desk, GRADE);
-    let scores = read(&desk, "c50/scores.csv");
-    desk.write("c50/scores.csv", &scores.replace("submission_tag", "Submission\u{a0}Tag"));
-    assert_eq!(run(&desk, GRADE).1, book);
+    let classroom = classroom(DUE);
+    let (_, book) = run(&classroom, GRADE);
+    let scores = read(&classroom, "c50/scores.csv");
+    classroom.write("c50/scores.csv", &scores.replace("submission_tag", "Submission\u{a0}Tag"));
+    assert_eq!(run(&classroom, GRADE).1, book);
 }
 
 fn results_in_utf_16() {
-    let desk = desk(DUE);
-    let (_, book) = run(&desk, GRADE);
+    let classroom = classroom(DUE);
+    let (_, book) = run(&classroom, GRADE);
     for file in ["run.json", "results.json", "parts/ann/raft.json"].map(|file| format!("results/{file}")) {
-        let text = format!("\u{feff}{}", read(&desk, &file).replace('\n', "\r\n"));
-        fs::write(desk.path(&file), text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()).unwrap();
+        let text = format!("\u{feff}{}", read(&classroom, &file).replace('\n', "\r\n"));
+        fs::write(classroom.path(&file), text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()).unwrap();
     }
     for results in ["results", "results/results.json"] {
-        assert_eq!(run(&desk, &format!("merge {results} --gradebook grades.csv")).1, book);
+        assert_eq!(run(&classroom, &format!("merge {results} --gradebook grades.csv")).1, book);
     }
-    let (said, _) = run(&desk, &format!("{GRADE} --resume"));
+    let (said, _) = run(&classroom, &format!("{GRADE} --resume"));
     assert!(said.contains("3 of 3 results are there already") && !said.contains("damaged"), "{said}");
 }

@@ -1,8 +1,9 @@
 //! Overrides for one member of a group.
 
 use libtest_mimic::Trial;
+use testkit::Ran;
 
-use crate::command::{Desk, Ran};
+use crate::command::Classroom;
 use crate::platforms::{self, NO_COMPILER, RIGHT, read, says};
 use crate::{AS_COMMAND, trial};
 
@@ -17,28 +18,29 @@ pub fn trials() -> Vec<Trial> {
 }
 
 /// Two groups, each two days late with all of 40 points.
-fn desk(overrides: &str) -> Desk {
-    let desk = platforms::desk(&[("export/submission_1/raft.rs", RIGHT), ("export/submission_2/raft.rs", RIGHT)]);
+fn classroom(overrides: &str) -> Classroom {
+    let classroom =
+        platforms::classroom(&[("export/submission_1/raft.rs", RIGHT), ("export/submission_2/raft.rs", RIGHT)]);
     let member = |name, id| format!("  - :name: {name}\n    :sid: '{id}'\n    :email: s{id}@example.org\n");
     let group = |number, members: [String; 2]| {
         format!("submission_{number}:\n  :submitters:\n{}  :created_at: 2026-11-22 10:00:00 Z\n", members.concat())
     };
     let groups = [group(1, [member("Ira", 1), member("Jo Marsh", 2)]), group(2, [member("Kim", 3), member("Ira", 4)])];
-    desk.write("export/submission_metadata.yml", &groups.concat());
+    classroom.write("export/submission_metadata.yml", &groups.concat());
     let late = "[late]\ndue = 2026-11-20T23:59:59Z\npercent_per_day = 10\n";
-    desk.write("homework-3.toml", &(read(&desk, "homework-3.toml") + late));
-    desk.write("results/overrides.toml", overrides);
-    desk
+    classroom.write("homework-3.toml", &(read(&classroom, "homework-3.toml") + late));
+    classroom.write("results/overrides.toml", overrides);
+    classroom
 }
 
-fn grade(desk: &Desk, options: &str) -> Ran {
+fn grade(classroom: &Classroom, options: &str) -> Ran {
     let line = format!("export --assignment homework-3.toml --out results --gradebook book.csv {options}");
-    Ran::new(desk.command(&line).env(AS_COMMAND, NO_COMPILER).output().unwrap())
+    Ran::from(classroom.command(&line).env(AS_COMMAND, NO_COMPILER).output().unwrap())
 }
 
 /// The scores in the grade book, in the order of the students' ids.
-fn scores(desk: &Desk) -> Vec<f64> {
-    let book = read(desk, "book.csv");
+fn scores(classroom: &Classroom) -> Vec<f64> {
+    let book = read(classroom, "book.csv");
     let mut rows: Vec<Vec<&str>> = book.lines().skip(1).map(|row| row.split(',').collect()).collect();
     rows.sort_by_key(|cells| cells[1]);
     rows.iter().map(|cells| cells[3].parse().unwrap()).collect()
@@ -50,11 +52,11 @@ fn extension_of(student: &str) -> String {
 
 fn extension() {
     for student in ["Jo Marsh", "Jo\u{a0}Marsh ", "2", "s2@example.org", "Jo Marsh (in Ira & Jo Marsh)"] {
-        let desk = desk(&extension_of(student));
-        grade(&desk, "--handout h").whole();
-        assert_eq!(scores(&desk), [32.0, 40.0, 32.0, 32.0], "{student}");
-        for row in read(&desk, "h/pages.csv").lines().skip(1) {
-            let page = read(&desk, &format!("h/{}", row.rsplit(',').next().unwrap()));
+        let classroom = classroom(&extension_of(student));
+        grade(&classroom, "--handout h").exits(0);
+        assert_eq!(scores(&classroom), [32.0, 40.0, 32.0, 32.0], "{student}");
+        for row in read(&classroom, "h/pages.csv").lines().skip(1) {
+            let page = read(&classroom, &format!("h/{}", row.rsplit(',').next().unwrap()));
             assert!(page.contains("fn right") && page.contains("measles") == row.contains("s2@"), "{row}");
         }
     }
@@ -64,28 +66,28 @@ fn points() {
     let entry =
         |student, line| format!("[[override]]\nstudent = '{student}'\nexercise = 'raft'\n{line}\nreason = 'x'\n");
     let group = entry("Kim & Ira", "points = 20") + &extension_of("Kim & Ira");
-    let desk = desk(&(group + &entry("Kim", "points = 30") + &entry("4", "extra_credit = 1")));
-    grade(&desk, "").whole();
-    assert_eq!(scores(&desk), [32.0, 32.0, 30.0, 21.0]);
+    let classroom = classroom(&(group + &entry("Kim", "points = 30") + &entry("4", "extra_credit = 1")));
+    grade(&classroom, "").exits(0);
+    assert_eq!(scores(&classroom), [32.0, 32.0, 30.0, 21.0]);
 }
 
 fn unclear() {
-    says(&grade(&desk(&extension_of("Ira")), "").stderr, &["can be several students", "`Ira (in Kim & Ira)`"]);
-    says(&grade(&desk(&extension_of("Jo Mrash")), "").stderr, &["Did you mean `Jo Marsh`?"]);
+    says(&grade(&classroom(&extension_of("Ira")), "").stderr, &["can be several students", "`Ira (in Kim & Ira)`"]);
+    says(&grade(&classroom(&extension_of("Jo Mrash")), "").stderr, &["Did you mean `Jo Marsh`?"]);
 }
 
 fn alone() {
-    let desk = desk("");
-    grade(&desk, "").whole();
-    desk.write("late/submission_3/raft.rs", "fn right() {}");
-    desk.write("late/submission_metadata.yml", "submission_3:\n  :submitters:\n  - :name: Kim\n    :sid: '3'\n");
-    let ran = platforms::run(&desk, "late --assignment homework-3.toml --resume");
+    let classroom = classroom("");
+    grade(&classroom, "").exits(0);
+    classroom.write("late/submission_3/raft.rs", "fn right() {}");
+    classroom.write("late/submission_metadata.yml", "submission_3:\n  :submitters:\n  - :name: Kim\n    :sid: '3'\n");
+    let ran = platforms::run(&classroom, "late --assignment homework-3.toml --resume");
     says(&ran.stderr, &["Kim has handed in again, and also keeps the mark of Kim & Ira."]);
     says(&ran.stdout, &["3 submissions"]);
 }
 
 fn shares() {
-    let ran = grade(&desk(&extension_of("Kim")), "--partition 1/2");
+    let ran = grade(&classroom(&extension_of("Kim")), "--partition 1/2");
     says(&ran.stderr, &["Kim: named in overrides.toml, but not found in this share"]);
     assert_eq!(ran.status, Some(0));
 }

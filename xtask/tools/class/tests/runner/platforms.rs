@@ -13,9 +13,10 @@ use class::model::{ClassReport, NOT_GRADED, Trust};
 use class::work::{CompleteSubmission, Grader, GradingError, Source, Verdict};
 use libtest_mimic::Trial;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points};
+use testkit::Ran;
 use xtask::{Context, Course, Failure, Paint};
 
-use crate::command::{Desk, Ran};
+use crate::command::Classroom;
 use crate::{AS_COMMAND, trial};
 
 /// What [`AS_COMMAND`] says to get this backend.
@@ -59,33 +60,34 @@ fn tar_gz(name: &str, bytes: &[u8]) -> Vec<u8> {
     builder.into_inner().unwrap().finish().unwrap()
 }
 
-pub fn desk(files: &[(&str, &[u8])]) -> Desk {
-    let desk = Desk::new(0);
-    desk.write("homework-3.toml", HOMEWORK);
+pub fn classroom(files: &[(&str, &[u8])]) -> Classroom {
+    let classroom = Classroom::new(0);
+    classroom.write("homework-3.toml", HOMEWORK);
     for (path, bytes) in files {
-        desk.write(path, "");
-        fs::write(desk.path(path), bytes).unwrap();
+        classroom.write(path, "");
+        fs::write(classroom.path(path), bytes).unwrap();
     }
-    desk
+    classroom
 }
 
-pub fn run(desk: &Desk, line: &str) -> Ran {
-    let ran = Ran::new(desk.command(&format!("{line} --out results")).env(AS_COMMAND, NO_COMPILER).output().unwrap());
+pub fn run(classroom: &Classroom, line: &str) -> Ran {
+    let ran =
+        Ran::from(classroom.command(&format!("{line} --out results")).env(AS_COMMAND, NO_COMPILER).output().unwrap());
     assert_eq!(ran.status, Some(0), "{}", ran.stderr);
     ran
 }
 
 /// Types the first command under that heading of the guide. Gives what is said, and the lines of the grade book.
-fn follow(desk: &Desk, heading: &str) -> (String, Vec<String>) {
+fn follow(classroom: &Classroom, heading: &str) -> (String, Vec<String>) {
     let (_, section) = GUIDE.split_once(&format!("## {heading}")).expect("the guide has it");
     let line = section.lines().find_map(|line| line.strip_prefix("cargo xtask grade ")).expect("it has a command");
-    let said = run(desk, line).stderr;
-    let book = read(desk, "grades.csv");
+    let said = run(classroom, line).stderr;
+    let book = read(classroom, "grades.csv");
     (said, book.strip_prefix('\u{feff}').expect("it has a byte order mark").lines().map(str::to_owned).collect())
 }
 
-pub fn read(desk: &Desk, path: &str) -> String {
-    fs::read_to_string(desk.path(path)).unwrap()
+pub fn read(classroom: &Classroom, path: &str) -> String {
+    fs::read_to_string(classroom.path(path)).unwrap()
 }
 
 #[track_caller]
@@ -102,7 +104,7 @@ fn canvas() {
         ("ngben_125_462_report.pdf", b"%PDF"),
         ("oyelaradayo_126_link.html", b"<a>"),
     ]);
-    let (said, book) = follow(&desk(&[("submissions.zip", &export)]), "Canvas");
+    let (said, book) = follow(&classroom(&[("submissions.zip", &export)]), "Canvas");
     let header = "Student,ID,SIS User ID,SIS Login ID,Section,Homework 3";
     assert_eq!(book, [header, "leeann,123,,,,40", "müllerzoë,124,,,,40", "ngben,125,,,,0"]);
     // The guide shows what is said.
@@ -112,11 +114,11 @@ fn canvas() {
 
 fn adjusted() {
     let export = zip(&[("leeann_LATE_123_456_raft.rs", RIGHT), ("oyelaradayo_126_link.html", b"<a>")]);
-    let desk = desk(&[("submissions.zip", &export)]);
-    desk.write("homework-3.toml", &format!("{HOMEWORK}[late]\npercent_per_day = 10\n"));
+    let classroom = classroom(&[("submissions.zip", &export)]);
+    classroom.write("homework-3.toml", &format!("{HOMEWORK}[late]\npercent_per_day = 10\n"));
     let entry = "[[override]]\nstudent = \"oyelaradayo\"\nexercise = \"raft\"\npoints = 30\nreason = \"Read online.\"";
-    desk.write("results/overrides.toml", entry);
-    let (said, book) = follow(&desk, "Canvas");
+    classroom.write("results/overrides.toml", entry);
+    let (said, book) = follow(&classroom, "Canvas");
     assert_eq!(book[1..], ["leeann,123,,,,36", "oyelaradayo,126,,,,30"], "{said}");
 }
 
@@ -136,14 +138,14 @@ fn moodle() {
         ]
     };
     let worksheet = format!("\u{feff}{}\n", rows("", "").join("\n"));
-    let desk = desk(&[("submissions.zip", &export), ("worksheet.csv", worksheet.as_bytes())]);
-    let (said, book) = follow(&desk, "Moodle");
+    let classroom = classroom(&[("submissions.zip", &export), ("worksheet.csv", worksheet.as_bytes())]);
+    let (said, book) = follow(&classroom, "Moodle");
     let undated = |row: &String| row.rsplit_once(',').expect("it has cells").0.to_owned();
     assert_eq!(book.iter().map(undated).collect::<Vec<_>>(), rows("40", "0").each_ref().map(undated));
     says(&said, &["an export of Moodle", "Zo\u{eb} Ng, id 1234568: work.zip/raft.rs"]);
-    run(&desk, "submissions.zip --assignment homework-3.toml --resume --gradebook own.csv");
+    run(&classroom, "submissions.zip --assignment homework-3.toml --resume --gradebook own.csv");
     says(
-        &read(&desk, "own.csv"),
+        &read(&classroom, "own.csv"),
         &["Identifier,Full name,Grade,Last modified (grade)\r\nParticipant 1234567,Cid Lee,40,20"],
     );
 }
@@ -172,74 +174,75 @@ submission_301:
         ("assignment_77_export/submission_metadata.yml", metadata.as_bytes()),
         ("assignment_77_export/submission_301/raft.rs", RIGHT),
     ]);
-    let (said, book) = follow(&desk(&[("submissions.zip", &export)]), "Gradescope");
+    let (said, book) = follow(&classroom(&[("submissions.zip", &export)]), "Gradescope");
     let header = "Name,SID,Email,Total Score,Max Points";
     assert_eq!(book, [header, "Ann Lee,0042,ann@example.org,40,40", "Ben Ng,,ben@example.org,40,40"]);
     says(&said, &["Ann Lee & Ben Ng, id 0042, 2026-11-22T10:11:12Z: raft.rs", "imports no scores"]);
 }
 
-/// A desk with clones of the course, each with its own `raft.rs` and the course's.
-fn clones(prefix: &str, users: &[(&str, &[u8])]) -> Desk {
-    let desk = desk(&[]);
+/// A classroom with clones of the course, each with its own `raft.rs` and the course's.
+fn clones(prefix: &str, users: &[(&str, &[u8])]) -> Classroom {
+    let classroom = classroom(&[]);
     for (user, code) in users {
-        desk.write(&format!("{prefix}{user}/.git/HEAD"), "");
-        desk.write(&format!("{prefix}{user}/exercises/ch07-consensus/src/raft.rs"), std::str::from_utf8(code).unwrap());
-        desk.write(&format!("{prefix}{user}/solutions/ch07-consensus/src/raft.rs"), "fn right() {}");
+        classroom.write(&format!("{prefix}{user}/.git/HEAD"), "");
+        classroom
+            .write(&format!("{prefix}{user}/exercises/ch07-consensus/src/raft.rs"), std::str::from_utf8(code).unwrap());
+        classroom.write(&format!("{prefix}{user}/solutions/ch07-consensus/src/raft.rs"), "fn right() {}");
     }
-    desk
+    classroom
 }
 
 fn github_classroom() {
-    let desk = clones("homework-3-submissions/homework-3-", &[("ann-lee", RIGHT), ("ann-ng", WRONG)]);
-    let (said, book) = follow(&desk, "GitHub Classroom");
+    let classroom = clones("homework-3-submissions/homework-3-", &[("ann-lee", RIGHT), ("ann-ng", WRONG)]);
+    let (said, book) = follow(&classroom, "GitHub Classroom");
     assert_eq!(book, ["github_username,points_awarded,points_available", "ann-lee,40,40", "ann-ng,0,40"]);
     says(&said, &["an export of GitHub Classroom", "ann-lee: exercises/ch07-consensus/src/raft.rs\n  ann-ng"]);
 }
 
 fn classroom50() {
-    let desk = clones("submissions/cs244-homework-3-", &[("ann-lee", RIGHT), ("lee", WRONG)]);
-    desk.write(
+    let classroom = clones("submissions/cs244-homework-3-", &[("ann-lee", RIGHT), ("lee", WRONG)]);
+    classroom.write(
         "submissions/scores.csv",
         "username,first_name,last_name,email,section,score,max_score,datetime,submission_tag,submitted_by,review_url,late,override\n\
          Ann-Lee,Ann,Lee,ann@example.org,A,0,0,2026-11-23T08:00:00Z,submit/2,Ann-Lee,,true,\n\
          Ann-Lee,Ann,Lee,ann@example.org,A,0,0,2026-11-21T08:00:00Z,submit/1,Ann-Lee,,false,\n\
          lee,Cid,Lee,cid@example.org,A,,,,,,,,\n",
     );
-    let (said, book) = follow(&desk, "Classroom 50");
+    let (said, book) = follow(&classroom, "Classroom 50");
     assert_eq!(book, ["username,email,score,max_score", "ann-lee,ann@example.org,40,40", "lee,cid@example.org,0,40"]);
     says(&said, &["an export of Classroom 50", "ann-lee, 2026-11-23T08:00:00Z, late: exercises/"]);
 }
 
 fn packaging() {
-    let desk = desk(&[
+    let classroom = classroom(&[
         ("class/ann/raft_final.rs", RIGHT),
         ("class/ben.zip", b"PK\x03\x04"),
         ("class/cid/raft.rs", RIGHT),
         ("class/cid/paxos.rs", b"\xff\0"),
         ("class/raft.rs", RIGHT),
     ]);
-    desk.write("homework-3.toml", &format!("{HOMEWORK}[[exercise]]\nid = \"paxos\"\npoints = 10\n"));
-    let ran = run(&desk, "class --assignment homework-3.toml --csv scores.csv --html pages");
+    classroom.write("homework-3.toml", &format!("{HOMEWORK}[[exercise]]\nid = \"paxos\"\npoints = 10\n"));
+    let ran = run(&classroom, "class --assignment homework-3.toml --csv scores.csv --html pages");
     let (taken, torn, no_text) =
         ("raft_final.rs is graded as raft.rs.", "be read, and seems to be damaged", "paxos.rs is not text");
     says(&ran.stderr, &[taken, torn, no_text]);
     says(&ran.stdout, &["ben is not graded: The archive"]);
     let rows =
         [&format!("ann,40,50,isolated,0,40,{taken}"), "ben,,,not_graded,,,", "cid,40,50,isolated,,40,", torn, no_text];
-    says(&read(&desk, "scores.csv"), &rows);
-    says(&read(&desk, "pages/index.html"), &[torn]);
-    says(&read(&desk, "pages/students/ann.html"), &[taken]);
-    says(&read(&desk, "pages/students/cid.html"), &[no_text]);
+    says(&read(&classroom, "scores.csv"), &rows);
+    says(&read(&classroom, "pages/index.html"), &[torn]);
+    says(&read(&classroom, "pages/students/ann.html"), &[taken]);
+    says(&read(&classroom, "pages/students/cid.html"), &[no_text]);
     // On Gradescope the student reads the reason, and hands in again.
-    run(&desk, "--one class/ben.zip --assignment homework-3.toml --gradescope results.json");
-    says(&read(&desk, "results.json"), &[torn]);
+    run(&classroom, "--one class/ben.zip --assignment homework-3.toml --gradescope results.json");
+    says(&read(&classroom, "results.json"), &[torn]);
 }
 
 fn missing_layer() {
-    let desk = desk(&[("class/ann/coherent_store.rs", RIGHT), ("class/ben/raft_snapshot.rs", RIGHT)]);
-    desk.write("hw.toml", "[[exercise]]\nid = 'own_kv'\n[[exercise]]\nid = 'own_store'\n");
-    let said = run(&desk, "class --assignment hw.toml --csv marks.csv --html pages").stderr;
-    for text in [said, read(&desk, "marks.csv"), read(&desk, "pages/index.html")] {
+    let classroom = classroom(&[("class/ann/coherent_store.rs", RIGHT), ("class/ben/raft_snapshot.rs", RIGHT)]);
+    classroom.write("hw.toml", "[[exercise]]\nid = 'own_kv'\n[[exercise]]\nid = 'own_store'\n");
+    let said = run(&classroom, "class --assignment hw.toml --csv marks.csv --html pages").stderr;
+    for text in [said, read(&classroom, "marks.csv"), read(&classroom, "pages/index.html")] {
         let own_store = "own_store needs raft_snapshot.rs, which is missing";
         says(&text, &[own_store, "own_kv needs replicated_kv.rs, which is missing"]);
     }
@@ -247,12 +250,12 @@ fn missing_layer() {
 
 fn modules() {
     let code = include_bytes!("../../../../../harness/ch02/src/lamport_clock/specimens/variants/foreign.rs");
-    let desk =
-        desk(&[("class/ann/raft.rs", code), ("class/ben/raft.rs", b"mod all;"), ("class/ben/raft/all.rs", code)]);
-    says(&run(&desk, "class --assignment homework-3.toml --similar").stdout, &["ann and ben: raft"]);
-    desk.write("class/ben/raft/all.rs", "fn other() {}");
+    let classroom =
+        classroom(&[("class/ann/raft.rs", code), ("class/ben/raft.rs", b"mod all;"), ("class/ben/raft/all.rs", code)]);
+    says(&run(&classroom, "class --assignment homework-3.toml --similar").stdout, &["ann and ben: raft"]);
+    classroom.write("class/ben/raft/all.rs", "fn other() {}");
     says(
-        &run(&desk, "class --assignment homework-3.toml --resume").stderr,
+        &run(&classroom, "class --assignment homework-3.toml --resume").stderr,
         &["1 more were for files that have changed"],
     );
 }

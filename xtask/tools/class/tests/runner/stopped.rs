@@ -7,9 +7,10 @@ use std::time::{Duration, Instant};
 
 use libtest_mimic::Trial;
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
+use testkit::Ran;
 
 use crate::backend::SLOW_MS;
-use crate::command::{Desk, Ran};
+use crate::command::Classroom;
 use crate::trial;
 
 const STUDENTS: usize = 24;
@@ -28,20 +29,20 @@ pub fn trials() -> Vec<Trial> {
 }
 
 /// The run that is killed; it takes a while, of which no moment is like another.
-fn start(desk: &Desk, out: &str) -> Child {
-    let mut command = desk.command(&format!("class --json --similar --jobs {JOBS} --resume --out {out}"));
+fn start(classroom: &Classroom, out: &str) -> Child {
+    let mut command = classroom.command(&format!("class --json --similar --jobs {JOBS} --resume --out {out}"));
     command.env(SLOW_MS, "80").spawn().expect("the test can start itself")
 }
 
 fn finish(child: Child) -> Ran {
-    Ran::new(child.wait_with_output().expect("it is our child"))
+    Ran::from(child.wait_with_output().expect("it is our child"))
 }
 
 /// What a run that nobody kills prints, and how long it takes.
-fn undisturbed(desk: &Desk) -> (String, Duration) {
+fn undisturbed(classroom: &Classroom) -> (String, Duration) {
     let began = Instant::now();
-    let printed = finish(start(desk, "undisturbed")).whole();
-    assert_eq!(desk.graded().len(), UNITS);
+    let printed = finish(start(classroom, "undisturbed")).exits(0).stdout;
+    assert_eq!(classroom.graded().len(), UNITS);
     (printed, began.elapsed())
 }
 
@@ -51,39 +52,39 @@ fn moment(number: u32, of: Duration) -> Duration {
 }
 
 fn killed_once() {
-    let desk = Desk::new(STUDENTS);
-    let (expected, takes) = undisturbed(&desk);
+    let classroom = Classroom::new(STUDENTS);
+    let (expected, takes) = undisturbed(&classroom);
     let mut in_the_middle = 0;
     for number in 0..10 {
         let out = format!("killed-{number}");
-        let mut child = start(&desk, &out);
+        let mut child = start(&classroom, &out);
         thread::sleep(moment(number, takes));
         child.kill().expect("it is our child");
         child.wait().expect("it is our child");
-        let (_, kept) = (desk.graded(), desk.verdicts(&out));
+        let (_, kept) = (classroom.graded(), classroom.verdicts(&out));
         in_the_middle += u32::from(kept > 0 && kept < UNITS);
-        let resumed = finish(start(&desk, &out));
-        assert_eq!(resumed.whole(), expected, "killed after {:?}", moment(number, takes));
-        assert_eq!(desk.graded().len(), UNITS - kept, "what was kept is not graded again");
+        let resumed = finish(start(&classroom, &out));
+        assert_eq!(resumed.exits(0).stdout, expected, "killed after {:?}", moment(number, takes));
+        assert_eq!(classroom.graded().len(), UNITS - kept, "what was kept is not graded again");
     }
     assert!(in_the_middle >= 5, "only {in_the_middle} of ten kills came in the middle, which shows little");
 }
 
 fn killed_again_and_again() {
-    let desk = Desk::new(STUDENTS);
-    let (expected, takes) = undisturbed(&desk);
+    let classroom = Classroom::new(STUDENTS);
+    let (expected, takes) = undisturbed(&classroom);
     let mut kept = 0;
     for number in 0..10 {
-        let mut child = start(&desk, "killed");
+        let mut child = start(&classroom, "killed");
         thread::sleep(moment(number, takes) / 4);
         child.kill().expect("it is our child");
         child.wait().expect("it is our child");
-        let now = desk.verdicts("killed");
+        let now = classroom.verdicts("killed");
         assert!(now >= kept, "verdicts were lost: {kept} before, {now} after");
         kept = now;
     }
     assert!(kept > 0, "no kill came late enough to show anything");
-    assert_eq!(finish(start(&desk, "killed")).whole(), expected);
+    assert_eq!(finish(start(&classroom, "killed")).exits(0).stdout, expected);
 }
 
 /// Waits until `path` is there, and reads it.
@@ -119,14 +120,14 @@ fn is_gone(pid: Pid) -> bool {
 }
 
 fn interrupted() {
-    let desk = Desk::new(4);
+    let classroom = Classroom::new(4);
     // Its last words are more than a pipe holds. So it is still there for as long as nobody listens, and has all the time
     // it could wish for to take the end of what it started for a verdict.
     let factor = format!("{}1", "0".repeat(80_000));
     for signal in [Signal::INT, Signal::TERM] {
-        let (out, pids) = (format!("out-{}", signal.as_raw()), desk.path(&format!("pids-{}", signal.as_raw())));
-        desk.write("class/bob Müller 2/second.rs", &format!("hang without {}", pids.display()));
-        let child = desk.command(&format!("class --jobs 2 --time-factor {factor} --out {out}")).spawn();
+        let (out, pids) = (format!("out-{}", signal.as_raw()), classroom.path(&format!("pids-{}", signal.as_raw())));
+        classroom.write("class/bob Müller 2/second.rs", &format!("hang without {}", pids.display()));
+        let child = classroom.command(&format!("class --jobs 2 --time-factor {factor} --out {out}")).spawn();
         let child = child.expect("the test can start itself");
         let descendants = appears(&pids);
         kill_process(Pid::from_child(&child), signal).expect("it is our child");
@@ -139,17 +140,17 @@ fn interrupted() {
         for pid in numbers(&descendants) {
             assert!(is_gone(pid), "process {pid:?} is still there");
         }
-        desk.graded();
-        desk.run(&format!("class --out {out} --resume")).whole();
-        assert!(desk.graded().contains(&"bob Müller 2 second".to_owned()), "the killed one was given a verdict");
+        classroom.graded();
+        classroom.run(&format!("class --out {out} --resume")).exits(0);
+        assert!(classroom.graded().contains(&"bob Müller 2 second".to_owned()), "the killed one was given a verdict");
     }
 }
 
 fn unheard() {
-    let desk = Desk::new(4);
-    let pids = desk.path("pids");
-    desk.write("class/bob Müller 2/second.rs", &format!("hang without {}", pids.display()));
-    let mut child = desk.command("class --jobs 2 --out out").spawn().expect("the test can start itself");
+    let classroom = Classroom::new(4);
+    let pids = classroom.path("pids");
+    classroom.write("class/bob Müller 2/second.rs", &format!("hang without {}", pids.display()));
+    let mut child = classroom.command("class --jobs 2 --out out").spawn().expect("the test can start itself");
     let descendants = appears(&pids);
     // The reader of its standard error is gone, so its last message can't be written.
     drop(child.stderr.take());
@@ -162,34 +163,37 @@ fn unheard() {
 
 /// A scheduler signals every process of a job, and the grader may be the last of them.
 fn ended_from_outside() {
-    let desk = Desk::new(4);
-    let pids = desk.path("pids");
-    desk.write("class/bob Müller 2/second.rs", &format!("hang without {}", pids.display()));
-    let child = desk.command("class --jobs 2 --out out").spawn().expect("the test can start itself");
+    let classroom = Classroom::new(4);
+    let pids = classroom.path("pids");
+    classroom.write("class/bob Müller 2/second.rs", &format!("hang without {}", pids.display()));
+    let child = classroom.command("class --jobs 2 --out out").spawn().expect("the test can start itself");
     for pid in numbers(&appears(&pids)) {
         kill_process(pid, Signal::KILL).expect("it is there");
     }
     thread::sleep(Duration::from_millis(40));
     kill_process(Pid::from_child(&child), Signal::TERM).expect("it is our child");
     assert_eq!(finish(child).status, Some(130));
-    desk.graded();
-    desk.run("class --out out --resume").whole();
-    assert!(desk.graded().contains(&"bob Müller 2 second".to_owned()), "the one that was ended was given a verdict");
+    classroom.graded();
+    classroom.run("class --out out --resume").exits(0);
+    assert!(
+        classroom.graded().contains(&"bob Müller 2 second".to_owned()),
+        "the one that was ended was given a verdict"
+    );
 }
 
 fn locked() {
-    let desk = Desk::new(4);
-    let pids = desk.path("pids");
-    desk.write("class/Ada Müller 1/first.rs", &format!("hang without {}", pids.display()));
-    let mut child = desk.command("class --jobs 1 --out out").spawn().expect("the test can start itself");
+    let classroom = Classroom::new(4);
+    let pids = classroom.path("pids");
+    classroom.write("class/Ada Müller 1/first.rs", &format!("hang without {}", pids.display()));
+    let mut child = classroom.command("class --jobs 1 --out out").spawn().expect("the test can start itself");
     let descendants = appears(&pids);
-    let second = desk.run("class --out out --resume");
+    let second = classroom.run("class --out out --resume");
     assert_eq!(second.status, Some(2));
     let told = format!("Another run is using out (process {})", child.id());
     assert!(second.stderr.contains(&told), "{}", second.stderr);
     child.kill().expect("it is our child");
     child.wait().expect("it is our child");
-    desk.run("class --out out --resume").whole();
+    classroom.run("class --out out --resume").exits(0);
     // A kill that can't be caught leaves what a real judge would notice by itself; here it is ours to end.
     for pid in numbers(&descendants) {
         let _ = kill_process(pid, Signal::KILL);

@@ -5,8 +5,8 @@ use std::time::{Duration, SystemTime};
 use chrono::DateTime;
 use libtest_mimic::Trial;
 
-use crate::command::Desk;
-use crate::platforms::{RIGHT, WRONG, desk, read, run, says, zip};
+use crate::command::Classroom;
+use crate::platforms::{RIGHT, WRONG, classroom, read, run, says, zip};
 use crate::trial;
 
 pub fn trials() -> Vec<Trial> {
@@ -20,49 +20,49 @@ pub fn trials() -> Vec<Trial> {
 }
 
 /// What is said, and the rows of the grade book.
-fn book(desk: &Desk, options: &str) -> (String, Vec<String>) {
-    let said = run(desk, &format!("class --assignment homework-3.toml --gradebook grades.csv {options}")).stderr;
-    (said, read(desk, "grades.csv").lines().skip(1).map(str::to_owned).collect())
+fn book(classroom: &Classroom, options: &str) -> (String, Vec<String>) {
+    let said = run(classroom, &format!("class --assignment homework-3.toml --gradebook grades.csv {options}")).stderr;
+    (said, read(classroom, "grades.csv").lines().skip(1).map(str::to_owned).collect())
 }
 
 fn numbered_teams() {
     let mut files = vec![("class/team_1_123_456_raft.rs", RIGHT), ("class/team_2_124_457_raft.rs", WRONG)];
-    says(&book(&desk(&files), "").0, &["They are read as team_1 with id 123 (team_1_123_456_raft.rs), team_2"]);
+    says(&book(&classroom(&files), "").0, &["They are read as team_1 with id 123 (team_1_123_456_raft.rs), team_2"]);
     files.push(("class/team_3_LATE_125_458_raft.rs", RIGHT));
-    let (said, rows) = book(&desk(&files), "");
+    let (said, rows) = book(&classroom(&files), "");
     assert_eq!(rows, ["team_1,123,,,,40", "team_2,124,,,,0", "team_3,125,,,,40"]);
     assert!(said.contains("team_3, id 125, late: raft.rs") && !said.contains("They are read as"), "{said}");
 }
 
 fn numbered_archives() {
-    let desk = desk(&[
+    let classroom = classroom(&[
         ("class/ann_1_10_part-1.zip", &zip(&[("raft.rs", RIGHT)])),
         ("class/ann_1_11_part-2.zip", &zip(&[("paxos.rs", RIGHT)])),
         ("class/ben_2_12_work.zip", &zip(&[("src/raft.rs", WRONG), ("paxos.rs", RIGHT)])),
         ("class/ben_2_13_work-1.zip", &zip(&[("raft_final.rs", RIGHT), ("paxos.rs", WRONG)])),
     ]);
-    desk.write(
+    classroom.write(
         "homework-3.toml",
         "[[exercise]]\nid = \"raft\"\npoints = 40\n[[exercise]]\nid = \"paxos\"\npoints = 10\n",
     );
-    let (said, rows) = book(&desk, "");
+    let (said, rows) = book(&classroom, "");
     assert_eq!(rows, ["ann,1,,,,50", "ben,2,,,,40"]);
     says(&said, &["part-1.zip/raft.rs", "part-2.zip/paxos.rs", "ann_1_10_part-1.zip counts only for exercises that"]);
 }
 
 fn from_windows() {
     let utf16: Vec<u8> = [0xff, 0xfe].into_iter().chain(RIGHT.iter().flat_map(|byte| [*byte, 0])).collect();
-    let desk = desk(&[("class/ann/raft.rs", &utf16), ("class/ben.zip", &zip(&[("src\\raft.rs", RIGHT)]))]);
+    let classroom = classroom(&[("class/ann/raft.rs", &utf16), ("class/ben.zip", &zip(&[("src\\raft.rs", RIGHT)]))]);
     let rows = ["ann,40,40,isolated,40,\"raft.rs is not UTF-8, so it is read as UTF-16.\"", "ben,40,40,isolated,40,"];
-    assert_eq!(book(&desk, "").1, rows);
+    assert_eq!(book(&classroom, "").1, rows);
 }
 
 fn digit_group() {
     let sheet = "Identifier,Full name,Group,Grade,Maximum grade,Grade can be changed,Last modified (grade)\n\
                  Participant 11,Ann Lee,07,,7.00,Yes,-\nParticipant 12,Ben Ng,07,,7.00,Yes,-\nParticipant 13,Cid Oh,08,,7.00,Yes,-\n";
-    let desk = desk(&[("class/07_31_assignsubmission_file/raft.rs", RIGHT), ("ws.csv", sheet.as_bytes())]);
+    let classroom = classroom(&[("class/07_31_assignsubmission_file/raft.rs", RIGHT), ("ws.csv", sheet.as_bytes())]);
     let before = SystemTime::now() - Duration::from_secs(1);
-    let rows = book(&desk, "--worksheet ws.csv").1;
+    let rows = book(&classroom, "--worksheet ws.csv").1;
     let column = |at: usize| rows.iter().map(|row| row.split(',').nth(at).unwrap()).collect::<Vec<_>>();
     assert_eq!(column(3), ["7", "7", ""]);
     assert!(SystemTime::from(DateTime::parse_from_rfc3339(column(6)[0]).unwrap()) >= before);
@@ -73,8 +73,11 @@ fn windows_worksheet() {
     let sheet =
         b"Identifier,Full name,Grade,Maximum grade,Grade can be changed,Last modified (grade),Feedback comments\r\n\
                   Participant 12,Zo\xeb M\xfcller,,100.00,Yes,-,\r\n";
-    let desk = desk(&[("class/Zoë Müller_12_assignsubmission_file/raft.rs", RIGHT), ("ws.csv", sheet)]);
-    let file = std::fs::File::options().write(true).open(desk.path("ws.csv")).unwrap();
+    let classroom = classroom(&[("class/Zoë Müller_12_assignsubmission_file/raft.rs", RIGHT), ("ws.csv", sheet)]);
+    let file = std::fs::File::options().write(true).open(classroom.path("ws.csv")).unwrap();
     file.set_modified(SystemTime::UNIX_EPOCH + Duration::from_secs(1_700_000_000)).unwrap();
-    assert_eq!(book(&desk, "--worksheet ws.csv").1, ["Participant 12,Zoë Müller,100,100.00,Yes,2023-11-14T22:13:20Z,"]);
+    assert_eq!(
+        book(&classroom, "--worksheet ws.csv").1,
+        ["Participant 12,Zoë Müller,100,100.00,Yes,2023-11-14T22:13:20Z,"]
+    );
 }

@@ -1,16 +1,12 @@
-//! The page of `play` and the page of a failure, as their users meet them. Skipped where there is no `chromedriver`.
+//! The page of `play` and the page of a failure, as their users meet them.
 //!
 //! The code that runs is `forgetful_clock.txt`, in a folder of each test's own: nothing in `exercises/` is read or written.
 
 use std::fs;
 
-use driver::{Browser, key};
+use testkit::browser::{Browser, key};
 use work::{EXERCISE, Server, Work};
 
-#[expect(dead_code, reason = "the tests of the book use the rest")]
-mod driver;
-#[path = "../../../../tests/released/mod.rs"]
-mod recorded;
 mod released;
 mod work;
 
@@ -40,8 +36,9 @@ fn enter(browser: &Browser, server: &Server) {
 }
 
 #[test]
+#[ignore = "push tier: needs Chromium"]
 fn a_wrong_solution_is_caught_by_hand_kept_as_a_test_and_mended() {
-    let Some(browser) = Browser::start() else { return };
+    let browser = Browser::start();
     let work = Work::new("caught");
     let server = work.play(EXERCISE);
     enter(&browser, &server);
@@ -100,8 +97,9 @@ fn a_wrong_solution_is_caught_by_hand_kept_as_a_test_and_mended() {
 }
 
 #[test]
+#[ignore = "push tier: needs Chromium"]
 fn all_that_the_contract_allows_can_be_done_by_key_or_click_in_a_narrow_and_dark_window() {
-    let Some(browser) = Browser::start() else { return };
+    let browser = Browser::start();
     let work = Work::new("acts");
     let server = work.play(EXERCISE);
     browser.be_narrow_and_dark(400);
@@ -197,8 +195,9 @@ fn moves_are_made_in_the_past_and_taken_back(browser: &Browser) {
 }
 
 #[test]
+#[ignore = "push tier: needs Chromium"]
 fn a_failure_of_check_opens_where_it_broke_on_its_page_and_just_before_that_in_play() {
-    let Some(browser) = Browser::start() else { return };
+    let browser = Browser::start();
     let work = Work::new("failure");
     let failure = work.check(PROMISE);
     let happened = failure.counterexample.expect("the clock forgets").happened;

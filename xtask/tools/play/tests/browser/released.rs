@@ -5,9 +5,9 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use testkit::recorded;
 use xtask::system::interrupt::Guarded;
 
-use crate::recorded;
 use crate::work::{EXERCISE, Work};
 
 fn body(request: minreq::Request) -> String {

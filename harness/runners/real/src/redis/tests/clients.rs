@@ -1,17 +1,15 @@
 //! Real clients, with their defaults, against the door on the loopback address. `.ci/redis-clients` installs them; a test
 //! whose client is missing says so and is skipped.
 
-use std::io::{Write, stderr};
-use std::path::Path;
 use std::process::Stdio;
 
 use tokio::process::Command;
 
 use super::*;
 
-/// The command that starts a program, if it succeeds with the arguments of the probe.
-pub async fn installed(what: &str, program: &str, probe: &[&str]) -> Option<Command> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../target/redis-clients");
+/// The command that starts a program. The test is skipped unless that succeeds with the arguments of the probe.
+pub async fn installed(what: &str, program: &str, probe: &[&str]) -> Command {
+    let folder = testkit::root().join("target/redis-clients");
     let command = || {
         let linked = folder.join("bin").join(program);
         let mut command = if linked.exists() { Command::new(linked) } else { Command::new(program) };
@@ -20,12 +18,9 @@ pub async fn installed(what: &str, program: &str, probe: &[&str]) -> Option<Comm
         command
     };
     if command().args(probe).output().await.is_ok_and(|output| output.status.success()) {
-        return Some(command());
+        return command();
     }
-    // Not `eprintln!`, which is hidden when a test passes.
-    writeln!(stderr(), "SKIPPED a test of the protocol of Redis: it needs {what}, which `.ci/redis-clients` installs")
-        .ok();
-    None
+    testkit::skip(what, "run `.ci/redis-clients`")
 }
 
 /// The port of a door before an empty store.
@@ -52,9 +47,10 @@ async fn script(mut interpreter: Command, source: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs a client of Redis"]
 async fn redis_cli_works_with_both_versions_of_the_protocol() {
     for (flags, config) in [(&[][..], "1) \"appendonly\"\n2) \"yes\""), (&["-3"], "1# \"appendonly\" => \"yes\"")] {
-        let Some(mut cli) = installed("redis-cli", "redis-cli", &["--version"]).await else { return };
+        let mut cli = installed("redis-cli", "redis-cli", &["--version"]).await;
         cli.args(flags).args(["--no-raw", "-h", "127.0.0.1", "-p", &spec(Values::Strings).await]);
         let typed = "set k a\nappend k b\nget k\nget none\nconfig get appendonly\ninfo replication\n";
         let shown = format!("OK\n(integer) 2\n\"ab\"\n(nil)\n{config}\n# Replication\nrole:master\n");
@@ -63,9 +59,10 @@ async fn redis_cli_works_with_both_versions_of_the_protocol() {
 }
 
 #[tokio::test]
+#[ignore = "needs a client of Redis"]
 async fn redis_py_works_with_its_defaults_and_repeats_nothing() {
     let probe = ["-c", "import redis; assert redis.VERSION >= (8,)"];
-    let Some(python) = installed("redis-py 8", "python3", &probe).await else { return };
+    let python = installed("redis-py 8", "python3", &probe).await;
     let lines = [
         "3 True 3 b'a\\xc3\\xbc' None 0",
         "[True, b'1']",
@@ -78,14 +75,16 @@ async fn redis_py_works_with_its_defaults_and_repeats_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs a client of Redis"]
 async fn node_redis_works_with_its_defaults() {
-    let Some(node) = installed("node-redis", "node", &["-e", "require('redis')"]).await else { return };
+    let node = installed("node-redis", "node", &["-e", "require('redis')"]).await;
     assert_eq!(script(node, include_str!("node_redis.js")).await, "[\"OK\",3,\"aü\",null]\n[1,\"7\",null]\n");
 }
 
 #[tokio::test]
+#[ignore = "needs a client of Redis"]
 async fn ioredis_works_with_its_defaults() {
-    let Some(node) = installed("ioredis", "node", &["-e", "require('ioredis')"]).await else { return };
+    let node = installed("ioredis", "node", &["-e", "require('ioredis')"]).await;
     let shown = "[\"OK\",3,\"aü\",null]\n[[null,1],[null,\"7\"],[null,null]]\n";
     assert_eq!(script(node, include_str!("ioredis.js")).await, shown);
 }

@@ -117,13 +117,12 @@ fn what_is_printed_as_an_array_or_as_a_line_is_read_back() {
 
 #[cfg(unix)]
 #[tokio::test]
+#[ignore = "needs redis-server"]
 async fn a_real_redis_finds_the_same_words_in_each_line() {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::UnixStream;
 
-    let Some(mut server) = super::clients::installed("redis-server", "redis-server", &["--version"]).await else {
-        return;
-    };
+    let mut server = super::clients::installed("redis-server", "redis-server", &["--version"]).await;
     let folder = tempfile::tempdir().unwrap();
     let socket = folder.path().join("socket");
     server.args(["--port", "0", "--save", "", "--logfile", "log", "--unixsocket"]).arg(&socket);

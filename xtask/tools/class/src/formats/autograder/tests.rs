@@ -317,11 +317,12 @@ fn outside_of_a_checkout_the_course_can_not_be_copied_and_it_says_why() {
 }
 
 #[test]
-fn shellcheck_has_nothing_to_say_where_it_is_installed() {
+#[ignore = "needs shellcheck"]
+fn shellcheck_has_nothing_to_say() {
     let image = Image::new(&settings(), Grading::IsMissing);
     let scripts = ["setup.sh", "run_autograder"].map(|name| image.path("autograder/source").join(name));
     match Command::new("shellcheck").args(scripts).output() {
         Ok(output) => assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout)),
-        Err(error) => eprintln!("shellcheck can't be started, so the scripts were not checked: {error}"),
+        Err(_) => testkit::skip("shellcheck", "run `.ci/packages shellcheck`"),
     }
 }

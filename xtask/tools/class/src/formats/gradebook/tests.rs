@@ -113,7 +113,7 @@ fn what_is_no_worksheet_is_refused_with_the_reason() {
 
 #[test]
 fn a_worksheet_that_is_too_large_is_refused_and_a_long_line_is_not_quoted_whole() {
-    let scratch = crate::tests::Scratch::new("large-worksheet");
+    let scratch = testkit::Scratch::new("large-worksheet");
     scratch.write("ws.csv", format!("Identifier,Grade\n{}", "x".repeat(10_000)));
     let path = scratch.0.join("ws.csv");
     assert!(Worksheet::load(&path).unwrap_err().to_string().len() < 1000);

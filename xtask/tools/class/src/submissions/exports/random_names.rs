@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 
 use rand::{RngExt, SeedableRng};
 use rand_pcg::Pcg64;
+use testkit::Scratch;
 
 use crate::archive::tests::plain_zip;
 use crate::assignment::Assignment;
 use crate::model::Platform;
 use crate::submissions::tests::outcome_of;
 use crate::submissions::{Limits, Listing, entries};
-use crate::tests::{Scratch, course};
+use crate::tests::course;
 
 /// What the parsers look for, and what trips them.
 const PIECES: &str = "_|_|_|_|-|.|..| |/|\\|0|7|07|123|99999999999999999999999|LATE|late|anon|_assignsubmission_|file|\

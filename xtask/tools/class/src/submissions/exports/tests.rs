@@ -1,10 +1,12 @@
 //! What is odd in an export. The way from an ordinary one to its grade book is walked in `tests/runner/platforms.rs`.
 
+use testkit::Scratch;
+
 use crate::archive::tests::plain_zip;
 use crate::assignment::Assignment;
 use crate::submissions::tests::outcome_of;
 use crate::submissions::{Entry, Limits, Listing, entries};
-use crate::tests::{Scratch, course};
+use crate::tests::course;
 
 /// Each submission in a line, and the notes. They are the same whether the export is a folder or a zip.
 fn understood(files: &[(&str, &str)]) -> (Vec<String>, String) {

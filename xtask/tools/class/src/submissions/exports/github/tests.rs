@@ -1,8 +1,9 @@
 use rand::{RngExt, SeedableRng};
+use testkit::Scratch;
 
 use super::times;
 use crate::submissions::{Listing, entries};
-use crate::tests::{Scratch, course};
+use crate::tests::course;
 
 const HEADINGS: &str = "username,email,datetime,submission_tag,late\n";
 

@@ -1,8 +1,9 @@
 use rand::{RngExt, SeedableRng};
+use testkit::Scratch;
 
 use super::*;
 use crate::submissions::{Listing, entries};
-use crate::tests::{Scratch, course};
+use crate::tests::course;
 
 const ANN: &str = "---\nsubmission_1:\n  :submitters:\n  - :name: Zoë\n    :sid: '007'\n    :email: z@example.org\n  \
                    :created_at: 2026-11-22 10:11:12.345678000 Z\n";

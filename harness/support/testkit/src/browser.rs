@@ -1,12 +1,11 @@
 //! A real browser, driven by WebDriver (<https://www.w3.org/TR/webdriver2/>): clicks and keys arrive as a person's do.
 
-use std::io::{BufRead, BufReader, Write, stderr};
-use std::process::{Command, Stdio};
+use std::io::{BufRead, BufReader};
+use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
-use xtask::system::interrupt::Guarded;
 
 /// How long the page may take for what needs no compiler, on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -15,6 +14,7 @@ const PATIENCE: Duration = Duration::from_secs(120);
 const PATIENCE_WITH_CARGO: Duration = Duration::from_secs(40 * 60);
 
 /// Keys that have no letter, as WebDriver writes them.
+#[expect(missing_docs, reason = "their names say it all")]
 pub mod key {
     pub const TAB: &str = "\u{e004}";
     pub const ENTER: &str = "\u{e007}";
@@ -28,21 +28,27 @@ pub mod key {
 /// One window, which is closed with this.
 pub struct Browser {
     session: String,
-    _driver: Guarded,
+    _driver: Driver,
+}
+
+/// The process of `chromedriver`, which ends with this value.
+struct Driver(Child);
+
+impl Drop for Driver {
+    fn drop(&mut self) {
+        self.0.kill().and_then(|()| self.0.wait()).ok();
+    }
 }
 
 impl Browser {
-    /// Nothing where there is no `chromedriver`, and then the test is said to be skipped.
-    pub fn start() -> Option<Browser> {
+    /// Starts Chromium. The test is [skipped](crate::skip) where there is no `chromedriver`.
+    pub fn start() -> Browser {
         let mut command = Command::new("chromedriver");
         command.arg("--port=0").stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
-        let Ok(driver) = Guarded::spawn(&mut command) else {
-            // Not `eprintln!`, which is only shown of a test that fails.
-            let test = thread::current().name().unwrap_or_default().to_owned();
-            writeln!(stderr(), "SKIPPED {test}: it needs chromium, and chromedriver on the PATH").ok();
-            return None;
+        let Ok(mut driver) = command.spawn().map(Driver) else {
+            crate::skip("Chromium, and chromedriver on the PATH", "run `.ci/packages chromium chromium-driver`")
         };
-        let mut lines = BufReader::new(driver.stdout().expect("it is a pipe")).lines().map_while(Result::ok);
+        let mut lines = BufReader::new(driver.0.stdout.take().expect("it is a pipe")).lines().map_while(Result::ok);
         let port = lines.find_map(|line| Some(line.split_once("successfully on port ")?.1.replace('.', "")));
         thread::spawn(move || lines.for_each(drop));
         let sessions = format!("http://127.0.0.1:{}/session", port.expect("chromedriver says where it listens"));
@@ -50,17 +56,19 @@ impl Browser {
             json!({ "goog:chromeOptions": { "args": flags() }, "goog:loggingPrefs": { "browser": "SEVERE" } });
         let session = post(&sessions, &json!({ "capabilities": { "alwaysMatch": options } })).expect("chromium starts");
         let id = session["sessionId"].as_str().expect("a session has an id");
-        Some(Browser { session: format!("{sessions}/{id}"), _driver: driver })
+        Browser { session: format!("{sessions}/{id}"), _driver: driver }
     }
 
     fn command(&self, path: &str, body: Value) -> Value {
         post(&format!("{}/{path}", self.session), &body).unwrap_or_else(|error| panic!("{path} {body}: {error}"))
     }
 
+    /// Loads a page.
     pub fn open(&self, address: &str) {
         self.command("url", json!({ "url": address }));
     }
 
+    /// Loads the page again.
     pub fn reload(&self) {
         self.command("refresh", json!({}));
     }
@@ -102,6 +110,7 @@ impl Browser {
         text.as_str().expect("it is text").to_owned()
     }
 
+    /// How many such elements there are.
     pub fn count(&self, css: &str) -> u64 {
         self.value(&format!("all({}).length", json!(css))).as_u64().expect("it is a number")
     }
@@ -219,7 +228,7 @@ impl Browser {
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        // So the driver removes the browser's profile. If it can't, both are ended anyway.
+        // The driver ends the browser, and removes its profile.
         minreq::delete(&self.session).with_timeout(30).send().ok();
     }
 }

@@ -1,6 +1,4 @@
-//! Reads what releases have written, for the tests of several packages. `README.md` says what each file is.
-
-#![allow(dead_code, reason = "each package needs a part of it")]
+//! Reads what releases have written. `xtask/tests/released/README.md` says what each file is.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -11,9 +9,7 @@ use serde_json::Value;
 
 /// A file or folder of the recordings, such as `6fc8994c/progress.json`.
 pub fn path(name: &str) -> PathBuf {
-    let folders = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
-    let folder = folders.map(|above| above.join("xtask/tests/released")).find(|folder| folder.is_dir());
-    folder.expect("tests run in a checkout").join(name)
+    crate::root().join("xtask/tests/released").join(name)
 }
 
 /// The file or folder of this name, of each release that has one.
@@ -36,6 +32,7 @@ pub fn beside(file: &Path, name: &str) -> PathBuf {
 }
 
 /// The text of a file.
+#[track_caller]
 pub fn text(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }

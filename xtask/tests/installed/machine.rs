@@ -1,11 +1,13 @@
 //! A learner's machine: an empty folder, an installed launcher, and a git that knows nobody.
 
+use std::ops::Deref;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::process::{self, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 use std::{env, fs};
 
+use testkit::Scratch;
 use xtask::course::version::{self, File, Version};
 use xtask::instructor::handout;
 use xtask::system::lock::Lock;
@@ -13,30 +15,26 @@ use xtask::system::lock::Lock;
 pub const WARM_UP: &str = "exercises/ch01-what-is-a-distributed-system/src/warm_up.rs";
 
 /// What the launcher carries besides all that a handout gives.
-const ALSO_CARRIED: [&str; 4] = ["benches", "exercises", "published", "solutions"];
+const ALSO_CARRIED: [&str; 5] = [".config", "benches", "exercises", "published", "solutions"];
 
 /// A folder outside of any course, removed at the end.
-pub struct Desk(pub PathBuf);
+pub struct Machine(Scratch);
 
-impl Desk {
-    pub fn new(name: &str) -> Desk {
-        let folder = env::temp_dir().join(format!("faultlines-installed-{}-{name}", process::id()));
-        fs::create_dir_all(&folder).expect("the temporary folder can be written");
-        let desk = Desk(folder.canonicalize().expect("it is there"));
-        desk.write("gitconfig", "[user]\nuseConfigOnly = true\n");
-        desk
+impl Deref for Machine {
+    type Target = Scratch;
+
+    fn deref(&self) -> &Scratch {
+        &self.0
     }
+}
 
-    pub fn path(&self, path: &str) -> PathBuf {
-        self.0.join(path)
-    }
-
-    pub fn write(&self, path: &str, text: &str) {
-        File::new(text).write(&self.path(path)).expect("the temporary folder can be written");
-    }
-
-    pub fn read(&self, path: &str) -> String {
-        fs::read_to_string(self.path(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+impl Machine {
+    pub fn new(name: &str) -> Machine {
+        let mut folder = Scratch::new(name);
+        // Programs print the real path, and the temporary folder may be behind a link.
+        folder.0 = folder.0.canonicalize().expect("it is there");
+        folder.write("gitconfig", "[user]\nuseConfigOnly = true\n");
+        Machine(folder)
     }
 
     pub fn lay(&self, folder: &str, files: &Version) {
@@ -49,7 +47,7 @@ impl Desk {
         }
     }
 
-    /// A program that is started in a folder of the desk.
+    /// A program that is started in a folder of the machine.
     pub fn command(&self, program: impl AsRef<Path>, folder: &str) -> Command {
         let mut command = Command::new(program.as_ref());
         command.current_dir(self.path(folder)).stdin(Stdio::null());
@@ -119,12 +117,6 @@ impl Desk {
     }
 }
 
-impl Drop for Desk {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
-    }
-}
-
 /// Runs a command, which has to exit with this status. Returns all that it printed.
 #[track_caller]
 pub fn exits(status: i32, command: &mut Command) -> String {
@@ -138,12 +130,12 @@ pub fn exits(status: i32, command: &mut Command) -> String {
 fn launcher() -> &'static Path {
     static INSTALLED: OnceLock<(PathBuf, Lock)> = OnceLock::new();
     let install = || {
-        let (desk, root) = (Desk::new("git"), Path::new(env!("CARGO_TARGET_TMPDIR")).join("installed"));
+        let (machine, root) = (Machine::new("git"), Path::new(env!("CARGO_TARGET_TMPDIR")).join("installed"));
         // Another `cargo test` may run at the same time.
         let alone = Lock::take(&root.with_extension("lock"), || {});
-        desk.repository();
-        let url = format!("file://{}", desk.path("repository").display());
-        (desk.install(&["--git", &url, "faultlines"], &root), alone)
+        machine.repository();
+        let url = format!("file://{}", machine.path("repository").display());
+        (machine.install(&["--git", &url, "faultlines"], &root), alone)
     };
     &INSTALLED.get_or_init(install).0
 }

@@ -1,0 +1,24 @@
+//! What the course's own tests share. It is only ever a dev-dependency, and uses no other crate of the course.
+//!
+//! - [`Scratch`]: a temporary folder.
+//! - [`Ran`]: what a command has printed, and how it has ended.
+//! - [`skip`]: ends a test that can't run on this machine, so that it does not count as passed.
+//! - [`browser`]: Chromium, driven by WebDriver.
+//! - [`recorded`]: the files that releases have written.
+
+pub mod browser;
+mod ran;
+pub mod recorded;
+mod scratch;
+mod skip;
+
+use std::path::Path;
+
+pub use ran::Ran;
+pub use scratch::Scratch;
+pub use skip::skip;
+
+/// The root of the checkout that is tested.
+pub fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).expect("this crate is in the course")
+}

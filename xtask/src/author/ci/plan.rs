@@ -1,0 +1,142 @@
+//! The programs that each tier runs, in the order in which they start.
+
+use std::path::Path;
+
+use super::builds::{builds, is_repeated};
+use super::programs::Program;
+use super::scope::Scope;
+use super::tier::{Ignored, Tier};
+use crate::build::compile::{self, Artifact};
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
+
+/// The seed with which the first tier checks the solutions. `prove` has the usual one.
+const OTHER_SEED: &str = "4";
+
+/// The environment in which the slow tests do all that they can.
+const DEEP_TESTS: [(&str, &str); 2] = [("FAULTLINES_HOSTILE", "all"), ("FAULTLINES_SITE", "optimised")];
+
+/// What was built, and the tiers of its tests.
+pub(super) struct Plan<'a> {
+    context: &'a Context,
+    built: &'a [Artifact],
+    tests: Vec<(&'a Artifact, Ignored)>,
+}
+
+impl<'a> Plan<'a> {
+    /// Asks each test program for its tiers.
+    ///
+    /// # Errors
+    /// If one does not answer.
+    pub fn new(context: &'a Context, built: &'a [Artifact]) -> Result<Plan<'a>, Failure> {
+        let is_test = |made: &&Artifact| made.profile.test && made.executable.is_some() && !is_repeated(made);
+        let mut tests: Vec<&Artifact> = built.iter().filter(is_test).collect();
+        // The tests of a whole command take longest, above all those that type it as its users do. So they start first.
+        tests.sort_by_key(|made| (!is_integration_test(made), made.target.name != "command"));
+        let ask = |made: &'a Artifact| {
+            let ignored = Ignored::ask(|| test_program(made, &[]).command).map_err(|why| {
+                Failure::new(format!(
+                    "The test program `{}` does not list its tests:\n\n{why}\n\nA test with `harness = false` has to \
+                     understand the arguments of Rust's test runner. The crate `libtest-mimic` does that.",
+                    title(made)
+                ))
+            })?;
+            Ok((made, ignored))
+        };
+        Ok(Plan { context, built, tests: tests.into_iter().map(ask).collect::<Result<_, Failure>>()? })
+    }
+
+    /// The programs of `cargo xtask test`. Whatever they compile has unoptimised chapters, like the tests themselves.
+    pub fn first_tier(&self) -> Result<Vec<Program>, Failure> {
+        let mut programs = vec![self.xtask(&["check", "--solutions", "--seed", OTHER_SEED])?];
+        if self.context.root.join("lessons/builder/Cargo.toml").exists() {
+            programs.push(self.tool("cargo xtask book --check", "book", &["--check"])?);
+        }
+        programs.extend(self.tests.iter().map(|(made, ignored)| test_program(made, &ignored.first_tier())));
+        for args in builds(self.context) {
+            let mut command = compile::command(self.context, &Meter::silent());
+            command.args(args).args(["--quiet", "--doc", "--no-fail-fast"]);
+            programs.push(Program { name: "the examples in the documentation".to_owned(), command });
+        }
+        for program in &mut programs {
+            program.command.env(compile::UNOPTIMISED_ENV, "1");
+        }
+        Ok(programs)
+    }
+
+    /// The slow tests and the proofs in the scope.
+    pub fn later_tiers(&self, scope: &Scope) -> Result<Vec<Program>, Failure> {
+        let mut programs = Vec::new();
+        let proven = scope.proven.as_arguments();
+        // Where there is a jail, check that jailed code gets the same verdicts.
+        if let Some((options, exercises)) = scope.options_of_the_jail().zip(proven.as_ref())
+            && cfg!(target_os = "linux")
+        {
+            programs.push(self.tool("specimens in the jail", "prove", &[options, exercises].concat())?);
+        }
+        for (made, ignored) in &self.tests {
+            let Some(args) = ignored.later_tiers(scope.last_tier) else { continue };
+            let mut program = test_program(made, &args);
+            program.command.envs(DEEP_TESTS.into_iter().filter(|_| scope.deep));
+            programs.push(program);
+        }
+        // It keeps all cores busy, so none is idle while the last tests wait for each other.
+        if let Some(exercises) = proven {
+            programs.push(self.xtask(&[&["prove", "--released"], scope.options_of_prove(), &exercises].concat())?);
+        }
+        Ok(programs)
+    }
+
+    /// How many tests belong to the tiers after `last`.
+    pub fn count_after(&self, last: Tier) -> usize {
+        self.tests.iter().map(|(_, ignored)| ignored.count_after(last)).sum()
+    }
+
+    fn xtask(&self, args: &[&str]) -> Result<Program, Failure> {
+        self.tool(&format!("cargo xtask {}", args.join(" ")), "xtask", args)
+    }
+
+    fn tool(&self, title: &str, name: &str, args: &[&str]) -> Result<Program, Failure> {
+        Ok(Program::built(title, program(self.built, name)?, &self.context.root, args))
+    }
+}
+
+fn is_integration_test(made: &Artifact) -> bool {
+    made.target.kind.iter().any(|kind| kind == "test")
+}
+
+/// The folder of the package, from which cargo starts its tests.
+fn folder(made: &Artifact) -> &Path {
+    made.manifest_path.parent().expect("a manifest is in a folder")
+}
+
+/// Such as `xtask`, for the unit tests in that folder, or `xtask/tests/ui`.
+fn title(made: &Artifact) -> String {
+    let package = folder(made).file_name().unwrap_or_default().to_string_lossy();
+    if is_integration_test(made) { format!("{package}/tests/{}", made.target.name) } else { package.into_owned() }
+}
+
+fn test_program(made: &Artifact, args: &[&str]) -> Program {
+    Program::built(&title(made), made.executable.as_deref().expect("a test is a program"), folder(made), args)
+}
+
+/// The program of this name among what was built. Without it a step would pass in which nothing happens.
+fn program<'a>(built: &'a [Artifact], name: &str) -> Result<&'a Path, Failure> {
+    let named = built.iter().filter(|made| made.target.name == name && !made.profile.test);
+    let program = named.filter_map(|made| made.executable.as_deref()).next();
+    program.ok_or_else(|| Failure::new(format!("cargo built no `{name}` with the tests. Is the checkout complete?")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_step_whose_program_was_not_built_does_not_pass() {
+        let made =
+            r#"{"package_id":"b","target":{"name":"book","kind":["bin"]},"filenames":[],"executable":"/made/book"}"#;
+        let built = [serde_json::from_str(made).unwrap()];
+        assert_eq!(program(&built, "book").unwrap(), Path::new("/made/book"));
+        assert!(program(&built, "prove").is_err());
+    }
+}

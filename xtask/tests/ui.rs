@@ -45,13 +45,13 @@ impl SmallCourse {
         let checkout = SmallCourse(Scratch::new("ui"));
         checkout.write("course.toml", COURSE);
         for id in ["first", "second"] {
-            checkout.write(&format!("solutions/ch01-one/src/{id}.rs"), SOLUTION);
-            checkout.write(&format!("harness/ch01/src/{id}/stub.rs"), STUB);
-            checkout.write(&format!("exercises/ch01-one/src/{id}.rs"), STUB);
+            checkout.write(format!("solutions/ch01-one/src/{id}.rs"), SOLUTION);
+            checkout.write(format!("harness/ch01/src/{id}/stub.rs"), STUB);
+            checkout.write(format!("exercises/ch01-one/src/{id}.rs"), STUB);
         }
         for package in ["harness/ch01", "solutions/ch01-one", "exercises/ch01-one"] {
             for file in ["Cargo.toml", "src/lib.rs"] {
-                checkout.write(&format!("{package}/{file}"), "# exercises: begin\n# exercises: end\n");
+                checkout.write(format!("{package}/{file}"), "# exercises: begin\n# exercises: end\n");
             }
         }
         checkout
@@ -228,7 +228,7 @@ fn what_follows_from_solutions_and_entries_is_written_and_what_a_learner_wrote_s
     checkout.run(&["stubs", "--check"]).exits(0);
     for id in ["first", "second"] {
         checkout
-            .write(&format!("solutions/ch01-one/src/{id}.rs"), SOLUTION.replace("todo!()", "todo!(\"six by seven\")"));
+            .write(format!("solutions/ch01-one/src/{id}.rs"), SOLUTION.replace("todo!()", "todo!(\"six by seven\")"));
     }
     fs::write(checkout.first(), MINE).expect("it can be written");
     checkout.run(&["stubs", "--check"]).exits(1).says("harness/ch01/src/second/stub.rs is not the stub that is cut");
@@ -288,7 +288,7 @@ fn a_reader_that_has_gone_away_is_no_panic() {
         let (reader, writer) = std::io::pipe().expect("the system has pipes");
         drop(reader);
         let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
-        let output = command.args(args).current_dir(&checkout.path("")).stdout(writer).output().expect("it was built");
+        let output = command.args(args).current_dir(checkout.path("")).stdout(writer).output().expect("it was built");
         assert!(output.status.success(), "{args:?}: {}", String::from_utf8_lossy(&output.stderr));
     }
 }

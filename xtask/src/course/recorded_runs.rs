@@ -39,11 +39,11 @@ mod tests {
     #[test]
     fn an_example_needs_its_run_and_has_no_moves() {
         let scratch = Scratch::new("recorded-runs");
-        scratch.write(&lesson_plays::path("call"), PLAYS);
+        scratch.write(lesson_plays::path("call"), PLAYS);
         assert!(load(&scratch.0, "call").unwrap_err().starts_with("lessons/plays/recorded/call/a_run.json "));
-        scratch.write(&path("call", "a_run"), "{}");
+        scratch.write(path("call", "a_run"), "{}");
         assert_eq!(load(&scratch.0, "call").unwrap().examples[0].run.as_deref(), Some("{}"));
-        scratch.write(&lesson_plays::path("call"), &PLAYS.replace("says", r#"moves = [{ act = "heal" }], says"#));
+        scratch.write(lesson_plays::path("call"), PLAYS.replace("says", r#"moves = [{ act = "heal" }], says"#));
         assert!(load(&scratch.0, "call").unwrap_err().contains("`call` has no nodes"));
     }
 }

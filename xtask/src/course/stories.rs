@@ -99,9 +99,9 @@ mod tests {
     fn a_page_goes_when_its_failure_does_and_others_stay() {
         let scratch = Scratch::new("stories");
         for ending in ENDINGS {
-            scratch.write(&format!("first/mended.{ending}"), "old");
-            scratch.write(&format!("first/broken.{ending}"), "new");
-            scratch.write(&format!("first/not_asked_for.{ending}"), "old");
+            scratch.write(format!("first/mended.{ending}"), "old");
+            scratch.write(format!("first/broken.{ending}"), "new");
+            scratch.write(format!("first/not_asked_for.{ending}"), "old");
         }
         let broken = CheckResult { page: Some("x".into()), ..CheckResult::new("broken", CheckStatus::Violated, "") };
         let mended = CheckResult::new("mended", CheckStatus::Holds, "");

@@ -157,7 +157,7 @@ mod tests {
     #[test]
     fn the_stub_itself_is_not_kept() {
         let scratch = Scratch::new("reset-same");
-        scratch.write("src/first.rs", &STUB.replace('\n', "\r\n"));
+        scratch.write("src/first.rs", STUB.replace('\n', "\r\n"));
         assert_eq!(reset(&scratch), Replaced::Same);
         assert!(!scratch.0.join(progress::FOLDER).exists());
     }

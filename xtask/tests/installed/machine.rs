@@ -74,10 +74,10 @@ impl Machine {
     /// Makes `repository`: the course, in which an instructor has committed work and notes of their own.
     pub fn repository(&self) {
         self.lay("repository", &checkout());
-        self.write(&format!("repository/{WARM_UP}"), "// solved");
-        self.write(&format!("repository/{}", WARM_UP.replace(".rs", "/part.rs")), "// more of it");
+        self.write(format!("repository/{WARM_UP}"), "// solved");
+        self.write(format!("repository/{}", WARM_UP.replace(".rs", "/part.rs")), "// more of it");
         for path in ["homework/seeds.toml", "NOTES.md", ".ci/run", ".github/workflows/ci.yml"] {
-            self.write(&format!("repository/{path}"), "not for a learner");
+            self.write(format!("repository/{path}"), "not for a learner");
         }
         self.commit_all("repository");
     }

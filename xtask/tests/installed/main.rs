@@ -22,7 +22,7 @@ fn from_git_init_makes_the_whole_course_with_stubs_and_a_first_commit() {
     machine.write("ignored", "Cargo.lock\n.cargo\n");
     machine.write(
         "gitconfig",
-        &format!("{}[core]\nexcludesFile = {}\n", machine.read("gitconfig"), machine.path("ignored").display()),
+        format!("{}[core]\nexcludesFile = {}\n", machine.read("gitconfig"), machine.path("ignored").display()),
     );
     let told = exits(0, &mut machine.faultlines("", "init mine"));
     assert!(told.contains("does not know your name") && told.ends_with("  cd mine\n  faultlines check\n"), "{told}");
@@ -178,7 +178,7 @@ fn a_package_makes_the_same_course_without_the_repository() {
     };
     machine.write("repository/docs/draft.md", "not committed");
     exits(0, &mut cargo("run --example package"));
-    let package = machine.path(&format!("repository/target/package/{PACKAGE}.crate"));
+    let package = machine.path(format!("repository/target/package/{PACKAGE}.crate"));
     assert!(package.metadata().unwrap().len() < LIMIT_OF_CRATES_IO);
     exits(0, machine.command("tar", "").arg("-xzf").arg(package));
 

@@ -36,8 +36,8 @@ fn update_brings_the_launchers_course_and_keeps_the_work_also_in_a_clone() {
     ];
     machine.lay("mine", &earlier.clone().into());
     Listing::of(&course().into_iter().chain(earlier).collect()).to_file().write(&machine.path(LISTING)).unwrap();
-    machine.write(&format!("mine/{WARM_UP}"), "my work");
-    machine.write(&format!("mine/{manifest}"), &(machine.read(&format!("mine/{manifest}")) + "# mine\n"));
+    machine.write(format!("mine/{WARM_UP}"), "my work");
+    machine.write(format!("mine/{manifest}"), &(machine.read(format!("mine/{manifest}")) + "# mine\n"));
     machine.git("mine", "add .");
     machine.git("mine", "commit --quiet --message=work");
     std::fs::rename(machine.path("mine"), machine.path("first")).unwrap();

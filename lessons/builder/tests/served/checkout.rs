@@ -121,7 +121,7 @@ impl SmallCourse {
     }
 
     pub fn replace(&self, path: &str, from: &str, to: &str) {
-        self.write(path, &self.read(path).replace(from, to));
+        self.write(path, self.read(path).replace(from, to));
     }
 
     /// Nothing if there is no such file.

@@ -66,7 +66,7 @@ fn progress_from_before_promises_were_kept_is_shown_and_damaged_progress_stops_n
     checkout.write(".faultlines/progress.json", &old);
     let book = checkout.serve();
     book.get("/ch01/ring.html").says("0 of 2 chapters passed").says("ring: passed, changed since");
-    checkout.write(".faultlines/progress.json", &old.replace("\"ab\"", &format!("{:?}", checkout.source_of_ring())));
+    checkout.write(".faultlines/progress.json", old.replace("\"ab\"", &format!("{:?}", checkout.source_of_ring())));
     book.get("/ch01/ring.html").says("1 of 2 chapters passed").says("1 of 1 points").says("the next one will");
     checkout.write(".faultlines/progress.json", "{");
     book.get("/ch01/ring.html").says("is damaged").says("0 of 2 chapters passed");
@@ -206,6 +206,6 @@ fn the_command_that_clones_the_course_has_its_address_or_says_that_there_is_none
     let checkout = SmallCourse::new();
     checkout.write("lessons/src/introduction.md", "# Introduction\n\n{{#clone}}\n");
     checkout.serve().get("/").says("does not know where the course is published").says("git clone ADDRESS");
-    checkout.write("course.toml", &format!("repository = 'https://example.org/a/b'\n{}", checkout.read("course.toml")));
+    checkout.write("course.toml", format!("repository = 'https://example.org/a/b'\n{}", checkout.read("course.toml")));
     checkout.serve().get("/").says("git clone https://example.org/a/b faultlines").lacks("ADDRESS");
 }

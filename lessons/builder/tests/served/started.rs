@@ -12,7 +12,7 @@ use report::{CheckResult, CheckStatus};
 use crate::checkout::{Response, Served, SmallCourse};
 
 fn script(checkout: &SmallCourse, name: &str, text: &str) {
-    checkout.write(name, &format!("#!/bin/sh\n{text}\n"));
+    checkout.write(name, format!("#!/bin/sh\n{text}\n"));
     fs::set_permissions(checkout.path(name), fs::Permissions::from_mode(0o755)).expect("it can be made a program");
 }
 
@@ -23,7 +23,7 @@ fn send(frame: &Frame) -> String {
 
 /// Changes the learner's file, so that drawing its figure does this.
 fn drawing_does(checkout: &SmallCourse, what: &str) {
-    checkout.write("exercises/one/src/ring.rs", &format!("fn f() {{ f{} }}", what.len()));
+    checkout.write("exercises/one/src/ring.rs", format!("fn f() {{ f{} }}", what.len()));
     let made = r#"{"reason":"compiler-artifact","package_id":"p","target":{"name":"grade"},"filenames":[],"executable":"grade"}"#;
     script(checkout, "cargo", &format!("echo built >> log; echo '{made}'"));
     let started = send(&Frame::Started { exercise: "ring".into(), check: "figure".into() });

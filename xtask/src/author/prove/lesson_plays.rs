@@ -184,9 +184,9 @@ mod tests {
     fn a_step_that_its_recorded_run_does_not_show_is_named() {
         let scratch = Scratch::new("prove-recorded");
         let plays = r#"example = [{ name = "e", title = "", step = [{ at_us = 5, shows = "lost", says = "" }] }]"#;
-        scratch.write(&lesson_plays::path("call"), plays);
+        scratch.write(lesson_plays::path("call"), plays);
         let told = |run: &str| {
-            scratch.write(&recorded_runs::path("call", "e"), run);
+            scratch.write(recorded_runs::path("call", "e"), run);
             recorded_problems(&scratch.0, "call").concat()
         };
         assert_eq!(told(r#"{"events": [{"at_us": 5, "text": "lost"}], "messages": []}"#), "");

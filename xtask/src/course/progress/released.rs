@@ -63,7 +63,7 @@ mod tests {
     fn a_pass_that_was_stored_with_an_editors_files_counts_until_a_source_changes() {
         let scratch = Scratch::new("progress-released");
         let folder = scratch.0.join("exercises/ch01-one/src");
-        let write = |name: &str| scratch.write(&format!("exercises/ch01-one/src/{name}"), name);
+        let write = |name: &str| scratch.write(format!("exercises/ch01-one/src/{name}"), name);
         let passes = || {
             let progress = Progress::load(&scratch.0).0;
             Score::of(&course(), &progress, &Sources::now(&scratch.0, &course())).exercise_passes("first")

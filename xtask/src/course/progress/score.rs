@@ -99,7 +99,7 @@ mod tests {
     fn an_editors_files_are_no_edit() {
         let scratch = solved("score-editor");
         for name in [".part.rs.swp", "part.rs~", "deep/#part.rs#", "4913", "Thumbs.db", ".idea/workspace.xml"] {
-            scratch.write(&format!("exercises/ch01-one/src/first/{name}"), "an editor's");
+            scratch.write(format!("exercises/ch01-one/src/first/{name}"), "an editor's");
             assert_eq!(after_check(&scratch, "second", &[("r", CheckStatus::Holds)]).chapters_passed, 1, "{name}");
         }
     }

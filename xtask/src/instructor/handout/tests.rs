@@ -172,7 +172,7 @@ fn nothing_of_the_instructors_own_is_handed_out() {
 fn a_solution_that_was_pasted_somewhere_stops_the_handout() {
     for path in ["lessons/old.md", "harness/ch01/src/first/stub.rs"] {
         let scratch = small("handout-pasted");
-        scratch.write(&format!("course/{path}"), &answer().replace("let", "    let"));
+        scratch.write(format!("course/{path}"), answer().replace("let", "    let"));
         commit(&scratch.0.join("course"));
         let told = hand_out(&scratch).unwrap_err();
         assert!(told.contains("lines in a row from solutions/ch01-one/src/first.rs"), "{told}");
@@ -184,7 +184,7 @@ fn a_solution_that_was_pasted_somewhere_stops_the_handout() {
 fn hidden_seeds_in_a_syllabus_stop_the_handout() {
     let scratch = small("handout-seeds");
     let with = |rest: &str| {
-        scratch.write("course/docs/syllabuses/short/week-01.toml", &format!("[[exercise]]\nid = 'first'\n{rest}"));
+        scratch.write("course/docs/syllabuses/short/week-01.toml", format!("[[exercise]]\nid = 'first'\n{rest}"));
         commit(&scratch.0.join("course"));
         hand_out(&scratch)
     };

@@ -74,7 +74,7 @@ mod tests {
     #[test]
     fn without_nodes_a_reader_gets_the_tasks_and_only_commands_that_work() {
         let scratch = Scratch::new("typeset-nodes");
-        scratch.write(&lesson_plays::path("vote"), PLAYS);
+        scratch.write(lesson_plays::path("vote"), PLAYS);
         let told = || puzzles(Medium::Terminal, &scratch.0, "vote").unwrap();
         assert_eq!(told(), "- **Twice.** They vote twice. Break by hand: *One wins*.\n");
         scratch.write("solutions/a.rs", "");
@@ -84,7 +84,7 @@ mod tests {
     #[test]
     fn the_book_refuses_an_example_that_is_not_there() {
         let scratch = Scratch::new("typeset-examples");
-        scratch.write(&lesson_plays::path("vote"), PLAYS);
+        scratch.write(lesson_plays::path("vote"), PLAYS);
         let told = |target| example(Medium::Book, &scratch.0, target);
         assert!(told("vote/a_run").unwrap().contains("data-example=\"a_run\""));
         assert_eq!(told("vote/a_rum").unwrap_err(), "lessons/plays/vote.toml has no example `a_rum`");

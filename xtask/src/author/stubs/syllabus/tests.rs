@@ -31,15 +31,15 @@ fn course(name: &str, weeks: &[(&str, &str)]) -> Scratch {
     scratch.write("course.toml", COURSE);
     scratch.write("harness/ch01/src/log/mod.rs", "from_node_table(");
     for guide in ["introduction", "async", "processes", "play"] {
-        scratch.write(&format!("{LESSONS}/{guide}.md"), &words(100));
+        scratch.write(format!("{LESSONS}/{guide}.md"), words(100));
     }
-    scratch.write("lessons/src/ch01.md", &format!("{}\n\n## Questions {{#self-test}}\n", words(700)));
+    scratch.write("lessons/src/ch01.md", format!("{}\n\n## Questions {{#self-test}}\n", words(700)));
     let stages = ["elect", "copy", "crash"].map(|name| format!("## Stage {{#{name}}}\n\n{}\n\n", words(450)));
-    scratch.write("lessons/src/ch01/log.md", &stages.concat());
+    scratch.write("lessons/src/ch01/log.md", stages.concat());
     scratch.write("docs/syllabuses/short.md", "<!-- exercises: begin -->\n<!-- exercises: end -->\n");
     scratch.write("docs/syllabuses/pictures/room.svg", "");
     for (file, exercise) in weeks {
-        scratch.write(&format!("docs/syllabuses/short/{file}.toml"), &format!("exercise = [{{ {exercise} }}]"));
+        scratch.write(format!("docs/syllabuses/short/{file}.toml"), format!("exercise = [{{ {exercise} }}]"));
     }
     scratch
 }
@@ -80,7 +80,7 @@ fn a_table_outlasts_a_small_edit_of_a_lesson_but_not_a_large_one() {
     let scratch = course("syllabus-edit", &[("week-01", "id = 'log'")]);
     assert!(rows(&scratch)[0].contains("| [`log`](ch01/log.md) |"), "a whole exercise names no stages");
     for (words, is_up_to_date) in [(130, true), (600, false)] {
-        scratch.write("lessons/src/async.md", &"word ".repeat(words));
+        scratch.write("lessons/src/async.md", "word ".repeat(words));
         assert_eq!(tables(&scratch).unwrap()[0].is_up_to_date(), is_up_to_date);
     }
 }

@@ -46,7 +46,7 @@ fn listing_notes(scratch: &Scratch) -> Vec<String> {
 fn sources_are_found_by_name_wherever_they_are() {
     for path in [FIRST, "exercises/ch01-one/src/first.rs", "src/first.rs", "first.rs", "my/own/way/first.rs"] {
         let scratch = Scratch::new("anywhere");
-        scratch.write(&format!("ann/{path}"), "text");
+        scratch.write(format!("ann/{path}"), "text");
         let ann = only(&scratch);
         assert_eq!(outcome_of(&ann, "first"), format!("{path}: text"));
         assert_eq!(
@@ -93,7 +93,7 @@ fn nobody_chooses_between_files_that_differ() {
     scratch.write("ann/a/first.rs", "other");
     scratch.write("ann/a/second.rs", "same");
     scratch.write("ann/b/second.rs", "same");
-    (0..9).for_each(|n| scratch.write(&format!("ann/{n}/third.rs"), n.to_string()));
+    (0..9).for_each(|n| scratch.write(format!("ann/{n}/third.rs"), n.to_string()));
     let ann = only(&scratch);
     assert_eq!(
         outcome_of(&ann, "first"),
@@ -120,7 +120,7 @@ fn names_that_differ_in_capitals_are_several_files() {
 fn what_tools_keep_is_never_looked_at() {
     let scratch = Scratch::new("kept");
     for folder in [".git", ".faultlines/kept", "target/debug", "node_modules/x", "__MACOSX", "src/.hidden"] {
-        scratch.write(&format!("ann/{folder}/first.rs"), "not mine");
+        scratch.write(format!("ann/{folder}/first.rs"), "not mine");
     }
     scratch.write("ann/.first.rs", "not mine");
     let ann = only(&scratch);
@@ -197,20 +197,20 @@ fn a_source_is_read_up_to_the_limit() {
 fn a_folder_of_too_many_files_is_refused_as_a_whole() {
     let scratch = Scratch::new("many");
     scratch.write("ann/first.rs", "text");
-    (0..20).for_each(|n| scratch.write(&format!("ann/in/{n}"), ""));
+    (0..20).for_each(|n| scratch.write(format!("ann/in/{n}"), ""));
     let limits = |entries| Limits { entries, ..Limits::default() };
     assert!(with_limits(&scratch, &limits(22)).sources["first"].is_ok());
     let ann = with_limits(&scratch, &limits(21));
     assert!(outcome_of(&ann, "first").starts_with("It holds more than 21 files and folders."));
     assert_eq!(ann.sources.len(), 3, "every exercise is refused");
-    (0..20).for_each(|n| scratch.write(&format!("ann/target/{n}"), ""));
+    (0..20).for_each(|n| scratch.write(format!("ann/target/{n}"), ""));
     assert!(with_limits(&scratch, &limits(23)).sources["first"].is_ok(), "what is skipped counts as one");
 }
 
 #[test]
 fn all_sources_together_have_a_limit() {
     let scratch = Scratch::new("together");
-    (0..5).for_each(|n| scratch.write(&format!("ann/{n}/first.rs"), "x".repeat(100)));
+    (0..5).for_each(|n| scratch.write(format!("ann/{n}/first.rs"), "x".repeat(100)));
     let limits = |unpacked_bytes| Limits { unpacked_bytes, ..Limits::default() };
     assert!(with_limits(&scratch, &limits(500)).sources["first"].is_ok());
     assert!(
@@ -350,7 +350,7 @@ mod hostile {
 #[test]
 fn a_thousand_oddities_make_a_few_notes() {
     let scratch = Scratch::new("notes");
-    (0..100).for_each(|n| scratch.write(&format!("ann/{n:03}.zip"), ""));
+    (0..100).for_each(|n| scratch.write(format!("ann/{n:03}.zip"), ""));
     let ann = only(&scratch);
     assert_eq!(ann.notes.len(), 13);
     assert_eq!(ann.notes.last().unwrap(), "… and 89 more of this kind.");
@@ -359,7 +359,7 @@ fn a_thousand_oddities_make_a_few_notes() {
 #[test]
 fn submissions_come_in_the_order_of_their_names() {
     let scratch = Scratch::new("order");
-    ["cid", "Bob", "ann", "ben"].iter().for_each(|name| scratch.write(&format!("{name}/first.rs"), *name));
+    ["cid", "Bob", "ann", "ben"].iter().for_each(|name| scratch.write(format!("{name}/first.rs"), *name));
     assert_eq!(names(&class(&scratch)), ["Bob", "ann", "ben", "cid"]);
 }
 
@@ -447,7 +447,7 @@ fn a_folder_without_submissions_is_told_what_one_holds() {
 #[test]
 fn a_share_reads_as_the_whole_does() {
     let scratch = Scratch::new("share");
-    ["ann", "bob"].iter().for_each(|name| scratch.write(&format!("{name}/first.rs"), *name));
+    ["ann", "bob"].iter().for_each(|name| scratch.write(format!("{name}/first.rs"), *name));
     let (course, limits) = (course(), Limits::default());
     let assignment = Assignment::whole_course(&course);
     let listing = entries(&scratch.0, &course).unwrap();

@@ -22,8 +22,7 @@ impl Classroom {
             let name = format!("{} Müller {student}", ["zoe", "Ada", "bob"][student % 3]);
             for (index, exercise) in EXERCISES.iter().enumerate() {
                 if (student + index) % 7 != 0 {
-                    classroom
-                        .write(&format!("class/{name}/{exercise}.rs"), &format!("fn {exercise}() {{ {student} }}"));
+                    classroom.write(format!("class/{name}/{exercise}.rs"), format!("fn {exercise}() {{ {student} }}"));
                 }
             }
         }

@@ -35,7 +35,7 @@ fn homework(late: &str) -> String {
 /// Gradescope's export of one right answer.
 fn export(late: &str, created_at: &str) -> Classroom {
     let classroom = Classroom::new(0);
-    classroom.write("hw.toml", &homework(late));
+    classroom.write("hw.toml", homework(late));
     classroom.write("export/submission_1/lamport_clock.rs", RIGHT);
     let metadata = format!("submission_1:\n  :submitters:\n  - :name: Zoë\n  :created_at: {created_at}\n");
     classroom.write("export/submission_metadata.yml", &metadata);
@@ -45,9 +45,9 @@ fn export(late: &str, created_at: &str) -> Classroom {
 /// The folder of Gradescope's autograder, with one right answer.
 fn autograder_folder(late: &str, metadata: &Value) -> Classroom {
     let classroom = Classroom::new(0);
-    classroom.write("hw.toml", &homework(late));
+    classroom.write("hw.toml", homework(late));
     classroom.write("submission/lamport_clock.rs", RIGHT);
-    classroom.write("submission_metadata.json", &metadata.to_string());
+    classroom.write("submission_metadata.json", metadata.to_string());
     classroom
 }
 
@@ -83,7 +83,7 @@ fn change_of_clocks() {
     let classroom = export(due, "2026-11-01 19:30:00.000000000 -05:00");
     let (score, notes, said) = graded(&classroom, CLASS);
     assert!(score == 5.6 && notes.contains("clocks were changed") && said.contains("time_zone ="), "{notes}{said}");
-    classroom.write("hw.toml", &homework(&format!("{due}\ntime_zone = \"America/New_York\"")));
+    classroom.write("hw.toml", homework(&format!("{due}\ntime_zone = \"America/New_York\"")));
     for line in ["merge results --assignment hw.toml --json", &format!("{CLASS} --resume"), "merge results --json"] {
         let (score, notes, said) = graded(&classroom, line);
         assert!(score == 6.3 && !said.contains("time_zone"), "{line}: {score} {said}");
@@ -168,7 +168,7 @@ fn no_time() {
     assert!(ran.status == Some(2) && ran.stderr.contains("`yesterday` is not a time"), "{ran:?}");
     // A student's own copy of the file is not believed.
     fs::remove_file(classroom.path("submission_metadata.json")).unwrap();
-    classroom.write("submission/submission_metadata.json", &five_days_late().to_string());
+    classroom.write("submission/submission_metadata.json", five_days_late().to_string());
     assert!(graded(&classroom, ONE).2.contains("it is not known whether this was late"));
     let (score, output) = on_gradescope(&classroom);
     assert!(score == 7.0 && output.contains("The time of handing in is not known"), "{output}");

@@ -35,7 +35,7 @@ fn classroom() -> Classroom {
     classroom.write("hw.toml", "[[exercise]]\nid = \"raft\"\npoints = 40\n");
     let mut scores = "username,datetime,submission_tag\n".to_owned();
     for user in ["ada", "bob", "cid"] {
-        classroom.write(&format!("class/hw-{user}/raft.rs"), "fn right() {}");
+        classroom.write(format!("class/hw-{user}/raft.rs"), "fn right() {}");
         scores += &format!("{user},2026-11-22T10:11:12Z,submit/2026-11-22T10-11-12Z\n");
     }
     classroom.write("class/scores.csv", &scores);
@@ -93,7 +93,7 @@ fn standard_output() {
     let piped = run(&classroom, &line).exits(0).stdout;
     assert!(piped.starts_with(CSV) && piped.contains("</testsuites>") && piped.contains("median"), "{piped}");
     let file = File::create(classroom.path("printed")).unwrap();
-    Ran::from(command(&classroom, &line).stdout(file).output().unwrap()).exits(0).stdout;
+    Ran::from(command(&classroom, &line).stdout(file).output().unwrap()).exits(0);
     assert_eq!(read(&classroom, "printed"), piped);
 }
 
@@ -129,7 +129,7 @@ fn inputs() {
         refused(&classroom, &format!("{GRADE} {report}"), why);
     }
     assert!(!classroom.path("out").exists() && read(&classroom, "class/scores.csv") == before);
-    classroom.write("class/scores.csv", &before.replace("submission_tag", "Submission Tag"));
+    classroom.write("class/scores.csv", before.replace("submission_tag", "Submission Tag"));
     refused(&classroom, &format!("{GRADE} --csv class/scores.csv"), "over a file of the submissions");
     fs::copy(classroom.path("hw.toml"), classroom.path("hw.zip")).unwrap();
     refused(&classroom, "autograder hw --assignment hw.zip", "over the assignment");
@@ -197,9 +197,9 @@ fn stale() {
     let line = format!("{GRADE} --resume --html p --handout h");
     run(&classroom, &format!("{line} --similar")).exits(0);
     for folder in ["p", "h"] {
-        classroom.write(&format!("{folder}/students/mine.html"), "<p>Office hours");
+        classroom.write(format!("{folder}/students/mine.html"), "<p>Office hours");
         classroom
-            .write(&format!("{folder}/students/kept.html"), &read(&classroom, &format!("{folder}/students/bob.html")));
+            .write(format!("{folder}/students/kept.html"), read(&classroom, &format!("{folder}/students/bob.html")));
     }
     fs::rename(classroom.path("class/hw-bob/raft.rs"), classroom.path("class/hw-bob/work.rar")).unwrap();
     fs::remove_dir_all(classroom.path("class/hw-cid")).unwrap();

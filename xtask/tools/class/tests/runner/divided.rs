@@ -73,7 +73,7 @@ fn versions() {
     let classroom = Classroom::new(4);
     classroom.run("class --partition 1/2 --out 1").exits(0);
     let newer = classroom.command("class --partition 2/2 --out 2").env(COURSE, "newer").output();
-    Ran::from(newer.expect("the test can start itself")).exits(0).stdout;
+    Ran::from(newer.expect("the test can start itself")).exits(0);
     let merged = classroom.run("merge 1 2 --json");
     assert_eq!((merged.status, merged.stdout.as_str()), (Some(2), ""));
     assert!(merged.stderr.contains("2 was graded with another version of the course than 1."), "{}", merged.stderr);

@@ -25,8 +25,8 @@ const DUE: &str = "due = 2026-11-20T00:00:00Z";
 fn classroom(due: &str) -> Classroom {
     let classroom = Classroom::new(0);
     classroom
-        .write("hw.toml", &format!("[[exercise]]\nid = \"raft\"\npoints = 10\n[late]\n{due}\npercent_per_day = 10\n"));
-    ["ann", "ben", "cid"].iter().for_each(|user| classroom.write(&format!("c50/c-hw-{user}/raft.rs"), "fn right() {}"));
+        .write("hw.toml", format!("[[exercise]]\nid = \"raft\"\npoints = 10\n[late]\n{due}\npercent_per_day = 10\n"));
+    ["ann", "ben", "cid"].iter().for_each(|user| classroom.write(format!("c50/c-hw-{user}/raft.rs"), "fn right() {}"));
     classroom.write(
         "c50/scores.csv",
         "username,email,datetime,submission_tag,late\n\
@@ -63,7 +63,7 @@ fn backdated() {
         ("[[extension]]\nuntil = 2026-11-25T00:00:00Z", false, "ann,,10,10"),
         ("[[late]]\ndays = 5", false, "ann,,5,10"),
     ] {
-        classroom.write("results/overrides.toml", &format!("{decision}\nstudent = \"ann\"\nreason = \"We spoke.\"\n"));
+        classroom.write("results/overrides.toml", format!("{decision}\nstudent = \"ann\"\nreason = \"We spoke.\"\n"));
         let (said, book) = run(&classroom, "merge results --gradebook grades.csv");
         assert_eq!((said.contains(DOUBT), book[0].as_str()), (is_told, row), "{decision}: {said}");
     }
@@ -80,7 +80,7 @@ fn retyped_headings() {
     let classroom = classroom(DUE);
     let (_, book) = run(&classroom, GRADE);
     let scores = read(&classroom, "c50/scores.csv");
-    classroom.write("c50/scores.csv", &scores.replace("submission_tag", "Submission\u{a0}Tag"));
+    classroom.write("c50/scores.csv", scores.replace("submission_tag", "Submission\u{a0}Tag"));
     assert_eq!(run(&classroom, GRADE).1, book);
 }
 

@@ -26,7 +26,7 @@ fn classroom(overrides: &str) -> Classroom {
         format!("submission_{number}:\n  :submitters:\n{}  :created_at: 2026-11-22 10:00:00 Z\n", members.concat())
     };
     let groups = [group(1, [member("Ira", 1), member("Jo Marsh", 2)]), group(2, [member("Kim", 3), member("Ira", 4)])];
-    classroom.write("export/submission_metadata.yml", &groups.concat());
+    classroom.write("export/submission_metadata.yml", groups.concat());
     let late = "[late]\ndue = 2026-11-20T23:59:59Z\npercent_per_day = 10\n";
     classroom.write("homework-3.toml", &(read(&classroom, "homework-3.toml") + late));
     classroom.write("results/overrides.toml", overrides);

@@ -29,9 +29,7 @@ const ALL: &str = "ada,10\nann,10\nbob,10\n";
 /// A class that is graded, and a late student who is not.
 fn classroom() -> Classroom {
     let classroom = Classroom::new(0);
-    ["class/ada", "class/bob", "late/ann"]
-        .iter()
-        .for_each(|who| classroom.write(&format!("{who}/first.rs"), "trouble"));
+    ["class/ada", "class/bob", "late/ann"].iter().for_each(|who| classroom.write(format!("{who}/first.rs"), "trouble"));
     assert_eq!(classroom.run("class --out out").exits(0).stdout, CLASS);
     classroom.graded();
     classroom
@@ -69,11 +67,11 @@ fn another_class() {
 fn damaged() {
     for file in ["run.json", "results.json", "parts/bob/first.json"] {
         let classroom = classroom();
-        classroom.write(&format!("out/{file}"), "{");
+        classroom.write(format!("out/{file}"), "{");
         assert_eq!(classroom.run("late --out out --resume").exits(0).stdout, ALL, "{file}");
     }
     let classroom = classroom();
-    classroom.write("copy/results.json", &read(&classroom, "out/results.json"));
+    classroom.write("copy/results.json", read(&classroom, "out/results.json"));
     assert_eq!(classroom.run("late --out copy --resume").exits(0).stdout, ALL);
     ["out/run.json", "out/results.json"].iter().for_each(|file| classroom.write(file, "{"));
     says(&classroom.run("late --out out --resume").stderr, &["parts/ada that this run can't keep"]);

@@ -31,7 +31,7 @@ fn survives() {
     let classroom = classroom();
     assert_eq!(classroom.run("class --out out").exits(0).stdout, "ada,10\nbob,10\n");
     classroom.graded();
-    classroom.write("out/overrides.toml", &entry("bob", 7));
+    classroom.write("out/overrides.toml", entry("bob", 7));
     classroom.write("out/.overrides.toml.swp", "an editor has it open");
     for line in ["merge out", "merge out/results.json", "class --out out --resume"] {
         assert_eq!(classroom.run(line).exits(0).stdout, "ada,10\nbob,17\n", "{line}");
@@ -45,7 +45,7 @@ fn survives() {
 
 fn shares() {
     let classroom = classroom();
-    classroom.write("one/overrides.toml", &entry("bob", 7));
+    classroom.write("one/overrides.toml", entry("bob", 7));
     assert_eq!(classroom.run("class --out one --partition 1/2").exits(0).stdout, "ada,10\n");
     classroom.run("class --out two --partition 2/2").exits(0);
     assert_eq!(classroom.run("merge two one").exits(0).stdout, "ada,10\nbob,17\n");
@@ -55,7 +55,7 @@ fn mistyped() {
     let classroom = classroom();
     classroom.run("class --out out").exits(0);
     classroom.graded();
-    classroom.write("out/overrides.toml", &entry("bbo", 7));
+    classroom.write("out/overrides.toml", entry("bbo", 7));
     for line in ["class --out out", "merge out"] {
         let ran = classroom.run(line);
         assert_eq!((ran.status, ran.stdout.as_str()), (Some(2), ""), "{line}");
@@ -87,11 +87,11 @@ fn late() {
 fn slow() {
     let classroom = classroom();
     classroom.write("busy", "");
-    classroom.write("class/bob/second.rs", &format!("trouble slow while {}", classroom.path("busy").display()));
+    classroom.write("class/bob/second.rs", format!("trouble slow while {}", classroom.path("busy").display()));
     let ran = classroom.run("class --out out");
     assert_eq!((ran.status, ran.stdout.as_str()), (Some(1), "ada,10\n"));
     assert!(ran.stderr.contains("--time-factor"), "{}", ran.stderr);
-    classroom.write("out/overrides.toml", &entry("bob", 7));
+    classroom.write("out/overrides.toml", entry("bob", 7));
     assert_eq!(classroom.run("merge out").exits(0).stdout, "ada,10\nbob,17\n");
     classroom.graded();
     for file in ["out/overrides.toml", "busy"] {

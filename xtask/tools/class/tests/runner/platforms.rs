@@ -115,7 +115,7 @@ fn canvas() {
 fn adjusted() {
     let export = zip(&[("leeann_LATE_123_456_raft.rs", RIGHT), ("oyelaradayo_126_link.html", b"<a>")]);
     let classroom = classroom(&[("submissions.zip", &export)]);
-    classroom.write("homework-3.toml", &format!("{HOMEWORK}[late]\npercent_per_day = 10\n"));
+    classroom.write("homework-3.toml", format!("{HOMEWORK}[late]\npercent_per_day = 10\n"));
     let entry = "[[override]]\nstudent = \"oyelaradayo\"\nexercise = \"raft\"\npoints = 30\nreason = \"Read online.\"";
     classroom.write("results/overrides.toml", entry);
     let (said, book) = follow(&classroom, "Canvas");
@@ -184,10 +184,10 @@ submission_301:
 fn clones(prefix: &str, users: &[(&str, &[u8])]) -> Classroom {
     let classroom = classroom(&[]);
     for (user, code) in users {
-        classroom.write(&format!("{prefix}{user}/.git/HEAD"), "");
+        classroom.write(format!("{prefix}{user}/.git/HEAD"), "");
         classroom
-            .write(&format!("{prefix}{user}/exercises/ch07-consensus/src/raft.rs"), std::str::from_utf8(code).unwrap());
-        classroom.write(&format!("{prefix}{user}/solutions/ch07-consensus/src/raft.rs"), "fn right() {}");
+            .write(format!("{prefix}{user}/exercises/ch07-consensus/src/raft.rs"), std::str::from_utf8(code).unwrap());
+        classroom.write(format!("{prefix}{user}/solutions/ch07-consensus/src/raft.rs"), "fn right() {}");
     }
     classroom
 }
@@ -221,7 +221,7 @@ fn packaging() {
         ("class/cid/paxos.rs", b"\xff\0"),
         ("class/raft.rs", RIGHT),
     ]);
-    classroom.write("homework-3.toml", &format!("{HOMEWORK}[[exercise]]\nid = \"paxos\"\npoints = 10\n"));
+    classroom.write("homework-3.toml", format!("{HOMEWORK}[[exercise]]\nid = \"paxos\"\npoints = 10\n"));
     let ran = run(&classroom, "class --assignment homework-3.toml --csv scores.csv --html pages");
     let (taken, torn, no_text) =
         ("raft_final.rs is graded as raft.rs.", "be read, and seems to be damaged", "paxos.rs is not text");

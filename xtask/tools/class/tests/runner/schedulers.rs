@@ -78,7 +78,7 @@ fn assert_whole(classroom: &Classroom, table: &str, whole: &str) {
 
 fn slurm() {
     let (classroom, whole) = classroom();
-    classroom.write("slurm.sh", &example("slurm.sh"));
+    classroom.write("slurm.sh", example("slurm.sh"));
     let script = classroom.path("slurm.sh").display().to_string();
     let task = |args: &[&str]| {
         let mut task = shell(&classroom, args);

@@ -125,8 +125,8 @@ fn interrupted() {
     // it could wish for to take the end of what it started for a verdict.
     let factor = format!("{}1", "0".repeat(80_000));
     for signal in [Signal::INT, Signal::TERM] {
-        let (out, pids) = (format!("out-{}", signal.as_raw()), classroom.path(&format!("pids-{}", signal.as_raw())));
-        classroom.write("class/bob Müller 2/second.rs", &format!("hang without {}", pids.display()));
+        let (out, pids) = (format!("out-{}", signal.as_raw()), classroom.path(format!("pids-{}", signal.as_raw())));
+        classroom.write("class/bob Müller 2/second.rs", format!("hang without {}", pids.display()));
         let child = classroom.command(&format!("class --jobs 2 --time-factor {factor} --out {out}")).spawn();
         let child = child.expect("the test can start itself");
         let descendants = appears(&pids);
@@ -149,7 +149,7 @@ fn interrupted() {
 fn unheard() {
     let classroom = Classroom::new(4);
     let pids = classroom.path("pids");
-    classroom.write("class/bob Müller 2/second.rs", &format!("hang without {}", pids.display()));
+    classroom.write("class/bob Müller 2/second.rs", format!("hang without {}", pids.display()));
     let mut child = classroom.command("class --jobs 2 --out out").spawn().expect("the test can start itself");
     let descendants = appears(&pids);
     // The reader of its standard error is gone, so its last message can't be written.
@@ -165,7 +165,7 @@ fn unheard() {
 fn ended_from_outside() {
     let classroom = Classroom::new(4);
     let pids = classroom.path("pids");
-    classroom.write("class/bob Müller 2/second.rs", &format!("hang without {}", pids.display()));
+    classroom.write("class/bob Müller 2/second.rs", format!("hang without {}", pids.display()));
     let child = classroom.command("class --jobs 2 --out out").spawn().expect("the test can start itself");
     for pid in numbers(&appears(&pids)) {
         kill_process(pid, Signal::KILL).expect("it is there");
@@ -184,7 +184,7 @@ fn ended_from_outside() {
 fn locked() {
     let classroom = Classroom::new(4);
     let pids = classroom.path("pids");
-    classroom.write("class/Ada Müller 1/first.rs", &format!("hang without {}", pids.display()));
+    classroom.write("class/Ada Müller 1/first.rs", format!("hang without {}", pids.display()));
     let mut child = classroom.command("class --jobs 1 --out out").spawn().expect("the test can start itself");
     let descendants = appears(&pids);
     let second = classroom.run("class --out out --resume");

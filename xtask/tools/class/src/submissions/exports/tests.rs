@@ -11,7 +11,7 @@ use crate::tests::course;
 /// Each submission in a line, and the notes. They are the same whether the export is a folder or a zip.
 fn understood(files: &[(&str, &str)]) -> (Vec<String>, String) {
     let scratch = Scratch::new("export");
-    files.iter().for_each(|(path, text)| scratch.write(&format!("class/{path}"), text));
+    files.iter().for_each(|(path, text)| scratch.write(format!("class/{path}"), text));
     scratch
         .write("class.zip", plain_zip(&files.iter().map(|(path, text)| (*path, text.as_bytes())).collect::<Vec<_>>()));
     let [folder, zip] = ["class", "class.zip"].map(|name| entries(&scratch.0.join(name), &course()).unwrap());

@@ -7,7 +7,7 @@ const CODE: &str = "fn f() {}";
 
 fn ann(files: &[(&str, &str)]) -> Submission {
     let scratch = Scratch::new("packaging");
-    files.iter().for_each(|(path, text)| scratch.write(&format!("ann/{path}"), text));
+    files.iter().for_each(|(path, text)| scratch.write(format!("ann/{path}"), text));
     only(&scratch)
 }
 
@@ -148,7 +148,7 @@ fn modules_that_name_each_other_end_and_too_many_or_too_large_ones_are_refused()
     let circle = "#[path = \"a.rs\"] mod a;";
     assert_eq!(modules(&ann(&[("first.rs", circle), ("a.rs", circle)])).len(), 1);
     let scratch = Scratch::new("module-limits");
-    ["a", "b"].iter().for_each(|name| scratch.write(&format!("ann/first/{name}.rs"), "0123456789"));
+    ["a", "b"].iter().for_each(|name| scratch.write(format!("ann/first/{name}.rs"), "0123456789"));
     scratch.write("ann/first.rs", "mod a; mod b;");
     let read = |modules, source_bytes| with_limits(&scratch, &Limits { modules, source_bytes, ..Limits::default() });
     assert!(read(2, 33).sources["first"].is_ok());

@@ -9,8 +9,8 @@ const HEADINGS: &str = "username,email,datetime,submission_tag,late\n";
 
 fn listing(folder: &str, clones: &[&str], scores: Option<&[u8]>) -> Result<Listing, String> {
     let scratch = Scratch::new("clones");
-    clones.iter().for_each(|clone| scratch.write(&format!("{folder}/{clone}/.git/HEAD"), ""));
-    scores.iter().for_each(|bytes| scratch.write(&format!("{folder}/scores.csv"), bytes));
+    clones.iter().for_each(|clone| scratch.write(format!("{folder}/{clone}/.git/HEAD"), ""));
+    scores.iter().for_each(|bytes| scratch.write(format!("{folder}/scores.csv"), bytes));
     entries(&scratch.0.join(folder), &course()).map_err(|failure| failure.to_string())
 }
 

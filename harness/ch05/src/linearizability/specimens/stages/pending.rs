@@ -11,22 +11,31 @@ impl Checker for Judge {
 
     fn check(&self, history: Vec<Operation>, _: &mut Steps) -> Result<Verdict, OutOfSteps> {
         let mut order = Vec::new();
-        let fits = search(&history, None, &mut order);
+        let fits = search(&history, None, &mut (0..history.len()).collect(), &mut order);
         Ok(if fits { Verdict::Linearizable(order) } else { Verdict::NotLinearizable })
     }
 }
 
-fn search(history: &[Operation], value: Option<u32>, order: &mut Vec<usize>) -> bool {
-    let left: Vec<usize> = (0..history.len()).filter(|place| !order.contains(place)).collect();
+/// `left` has the operations that are not in `order` yet.
+fn search(history: &[Operation], value: Option<u32>, left: &mut Vec<usize>, order: &mut Vec<usize>) -> bool {
     let returns = left.iter().filter_map(|place| history[*place].returned);
     let Some(first_return) = returns.map(|returned| returned.at).min() else { return true };
-    for place in left.into_iter().filter(|place| history[*place].called <= first_return) {
+    for index in 0..left.len() {
+        let place = left[index];
+        if history[place].called > first_return {
+            continue;
+        }
         let Some(next) = apply(value, &history[place]) else { continue };
-        order.push(place);
-        if search(history, next, order) {
+        // A pending operation that changes nothing can as well be left out.
+        if next == value && history[place].returned.is_none() {
+            continue;
+        }
+        order.push(left.remove(index));
+        if search(history, next, left, order) {
             return true;
         }
         order.pop();
+        left.insert(index, place);
     }
     false
 }

@@ -5,7 +5,7 @@ use testkit::browser::key;
 use testkit::recorded;
 
 #[test]
-#[ignore = "push tier: builds the site, and needs Chromium"]
+#[ignore = "full tier: opens every released link in Chromium"]
 fn a_released_link_shows_its_moves_and_the_promise_that_they_break() {
     let (site, browser) = Site::visited();
     for recorded::Link { address, moves, broken } in recorded::links() {

@@ -131,7 +131,7 @@ pub(super) fn releases(checkout: &Checkout) -> Vec<Release> {
 }
 
 #[test]
-#[ignore = "push tier: builds earlier releases"]
+#[ignore = "full tier: builds earlier releases"]
 fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work() {
     let checkout = next_version();
     let new = handout::cut(&read(&checkout.root));
@@ -160,7 +160,7 @@ fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work()
 }
 
 #[test]
-#[ignore = "push tier: builds earlier releases"]
+#[ignore = "full tier: builds earlier releases"]
 fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
     let checkout = next_version();
     let new = handout::cut(&read(&checkout.root));
@@ -180,7 +180,7 @@ fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
 }
 
 #[test]
-#[ignore = "push tier: builds earlier releases"]
+#[ignore = "full tier: builds earlier releases"]
 fn exercises_that_a_release_has_made_pass_on_todays_harness() {
     let kinds = [
         ("async", "flaky_rpc", "ch01"),

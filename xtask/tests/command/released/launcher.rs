@@ -77,7 +77,7 @@ impl Drop for Desk {
 }
 
 #[test]
-#[ignore = "push tier: builds earlier releases"]
+#[ignore = "push tier: builds the launcher"]
 fn the_launcher_keeps_its_commands_flags_and_exit_statuses() {
     let checkout = Checkout::fresh();
     let launcher = todays_launcher(&checkout);
@@ -93,7 +93,7 @@ fn the_launcher_keeps_its_commands_flags_and_exit_statuses() {
 }
 
 #[test]
-#[ignore = "push tier: builds earlier releases"]
+#[ignore = "full tier: builds earlier releases"]
 fn todays_launcher_updates_a_course_from_a_released_one_which_still_runs_its_commands() {
     let checkout = next_version();
     let today = todays_launcher(&checkout);

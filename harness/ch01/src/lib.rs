@@ -22,7 +22,6 @@
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
 
 mod compat;
-#[cfg(any(feature = "flaky_rpc", feature = "chatty_reads", feature = "moving_targets"))]
 mod example;
 
 // exercises: begin (`cargo xtask stubs` writes this list)

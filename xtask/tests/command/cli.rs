@@ -457,5 +457,5 @@ fn ci_stops_at_the_first_step_that_fails_and_names_it() {
     let mut command = checkout.command(&["ci"]);
     let ran = Ran::from(command.env("CARGO", &cargo).output().expect("the command is there")).exits(1);
     assert!(ran.stdout.contains("ran fmt") && ran.stdout.contains("ran clippy") && !ran.stdout.contains("ran test"));
-    assert!(last_line(&ran.stdout).contains("`cargo clippy"), "{}", ran.stdout);
+    assert!(last_line(&ran.stdout).contains("1 failed, 0 skipped. It fails in: cargo clippy"), "{}", ran.stdout);
 }

@@ -139,7 +139,7 @@ fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work()
     let mut learners = Vec::new();
     for release in releases(&checkout) {
         let learner = release.learner();
-        succeed(&release.program, &learner, &update);
+        assert_lineage_goes_on(&learner.join(handout::LISTING), || succeed(&release.program, &learner, &update));
         // The release cuts the course by its own list of what students get, which has nothing that was added later.
         let mut known = new.clone();
         known.retain(|path, _| path.split('/').next().is_some_and(|top| release.root.join(top).exists()));
@@ -170,8 +170,7 @@ fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
         new.iter().for_each(|(path, file)| file.write(&folder.join(path)).expect("the folder for tests is writable"));
         for program in [&release.program, Path::new(env!("CARGO_BIN_EXE_xtask"))] {
             let learner = release.learner();
-            let update = || succeed(program, &learner, &["update", &folder.to_string_lossy()]);
-            assert_lineage_goes_on(&learner.join(handout::LISTING), update);
+            succeed(program, &learner, &["update", &folder.to_string_lossy()]);
             release.assert_updated(&learner, &new);
         }
         // A handout is replaced only if its listing vouches for every file.

@@ -5,7 +5,6 @@
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
 
 mod compat;
-#[cfg(any(feature = "failure_detector", feature = "swim_membership"))]
 mod traffic;
 
 // exercises: begin (`cargo xtask stubs` writes this list)

@@ -4,7 +4,6 @@
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]
 
 mod compat;
-#[cfg(any(feature = "dynamo_quorum", feature = "quorum_register"))]
 mod load;
 
 // exercises: begin (`cargo xtask stubs` writes this list)

@@ -45,8 +45,9 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
     // The key `warm_up` was renamed with the exercise of that name. Its copy is an exercise like any other.
     change(&context.root.join(&place).join("exercise.toml"), |entry| entry.replace(&format!("\n{id} = true"), ""))?;
     // The copy has no earlier release whose names it must keep.
-    let released_names = format!("\n#[doc(hidden)]\npub use crate::compat::{id}::*;\n");
-    change(&contract::path(&context.root, &chapter.id, id), |text| text.replace(&released_names, ""))?;
+    for file in [contract::path(&context.root, &chapter.id, id), context.root.join(&place).join("mod.rs")] {
+        change(&file, |text| without_released_names(text, id))?;
+    }
     change(&context.root.join("course.toml"), |course| add_to_course(course, &chapter.id, id))?;
     stubs::run(&Context::load()?, &StubsArgs { check: false })?;
     let place = place.display();
@@ -69,6 +70,13 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
         old.id,
     );
     Ok(Exit::Ok)
+}
+
+/// The source without the hidden export of the names that earlier releases of the exercise had.
+fn without_released_names(source: &str, id: &str) -> String {
+    let parts = source.split_once(&format!("#[doc(hidden)]\npub use crate::compat::{id}::"));
+    let parts = parts.and_then(|(before, rest)| Some((before.trim_end(), rest.split_once(";\n")?.1)));
+    parts.map_or_else(|| source.to_owned(), |(before, after)| format!("{before}\n{after}"))
 }
 
 fn is_name(id: &str) -> bool {
@@ -182,6 +190,14 @@ mod tests {
         let names = BTreeMap::from([("raft", "boat"), ("ch07", "ch08")]);
         let text = "use ch07::raft::Raft; // raft, raft_log, `raft`";
         assert_eq!(renamed(text, &names), "use ch08::boat::Raft; // boat, raft_log, `boat`");
+    }
+
+    #[test]
+    fn a_copy_exports_no_names_of_earlier_releases() {
+        for names in ["*", "{LEAST, MOST}"] {
+            let source = format!("use a::b;\n\n#[doc(hidden)]\npub use crate::compat::mine::{names};\n\nstruct C;\n");
+            assert_eq!(without_released_names(&source, "mine"), "use a::b;\n\nstruct C;\n");
+        }
     }
 
     #[test]

@@ -24,9 +24,9 @@ use scenarios::fleets::Shape::{Full, Heavy, Middle, Small};
 use scenarios::{changes, fleets, histories, listed};
 use world::{Make, Names, figure, remote};
 
-pub use contract::{FAIR_KEYS, MAX_PERCENT, MIN_PERCENT, Member, Placement, bound, hash64};
 #[doc(hidden)]
-pub use contract::{LEAST_PERCENT, MOST_PERCENT};
+pub use crate::compat::consistent_hashing::{LEAST_PERCENT, MOST_PERCENT};
+pub use contract::{FAIR_KEYS, MAX_PERCENT, MIN_PERCENT, Member, Placement, bound, hash64};
 
 /// The exercise, with `P` as the placement.
 pub fn exercise<P: Placement>() -> Exercise {

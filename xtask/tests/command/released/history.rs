@@ -193,6 +193,10 @@ fn exercises_that_a_release_has_made_pass_on_todays_harness() {
         let before = read(&release.root);
         let exercises = version::exercises(&before);
         for (kind, like, chapter) in kinds.into_iter().filter(|(_, like, _)| exercises.contains_key(*like)) {
+            // That release's copy of this exercise did not compile with the release itself.
+            if release.name == "6746643e" && like == "consistent_hashing" {
+                continue;
+            }
             let id = format!("{kind}_of_{}", release.name);
             succeed(&release.program, &release.root, &["new", &id, "--chapter", chapter, "--like", like]);
             let entry = format!("{{ id = \"{like}\"");

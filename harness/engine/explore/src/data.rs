@@ -8,6 +8,8 @@ use std::fmt;
 
 use sim::choice::Fnv;
 
+use crate::escapes;
+
 /// Writes the data of a value: `Debug::fmt`, or `Display::fmt` for a type that has nothing better.
 pub type Data<T> = fn(&T, &mut fmt::Formatter<'_>) -> fmt::Result;
 
@@ -22,7 +24,8 @@ impl<T> fmt::Debug for AsData<'_, T> {
 
 /// Identifies a value by its data.
 pub fn digest(value: &dyn fmt::Debug) -> u32 {
-    let (text, mut hash) = (format!("{value:?}"), Fnv::new());
+    let text = escapes::fixed(format!("{value:?}"));
+    let mut hash = Fnv::new();
     let is_name = |name: &str| name.bytes().all(|letter| letter.is_ascii_lowercase() || letter == b'_');
     let is_field = |word: &str| word.strip_suffix(':').is_some_and(is_name);
     for word in text.split(' ').filter(|word| !is_field(word)) {

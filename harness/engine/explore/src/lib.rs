@@ -5,12 +5,14 @@
 //! - [`shrink`]: removes entries from a failing schedule until no more can be removed.
 //! - `minimize`: does that, and then lowers the numbers of the schedule.
 //! - [`token`]: a failing schedule as a short text that runs it again; [`data`]: the digest in it.
+//! - `escapes`: keeps that digest the same with every version of Rust.
 //! - [`property`]: tests plain functions, with generated values instead of schedules.
 //!
 //! Start at [`Experiment`].
 
 mod compat;
 pub mod data;
+mod escapes;
 mod examine;
 mod follow_up;
 mod minimize;

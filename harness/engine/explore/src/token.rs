@@ -15,6 +15,7 @@ use sim::NodeId;
 use sim::choice::Fnv;
 use sim::crash_point::CrashPoint;
 
+use crate::escapes;
 use crate::plan::Plan;
 
 #[doc(hidden)]
@@ -171,9 +172,9 @@ fn format_indices(indices: &[usize]) -> String {
 /// Identifies a schedule by its text. The tokens of 6fc8994c and c841401 have this digest.
 pub fn digest<S: fmt::Debug, E: fmt::Display>(plan: &Plan<S, E>) -> u32 {
     let mut hash = Fnv::new();
-    hash.bytes(format!("{:?}", plan.setup).as_bytes());
+    hash.bytes(escapes::fixed(format!("{:?}", plan.setup)).as_bytes());
     for entry in &plan.entries {
-        hash.bytes(entry.to_string().as_bytes());
+        hash.bytes(escapes::fixed(entry.to_string()).as_bytes());
         hash.bytes(b"\n");
     }
     (hash.finish() >> 32) as u32

@@ -41,6 +41,8 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
     let solution = |chapter, id: &str| Source::Solutions.unit(&context.root, chapter, id).file;
     copy(&solution(old_chapter, &old.id), &solution(chapter, id), &names)?;
     copy_dependencies(context, old_chapter, chapter)?;
+    let library = context.root.join("harness").join(&chapter.id).join("src/lib.rs");
+    change(&library, |source| with_shared_modules(source, &old.id, id))?;
     write_lesson_outline(context, chapter, id, old)?;
     // The key `warm_up` was renamed with the exercise of that name. Its copy is an exercise like any other.
     change(&context.root.join(&place).join("exercise.toml"), |entry| entry.replace(&format!("\n{id} = true"), ""))?;
@@ -77,6 +79,16 @@ fn without_released_names(source: &str, id: &str) -> String {
     let parts = source.split_once(&format!("#[doc(hidden)]\npub use crate::compat::{id}::"));
     let parts = parts.and_then(|(before, rest)| Some((before.trim_end(), rest.split_once(";\n")?.1)));
     parts.map_or_else(|| source.to_owned(), |(before, after)| format!("{before}\n{after}"))
+}
+
+/// A chapter's `lib.rs` in which each module that `old` shares with other exercises is compiled for `new` too.
+fn with_shared_modules(source: &str, old: &str, new: &str) -> String {
+    let feature = format!("feature = \"{old}\"");
+    let widen = |line: &str| match line.starts_with("#[cfg(any(") {
+        true => line.replace(&feature, &format!("{feature}, feature = \"{new}\"")),
+        false => line.to_owned(),
+    };
+    source.split_inclusive('\n').map(widen).collect()
 }
 
 fn is_name(id: &str) -> bool {
@@ -184,6 +196,12 @@ fn add_to_course(course: &str, chapter: &str, id: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_copy_gets_the_modules_that_its_original_shares() {
+        let source = "#[cfg(any(feature = \"a\", feature = \"b\"))]\nmod small;\n#[cfg(feature = \"a\")]\npub mod a;\n";
+        assert_eq!(with_shared_modules(source, "a", "c"), source.replacen("\"a\"", "\"a\", feature = \"c\"", 1));
+    }
 
     #[test]
     fn a_word_is_replaced_where_it_stands_by_itself() {

@@ -85,10 +85,12 @@ impl Steps<'_> {
         if scope.lints && !self.lints()? {
             return Ok(false);
         }
-        let mut built = Vec::new();
-        if !self.step("building the tests of every package", || builds::build_tests(context, &mut built))? {
-            return Ok(false);
-        }
+        let mut built = None;
+        self.step("building the tests of every package", || {
+            built = builds::build_tests(context)?;
+            Ok(built.is_some())
+        })?;
+        let Some(built) = built else { return Ok(false) };
         let plan = Plan::new(context, &built)?;
         self.left_to_later_tiers = plan.count_after(scope.last_tier);
         if scope.first_tier {

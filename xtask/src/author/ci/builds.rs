@@ -9,30 +9,30 @@ use crate::{Context, Failure};
 /// The packages that give no verdict of a check. They are built separately from those that do. Cargo gives a library
 /// all features that any package in a build asks for. With the tools' features, the chapters would differ from those
 /// that all later steps use, and be compiled twice.
-const TOOLS: [&str; 10] =
-    ["xtask", "bootstrap", "class", "play", "similarity", "book", "loopback", "real", "jail", "testkit"];
+const TOOLS: [&str; 11] =
+    ["xtask", "bootstrap", "class", "play", "similarity", "book", "loopback", "real", "jail", "testkit", "fsync"];
 
 /// The libraries that `real` brings into the build of the tools anyway. Their tests are built there too, because
 /// optimising them would take far longer than running them.
 const LIBRARIES: [&str; 8] = ["sim", "check", "explore", "render", "harness", "search", "store", "shared_log"];
 
 /// The packages of the second build of tests.
-fn unoptimised() -> Vec<&'static str> {
+fn tools_and_libraries() -> Vec<&'static str> {
     TOOLS.into_iter().chain(LIBRARIES).collect()
 }
 
-/// Cargo's arguments for the two builds of tests: one for the grading crates, and one for the tools. Neither optimises
-/// the chapters, because that takes several times as long as the tests that use them.
+/// Cargo's arguments for the two builds of tests: one for the grading crates, and one for the tools. The chapters are
+/// built as [`compile::unoptimised`] says, because optimising them takes several times as long as their tests.
 pub(super) fn builds(context: &Context) -> [Vec<String>; 2] {
     let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
     // What a learner has not solved yet fails by design.
     let stubs = written.clone().map(|chapter| format!("{}-exercises", chapter.id));
     let repeated = written.filter(|chapter| only_grades(context, chapter)).map(|it| format!("{}-solutions", it.id));
-    let others = stubs.chain(repeated).chain(unoptimised().into_iter().map(str::to_owned));
+    let others = stubs.chain(repeated).chain(tools_and_libraries().into_iter().map(str::to_owned));
     let others: String = others.map(|name| format!(" --exclude {name}")).collect();
     let judges = [words(&format!("test --workspace{others}")), compile::unoptimised(context)].concat();
     let profile = compile::for_packages(LIBRARIES.into_iter().chain(["tokio", "ch07"]), &["opt-level=0"]);
-    let tools = [words(&format!("test -p {}", unoptimised().join(" -p "))), profile].concat();
+    let tools = [words(&format!("test -p {}", tools_and_libraries().join(" -p "))), profile].concat();
     [judges, tools]
 }
 
@@ -47,17 +47,18 @@ pub(super) fn is_repeated(made: &Artifact) -> bool {
     made.target.name == "grade" && !made.package_id.contains("ch02-solutions")
 }
 
-/// Builds the tests, and adds all that is built with them to `built`. Returns whether they compile: a warning is no failure.
-pub(super) fn build_tests(context: &Context, built: &mut Vec<Artifact>) -> Result<bool, Failure> {
+/// Builds the tests, and returns all that is built with them, or `None` if they don't compile. A warning is no failure.
+pub(super) fn build_tests(context: &Context) -> Result<Option<Vec<Artifact>>, Failure> {
+    let mut built = Vec::new();
     for args in builds(context) {
         let output = compile::cargo(context, &Meter::new(), "", &[args, words("--no-run")].concat(), &[])?;
         if !output.success {
             stdout::print(&format!("{}\n", output.error_text()));
-            return Ok(false);
+            return Ok(None);
         }
         built.extend(output.artifacts);
     }
-    Ok(true)
+    Ok(Some(built))
 }
 
 /// The arguments in a command line that has no quotes.

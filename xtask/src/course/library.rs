@@ -6,7 +6,7 @@ const GROUPS: [(&str, &[&str]); 5] = [
     ("kits", &["certificates", "shared_log", "store"]),
     ("runners", &["guest", "real", "web"]),
     ("sandbox", &["jail", "judge", "worker"]),
-    ("support", &["allocator", "intake", "prints", "testkit", "unify"]),
+    ("support", &["allocator", "fsync", "intake", "prints", "testkit", "unify"]),
 ];
 
 /// The folder of a library or a chapter, from the root and with a final `/`.

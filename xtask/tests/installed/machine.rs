@@ -130,7 +130,8 @@ pub fn exits(status: i32, command: &mut Command) -> String {
 fn launcher() -> &'static Path {
     static INSTALLED: OnceLock<(PathBuf, Lock)> = OnceLock::new();
     let install = || {
-        let (machine, root) = (Machine::new("git"), Path::new(env!("CARGO_TARGET_TMPDIR")).join("installed"));
+        let machine = Machine::new("git");
+        let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("installed");
         // Another `cargo test` may run at the same time.
         let alone = Lock::take(&root.with_extension("lock"), || {});
         machine.repository();

@@ -197,7 +197,8 @@ fn a_package_makes_the_same_course_without_the_repository() {
 #[test]
 #[ignore = "push tier: installs the launcher"]
 fn the_launcher_has_the_version_of_the_course_and_passes_its_unit_tests() {
-    let (machine, course) = (Machine::new("unit"), course());
+    let machine = Machine::new("unit");
+    let course = course();
     let [ours, its] = ["Cargo.toml", "xtask/launcher/Cargo.toml"].map(|path| course[path].text());
     for key in ["version =", "edition =", "rust-version =", "license ="] {
         let [ours, its] = [&ours, &its].map(|text| text.lines().find(|line| line.starts_with(key)).expect(key));
@@ -212,7 +213,8 @@ fn the_launcher_has_the_version_of_the_course_and_passes_its_unit_tests() {
 #[test]
 #[ignore = "full tier: packages the launcher"]
 fn the_package_of_a_handout_makes_that_handout_and_no_launcher_changes_the_kind_of_a_course() {
-    let (machine, copy) = (Machine::new("handout"), handout::cut(&course()));
+    let machine = Machine::new("handout");
+    let copy = handout::cut(&course());
     machine.lay("handout", &copy);
     machine.commit_all("handout");
     exits(
@@ -246,7 +248,8 @@ fn the_package_of_a_handout_makes_that_handout_and_no_launcher_changes_the_kind_
 #[test]
 #[ignore = "push tier: installs the launcher"]
 fn outside_a_course_an_installed_xtask_says_so_and_one_in_its_build_folder_finds_its_course() {
-    let (machine, built) = (Machine::new("xtask"), Path::new(env!("CARGO_BIN_EXE_xtask")));
+    let machine = Machine::new("xtask");
+    let built = Path::new(env!("CARGO_BIN_EXE_xtask"));
     // Not by this process: a program can't start while a child of another thread still has it open for writing.
     exits(0, machine.command("cp", "").arg(built).arg("xtask"));
     for command in ["check", "list", "update"] {

@@ -167,7 +167,8 @@ mod tests {
 
     #[test]
     fn a_kill_at_any_byte_of_a_sync_leaves_the_old_value_and_at_most_a_torn_record() {
-        let (whole, begin) = (journal(2), journal(1).len());
+        let whole = journal(2);
+        let begin = journal(1).len();
         let mut torn = image(1);
         torn.tear(&writes(2)[0]);
         let left: Vec<Recovered> = (begin..whole.len()).map(|end| recover(&whole[..end]).unwrap()).collect();

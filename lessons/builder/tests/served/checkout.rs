@@ -131,7 +131,8 @@ impl SmallCourse {
 
     /// Leaves what a check with these results would.
     pub fn checked(&self, id: &str, checks: Vec<CheckResult>) {
-        let (root, text) = (&self.path(""), String::new);
+        let root = &self.path("");
+        let text = String::new;
         let course = Course::load(root).expect("the course");
         let (status, points) = (ExerciseStatus::of(&checks), Points::default());
         let result = ExerciseResult {

@@ -127,7 +127,8 @@ fn the_json_of_prove_keeps_its_fields() {
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
 fn the_json_of_prove_keeps_its_fields_in_every_mode() {
-    let (checkout, specimens) = (Checkout::fresh(), "harness/ch01/src/warm_up/specimens");
+    let checkout = Checkout::fresh();
+    let specimens = "harness/ch01/src/warm_up/specimens";
     for folder in recorded::all("prove") {
         // One mutant is harmless and one names the wrong check, so that there are problems and findings.
         recorded::copy(&folder.join("mutants.toml"), &checkout.root.join(specimens).join("mutants.toml"));

@@ -322,7 +322,8 @@ impl Reader<'_> {
     fn stage<'c>(&self, exercise: &'c Exercise, written: &Spanned<Value>) -> Result<Staged<'c>, Failure> {
         let as_typed = &self.file.text[written.span()];
         let name = plain_spaces(written.as_ref().as_str().unwrap_or(as_typed));
-        let (id, name) = (&exercise.id, name.trim());
+        let id = &exercise.id;
+        let name = name.trim();
         exercise.stage(name).ok_or_else(|| {
             let line = |it: Staged<'_>| format!("\n  up_to = \"{}\"  # {}", it.stage.name, it.heading());
             let stages: String = exercise.staged().map(line).collect();

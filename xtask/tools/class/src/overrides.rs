@@ -284,7 +284,8 @@ impl Reader<'_> {
     }
 
     fn points(&self, written: &Spanned<Number<f64>>, set: &PlannedExercise) -> Result<f64, Failure> {
-        let (id, points) = (&set.id, written.as_ref().0);
+        let id = &set.id;
+        let points = written.as_ref().0;
         if points.is_nan() || points < 0.0 || hundredths(points) > hundredths(set.points) {
             let most = plain::points(set.points);
             let (part, comma) = (label(id, set.up_to.as_ref()), if set.up_to.is_some() { "," } else { "" });
@@ -298,7 +299,8 @@ impl Reader<'_> {
     }
 
     fn extra_credit(&self, written: &Spanned<Number<f64>>) -> Result<f64, Failure> {
-        let (points, most) = (written.as_ref().0, sum(self.plan.exercises.iter().map(|set| set.points)));
+        let points = written.as_ref().0;
+        let most = sum(self.plan.exercises.iter().map(|set| set.points));
         if !(1..=hundredths(most)).contains(&hundredths(points)) {
             let what = format!(
                 "extra credit can't be {points} points.\n\nWrite the points to add: from 0.01 to {}, which the whole \

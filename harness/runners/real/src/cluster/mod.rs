@@ -231,7 +231,9 @@ impl Cluster {
         let slot = &mut self.slots[node.index()];
         slot.restart_at = None;
         let process = NodeProcess::start(&self.exercise, node, self.event_sender.clone())?;
-        let (config, is_liar, folder) = (slot.place.config.clone(), slot.place.is_liar, self.files.folder.clone());
+        let config = slot.place.config.clone();
+        let is_liar = slot.place.is_liar;
+        let folder = self.files.folder.clone();
         let (redis_port, slack_ms) = (slot.wanted_port, self.slack_ms);
         process.send_order(&Order::Identify(Identity {
             cluster: self.id,

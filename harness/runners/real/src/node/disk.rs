@@ -95,7 +95,7 @@ impl Disk {
             return Ok(());
         }
         self.file.write_all(&record)?;
-        durable::sync_file(&self.file, File::sync_data)
+        fsync::file(&self.file, File::sync_data)
     }
 }
 

@@ -307,7 +307,8 @@ impl Node {
     fn drive_clients(&mut self) -> io::Result<()> {
         let Some(gateway) = &mut self.gateway else { return Ok(()) };
         let now = Instant::now();
-        let (writes, requests) = (gateway.begin(now)?, gateway.due(now));
+        let writes = gateway.begin(now)?;
+        let requests = gateway.due(now);
         for write in writes {
             self.disk.write(write)?;
             self.hold();

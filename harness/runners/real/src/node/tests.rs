@@ -6,7 +6,8 @@ use super::*;
 async fn about_to_sync(folder: &std::path::Path, bytes: usize) -> (Node, Receiver<Frame>) {
     let spec = RealRunSpec { node: Some(|| unreachable!("it does not boot")), ..ch07::replicated_kv::remote().real };
     let [node, other] = [0, 1].map(NodeId::new);
-    let (config, folder) = (Bytes::default(), folder.to_owned());
+    let config = Bytes::default();
+    let folder = folder.to_owned();
     let me = Identity {
         cluster: 1,
         node,
@@ -18,7 +19,8 @@ async fn about_to_sync(folder: &std::path::Path, bytes: usize) -> (Node, Receive
         folder,
         redis_port: None,
     };
-    let (disk, mut links) = (Disk::empty(&me.folder), Links::default());
+    let disk = Disk::empty(&me.folder);
+    let mut links = Links::default();
     let (port, frames) = links::listen(me.cluster).await.unwrap();
     links.set(other, port);
     let mut node = Node::new(me, &spec, disk, links);

@@ -76,7 +76,8 @@ impl Penalty {
             0 => String::new(),
             minutes => format!(" with the grace period of {}", counted(minutes, "minute")),
         };
-        let (late, percent) = (counted(self.days, "day"), plain::points(self.percent));
+        let late = counted(self.days, "day");
+        let percent = plain::points(self.percent);
         let free = counted(self.free_days, "free late day");
         match (self.days.saturating_sub(self.free_days), self.free_days) {
             (0, 0) => format!("{times}Counted as on time{grace}."),

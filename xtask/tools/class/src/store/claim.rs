@@ -165,8 +165,8 @@ impl LockedFolder {
                 _ => {}
             }
         }
-        disk::sync(&aside)?;
-        disk::sync(folder)?;
+        fsync::folder(&aside)?;
+        fsync::folder(folder)?;
         self.notes.push(format!("The results of the run before this one are now in {}.", aside.display()));
         Ok(())
     }
@@ -284,7 +284,7 @@ fn new_folder(above: &Path, name: &str) -> io::Result<PathBuf> {
         let folder = above.join(if attempt == 1 { name.to_owned() } else { format!("{name}-{attempt}") });
         match fs::create_dir(&folder) {
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-            made => return made.and_then(|()| disk::sync(above)).map(|()| folder),
+            made => return made.and_then(|()| fsync::folder(above)).map(|()| folder),
         }
     }
     Err(io::Error::other(format!("{} holds too many folders that were made in this second", above.display())))

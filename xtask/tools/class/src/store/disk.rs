@@ -18,7 +18,8 @@ pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     make_folder(folder)?;
     let number = NEXT.fetch_add(1, Ordering::Relaxed);
     let beside = folder.join(format!(".{}-{number}.{UNFINISHED}", std::process::id()));
-    let written = write_through(&beside, bytes).and_then(|()| fs::rename(&beside, path)).and_then(|()| sync(folder));
+    let written =
+        write_through(&beside, bytes).and_then(|()| fs::rename(&beside, path)).and_then(|()| fsync::folder(folder));
     if written.is_err() {
         let _ = fs::remove_file(&beside);
     }
@@ -28,29 +29,7 @@ pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
 fn write_through(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut file = File::create(path)?;
     file.write_all(bytes)?;
-    sync_file(&file)
-}
-
-/// On macOS, `sync_all` asks for more than `fsync` does, and most network drives refuse that.
-fn sync_file(file: &File) -> io::Result<()> {
-    match file.sync_all() {
-        #[cfg(unix)]
-        Err(error) if is_unsupported(&error) => Ok(rustix::fs::fsync(file)?),
-        synced => synced,
-    }
-}
-
-/// Whether the file system does not offer this kind of sync, as opposed to having failed to write.
-fn is_unsupported(error: &io::Error) -> bool {
-    #[cfg(unix)]
-    {
-        use rustix::io::Errno;
-        let refusals = [Errno::INVAL, Errno::BADF, Errno::NOTSUP, Errno::OPNOTSUPP, Errno::NOTTY];
-        if Errno::from_io_error(error).is_some_and(|errno| refusals.contains(&errno)) {
-            return true;
-        }
-    }
-    error.kind() == io::ErrorKind::Unsupported
+    fsync::file(&file, File::sync_all)
 }
 
 /// Makes a folder and its parents. A folder's entry is stored in its parent, so the parent is synced as well.
@@ -62,19 +41,8 @@ pub fn make_folder(folder: &Path) -> io::Result<()> {
     make_folder(above)?;
     match fs::create_dir(folder) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(()),
-        made => made.and_then(|()| sync(above)),
+        made => made.and_then(|()| fsync::folder(above)),
     }
-}
-
-/// Syncs the entries of a folder to the disk. Where a folder can't be opened like a file (Windows), the system does
-/// that itself.
-pub fn sync(folder: &Path) -> io::Result<()> {
-    if cfg!(unix) { forgive_unsupported(sync_file(&File::open(folder)?)) } else { Ok(()) }
-}
-
-/// Some file systems can't sync a folder (fsync(2), `EINVAL`). PostgreSQL goes on without it, too.
-fn forgive_unsupported(synced: io::Result<()>) -> io::Result<()> {
-    synced.or_else(|error| if is_unsupported(&error) { Ok(()) } else { Err(error) })
 }
 
 /// How many characters of a name are kept in the name of its file. Even at four bytes each, the whole file name fits
@@ -100,18 +68,6 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-
-    #[cfg(unix)]
-    #[test]
-    fn a_folder_that_cannot_be_synced_is_no_error_but_a_failed_write_is() {
-        use rustix::io::Errno;
-        let is_forgiven = |errno: Errno| forgive_unsupported(Err(errno.into())).is_ok();
-        assert_eq!([Errno::INVAL, Errno::BADF, Errno::NOTSUP, Errno::NOSYS].map(is_forgiven), [true; 4]);
-        assert_eq!([Errno::IO, Errno::NOSPC, Errno::DQUOT, Errno::ROFS].map(is_forgiven), [false; 4]);
-        // Linux's procfs answers with EINVAL.
-        #[cfg(target_os = "linux")]
-        sync(Path::new("/proc")).expect("it is forgiven");
-    }
 
     #[test]
     fn a_plain_name_names_its_file() {

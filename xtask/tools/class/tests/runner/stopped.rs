@@ -61,7 +61,8 @@ fn killed_once() {
         thread::sleep(moment(number, takes));
         child.kill().expect("it is our child");
         child.wait().expect("it is our child");
-        let (_, kept) = (classroom.graded(), classroom.verdicts(&out));
+        classroom.graded();
+        let kept = classroom.verdicts(&out);
         in_the_middle += u32::from(kept > 0 && kept < UNITS);
         let resumed = finish(start(&classroom, &out));
         assert_eq!(resumed.exits(0).stdout, expected, "killed after {:?}", moment(number, takes));
@@ -125,7 +126,8 @@ fn interrupted() {
     // it could wish for to take the end of what it started for a verdict.
     let factor = format!("{}1", "0".repeat(80_000));
     for signal in [Signal::INT, Signal::TERM] {
-        let (out, pids) = (format!("out-{}", signal.as_raw()), classroom.path(format!("pids-{}", signal.as_raw())));
+        let out = format!("out-{}", signal.as_raw());
+        let pids = classroom.path(format!("pids-{}", signal.as_raw()));
         classroom.write("class/bob Müller 2/second.rs", format!("hang without {}", pids.display()));
         let child = classroom.command(&format!("class --jobs 2 --time-factor {factor} --out {out}")).spawn();
         let child = child.expect("the test can start itself");

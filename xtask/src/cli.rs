@@ -31,6 +31,8 @@ pub enum Command {
     Watch(WatchArgs),
     /// Show chapters and exercises with their state
     List(ListArgs),
+    /// Follow a syllabus, such as the short way to Raft; or see which one you follow
+    Syllabus(SyllabusArgs),
     /// Get a hint; ask again for a stronger one
     Hint(HintArgs),
     /// Read the lesson of a chapter or an exercise in the terminal
@@ -71,8 +73,9 @@ pub enum Command {
 impl Command {
     /// Whether cargo is needed for this command.
     pub fn compiles(&self) -> bool {
-        use Command::{Handout, Hint, List, New, Reset, Solution, Stubs, Update};
-        !matches!(self, List(_) | Hint(_) | Reset(_) | Solution(_) | Stubs(_) | Handout(_) | Update(_) | New(_))
+        use Command::{Handout, Hint, List, New, Reset, Solution, Stubs, Syllabus, Update};
+        let only_reads = matches!(self, List(_) | Hint(_) | Solution(_));
+        !only_reads && !matches!(self, Syllabus(_) | Reset(_) | Stubs(_) | Handout(_) | Update(_) | New(_))
     }
 
     /// Whether the reference solutions are needed for this command.
@@ -94,7 +97,7 @@ pub struct CheckArgs {
     /// ch01, flaky_rpc, flaky_rpc/ask_again, flaky_rpc/a_lost_request_is_retried, or the path of a file; everything if left out
     #[arg(value_name = "TARGET")]
     pub targets: Vec<String>,
-    /// Go on after a stage that does not pass, and list every exercise and promise
+    /// Go on after a stage that does not pass or is the last of your syllabus, and list every exercise and promise
     #[arg(long)]
     pub all: bool,
     /// Grade the reference solutions instead of your work
@@ -144,6 +147,23 @@ pub struct ListArgs {
     /// Only exercises in this state: passed, failed, not_started, not_checked, does_not_compile, or not_written
     #[arg(long, value_name = "STATE")]
     pub state: Option<String>,
+    /// Show the whole course although you follow a syllabus
+    #[arg(long)]
+    pub all: bool,
+}
+
+/// `syllabus`.
+#[derive(Clone, Debug, Default, Args)]
+pub struct SyllabusArgs {
+    /// short, alone, six-weeks, thirteen-weeks, or an instructor's own; if left out, they are listed
+    #[arg(value_name = "NAME")]
+    pub name: Option<String>,
+    /// Begin with this week or step; what is open of the earlier ones comes last
+    #[arg(long, visible_alias = "step", value_name = "N", requires = "name")]
+    pub week: Option<u32>,
+    /// Follow the whole course; your work and your points stay
+    #[arg(long, conflicts_with = "name")]
+    pub drop: bool,
 }
 
 /// `hint`.
@@ -158,7 +178,7 @@ pub struct HintArgs {
 #[derive(Clone, Debug, Args)]
 pub struct LessonArgs {
     /// ch01 for a chapter; flaky_rpc for an exercise; flaky_rpc/2 for a stage, by number or name;
-    /// flaky_rpc/fine_print; introduction; get-the-course; async; processes; play; testing; glossary;
+    /// flaky_rpc/fine_print; short-way; tour; introduction; get-the-course; async; processes; play; testing; glossary;
     /// a case study: gfs, zookeeper, dynamo, spanner
     #[arg(value_name = "PAGE")]
     pub chapter: String,
@@ -278,6 +298,12 @@ pub struct HandoutArgs {
     /// The address at which students find the copy; `repository` of course.toml if left out
     #[arg(long, value_name = "URL")]
     pub repository: Option<WebAddress>,
+    /// The syllabus that the students' commands follow, unless they choose another
+    #[arg(long, value_name = "NAME")]
+    pub syllabus: Option<String>,
+    /// The week of that syllabus to which the students are led first
+    #[arg(long, visible_alias = "step", value_name = "N", requires = "syllabus")]
+    pub week: Option<u32>,
 }
 
 /// `new`.

@@ -9,7 +9,7 @@ use crate::build::{fresh, handover};
 use crate::cli::{Cli, Command};
 use crate::course::checkout;
 use crate::instructor::handout;
-use crate::learner::{check, hint, lesson, list, real, replay, reset, solution, update, watch};
+use crate::learner::{check, hint, lesson, list, real, replay, reset, solution, syllabus, update, watch};
 use crate::system::{interrupt, invocation};
 use crate::{Context, Exit, Failure};
 
@@ -44,6 +44,7 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
         Command::Replay(args) => replay::run(&context, &args),
         Command::Run(args) => real::run(&context, &args),
         Command::List(args) => list::run(&context, &args),
+        Command::Syllabus(args) => syllabus::run(&context, &args),
         Command::Hint(args) => hint::run(&context, &args),
         Command::Lesson(args) => lesson::run(&context, &args),
         Command::Book(args) => return handover::run(&context, handover::BOOK, &args),
@@ -51,7 +52,7 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
         Command::Solution(args) => solution::run(&context, &args),
         Command::Watch(args) => watch::run(&context, &args),
         Command::Stubs(args) => stubs::run(&context, &args),
-        Command::Handout(args) => handout::run(&context.root, &args),
+        Command::Handout(args) => handout::run(&context, &args),
         Command::Update(_) => unreachable!("an update runs before the course is read"),
         Command::New(args) => new::run(&context, &args),
     };

@@ -103,6 +103,53 @@ fn list_shows_states_points_and_the_bar_without_colour_in_a_pipe() {
     assert!(ran.stdout.lines().all(|line| line.chars().count() <= 80), "{}", ran.stdout);
 }
 
+/// With a syllabus `term` that has `second` before `first`.
+fn with_a_syllabus() -> SmallCourse {
+    let checkout = SmallCourse::new();
+    checkout.write("docs/syllabuses/term.md", "# A term\n");
+    checkout.write("docs/syllabuses/term/week-1.toml", "title = 'Week 1: Early'\nexercise = [{ id = 'second' }]");
+    checkout.write("docs/syllabuses/term/week-2.toml", "exercise = [{ id = 'first' }]");
+    checkout
+}
+
+#[test]
+fn a_syllabus_is_chosen_shown_and_dropped_and_the_commands_follow_it() {
+    let checkout = with_a_syllabus();
+    let outputs = || {
+        [&["check"][..], &["list", "--state", "not_started"], &["check", "--json"]]
+            .map(|args| checkout.run(args).stdout)
+    };
+    let before = outputs();
+    checkout.run(&["syllabus"]).exits(0).says("No syllabus is chosen").says("term  A term: 2 exercises in 2 weeks");
+    checkout.run(&["syllabus", "term"]).exits(0).says("Begin with second");
+    checkout.run(&["syllabus"]).exits(0).says("You follow the syllabus `term`.").says("* term");
+    let [check, by_state, json] = outputs();
+    assert!(check.ends_with("A term: week 1 of 2; 0 of 2 stages passed\n0 of 2 chapters passed\n"), "{check}");
+    assert!(check.contains("src/second.rs") && !check.contains("first"), "{check}");
+    assert_eq!([by_state, json], before[1..], "scripts get what they always did");
+    checkout.run(&["hint"]).exits(0).says("second: hint 1");
+    checkout.run(&["list"]).exits(0).says("week 1").says("Early").says("you are here");
+    checkout.run(&["list", "--all"]).exits(0).says("ch01");
+
+    checkout.run(&["syllabus", "tern"]).exits(2).warns("There are: term.");
+    checkout.run(&["syllabus", "term", "--week", "3"]).exits(2).warns("`term` has no week 3");
+    checkout.run(&["hint"]).exits(0).says("second: hint 2");
+    checkout.run(&["syllabus", "term", "--week", "2"]).exits(0).says("Begin with first");
+    checkout.run(&["syllabus", "--drop"]).exits(0);
+    assert_eq!(outputs(), before);
+    checkout.run(&["hint", "second"]).exits(0).says("second: hint 3");
+}
+
+#[test]
+fn a_syllabus_that_has_gone_stops_no_command() {
+    let checkout = with_a_syllabus();
+    checkout.run(&["syllabus", "term"]).exits(0);
+    fs::remove_dir_all(checkout.path("docs")).unwrap();
+    checkout.run(&["check"]).exits(1).warns("can't be followed").says("src/first.rs");
+    checkout.run(&["hint"]).exits(0).warns("can't be followed").says("first: hint 1");
+    assert_eq!(checkout.run(&["syllabus", "--drop"]).exits(0).stderr, "");
+}
+
 #[test]
 fn list_marks_what_was_edited_since_its_check() {
     let checkout = SmallCourse::new();

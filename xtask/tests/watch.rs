@@ -68,6 +68,10 @@ impl Session {
 
     /// The command, with `text` in every exercise. Its cargo is a script that notes its arguments.
     fn of(name: &str, args: &[&str], text: &str) -> Self {
+        Session::with_files(name, args, text, &[])
+    }
+
+    fn with_files(name: &str, args: &[&str], text: &str, files: &[(&str, &str)]) -> Self {
         let root = std::env::temp_dir().join(format!("faultlines-watch-{}-{name}", std::process::id()));
         let put = |path: &str, text: &str| {
             let path = root.join(path);
@@ -80,6 +84,7 @@ impl Session {
             put(&format!("exercises/ch01-one/src/{id}.rs"), text);
         }
         put("lessons/src/ch01.md", "# One\n");
+        files.iter().for_each(|(path, text)| put(path, text));
         // Read by `sh`, which stands in for cargo and for the pager: a new executable may be busy while other tests fork.
         put("test", CARGO);
         // The command runs a copy of it.
@@ -220,6 +225,30 @@ fn keys_show_a_hint_the_list_and_the_next_exercise() {
     session.sees("Last check");
     session.press('n');
     session.sees("The second");
+}
+
+#[test]
+fn it_follows_a_syllabus_up_to_its_stages_and_to_its_end() {
+    let stages = r#"checks = [{ name = "it_works", points = 3, stage = "a" }, { name = "it_lasts", points = 1, stage = "b" }]
+stage = [{ name = "a", title = "A", hints = ["a"] }, { name = "b", title = "B", hints = ["b"] }]
+"#;
+    let (opening, rest) = COURSE.split_once("hints = [\"a nudge").unwrap();
+    let course = format!("{opening}{stages}{}", &rest[rest.find("[[chapter.exercise]]").unwrap()..]);
+    let files = [
+        ("course.toml", course.as_str()),
+        ("docs/syllabuses/way/step-1.toml", "exercise = [{ id = 'second' }]"),
+        ("docs/syllabuses/way/step-2.toml", "exercise = [{ id = 'first', up_to = 'a' }]"),
+        ("docs/syllabuses/way/guide.toml", "after.second = 'That is why.'"),
+        ("harness/syllabus.toml", "name = 'way'"),
+    ];
+    let mut session = Session::with_files("syllabus", &["watch", "--no-deep"], "// passes\n", &files);
+    session.sees("second passes.");
+    session.sees("That is why.");
+    session.sees("[#-] step 2 of 2");
+    session.press('n');
+    session.sees("first passes up to stage 1");
+    session.sees("You have finished the syllabus");
+    assert!(!fs::read_to_string(session.root.join(".faultlines/progress.json")).unwrap().contains("it_lasts"));
 }
 
 #[test]

@@ -40,6 +40,7 @@ pub mod source;
 pub(crate) mod stage;
 pub mod stories;
 pub mod stub;
+pub mod syllabus;
 pub mod target;
 pub mod unwritten;
 pub mod version;

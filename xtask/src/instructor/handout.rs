@@ -10,11 +10,13 @@ use std::path::Path;
 
 use crate::cli::HandoutArgs;
 use crate::course::lineage::Lineage;
+use crate::course::syllabus::Followed;
+use crate::course::syllabus::choice::{self, Choice};
 use crate::course::version::{self, File, Listing, Version};
 use crate::course::{SYLLABUSES, repository, required, stub};
 use crate::system::git::Git;
 use crate::system::web_address::WebAddress;
-use crate::{Exit, Failure};
+use crate::{Context, Exit, Failure};
 
 /// The [`Listing`] of a handout, at its top. It also marks a copy as a handout.
 pub const LISTING: &str = "handout.json";
@@ -83,14 +85,27 @@ pub fn need_solutions(root: &Path) -> Result<(), Failure> {
 ///
 /// # Errors
 /// If git can't say what was committed, the choice of what is [`required`] is not committed, an answer or a hidden seed
-/// would be given away, or the folder is in use or can't be written.
-pub fn run(root: &Path, args: &HandoutArgs) -> Result<Exit, Failure> {
-    print!("{}", make(root, &args.folder, args.repository.as_ref())?);
+/// would be given away, there is no such syllabus or week, or the folder is in use or can't be written.
+pub fn run(context: &Context, args: &HandoutArgs) -> Result<Exit, Failure> {
+    let preset = Choice { name: args.syllabus.clone(), week: args.week };
+    Followed::of(context, &preset)?;
+    print!("{}", make_with_preset(&context.root, &args.folder, args.repository.as_ref(), &preset)?);
     Ok(Exit::Ok)
 }
 
-/// Writes the copy. Returns the message for the instructor.
+/// Writes the copy, with no syllabus preset.
+#[cfg(test)]
 pub(crate) fn make(root: &Path, folder: &Path, address: Option<&WebAddress>) -> Result<String, Failure> {
+    make_with_preset(root, folder, address, &Choice::default())
+}
+
+/// Writes the copy. Returns the message for the instructor.
+fn make_with_preset(
+    root: &Path,
+    folder: &Path,
+    address: Option<&WebAddress>,
+    preset: &Choice,
+) -> Result<String, Failure> {
     let git = Git::repository(root).ok_or_else(|| "this folder is not a git repository".to_owned());
     let mut course = git.and_then(|git| version::of_commit(git, "HEAD")).map_err(|reason| {
         Failure::new(format!(
@@ -101,6 +116,7 @@ pub(crate) fn make(root: &Path, folder: &Path, address: Option<&WebAddress>) -> 
     if let Some(address) = address {
         repository::set(&mut course, address);
     }
+    add_preset(&mut course, preset)?;
     let mut copy = cut(&course);
     choice_is_committed(root, &copy)?;
     has_no_hidden_seeds(&copy)?;
@@ -111,6 +127,7 @@ pub(crate) fn make(root: &Path, folder: &Path, address: Option<&WebAddress>) -> 
         )));
     }
     let goes_back = add_lineage(root, folder, &mut copy);
+    let had_preset = folder.join(choice::PRESET).exists();
     clear(folder)?;
     // The listing is written first, so that a second run knows the files of an interrupted one.
     for (path, file) in copy.get_key_value(LISTING).into_iter().chain(&copy) {
@@ -122,6 +139,12 @@ pub(crate) fn make(root: &Path, folder: &Path, address: Option<&WebAddress>) -> 
         format!("{} is the course for students: {count} exercises as stubs, no solutions.\n", folder.display());
     if copy.contains_key(required::FILE) {
         told += &format!("Its chapters pass with the exercises that you chose in {}.\n", required::FILE);
+    }
+    if let Some(name) = &preset.name {
+        let week = preset.week.map(|week| format!(", from assignment {week} on")).unwrap_or_default();
+        told += &format!("Its commands follow the syllabus `{name}`{week}.\n");
+    } else if had_preset && !copy.contains_key(choice::PRESET) {
+        told += "Unlike the handout that it replaces, it follows no syllabus. `--syllabus NAME` presets one.\n";
     }
     if let Some(url) = repository::setting(folder) {
         told += &format!("Its messages and its site name {url} as its repository.\n");
@@ -142,6 +165,20 @@ pub(crate) fn make(root: &Path, folder: &Path, address: Option<&WebAddress>) -> 
     Ok(told
         + "\nPublish it as an archive, or as a repository of its own. Do not publish it as a\n\
                branch or fork of this one: the git history has the solutions.\n")
+}
+
+/// Adds the file that presets a syllabus, if `preset` names one.
+fn add_preset(course: &mut Version, preset: &Choice) -> Result<(), Failure> {
+    let Some(name) = &preset.name else { return Ok(()) };
+    let folder = format!("{SYLLABUSES}/{name}/");
+    if !course.keys().any(|path| path.starts_with(&folder)) {
+        return Err(Failure::new(format!(
+            "No handout was made: {folder} is not in your last commit.\n\nStudents would not get that syllabus. \
+             Commit it, and run this again."
+        )));
+    }
+    course.insert(choice::PRESET.to_owned(), File::new(preset.to_text()));
+    Ok(())
 }
 
 /// Records in the listing of `copy` that it is the last commit of `root`, and follows the handout in `folder`: that one

@@ -4,9 +4,10 @@ use report::{ChapterResult, ExerciseStatus, Summary};
 use serde::Serialize;
 
 use crate::cli::CheckArgs;
-use crate::course::progress::{self, Score, Sources};
+use crate::course::progress::{self, Progress, Score, Sources};
 use crate::course::source::Source;
 use crate::course::stories;
+use crate::course::syllabus::Followed;
 use crate::course::target::{self, Selection};
 use crate::learner::own_log;
 use crate::supervise::grade::{self, Request, Work};
@@ -30,14 +31,22 @@ struct Json<'a> {
 pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     let (targets, source) =
         paths::resolve(context, &args.targets, Source::from_options(args.root.as_deref(), args.solutions)?)?;
-    let selection = target::select(&context.course, &targets)?;
+    let mut selection = target::select(&context.course, &targets)?;
     if args.log.is_some() {
         return own_log::run(context, args, &selection, source);
+    }
+    let meter = Meter::new();
+    // A script gets the same JSON whatever is chosen, and a syllabus is only about the learner's own work.
+    let is_led = !args.json && source == Source::Exercises;
+    let (followed, note) = if is_led { Followed::or_note(context) } else { (None, None) };
+    note.iter().for_each(|note| meter.note(note));
+    let earlier = followed.as_ref().map(|_| load_progress(context, &meter)).unwrap_or_default();
+    if let Some(followed) = followed.as_ref().filter(|_| !args.all) {
+        followed.limit(&mut selection, &targets, &earlier);
     }
     let request = request(context, args, selection, source);
     let plain = context.plain();
     let context = if args.json { &plain } else { context };
-    let meter = Meter::new();
 
     let before = Sources::now(&context.root, &context.course);
     let work = Work::read(context, &request);
@@ -49,16 +58,29 @@ pub fn run(context: &Context, args: &CheckArgs) -> Result<Exit, Failure> {
     meter.clear();
 
     let standing = (request.source == Source::Exercises).then(|| {
-        let (standing, notes) = progress::record(&context.root, &context.course, &before, &summary);
+        let limited = followed.as_ref().map(|followed| followed.for_record(&request.selection, &summary, &earlier));
+        let recorded = limited.as_ref().unwrap_or(&summary);
+        let (standing, notes) = progress::record(&context.root, &context.course, &before, recorded);
         notes.iter().for_each(|note| meter.note(note));
         standing
     });
     if args.json {
         stdout::print_json(&Json { summary: &summary, score: standing.as_ref().map(|standing| &standing.score) });
+    } else if let Some((followed, standing)) = followed.as_ref().zip(standing.as_ref()) {
+        stdout::print(&show::syllabus::summary(context, &request, &summary, standing, followed));
+        if targets.is_empty() && !args.all {
+            return Ok(Exit::passed(followed.next(&standing.now).is_none()));
+        }
     } else {
         stdout::print(&show::summary(context, &request, &summary, standing.as_ref()));
     }
     Ok(Exit::passed(all_pass(context, &targets, &summary)))
+}
+
+fn load_progress(context: &Context, meter: &Meter) -> Progress {
+    let (progress, note) = Progress::load(&context.root);
+    note.iter().for_each(|note| meter.note(note));
+    progress
 }
 
 fn request<'c>(context: &Context, args: &CheckArgs, selection: Selection<'c>, source: Source) -> Request<'c> {

@@ -5,6 +5,7 @@
 
 use crate::cli::HintArgs;
 use crate::course::progress::{self, Progress};
+use crate::course::syllabus::Followed;
 use crate::course::{Exercise, Staged, lookup};
 use crate::system::wrap;
 use crate::{Context, Exit, Failure, Paint};
@@ -16,22 +17,36 @@ use crate::{Context, Exit, Failure, Paint};
 /// When there is no such exercise, or none is named and all have passed.
 pub fn run(context: &Context, args: &HintArgs) -> Result<Exit, Failure> {
     let (progress, note) = Progress::load(&context.root);
+    let (followed, syllabus_note) = Followed::or_note(context);
     let (exercise, stage) = match &args.exercise {
         Some(target) => lookup::stage(&context.course, target)?,
-        None => progress.current_exercise(&context.course).map(|(_, exercise)| (exercise, None)).ok_or_else(|| {
-            let advice = "Name the exercise you want a hint for: `cargo xtask list` shows them.";
-            Failure::new(format!("Every exercise has passed its last check.\n\n{advice}"))
-        })?,
+        None => (current_exercise(context, followed.as_ref(), &progress)?, None),
     };
     let (mut hint, target) = (String::new(), stage.map_or_else(|| exercise.id.clone(), Staged::target));
     let again = format!("cargo xtask hint {target}");
+    let stage = stage.or_else(|| followed.as_ref()?.current_stage(exercise, &progress));
     let (_, notes) =
         progress::update(&context.root, |progress| hint = next(context.paint, exercise, stage, progress, &again));
     print!("{hint}");
-    for warning in note.into_iter().chain(notes) {
+    for warning in note.into_iter().chain(syllabus_note).chain(notes) {
         eprintln!("{}", context.paint.fault(&warning));
     }
     Ok(Exit::Ok)
+}
+
+fn current_exercise<'c>(
+    context: &'c Context,
+    followed: Option<&Followed<'c>>,
+    progress: &Progress,
+) -> Result<&'c Exercise, Failure> {
+    let (exercise, of_what) = match followed {
+        Some(followed) => (followed.next(progress).map(|next| next.task.exercise), " of your syllabus"),
+        None => (progress.current_exercise(&context.course).map(|(_, exercise)| exercise), ""),
+    };
+    exercise.ok_or_else(|| {
+        let advice = "Name the exercise you want a hint for: `cargo xtask list` shows them.";
+        Failure::new(format!("Every exercise{of_what} has passed its last check.\n\n{advice}"))
+    })
 }
 
 /// The next hint of an exercise, to show; after the last one all of them. Counts it in `progress`. Where there are

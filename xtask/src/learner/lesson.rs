@@ -8,6 +8,7 @@ use std::fs;
 use crate::cli::LessonArgs;
 use crate::course::progress::Progress;
 use crate::course::source::Source;
+use crate::course::syllabus::Followed;
 use crate::course::{Chapter, Course, Exercise, LESSONS, Staged, checkout, lookup, page};
 use crate::show::typeset::{expand, include, render, stages};
 use crate::supervise::prepare::Preparer;
@@ -18,8 +19,10 @@ use crate::{Context, Exit, Failure};
 const MAX_COLUMNS: usize = 100;
 
 /// The pages that belong to no chapter.
-const GUIDES: [&str; 12] = [
+const GUIDES: [&str; 14] = [
     "index",
+    "tour",
+    "short-way",
     "get-the-course",
     "introduction",
     "async",
@@ -54,8 +57,12 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
         eprintln!("{LESSONS}/{name} has no section on {section}; this is the whole page.");
     }
     let first = chapter.exercises.first().filter(|_| exercise.is_none() && range.is_none());
+    let followed = Followed::load(context).ok().flatten();
+    let tasks = followed.as_ref().zip(exercise).map(|(followed, it)| followed.tasks_of(&it.id)).unwrap_or_default();
+    let mut last_stages = tasks.iter().filter_map(|task| task.last_stage());
     let further = match (part, first) {
-        (Part::Stage(stage), _) => after_stage(context, stage),
+        (Part::Stage(stage), _) => after_stage(context, stage, last_stages.any(|last| last.number == stage.number)),
+        _ if !tasks.is_empty() => context.paint.dim("`cargo xtask check` names the next step of your syllabus."),
         (_, Some(first)) => {
             context.paint.dim(&format!("Each exercise has a page of its own: cargo xtask lesson {}", first.id))
         }
@@ -68,6 +75,11 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
         (None, _) => &page.lines[..],
     };
     let text = render::ansi(lines, context.paint.is_colour());
+    let stop = tasks.last().and_then(|task| task.last_stage()).filter(|last| last.next().is_some());
+    let text = match stop.filter(|_| matches!(part, Part::Whole)) {
+        Some(last) => format!("Your syllabus has this exercise up to stage {}.\n\n{text}", last.number),
+        None => text,
+    };
     let (progress, mut preparer) = (Progress::load(&context.root).0, Preparer::default());
     if let Some(next) = exercise.or_else(|| chapter.exercises.iter().find(|exercise| !progress.passed(&exercise.id))) {
         preparer.start(context, &next.id);
@@ -76,11 +88,14 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
     Ok(Exit::Ok)
 }
 
-/// What to do after reading a stage.
-fn after_stage(context: &Context, stage: Staged<'_>) -> String {
+/// What to do after reading a stage. If it `ends_a_task` of the syllabus, `check` knows what follows.
+fn after_stage(context: &Context, stage: Staged<'_>, ends_a_task: bool) -> String {
     let id = &stage.exercise.id;
     let file = Source::Exercises.file_names(context, id).join(&format!("\n{:22}", ""));
-    let next = stage.next().map_or(format!("check {id}"), |next| format!("lesson {}", next.target()));
+    let next = match stage.next().filter(|_| !ends_a_task) {
+        Some(next) => format!("lesson {}", next.target()),
+        None => format!("check {id}"),
+    };
     let fine_print =
         context.paint.dim(&format!("Fine print and types: cargo xtask lesson {id}/{}", stages::FINE_PRINT));
     format!("{fine_print}\nWrite your code in:   {file}\nWhen it passes:       cargo xtask {next}")

@@ -9,10 +9,12 @@ use report::{CheckStatus, ExerciseStatus};
 
 use crate::cli::ListArgs;
 use crate::course::progress::{self, Progress, Score, Sources, source_folder};
+use crate::course::syllabus::Followed;
 use crate::course::{Chapter, Course, Exercise, Staged, stub, unwritten};
 use crate::system::files;
-use crate::{Context, Exit, Failure};
+use crate::{Context, Exit, Failure, show};
 
+mod syllabus;
 mod table;
 
 use table::table;
@@ -73,16 +75,30 @@ const PIPE_COLUMNS: usize = 120;
 pub fn run(context: &Context, args: &ListArgs) -> Result<Exit, Failure> {
     let state = args.state.as_deref().map(State::parse).transpose()?;
     let (progress, note) = Progress::load(&context.root);
-    if let Some(note) = note {
+    let (followed, syllabus_note) = Followed::or_note(context);
+    for note in note.into_iter().chain(syllabus_note) {
         eprintln!("{}", context.paint.fault(&note));
     }
-    print!("{}", page(context, &progress, state));
+    match followed.filter(|_| state.is_none() && !args.all) {
+        Some(followed) => print!("{}", of_syllabus(context, &followed, &progress)),
+        None => print!("{}", page(context, &progress, state)),
+    }
     Ok(Exit::Ok)
 }
 
 /// The whole list, as a page. Used by `watch` too.
 pub fn all(context: &Context, progress: &Progress) -> String {
     page(context, progress, None)
+}
+
+/// The list of a syllabus, as a page. Used by `watch` too.
+pub fn of_syllabus(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
+    let rows = syllabus::rows(context, followed, progress);
+    let table = table(&rows, context.paint.is_colour(), context.paint.columns().unwrap_or(PIPE_COLUMNS));
+    let score = Score::of(&context.course, progress, &Sources::now(&context.root, &context.course));
+    let bar = progress::bar(score.chapters_passed, context.course.chapters.len());
+    let how_far = show::syllabus::how_far(followed, progress);
+    format!("{table}\n\n{how_far}\n\nThe whole course: cargo xtask list --all\n{bar}\n")
 }
 
 fn page(context: &Context, progress: &Progress, only: Option<State>) -> String {
@@ -113,6 +129,12 @@ struct Row {
     /// Whether the files have changed since the last check.
     has_changed: bool,
     look: Look,
+}
+
+impl Row {
+    fn heading(id: String, title: String, state: String, look: Look) -> Row {
+        Row { id, title, state, remark: "", points: String::new(), checked: String::new(), has_changed: false, look }
+    }
 }
 
 enum Look {
@@ -156,16 +178,7 @@ fn heading(chapter: &Chapter, score: &Score) -> Row {
         _ if score.chapter_passes(chapter) => (format!("passed, {passed} of {total}"), Look::Heading),
         _ => (format!("{passed} of {total} passed"), Look::Heading),
     };
-    Row {
-        id: chapter.id.clone(),
-        title: chapter.title.clone(),
-        state,
-        remark: "",
-        points: String::new(),
-        checked: String::new(),
-        has_changed: false,
-        look,
-    }
+    Row::heading(chapter.id.clone(), chapter.title.clone(), state, look)
 }
 
 fn text(root: &Path, chapter: &Chapter, exercise: &Exercise) -> Option<String> {

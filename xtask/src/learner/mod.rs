@@ -9,5 +9,6 @@ pub mod real;
 pub mod replay;
 pub mod reset;
 pub mod solution;
+pub mod syllabus;
 pub mod update;
 pub mod watch;

@@ -9,6 +9,7 @@ use report::Style;
 use crate::cli::SolutionArgs;
 use crate::course::checkout::relative;
 use crate::course::progress::{Progress, fingerprint, source_folder};
+use crate::course::syllabus::Followed;
 use crate::course::{Chapter, Exercise, lookup, stub};
 use crate::instructor::handout;
 use crate::learner::reset;
@@ -42,7 +43,9 @@ fn withheld(context: &Context, chapter: &Chapter, exercise: &Exercise) -> Option
     let (progress, _) = Progress::load(&context.root);
     let last = progress.entry(id).last;
     let unchanged = last.is_some_and(|last| last.source == fingerprint(&source_folder(&context.root, chapter), id));
-    match (progress.passed(id), unchanged) {
+    let followed = Followed::load(context).ok().flatten();
+    let last_task = followed.as_ref().and_then(|followed| followed.tasks_of(id).pop());
+    match (progress.passed(id) || last_task.is_some_and(|task| task.is_done(&progress)), unchanged) {
         (true, true) => None,
         (true, false) => Some(format!(
             "{id} passed, but you have changed it since. Check it once more, then the solution is yours to read:\n\n  \

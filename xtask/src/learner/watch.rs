@@ -5,6 +5,7 @@
 //!
 //! - [`model`]: what happens next, without any terminal; [`screen`]: the page as text.
 //! - [`saves`]: files that change; [`terminal`]: the terminal, and restoring it; `keys`: what the last line offers.
+//! - `syllabus`: what is checked, and what comes next, for a learner who follows one.
 //! - `background`: the deep check after a pass. It decides nothing, so the model does not know of it.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -18,6 +19,7 @@ use report::{ExerciseResult, ExerciseStatus, Summary};
 use crate::cli::WatchArgs;
 use crate::course::progress::{self, Progress, Score, Sources, Standing};
 use crate::course::source::Source;
+use crate::course::syllabus::Followed;
 use crate::course::{Chapter, Exercise, lookup, stories, target};
 use crate::instructor::handout;
 use crate::learner::{hint, list, reset, solution};
@@ -39,6 +41,7 @@ mod keys;
 pub mod model;
 pub mod saves;
 pub mod screen;
+mod syllabus;
 pub mod terminal;
 
 /// How often the seconds of a long run are drawn.
@@ -71,7 +74,9 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         ));
     }
     let (progress, note) = Progress::load(&context.root);
-    let model = model(context, &progress, args.exercise.as_deref())?;
+    let (followed, syllabus_note) = Followed::or_note(context);
+    let named = args.exercise.as_deref();
+    let model = model(context, &progress, named.or_else(|| syllabus::first_exercise(followed.as_ref()?, &progress)))?;
     let refused = |error: std::io::Error| Failure::new(format!("The terminal can't be used for `watch`: {error}."));
     let raw_mode = terminal::RawMode::take().map_err(refused)?;
     interrupt::before_exit(terminal::restore);
@@ -88,6 +93,8 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
     let sources = Sources::now(&context.root, &context.course);
     let mut watch = Watch {
         context: Arc::new(context.clone()),
+        followed,
+        named_stage: named.filter(|target| target.contains('/')).map(str::to_owned),
         model,
         chapters_passed: Score::of(&context.course, &progress, &sources).chapters_passed,
         progress,
@@ -105,10 +112,11 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         result: Shown::default(),
         known: String::new(),
         hint: String::new(),
-        notes: note.iter().map(|note| context.paint.fault(note)).collect(),
+        notes: note.iter().chain(&syllabus_note).map(|note| context.paint.fault(note)).collect(),
         scroll: 0,
         window: 1,
     };
+    watch.lead();
     let last = watch.until_quit(&messages);
     watch.background.stop();
     interrupt::end_children();
@@ -145,8 +153,11 @@ struct Shown {
     body: String,
 }
 
-struct Watch {
+struct Watch<'c> {
     context: Arc<Context>,
+    followed: Option<Followed<'c>>,
+    /// The target on the command line, if it names a stage. That stage is checked even if the syllabus stops before it.
+    named_stage: Option<String>,
     model: Model,
     progress: Progress,
     /// The score as of the last result, so that it does not dip while a save is checked.
@@ -177,7 +188,7 @@ struct Watch {
     window: usize,
 }
 
-impl Watch {
+impl Watch<'_> {
     fn until_quit(&mut self, messages: &Receiver<Message>) -> Result<(), Failure> {
         let began = Instant::now();
         let now_ms = || u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
@@ -259,7 +270,7 @@ impl Watch {
         self.ended = None;
         self.scroll = 0;
         let (context, sender) = (Arc::clone(&self.context), self.sender.clone());
-        let targets = targets(&self.model, scope);
+        let targets = self.targets(scope);
         let known = request(&context, &targets).map(|it| grade::Work::read(&context, &it).source_notes());
         self.known = known.iter().flatten().map(|note| show::note(context.paint, note)).collect();
         thread::spawn(move || {
@@ -313,8 +324,10 @@ impl Watch {
     }
 
     fn record(&mut self, summary: &Summary) -> Standing {
-        let (standing, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, summary);
+        let summary = self.for_record(summary);
+        let (standing, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, &summary);
         self.progress = standing.now.clone();
+        self.lead();
         self.chapters_passed = standing.score.chapters_passed;
         self.warn(notes);
         standing
@@ -333,6 +346,10 @@ impl Watch {
         let paint = self.context.paint;
         if let (Scope::One, Some(only)) = (self.scope, summary.exercises().next()) {
             let (_, exercise) = self.pair();
+            if let Some(followed) = self.followed.as_ref().filter(|followed| followed.completes_a_task(only)) {
+                let (status, body) = show::syllabus::in_watch(&self.context, followed, &standing.now, only);
+                return Shown { status: format!("{status} {}", paint.dim(&format!("({took})"))), body };
+            }
             if let Some(view) = StageView::of(&self.context, only, Some(standing)) {
                 let status = format!("{} {}", view.status(), paint.dim(&format!("({took})")));
                 return Shown { status, body: view.body(STAGE_LINES) + &view.next_in_watch() };
@@ -341,7 +358,11 @@ impl Watch {
         }
         let request = request(&self.context, &[]).expect("no target is wrong when there is none");
         let status = format!("The whole course, checked in {took}.");
-        Shown { status, body: show::summary(&self.context, &request, summary, Some(standing)) }
+        let body = match &self.followed {
+            Some(followed) => show::syllabus::summary(&self.context, &request, summary, standing, followed),
+            None => show::summary(&self.context, &request, summary, Some(standing)),
+        };
+        Shown { status, body }
     }
 
     fn body(&self, result: &ExerciseResult) -> String {
@@ -371,8 +392,10 @@ impl Watch {
     fn next_hint(&mut self) {
         // Another terminal may have asked as well.
         let (mut hint, exercise) = (String::new(), self.pair().1);
+        let followed = self.followed.as_ref().filter(|_| self.named_stage.is_none());
         let (progress, notes) = progress::update(&self.context.root, |progress| {
-            hint = hint::next(self.context.paint, exercise, None, progress, "press h")
+            let stage = followed.and_then(|followed| followed.current_stage(exercise, progress));
+            hint = hint::next(self.context.paint, exercise, stage, progress, "press h")
         });
         (self.hint, self.progress) = (hint, progress);
         self.warn(notes);
@@ -401,11 +424,15 @@ impl Watch {
         let course = &self.context.course;
         let (_, exercise) = self.pair();
         let (status, body) = self.content();
+        let bar = match &self.followed {
+            Some(followed) => show::syllabus::bar(followed, &self.progress),
+            None => progress::bar(self.chapters_passed, course.chapters.len()),
+        };
         let screen = Screen {
             exercise: &exercise.id,
             title: &exercise.title,
             file: &Source::Exercises.file_names(&self.context, &exercise.id).join(" and "),
-            bar: &progress::bar(self.chapters_passed, course.chapters.len()),
+            bar: &bar,
             status: &status,
             body: &body,
             keys: keys::offered(self.model.view(), self.model.passes(), self.has_solutions),
@@ -429,7 +456,10 @@ impl Watch {
             View::Hint => format!("{notes}{}\n{result}", self.hint),
             View::List => {
                 status = paint.dim("as of the last check of each");
-                list::all(&self.context, &self.progress)
+                match &self.followed {
+                    Some(followed) => list::of_syllabus(&self.context, followed, &self.progress),
+                    None => list::all(&self.context, &self.progress),
+                }
             }
             View::Solution => {
                 let (chapter, exercise) = self.pair();
@@ -458,13 +488,6 @@ impl Watch {
 fn passes(summary: &Summary) -> Vec<(String, bool)> {
     let passed = |exercise: &ExerciseResult| exercise.status == ExerciseStatus::Passed;
     summary.exercises().map(|exercise| (exercise.id.clone(), passed(exercise))).collect()
-}
-
-fn targets(model: &Model, scope: Scope) -> Vec<String> {
-    match scope {
-        Scope::One => vec![model.exercise().to_owned()],
-        Scope::All => Vec::new(),
-    }
 }
 
 fn request<'c>(context: &'c Context, targets: &[String]) -> Result<Request<'c>, Failure> {

@@ -4,7 +4,7 @@
 //! A learner who names an exercise without stages also gets a sentence about each other broken promise.
 //!
 //! - `stage`: the stage at hand; `story`: one broken promise; `size`: whether it fits a screen; `next`: the way on.
-//! - [`deep`]: the deep check after a pass.
+//! - [`deep`]: the deep check after a pass; [`syllabus`]: the way on for a learner who follows one.
 //! - [`typeset`]: the pages of the lessons.
 
 use std::fmt::Write as _;
@@ -24,6 +24,7 @@ mod next;
 mod size;
 mod stage;
 mod story;
+pub mod syllabus;
 pub mod typeset;
 
 pub use size::{MAX_STEPS, Measured};
@@ -46,13 +47,27 @@ pub const UNFINISHED: &str = "begun, but not finished";
 /// The whole of what `check` prints; the last line is the score.
 pub fn summary(context: &Context, request: &Request<'_>, summary: &Summary, standing: Option<&Standing>) -> String {
     let focus = next::focus(context, request, summary, standing);
+    let foot = next::lines(context, request, summary, focus, standing) + &score(context, summary, standing);
+    results(context, request, summary, standing, focus, &|_| false, &foot) + &foot
+}
+
+/// What stands above the `foot`. A result that `ends_here` is shown without the stage after it.
+fn results(
+    context: &Context,
+    request: &Request<'_>,
+    summary: &Summary,
+    standing: Option<&Standing>,
+    focus: Option<&ExerciseResult>,
+    ends_here: &dyn Fn(&ExerciseResult) -> bool,
+    foot: &str,
+) -> String {
     let view = |exercise| {
-        StageView::of(context, exercise, standing).filter(|_| request.stops && is_of_stages(request, exercise))
+        let has_view = request.stops && is_of_stages(request, exercise) && !ends_here(exercise);
+        StageView::of(context, exercise, standing).filter(|_| has_view)
     };
     let is_alone = summary.exercises().count() == 1;
-    let foot = next::lines(context, request, summary, focus, standing) + &score(context, summary, standing);
     let mut out = match standing {
-        _ if is_alone && focus.and_then(view).is_some() => String::new(),
+        _ if is_alone && (focus.and_then(view).is_some() || summary.exercises().all(ends_here)) => String::new(),
         Some(_) if request.stops && !request.selection.explicit => others(context, summary, focus),
         _ => summary.chapters.iter().map(|chapter| chapter_lines(context, chapter)).collect::<String>() + "\n",
     };
@@ -78,7 +93,7 @@ pub fn summary(context: &Context, request: &Request<'_>, summary: &Summary, stan
         };
         out.push('\n');
     }
-    out + &foot
+    out
 }
 
 /// Whether whole stages of this exercise were asked for, and not just some promises.

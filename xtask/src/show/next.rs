@@ -6,6 +6,7 @@ use super::{StageView, deep, wrapped};
 use crate::Context;
 use crate::course::progress::Standing;
 use crate::course::source::Source;
+use crate::course::syllabus;
 use crate::course::{Chapter, Exercise, Staged};
 use crate::supervise::grade::Request;
 
@@ -41,18 +42,10 @@ pub(super) fn lines(
     let view = focus.and_then(|result| StageView::of(context, result, Some(standing)));
     let open = focus.filter(|result| result.status != ExerciseStatus::Passed || view.is_some());
     let at_hand = standing.now.current_exercise(&context.course);
-    let step = match open.and_then(|result| Some((result.status, context.course.exercise(&result.id)?))) {
-        Some((status, (chapter, exercise))) => {
-            let stage = view.map(|view| view.stage());
-            let is_new = summary.exercises().all(|it| it.status == ExerciseStatus::NotStarted);
-            match status {
-                ExerciseStatus::NotStarted if is_new && !request.selection.explicit => {
-                    welcome(context, chapter, exercise)
-                }
-                ExerciseStatus::NotStarted => lesson_advice(context, chapter, exercise, stage),
-                _ => work_advice(context, chapter, exercise, stage),
-            }
-        }
+    let is_new = summary.exercises().all(|it| it.status == ExerciseStatus::NotStarted) && !request.selection.explicit;
+    let step = match open.and_then(|result| Some((result, context.course.exercise(&result.id)?))) {
+        Some((_, (chapter, exercise))) if is_new => welcome(context, chapter, exercise),
+        Some((result, _)) => advice(context, result, view),
         None => {
             let next = at_hand.map(|(chapter, it)| lesson_advice(context, chapter, it, standing.now.current_stage(it)));
             solved(context, summary) + &next.unwrap_or_default()
@@ -98,12 +91,22 @@ pub(super) fn solved(context: &Context, summary: &Summary) -> String {
 }
 
 /// The file to edit. An exercise with layers has two, on a line each.
-fn file(context: &Context, exercise: &Exercise) -> String {
+pub(super) fn file(context: &Context, exercise: &Exercise) -> String {
     Source::Exercises.file_names(context, &exercise.id).join("\n      ")
 }
 
-fn lesson(chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
+pub(super) fn lesson(chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
     format!("cargo xtask lesson {}", stage.map_or_else(|| format!("{}#{}", chapter.id, exercise.id), Staged::target))
+}
+
+/// What to do about a result that does not pass, or has a stage after it.
+pub(super) fn advice(context: &Context, result: &ExerciseResult, view: Option<StageView<'_>>) -> String {
+    let Some((chapter, exercise)) = context.course.exercise(&result.id) else { return String::new() };
+    let stage = view.map(|view| view.stage());
+    match result.status {
+        ExerciseStatus::NotStarted => lesson_advice(context, chapter, exercise, stage),
+        _ => work_advice(context, chapter, exercise, stage),
+    }
 }
 
 fn lesson_advice(context: &Context, chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
@@ -120,18 +123,25 @@ fn work_advice(context: &Context, chapter: &Chapter, exercise: &Exercise, stage:
 }
 
 fn welcome(context: &Context, chapter: &Chapter, exercise: &Exercise) -> String {
-    let [lesson, file, watch, list] = [
-        &lesson(chapter, exercise, exercise.staged().next()),
-        &file(context, exercise),
-        "cargo xtask watch",
-        "cargo xtask list",
-    ]
-    .map(|text| context.paint.strong(text));
-    format!(
-        "Nothing is solved yet, so begin here:\n\n  \
-           1. read   {lesson}\n  \
-           2. edit   {file}\n  \
-           3. check  {watch}\n\n\
-         All exercises: {list}\n"
-    )
+    let steps = first_steps(context, exercise, &[lesson(chapter, exercise, exercise.staged().next())]);
+    let list = context.paint.strong("cargo xtask list");
+    let ways = match syllabus::names(&context.root).contains(syllabus::SHORT) {
+        true => {
+            let short = context.paint.strong(&format!("cargo xtask syllabus {}", syllabus::SHORT));
+            format!(
+                "That begins the whole course. All its exercises: {list}\nOr take the short way to Raft, with six of them: {short}"
+            )
+        }
+        false => format!("All exercises: {list}"),
+    };
+    format!("Nothing is solved yet, so begin here:\n\n{steps}\n{ways}\n")
+}
+
+/// The three steps of a newcomer. `lessons` are the commands that show what to read.
+pub(super) fn first_steps(context: &Context, exercise: &Exercise, lessons: &[String]) -> String {
+    let paint = context.paint;
+    let lessons: Vec<String> = lessons.iter().map(|command| paint.strong(command)).collect();
+    let lessons = lessons.join("\n            ");
+    let file = paint.strong(&file(context, exercise));
+    format!("  1. read   {lessons}\n  2. edit   {file}\n  3. check  {}\n", paint.strong("cargo xtask watch"))
 }

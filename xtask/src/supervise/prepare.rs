@@ -10,6 +10,7 @@ use crate::Context;
 use crate::build::programs::Programs;
 use crate::course::progress::Progress;
 use crate::course::source::Source;
+use crate::course::syllabus::Followed;
 use crate::supervise::grade;
 use crate::system::interrupt;
 use crate::system::meter::Meter;
@@ -23,7 +24,12 @@ pub struct Preparer {
 impl Preparer {
     /// [Starts](Preparer::start) with the exercise that the learner is to solve next, if there is one.
     pub fn start_current(&mut self, context: &Context) {
-        if let Some((_, exercise)) = Progress::load(&context.root).0.current_exercise(&context.course) {
+        let progress = Progress::load(&context.root).0;
+        let next = match Followed::load(context).ok().flatten() {
+            Some(followed) => followed.next(&progress).map(|next| next.task.exercise),
+            None => progress.current_exercise(&context.course).map(|(_, exercise)| exercise),
+        };
+        if let Some(exercise) = next {
             self.start(context, &exercise.id);
         }
     }

@@ -3,18 +3,13 @@
 //! The assignment files say which stages a week has. All else follows from the course, so no figure can go stale.
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::path::Path;
 
 use super::words::Page;
 use crate::course::checkout::relative;
 use crate::course::lists::{self, Listed};
+use crate::course::syllabus::{self, Syllabus, Task, Week};
 use crate::course::{self, Chapter, Course, LESSONS, SYLLABUSES, contract, playable};
 use crate::{Context, Failure};
-
-mod weeks;
-
-use weeks::{Task, Week};
 
 /// Words are rounded to this, so that a small edit of a lesson seldom changes a syllabus.
 const WORDS_STEP: usize = 500;
@@ -43,30 +38,30 @@ const WITH_NODES: [Guide; 2] =
 /// # Errors
 /// If an assignment file can't be used, or a page is missing or has lost its markers.
 pub(super) fn all(context: &Context) -> Result<Vec<Listed>, Failure> {
-    let entries = fs::read_dir(context.root.join(SYLLABUSES)).into_iter().flatten().flatten();
-    let folders: BTreeSet<_> =
-        entries.map(|entry| entry.path()).filter(|path| !weeks::files(path).is_empty()).collect();
-    if folders.is_empty() || !context.root.join(LESSONS).exists() {
+    let names = syllabus::names(&context.root);
+    if names.is_empty() || !context.root.join(LESSONS).exists() {
         return Ok(Vec::new());
     }
     // Read again, for the `lines` that were just written. An instructor's choice must not change a count.
     let context = Context { course: Course::without_choice(&context.root)?, ..context.clone() };
-    let listed = |folder: &Path| {
-        let table = table(&context, folder)?;
-        lists::listed(&context, format!("{}.md", folder.display()).into(), |_| table.clone())
+    let listed = |name: &String| {
+        let table = table(&context, &Syllabus::load(&context, name)?)?;
+        lists::listed(&context, context.root.join(SYLLABUSES).join(format!("{name}.md")), |_| table.clone())
     };
-    folders.iter().map(|folder| listed(folder)).collect()
+    names.iter().map(listed).collect()
 }
 
-fn table(context: &Context, folder: &Path) -> Result<String, Failure> {
+fn table(context: &Context, syllabus: &Syllabus<'_>) -> Result<String, Failure> {
+    let unit = syllabus.unit();
     let mut table =
-        "\n| week | read | write | discuss | assignment | lines | words |\n|---|---|---|---|---|--:|--:|\n".to_owned();
+        format!("\n| {unit} | read | write | discuss | assignment | lines | words |\n|---|---|---|---|---|--:|--:|\n");
     let (mut read, mut lines, mut words) = (BTreeSet::new(), 0, 0);
-    for week in weeks::read(context, folder)? {
-        let row = Row::of(context, &week, &mut read)?;
-        let file = relative(folder, &week.path);
+    for week in &syllabus.weeks {
+        let row = Row::of(context, syllabus, week, &mut read)?;
+        let file = relative(&context.root.join(SYLLABUSES).join(&syllabus.name), &week.path);
         let assignment = format!("[{file}]({})", relative(&context.root.join(SYLLABUSES), &week.path));
-        let title = week.title.strip_prefix("Week ").unwrap_or(&week.title).replace('|', "\\|");
+        let title = ["Week ", "Step "].iter().find_map(|word| week.title.strip_prefix(word)).unwrap_or(&week.title);
+        let title = title.replace('|', "\\|");
         let (pages, tasks, discussed) = (row.pages.join(", "), row.tasks.join(", "), row.discussed());
         let sizes = format!("{} | {}", figure(row.lines), figure(rounded(row.words)));
         table += &format!("| {title} | {pages} | {tasks} | {discussed} | {assignment} | {sizes} |\n");
@@ -88,17 +83,26 @@ struct Row {
 
 impl Row {
     /// `read` has the pages of the earlier weeks, and gets those of this one.
-    fn of(context: &Context, week: &Week<'_>, read: &mut BTreeSet<String>) -> Result<Row, Failure> {
+    fn of(
+        context: &Context,
+        syllabus: &Syllabus<'_>,
+        week: &Week<'_>,
+        read: &mut BTreeSet<String>,
+    ) -> Result<Row, Failure> {
         let mut row = Row::default();
+        let has_own_reading = syllabus.guide.reading.is_some();
         for task in &week.tasks {
             let has_nodes = playable::has_nodes(context, &task.exercise.id);
-            for guide in OPENING.iter().chain(WITH_NODES.iter().filter(|_| has_nodes)) {
-                if read.insert(guide.page.to_owned()) {
-                    row.pages.push(link(guide.label, guide.page));
-                    row.words += Page::read(context, guide.page)?.words();
+            let usual = OPENING.iter().chain(WITH_NODES.iter().filter(|_| has_nodes)).filter(|_| !has_own_reading);
+            let usual = usual.map(|guide| (guide.label, guide.page.to_owned()));
+            let own = syllabus.guide.pages_before(&task.exercise.id).iter();
+            for (label, page) in usual.chain(own.map(|name| (name.as_str(), format!("{name}.md")))) {
+                if read.insert(page.clone()) {
+                    row.pages.push(link(label, &page));
+                    row.words += Page::read(context, &page)?.words();
                 }
             }
-            if read.insert(course::page(task.chapter, None)) {
+            if !has_own_reading && read.insert(course::page(task.chapter, None)) {
                 row.add_chapter(context, task.chapter)?;
             }
             row.add_task(context, task)?;

@@ -54,6 +54,24 @@ fn hand_out(scratch: &Scratch) -> Result<String, String> {
 }
 
 #[test]
+fn a_preset_syllabus_is_a_listed_file_of_the_handout_and_must_be_committed() {
+    let scratch = small("handout-preset");
+    let course = scratch.path("course");
+    let copy = scratch.path("copy");
+    let preset = |week| Choice { name: Some("term".to_owned()), week: Some(week) };
+    scratch.write("course/docs/syllabuses/term/week-03.toml", "exercise = [{ id = 'first' }]");
+    let refusal = make_with_preset(&course, &copy, None, &preset(3)).unwrap_err().to_string();
+    assert!(refusal.contains("docs/syllabuses/term/ is not in your last commit"), "{refusal}");
+    commit(&course);
+    for week in [3, 4] {
+        assert!(make_with_preset(&course, &copy, None, &preset(week)).unwrap().contains("follow the syllabus `term`"));
+        assert_eq!(Choice::read(&copy, choice::PRESET).unwrap(), Some(preset(week)));
+    }
+    assert!(hand_out(&scratch).unwrap().contains("it follows no syllabus"));
+    assert!(!copy.join(choice::PRESET).exists());
+}
+
+#[test]
 fn the_handout_of_this_course_is_a_workspace_that_matches_its_lock_file() {
     let scratch = Scratch::new("handout-workspace");
     let told = make(checkout(), &scratch.0, None).unwrap();

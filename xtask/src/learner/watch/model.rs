@@ -125,6 +125,8 @@ pub struct Model {
     exercises: Vec<(String, bool)>,
     /// The indices of those that no chapter needs.
     optional: Vec<usize>,
+    /// The indices of those that a syllabus still asks for, in its order.
+    way: Vec<usize>,
     current: usize,
     view: View,
     run: Option<Run>,
@@ -145,12 +147,27 @@ impl Model {
     pub fn new(exercises: Vec<(String, bool)>, current: usize, chosen: bool) -> Self {
         assert!(current < exercises.len(), "there is an exercise to watch");
         let (view, run, queued, due_ms) = (View::Result, None, None, None);
-        Model { exercises, optional: Vec::new(), current, view, run, queued, due_ms, opening: !chosen }
+        Model { exercises, optional: Vec::new(), way: Vec::new(), current, view, run, queued, due_ms, opening: !chosen }
     }
 
     /// Says that no chapter needs the exercises at these indices. They are the next one only if all others pass.
     pub fn with_optional(self, optional: Vec<usize>) -> Self {
         Model { optional, ..self }
+    }
+
+    /// Says which exercises a syllabus still asks for, in its order. They come before all others.
+    pub fn lead_along<'i>(&mut self, ids: impl IntoIterator<Item = &'i str>) {
+        self.way.clear();
+        for id in ids {
+            let index = self.exercises.iter().position(|(known, _)| known == id);
+            self.way.extend(index.filter(|index| !self.way.contains(index)));
+        }
+    }
+
+    /// The exercise of the syllabus to go on with. Whoever leaves one that does not pass gets the one after it.
+    fn next_on_the_way(&self) -> Option<usize> {
+        let skipped = self.way.iter().position(|index| *index == self.current).filter(|_| !self.passes());
+        skipped.and_then(|place| self.way.get(place + 1)).or(self.way.first()).copied()
     }
 
     /// The first actions.
@@ -264,7 +281,7 @@ impl Model {
             .map(later)
             .filter(|index| !self.exercises[*index].1)
             .min_by_key(|index| self.optional.contains(index));
-        self.current = open.unwrap_or_else(|| later(1));
+        self.current = self.next_on_the_way().or(open).unwrap_or_else(|| later(1));
         self.view = View::Result;
         // A save of the exercise that is left behind starts nothing here.
         self.due_ms = None;
@@ -345,6 +362,19 @@ mod tests {
         let mut model = Model::new(exercises, 0, true).with_optional(vec![1]);
         model.handle(Event::Key(Key::Next), 0);
         assert_eq!(model.exercise(), "b");
+    }
+
+    #[test]
+    fn a_syllabus_gives_the_order_and_may_lead_to_more_of_an_exercise_that_passes() {
+        let mut model = idle();
+        model.lead_along(["a", "c", "a", "b"]);
+        let mut next = |passes| {
+            press(&mut model, Key::Next);
+            let id = model.exercise().to_owned();
+            model.handle(ended(&id, passes), 0);
+            id
+        };
+        assert_eq!([next(false), next(false), next(true), next(true)], ["c", "b", "a", "a"]);
     }
 
     #[test]

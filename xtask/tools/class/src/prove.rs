@@ -12,7 +12,7 @@ use std::time::Duration;
 use xtask::author::prove::specimen::{self, Collection, Kind, Specimen};
 use xtask::author::prove::{Proof, SCHEMA, SpecimenResult, judge};
 use xtask::course::target::Wanted;
-use xtask::course::{Chapter, Exercise, ExerciseKind, SYLLABUSES};
+use xtask::course::{Chapter, Exercise, ExerciseKind, SYLLABUSES, syllabus};
 use xtask::supervise::{Outcome, grade};
 use xtask::system::meter::Meter;
 use xtask::{Context, Failure};
@@ -166,7 +166,7 @@ fn retain_sample(collection: &mut Collection<'_>, Sample { mutants, deep, .. }: 
 /// Removes the solution of each exercise that an assignment of a syllabus sets as a whole.
 fn remove_syllabus_solutions(context: &Context, collections: &mut [Collection<'_>]) -> Result<(), Failure> {
     let inside = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
-    for week in inside(context.root.join(SYLLABUSES)).flat_map(inside).filter(|it| !it.ends_with("required.toml")) {
+    for week in inside(context.root.join(SYLLABUSES)).flat_map(|folder| syllabus::assignment_files(&folder)) {
         let sets = Assignment::load(&week, &context.course)?.exercises;
         let is_whole = |id: &str| sets.iter().any(|set| set.id == id && set.up_to.is_none());
         for collection in collections.iter_mut().filter(|it| is_whole(&it.exercise.id)) {

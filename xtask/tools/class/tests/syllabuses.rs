@@ -61,7 +61,7 @@ fn inside(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
 
 /// The assignment files of a syllabus.
 fn weeks(syllabus: &Path) -> impl Iterator<Item = PathBuf> + use<> {
-    inside(syllabus).filter(|path| !path.ends_with("required.toml"))
+    inside(syllabus).filter(|path| !path.ends_with("required.toml") && !path.ends_with("guide.toml"))
 }
 
 fn assignment(week: &Path, course: &Course) -> Assignment {

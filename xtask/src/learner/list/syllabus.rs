@@ -1,0 +1,48 @@
+//! The rows of the list for a learner who follows a syllabus: its weeks, and their tasks.
+
+use report::ExerciseStatus;
+
+use super::{Look, Row, State, row, stage_row};
+use crate::Context;
+use crate::course::progress::Progress;
+use crate::course::syllabus::{Followed, Task, Week};
+use crate::system::files;
+
+/// A row for each week and task, and for each stage of the next task.
+pub(super) fn rows(context: &Context, followed: &Followed<'_>, progress: &Progress) -> Vec<Row> {
+    let next = followed.next(progress);
+    let mut rows = Vec::new();
+    for week in &followed.syllabus.weeks {
+        rows.push(heading(week, progress, next.is_some_and(|next| next.week.number == week.number)));
+        for task in &week.tasks {
+            rows.push(task_row(context, task, progress));
+            if next.is_some_and(|next| std::ptr::eq(next.task, task)) {
+                rows.extend(task.staged().map(|stage| stage_row(stage, progress)));
+            }
+        }
+    }
+    rows
+}
+
+fn heading(week: &Week<'_>, progress: &Progress, is_next: bool) -> Row {
+    let state = match is_next {
+        true => "you are here",
+        false if week.is_done(progress) => "passed",
+        false => "",
+    };
+    Row::heading(week.label(), week.subject().to_owned(), state.to_owned(), Look::Heading)
+}
+
+/// The row of the exercise, with the state and the points of the task's stages.
+fn task_row(context: &Context, task: &Task<'_>, progress: &Progress) -> Row {
+    let state = match State::of(&context.root, task.chapter, task.exercise, progress) {
+        _ if task.is_done(progress) => State::Of(ExerciseStatus::Passed),
+        State::Of(ExerciseStatus::Failed) if !task.is_begun(progress) => State::Of(ExerciseStatus::NotStarted),
+        State::NotChecked if task.is_begun(progress) => State::Of(ExerciseStatus::Failed),
+        state => state,
+    };
+    let whole = row(&context.root, &context.course, (task.chapter, task.exercise), state, progress, files::now_s());
+    let points = task.points(progress);
+    let points = format!("{}/{}", points.earned, points.possible);
+    Row { id: whole.id + &task.part(), remark: "", points, ..whole }
+}

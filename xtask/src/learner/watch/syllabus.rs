@@ -1,0 +1,49 @@
+//! What `watch` checks, and where it goes on, for a learner who follows a syllabus.
+
+use report::Summary;
+
+use super::Watch;
+use super::model::Scope;
+use crate::course::progress::Progress;
+use crate::course::syllabus::Followed;
+use crate::course::{Staged, lookup, target};
+
+/// The exercise to open with: the next one of the syllabus, or its last if all are done.
+pub(super) fn first_exercise<'c>(followed: &Followed<'c>, progress: &Progress) -> Option<&'c str> {
+    followed.next(progress).or_else(|| followed.previous(progress)).map(|position| position.task.exercise.id.as_str())
+}
+
+impl Watch<'_> {
+    /// Tells the model which exercises the syllabus still asks for.
+    pub(super) fn lead(&mut self) {
+        let positions = self.followed.iter().flat_map(Followed::positions);
+        let open = positions.filter(|position| !position.task.is_done(&self.progress));
+        self.model.lead_along(open.map(|position| position.task.exercise.id.as_str()));
+    }
+
+    /// What a run checks.
+    pub(super) fn targets(&self, scope: Scope) -> Vec<String> {
+        match scope {
+            Scope::One => vec![self.last_stage().map_or_else(|| self.model.exercise().to_owned(), Staged::target)],
+            Scope::All => Vec::new(),
+        }
+    }
+
+    /// The stage after which the syllabus stops the check of the current exercise, if that is not its last one.
+    fn last_stage(&self) -> Option<Staged<'_>> {
+        let exercise = self.pair().1;
+        let last = self.followed.as_ref()?.last_stage(exercise, &self.progress)?;
+        let named = self.named_stage.as_deref().and_then(|target| lookup::stage(&self.context.course, target).ok()?.1);
+        let goes_further = named.is_some_and(|named| named.exercise.id == exercise.id && named.number > last.number);
+        (!goes_further && last.next().is_some()).then_some(last)
+    }
+
+    /// The result of the last run, as it is to be kept.
+    pub(super) fn for_record(&self, summary: &Summary) -> Summary {
+        let selection = target::select(&self.context.course, &self.targets(self.scope)).ok();
+        match self.followed.as_ref().zip(selection) {
+            Some((followed, selection)) => followed.for_record(&selection, summary, &self.progress),
+            None => summary.clone(),
+        }
+    }
+}

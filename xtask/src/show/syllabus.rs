@@ -1,0 +1,177 @@
+//! What `check`, `watch` and `syllabus` say to a learner who follows a syllabus.
+
+use report::{ExerciseResult, ExerciseStatus, Summary};
+
+use super::{StageView, deep, next, prose, wrapped};
+use crate::Context;
+use crate::course::progress::{Progress, Standing};
+use crate::course::syllabus::{Followed, Position, Task};
+use crate::supervise::grade::Request;
+
+/// The whole of what `check` prints; the last line is the score of the course.
+pub fn summary(
+    context: &Context,
+    request: &Request<'_>,
+    summary: &Summary,
+    standing: &Standing,
+    followed: &Followed<'_>,
+) -> String {
+    let next_id = followed.next(&standing.now).map(|position| &position.task.exercise.id);
+    let is_open = |result: &&ExerciseResult| match request.selection.explicit {
+        true if result.status == ExerciseStatus::Passed => {
+            !followed.completes_a_task(result) && StageView::of(context, result, Some(standing)).is_some()
+        }
+        true => true,
+        false => next_id == Some(&result.id) && result.status != ExerciseStatus::Passed,
+    };
+    let focus = summary.exercises().filter(is_open).min_by_key(|result| next_id != Some(&result.id));
+    let step = match focus.filter(|result| result.status != ExerciseStatus::NotStarted || next_id != Some(&result.id)) {
+        Some(result) => next::advice(context, result, StageView::of(context, result, Some(standing))),
+        None if is_new(followed, &standing.now) => beginning(context, followed, &standing.now),
+        None => {
+            deep_check_suggestion(request, followed, standing)
+                + &last_success(context, followed, &standing.now)
+                + &next_step(context, followed, &standing.now)
+        }
+    };
+    let foot =
+        format!("{step}\n{}\n{}", how_far(followed, &standing.now), super::score(context, summary, Some(standing)));
+    let ends_here = |result: &ExerciseResult| followed.completes_a_task(result);
+    super::results(context, request, summary, Some(standing), focus, &ends_here, &foot) + &foot
+}
+
+/// What a learner who has just chosen a syllabus, or asks for it, is to do.
+pub fn way_on(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
+    let step = match is_new(followed, progress) {
+        true => beginning(context, followed, progress),
+        false => last_success(context, followed, progress) + &next_step(context, followed, progress),
+    };
+    format!("{step}\n{}\n", how_far(followed, progress))
+}
+
+/// The status line and the text of `watch` for a result that [completes a task](Followed::completes_a_task).
+pub fn in_watch(
+    context: &Context,
+    followed: &Followed<'_>,
+    progress: &Progress,
+    result: &ExerciseResult,
+) -> (String, String) {
+    let paint = context.paint;
+    let tasks = followed.tasks_of(&result.id);
+    let done = tasks.into_iter().rfind(|task| task.is_done(progress));
+    let status = paint.good(&format!("{} Well done!", done.map(success).unwrap_or_default()));
+    let text = match followed.next(progress) {
+        Some(next) => format!(
+            "{}{} goes on to {}: {}{}\n{}",
+            bridge(context, followed, progress),
+            paint.strong("n"),
+            next.week.label(),
+            next.task.exercise.id,
+            next.task.part(),
+            lessons(followed, next, progress, "  "),
+        ),
+        None => end(context, followed),
+    };
+    (status, format!("{}{text}{}", super::causes(paint, result), super::asides(paint, result)))
+}
+
+/// `The short way: step 2 of 6; 3 of 21 stages passed`.
+pub fn how_far(followed: &Followed<'_>, progress: &Progress) -> String {
+    let (passed, all) = followed.stage_counts(progress);
+    let week = week_of(followed, progress).map(|week| format!("{week}; ")).unwrap_or_default();
+    format!("{}: {week}{passed} of {all} stages passed", followed.syllabus.title)
+}
+
+/// The bar of the syllabus, with a place for each week: `[#-----] step 2 of 6`.
+pub fn bar(followed: &Followed<'_>, progress: &Progress) -> String {
+    let weeks = followed.syllabus.weeks.iter();
+    let places: String = weeks.map(|week| if week.is_done(progress) { '#' } else { '-' }).collect();
+    let finished = || format!("all {}s done", followed.syllabus.unit());
+    format!("[{places}] {}", week_of(followed, progress).unwrap_or_else(finished))
+}
+
+/// `step 2 of 6`; none once all is done.
+fn week_of(followed: &Followed<'_>, progress: &Progress) -> Option<String> {
+    let last = followed.syllabus.weeks.last()?;
+    Some(format!("{} of {}", followed.next(progress)?.week.label(), last.number))
+}
+
+fn is_new(followed: &Followed<'_>, progress: &Progress) -> bool {
+    let is_untouched = |position: &Position<'_, '_>| !position.task.is_begun(progress);
+    followed.next(progress).is_some() && followed.positions().iter().all(is_untouched)
+}
+
+fn beginning(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
+    let Some(first) = followed.next(progress) else { return String::new() };
+    let opening = paragraph(context, &followed.syllabus.guide.opening);
+    let steps = next::first_steps(context, first.task.exercise, &lesson_commands(followed, first, progress));
+    format!("{opening}Begin with {}{}:\n\n{steps}", first.task.exercise.id, first.task.part())
+}
+
+/// `✓ raft passes.`, or `✓ raft passes up to stage 2, as far as the syllabus asks here.`
+fn success(task: &Task<'_>) -> String {
+    let id = &task.exercise.id;
+    match task.last_stage().filter(|last| last.next().is_some()) {
+        Some(last) => format!("✓ {id} passes up to stage {}, as far as the syllabus asks here.", last.number),
+        None => format!("✓ {id} passes."),
+    }
+}
+
+/// The task that has been finished, as long as the next one is not begun.
+fn just_finished<'s, 'c>(followed: &'s Followed<'c>, progress: &Progress) -> Option<&'s Task<'c>> {
+    let is_between = followed.next(progress).is_none_or(|next| !next.task.is_begun(progress));
+    followed.previous(progress).filter(|_| is_between).map(|position| position.task)
+}
+
+fn last_success(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
+    let line = |task| format!("{}\n\n", context.paint.good(&success(task)));
+    just_finished(followed, progress).map(line).unwrap_or_default() + &bridge(context, followed, progress)
+}
+
+/// Why the next exercise follows from the one that has been finished.
+fn bridge(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
+    let after = just_finished(followed, progress).and_then(|task| followed.syllabus.guide.after.get(&task.exercise.id));
+    after.map(|sentence| paragraph(context, sentence)).unwrap_or_default()
+}
+
+fn deep_check_suggestion(request: &Request<'_>, followed: &Followed<'_>, standing: &Standing) -> String {
+    let new = just_finished(followed, &standing.now).filter(|task| !task.is_done(&standing.earlier) && !request.deep);
+    new.map(|task| deep::suggestion(&task.exercise.id) + "\n").unwrap_or_default()
+}
+
+fn next_step(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
+    let Some(next) = followed.next(progress) else { return end(context, followed) };
+    let file = next::file(context, next.task.exercise);
+    format!("next: {file}{}\n{}", next.task.part(), lessons(followed, next, progress, "      "))
+}
+
+fn lessons(followed: &Followed<'_>, position: Position<'_, '_>, progress: &Progress, indent: &str) -> String {
+    let mut commands = lesson_commands(followed, position, progress);
+    let lesson = commands.pop().unwrap_or_default();
+    let before: String = commands.iter().map(|command| format!("{indent}read `{command}` first\n")).collect();
+    format!("{before}{indent}`{lesson}` teaches it\n")
+}
+
+/// The commands that show what to read for a task. The last one is for the lesson of its next stage.
+fn lesson_commands(followed: &Followed<'_>, position: Position<'_, '_>, progress: &Progress) -> Vec<String> {
+    let task = position.task;
+    let stage = followed.current_stage(task.exercise, progress);
+    let before = followed.syllabus.guide.pages_before(&task.exercise.id).iter();
+    let before = before.filter(|_| stage.is_none_or(|stage| stage.number == 1));
+    before
+        .map(|page| format!("cargo xtask lesson {page}"))
+        .chain([next::lesson(task.chapter, task.exercise, stage)])
+        .collect()
+}
+
+fn end(context: &Context, followed: &Followed<'_>) -> String {
+    let done = context.paint.good(&format!("You have finished the syllabus “{}”.", followed.syllabus.title));
+    let own = &followed.syllabus.guide.end;
+    let own = if own.trim().is_empty() { String::new() } else { prose(context.paint, own) + "\n" };
+    format!("{done}\n\n{own}To go on with the whole course: cargo xtask syllabus --drop\n")
+}
+
+/// The text and an empty line, or nothing.
+fn paragraph(context: &Context, text: &str) -> String {
+    if text.trim().is_empty() { String::new() } else { wrapped(context.paint, text.trim(), "") + "\n" }
+}

@@ -2,7 +2,7 @@
 //!
 //! | request | answer |
 //! |---|---|
-//! | `GET` of a file of the book | the file, from `files`; a page with its `progress` |
+//! | `GET` of a file of the book | the file, from `files`; a page with its `progress` and `syllabus` |
 //! | `GET /stories/ID/FILE` | what a check has left of a failure |
 //! | `POST /figures/ID` | JSON: the learner's figure (`figures`) or none, and a caption |
 //! | `POST /play/ID` or `/play/TOKEN` | starts it (`plays`), and redirects to the next row |
@@ -29,13 +29,16 @@ use xtask::system::interrupt;
 use crate::nodes;
 use figures::Figures;
 pub use files::Files;
+use markup::with_code;
 use plays::PlayState;
-use progress::{ProgressView, with_code};
+use progress::ProgressView;
 
 mod figures;
 mod files;
+mod markup;
 mod plays;
 mod progress;
+mod syllabus;
 
 struct Book {
     context: Context,
@@ -95,11 +98,9 @@ async fn file(State(book): Shared, uri: Uri) -> Response {
 }
 
 fn with_progress(book: &Book, path: &str, page: &str) -> String {
-    let (above, below) = ProgressView::load(&book.context).around_page(path);
     let own = r#"<link rel="stylesheet" href="/served.css"><script defer src="/served.js"></script></head>"#;
-    let page = page.replacen("</head>", own, 1).replacen("</main>", &(below.into_string() + "</main>"), 1);
-    xtask::system::invocation::as_typed(&page.replacen("<main>", &format!("<main>{}", above.into_string()), 1))
-        .into_owned()
+    let page = ProgressView::load(&book.context).insert_into(path, &page.replacen("</head>", own, 1));
+    xtask::system::invocation::as_typed(&page).into_owned()
 }
 
 async fn story(State(book): Shared, Path((exercise, file)): Path<(String, String)>) -> Response {

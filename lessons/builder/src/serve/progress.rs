@@ -11,17 +11,22 @@ use report::{CheckStatus, ExerciseStatus};
 use xtask::Context;
 use xtask::course::progress::{Entry, Progress, Score, Sources, Verdict};
 use xtask::course::source::Source;
-use xtask::course::{self, Chapter, Check, Exercise, Staged, contract, playable, stories, stub};
+use xtask::course::syllabus::Followed;
+use xtask::course::{Chapter, Check, Exercise, Staged, contract, playable, stories, stub};
 use xtask::show::typeset::stages::points;
 use xtask::system::files;
+
+use super::markup::{address, with_code};
+use super::syllabus::SyllabusView;
 
 /// The learner's work, as it is known now.
 pub(super) struct ProgressView<'c> {
     context: &'c Context,
     progress: Progress,
     score: Score,
-    /// Why the progress file could not be used, if so.
-    note: Option<String>,
+    followed: Option<Followed<'c>>,
+    /// Why the progress file or the chosen syllabus could not be used, if so.
+    notes: Vec<String>,
 }
 
 /// A status: a class of the style sheet, a sign, and words. Nothing is shown by colour alone.
@@ -52,51 +57,87 @@ impl<'c> ProgressView<'c> {
     pub(super) fn load(context: &'c Context) -> Self {
         let (progress, note) = Progress::load(&context.root);
         let score = Score::of(&context.course, &progress, &Sources::now(&context.root, &context.course));
-        ProgressView { context, progress, score, note }
+        let (followed, syllabus_note) = Followed::or_note(context);
+        ProgressView { context, progress, score, followed, notes: note.into_iter().chain(syllabus_note).collect() }
     }
 
-    /// The markup above the text of the page at `path`, and the markup below it.
-    pub(super) fn around_page(&self, path: &str) -> (Markup, Markup) {
+    fn syllabus(&self) -> Option<SyllabusView<'_, 'c>> {
+        self.followed.as_ref().map(|followed| SyllabusView { followed, progress: &self.progress })
+    }
+
+    /// The page at `path`, with the learner's progress above and below its text.
+    pub(super) fn insert_into(&self, path: &str, page: &str) -> String {
         let name = path.trim_end_matches(".html");
         let (chapter, exercise) = name.split_once('/').unwrap_or((name, ""));
         let chapter = self.context.course.chapter(chapter);
         let exercise = chapter.and_then(|chapter| chapter.exercises.iter().find(|one| one.id == exercise));
         let below =
             html! { @if let Some((chapter, exercise)) = chapter.zip(exercise) { (self.promises(chapter, exercise)) } };
-        (self.above(chapter, exercise), below)
+        let page = page.replacen("</main>", &(below.into_string() + "</main>"), 1);
+        let page = page.replacen("<main>", &format!("<main>{}", self.above(chapter, exercise).into_string()), 1);
+        match self.syllabus().zip(exercise) {
+            Some((syllabus, exercise)) => syllabus.mark(exercise, page),
+            None => page,
+        }
+    }
+
+    /// Whether the learner's syllabus has a part of the exercise, and that part has passed.
+    fn passes_for_syllabus(&self, exercise: &Exercise) -> bool {
+        self.syllabus().is_some_and(|syllabus| syllabus.is_done(exercise)) && !self.progress.passed(&exercise.id)
+    }
+
+    /// The stage to work on. An exercise has none once the syllabus asks no more of it.
+    fn current_stage<'e>(&self, exercise: &'e Exercise) -> Option<Staged<'e>> {
+        self.progress.current_stage(exercise).filter(|_| !self.passes_for_syllabus(exercise))
+    }
+
+    /// The stages of an exercise, without those that the syllabus skips.
+    fn stages<'e>(&self, exercise: &'e Exercise) -> impl Iterator<Item = Staged<'e>> + use<'e> {
+        let stop = self.syllabus().and_then(|syllabus| syllabus.stop(exercise));
+        exercise.staged().take(stop.filter(|_| !self.progress.passed(&exercise.id)).map_or(usize::MAX, |it| it.number))
     }
 
     fn above(&self, here: Option<&Chapter>, exercise: Option<&Exercise>) -> Markup {
-        let course = &self.context.course;
-        let is_here = |chapter: &Chapter| here.is_some_and(|here| here.id == chapter.id);
         html! {
             nav.standing aria-label="Your progress" {
-                ol.chapters {
-                    @for (number, chapter) in (1..).zip(&course.chapters) {
-                        @let passed = self.score.chapter_passes(chapter);
-                        @let label = format!("Chapter {number}, {}: {}", chapter.title, if passed { "passed" } else { "not passed yet" });
-                        li {
-                            a.kept[passed] href=(address(chapter, None)) title=(label) aria-label=(label) aria-current=[is_here(chapter).then_some("true")] {
-                                (number) @if passed { " ✓" }
-                            }
-                        }
-                    }
+                @match self.syllabus() {
+                    Some(syllabus) => (syllabus.standing(exercise)),
+                    None => (self.chapters(here, exercise)),
                 }
-                p {
-                    span { (self.next_exercise()) }
-                    span { (self.score.chapters_passed) " of " (course.chapters.len()) " chapters passed" }
-                }
-                @if let Some(chapter) = here { (self.exercises(chapter, exercise)) }
                 @if let Some((chapter, exercise)) = here.zip(exercise) {
                     p {
                         a href="#your-promises" { "Your promises: " (self.headline(chapter, exercise)) }
-                        @if let Some(stage) = self.progress.current_stage(exercise) {
+                        @if let Some(stage) = self.current_stage(exercise) {
                             a href={ "#" (stage.stage.name) } { "You are at " (stage.heading()) }
                         }
                     }
                 }
-                @if let Some(note) = &self.note { p.unsure { (note) } }
+                @for note in &self.notes { p.unsure { (note) } }
             }
+        }
+    }
+
+    /// A link for each chapter, the next exercise, the score, and the exercises of this chapter.
+    fn chapters(&self, here: Option<&Chapter>, exercise: Option<&Exercise>) -> Markup {
+        let course = &self.context.course;
+        let is_here = |chapter: &Chapter| here.is_some_and(|here| here.id == chapter.id);
+        html! {
+            ol.chapters {
+                @for (number, chapter) in (1..).zip(&course.chapters) {
+                    @let passed = self.score.chapter_passes(chapter);
+                    @let label = format!("Chapter {number}, {}: {}", chapter.title, if passed { "passed" } else { "not passed yet" });
+                    li {
+                        a.kept[passed] href=(address(chapter, None)) title=(label) aria-label=(label) aria-current=[is_here(chapter).then_some("true")] {
+                            (number) @if passed { " ✓" }
+                        }
+                    }
+                }
+            }
+            p {
+                span { (self.next_exercise()) }
+                span { (self.score.chapters_passed) " of " (course.chapters.len()) " chapters passed" }
+            }
+            @if let Some(chapter) = here { (self.exercises(chapter, exercise)) }
         }
     }
 
@@ -130,6 +171,7 @@ impl<'c> ProgressView<'c> {
         let id = &exercise.id;
         let is_begun = |text: String| stub::is_begun(&self.context.root, chapter, id, &text);
         match self.progress.status(id) {
+            _ if self.passes_for_syllabus(exercise) => Badge("kept", "✓", "passed as far as your syllabus asks"),
             ExerciseStatus::Passed => PASSED,
             ExerciseStatus::Failed => Badge("broken", "✗", "failed"),
             ExerciseStatus::DoesNotCompile => Badge("broken", "✗", "does not compile"),
@@ -155,12 +197,16 @@ impl<'c> ProgressView<'c> {
     /// `7 of 9 kept`, or else the exercise's status.
     fn headline(&self, chapter: &Chapter, exercise: &Exercise) -> String {
         let promises = self.progress.entry(&exercise.id).promises;
-        let verdicts = exercise.checks.iter().filter_map(|check| promises.get(&check.name));
+        let is_asked = |check: &&Check| {
+            check.stage.as_ref().is_none_or(|name| self.stages(exercise).any(|it| it.stage.name == *name))
+        };
+        let asked: Vec<&Check> = exercise.checks.iter().filter(is_asked).collect();
+        let verdicts = asked.iter().filter_map(|check| promises.get(&check.name));
         let kept = verdicts.filter(|verdict| verdict.status == CheckStatus::Holds).count();
         let changed = if self.has_changed(exercise) { ", and the file has changed since" } else { "" };
         match promises.is_empty() {
             true => format!("{}{changed}", self.badge(chapter, exercise).2),
-            false => format!("{kept} of {} kept{changed}", exercise.checks.len()),
+            false => format!("{kept} of {} kept{changed}", asked.len()),
         }
     }
 
@@ -174,7 +220,7 @@ impl<'c> ProgressView<'c> {
     fn stage_heading(&self, stage: Staged<'_>, entry: &Entry) -> Markup {
         let is_kept = |check: &&Check| self.is_kept(stage.exercise, &check.name);
         let earned: u32 = stage.checks().filter(is_kept).map(|check| check.points).sum();
-        let is_current = self.progress.current_stage(stage.exercise).is_some_and(|it| it.number == stage.number);
+        let is_current = self.current_stage(stage.exercise).is_some_and(|it| it.number == stage.number);
         let Badge(class, _, words) = match stage.checks().all(|check| is_kept(&check)) {
             true => PASSED,
             false if is_current => CURRENT,
@@ -211,7 +257,7 @@ impl<'c> ProgressView<'c> {
                 h2 #your-promises { a.header href="#your-promises" { "Your promises" } }
                 (self.last_check(chapter, exercise, &entry))
                 @if exercise.stages.is_empty() { (list(exercise.checks.iter().collect())) }
-                @for stage in exercise.staged() { (self.stage_heading(stage, &entry)) (list(stage.checks().collect())) }
+                @for stage in self.stages(exercise) { (self.stage_heading(stage, &entry)) (list(stage.checks().collect())) }
                 p {
                     "Write " code { (Source::Exercises.file_names(self.context, id).join(" and ")) } ", run "
                     code { "cargo xtask check " (id) } ", and reload this page."
@@ -274,16 +320,6 @@ impl<'c> ProgressView<'c> {
     }
 }
 
-/// The address of the built page.
-fn address(chapter: &Chapter, exercise: Option<&Exercise>) -> String {
-    format!("/{}.html", course::page(chapter, exercise).trim_end_matches(".md"))
-}
-
 fn play_button(target: &str, label: &str) -> Markup {
     html! { form method="post" action={ "/play/" (target) } target="_blank" { button.button { (label) } } }
-}
-
-/// Turns a terminal message into markup, with the text between backticks as code.
-pub(super) fn with_code(text: &str) -> Markup {
-    html! { @for (index, piece) in text.split('`').enumerate() { @if index % 2 == 1 { code { (piece) } } @else { (piece) } } }
 }

@@ -209,3 +209,25 @@ fn the_command_that_clones_the_course_has_its_address_or_says_that_there_is_none
     checkout.write("course.toml", format!("repository = 'https://example.org/a/b'\n{}", checkout.read("course.toml")));
     checkout.serve().get("/").says("git clone https://example.org/a/b faultlines").lacks("ADDRESS");
 }
+
+#[test]
+fn a_page_leads_along_the_chosen_syllabus_and_marks_where_it_stops() {
+    let checkout = SmallCourse::staged();
+    checkout.write("docs/syllabuses/way/step-1.toml", "exercise = [{ id = 'knock', up_to = 2 }]");
+    checkout.write("docs/syllabuses/way/step-2.toml", "exercise = [{ id = 'vote' }]");
+    checkout.write("docs/syllabuses/way/guide.toml", "after.knock = 'That is why.'");
+    let book = checkout.serve();
+    let page = || book.get("/ch01/knock.html");
+    page().lacks("syllabus").says(r#"<a rel="next" href="../ch01/ring.html">"#);
+    checkout.write(".faultlines/syllabus.toml", "name = 'way'");
+    checkout.checked("knock", vec![kept("it_is_sent")]);
+    page()
+        .says(r#"<a href="/ch01/knock.html#again">knock, stage 2</a>"#)
+        .says("way: step 1 of 2; 1 of 3 stages passed");
+    page().says(r#"That is why. Next: <a href="/ch02/vote.html">vote</a>.</p><h2 id="stop""#);
+    page().says(r#"<a rel="next" href="/ch02/vote.html">"#).lacks(r#"<a rel="next" href="../ch01/ring.html">"#);
+    checkout.checked("knock", vec![kept("it_is_retried")]);
+    page().says("2 of 2 kept").says(r#"Next for you: <a href="/ch02/vote.html">"#).lacks("You are at");
+    checkout.write(".faultlines/syllabus.toml", "name = 'gone'");
+    page().says("There is no syllabus `gone`").says("0 of 2 chapters passed");
+}

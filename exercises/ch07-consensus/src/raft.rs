@@ -25,7 +25,7 @@ pub enum Timer {
 /// A node's in-memory state. What must survive a crash is on the disk as well.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
-    // Figure 2 of the paper lists what a node remembers. Stage 1 needs a role, a term, a vote, and who voted for it.
+    // Stage 1 needs a role, a term, a vote, and who voted for it. Stage 2 adds the log and the commit index.
 }
 
 impl Process for Node {

@@ -54,7 +54,7 @@ pub enum Timer {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     // learner: begin
-    // learner: | // Figure 2 of the paper lists what a node remembers. Stage 1 needs a role, a term, a vote, and who voted for it.
+    // learner: | // Stage 1 needs a role, a term, a vote, and who voted for it. Stage 2 adds the log and the commit index.
     me: NodeId,
     // Also on the disk.
     term: Term,

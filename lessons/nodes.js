@@ -29,8 +29,9 @@
     function frameFor({ dataset }) {
         const frame = document.createElement("iframe");
         const query = new URLSearchParams({ exercise: dataset.nodes, ...(dataset.example && { example: dataset.example }) });
+        if (dataset.puzzle) query.set("puzzle", dataset.puzzle);
         if ("demo" in dataset) query.set("demo", "");
-        frame.title = `The nodes of ${dataset.nodes}: ${dataset.example?.replaceAll("_", " ") ?? ("demo" in dataset ? "a running cluster" : "puzzles")}`;
+        frame.title = `The nodes of ${dataset.nodes}: ${(dataset.example ?? dataset.puzzle)?.replaceAll("_", " ") ?? ("demo" in dataset ? "a running cluster" : "puzzles")}`;
         frame.addEventListener("load", () => {
             if (!frame.contentDocument.querySelector("main")) return;
             fitHeight(frame);

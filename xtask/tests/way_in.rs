@@ -6,6 +6,9 @@ use std::process::Command;
 
 use report::Summary;
 use xtask::author::prove::specimen;
+use xtask::course::progress::Progress;
+use xtask::course::syllabus::Followed;
+use xtask::course::syllabus::choice::Choice;
 use xtask::course::{checkout, stub};
 use xtask::system::lock::Lock;
 use xtask::{Context, Course, Paint, show};
@@ -46,6 +49,64 @@ fn few_words_lead_from_the_readme_to_the_first_point() {
     let counts = [readme, &lesson, &read(&stub::path(&root, "ch01", "warm_up"))].map(words);
     println!("words in the README, the lesson and the stub: {counts:?}");
     assert!(counts.iter().sum::<usize>() <= MAX_WORDS, "the README, the lesson and the stub have {counts:?} words");
+}
+
+/// From the README's first line, with what the commands print.
+const MAX_WORDS_OF_THE_SHORT_WAY: usize = 800;
+
+#[test]
+fn few_words_lead_from_the_readme_to_the_first_point_of_the_short_way() {
+    let context = context();
+    let readme = read(&context.root.join("README.md"));
+    let (readme, _) = readme.split_once("\n## How it goes on").expect("the README sends its reader on");
+    assert!(readme.contains("cargo xtask syllabus short"), "{readme}");
+    let told = show::syllabus::way_on(&context, &short_way(&context), &Progress::default());
+    assert!(told.contains("cargo xtask lesson unique_ids/count"), "{told}");
+
+    let lesson = xtask().args(["lesson", "unique_ids/count"]).output().expect("xtask starts");
+    let lesson = String::from_utf8(lesson.stdout).expect("a lesson is text");
+    assert!(lesson.contains("context.output") && lesson.contains("What your code must do"), "{lesson}");
+
+    let counts = [readme, &told, &lesson, &read(&stub::path(&context.root, "ch03", "unique_ids"))].map(words);
+    println!("words in the README, the command, the lesson and the stub: {counts:?}");
+    assert!(counts.iter().sum::<usize>() <= MAX_WORDS_OF_THE_SHORT_WAY, "they have {counts:?} words");
+}
+
+fn short_way(context: &Context) -> Followed<'_> {
+    Followed::of(context, &Choice { name: Some("short".to_owned()), week: None }).unwrap().unwrap()
+}
+
+#[test]
+fn the_page_of_the_short_way_has_its_steps_and_says_what_the_commands_say() {
+    let context = context();
+    let page = read(&context.root.join("lessons/src/short-way.md"));
+    let syllabus = short_way(&context).syllabus;
+    let mut rest = page.as_str();
+    for week in &syllabus.weeks {
+        let task = &week.tasks[0];
+        let id = &task.exercise.id;
+        let step = format!("{}. **{}:**", week.number, week.subject());
+        let stages = format!("{id}.md), stages 1 to {}.", task.last_stage().unwrap().number);
+        let why = syllabus.guide.after.get(id).cloned();
+        assert_eq!(why.is_some(), week.number < 6, "each step but the last leads to the next: {id}");
+        for part in [step, stages].into_iter().chain(why) {
+            rest = rest.split_once(&part).unwrap_or_else(|| panic!("the page lacks `{part}`")).1;
+        }
+    }
+}
+
+#[test]
+fn no_stage_of_the_short_way_sends_its_reader_to_a_chapter_or_needs_the_paper() {
+    let context = context();
+    for position in short_way(&context).positions() {
+        for stage in position.task.staged() {
+            let lesson = xtask().args(["lesson", &stage.target()]).output().expect("xtask starts").stdout;
+            let lesson = String::from_utf8(lesson).unwrap().to_lowercase();
+            assert!(lesson.contains("what your code must do"), "{lesson}");
+            let text = lesson + &stage.stage.hints.concat();
+            assert!(!text.contains("chapter") && !text.contains("of the paper"), "{}:\n{text}", stage.target());
+        }
+    }
 }
 
 #[test]

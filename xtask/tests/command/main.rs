@@ -13,6 +13,7 @@ mod nodes;
 mod plain_cargo;
 mod prove;
 mod released;
+mod short_way;
 mod stages;
 mod together;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

@@ -30,7 +30,9 @@ fn the_first_page_maps_the_chapters_with_the_puzzles_that_are_solved_and_leads_t
     browser.sees(consensus, "✓ passed");
     assert_eq!(browser.count(".map .passed"), 1);
 
-    browser.click(".welcome [href='get-the-course.html']");
+    assert_eq!(browser.text(".welcome li a"), "Look\nThe short way\nThe whole course");
+    browser.click(".welcome [href='short-way.html']");
+    browser.click("main [href='get-the-course.html']");
     browser.sees("main", "git clone");
     for word in ["install", "download"] {
         browser.open(&format!("{site}index.html?search={word}"));

@@ -60,6 +60,26 @@ fn a_copy_that_is_held_back_can_be_released_after_the_original_has_arrived() {
 }
 
 #[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn each_puzzle_of_the_tour_opens_in_its_frame_and_is_solved_by_clicks() {
+    let (site, browser) = Site::visited();
+    browser.open(&site.address("tour.html"));
+    let puzzles = browser.value("all('figure[data-puzzle]').map(({ dataset }) => [dataset.nodes, dataset.puzzle])");
+    let puzzles: Vec<(String, String)> = serde_json::from_value(puzzles).unwrap();
+    assert_eq!(puzzles.len(), 10);
+    for (id, name) in puzzles {
+        let puzzles = &site.lessons.iter().find(|lesson| lesson.id == id).unwrap().plays.puzzles;
+        let puzzle = puzzles.iter().find(|puzzle| puzzle.name == name).unwrap();
+        browser.open(&site.address("tour.html"));
+        browser.enter(&format!("figure[data-puzzle={name}] iframe"));
+        browser.sees("#guide", puzzle.goal.as_ref().unwrap());
+        assert_eq!(browser.count("#header nav"), 0, "the tour has its own order");
+        click_through(&browser, &puzzle.steps);
+        browser.sees("#guide", "Solved.");
+    }
+}
+
+#[test]
 #[ignore = "push tier: builds the site, and needs Chromium"]
 fn the_first_puzzle_of_every_lesson_is_solved_by_clicks_and_the_right_code_survives_them() {
     let (site, browser) = Site::visited();

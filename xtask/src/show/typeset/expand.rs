@@ -161,7 +161,7 @@ impl<'a> Lessons<'a> {
         let (inside, after) = rest.split_once("}}")?;
         let (word, target) = inside.split_once(' ').unwrap_or((inside, ""));
         let part = match word {
-            "stage" | stages::FINE_PRINT | "example" | "puzzles" | "clone"
+            "stage" | stages::FINE_PRINT | "example" | "puzzle" | "puzzles" | "clone"
                 if !before.is_empty() || !after.trim().is_empty() =>
             {
                 Err(format!("`{word}` needs a line of its own, and begins at the margin"))
@@ -169,6 +169,7 @@ impl<'a> Lessons<'a> {
             "stage" => self.stage(target.trim()),
             stages::FINE_PRINT => self.staged(target.trim()).map(|(file, _)| Part::FinePrint(file)),
             "example" => nodes::example(self.medium, self.root, target.trim()).map(Part::Nodes),
+            "puzzle" => nodes::puzzle(self.medium, self.root, target.trim()).map(Part::Nodes),
             "puzzles" => self.puzzles(target.trim()),
             "clone" => Ok(Part::Clone),
             _ => return None,

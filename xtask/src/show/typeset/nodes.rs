@@ -1,4 +1,4 @@
-//! What `{{#example ID/NAME}}` and `{{#puzzles ID}}` stand for.
+//! What `{{#example ID/NAME}}`, `{{#puzzles ID}}` and `{{#puzzle ID/NAME}}` stand for.
 //!
 //! In the book each is a `figure`, in which `nodes.js` lets the nodes run. Its text is what a reader sees where they
 //! can't run.
@@ -45,6 +45,22 @@ pub(super) fn puzzles(medium: Medium, root: &Path, id: &str) -> Result<String, S
     Ok(match medium {
         Medium::Book => figure(&format!("data-nodes=\"{id}\""), &format!("{list}\n{WITHOUT_NODES}")),
         Medium::Terminal => list,
+    })
+}
+
+/// One puzzle, on a page that belongs to no chapter.
+pub(super) fn puzzle(medium: Medium, root: &Path, target: &str) -> Result<String, String> {
+    let (id, name) = target.split_once('/').ok_or_else(|| format!("`{target}` is not of the form ID/NAME"))?;
+    let puzzle = LessonPlays::load(root, id)?.puzzles.into_iter().find(|puzzle| puzzle.name == name);
+    let Puzzle { title, bug, goal, .. } =
+        puzzle.ok_or_else(|| format!("{} has no puzzle `{name}`", lesson_plays::path(id)))?;
+    let task = format!("**Puzzle: {title}.** {bug} {}", goal.unwrap_or_default());
+    Ok(match medium {
+        Medium::Book => {
+            let text = format!("{task}\n\n{}", WITHOUT_NODES.replace("](../", "]("));
+            figure(&format!("data-nodes=\"{id}\" data-puzzle=\"{name}\""), &text)
+        }
+        Medium::Terminal => format!("{task} (It runs in the book.)\n"),
     })
 }
 

@@ -3,6 +3,7 @@
 //   ?exercise=ID&example=NAME   an example
 //   ?exercise=ID&demo           the right code, running, for the first page of the book
 //   ?exercise=ID                the puzzles, and the right code to play with
+//   ?exercise=ID&puzzle=NAME    one puzzle, for the tour
 //   ?play=TOKEN&mutant=NAME     a play; without a mutant, of the right code
 
 import { byId, make, show } from "./dom.js";
@@ -84,7 +85,8 @@ function openFromQuery() {
   if (query.has("play")) return openLink(query.get("play"), query.get("mutant"));
   if (query.has("demo")) return openDemo();
   if (exampleOfQuery()) return openExample(exampleOfQuery());
-  const puzzle = lesson.puzzles.find((puzzle) => !isSolved(exercise, puzzle)) ?? lesson.puzzles[0];
+  const named = lesson.puzzles.find(({ name }) => name === query.get("puzzle"));
+  const puzzle = named ?? lesson.puzzles.find((puzzle) => !isSolved(exercise, puzzle)) ?? lesson.puzzles[0];
   return puzzle ? openPuzzle(puzzle) : openFree();
 }
 
@@ -117,7 +119,7 @@ function drawSurroundings() {
   const { run, failure, status } = session;
   status.options = status.mutant ? ` --mutant ${status.mutant}` : " --solutions";
   guide?.remember?.();
-  show(byId("header"), masthead(), !query.has("example") && !query.has("demo") && tabs());
+  show(byId("header"), masthead(), !["example", "demo", "puzzle"].some((key) => query.has(key)) && tabs());
   show(byId("guide"), run && make("div.box", guide.panel()));
   show(byId("footer"), run?.nodes > 0 && link(), button("keys", "Keys", commands.showKeys, { key: "?" }));
   const afresh = session.moves.length > 0 && button("afresh", "Start over", commands.startOver);

@@ -76,8 +76,11 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
     };
     let text = render::ansi(lines, context.paint.is_colour());
     let stop = tasks.last().and_then(|task| task.last_stage()).filter(|last| last.next().is_some());
-    let text = match stop.filter(|_| matches!(part, Part::Whole)) {
-        Some(last) => format!("Your syllabus has this exercise up to stage {}.\n\n{text}", last.number),
+    let text = match stop.filter(|_| matches!(part, Part::Whole | Part::Stage(Staged { number: 1, .. }))) {
+        Some(last) => format!(
+            "Your syllabus has this exercise up to stage {}. Leave later stages as they are.\n\n{text}",
+            last.number
+        ),
         None => text,
     };
     let (progress, mut preparer) = (Progress::load(&context.root).0, Preparer::default());

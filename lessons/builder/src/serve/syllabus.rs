@@ -92,6 +92,9 @@ impl<'c> SyllabusView<'_, 'c> {
                     html! { p.stop role="note" { strong { "Your syllabus skips the stages from here on." } (onward) } };
                 page.replacen(&heading, &(note.into_string() + &heading), 1)
             }
+            None if why.is_some() => {
+                page.replacen("</main>", &(html! { p.stop role="note" { (onward) } }.into_string() + "</main>"), 1)
+            }
             None => page,
         };
         let pager = html! {

@@ -215,7 +215,7 @@ fn a_page_leads_along_the_chosen_syllabus_and_marks_where_it_stops() {
     let checkout = SmallCourse::staged();
     checkout.write("docs/syllabuses/way/step-1.toml", "exercise = [{ id = 'knock', up_to = 2 }]");
     checkout.write("docs/syllabuses/way/step-2.toml", "exercise = [{ id = 'vote' }]");
-    checkout.write("docs/syllabuses/way/guide.toml", "after.knock = 'That is why.'");
+    checkout.write("docs/syllabuses/way/guide.toml", "after = { knock = 'That is why.', vote = 'So much.' }");
     let book = checkout.serve();
     let page = || book.get("/ch01/knock.html");
     page().lacks("syllabus").says(r#"<a rel="next" href="../ch01/ring.html">"#);
@@ -226,6 +226,7 @@ fn a_page_leads_along_the_chosen_syllabus_and_marks_where_it_stops() {
         .says("way: step 1 of 2; 1 of 3 stages passed");
     page().says(r#"That is why. Next: <a href="/ch02/vote.html">vote</a>.</p><h2 id="stop""#);
     page().says(r#"<a rel="next" href="/ch02/vote.html">"#).lacks(r#"<a rel="next" href="../ch01/ring.html">"#);
+    book.get("/ch02/vote.html").says("So much.").lacks("skips");
     checkout.checked("knock", vec![kept("it_is_retried")]);
     page().says("2 of 2 kept").says(r#"Next for you: <a href="/ch02/vote.html">"#).lacks("You are at");
     checkout.write(".faultlines/syllabus.toml", "name = 'gone'");

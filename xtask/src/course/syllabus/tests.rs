@@ -13,7 +13,7 @@ use crate::supervise::grade::result_with_checks;
 /// A course whose syllabus `term` has stage 1 of `first`, then `second`, and then stage 2 of `first`.
 fn term() -> (Scratch, Context) {
     let scratch = Scratch::new("syllabus");
-    for (week, exercise) in [(1, "'first', up_to = 1"), (2, "'second'"), (3, "'first', up_to = 'again'")] {
+    for (week, exercise) in [(1, "'first', up_to = 1"), (2, "'second'"), (3, "'first', up_to = 'again '")] {
         let text = format!("title = 'Week {week}: Work'\nexercise = [{{ id = {exercise} }}]");
         scratch.write(format!("docs/syllabuses/term/week-0{week}.toml"), text);
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fmt, fs};
 
-use intake::excerpt;
+use intake::{excerpt, plain_spaces};
 use report::{CheckStatus, ExerciseStatus, Points};
 use serde::Deserialize;
 use toml::Value;
@@ -220,7 +220,11 @@ fn task<'c>(
 }
 
 fn stage_of<'c>(exercise: &'c Exercise, written: &Value) -> Result<Staged<'c>, String> {
-    let name = written.as_str().map(str::to_owned).or_else(|| written.as_integer().map(|number| number.to_string()));
+    // As `grade` reads it.
+    let name = written
+        .as_str()
+        .map(|name| plain_spaces(name).trim().to_owned())
+        .or_else(|| written.as_integer().map(|number| number.to_string()));
     name.and_then(|name| exercise.stage(&name)).ok_or_else(|| {
         let names: Vec<&str> = exercise.stages.iter().map(|stage| stage.name.as_str()).collect();
         let known = if names.is_empty() { "none".to_owned() } else { names.join(", ") };

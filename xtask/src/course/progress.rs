@@ -178,10 +178,14 @@ impl Progress {
 
     /// The first stage that did not pass when it was last checked; none if the exercise has passed, or has no stages.
     pub fn current_stage<'c>(&self, exercise: &'c Exercise) -> Option<Staged<'c>> {
-        let promises = self.entry(&exercise.id).promises;
-        let holds = |check: &str| promises.get(check).map(|verdict| verdict.status == CheckStatus::Holds);
-        // A pass of an earlier version has no verdicts for newer checks.
-        exercise.current_stage(|check| holds(check).unwrap_or(self.passed(&exercise.id)))
+        exercise.current_stage(|check| self.holds(&exercise.id, check))
+    }
+
+    /// Whether a promise held when it was last checked. A pass of an earlier version has no verdicts for newer checks, and
+    /// counts for them too.
+    pub fn holds(&self, exercise: &str, check: &str) -> bool {
+        let verdict = self.exercises.get(exercise).and_then(|entry| entry.promises.get(check));
+        verdict.map_or(self.passed(exercise), |verdict| verdict.status == CheckStatus::Holds)
     }
 
     /// Records the results of a run on the sources in `before`; `now` are those on disk.

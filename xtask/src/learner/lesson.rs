@@ -75,7 +75,7 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
         (None, _) => &page.lines[..],
     };
     let text = render::ansi(lines, context.paint.is_colour());
-    let stop = tasks.last().and_then(|task| task.last_stage()).filter(|last| last.next().is_some());
+    let stop = followed.as_ref().zip(exercise).and_then(|(followed, it)| followed.stop(&it.id));
     let text = match stop.filter(|_| matches!(part, Part::Whole | Part::Stage(Staged { number: 1, .. }))) {
         Some(last) => format!(
             "Your syllabus has this exercise up to stage {}. Leave later stages as they are.\n\n{text}",

@@ -44,8 +44,8 @@ fn withheld(context: &Context, chapter: &Chapter, exercise: &Exercise) -> Option
     let last = progress.entry(id).last;
     let unchanged = last.is_some_and(|last| last.source == fingerprint(&source_folder(&context.root, chapter), id));
     let followed = Followed::load(context).ok().flatten();
-    let last_task = followed.as_ref().and_then(|followed| followed.tasks_of(id).pop());
-    match (progress.passed(id) || last_task.is_some_and(|task| task.is_done(&progress)), unchanged) {
+    let is_done_for_syllabus = followed.is_some_and(|followed| followed.is_done(id, &progress));
+    match (progress.passed(id) || is_done_for_syllabus, unchanged) {
         (true, true) => None,
         (true, false) => Some(format!(
             "{id} passed, but you have changed it since. Check it once more, then the solution is yours to read:\n\n  \

@@ -83,7 +83,8 @@ impl<'c> ProgressView<'c> {
 
     /// Whether the learner's syllabus has a part of the exercise, and that part has passed.
     fn passes_for_syllabus(&self, exercise: &Exercise) -> bool {
-        self.syllabus().is_some_and(|syllabus| syllabus.is_done(exercise)) && !self.progress.passed(&exercise.id)
+        self.followed.as_ref().is_some_and(|followed| followed.is_done(&exercise.id, &self.progress))
+            && !self.progress.passed(&exercise.id)
     }
 
     /// The stage to work on. An exercise has none once the syllabus asks no more of it.
@@ -93,7 +94,7 @@ impl<'c> ProgressView<'c> {
 
     /// The stages of an exercise, without those that the syllabus skips.
     fn stages<'e>(&self, exercise: &'e Exercise) -> impl Iterator<Item = Staged<'e>> + use<'e> {
-        let stop = self.syllabus().and_then(|syllabus| syllabus.stop(exercise));
+        let stop = self.followed.as_ref().and_then(|followed| followed.stop(&exercise.id));
         exercise.staged().take(stop.filter(|_| !self.progress.passed(&exercise.id)).map_or(usize::MAX, |it| it.number))
     }
 
@@ -210,15 +211,9 @@ impl<'c> ProgressView<'c> {
         }
     }
 
-    /// Whether a promise was kept when it was last checked. A pass without verdicts speaks for all promises.
-    fn is_kept(&self, exercise: &Exercise, check: &str) -> bool {
-        let verdict = self.progress.entry(&exercise.id).promises.remove(check);
-        verdict.map_or(self.progress.passed(&exercise.id), |verdict| verdict.status == CheckStatus::Holds)
-    }
-
     /// The line above the promises of a stage: a link to its section, how it stands, and its points.
     fn stage_heading(&self, stage: Staged<'_>, entry: &Entry) -> Markup {
-        let is_kept = |check: &&Check| self.is_kept(stage.exercise, &check.name);
+        let is_kept = |check: &&Check| self.progress.holds(&stage.exercise.id, &check.name);
         let earned: u32 = stage.checks().filter(is_kept).map(|check| check.points).sum();
         let is_current = self.current_stage(stage.exercise).is_some_and(|it| it.number == stage.number);
         let Badge(class, _, words) = match stage.checks().all(|check| is_kept(&check)) {

@@ -56,16 +56,6 @@ impl<'c> SyllabusView<'_, 'c> {
         }
     }
 
-    /// The last stage of an exercise that the syllabus has, unless that is the exercise's last one.
-    pub fn stop(&self, exercise: &Exercise) -> Option<Staged<'c>> {
-        self.followed.tasks_of(&exercise.id).last()?.last_stage().filter(|last| last.next().is_some())
-    }
-
-    /// Whether the syllabus has the exercise, and all that it asks of it has passed.
-    pub fn is_done(&self, exercise: &Exercise) -> bool {
-        self.followed.tasks_of(&exercise.id).last().is_some_and(|task| task.is_done(self.progress))
-    }
-
     /// The tasks before and after that of an exercise; none if the syllabus does not have it.
     fn neighbours(&self, exercise: &Exercise) -> Option<[Option<Position<'_, 'c>>; 2]> {
         let all = self.followed.positions();
@@ -85,7 +75,7 @@ impl<'c> SyllabusView<'_, 'c> {
             @if let Some(after) = after { " Next: " a href=(link(after)) { (after.task.exercise.id) } "." }
             @else { " Once it passes, " code { "cargo xtask check" } " says how to go on." }
         };
-        let page = match self.stop(exercise).and_then(Staged::next) {
+        let page = match self.followed.stop(&exercise.id).and_then(Staged::next) {
             Some(first_left_out) => {
                 let heading = format!("<h2 id=\"{}\"", first_left_out.stage.name);
                 let note =

@@ -92,6 +92,16 @@ impl<'c> Followed<'c> {
         self.syllabus.weeks.iter().flat_map(|week| &week.tasks).filter(|task| task.exercise.id == id).collect()
     }
 
+    /// The last stage of an exercise that the syllabus has, unless that is the exercise's last one.
+    pub fn stop(&self, id: &str) -> Option<Staged<'c>> {
+        self.tasks_of(id).last()?.last_stage().filter(|last| last.next().is_some())
+    }
+
+    /// Whether the syllabus has the exercise, and all that it asks of it has passed.
+    pub fn is_done(&self, id: &str, progress: &Progress) -> bool {
+        self.tasks_of(id).last().is_some_and(|task| task.is_done(progress))
+    }
+
     /// How many stages of the syllabus have passed, and how many it has. An exercise without stages counts as one.
     pub fn stage_counts(&self, progress: &Progress) -> (usize, usize) {
         let counts = self.positions().into_iter().map(|position| position.task.stage_counts(progress));

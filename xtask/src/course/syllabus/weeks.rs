@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::{fmt, fs};
 
 use intake::{excerpt, plain_spaces};
-use report::{CheckStatus, ExerciseStatus, Points};
+use report::{ExerciseStatus, Points};
 use serde::Deserialize;
 use toml::Value;
 
@@ -120,11 +120,7 @@ impl<'c> Task<'c> {
 
     /// The points of its checks.
     pub fn points(&self, progress: &Progress) -> Points {
-        let promises = progress.entry(&self.exercise.id).promises;
-        // A pass of an earlier version has no verdicts.
-        let holds = |check: &&Check| {
-            promises.get(&check.name).map_or(progress.passed(&self.exercise.id), |it| it.status == CheckStatus::Holds)
-        };
+        let holds = |check: &&Check| progress.holds(&self.exercise.id, &check.name);
         let earned = self.checks().into_iter().filter(holds).map(|check| check.points).sum();
         Points { earned, possible: self.checks().iter().map(|check| check.points).sum() }
     }
@@ -211,7 +207,8 @@ fn task<'c>(
         Some(stage) => Some(stage_of(exercise, stage)?),
         None => exercise.staged().last(),
     };
-    let (before, reached) = (done.entry(&exercise.id).or_insert(0), last.map_or(1, |last| last.number));
+    let before = done.entry(&exercise.id).or_insert(0);
+    let reached = last.map_or(1, |last| last.number);
     if reached <= *before {
         return Ok(None);
     }

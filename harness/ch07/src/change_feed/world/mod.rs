@@ -19,7 +19,7 @@ use harness::simulation::{Timeline, n};
 use serde::Serialize;
 use shared_log::Group;
 use sim::Protocol;
-use sim::digest::digest;
+use sim::choice::mix;
 use sim::picture::{Cell, Colour, Part};
 
 use super::contract::{Change, Command, Config, Event, Request, Revision};
@@ -172,13 +172,21 @@ impl Tally<Watching> for Clients {
     }
 }
 
+/// A letter of the value that the command with this number writes. The values of a released run must not change, so
+/// this has arithmetic of its own.
+fn letter_of_value(command: u64, position: u64) -> char {
+    const MULTIPLIER: u64 = 0x517c_c1b7_2722_0a95;
+    let hash = (command.wrapping_mul(MULTIPLIER).rotate_left(5) ^ position).wrapping_mul(MULTIPLIER);
+    char::from(b'a' + (mix(hash) % 26) as u8)
+}
+
 impl Clients {
     fn step(&self, ask: &Ask, node: NodeId, role: Role) -> Step<Watching> {
         let application = self.applications.get(&node).copied().unwrap_or_default();
         let commit = |command| Step::Ask(Input::Commit(command));
         match (role, ask.clone()) {
             (Role::Log, Ask::Put(key, bytes)) => {
-                let letter = |position| char::from(b'a' + (digest(&(self.commands, position)) % 26) as u8);
+                let letter = |position| letter_of_value(self.commands, position);
                 commit(Command::Write(Change { key, value: Some((0..bytes as u64).map(letter).collect()) }))
             }
             (Role::Log, Ask::Delete(key)) => commit(Command::Write(Change { key, value: None })),

@@ -39,13 +39,15 @@ impl Clock {
     }
 
     pub fn drift(&mut self, ppm: i32) {
+        assert!(ppm > -1_000_000, "a clock that drifts still runs forward");
         self.ppm = i64::from(ppm);
     }
 
     pub fn shift(&mut self, by_ms: i64) {
+        let by_us = by_ms.saturating_mul(1000);
         match &mut self.frozen_us {
-            Some(frozen_us) => *frozen_us = frozen_us.saturating_add_signed(by_ms * 1000),
-            None => self.offset_us += by_ms * 1000,
+            Some(frozen_us) => *frozen_us = frozen_us.saturating_add_signed(by_us),
+            None => self.offset_us = self.offset_us.saturating_add(by_us),
         }
     }
 
@@ -64,13 +66,15 @@ impl Clock {
         ClockReading { clock_us, elapsed_us: self.local_us(now_us) - self.local_us(self.booted_us) + self.jumped_us }
     }
 
-    /// Converts a duration that the node measures into true time.
-    pub fn to_true_us(&self, local_us: u64) -> u64 {
+    /// The first moment of true time at which these clocks have advanced by `after_us` since `now_us`.
+    pub fn deadline_us(&self, now_us: u64, after_us: u64) -> u64 {
         if self.ppm == 0 {
-            return local_us;
+            return now_us.saturating_add(after_us);
         }
-        let scaled = i128::from(local_us) * 1_000_000 / i128::from(1_000_000 + self.ppm);
-        u64::try_from(scaled).unwrap_or(u64::MAX)
+        let local_us = u128::from(self.local_us(now_us)) + u128::from(after_us);
+        // A reading is rounded down, so the deadline must be rounded up.
+        let true_us = (local_us * 1_000_000).div_ceil((1_000_000 + self.ppm) as u128);
+        u64::try_from(true_us).unwrap_or(u64::MAX).max(now_us)
     }
 
     fn wall_us(&self, now_us: u64) -> u64 {
@@ -110,7 +114,7 @@ mod tests {
         let mut clock = Clock::new();
         clock.drift(100_000);
         assert_eq!(shown_ms(&clock, 1000), (1100, 1100));
-        assert_eq!(clock.to_true_us(1_100_000), 1_000_000);
+        assert_eq!(clock.deadline_us(0, 1_100_000), 1_000_000);
     }
 
     #[test]

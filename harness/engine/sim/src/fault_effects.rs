@@ -141,7 +141,9 @@ impl Trace {
         let exposed = before_the_end.filter(|message| active_ms.contains(&(message.sent_us / 1_000)));
         let hits: Vec<Hit> = exposed.filter_map(|message| hit(&injected.fault, message)).collect();
         let end = match injected.fault {
-            Fault::Crash { .. } | Fault::Pause { .. } | Fault::Stutter { .. } => self.recovery_event(injected),
+            Fault::Crash { .. } | Fault::Pause { .. } | Fault::Stutter { .. } => {
+                self.next_life(injected, |state| state == Life::Up)
+            }
             _ => injected.end,
         };
         let happened = self.as_happened(injected, end);
@@ -168,14 +170,16 @@ impl Trace {
         }
     }
 
-    /// The event at which the node of a crash or a pause is up again, after the last time that the fault began.
-    fn recovery_event(&self, injected: &Injected) -> Option<EventId> {
+    /// The first event at which the node of a crash or a pause enters such a state, after the last time that the fault
+    /// began.
+    fn next_life(&self, injected: &Injected, is_wanted: fn(Life) -> bool) -> Option<EventId> {
         let began = injected.beginnings.last()?.0 as usize;
         let lane = self.events[began].lane;
-        let is_up = |index: &usize| {
-            self.events[*index].lane == lane && matches!(self.events[*index].kind, Kind::Life { state: Life::Up, .. })
+        let enters_it = |index: &usize| {
+            self.events[*index].lane == lane
+                && matches!(self.events[*index].kind, Kind::Life { state, .. } if is_wanted(state))
         };
-        (began..self.events.len()).find(is_up).map(|index| EventId(index as u32))
+        (began..self.events.len()).find(enters_it).map(|index| EventId(index as u32))
     }
 
     /// The fault with its planned times and its planned damage replaced by the real ones.
@@ -188,6 +192,12 @@ impl Trace {
         match &mut fault {
             Fault::Partition { side, .. } => side.sort_unstable(),
             Fault::OneWay { from, to, .. } => [from, to].into_iter().for_each(|nodes| nodes.sort_unstable()),
+            // A crash or a player may have ended the pause early.
+            Fault::Pause { span, .. } => {
+                let ended_ms =
+                    self.next_life(injected, |state| state != Life::Paused).map(|it| self.time_us(it) / 1_000);
+                span.until_ms = span.until_ms.min(ended_ms.unwrap_or(u64::MAX));
+            }
             _ => {}
         }
         if let Fault::Crash { when, back_after_ms, keep, .. } = &mut fault {
@@ -198,8 +208,9 @@ impl Trace {
                 Keep::Everything => Keep::Everything,
                 _ => Keep::First(injected.kept_writes),
             };
-            if let (Some(back_after_ms), Some(restart), [crash]) = (back_after_ms, end, &injected.beginnings[..]) {
-                *back_after_ms = (self.time_us(restart) - self.time_us(*crash)).div_ceil(1_000);
+            let restart_us = end.map(|restart| self.time_us(restart)).or(injected.later_restart_us);
+            if let (Some(_), Some(restart_us), [crash]) = (*back_after_ms, restart_us, &injected.beginnings[..]) {
+                *back_after_ms = (restart_us < u64::MAX).then(|| (restart_us - self.time_us(*crash)).div_ceil(1_000));
             }
             if let (When::Every(..), [only]) = (*when, &injected.beginnings[..]) {
                 *when = When::At(self.time_us(*only) / 1_000);

@@ -55,6 +55,9 @@ pub(crate) struct Injected {
     /// The most unsynced writes that one of its crashes has kept, and whether one has torn a record.
     pub kept_writes: usize,
     pub has_torn: bool,
+    /// If a crash of the node that this fault had taken down has put the restart off: its time in microseconds, or
+    /// `u64::MAX` for never.
+    pub later_restart_us: Option<u64>,
 }
 
 /// The effect that a fault has had in a run.
@@ -102,7 +105,15 @@ impl FaultLog {
     pub(crate) fn record_injection(&mut self, fault: &Fault, source: Source) {
         let fault = fault.clone();
         let beginnings = Vec::new();
-        self.injected.push(Injected { fault, source, beginnings, end: None, kept_writes: 0, has_torn: false });
+        self.injected.push(Injected {
+            fault,
+            source,
+            beginnings,
+            end: None,
+            kept_writes: 0,
+            has_torn: false,
+            later_restart_us: None,
+        });
     }
 
     /// Records the event at which the fault with this index begins or ends.
@@ -115,6 +126,12 @@ impl FaultLog {
         let Some(injected) = self.injected.get_mut(fault as usize) else { return };
         injected.kept_writes = injected.kept_writes.max(kept_writes);
         injected.has_torn |= has_torn;
+    }
+
+    /// Records that the node of this crash restarts only at that time, or never.
+    pub(crate) fn record_later_restart(&mut self, fault: u32, at_us: Option<u64>) {
+        let Some(injected) = self.injected.get_mut(fault as usize) else { return };
+        injected.later_restart_us = Some(at_us.unwrap_or(u64::MAX));
     }
 
     pub(crate) fn record_heal(&mut self, at_us: u64) {

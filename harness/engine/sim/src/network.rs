@@ -4,7 +4,7 @@
 //! it, so a fault that hits one message changes nothing for the others.
 
 use crate::choice::{Seed, mix};
-use crate::fault::{Fault, Span};
+use crate::fault::{Fault, Span, duration_us};
 use crate::node_id::NodeId;
 
 /// A fault that hits a single message of a link.
@@ -20,8 +20,8 @@ struct Link {
     sent: u32,
     /// The total size of the messages that were measured.
     sent_bytes: u64,
-    /// How many faults take the link down right now.
-    cuts: u32,
+    /// The faults that take the link down right now, by their indices.
+    cuts: Vec<u32>,
     /// Whether a player has taken the link down. Healing does not undo that.
     is_severed: bool,
     fault_delay_us: u64,
@@ -34,6 +34,12 @@ struct Link {
     message_faults: Vec<(u32, MessageFault)>,
     /// The number of the last message that arrived.
     arrived: u32,
+}
+
+impl Link {
+    fn is_down(&self) -> bool {
+        !self.cuts.is_empty() || self.is_severed
+    }
 }
 
 /// The network's decision about a message.
@@ -69,6 +75,8 @@ pub(crate) struct Network {
     lossy_percent: u64,
     duplicating_percent: u64,
     jitter_us: u64,
+    /// The active faults that set a rate or a delay, each with its index.
+    degradations: Vec<(u32, Fault)>,
     /// Whether messages are measured on all links, and not only on narrow ones.
     pub measures_all_sizes: bool,
 }
@@ -84,11 +92,13 @@ impl Network {
             lossy_percent: 0,
             duplicating_percent: 0,
             jitter_us: 0,
+            degradations: Vec::new(),
             measures_all_sizes: false,
         }
     }
 
     fn link(&mut self, from: NodeId, to: NodeId) -> &mut Link {
+        assert!(from.max(to).index() < self.nodes, "a link joins two nodes of the world");
         &mut self.links[from.index() * self.nodes + to.index()]
     }
 
@@ -102,67 +112,108 @@ impl Network {
         let (from, to, nth, message_fault) = match *fault {
             Fault::Lose { from, to, nth } => (from, to, nth, MessageFault::Lost),
             Fault::Duplicate { from, to, nth, after_ms } => {
-                (from, to, nth, MessageFault::Duplicated { after_us: after_ms * 1000 })
+                (from, to, nth, MessageFault::Duplicated { after_us: duration_us(after_ms) })
             }
-            Fault::Delay { from, to, nth, by_ms } => (from, to, nth, MessageFault::Delayed { by_us: by_ms * 1000 }),
+            Fault::Delay { from, to, nth, by_ms } => {
+                (from, to, nth, MessageFault::Delayed { by_us: duration_us(by_ms) })
+            }
             _ => return,
         };
         self.link(from, to).message_faults.push((nth, message_fault));
     }
 
-    /// A fault of the network begins or ends.
-    pub fn set_fault_active(&mut self, fault: &Fault, begins: bool) {
-        let percent = |percent: u8| if begins { u64::from(percent) } else { 0 };
+    /// The fault of the network with this index begins or ends.
+    pub fn set_fault_active(&mut self, index: u32, fault: &Fault, begins: bool) {
         match fault {
-            Fault::Lossy { percent: share, .. } => self.lossy_percent = percent(*share),
-            Fault::Duplicating { percent: share, .. } => self.duplicating_percent = percent(*share),
-            Fault::Jittery { up_to_ms, .. } => self.jitter_us = if begins { up_to_ms * 1000 } else { 0 },
-            Fault::SlowLink { from, to, by_ms, .. } => {
-                self.link(*from, *to).fault_delay_us = if begins { by_ms * 1000 } else { 0 };
-            }
-            Fault::Narrow { node, bytes_per_s, .. } => {
-                for to in (0..self.nodes).map(NodeId::new) {
-                    self.link(*node, to).bytes_per_s = if begins { *bytes_per_s } else { 0 };
-                }
-            }
             Fault::Partition { side, .. } => {
                 let others: Vec<_> = (0..self.nodes).map(NodeId::new).filter(|node| !side.contains(node)).collect();
-                self.cut(side, &others, begins);
-                self.cut(&others, side, begins);
+                self.cut(index, side, &others, begins);
+                self.cut(index, &others, side, begins);
             }
-            Fault::OneWay { from, to, .. } => self.cut(from, to, begins),
+            Fault::OneWay { from, to, .. } => self.cut(index, from, to, begins),
             Fault::Flapping { a, b, .. } => {
-                self.cut(&[*a], &[*b], begins);
-                self.cut(&[*b], &[*a], begins);
+                self.cut(index, &[*a], &[*b], begins);
+                self.cut(index, &[*b], &[*a], begins);
+            }
+            _ => {
+                self.degradations.retain(|(other, _)| *other != index);
+                self.degradations.extend(begins.then(|| (index, fault.clone())));
+                self.apply_degradations();
+            }
+        }
+    }
+
+    /// Whether an active fault sets the same rate or delay as this one.
+    pub fn has_one_like(&self, fault: &Fault) -> bool {
+        self.degradations.iter().any(|(_, other)| match (fault, other) {
+            (Fault::SlowLink { from, to, .. }, Fault::SlowLink { from: sender, to: receiver, .. }) => {
+                (from, to) == (sender, receiver)
+            }
+            (Fault::Narrow { node, .. }, Fault::Narrow { node: other, .. }) => node == other,
+            _ => std::mem::discriminant(fault) == std::mem::discriminant(other),
+        })
+    }
+
+    /// Sets each rate and delay to that of its worst active fault. A sum could exceed what a contract allows, even if
+    /// none of the faults does.
+    fn apply_degradations(&mut self) {
+        self.lossy_percent = 0;
+        self.duplicating_percent = 0;
+        self.jitter_us = 0;
+        for link in &mut self.links {
+            link.fault_delay_us = 0;
+            link.bytes_per_s = 0;
+        }
+        let active = std::mem::take(&mut self.degradations);
+        active.iter().for_each(|(_, fault)| self.degrade(fault));
+        self.degradations = active;
+    }
+
+    fn degrade(&mut self, fault: &Fault) {
+        let raise = |value: &mut u64, to: u64| *value = to.max(*value);
+        match *fault {
+            Fault::Lossy { percent, .. } => raise(&mut self.lossy_percent, percent.into()),
+            Fault::Duplicating { percent, .. } => raise(&mut self.duplicating_percent, percent.into()),
+            Fault::Jittery { up_to_ms, .. } => raise(&mut self.jitter_us, duration_us(up_to_ms)),
+            Fault::SlowLink { from, to, by_ms, .. } => {
+                raise(&mut self.link(from, to).fault_delay_us, duration_us(by_ms))
+            }
+            Fault::Narrow { node, bytes_per_s: limit @ 1.., .. } => {
+                for to in (0..self.nodes).map(NodeId::new) {
+                    let rate = &mut self.link(node, to).bytes_per_s;
+                    *rate = if *rate == 0 { limit } else { limit.min(*rate) };
+                }
             }
             _ => {}
         }
     }
 
-    fn cut(&mut self, from: &[NodeId], to: &[NodeId], begins: bool) {
+    fn cut(&mut self, fault: u32, from: &[NodeId], to: &[NodeId], begins: bool) {
         for (from, to) in from.iter().flat_map(|from| to.iter().map(move |to| (*from, *to))) {
             let cuts = &mut self.link(from, to).cuts;
-            *cuts = if begins { *cuts + 1 } else { cuts.saturating_sub(1) };
+            cuts.retain(|other| *other != fault);
+            cuts.extend(begins.then_some(fault));
         }
     }
 
     /// A player takes a link down, or repairs it whatever took it down. Returns whether that changes anything.
     pub fn set_severed(&mut self, from: NodeId, to: NodeId, is_cut: bool) -> bool {
         let link = self.link(from, to);
-        let before = (link.is_severed, link.cuts);
+        let before = (link.is_severed, link.cuts.len());
         link.is_severed = is_cut;
-        link.cuts = if is_cut { link.cuts } else { 0 };
-        before != (link.is_severed, link.cuts)
+        if !is_cut {
+            link.cuts.clear();
+        }
+        before != (link.is_severed, link.cuts.len())
     }
 
     pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
-        let link = &self.links[from.index() * self.nodes + to.index()];
-        link.cuts > 0 || link.is_severed
+        self.links[from.index() * self.nodes + to.index()].is_down()
     }
 
     /// The links that are down, as the numbers of sender and receiver.
     pub fn cut_links(&self) -> Vec<(u16, u16)> {
-        let cut = self.links.iter().enumerate().filter(|(_, link)| link.cuts > 0 || link.is_severed);
+        let cut = self.links.iter().enumerate().filter(|(_, link)| link.is_down());
         let links = cut.map(|(index, _)| ((index / self.nodes) as u16, (index % self.nodes) as u16));
         links.filter(|(from, to)| from != to).collect()
     }
@@ -173,9 +224,8 @@ impl Network {
             let Link { sent, sent_bytes, arrived, extra_latency_us, is_severed, .. } = *link;
             *link = Link { sent, sent_bytes, arrived, extra_latency_us, is_severed, ..Link::default() };
         }
-        self.lossy_percent = 0;
-        self.duplicating_percent = 0;
-        self.jitter_us = 0;
+        self.degradations.clear();
+        self.apply_degradations();
     }
 
     /// Whether message sizes matter on this link now. Computing them takes time.
@@ -196,7 +246,7 @@ impl Network {
         }
         let message_hash = mix(self.seed ^ ((index as u64) << 32 | u64::from(nth)));
         let random_for = |decision: Decision| mix(message_hash.wrapping_add(decision as u64));
-        if link.cuts > 0 || link.is_severed {
+        if link.is_down() {
             return (nth, Delivery::Lost(Loss::Cut));
         }
         if self.lossy_percent > 0 && random_for(Decision::Loss) % 100 < self.lossy_percent {
@@ -276,13 +326,13 @@ pub(crate) fn transitions(fault: &Fault) -> Vec<(u64, bool)> {
         Fault::Jump { .. } => vec![(span.from_ms, true)],
         Fault::Flapping { period_ms, .. } => alternating_transitions(span, *period_ms, *period_ms),
         Fault::Stutter { still_ms, going_ms, .. } => alternating_transitions(span, *still_ms, *going_ms),
-        _ => vec![(span.from_ms, true), (span.until_ms, false)],
+        _ => vec![(span.from_ms, true), (span.until_ms.max(span.from_ms), false)],
     }
 }
 
 fn alternating_transitions(span: Span, active_ms: u64, inactive_ms: u64) -> Vec<(u64, bool)> {
-    let starts = (span.from_ms..span.until_ms).step_by((active_ms + inactive_ms).max(1) as usize);
-    starts.flat_map(|at_ms| [(at_ms, true), ((at_ms + active_ms).min(span.until_ms), false)]).collect()
+    let starts = (span.from_ms..span.until_ms).step_by(active_ms.saturating_add(inactive_ms).max(1) as usize);
+    starts.flat_map(|at_ms| [(at_ms, true), (at_ms.saturating_add(active_ms).min(span.until_ms), false)]).collect()
 }
 
 #[cfg(test)]
@@ -321,10 +371,10 @@ mod tests {
     #[test]
     fn rates_are_about_what_they_say() {
         let mut network = network();
-        network.set_fault_active(&Fault::Lossy { percent: 20, span: Span::new(0, 1) }, true);
+        network.set_fault_active(0, &Fault::Lossy { percent: 20, span: Span::new(0, 1) }, true);
         let lost = arrivals(&mut network, 1000).iter().filter(|arrival| arrival.is_none()).count();
         assert!((150..250).contains(&lost), "{lost}");
-        network.set_fault_active(&Fault::Lossy { percent: 20, span: Span::new(0, 1) }, false);
+        network.set_fault_active(0, &Fault::Lossy { percent: 20, span: Span::new(0, 1) }, false);
         assert!(arrivals(&mut network, 100).iter().all(Option::is_some));
     }
 
@@ -333,10 +383,10 @@ mod tests {
         let lost = |network: &mut Network, from, to| matches!(network.send(0, n(from), n(to), 0).1, Delivery::Lost(_));
         let mut network = network();
         let split = Fault::Partition { side: vec![n(1)], span: Span::new(0, 9) };
-        network.set_fault_active(&split, true);
+        network.set_fault_active(0, &split, true);
         assert!(lost(&mut network, 1, 3) && lost(&mut network, 3, 1) && !lost(&mut network, 2, 3));
-        network.set_fault_active(&split, false);
-        network.set_fault_active(&Fault::OneWay { from: vec![n(1)], to: vec![n(2)], span: Span::new(0, 9) }, true);
+        network.set_fault_active(0, &split, false);
+        network.set_fault_active(0, &Fault::OneWay { from: vec![n(1)], to: vec![n(2)], span: Span::new(0, 9) }, true);
         assert!(lost(&mut network, 1, 2) && !lost(&mut network, 2, 1));
         network.heal();
         assert!(!lost(&mut network, 1, 2));
@@ -364,7 +414,7 @@ mod tests {
     #[test]
     fn a_narrow_link_sends_one_message_after_another() {
         let mut network = Network::new(Seed::new(1), 2, (0, 0));
-        network.set_fault_active(&Fault::Narrow { node: n(1), bytes_per_s: 100_000, span: Span::new(0, 9) }, true);
+        network.set_fault_active(0, &Fault::Narrow { node: n(1), bytes_per_s: 100_000, span: Span::new(0, 9) }, true);
         assert_eq!(arrivals(&mut network, 3), [Some(1_000), Some(2_000), Some(3_000)]);
     }
 

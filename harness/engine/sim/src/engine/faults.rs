@@ -5,10 +5,21 @@
 
 use super::{Engine, Event, RawHappeningKind, lane};
 use crate::disk::{Damage, Keep};
-use crate::fault::{Fault, FaultText, Phase};
+use crate::fault::{Fault, FaultText, Phase, When, duration_us};
 use crate::host::RawHost;
 use crate::node_id::NodeId;
 use crate::trace::{EventId, Life, Tone};
+
+/// The time for which a crash takes a node down.
+#[derive(Clone, Copy)]
+pub(super) struct Downtime {
+    fault: u32,
+    until_us: u64,
+}
+
+fn is_pause(fault: &Fault) -> bool {
+    matches!(fault, Fault::Pause { .. } | Fault::Stutter { .. })
+}
 
 impl Engine {
     /// Begins or ends a lasting fault, and logs the event that shows that.
@@ -17,46 +28,88 @@ impl Engine {
             return;
         }
         let next = EventId(self.trace.len());
-        self.apply_transition(self.faults[fault as usize].clone(), begins);
+        self.apply_transition(fault, begins);
         if next.0 < self.trace.len() {
             self.trace.faults.record_transition(fault, begins, next);
         }
     }
 
-    fn apply_transition(&mut self, fault: Fault, begins: bool) {
-        match &fault {
-            Fault::Pause { node, .. } | Fault::Stutter { node, .. } => self.pause(*node, begins),
-            Fault::SlowNode { node, by_ms, .. } => {
-                self.nodes[node.index()].slow_us = if begins { by_ms * 1000 } else { 0 };
-                let text = self.text_unless_quiet(|| match begins {
-                    true => format!("needs {by_ms} ms for everything it does"),
-                    false => "runs at its usual speed again".to_owned(),
-                });
-                self.trace.note(self.now_us, lane(*node), Tone::Fault, text);
-            }
+    fn apply_transition(&mut self, index: u32, begins: bool) {
+        let fault = self.faults[index as usize].clone();
+        match fault {
+            Fault::Pause { node, .. } | Fault::Stutter { node, .. } => self.set_pause_active(index, node, begins),
+            Fault::SlowNode { node, .. } => self.set_slowness_active(index, node, begins),
+            Fault::Freeze { node, .. } => self.set_freeze_active(index, node, begins),
             Fault::Jump { node, by_ms, .. } => {
-                self.nodes[node.index()].clock.shift(*by_ms);
+                self.nodes[node.index()].clock.shift(by_ms);
                 self.counts.clock_faults += 1;
-                self.trace.note(self.now_us, lane(*node), Tone::Fault, format!("its wall clock jumps by {by_ms} ms"));
-            }
-            Fault::Freeze { node, .. } => {
-                let clock = &mut self.nodes[node.index()].clock;
-                if begins {
-                    clock.freeze(self.now_us);
-                } else {
-                    clock.unfreeze(self.now_us);
-                }
-                self.counts.clock_faults += u64::from(begins);
-                let text = if begins { "its wall clock stops" } else { "its wall clock resumes" };
-                self.trace.note(self.now_us, lane(*node), Tone::Fault, text);
+                self.trace.note(self.now_us, lane(node), Tone::Fault, format!("its wall clock jumps by {by_ms} ms"));
             }
             _ => {
-                self.network.set_fault_active(&fault, begins);
+                self.network.set_fault_active(index, &fault, begins);
                 let phase = if begins { Phase::Begins } else { Phase::Ends };
-                let text = self.text_unless_quiet(|| FaultText(&fault, phase).to_string());
+                let text = self.text_unless_quiet(|| {
+                    let goes_on = !begins && self.network.has_one_like(&fault);
+                    format!("{}{}", FaultText(&fault, phase), if goes_on { "; another such fault goes on" } else { "" })
+                });
                 self.trace.world(self.now_us, Tone::Fault, text);
                 self.record_down_links();
             }
+        }
+    }
+
+    fn set_active_at(&mut self, fault: u32, node: NodeId, begins: bool) {
+        let active = &mut self.nodes[node.index()].active_faults;
+        active.retain(|other| *other != fault);
+        active.extend(begins.then_some(fault));
+    }
+
+    fn active_at(&self, node: NodeId) -> impl Iterator<Item = &Fault> {
+        self.nodes[node.index()].active_faults.iter().map(|fault| &self.faults[*fault as usize])
+    }
+
+    fn set_slowness_active(&mut self, fault: u32, node: NodeId, begins: bool) {
+        self.set_active_at(fault, node, begins);
+        let delay_ms = |fault: &Fault| if let Fault::SlowNode { by_ms, .. } = fault { Some(*by_ms) } else { None };
+        let slowest_ms = self.active_at(node).filter_map(delay_ms).max();
+        self.nodes[node.index()].slow_us = slowest_ms.map_or(0, duration_us);
+        let text = self.text_unless_quiet(|| match slowest_ms {
+            Some(by_ms) => format!("needs {by_ms} ms for everything it does"),
+            None => "runs at its usual speed again".to_owned(),
+        });
+        self.trace.note(self.now_us, lane(node), Tone::Fault, text);
+    }
+
+    fn set_freeze_active(&mut self, fault: u32, node: NodeId, begins: bool) {
+        self.set_active_at(fault, node, begins);
+        let freezes = self.active_at(node).filter(|fault| matches!(fault, Fault::Freeze { .. })).count();
+        let clock = &mut self.nodes[node.index()].clock;
+        let text = match (begins, freezes) {
+            (true, 1) => {
+                clock.freeze(self.now_us);
+                "its wall clock stops"
+            }
+            (false, 0) => {
+                clock.unfreeze(self.now_us);
+                "its wall clock resumes"
+            }
+            _ => "its wall clock stays stopped",
+        };
+        self.counts.clock_faults += u64::from(begins);
+        self.trace.note(self.now_us, lane(node), Tone::Fault, text);
+    }
+
+    fn set_pause_active(&mut self, fault: u32, node: NodeId, begins: bool) {
+        let state = self.nodes[node.index()].state;
+        self.set_active_at(fault, node, begins && state != Life::Down);
+        match state {
+            // The node resumes after all else that happens at this instant, which may be the start of another pause.
+            _ if !begins => self.push(self.now_us, Event::Resume { node }),
+            Life::Up => self.pause(node),
+            Life::Paused => {
+                self.trace.note(self.now_us, lane(node), Tone::Fault, "stays paused");
+            }
+            Life::Down => {}
         }
     }
 
@@ -67,59 +120,87 @@ impl Engine {
         self.trace.faults.record_transition(fault, true, event);
     }
 
-    pub(super) fn pause(&mut self, node: NodeId, begins: bool) {
-        let slot = &mut self.nodes[node.index()];
-        if begins && slot.state == Life::Up {
-            slot.state = Life::Paused;
-            self.trace.life(self.now_us, lane(node), Life::Paused, "pauses");
-        } else if !begins {
-            self.push(self.now_us, Event::Resume { node });
-        }
+    /// Pauses a node that is running.
+    pub(super) fn pause(&mut self, node: NodeId) {
+        self.nodes[node.index()].state = Life::Paused;
+        self.trace.life(self.now_us, lane(node), Life::Paused, "pauses");
     }
 
-    pub(super) fn resume(&mut self, node: NodeId) {
+    /// Ends all pauses of a node, whoever has begun them. The node's state is left to the caller.
+    pub(super) fn end_pauses(&mut self, node: NodeId) {
         let slot = &mut self.nodes[node.index()];
-        if slot.state != Life::Paused || slot.is_paused_by_player {
+        slot.is_paused_by_player = false;
+        slot.active_faults.retain(|fault| !is_pause(&self.faults[*fault as usize]));
+    }
+
+    /// Resumes a paused node, unless a player or a fault still pauses it.
+    pub(super) fn resume(&mut self, node: NodeId) {
+        let slot = &self.nodes[node.index()];
+        if slot.state != Life::Paused || slot.is_paused_by_player || self.active_at(node).any(is_pause) {
             return;
         }
-        slot.state = Life::Up;
-        let held = std::mem::take(&mut slot.held);
+        self.nodes[node.index()].state = Life::Up;
         self.trace.life(self.now_us, lane(node), Life::Up, "resumes");
-        for event in held {
-            self.push(self.now_us, event);
-        }
+        self.give_turns(node);
     }
 
     /// Carries out a crash fault, and schedules the restart if it has one.
     pub(super) fn crash(&mut self, host: &mut dyn RawHost, fault: u32) {
-        let Fault::Crash { node, back_after_ms, keep, .. } = self.faults[fault as usize] else {
+        let Fault::Crash { node, when, back_after_ms, keep } = self.faults[fault as usize] else {
             unreachable!("only crashes are queued as crashes")
         };
-        if self.nodes[node.index()].state == Life::Down || self.healed {
+        if self.healed {
+            return;
+        }
+        let until_us = back_after_ms.map(|back_after_ms| self.now_us + duration_us(back_after_ms));
+        if self.nodes[node.index()].state == Life::Down {
+            if matches!(when, When::At(_)) {
+                self.prolong_downtime(node, until_us);
+            }
             return;
         }
         let unsynced = self.nodes[node.index()].disk.unsynced();
         self.trace.faults.record_transition(fault, true, EventId(self.trace.len()));
         let damage = self.crash_now(host, node, keep);
         self.trace.faults.record_damage(fault, unsynced - damage.lost.len(), damage.torn);
+        self.schedule_restart(fault, node, until_us);
+    }
+
+    /// The node that this fault has crashed restarts at that time, or never.
+    fn schedule_restart(&mut self, fault: u32, node: NodeId, at_us: Option<u64>) {
         let slot = &mut self.nodes[node.index()];
-        slot.is_permanently_down = back_after_ms.is_none();
+        slot.is_permanently_down = at_us.is_none();
+        slot.downtime = at_us.map(|until_us| Downtime { fault, until_us });
         let boots = slot.boots;
-        if let Some(back_after_ms) = back_after_ms {
-            self.push(self.now_us + back_after_ms * 1000, Event::Boot { node, boots });
+        if let Some(at_us) = at_us {
+            self.push(at_us, Event::Boot { node, boots });
         }
+    }
+
+    /// Puts the restart of a node off until that time, or forever. The log counts this for the crash that has taken the
+    /// node down, because that is the one which a story shows.
+    fn prolong_downtime(&mut self, node: NodeId, until_us: Option<u64>) {
+        let Some(downtime) = self.nodes[node.index()].downtime else { return };
+        if until_us.is_none_or(|until_us| until_us > downtime.until_us) {
+            self.trace.faults.record_later_restart(downtime.fault, until_us);
+            self.schedule_restart(downtime.fault, node, until_us);
+        }
+    }
+
+    /// Whether a later crash has put off the restart that was scheduled for now.
+    pub(super) fn stays_down(&self, node: NodeId) -> bool {
+        let slot = &self.nodes[node.index()];
+        slot.is_permanently_down || slot.downtime.is_some_and(|downtime| downtime.until_us > self.now_us)
     }
 
     /// A node crashes and loses its in-memory state.
     pub fn crash_now(&mut self, host: &mut dyn RawHost, node: NodeId, keep: Keep) -> Damage {
+        self.end_pauses(node);
         let slot = &mut self.nodes[node.index()];
-        slot.state = Life::Down;
-        slot.is_paused_by_player = false;
         let damage = slot.disk.crash(keep);
-        // Events that waited for the end of a pause now find the node down.
-        let held = std::mem::take(&mut slot.held);
-        for event in held {
-            self.push(self.now_us, event);
+        if std::mem::replace(&mut slot.state, Life::Down) == Life::Paused {
+            // Events that waited for the end of the pause find the node down.
+            self.give_turns(node);
         }
         host.crash(node);
         self.crash_points.record_crash(node, damage.torn);
@@ -137,8 +218,10 @@ impl Engine {
         self.network.heal();
         for index in 0..self.nodes.len() {
             let node = NodeId::new(index);
+            self.nodes[index].active_faults.clear();
             self.resume(node);
             let slot = &mut self.nodes[index];
+            slot.downtime = None;
             slot.crash_conditions.clear();
             slot.slow_us = 0;
             slot.clock.unfreeze(self.now_us);

@@ -16,6 +16,7 @@ mod steps;
 mod trigger_faults;
 mod trigger_state;
 mod triggers;
+mod waiting;
 
 use std::collections::VecDeque;
 
@@ -23,7 +24,7 @@ use crate::choice::Seed;
 use crate::clock::Clock;
 use crate::crash_point::CrashPoints;
 use crate::disk::Disk;
-use crate::fault::{Fault, When};
+use crate::fault::{Fault, When, duration_us};
 use crate::fault_log::Source;
 use crate::host::{Effect, Handle, RawHost, TimerId};
 use crate::network::{self, Network};
@@ -96,6 +97,10 @@ enum Event {
     Resume {
         node: NodeId,
     },
+    /// The node handles the first of the events that wait for it.
+    Turn {
+        node: NodeId,
+    },
     Wake {
         number: u64,
     },
@@ -116,8 +121,12 @@ struct Node {
     clock: Clock,
     /// Which of the timers set since the boot still run.
     timers: Vec<bool>,
-    /// The events that wait for the end of a pause.
-    held: VecDeque<Event>,
+    /// The events that are due, and wait because the node is paused or busy. The oldest is first.
+    waiting: VecDeque<Event>,
+    /// The faults that pause the node, slow it down or stop its wall clock right now.
+    active_faults: Vec<u32>,
+    /// The crash for which the node is down, if a restart is scheduled.
+    downtime: Option<faults::Downtime>,
     /// How long each handler takes while a fault slows the node down.
     slow_us: u64,
     busy_until_us: u64,
@@ -189,7 +198,9 @@ impl Engine {
             disk: Disk::default(),
             clock: Clock::new(),
             timers: Vec::new(),
-            held: VecDeque::new(),
+            waiting: VecDeque::new(),
+            active_faults: Vec::new(),
+            downtime: None,
             slow_us: 0,
             busy_until_us: 0,
             sends: 0,
@@ -269,10 +280,10 @@ impl Engine {
             Fault::Lose { .. } | Fault::Duplicate { .. } | Fault::Delay { .. } => {
                 self.network.add_message_fault(&fault)
             }
-            Fault::Crash { when: When::At(at_ms), .. } => self.push(at_ms * 1000, Event::Crash { fault: index }),
+            Fault::Crash { when: When::At(at_ms), .. } => self.push(duration_us(*at_ms), Event::Crash { fault: index }),
             Fault::Crash { when: When::Every(period_ms, span), .. } => {
                 for at_ms in (span.from_ms..span.until_ms).step_by(*period_ms as usize) {
-                    self.push(at_ms * 1000, Event::Crash { fault: index });
+                    self.push(duration_us(at_ms), Event::Crash { fault: index });
                 }
             }
             Fault::Crash { node, when, .. } => self.nodes[node.index()].crash_conditions.push((*when, index)),
@@ -287,7 +298,7 @@ impl Engine {
             }
             _ => {
                 for (at_ms, begins) in network::transitions(&fault) {
-                    self.push(at_ms * 1000, Event::FaultTransition { fault: index, begins });
+                    self.push(duration_us(at_ms), Event::FaultTransition { fault: index, begins });
                 }
             }
         }
@@ -354,27 +365,15 @@ impl Engine {
 
     fn handle(&mut self, host: &mut dyn RawHost, event: Event) {
         match event {
+            Event::Boot { node, .. } if self.stays_down(node) => {}
             Event::Boot { node, boots } => self.boot(host, node, boots),
             Event::Deliver(Arrival { to: node, .. }) | Event::Timer { node, .. } | Event::Input { node, .. } => {
-                let slot = &mut self.nodes[node.index()];
-                if slot.is_stopped_timer(&event) {
-                    return;
-                }
-                if slot.state == Life::Paused {
-                    slot.held.push_back(event);
-                    self.counts.held_up += 1;
-                } else if slot.busy_until_us > self.now_us {
-                    let free_us = slot.busy_until_us;
-                    self.push(free_us, event);
-                } else {
-                    slot.busy_until_us = self.now_us + slot.slow_us;
-                    self.count_event(node);
-                    self.step(host, event);
-                }
+                self.step_or_wait(host, node, event);
             }
             Event::FaultTransition { fault, begins } => self.set_fault_active(fault, begins),
             Event::Crash { fault } => self.crash(host, fault),
             Event::Resume { node } => self.resume(node),
+            Event::Turn { node } => self.take_turn(host, node),
             Event::Wake { number } => {
                 let event = EventId(self.trace.len());
                 self.notify_driver(NodeId::new(0), event, RawHappeningKind::Woken(number));

@@ -131,10 +131,10 @@ impl Engine {
             }
             (Act::Pause { .. }, Life::Up) => {
                 slot.is_paused_by_player = true;
-                self.pause(node, true);
+                self.pause(node);
             }
             (Act::Resume { .. }, Life::Paused) => {
-                slot.is_paused_by_player = false;
+                self.end_pauses(node);
                 self.resume(node);
             }
             (_, Life::Up) => return Err(format!("{node} is running")),
@@ -188,7 +188,7 @@ impl Engine {
         Ok(())
     }
 
-    /// The original may be in the network, wait for a paused node, or be held back.
+    /// The original may be in the network, wait for its receiver, or be held back.
     fn duplicate_message(
         &mut self,
         host: &mut dyn RawHost,
@@ -196,7 +196,7 @@ impl Engine {
         max_delay_us: u64,
     ) -> Result<(), NoEffect> {
         let queued = self.queue.iter().filter(|(_, event)| key.matches(event)).min_by_key(|(due_us, _)| *due_us);
-        let waiting = self.nodes[key.to.index()].held.iter().find(|event| key.matches(event));
+        let waiting = self.nodes[key.to.index()].waiting.iter().find(|event| key.matches(event));
         let (due_us, original) = match (queued, waiting) {
             (Some(queued), _) => queued,
             (None, Some(waiting)) => (self.now_us, *waiting),
@@ -238,13 +238,13 @@ impl Engine {
         Ok(())
     }
 
-    /// Takes the last copy of a message out of the network, or out of the events that wait for a paused node.
+    /// Takes the last copy of a message out of the network, or out of the events that wait for its receiver.
     fn take_in_flight(&mut self, key: MessageKey) -> Option<Event> {
         let is_wanted = |event: &Event| key.matches(event);
         let mut copies = self.queue.take(&is_wanted);
         let last = copies.pop().map(|(_, event)| event);
         copies.into_iter().for_each(|(due_us, event)| self.push(due_us, event));
-        let waiting = &mut self.nodes[key.to.index()].held;
+        let waiting = &mut self.nodes[key.to.index()].waiting;
         last.or_else(|| waiting.remove(waiting.iter().rposition(is_wanted)?))
     }
 
@@ -264,7 +264,7 @@ impl Engine {
             matches!(event, Event::Timer { node: of, .. } if *of == node) && !slot.is_stopped_timer(event)
         };
         let is_wanted = |event: &Event| runs(event) && matches!(event, Event::Timer { timer: it, .. } if *it == timer);
-        let due = self.queue.iter().find(|(_, event)| is_wanted(event)).filter(|_| slot.state == Life::Up);
+        let due = self.upcoming().find(|(_, event)| is_wanted(event)).filter(|_| slot.state == Life::Up);
         let by_us = due.ok_or_else(|| format!("no such timer is running at {node}"))?.0 - self.now_us;
         if by_us > MAX_JUMP_US {
             return Err("that timer is not due for weeks".to_owned());
@@ -291,7 +291,7 @@ impl Engine {
             Life::Paused => Some(Act::Resume { node }),
             Life::Up => None,
         });
-        let queued = self.queue.iter().map(|(_, event)| (event, false));
+        let queued = self.upcoming().map(|(_, event)| (event, false));
         let events = queued.chain(self.player.held.iter().map(|event| (*event, true)));
         let acts = events.filter_map(|(event, is_held)| match event {
             Event::Deliver(Arrival { from, to, nth, .. }) if is_held => {
@@ -314,14 +314,14 @@ impl Engine {
             Event::Deliver(Arrival { from, to, nth, message, .. }) => Some((due_us, (from, to, nth, message))),
             _ => None,
         };
-        let mut messages: Vec<_> = self.queue.iter().filter_map(message).collect();
+        let mut messages: Vec<_> = self.upcoming().filter_map(message).collect();
         messages.sort_by_key(|(due_us, (from, to, nth, _))| (*due_us, *from, *to, *nth));
         messages.into_iter().map(|(_, message)| message).collect()
     }
 
     /// The running timer of a node that is due first.
     pub fn next_timer(&self, of: NodeId) -> Option<TimerId> {
-        let running = self.queue.iter().filter_map(|(due_us, event)| match event {
+        let running = self.upcoming().filter_map(|(due_us, event)| match event {
             Event::Timer { node, timer, .. } if node == of && !self.nodes[of.index()].is_stopped_timer(&event) => {
                 Some((due_us, timer.0))
             }

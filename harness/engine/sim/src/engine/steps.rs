@@ -4,7 +4,7 @@
 //! sends and writes. They are applied afterwards, one at a time, so that a fault can crash the node between any two.
 
 use super::{Arrival, Engine, Event, RawHappeningKind, lane};
-use crate::fault::When;
+use crate::fault::{When, duration_us};
 use crate::host::{Effect, Handle, RawHost, TimerId};
 use crate::network::{Delivery, Loss};
 use crate::node_id::NodeId;
@@ -29,6 +29,7 @@ impl Engine {
         slot.boots += 1;
         slot.timers.clear();
         slot.busy_until_us = 0;
+        slot.downtime = None;
         slot.clock.boot(self.now_us);
         let event = if self.now_us == 0 {
             EventId(self.trace.len())
@@ -235,7 +236,7 @@ impl Engine {
         // With several writes, a crash before the sync can leave an operation half done. `When::Halfway` waits for
         // that.
         let is_halfway = matches!(effect, Effect::Sync) && slot.written > 1;
-        let is_due = |when: &When| matches!(when, When::Halfway(from_ms) if from_ms * 1000 <= self.now_us);
+        let is_due = |when: &When| matches!(when, When::Halfway(from_ms) if duration_us(*from_ms) <= self.now_us);
         let halfway =
             || slot.crash_conditions.iter().find(|(when, _)| is_halfway && is_due(when)).map(|(_, fault)| *fault);
         if let Some(fault) = crash_for(before).or_else(halfway) {
@@ -252,13 +253,14 @@ impl Engine {
                 slot.timers.resize(timer.0 as usize + 1, false);
                 slot.timers[timer.0 as usize] = true;
                 let boot = slot.boots;
-                let after_us = slot.clock.to_true_us(after_us);
+                let due_us = slot.clock.deadline_us(self.now_us, after_us);
+                let after_us = due_us - self.now_us;
                 self.trace.add_to_fingerprint(after_us);
                 if let Some(triggers) = &mut self.triggers {
                     triggers.record_timer(after_us);
                 }
-                self.trace.timer_set(host, node, timer, self.now_us.saturating_add(after_us));
-                self.push(self.now_us.saturating_add(after_us), Event::Timer { node, boot, timer });
+                self.trace.timer_set(host, node, timer, due_us);
+                self.push(due_us, Event::Timer { node, boot, timer });
             }
             Effect::CancelTimer { timer } => {
                 self.nodes[node.index()].timers[timer.0 as usize] = false;

@@ -83,6 +83,15 @@ impl Trace {
         copied.into_iter().filter_map(second_arrival).collect()
     }
 
+    /// When each message that has arrived did so first, by its sender, its receiver, and its number on that link.
+    pub(crate) fn first_arrivals_us(&self) -> BTreeMap<(NodeId, NodeId, u32), u64> {
+        let node = |Lane(index)| NodeId::new(index.into());
+        let arrival = |Message { link: (from, to), nth, arrivals, .. }| {
+            Some(((node(from), node(to), nth), self.time_us(*arrivals.first()?)))
+        };
+        self.messages().into_iter().filter_map(arrival).collect()
+    }
+
     /// Records the messages whose labels begin with `prefix` as late copies of earlier requests. To the world they are
     /// ordinary messages, so they go on after it has ended its own faults.
     pub fn record_late_copies(&mut self, prefix: &str) {

@@ -4,7 +4,7 @@
 //! it, so a fault that hits one message changes nothing for the others.
 
 use crate::choice::{Seed, mix};
-use crate::fault::{Fault, Span, duration_us};
+use crate::fault::{Fault, duration_us};
 use crate::node_id::NodeId;
 
 /// A fault that hits a single message of a link.
@@ -304,40 +304,10 @@ impl Network {
     }
 }
 
-/// Each time at which a lasting fault begins or ends, in milliseconds.
-pub(crate) fn transitions(fault: &Fault) -> Vec<(u64, bool)> {
-    let span = match fault {
-        Fault::Lossy { span, .. }
-        | Fault::Duplicating { span, .. }
-        | Fault::Jittery { span, .. }
-        | Fault::SlowLink { span, .. }
-        | Fault::Partition { span, .. }
-        | Fault::OneWay { span, .. }
-        | Fault::Flapping { span, .. }
-        | Fault::Narrow { span, .. }
-        | Fault::Pause { span, .. }
-        | Fault::Stutter { span, .. }
-        | Fault::SlowNode { span, .. }
-        | Fault::Freeze { span, .. } => *span,
-        Fault::Jump { at_ms, .. } => Span::new(*at_ms, *at_ms),
-        _ => return Vec::new(),
-    };
-    match fault {
-        Fault::Jump { .. } => vec![(span.from_ms, true)],
-        Fault::Flapping { period_ms, .. } => alternating_transitions(span, *period_ms, *period_ms),
-        Fault::Stutter { still_ms, going_ms, .. } => alternating_transitions(span, *still_ms, *going_ms),
-        _ => vec![(span.from_ms, true), (span.until_ms.max(span.from_ms), false)],
-    }
-}
-
-fn alternating_transitions(span: Span, active_ms: u64, inactive_ms: u64) -> Vec<(u64, bool)> {
-    let starts = (span.from_ms..span.until_ms).step_by(active_ms.saturating_add(inactive_ms).max(1) as usize);
-    starts.flat_map(|at_ms| [(at_ms, true), (at_ms.saturating_add(active_ms).min(span.until_ms), false)]).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fault::Span;
 
     fn n(number: usize) -> NodeId {
         NodeId::new(number - 1)
@@ -416,11 +386,5 @@ mod tests {
         let mut network = Network::new(Seed::new(1), 2, (0, 0));
         network.set_fault_active(0, &Fault::Narrow { node: n(1), bytes_per_s: 100_000, span: Span::new(0, 9) }, true);
         assert_eq!(arrivals(&mut network, 3), [Some(1_000), Some(2_000), Some(3_000)]);
-    }
-
-    #[test]
-    fn a_flapping_link_is_cut_and_open_by_turns() {
-        let fault = Fault::Flapping { a: n(1), b: n(2), period_ms: 10, span: Span::new(0, 35) };
-        assert_eq!(transitions(&fault), [(0, true), (10, false), (20, true), (30, false)]);
     }
 }

@@ -15,10 +15,11 @@ use report::play::{Act, DownLinks};
 use crate::choice::Seed;
 use crate::disk::{Image, Keep};
 use crate::engine::{Counts, Engine, Limits, RawHappeningKind, Stop};
-use crate::fault::Fault;
+use crate::fault::{Fault, duration_us};
 use crate::fault_log::Source;
 use crate::host::{Host, Protocol, TimerId};
 use crate::node_id::NodeId;
+use crate::past::Past;
 use crate::trace::{EventId, Lane, Tone, Trace};
 use crate::trigger::Trigger;
 
@@ -180,6 +181,12 @@ impl<X: Protocol> World<X> {
         self.engine.inject(fault, source);
     }
 
+    /// What has happened so far, to tell whether a fault lies in the past. A quiet world does not know which messages
+    /// have arrived.
+    pub fn past(&self) -> Past {
+        self.engine.past()
+    }
+
     /// Adds a fault that waits for a message. Arm a trigger with stale messages before the run begins: old messages
     /// are kept only while some trigger is left.
     pub fn arm(&mut self, trigger: Trigger) {
@@ -194,7 +201,7 @@ impl<X: Protocol> World<X> {
     /// At that time all faults end permanently, and every node that is down restarts, except those that are permanently
     /// down.
     pub fn heal_at_ms(&mut self, at_ms: u64) {
-        self.engine.heal_at(at_ms * 1000);
+        self.engine.heal_at(duration_us(at_ms));
     }
 
     /// A request reaches a node at that time. It comes from the world's client with this index, or from nobody in
@@ -204,7 +211,7 @@ impl<X: Protocol> World<X> {
         let input = self.host.put_input(input);
         self.numbers.insert(input.0, self.requests);
         self.requests += 1;
-        self.engine.input_at(at_ms * 1000, node, input, client);
+        self.engine.input_at(duration_us(at_ms), node, input, client);
     }
 
     /// The number and the event of each request that a node has handled so far. A quiet world has none.
@@ -214,7 +221,7 @@ impl<X: Protocol> World<X> {
 
     /// Schedules [`What::Woken`] at that time, with this number.
     pub fn wake_at_ms(&mut self, at_ms: u64, number: u64) {
-        self.engine.wake_at(at_ms * 1000, number);
+        self.engine.wake_at(duration_us(at_ms), number);
     }
 
     /// The next happening, if it comes before the millisecond `until_ms` is over. `None` after that, and when the run

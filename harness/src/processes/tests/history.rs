@@ -102,11 +102,12 @@ fn a_tally_forgets_requests_that_were_never_made() {
 fn the_request_that_is_forgotten_is_the_one_that_was_refused() {
     let node = n(1);
     let slow = Fault::SlowNode { node, by_ms: 10, span: Span::new(1, 40) };
-    let crash = Fault::Crash { node, when: When::At(14), back_after_ms: Some(11), keep: Keep::Nothing };
-    // Both later requests wait until 20 ms. The first is refused then, and the second waits until the node is back.
-    let history = facts(run_requests(&[(1, 10), (2, 12), (4, 13)], vec![slow, crash]));
+    let crash = Fault::Crash { node, when: When::At(14), back_after_ms: Some(0), keep: Keep::Nothing };
+    // The second request waits for the busy node, and is refused at the crash. The third has been made by then, and
+    // reaches the node after its restart.
+    let history = facts(run_requests(&[(1, 10), (2, 12), (4, 14)], vec![slow, crash]));
     let asked: Vec<&String> = history.iter().filter(|fact| fact.contains("asked")).collect();
-    assert_eq!(asked, ["10 ms: asked 1", "13 ms: asked 4"]);
+    assert_eq!(asked, ["10 ms: asked 1", "14 ms: asked 4"]);
 }
 
 #[test]

@@ -198,10 +198,10 @@ impl Engine {
         self.end_pauses(node);
         let slot = &mut self.nodes[node.index()];
         let damage = slot.disk.crash(keep);
-        if std::mem::replace(&mut slot.state, Life::Down) == Life::Paused {
-            // Events that waited for the end of the pause find the node down.
-            self.give_turns(node);
-        }
+        slot.state = Life::Down;
+        slot.busy_until_us = 0;
+        // The events that have waited for the node find it down.
+        self.give_turns(node);
         host.crash(node);
         self.crash_points.record_crash(node, damage.torn);
         self.counts.crashes += 1;

@@ -13,6 +13,7 @@ mod moves;
 mod old_messages;
 mod stale;
 mod steps;
+mod transitions;
 mod trigger_faults;
 mod trigger_state;
 mod triggers;
@@ -24,11 +25,12 @@ use crate::choice::Seed;
 use crate::clock::Clock;
 use crate::crash_point::CrashPoints;
 use crate::disk::Disk;
-use crate::fault::{Fault, When, duration_us};
+use crate::fault::{Fault, When};
 use crate::fault_log::Source;
 use crate::host::{Effect, Handle, RawHost, TimerId};
-use crate::network::{self, Network};
+use crate::network::Network;
 use crate::node_id::NodeId;
+use crate::past::{Actions, Past};
 use crate::queue::Queue;
 use crate::trace::{EventId, Lane, Life, MessageId, Trace};
 
@@ -93,6 +95,11 @@ enum Event {
     },
     Crash {
         fault: u32,
+    },
+    /// A fault that repeats has this many periods behind it, and the next ones are scheduled.
+    MorePeriods {
+        fault: u32,
+        periods: u64,
     },
     Resume {
         node: NodeId,
@@ -181,6 +188,9 @@ pub(crate) struct Engine {
     events: u64,
     events_this_instant: u64,
     healed: bool,
+    /// The fault that crashes the node whose handler has just ended. The driver looks at the node first, but no other
+    /// event comes between.
+    due_crash: Option<u32>,
     crash_points: CrashPoints,
     player: moves::Player,
     /// Most runs have none.
@@ -231,6 +241,7 @@ impl Engine {
             events: 0,
             events_this_instant: 0,
             healed: false,
+            due_crash: None,
             crash_points: CrashPoints::new(scripted.len()),
             player: moves::Player::default(),
             triggers: None,
@@ -280,12 +291,7 @@ impl Engine {
             Fault::Lose { .. } | Fault::Duplicate { .. } | Fault::Delay { .. } => {
                 self.network.add_message_fault(&fault)
             }
-            Fault::Crash { when: When::At(at_ms), .. } => self.push(duration_us(*at_ms), Event::Crash { fault: index }),
-            Fault::Crash { when: When::Every(period_ms, span), .. } => {
-                for at_ms in (span.from_ms..span.until_ms).step_by(*period_ms as usize) {
-                    self.push(duration_us(at_ms), Event::Crash { fault: index });
-                }
-            }
+            Fault::Crash { when: When::At(_) | When::Every(..), .. } => self.schedule_transitions(index, 0),
             Fault::Crash { node, when, .. } => self.nodes[node.index()].crash_conditions.push((*when, index)),
             Fault::Offset { by_ms: 0, .. } => {}
             Fault::Offset { node, by_ms } => {
@@ -296,12 +302,15 @@ impl Engine {
                 self.nodes[node.index()].clock.drift(*ppm);
                 self.note_wrong_clock(index, *node);
             }
-            _ => {
-                for (at_ms, begins) in network::transitions(&fault) {
-                    self.push(duration_us(at_ms), Event::FaultTransition { fault: index, begins });
-                }
-            }
+            _ => self.schedule_transitions(index, 0),
         }
+    }
+
+    pub fn past(&self) -> Past {
+        let actions =
+            |&Node { sends, syncs, outputs, unsynced, .. }: &Node| Actions { sends, syncs, outputs, unsynced };
+        let actions = self.nodes.iter().map(actions).collect();
+        Past { now_us: self.now_us, actions, arrivals_us: self.trace.first_arrivals_us() }
     }
 
     pub fn is_up(&self, node: NodeId) -> bool {
@@ -325,6 +334,10 @@ impl Engine {
         loop {
             if let Some(happening) = self.happened.pop_front() {
                 return Some(happening);
+            }
+            if let Some(fault) = self.due_crash.take() {
+                self.crash(host, fault);
+                continue;
             }
             let next_us = self.queue.next_us();
             if self.stopped.is_some() || next_us.is_none_or(|next_us| next_us > until_us) {
@@ -372,6 +385,7 @@ impl Engine {
             }
             Event::FaultTransition { fault, begins } => self.set_fault_active(fault, begins),
             Event::Crash { fault } => self.crash(host, fault),
+            Event::MorePeriods { fault, periods } => self.schedule_transitions(fault, periods),
             Event::Resume { node } => self.resume(node),
             Event::Turn { node } => self.take_turn(host, node),
             Event::Wake { number } => {

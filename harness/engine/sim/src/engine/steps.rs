@@ -28,7 +28,6 @@ impl Engine {
         slot.state = Life::Up;
         slot.boots += 1;
         slot.timers.clear();
-        slot.busy_until_us = 0;
         slot.downtime = None;
         slot.clock.boot(self.now_us);
         let event = if self.now_us == 0 {
@@ -145,7 +144,7 @@ impl Engine {
         slot.unsynced += 1;
         let wanted = When::Unsynced(slot.unsynced);
         if let Some((_, fault)) = slot.crash_conditions.iter().find(|(when, _)| *when == wanted).copied() {
-            self.push(self.now_us, Event::Crash { fault });
+            self.due_crash = Some(fault);
         }
     }
 

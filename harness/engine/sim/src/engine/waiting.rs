@@ -32,7 +32,7 @@ impl Engine {
     /// Handles the oldest event that waits for the node, or puts the turn off if the node is still busy.
     pub(super) fn take_turn(&mut self, host: &mut dyn RawHost, node: NodeId) {
         let slot = &mut self.nodes[node.index()];
-        // A player may have taken a message away.
+        // A player may have taken a message away, or a crash may have given earlier turns.
         let Some(&event) = slot.waiting.front() else { return };
         if slot.state == Life::Paused {
             // The end of the pause gives new turns.
@@ -48,7 +48,7 @@ impl Engine {
         }
     }
 
-    /// Gives a turn to each event that has waited for the end of a pause.
+    /// Gives a turn to each event that waits, because a pause has ended or the node has crashed.
     pub(super) fn give_turns(&mut self, node: NodeId) {
         for _ in 0..self.nodes[node.index()].waiting.len() {
             self.push(self.now_us, Event::Turn { node });
@@ -66,7 +66,9 @@ impl Engine {
     #[inline]
     fn step_now(&mut self, host: &mut dyn RawHost, node: NodeId, event: Event) {
         let slot = &mut self.nodes[node.index()];
-        slot.busy_until_us = self.now_us + slot.slow_us;
+        if slot.state == Life::Up {
+            slot.busy_until_us = self.now_us + slot.slow_us;
+        }
         self.count_event(node);
         self.step(host, event);
     }

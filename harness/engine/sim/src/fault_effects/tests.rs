@@ -108,3 +108,22 @@ fn a_run_with_late_copies_is_not_said_to_have_no_fault() {
     assert_eq!(trace.faults.late_copies, [arrival]);
     assert_eq!(text(&trace, trace.faults.heal_event), "no new fault will begin, except for late copies");
 }
+
+#[test]
+fn a_pause_is_told_as_long_as_it_has_lasted() {
+    let pause = |from_ms, until_ms| Fault::Pause { node: n(1), span: Span::new(from_ms, until_ms) };
+    let happened = |trace: Trace| trace.fault_effects().iter().map(|it| it.happened.clone()).collect::<Vec<_>>();
+    let nested = [pause(10, 90), pause(15, 25)];
+    assert_eq!(happened(run(7, &nested, 100)), nested);
+    assert_eq!(happened(run(7, &[pause(10, 90), crash(10, Keep::Nothing)], 100))[0], pause(10, 30));
+}
+
+#[test]
+fn a_crash_is_told_with_the_downtime_that_a_later_crash_has_given_it() {
+    let at = |at_ms, back_after_ms| Fault::Crash { node: n(1), when: When::At(at_ms), back_after_ms, keep: Keep::Nothing };
+    for (later, whole) in [(Some(50), Some(55)), (Some(900), Some(905)), (None, None)] {
+        let trace = run(7, &[at(30, Some(10)), at(35, later)], 2_000);
+        assert_eq!(trace.fault_effects()[0].happened, at(30, whole));
+        assert_eq!(trace.fault_effects()[1].first_event(), None);
+    }
+}

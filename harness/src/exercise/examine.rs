@@ -160,7 +160,7 @@ impl BoundPromise {
     ) -> Result<Finding, TokenError> {
         match token.schedule {
             RunId::Drawn { .. } => self.runs.replay(token, on_progress),
-            RunId::Spelled(_) if play::is_play(token) => play::replay(exercise, token, on_progress),
+            RunId::Spelled(_) if play::is_play(token) => Ok(play::replay(exercise, token, on_progress)?.finding),
             RunId::Spelled(_) => {
                 on_progress(RunProgress::Story);
                 self.replay_search(token).map(|(outcome, failure)| Finding::of(outcome, failure))
@@ -206,10 +206,17 @@ impl BoundPromise {
     ) -> Result<CheckRun, TokenError> {
         let finding = match task {
             CheckTask::Examine(options) => return Ok(self.examine(exercise, *options, on_progress)),
-            CheckTask::Replay(token) => match self.replay(exercise, token, on_progress) {
-                Err(TokenError::OtherVersion) => return Ok(self.run_nearest(exercise, token, on_progress)),
-                replayed => replayed?,
-            },
+            CheckTask::Replay(token) => {
+                // A play may come with a note on how far it is judged.
+                let replayed = match play::is_play(token) {
+                    true => play::replay(exercise, token, on_progress),
+                    false => self.replay(exercise, token, on_progress).map(|finding| CheckRun::of((finding, 1))),
+                };
+                return match replayed {
+                    Err(TokenError::OtherVersion) => Ok(self.run_nearest(exercise, token, on_progress)),
+                    replayed => replayed,
+                };
+            }
             CheckTask::Witness(token) if self.runs.is_surely_kept(token) => Finding::Holds,
             // All versions in which a learner can save a token generate the same runs, so the digest is ignored.
             CheckTask::Witness(token) => self.replay(exercise, &self.with_current_digest(token), on_progress)?,

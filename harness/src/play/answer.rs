@@ -128,7 +128,11 @@ fn answer_for_moves(prepared: &PreparedPlay<'_>, steered: Steered, judging: &mut
     let made = |(index, (made, words)): (usize, (&Move, &String))| {
         let effect = steered.effects.get(index).cloned().unwrap_or(Err("the run ends before that".to_owned()));
         let event = effect.as_ref().ok().map(|event| (*event).min(trace.len().saturating_sub(1)));
-        MoveResult { made: made.clone(), words: with_time(words, made.at_us), event, no_effect: effect.err() }
+        let words = match steered.excess.filter(|excess| excess.index == index) {
+            Some(excess) => format!("{}. {}", with_time(words, made.at_us), excess.note()),
+            None => with_time(words, made.at_us),
+        };
+        MoveResult { made: made.clone(), words, event, no_effect: effect.err() }
     };
     let mut promises = Vec::new();
     for check in &exercise.checks {

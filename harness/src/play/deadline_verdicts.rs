@@ -20,16 +20,17 @@ impl PreparedPlay<'_> {
         }
         let moves = &self.play.moves;
         let first = steered.effects.iter().position(Result::is_ok).unwrap_or(moves.len());
+        let judged_until_us = steered.excess.map_or(steered.until_us, |excess| excess.at_us);
         for (check, deadline) in deadlines(self.exercise) {
             let has_passed = |count: &usize| {
                 let next_us = moves.get(*count).map_or(u64::MAX, |next| next.at_us);
-                deadline.due_us(last_us(&moves[..*count])) <= next_us.min(steered.until_us)
+                deadline.due_us(last_us(&moves[..*count])) <= next_us.min(judged_until_us)
             };
             let is_promised = |count: &usize| deadline.is_promised(&moves[..*count], &steered.effects);
             let mut counts = (first + 1..=moves.len()).filter(has_passed).filter(is_promised);
             let verdict =
                 counts.try_for_each(|count| self.judge_at_deadline(check, &deadline, &moves[..count], judging));
-            if verdict.is_err() || is_promised(&moves.len()) {
+            if verdict.is_err() || steered.excess.is_none() && is_promised(&moves.len()) {
                 steered.verdicts.push((check, verdict));
             }
         }

@@ -2,6 +2,7 @@
 //!
 //! - `playable`: what an exercise offers for a play ([`Playable`]).
 //! - `allowed`: the moves that a contract allows; `prepared`: validates and runs a play; `replay`: does so for a token.
+//! - `bounds`: the numbers of a contract beyond which a play is not judged ([`PlayBounds`]).
 //! - `deadline`: the promises that something happens in time after the last move ([`Deadline`]).
 //! - `deadline_verdicts`: judges a play by those.
 //! - `answer`: everything that a page needs to show a play ([`answer()`]).
@@ -13,6 +14,7 @@
 
 mod allowed;
 mod answer;
+mod bounds;
 mod deadline;
 mod deadline_verdicts;
 mod kept;
@@ -27,6 +29,8 @@ mod token;
 
 pub(crate) use allowed::refusal;
 pub use answer::answer;
+pub(crate) use bounds::Excess;
+pub use bounds::PlayBounds;
 pub use deadline::Deadline;
 pub(crate) use kept::KeptPlays;
 pub use playable::{Aim, Playable, Start, Steered};

@@ -8,8 +8,9 @@ use std::ops::RangeInclusive;
 
 use explore::{Token, TokenError, Trial, Verdict};
 use report::play::{Act, DownLinks, Move};
-use sim::Trace;
+use sim::{NodeId, Trace};
 
+use super::bounds::{Excess, PlayBounds};
 use super::deadline::Deadline;
 use crate::panics::Panic;
 use crate::processes::Allow;
@@ -64,6 +65,16 @@ pub trait Start {
     /// For each node: what may go wrong there, and what it can be asked for.
     fn nodes(&self) -> Vec<(&'static [Allow], Vec<&'static str>)>;
 
+    /// The contract's limits on those faults.
+    fn bounds(&self) -> PlayBounds {
+        PlayBounds::NONE
+    }
+
+    /// How often the contract lets this node crash.
+    fn max_crashes(&self, _node: NodeId) -> u64 {
+        u64::MAX
+    }
+
     /// The schedule, and the requests among these moves, for a printed test; `None` if its verbs can't say them.
     fn printed(&self, _moves: &[Move]) -> Option<Printed> {
         None
@@ -108,4 +119,6 @@ pub struct Steered {
     pub(crate) stopped: Option<String>,
     /// The verdicts, for the promises that have one; empty if the run ended early.
     pub(crate) verdicts: Vec<(&'static str, Verdict)>,
+    /// Where the moves go beyond the contract. The verdicts are those of the run up to there.
+    pub(crate) excess: Option<Excess>,
 }

@@ -40,7 +40,7 @@ impl<'a> PreparedPlay<'a> {
         report::play::validate_moves(&play.moves)?;
         let nodes = start.nodes();
         for (index, Move { act, .. }) in play.moves.iter().enumerate() {
-            if let Some(why) = refusal(act, &nodes) {
+            if let Some(why) = refusal(act, &nodes).filter(|_| !start.bounds().tolerates(act, nodes.len())) {
                 let refusal = format!("Move {} ({}) is refused: {why}. {}", index + 1, act.name(), playable.limits());
                 return Err(refusal.trim_end().to_owned());
             }
@@ -56,6 +56,21 @@ impl<'a> PreparedPlay<'a> {
         let mut steered = self.start.run(&mut moves, self.play.until_ms * 1_000 + 999, None, judging);
         if (steered.panic.is_some() || steered.stopped.is_some()) && steered.until_us > 0 {
             steered.verdicts = self.start.run(&mut moves, steered.until_us - 1, None, judging).verdicts;
+        }
+        self.within_contract(steered, judging)
+    }
+
+    /// The run of this play, with the verdicts of the instant before its moves go beyond the contract, if they do.
+    pub(super) fn within_contract(&self, mut steered: Steered, judging: &mut dyn FnMut()) -> Steered {
+        let moves = self.play.moves.iter().enumerate().zip(&steered.effects);
+        let made: Vec<_> = moves.filter_map(|(made, effect)| effect.is_ok().then_some(made)).collect();
+        steered.excess =
+            self.start.bounds().first_excess(&made, &|node| self.start.max_crashes(node), steered.until_us);
+        if let Some(excess) = steered.excess {
+            let mut before = self.play.moves.clone();
+            before.retain(|made| made.at_us < excess.at_us);
+            let run = || self.start.run(&mut before, excess.at_us.saturating_sub(1), None, judging);
+            steered.verdicts = sim::inspect::redirected(|_| {}, run).verdicts;
         }
         steered
     }

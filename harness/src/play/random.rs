@@ -161,7 +161,7 @@ fn play(prepared: &mut PreparedPlay<'_>, random: &mut Random, judging: &mut dyn 
     };
     let steered = prepared.start.run(&mut moves, until_ms * 1_000 + 999, Some(&mut aim), judging);
     prepared.play = Play { start: prepared.play.start.take(), moves, until_ms };
-    steered
+    prepared.within_contract(steered, judging)
 }
 
 /// A kind of move, apart from requests.
@@ -241,7 +241,8 @@ fn retarget(act: &Act, possible: Act) -> Option<Act> {
 fn find_problem(playable: &dyn Playable, steered: &Steered) -> Option<(&'static str, String)> {
     let broken = steered.verdicts.iter().find_map(|(name, verdict)| Some((*name, verdict.as_ref().err()?)));
     let broken = broken.map(|(name, violation)| (name, format!("`{name}` is broken: {}", violation.happened)));
-    let panicked = steered.panic.as_ref().map(|panic| (playable.judged()[0], format!("a panic: {}", panic.describe())));
+    let panic = steered.panic.as_ref().filter(|_| steered.excess.is_none());
+    let panicked = panic.map(|panic| (playable.judged()[0], format!("a panic: {}", panic.describe())));
     broken.or(panicked)
 }
 

@@ -10,13 +10,14 @@ use super::prepared::{Play, PreparedPlay, has_deadline, is_judged, with_time};
 use super::token::{self, is_play};
 use crate::async_run::Played;
 use crate::exercise::Exercise;
+use crate::tell::CheckRun;
 
 /// Runs the play that a token stands for, twice, and judges it by the promise that the token names.
 pub(crate) fn replay(
     exercise: &Exercise,
     token: &Token,
     on_progress: &mut dyn FnMut(RunProgress),
-) -> Result<Finding, TokenError> {
+) -> Result<CheckRun, TokenError> {
     let prepared = PreparedPlay::new(exercise, token::read(exercise, token)?).map_err(|_| TokenError::OtherVersion)?;
     if !is_judged(exercise, &token.check) && !has_deadline(exercise, &token.check) {
         return Err(TokenError::OtherVersion);
@@ -26,11 +27,12 @@ pub(crate) fn replay(
     let again = prepared.run(&mut || on_progress(RunProgress::Drawing));
     if first.trace.fingerprint() == again.trace.fingerprint() {
         let again = prepared.with_deadlines(again, &mut || on_progress(RunProgress::Drawing));
-        return Ok(prepared.finding(&token.check, again));
+        let note = again.excess.map(|excess| excess.note());
+        return Ok(CheckRun { note, ..CheckRun::of((prepared.finding(&token.check, again), 1)) });
     }
     let failure =
         Failure { schedule: token.schedule.clone(), entries: Vec::new(), entries_before: 0, trace: again.trace };
-    Ok(Finding::NotDeterministic(failure))
+    Ok(CheckRun::of((Finding::NotDeterministic(failure), 1)))
 }
 
 /// A play, for a printed test.
@@ -59,7 +61,7 @@ impl PreparedPlay<'_> {
         let entries: Vec<String> = self.start.entries().into_iter().chain(moves).collect();
         let verdict = steered.verdicts.into_iter().find(|(name, _)| *name == check).map(|(_, verdict)| verdict);
         let verdict = verdict.unwrap_or(Ok(()));
-        let panic = steered.panic.filter(|_| verdict.is_ok());
+        let panic = steered.panic.filter(|_| verdict.is_ok() && steered.excess.is_none());
         let played = Played::ended(Some(()), panic, None, steered.trace, Evidence::default());
         let Trial { outcome, trace, .. } = played.judge(|(), _| verdict);
         let schedule = token::write(self.exercise, &self.play, check).schedule;

@@ -8,6 +8,7 @@
 //! the promises that hold under them. `Run::of` takes the number of nodes, the time at which all faults end, and the
 //! end of the run.
 
+mod bounds;
 mod deadlines;
 mod tokens;
 
@@ -84,9 +85,13 @@ impl Protocol for Relaying {
     type Wire = ();
 }
 
+const MAX_PAUSE_MS: u64 = 4_500;
+
 impl Workload for Relaying {
     type Ask = Number;
     type Extra = ();
+
+    const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE.with_max_pause_ms(MAX_PAUSE_MS);
 
     fn configs(schedule: &Schedule<Relaying>) -> Vec<()> {
         vec![(); schedule.setup.nodes]

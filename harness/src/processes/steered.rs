@@ -23,7 +23,7 @@ use crate::exercise::PromiseTest;
 use crate::exercise::trigger_world::{self, TriggerWorld};
 use crate::exercise::world::Rule;
 use crate::panics;
-use crate::play::{Aim, Deadline, Playable, Start, Steered};
+use crate::play::{Aim, Deadline, PlayBounds, Playable, Start, Steered};
 use crate::simulation::printed::{self, Printed};
 
 /// Everything that a play needs of an exercise: its nodes, its promises, and the moves that it allows.
@@ -215,6 +215,14 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
         (0..self.schedule.setup.nodes).map(NodeId::new).map(node).collect()
     }
 
+    fn bounds(&self) -> PlayBounds {
+        X::PLAY_BOUNDS
+    }
+
+    fn max_crashes(&self, node: NodeId) -> u64 {
+        X::most_crashes(&self.schedule.setup, node)
+    }
+
     fn printed(&self, moves: &[Move]) -> Option<Printed> {
         if self.has_triggered_rules {
             return None;
@@ -267,6 +275,7 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
             panic: panics.into_iter().next(),
             stopped,
             verdicts,
+            excess: None,
         }
     }
 

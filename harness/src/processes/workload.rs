@@ -21,6 +21,7 @@ use sim::{EventId, Fault, NodeId, Protocol};
 use super::fact::TimedFact;
 use super::schedule::{Entry, Run};
 use crate::exercise::Scenario;
+use crate::play::PlayBounds;
 use crate::simulation::Source;
 
 /// A schedule for nodes with this workload.
@@ -152,6 +153,10 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     fn most_crashes(_run: &Run<Self::Extra>, _node: NodeId) -> u64 {
         u64::MAX
     }
+
+    /// The contract's other limits that a player can exceed, such as the longest pause. A play is judged only up to
+    /// there.
+    const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE;
 
     /// A run ends after this many messages. Correct nodes never need that many.
     fn most_messages(_run: &Run<Self::Extra>) -> u64 {

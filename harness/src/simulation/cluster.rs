@@ -10,14 +10,17 @@ use std::rc::Rc;
 
 use explore::{Detail, Failure, Finding, Outcome, RunId, Trial};
 use rand::SeedableRng;
+use report::play::Move;
 use report::terminal::sanitize;
 use report::text::sentence;
-use sim::{NodeId, Random, Seed};
+use sim::{NodeId, Past, Random, Seed};
 
 use super::execution::{self, Execution, Judged, Nodes, TestMove, TestScript, watched};
+use super::planner::Planner;
 use super::timeline::At;
 use crate::exercise::Exercise;
 use crate::panics::Panic;
+use crate::play::Excess;
 use crate::processes::{self, NEVER_MS, Steerable, Workload};
 use crate::tell::{self, CheckRun, Medium};
 
@@ -43,6 +46,9 @@ pub struct Sim<X: Workload, N> {
     has_whole_story: bool,
     /// Whether the test has planned anything.
     has_planned: bool,
+    /// The run up to the last time that the test planned something, with that time in microseconds and the number of
+    /// moves until then. Planning does not change it.
+    past: Option<((u64, usize), Past)>,
 }
 
 impl<X: Workload, N: Any + Clone> Sim<X, N> {
@@ -77,6 +83,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             has_optional_moves: false,
             has_whole_story: false,
             has_planned: false,
+            past: None,
         }
     }
 
@@ -97,7 +104,9 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
 
     /// Every message on this link takes longer, as if the nodes were far apart.
     #[must_use]
+    #[track_caller]
     pub fn with_extra_latency_us(mut self, from: NodeId, to: NodeId, extra_us: u64) -> Self {
+        self.assert_exists(from.max(to));
         self.edit().schedule.setup.longer_us.push((from, to, extra_us));
         self
     }
@@ -140,12 +149,13 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     /// The same test, for a fresh start with this seed.
     pub(super) fn copy_with_seed(&self, seed: u64) -> Self {
         let script = TestScript { seed: Seed::new(seed), ..self.script.clone() };
-        Sim { exercise: self.exercise.clone(), script, execution: None, random: None, ..*self }
+        Sim { exercise: self.exercise.clone(), script, execution: None, random: None, past: None, ..*self }
     }
 
     /// The script, for a change that the run so far can't follow.
     pub(super) fn edit(&mut self) -> &mut TestScript<X, N> {
         self.execution = None;
+        self.past = None;
         &mut self.script
     }
 
@@ -160,13 +170,20 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     pub fn at_ms(&mut self, at_ms: u64) -> At<'_, X> {
         let now_ms = self.now_ms();
         assert!(self.script.until_us == 0 || at_ms > now_ms, "{at_ms} ms is not in the future: it is {now_ms} ms now");
+        let progress = (self.script.until_us, self.script.moves.len());
+        if self.script.until_us > 0 && self.past.as_ref().is_none_or(|(known, _)| *known != progress) {
+            self.past = Some((progress, self.execute(|execution, _| execution.world.past())));
+        }
         let is_first = !std::mem::replace(&mut self.has_planned, true);
-        let schedule = &mut self.edit().schedule;
+        self.execution = None;
+        let schedule = &mut self.script.schedule;
         // In the playground, faults are over from the start.
         if is_first {
             schedule.setup.heal_ms = NEVER_MS;
         }
-        At::new(schedule, at_ms)
+        let planner =
+            self.past.as_ref().map_or(Planner::TestAtStart, |(_, past)| Planner::RunningTest { now_ms, past });
+        At::new(schedule, at_ms, planner)
     }
 
     /// As [`at_ms`](Sim::at_ms), for the next millisecond.
@@ -298,6 +315,18 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         panic!("{text}")
     }
 
+    /// Where the test's moves go beyond the numbers of the contract, if they do.
+    fn excess(&self) -> Option<Excess> {
+        let act = |(at_us, made): &(u64, Rc<TestMove<X>>)| match &**made {
+            TestMove::Act(act) => Some(Move { at_us: *at_us, act: act.clone() }),
+            TestMove::Request(..) | TestMove::Ask(..) => None,
+        };
+        let moves: Vec<Move> = self.script.moves.iter().filter_map(act).collect();
+        let made: Vec<_> = moves.iter().enumerate().collect();
+        let max_crashes = |node| X::most_crashes(&self.script.schedule.setup, node);
+        X::PLAY_BOUNDS.first_excess(&made, &max_crashes, self.script.until_us)
+    }
+
     /// The text of a failed run. `promise` is its title, unless the rule names another.
     pub(super) fn story(&self, promise: &str, trial: Trial, steps: Vec<String>) -> String {
         let Trial { outcome, trace, .. } = trial;
@@ -321,6 +350,9 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             if self.has_whole_story { "" } else { "For a replay with all events, add `.with_whole_story()`.\n" };
         let has_requests = self.script.moves.iter().any(|(_, made)| matches!(**made, TestMove::Request(..)));
         let caution = if has_requests { BY_HAND } else { "" };
-        format!("{}\n{}{caution}{replay}", sanitize(&sentence(promise)), tell::as_plain_text(&result, ""))
+        let excess = self
+            .excess()
+            .map_or_else(String::new, |excess| format!("Correct code may fail this test, because {excess}.\n"));
+        format!("{}\n{}{caution}{excess}{replay}", sanitize(&sentence(promise)), tell::as_plain_text(&result, ""))
     }
 }

@@ -30,6 +30,7 @@ pub(crate) mod export;
 mod ids;
 mod moves;
 mod observe;
+mod planner;
 pub(crate) mod printed;
 mod replay;
 mod seeds;

@@ -11,6 +11,7 @@ use sim::NodeId;
 use super::cluster::Sim;
 use super::execution::TestMove;
 use super::ids::MessageId;
+use super::planner;
 use crate::play;
 use crate::processes::Workload;
 
@@ -138,8 +139,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
 
     #[track_caller]
     pub(super) fn assert_exists(&self, node: NodeId) {
-        let nodes = self.script.schedule.setup.nodes;
-        assert!(node.index() < nodes, "{node} is not one of the {nodes} nodes");
+        planner::assert_exists(node, self.script.schedule.setup.nodes);
     }
 
     /// Why the contract does not allow an act, if it does not.
@@ -151,7 +151,8 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
 
     #[track_caller]
     fn act(&mut self, act: Act) {
-        if let Some(why) = self.refusal(&act) {
+        let is_tolerated = X::PLAY_BOUNDS.tolerates(&act, self.script.schedule.setup.nodes);
+        if let Some(why) = self.refusal(&act).filter(|_| !is_tolerated) {
             panic!("\"{}\" is refused: {why}. {}", sim::describe_act(&act), self.exercise.playground.limits);
         }
         self.make(TestMove::Act(act));

@@ -9,6 +9,7 @@
 mod isolation;
 mod lost_disks;
 mod panicking_rules;
+mod planning;
 
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};

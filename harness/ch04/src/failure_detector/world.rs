@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use std::convert::Infallible;
 
 use harness::NodeId;
-use harness::processes::{History, Playground, Run, Schedule, Step, Workload};
+use harness::play::PlayBounds;
+use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
 use harness::simulation::Source;
 use serde::Serialize;
 use sim::picture::Part;
@@ -54,12 +55,21 @@ pub struct Extra {
     pub is_calm: bool,
 }
 
+/// The longest pause that the contract allows.
+pub const MAX_PAUSE_MS: u64 = 32_000;
+
+/// The longest time that the contract lets a message take.
+pub const MAX_MESSAGE_MS: u64 = 11_000;
+
 impl Workload for Detection {
     /// Nodes get no requests.
     type Ask = Infallible;
     type Extra = Extra;
 
     harness::workload_defaults!(ASK_DATA, configs);
+
+    const PLAY_BOUNDS: PlayBounds =
+        PlayBounds::NONE.with_released_early_timers().with_max_pause_ms(MAX_PAUSE_MS).with_max_delay_ms(MAX_MESSAGE_MS);
 
     const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::WITHOUT_REQUESTS;
     // These say how a failing run may be shrunk before it is reported.
@@ -83,5 +93,9 @@ impl Workload for Detection {
 
 /// A playground with four nodes, in which a person injects the faults.
 pub fn playground() -> Playground<Detection> {
-    Playground::new(|| Schedule::<Detection> { setup: Run::of(4, 0, 0), entries: Vec::new() })
+    Playground {
+        allows: |_, _| Allow::ALL_BUT_TIMERS,
+        limits: "No timer fires early: the contract says that timers are exact.",
+        ..Playground::new(|| Schedule::<Detection> { setup: Run::of(4, 0, 0), entries: Vec::new() })
+    }
 }

@@ -3,12 +3,13 @@
 
 use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::NodeId;
+use harness::play::PlayBounds;
 use harness::processes::linearizable::LinearizableWorkload;
-use harness::processes::{History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
 use sim::Protocol;
 
 use super::contract::{Answer, Config, Operation, Outcome, Request, RequestId};
-use super::contract::{MAX_CRASHES, MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S};
+use super::contract::{MAX_CRASHES, MAX_PAUSE_MS, MESSAGES_PER_REQUEST, MESSAGES_PER_S, MESSAGES_PER_WAITING_S};
 
 /// The types of this contract.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -34,6 +35,8 @@ impl Workload for Registering {
     type Extra = Option<(u64, Vec<NodeId>)>;
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
+
+    const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE.with_released_early_timers().with_max_pause_ms(MAX_PAUSE_MS);
 
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
@@ -102,10 +105,15 @@ fn budget_so_far(history: &History<Registering>) -> u64 {
     budget(history.run.nodes as u64, history.requests().count() as u64, waits_us.sum::<u64>() / 1_000, until_ms)
 }
 
-/// Three nodes. The checked promises hold under all faults, so anything may go wrong.
+/// Three nodes. A design may rely on leases, so no timer fires early.
 pub fn playground() -> Playground<Registering> {
     let start = || Schedule::<Registering> { setup: Run::of(3, 0, 0), entries: Vec::new() };
-    Playground { menu, ..Playground::new(start) }
+    Playground {
+        menu,
+        allows: |_, _| Allow::ALL_BUT_TIMERS,
+        limits: "No timer fires early: the contract says that clocks and timers drift by at most 0.1 %.",
+        ..Playground::new(start)
+    }
 }
 
 /// The requests that a player may send to a node, each with its label.

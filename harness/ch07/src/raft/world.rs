@@ -321,8 +321,13 @@ pub fn recoveries<X: Elected>(history: &History<X>) -> Vec<(NodeId, Option<u64>)
     keepers(history, history.facts.len()).into_iter().map(|node| (node, applied(node))).collect()
 }
 
+/// What a player is told of the moves that the contract bounds. Raft's safety does not rest on time, and the lesson
+/// shows that with early timers, so plays are judged after them too.
+pub const BEYOND_THE_CONTRACT: &str = "You may fire a timer early, and hold a message back for any time. The contract \
+     bounds both, so code whose safety relies on those bounds may fail here and still pass the checks.";
+
 /// A playground with three nodes. No invariant depends on time, so every fault is allowed.
 pub fn playground() -> Playground<Consensus> {
     let start = || Schedule::<Consensus> { setup: Run::of(3, 0, 0), entries: Vec::new() };
-    Playground { menu: |_| vec![("a command", Next)], ..Playground::new(start) }
+    Playground { menu: |_| vec![("a command", Next)], limits: BEYOND_THE_CONTRACT, ..Playground::new(start) }
 }

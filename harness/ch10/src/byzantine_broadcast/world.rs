@@ -7,13 +7,14 @@ use std::fmt;
 use std::ops::Range;
 
 use harness::NodeId;
+use harness::play::PlayBounds;
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
 use harness::simulation::n;
 use render::explain::list_in_words;
 use serde::Serialize;
 use sim::Protocol;
 
-use super::contract::{Ask, Broadcast, Config, Deliver, Message, Value};
+use super::contract::{Ask, Broadcast, Config, Deliver, Message, PAUSE_MS, Value};
 
 /// The types of this contract.
 pub struct Broadcasting;
@@ -57,6 +58,8 @@ impl Workload for Broadcasting {
     type Extra = Vec<NodeId>;
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
+
+    const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE.with_max_pause_ms(PAUSE_MS);
 
     // When a failing run is shrunk, repeated lies and faults may be cut short.
     const FEWER_REPETITIONS: bool = true;

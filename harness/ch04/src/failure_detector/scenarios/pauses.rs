@@ -12,7 +12,7 @@ use rand::seq::SliceRandom;
 use sim::{Fault, Span};
 
 use super::super::contract::{DETECT_MS, TRUST_MS};
-use super::super::world::{Extra, MAX_SMALL_CLUSTER, NEVER};
+use super::super::world::{Extra, MAX_PAUSE_MS, MAX_SMALL_CLUSTER, NEVER};
 use super::parts::{
     ANY_LENGTH, HALF_A_MINUTE, NEAR_FIRST_TIMEOUT, PAST_ANY_TIMEOUT, PAST_FIRST_TIMEOUT, TIME_TO_SETTLE,
     TRANSIENT_FAULTS,
@@ -23,9 +23,6 @@ use super::recipe::Pace::*;
 use super::recipe::Target::*;
 use super::recipe::WARM_UP_MS;
 use super::recipe::{AFTERWARDS_MS, Lengths, Recipe, Schedule, crash_then_wait, episode};
-
-/// The longest pause that the contract allows.
-const MAX_PAUSE_MS: u64 = 32_000;
 
 /// One pause, which every node notices. This finds a suspicion that never ends, and a node that takes its own pause for
 /// the silence of the others.

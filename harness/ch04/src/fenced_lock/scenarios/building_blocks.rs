@@ -14,6 +14,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::super::contract::Request;
+pub use super::super::world::nodes::MAX_DELAY_MS;
 use super::super::world::nodes::{LEASE, LEASE_MS, Lease, Locks, SERVERS, client, service};
 
 pub type Schedule = processes::Schedule<Locks>;
@@ -25,8 +26,6 @@ pub type Entries = Vec<Entry<<Locks as Workload>::Ask>>;
 pub const MAX_LEASE_MS: u64 = 400_000;
 /// The longest time for which a fault or a holder may keep a client waiting.
 pub const MAX_WAIT_MS: u64 = 70_000;
-/// The longest time by which a fault may delay a message.
-pub const MAX_DELAY_MS: u64 = 4_000;
 /// The largest drift of a clock that the contract allows: 10 %.
 pub const MAX_DRIFT_PPM: u64 = 100_000;
 pub const MAX_CLIENTS: usize = 13;

@@ -6,6 +6,7 @@
 use std::convert::Infallible;
 
 use harness::NodeId;
+use harness::play::PlayBounds;
 use harness::processes::{self, Schedule, Step, Workload};
 use harness::simulation::Source;
 use sim::Either::{First, Second};
@@ -13,13 +14,15 @@ use sim::Either::{First, Second};
 use super::super::contract::{Config, NOTICE_MS, Request, Write};
 use super::super::{OLDER_TOKEN, SERVICE_RESTART, TOKENS_GROW};
 use super::holders::{Phase, late_release_us, pending_write, real_time_us};
-use super::nodes::{ByRole, History, Lease, Locks, SERVERS, View, client, service, storage};
+use super::nodes::{ByRole, History, Lease, Locks, MAX_DELAY_MS, SERVERS, View, client, service, storage};
 
 impl Workload for Locks {
     type Ask = ByRole<Infallible, Request, Write>;
     type Extra = Lease;
 
     harness::workload_defaults!(ASK_DATA);
+
+    const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE.with_max_delay_ms(MAX_DELAY_MS);
 
     const SOURCE: Option<Source<Self::Ask, Self::Extra>> = Source::BY_SERDE_OF_SECOND;
     const FEWER_REPETITIONS: bool = true;

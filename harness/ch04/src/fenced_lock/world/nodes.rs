@@ -25,6 +25,9 @@ pub type History = processes::History<Locks>;
 /// The number of nodes that are not clients: the service and the storage.
 pub const SERVERS: usize = 2;
 
+/// The longest time by which a fault may delay a message.
+pub const MAX_DELAY_MS: u64 = 4_000;
+
 pub fn service() -> NodeId {
     n(1)
 }

@@ -6,11 +6,12 @@ pub mod health;
 
 use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::NodeId;
+use harness::play::PlayBounds;
 use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
 use sim::Protocol;
 
-use super::contract::{Answer, Config, MAX_CRASHES, Operation, Request, RequestId};
+use super::contract::{Answer, Config, MAX_CRASHES, MAX_LOST_DISKS, MAX_PAUSE_MS, Operation, Request, RequestId};
 use crate::quorum_register::contract::Registering;
 use budget::Usage;
 
@@ -40,6 +41,11 @@ impl Workload for Recovering {
     type Extra = u64;
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
+
+    const PLAY_BOUNDS: PlayBounds = PlayBounds::NONE
+        .with_released_early_timers()
+        .with_max_pause_ms(MAX_PAUSE_MS)
+        .with_max_lost_disks(MAX_LOST_DISKS);
 
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = Registering::CLIENTS;
@@ -82,15 +88,16 @@ impl LinearizableWorkload for Recovering {
     }
 }
 
-/// Five nodes, because three can't show a forgotten acknowledgement. The history is linearizable under all faults, so
-/// anything may go wrong.
+/// Five nodes, because three can't show a forgotten acknowledgement. A design may rely on leases, so no timer
+/// fires early.
 pub fn playground() -> Playground<Recovering> {
-    use Allow::{Crash, Delay, DiskLoss, Duplication, EarlyTimer, Loss, Pause};
+    use Allow::{Crash, Delay, DiskLoss, Duplication, Loss, Pause};
     // A long round trip means few retries, which leaves a player time between them.
     let start = || Schedule::<Recovering> { setup: Run::with(5, 0, 0, MAX_ROUND_TRIP_MS), entries: Vec::new() };
     Playground {
         menu,
-        allows: |_, _| &[Loss, Delay, Duplication, Crash, Pause, EarlyTimer, DiskLoss],
+        allows: |_, _| &[Loss, Delay, Duplication, Crash, Pause, DiskLoss],
+        limits: "No timer fires early: the contract says that clocks and timers drift by at most 0.1 %.",
         ..Playground::new(start)
     }
 }

@@ -5,12 +5,13 @@ use harness::processes::{Menu, Playground, Run, Schedule};
 
 use super::{Changing, ClientRequest};
 use crate::raft::voters::Voters;
+use crate::raft::world::BEYOND_THE_CONTRACT;
 
 /// A playground with three members, and a fourth node that waits. No checked promise depends on time, so every fault is
 /// allowed.
 pub fn playground() -> Playground<Changing> {
     let start = || Schedule::<Changing> { setup: Run::with(4, 0, 0, Voters::everybody(3)), entries: Vec::new() };
-    Playground { menu, ..Playground::new(start) }
+    Playground { menu, limits: BEYOND_THE_CONTRACT, ..Playground::new(start) }
 }
 
 /// The last member must never be removed. So n2 stays, and if the schedule changes the members, the player can't.

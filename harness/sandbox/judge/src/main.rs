@@ -13,6 +13,8 @@
 
 #[cfg(test)]
 mod draws;
+#[cfg(test)]
+mod playgrounds;
 #[cfg(unix)]
 mod workers;
 

@@ -23,7 +23,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use explore::{Options, RunProgress, Token};
-use report::frame::{Frame, NONCE_ENV};
+use report::frame::{Frame, NONCE_ENV, OptionalFrame};
 use report::play::{PLAY, RANDOM_PLAYS};
 use report::probe::FIRST_DIFFERENCE;
 use report::{CheckResult, CheckStatus};
@@ -103,6 +103,8 @@ struct Request {
     probes: bool,
     /// Whether to check each story for flaws, such as a fault that is listed but not drawn.
     audits: bool,
+    /// Whether to report what each search has left out.
+    reports_coverage: bool,
     /// The token of a failure whose run is to be compared with that of `origin`, instead of a check.
     compare: Option<Token>,
     /// The name of the correct solution from which the code under test, a mutant, was made by adding a bug.
@@ -122,6 +124,7 @@ impl Request {
                 "--deep" => request.options.deep = true,
                 "--probe" => request.probes = true,
                 "--audit" => request.audits = true,
+                "--coverage" => request.reports_coverage = true,
                 "--drawn" => request.options.drawn = true,
                 _ => request.set_flag(&flag, args.next().unwrap_or_else(|| panic!("{flag} has a value"))),
             }
@@ -181,6 +184,10 @@ struct Reporter {
 impl Reporter {
     fn send(&self, frame: &Frame) {
         HAS_REPORTED.store(true, Ordering::Relaxed);
+        write_frame(&frame.encode(&self.nonce));
+    }
+
+    fn send_optional(&self, frame: &OptionalFrame) {
         write_frame(&frame.encode(&self.nonce));
     }
 
@@ -273,7 +280,13 @@ fn grade_check(
             return CheckReport { result: CheckResult::new(check.name, CheckStatus::Holds, ""), note: None };
         }
         let medium = Medium { stories: request.stories.as_ref(), width: request.width };
-        let mut run = |task: &CheckTask| check.run_and_report(exercise, task, medium, &mut on_progress);
+        let mut on_searched = |searched| {
+            if request.reports_coverage {
+                reporter.send_optional(&OptionalFrame::Searched(searched));
+            }
+        };
+        let mut run =
+            |task: &CheckTask| check.run_with_coverage(exercise, task, medium, &mut on_progress, &mut on_searched);
         let reported = run(&request.task());
         request.kept.after(reported, exercise, &mut run, &mut |note| reporter.send(&Frame::Note(note)))
     });

@@ -10,6 +10,7 @@ use render::View;
 use render::diagram::{Drawing, Focus, Needs, Outline, WHOLE_ROWS, node_states, whole_diagram};
 use render::explain::plural;
 use render::page::Story;
+use report::coverage::Searched;
 use report::terminal::sanitize;
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, Counterexample, DRAWING_WIDTH, Screen, Text};
@@ -69,13 +70,15 @@ pub(crate) struct CheckRun {
     pub promise: Option<&'static str>,
     /// The extent of the searches that found no failure, as text.
     pub also: String,
+    /// What each of those searches has left out.
+    pub searches: Vec<Searched>,
     /// Says so if something else was run than was asked for.
     pub note: Option<String>,
 }
 
 impl CheckRun {
     pub fn of((finding, schedules): (Finding, u64)) -> Self {
-        CheckRun { finding, schedules, promise: None, also: String::new(), note: None }
+        CheckRun { finding, schedules, promise: None, also: String::new(), searches: Vec::new(), note: None }
     }
 }
 

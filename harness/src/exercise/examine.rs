@@ -9,6 +9,7 @@
 //! limits of the contract. A *story* is the report of a failure, with its faults and a space-time diagram.
 
 use explore::{Evidence, Finding, Options, RunId, RunProgress, SearchResult, Token, TokenError};
+use report::coverage::Searched;
 use report::probe::Probe;
 use report::{CheckResult, CheckStatus, OLD_TOKEN};
 use sim::{EventId, Trace, inspect};
@@ -97,9 +98,12 @@ impl BoundPromise {
         }
         // A search is the same for every seed, so it is skipped if only drawn runs are wanted.
         let mut searched = Vec::new();
+        let mut searches = Vec::new();
         for source in sources.iter().filter(|_| !options.drawn) {
             for (index, search) in source.searches.iter().enumerate().filter(|(_, search)| search.check == self.name) {
-                match search.engine.examine(options.deep, on_progress) {
+                let (result, gaps) = search.engine.examine_with_gaps(options.deep, on_progress);
+                searches.extend(gaps.map(|gaps| Searched::new(self.name, self.search_name(source, index), gaps)));
+                match result {
                     SearchResult { finding: Finding::Holds, at: coverage }
                         if coverage.is_empty() || searched.contains(&coverage) => {}
                     SearchResult { finding: Finding::Holds, at: coverage } => searched.push(coverage),
@@ -115,16 +119,26 @@ impl BoundPromise {
                 (finding, more) => return found(source, finding, schedules + more),
             }
         }
-        CheckRun { also: searched.join("; "), ..CheckRun::of((Finding::Holds, schedules)) }
+        CheckRun { also: searched.join("; "), searches, ..CheckRun::of((Finding::Holds, schedules)) }
+    }
+
+    /// The name of a scenario of `source` within this check.
+    fn scenario_name(&self, source: &BoundPromise, name: &str) -> String {
+        if source.name == self.name { name.to_owned() } else { format!("{}/{name}", source.name) }
+    }
+
+    /// The name within this check of the search that has this position in `source`.
+    fn search_name(&self, source: &BoundPromise, index: usize) -> String {
+        self.scenario_name(source, &format!("{}{}", search_prefix(index), source.searches[index].name))
     }
 
     /// The separate result of each scenario and search that counts for this check.
     pub fn probe(&self, exercise: &Exercise, seed: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Vec<Probe> {
         let mut probes = Vec::new();
         for source in self.sources(exercise) {
-            let probe = |name: &str, runs, fails, evidence: &Evidence| Probe {
+            let probe = |scenario, runs, fails, evidence: &Evidence| Probe {
                 check: self.name.to_owned(),
-                scenario: if source.name == self.name { name.to_owned() } else { format!("{}/{name}", source.name) },
+                scenario,
                 runs,
                 fails,
                 evidence: self
@@ -136,16 +150,11 @@ impl BoundPromise {
                     .collect(),
             };
             for ScenarioProbe { scenario, runs, fails, evidence } in source.runs.probe(self.name, seed, on_progress) {
-                probes.push(probe(scenario, Some(runs), fails, &evidence));
+                probes.push(probe(self.scenario_name(source, scenario), Some(runs), fails, &evidence));
             }
             for (index, search) in source.searches.iter().enumerate().filter(|(_, search)| search.check == self.name) {
                 let fails = !matches!(search.engine.examine(false, on_progress).finding, Finding::Holds);
-                probes.push(probe(
-                    &format!("{}{}", search_prefix(index), search.name),
-                    None,
-                    fails,
-                    &Evidence::default(),
-                ));
+                probes.push(probe(self.search_name(source, index), None, fails, &Evidence::default()));
             }
         }
         probes
@@ -230,8 +239,21 @@ impl BoundPromise {
         medium: tell::Medium,
         on_progress: &mut dyn FnMut(RunProgress),
     ) -> CheckReport {
+        self.run_with_coverage(exercise, task, medium, on_progress, &mut drop)
+    }
+
+    /// As [`run_and_report`](Self::run_and_report). If the check holds, `on_searched` gets each of its searches.
+    pub(crate) fn run_with_coverage(
+        &self,
+        exercise: &Exercise,
+        task: &CheckTask,
+        medium: tell::Medium,
+        on_progress: &mut dyn FnMut(RunProgress),
+        on_searched: &mut dyn FnMut(Searched),
+    ) -> CheckReport {
         match self.execute(exercise, task, on_progress) {
             Ok(mut check_run) => {
+                check_run.searches.drain(..).for_each(on_searched);
                 on_progress(RunProgress::Drawing);
                 let is_missed_deadline =
                     matches!(&check_run.finding, Finding::Broken(violation, _) if tell::is_missed_deadline(violation));

@@ -240,7 +240,8 @@ fn evidence(counts: Counts) -> Evidence {
     evidence
 }
 
-pub(crate) fn violation_of_stop(stop: Stop) -> Violation {
+/// The violation of a run that was stopped because it would never end.
+pub fn violation_of_stop(stop: Stop) -> Violation {
     match stop {
         Stop::Flood(node, messages) => Violation::of(
             BOUNDED_WORK,

@@ -47,8 +47,8 @@ mod workload;
 
 pub use aimed::{Act, Aimed, Loss, Who};
 pub use clients::Clients;
-pub use cluster::{Cluster, Nodes, remote, serve};
-pub(crate) use cluster::{play, violation_of_stop};
+pub(crate) use cluster::play;
+pub use cluster::{Cluster, Nodes, remote, serve, violation_of_stop};
 pub use contradiction::contradicted_event;
 pub use explore::data::Data;
 pub use fact::{Fact, Monitor, Seen, TimedFact};

@@ -29,6 +29,7 @@ mod printed;
 mod reach;
 pub mod released;
 mod sample;
+mod searches;
 mod single;
 pub mod specimen;
 mod stages;
@@ -227,6 +228,7 @@ pub fn prove(
         proven
             .problems
             .extend(build_result.program.iter().flat_map(|it| lesson_plays::problems(context, collection, it)));
+        proven.problems.extend(searches::problems(context, collection, &results)?);
         proven.problems.extend(explain_survivors(context, collection, &results, meter)?);
         Ok(proven)
     };
@@ -424,6 +426,7 @@ fn job(
             .chain((seed > 1 && specimen.mutant().is_none()).then(|| "--drawn".to_owned()))
             .chain(width.into_iter().flatten())
             .chain((seed == 1 && specimen.mutant().is_some()).then(|| "--audit".to_owned()))
+            .chain((specimen.kind == Kind::Solution).then(|| "--coverage".to_owned()))
             .chain(witnesses)
             .collect(),
         budget: context.course.budget,

@@ -16,6 +16,7 @@ use std::path::PathBuf;
 use std::thread;
 use std::time::Duration;
 
+use report::coverage::Searched;
 use report::play::Answer;
 use report::probe::{Flaw, Probe};
 use report::{CheckResult, CheckStatus};
@@ -86,6 +87,8 @@ pub struct Outcome {
     pub played: Option<Result<Answer, String>>,
     /// What each scenario has found by itself, if the job asked for that.
     pub probes: Vec<Probe>,
+    /// What each search has left out, if the job asked for that.
+    pub searches: Vec<Searched>,
     /// The rules that the stories break, if that was asked.
     pub flaws: Vec<Flaw>,
     /// The source of a test that makes the same run, if the job replayed a token and asked for that.

@@ -6,7 +6,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use report::frame::{Decoder, Frame, Line, NONCE_ENV};
+use report::frame::{Decoder, Frame, Line, NONCE_ENV, OptionalFrame};
 
 use super::{Job, SLOW_RUN_FACTOR, State, Waiter};
 use crate::supervise::cause::{self, End};
@@ -232,7 +232,11 @@ impl Run {
 
     fn line(&mut self, line: &[u8], state: &mut State<'_>, on_progress: &dyn Fn(&str, u64, u64)) {
         let text = String::from_utf8_lossy(line);
-        for line in self.decoder.line(text.strip_suffix('\r').unwrap_or(&text)) {
+        let text = text.strip_suffix('\r').unwrap_or(&text);
+        if let Some(OptionalFrame::Searched(searched)) = self.decoder.optional_frame(text) {
+            return state.outcome.searches.push(searched);
+        }
+        for line in self.decoder.line(text) {
             match line {
                 Line::Frame(frame) => self.frame(frame, state, on_progress),
                 Line::Printed(text) => self.print(&text),

@@ -104,7 +104,7 @@ pub const SETTLED_BYTES: usize = 64;
 /// - **Small disks.** [`SETTLE_MS`] after the last fault and the last request, every disk is small again. It has at
 ///   most [`SETTLED_RECORDS`] records, and at most [`SETTLED_BYTES`] besides one copy of its guard's [`Service`].
 /// - **Every promise holds under all faults.** The runs reach every limit of the stages before. Two small agencies with
-///   one trip are also searched for all runs in which up to three things go wrong.
+///   one trip are also searched for runs in which up to three things go wrong.
 ///
 /// # Fine print
 ///

@@ -30,6 +30,7 @@ pub use examine::{
     is_kept, plan_of, probe, replay, run_id_of,
 };
 pub use plan::Plan;
+pub use report::coverage::{Gap, Gaps};
 pub use report::token::{Lowered, Quantity};
 pub use token::{RunId, Token, TokenError};
 pub use trial::{
@@ -43,6 +44,12 @@ pub use compat::{Breach, Drawn, Look, Looked, Schedule, Step, examine_each, exam
 pub trait SearchEngine: Send + Sync + 'static {
     /// Runs the whole search, or a deeper one. A failure that it finds is named by [`RunId::Spelled`].
     fn examine(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SearchResult;
+
+    /// As [`examine`](SearchEngine::examine), and also returns what the search has left out. That is `None` if it has
+    /// found a failure, or if this kind of search does not keep track.
+    fn examine_with_gaps(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> (SearchResult, Option<Gaps>) {
+        (self.examine(deep, on_progress), None)
+    }
 
     /// Runs the schedule that such a name spells out, and returns the run whether it fails or not.
     ///

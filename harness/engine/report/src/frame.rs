@@ -13,9 +13,11 @@
 //! Any text in a frame may quote the learner's code: a panic, a value, an error. The decoder [sanitizes](sanitize) them
 //! all, so a command can print whatever a frame has.
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::coverage::Searched;
 use crate::play::Answer;
 use crate::probe::{Flaw, Probe};
 use crate::terminal::{is_unsafe, sanitize};
@@ -77,9 +79,30 @@ pub enum Frame {
 impl Frame {
     /// The bytes to write.
     pub fn encode(&self, nonce: &str) -> String {
-        let json = serde_json::to_string(self).expect("frames have only string keys");
-        format!("\n{MARK}{nonce} {json}\n")
+        encode(self, nonce)
     }
+}
+
+/// A frame that a grading process sends only if its watcher has asked for that kind. Unlike [`Frame`], this type can
+/// get more variants without breaking a program that matches on it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum OptionalFrame {
+    /// A search of the current check has found no failure. The flag `--coverage` asks for it.
+    Searched(Searched),
+}
+
+impl OptionalFrame {
+    /// The bytes to write.
+    pub fn encode(&self, nonce: &str) -> String {
+        encode(self, nonce)
+    }
+}
+
+fn encode(frame: &impl Serialize, nonce: &str) -> String {
+    let json = serde_json::to_string(frame).expect("frames have only string keys");
+    format!("\n{MARK}{nonce} {json}\n")
 }
 
 /// One line read from a grading process.
@@ -104,6 +127,13 @@ impl Decoder {
         Decoder { prefix: format!("{MARK}{nonce} "), held_blank: false }
     }
 
+    /// Decodes one line if it is an optional frame. Otherwise the line is for [`line`](Decoder::line).
+    pub fn optional_frame(&mut self, line: &str) -> Option<OptionalFrame> {
+        let frame = line.strip_prefix(&self.prefix).and_then(sanitized_frame)?;
+        self.held_blank = false;
+        Some(frame)
+    }
+
     /// Decodes one line (without its line break). Returns nothing, one line, or an empty line that was held back
     /// followed by one line.
     pub fn line(&mut self, line: &str) -> Vec<Line> {
@@ -122,7 +152,7 @@ impl Decoder {
     }
 }
 
-fn sanitized_frame(json: &str) -> Option<Frame> {
+fn sanitized_frame<F: DeserializeOwned>(json: &str) -> Option<F> {
     let mut value = serde_json::from_str(json).ok()?;
     sanitize_texts(&mut value);
     serde_json::from_value(value).ok()
@@ -186,6 +216,17 @@ mod tests {
         };
         let sent = frames("a\u{1b}[2Jb\u{9b}\u{202e}").map(|frame| frame.encode("n0")).concat();
         assert_eq!(decode(&sent), frames("ab\u{fffd}\u{fffd}").map(Line::Frame));
+    }
+
+    #[test]
+    fn an_optional_frame_is_told_from_other_frames_and_leaves_no_empty_line() {
+        let frame = OptionalFrame::Searched(Searched::new("check", "late", [crate::coverage::Gap::Rounds].into()));
+        let mut decoder = Decoder::new("n0");
+        assert_eq!(decoder.optional_frame(Frame::Done.encode("n0").trim()), None);
+        assert_eq!(decoder.optional_frame(frame.encode("n1").trim()), None);
+        assert_eq!(decoder.line(""), []);
+        assert_eq!(decoder.optional_frame(frame.encode("n0").trim()), Some(frame));
+        assert_eq!(decoder.line("bye"), [Line::Printed("bye".into())]);
     }
 
     #[test]

@@ -9,6 +9,7 @@
 //!
 //! - [`verdict`]: the result of one check ([`CheckResult`]), and the story of how it broke ([`Counterexample`]).
 //! - [`summary`]: the whole run, `faultlines/check/v1` ([`Summary`]).
+//! - [`coverage`]: what a search has left out.
 //! - [`debug_text`]: the fields in the `Debug` text of a learner's value.
 //! - [`fine_print`]: how a failure names the fine print that it depends on.
 //! - [`frame`]: how a running check reports to the process that watches it ([`frame::Frame`]).
@@ -23,6 +24,7 @@
 //! Start at [`CheckResult`].
 
 mod compat;
+pub mod coverage;
 pub mod debug_text;
 pub mod fine_print;
 pub mod frame;

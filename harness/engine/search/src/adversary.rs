@@ -163,7 +163,7 @@ impl<'a> Adversary<'a> {
     /// The work so far, in handler calls. One wait may fire hundreds of timers. They count too, but less, because no
     /// state is stored for them.
     fn spent(&self) -> usize {
-        self.board.cache.len() + self.board.cache.states.waited / TIMERS_PER_CALL + RUN_COST * self.runs
+        self.board.cache.calls() + self.board.cache.states.waited / TIMERS_PER_CALL + RUN_COST * self.runs
     }
 
     /// One run: the opening, the attempts that are partly undone, an attempt whose output stands, and then attempts to

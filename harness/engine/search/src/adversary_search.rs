@@ -4,7 +4,7 @@
 use std::mem::discriminant;
 
 use explore::shrink::shrink;
-use explore::{Failure, Finding, Outcome, RunProgress, SearchEngine, SearchResult, TokenError};
+use explore::{Failure, Finding, Gap, Gaps, Outcome, RunProgress, SearchEngine, SearchResult, TokenError};
 use harness::panics;
 use harness::processes::{Monitor, Nodes};
 use render::explain::thousands;
@@ -15,7 +15,8 @@ use crate::model::TypedModel;
 use crate::moves::Move;
 use crate::node::Node;
 use crate::replay::{Replayer, RunRecord};
-use crate::{DEEP_FACTOR, MAX_FALSE_ALARMS, MAX_STATES_IN_MEMORY, SmallCluster, outcome_of};
+use crate::suspects::ReplayBudget;
+use crate::{DEEP_FACTOR, MAX_STATES_IN_MEMORY, SmallCluster, outcome_of};
 
 /// Lets an adversary try to get two different outputs from a small cluster, which `rule` has to forbid. `openings` are
 /// scripted beginnings for some of its runs.
@@ -61,6 +62,10 @@ impl<X: Protocol, R: Monitor<X>> AdversarySearch<X, R> {
 
 impl<X: Protocol, R: Monitor<X>> SearchEngine for AdversarySearch<X, R> {
     fn examine(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SearchResult {
+        self.examine_with_gaps(deep, on_progress).0
+    }
+
+    fn examine_with_gaps(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> (SearchResult, Option<Gaps>) {
         let small = (self.small)();
         let nodes = small.configs.len();
         let mut bounds = small.bounds;
@@ -69,23 +74,31 @@ impl<X: Protocol, R: Monitor<X>> SearchEngine for AdversarySearch<X, R> {
         }
         let mut model = TypedModel::new(self.nodes, small, (self.rule)());
         let mut adversary = Adversary::new(&mut model, bounds, self.openings);
-        // A false alarm is a run that fails with cached states, and passes in the exact replay.
-        for _ in 0..MAX_FALSE_ALARMS {
+        // The kind of a suspect is its last move.
+        let mut replays = ReplayBudget::new();
+        loop {
             let (found, panics) =
                 panics::watch(|| adversary.next(&mut |situations| on_progress(RunProgress::Situations(situations))));
             let Some(moves) = found.unwrap_or_else(|| panic!("a search ends with an answer: {panics:?}")) else {
                 break;
             };
+            on_progress(RunProgress::Aside);
+            if !replays.admits(moves.last().copied(), false) {
+                continue;
+            }
             let found = self.play(&moves);
             if !matches!(found, Finding::Holds) {
                 let only = |kept: &[usize]| self.play(&kept.iter().map(|index| moves[*index]).collect::<Vec<_>>());
                 let kept = shrink(moves.len(), |kept| discriminant(&only(kept)) == discriminant(&found));
                 on_progress(RunProgress::Story);
-                return SearchResult { finding: only(&kept), at: String::new() };
+                return (SearchResult { finding: only(&kept), at: String::new() }, None);
             }
         }
-        let runs = thousands(adversary.runs as u64);
-        SearchResult { finding: Finding::Holds, at: format!("{runs} runs of {nodes} nodes against an adversary") }
+        let suspects = replays.counts();
+        let clauses = suspects.clauses().collect::<Vec<_>>().join("; ");
+        let remark = if clauses.is_empty() { clauses } else { format!(" ({clauses})") };
+        let at = format!("{} runs of {nodes} nodes against an adversary{remark}", thousands(adversary.runs as u64));
+        (SearchResult { finding: Finding::Holds, at }, Some(&suspects.gaps() | &Gaps::from([Gap::Sample])))
     }
 
     fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError> {

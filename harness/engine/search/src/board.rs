@@ -67,7 +67,7 @@ pub(crate) enum Handling {
 pub(crate) enum Stop {
     /// A node has an output. This is the number of that fact.
     Output(u32),
-    /// The property is violated, or a node has panicked.
+    /// The property is violated, or a node has panicked or was stopped.
     Broken,
 }
 
@@ -208,7 +208,7 @@ impl<'a> Board<'a> {
     /// Applies the outcome of a handler.
     fn apply_outcome(&mut self, node: u8, index: usize) -> Result<(), Stop> {
         let outcome = self.cache.at(index);
-        if outcome.panicked {
+        if outcome.is_fatal {
             return Err(Stop::Broken);
         }
         self.now.state_ids[usize::from(node)] = outcome.state_id;

@@ -13,12 +13,18 @@ use sim::digest::Map;
 use crate::epoch::CrashPoint;
 use crate::states::{Input, Outcome, StateTable};
 
+/// This many [extra messages](crate::node::Overrun::extra_messages) count as the work of one handler call, because no
+/// state is stored for them. It is a rough estimate, for the budgets.
+const MESSAGES_PER_CALL: u64 = 10;
+
 /// The outcome of each input so far, at each node and in each state.
 pub(crate) struct OutcomeCache<'a> {
     /// Runs the handlers on a miss, and holds the states that `state_id`s refer to.
     pub states: StateTable<'a>,
     /// It only grows, so an index stays valid. Callers keep indices, because a reference would block the next lookup.
     outcomes: Vec<Outcome>,
+    /// The input of each outcome. A first boot has none.
+    inputs: Vec<Option<Input>>,
     /// The index of the outcome for each [key](cache_key).
     steps: Map<u64, usize>,
     /// For each key, the indices of the outcomes in which a crash interrupts the handler.
@@ -32,12 +38,22 @@ impl<'a> OutcomeCache<'a> {
         let steps = Map::default();
         let crash_outcomes = Map::default();
         let crash_points = Map::default();
-        OutcomeCache { states, outcomes: Vec::new(), steps, crash_outcomes, crash_points }
+        OutcomeCache { states, outcomes: Vec::new(), inputs: Vec::new(), steps, crash_outcomes, crash_points }
     }
 
-    /// How many outcomes there are. Each has cost a call into the learner's code, so searches measure their work by it.
-    pub fn len(&self) -> usize {
-        self.outcomes.len()
+    /// The work so far, in calls into the learner's code. Each outcome has cost one.
+    pub fn calls(&self) -> usize {
+        self.outcomes.len() + (self.states.extra_messages / MESSAGES_PER_CALL) as usize
+    }
+
+    /// The input that has led to the outcome with this index.
+    pub fn input(&self, outcome: usize) -> Option<Input> {
+        self.inputs[outcome]
+    }
+
+    fn push(&mut self, input: Option<Input>, outcome: Outcome) {
+        self.inputs.push(input);
+        self.outcomes.push(outcome);
     }
 
     /// The outcome with this index.
@@ -54,7 +70,7 @@ impl<'a> OutcomeCache<'a> {
     /// it once for each node.
     pub fn boot(&mut self, node: u8) -> usize {
         let outcome = self.states.boot(node);
-        self.outcomes.push(outcome);
+        self.push(None, outcome);
         self.outcomes.len() - 1
     }
 
@@ -64,7 +80,7 @@ impl<'a> OutcomeCache<'a> {
         let index = *self.steps.entry(cache_key(node, state_id, input)).or_insert(next);
         if index == next {
             let outcome = self.states.step(node, state_id, input);
-            self.outcomes.push(outcome);
+            self.push(Some(input), outcome);
         }
         index
     }
@@ -73,7 +89,7 @@ impl<'a> OutcomeCache<'a> {
     /// in how many effects took place, and in which unsynced writes survive. Computes them if they are not known yet.
     ///
     /// `Input::Crash` is a crash between two handlers, and has at least one outcome. For other inputs the range is
-    /// empty if the handler panics, or does nothing that a crash could cut short.
+    /// empty if the outcome without a crash is fatal, or if the handler does nothing that a crash could cut short.
     pub fn crash_outcomes(&mut self, node: u8, state_id: u32, input: Input) -> Range<usize> {
         let key = cache_key(node, state_id, input);
         if let Some(indices) = self.crash_outcomes.get(&key) {
@@ -82,7 +98,7 @@ impl<'a> OutcomeCache<'a> {
         let from = self.outcomes.len();
         for (crash_point, outcome) in self.states.crash_outcomes(node, state_id, input) {
             self.crash_points.insert(self.outcomes.len(), crash_point);
-            self.outcomes.push(outcome);
+            self.push(Some(input), outcome);
         }
         self.crash_outcomes.insert(key, from..self.outcomes.len());
         from..self.outcomes.len()

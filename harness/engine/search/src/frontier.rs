@@ -8,9 +8,9 @@
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 
-use render::explain::{plural, thousands};
 use sim::digest::Map;
 
+use crate::coverage::Finished;
 use crate::epoch::Epoch;
 use crate::small::Bounds;
 
@@ -70,6 +70,13 @@ pub(crate) struct Reached {
     pub epoch: Epoch,
 }
 
+/// The run from which a situation is explored.
+struct Best {
+    disruptions: u8,
+    /// How long its late message has been in flight, in milliseconds.
+    late_ms: u32,
+}
+
 /// How to continue from a situation.
 pub(crate) enum Expansion {
     /// Continue with the next request.
@@ -83,11 +90,12 @@ pub(crate) enum Expansion {
 /// All situations so far, by their numbers.
 pub(crate) struct Frontier {
     bounds: Bounds,
-    nodes: u8,
     requests: usize,
     reached: Vec<Reached>,
-    /// The fewest disruptions that lead to each situation.
-    min_disruptions: Map<Situation, u8>,
+    /// For each situation, the run with the fewest disruptions that leads to it.
+    best: Map<Situation, Best>,
+    /// Whether a run was merged with one in whose situation the late message is older, and so may expire sooner.
+    pub has_merged_ages: bool,
     /// The situations still to be explored, by their [queue](Frontier::queue_index).
     queues: Vec<VecDeque<u32>>,
     /// How many of the queues in `queues` have been fully explored.
@@ -95,17 +103,17 @@ pub(crate) struct Frontier {
 }
 
 impl Frontier {
-    /// An empty frontier for a cluster with this many nodes and requests.
-    pub fn new(bounds: Bounds, nodes: u8, requests: usize) -> Self {
+    /// An empty frontier for a cluster with this many requests.
+    pub fn new(bounds: Bounds, requests: usize) -> Self {
         // Each number of requests, from 0 on, has `troubles + 2` queues: one for each number of disruptions from 0 to
         // `troubles`, and a last one in which situations wait for their next request.
         let queues = vec![VecDeque::new(); (requests + 1) * (usize::from(bounds.troubles) + 2)];
         Frontier {
             bounds,
-            nodes,
             requests,
             reached: Vec::new(),
-            min_disruptions: Map::default(),
+            best: Map::default(),
+            has_merged_ages: false,
             queues,
             finished_queues: 0,
         }
@@ -129,9 +137,13 @@ impl Frontier {
     /// Adds the situation, unless it was reached before with no more disruptions.
     pub fn add(&mut self, reached: Reached) {
         let Reached { situation, disruptions, .. } = reached;
-        let min_disruptions = self.min_disruptions.entry(situation).or_insert(u8::MAX);
-        if disruptions < *min_disruptions {
-            *min_disruptions = disruptions;
+        let late_ms = u32::try_from(reached.late_us / 1_000).unwrap_or(u32::MAX);
+        let best = self.best.entry(situation).or_insert(Best { disruptions: u8::MAX, late_ms });
+        let is_better = disruptions < best.disruptions;
+        let drops_younger = if is_better { best.late_ms < late_ms } else { late_ms < best.late_ms };
+        self.has_merged_ages |= drops_younger && situation.late != NO_MESSAGE;
+        if is_better {
+            *best = Best { disruptions, late_ms };
             let index = self.queue_index(situation.requests_made, disruptions);
             self.queues[index].push_back(self.reached.len() as u32);
             self.reached.push(reached);
@@ -147,7 +159,7 @@ impl Frontier {
             };
             let Reached { situation, disruptions, .. } = self.at(next);
             // The situation was queued again with fewer disruptions, and that entry covers all that this one could.
-            if self.min_disruptions[situation] < *disruptions {
+            if self.best[situation].disruptions < *disruptions {
                 continue;
             }
             if self.bounds.long {
@@ -185,50 +197,22 @@ impl Frontier {
         usize::from(requests_made) * (usize::from(self.bounds.troubles) + 2) + usize::from(disruptions)
     }
 
-    /// Describes what was explored, for people.
-    pub fn describe(&self) -> String {
+    /// How far the exploration has got.
+    pub fn finished(&self) -> Finished {
+        let troubles = usize::from(self.bounds.troubles);
         if self.bounds.long {
-            return self.describe_long_runs();
+            return match self.finished_queues.checked_sub(1) {
+                None => Finished::Nothing,
+                Some(disruptions) if disruptions < troubles => Finished::Disruptions(disruptions as u8),
+                Some(_) => Finished::All,
+            };
         }
-        let all = self.requests;
-        let nodes = self.nodes;
-        let situations = thousands(self.reached.len() as u64);
-        let disruptions = match self.bounds.troubles {
-            0 => "no disruption".to_owned(),
-            max_disruptions => format!("up to {}", plural(max_disruptions.into(), "disruption")),
-        };
-        let every = |requests: usize| {
-            let requests = plural(requests as u64, "request");
-            format!("every run of {nodes} nodes with {requests} and {disruptions}")
-        };
         // The most requests with which every run was explored. Of the `troubles + 2` queues for a number of requests,
         // the last only begins runs with one request more. It need not be finished, hence the `+ 1`.
-        match ((self.finished_queues + 1) / (usize::from(self.bounds.troubles) + 2)).checked_sub(1) {
-            Some(requests) if requests == all => format!("{} ({situations} situations)", every(all)),
-            Some(requests @ 1..) => {
-                format!("{}, and many runs with {all} requests ({situations} situations)", every(requests))
-            }
-            _ => format!("{situations} situations of {nodes} nodes with {}", plural(all as u64, "request")),
-        }
-    }
-
-    fn describe_long_runs(&self) -> String {
-        let nodes = self.nodes;
-        let situations = thousands(self.reached.len() as u64);
-        let requests = match self.requests {
-            0 => "no request".to_owned(),
-            count => plural(count as u64, "request"),
-        };
-        let max_disruptions = usize::from(self.bounds.troubles);
-        match self.finished_queues.checked_sub(1) {
-            None => format!("{situations} situations of {nodes} nodes with {requests}"),
-            Some(disruptions) => {
-                let more = if disruptions < max_disruptions { ", and many runs with more" } else { "" };
-                let disruptions = plural(disruptions.min(max_disruptions) as u64, "disruption");
-                format!(
-                    "every run of {nodes} nodes with {requests} and up to {disruptions}{more} ({situations} situations)"
-                )
-            }
+        match ((self.finished_queues + 1) / (troubles + 2)).checked_sub(1) {
+            Some(requests) if requests == self.requests => Finished::All,
+            Some(requests @ 1..) => Finished::Requests(requests),
+            _ => Finished::Nothing,
         }
     }
 }

@@ -3,7 +3,7 @@
 //! Random schedules find only what the author of their generator thought of. Here nobody has to think of anything. For
 //! a cluster of three nodes and three requests, *all* runs are explored, whatever the design of the learner's code is.
 //! Runs with the fewest disruptions come first. So a failure that is found is the shortest way to break a promise. If
-//! nothing is found, there is no failure of that size.
+//! nothing is found, the search says what it has covered, and names each bound at which it has dropped runs.
 //!
 //! Single messages interleave in too many ways. So the search explores only runs that consist of **epochs**. In an
 //! epoch, something happens at one node, the nodes that can reach each other exchange messages in rounds, and the rest
@@ -20,6 +20,7 @@
 //!   handler runs once for each state and input; `model`: the exercise and its rule, in terms of such numbers.
 //! - `frontier`: which situations were reached, and which is next.
 //! - `search`: all runs; `replay`: one run, played again as it would really go, and described.
+//! - `suspects`: which runs that seem to fail are replayed; `coverage`: what a search has covered, and what not.
 //! - `recovery`: how a situation continues if there are no more faults.
 //! - [`against_adversary`]: some deep runs in place of all short ones. The `adversary` chooses their `moves` on a
 //!   `board`.
@@ -30,6 +31,7 @@ mod adversary_search;
 mod board;
 mod cache;
 mod compat;
+mod coverage;
 mod epoch;
 mod frontier;
 mod model;
@@ -42,6 +44,7 @@ mod replay;
 mod search;
 mod small;
 mod states;
+mod suspects;
 #[cfg(test)]
 mod tests;
 mod walk;
@@ -50,11 +53,12 @@ use std::mem;
 use std::sync::{Arc, OnceLock};
 
 use explore::shrink::shrink;
-use explore::{Failure, Finding, Outcome, RunId, RunProgress, SearchEngine, SearchResult, TokenError};
+use explore::{Failure, Finding, Gaps, Outcome, RunId, RunProgress, SearchEngine, SearchResult, TokenError};
 use harness::panics;
 use harness::processes::{Monitor, Nodes};
 use sim::Protocol;
 
+use coverage::{Coverage, Finished};
 use epoch::Epoch;
 use model::TypedModel;
 use search::Search;
@@ -90,8 +94,9 @@ pub struct SharedSearch<X: Protocol, R> {
     found: Arc<[OnceLock<SharedResult>; 2]>,
 }
 
-/// A run that breaks the rule, or else a description of what was searched.
-type SharedResult = Result<String, Vec<Epoch>>;
+/// A run that breaks the rule, or else what was searched. A deep search that has stopped at a limit comes after the
+/// last one that has finished.
+type SharedResult = Result<Vec<Coverage>, Vec<Epoch>>;
 
 impl<X: Protocol, R: Monitor<X>> SharedSearch<X, R> {
     /// Prepares the search without running it.
@@ -126,41 +131,41 @@ impl<X: Protocol, R: Monitor<X>> SharedSearch<X, R> {
     fn run(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SharedResult {
         let bounds = (self.small)().bounds;
         if !deep {
-            return self.run_within(bounds, on_progress).map(|all| all.description);
+            return self.run_within(bounds, on_progress).map(|all| vec![all]);
         }
         let mut bounds = Bounds { situations: MAX_STATES_IN_MEMORY, ..bounds };
         let mut all = self.run_within(bounds, on_progress)?;
-        while !all.is_cut_short && all.situations < ENOUGH_SITUATIONS {
+        while all.finished == Finished::All && all.situations < ENOUGH_SITUATIONS {
             bounds.troubles += 1;
             let more = self.run_within(bounds, on_progress)?;
             if more.situations == all.situations {
                 break;
             }
-            // The complete search is described first, and then the search that hit the limit.
-            let before = if more.is_cut_short { format!("{}; ", all.description) } else { String::new() };
-            all = Coverage { description: before + &more.description, ..more };
+            if more.finished != Finished::All {
+                return Ok(vec![all, more]);
+            }
+            all = more;
         }
-        Ok(all.description)
+        Ok(vec![all])
     }
 
     /// A run that seems to break the rule counts only if it also breaks it in a replay, where similar states are not
     /// merged.
     fn run_within(&self, bounds: Bounds, on_progress: &mut dyn FnMut(RunProgress)) -> Result<Coverage, Vec<Epoch>> {
         let mut model = TypedModel::new(self.nodes, (self.small)(), (self.rule)());
-        let mut search = Search::new(&mut model, bounds);
-        for _ in 0..MAX_FALSE_ALARMS {
+        let (search, panics) = panics::watch(|| Search::new(&mut model, bounds));
+        let mut search = search.unwrap_or_else(|| panic!("a search can begin: {panics:?}"));
+        loop {
             let (found, panics) =
                 panics::watch(|| search.next(&mut |situations| on_progress(RunProgress::Situations(situations))));
-            let Some(path) = found.unwrap_or_else(|| panic!("a search ends with an answer: {panics:?}")) else { break };
+            let Some(path) = found.unwrap_or_else(|| panic!("a search ends with an answer: {panics:?}")) else {
+                return Ok(search.coverage());
+            };
             if !matches!(self.play(&path, self.rule, path.len()), Finding::Holds) {
                 return Err(path);
             }
+            on_progress(RunProgress::Situations(search.situations()));
         }
-        Ok(Coverage {
-            description: search.describe(),
-            situations: search.situations(),
-            is_cut_short: search.is_at_limit(),
-        })
     }
 }
 
@@ -183,15 +188,6 @@ fn outcome_of(
     (outcome, failure)
 }
 
-/// A search that has found nothing.
-struct Coverage {
-    /// A description of what was searched.
-    description: String,
-    situations: u64,
-    /// Whether the search hit its limit before it was complete.
-    is_cut_short: bool,
-}
-
 /// A deep search allows no further disruption once it has this many situations (global states between two epochs),
 /// because the next search would take hours.
 const ENOUGH_SITUATIONS: u64 = 20_000;
@@ -201,10 +197,6 @@ const DEEP_FACTOR: usize = 10;
 
 /// How many situations fit into memory.
 const MAX_STATES_IN_MEMORY: usize = 1_000_000;
-
-/// A search is given up, without a failure, after this many runs that broke the rule with merged states and kept it in
-/// the exact replay. The value only bounds the time spent on replays.
-const MAX_FALSE_ALARMS: usize = 100;
 
 /// One check's use of a shared search. `part` makes the monitor for that check's own promise.
 struct PartSearch<X: Protocol, R> {
@@ -244,6 +236,10 @@ impl<X: Protocol, R: Monitor<X>> PartSearch<X, R> {
 
 impl<X: Protocol, R: Monitor<X>> SearchEngine for PartSearch<X, R> {
     fn examine(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> SearchResult {
+        self.examine_with_gaps(deep, on_progress).0
+    }
+
+    fn examine_with_gaps(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> (SearchResult, Option<Gaps>) {
         let found = match self.runs.found[usize::from(deep)].get_or_init(|| self.runs.run(deep, on_progress)) {
             Err(path) if matches!(self.runs.play(path, self.part, path.len()), Finding::Holds) => {
                 SharedSearch::new(self.runs.nodes, self.runs.small, self.part).run(deep, on_progress)
@@ -251,8 +247,12 @@ impl<X: Protocol, R: Monitor<X>> SearchEngine for PartSearch<X, R> {
             shared => shared.clone(),
         };
         match found {
-            Ok(coverage) => SearchResult { finding: Finding::Holds, at: coverage },
-            Err(path) => SearchResult { finding: self.shrunk(&path, on_progress), at: String::new() },
+            Ok(searches) => {
+                let at = searches.iter().map(Coverage::to_string).collect::<Vec<_>>().join("; ");
+                let gaps = searches.into_iter().flat_map(|coverage| coverage.gaps).collect();
+                (SearchResult { finding: Finding::Holds, at }, Some(gaps))
+            }
+            Err(path) => (SearchResult { finding: self.shrunk(&path, on_progress), at: String::new() }, None),
         }
     }
 

@@ -132,8 +132,8 @@ pub(crate) struct TypedModel<X: Protocol, R> {
     facts: Vec<Fact<X>>,
     fact_numbers: BTreeMap<(FactKind, Vec<u8>), u32>,
     rule_states: Vec<R>,
-    /// The numbers of rule states, by digest. Large values are slow to compare, and any failure is replayed anyway.
-    rule_state_numbers: Map<u64, u32>,
+    /// The numbers of the rule states that have each digest.
+    rule_state_numbers: Map<u64, Vec<u32>>,
     /// Caches the rule state after a fact, and whether it is settled. Every fault-free phase asks nearly the same
     /// questions.
     transitions: Map<(u32, NodeId, u32), u32>,
@@ -170,7 +170,7 @@ impl<X: Protocol, R: Monitor<X>> TypedModel<X, R> {
             requests.push(poll.request.to_bytes());
         }
         let lies = small.lies.iter().map(|(liar, message)| (*liar as u8, message.to_bytes())).collect();
-        let rule_state_numbers = [(digest(&rule), 0)].into_iter().collect();
+        let rule_state_numbers = [(digest(&rule), vec![0])].into_iter().collect();
         TypedModel {
             host: nodes(small.configs),
             count,
@@ -197,6 +197,17 @@ impl<X: Protocol, R: Monitor<X>> TypedModel<X, R> {
             facts.push(fact());
             facts.len() as u32 - 1
         })
+    }
+
+    fn intern_rule_state(&mut self, rule: R) -> u32 {
+        let numbers = self.rule_state_numbers.entry(digest(&rule)).or_default();
+        if let Some(known) = numbers.iter().find(|number| self.rule_states[**number as usize] == rule) {
+            return *known;
+        }
+        let next = self.rule_states.len() as u32;
+        numbers.push(next);
+        self.rule_states.push(rule);
+        next
     }
 
     fn decode_request(&self, which: u8) -> X::Input {
@@ -284,12 +295,7 @@ impl<X: Protocol, R: Monitor<X>> Model for TypedModel<X, R> {
         let before = &self.rule_states[rule_state as usize];
         let mut rule = before.clone();
         rule.see(node, &self.facts[fact as usize])?;
-        let next = self.rule_states.len() as u32;
-        let number =
-            if rule == *before { rule_state } else { *self.rule_state_numbers.entry(digest(&rule)).or_insert(next) };
-        if number == next {
-            self.rule_states.push(rule);
-        }
+        let number = if rule == *before { rule_state } else { self.intern_rule_state(rule) };
         self.transitions.insert((rule_state, node, fact), number);
         Ok(number)
     }

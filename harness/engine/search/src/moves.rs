@@ -13,7 +13,7 @@ use crate::replay::{Message, Replayer, RunEnded, lane};
 pub(crate) const MOVE_US: u64 = 1_000;
 
 /// Something happens at one node. A message that no move delivers never arrives.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Move {
     pub node: u8,
     pub act: Act,
@@ -22,7 +22,7 @@ pub(crate) struct Move {
 }
 
 /// The event of a move.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Act {
     /// This request is made.
     Request(u8),

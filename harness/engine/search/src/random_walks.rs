@@ -9,7 +9,8 @@ use std::sync::{Arc, OnceLock};
 
 use explore::shrink::shrink;
 use explore::{
-    Detail, Failure, Finding, Outcome, RunProgress, SearchEngine, SearchResult, TokenError, Verdict, Violation,
+    Detail, Failure, Finding, Gap, Gaps, Outcome, RunProgress, SearchEngine, SearchResult, TokenError, Verdict,
+    Violation,
 };
 use harness::panics::{self, Panic};
 use harness::processes::{Fact, Monitor, Nodes};
@@ -55,7 +56,8 @@ pub struct RandomWalks<O: Oracle> {
 #[derive(Default)]
 struct SharedResult {
     runs: usize,
-    /// The number of nodes and the moves of a run that fails, by check. A panic has no check: it fails them all.
+    /// The number of nodes and the moves of a run that fails, by check. A [fatal](Replayed::is_fatal) run has no
+    /// check: it fails them all.
     broken: BTreeMap<Option<&'static str>, (u8, Vec<Move>)>,
 }
 
@@ -64,6 +66,13 @@ struct Replayed {
     record: RunRecord,
     panic: Option<Panic>,
     blamed: &'static [&'static str],
+}
+
+impl Replayed {
+    /// Whether a node has panicked, or was stopped because it never ends its work.
+    fn is_fatal(&self) -> bool {
+        self.panic.is_some() || self.record.is_stopped
+    }
 }
 
 /// The rule of a run that only an oracle judges. It lets a fault-free phase take its full time.
@@ -123,6 +132,7 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> RandomWalks<O> {
             panics::watch(|| replay_with_oracle::<O>(&mut Replayer::new(&mut model, &mut record, nodes, 0), moves));
         let (blamed, violation) =
             result.and_then(Result::err).map(|Blame(checks, violation)| (checks, *violation)).unzip();
+        let violation = if record.is_stopped { record.violation.take() } else { violation };
         Replayed {
             record: RunRecord { violation, ..record },
             panic: panics.into_iter().next(),
@@ -158,7 +168,7 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> RandomWalks<O> {
                 on_progress(RunProgress::Situations((found.runs + walk.runs) as u64));
             }
             let Err(Suspect(checks)) = walk.begin().and_then(|()| (kind.lead)(&mut walk)) else { continue };
-            // A replay is expensive, so it is made only for a panic, which names no check, or for a check without a
+            // A replay is expensive, so it is made only for a fatal run, which names no check, or for a check without a
             // failure so far.
             if checks.is_empty() || checks.iter().any(|check| !found.broken.contains_key(&Some(*check))) {
                 replayed += self.confirm(kind.nodes, walk.moves.clone(), found);
@@ -169,8 +179,9 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> RandomWalks<O> {
 
     /// Replays a suspect run, and keeps it if it fails. Returns about how many handler calls that was worth.
     fn confirm(&self, nodes: u8, mut moves: Vec<Move>, found: &mut SharedResult) -> usize {
-        let Replayed { record, panic, mut blamed } = self.play(nodes, &moves, Detail::Verdict);
-        if panic.is_some() {
+        let played = self.play(nodes, &moves, Detail::Verdict);
+        let mut blamed = played.blamed;
+        if played.is_fatal() {
             found.broken.insert(None, (nodes, moves.clone()));
         } else if !blamed.is_empty() {
             // Crashes are not to blame for a run that fails without them.
@@ -185,7 +196,7 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> RandomWalks<O> {
             found.broken.entry(Some(check)).or_insert_with(|| (nodes, moves.clone()));
         }
         // A rough estimate of four events per call. Charging for replays keeps false suspicions within the budget.
-        1 + record.trace.len() as usize / 4
+        1 + played.record.trace.len() as usize / 4
     }
 }
 
@@ -250,7 +261,7 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> WalksOfCheck<O> {
 
     fn play_and_record(&self, nodes: u8, moves: &[Move]) -> (Outcome, Failure) {
         let Replayed { mut record, panic, blamed } = self.walks.play(nodes, moves, Detail::Story);
-        record.violation.take_if(|_| !self.is_among(blamed));
+        record.violation.take_if(|_| !record.is_stopped && !self.is_among(blamed));
         let steps: Vec<_> = [nodes.to_string()].into_iter().chain(moves.iter().map(Move::encode)).collect();
         let entries = record.entries.len();
         outcome_of(record, panic.as_ref(), steps.join("-"), entries)
@@ -269,11 +280,17 @@ impl<O: Oracle<Of: Protocol<Config = ()>>> SearchEngine for WalksOfCheck<O> {
         let kept = shrink(moves.len(), |kept| {
             on_progress(RunProgress::Situations(*runs as u64));
             let played = self.walks.play(*nodes, &only(kept), Detail::Verdict);
-            played.panic.is_some() || self.is_among(played.blamed)
+            played.is_fatal() || self.is_among(played.blamed)
         });
         on_progress(RunProgress::Story);
         let (outcome, failure) = self.play_and_record(*nodes, &only(&kept));
         SearchResult { finding: Finding::of(outcome, failure), at: String::new() }
+    }
+
+    fn examine_with_gaps(&self, deep: bool, on_progress: &mut dyn FnMut(RunProgress)) -> (SearchResult, Option<Gaps>) {
+        let result = self.examine(deep, on_progress);
+        let gaps = matches!(result.finding, Finding::Holds).then(|| Gaps::from([Gap::Sample]));
+        (result, gaps)
     }
 
     fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError> {

@@ -6,13 +6,13 @@
 
 use std::collections::BTreeMap;
 
-use explore::Violation;
+use explore::{Gap, Violation};
 use harness::tell::{BOUNDED_WORK, first_node_named_in};
 use sim::choice::mix;
 use sim::trace::EventId;
 use sim::{Lane, Limits, NodeId, Trace};
 
-use crate::model::{RecoveryPhase, ScheduledRequest};
+use crate::model::{Model, RecoveryPhase, ScheduledRequest};
 use crate::node::{Event, Node};
 use crate::replay::{Message, Replayer, RunEnded, RunRecord, lane};
 use crate::states::{StateTable, catch_panic};
@@ -24,13 +24,18 @@ const JITTER_US: u64 = 8_000;
 
 /// After this many handlers and messages, the phase ends early if the rule would accept that, which saves time.
 /// Otherwise it goes on to its deadline, within the simulator's [`Limits`], so that no node fails for being busy.
-const MAX_STEPS: u64 = 5_000;
+pub(crate) const MAX_STEPS: u64 = 5_000;
+
+/// Whether a fault-free phase from this rule state ends at once: the rule is settled, and no request is made.
+pub(crate) fn has_nothing_to_do(model: &mut dyn Model, rule_state: u32) -> bool {
+    let nobody_asks =
+        matches!(model.recovery(), Some(RecoveryPhase { request_node: None, .. })) && model.polls().is_empty();
+    nobody_asks && model.is_settled(rule_state)
+}
 
 /// Whether the rule becomes settled, starting from these node states and this rule state.
 pub(crate) fn recovers(states: &mut StateTable<'_>, state_ids: &[u32], rule_state: u32) -> bool {
-    let nobody_asks = matches!(states.model.recovery(), Some(RecoveryPhase { request_node: None, .. }))
-        && states.model.polls().is_empty();
-    if nobody_asks && states.model.is_settled(rule_state) {
+    if has_nothing_to_do(states.model, rule_state) {
         return true;
     }
     let count = states.nodes.len();
@@ -44,7 +49,10 @@ pub(crate) fn recovers(states: &mut StateTable<'_>, state_ids: &[u32], rule_stat
         nodes.push(stored.unwrap_or_default());
     }
     let mut record = RunRecord { trace: Trace::default().quietly(), ..RunRecord::new(count, &[]) };
-    let settled = catch_panic(|| Replayer::new(states.model, &mut record, nodes, rule_state).settle().is_ok());
+    let mut replayer = Replayer::new(states.model, &mut record, nodes, rule_state);
+    let settled = catch_panic(|| replayer.settle().is_ok());
+    states.extra_messages += replayer.extra_messages;
+    states.gaps.extend(replayer.has_cut_recovery_short.then_some(Gap::RecoveryEvents));
     settled == Some(true)
 }
 
@@ -104,6 +112,7 @@ impl Replayer<'_> {
             };
             if progress.steps >= MAX_STEPS && !is_prolonged {
                 if self.model.overdue(self.rule_state).is_ok() {
+                    self.has_cut_recovery_short = true;
                     break Ok(());
                 }
                 is_prolonged = true;
@@ -114,19 +123,28 @@ impl Replayer<'_> {
             progress.events += 1;
             progress.steps += 1;
             self.now_us = due_us;
-            match event {
-                NextEvent::Timer { node } => self.fire_timer(node)?,
-                NextEvent::Arrival => {
-                    let (_, message) = progress.in_flight.pop_first().expect("it is the next to come");
-                    self.arrive(message)?;
-                }
-                // The next iteration makes the request.
-                NextEvent::Poll => {}
-            }
+            self.handle_event(event, &mut progress)?;
         };
         let end_us = if progress.exceeds_limits() { self.now_us } else { until_us };
         progress.in_flight.into_values().for_each(|message| self.model.host().release(message.handle));
         verdict.map_err(|violation| self.end_with_missed_deadline(violation, end_us))
+    }
+
+    fn handle_event(&mut self, event: NextEvent, progress: &mut Progress) -> Result<(), RunEnded> {
+        let extra_before = self.extra_messages;
+        match event {
+            NextEvent::Timer { node } => self.fire_timer(node)?,
+            NextEvent::Arrival => {
+                let (_, message) = progress.in_flight.pop_first().expect("it is the next to come");
+                self.arrive(message)?;
+            }
+            // The next iteration of `settle` makes the request.
+            NextEvent::Poll => {}
+        }
+        // Long chains of messages from a node to itself count towards the limits, as they do in the simulator.
+        progress.events += self.extra_messages - extra_before;
+        progress.steps += self.extra_messages - extra_before;
+        Ok(())
     }
 
     /// Records the start of the phase, and makes its first request if it has one.

@@ -5,17 +5,20 @@
 //! rounds, and the other messages are lost. The *rule* checks the property by reading *facts*, such as requests and
 //! outputs. A *liar* is a Byzantine node, which runs no code and sends scripted messages.
 
+mod describe;
+
 use std::collections::VecDeque;
 
 use explore::Violation;
-use sim::NodeId;
+use harness::processes::violation_of_stop;
 use sim::disk::{Disk, Keep};
 use sim::host::{Effect, Handle, RawHost, TimerId};
 use sim::trace::{EventId, Lane, Life, MessageId, Tone, Trace};
+use sim::{NodeId, Stop};
 
 use crate::epoch::{Cause, CrashPoint, Epoch, kept_writes};
 use crate::model::{Model, ObservedFact};
-use crate::node::{Event, Node};
+use crate::node::{Event, Node, Overrun};
 use crate::node_set::{contains, set_of};
 use crate::small::Bounds;
 
@@ -34,6 +37,8 @@ pub(crate) struct RunRecord {
     /// The facts that the rule has read, in order.
     pub history: Vec<ObservedFact>,
     pub violation: Option<Violation>,
+    /// Whether the violation is that a node was [stopped](Overrun::stop).
+    pub is_stopped: bool,
 }
 
 impl RunRecord {
@@ -41,7 +46,7 @@ impl RunRecord {
         let name =
             |node: usize| [&NodeId::new(node).to_string(), roles.get(node).copied().unwrap_or_default()].join(" ");
         let trace = Trace::new((0..nodes).map(|node| name(node).trim_end().to_owned())).of_nodes(nodes);
-        RunRecord { entries: Vec::new(), trace, history: Vec::new(), violation: None }
+        RunRecord { entries: Vec::new(), trace, history: Vec::new(), violation: None, is_stopped: false }
     }
 }
 
@@ -75,6 +80,10 @@ pub(crate) struct Replayer<'a> {
     pub liars: u8,
     /// The nodes that are permanently down, a bit for each.
     pub down: u8,
+    /// The sum of all [extra messages](Overrun::extra_messages) that nodes have sent to themselves.
+    pub extra_messages: u64,
+    /// Whether a fault-free phase was ended early because it had many events.
+    pub has_cut_recovery_short: bool,
     /// Whether the next timer fires too when a timer has no visible effect.
     until_noticed: bool,
 }
@@ -107,6 +116,8 @@ impl<'a> Replayer<'a> {
             sent: Vec::new(),
             liars,
             down,
+            extra_messages: 0,
+            has_cut_recovery_short: false,
             until_noticed: false,
         }
     }
@@ -339,10 +350,22 @@ impl<'a> Replayer<'a> {
         let effects = run(local, self.model.host(), trace);
         trace.end_step(self.model.host());
         self.now_us = local.now_us;
+        let Overrun { stop, extra_messages, .. } = std::mem::take(&mut local.overrun);
+        self.extra_messages += extra_messages;
         if let Some(before) = timers {
             self.record_timers(node, &before, crash_point.is_some());
         }
-        self.finish_handler(node, crash_point, disk, effects)
+        self.finish_handler(node, crash_point, disk, effects)?;
+        // A crash ends the node's work before it reaches the limit.
+        stop.filter(|_| crash_point.is_none()).map_or(Ok(()), |stop| Err(self.end_with_stop(node, stop)))
+    }
+
+    /// Ends a run that the simulator would stop, with the same violation.
+    fn end_with_stop(&mut self, node: u8, stop: Stop) -> RunEnded {
+        let event = self.record.trace.note(self.now_us, lane(node), Tone::Bad, "the run is stopped here");
+        self.record.violation = Some(violation_of_stop(stop).at(event));
+        self.record.is_stopped = true;
+        RunEnded
     }
 
     /// Advances a node's clock to the common clock, unless it is ahead, and returns the node.
@@ -474,37 +497,6 @@ impl<'a> Replayer<'a> {
             } else if !message.arrived {
                 self.record.trace.lost(self.now_us, lane(message.from), message.id, "lost");
             }
-        }
-    }
-
-    /// Describes the rest of the epoch, after the text for its beginning.
-    fn describe_epoch(&mut self, epoch: &Epoch, index: usize, crashed: Option<u8>, lost: bool) {
-        let together: Vec<usize> = (0..self.nodes.len()).filter(|node| contains(epoch.group, *node as u8)).collect();
-        let name = |node: usize| NodeId::new(node).to_string();
-        let names = || together.iter().copied().map(name).collect::<Vec<_>>().join(", ");
-        let rounds = if epoch.rounds == 1 { "one round" } else { &format!("{} rounds", epoch.rounds) };
-        let entry = &mut self.record.entries[index];
-        if lost {
-            *entry += &match epoch.rounds {
-                0 => "; no message gets through".to_owned(),
-                _ if epoch.reached > 0 => {
-                    let some: Vec<String> =
-                        (0..8).filter(|node| contains(epoch.reached, *node as u8)).map(name).collect();
-                    format!(
-                        "; only {} can reach each other, and the messages of round {} reach only {}",
-                        names(),
-                        epoch.rounds,
-                        some.join(", ")
-                    )
-                }
-                _ if together.len() + self.liars.count_ones() as usize == self.nodes.len() => {
-                    format!("; {rounds} of messages get through, and no more")
-                }
-                _ => format!("; only {} can reach each other, for {rounds} of messages", names()),
-            };
-        }
-        if let Some(node) = crashed {
-            *entry += &format!("; {} crashes during this step", NodeId::new(node.into()));
         }
     }
 }

@@ -10,22 +10,30 @@
 //! that they lead to. States, messages and facts are interned, and appear here as numbers.
 
 mod rounds;
+mod verdicts;
 
+use std::collections::VecDeque;
+
+use explore::Gap;
 use sim::NodeId;
 use sim::digest::Map;
 
 use crate::cache::OutcomeCache;
+use crate::coverage::{Coverage, Finished};
 use crate::epoch::{Cause, Epoch};
 use crate::frontier::{Expansion, Frontier, MAX_NODES, NO_MESSAGE, PackedMessage, Reached, Situation};
 use crate::model::Model;
 use crate::node_set::{all_nodes, contains, set_of};
-use crate::recovery;
 use crate::small::{About, Bounds};
 use crate::states::{Input, Outcome, StateTable};
+use crate::suspects::ReplayBudget;
+
+pub(crate) use rounds::{MAX_DELIVERIES, MAX_ROUNDS};
+use verdicts::{Suspect, SuspectKind};
 
 /// The maximum number of handler calls into the learner's code. Correct code of a suitable protocol needs a quarter of
 /// that.
-const MAX_HANDLER_CALLS: usize = 40_000;
+pub(crate) const MAX_HANDLER_CALLS: usize = 40_000;
 
 /// Progress is reported every this many situations.
 const PROGRESS_EVERY: usize = 256;
@@ -69,8 +77,13 @@ pub(crate) struct Search<'a> {
     /// The pairs of node states that were together in a situation from which a fault-free phase was run. The rule state
     /// counts as the state of one extra node after the last.
     recovery_checked: Map<(u8, u32, u8, u32), ()>,
-    /// A run that seems to break the promise.
-    suspect_path: Option<Vec<Epoch>>,
+    /// The node states and the rule state of each situation from which that phase was run.
+    recovered_from: Map<([u32; MAX_NODES], u32), ()>,
+    /// The runs that seem to break the promise and have yet to be handed out, in the order in which they were found.
+    suspects: VecDeque<Suspect>,
+    replays: ReplayBudget<SuspectKind>,
+    /// Whether a late message was dropped because of [`Bounds::life_ms`].
+    has_expired_message: bool,
 }
 
 impl Branch {
@@ -103,7 +116,7 @@ impl<'a> Search<'a> {
         assert!(usize::from(nodes) <= MAX_NODES, "a small cluster has at most {MAX_NODES} nodes");
         let is_uniform = requests.iter().all(|allowed_nodes| *allowed_nodes == all_nodes(nodes));
         assert!(!bounds.long || is_uniform, "in a long search every request must be allowed at every node");
-        Search {
+        let mut search = Search {
             cache: OutcomeCache::new(states),
             nodes,
             requests,
@@ -112,19 +125,28 @@ impl<'a> Search<'a> {
             bounds,
             sent: Vec::new(),
             transitions: Map::default(),
-            frontier: Frontier::new(bounds, nodes, count),
+            frontier: Frontier::new(bounds, count),
             recovery_checked: Map::default(),
-            suspect_path: None,
-        }
+            recovered_from: Map::default(),
+            suspects: VecDeque::new(),
+            replays: ReplayBudget::new(),
+            has_expired_message: false,
+        };
+        search.boot();
+        search
     }
 
-    /// The next run that seems to break the promise; `None` if there is no other within the bounds.
+    /// The next run that seems to break the promise and is to be replayed; `None` if there is no other within the
+    /// bounds. A further call means that this run was a false alarm.
     pub fn next(&mut self, on_progress: &mut dyn FnMut(u64)) -> Option<Vec<Epoch>> {
-        if self.frontier.len() == 0 {
-            self.boot();
-        }
-        while self.suspect_path.is_none() {
-            let Some((next, expansion)) = self.frontier.next() else { break };
+        loop {
+            if let Some(path) = self.next_suspect() {
+                return Some(path);
+            }
+            if self.exhausted_budget().is_some() {
+                return None;
+            }
+            let (next, expansion) = self.frontier.next()?;
             let causes = match expansion {
                 Expansion::Requests => self.request_causes(next),
                 Expansion::Disruptions => self.disruption_causes(next),
@@ -134,19 +156,29 @@ impl<'a> Search<'a> {
                 self.check_recovery(next);
             }
             self.expand(next, causes);
-            if self.suspect_path.is_none() && self.is_at_limit() {
-                break;
-            }
             if (next as usize).is_multiple_of(PROGRESS_EVERY) {
                 on_progress(self.situations());
             }
         }
-        self.suspect_path.take()
     }
 
-    /// Describes what was explored, for people.
-    pub fn describe(&self) -> String {
-        self.frontier.describe()
+    /// What was explored, once [`next`](Search::next) has returned `None`.
+    pub fn coverage(&self) -> Coverage {
+        let finished = self.frontier.finished();
+        let suspects = self.replays.counts();
+        let mut gaps = &self.cache.states.gaps | &suspects.gaps();
+        gaps.extend(self.exhausted_budget().filter(|_| finished != Finished::All));
+        gaps.extend((self.has_expired_message && self.frontier.has_merged_ages).then_some(Gap::LateMessageAge));
+        let Search { nodes, bounds, .. } = *self;
+        Coverage {
+            nodes,
+            requests: self.requests.len(),
+            bounds,
+            situations: self.situations(),
+            finished,
+            suspects,
+            gaps,
+        }
     }
 
     /// How many situations have been reached.
@@ -154,9 +186,14 @@ impl<'a> Search<'a> {
         self.frontier.len() as u64
     }
 
-    /// Whether the search has reached its limit.
-    pub fn is_at_limit(&self) -> bool {
-        self.frontier.len() > self.bounds.situations || self.cache.len() > MAX_HANDLER_CALLS
+    /// The budget that is used up, if one is.
+    fn exhausted_budget(&self) -> Option<Gap> {
+        let situations = (self.frontier.len() > self.bounds.situations).then_some(Gap::Situations);
+        situations.or((self.cache.calls() > MAX_HANDLER_CALLS).then_some(Gap::HandlerCalls))
+    }
+
+    fn record_gap(&mut self, gap: Gap) {
+        self.cache.states.gaps.insert(gap);
     }
 
     fn boot(&mut self) {
@@ -170,6 +207,10 @@ impl<'a> Search<'a> {
         for node in (0..self.nodes).filter(|node| contains(honest, *node)) {
             let outcome = self.cache.boot(node);
             self.apply_outcome(&mut branch, node, outcome);
+            if self.cache.at(outcome).is_fatal {
+                // The node has no state, so there is no situation to explore.
+                return;
+            }
         }
         self.add_situation(&branch, branch.epoch);
     }
@@ -186,7 +227,9 @@ impl<'a> Search<'a> {
                 Cause::Request(which) => {
                     branch.situation.requests_made += 1;
                     let fact = self.cache.states.model.request_fact(which);
-                    self.apply_fact(&mut branch, node, fact);
+                    if !self.apply_fact(&mut branch, node, fact) {
+                        self.record_violation(&branch, SuspectKind::Fact { node, input: None, fact });
+                    }
                     Input::Request(which)
                 }
                 Cause::Timer(index) => {
@@ -243,7 +286,7 @@ impl<'a> Search<'a> {
     }
 
     /// All causes other than requests that may begin an epoch.
-    fn disruption_causes(&self, number: u32) -> Vec<(u8, Cause)> {
+    fn disruption_causes(&mut self, number: u32) -> Vec<(u8, Cause)> {
         let Reached { situation, disruptions, .. } = self.frontier.at(number);
         let mut causes = Vec::new();
         if situation.requests_made < self.bounds.calm_requests {
@@ -262,16 +305,21 @@ impl<'a> Search<'a> {
         // pause that is allowed.
         let first_us = honest().filter_map(|node| timers(node).next()).min().unwrap_or(0);
         let last_us = first_us.saturating_add(self.bounds.still_ms.saturating_mul(1_000));
+        let mut has_more_timers = false;
         for node in honest() {
             causes.extend((0..self.lies.len() as u8).filter(|_| lies).map(|which| (node, Cause::Lie(which))));
             if may_fire_timer {
                 // Firing a later timer loses the messages of the earlier ones, which a reliable network must not do.
                 let max_timers = if self.bounds.reliable { 1 } else { usize::MAX };
-                let running = timers(node).take_while(|due_us| *due_us <= last_us).take(max_timers);
-                causes.extend((0..=u8::MAX).zip(running).map(|(index, _)| (node, Cause::Timer(index))));
+                let running = timers(node).take_while(|due_us| *due_us <= last_us).take(max_timers).count();
+                causes.extend((0..=u8::MAX).take(running).map(|index| (node, Cause::Timer(index))));
+                has_more_timers |= running > usize::from(u8::MAX) + 1;
             }
             causes.extend((crash && self.is_crashable(node)).then_some((node, Cause::Crash)));
             causes.extend((disk_loss && self.is_crashable(node)).then_some((node, Cause::DiskLoss)));
+        }
+        if has_more_timers {
+            self.record_gap(Gap::Choices);
         }
         causes
     }
@@ -345,14 +393,16 @@ impl<'a> Search<'a> {
 
     /// Applies the outcome of a handler to the epoch. Returns false if the epoch ends there.
     fn apply_outcome(&mut self, branch: &mut Branch, node: u8, outcome: usize) -> bool {
-        let Outcome { state_id, sent, passed_us, panicked, .. } = self.cache.at(outcome);
-        if *panicked {
-            return self.record_violation(branch);
+        let Outcome { state_id, sent, passed_us, is_fatal, .. } = self.cache.at(outcome);
+        if *is_fatal {
+            self.record_violation(branch, SuspectKind::Fatal { node, input: self.cache.input(outcome) });
+            return false;
         }
         branch.situation.state_ids[usize::from(node)] = *state_id;
         branch.active_nodes |= 1 << node;
         branch.late_us = branch.late_us.saturating_add(*passed_us);
         if branch.late_us / 1_000 > self.bounds.life_ms {
+            self.has_expired_message |= branch.situation.late != NO_MESSAGE;
             branch.situation.late = NO_MESSAGE;
         }
         let round = branch.epoch.rounds + 1;
@@ -360,10 +410,15 @@ impl<'a> Search<'a> {
             .extend(sent.iter().map(|(to, message)| (round, PackedMessage { from: node, to: *to, message: *message })));
         (0..self.cache.at(outcome).facts.len()).all(|index| {
             let fact = self.cache.at(outcome).facts[index];
-            self.apply_fact(branch, node, fact)
+            let is_kept = self.apply_fact(branch, node, fact);
+            if !is_kept {
+                self.record_violation(branch, SuspectKind::Fact { node, input: self.cache.input(outcome), fact });
+            }
+            is_kept
         })
     }
 
+    /// Lets the rule read a fact. Returns false if that breaks the promise.
     fn apply_fact(&mut self, branch: &mut Branch, node: u8, fact: u32) -> bool {
         let model = &mut self.cache.states.model;
         let key = (branch.situation.rule_state, node, fact);
@@ -371,52 +426,8 @@ impl<'a> Search<'a> {
         let transitions = transitions.or_insert_with(|| model.apply_fact(key.0, NodeId::new(node.into()), fact).ok());
         match *transitions {
             Some(rule_state) => branch.situation.rule_state = rule_state,
-            None => return self.record_violation(branch),
+            None => return false,
         }
         true
-    }
-
-    /// Records that the promise is broken in this epoch. The search ignores that if the fault that it is about has not
-    /// happened. Always returns false, which callers pass on to end the epoch.
-    fn record_violation(&mut self, branch: &Branch) -> bool {
-        if self.reports_violations(&branch.situation) {
-            self.record_suspect_path(branch.before, branch.epoch);
-        }
-        false
-    }
-
-    fn record_suspect_path(&mut self, before: u32, last: Epoch) {
-        if self.suspect_path.is_some() {
-            return;
-        }
-        let mut path = [vec![last], self.frontier.path(before)].concat();
-        path.reverse();
-        self.suspect_path = Some(path);
-    }
-
-    /// Checks that the rule becomes settled, which means that it waits for nothing more, if there are no more faults
-    /// from here on. That is too slow to do in every situation. So it is done only if the situation has a new pair of
-    /// node states, or a new pair of a node state and the rule state.
-    fn check_recovery(&mut self, number: u32) {
-        let Reached { situation, .. } = *self.frontier.at(number);
-        if self.cache.states.model.recovery().is_none()
-            || !self.reports_violations(&situation)
-            || situation.requests_made < self.bounds.calm_requests
-        {
-            return;
-        }
-        let mut is_new = false;
-        let state_id =
-            |node: u8| if node < self.nodes { situation.state_ids[usize::from(node)] } else { situation.rule_state };
-        for one in 0..self.nodes {
-            for other in one..=self.nodes {
-                is_new |= self.recovery_checked.insert((one, state_id(one), other, state_id(other)), ()).is_none();
-            }
-        }
-        if is_new && !recovery::recovers(&mut self.cache.states, &situation.state_ids, situation.rule_state) {
-            let group = self.honest;
-            let last = Epoch::new(0, Cause::Recovery, group);
-            self.record_suspect_path(number, last);
-        }
     }
 }

@@ -4,8 +4,14 @@
 //! A *rule* ([`Monitor`]) checks a property. `Fact::Asked` is a request for the lock, and `Fact::Told` is a node's
 //! output that it is taken. `Calm` is a final phase without faults, and a *liar* is a Byzantine node.
 
+mod false_alarms;
+mod gaps;
 mod lock;
+mod merging;
+mod same_run;
+mod to_itself;
 mod tokens;
+mod toy;
 
 use std::collections::BTreeSet;
 

@@ -84,7 +84,8 @@ pub trait Oracle: Clone + Default + 'static {
     fn settled(&self, disks: &[usize]) -> Result<(), Blame>;
 }
 
-/// The run seems to break the promises of these checks. There are none if a node has panicked.
+/// The run seems to break the promises of these checks. There are none if a node has panicked, or never
+/// stops sending to itself.
 pub struct Suspect(pub(crate) &'static [&'static str]);
 
 /// The result of some moves. An error ends the walk with a suspected violation.
@@ -176,7 +177,7 @@ impl<'a, O: Oracle> Walk<'a, O> {
 
     /// The work so far, in handler calls. Timers in a row are cheap, because no state is saved between them.
     pub(crate) fn calls(&self) -> usize {
-        self.cache.len() + self.cache.states.waited / TIMERS_PER_CALL
+        self.cache.calls() + self.cache.states.waited / TIMERS_PER_CALL
     }
 
     /// The oracle of this run.
@@ -404,7 +405,7 @@ impl<'a, O: Oracle> Walk<'a, O> {
     fn apply_outcome(&mut self, node: u8, outcome: usize) -> WalkResult {
         let outcome = self.cache.at(outcome);
         let updates = self.now.oracle.news(node);
-        if outcome.panicked {
+        if outcome.is_fatal {
             return Err(Suspect(&[]));
         }
         self.now.state_ids[usize::from(node)] = outcome.state_id;

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use report::CheckResult;
 
-use super::specimen::Specimen;
-use super::{Effort, Extent, collect_specimens, compile_specimens, job, program_of_all};
+use super::specimen::{Kind, Specimen};
+use super::{Effort, Extent, collect_specimens, compile_specimens, job, program_of_all, searches};
 use crate::build::programs::BuildLock;
 use crate::course::{Chapter, Exercise, checkout};
 use crate::show::Measured;
@@ -14,7 +14,8 @@ use crate::system::meter::Meter;
 use crate::system::stdout;
 use crate::{Context, Failure};
 
-/// Runs all checks on the specimen `name`, and prints their verdicts and stories. Returns whether all hold.
+/// Runs all checks on the specimen `name`, and prints their verdicts and stories. Returns whether all hold, and
+/// for the solution also whether its [searches] end as recorded.
 ///
 /// # Errors
 /// If these are several exercises, if there is no such specimen, or if it does not compile.
@@ -44,7 +45,10 @@ pub fn run(
     job.options.retain(|option| option != "--drawn");
     let outcomes = grade::run_all(&[Some(job)], meter)?;
     meter.clear();
-    let checks: Vec<CheckResult> = outcomes.into_iter().flatten().flat_map(|outcome| outcome.checks).collect();
+    let outcome = outcomes.into_iter().flatten().next().unwrap_or_default();
+    let is_solution = specimen.kind == Kind::Solution;
+    let changes = if is_solution { searches::compare_or_record(context, &exercise.id, &outcome)? } else { Vec::new() };
+    let checks = outcome.checks;
     let mut out = format!("{}, with seed {seed}\n\n", checkout::relative(&context.root, &specimen.guest.file));
     for check in &checks {
         let _ = writeln!(out, "{:<16}{}", check.status.as_str(), check.name);
@@ -52,6 +56,9 @@ pub fn run(
     for check in checks.iter().filter(|check| !check.holds()) {
         let _ = write!(out, "\n{}", Measured::of(&context.plain(), &exercise.id, check).text);
     }
+    for change in &changes {
+        let _ = writeln!(out, "\n{change}");
+    }
     stdout::print(&out);
-    Ok(checks.iter().all(CheckResult::holds))
+    Ok(checks.iter().all(CheckResult::holds) && changes.is_empty())
 }

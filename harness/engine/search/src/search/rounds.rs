@@ -5,19 +5,21 @@
 //! message that arrives late. Each [`Branch`] ends in a *situation*, the global state from which the next epoch begins.
 //! Sets of nodes are bit masks.
 
+use explore::Gap;
+
 use super::{Branch, Search};
 use crate::epoch::{CrashPoint, Epoch};
 use crate::frontier::{NO_MESSAGE, PackedMessage};
 use crate::node_set::contains;
 use crate::small::About;
 
-/// An epoch ends after this many rounds. A protocol that needs more continues in the next epoch, if something triggers
-/// it.
-const MAX_ROUNDS: u8 = 8;
+/// A branch is abandoned after this many rounds in one epoch. Where messages may be lost, the search goes on from the
+/// situations after each of these rounds.
+pub(crate) const MAX_ROUNDS: u8 = 8;
 
-/// A branch is abandoned after this many deliveries in one epoch. Both limits only bound the work for nodes that never
-/// stop sending.
-const MAX_STEPS: u8 = 60;
+/// A branch is abandoned after this many deliveries in one epoch. Both limits bound the work for nodes that never
+/// stop sending. A search that meets one says so.
+pub(crate) const MAX_DELIVERIES: u8 = 60;
 
 impl Search<'_> {
     /// After the first handler, tries each group of nodes in which the epoch can continue.
@@ -75,8 +77,8 @@ impl Search<'_> {
                     self.branch_on_partial_round(&branch);
                 }
             }
-            if round > MAX_ROUNDS || branch.step == MAX_STEPS {
-                return;
+            if round > MAX_ROUNDS || branch.step == MAX_DELIVERIES {
+                return self.record_gap(if round > MAX_ROUNDS { Gap::Rounds } else { Gap::Deliveries });
             }
             branch.step += 1;
             let state_id = branch.situation.state_ids[usize::from(to)];
@@ -157,10 +159,11 @@ impl Search<'_> {
         for index in 0..self.sent.len() {
             let (_, late) = self.sent[index];
             if self.sent[..index].iter().all(|(_, other)| *other != late) {
+                let Ok(index) = u8::try_from(index) else { return self.record_gap(Gap::Choices) };
                 let mut branch = Branch { late_us: 0, ..*branch };
                 self.count_fault(&mut branch);
                 branch.situation.late = late;
-                self.add_situation(&branch, Epoch { late_message: Some(index as u8), ..branch.epoch });
+                self.add_situation(&branch, Epoch { late_message: Some(index), ..branch.epoch });
             }
         }
     }

@@ -12,6 +12,7 @@ mod same_run;
 mod to_itself;
 mod tokens;
 mod toy;
+mod walks;
 
 use std::collections::BTreeSet;
 

@@ -4,7 +4,7 @@ use explore::Gap;
 
 use super::lock::Bug;
 use super::toy::{Behaviour, Toy, anywhere, at_n1, coverage, here, passes, violation};
-use super::{EventuallyAcquired, MutualExclusion, NeverOverdue, calm, nodes, small};
+use super::{MutualExclusion, NeverOverdue, nodes, small};
 use crate::{About, At, Bounds, Calm, SmallCluster, exhaustive};
 
 #[track_caller]
@@ -91,10 +91,13 @@ fn long_chains_of_messages_to_itself_use_up_the_handler_calls() {
 
 #[test]
 fn a_recovery_from_only_some_situations_is_a_gap() {
-    let all = || SmallCluster { requests: Vec::new(), ..calm(Bug::AsksAgain) };
-    assert_eq!(coverage(exhaustive(nodes, all, EventuallyAcquired::default)).1, []);
-    let some = coverage(exhaustive(nodes, || calm(Bug::None), || NeverOverdue));
-    assert_partial(some, Gap::RecoverySample, "recovery from only some situations");
+    fn recovering(nodes: usize) -> SmallCluster<Toy> {
+        let calm = Some(Calm { within_ms: 1_000, request: Some((0, 1)) });
+        SmallCluster { configs: vec![Behaviour::TalksToItself; nodes], calm, ..anywhere(Behaviour::TalksToItself, 3) }
+    }
+    // With two nodes, each situation has a new pair of states.
+    assert_eq!(passes(|| recovering(2)).1, []);
+    assert_partial(passes(|| recovering(5)), Gap::RecoverySample, "recovery from only some situations");
 }
 
 #[test]

@@ -4,9 +4,12 @@
 //! The probe sets and cancels timers, sends to itself, writes, syncs and crashes. It outputs each event that it gets,
 //! with what it reads from its disk. It reads no clock and no random numbers, on which the cache and a replay differ.
 
+use std::fmt;
+
 use explore::Verdict;
 use harness::processes::{Fact, Monitor, Nodes};
 use rand::RngExt;
+use serde::{Deserialize, Serialize};
 use sim::choice::{Pick, Random, Seed, mix};
 use sim::digest::digest;
 use sim::host::Host;
@@ -30,10 +33,22 @@ const BOUNDS: Bounds = Bounds::of(About::Crashes, 0, 0);
 
 struct Probing;
 
+/// An event, and what the node has read from its disk then.
+#[derive(Serialize, Deserialize)]
+struct Report(String);
+
+sim::codec!(Report);
+
+impl fmt::Display for Report {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(&self.0)
+    }
+}
+
 impl Protocol for Probing {
     type Config = u64;
     type Input = u64;
-    type Output = String;
+    type Output = Report;
     type View = ();
     type Wire = ();
 }
@@ -50,7 +65,7 @@ impl Probe {
         let disk = context.disk();
         let text = format!("{event}, with {:?} and {:?}", disk.read::<u8>("value"), disk.log::<u8>("log"));
         self.seen = digest(&(self.seen, &text));
-        context.output(text);
+        context.output(Report(text));
         for nth in 0..self.seen % 6 {
             let choice = mix(self.seen.wrapping_add(nth));
             let number = (choice >> 8) as u8;
@@ -73,7 +88,7 @@ impl Process for Probe {
     type Timer = u8;
     type Config = u64;
     type Input = u64;
-    type Output = String;
+    type Output = Report;
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
         let mut probe = Probe { seen: *context.config() };
@@ -123,7 +138,7 @@ fn model(nodes: Nodes<Probing>, case: u64) -> TypedModel<Probing, AnythingGoes> 
 
 fn outputs(model: &dyn Model, facts: impl IntoIterator<Item = u32>) -> Vec<String> {
     let output = |fact| match model.fact(fact).downcast_ref::<Fact<Probing>>()? {
-        Fact::Told(text) => Some(text.clone()),
+        Fact::Told(Report(text)) => Some(text.clone()),
         _ => None,
     };
     facts.into_iter().filter_map(output).collect()
@@ -174,7 +189,7 @@ fn in_the_simulator(nodes: Nodes<Probing>, case: u64, moves: &[Move]) -> Vec<Str
     let mut run = |world: &mut World<Probing>, mut until_ms: u64| {
         while let Some(happening) = world.next(until_ms) {
             until_ms = happening.at_ms();
-            seen.extend(if let What::Output(text) = happening.what { Some(text) } else { None });
+            seen.extend(if let What::Output(Report(text)) = happening.what { Some(text) } else { None });
         }
     };
     run(&mut world, 0);

@@ -45,6 +45,8 @@ pub enum Behaviour {
     Ticks,
 }
 
+sim::codec!(Behaviour);
+
 pub const LAST: u64 = 99;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

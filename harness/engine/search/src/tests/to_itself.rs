@@ -7,6 +7,8 @@ use super::find;
 use super::toy::{Behaviour, Rule, Toy, at_n1, behind_the_proxy, here, passes, violation};
 use crate::{At, Bounds, Calm, SmallCluster, against_adversary, exhaustive};
 
+type Small = fn() -> SmallCluster<Toy>;
+
 /// The violation with which the simulator stops a run that has the first request of this cluster.
 fn in_the_simulator(small: SmallCluster<Toy>) -> Option<String> {
     let setup = Setup { quiet: true, ..Setup::of(Seed::new(1), small.configs.len()) };
@@ -23,8 +25,7 @@ fn has_to_answer(messages: u64) -> SmallCluster<Toy> {
 
 #[test]
 fn all_messages_of_a_long_chain_arrive() {
-    let chains: [fn() -> SmallCluster<Toy>; 3] =
-        [|| has_to_answer(99), || has_to_answer(100), || has_to_answer(19_999)];
+    let chains: [Small; 3] = [|| has_to_answer(99), || has_to_answer(100), || has_to_answer(19_999)];
     for small in chains {
         assert_eq!(passes(small).1, []);
     }
@@ -32,7 +33,7 @@ fn all_messages_of_a_long_chain_arrive() {
 
 #[test]
 fn a_search_has_the_limits_and_the_violations_of_the_simulator() {
-    let cases: [(fn() -> SmallCluster<Toy>, bool); 5] = [
+    let cases: [(Small, bool); 5] = [
         (|| at_n1(Behaviour::TalksToItself, 19_999), false),
         (|| at_n1(Behaviour::TalksToItself, 20_000), true),
         (|| at_n1(Behaviour::FloodsItself, 10_000), false),

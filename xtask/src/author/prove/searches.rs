@@ -97,7 +97,7 @@ fn parse(text: &str) -> Result<Record, String> {
     for (number, line) in (1..).zip(text.lines()).filter(|(_, line)| !line.is_empty() && !line.starts_with('#')) {
         let parts = line.split_once(' ').and_then(|(exercise, rest)| Some((exercise, rest.rsplit_once(": ")?)));
         let (exercise, (search, gaps)) = parts.ok_or_else(|| {
-            format!("Line {number} of {FILE} is not `EXERCISE CHECK SEARCH: GAPS`. Correct the line, or remove it.")
+            format!("Line {number} of {FILE} is not `EXERCISE CHECK SEARCH: GAPS`. Correct that line.")
         })?;
         record.entry(exercise.to_owned()).or_default().insert(search.to_owned(), gaps.to_owned());
     }

@@ -287,6 +287,9 @@ pub struct UpdateArgs {
     /// Take the version although it is older than yours
     #[arg(long)]
     pub downgrade: bool,
+    /// Where your changes conflict with the new version, take the new version; copies of your files are kept
+    #[arg(long)]
+    pub replace: bool,
     /// Take the launcher's version where nothing says whether it is newer than yours
     #[arg(long, hide = true)]
     pub same_version: bool,

@@ -41,6 +41,7 @@ Commands to begin with:
 Options:
   --downgrade     After `update`: take this program's course, although yours is newer
   --same-version  After `update`: take it where nothing says which of the two is newer
+  --replace       After `update`: where your changes conflict, take the new version
   -h, --help      Print this text
   -V, --version   Print the version
 ";
@@ -70,10 +71,10 @@ fn run(args: Vec<OsString>) -> Result<ExitCode, String> {
         }
         ref command => {
             let root = course::here()?;
-            if let ["update", flags @ ..] = command
-                && flags.iter().all(|flag| update::FLAGS.contains(flag))
+            if let ["update", rest @ ..] = command
+                && !rest.iter().any(|word| ["-h", "--help"].contains(word))
             {
-                return update::run(&root, flags);
+                return update::run(&root, &args[1..]);
             }
             return course::hand_over(&root, &args);
         }

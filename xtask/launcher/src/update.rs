@@ -1,7 +1,8 @@
-//! `faultlines update` without a name: the new version is the course in this program.
+//! `faultlines update`. Without a name, the new version is the course in this program.
 //!
 //! The course's own `update` does the work: it keeps the learner's files, and refuses a version that is older. This
-//! only gives it a folder to read. A course before 0.5.0 is updated by the command of the new version.
+//! only gives it a folder to read. A course before 0.6.0 is updated by the command of the course in this program,
+//! wherever the new version comes from.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -12,30 +13,28 @@ use crate::carried::{self, Course};
 use crate::{course, git, listing};
 
 /// The flags of `update`. With anything else after it, the learner names another source.
-pub const FLAGS: [&str; 2] = ["--downgrade", "--same-version"];
+const FLAGS: [&str; 3] = ["--downgrade", "--same-version", "--replace"];
 
-/// The first version whose `update` has the [`FLAGS`]. The courses before it are older than this program's.
-const FIRST_WITH_FLAGS: [u64; 3] = [0, 4, 0];
-
-/// The first version whose `update` fits a screen. Those before it say of every reworded contract that it needs action.
-const FIRST_WITH_SUMMARY: [u64; 3] = [0, 5, 0];
+/// The first version whose `update` keeps an instructor's changes, and work behind a symbolic link.
+const FIRST_THAT_MERGES: [u64; 3] = [0, 6, 0];
 
 /// What an update of the course needs while it runs.
 const WORK: &str = ".faultlines/update";
 
-/// Hands over to the `update` for the course in `root`, with the learner's flags.
-pub fn run(root: &Path, flags: &[&str]) -> Result<ExitCode, String> {
+/// Hands over to the `update` for the course in `root`, with the words that the learner has put after it.
+pub fn run(root: &Path, rest: &[OsString]) -> Result<ExitCode, String> {
+    let names_a_source = rest.iter().any(|word| FLAGS.iter().all(|flag| word != flag));
     // An interrupted update knows where its version came from.
-    let is_interrupted = flags.is_empty() && root.join(WORK).join("unfinished.json").exists();
-    let folder = if is_interrupted || !is_from_a_launcher(root) { None } else { Some(offer(root)?) };
+    let is_interrupted = rest.is_empty() && root.join(WORK).join("unfinished.json").exists();
+    let folder = if names_a_source || is_interrupted || !is_from_a_launcher(root) { None } else { Some(offer(root)?) };
+    let args = ["update".into()].into_iter().chain(folder.iter().map(OsString::from)).chain(rest.iter().cloned());
+    let args: Vec<_> = args.collect();
     let manifest = fs::read_to_string(root.join("Cargo.toml")).unwrap_or_default();
-    let is_before = |first: [u64; 3]| version_in(&manifest).is_some_and(|version| numbers(version)[..] < first[..]);
-    let flags = flags.iter().filter(|_| !is_before(FIRST_WITH_FLAGS)).map(OsString::from);
-    let args: Vec<_> = ["update".into()].into_iter().chain(folder.iter().map(OsString::from)).chain(flags).collect();
-    match folder {
-        Some(folder) if is_before(FIRST_WITH_SUMMARY) => course::hand_over_to_version(root, &folder, &args),
-        _ => course::hand_over(root, &args),
+    if version_in(&manifest).is_none_or(|version| numbers(version)[..] >= FIRST_THAT_MERGES[..]) {
+        return course::hand_over(root, &args);
     }
+    let version = folder.map_or_else(|| lay_out(root, &carried::course()?), Ok)?;
+    course::hand_over_to_version(root, &version, &args)
 }
 
 /// Whether the course gets its versions from a launcher, and not from the branch that it follows.

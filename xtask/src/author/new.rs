@@ -37,8 +37,9 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
     }
     let names = BTreeMap::from([(old.id.as_str(), id), (old_chapter.id.as_str(), chapter.id.as_str())]);
     let place = exercise_dir(&chapter.id, id);
-    copy(&context.root.join(exercise_dir(&old_chapter.id, &old.id)), &context.root.join(&place), &names)?;
     let solution = |chapter, id: &str| Source::Solutions.unit(&context.root, chapter, id).file;
+    are_free(context, &[context.root.join(&place), solution(chapter, id), lesson(context, chapter, id)])?;
+    copy(&context.root.join(exercise_dir(&old_chapter.id, &old.id)), &context.root.join(&place), &names)?;
     copy(&solution(old_chapter, &old.id), &solution(chapter, id), &names)?;
     copy_dependencies(context, old_chapter, chapter)?;
     let library = context.root.join("harness").join(&chapter.id).join("src/lib.rs");
@@ -72,6 +73,19 @@ pub fn run(context: &Context, args: &NewArgs) -> Result<Exit, Failure> {
         old.id,
     );
     Ok(Exit::Ok)
+}
+
+/// Refuses to write where something is already, even if that is a link which leads nowhere.
+fn are_free(context: &Context, paths: &[PathBuf]) -> Result<(), Failure> {
+    let Some(taken) = paths.iter().find(|path| path.symlink_metadata().is_ok()) else { return Ok(()) };
+    Err(Failure::new(format!(
+        "No exercise was made: {} is there already, and would be overwritten.\n\nMove it elsewhere, or choose another name.",
+        relative(&context.root, taken)
+    )))
+}
+
+fn lesson(context: &Context, chapter: &Chapter, id: &str) -> PathBuf {
+    context.root.join(LESSONS).join(&chapter.id).join(format!("{id}.md"))
 }
 
 /// The source without the hidden export of the names that earlier releases of the exercise had.
@@ -180,7 +194,7 @@ fn write_lesson_outline(context: &Context, chapter: &Chapter, id: &str, old: &Ex
     if !old.stages.is_empty() {
         page += &format!("\n{{{{#fine_print {id}}}}}\n");
     }
-    files::write_text(&context.root.join(LESSONS).join(&chapter.id).join(format!("{id}.md")), &page)
+    files::write_text(&lesson(context, chapter, id), &page)
 }
 
 /// `course.toml` with one more exercise at the end of a chapter.

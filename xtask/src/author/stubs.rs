@@ -79,8 +79,9 @@ pub fn run(context: &Context, args: &StubsArgs) -> Result<Exit, Failure> {
 /// An exercise that was not begun gets the new stub; what somebody has written stays.
 fn renew(context: &Context, chapter: &Chapter, exercise: &Exercise, old: &str, new: &str) -> Result<(), Failure> {
     let path = Source::Exercises.unit(&context.root, chapter, &exercise.id).file;
-    let is_written = |text: String| !same_text(&text, old) && !same_text(&text, new);
-    if fs::read_to_string(&path).is_ok_and(is_written) {
+    let is_stub = |text: String| same_text(&text, old) || same_text(&text, new);
+    // Work may also be in another encoding, or behind a link to a disk that is not mounted.
+    if path.symlink_metadata().is_ok() && !fs::read_to_string(&path).is_ok_and(is_stub) {
         println!("{} is not the stub, and stays as it is", relative(&context.root, &path));
         return Ok(());
     }

@@ -75,6 +75,12 @@ impl Lineage {
         self.earlier.contains(&other.id) && !other.earlier.contains(&self.id)
     }
 
+    /// Whether the commit with this id is this version, or an earlier one.
+    pub fn has_commit(&self, id: &str) -> bool {
+        let id = VersionId::new(id);
+        self.id == id || self.earlier.contains(&id)
+    }
+
     /// Records that this version takes the place of another, and so comes after it.
     pub fn replace(&mut self, other: &Lineage) {
         self.earlier.extend(other.earlier.iter().chain([&other.id]).cloned());

@@ -132,6 +132,11 @@ pub(crate) fn listed(context: &Context, path: PathBuf, list: impl Fn(&str) -> St
     Ok(Listed { path, text, wanted })
 }
 
+/// Whether a text has the markers of a list.
+pub fn is_in(text: &str) -> bool {
+    text.contains(BEGIN) && text.contains(END)
+}
+
 /// The text with this list between its markers.
 fn replaced(text: &str, list: &str) -> Option<String> {
     let begin = text.find(BEGIN)?;

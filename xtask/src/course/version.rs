@@ -69,7 +69,11 @@ impl File {
         Ok(())
     }
 
-    fn read(path: &Path) -> io::Result<File> {
+    /// Reads a file, also through a link.
+    ///
+    /// # Errors
+    /// Any error of the file system.
+    pub fn read(path: &Path) -> io::Result<File> {
         #[cfg(unix)]
         let executable = std::os::unix::fs::PermissionsExt::mode(&path.metadata()?.permissions()) & 0o100 != 0;
         #[cfg(not(unix))]
@@ -125,6 +129,19 @@ fn next_object<'a>(rest: &mut &'a [u8]) -> Option<&'a [u8]> {
 /// # Errors
 /// If one can't be read; the text names it.
 pub fn of_folder(root: &Path, is_wanted: impl Fn(&str) -> bool) -> Result<Version, String> {
+    of_folder_with_links(root, is_wanted, |_| false)
+}
+
+/// As [`of_folder`], with what is behind the links that are followed. A link that leads nowhere, or back to a folder
+/// above it, is left out.
+///
+/// # Errors
+/// If a file can't be read; the text names it.
+pub fn of_folder_with_links(
+    root: &Path,
+    is_wanted: impl Fn(&str) -> bool,
+    is_followed: impl Fn(&str) -> bool,
+) -> Result<Version, String> {
     let mut version = Version::new();
     let mut folders = vec![root.to_owned()];
     while let Some(folder) = folders.pop() {
@@ -133,7 +150,11 @@ pub fn of_folder(root: &Path, is_wanted: impl Fn(&str) -> bool) -> Result<Versio
             let entry = entry.map_err(|error| unread(&folder, error))?;
             let path = entry.path();
             let name = relative(root, &entry.path());
-            match entry.file_type().map_err(|error| unread(&path, error))? {
+            let mut kind = entry.file_type().map_err(|error| unread(&path, error))?;
+            if kind.is_symlink() && is_followed(&name) && !leads_back(&path) {
+                kind = path.metadata().map_or(kind, |behind| behind.file_type());
+            }
+            match kind {
                 _ if is_foreign(&name) || !is_wanted(&name) => {}
                 kind if kind.is_dir() => folders.push(path),
                 kind if kind.is_file() => {
@@ -144,6 +165,12 @@ pub fn of_folder(root: &Path, is_wanted: impl Fn(&str) -> bool) -> Result<Versio
         }
     }
     Ok(version)
+}
+
+/// Whether a link leads to one of the folders through which it was reached.
+fn leads_back(link: &Path) -> bool {
+    let Ok(end) = link.canonicalize() else { return false };
+    link.ancestors().skip(1).any(|folder| folder.canonicalize().is_ok_and(|folder| folder == end))
 }
 
 /// Removes a file, and the folders that are empty without it: cargo takes an empty chapter for a broken package.
@@ -176,8 +203,12 @@ pub fn exercises(version: &Version) -> BTreeMap<String, ExercisePaths> {
     let places = |stub: &String| {
         let ["harness", chapter, "src", id, "stub.rs"] = stub.split('/').collect::<Vec<_>>()[..] else { return None };
         let prefix = format!("exercises/{chapter}-");
-        let mut packages = version.keys().filter_map(|path| path.strip_suffix("/Cargo.toml"));
-        let work = format!("{}/src/{id}.rs", packages.find(|package| package.starts_with(&prefix))?);
+        let packages = version.keys().filter_map(|path| path.strip_suffix("/Cargo.toml"));
+        // A copy of the chapter's folder, such as `ch02-clocks 2`, has a longer name.
+        let package = packages
+            .filter(|package| package.starts_with(&prefix))
+            .reduce(|first, other| if first.starts_with(other) { other } else { first })?;
+        let work = format!("{package}/src/{id}.rs");
         let contract = format!("harness/{chapter}/src/{id}/contract.rs");
         Some((id.to_owned(), ExercisePaths { work, stub: stub.clone(), contract }))
     };

@@ -241,7 +241,6 @@ fn clear(folder: &Path) -> Result<(), Failure> {
             "No handout was made: {reason}.\n\nName a new folder, an empty one, or an earlier handout that nobody has changed."
         ))
     };
-    let there = version::of_folder(folder, |_| true).map_err(refused)?;
     let earlier = Listing::load(&folder.join(LISTING)).unwrap_or_default();
     // An earlier handout may also hold files that the instructor has added for the class: a syllabus, a workflow.
     let is_added = |path: &str| {
@@ -250,6 +249,9 @@ fn clear(folder: &Path) -> Result<(), Failure> {
             && !path.starts_with("exercises/")
             && !path.starts_with("solutions/")
     };
+    // The files are written through links, so what is behind one counts.
+    let is_followed = |path: &str| !is_added(&format!("{path}/"));
+    let there = version::of_folder_with_links(folder, |_| true, is_followed).map_err(refused)?;
     let there: Vec<_> = there.iter().filter(|(path, _)| !is_added(path)).collect();
     if let Some((path, _)) = there.iter().find(|(path, file)| !earlier.has(path, file)) {
         return Err(refused(format!("{} is not an unchanged file of a handout", folder.join(path).display())));

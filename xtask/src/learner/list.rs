@@ -296,6 +296,22 @@ mod tests {
     }
 
     #[test]
+    fn stages_of_a_later_week_that_no_check_has_reached_are_not_called_not_started() {
+        let scratch = Scratch::new("list-later-week");
+        for week in [1, 3] {
+            let text = format!("exercise = [{{ id = 'first', up_to = {} }}]", if week == 1 { 2 } else { 3 });
+            scratch.write(format!("docs/syllabuses/term/week-0{week}.toml"), text);
+        }
+        scratch.write("docs/syllabuses/term.md", "# A term\n");
+        let context = Context { root: scratch.0.clone(), course: staged_course(), paint: crate::Paint::plain() };
+        let choice = crate::course::syllabus::choice::Choice { name: Some("term".to_owned()), week: None };
+        let followed = Followed::of(&context, &choice).unwrap().unwrap();
+        let last_state = |progress| syllabus::rows(&context, &followed, &progress).pop().unwrap().state;
+        assert_eq!(last_state(Progress::default()), "not started");
+        assert_eq!(last_state(stopped_at_the_second_stage(Progress::default())), "not checked");
+    }
+
+    #[test]
     fn chapters_and_exercises_are_listed_with_their_state() {
         let expected = [
             "                 State          Points   Last check",

@@ -3,6 +3,9 @@
 //! [`origin`] fetches the version, [`guard`] refuses one that is older, [`plan`] decides what becomes of each file, and
 //! this module carries it out. [`message`] says what has happened.
 //!
+//! A file that both the user and the course have changed is [`merge`]d from its [`base`]. Where that fails, an
+//! [`obstacle`] stops the update before it writes. If cargo can't read the resulting [`workspace`], the update is undone.
+//!
 //! Three rules make it safe to stop at any moment: a file is kept before it is replaced;
 //! exercises are renewed before the stubs by which they are known to be untouched; and the listing of the version is
 //! written last. So a second run finds what is left to do.
@@ -18,6 +21,7 @@ use serde::{Deserialize, Serialize};
 use crate::cli::UpdateArgs;
 use crate::course::checkout::relative;
 use crate::course::lineage::{Identity, Lineage, Number, Order};
+use crate::course::syllabus::choice;
 use crate::course::version::{self, File, Listing, Version};
 use crate::course::{repository, required};
 use crate::instructor::handout;
@@ -25,15 +29,21 @@ use crate::system::lock::Lock;
 use crate::system::{files, interrupt};
 use crate::{Exit, Failure};
 
+mod base;
+mod class;
 mod guard;
+mod merge;
 mod message;
 mod news;
+mod obstacle;
 mod origin;
 mod plan;
+mod workspace;
 
+use base::Base;
 use message::Message;
-use origin::{Origin, Source};
-use plan::{Plan, Step};
+use origin::{Bases, Origin, Source};
+use plan::{OnConflict, Plan, Request, Step};
 
 /// What an update needs while it runs. It is there until the update is finished.
 const WORK: &str = ".faultlines/update";
@@ -59,21 +69,31 @@ struct Unfinished {
     /// Whether the version is older than the one that it replaces.
     #[serde(default)]
     goes_back: bool,
+    /// See [`Plan::merged`].
+    #[serde(default)]
+    merged: BTreeMap<String, String>,
+    /// See [`Plan::class`].
+    #[serde(default)]
+    class: Option<String>,
 }
 
 /// The `update` command. It does not read `course.toml`, which may be half way between two versions.
 ///
 /// # Errors
-/// If git has conflicts, the new version can't be fetched or is older, or a write fails.
+/// If git has conflicts, the new version can't be fetched or is older, the user's changes can't be kept, or a write fails.
 /// Nothing is lost then, and the command can be run again.
 pub fn run(root: &Path, args: &UpdateArgs) -> Result<Exit, Failure> {
     let _alone = Lock::take(&root.join(".faultlines/update.lock"), || eprintln!("Waiting for another update."));
-    let prepared = Update::prepare(root, args);
-    if !matches!(prepared, Ok(Some(_))) && !root.join(UNFINISHED).exists() {
+    let ended = attempt(root, args);
+    if !root.join(UNFINISHED).exists() {
         // A launcher may have written its course there.
         let _ = fs::remove_dir_all(root.join(WORK));
     }
-    let Some(update) = prepared? else {
+    ended
+}
+
+fn attempt(root: &Path, args: &UpdateArgs) -> Result<Exit, Failure> {
+    let Some(update) = Update::prepare(root, args)? else {
         println!("You have this version of the course already, or a later one.");
         if args.from.is_some() {
             println!("To go back to an earlier one, add --downgrade.");
@@ -86,7 +106,10 @@ pub fn run(root: &Path, args: &UpdateArgs) -> Result<Exit, Failure> {
         eprintln!("Updating. If this is interrupted, finish it with:\n  {} update\n", program.display());
     }
     interrupt::defer_during(|| update.carry_out().map(|told| print!("{told}")))?;
-    Ok(Exit::Ok)
+    // It could not be read before either, or an interrupted update could not be undone.
+    let Some(problem) = workspace::problem(root) else { return Ok(Exit::Ok) };
+    eprintln!("\nCargo can't read the course, so no command works until you correct this:\n\n{problem}");
+    Ok(Exit::NotPassed)
 }
 
 /// `cargo xtask` compiles this program from files that are about to change, and half of each version may not compile.
@@ -103,6 +126,8 @@ fn keep_this_program(root: &Path) -> io::Result<PathBuf> {
 /// An update that knows what it will do, and has changed nothing yet.
 struct Update<'a> {
     root: &'a Path,
+    args: UpdateArgs,
+    on_conflict: OnConflict,
     origin: Origin,
     new: Version,
     /// The listing of the new version, and its path.
@@ -112,6 +137,7 @@ struct Update<'a> {
     /// The folder for everything that is replaced, relative to the root.
     kept: String,
     plan: Plan,
+    bases: Bases,
     unfinished: Unfinished,
 }
 
@@ -120,11 +146,24 @@ impl Unfinished {
     fn load(root: &Path) -> Option<Self> {
         serde_json::from_slice(&fs::read(root.join(UNFINISHED)).ok()?).ok()
     }
+
+    /// The record of a run that goes on with `plan`. What this run had to say is added to the plan.
+    fn go_on(self, plan: &mut Plan, origin: &Origin, version: String, goes_back: bool) -> Self {
+        plan.notes.extend(self.notes);
+        plan.class = plan.class.take().or(self.class);
+        let Plan { notes, merged, class, .. } = plan;
+        let from = Some(origin.name());
+        Unfinished { from, version, notes: notes.clone(), goes_back, merged: merged.clone(), class: class.clone() }
+    }
 }
 
 impl<'a> Update<'a> {
     /// Plans an update; `None` if the learner has the version, or a later one, and nothing is left to do.
     fn prepare(root: &'a Path, args: &UpdateArgs) -> Result<Option<Self>, Failure> {
+        Update::prepare_to(if args.replace { OnConflict::Replace } else { OnConflict::Refuse }, root, args)
+    }
+
+    fn prepare_to(on_conflict: OnConflict, root: &'a Path, args: &UpdateArgs) -> Result<Option<Self>, Failure> {
         guard::no_conflicts(root)?;
         let stopped = Unfinished::load(root);
         let from = args.from.as_deref().or(stopped.as_ref().and_then(|stopped| stopped.from.as_deref()));
@@ -147,28 +186,61 @@ impl<'a> Update<'a> {
         // After half an update to yet another version, no listing says what is on the disk.
         let is_mixed = stopped.is_some() && resumed.is_none();
         // Measured from an earlier commit, all that the course has changed since would look like the learner's work.
-        let common = || origin.common_version(root).filter(|_| !goes_back);
-        let old = origin::listing_in(root).or_else(common).filter(|_| !is_mixed);
+        let in_history = || Base::in_history(root, &origin, &new, &lineage).filter(|_| !goes_back);
+        let base = Base::listed(root, &origin).or_else(in_history).filter(|_| !is_mixed);
+        let base = base.as_ref();
         let kept = unused_folder(root);
-        let mut plan = plan::plan(root, old.as_ref(), &new, &kept)?;
+        let may_lack_exercises =
+            !is_handout && (base.is_none_or(|base| base.is_guessed) || root.join(handout::LISTING).exists());
+        let merged_before = &resumed.map(|stopped| stopped.merged.clone()).unwrap_or_default();
+        let mut plan =
+            plan::plan(Request { root, base, new: &new, kept: &kept, on_conflict, may_lack_exercises, merged_before })?;
         match resumed {
             None if !plan.steps.is_empty() => guard::goes_forward(&origin, &theirs, &mine, args)?,
             None if goes_back && !args.downgrade => return Ok(None),
             _ => {}
         }
-        plan.notes.extend(stopped.unwrap_or_default().notes);
+        obstacle::refuse(&plan.obstacles, &guard::command(&origin, args))?;
+        let unfinished = stopped.unwrap_or_default().go_on(&mut plan, &origin, version, goes_back);
 
         if let Some(mine) = mine.lineage.filter(|_| !goes_back) {
             lineage.replace(&mine);
         }
-        let listing = tracked_listing(root, &origin, &new).unwrap_or_else(|| listing_of(&new, is_handout, lineage));
-        let unfinished = Unfinished { from: Some(origin.name()), version, notes: plan.notes.clone(), goes_back };
-        Ok(Some(Update { root, origin, new, listing, is_whole, kept, plan, unfinished }))
+        let texts = texts_to_remember(&new, base, &plan);
+        let listing =
+            tracked_listing(root, &origin, &new).unwrap_or_else(|| listing_of(&new, is_handout, lineage, texts));
+        let bases = plan.merged.keys().map(|path| (path.clone(), base.and_then(|base| base.text(path)))).collect();
+        let args = args.clone();
+        Ok(Some(Update { root, args, on_conflict, origin, new, listing, is_whole, kept, plan, bases, unfinished }))
     }
 
-    /// Carries out the update. Returns the message for the learner.
+    /// Carries out the update, unless that leaves a workspace which cargo can't read. Returns the message for the learner.
     fn carry_out(&self) -> Result<String, Failure> {
-        self.take_steps(self.plan.steps.len())?;
+        let can_be_undone = !self.root.join(UNFINISHED).exists() && workspace::problem(self.root).is_none();
+        let replaced = self.take_steps(self.plan.steps.len())?;
+        let Some(problem) = can_be_undone.then(|| workspace::problem(self.root)).flatten() else {
+            return self.finish();
+        };
+        self.undo(&replaced)?;
+        let advice = match self.on_conflict {
+            OnConflict::Refuse => obstacle::ways_on(&guard::command(&self.origin, &self.args)),
+            OnConflict::Replace => match Update::prepare_to(OnConflict::ReplaceLists, self.root, &self.args)? {
+                Some(update) => return update.carry_out(),
+                None => "Run the update again.".to_owned(),
+            },
+            OnConflict::ReplaceLists => {
+                "Move the crates that you have added out of the course, or run `rustup update` if\n\
+                                         your Rust is too old. Then run the update again."
+                    .to_owned()
+            }
+        };
+        Err(Failure::new(format!(
+            "Nothing was changed: cargo could not read your course with the new version.\n\n{problem}\n\n{advice}"
+        )))
+    }
+
+    /// Records the new version, once all steps are taken. Returns the message for the learner.
+    fn finish(&self) -> Result<String, Failure> {
         let (path, listing) = &self.listing;
         // A launcher lays out the same listing differently, and git would show a change.
         if Listing::load(&self.root.join(path)).is_none_or(|there| Some(there) != Listing::parse(&listing.text())) {
@@ -176,7 +248,7 @@ impl<'a> Update<'a> {
         }
         let merged = match self.origin {
             Origin::Commit(_) if self.unfinished.goes_back => Err("git can't merge an older version.".to_owned()),
-            _ => self.origin.merge(self.root, &self.new, self.is_whole),
+            _ => self.origin.merge(self.root, &self.new, &self.bases, self.is_whole),
         };
         if merged == Ok(true) && self.origin.tracked_listing(self.root).is_none() {
             // Git knows the version now, and still does after a `git pull`.
@@ -198,35 +270,50 @@ impl<'a> Update<'a> {
         Ok(told)
     }
 
-    /// Takes the first `count` steps.
-    fn take_steps(&self, count: usize) -> Result<(), Failure> {
+    /// Takes the first `count` steps. Returns what each has replaced.
+    fn take_steps(&self, count: usize) -> Result<Vec<Option<File>>, Failure> {
         for (path, file) in &self.plan.attachments {
             file.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
         }
         let unfinished = serde_json::to_vec(&self.unfinished).map_err(io::Error::other);
         let written = unfinished.and_then(|json| File::new(json).write(&self.root.join(UNFINISHED)));
         written.map_err(|error| stopped(WORK, &error))?;
-        for Step { path, file } in &self.plan.steps[..count] {
-            let done = self.keep(path).and_then(|()| match file {
-                Some(file) => file.write(&self.root.join(path)),
-                None => version::remove(self.root, path),
-            });
-            done.map_err(|error| stopped(path, &error))?;
+        let take = |Step { path, file }: &Step| {
+            let done = self.keep(path).and_then(|replaced| self.put(path, file.as_ref()).map(|()| replaced));
+            done.map_err(|error| stopped(path, &error))
+        };
+        self.plan.steps[..count].iter().map(take).collect()
+    }
+
+    /// Takes back all steps, given what each has replaced.
+    fn undo(&self, replaced: &[Option<File>]) -> Result<(), Failure> {
+        for (Step { path, .. }, file) in self.plan.steps.iter().zip(replaced).rev() {
+            self.put(path, file.as_ref()).map_err(|error| stopped(path, &error))?;
         }
-        Ok(())
+        let _ = fs::remove_dir_all(self.root.join(&self.kept));
+        fs::remove_file(self.root.join(UNFINISHED)).map_err(|error| stopped(WORK, &error))
+    }
+
+    /// Writes or removes a file. A link stays: the plan has made sure that nothing of the user's is behind it.
+    fn put(&self, path: &str, file: Option<&File>) -> io::Result<()> {
+        match file {
+            Some(file) if self.root.join(path).is_symlink() => file.write(&self.root.join(path).canonicalize()?),
+            Some(file) => file.write(&self.root.join(path)),
+            None => version::remove(self.root, path),
+        }
     }
 
     /// Keeps a file as it is now, not as it was when the plan was made: an editor may have saved it since.
-    fn keep(&self, path: &str) -> io::Result<()> {
-        let bytes = match fs::read(self.root.join(path)) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+    fn keep(&self, path: &str) -> io::Result<Option<File>> {
+        let file = match File::read(&self.root.join(path)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             read => read?,
         };
         let copy = self.root.join(&self.kept).join(path);
         copy.parent().map_or(Ok(()), fs::create_dir_all)?;
         let mut copy = fs::File::create(copy)?;
-        copy.write_all(&bytes)?;
-        copy.sync_all()
+        copy.write_all(&file.bytes)?;
+        copy.sync_all().map(|()| Some(file))
     }
 }
 
@@ -236,8 +323,10 @@ fn adapt_to_copy(root: &Path, new: &mut Version) -> bool {
     let is_handout = |version: &Version| version.contains_key(handout::LISTING);
     if root.join(handout::LISTING).exists() && !is_handout(new) {
         // The course itself knows nothing of an instructor's choices. Only another handout takes them back.
-        if let Ok(choice) = fs::read(root.join(required::FILE)) {
-            new.entry(required::FILE.to_owned()).or_insert(File::new(choice));
+        for path in [required::FILE, choice::PRESET] {
+            if let Ok(choice) = fs::read(root.join(path)) {
+                new.entry(path.to_owned()).or_insert(File::new(choice));
+            }
         }
         if let Some(address) = repository::setting(root) {
             repository::set(new, &address);
@@ -264,13 +353,32 @@ fn tracked_listing(root: &Path, origin: &Origin, new: &Version) -> Option<(&'sta
     Some((LISTING, origin.tracked_listing(root)?))
 }
 
+/// The texts that the next update may need as the base of a merge, and that git may never get: those that are merged, and
+/// those that `new` changes.
+fn texts_to_remember(new: &Version, base: Option<&Base<'_>>, plan: &Plan) -> BTreeMap<String, String> {
+    let written = plan.steps.iter().map(|step| &step.path);
+    let with_lists = written.filter(|path| new.get(*path).is_some_and(|file| merge::has_lists(path, &file.text())));
+    let remembered = base.iter().flat_map(|base| base.listing.texts.keys());
+    let paths = with_lists.chain(plan.merged.keys()).chain(remembered);
+    paths.filter_map(|path| Some((path.clone(), new.get(path)?.text()))).collect()
+}
+
 /// The listing to write for a version, and its path. That of an instructor's handout stays as it came: git tracks it.
-fn listing_of(new: &Version, came_as_handout: bool, lineage: Lineage) -> (&'static str, File) {
+fn listing_of(
+    new: &Version,
+    came_as_handout: bool,
+    lineage: Lineage,
+    texts: BTreeMap<String, String>,
+) -> (&'static str, File) {
     let with_lineage = |listing| Listing { lineage: Some(lineage), ..listing }.to_file();
     match new.get(handout::LISTING) {
         Some(file) if came_as_handout => (handout::LISTING, file.clone()),
         Some(file) => (handout::LISTING, with_lineage(Listing::parse(&file.text()).expect("`cut` has written it"))),
-        None => (LISTING, with_lineage(Listing::of(new))),
+        None => {
+            let mut listing = Listing::of(new);
+            listing.texts.extend(texts);
+            (LISTING, with_lineage(listing))
+        }
     }
 }
 

@@ -16,5 +16,6 @@ mod released;
 mod short_way;
 mod stages;
 mod together;
+mod update;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod wine;

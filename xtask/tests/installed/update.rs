@@ -11,7 +11,7 @@ use crate::machine::{Machine, WARM_UP, course, exits};
 /// In the place of cargo, a script names the `xtask` that is built already.
 pub fn with_xtask(machine: &Machine, mut command: Command) -> Command {
     let built = serde_json::json!({ "executable": env!("CARGO_BIN_EXE_xtask") });
-    let script = format!("#!/bin/sh\necho \"$@\" > '{}'\necho '{built}'\n", machine.path("bin/asked").display());
+    let script = format!("#!/bin/sh\necho \"$@\" >> '{}'\necho '{built}'\n", machine.path("bin/asked").display());
     machine.lay("bin", &[("cargo".to_owned(), File { bytes: script.into(), executable: true })].into());
     command.env("PATH", format!("{}:{}", machine.path("bin").display(), env::var("PATH").expect("it is set")));
     command
@@ -54,6 +54,19 @@ fn update_brings_the_launchers_course_and_keeps_the_work_also_in_a_clone() {
     machine.git("mine", "add .");
     assert_eq!(machine.git("mine", "status --porcelain .faultlines"), "M  .faultlines/version.json\n");
     assert!(exits(0, &mut update(&machine, "")).contains("this version of the course already"));
+}
+
+#[test]
+#[ignore = "full tier: installs the launcher"]
+fn a_course_before_0_6_0_is_updated_by_the_launchers_command_from_any_source() {
+    for rest in ["", "--replace", "../../theirs"] {
+        let machine = Machine::new("command");
+        from_another_launcher(&machine, "0.5.0");
+        machine.lay("theirs", &course());
+        exits(0, &mut update(&machine, rest));
+        assert!(machine.read("bin/asked").contains(".faultlines/update/launcher-"), "with `{rest}`");
+        machine.assert_holds("mine", &course());
+    }
 }
 
 #[test]

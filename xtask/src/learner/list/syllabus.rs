@@ -37,7 +37,8 @@ fn heading(week: &Week<'_>, progress: &Progress, is_next: bool) -> Row {
 fn task_row(context: &Context, task: &Task<'_>, progress: &Progress) -> Row {
     let state = match State::of(&context.root, task.chapter, task.exercise, progress) {
         _ if task.is_done(progress) => State::Of(ExerciseStatus::Passed),
-        State::Of(ExerciseStatus::Failed) if !task.is_begun(progress) => State::Of(ExerciseStatus::NotStarted),
+        // The check has stopped before these stages, so nothing says whether they are written.
+        State::Of(ExerciseStatus::Failed) if !task.is_begun(progress) => State::NotChecked,
         State::NotChecked if task.is_begun(progress) => State::Of(ExerciseStatus::Failed),
         state => state,
     };

@@ -64,12 +64,11 @@ pub(super) fn goes_forward(origin: &Origin, new: &Identity, mine: &Identity, arg
                 Origin::Commit(_) => "If that is your own repository, get your work from it with `git pull`.",
                 Origin::Path(_) => "Get the newest version from where you got the course.",
             };
-            let name = named.map(|name| format!(" {}", crate::course::checkout::quoted(name))).unwrap_or_default();
-            let command = if matches!(origin, Origin::Launcher(_)) { "faultlines" } else { "cargo xtask" };
             Err(Failure::new(format!(
                 "Nothing was changed: {what} is older than yours.{}\n\n{advice}\n\
-                 To go back to the older version, and keep your work:\n  {command} update{name} --downgrade",
-                numbers.unwrap_or_default()
+                 To go back to the older version, and keep your work:\n  {} --downgrade",
+                numbers.unwrap_or_default(),
+                command(origin, args)
             )))
         }
         (Order::Unknown, Origin::Launcher(_)) if !args.same_version => Err(Failure::new(format!(
@@ -79,4 +78,16 @@ pub(super) fn goes_forward(origin: &Origin, new: &Identity, mine: &Identity, arg
         ))),
         (Order::Newer | Order::Unknown, _) => Ok(()),
     }
+}
+
+/// The command that was run, for a message that adds a flag to it.
+pub(super) fn command(origin: &Origin, args: &UpdateArgs) -> String {
+    let start = match (origin, &args.from) {
+        (Origin::Launcher(_), _) => "faultlines update".to_owned(),
+        (_, Some(name)) => format!("cargo xtask update {}", crate::course::checkout::quoted(name)),
+        (_, None) => "cargo xtask update".to_owned(),
+    };
+    let flags =
+        [(args.downgrade, " --downgrade"), (args.same_version, " --same-version"), (args.replace, " --replace")];
+    flags.into_iter().filter(|(is_given, _)| *is_given).fold(start, |command, (_, flag)| command + flag)
 }

@@ -10,6 +10,9 @@ const MAX_LINES: usize = 21;
 /// How many of them the notes about single files may take, so that some are left for the news.
 const MAX_NOTE_LINES: usize = 6;
 
+/// The first line of a summary, its last two, its two empty ones, and the heading of the notes.
+const FRAME_LINES: usize = 6;
+
 /// A list of exercises is cut so that it takes two lines at most.
 const MAX_LIST_COLUMNS: usize = 100;
 
@@ -30,17 +33,20 @@ impl Message<'_> {
         if self.is_empty() {
             return "You have this version of the course already.\n".to_owned();
         }
-        let mut rest = format!("\n{}{}{}\n", self.lists(MAX_LIST_COLUMNS), self.about_contracts(), self.to_look_at());
+        let parts = [self.about_the_course(), self.lists(MAX_LIST_COLUMNS), self.about_contracts(), self.to_look_at()];
+        let mut rest = format!("\n{}\n", parts.concat());
         rest += &format!("All details: {}\n", self.report_path());
         rest += &format!("Everything that was replaced is kept in {}\n", self.kept);
         let room = MAX_LINES.saturating_sub(rest.lines().count() + 1);
-        format!("The course is updated. {CHANGELOG} has all that is new.\n{}{rest}", headlines(&self.plan.news, room))
+        let pointer =
+            if self.plan.has_new_changelog { format!(" {CHANGELOG} has all that is new.") } else { String::new() };
+        format!("The course is updated.{pointer}\n{}{rest}", headlines(&self.plan.news, room))
     }
 
     /// The path and the text of the report, unless nothing has happened.
     pub(super) fn report(&self) -> Option<(String, String)> {
         let [contracts, files] = [true, false].map(|of_contracts| self.notes(of_contracts).join("\n"));
-        let parts = [self.lists(usize::MAX), files, self.about_contracts(), contracts];
+        let parts = [self.about_the_course(), self.lists(usize::MAX), files, self.about_contracts(), contracts];
         let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
         (!self.is_empty()).then(|| (self.report_path(), format!("The course is updated.\n\n{}", parts.join("\n"))))
     }
@@ -59,10 +65,23 @@ impl Message<'_> {
         notes.map(|(_, note)| note.as_str()).collect()
     }
 
-    /// What has become of the exercises. The names in each list take at most `max_columns`.
+    /// Where the class is, and whether changes to the course's own files could be kept.
+    fn about_the_course(&self) -> String {
+        let blind = "Your copy did not say which version it was. So changes of yours to the course's own files may have been replaced.";
+        let parts = self.plan.class.as_deref().into_iter().chain(self.plan.is_blind.then_some(blind));
+        parts.map(|text| wrap::paragraphs(text, "", COLUMNS)).collect()
+    }
+
+    /// What has become of the exercises and of the merged files. The names in each list take at most `max_columns`.
     fn lists(&self, max_columns: usize) -> String {
         let Plan { added, renewed, stayed, .. } = self.plan;
-        let lists = [("New", added), ("Not begun, renewed", renewed), ("Your work stays", stayed)];
+        let merged = &self.plan.merged.keys().filter(|path| !self.plan.notes.contains_key(*path)).cloned().collect();
+        let lists = [
+            ("New", added),
+            ("Not begun, renewed", renewed),
+            ("Your work stays", stayed),
+            ("Merged with your changes", merged),
+        ];
         let list = |(what, ids): (&str, &Vec<String>)| {
             let shown = (1..=ids.len()).take_while(|count| ids[..*count].join(", ").len() <= max_columns).count();
             let more = if shown < ids.len() { format!(" and {} more", ids.len() - shown) } else { String::new() };
@@ -89,10 +108,13 @@ impl Message<'_> {
         if notes.is_empty() {
             return String::new();
         }
-        let fits = |count: &usize| notes[..*count].concat().lines().count() <= MAX_NOTE_LINES;
+        let above = self.about_the_course() + &self.lists(MAX_LIST_COLUMNS) + &self.about_contracts();
+        let room = MAX_NOTE_LINES.min(MAX_LINES.saturating_sub(above.lines().count() + FRAME_LINES));
+        let fits = |count: &usize| notes[..*count].concat().lines().count() <= room;
         let shown = (1..=notes.len()).take_while(fits).count();
         let heading = match notes.len() {
             all if all == shown => "Look at these files of yours:".to_owned(),
+            all if shown == 0 => format!("Look at the {all} files of yours that the details name."),
             all => format!("Look at these {shown} files of yours, and at {} more in the details:", all - shown),
         };
         format!("{heading}\n{}", notes[..shown].concat())

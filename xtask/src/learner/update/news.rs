@@ -38,6 +38,13 @@ pub(super) fn since(old: &str, new: &str) -> Vec<News> {
     news
 }
 
+/// The beginnings of the commit ids that the headings name, as in `## 0.5.0 (2026-12-31, commit 9f367629)`.
+pub(super) fn released_commits(changelog: &str) -> Vec<String> {
+    let headings = changelog.lines().filter(|line| line.starts_with("## "));
+    let ids = headings.filter_map(|heading| heading.split_once(", commit ")?.1.strip_suffix(')'));
+    ids.filter(|id| !id.is_empty()).map(str::to_owned).collect()
+}
+
 /// The items for learners, each with its version. What is not released yet, and has no number, counts for the one
 /// before it, so that its items are known when they have got theirs.
 fn items(changelog: &str) -> Vec<(Number, String)> {
@@ -87,5 +94,6 @@ mod tests {
     fn the_changelog_of_this_course_has_the_form_that_is_read() {
         let changelog = std::fs::read_to_string(format!("{}/../{CHANGELOG}", env!("CARGO_MANIFEST_DIR"))).unwrap();
         assert!(since("", &changelog).iter().any(|it| it.headline == "Four exercises go further."));
+        assert!(released_commits(&changelog).contains(&"9f367629".to_owned()));
     }
 }

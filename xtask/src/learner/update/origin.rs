@@ -1,9 +1,11 @@
 //! Where a new version comes from: a commit, an archive, or a folder. And what git is told afterwards.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use super::merge::{self, Texts};
 use super::{LISTING, WORK};
 use crate::Failure;
 use crate::course::lineage::Lineage;
@@ -12,7 +14,8 @@ use crate::course::version::{self, File, Listing, Version};
 use crate::instructor::handout;
 use crate::system::git::Git;
 
-const UPSTREAM: &str = "@{upstream}";
+/// The branch that `git pull` would take.
+pub(super) const UPSTREAM: &str = "@{upstream}";
 
 /// Where a copy may have its listing. The first one counts.
 const LISTINGS: [&str; 2] = [handout::LISTING, LISTING];
@@ -41,6 +44,9 @@ pub(super) enum Origin {
     /// A commit of the learner's repository, by its id.
     Commit(String),
 }
+
+/// Files that were merged, each with the text that both sides began with, if that is known.
+pub(super) type Bases = BTreeMap<String, Option<String>>;
 
 /// A version as it came.
 pub(super) struct Source {
@@ -85,8 +91,8 @@ impl Origin {
     pub(super) fn read(&self, root: &Path) -> Result<Source, Failure> {
         let read = match self {
             Origin::Commit(id) => course_at(Git::at(root), id),
-            Origin::Launcher(folder) => course_in(folder),
-            Origin::Path(folder) if folder.is_dir() => course_in(folder),
+            Origin::Launcher(folder) => course_in(folder, false),
+            Origin::Path(folder) if folder.is_dir() => course_in(folder, true),
             Origin::Path(archive) => unpacked(archive, &root.join(WORK).join("unpacked")),
         };
         let is_course =
@@ -101,15 +107,6 @@ impl Origin {
         })
     }
 
-    /// The last version that the learner's history has in common with the course's, if git knows one.
-    pub(super) fn common_version(&self, root: &Path) -> Option<Listing> {
-        let git = Git::repository(root)?;
-        // An archive has no history. The branch that the learner follows won't do: it may have their own changes.
-        let Origin::Commit(id) = self else { return None };
-        let common = git.text(&["merge-base", "HEAD", id]).ok()?;
-        version::of_commit(git, &common).ok().as_ref().map(Listing::of)
-    }
-
     /// The listing in the commit, if that is one of a learner's own course from `faultlines init`.
     pub(super) fn tracked_listing(&self, root: &Path) -> Option<File> {
         let Origin::Commit(id) = self else { return None };
@@ -117,11 +114,11 @@ impl Origin {
     }
 
     /// Tells git that the commit is merged, as `git pull` would: `git status` then shows only the learner's own work.
-    /// Touches no file. Returns whether there was a commit to merge.
+    /// Touches no file. `merged` has the files with changes of both sides. Returns whether there was a commit to merge.
     ///
     /// # Errors
     /// Why git was not told. The update is complete without it.
-    pub(super) fn merge(&self, root: &Path, new: &Version, is_whole: bool) -> Result<bool, String> {
+    pub(super) fn merge(&self, root: &Path, new: &Version, merged: &Bases, is_whole: bool) -> Result<bool, String> {
         let Origin::Commit(id) = self else { return Ok(false) };
         let git = Git::at(root);
         if !is_whole {
@@ -131,10 +128,11 @@ impl Origin {
         if git.is_ancestor(id, &head) {
             return Ok(true);
         }
-        let merged = if git.is_ancestor(&head, id) { id.clone() } else { merge_commit(root, [&head, id], new)? };
+        let commit =
+            if git.is_ancestor(&head, id) { id.clone() } else { merge_commit(root, [&head, id], new, merged)? };
         // This refuses to overwrite anything that is staged.
-        git.text(&["read-tree", "-m", "-i", &head, &merged])?;
-        git.text(&["update-ref", "-m", "cargo xtask update", "HEAD", &merged, &head])?;
+        git.text(&["read-tree", "-m", "-i", &head, &commit])?;
+        git.text(&["update-ref", "-m", "cargo xtask update", "HEAD", &commit, &head])?;
         Ok(true)
     }
 }
@@ -159,19 +157,28 @@ fn fetch(git: Git<'_>, name: &str) -> Result<Option<String>, String> {
 }
 
 /// A commit with both parents. Its tree is the learner's last commit, plus the files that on disk now equal the new
-/// version. What the learner has not committed stays uncommitted.
-fn merge_commit(root: &Path, [head, id]: [&str; 2], new: &Version) -> Result<String, String> {
+/// version or were merged with it. What the learner has not committed stays uncommitted.
+fn merge_commit(root: &Path, [head, id]: [&str; 2], new: &Version, merged: &Bases) -> Result<String, String> {
     let index = root.join(WORK).join("index");
     let git = Git::at(root).with_index(&index);
     git.text(&["read-tree", head])?;
     let different = git.text(&["diff", "--name-only", "--no-renames", "-z", head, id])?;
     let is_taken = |path: &&str| match (fs::read(root.join(path)), new.get(*path)) {
-        (Ok(bytes), Some(file)) => File::new(bytes).is(file) || version::is_of_a_package(path),
+        (Ok(bytes), Some(file)) => File::new(bytes).is(file) || merged.contains_key(*path),
         (Err(_), None) => true,
         _ => false,
     };
     let taken: String = different.split('\0').filter(is_taken).flat_map(|path| [path, "\0"]).collect();
     git.bytes(&["update-index", "--add", "--remove", "--replace", "-z", "--stdin"], taken.as_bytes())?;
+    for (path, base) in merged {
+        // The file on disk may also have changes that are not committed.
+        let Some((base, committed)) = base.as_ref().zip(file_at(git, head, path)) else { continue };
+        let texts = Texts { base, mine: &committed.text(), new: &new[path].text() };
+        let Some(text) = merge::cleanly(path, texts) else { continue };
+        let blob = git.bytes(&["hash-object", "-w", "--stdin"], text.as_bytes())?;
+        let mode = if new[path].executable { "100755" } else { "100644" };
+        git.text(&["update-index", "--add", "--cacheinfo", mode, String::from_utf8_lossy(&blob).trim(), path])?;
+    }
     // A course from `faultlines init` tracks its listing. If the course's own history is merged, git knows the version instead.
     let action = if file_at(git, id, LISTING).is_some() { "--add" } else { "--force-remove" };
     git.text(&["update-index", action, "--", LISTING])?;
@@ -180,7 +187,7 @@ fn merge_commit(root: &Path, [head, id]: [&str; 2], new: &Version) -> Result<Str
 }
 
 /// The course in a folder, or in the one folder in it that has a course, as archives often have.
-fn course_in(folder: &Path) -> Result<Source, String> {
+fn course_in(folder: &Path, follows_links: bool) -> Result<Source, String> {
     let is_course = |folder: &Path| folder.join("course.toml").is_file();
     let inside = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
     let courses: Vec<PathBuf> = inside.filter(|folder| is_course(folder)).collect();
@@ -189,7 +196,7 @@ fn course_in(folder: &Path) -> Result<Source, String> {
         [only] => only,
         _ => return Err(NO_COURSE.to_owned()),
     };
-    Ok(Source { files: version::of_folder(top, |_| true)?, lineage: lineage_in(top) })
+    Ok(Source { files: version::of_folder_with_links(top, |_| true, |_| follows_links)?, lineage: lineage_in(top) })
 }
 
 /// The course in a commit. If the commit has a listing, its history is a learner's, and not that of the course.
@@ -199,7 +206,7 @@ fn course_at(git: Git<'_>, id: &str) -> Result<Source, String> {
     Ok(Source { files: version::of_commit(git, id)?, lineage: listed.or_else(|| Lineage::of_commit(git, id)) })
 }
 
-fn file_at(git: Git<'_>, id: &str, path: &str) -> Option<File> {
+pub(super) fn file_at(git: Git<'_>, id: &str, path: &str) -> Option<File> {
     git.bytes(&["cat-file", "blob", &format!("{id}:{path}")], &[]).ok().map(File::new)
 }
 
@@ -229,7 +236,7 @@ fn unpacked(archive: &Path, folder: &Path) -> Result<Source, String> {
     let done = unpack("tar", "-xf").or_else(|reason| if is_zip { unpack("unzip", "-qo") } else { Err(reason) });
     let done = done
         .map_err(|reason| format!("it can't be unpacked.\n{reason}\nYou can unpack it yourself, and name the folder."));
-    let read = done.and_then(|()| course_in(folder));
+    let read = done.and_then(|()| course_in(folder, false));
     let _ = fs::remove_dir_all(folder);
     read
 }

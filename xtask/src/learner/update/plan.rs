@@ -1,25 +1,30 @@
 //! What an update does with each file, and what it says about it.
 //!
-//! | file | not changed by the learner | changed by the learner |
+//! | file | not changed by the user | changed by the user |
 //! |---|---|---|
 //! | an exercise | the new stub | stays; what is new in its contract and stub is saved |
 //! | of the course, the same in the new version | stays | stays |
-//! | of the course, changed in the new version | replaced | merged if it is a manifest or the like; else replaced, with a note |
-//! | of the course, gone in the new version | removed | removed, with a note |
+//! | of the course, changed in the new version | replaced | merged, or else an [`Obstacle`] |
+//! | of the course, gone in the new version | removed | an [`Obstacle`] |
 //! | any other | | stays |
+//!
+//! A file behind a symbolic link counts like any other. But what the user may have written is never changed there.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use diff::Result as Line;
 
-use super::WORK;
+use super::base::Base;
+use super::class;
+use super::merge::{self, Texts};
 use super::news::{self, News};
+use super::obstacle::Obstacle;
 use crate::Failure;
 use crate::course::required;
+use crate::course::syllabus::choice;
 use crate::course::version::{self, ExercisePaths, File, Listing, Version};
 use crate::instructor::handout;
-use crate::system::git::Git;
 
 /// Where a file that the new version does not have may break the build.
 const COMPILED: [&str; 5] = ["harness/", "lessons/builder/", "lessons/problems/", "solutions/", "xtask/"];
@@ -47,42 +52,109 @@ pub(super) struct Plan {
     pub added: Vec<String>,
     /// What the new changelog says, and the old one does not.
     pub news: Vec<News>,
+    /// Whether files were replaced without knowing if the user had changed them.
+    pub is_blind: bool,
+    /// Whether the changelog has changed at all.
+    pub has_new_changelog: bool,
+    /// What to say if the class moves to another week or syllabus.
+    pub class: Option<String>,
+    /// The files that get the changes of both sides, each with the fingerprint of the result.
+    pub merged: BTreeMap<String, String>,
+    /// Why the plan must not be carried out, by the exercise or file that it is about.
+    pub obstacles: BTreeMap<String, Obstacle>,
 }
 
-/// The plan that brings `root` from the version `old`, if that is known, to `new`. What is replaced will be in the folder `kept`.
-pub(super) fn plan(root: &Path, old: Option<&Listing>, new: &Version, kept: &str) -> Result<Plan, Failure> {
-    fn top(path: &str) -> &str {
-        path.split('/').next().unwrap_or(path)
-    }
-    let paths = new.keys().chain(old.iter().flat_map(|old| old.files.keys()));
-    let tops: BTreeSet<&str> = paths.map(|path| top(path)).collect();
-    let disk = version::of_folder(root, |path| tops.contains(top(path))).map_err(|reason| {
-        Failure::new(format!("{reason}.\n\nNothing was changed. Make it readable, and try again."))
-    })?;
-    let mut planner = Planner { root, old, new, disk: &disk, kept, plan: Plan::default(), settled: BTreeSet::new() };
+/// What is done where the user's changes conflict with the new version.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum OnConflict {
+    /// Nothing.
+    Refuse,
+    /// The new version's file is taken. Of a file that [has lists](merge::has_lists), only the lines that conflict are.
+    Replace,
+    /// The new version's file is taken, and so is every file that has lists. They are sure to fit together.
+    ReplaceLists,
+}
+
+/// What a plan is made from.
+#[derive(Clone, Copy)]
+pub(super) struct Request<'a> {
+    pub root: &'a Path,
+    /// The version that the copy began with, if that is known.
+    pub base: Option<&'a Base<'a>>,
+    pub new: &'a Version,
+    /// The folder for what is replaced.
+    pub kept: &'a str,
+    pub on_conflict: OnConflict,
+    /// Whether the new version may lack an exercise only because it knows nothing of an instructor's.
+    pub may_lack_exercises: bool,
+    /// The [`Plan::merged`] of an interrupted run. No file is merged twice.
+    pub merged_before: &'a BTreeMap<String, String>,
+}
+
+/// The plan that brings a copy to the new version.
+pub(super) fn plan(request: Request<'_>) -> Result<Plan, Failure> {
+    let Request { root, new, .. } = request;
+    let old = request.base.map(|base| &base.listing);
+    let disk = read_disk(root, old, new)?;
+    let plan = Plan { is_blind: request.base.is_none_or(|base| base.is_guessed), ..Plan::default() };
+    let mut planner = Planner { request, old, new, disk: &disk, plan, settled: BTreeSet::new() };
     planner.settled.insert(handout::LISTING.to_owned());
     let before = version::exercises(&disk);
     let after = version::exercises(new);
     for (id, places) in &after {
         planner.exercise(id, before.get(id), places);
     }
+    for (id, places) in before.iter().filter(|(id, _)| !after.contains_key(*id)) {
+        planner.unknown_exercise(id, places);
+    }
     // Removing comes first: a file may make way for a folder of its name.
     for (path, file) in disk.iter().filter(|(path, _)| !new.contains_key(*path)) {
         planner.gone(path, file, before.values().find(|places| places.work == *path));
     }
-    for (path, file) in new {
-        planner.course_file(path, file);
+    for path in new.keys() {
+        planner.course_file(path);
     }
+    planner.guard_links(&before);
     let [old_log, new_log] = [&disk, new].map(|it| it.get(news::CHANGELOG).map(File::text).unwrap_or_default());
-    Ok(Plan { news: news::since(&old_log, &new_log), ..planner.plan })
+    Ok(Plan {
+        news: news::since(&old_log, &new_log),
+        has_new_changelog: old_log != new_log,
+        class: class::moved(root, &disk, new),
+        ..planner.plan
+    })
+}
+
+/// The files of the copy, as the compiler sees them. A link is followed if the course has its name, or if it is among the
+/// exercises. Any other may lead to a whole disk.
+fn read_disk(root: &Path, old: Option<&Listing>, new: &Version) -> Result<Version, Failure> {
+    let paths = new.keys().chain(old.iter().flat_map(|old| old.files.keys()));
+    let known: BTreeSet<&str> = paths.flat_map(|path| way_to(path)).collect();
+    let is_wanted = |path: &str| way_to(path).next().is_some_and(|top| known.contains(top));
+    let is_followed = |path: &str| known.contains(path) || path.starts_with("exercises/") && path.contains("/src/");
+    version::of_folder_with_links(root, is_wanted, is_followed)
+        .map_err(|reason| Failure::new(format!("{reason}.\n\nNothing was changed. Make it readable, and try again.")))
+}
+
+/// `a`, `a/b` and `a/b/c` for `a/b/c`.
+fn way_to(path: &str) -> impl Iterator<Item = &str> {
+    path.match_indices('/').map(|(at, _)| &path[..at]).chain([path])
+}
+
+/// What becomes of a file that the new version has.
+enum Outcome {
+    Stays,
+    /// The user has not changed it, or nothing says so.
+    Renewed,
+    Merged(File),
+    /// This is written if the user asks for it.
+    Conflict(Obstacle, File),
 }
 
 struct Planner<'a> {
-    root: &'a Path,
+    request: Request<'a>,
     old: Option<&'a Listing>,
     new: &'a Version,
     disk: &'a Version,
-    kept: &'a str,
     plan: Plan,
     /// The paths that have been decided on.
     settled: BTreeSet<String>,
@@ -104,7 +176,8 @@ impl Planner<'_> {
 
     fn exercise(&mut self, id: &str, before: Option<&ExercisePaths>, after: &ExercisePaths) {
         let disk = self.disk;
-        let stub = &self.new[&after.stub];
+        // An instructor may have changed it.
+        let stub = &self.result(&after.stub).expect("every exercise has a stub");
         self.settled.insert(after.work.clone());
         let was = before.unwrap_or(after);
         let is_work = |file: &&File| !file.is(stub) && !self.is_stub(file, was);
@@ -144,7 +217,7 @@ impl Planner<'_> {
         let mut whole = String::new();
         for (what, old, new) in [("contract", &was.contract, &after.contract), ("stub", &was.stub, &after.stub)] {
             let [old_text, new_text] =
-                [self.disk.get(old), self.new.get(new)].map(|file| file.map(File::text).unwrap_or_default());
+                [self.disk.get(old), self.result(new).as_ref()].map(|file| file.map(File::text).unwrap_or_default());
             if old_text == new_text {
                 continue;
             }
@@ -154,11 +227,22 @@ impl Planner<'_> {
             whole += &format!("--- {old}\n+++ {new}\n@@ -1,{removed} +1,{added} @@\n{}", lines.concat());
         }
         if !shown.is_empty() {
-            let kept = format!("{}/{id}", self.kept);
+            let kept = format!("{}/{id}", self.request.kept);
             self.plan.attachments.insert(format!("{kept}.diff"), File::new(whole));
             self.plan.attachments.insert(format!("{kept}.rs"), work.clone());
             let note = format!("{id}\n{shown}  All changes:    {kept}.diff\n  Your file then: {kept}.rs\n");
             self.plan.notes.insert(id.to_owned(), note);
+        }
+    }
+
+    /// An exercise that the new version does not have.
+    fn unknown_exercise(&mut self, id: &str, places: &ExercisePaths) {
+        let is_listed = self.disk.get("course.toml").is_some_and(|course| course.text().contains(&format!("\"{id}\"")));
+        if self.old.is_some_and(|old| !old.files.contains_key(&places.stub)) {
+            // It is the user's own, so its file stays even if it is a stub.
+            self.settled.insert(places.work.clone());
+        } else if is_listed && self.request.may_lack_exercises {
+            self.conflict(id, Obstacle::Exercise);
         }
     }
 
@@ -168,71 +252,158 @@ impl Planner<'_> {
             return;
         }
         let package = path.strip_prefix("exercises/").and_then(|path| path.split_once('/'));
-        // Cargo treats each such folder as a package, and refuses all work if one is not.
-        let is_orphan = package.is_some_and(|(chapter, _)| {
-            let manifest = format!("exercises/{chapter}/Cargo.toml");
-            let was_one =
-                self.disk.contains_key(&manifest) || self.old.is_some_and(|old| old.files.contains_key(&manifest));
-            was_one && !self.new.contains_key(&manifest)
-        });
-        let is_untouched = exercise.map_or(self.is_as_it_came(path, file), |places| self.is_stub(file, places));
-        let was_ours = match self.old {
-            Some(old) => old.files.contains_key(path),
-            None => path != required::FILE && COMPILED.iter().any(|folder| path.starts_with(folder)),
-        };
+        let is_orphan = package.is_some_and(|(chapter, _)| self.is_orphan(chapter));
+        let is_compiled =
+            ![required::FILE, choice::PRESET].contains(&path) && COMPILED.iter().any(|it| path.starts_with(it));
+        let is_listed = self.old.map(|old| old.files.contains_key(path));
+        let is_sure = !self.plan.is_blind;
+        let was_ours = is_listed != Some(false) && (is_sure || is_compiled);
+        let is_untouched =
+            exercise.map_or(is_sure && self.is_as_it_came(path, file), |places| self.is_stub(file, places));
         if package.is_some() && !is_orphan && !is_untouched {
             if exercise.is_some() {
                 self.note(path, "is no longer an exercise. Your file stays, and is not checked.".to_owned());
             }
         } else if is_untouched || was_ours || is_orphan {
             self.step(path, None);
-            if !is_untouched && (self.old.is_some() || is_orphan) {
-                self.note(path, format!("is no longer part of the course. Yours is kept in\n  {}/{path}", self.kept));
+            if !is_untouched && is_sure && !self.was_carried_over(path, file) {
+                self.conflict(path, Obstacle::Removed);
+            }
+            if !is_untouched && (is_sure || is_orphan) {
+                let kept = self.request.kept;
+                self.note(path, format!("is no longer part of the course. Yours is kept in\n  {kept}/{path}"));
             }
         }
+    }
+
+    /// Whether an interrupted run has already copied this file of a chapter to the chapter's new folder.
+    fn was_carried_over(&self, path: &str, file: &File) -> bool {
+        let Some((_, rest)) = path.strip_prefix("exercises/").and_then(|path| path.split_once('/')) else {
+            return false;
+        };
+        let chapters = self.new.keys().filter_map(|path| path.strip_suffix("/Cargo.toml"));
+        let mut copies = chapters.filter_map(|chapter| self.disk.get(&format!("{chapter}/{rest}")));
+        copies.any(|copy| copy.is(file))
+    }
+
+    /// Whether a folder in `exercises/` was a chapter of the course, and is none in the new version. It has to go: cargo
+    /// treats each such folder as a package, and refuses all work if one is not.
+    fn is_orphan(&self, chapter: &str) -> bool {
+        let manifest = format!("exercises/{chapter}/Cargo.toml");
+        let was_ours = self.old.map_or(self.disk.contains_key(&manifest), |old| old.files.contains_key(&manifest));
+        was_ours && !self.new.contains_key(&manifest)
     }
 
     /// A file of the new version that is not an exercise.
-    fn course_file(&mut self, path: &str, new: &File) {
-        let mine = self.disk.get(path);
-        if self.settled.contains(path) || mine.is_some_and(|mine| mine.is(new)) {
+    fn course_file(&mut self, path: &str) {
+        if self.settled.contains(path) {
             return;
         }
-        // Cargo writes its lock file by itself.
-        let Some(mine) = mine.filter(|mine| !self.is_as_it_came(path, mine) && path != "Cargo.lock") else {
-            if mine.is_none() || !self.is_as_it_came(path, new) {
-                self.step(path, Some(new));
+        let kept = format!("{}/{path}", self.request.kept);
+        let replaced = format!("was replaced by the new version. If you miss a change of yours, it is in\n  {kept}");
+        match self.outcome(path) {
+            Outcome::Stays => {}
+            Outcome::Renewed => {
+                self.step(path, self.new.get(path));
+                if self.plan.is_blind && version::is_of_a_package(path) && self.disk.contains_key(path) {
+                    self.note(path, replaced);
+                }
             }
-            return;
-        };
-        if self.is_as_it_came(path, new) {
-            return;
-        }
-        if let Some(merged) = self.merged(path, mine, new) {
-            return self.step(path, Some(&merged));
-        }
-        self.step(path, Some(new));
-        if self.old.is_some() || version::is_of_a_package(path) {
-            let kept = format!("{}/{path}", self.kept);
-            self.note(
-                path,
-                format!("was replaced by the new version. If you miss a change of yours, it is in\n  {kept}"),
-            );
+            Outcome::Merged(file) => {
+                self.plan.merged.insert(path.to_owned(), file.fingerprint());
+                if !self.disk[path].is(&file) {
+                    self.step(path, Some(&file));
+                }
+            }
+            Outcome::Conflict(obstacle, file) => {
+                if !file.is(&self.new[path]) {
+                    self.plan.merged.insert(path.to_owned(), file.fingerprint());
+                }
+                self.step(path, Some(&file));
+                self.conflict(path, obstacle);
+                self.note(path, replaced);
+            }
         }
     }
 
-    /// The file with the changes of both sides, if git is there and they don't conflict.
-    fn merged(&self, path: &str, mine: &File, new: &File) -> Option<File> {
-        let old = self.old?.texts.get(path)?;
-        let folder = self.root.join(WORK);
-        for (name, text) in [("mine", &mine.text()), ("old", old), ("new", &new.text())] {
-            File::new(text.as_str()).write(&folder.join(name)).ok()?;
+    /// What a file of the new version will be after the update.
+    fn result(&self, path: &str) -> Option<File> {
+        let new = self.new.get(path)?;
+        Some(match self.outcome(path) {
+            Outcome::Stays => self.disk[path].clone(),
+            Outcome::Renewed => new.clone(),
+            Outcome::Merged(file) | Outcome::Conflict(_, file) => file,
+        })
+    }
+
+    fn outcome(&self, path: &str) -> Outcome {
+        let new = &self.new[path];
+        let Some(mine) = self.disk.get(path) else { return Outcome::Renewed };
+        if mine.is(new) {
+            return Outcome::Stays;
         }
-        Git::at(&folder).bytes(&["merge-file", "--stdout", "mine", "old", "new"], &[]).ok().map(File::new)
+        let Some(base) = self.request.base.filter(|_| !self.is_as_it_came(path, mine)) else { return Outcome::Renewed };
+        if self.request.on_conflict == OnConflict::ReplaceLists && merge::has_lists(path, &new.text()) {
+            Outcome::Conflict(Obstacle::Incompatible, new.clone())
+        } else if self.is_as_it_came(path, new) {
+            Outcome::Stays
+        } else if self.request.merged_before.get(path) == Some(&mine.fingerprint()) {
+            Outcome::Merged(mine.clone())
+        } else {
+            merged(path, base, mine, new)
+        }
+    }
+
+    fn conflict(&mut self, about: &str, obstacle: Obstacle) {
+        if self.request.on_conflict == OnConflict::Refuse {
+            self.plan.obstacles.insert(about.to_owned(), obstacle);
+        }
+    }
+
+    /// A step may go through a link only to a file that is missing or untouched. What else is there is not the course's.
+    fn guard_links(&mut self, exercises: &BTreeMap<String, ExercisePaths>) {
+        let root = self.request.root;
+        for Step { path, .. } in &self.plan.steps {
+            let links: Vec<&str> = way_to(path).filter(|part| root.join(part).is_symlink()).collect();
+            let Some(link) = links.last() else { continue };
+            let is_stub = |file| exercises.values().any(|places| places.work == *path && self.is_stub(file, places));
+            if !root.join(link).exists() {
+                self.plan.obstacles.insert((*link).to_owned(), Obstacle::Dangling);
+            } else if self.disk.get(path).is_some_and(|file| !self.is_as_it_came(path, file) && !is_stub(file)) {
+                self.plan.obstacles.insert(path.clone(), Obstacle::BehindLink((*link).to_owned()));
+            }
+        }
     }
 
     fn note(&mut self, path: &str, text: String) {
         self.plan.notes.insert(path.to_owned(), format!("{path}\n  {text}\n"));
+    }
+}
+
+/// The outcome for a file that both sides have changed.
+fn merged(path: &str, base: &Base<'_>, mine: &File, new: &File) -> Outcome {
+    let conflict = |obstacle| Outcome::Conflict(obstacle, new.clone());
+    let file = |text: String| File { executable: new.executable, ..File::new(text) };
+    if !base.listing.files.contains_key(path) {
+        return conflict(Obstacle::BothAdded);
+    }
+    if [mine, new].iter().any(|file| str::from_utf8(&file.bytes).is_err()) {
+        return conflict(Obstacle::Incompatible);
+    }
+    let [mine, new] = [mine, new].map(File::text);
+    let base = base.text(path);
+    let texts = base.as_deref().map(|base| Texts { base, mine: &mine, new: &new });
+    if path == merge::LOCK {
+        // Cargo writes this file by itself, so it never stops an update.
+        let text = texts.and_then(|texts| merge::cleanly(path, texts));
+        return Outcome::Merged(file(text.unwrap_or_else(|| merge::lock_with_my_packages(&mine, &new))));
+    }
+    let Some(texts) = texts else { return conflict(Obstacle::NoBase) };
+    let Some(merged) = merge::merge(path, texts) else { return conflict(Obstacle::Incompatible) };
+    match merged.conflict_line {
+        None => Outcome::Merged(file(merged.text)),
+        Some(line) if merge::has_lists(path, &new) => Outcome::Conflict(Obstacle::SameLines(line), file(merged.text)),
+        Some(line) => conflict(Obstacle::SameLines(line)),
     }
 }
 

@@ -7,6 +7,9 @@ use testkit::Scratch;
 use super::*;
 use crate::instructor::handout::tests::{commit, git, read};
 
+mod changes;
+#[cfg(unix)]
+mod links;
 mod order;
 
 const MANIFEST: &str = "exercises/ch01-one/Cargo.toml";
@@ -76,6 +79,20 @@ fn args(from: Option<&Path>) -> UpdateArgs {
 fn update(root: &Path, from: Option<&Path>) -> String {
     let update = Update::prepare(root, &args(from)).unwrap_or_else(|failure| panic!("{failure}"));
     update.map_or("merged before".to_owned(), |update| update.carry_out().unwrap())
+}
+
+fn replace(root: &Path, from: &Path) -> String {
+    let update = Update::prepare(root, &UpdateArgs { replace: true, ..args(Some(from)) }).unwrap();
+    update.expect("there is something to do").carry_out().unwrap()
+}
+
+#[track_caller]
+fn refusal(root: &Path, from: Option<&Path>) -> String {
+    let before = read(root);
+    let refusal = run(root, &args(from)).expect_err("it is refused").to_string();
+    assert_eq!(read(root), before);
+    assert!(!root.join(WORK).exists());
+    refusal
 }
 
 /// The report that an update has named.
@@ -209,12 +226,14 @@ fn an_update_that_is_stopped_after_any_step_is_finished_by_the_next() {
 }
 
 #[test]
-fn what_both_have_changed_is_replaced_and_the_learners_is_kept() {
+fn what_both_have_changed_is_refused_or_on_request_replaced_and_the_learners_is_kept() {
     let scratch = Scratch::new("update-both");
     let (theirs, mine) = handed_out(&scratch);
     let both = ["lessons/one.md", MANIFEST, "harness/ch01/src/world"];
     both.iter().for_each(|path| File::new("mine").write(&mine.join(path)).unwrap());
-    let told = report(&mine, &update(&mine, Some(&theirs)));
+    let refusal = refusal(&mine, Some(&theirs));
+    assert!(both.iter().all(|path| refusal.contains(path)) && refusal.contains("theirs --replace\n"), "{refusal}");
+    let told = report(&mine, &replace(&mine, &theirs));
     for path in both {
         let kept = told.split_whitespace().find(|word| word.ends_with(&format!("Z/{path}"))).expect(path);
         assert_eq!(fs::read_to_string(mine.join(kept)).unwrap(), "mine");

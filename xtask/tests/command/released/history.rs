@@ -24,6 +24,14 @@ const WORK: [(&str, &str); 4] = [
     (".faultlines/progress.json", "progress.json"),
 ];
 
+/// The kinds of exercises, each with one that `new` copies, and its chapter.
+const KINDS: [(&str, &str, &str); 4] = [
+    ("async", "flaky_rpc", "ch01"),
+    ("nodes", "paxos", "ch07"),
+    ("laws", "consistent_hashing", "ch08"),
+    ("timeline", "clock_sync", "ch02"),
+];
+
 /// A clone of a released commit, with its command.
 pub(super) struct Release {
     pub name: &'static str,
@@ -79,6 +87,20 @@ impl Release {
         succeed(&self.program, &self.root, &["handout", &folder.to_string_lossy()]);
         self.do_work(&folder);
         folder
+    }
+
+    /// Runs its `new` for each of the [`KINDS`] that its `course` has. Returns the id of each copy, and its original's.
+    fn copy_one_of_each_kind(&self, course: &Version) -> Vec<(String, &'static str)> {
+        let exercises = version::exercises(course);
+        // That release's copy of this exercise did not compile with the release itself.
+        let works =
+            |like: &str| exercises.contains_key(like) && (self.name, like) != ("6746643e", "consistent_hashing");
+        let copy = |(kind, like, chapter)| {
+            let id = format!("{kind}_of_{}", self.name);
+            succeed(&self.program, &self.root, &["new", &id, "--chapter", chapter, "--like", like]);
+            (id, like)
+        };
+        KINDS.into_iter().filter(|(_, like, _)| works(like)).map(copy).collect()
     }
 
     /// Fails unless the learner has their work, and apart from that the files of `new`.
@@ -179,38 +201,43 @@ fn a_release_and_todays_course_read_each_others_listing_of_a_handout() {
     }
 }
 
+/// Brings the files that a release has gained since `before` into the checkout, and enters the copies in its lists.
+fn add_copies(checkout: &Checkout, release: &Release, before: &Version, copies: &[(String, &str)]) {
+    for (path, file) in read(&release.root).iter().filter(|(path, _)| !before.contains_key(*path)) {
+        file.write(&checkout.root.join(path)).expect("the copy is writable");
+    }
+    for (id, like) in copies {
+        let entry = format!("{{ id = \"{like}\"");
+        let course = checkout.read("course.toml").replacen(&entry, &format!("{{ id = \"{id}\" }}, {entry}"), 1);
+        checkout.write("course.toml", course);
+    }
+    checkout.run(&["stubs"]).exits(0);
+}
+
 #[test]
 #[ignore = "full tier: builds earlier releases"]
 fn exercises_that_a_release_has_made_pass_on_todays_harness() {
-    let kinds = [
-        ("async", "flaky_rpc", "ch01"),
-        ("nodes", "paxos", "ch07"),
-        ("laws", "consistent_hashing", "ch08"),
-        ("timeline", "clock_sync", "ch02"),
-    ];
     let checkout = Checkout::fresh();
     let mut made = Vec::new();
-    for release in releases(&checkout) {
+    for (age, release) in releases(&checkout).into_iter().rev().enumerate() {
+        // The instructor has the course as it was released, without the changes that the build of its command needed.
+        Git::at(&release.root).text(&["checkout", "--force", "HEAD"]).expect("the clone is ours");
         let before = read(&release.root);
-        let exercises = version::exercises(&before);
-        for (kind, like, chapter) in kinds.into_iter().filter(|(_, like, _)| exercises.contains_key(*like)) {
-            // That release's copy of this exercise did not compile with the release itself.
-            if release.name == "6746643e" && like == "consistent_hashing" {
-                continue;
-            }
-            let id = format!("{kind}_of_{}", release.name);
-            succeed(&release.program, &release.root, &["new", &id, "--chapter", chapter, "--like", like]);
-            let entry = format!("{{ id = \"{like}\"");
-            let course = checkout.read("course.toml").replacen(&entry, &format!("{{ id = \"{id}\" }}, {entry}"), 1);
-            checkout.write("course.toml", course);
-            made.push(id);
+        let copies = release.copy_one_of_each_kind(&before);
+        if age == 0 {
+            succeed(
+                Path::new(env!("CARGO_BIN_EXE_xtask")),
+                &release.root,
+                &["update", &checkout.root.to_string_lossy()],
+            );
+            // In the place of the checkout, the harness is compiled already.
+            mirror(&release.root, &checkout.root);
+        } else {
+            // One course takes the copies of all releases, so that the chapters are compiled once.
+            add_copies(&checkout, &release, &before, &copies);
         }
-        // An instructor's merge brings the new files and their entries. `stubs` writes all other lists.
-        for (path, file) in read(&release.root).iter().filter(|(path, _)| !before.contains_key(*path)) {
-            file.write(&checkout.root.join(path)).expect("the copy is writable");
-        }
+        made.extend(copies.into_iter().map(|(id, _)| id));
     }
-    checkout.run(&["stubs"]).exits(0);
     let ids = made.iter().map(String::as_str);
     checkout.run(&["check", "--solutions"].into_iter().chain(ids).collect::<Vec<_>>()).exits(0);
 }

@@ -108,8 +108,8 @@ fn todays_launcher_updates_a_course_from_a_released_one_which_still_runs_its_com
         desk.run(&released, &release.program, ".", &["init", folder]).exits(0);
         release.do_work(&learner);
 
-        // The command that carries out an update is the one that the course has before it.
-        let update = || drop(desk.run(&today, &release.program, folder, &["update"]).exits(0));
+        // The launcher has these courses updated by the command that it carries.
+        let update = || drop(desk.run(&today, TODAYS_XTASK, folder, &["update"]).exits(0));
         assert_lineage_goes_on(&learner.join(".faultlines/version.json"), update);
         release.assert_updated(&learner, &new);
         let passed = desk.run(&today, TODAYS_XTASK, folder, &["list", "--state", "passed"]).exits(0).stdout;

@@ -6,15 +6,6 @@ fn lesson(root: &Path) -> String {
     read(root)["lessons/one.md"].text()
 }
 
-#[track_caller]
-fn refusal(root: &Path, from: Option<&Path>) -> String {
-    let before = read(root);
-    let refusal = run(root, &args(from)).expect_err("it is refused").to_string();
-    assert_eq!(read(root), before);
-    assert!(!root.join(WORK).exists());
-    refusal
-}
-
 fn downgrade(root: &Path, from: &Path) -> String {
     let update = Update::prepare(root, &UpdateArgs { downgrade: true, ..args(Some(from)) }).unwrap();
     update.expect("there is something to do").carry_out().unwrap()

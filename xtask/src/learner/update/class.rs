@@ -1,0 +1,36 @@
+//! What an update says when it moves the class to another week or syllabus.
+
+use std::path::Path;
+
+use crate::course::SYLLABUSES;
+use crate::course::syllabus::choice::{self, Choice};
+use crate::course::version::Version;
+
+/// The sentences for the learner, if the preset of `new` differs from the one on the `disk`.
+pub(super) fn moved(root: &Path, disk: &Version, new: &Version) -> Option<String> {
+    let [before, after] = [disk, new].map(preset);
+    if before == after {
+        return None;
+    }
+    let told = match &after {
+        Choice { name: None, .. } => "Your class follows the whole course, and no syllabus.".to_owned(),
+        Choice { name: Some(name), week: None } => format!("Your class follows the syllabus `{name}`."),
+        Choice { name: Some(name), week: Some(number) } => {
+            let has_steps = new.keys().any(|path| path.starts_with(&format!("{SYLLABUSES}/{name}/step-")));
+            format!("Your class is at {} {number} of the syllabus `{name}`.", if has_steps { "step" } else { "week" })
+        }
+    };
+    Some(match after.name.filter(|_| root.join(choice::OWN).exists()) {
+        Some(name) => format!("{told} Your own choice counts until you run `cargo xtask syllabus {name}`."),
+        None => told,
+    })
+}
+
+/// Keys that a later version has added are ignored.
+fn preset(version: &Version) -> Choice {
+    let table: toml::Table = version.get(choice::PRESET).and_then(|file| file.text().parse().ok()).unwrap_or_default();
+    Choice {
+        name: table.get("name").and_then(|name| name.as_str()).map(str::to_owned),
+        week: table.get("week").and_then(|week| week.as_integer()?.try_into().ok()),
+    }
+}

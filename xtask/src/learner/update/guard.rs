@@ -68,7 +68,7 @@ pub(super) fn goes_forward(origin: &Origin, new: &Identity, mine: &Identity, arg
                 "Nothing was changed: {what} is older than yours.{}\n\n{advice}\n\
                  To go back to the older version, and keep your work:\n  {} --downgrade",
                 numbers.unwrap_or_default(),
-                command(origin, args)
+                command(origin, &UpdateArgs { same_version: false, ..args.clone() })
             )))
         }
         (Order::Unknown, Origin::Launcher(_)) if !args.same_version => Err(Failure::new(format!(

@@ -436,6 +436,7 @@ pub(crate) fn answer_to<X: Stamping<Input: fmt::Display>, T>(
                 .because(*event))
         }
         None => {
+            history.check_answer_kinds()?;
             Err(violation("none".to_owned()).with_remark_at_us(*at_us, lane(*node), "has not answered").because(*event))
         }
     }

@@ -24,6 +24,8 @@ pub struct Played<S> {
     ending: Ending<S>,
     trace: Trace,
     evidence: Evidence,
+    /// What must hold besides the rule that judges the run.
+    common_rule: fn(&S) -> Verdict,
 }
 
 enum Ending<S> {
@@ -47,7 +49,12 @@ impl<S> Played<S> {
             (None, None, Some(history)) => Ending::Finished(history),
             (None, None, None) => unreachable!("what did not panic has come to an end"),
         };
-        Played { ending, trace, evidence }
+        Played { ending, trace, evidence, common_rule: |_| Ok(()) }
+    }
+
+    /// Adds a rule that judges the history if the rule of [`judge`](Played::judge) accepts it.
+    pub(crate) fn with_common_rule(self, common_rule: fn(&S) -> Verdict) -> Self {
+        Played { common_rule, ..self }
     }
 
     /// Lets a rule judge the history. A run that did not finish breaks every promise.
@@ -55,7 +62,9 @@ impl<S> Played<S> {
         let mut evidence = self.evidence;
         let mut trace = self.trace;
         let mut outcome = match self.ending {
-            Ending::Finished(history) => rule(&history, &mut evidence).map_or_else(Outcome::Broken, |()| Outcome::Kept),
+            Ending::Finished(history) => rule(&history, &mut evidence)
+                .and_then(|()| (self.common_rule)(&history))
+                .map_or_else(Outcome::Broken, |()| Outcome::Kept),
             Ending::Panicked(panic) if panic.is_todo() => Outcome::NotImplemented(panic.describe()),
             Ending::Panicked(panic) => Outcome::Panicked(panic.describe()),
             Ending::Stopped(violation) => Outcome::Broken(violation),
@@ -156,7 +165,7 @@ where
         (None, Some(history)) => Ending::Finished(history),
         (None, None) => Ending::Stopped(record.flood.unwrap_or_else(|| hang(limit_ms, &record.waiting))),
     };
-    Played { ending, trace: record.trace, evidence: record.evidence }
+    Played { ending, trace: record.trace, evidence: record.evidence, common_rule: |_| Ok(()) }
 }
 
 fn hang(limit_ms: u64, waiting: &BTreeMap<u64, Wait>) -> Violation {

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use explore::{Lowered, Resolved, Violation};
+use explore::{Lowered, Resolved, Verdict, Violation};
 use rand::{RngExt, SeedableRng};
 use sim::crash_point::CrashPoint;
 use sim::fault_log::Source;
@@ -37,6 +37,8 @@ impl<X: Workload> Cluster for Clients<X> {
     type Setup = Run<X::Extra>;
     type Entry = Entry<X::Ask>;
     type Seen = History<X>;
+
+    const COMMON_RULE: fn(&History<X>) -> Verdict = History::check_answer_kinds;
 
     fn setup(&self, schedule: &Schedule<X>, seed: Seed) -> sim::Setup {
         let Run { nodes, latency_us, ref longer_us, .. } = schedule.setup;

@@ -11,7 +11,7 @@
 
 use std::fmt;
 
-use explore::{Detail, Evidence, Lowered, Plan, Resolved, Violation};
+use explore::{Detail, Evidence, Lowered, Plan, Resolved, Verdict, Violation};
 use sim::crash_point::CrashPoint;
 use sim::host::Host;
 use sim::remote::NodeServer;
@@ -109,6 +109,10 @@ pub trait Cluster: Send + Sync + 'static {
     fn explain_stop(&self, _history: &Self::Seen, violation: Violation) -> Violation {
         violation
     }
+
+    /// The rule that every run must keep, whichever promise it tests. It judges the runs that the promise's own rule
+    /// accepts.
+    const COMMON_RULE: fn(&Self::Seen) -> Verdict = |_| Ok(());
 
     /// The schedule with the end of its faults at this time, or as soon after it as its entries allow, and with all
     /// that follows moved up. It is `None` unless that is sooner, and right code passes it too.
@@ -214,7 +218,7 @@ pub(super) fn play_in<C: Cluster>(
     if let Some(prefix) = cluster.late_copy_prefix() {
         trace.record_late_copies(prefix);
     }
-    Played::ended(history, panics.into_iter().next(), stopped, trace, evidence)
+    Played::ended(history, panics.into_iter().next(), stopped, trace, evidence).with_common_rule(C::COMMON_RULE)
 }
 
 fn evidence(counts: Counts) -> Evidence {

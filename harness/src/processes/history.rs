@@ -184,6 +184,15 @@ impl<X: Workload> History<X> {
             .collect()
     }
 
+    /// Checks that each answer is of the [kind](Workload::ANSWER_KINDS) that its request asks for.
+    ///
+    /// # Errors
+    ///
+    /// If one is of another kind. The first such answer is shown, with its request.
+    pub fn check_answer_kinds(&self) -> Verdict {
+        X::ANSWER_KINDS.map_or(Ok(()), |kinds| kinds.judge(&self.seen(self.facts.len())))
+    }
+
     /// How many messages nodes sent each other.
     pub fn sent(&self) -> u64 {
         self.sends.iter().map(|sends| sends.count).sum()

@@ -76,7 +76,7 @@ pub fn take<X: LinearizableWorkload>(
 }
 
 /// The rule that the operations have an order in which each takes effect between its request and its answer, and
-/// returns what the object would. Answers that nobody waits for are left to another rule.
+/// returns what the object would. Of an answer that nobody waits for, at most the [kind](Workload::ANSWER_KINDS) is judged.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Linearizable<X: LinearizableWorkload> {
     open: Open<X>,
@@ -95,6 +95,15 @@ impl<X: LinearizableWorkload> Default for Linearizable<X> {
     }
 }
 
+impl<X: LinearizableWorkload> Linearizable<X> {
+    /// Whether this answer is of the wrong kind for a request that this monitor remembers.
+    fn is_of_wrong_kind(&self, answer: &X::Output) -> bool {
+        let Some(kinds) = X::ANSWER_KINDS else { return false };
+        let earlier = self.asked.iter().filter(|_| kinds.judges_every_answer());
+        self.open.keys().chain(earlier).any(|request| kinds.is_wrong(request, answer))
+    }
+}
+
 impl<X: LinearizableWorkload> Monitor<X> for Linearizable<X> {
     fn see(&mut self, node: NodeId, fact: &Fact<X>) -> Verdict {
         match fact {
@@ -105,10 +114,11 @@ impl<X: LinearizableWorkload> Monitor<X> for Linearizable<X> {
                 self.open.insert(request.clone(), node);
                 self.monitor.invoke(request.clone(), X::call(request));
             }
+            // The text of a violation is left to `explain`, which is called only for a run that is reported.
+            Fact::Told(answer) if self.is_of_wrong_kind(answer) => return Err(Violation::default()),
             Fact::Told(answer) => {
                 let returned = take::<X>(&mut self.open, node, answer);
                 if returned.is_some_and(|(request, output)| !self.monitor.complete(&request, &output)) {
-                    // The text is left to `explain`, which is called only for a run that is reported.
                     return Err(Violation::default());
                 }
             }
@@ -119,8 +129,12 @@ impl<X: LinearizableWorkload> Monitor<X> for Linearizable<X> {
     }
 
     fn explain(violation: Violation, facts: &[Seen<'_, X>]) -> Violation {
-        let (_, why) = first_unexplained_answer(facts).expect("what a monitor finds no order for has none");
-        Violation { focus: violation.focus, ..why }
+        if let Some((_, why)) = first_unexplained_answer(facts) {
+            return Violation { focus: violation.focus, ..why };
+        }
+        X::ANSWER_KINDS
+            .and_then(|kinds| kinds.judge(facts).err())
+            .expect("an answer has no order, or is of a wrong kind")
     }
 }
 
@@ -129,8 +143,10 @@ impl<X: LinearizableWorkload> History<X> {
     ///
     /// # Errors
     ///
-    /// If no order of the operations explains an answer. The first such answer is shown.
+    /// If an answer is of the [wrong kind](Workload::ANSWER_KINDS), or no order of the operations explains it. The first
+    /// such answer is shown.
     pub fn is_linearizable(&self) -> Verdict {
+        self.check_answer_kinds()?;
         first_unexplained_answer(&self.seen(self.facts.len()))
             .map_or(Ok(()), |(index, why)| Err(why.at(self.facts[index].event)))
     }

@@ -18,10 +18,12 @@
 //! - `cluster`: what all worlds of nodes have in common ([`Cluster`]), for exercises that need their own world.
 //! - `playground`: what a player may do to such nodes, and what is judged then ([`Playground`]); `steered`: plays the
 //!   moves; `move_recorder`: records a run with moves, for plays and for tests.
+//! - [`answer_kinds`]: which kind of answer a request asks for, in every run.
 //! - [`linearizable`]: nodes that look to their clients like one object.
 //! - [`evidence`]: what may have happened in a world.
 
 mod aimed;
+pub mod answer_kinds;
 mod clients;
 mod cluster;
 mod contradiction;

@@ -18,6 +18,7 @@ use explore::data::Data;
 use explore::{Plan, Violation};
 use sim::{EventId, Fault, NodeId, Protocol};
 
+use super::answer_kinds::AnswerKinds;
 use super::fact::TimedFact;
 use super::schedule::{Entry, Run};
 use crate::exercise::Scenario;
@@ -65,6 +66,10 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     /// How requests and settings are written in the test that `replay --as-test` prints: `Source::BY_SERDE`. Without
     /// it, that test replays a token.
     const SOURCE: Option<Source<Self::Ask, Self::Extra>> = None;
+
+    /// Which kind of answer each request asks for, if there are several kinds. An answer of another kind breaks every
+    /// run of a check, whichever promise that run tests.
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = None;
 
     // Disks, leaders, clients and other roles.
 

@@ -1,6 +1,7 @@
 //! Connects nodes with Lamport clocks to the simulator: the types of the protocol, how the entries
 //! of a schedule become requests, and what the interactive playground allows.
 
+use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
 use harness::{NodeId, Random};
@@ -23,12 +24,33 @@ impl Protocol for Lamport {
 
 sim::codec!(Request, Answer);
 
+/// The kind of answer that a request asks for.
+fn wanted(request: &Request) -> Option<Wanted> {
+    let (request, answer) = match request {
+        Request::Happen(_) => ("a request for an event", "`Stamped`"),
+        Request::Tell(..) => ("a request to send", "`Stamped`"),
+        Request::Sort(..) => ("a request to sort", "`Sorted`"),
+    };
+    Some(Wanted::new(Id::Unnamed, request, answer))
+}
+
+/// The kind of an answer to a request. The answer to the arrival of a message is none.
+fn given(answer: &Answer) -> Option<(Id, Kind)> {
+    let kind = match answer {
+        Answer::Stamped(Event::Received(_), _) => return None,
+        Answer::Stamped(..) => "`Stamped`",
+        Answer::Sorted(_) => "`Sorted`",
+    };
+    Some((Id::Unnamed, kind.into()))
+}
+
 impl Workload for Lamport {
     type Ask = Ask<Request>;
     type Extra = ();
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     // Shrinking a failing run may end its faults sooner, and may drop repetitions of a request.
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;

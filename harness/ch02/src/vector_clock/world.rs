@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
 use harness::{NodeId, Random};
@@ -27,6 +28,28 @@ impl Protocol for Vectors {
 
 sim::codec!(Request, Answer);
 
+/// The kind of answer that a request asks for.
+fn wanted(request: &Request) -> Option<Wanted> {
+    let (request, answer) = match request {
+        Request::Happen(_) => ("a request for an event", "`Stamped`"),
+        Request::Tell(..) => ("a request to send", "`Stamped`"),
+        Request::Compare(..) => ("a request to compare", "`Compared`"),
+        Request::Merge(..) => ("a request to merge", "`Merged`"),
+    };
+    Some(Wanted::new(Id::Unnamed, request, answer))
+}
+
+/// The kind of an answer to a request. The answer to the arrival of a message is none.
+fn given(answer: &Answer) -> Option<(Id, Kind)> {
+    let kind = match answer {
+        Answer::Stamped(Event::Received(_), _) => return None,
+        Answer::Stamped(..) => "`Stamped`",
+        Answer::Compared(_) => "`Compared`",
+        Answer::Merged(_) => "`Merged`",
+    };
+    Some((Id::Unnamed, kind.into()))
+}
+
 impl Workload for Vectors {
     type Ask = Ask<Request>;
     /// The indices of the nodes that join late, counted from zero, and when they join, in milliseconds.
@@ -34,6 +57,7 @@ impl Workload for Vectors {
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     const FEWER_REPETITIONS: bool = true;
     // The harness repeats the runs of this promise with further crashes, at each kind of disk operation that it sees.
     const DURABLE: &[&str] = &[SURVIVES_CRASHES];

@@ -4,6 +4,7 @@
 use std::fmt;
 
 use harness::NodeId;
+use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
 use harness::simulation::n;
 use serde::Serialize;
@@ -51,12 +52,31 @@ impl Protocol for Storing {
 
 sim::codec!(Config, Request, Answer);
 
+/// The kind of answer that a request asks for.
+fn wanted(request: &Request) -> Option<Wanted> {
+    let id = Id::Number(request.id.0);
+    Some(match request.operation {
+        Operation::Get => Wanted::new(id, "a get", "`Found`"),
+        Operation::Put { .. } => Wanted::new(id, "a put", "`Stored`"),
+    })
+}
+
+/// The request that an answer names, and the kind of the answer.
+fn given(answer: &Answer) -> Option<(Id, Kind)> {
+    let kind = match answer.outcome {
+        Outcome::Found { .. } => "`Found`",
+        Outcome::Stored => "`Stored`",
+    };
+    Some((Id::Number(answer.id.0), kind.into()))
+}
+
 impl Workload for Storing {
     type Ask = Ask;
     type Extra = Layout;
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
 

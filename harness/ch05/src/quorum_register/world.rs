@@ -3,6 +3,7 @@
 
 use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::NodeId;
+use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{History, Menu, Playground, Run, Schedule, Step, Workload};
 use sim::Protocol;
@@ -28,6 +29,24 @@ impl Protocol for Registering {
 
 sim::codec!(Config, Request, Answer);
 
+/// The kind of answer that a request asks for.
+pub(crate) fn wanted(request: &Request) -> Option<Wanted> {
+    let id = Id::OfClient(request.id.client, request.id.number);
+    Some(match request.operation {
+        Operation::Read => Wanted::new(id, "a read", "`Value`"),
+        Operation::Write(_) => Wanted::new(id, "a write", "`Written`"),
+    })
+}
+
+/// The request that an answer names, and the kind of the answer.
+pub(crate) fn given(answer: &Answer) -> Option<(Id, Kind)> {
+    let kind = match answer.outcome {
+        Outcome::Value(_) => "`Value`",
+        Outcome::Written => "`Written`",
+    };
+    Some((Id::OfClient(answer.id.client, answer.id.number), kind.into()))
+}
+
 impl Workload for Registering {
     type Ask = Request;
     /// If some faults never end: from when on, in milliseconds, which majority is free of faults.
@@ -35,6 +54,7 @@ impl Workload for Registering {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
     const DURABLE: &[&str] = &["what_was_acknowledged_survives_crashes"];

@@ -6,6 +6,7 @@
 use std::fmt;
 
 use harness::NodeId;
+use harness::processes::answer_kinds::AnswerKinds;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
@@ -72,6 +73,7 @@ impl Workload for Counting {
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(replicas::kinds::answer_kinds());
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &[replicas::promises::CRASH];

@@ -8,6 +8,7 @@ use std::fmt;
 use std::sync::LazyLock;
 
 use harness::NodeId;
+use harness::processes::answer_kinds::AnswerKinds;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
@@ -158,6 +159,7 @@ impl Workload for Listing {
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(replicas::kinds::answer_kinds());
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &["a_crash_loses_nothing", "what_is_gone_leaves_nothing_behind"];

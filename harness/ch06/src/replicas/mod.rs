@@ -5,9 +5,11 @@
 //! how the two are judged. [`Replicated`] defines the first two. Everything else here is the same for all exercises.
 //!
 //! - `builder`, `schedules`, `pairs`: scripted schedules. `mixed`: random ones. `small`: exhaustive searches.
-//! - `promises`: the rules that don't depend on the data type.
+//! - `promises`: the rules that don't depend on the data type. `kinds`: which kind of answer a request asks for.
 
 pub mod builder;
+#[cfg(any(feature = "counters", feature = "or_set"))]
+pub mod kinds;
 pub mod mixed;
 #[cfg(any(feature = "counters", feature = "or_set"))]
 pub mod pairs;

@@ -191,7 +191,8 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
 
         promise("a_replica_lives_on_from_a_state", restored, &[READ, RESTARTED, RESTORED])
             .random("long_life", runs(2), snapshots::long_life_with_many_clients)
-            .random("many_writes", runs(8), many_writes),
+            .random("many_writes", runs(8), many_writes)
+            .scripted("restart_of_all_replicas", runs(1), snapshots::restart_of_all_replicas),
 
         promise(ANSWERED, answered, &[READ, NEW_LEADER])
             .random("lost_leaders", runs(15), |draw| lost_leaders(draw, Played, USUAL_READ_PERCENT))

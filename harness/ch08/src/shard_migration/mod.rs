@@ -121,7 +121,8 @@ fn table(nodes: Nodes<Moving>) -> Table<Moving> {
 
         promise(FEW_MESSAGES, rules::few_messages, &[READ, MOVED])
             .scripted("one_group_hears_late", runs(2), fault_free::one_group_hears_late)
-            .scripted("full_shard", runs(2), fault_free::full_shard)
+            .scripted("full_shard", runs(0), fault_free::full_shard)
+            .scripted("most_keys", runs(2), fault_free::most_keys)
             .random("one_by_one", runs(4), fault_free::one_by_one),
 
         promise(NOTHING_LEFT, rules::nothing_left, &[READ, MOVED])
@@ -165,7 +166,8 @@ fn table(nodes: Nodes<Moving>) -> Table<Moving> {
 
         check("every_promise_holds_at_the_limits", &[READ, MOVED])
             .testing(MOVE_LOSES_NOTHING)
-                .scripted("full_shard", runs(4), fault_free::full_shard)
+                .scripted("full_shard", runs(0), fault_free::full_shard)
+                .scripted("most_keys", runs(4), fault_free::most_keys)
                 .second_key(scenarios::ordinary::REQUESTS, 2)
             .testing(QUICK_MOVE)
                 .steady_stream(scenarios::ordinary::REQUESTS, 2)

@@ -4,10 +4,12 @@
 //! changes of owners. This file derives the assignments from them, and when each group gets them as an `Input::News`.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::Range;
 
 use harness::NodeId;
+use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{
     Act, Aimed, Allow, Entry, Fact, History, Loss, Menu, Playground, Run, Schedule, Step, Who, Workload,
 };
@@ -22,6 +24,9 @@ use super::contract::{Answer, Input, LATE_MS, Outcome, PATIENCE_MS, ShardMigrati
 
 /// All keys, at least one in each shard. The first and the last key are in the same shard.
 pub const KEYS: [&str; 9] = ["a", "b", "c", "d", "e", "f", "g", "h", "seats=12; row=3; of the late show on Saturday"];
+
+/// How many keys the contract allows in a run.
+pub const MAX_KEYS: usize = 100;
 
 /// The observable state of a group: the shards that it serves, a bit for each.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -194,6 +199,20 @@ fn heard_ms(schedule: &Schedule<Moving>, group: NodeId, at_ms: u64) -> u64 {
     outages.iter().fold(at_ms, |at_ms, span| if span.contains(&at_ms) { span.end } else { at_ms }).min(at_ms + LATE_MS)
 }
 
+/// The kind of answer that a request asks for.
+fn wanted(request: &Input) -> Option<Wanted> {
+    if let Input::Request(request) = request { Some(request.wanted()) } else { None }
+}
+
+/// The request that an answer names, and the kind of the answer.
+fn given(answer: &Answer) -> Option<(Id, Kind)> {
+    match answer.outcome {
+        Outcome::Value(_) => Some(answer.id.answered_with_value()),
+        Outcome::Done => Some(answer.id.answered_with_done()),
+        Outcome::NotMine(_) => None,
+    }
+}
+
 impl Workload for Moving {
     type Ask = Event;
     /// The time from which all groups are paused until the faults end, in milliseconds.
@@ -201,6 +220,7 @@ impl Workload for Moving {
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
 
@@ -212,6 +232,7 @@ impl Workload for Moving {
     /// Adds the entries that a schedule implies: each group hears of the assignments, and all groups may pause.
     fn played(schedule: &Schedule<Moving>) -> Cow<'_, Schedule<Moving>> {
         let mut expanded = schedule.clone();
+        put_off_surplus_reads(&mut expanded);
         let published = assignments(schedule);
         for node in (0..schedule.setup.nodes).map(NodeId::new) {
             let heard = |(at_ms, assignment): &(u64, _)| (heard_ms(schedule, node, *at_ms), Clone::clone(assignment));
@@ -255,6 +276,23 @@ impl Workload for Moving {
 
     fn client(input: &Input) -> Option<usize> {
         Self::id(input).and_then(|id| usize::from(id.client).checked_sub(1))
+    }
+}
+
+/// Puts off a read of one of the [`KEYS`] until the run is over, if the entries before it name [`MAX_KEYS`] other keys.
+///
+/// The schedules of `full_shard` end with such reads. Released scenarios add triggered faults to those schedules, so they
+/// have to be drawn as they are.
+fn put_off_surplus_reads(schedule: &mut Schedule<Moving>) {
+    let mut keys = BTreeSet::new();
+    for entry in &mut schedule.entries {
+        let Entry::Ask { ask: Event::Ask(Request { operation, .. }), at_ms, .. } = entry else { continue };
+        let is_final_read = matches!(operation, Operation::Get { key } if KEYS.contains(&key.as_str()));
+        if is_final_read && keys.len() == MAX_KEYS && !keys.contains(operation.key()) {
+            *at_ms = schedule.setup.end_ms.saturating_add(1);
+        } else {
+            keys.insert(operation.key());
+        }
     }
 }
 

@@ -136,6 +136,7 @@ struct Observed {
     handed: Index,
     proposed: u64,
     kept: (Index, usize),
+    restored: Index,
 }
 
 impl<L, R> Node<L, R> {
@@ -178,6 +179,11 @@ impl<L, R> Node<L, R> {
     pub fn kept(&self) -> (Index, usize) {
         self.observed.kept
     }
+
+    /// The index of the last snapshot that the replica was handed since this boot; 0 if there was none.
+    pub fn restored(&self) -> Index {
+        self.observed.restored
+    }
 }
 
 fn size_bytes(state: &impl Serialize) -> usize {
@@ -216,6 +222,7 @@ impl<L: Log<R>, R: Replica> ReplicaHost<'_, '_, L, R> {
                 Told::State(index, state) => {
                     self.observed.handed = index;
                     self.observed.kept = (index, size_bytes(&state));
+                    self.observed.restored = index;
                     replica.on_state(index, state, &mut Context(self));
                 }
                 Told::Standing(standing) => {

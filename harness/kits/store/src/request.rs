@@ -3,6 +3,7 @@
 use std::fmt;
 
 use check::objects::MapInput;
+use harness::processes::answer_kinds::{Id, Kind, Wanted};
 use serde::{Deserialize, Serialize};
 
 // ANCHOR: request
@@ -55,6 +56,39 @@ sim::codec!(Request);
 impl fmt::Debug for RequestId {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "c{}#{}", self.client, self.number)
+    }
+}
+
+impl From<RequestId> for Id {
+    fn from(RequestId { client, number }: RequestId) -> Id {
+        Id::OfClient(client, number)
+    }
+}
+
+// The kinds of answers of a store, by the names that its contract gives them.
+const VALUE: &str = "`Value`";
+const DONE: &str = "`Done`";
+
+impl RequestId {
+    /// The id and the kind of an answer to this request that is the result of a get.
+    pub fn answered_with_value(self) -> (Id, Kind) {
+        (self.into(), VALUE.into())
+    }
+
+    /// The id and the kind of an answer to this request that is the result of a put or an append.
+    pub fn answered_with_done(self) -> (Id, Kind) {
+        (self.into(), DONE.into())
+    }
+}
+
+impl Request {
+    /// The kind of answer that this request asks for.
+    pub fn wanted(&self) -> Wanted {
+        match self.operation {
+            Operation::Get { .. } => Wanted::new(self.id.into(), "a get", VALUE),
+            Operation::Put { .. } => Wanted::new(self.id.into(), "a put", DONE),
+            Operation::Append { .. } => Wanted::new(self.id.into(), "an append", DONE),
+        }
     }
 }
 

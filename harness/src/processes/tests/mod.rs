@@ -2,6 +2,7 @@
 //! deterministic.
 
 mod adder;
+mod answer_kinds;
 mod follow_ups;
 mod history;
 mod inspected;

@@ -6,12 +6,14 @@ pub mod health;
 
 use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::NodeId;
+use harness::processes::answer_kinds::{AnswerKinds, Scope};
 use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
 use sim::Protocol;
 
 use super::contract::{Answer, Config, MAX_CRASHES, Operation, Request, RequestId};
 use crate::quorum_register::contract::Registering;
+use crate::quorum_register::world::{given, wanted};
 use budget::Usage;
 
 /// The range of `round_trip_ms` in a node's configuration.
@@ -41,6 +43,7 @@ impl Workload for Recovering {
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = Registering::CLIENTS;
     const DURABLE: &[&str] = &[super::DURABLE];

@@ -14,6 +14,7 @@ use std::ops::Range;
 
 use check::objects::{Map, MapInput, MapOutput};
 use harness::NodeId;
+use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Entry, Fact, History, Schedule, Step, Tally, TimedFact, Workload};
 use render::explain::thousands;
@@ -213,12 +214,27 @@ impl ClientsAndViews {
     }
 }
 
+/// The kind of answer that a request asks for.
+fn wanted(request: &Input) -> Option<Wanted> {
+    if let Input::Request(request) = request { Some(request.wanted()) } else { None }
+}
+
+/// The request that an answer names, and the kind of the answer.
+fn given(answer: &Answer) -> Option<(Id, Kind)> {
+    match answer.outcome {
+        Outcome::Value(_) => Some(answer.id.answered_with_value()),
+        Outcome::Done => Some(answer.id.answered_with_done()),
+    }
+}
+
 impl Workload for Replicating {
     type Ask = Action;
     type Extra = Settings;
 
     harness::workload_defaults!(ASK_DATA, SOURCE, configs);
 
+    /// The fine print *Answers* says that clients ignore later answers.
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::FirstAnswer, wanted, given));
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"];

@@ -6,6 +6,8 @@
 
 mod facts;
 
+use std::collections::BTreeSet;
+
 use explore::{Evidence, Verdict, Violation};
 use harness::NodeId;
 use harness::processes::{self, Fact};
@@ -33,7 +35,7 @@ type History = processes::History<Deciding>;
 fn count_evidence(history: &History, evidence: &mut Evidence) {
     let Some((first, _)) = history.answers().next() else { return };
     evidence.count(DECIDED);
-    evidence.count_many(RIVALS, u64::from(history.requests().count() > 1));
+    evidence.count_many(RIVALS, has_rivals(&history.facts).into());
     let again = history.facts.iter().any(|crash| {
         let decides_again = |(observed, _): (&processes::TimedFact<Deciding>, _)| {
             observed.node == crash.node && observed.event > crash.event
@@ -41,6 +43,16 @@ fn count_evidence(history: &History, evidence: &mut Evidence) {
         matches!(crash.fact, Fact::Crashed) && crash.event > first.event && history.answers().any(decides_again)
     });
     evidence.count_many(AFTER_CRASH, again.into());
+}
+
+/// Whether two nodes were asked, and both have output a decision. No two requests ask for the same value.
+fn has_rivals(facts: &[processes::TimedFact<Deciding>]) -> bool {
+    let nodes_with = |is_it: fn(&Fact<Deciding>) -> bool| -> BTreeSet<NodeId> {
+        facts.iter().filter(|observed| is_it(&observed.fact)).map(|observed| observed.node).collect()
+    };
+    let asked = nodes_with(|fact| matches!(fact, Fact::Asked(_)));
+    let decided = nodes_with(|fact| matches!(fact, Fact::Told(_)));
+    asked.intersection(&decided).count() >= 2
 }
 
 /// Checks agreement, validity, the need for a majority, and the limit on messages. Every run is judged by this: a
@@ -236,4 +248,30 @@ fn describe_traffic(history: &History, node: NodeId, due_ms: u64) -> String {
         return format!("{node} {own}");
     }
     format!("{node} {own}; {} sent it nothing from {from_ms} to {due_ms} ms", list_in_words(&silent))
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::EventId;
+
+    use super::super::contract::Value;
+    use super::*;
+
+    /// Whether a run has rivals in which these nodes are asked, and then those decide.
+    fn are_rivals(asked: &[usize], decided: &[usize]) -> bool {
+        let requests = asked.iter().zip(0..).map(|(node, value)| (*node, Fact::Asked(Propose(Value(value)))));
+        let decisions = decided.iter().map(|node| (*node, Fact::Told(Decided(Value(0)))));
+        let timed = |(node, fact)| {
+            let node = NodeId::new(node);
+            processes::TimedFact { at_us: 0, clock_ms: 0, on_arrival: false, node, event: EventId(0), fact }
+        };
+        has_rivals(&Vec::from_iter(requests.chain(decisions).map(timed)))
+    }
+
+    #[test]
+    fn rivals_are_two_nodes_that_are_both_asked_and_both_decide() {
+        assert!(are_rivals(&[0, 1], &[1, 0]));
+        assert!(!are_rivals(&[0, 0], &[0, 1]));
+        assert!(!are_rivals(&[0, 1], &[0, 0, 2]));
+    }
 }

@@ -64,6 +64,16 @@ pub fn both_sides(draw: &mut Draw) -> Schedule {
     schedule(nodes.len(), DECISION_MS, asked.into_iter().chain([partition(few, 0, DECISION_MS)]).collect())
 }
 
+/// Nothing fails, and a second node is asked when the answer of the first is due. The two nodes change places in every
+/// second run. So in one of two runs both decide, even if the code is as slow as allowed and never tries again.
+///
+/// It looks for a proposer that prefers its own value to one that was decided.
+pub fn one_after_another(draw: &mut Draw) -> Schedule {
+    let [first, second] = draw.case(&[[0, 1], [1, 0]]).map(NodeId::new);
+    let entries = vec![propose(first, Value(7), START_MS), propose(second, Value(8), START_MS + DECISION_MS)];
+    schedule(3, 0, entries)
+}
+
 /// The first and the last node never hear each other, and propose at the same time on a slow network. One of them may
 /// have failed once before. If both can use the same ballot, they do so here.
 ///

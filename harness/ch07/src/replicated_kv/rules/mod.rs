@@ -4,14 +4,15 @@
 
 mod monitors;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use check::Client;
 use check::objects::{Map, MapInput, MapOutput};
 use explore::{Evidence, Verdict, Violation};
 
+use harness::processes::answer_kinds::RIGHT_KIND;
 use harness::processes::linearizable::LinearizableWorkload;
-use harness::processes::{self, Fact};
+use harness::processes::{self, Fact, TimedFact};
 use render::explain::{plural, thousands};
 use sim::{EventId, Lane};
 use store::retrying::Answered;
@@ -35,13 +36,14 @@ type History = processes::History<Serving>;
 
 /// The replicas look like one store.
 pub fn linearizable(history: &History, evidence: &mut Evidence) -> Verdict {
-    count_evidence(history, evidence);
+    count_evidence(&history.facts, evidence);
     is_linearizable(history)
 }
 
 /// Checks linearizability. A violation is titled with the most specific promise that it breaks.
 fn is_linearizable(history: &History) -> Verdict {
     history.is_linearizable().map_err(|violation| match violation.focus {
+        _ if violation.promise == Some(RIGHT_KIND) => violation,
         _ if history.faults.is_empty() => Violation { promise: Some(READS), ..violation },
         Some(answer) if is_out_of_date(history, answer) == Some(true) => {
             Violation { promise: Some(FRESH_READS), ..violation }
@@ -70,19 +72,19 @@ fn is_out_of_date(history: &History, answer: EventId) -> Option<bool> {
 
 /// Replicas that have applied the same entries are [`Alike`].
 pub fn alike(history: &History, evidence: &mut Evidence) -> Verdict {
-    count_evidence(history, evidence);
+    count_evidence(&history.facts, evidence);
     history.keeps(Alike::default())
 }
 
 /// Each write takes effect [`Once`].
 pub fn once(history: &History, evidence: &mut Evidence) -> Verdict {
-    count_evidence(history, evidence);
+    count_evidence(&history.facts, evidence);
     history.keeps(Once::default())
 }
 
 /// Snapshots are [kept](SnapshotsKept) often, and are small.
 pub fn kept(history: &History, evidence: &mut Evidence) -> Verdict {
-    count_evidence(history, evidence);
+    count_evidence(&history.facts, evidence);
     history.keeps(SnapshotsKept::default())
 }
 
@@ -100,7 +102,7 @@ pub fn answered_and_linearizable(history: &History, evidence: &mut Evidence) -> 
 
 /// Every client has its answer in the end.
 pub fn answered(history: &History, evidence: &mut Evidence) -> Verdict {
-    count_evidence(history, evidence);
+    count_evidence(&history.facts, evidence);
     let after_faults = (!history.faults.is_empty()).then_some(ANSWERED);
     history
         .settles(Answered::default())
@@ -108,10 +110,11 @@ pub fn answered(history: &History, evidence: &mut Evidence) -> Verdict {
 }
 
 /// Counts the evidence of a run.
-fn count_evidence(history: &History, evidence: &mut Evidence) {
+fn count_evidence(facts: &[TimedFact<Serving>], evidence: &mut Evidence) {
     let mut requested = BTreeSet::new();
     let mut leaders = BTreeSet::new();
-    for observed in &history.facts {
+    let mut restored = BTreeMap::new();
+    for observed in facts {
         match &observed.fact {
             Fact::Asked(request) => evidence.count_many(REPEATED, (!requested.insert(request.id)).into()),
             Fact::Told(Answer { outcome: Outcome::Value(value), .. }) => {
@@ -121,10 +124,10 @@ fn count_evidence(history: &History, evidence: &mut Evidence) {
                 if let Some(since) = view.leads_since {
                     evidence.count_many(NEW_LEADER, (leaders.insert(since) && leaders.len() > 1).into());
                 }
-                // `kept.0` is the index of the last snapshot. This also counts a replica that has just taken one
-                // itself.
-                evidence.count_many(RESTORED, (view.applied > 0 && view.applied == view.kept.0).into());
+                let before = restored.insert(observed.node, view.restored).unwrap_or(0);
+                evidence.count_many(RESTORED, (view.restored > before).into());
             }
+            Fact::Crashed => drop(restored.remove(&observed.node)),
             _ => {}
         }
     }
@@ -132,7 +135,7 @@ fn count_evidence(history: &History, evidence: &mut Evidence) {
 
 /// A leader accepts requests. Any other replica says immediately that it does not lead.
 pub fn refuses_unless_leading(history: &History, evidence: &mut Evidence) -> Verdict {
-    count_evidence(history, evidence);
+    count_evidence(&history.facts, evidence);
     for (index, arrival, request) in history.requests() {
         let leads = history.view(arrival.node, index).is_some_and(|view| view.leads_since.is_some());
         let is_answer = |answer: &Answer| answer.id == request.id;
@@ -183,7 +186,7 @@ fn is_late(history: &History, index: usize, id: RequestId) -> bool {
 
 /// A leader answers in time.
 pub fn answers_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
-    count_evidence(history, evidence);
+    count_evidence(&history.facts, evidence);
     for (index, arrival, request) in history.requests() {
         let leads = history.view(arrival.node, index).is_some_and(|view| view.leads_since.is_some());
         if !leads || is_late(history, index, request.id) {
@@ -209,7 +212,7 @@ pub fn answers_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
 
 /// Replicas propose entries for writes, and almost nothing else.
 pub fn proposes_only_writes(history: &History, evidence: &mut Evidence) -> Verdict {
-    count_evidence(history, evidence);
+    count_evidence(&history.facts, evidence);
     let is_write = |operation: &Operation| !matches!(operation, Operation::Get { .. });
     let writes = history.requests().filter(|(_, _, request)| is_write(&request.operation)).count() as u64;
     let reads = history.requests().count() as u64 - writes;
@@ -270,6 +273,21 @@ mod tests {
         let get =
             |client| Request { id: RequestId { client, number: 1 }, operation: Operation::Get { key: "x".into() } };
         assert_eq!([3, 11, 12].map(|client| Serving::caller(&get(client))), [3, 11, 12].map(Client));
+    }
+
+    #[test]
+    fn only_a_snapshot_that_a_replica_is_handed_counts_as_restored() {
+        let count = |facts: Vec<Fact<Serving>>| {
+            let node = NodeId::new(0);
+            let timed = |fact| TimedFact { at_us: 0, clock_ms: 0, on_arrival: false, node, event: EventId(0), fact };
+            let mut evidence = Evidence::default();
+            count_evidence(&Vec::from_iter(facts.into_iter().map(timed)), &mut evidence);
+            evidence.of(RESTORED)
+        };
+        let shows = |applied, restored| Fact::Shows(View { applied, kept: (32, 9), restored, ..View::default() });
+        assert_eq!(count(vec![shows(32, 0), shows(33, 0)]), 0, "it has taken the snapshot itself");
+        assert_eq!(count(vec![shows(35, 32), shows(36, 32)]), 1);
+        assert_eq!(count(vec![shows(32, 32), Fact::Crashed, shows(32, 32)]), 2);
     }
 
     #[test]

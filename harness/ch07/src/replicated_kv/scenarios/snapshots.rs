@@ -13,6 +13,7 @@ use sim::disk::Keep;
 use sim::{Fault, Span};
 use store::{Operation, Request, RequestId};
 
+use super::super::contract::{MAX_ENTRIES, WRITE_MS};
 use super::super::world::{ClientAction, KEYS, Log};
 use super::traffic::Traffic;
 use super::{Entries, ISOLATION, LAST_CLIENT, LEADER_BY_MS, Schedule, fault_at, late_copy, replica_count, schedule};
@@ -131,6 +132,25 @@ fn long_run(draw: &mut Draw, extra_clients: u16) -> Schedule {
     // Each append waits for the answer to the last one, so hundreds fit into the run only on a fast network.
     schedule.setup.latency_us = (100, 500);
     schedule
+}
+
+/// One client appends more pieces than a log may hold without a snapshot. Then all replicas crash and restart.
+///
+/// Each append comes after the answer to the last one, so it needs an entry of its own. That is why every correct store
+/// starts from a snapshot here, however many requests it can put into one entry.
+pub fn restart_of_all_replicas(_: &mut Draw) -> Schedule {
+    const APPENDS: u64 = MAX_ENTRIES + 8;
+    // The time that the contract gives a write, and some more for the client's next request and its redirect.
+    const APPEND_MS: u64 = WRITE_MS + 20;
+    const CRASH_MS: u64 = LEADER_BY_MS + APPENDS * APPEND_MS;
+    const DOWN_MS: u64 = 100;
+    let replicas = 3;
+    let operation = Operation::Append { key: KEYS[0].to_owned(), value: "a".to_owned() };
+    let series = ClientAction::Series(Request { id: RequestId { client: 1, number: 1 }, operation }, APPENDS);
+    let mut entries = vec![Entry::Ask { node: n(1), ask: series, at_ms: LEADER_BY_MS }];
+    let crash = |replica| fault_at(CRASH_MS, Who::Node(NodeId::new(replica)), Loss::Crash(Keep::Nothing), DOWN_MS);
+    entries.extend((0..replicas).map(crash));
+    schedule(Log::Played, replicas, entries, CRASH_MS + DOWN_MS)
 }
 
 fn send_to_n1(request: Request, at_ms: u64) -> Entry<ClientAction> {

@@ -12,6 +12,7 @@ use std::fmt;
 
 use explore::Violation;
 use harness::NodeId;
+use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope};
 use harness::processes::{Entry, History, Run, Schedule, Step, Workload};
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
@@ -55,6 +56,8 @@ pub struct View {
     pub proposed: u64,
     /// The index of the replica's last kept snapshot, and its size in bytes.
     pub kept: (Index, usize),
+    /// The index of the last snapshot that the replica was handed since its boot; 0 if there was none.
+    pub restored: Index,
     /// The log's notifications to the replica, if the log is a learner's too.
     pub log: Option<LogView>,
 }
@@ -71,6 +74,7 @@ impl View {
             handed: node.handed(),
             proposed: node.proposed(),
             kept: node.kept(),
+            restored: node.restored(),
             log: None,
         }
     }
@@ -221,12 +225,23 @@ fn one_after_another(
     }
 }
 
+/// The request that an answer names, and the kind of the answer.
+fn given(answer: &Answer) -> Option<(Id, Kind)> {
+    match answer.outcome {
+        Outcome::Value(_) => Some(answer.id.answered_with_value()),
+        Outcome::Done => Some(answer.id.answered_with_done()),
+        Outcome::NotLeader(_) => None,
+    }
+}
+
 impl Workload for Serving {
     type Ask = ClientAction;
     type Extra = Log;
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> =
+        Some(AnswerKinds::new(Scope::EveryAnswer, |request| Some(request.wanted()), given));
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "others"];

@@ -17,7 +17,7 @@ use super::building_blocks::{
 };
 use super::moves::{Pace, many_earlier_assignments, moves_with_faults, rotate_shards};
 use super::traffic::{Traffic, USUAL_TRAFFIC};
-use crate::shard_migration::world::{Event, KEYS};
+use crate::shard_migration::world::{Event, KEYS, MAX_KEYS};
 
 /// When the first shard moves, and an interval after which a move is over even if a group hears of it a little late.
 const FIRST_MOVE_MS: u64 = 100;
@@ -88,10 +88,23 @@ pub fn moving(draw: &mut Draw, pace: Pace) -> Schedule {
 
 /// A shard with many keys, or long strings, moves after all keys are written. Then some of them are read. Finds moves
 /// that cut off large shards, or need a message for each key.
+pub fn most_keys(draw: &mut Draw) -> Schedule {
+    // The reads at the end of every run name the other keys that the contract allows.
+    large_shard(draw, (MAX_KEYS - KEYS.len()) as u32)
+}
+
+/// As [`most_keys`], but the schedule names more keys than the contract allows. It is kept for its replay tokens.
 pub fn full_shard(draw: &mut Draw) -> Schedule {
-    // The 96 keys come close to the contract's 100. The last put is at 720 ms, before the first move.
-    const WRITERS: u32 = 6;
-    const ROUNDS: u32 = 16;
+    large_shard(draw, WRITERS * ROUNDS)
+}
+
+/// How many clients write the keys of a [`large_shard`], and how many keys each writes at most.
+const WRITERS: u32 = 6;
+const ROUNDS: u32 = 16;
+
+/// Clients write this many keys of one shard, which then moves twice.
+fn large_shard(draw: &mut Draw, key_count: u32) -> Schedule {
+    // The last put is at 720 ms, before the first move.
     const ROUND_MS: u64 = 45;
     const MOVES_MS: [u64; 2] = [850, 950];
     const READS_FROM_MS: u64 = 1_000;
@@ -99,7 +112,7 @@ pub fn full_shard(draw: &mut Draw) -> Schedule {
     let keys = (0..).map(|seat| format!("seat {seat}")).filter(|key| shard_of(key) == shard);
     let value_repetitions = draw.random.pick(&[1, 100]);
     let mut entries = Entries::new();
-    for (nth, key) in (0..WRITERS * ROUNDS).zip(keys) {
+    for (nth, key) in (0..key_count).zip(keys) {
         let client = (1 + nth % WRITERS) as u16;
         let round = 1 + nth / WRITERS;
         let is_read_later = draw.random.random_bool(0.2);

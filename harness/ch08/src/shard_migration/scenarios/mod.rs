@@ -11,6 +11,8 @@ pub mod faults;
 mod moves;
 pub mod ordinary;
 pub mod searches;
+#[cfg(test)]
+mod tests;
 mod traffic;
 
 pub use building_blocks::allowed;

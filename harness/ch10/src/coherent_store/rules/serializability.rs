@@ -225,7 +225,8 @@ pub fn serializable(history: &History<Serving>) -> Verdict {
     history.keeps(Serializable {
         is_known_correct: client_history.find_anomaly().is_none(),
         client_history: ClientHistory::default(),
-    })
+    })?;
+    history.check_answer_kinds()
 }
 
 /// A retry gets the same answer, and nothing is appended twice. It remembers the first answer to each request.

@@ -23,9 +23,14 @@ const NUMBER_BYTES: usize = 5;
 /// The bytes that the contract allows for the name of a request.
 const HEAD_BYTES: usize = 8;
 
-/// The room for an answer with these lists. Each list gets two bytes for its length.
+/// The room for an answer with these lists.
 fn size_bytes(lists: &[Vec<u32>]) -> usize {
-    HEAD_BYTES + lists.iter().map(|list| NUMBER_BYTES * list.len() + 2).sum::<usize>()
+    answer_bytes(lists.iter().map(Vec::len))
+}
+
+/// The room for an answer whose lists have these lengths. Each list gets two bytes for its length.
+fn answer_bytes(lengths: impl Iterator<Item = usize>) -> usize {
+    HEAD_BYTES + lengths.map(|length| NUMBER_BYTES * length + 2).sum::<usize>()
 }
 
 /// Checks the snapshots of all replicas, while it reads the facts of a run one by one.
@@ -33,6 +38,8 @@ fn size_bytes(lists: &[Vec<u32>]) -> usize {
 pub struct SmallStates {
     sessions: BTreeMap<u16, Session>,
     transactions: BTreeMap<RequestId, Footprint>,
+    /// For each key, how many numbers clients have asked to append. No list is longer.
+    appends: BTreeMap<String, usize>,
     progress: BTreeMap<NodeId, Progress>,
     /// For each replica, the size of each of its lists.
     list_bytes: BTreeMap<NodeId, Vec<usize>>,
@@ -51,7 +58,10 @@ struct Session {
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Footprint {
     copies: usize,
+    /// The room for its operations and, once it is answered, for the lists that it has read.
     bytes_per_copy: usize,
+    /// The key of each of its reads.
+    reads: Vec<String>,
     /// The log index of the replica that first answered it, at that moment.
     answered_at: Option<Index>,
 }
@@ -87,15 +97,22 @@ impl Monitor<Serving> for SmallStates {
 
 impl SmallStates {
     fn record_request(&mut self, id: RequestId, operations: &[Operation]) {
+        if self.transactions.contains_key(&id) {
+            return;
+        }
+        let mut reads = Vec::new();
+        for operation in operations {
+            match operation {
+                Operation::Read { key } => reads.push(key.clone()),
+                Operation::Append { key, .. } => *self.appends.entry(key.clone()).or_default() += 1,
+            }
+        }
         let shards: BTreeSet<Shard> = operations.iter().map(|operation| shard_of(operation.key())).collect();
         // Besides its key, an operation gets room for its number, and as much again for its kind and the key's length.
         let bytes_per_copy = operations.iter().map(|operation| operation.key().len() + 2 * NUMBER_BYTES).sum();
-        self.transactions.entry(id).or_insert(Footprint {
-            // The fine print *Weights*: once for each of its shards, and once more.
-            copies: shards.len() + 1,
-            bytes_per_copy,
-            answered_at: None,
-        });
+        // The fine print *Weights*: once for each of its shards, and once more.
+        let copies = shards.len() + 1;
+        self.transactions.insert(id, Footprint { copies, bytes_per_copy, reads, answered_at: None });
         self.sessions.entry(id.client).or_default().shards.extend(shards);
     }
 
@@ -120,6 +137,14 @@ impl SmallStates {
         }
     }
 
+    /// The room for a transaction in progress. Until it is answered, nobody knows what its reads have found, so each
+    /// gets room for the longest list that its key can have.
+    fn in_progress_bytes(&self, footprint: &Footprint) -> usize {
+        let max_lengths = footprint.reads.iter().map(|key| self.appends.get(key).copied().unwrap_or(0));
+        let unknown_bytes = if footprint.answered_at.is_none() { answer_bytes(max_lengths) } else { 0 };
+        footprint.copies * (footprint.bytes_per_copy + unknown_bytes)
+    }
+
     /// The room in a snapshot at this index for last answers, transactions in progress, and lists in transit.
     fn bookkeeping_bytes(&self, node: NodeId, snapshot: Index) -> usize {
         // The rule can't see when a transaction or a move has been cleaned up. It allows as many entries for that as
@@ -130,7 +155,7 @@ impl SmallStates {
         for (id, footprint) in &self.transactions {
             if footprint.answered_at.is_none_or(is_recent) {
                 let max_bytes = in_progress.entry(id.client).or_default();
-                *max_bytes = (*max_bytes).max(footprint.copies * footprint.bytes_per_copy);
+                *max_bytes = (*max_bytes).max(self.in_progress_bytes(footprint));
             }
         }
         let answers = self.sessions.values().map(|session| session.shards.len() * session.max_answer_bytes);
@@ -176,4 +201,40 @@ fn check_log_length(node: NodeId, view: &View) -> Verdict {
         format!("at most {MAX_ENTRIES} entries after the last state, so that the earlier entries can be dropped"),
         format!("{entries} entries"),
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LENGTH: u32 = 200;
+
+    /// Whether a snapshot may have this many bytes besides its list and the spare ones, after these further facts.
+    /// Before them, client 1 has appended [`LENGTH`] numbers.
+    fn has_room(bytes: usize, later: Vec<Fact<Serving>>) -> bool {
+        let appends = (1..=LENGTH).flat_map(|number| {
+            let id = RequestId { client: 1, number };
+            let task = Task::Run(vec![Operation::Append { key: "a".to_owned(), number }]);
+            [Fact::Asked(Request { id, task }), Fact::Told(Answer { id, outcome: Outcome::Done(Vec::new()) })]
+        });
+        let lists = vec![Vec::from_iter(1..=LENGTH)];
+        let kept = (1_000, size_bytes(&lists) + SPARE_BYTES + bytes);
+        let shows = Fact::Shows(View { handed: 1_000, lists, kept, ..View::default() });
+        let mut rule = SmallStates::default();
+        appends.chain(later).chain([shows]).all(|fact| rule.see(NodeId::new(0), &fact).is_ok())
+    }
+
+    #[test]
+    fn a_transaction_without_an_answer_has_room_for_its_reads_and_no_more() {
+        let read = |key: &str| {
+            let task = Task::Run(vec![Operation::Read { key: key.to_owned() }]);
+            Fact::Asked(Request { id: RequestId { client: 2, number: 1 }, task })
+        };
+        // Once for its shard, and once more.
+        let read_bytes = 2 * NUMBER_BYTES * LENGTH as usize;
+        assert!(has_room(read_bytes, vec![read("a")]));
+        assert!(!has_room(read_bytes + 100, vec![read("a"), read("a")]), "a retry needs no room");
+        assert!(!has_room(100, vec![read("b")]), "that list is empty");
+        assert!(!has_room(100, Vec::new()));
+    }
 }

@@ -14,7 +14,9 @@ use std::fmt;
 
 use explore::Violation;
 use harness::NodeId;
+use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{Entry, History, Run, Schedule, Step, Workload};
+use render::explain::plural;
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
 use shared_log::{Config, Either, Index, Log, Node};
@@ -24,7 +26,8 @@ use store::retrying::{self, Reply, RetryingWorkload};
 use store::{RequestId, SHARDS, Shard};
 
 use super::contract::{
-    Answer, Assignment, CLIENT_MESSAGES, Cluster, CoherentStore, Outcome, PATIENCE_MS, Request, SPARE_MESSAGES, Task,
+    Answer, Assignment, CLIENT_MESSAGES, Cluster, CoherentStore, Operation, Outcome, PATIENCE_MS, Request,
+    SPARE_MESSAGES, Task,
 };
 
 pub use layout::Layout;
@@ -171,12 +174,37 @@ impl fmt::Display for Action {
     }
 }
 
+/// The kind of a `Done` with this many lists.
+fn done_with(lists: usize) -> Kind {
+    format!("a `Done` that has {}", plural(lists as u64, "list")).into()
+}
+
+/// The kind of answer that a request asks for.
+fn wanted(request: &Request) -> Option<Wanted> {
+    let Task::Run(operations) = &request.task else {
+        return Some(Wanted::new(request.id.into(), "an assignment", done_with(0)));
+    };
+    let reads = operations.iter().filter(|operation| matches!(operation, Operation::Read { .. })).count();
+    let transaction = format!("a transaction with {}", plural(reads as u64, "read"));
+    Some(Wanted::new(request.id.into(), transaction, done_with(reads)))
+}
+
+/// The request that an answer names, and the kind of the answer.
+fn given(answer: &Answer) -> Option<(Id, Kind)> {
+    match &answer.outcome {
+        Outcome::Done(lists) => Some((answer.id.into(), done_with(lists.len()))),
+        Outcome::Elsewhere(_) => None,
+    }
+}
+
 impl Workload for Serving {
     type Ask = Action;
     type Extra = Layout;
 
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
+    /// The fine print *Answers* allows any answer to a request from before its client's last one.
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::UntilNextRequest, wanted, given));
     // When a failing run is shrunk, repeated requests and faults may be cut short.
     const FEWER_REPETITIONS: bool = true;
     #[rustfmt::skip]

@@ -108,7 +108,7 @@ pub const BYTES_EACH: usize = 64;
 /// 1. **Clients.** They are numbered 1, 2, 3 and so on. A client that has no answer retries every 100 ms. Once it has an
 ///    answer other than `NotLeader`, it never sends that request again.
 /// 2. **Late copies.** An earlier copy may have been on its way to a replica that was paused. No client waits for the
-///    answer to a late copy.
+///    answer to a late copy. If there is one, it is an [`Outcome`] of that request's kind, or `NotLeader`.
 /// 3. **Late entries.** It counts as a fault if a replica is handed entries later than it learns that they are
 ///    committed.
 /// 4. **Counting entries.** Only committed entries count, so a proposal that is lost costs nothing. The log may hold

@@ -135,7 +135,7 @@ pub const SPARE_BYTES: usize = 1_024;
 /// 1. **News.** A group is never told of fewer assignments than before.
 /// 2. **Clients.** They are numbered 1, 2, 3 and so on. A client retries at least every 100 ms, at the same group or
 ///    another. After its answer it never sends the request again. No client waits for the answer to a late copy, so a
-///    late copy need not be answered.
+///    late copy need not be answered. If it is, the answer is an [`Outcome`] of that request's kind, or `NotMine`.
 /// 3. **Naming the owner.** A group that does not serve the shard names the owner even if it is that owner itself.
 ///    Another group may have told it of a later assignment. After a boot, until there is news, it may name nobody, or
 ///    the owner that it knew before. A group that serves the shard does not say `NotMine`, unless the shard has to

@@ -241,7 +241,7 @@ impl Workload for Serving {
     harness::workload_defaults!(ASK_DATA, SOURCE);
 
     const ANSWER_KINDS: Option<AnswerKinds<Self>> =
-        Some(AnswerKinds::new(Scope::EveryAnswer, |request| Some(request.wanted()), given));
+        Some(AnswerKinds::new(Scope::EveryAnswer, |request: &Request| Some(request.wanted()), given));
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "others"];

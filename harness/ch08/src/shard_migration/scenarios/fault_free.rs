@@ -13,7 +13,7 @@ use store::{Operation, Request, RequestId, Shard, shard_of};
 
 use super::building_blocks::{
     Bursts, Entries, GROUPS, HEAL_MS, HOT_KEY, Schedule, another_group, any_group, any_shard, assign_at, initial_owner,
-    without_faults,
+    with_final_reads, without_faults,
 };
 use super::moves::{Pace, many_earlier_assignments, moves_with_faults, rotate_shards};
 use super::traffic::{Traffic, USUAL_TRAFFIC};
@@ -89,21 +89,22 @@ pub fn moving(draw: &mut Draw, pace: Pace) -> Schedule {
 /// A shard with many keys, or long strings, moves after all keys are written. Then some of them are read. Finds moves
 /// that cut off large shards, or need a message for each key.
 pub fn most_keys(draw: &mut Draw) -> Schedule {
-    // The reads at the end of every run name the other keys that the contract allows.
-    large_shard(draw, (MAX_KEYS - KEYS.len()) as u32)
+    // The reads at the end name the other keys that the contract allows.
+    let other_keys = &KEYS[..MAX_KEYS - (WRITERS * ROUNDS) as usize];
+    with_final_reads(other_keys, large_shard(draw), 0)
 }
 
 /// As [`most_keys`], but the schedule names more keys than the contract allows. It is kept for its replay tokens.
 pub fn full_shard(draw: &mut Draw) -> Schedule {
-    large_shard(draw, WRITERS * ROUNDS)
+    without_faults(large_shard(draw))
 }
 
-/// How many clients write the keys of a [`large_shard`], and how many keys each writes at most.
+/// How many clients write the keys of a [`large_shard`], and how many keys each writes.
 const WRITERS: u32 = 6;
 const ROUNDS: u32 = 16;
 
-/// Clients write this many keys of one shard, which then moves twice.
-fn large_shard(draw: &mut Draw, key_count: u32) -> Schedule {
+/// Clients write many keys of one shard, which then moves twice.
+fn large_shard(draw: &mut Draw) -> Entries {
     // The last put is at 720 ms, before the first move.
     const ROUND_MS: u64 = 45;
     const MOVES_MS: [u64; 2] = [850, 950];
@@ -112,7 +113,7 @@ fn large_shard(draw: &mut Draw, key_count: u32) -> Schedule {
     let keys = (0..).map(|seat| format!("seat {seat}")).filter(|key| shard_of(key) == shard);
     let value_repetitions = draw.random.pick(&[1, 100]);
     let mut entries = Entries::new();
-    for (nth, key) in (0..key_count).zip(keys) {
+    for (nth, key) in (0..WRITERS * ROUNDS).zip(keys) {
         let client = (1 + nth % WRITERS) as u16;
         let round = 1 + nth / WRITERS;
         let is_read_later = draw.random.random_bool(0.2);
@@ -130,7 +131,7 @@ fn large_shard(draw: &mut Draw, key_count: u32) -> Schedule {
         let node = any_group(&mut draw.random);
         entries.push(assign_at(at_ms, shard, node));
     }
-    without_faults(entries)
+    entries
 }
 
 /// The shards that move with each assignment of [`one_by_one`].

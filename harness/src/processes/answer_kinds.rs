@@ -57,7 +57,8 @@ pub enum Scope {
     UntilNextRequest,
 }
 
-/// Which kind of answer each request of a protocol asks for. See [`Workload::ANSWER_KINDS`](super::Workload::ANSWER_KINDS).
+/// Which kind of answer each request of a protocol asks for.
+/// See [`Workload::ANSWER_KINDS`](super::Workload::ANSWER_KINDS).
 pub struct AnswerKinds<X: Protocol + ?Sized> {
     scope: Scope,
     wanted: fn(&X::Input) -> Option<Wanted>,

@@ -76,7 +76,8 @@ pub fn take<X: LinearizableWorkload>(
 }
 
 /// The rule that the operations have an order in which each takes effect between its request and its answer, and
-/// returns what the object would. Of an answer that nobody waits for, at most the [kind](Workload::ANSWER_KINDS) is judged.
+/// returns what the object would. Of an answer that nobody waits for, at most the [kind](Workload::ANSWER_KINDS) is
+/// judged.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Linearizable<X: LinearizableWorkload> {
     open: Open<X>,

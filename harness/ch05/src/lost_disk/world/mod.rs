@@ -7,12 +7,14 @@ pub mod health;
 use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::NodeId;
 use harness::play::PlayBounds;
+use harness::processes::answer_kinds::{AnswerKinds, Scope};
 use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
 use sim::Protocol;
 
 use super::contract::{Answer, Config, MAX_CRASHES, MAX_LOST_DISKS, MAX_PAUSE_MS, Operation, Request, RequestId};
 use crate::quorum_register::contract::Registering;
+use crate::quorum_register::world::{given, wanted};
 use budget::Usage;
 
 /// The range of `round_trip_ms` in a node's configuration.
@@ -47,6 +49,7 @@ impl Workload for Recovering {
         .with_max_pause_ms(MAX_PAUSE_MS)
         .with_max_lost_disks(MAX_LOST_DISKS);
 
+    const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = Registering::CLIENTS;
     const DURABLE: &[&str] = &[super::DURABLE];

@@ -13,11 +13,11 @@ use store::{Operation, Request, RequestId, Shard, shard_of};
 
 use super::building_blocks::{
     Bursts, Entries, GROUPS, HEAL_MS, HOT_KEY, Schedule, another_group, any_group, any_shard, assign_at, initial_owner,
-    without_faults,
+    with_final_reads, without_faults,
 };
 use super::moves::{Pace, many_earlier_assignments, moves_with_faults, rotate_shards};
 use super::traffic::{Traffic, USUAL_TRAFFIC};
-use crate::shard_migration::world::{Event, KEYS};
+use crate::shard_migration::world::{Event, KEYS, MAX_KEYS};
 
 /// When the first shard moves, and an interval after which a move is over even if a group hears of it a little late.
 const FIRST_MOVE_MS: u64 = 100;
@@ -88,10 +88,24 @@ pub fn moving(draw: &mut Draw, pace: Pace) -> Schedule {
 
 /// A shard with many keys, or long strings, moves after all keys are written. Then some of them are read. Finds moves
 /// that cut off large shards, or need a message for each key.
+pub fn most_keys(draw: &mut Draw) -> Schedule {
+    // The reads at the end name the other keys that the contract allows.
+    let other_keys = &KEYS[..MAX_KEYS - (WRITERS * ROUNDS) as usize];
+    with_final_reads(other_keys, large_shard(draw), 0)
+}
+
+/// As [`most_keys`], but the schedule names more keys than the contract allows. It is kept for its replay tokens.
 pub fn full_shard(draw: &mut Draw) -> Schedule {
-    // The 96 keys come close to the contract's 100. The last put is at 720 ms, before the first move.
-    const WRITERS: u32 = 6;
-    const ROUNDS: u32 = 16;
+    without_faults(large_shard(draw))
+}
+
+/// How many clients write the keys of a [`large_shard`], and how many keys each writes.
+const WRITERS: u32 = 6;
+const ROUNDS: u32 = 16;
+
+/// Clients write many keys of one shard, which then moves twice.
+fn large_shard(draw: &mut Draw) -> Entries {
+    // The last put is at 720 ms, before the first move.
     const ROUND_MS: u64 = 45;
     const MOVES_MS: [u64; 2] = [850, 950];
     const READS_FROM_MS: u64 = 1_000;
@@ -117,7 +131,7 @@ pub fn full_shard(draw: &mut Draw) -> Schedule {
         let node = any_group(&mut draw.random);
         entries.push(assign_at(at_ms, shard, node));
     }
-    without_faults(entries)
+    entries
 }
 
 /// The shards that move with each assignment of [`one_by_one`].

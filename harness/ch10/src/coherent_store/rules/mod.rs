@@ -238,6 +238,20 @@ mod tests {
     }
 
     #[test]
+    fn an_old_request_may_get_any_answer_as_soon_as_the_next_is_made() {
+        use harness::processes::Monitor;
+        let id = |number| RequestId { client: 1, number };
+        let asked = |number| Fact::Asked(Request { id: id(number), task: Task::Run(Vec::new()) });
+        let done = |lists| Fact::Told(Answer { id: id(1), outcome: Outcome::Done(lists) });
+        let is_kept = |third| {
+            let mut rule = Once::default();
+            let facts = [asked(1), done(vec![vec![7]]), third, done(Vec::new())];
+            facts.iter().all(|fact| rule.see(NodeId::new(0), fact).is_ok())
+        };
+        assert_eq!([asked(1), asked(2)].map(is_kept), [false, true]);
+    }
+
+    #[test]
     fn the_second_in_which_a_run_ends_has_all_its_messages() {
         let max_messages = |end_ms| Serving::most_messages(&Run::with(8, 0, end_ms, Layout::new(2, 3)));
         assert_eq!([1_999, 2_000, 2_999].map(max_messages), [2, 3, 3].map(|seconds| seconds * SPARE_MESSAGES));

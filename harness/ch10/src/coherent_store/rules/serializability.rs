@@ -229,18 +229,21 @@ pub fn serializable(history: &History<Serving>) -> Verdict {
     history.check_answer_kinds()
 }
 
-/// A retry gets the same answer, and nothing is appended twice. It remembers the first answer to each request.
+/// A retry gets the same answer, and nothing is appended twice. It remembers each request, and its first answer.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Once(BTreeMap<RequestId, Vec<Vec<u32>>>);
+pub struct Once(BTreeMap<RequestId, Option<Vec<Vec<u32>>>>);
 
 impl Monitor<Serving> for Once {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         match fact {
+            Fact::Asked(Request { id, task: Task::Run(_) }) => {
+                self.0.entry(*id).or_default();
+            }
             Fact::Told(answer @ Answer { id, outcome: Outcome::Done(lists) }) => {
                 // No client waits for an answer to a request from before its last one. The fine print *Answers* allows
                 // anything there, so that a store has to keep only each client's last answer.
                 let is_old = self.0.range(id..=&RequestId { number: u32::MAX, ..*id }).any(|(other, _)| other != id);
-                let first = self.0.entry(*id).or_insert_with(|| lists.clone());
+                let first = self.0.entry(*id).or_default().get_or_insert_with(|| lists.clone());
                 if first != lists && !is_old {
                     return Err(Violation::of(
                         SAME_ANSWER,

@@ -143,6 +143,11 @@ pub trait Client {
     /// Chooses this item of that node's menu, from now on.
     fn choose(&mut self, node: NodeId, item: usize, now_ms: u64);
 
+    /// Leaves out the ids and values that so many choices would take from a menu. Nothing is sent.
+    fn skip_choices(&mut self, count: usize) {
+        let _ = count;
+    }
+
     /// The chosen items that are due now. An item for a node that is down waits.
     fn due(&mut self, now_ms: u64, is_up: &dyn Fn(NodeId) -> bool) -> Vec<Due>;
 
@@ -317,6 +322,11 @@ impl<X: Workload> Client for TypedClient<X> {
         self.chosen.push(ask.clone());
         self.schedule.entries.push(Entry::Ask { node, ask, at_ms: now_ms });
         self.add_entries_from(self.schedule.entries.len() - 1);
+    }
+
+    fn skip_choices(&mut self, count: usize) {
+        let any = self.history.nodes().find_map(|node| self.items(node).pop());
+        self.chosen.extend(any.into_iter().flat_map(|(_, ask)| std::iter::repeat_n(ask, count)));
     }
 
     fn due(&mut self, now_ms: u64, is_up: &dyn Fn(NodeId) -> bool) -> Vec<Due> {

@@ -21,7 +21,7 @@ use crate::cli::RunArgs;
 use crate::course::source::Source;
 use crate::course::{lookup, playable, progress};
 use crate::system::interrupt::Guarded;
-use crate::system::lock::Lock;
+use crate::system::lock::{self, Lock};
 use crate::system::meter::Meter;
 use crate::system::stdout;
 use crate::{Context, Exit, Failure};
@@ -38,10 +38,11 @@ pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
         return Err(no_nodes(context, id));
     }
     let folder = Path::new(progress::FOLDER).join("run").join(id);
-    let Some(_alone) = Lock::try_take(&context.root.join(&folder).join("lock")) else {
+    let no_locks = || eprintln!("note: {}", lock::describe_no_locks(&folder));
+    let Some(_alone) = Lock::take_unless_busy(&context.root.join(&folder).join("lock"), no_locks) else {
         return Err(Failure::new(format!(
-            "`{id}` is already running, or {} can't be written and locked.\n\nTwo clusters would write the same \
-             files. End the other one first: Ctrl-C in its terminal.",
+            "`{id}` is already running.\n\nTwo clusters would write the same files in {}. End the other one first: Ctrl-C \
+             in its terminal.",
             folder.display()
         )));
     };

@@ -7,7 +7,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
-use fs4::{FileExt, TryLockError};
+use fsync::{Access, IfBusy, Locking};
 
 /// A lock that is held as long as this value lives.
 #[derive(Debug)]
@@ -21,24 +21,43 @@ impl Lock {
     /// Takes the lock of this name, waiting if necessary; `busy` is called once if another process holds it.
     pub fn take(path: &Path, busy: impl FnOnce()) -> Lock {
         let Ok(file) = open(path) else { return Lock { _file: None } };
-        if let Err(TryLockError::WouldBlock) = FileExt::try_lock(&file) {
+        if fsync::lock(&file, Access::Exclusive, IfBusy::GiveUp) == Locking::Busy {
             busy();
-            while FileExt::lock(&file).is_err_and(|error| error.kind() == io::ErrorKind::Interrupted) {}
+            fsync::lock(&file, Access::Exclusive, IfBusy::Wait);
         }
         Lock { _file: Some(file) }
     }
 
-    /// Takes the lock if it is free.
+    /// Takes the lock unless another process holds it. `unavailable` is called if the drive has no locks.
+    pub fn take_unless_busy(path: &Path, unavailable: impl FnOnce()) -> Option<Lock> {
+        let Ok(file) = open(path) else { return Some(Lock { _file: None }) };
+        match fsync::lock(&file, Access::Exclusive, IfBusy::GiveUp) {
+            Locking::Busy => return None,
+            Locking::Held => {}
+            _ => unavailable(),
+        }
+        Some(Lock { _file: Some(file) })
+    }
+
+    /// Takes the lock if it is certainly free. Where there are no locks, that is never certain.
     pub fn try_take(path: &Path) -> Option<Lock> {
         let file = open(path).ok()?;
-        FileExt::try_lock(&file).ok()?;
-        Some(Lock { _file: Some(file) })
+        (fsync::lock(&file, Access::Exclusive, IfBusy::GiveUp) == Locking::Held).then_some(Lock { _file: Some(file) })
     }
 
     /// Whether somebody holds the lock. Where there are no locks, nobody does.
     pub fn is_held(path: &Path) -> bool {
-        open(path).is_ok_and(|file| matches!(FileExt::try_lock_shared(&file), Err(TryLockError::WouldBlock)))
+        open(path).is_ok_and(|file| fsync::lock(&file, Access::Shared, IfBusy::GiveUp) == Locking::Busy)
     }
+}
+
+/// The note of a command that would refuse a second one in this folder, if the drive had locks.
+pub fn describe_no_locks(folder: &Path) -> String {
+    format!(
+        "{} is on a drive without file locks, so a second run there would not be refused. Start none before this one has \
+         ended.",
+        folder.display()
+    )
 }
 
 fn open(path: &Path) -> io::Result<File> {
@@ -62,6 +81,7 @@ mod tests {
         let path = scratch.0.join("deep/lock");
         let first = Lock::take(&path, || panic!("nobody else is there"));
         assert!(Lock::try_take(&path).is_none());
+        assert!(Lock::take_unless_busy(&path, || panic!("there are locks")).is_none());
         let through = AtomicBool::new(false);
         let (sender, waits) = channel();
         thread::scope(|scope| {
@@ -81,5 +101,6 @@ mod tests {
         let scratch = Scratch::new("no-lock");
         scratch.write("taken", "a file where the folder should be");
         drop(Lock::take(&scratch.0.join("taken/lock"), || panic!("nobody else is there")));
+        assert!(Lock::take_unless_busy(&scratch.0.join("taken/lock"), || {}).is_some());
     }
 }

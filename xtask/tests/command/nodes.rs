@@ -55,6 +55,34 @@ fn a_real_node_is_asked_from_its_menu_and_comes_back_from_its_files() {
     Ran::from(child.wait_with_output().expect("it was started")).exits(0);
 }
 
+/// Runs the solution of an exercise, and types each line when the one before has led to its words. Returns the last line
+/// that was waited for.
+fn last_answer(checkout: &Checkout, id: &str, steps: &[(&str, &str)]) -> String {
+    let mut command = checkout.command(&["run", id, "--solutions"]);
+    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the command is there");
+    let mut lines = BufReader::new(child.stdout.take().expect("it is a pipe")).lines().map_while(Result::ok);
+    let mut input = child.stdin.take().expect("it is a pipe");
+    let mut answer = String::new();
+    for (typed, words) in [("", "Type a node and a number")].iter().chain(steps) {
+        writeln!(input, "{typed}").expect("it still reads");
+        answer = lines.find(|line| line.contains(words)).unwrap_or_else(|| panic!("`{typed}` never led to `{words}`"));
+    }
+    writeln!(input, "quit").expect("it still reads");
+    lines.for_each(drop);
+    Ran::from(child.wait_with_output().expect("it was started")).exits(0);
+    answer
+}
+
+#[test]
+#[ignore = "full tier: compiles a copy of the course"]
+fn what_the_console_writes_in_a_second_run_is_not_taken_for_a_duplicate() {
+    let checkout = Checkout::fresh();
+    let append = ("n1 3", "): done");
+    last_answer(&checkout, "shard_migration", &[append]);
+    let answer = last_answer(&checkout, "shard_migration", &[append, ("n1 2", "): \"")]);
+    assert!(answer.ends_with("\"1 2 \""), "{answer}");
+}
+
 #[test]
 #[ignore = "full tier: compiles a copy of the course"]
 fn a_load_with_kills_passes_a_clock_that_syncs_and_no_other() {

@@ -7,6 +7,7 @@
 use std::time::Duration;
 
 use harness::real::{Bytes, Client, RealFact, Store, TimedRealFact, Values};
+use render::explain::list_in_words;
 use report::{Style, Text};
 use sim::NodeId;
 use tokio::sync::mpsc::UnboundedReceiver;
@@ -40,7 +41,8 @@ pub async fn run(
     mut typed: UnboundedReceiver<String>,
 ) -> Result<(), RunError> {
     let views = vec![None; cluster.nodes().count()];
-    let mut console = Console { cluster, session: Session { client }, store, views };
+    let session = if store.is_some() { Session::unrecorded(client) } else { Session::recorded(client, cluster)? };
+    let mut console = Console { cluster, session, store, views };
     // The first outputs of nodes are held back until the nodes have been listed.
     let mut early = Vec::new();
     let latest = Instant::now() + Duration::from_secs(10);
@@ -57,13 +59,13 @@ pub async fn run(
     early.iter().for_each(|fact| console.observe(fact));
     loop {
         console.show_events().await?;
+        if store.is_none() {
+            console.session.send_due_requests(console.cluster, true)?;
+        }
         match typed.try_recv().as_deref().map(str::trim) {
             Ok("quit" | "exit") => return Ok(()),
             Ok(line) => console.execute(line).unwrap_or_else(|why| screen::show(&Text::plain(&why))),
             Err(_) => {}
-        }
-        if store.is_none() {
-            console.session.send_due_requests(console.cluster, true);
         }
     }
 }
@@ -121,6 +123,16 @@ impl Console<'_> {
             let words = "If a type on the disk has changed since, they may panic or read nonsense; `--fresh` begins with empty files.";
             screen::verdict(Style::Fault, "These files were written by other code.", words);
         }
+        let restarted = self.cluster.restarted_against_the_contract();
+        if !restarted.is_empty() {
+            let title =
+                format!("The contract lets {} never crash, but the last run has ended.", list_in_words(&restarted));
+            screen::verdict(
+                Style::Fault,
+                &title,
+                "So right code may break a promise; `--fresh` begins with empty files.",
+            );
+        }
         self.help();
     }
 
@@ -176,7 +188,7 @@ impl Console<'_> {
                 let client = &self.session.client;
                 let item = item.parse().ok().filter(|item| (1..=client.menu(node).len()).contains(item));
                 let item: usize = item.ok_or_else(|| format!("That is not on the menu of {node}. `help` shows it."))?;
-                self.session.client.choose(node, item - 1, self.cluster.now_us() / 1_000);
+                self.session.choose(node, item - 1, self.cluster.now_us() / 1_000);
             }
             _ => return Err(format!("`{line}` is not a command here. `help` lists the commands.")),
         }

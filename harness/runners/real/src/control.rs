@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use sim::{NodeId, codec};
 
 use crate::journal::Unusable;
+use crate::marks::Ceilings;
 
 const MARK: &str = "\u{1e}faultlines ";
 
@@ -33,8 +34,35 @@ pub struct Identity {
     pub most_delay_us: u64,
     /// The folder that holds the folders of all nodes.
     pub folder: PathBuf,
+    /// See [`Owner::cluster`](crate::marks::Owner::cluster).
+    pub cluster_of_files: u64,
+    /// The request ids that any journal, or any earlier incarnation in this run, knows of.
+    pub ceilings: Ceilings,
+    /// The reading of the node's monotonic clock at its boot, in microseconds.
+    pub elapsed_at_boot_us: u64,
     /// The port for the Redis protocol, if the node speaks it; 0 for any port.
     pub redis_port: Option<u16>,
+}
+
+#[cfg(test)]
+impl Identity {
+    /// A node of a new cluster of three, whose messages may take a millisecond.
+    pub fn among_three(node: NodeId, folder: &std::path::Path) -> Identity {
+        Identity {
+            cluster: 1,
+            node,
+            nodes: 3,
+            config: Bytes::default(),
+            is_liar: false,
+            slack_ms: 0,
+            most_delay_us: 1_000,
+            folder: folder.to_owned(),
+            cluster_of_files: 1,
+            ceilings: Ceilings::default(),
+            elapsed_at_boot_us: 0,
+            redis_port: None,
+        }
+    }
 }
 
 /// An order from the cluster to a node.
@@ -46,6 +74,8 @@ pub enum Order {
     Peer(NodeId, u16),
     /// Boot. Everything that the node does from now on is later than this time.
     Boot { after_us: u64 },
+    /// These ceilings cover the requests that follow.
+    Raise(Ceilings),
     /// A request from a client that knows everything up to this time.
     Ask { request: Bytes, after_us: u64 },
     /// A liar sends this message.
@@ -61,6 +91,8 @@ pub enum Report {
     Listens { port: u16, redis_port: Option<u16> },
     /// The learner's `boot` has returned.
     Booted,
+    /// A store's node knows of these request ids.
+    Raised(Ceilings),
     /// A fact.
     Saw(TimedRealFact),
     /// The handler that produced the last facts has finished.

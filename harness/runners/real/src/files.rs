@@ -10,17 +10,23 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use rand::RngExt;
 use report::run::Options;
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
 use sim::disk::Image;
 
-use crate::durable;
 use crate::error::RunError;
 use crate::journal::{self, Unusable};
+use crate::marks::{self, Ceilings, Issuer, Owner, UNMARKED_CLUSTER};
 use crate::reservation::Reservation;
+use crate::{durable, machine};
 
 const ORIGIN: &str = "origin.json";
+
+/// The greatest request number that a journal without marks is assumed to know of. The versions that wrote such journals
+/// counted from 1, and skipped 20 million numbers for each lost reservation.
+const MAX_UNMARKED_NUMBER: u32 = 1 << 30;
 
 /// Which code has written the files in a folder.
 #[derive(Serialize, Deserialize)]
@@ -36,7 +42,7 @@ pub struct Members {
     pub nodes: usize,
     /// All numbers of nodes that the exercise can have, in ascending order.
     pub sizes: Vec<usize>,
-    /// The nodes that are not started at first. Their files are not looked at.
+    /// The nodes that are not started at first. Their journals need not be usable.
     pub stopped: Vec<NodeId>,
     pub is_store: bool,
     /// Whether the contract lets a node lose its disk.
@@ -49,6 +55,14 @@ pub struct Files {
     /// Whether the nodes begin with the files of an earlier run, and whether that run was of other code.
     pub are_old: bool,
     pub are_of_other_code: bool,
+    /// See [`Owner::cluster`].
+    pub cluster: u64,
+    /// The request ids that any node knows of. They rise during the run.
+    pub ceilings: Ceilings,
+    /// Whether the code of any node had stored something when the run began.
+    pub has_data: bool,
+    /// Whether the run began without one of the journals, which may be put back later.
+    pub has_unread_journals: bool,
     is_store: bool,
     may_lose_disks: bool,
 }
@@ -64,7 +78,17 @@ pub fn prepare(options: &Options, members: &Members) -> Result<Files, RunError> 
         }
     }
     let Members { is_store, may_lose_disks, .. } = *members;
-    let files = Files { folder, are_old: false, are_of_other_code: false, is_store, may_lose_disks };
+    let mut files = Files {
+        folder,
+        are_old: false,
+        are_of_other_code: false,
+        cluster: machine::random().random_range(UNMARKED_CLUSTER + 1..=u64::MAX),
+        ceilings: Ceilings::default(),
+        has_data: false,
+        has_unread_journals: false,
+        is_store,
+        may_lose_disks,
+    };
     let origin = match files.read_origin(&members.sizes) {
         Ok(origin) => origin,
         Err(what) => {
@@ -82,7 +106,7 @@ pub fn prepare(options: &Options, members: &Members) -> Result<Files, RunError> 
             nodes = members.nodes
         )));
     }
-    files.refuse_unusable_journals(members)?;
+    files.read_journals(members)?;
     Ok(Files { are_old: true, are_of_other_code: origin.code != options.code, ..files })
 }
 
@@ -100,7 +124,7 @@ impl Files {
         if let Some(aside) = &aside {
             fs::rename(&folder, aside)?;
         }
-        self.create_journal(node, &Image::replacement())?;
+        self.create_journal(node, Image::replacement())?;
         Ok(aside)
     }
 
@@ -128,7 +152,7 @@ impl Files {
     fn create(&self, nodes: usize, code: &str) -> io::Result<()> {
         durable::create_folder(&self.folder)?;
         for node in (0..nodes).map(NodeId::new) {
-            self.create_journal(node, &Image::default())?;
+            self.create_journal(node, Image::default())?;
             if self.is_store {
                 Reservation::create(&self.folder, node)?;
             }
@@ -136,10 +160,11 @@ impl Files {
         durable::replace(&self.folder.join(ORIGIN), origin_text(nodes, code).as_bytes()).map(drop)
     }
 
-    fn create_journal(&self, node: NodeId, image: &Image) -> io::Result<()> {
+    fn create_journal(&self, node: NodeId, mut image: Image) -> io::Result<()> {
+        Owner { cluster: self.cluster, node }.mark(&mut image);
         let folder = self.folder_of(node);
         durable::create_folder(&folder)?;
-        durable::replace(&journal::path(&folder), &journal::record(image)?).map(drop)
+        durable::replace(&journal::path(&folder), &journal::record(&image)?).map(drop)
     }
 
     /// The origin, or what is wrong with its file.
@@ -158,7 +183,7 @@ impl Files {
         let max_nodes = *sizes.last().expect("an exercise has a size");
         let all = (0..max_nodes).map(NodeId::new);
         let journals = all.filter(|node| journal::path(&self.folder_of(*node)).exists());
-        let is_empty = |node| journal::read(&self.folder_of(node)).is_ok_and(|found| found.image == Image::default());
+        let is_empty = |node| journal::read(&self.folder_of(node)).is_ok_and(|found| !has_data(&found.image));
         if journals.clone().all(is_empty) {
             return Ok(());
         }
@@ -172,11 +197,35 @@ impl Files {
         )))
     }
 
-    fn refuse_unusable_journals(&self, members: &Members) -> Result<(), RunError> {
+    /// Reads the marks of all journals, and refuses those that the nodes which are started can't go on from.
+    fn read_journals(&mut self, members: &Members) -> Result<(), RunError> {
         let all = (0..members.nodes).map(NodeId::new);
-        let unusable: Vec<(NodeId, Unusable)> = (all.clone().filter(|node| !members.stopped.contains(node)))
-            .filter_map(|node| Some((node, journal::read(&self.folder_of(node)).err()?)))
-            .collect();
+        let read = |node| (node, journal::read(&self.folder_of(node)).map(|found| found.image));
+        let journals: Vec<(NodeId, Result<Image, Unusable>)> = all.map(read).collect();
+        let started = journals.iter().filter(|(node, _)| !members.stopped.contains(node));
+        let clusters: Vec<u64> = started.flat_map(|(_, image)| image).map(Owner::cluster_of).collect();
+        let votes = |cluster: &u64| clusters.iter().filter(|other| *other == cluster).count();
+        self.cluster = clusters.iter().copied().max_by_key(votes).unwrap_or(self.cluster);
+        let mut unusable = Vec::new();
+        for (node, image) in journals {
+            if self.is_store && self.cluster == UNMARKED_CLUSTER {
+                self.ceilings.merge(&Ceilings::single(Issuer::Gateway(node), MAX_UNMARKED_NUMBER));
+            }
+            let owner = Owner { cluster: self.cluster, node };
+            match image.and_then(|image| owner.check(&image).map(|()| image)) {
+                Ok(image) => {
+                    self.ceilings.merge(&Ceilings::of(&image));
+                    self.has_data |= has_data(&image);
+                }
+                Err(_) if members.stopped.contains(&node) => self.has_unread_journals = true,
+                Err(why) => unusable.push((node, why)),
+            }
+        }
+        self.refuse_journals(&unusable, members)
+    }
+
+    fn refuse_journals(&self, unusable: &[(NodeId, Unusable)], members: &Members) -> Result<(), RunError> {
+        let all = (0..members.nodes).map(NodeId::new);
         let Some((first, _)) = unusable.first() else { return Ok(()) };
         let is_left_out = |node: &NodeId| members.stopped.contains(node) || unusable.iter().any(|(it, _)| it == node);
         let without: Vec<String> = all.filter(is_left_out).map(|node| node.to_string()).collect();
@@ -199,6 +248,10 @@ impl Files {
 /// The folder of a node, in the folder of all nodes.
 pub fn folder_of(folder: &Path, node: NodeId) -> PathBuf {
     folder.join(node.to_string())
+}
+
+fn has_data(image: &Image) -> bool {
+    marks::stripped(image.clone()) != Image::default()
 }
 
 fn origin_text(nodes: usize, code: &str) -> String {
@@ -229,7 +282,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let options = Options { folder: folder.path().to_owned(), ..Options::default() };
         let disk = journal::path(&prepare(&options, &members(nodes)).unwrap().folder_of(NodeId::new(1)));
-        let mut image = Image::default();
+        let mut image = journal::read(disk.parent().unwrap()).unwrap().image;
         image.apply(&Write::Put { name: "kept".to_owned(), bytes: vec![1] });
         fs::write(&disk, journal::record(&image).unwrap()).unwrap();
         (folder, options, disk)
@@ -300,6 +353,38 @@ mod tests {
             journal::path(&files.reset(NodeId::new(1)).unwrap().unwrap())
         };
         assert_eq!(["first", "second"].map(reset).map(|old| fs::read_to_string(old).unwrap()), ["first", "second"]);
-        assert_eq!(journal::read(disk.parent().unwrap()).unwrap().image, Image::replacement());
+        assert_eq!(marks::stripped(journal::read(disk.parent().unwrap()).unwrap().image), Image::replacement());
+        assert!(prepare(&options, &members(3)).is_ok());
+    }
+
+    #[test]
+    fn folders_that_are_swapped_are_refused_until_they_are_put_back() {
+        let (folder, options, _) = used(3);
+        let swap = || {
+            for (from, to) in [("n1", "aside"), ("n3", "n1"), ("aside", "n3")] {
+                let nodes = folder.path().join("nodes");
+                fs::rename(nodes.join(from), nodes.join(to)).unwrap();
+            }
+        };
+        swap();
+        let words = refusal(&options, &members(3));
+        assert!(
+            words.contains("disk is the journal of n3.") && words.contains("disk is the journal of n1."),
+            "{words}"
+        );
+        swap();
+        assert!(prepare(&options, &members(3)).is_ok());
+    }
+
+    #[test]
+    fn a_journal_of_another_cluster_or_of_a_release_is_refused_among_marked_ones() {
+        let (_other, _, foreign) = used(3);
+        for bytes in [fs::read(foreign).unwrap(), journal::record(&Image::default()).unwrap()] {
+            let (_folder, options, disk) = used(3);
+            fs::write(&disk, &bytes).unwrap();
+            let words = refusal(&options, &members(3));
+            assert!(words.contains("disk is from another cluster") && words.contains("`--without n2`"), "{words}");
+            assert_eq!(fs::read(&disk).unwrap(), bytes);
+        }
     }
 }

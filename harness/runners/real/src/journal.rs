@@ -11,8 +11,8 @@ use std::{fmt, fs, io};
 use render::explain::thousands;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use sim::codec;
 use sim::disk::{Image, Write};
+use sim::{NodeId, codec};
 
 /// The size of the length and the checksum before a record's body.
 const HEADER_BYTES: usize = 8;
@@ -37,6 +37,9 @@ pub enum Unusable {
     Empty,
     /// The record that begins at this offset is bad.
     Damaged(usize),
+    /// It was written by this node of the same cluster.
+    OfOtherNode(NodeId),
+    OfOtherCluster,
 }
 
 impl fmt::Display for Unusable {
@@ -47,6 +50,8 @@ impl fmt::Display for Unusable {
             Unusable::Empty => out.write_str("is damaged: it is empty"),
             Unusable::Damaged(0) => out.write_str("is damaged in its first record"),
             Unusable::Damaged(offset) => write!(out, "is damaged in the record at byte {}", thousands(*offset as u64)),
+            Unusable::OfOtherNode(node) => write!(out, "is the journal of {node}"),
+            Unusable::OfOtherCluster => out.write_str("is from another cluster than the journals of the other nodes"),
         }
     }
 }

@@ -9,14 +9,15 @@
 //! In a node:
 //!
 //! - `node`: calls the learner's handlers and carries out their effects; `node::disk`: its file; `node::backlog`: the
-//!   inputs that wait for the handlers.
+//!   inputs that wait for the handlers; `node::timers`: its monotonic clock and timers.
 //! - `node::gateway`: the contract's clients, which a store's node acts as on behalf of `redis` connections.
 //! - `links`: frames between nodes, over TCP.
 //!
 //! On the disk:
 //!
-//! - `files`: the folders of the nodes; `journal`: the format of a node's file; `reservation`: the request numbers that
-//!   a node may have used; `durable`: how a file is synced and replaced.
+//! - `files`: the folders of the nodes; `journal`: the format of a node's file; `marks`: whose file it is, and which
+//!   request ids it knows of; `reservation`: the request numbers that a node may have used; `transcript`: what the
+//!   console's client has done; `durable`: how a file is synced and replaced.
 //!
 //! Around the nodes:
 //!
@@ -37,12 +38,14 @@ mod journal;
 mod links;
 mod load;
 mod machine;
+mod marks;
 mod node;
 mod proxy;
 mod redis;
 mod reservation;
 mod screen;
 mod session;
+mod transcript;
 
 use std::process::ExitCode;
 

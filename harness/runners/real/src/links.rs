@@ -15,6 +15,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
+use crate::marks::Ceilings;
+
 /// How many frames may wait at each end of a link.
 const QUEUE: usize = 1_024;
 
@@ -35,6 +37,8 @@ pub struct Frame {
     pub to: NodeId,
     /// When the frame was sent, on a clock that respects causality.
     pub sent_us: u64,
+    /// The request ids that the sender knows of.
+    pub ceilings: Ceilings,
     pub kind: Kind,
     pub body: Blob,
 }

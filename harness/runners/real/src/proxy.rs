@@ -69,6 +69,7 @@ mod tests {
                     from: node,
                     to: node,
                     sent_us,
+                    ceilings: Default::default(),
                     kind: Kind::Message,
                     body: Blob(vec![]),
                 });

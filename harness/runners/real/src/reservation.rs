@@ -1,8 +1,10 @@
 //! The request numbers that a store's node may have used.
 //!
-//! A store takes a request with an old number for a duplicate: it answers that it is done, and stores nothing. A node's
-//! journal has its last numbers, but a journal can be lost, cut short, or replaced by an older copy. So a node reserves
-//! numbers in blocks before it uses them, in a file outside its folder, and each incarnation begins after the last block.
+//! A store takes a request with an old number for a duplicate: it answers that it is done, and stores nothing. So a node
+//! reserves numbers in blocks before it uses them, and each incarnation begins after the last block. The end of that
+//! block is in a file outside the node's folder, and among the [`Ceilings`](crate::marks::Ceilings) of every journal that
+//! one of its requests has affected. Whichever of these files are lost or replaced by older copies, those that remember
+//! a request also remember its block.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -14,8 +16,8 @@ use crate::{durable, journal};
 /// How many numbers are reserved at once.
 const BLOCK: u32 = 10_000;
 
-/// How many numbers are skipped if a node's reservation is lost, or was never made because an earlier version wrote its
-/// files. One client needs hours to use so many.
+/// How many numbers are skipped if a node's file is lost. The journals that know of its last blocks may be missing too,
+/// and be put back later. One client needs hours to use so many.
 const SKIP_IF_UNKNOWN: u32 = 20_000_000;
 
 pub struct Reservation {
@@ -32,14 +34,26 @@ impl Reservation {
         write(&path(folder, node), 0)
     }
 
-    /// The reservation for a new incarnation of a node. `in_journal` is the greatest number that its journal knows of.
-    pub fn open(folder: &Path, node: NodeId, nodes: usize, in_journal: u32) -> Reservation {
-        let reserved = |node| read(&path(folder, node));
-        let floor = reserved(node).map(|reserved| reserved.max(in_journal)).unwrap_or_else(|| {
-            let known = (0..nodes).map(NodeId::new).filter_map(reserved).fold(in_journal, u32::max);
-            known.saturating_add(SKIP_IF_UNKNOWN)
-        });
-        Reservation { path: path(folder, node), floor, ceiling: floor }
+    /// The reservation for a new incarnation of a node. `known` is the greatest of its numbers that any journal knows of.
+    pub fn open(folder: &Path, node: NodeId, known: u32) -> Reservation {
+        let path = path(folder, node);
+        let floor = read(&path).map_or(known.saturating_add(SKIP_IF_UNKNOWN), |reserved| reserved.max(known));
+        Reservation { path, floor, ceiling: known }
+    }
+
+    /// No number that this incarnation has used is greater than this.
+    pub fn ceiling(&self) -> u32 {
+        self.ceiling
+    }
+
+    /// Goes on after a number that an earlier incarnation may have used. Returns whether that number is beyond all that
+    /// this incarnation knew of.
+    pub fn skip_to(&mut self, used: u32) -> bool {
+        let is_unknown = used > self.floor.max(self.ceiling);
+        if is_unknown {
+            self.floor = used;
+        }
+        is_unknown
     }
 
     /// The number for a client's next request. It is durably reserved when this returns.
@@ -73,7 +87,7 @@ mod tests {
 
     /// The first and the last number of an incarnation of a node that makes so many requests.
     fn numbers_of_incarnation(folder: &Path, node: usize, in_journal: u32, requests: u32) -> (u32, u32) {
-        let mut reservation = Reservation::open(folder, NodeId::new(node), 3, in_journal);
+        let mut reservation = Reservation::open(folder, NodeId::new(node), in_journal);
         let first = reservation.number_after(in_journal).unwrap();
         (first, (1..requests).fold(first, |last, _| reservation.number_after(last).unwrap()))
     }
@@ -98,15 +112,15 @@ mod tests {
     #[test]
     fn without_a_reservation_an_incarnation_begins_far_beyond_all_that_is_known() {
         let folder = tempfile::tempdir().unwrap();
-        let (_, other) = numbers_of_incarnation(folder.path(), 1, 5, 1);
-        assert!(other > SKIP_IF_UNKNOWN + 5);
+        let (_, last) = numbers_of_incarnation(folder.path(), 0, 5, 1);
+        assert!(last > SKIP_IF_UNKNOWN + 5);
         fs::write(path(folder.path(), NodeId::new(0)), "damaged").unwrap();
-        assert!(numbers_of_incarnation(folder.path(), 0, 0, 1).0 > SKIP_IF_UNKNOWN + other);
+        assert!(numbers_of_incarnation(folder.path(), 0, last, 1).0 > SKIP_IF_UNKNOWN + last);
     }
 
     #[test]
     fn numbers_do_not_wrap_around() {
         let folder = tempfile::tempdir().unwrap();
-        assert!(Reservation::open(folder.path(), NodeId::new(0), 3, u32::MAX - 1).number_after(0).is_err());
+        assert!(Reservation::open(folder.path(), NodeId::new(0), u32::MAX - 1).number_after(0).is_err());
     }
 }

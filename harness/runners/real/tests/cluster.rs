@@ -2,8 +2,12 @@
 //!
 //! Nothing here depends on how fast the machine is: a test waits for what has to come.
 
+#[path = "../../../../solutions/ch07-consensus/src/paxos.rs"]
+mod paxos;
 #[path = "../../../../solutions/ch07-consensus/src/replicated_kv.rs"]
 mod solution;
+#[path = "cluster/timers.rs"]
+mod timers;
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Lines, Write};
@@ -32,6 +36,12 @@ fn main() -> ExitCode {
         what_was_answered_outlives_the_cluster_and_no_node_does,
         a_store_goes_on_from_the_files_of_a_release,
         a_node_that_is_rolled_back_or_reset_stores_what_it_acknowledges,
+        a_write_is_stored_whichever_files_of_its_node_are_older_copies,
+        a_write_is_stored_after_a_reservation_is_lost_twice,
+        a_node_refuses_the_journal_of_another_one,
+        the_console_goes_on_with_new_ids_or_refuses_to_begin,
+        the_console_skips_the_ids_that_a_release_may_have_used,
+        timers_fire_in_the_order_of_their_deadlines_and_never_early,
         a_damaged_journal_is_refused_and_the_advice_keeps_the_data,
         a_panic_is_shown_with_its_line_and_the_node_stays_down
     ];
@@ -39,8 +49,12 @@ fn main() -> ExitCode {
 }
 
 fn exercise(name: &str) -> Option<Exercise> {
-    let node =
-        if name == "solution" { replicated_kv::serve::<solution::Node> } else { replicated_kv::serve::<Unreplicated> };
+    let node = match name {
+        "paxos" => return Some(ch07::paxos::remote().with_node(ch07::paxos::serve::<paxos::Node>)),
+        "solution" => replicated_kv::serve::<solution::Node>,
+        "timers" => replicated_kv::serve::<timers::Probe>,
+        _ => replicated_kv::serve::<Unreplicated>,
+    };
     Some(replicated_kv::remote().with_node(node))
 }
 
@@ -149,6 +163,22 @@ impl Cluster {
         }
     }
 
+    /// Writes a value at n1, and reads it at n2. Several times, because at first n1's clients repeat their last requests.
+    #[track_caller]
+    fn writes_and_reads(&mut self, value: &str) {
+        let connections = self.connections();
+        for round in 0..3 {
+            assert_eq!(send_command(&connections[0], &format!("SET key {value}{round}")), "+OK");
+            assert_eq!(send_command(&connections[1], "GET key"), format!("{value}{round}"));
+        }
+    }
+
+    #[track_caller]
+    fn quit(mut self) {
+        self.type_line("quit");
+        self.ends_with(0, "");
+    }
+
     #[track_caller]
     fn ends_with(mut self, status: i32, words: &str) {
         while self.next().is_some() {}
@@ -254,6 +284,97 @@ fn a_node_that_is_rolled_back_or_reset_stores_what_it_acknowledges() {
     assert_eq!(cluster.shown.matches("n1 is back from its files").count(), 2, "{}", cluster.shown);
     cluster.type_line("quit");
     cluster.ends_with(0, "");
+}
+
+/// Runs the store once, for a few writes and reads.
+#[track_caller]
+fn run_store(folder: &Path, value: &str) {
+    let mut cluster = Cluster::start("solution", folder, None);
+    cluster.writes_and_reads(value);
+    // A node that has not been killed may write its files for a moment after its cluster has ended.
+    ["n1", "n2", "n3"].into_iter().for_each(|node| cluster.stop(node));
+    cluster.quit();
+}
+
+fn a_write_is_stored_whichever_files_of_its_node_are_older_copies() {
+    let folder = tempfile::tempdir().unwrap();
+    run_store(folder.path(), "first");
+    let files =
+        ["n1/disk", "reserved/n1", "reserved/n2", "reserved/n3"].map(|file| folder.path().join("nodes").join(file));
+    let older = files.each_ref().map(|file| std::fs::read(file).unwrap());
+    run_store(folder.path(), "second");
+    run_store(folder.path(), "third");
+    for count in [2, 4] {
+        files.iter().zip(&older).take(count).for_each(|(file, bytes)| std::fs::write(file, bytes).unwrap());
+        run_store(folder.path(), &format!("with{count}copies"));
+    }
+}
+
+fn a_write_is_stored_after_a_reservation_is_lost_twice() {
+    let folder = tempfile::tempdir().unwrap();
+    let nodes = folder.path().join("nodes");
+    run_store(folder.path(), "first");
+    std::fs::remove_file(nodes.join("reserved/n1")).unwrap();
+    run_store(folder.path(), "second");
+    let mut cluster = Cluster::start("solution", folder.path(), None);
+    cluster.writes_and_reads("third");
+    cluster.stop("n1");
+    assert_eq!(send_command(&cluster.connections_to(2)[0], "SET other kept"), "+OK");
+    std::fs::remove_dir_all(nodes.join("reserved")).unwrap();
+    cluster.type_line("reset n1");
+    cluster.writes_and_reads("fourth");
+    cluster.quit();
+}
+
+fn a_node_refuses_the_journal_of_another_one() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut cluster = Cluster::start("solution", folder.path(), None);
+    cluster.writes_and_reads("first");
+    cluster.stop("n1");
+    std::fs::copy(folder.path().join("nodes/n3/disk"), folder.path().join("nodes/n1/disk")).unwrap();
+    cluster.type_line("start n1");
+    cluster.wait_for_output("disk is the journal of n3.\nIt stays down");
+    cluster.quit();
+}
+
+/// Runs Paxos once, and returns the value that the console proposes.
+fn proposed_value(folder: &Path) -> u32 {
+    let mut cluster = Cluster::start("paxos", folder, None);
+    cluster.wait_for_output("Type a node and a number");
+    cluster.type_line("n1 1");
+    let asked = cluster.wait_for_output("is asked to propose value ");
+    cluster.wait_for_output("n1 has decided");
+    ["n1", "n2", "n3"].into_iter().for_each(|node| cluster.stop(node));
+    cluster.quit();
+    asked.rsplit(' ').next().unwrap().parse().unwrap()
+}
+
+fn the_console_goes_on_with_new_ids_or_refuses_to_begin() {
+    let folder = tempfile::tempdir().unwrap();
+    let transcript = folder.path().join("nodes/console");
+    assert_eq!(proposed_value(folder.path()), 1);
+    let whole = std::fs::read(&transcript).unwrap();
+    std::fs::remove_file(&transcript).unwrap();
+    Cluster::start("paxos", folder.path(), None).ends_with(2, "console is missing");
+    std::fs::write(&transcript, &whole[..20]).unwrap();
+    Cluster::start("paxos", folder.path(), None).ends_with(2, "lacks requests that the nodes remember");
+    assert_eq!(std::fs::read(&transcript).unwrap(), whole[..20]);
+    std::fs::write(&transcript, &whole[..whole.len() - 1]).unwrap();
+    assert_eq!([proposed_value(folder.path()), proposed_value(folder.path())], [2, 3]);
+}
+
+/// The nodes of a released clock stand in for those of Paxos, which ignore what they have stored.
+fn the_console_skips_the_ids_that_a_release_may_have_used() {
+    let folder = tempfile::tempdir().unwrap();
+    recorded::copy(&recorded::path("6fc8994c/run/lamport_clock"), folder.path());
+    assert_eq!([proposed_value(folder.path()), proposed_value(folder.path())], [10_001, 10_002]);
+}
+
+fn timers_fire_in_the_order_of_their_deadlines_and_never_early() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut cluster = Cluster::start("timers", folder.path(), None);
+    assert_eq!(send_command(&cluster.connections()[0], "GET timers"), timers::ALL_IS_WELL);
+    cluster.quit();
 }
 
 /// The files of a release have no reservations, so nothing says which request numbers n1 has used.

@@ -1,8 +1,13 @@
 //! Syncs files and folders to the disk, as far as the file system can: for the files of `run`, and the results of a class.
+//! [`lock()`] locks a file, as far as the file system can, for all commands.
+
+mod lock;
 
 use std::fs::File;
 use std::io;
 use std::path::Path;
+
+pub use self::lock::{Access, IfBusy, Locking, lock};
 
 /// Syncs a file with one of the two methods of [`File`]. On macOS both are `F_FULLFSYNC`, which most network drives
 /// refuse, although they know `fsync`. A sync that has really failed is never repeated: a second one may succeed

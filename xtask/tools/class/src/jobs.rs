@@ -2,13 +2,14 @@
 //!
 //! A run that is killed leaves its folder behind, with a program of several megabytes for each job in progress. The
 //! next run removes it. To show that it is alive, a run holds a lock in its folder. The system releases the lock
-//! however the process ends. A process id would not work, because it may have been reused.
+//! however the process ends. A process id would not work, because it may have been reused. On a drive without locks,
+//! no run can tell that another is dead, so none removes anything.
 
 use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
-use fs4::FileExt;
+use fsync::{Access, IfBusy, Locking};
 use tempfile::TempDir;
 
 /// The file in a run's folder that it holds a lock on.
@@ -32,11 +33,12 @@ impl Jobs {
     pub fn open(all: &Path) -> io::Result<Jobs> {
         fs::create_dir_all(all)?;
         let gate = File::create(all.join(GATE))?;
-        FileExt::lock(&gate)?;
-        remove_dead(all)?;
+        if fsync::lock(&gate, Access::Exclusive, IfBusy::Wait) == Locking::Held {
+            remove_dead(all)?;
+        }
         let folder = tempfile::Builder::new().prefix("run-").tempdir_in(all)?;
         let lock = File::create(folder.path().join(LOCK))?;
-        FileExt::lock(&lock)?;
+        fsync::lock(&lock, Access::Exclusive, IfBusy::Wait);
         Ok(Jobs { folder, _lock: lock })
     }
 
@@ -57,7 +59,7 @@ impl Jobs {
 fn remove_dead(all: &Path) -> io::Result<()> {
     for entry in fs::read_dir(all)?.flatten().filter(|entry| entry.path().is_dir()) {
         let lock = File::open(entry.path().join(LOCK));
-        let is_alive = lock.is_ok_and(|lock| FileExt::try_lock(&lock).is_err());
+        let is_alive = lock.is_ok_and(|lock| fsync::lock(&lock, Access::Exclusive, IfBusy::GiveUp) != Locking::Held);
         if !is_alive {
             // It is only clutter.
             let _ = fs::remove_dir_all(entry.path());

@@ -11,7 +11,7 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
-use fs4::FileExt;
+use fsync::{Access, IfBusy, Locking};
 use serde::Deserialize;
 use xtask::build::compile::{self, Artifact};
 use xtask::build::programs::BuildLock;
@@ -308,7 +308,7 @@ fn lock_of(kit: &Path) -> PathBuf {
 /// Marks a kit as in use, for as long as the file is open. Waits if another run is removing it.
 fn use_kit(kit: &Path) -> io::Result<File> {
     let lock = File::options().write(true).create(true).truncate(false).open(lock_of(kit))?;
-    FileExt::lock_shared(&lock)?;
+    fsync::lock(&lock, Access::Shared, IfBusy::Wait);
     Ok(lock)
 }
 
@@ -318,7 +318,7 @@ fn remove_old(kits: &Path) {
     for kit in folders.filter(|path| path.is_dir()) {
         // Whatever can't be removed is only clutter.
         let Ok(lock) = File::options().write(true).create(true).truncate(false).open(lock_of(&kit)) else { continue };
-        if FileExt::try_lock(&lock).is_ok() {
+        if fsync::lock(&lock, Access::Exclusive, IfBusy::GiveUp) == Locking::Held {
             let _ = fs::remove_dir_all(&kit);
         }
     }

@@ -57,6 +57,8 @@ pub struct Cluster {
     /// When the run began on the wall clock, and the latest time that any node has reported.
     begun_us: u64,
     latest_us: u64,
+    /// Whether the client and its time go on from an earlier run.
+    is_continued: bool,
 }
 
 /// The supervisor's record of one node, which outlives the node's processes.
@@ -89,7 +91,7 @@ pub enum Event {
     Fact(TimedRealFact),
     /// A node has failed by itself, and stays down.
     Failed(RunError),
-    /// A node has lost its journal, and stays down.
+    /// A node can't use its journal, and stays down.
     Refused(NodeId, Unusable),
 }
 
@@ -131,7 +133,19 @@ impl Cluster {
             has_begun: false,
             begun_us: wall_us(),
             latest_us: 0,
+            is_continued: false,
         })
+    }
+
+    /// Counts the time from when an earlier run began, by the wall clock.
+    pub fn continue_from(&mut self, begun_us: u64) {
+        self.begun_us = begun_us;
+        self.is_continued = true;
+    }
+
+    /// The nodes that have lost their memory since the earlier run, although their contract lets them never crash.
+    pub fn restarted_against_the_contract(&self) -> Vec<NodeId> {
+        self.nodes().filter(|node| self.is_continued && !self.place(*node).allows.contains(&Allow::Crash)).collect()
     }
 
     pub fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
@@ -190,6 +204,7 @@ impl Cluster {
             Due::Skip(_) => return,
         };
         if self.is_up(node) {
+            self.send_order(node, &Order::Raise(self.files.ceilings.clone()));
             self.send_order(node, &order);
         }
     }
@@ -239,6 +254,9 @@ impl Cluster {
 
     fn spawn(&mut self, node: NodeId) -> io::Result<()> {
         let nodes = self.slots.len();
+        // A node that must never crash may make ids from its monotonic clock, as an oracle of timestamps does.
+        let keeps_its_clock = (self.is_continued || self.has_begun) && !self.place(node).allows.contains(&Allow::Crash);
+        let elapsed_at_boot_us = if keeps_its_clock { self.now_us() } else { 0 };
         let slot = &mut self.slots[node.index()];
         slot.restart_at = None;
         let process = NodeProcess::start(&self.exercise, node, self.event_sender.clone())?;
@@ -256,6 +274,9 @@ impl Cluster {
             slack_ms,
             most_delay_us: Allow::most_delay_us(slot.place.allows),
             folder,
+            cluster_of_files: self.files.cluster,
+            ceilings: self.files.ceilings.clone(),
+            elapsed_at_boot_us,
             redis_port,
         }));
         slot.process = Some(process);
@@ -281,6 +302,7 @@ impl Cluster {
                 self.log.line(node, Style::Fault, &words);
             }
             ProcessEvent::Report(Report::Booted) => self.handle_boot(node),
+            ProcessEvent::Report(Report::Raised(ceilings)) => drop(self.files.ceilings.merge(&ceilings)),
             ProcessEvent::Report(Report::Stepped) => slot.handler_us = None,
             ProcessEvent::Report(Report::Saw(fact)) => {
                 slot.handler_us = Some(fact.at_us);

@@ -49,7 +49,7 @@ pub async fn run_menu_load(
             "these nodes take no requests, so there is no load. Leave out --load, kill one, and watch the others.";
         return Ok(Verdict::Undecided(words.to_owned()).show());
     }
-    let mut session = Session { client };
+    let mut session = Session::unrecorded(client);
     let mut kills = Kills::new(cluster, load);
     let nodes = cluster.nodes().count();
     let limits = session.client.limits();
@@ -103,10 +103,10 @@ async fn send_requests(
             && let Some(node) = cluster.nodes().filter(has_menu).collect::<Vec<_>>().choose(&mut random)
         {
             let item = random.random_range(0..session.client.menu(*node).len());
-            session.client.choose(*node, item, cluster.now_us() / 1_000);
+            session.choose(*node, item, cluster.now_us() / 1_000);
             chosen += 1;
         }
-        session.send_due_requests(cluster, false);
+        session.send_due_requests(cluster, false)?;
         let facts = super::tick(cluster).await?;
         facts.iter().for_each(|fact| session.observe(fact));
         history.extend(facts);

@@ -73,7 +73,18 @@ mod tests {
             let message = Kind::Message;
             let later = now + 2 * STALE;
             for (kind, byte, at) in [(message, 1, now), (request, 2, later), (message, 3, later), (message, 3, later)] {
-                backlog.push(Frame { cluster: 0, from: node, to: node, sent_us: 0, kind, body: Blob(vec![byte]) }, at);
+                backlog.push(
+                    Frame {
+                        cluster: 0,
+                        from: node,
+                        to: node,
+                        sent_us: 0,
+                        ceilings: Default::default(),
+                        kind,
+                        body: Blob(vec![byte]),
+                    },
+                    at,
+                );
             }
             std::iter::from_fn(|| backlog.pop()).map(|frame| frame.body.0[0]).collect::<Vec<_>>()
         };

@@ -10,10 +10,12 @@ use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use fsync::{Access, IfBusy};
 use sim::disk::{Image, Write};
 
 use crate::durable;
 use crate::journal::{self, Recovered, Unusable, record};
+use crate::marks::Owner;
 
 /// A journal is replaced when it reaches twice its initial length plus this many bytes.
 const SLACK_BYTES: usize = 4 << 20;
@@ -37,7 +39,7 @@ pub struct Disk {
 /// Why a disk can't be opened.
 #[derive(Debug)]
 pub enum OpenError {
-    /// The journal was lost, and is left as it is.
+    /// The journal is lost, damaged or not this node's, and is left as it is.
     Unusable(Unusable),
     Io(io::Error),
 }
@@ -45,14 +47,15 @@ pub enum OpenError {
 impl Disk {
     /// The disk in this folder, as the last incarnation of the node has left it; and the size of the torn end that was
     /// dropped, in bytes.
-    pub fn open(folder: &Path) -> Result<(Disk, usize), OpenError> {
+    pub fn open(folder: &Path, owner: Owner) -> Result<(Disk, usize), OpenError> {
         if !folder.is_dir() {
             return Err(OpenError::Unusable(Unusable::Missing));
         }
         let lock = File::create(folder.join("lock")).map_err(OpenError::Io)?;
-        // Some network drives have no locks.
-        fs4::FileExt::lock(&lock).ok();
-        let Recovered { image, torn_bytes } = journal::read(folder).map_err(OpenError::Unusable)?;
+        fsync::lock(&lock, Access::Exclusive, IfBusy::Wait);
+        let Recovered { mut image, torn_bytes } = journal::read(folder).map_err(OpenError::Unusable)?;
+        owner.check(&image).map_err(OpenError::Unusable)?;
+        owner.mark(&mut image);
         // Nothing is written after a torn record, and what the node is about to read must be durable.
         let (file, bytes) = replace(folder, &image).map_err(OpenError::Io)?;
         let max_bytes = 2 * bytes + SLACK_BYTES;
@@ -64,7 +67,7 @@ impl Disk {
     #[cfg(test)]
     pub fn empty(folder: &Path) -> Disk {
         replace(folder, &Image::default()).unwrap();
-        Disk::open(folder).unwrap().0
+        tests::open(folder).unwrap().0
     }
 
     /// The contents that survive a kill.
@@ -110,6 +113,15 @@ mod tests {
     use std::fs;
 
     use super::*;
+    use crate::marks::UNMARKED_CLUSTER;
+
+    fn owner(node: usize) -> Owner {
+        Owner { cluster: UNMARKED_CLUSTER, node: sim::NodeId::new(node) }
+    }
+
+    pub fn open(folder: &Path) -> Result<(Disk, usize), OpenError> {
+        Disk::open(folder, owner(0))
+    }
 
     fn put(byte: u8, times: usize) -> Write {
         Write::Put { name: "value".to_owned(), bytes: vec![byte; times] }
@@ -129,6 +141,7 @@ mod tests {
 
     fn image(writes: &[Write]) -> Image {
         let mut image = Image::default();
+        owner(0).mark(&mut image);
         writes.iter().for_each(|write| image.apply(write));
         image
     }
@@ -140,8 +153,8 @@ mod tests {
         let keep = Write::Keep { log: "log".to_owned(), from: 1, to: 2 };
         let writes = [put(1, 1), append(1), remove, append(2), append(3), keep, put(2, 1), put(3, 1)];
         write_sync_and_die(Disk::empty(folder.path()), &[&writes[..2], &writes[2..]]);
-        Disk::open(folder.path()).unwrap().0.write(append(4)).unwrap();
-        assert_eq!(*Disk::open(folder.path()).unwrap().0.durable(), image(&writes));
+        open(folder.path()).unwrap().0.write(append(4)).unwrap();
+        assert_eq!(*open(folder.path()).unwrap().0.durable(), image(&writes));
     }
 
     #[test]
@@ -152,10 +165,10 @@ mod tests {
         bytes.pop();
         fs::write(folder.path().join("disk"), bytes).unwrap();
         fs::write(folder.path().join("disk.new"), "a kill before the rename has left this").unwrap();
-        let (disk, torn_bytes) = Disk::open(folder.path()).unwrap();
+        let (disk, torn_bytes) = open(folder.path()).unwrap();
         assert_eq!(torn_bytes, record(&vec![append(2)]).unwrap().len() - 1);
         write_sync_and_die(disk, &[&[append(3)]]);
-        let (disk, _) = Disk::open(folder.path()).unwrap();
+        let (disk, _) = open(folder.path()).unwrap();
         assert_eq!(disk.durable().records("log"), [Some(vec![1; 3]), None, Some(vec![3; 3])]);
     }
 
@@ -165,13 +178,21 @@ mod tests {
         let writes: Vec<[Write; 1]> = (0..7).map(|byte| [put(byte, 1 << 20)]).collect();
         write_sync_and_die(Disk::empty(folder.path()), &writes.iter().map(|write| &write[..]).collect::<Vec<_>>());
         assert!(fs::metadata(folder.path().join("disk")).unwrap().len() < 5 << 20);
-        assert!(*Disk::open(folder.path()).unwrap().0.durable() == image(&writes[6]));
+        assert!(*open(folder.path()).unwrap().0.durable() == image(&writes[6]));
+    }
+
+    #[test]
+    fn a_journal_without_an_owner_belongs_to_the_first_node_that_opens_it() {
+        let folder = tempfile::tempdir().unwrap();
+        write_sync_and_die(Disk::empty(folder.path()), &[&[put(1, 5 << 20)]]);
+        let refused = Disk::open(folder.path(), owner(1));
+        assert!(matches!(refused, Err(OpenError::Unusable(Unusable::OfOtherNode(node))) if node == owner(0).node));
     }
 
     #[test]
     fn a_missing_or_damaged_file_is_refused_and_not_taken_for_an_empty_disk() {
         let folder = tempfile::tempdir().unwrap();
-        let is_refused = |folder: &Path| matches!(Disk::open(folder), Err(OpenError::Unusable(_)));
+        let is_refused = |folder: &Path| matches!(open(folder), Err(OpenError::Unusable(_)));
         assert!(is_refused(&folder.path().join("gone")) && !folder.path().join("gone").exists());
         assert!(is_refused(folder.path()) && !folder.path().join("disk").exists());
         fs::write(folder.path().join("disk"), "something else").unwrap();

@@ -4,11 +4,10 @@
 //! The contracts have numbered clients. Each retries one request until it is answered, and only then makes the next,
 //! with a higher number. Every node owns some of these clients, and keeps this rule even across a crash: a request is
 //! on the disk before it is sent, and the next incarnation resumes it. So no transaction is left half done. The numbers
-//! come from a [`Reservation`], so no request id is used twice, even if that disk is lost.
+//! come from a [`Reservation`], so no request gets an id that a node remembers, even if that disk is lost.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
-use std::path::Path;
 use std::time::Duration;
 
 use check::objects::MapInput;
@@ -19,6 +18,8 @@ use sim::{NodeId, codec};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
+use crate::control::Identity;
+use crate::marks::Issuer;
 use crate::reservation::Reservation;
 
 /// How long a client waits for an answer before it asks another node, as in the contracts; a real network adds its
@@ -71,6 +72,8 @@ pub struct Gateway {
     reservation: Reservation,
     /// Calls for which no client is free.
     waiting: VecDeque<Call>,
+    /// Calls whose answer can't be trusted. They are kept until their connections give up.
+    abandoned: Vec<oneshot::Sender<Vec<String>>>,
     /// For each shard, the node that answered last.
     leaders: BTreeMap<u8, NodeId>,
 }
@@ -87,25 +90,42 @@ fn disk_key(client: u16) -> String {
 
 impl Gateway {
     /// Boots the gateway. It is unknown whether the last requests on this disk were answered, so they are sent again.
-    /// `folder` holds the folders of all nodes.
-    pub fn boot(
-        store: Store,
-        me: NodeId,
-        nodes: usize,
-        slack_ms: u64,
-        folder: &Path,
-        disk: &Image,
-        now: Instant,
-    ) -> Self {
+    pub fn boot(store: Store, identity: &Identity, disk: &Image, now: Instant) -> Self {
+        let Identity { node: me, nodes, slack_ms, .. } = *identity;
         let client = |id| {
             let last: Option<LastRequest> = disk.value(&disk_key(id)).and_then(codec::load);
             Client { id, open: last.is_some().then(|| OpenRequest::new(me, now, None)), last: last.unwrap_or_default() }
         };
         let clients: Vec<Client> = (1..=store.most_clients).skip(me.index()).step_by(nodes).map(client).collect();
         let in_journal = clients.iter().map(|client| client.last.number).max().unwrap_or(0);
-        let reservation = Reservation::open(folder, me, nodes, in_journal);
+        let known = identity.ceilings.get(Issuer::Gateway(me)).max(in_journal);
+        let reservation = Reservation::open(&identity.folder, me, known);
         let retry = RETRY + Duration::from_millis(slack_ms);
-        Gateway { store, me, nodes, retry, clients, reservation, waiting: VecDeque::new(), leaders: BTreeMap::new() }
+        Gateway {
+            store,
+            me,
+            nodes,
+            retry,
+            clients,
+            reservation,
+            waiting: VecDeque::new(),
+            abandoned: Vec::new(),
+            leaders: BTreeMap::new(),
+        }
+    }
+
+    /// No request of this incarnation has a greater number.
+    pub fn ceiling(&self) -> u32 {
+        self.reservation.ceiling()
+    }
+
+    /// Takes note that some node knows of this gateway's numbers up to `used`. If that is news, a journal has been put
+    /// back during the run, and the store may take the open requests for duplicates. So their answers are not passed on.
+    pub fn skip_to(&mut self, used: u32) {
+        if self.reservation.skip_to(used) {
+            self.abandoned.retain(|found| !found.is_closed());
+            self.abandoned.extend(self.clients.iter_mut().filter_map(|client| client.open.as_mut()?.found.take()));
+        }
     }
 
     /// The node that acts as the client that this answer is for. Any replica may answer, even one that was not asked.
@@ -185,6 +205,8 @@ impl Gateway {
 
 #[cfg(test)]
 mod tests {
+    use std::path::Path;
+
     use ch07::replicated_kv::{Answer, Outcome, Request, RequestId};
 
     use super::*;
@@ -199,7 +221,7 @@ mod tests {
     /// The second of three nodes, with the clients 2 and 5.
     fn gateway(folder: &Path, disk: &Image, now: Instant) -> Gateway {
         let store = ch07::replicated_kv::remote().real.store.unwrap();
-        Gateway::boot(Store { most_clients: 6, ..store }, NodeId::new(1), 3, 0, folder, disk, now)
+        Gateway::boot(Store { most_clients: 6, ..store }, &Identity::among_three(NodeId::new(1), folder), disk, now)
     }
 
     fn call(gateway: &mut Gateway) -> oneshot::Receiver<Vec<String>> {
@@ -252,6 +274,21 @@ mod tests {
         assert_eq!(second.next(now), Some(now));
         second.begin(now).unwrap();
         assert_eq!(due_requests(&mut second, now), ["n2 c5#10001"]);
+    }
+
+    #[test]
+    fn an_answer_is_not_passed_on_if_a_node_turns_out_to_know_greater_numbers() {
+        let now = Instant::now();
+        let folder = folder();
+        let mut gateway = gateway(folder.path(), &Image::default(), now);
+        for (number, known, is_trusted) in [(1, 10_000, true), (2, 30_000, false), (30_001, 40_000, true)] {
+            let mut found = call(&mut gateway);
+            gateway.begin(now).unwrap();
+            assert_eq!(due_requests(&mut gateway, now), [format!("n2 c2#{number}")]);
+            gateway.skip_to(known);
+            gateway.answer(&answer(2, number, Outcome::Done), now);
+            assert_eq!(found.try_recv().is_ok(), is_trusted, "{number}");
+        }
     }
 
     #[test]

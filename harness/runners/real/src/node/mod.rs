@@ -17,6 +17,7 @@ mod disk;
 pub mod gateway;
 #[cfg(test)]
 mod tests;
+mod timers;
 
 use std::collections::VecDeque;
 use std::io;
@@ -35,9 +36,11 @@ use self::backlog::Backlog;
 use self::code::{Erased, report};
 use self::disk::{Disk, OpenError};
 use self::gateway::{Call, Gateway};
+use self::timers::Timers;
 use crate::control::{self, Identity, Order, Report};
 use crate::links::{self, Frame, Kind, Links};
 use crate::machine::wall_us;
+use crate::marks::{self, Ceilings, Issuer, Owner};
 use crate::{files, redis};
 
 /// The maximum number of frames, of calls and of timers in one turn.
@@ -73,11 +76,12 @@ struct Node {
     /// The gateway; only a store has one.
     gateway: Option<Gateway>,
     backlog: Backlog,
-    timers: Vec<(Instant, TimerId)>,
+    /// The request ids that this node knows of. They are synced with whatever it writes next.
+    ceilings: Ceilings,
+    timers: Timers,
     immediate: VecDeque<Immediate>,
     /// The output that waits for the sync at the end of this turn; `None` if no sync was asked for.
     waiting_for_sync: Option<Vec<Outgoing>>,
-    booted: Instant,
     /// The time of the last handler: the wall clock's time, but later than all of its causes (a hybrid logical clock).
     stamp_us: u64,
     /// The clock readings that the last handler was given.
@@ -128,7 +132,8 @@ async fn serve(spec: RealRunSpec) -> Result<std::convert::Infallible, Report> {
     let no_port = |error| {
         Report::Failed(format!("It can't listen at a port: {error}.\n\n`--port` names other ports for a store."))
     };
-    let (disk, torn_bytes) = Disk::open(&files::folder_of(&folder, me.node)).map_err(|error| match error {
+    let owner = Owner { cluster: me.cluster_of_files, node: me.node };
+    let (disk, torn_bytes) = Disk::open(&files::folder_of(&folder, me.node), owner).map_err(|error| match error {
         OpenError::Unusable(why) => Report::Refused(why),
         OpenError::Io(error) => no_disk(error),
     })?;
@@ -195,21 +200,21 @@ impl Inbox {
 }
 
 impl Node {
-    fn new(me: Identity, spec: &RealRunSpec, disk: Disk, links: Links) -> Node {
+    fn new(mut me: Identity, spec: &RealRunSpec, disk: Disk, links: Links) -> Node {
         let now = Instant::now();
+        let ceilings = Ceilings::of(disk.durable());
+        me.ceilings.merge(&ceilings);
         Node {
             host: code::host(spec.node.expect("the program has the learner's node"), &me.config, me.nodes),
-            gateway: spec
-                .store
-                .map(|store| Gateway::boot(store, me.node, me.nodes, me.slack_ms, &me.folder, disk.durable(), now)),
+            gateway: spec.store.map(|store| Gateway::boot(store, &me, disk.durable(), now)),
+            timers: Timers::new(me.elapsed_at_boot_us),
             me,
             disk,
             links,
             backlog: Backlog::new(spec.store.is_some()),
-            timers: Vec::new(),
+            ceilings,
             immediate: VecDeque::new(),
             waiting_for_sync: None,
-            booted: now,
             stamp_us: 0,
             clocks: ClockReading::default(),
             on_arrival: false,
@@ -222,7 +227,8 @@ impl Node {
 
     fn boot(&mut self, after_us: u64) -> io::Result<()> {
         let node = self.me.node;
-        let image = self.disk.durable().clone();
+        let image = marks::stripped(self.disk.durable().clone());
+        self.raise(&self.me.ceilings.clone())?;
         let seed = crate::machine::random().random();
         self.read_clocks(after_us, false);
         self.handle(|host, clocks, effects| host.boot(node, clocks, seed, &image, effects))?;
@@ -232,7 +238,7 @@ impl Node {
     /// When there is something to do, even if nothing arrives.
     fn next(&self) -> Instant {
         let now = Instant::now();
-        let timers = self.timers.iter().map(|(due, _)| *due).chain((!self.backlog.is_empty()).then_some(now));
+        let timers = self.timers.next().into_iter().chain((!self.backlog.is_empty()).then_some(now));
         timers
             .chain(self.gateway.as_ref().and_then(|gateway| gateway.next(now)))
             .fold(now + REPORT_INTERVAL, Instant::min)
@@ -243,6 +249,7 @@ impl Node {
     fn turn(&mut self, events: Vec<Event>) -> io::Result<()> {
         let node = self.me.node;
         let begun = Instant::now();
+        let begun_us = self.timers.elapsed_us();
         events.into_iter().try_for_each(|event| self.take(event, begun))?;
         self.drive_clients()?;
         while let Some(frame) = self.backlog.pop() {
@@ -253,11 +260,8 @@ impl Node {
         }
         // One at a time, because a handler may cancel any other timer.
         for _ in 0..MAX_EVENTS_PER_TURN {
-            let Some(&(_, timer)) = self.timers.iter().filter(|(due, _)| *due <= begun).min_by_key(|(due, _)| *due)
-            else {
-                break;
-            };
-            self.timers.retain(|(_, other)| *other != timer);
+            let Some(timer) = self.timers.first_due(begun_us) else { break };
+            self.timers.cancel(timer);
             self.read_clocks(0, false);
             self.handle(|host, clocks, effects| host.timer(node, timer, clocks, effects))?;
         }
@@ -265,7 +269,11 @@ impl Node {
     }
 
     fn take(&mut self, event: Event, now: Instant) -> io::Result<()> {
+        if let Event::Frame(Frame { ceilings, .. }) | Event::Order(Order::Raise(ceilings)) = &event {
+            self.raise(ceilings)?;
+        }
         match (event, &mut self.gateway) {
+            (Event::Order(Order::Raise(_)), _) => {}
             (Event::Order(Order::Peer(node, port)), _) => self.links.set(node, port),
             (Event::Order(Order::Ask { request, after_us }), _) => return self.deliver_request(request, after_us),
             (Event::Order(Order::Lie { to, message, after_us }), _) => {
@@ -283,6 +291,18 @@ impl Node {
             (Event::Frame(frame), _) => self.backlog.push(frame, now),
         }
         Ok(())
+    }
+
+    /// Takes note of request ids, before anything that depends on those requests is written or sent.
+    fn raise(&mut self, ceilings: &Ceilings) -> io::Result<()> {
+        if !self.ceilings.merge(ceilings) {
+            return Ok(());
+        }
+        if let Some(gateway) = &mut self.gateway {
+            gateway.skip_to(self.ceilings.get(Issuer::Gateway(self.me.node)));
+            report(&Report::Raised(self.ceilings.clone()));
+        }
+        self.disk.write(self.ceilings.to_write())
     }
 
     fn deliver(&mut self, Frame { kind, from, to, sent_us, body, .. }: Frame) -> io::Result<()> {
@@ -319,6 +339,8 @@ impl Node {
         let now = Instant::now();
         let writes = gateway.begin(now)?;
         let requests = gateway.due(now);
+        let ceilings = Ceilings::single(Issuer::Gateway(self.me.node), gateway.ceiling());
+        self.raise(&ceilings)?;
         for write in writes {
             self.disk.write(write)?;
             self.hold();
@@ -332,7 +354,7 @@ impl Node {
 
     /// Reads the clocks for the next handler, whose cause happened at `after_us`.
     fn read_clocks(&mut self, after_us: u64, on_arrival: bool) {
-        self.clocks = ClockReading { clock_us: wall_us(), elapsed_us: self.booted.elapsed().as_micros() as u64 };
+        self.clocks = ClockReading { clock_us: wall_us(), elapsed_us: self.timers.elapsed_us() };
         self.stamp_us = self.clocks.clock_us.max(self.stamp_us + 1).max(after_us + 1);
         self.on_arrival = on_arrival;
     }
@@ -368,14 +390,15 @@ impl Node {
                 let message = self.host.intercept(message);
                 self.send(to, Kind::Message, message);
             }
-            Effect::SetTimer { timer, after_us: 0 } => self.immediate.push_back(Immediate::Timer(timer)),
+            // A timer without delay must not overtake one that is overdue.
+            Effect::SetTimer { timer, after_us: 0 } if self.timers.first_due(self.clocks.elapsed_us).is_none() => {
+                self.immediate.push_back(Immediate::Timer(timer));
+            }
             Effect::SetTimer { timer, after_us } => {
-                let due =
-                    self.booted.checked_add(Duration::from_micros(self.clocks.elapsed_us.saturating_add(after_us)));
-                self.timers.extend(due.map(|due| (due, timer)));
+                self.timers.set(timer, self.clocks.elapsed_us.saturating_add(after_us))
             }
             Effect::CancelTimer { timer } => {
-                self.timers.retain(|(_, other)| *other != timer);
+                self.timers.cancel(timer);
                 self.immediate.retain(|other| *other != Immediate::Timer(timer));
             }
             Effect::Write(write) => self.disk.write(*write)?,
@@ -390,7 +413,8 @@ impl Node {
     }
 
     fn frame(&self, to: NodeId, kind: Kind, body: Bytes) -> Frame {
-        Frame { cluster: self.me.cluster, from: self.me.node, to, sent_us: self.stamp_us, kind, body: Blob(body.0) }
+        let Identity { cluster, node: from, .. } = self.me;
+        Frame { cluster, from, to, sent_us: self.stamp_us, ceilings: self.ceilings.clone(), kind, body: Blob(body.0) }
     }
 
     fn send(&mut self, to: NodeId, kind: Kind, body: Bytes) {

@@ -9,19 +9,7 @@ use super::*;
 async fn about_to_sync(folder: &std::path::Path, bytes: usize) -> (Node, Receiver<Frame>) {
     let spec = RealRunSpec { node: Some(|| unreachable!("it does not boot")), ..ch07::replicated_kv::remote().real };
     let [node, other] = [0, 1].map(NodeId::new);
-    let config = Bytes::default();
-    let folder = folder.to_owned();
-    let me = Identity {
-        cluster: 1,
-        node,
-        nodes: 3,
-        config,
-        is_liar: false,
-        slack_ms: 0,
-        most_delay_us: 1_000,
-        folder,
-        redis_port: None,
-    };
+    let me = Identity::among_three(node, folder);
     let disk = Disk::empty(&me.folder);
     let mut links = Links::default();
     let (port, frames) = links::listen(me.cluster).await.unwrap();
@@ -40,7 +28,7 @@ async fn what_a_store_sends_behind_a_sync_leaves_when_it_is_safe() {
     let (mut node, mut frames) = about_to_sync(folder.path(), 1).await;
     node.commit().unwrap();
     assert_eq!(frames.recv().await.unwrap().body.0, b"voted");
-    assert_ne!(*node.disk.durable(), sim::disk::Image::default());
+    assert!(node.disk.durable().value("vote").is_some());
 }
 
 #[tokio::test]

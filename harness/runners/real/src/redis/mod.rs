@@ -28,7 +28,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use self::pipeline::{MAX_WAITING_BYTES, Next, Pipeline, WhenFull};
 use self::requests::Words;
-use self::resp::{Reply, quoted};
+use self::resp::Reply;
 use self::setup::Setup;
 use crate::links;
 use crate::node::gateway::Call;
@@ -162,8 +162,15 @@ impl Connection {
 
     async fn reply(&mut self, words: Words) -> Reply {
         let name = String::from_utf8_lossy(&words[0]).to_ascii_lowercase();
-        if matches!(name.as_str(), "multi" | "exec" | "discard") {
-            return self.transaction(&name).await;
+        match (name.as_str(), words.len()) {
+            ("multi" | "exec" | "discard", 1) => return self.transaction(&name).await,
+            ("exec", _) => {
+                self.multi = None;
+                return Reply::error(
+                    "EXECABORT Transaction discarded because of: wrong number of arguments for 'exec' command",
+                );
+            }
+            _ => {}
         }
         if self.values == Values::Strings && self.multi.is_some() {
             return Reply::error("ERR not done: this store has no transactions. Send DISCARD first");
@@ -219,15 +226,14 @@ impl Connection {
                 let key = text(key)?;
                 let value = text(value)?;
                 if !has_strings && value.parse::<u32>().is_err() {
-                    return Err("ERR value is not an integer or out of range".to_owned());
+                    return Err(setup::NO_INTEGER.to_owned());
                 }
                 Command::Operation(MapInput::Append { key, value })
             }
             ("ping", []) => Command::Known(Reply::Status("PONG")),
             ("ping" | "echo", [word]) => Command::Known(Reply::Bulk(word.clone())),
-            ("select", [database]) if database == b"0" => Command::Known(Reply::OK),
-            ("select", [_]) => return Err("ERR DB index is out of range".to_owned()),
-            ("config", [get, setting]) if get.eq_ignore_ascii_case(b"get") => Command::Known(setup::config(setting)),
+            ("select", [database]) => Command::Known(setup::select(database)?),
+            ("config", arguments) => Command::Known(setup::config(arguments)?),
             ("info", sections) => Command::Known(setup::info(sections)),
             ("auth", arguments) => Command::Known(setup::auth(arguments)?),
             // They take effect here, and `DISCARD` could not undo that.
@@ -236,16 +242,12 @@ impl Connection {
             }
             ("hello", arguments) => Command::Known(self.setup.hello(arguments)?),
             ("client", arguments) => Command::Known(self.setup.client(arguments)?),
-            _ if matches!(name, "get" | "append" | "ping" | "echo" | "select") || (name == "set" && has_strings) => {
+            _ if matches!(name, "get" | "append" | "ping" | "echo" | "select" | "multi" | "discard")
+                || (name == "set" && has_strings) =>
+            {
                 return Err(setup::arity_error(name));
             }
-            (_, arguments) => {
-                let arguments: String = arguments.iter().take(8).map(|word| quoted(word) + " ").collect();
-                return Err(format!(
-                    "ERR unknown command {}, with args beginning with: {arguments}",
-                    quoted(&words[0])
-                ));
-            }
+            (_, arguments) => return Err(resp::unknown_command(&words[0], arguments)),
         })
     }
 

@@ -11,6 +11,9 @@ use super::inline;
 /// than is good for it.
 pub const MAX_BYTES: usize = 1 << 20;
 
+/// The longest string that Redis takes. It has an error of its own for longer ones.
+const MAX_BYTES_OF_REDIS: usize = 512 << 20;
+
 /// The length of the shortest string in an array.
 const MIN_BYTES: usize = "$0\r\n\r\n".len();
 
@@ -35,6 +38,9 @@ impl fmt::Display for Malformed {
             Malformed::Quotes => out.write_str("unbalanced quotes in request"),
             Malformed::Count => out.write_str("invalid multibulk length"),
             Malformed::Length => out.write_str("invalid bulk length"),
+            Malformed::NoString(byte @ (b' '..=b'~' | b'\r' | b'\n')) => {
+                write!(out, "expected '$', got '{}'", char::from(*byte))
+            }
             Malformed::NoString(byte) => write!(out, "expected '$', got '{}'", byte.escape_ascii()),
         }
     }
@@ -91,7 +97,8 @@ impl Requests {
                     None => return Ok(None),
                     Some([b'*', count @ ..]) => {
                         // Redis takes a negative count for an empty array.
-                        let count = number::<i64>(count).ok_or(Malformed::Count)?.max(0);
+                        let count = number(count).filter(|count| *count <= i32::MAX.into());
+                        let count = count.ok_or(Malformed::Count)?.max(0);
                         let missing = usize::try_from(count).unwrap_or(usize::MAX);
                         self.check_size(missing.saturating_mul(MIN_BYTES))?;
                         Awaited::Length { missing }
@@ -109,7 +116,8 @@ impl Requests {
                 Awaited::Length { missing } => match self.line()? {
                     None => return Ok(None),
                     Some([b'$', length @ ..]) => {
-                        let length: usize = number(length).ok_or(Malformed::Length)?;
+                        let length = number(length).and_then(|length| usize::try_from(length).ok());
+                        let length = length.filter(|length| *length <= MAX_BYTES_OF_REDIS).ok_or(Malformed::Length)?;
                         self.check_size(length.saturating_add(2))?;
                         Awaited::String { missing, length }
                     }
@@ -148,6 +156,13 @@ impl Requests {
     }
 }
 
-fn number<T: std::str::FromStr>(digits: &[u8]) -> Option<T> {
-    str::from_utf8(digits).ok()?.trim_end().parse().ok()
+/// The number in the rest of a line, which has to end with a carriage return.
+fn number(line: &[u8]) -> Option<i64> {
+    integer(line.strip_suffix(b"\r")?)
+}
+
+/// An integer as Redis reads it: only in its shortest form, without a `+`, leading zeros or spaces.
+pub fn integer(word: &[u8]) -> Option<i64> {
+    let number: i64 = str::from_utf8(word).ok()?.parse().ok()?;
+    (number.to_string().as_bytes() == word).then_some(number)
 }

@@ -6,6 +6,8 @@ use redis_protocol::resp2::encode::encode;
 pub use redis_protocol::resp2::types::OwnedFrame as Frame;
 use redis_protocol::resp2::types::Resp2Frame;
 
+const MAX_QUOTED_BYTES: usize = 128;
+
 /// A version of the protocol. Each connection begins with the second, and may change with `HELLO`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Protocol {
@@ -25,7 +27,7 @@ pub enum Reply {
     Verbatim(String),
     Nil,
     Array(Vec<Reply>),
-    Map(Vec<(&'static str, Reply)>),
+    Map(Vec<(String, Reply)>),
 }
 
 impl Reply {
@@ -37,6 +39,10 @@ impl Reply {
 
     pub fn error(text: &str) -> Reply {
         Reply::Error(text.to_owned())
+    }
+
+    pub fn map<const N: usize>(pairs: [(&str, Reply); N]) -> Reply {
+        Reply::Map(pairs.map(|(key, value)| (key.to_owned(), value)).into())
     }
 
     /// Adds the reply to what is to be sent.
@@ -82,7 +88,17 @@ fn length_prefixed(kind: char, string: &[u8], bytes: &mut Vec<u8>) {
 
 /// A client's word for an error, as far as Redis quotes one.
 pub fn quoted(word: &[u8]) -> String {
-    format!("'{:.128}'", String::from_utf8_lossy(word))
+    format!("'{}'", String::from_utf8_lossy(&word[..word.len().min(MAX_QUOTED_BYTES)]))
+}
+
+/// The error for a command that the server does not have. Redis quotes the first 128 bytes of its arguments.
+pub fn unknown_command(name: &[u8], arguments: &[Vec<u8>]) -> String {
+    let mut shown = String::new();
+    for word in arguments {
+        let Some(room @ 1..) = MAX_QUOTED_BYTES.checked_sub(shown.len()) else { break };
+        shown += &(quoted(&word[..word.len().min(room)]) + " ");
+    }
+    format!("ERR unknown command {}, with args beginning with: {shown}", quoted(name))
 }
 
 /// The first reply in these bytes and its length; `None` if it is still incomplete.

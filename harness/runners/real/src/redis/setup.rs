@@ -1,12 +1,19 @@
 //! The commands with which clients set up a connection, and ask what kind of server this is. None reaches the store.
 
 use super::client_timeout::ClientTimeout;
+use super::requests::integer;
 use super::resp::{Protocol, Reply, quoted};
 
 /// Clients decide by the version what they may send. This is the first Redis that has all commands of this file.
 const VERSION: &str = "7.2.0";
 
 const SERVER: &str = "faultlines";
+
+/// `redis-benchmark` asks for these two, and complains if it gets nothing. Here, too, each write is in a journal before it
+/// is answered.
+const SETTINGS: [(&str, &str); 2] = [("appendonly", "yes"), ("save", "")];
+
+pub const NO_INTEGER: &str = "ERR value is not an integer or out of range";
 
 /// The settings that a client has made for its connection. Each method takes the arguments of a command, and returns
 /// its reply or error.
@@ -43,7 +50,7 @@ impl Setup {
         }
         self.protocol = protocol;
         self.name = name;
-        Ok(Reply::Map(vec![
+        Ok(Reply::map([
             ("server", Reply::text(SERVER)),
             ("version", Reply::text(VERSION)),
             ("proto", Reply::Integer(protocol as u64)),
@@ -81,11 +88,11 @@ impl Setup {
 }
 
 fn protocol(version: &[u8]) -> Result<Protocol, &'static str> {
-    match String::from_utf8_lossy(version).parse::<i64>() {
-        Ok(2) => Ok(Protocol::Resp2),
-        Ok(3) => Ok(Protocol::Resp3),
-        Ok(_) => Err("NOPROTO unsupported protocol version"),
-        Err(_) => Err("ERR Protocol version is not an integer or out of range"),
+    match integer(version) {
+        Some(2) => Ok(Protocol::Resp2),
+        Some(3) => Ok(Protocol::Resp3),
+        Some(_) => Err("NOPROTO unsupported protocol version"),
+        None => Err("ERR Protocol version is not an integer or out of range"),
     }
 }
 
@@ -102,7 +109,8 @@ pub fn auth(arguments: &[Vec<u8>]) -> Result<Reply, String> {
         [_] => Err("ERR AUTH <password> called without any password configured for the default user. \
                     Are you sure your configuration is correct?"
             .to_owned()),
-        _ => Err(arity_error("auth")),
+        [] => Err(arity_error("auth")),
+        _ => Err("ERR syntax error".to_owned()),
     }
 }
 
@@ -121,14 +129,29 @@ pub fn info(wanted: &[Vec<u8>]) -> Reply {
     Reply::Verbatim(shown.map(|(name, fields)| format!("# {name}\r\n{fields}\r\n")).collect::<Vec<_>>().join("\r\n"))
 }
 
-/// `CONFIG GET setting`. `redis-benchmark` asks for these two, and complains if it gets nothing. Here, too, each write is
-/// in a journal before it is answered.
-pub fn config(setting: &[u8]) -> Reply {
-    Reply::Map(match setting {
-        b"save" => vec![("save", Reply::text(""))],
-        b"appendonly" => vec![("appendonly", Reply::text("yes"))],
-        _ => Vec::new(),
-    })
+/// `SELECT database`. There is only the first one.
+pub fn select(database: &[u8]) -> Result<Reply, &'static str> {
+    match integer(database) {
+        Some(0) => Ok(Reply::OK),
+        Some(_) => Err("ERR DB index is out of range"),
+        None => Err(NO_INTEGER),
+    }
+}
+
+/// `CONFIG GET setting …`, without patterns. A setting is named in the reply as it was first asked for.
+pub fn config(arguments: &[Vec<u8>]) -> Result<Reply, String> {
+    let (subcommand, wanted) = arguments.split_first().ok_or_else(|| arity_error("config"))?;
+    if !subcommand.eq_ignore_ascii_case(b"get") {
+        return Err(format!("ERR unknown subcommand {}. Try GET.", quoted(subcommand)));
+    }
+    if wanted.is_empty() {
+        return Err(arity_error("config|get"));
+    }
+    let if_wanted = |(name, value): (&str, &str)| {
+        let asked = wanted.iter().find(|word| word.eq_ignore_ascii_case(name.as_bytes()))?;
+        Some((String::from_utf8_lossy(asked).into_owned(), Reply::text(value)))
+    };
+    Ok(Reply::Map(SETTINGS.into_iter().filter_map(if_wanted).collect()))
 }
 
 pub fn arity_error(command: &str) -> String {

@@ -2,6 +2,8 @@
 
 mod clients;
 mod parser;
+#[cfg(unix)]
+mod real_redis;
 
 use std::collections::BTreeMap;
 

@@ -81,7 +81,7 @@ fn a_command_is_read_up_to_its_limit_and_refused_one_byte_later() {
 fn what_can_never_become_a_command_is_refused_without_waiting_for_more() {
     for (bytes, why) in [
         ("*1\r\n$2000000\r\n", Malformed::TooLong),
-        ("*1\r\n$18446744073709551615\r\n", Malformed::TooLong),
+        ("*1\r\n$18446744073709551615\r\n", Malformed::Length),
         ("*2147483647\r\n", Malformed::TooLong),
         (&"x".repeat(MAX_BYTES), Malformed::TooLong),
         ("*x\r\n", Malformed::Count),
@@ -129,18 +129,7 @@ fn what_is_printed_as_an_array_or_as_a_line_is_read_back() {
 #[tokio::test]
 #[ignore = "needs redis-server"]
 async fn a_real_redis_finds_the_same_words_in_each_line() {
-    use tokio::io::{AsyncReadExt, AsyncWriteExt};
-    use tokio::net::UnixStream;
-
-    let mut server = super::clients::installed("redis-server", "redis-server", &["--version"]).await;
-    let folder = tempfile::tempdir().unwrap();
-    let socket = folder.path().join("socket");
-    server.args(["--port", "0", "--save", "", "--logfile", "log", "--unixsocket"]).arg(&socket);
-    let mut server = server.current_dir(folder.path()).spawn().unwrap();
-    while UnixStream::connect(&socket).await.is_err() {
-        assert_eq!(server.try_wait().unwrap(), None, "{:?}", std::fs::read_to_string(folder.path().join("log")));
-        tokio::time::sleep(std::time::Duration::from_millis(20)).await;
-    }
+    let redis = super::real_redis::RealRedis::start().await;
     let mut random = Random::seed_from_u64(3);
     for key in 0..2_000 {
         let opening = ["", "\"", "'"][key % 3];
@@ -148,15 +137,11 @@ async fn a_real_redis_finds_the_same_words_in_each_line() {
             [b"first ", opening.as_bytes(), &random_concatenation(&IN_LINES, &mut random), opening.as_bytes()].concat();
         let before = format!("RPUSH {key} ");
         let after = format!("\nLRANGE {key} 0 -1\nQUIT\n");
-        let mut stream = UnixStream::connect(&socket).await.unwrap();
-        let mut got = Vec::new();
-        stream.write_all(&[before.as_bytes(), &line, after.as_bytes()].concat()).await.unwrap();
-        stream.read_to_end(&mut got).await.unwrap();
+        let got = redis.exchange(&[before.as_bytes(), &line, after.as_bytes()].concat()).await;
         let expected = match split(&line) {
             Some(words) => [format!(":{}\r\n", words.len()).as_bytes(), &array(&words), b"+OK\r\n"].concat(),
             None => format!("-ERR Protocol error: {}\r\n", Malformed::Quotes).into_bytes(),
         };
         assert_eq!(got.escape_ascii().to_string(), expected.escape_ascii().to_string(), "{}", line.escape_ascii());
     }
-    server.kill().await.unwrap();
 }

@@ -29,6 +29,7 @@ use crate::packaging;
 use crate::pages::{HANDOUT_LIST, OtherStudents};
 use crate::partition::Partition;
 use crate::progress::{Progress, submissions};
+use crate::replaced::{self, Marking};
 use crate::roster::Roster;
 use crate::run::{self, RunOutcome, Unit};
 use crate::store::{self, EarlierResults, Entry, Header, Identity, LockedFolder};
@@ -78,8 +79,9 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     };
     destinations::check(outputs, &Inputs::of_grade(args, outputs, &folder))?;
     // Do this before anything is built: a user who forgot --resume should not have to wait for the error.
-    let claim = LockedFolder::take(&folder, args.resume)?;
+    let mut claim = LockedFolder::take(&folder, args.resume)?;
     let share = read_share(&class, args.partition);
+    claim.add_from_other_shares(read_moved(&class, &share, claim.earlier()));
     // Read now for its errors, and again at the end: it may be edited while the class is graded.
     let overrides = |roster: &Roster| Overrides::load_for(std::slice::from_ref(&folder), roster, &class.plan);
     overrides(&everybody(&claim, &names, &share))?;
@@ -113,12 +115,14 @@ pub fn grade(args: &GradeArgs, outputs: &Outputs, backend: &dyn Backend) -> Resu
     print_grading_errors(&finished);
     // This run graded only its own share, so it can't say that other shares are missing.
     let mut merged = Merged { missing_shares: Vec::new(), ..merge(vec![(folder.clone(), results)])? };
+    let overrides = overrides(&roster)?;
+    replaced::report(&folder, &merged, &Marking { backend, overrides: &overrides })?;
     let is_single = is_single_submission(args, &names);
     if is_single || outputs.of_one().is_some() {
         leave_out_others(&mut merged, &names);
     }
     let others = if is_single { OtherStudents::Unknown } else { OtherStudents::among(&names, &merged) };
-    let exit = publish(backend, &merged, &others, &overrides(&roster)?, outputs)?;
+    let exit = publish(backend, &merged, &others, &overrides, outputs)?;
     eprintln!("\n{}", describe_output_paths(&folder, outputs));
     if !merged.ungraded.is_empty() {
         eprintln!("\n{}", resume_instructions(&folder));
@@ -254,9 +258,14 @@ fn read_share(class: &Class, partition: Option<Partition>) -> Vec<Submission> {
     class.submissions.iter().enumerate().filter(|(index, _)| mine(*index)).map(|(_, listed)| (listed.read)()).collect()
 }
 
+/// The submissions that the `earlier` run has graded, and that another share takes over.
+fn read_moved(class: &Class, share: &[Submission], earlier: Option<&Header>) -> Vec<Submission> {
+    let was_here = |name: &String| earlier.is_some_and(|earlier| earlier.submissions.iter().any(|it| it.name == *name));
+    let has_moved = |name: &String| was_here(name) && share.iter().all(|one| one.name != *name);
+    class.submissions.iter().filter(|listed| has_moved(&listed.name)).map(|listed| (listed.read)()).collect()
+}
+
 fn header(args: &GradeArgs, class: &Class, ready: &PreparedGrader, names: Vec<String>, share: &[Submission]) -> Header {
-    let entry =
-        |one: &Submission| Entry { name: one.name.clone(), origin: one.origin.clone(), notes: one.notes.clone() };
     Header {
         schema: store::SCHEMA.to_owned(),
         identity: Identity {
@@ -269,7 +278,7 @@ fn header(args: &GradeArgs, class: &Class, ready: &PreparedGrader, names: Vec<St
         exercises: class.exercises.clone(),
         partition: args.partition,
         class: names,
-        submissions: share.iter().map(entry).collect(),
+        submissions: share.iter().map(Entry::of).collect(),
     }
 }
 

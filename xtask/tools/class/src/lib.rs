@@ -22,6 +22,7 @@
 //!
 //! - [`model`]: the result of a class; every report is made from it.
 //! - [`overrides`]: the instructor's decisions about individual students; [`adjust`]: applies those and late penalties.
+//! - `replaced`: tells the instructor what a new submission changes for a student who was graded before.
 //! - [`roster`]: whom an override can name: a submission, or one member of a group.
 //! - [`slips`]: the lines that results point at, and the lost points that have one cause.
 //! - [`stages`]: the checks of a result, stage by stage.
@@ -58,6 +59,7 @@ pub mod partition;
 pub mod progress;
 pub mod prove;
 mod refusal;
+mod replaced;
 pub mod roster;
 pub mod run;
 pub mod scores;

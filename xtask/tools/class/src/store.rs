@@ -7,7 +7,7 @@
 //! parts/ada/flaky_rpc.json       a verdict, written when it is known
 //! results.json                   all of it in one file, once every verdict is there
 //! not_graded.json                or else what could not be graded, and why
-//! earlier/2026-11-22T10-11-12Z/  what an earlier run left, when a later one began anew or left something out
+//! earlier/2026-11-22T10-11-12Z/  what an earlier run left, when a later one began anew, or replaced or left out something
 //! overrides.toml                 the instructor's own file, which no run changes or moves
 //! lock                           held as long as a run is using the folder
 //! ```
@@ -29,15 +29,17 @@ use crate::digest::Digest;
 use crate::model::Origin;
 use crate::partition::Partition;
 use crate::run::VerdictSink;
-use crate::work::{Note, Ungraded, VerdictRecord};
+use crate::work::{Note, Submission, Ungraded, VerdictRecord};
 
 mod absent;
 mod claim;
 mod disk;
 mod load;
+mod replaced;
 
 pub use claim::{EarlierResults, LockedFolder};
 pub use load::{Results, load};
+pub(crate) use replaced::{Replacement, Unreported};
 
 /// The name and version of the header's format. It changes with the layout of the folder and with that of the verdicts.
 pub const SCHEMA: &str = "faultlines/grade-results/v1";
@@ -117,6 +119,12 @@ pub struct Entry {
     /// What was noticed about it as a whole.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<Note>,
+}
+
+impl Entry {
+    pub(crate) fn of(submission: &Submission) -> Entry {
+        Entry { name: submission.name.clone(), origin: submission.origin.clone(), notes: submission.notes.clone() }
+    }
 }
 
 /// A verdict's file.

@@ -142,7 +142,7 @@ fn is_same_person(one: &Student, other: &Student) -> Option<bool> {
     known.filter_map(|(one, other)| Some(one.as_ref()? == other.as_ref()?)).max()
 }
 
-fn are_other_people(old: &Entry, new: &Entry) -> bool {
+pub(super) fn are_other_people(old: &Entry, new: &Entry) -> bool {
     let pairs = students(old).iter().flat_map(|one| students(new).iter().map(move |other| (one, other)));
     pairs.filter_map(|(one, other)| is_same_person(one, other)).max() == Some(false)
 }
@@ -153,7 +153,14 @@ fn has_handed_in_again(old: &Entry, header: &Header) -> bool {
 }
 
 fn is_given(student: &Student, header: &Header) -> bool {
+    header.submissions.iter().any(|entry| is_among(student, entry))
+}
+
+pub(super) fn have_a_student_in_common(old: &Entry, new: &Entry) -> bool {
+    students(old).iter().any(|student| is_among(student, new))
+}
+
+fn is_among(student: &Student, entry: &Entry) -> bool {
     // On Canvas, a student can write somebody else's id into their own name.
-    let mut given = header.submissions.iter().flat_map(students);
-    given.any(|other| student.name == other.name && is_same_person(student, other) == Some(true))
+    students(entry).iter().any(|other| student.name == other.name && is_same_person(student, other) == Some(true))
 }

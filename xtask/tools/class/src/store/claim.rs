@@ -5,13 +5,14 @@ use std::fs::{self, File};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
-use fs4::{FileExt, TryLockError};
+use fsync::{Access, IfBusy, Locking};
 use xtask::Failure;
-use xtask::system::files;
+use xtask::system::{self, files};
 
 use super::absent::{Absent, Displaced, counted};
 use super::disk::{self, UNFINISHED};
 use super::load::{self, Results, read_part};
+use super::replaced::{self, Unreported};
 use super::{BUNDLE, Bundle, EARLIER, HEADER, Header, LOCK, NOT_GRADED, PARTS, Store, part_path};
 use crate::overrides;
 use crate::run::VerdictSink;
@@ -28,6 +29,8 @@ pub struct LockedFolder {
     lock: File,
     /// What the folder holds, if that can be read.
     earlier: Option<Results>,
+    /// See [`add_from_other_shares`](LockedFolder::add_from_other_shares).
+    in_other_shares: Vec<Submission>,
     /// Notes for the user.
     notes: Vec<String>,
 }
@@ -64,13 +67,15 @@ impl LockedFolder {
             )));
         }
         disk::make_folder(folder).map_err(cannot)?;
-        let lock = lock(folder)?;
+        let mut notes = Vec::new();
+        let lock = lock(folder, &mut notes)?;
         // List the folder again, because another run may have written to it in the meantime.
         let names = names_in(folder).map_err(cannot)?;
         if !resume && !names.contains(BUNDLE) && (names.contains(HEADER) || names.contains(PARTS)) {
             return Err(stopped_run_error(folder));
         }
-        let mut claim = LockedFolder { folder: folder.to_owned(), resume, lock, earlier: None, notes: Vec::new() };
+        let mut claim =
+            LockedFolder { folder: folder.to_owned(), resume, lock, earlier: None, in_other_shares: Vec::new(), notes };
         claim.read_earlier();
         Ok(claim)
     }
@@ -133,20 +138,35 @@ impl LockedFolder {
         }
     }
 
-    /// Keeps in `earlier` whatever the run with this `header` would take out of the results.
-    fn preserve(&mut self, absent: &Absent, header: &Header) -> io::Result<()> {
+    /// Tells the run about submissions that the folder has results of, and that belong to another share from here on.
+    pub(crate) fn add_from_other_shares(&mut self, submissions: Vec<Submission>) {
+        self.in_other_shares.extend(submissions);
+    }
+
+    /// Keeps in `earlier` whatever the run with this `header` would take out of the results, or replace in them.
+    fn preserve(&mut self, absent: &Absent, header: &Header, submissions: &[Submission]) -> io::Result<()> {
         let has_bundle = self.folder.join(BUNDLE).exists();
-        match &self.earlier {
-            _ if has_bundle && !self.resume => self.archive(&[PARTS, HEADER, BUNDLE]),
-            None if has_bundle => self.archive(&[BUNDLE]),
-            Some(Results { header: earlier, parts, .. })
-                if !absent.moved.is_empty() || earlier.exercises.iter().any(|id| !header.exercises.contains(id)) =>
-            {
-                let aside = self.new_archive()?;
-                disk::write(&aside.join(BUNDLE), &super::json(&Bundle { header: earlier, parts }))?;
-                self.notes.push(format!("A copy of the results of the run before this one is in {}.", aside.display()));
-                Ok(())
-            }
+        let mut aside = match &self.earlier {
+            _ if has_bundle && !self.resume => Some(self.archive(&[PARTS, HEADER, BUNDLE])?),
+            None if has_bundle => self.archive(&[BUNDLE]).map(|_| None)?,
+            _ => None,
+        };
+        // Verdicts may have outlived their header.
+        let headless = self.earlier.is_none().then(|| Results::of_folder(&self.folder, header.clone()));
+        let Some(earlier) = self.earlier.as_ref().or(headless.as_ref()) else { return Ok(()) };
+        let given: Vec<&Submission> = submissions.iter().chain(&self.in_other_shares).collect();
+        let mut replacements = replaced::find(earlier, &given);
+        // A group's submission stays if only some of its members have handed in again.
+        replacements.retain(|replacement| absent.kept.iter().all(|entry| entry.name != replacement.old));
+        let loses_exercises = earlier.header.exercises.iter().any(|id| !header.exercises.contains(id));
+        if aside.is_none() && (!absent.moved.is_empty() || loses_exercises || !replacements.is_empty()) {
+            let copy = self.new_archive()?;
+            disk::write(&copy.join(BUNDLE), &super::json(&Bundle { header: &earlier.header, parts: &earlier.parts }))?;
+            self.notes.push(format!("A copy of the results of the run before this one is in {}.", copy.display()));
+            aside = Some(copy);
+        }
+        match aside {
+            Some(earlier) if !replacements.is_empty() => Unreported { earlier, replacements }.save(),
             _ => Ok(()),
         }
     }
@@ -155,7 +175,7 @@ impl LockedFolder {
         new_folder(&self.folder.join(EARLIER), &files::utc_stamp(files::now_s()))
     }
 
-    fn archive(&mut self, names: &[&str]) -> io::Result<()> {
+    fn archive(&mut self, names: &[&str]) -> io::Result<PathBuf> {
         let folder = &self.folder;
         let aside = self.new_archive()?;
         // The file that says "complete" is moved last. If this run is killed in between, the next run moves the rest.
@@ -168,7 +188,7 @@ impl LockedFolder {
         fsync::folder(&aside)?;
         fsync::folder(folder)?;
         self.notes.push(format!("The results of the run before this one are now in {}.", aside.display()));
-        Ok(())
+        Ok(aside)
     }
 
     /// Begins the run, or resumes the one in the folder. Returns which verdicts on `submissions` exist already.
@@ -180,7 +200,7 @@ impl LockedFolder {
         let folder = self.folder.clone();
         let cannot = |error: io::Error| cannot_use(&folder, &error);
         let absent = self.absent(&header)?;
-        self.preserve(&absent, &header).map_err(cannot)?;
+        self.preserve(&absent, &header, submissions).map_err(cannot)?;
         self.notes.extend(self.earlier.iter().flat_map(|earlier| absent.notes(&folder, &earlier.header, &header)));
         let run = header.identity.fingerprint();
         let store = Store { folder: folder.clone(), run, header: absent.joined_with(header), _lock: self.lock };
@@ -242,13 +262,13 @@ fn find_valid_verdicts(folder: &Path, run: &str, submissions: &[Submission]) -> 
 
 /// Locks the folder. This is a lock of the system, not just a file that exists, so it is released however the process
 /// ends.
-fn lock(folder: &Path) -> Result<File, Failure> {
+fn lock(folder: &Path, notes: &mut Vec<String>) -> Result<File, Failure> {
     let path = folder.join(LOCK);
     let open = File::options().read(true).write(true).create(true).truncate(false).open(&path);
     let mut file = open.map_err(|error| cannot_use(folder, &error))?;
-    match FileExt::try_lock(&file) {
-        Ok(()) => {}
-        Err(TryLockError::WouldBlock) => {
+    match fsync::lock(&file, Access::Exclusive, IfBusy::GiveUp) {
+        Locking::Held => {}
+        Locking::Busy => {
             let mut holder = String::new();
             let _ = (&file).take(HOLDER_BYTES).read_to_string(&mut holder);
             let holder = holder.trim();
@@ -259,7 +279,7 @@ fn lock(folder: &Path) -> Result<File, Failure> {
                 folder.display()
             )));
         }
-        Err(TryLockError::Error(error)) => return Err(cannot_use(folder, &error)),
+        _ => notes.push(system::lock::describe_no_locks(folder)),
     }
     // The holder's identity is only for the message above; the lock works without it.
     let _ = file

@@ -15,6 +15,7 @@ mod latecomers;
 mod mended;
 mod platforms;
 mod refused;
+mod replaced;
 #[cfg(unix)]
 mod schedulers;
 #[cfg(unix)]
@@ -40,6 +41,7 @@ fn main() -> ExitCode {
     trials.extend(groups::trials());
     trials.extend(latecomers::trials());
     trials.extend(mended::trials());
+    trials.extend(replaced::trials());
     trials.extend(uploads::trials());
     trials.extend(deadlines::trials());
     #[cfg(unix)]

@@ -1,0 +1,89 @@
+//! Finds the graded submissions that a run replaces, and remembers them until the instructor has seen what that changes.
+//!
+//! The list is a file beside the copy of the earlier results. So it outlives a run that is stopped before the new
+//! submissions have their points.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use serde::{Deserialize, Serialize};
+
+use super::absent::{are_other_people, have_a_student_in_common};
+use super::load::{self, Results};
+use super::{EARLIER, Entry, disk};
+use crate::model::Origin;
+use crate::work::{Source, Submission};
+
+const FILE: &str = "replaced.json";
+
+/// A graded submission, and the one that takes its place.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Replacement {
+    /// The name of the graded submission.
+    pub old: String,
+    /// The name of the new one. It differs if a partner or a namesake has joined.
+    pub new: String,
+}
+
+/// The replacements of one run that are not reported yet.
+pub(crate) struct Unreported {
+    /// The folder with the results from before that run.
+    pub earlier: PathBuf,
+    pub replacements: Vec<Replacement>,
+}
+
+/// The submissions of the `earlier` results that are `given` again, with other code or another time of handing in.
+pub(super) fn find(earlier: &Results, given: &[&Submission]) -> Vec<Replacement> {
+    let mut sources: BTreeMap<&str, BTreeMap<&str, &Source>> = BTreeMap::new();
+    for part in &earlier.parts {
+        sources.entry(&part.submission).or_default().insert(&part.exercise, &part.source);
+    }
+    let entries: Vec<Entry> = given.iter().map(|new| Entry::of(new)).collect();
+    let mut replacements = Vec::new();
+    for old in &earlier.header.submissions {
+        let Some(graded) = sources.get(old.name.as_str()) else { continue };
+        for (new, _) in given.iter().zip(&entries).filter(|(_, new)| is_successor(old, new)) {
+            // None if they have no exercise in common: the folder is used for another assignment.
+            let has_other_code =
+                new.answers.iter().filter_map(|answer| Some(**graded.get(&*answer.exercise)? != answer.source)).max();
+            if has_other_code.is_some_and(|is_other| is_other || time(&old.origin) != time(&new.origin)) {
+                replacements.push(Replacement { old: old.name.clone(), new: new.name.clone() });
+            }
+        }
+    }
+    replacements
+}
+
+fn is_successor(old: &Entry, new: &Entry) -> bool {
+    if old.name == new.name { !are_other_people(old, new) } else { have_a_student_in_common(old, new) }
+}
+
+/// What a late penalty depends on.
+fn time(origin: &Option<Origin>) -> (Option<&String>, Option<bool>) {
+    origin.as_ref().map_or((None, None), |origin| (origin.handed_in.as_ref(), origin.late))
+}
+
+impl Unreported {
+    /// All lists in a folder of results, the oldest first.
+    pub fn in_folder(folder: &Path) -> Vec<Unreported> {
+        let entries = fs::read_dir(folder.join(EARLIER)).into_iter().flatten().flatten();
+        let mut folders: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
+        folders.sort();
+        let read = |earlier: PathBuf| {
+            let text = intake::read(&earlier.join(FILE), load::ONE).ok()?;
+            Some(Unreported { replacements: serde_json::from_str(&text).ok()?, earlier })
+        };
+        folders.into_iter().filter_map(read).collect()
+    }
+
+    /// Writes the list, or removes it if it is empty.
+    pub fn save(&self) -> io::Result<()> {
+        let path = self.earlier.join(FILE);
+        if self.replacements.is_empty() {
+            fs::remove_file(path)
+        } else {
+            disk::write(&path, &super::json(&self.replacements))
+        }
+    }
+}

@@ -125,8 +125,10 @@ impl Console<'_> {
         }
         let restarted = self.cluster.restarted_against_the_contract();
         if !restarted.is_empty() {
-            let title =
-                format!("The contract lets {} never crash, but the last run has ended.", list_in_words(&restarted));
+            let title = format!(
+                "The contract allows no crash of {}, but the end of the last run was one.",
+                list_in_words(&restarted)
+            );
             screen::verdict(
                 Style::Fault,
                 &title,

@@ -143,7 +143,7 @@ impl Cluster {
         self.is_continued = true;
     }
 
-    /// The nodes that have lost their memory since the earlier run, although their contract lets them never crash.
+    /// The nodes that have lost their memory since the earlier run, although their contract allows no crash.
     pub fn restarted_against_the_contract(&self) -> Vec<NodeId> {
         self.nodes().filter(|node| self.is_continued && !self.place(*node).allows.contains(&Allow::Crash)).collect()
     }

@@ -48,7 +48,7 @@ pub(crate) fn report(folder: &Path, merged: &Merged, marking: &Marking<'_>) -> R
     let after = marking.report(merged)?;
     for mut unreported in all {
         let before = marking.report_of_folder(&unreported.earlier).ok();
-        eprintln!("\n{}\n", describe(folder, &unreported, before.as_ref(), &after));
+        eprintln!("\n{}\n", describe(folder, &unreported, before.as_ref(), &after, merged));
         unreported.replacements.retain(|replacement| is_waiting(&replacement.new, &after));
         // If this fails, the next run says the same again.
         let _ = unreported.save();
@@ -63,7 +63,13 @@ struct Change<'c> {
     after: Option<&'c Graded>,
 }
 
-fn describe(folder: &Path, unreported: &Unreported, before: Option<&ClassReport>, after: &ClassReport) -> String {
+fn describe(
+    folder: &Path,
+    unreported: &Unreported,
+    before: Option<&ClassReport>,
+    after: &ClassReport,
+    merged: &Merged,
+) -> String {
     let mut lines = Vec::new();
     let mut entries = Vec::new();
     let mut has_penalty = false;
@@ -71,7 +77,10 @@ fn describe(folder: &Path, unreported: &Unreported, before: Option<&ClassReport>
         let before = before.and_then(|before| graded(&replacement.old, before));
         let change = Change { replacement, before, after: graded(&replacement.new, after) };
         lines.push(format!("note: {}", change.describe(is_waiting(&replacement.new, after))));
-        entries.extend(change.overrides());
+        // Overrides also give a score to a submission that can't be read, but not to one that is still to be graded.
+        if merged.class.iter().any(|complete| complete.name == replacement.new) {
+            entries.extend(change.overrides());
+        }
         has_penalty |= change.marks().any(|(_, new)| new.late.is_some());
     }
     lines.push(format!(
@@ -140,14 +149,12 @@ impl Change<'_> {
 
     /// The entries that give back the points which the checks gave before, where the instructor has not decided yet.
     fn overrides(&self) -> Vec<String> {
-        let is_lost = |(old, new): &(&Mark, &Mark)| {
-            new.overridden.is_none()
-                && old.max_score == new.max_score
-                && old.points_of_checks() > new.points_of_checks()
+        let is_lost = |old: &&Mark| {
+            let Some(after) = self.after else { return old.points_of_checks() > 0.0 };
+            let new = after.marks.iter().find(|new| new.exercise == old.exercise && new.max_score == old.max_score);
+            new.is_some_and(|new| new.overridden.is_none() && old.points_of_checks() > new.points_of_checks())
         };
-        let entry = |(old, _): (&Mark, &Mark)| {
-            overrides::template(&self.replacement.new, &old.exercise, old.points_of_checks())
-        };
-        self.marks().filter(is_lost).map(entry).collect()
+        let entry = |old: &Mark| overrides::template(&self.replacement.new, &old.exercise, old.points_of_checks());
+        self.before.into_iter().flat_map(|graded| &graded.marks).filter(is_lost).map(entry).collect()
     }
 }

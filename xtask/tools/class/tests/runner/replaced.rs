@@ -15,6 +15,7 @@ pub fn trials() -> Vec<Trial> {
         trial("a_student_who_hands_in_again_with_a_partner_is_named", partner),
         trial("a_replacement_is_named_without_resume_and_without_a_header", other_paths),
         trial("a_replacement_is_named_until_it_has_its_points", unfinished),
+        trial("an_upload_without_any_exercise_gets_the_advice_too", empty),
         trial("a_replacement_is_named_when_it_moves_to_another_share", moved),
     ]
 }
@@ -92,6 +93,13 @@ fn unfinished() {
     says(&classroom.run("class --out out --resume").exits(1).stderr, &["10 of 30 points before, no score yet."]);
     fs::remove_file(classroom.path("broken")).unwrap();
     says(&classroom.run("class --out out --resume").exits(0).stderr, &["first goes from 10 to 0."]);
+}
+
+fn empty() {
+    let classroom = handed_in_again("", "");
+    fs::remove_file(classroom.path("class/bob/second.rs")).unwrap();
+    let said = classroom.run("class --out out --resume").exits(0).stderr;
+    says(&said, &["before, no score yet.", "student = \"bob\"\nexercise = \"first\"\npoints = 10\n"]);
 }
 
 fn moved() {

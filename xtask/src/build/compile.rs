@@ -20,6 +20,7 @@ use crate::build::diagnostic::Diagnostic;
 use crate::build::out_of_memory;
 use crate::course::source::{Source, Unit};
 use crate::system::interrupt::Guarded;
+use crate::system::lock::Lock;
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
 
@@ -217,6 +218,10 @@ pub fn command(context: &Context, meter: &Meter) -> Command {
     command.env_remove("RUSTC_BOOTSTRAP");
     // `build.warnings = "deny"` in somebody's configuration would let each new warning of Rust stop a check or a grade.
     command.env("CARGO_BUILD_WARNINGS", "warn");
+    // Cargo does without locks, but rustc refuses to compile incrementally without them.
+    if Lock::is_unavailable_in(&context.scratch()) {
+        command.env("CARGO_INCREMENTAL", "0");
+    }
     if cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         command.envs(ALLOCATORS.into_iter().filter(|(name, _)| env::var_os(name).is_none()));
     }

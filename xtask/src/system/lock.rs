@@ -45,6 +45,12 @@ impl Lock {
         (fsync::lock(&file, Access::Exclusive, IfBusy::GiveUp) == Locking::Held).then_some(Lock { _file: Some(file) })
     }
 
+    /// Whether this folder is on a drive without locks.
+    pub fn is_unavailable_in(folder: &Path) -> bool {
+        let probe = open(&folder.join("probe.lock"));
+        probe.is_ok_and(|file| fsync::lock(&file, Access::Shared, IfBusy::GiveUp) == Locking::Unavailable)
+    }
+
     /// Whether somebody holds the lock. Where there are no locks, nobody does.
     pub fn is_held(path: &Path) -> bool {
         open(path).is_ok_and(|file| fsync::lock(&file, Access::Shared, IfBusy::GiveUp) == Locking::Busy)
@@ -62,7 +68,8 @@ pub fn describe_no_locks(folder: &Path) -> String {
 
 fn open(path: &Path) -> io::Result<File> {
     path.parent().map_or(Ok(()), fs::create_dir_all)?;
-    File::options().write(true).create(true).truncate(false).open(path)
+    // On NFS, a shared lock needs a file that is open for reading.
+    File::options().read(true).write(true).create(true).truncate(false).open(path)
 }
 
 #[cfg(test)]
@@ -82,6 +89,7 @@ mod tests {
         let first = Lock::take(&path, || panic!("nobody else is there"));
         assert!(Lock::try_take(&path).is_none());
         assert!(Lock::take_unless_busy(&path, || panic!("there are locks")).is_none());
+        assert!(!Lock::is_unavailable_in(&scratch.0));
         let through = AtomicBool::new(false);
         let (sender, waits) = channel();
         thread::scope(|scope| {

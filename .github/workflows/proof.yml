@@ -1,5 +1,6 @@
 # The whole proof, which takes about an hour for each job. It runs every week, so that a new release of Rust is noticed,
-# and on request: see "Run workflow" under Actions.
+# and on request: see "Run workflow" under Actions. GitHub disables it in a public repository that has had no activity for
+# 60 days: see docs/troubleshooting.md.
 name: Proof
 
 on:
@@ -40,16 +41,21 @@ jobs:
         with:
           fetch-depth: 0 # ci reads earlier releases from the history
       - run: rustup toolchain install ${{ matrix.rust }} --no-self-update --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
+      # The other systems have no jail and no Wine, so they always skip some tests.
       - if: runner.os == 'Linux'
-        run: .ci/wine && .ci/js-tools && .ci/redis-clients && .ci/packages shellcheck
+        run: .ci/github-linux
       - run: cargo xtask ci
   # An instructor's hidden seeds and jail must not refuse correct code either.
   deep:
     if: inputs.release
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 240
+    env:
+      RUSTUP_TOOLCHAIN: stable
     steps:
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # ci reads earlier releases from the history
+      - run: rustup toolchain install stable --no-self-update --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
+      - run: .ci/github-linux
       - run: cargo xtask ci --deep

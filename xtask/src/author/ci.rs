@@ -34,6 +34,9 @@ use tally::Tally;
 /// If this variable is set, a skipped test makes the command fail. A build server sets it.
 const NO_SKIPS_ENV: &str = "FAULTLINES_NO_SKIPS";
 
+/// The names of the tests that may be skipped even then, separated by spaces.
+const MAY_SKIP_ENV: &str = "FAULTLINES_MAY_SKIP";
+
 /// `cargo xtask test`.
 pub fn test(context: &Context) -> Result<Exit, Failure> {
     run_scope(context, "test", &Scope::of_test())
@@ -58,8 +61,10 @@ fn run_scope(context: &Context, command: &str, scope: &Scope) -> Result<Exit, Fa
         let count = steps.left_to_later_tiers;
         stdout::print(&format!("{count} slower tests belong to a later tier. `cargo xtask ci` runs them.\n"));
     }
-    let allows_skips = env::var_os(NO_SKIPS_ENV).is_none_or(|value| value.is_empty());
-    if !allows_skips && !steps.tally.skipped.is_empty() {
+    let allows_any_skip = env::var_os(NO_SKIPS_ENV).is_none_or(|value| value.is_empty());
+    let exceptions = env::var(MAY_SKIP_ENV).unwrap_or_default();
+    let allows_skips = allows_any_skip || steps.tally.skips_only(&exceptions);
+    if !allows_skips {
         stdout::print(&format!("{NO_SKIPS_ENV} is set, so a skipped test is a failure.\n"));
     }
     stdout::print(&steps.tally.last_line(command));

@@ -47,6 +47,11 @@ impl Tally {
         self.failed == 0 && (allows_skips || self.skipped.is_empty())
     }
 
+    /// Whether each skipped test is among these names, which are separated by spaces.
+    pub fn skips_only(&self, names: &str) -> bool {
+        self.skipped.iter().all(|skip| names.split_whitespace().any(|name| name == skip.test))
+    }
+
     /// Such as `36 passed, 0 failed, 2 skipped`.
     pub fn counts(&self) -> String {
         format!("{} passed, {} failed, {} skipped", self.passed, self.failed, self.skipped.len())
@@ -122,6 +127,14 @@ mod tests {
             tallies.map(|it| [it.passes(true), it.passes(false)]),
             [[true, true], [true, false], [false, false]]
         );
+    }
+
+    #[test]
+    fn a_list_of_exceptions_has_to_name_each_skipped_test_in_full() {
+        let skipping = Tally { skipped: vec![skip("data::a", "data"), skip("b", "root")], ..Tally::default() };
+        let lists = ["b  data::a c", "data::a", "a b", ""];
+        assert_eq!(lists.map(|names| skipping.skips_only(names)), [true, false, false, false]);
+        assert!(Tally::default().skips_only(""));
     }
 
     #[test]

@@ -144,8 +144,10 @@ fn a_released_handout_updates_itself_to_todays_course_and_checks_the_same_work()
         // The release cuts the course by its own list of what students get, which has nothing that was added later.
         let mut known = new.clone();
         known.retain(|path, _| path.split('/').next().is_some_and(|top| release.root.join(top).exists()));
-        // Nor does it narrow what a plain `cargo test` covers.
-        known.insert("Cargo.toml".to_owned(), version::File::new(checkout.read("Cargo.toml")));
+        // Nor does a release before 0.5.0 narrow what a plain `cargo test` covers.
+        if ["6fc8994c", "4fc2b0c8", "6746643e"].contains(&release.name) {
+            known.insert("Cargo.toml".to_owned(), version::File::new(checkout.read("Cargo.toml")));
+        }
         release.assert_updated(&learner, &known);
         succeed(Path::new(env!("CARGO_BIN_EXE_xtask")), &learner, &update);
         release.assert_updated(&learner, &new);
@@ -219,8 +221,8 @@ fn exercises_that_a_release_has_made_pass_on_todays_harness() {
 #[test]
 #[ignore = "full tier: builds earlier releases"]
 fn copies_of_the_last_releases_exercises_compile_in_todays_chapters() {
-    // The release itself could not compile its copies of these.
-    let never_compiled = ["consistent_hashing", "linearizability", "own_kv", "own_store"];
+    // These have no file of their own, so `new` refuses to copy them.
+    let never_copied = ["own_kv", "own_store"];
     let checkout = Checkout::fresh();
     let release = Release::build(commits().last().expect("there is a release"), &checkout);
     let before = read(&release.root);
@@ -229,7 +231,7 @@ fn copies_of_the_last_releases_exercises_compile_in_todays_chapters() {
         let ["harness", chapter, "src", like, "exercise.toml"] = path.split('/').collect::<Vec<_>>()[..] else {
             continue;
         };
-        if never_compiled.contains(&like) {
+        if never_copied.contains(&like) {
             continue;
         }
         let id = format!("copy_of_{like}");

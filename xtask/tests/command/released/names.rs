@@ -131,13 +131,19 @@ fn the_json_of_prove_keeps_its_fields() {
 fn the_json_of_prove_keeps_its_fields_in_every_mode() {
     let checkout = Checkout::fresh();
     let specimens = "harness/ch01/src/warm_up/specimens";
-    for folder in recorded::all("prove") {
-        // One mutant is harmless and one names the wrong check, so that there are problems and findings.
-        recorded::copy(&folder.join("mutants.toml"), &checkout.root.join(specimens).join("mutants.toml"));
-        for (name, flag) in [("proof", "--seeds=1"), ("kills", "--kills"), ("causes", "--causes"), ("luck", "--luck")] {
-            let ran = checkout.run(&["prove", "warm_up", flag, "--json"]);
-            let released = recorded::json(&folder.join(format!("{name}.json")));
-            recorded::assert_fields_stay(&released, &recorded::parse(&ran.stdout));
+    // One mutant is harmless and one names the wrong check, so that there are problems and findings.
+    recorded::copy(&recorded::path("6746643e/prove/mutants.toml"), &checkout.root.join(specimens).join("mutants.toml"));
+    let modes = [
+        ("proof", "--seeds=1"),
+        ("kills", "--kills"),
+        ("causes", "--causes"),
+        ("luck", "--luck"),
+        ("stories", "--stories"),
+    ];
+    for (name, flag) in modes {
+        let today = recorded::parse(&checkout.run(&["prove", "warm_up", flag, "--json"]).stdout);
+        for file in recorded::all(&format!("prove/{name}.json")) {
+            recorded::assert_fields_stay(&recorded::json(&file), &today);
         }
     }
 }

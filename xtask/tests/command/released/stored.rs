@@ -1,9 +1,11 @@
-//! What a learner has stored: progress, kept plays, and the files of real nodes.
+//! What a learner has stored: progress, the choice of a syllabus, kept plays, and the files of real nodes.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::process::Stdio;
 
+use serde::Deserialize;
 use serde_json::Value;
 use testkit::{Ran, recorded};
 
@@ -71,6 +73,42 @@ fn the_progress_of_an_exercise_with_layers_belongs_to_the_same_two_files() {
     assert!(said.contains("own_kv") && !said.contains("changed"), "{said}");
 }
 
+#[derive(Deserialize)]
+struct Choices {
+    choice: Vec<Choice>,
+}
+
+/// The files that choose a syllabus, and where they have led a learner who had not begun.
+#[derive(Deserialize)]
+struct Choice {
+    /// The text of each file, by its path.
+    files: BTreeMap<String, String>,
+    /// The name of the syllabus; none for the whole course.
+    follows: Option<String>,
+    /// The exercise that came first.
+    leads_to: String,
+}
+
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn a_chosen_or_preset_syllabus_leads_to_the_same_exercise() {
+    for file in recorded::all("syllabus.toml") {
+        let choices: Choices = toml::from_str(&recorded::text(&file)).expect("it is well-formed");
+        for Choice { files, follows, leads_to } in choices.choice {
+            let checkout = Checkout::fresh();
+            fs::create_dir(checkout.root.join(".faultlines")).expect("the copy is writable");
+            files.iter().for_each(|(path, text)| checkout.write(path, text));
+            let Ran { stdout, stderr, .. } = checkout.run(&["syllabus"]).exits(0);
+            assert_eq!(stderr, "", "{files:?}");
+            let marked = stdout.lines().find_map(|line| line.strip_prefix("* ")?.split(' ').next());
+            assert_eq!(marked, follows.as_deref(), "{files:?}\n{stdout}");
+            let hint = checkout.run(&["hint"]).exits(0).stdout;
+            assert!(hint.lines().next().is_some_and(|heading| heading.contains(&leads_to)), "{files:?}\n{hint}");
+            files.iter().for_each(|(path, text)| assert_eq!(checkout.read(path), *text, "{path}"));
+        }
+    }
+}
+
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
 fn kept_plays_with_and_without_a_generated_start_are_played_by_check() {
@@ -92,7 +130,7 @@ fn kept_plays_with_and_without_a_generated_start_are_played_by_check() {
 #[ignore = "push tier: compiles a copy of the course"]
 fn a_real_clock_goes_on_from_its_files() {
     for folder in recorded::all("run") {
-        let checkout = Checkout::with_work(&folder.with_file_name("work"));
+        let checkout = Checkout::with_work(&recorded::beside(&folder, "work"));
         recorded::copy(&folder, &checkout.root.join(".faultlines/run"));
         let mut command = checkout.command(&["run", "lamport_clock"]);
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the command is there");

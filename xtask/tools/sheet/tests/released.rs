@@ -1,0 +1,99 @@
+//! A sheet that a release has printed can be printed again. See `xtask/tests/released/README.md`.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::process::Command;
+
+use testkit::{Ran, Scratch, recorded};
+
+/// What is left of a problem without its words.
+#[derive(Debug)]
+struct Outline {
+    /// For each question, the numbers of its answer, or an `x` or a `-` for each of its options.
+    answers: String,
+    /// The numbers in the statement, its drawings and the questions.
+    numbers: BTreeSet<String>,
+}
+
+impl Outline {
+    /// From a line of `sheets.txt`.
+    fn parse(line: &str) -> Outline {
+        let (answers, numbers) = line.split_once(" |").expect("a problem has two parts");
+        Outline { answers: answers.to_owned(), numbers: numbers.split_whitespace().map(str::to_owned).collect() }
+    }
+
+    /// From the HTML of a problem in `problems.html` and in `answers.html`.
+    fn of_pages(unsolved: &str, solved: &str) -> Outline {
+        let blanks = between(unsolved, "<p class=\"blank\">", "</p>");
+        let answers = between(solved, "<strong>Answer: ", "</strong>");
+        assert_eq!(blanks.len(), answers.len(), "each question has an answer");
+        let answers: Vec<_> = blanks.iter().zip(answers).map(|(blank, answer)| marks(blank, answer)).collect();
+        let numbers = between(unsolved, ">", "<").into_iter().flat_map(numbers).map(str::to_owned).collect();
+        Outline { answers: answers.join(" "), numbers }
+    }
+
+    /// A new wording may have further numbers.
+    fn is_still(&self, released: &Outline) -> bool {
+        self.answers == released.answers && self.numbers.is_superset(&released.numbers)
+    }
+}
+
+fn between<'a>(text: &'a str, start: &str, end: &str) -> Vec<&'a str> {
+    text.split(start).skip(1).filter_map(|rest| Some(rest.split_once(end)?.0)).collect()
+}
+
+/// The numbers in a text, with their signs and decimal places.
+fn numbers(text: &str) -> impl Iterator<Item = &str> {
+    let pieces = text.split(|letter: char| !letter.is_ascii_digit() && !".−".contains(letter));
+    pieces.map(|piece| piece.trim_matches('.')).filter(|piece| piece.ends_with(|last: char| last.is_ascii_digit()))
+}
+
+/// What a student has to write into a blank, or to mark in it.
+fn marks(blank: &str, answer: &str) -> String {
+    let options = between(blank, "<span class=\"option\">", "</span>");
+    if options.is_empty() {
+        return Vec::from_iter(numbers(answer)).join(",");
+    }
+    let applies = |option: &str| answer == option || answer.split("; ").any(|chosen| chosen == option);
+    options.iter().map(|option| if applies(option.trim_start_matches(['○', '□', ' '])) { 'x' } else { '-' }).collect()
+}
+
+/// The code and the problems of the sheet for these arguments. Lists of students are in `folder`.
+fn print(folder: &Path, arguments: &str) -> (String, Vec<Outline>) {
+    let scratch = Scratch::new("sheet-released");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_sheet"));
+    Ran::of(command.current_dir(folder).args(arguments.split(' ')).arg("--out").arg(scratch.path("out"))).exits(0);
+    let pages = ["out/problems.html", "out/answers.html"].map(|page| scratch.read(page));
+    let [unsolved, solved] = pages.each_ref().map(|page| between(page, "</h2>", "</section>"));
+    let problems = unsolved.iter().zip(solved).map(|(unsolved, solved)| Outline::of_pages(unsolved, solved));
+    (between(&pages[0], "<small>Sheet ", "<")[0].to_owned(), problems.collect())
+}
+
+#[test]
+fn sheet_keeps_its_flags() {
+    recorded::assert_flags_stay("sheet", env!("CARGO_BIN_EXE_sheet"));
+}
+
+#[test]
+fn a_released_command_with_its_seed_gives_the_same_problems_and_answers() {
+    for folder in recorded::all("sheets") {
+        for sheet in recorded::text(&folder.join("sheets.txt")).split("=== ").skip(1) {
+            let lines: Vec<&str> = sheet.lines().collect();
+            let [typed, again, code, ref problems @ ..] = lines[..] else { panic!("too short: {sheet}") };
+            assert!(!problems.is_empty(), "`{typed}`: nothing is recorded");
+
+            // The command on the answers names each kind.
+            let (todays_code, today) = print(&folder, again);
+            assert_eq!((todays_code.as_str(), today.len()), (code, problems.len()), "`{again}`");
+            for (today, line) in today.iter().zip(problems) {
+                assert!(today.is_still(&Outline::parse(line)), "`{again}` had the problem `{line}`, and has {today:?}");
+            }
+
+            // A command that names a chapter may get further problems, of new kinds.
+            let mut today = print(&folder, typed).1.into_iter();
+            for line in problems {
+                assert!(today.any(|it| it.is_still(&Outline::parse(line))), "`{typed}` lacks the problem `{line}`");
+            }
+        }
+    }
+}

@@ -6,6 +6,7 @@
 
 mod compat;
 mod joins;
+mod luck;
 mod remote;
 mod replicas;
 

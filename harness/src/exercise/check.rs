@@ -173,6 +173,24 @@ impl<W: World> Check<W> {
         self.with_extremes(|promise| vec![Scenario::new(promise, name, runs, draw)])
     }
 
+    /// Adds many runs of a short schedule, against code that meets a deadline only if its random choices are lucky.
+    ///
+    /// The rule counts the evidence `close_call` if the code needs more than half of its time. The runs after the first
+    /// 16 are made only if one of those was such a close call, so fast code does not pay for them. They run last, like
+    /// those of an [`extreme`](Check::extreme) scenario, and a deep check has no more of them.
+    pub fn repeated_if(
+        self,
+        close_call: &'static str,
+        name: &'static str,
+        runs: u64,
+        draw: impl Fn(&mut Draw) -> Plan<W::Setup, W::Entry> + Send + Sync + 'static,
+    ) -> Self {
+        self.with_extremes(|promise| {
+            let scenario = Scenario::new(promise, name, runs, move |random, _| draw(random));
+            vec![Scenario { only_if: Some(close_call), ..scenario }]
+        })
+    }
+
     pub(super) fn with_extremes(
         mut self,
         scenarios: impl FnOnce(&'static str) -> Vec<Scenario<W::Setup, W::Entry>>,

@@ -12,10 +12,10 @@ use super::trigger_world::EntryOrTrigger;
 use super::triggered_runs::TriggeredRunsBuilder;
 use super::world::Rule;
 use crate::play::Deadline;
-use crate::processes::extremes::{Allowed, Counts};
+use crate::processes::extremes::{Allowed, Counts, TRIES};
 use crate::processes::ordinary::{self, Crashes, Requests};
 use crate::processes::triggered::{self, ScheduleGenerator, Schedules, TriggeredScenario};
-use crate::processes::{self, Clients, History, Schedule, Workload};
+use crate::processes::{self, Clients, History, Schedule, Workload, variety};
 
 impl<X: Workload> Check<Clients<X>> {
     /// Adds the shared [extreme](Check::extreme) scenarios: the promise's usual requests, with other faults.
@@ -40,6 +40,32 @@ impl<X: Workload> Check<Clients<X>> {
         self.with_triggered(allowed, schedules, move |generator| triggered::restarts(generator, runs))
     }
 
+    /// Adds runs in which the messages of one kind arrive again much later, each followed by a crash of its receiver.
+    /// Eight runs go through all kinds, whereas the few runs of [`restarts`](Check::restarts) choose kinds at random.
+    /// So it suits protocols with several kinds of messages. The runs are judged like those of
+    /// [`triggered`](Check::triggered).
+    ///
+    /// # Panics
+    ///
+    /// When the exercise is made, if no crash or no late duplicate is allowed.
+    pub fn late_duplicates(self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
+        self.with_triggered(allowed, schedules, move |generator| {
+            vec![triggered::late_duplicates(generator, runs, None)]
+        })
+    }
+
+    /// As [`late_duplicates`](Check::late_duplicates), in the runs without faults that `start` draws. That suits a
+    /// bound on disks, which is broken only if many copies leave something behind. Let the requests come one after
+    /// another, before `heal_ms`: of the messages that reach a node at once, only one is duplicated.
+    ///
+    /// # Panics
+    ///
+    /// When the exercise is made, if no crash or no late duplicate is allowed.
+    pub fn late_duplicates_in(self, allowed: &Allowed<X>, runs: u64, start: fn(&mut Draw) -> Schedule<X>) -> Self {
+        let scenarios = move |generator| vec![triggered::late_duplicates(generator, runs, Some(start))];
+        self.with_triggered(allowed, Schedules::Own, scenarios)
+    }
+
     /// Adds a rolling restart of a large cluster, while all messages are lost. If no crash is allowed, the nodes are
     /// paused instead, and resume one after another. Six runs try both directions with each of three timers.
     ///
@@ -58,6 +84,11 @@ impl<X: Workload> Check<Clients<X>> {
         self.extreme("second_key", runs, move |draw, _| requests.draw(draw, ordinary::second_key))
     }
 
+    /// Adds runs in which [two keys alternate](ordinary) at each node.
+    pub fn alternating_keys(self, requests: Requests<X>, runs: u64) -> Self {
+        self.extreme("alternating_keys", runs, move |draw, _| requests.draw(draw, ordinary::alternating_keys))
+    }
+
     /// Adds runs in which a copy of a client's [old request](ordinary) arrives just after its next one.
     pub fn old_request(self, requests: Requests<X>, runs: u64) -> Self {
         self.extreme("old_request", runs, move |draw, _| requests.draw(draw, ordinary::old_request))
@@ -66,6 +97,28 @@ impl<X: Workload> Check<Clients<X>> {
     /// Adds runs in which all nodes crash for good, except a [last survivor](ordinary).
     pub fn last_survivor(self, crashes: Crashes<X>, runs: u64) -> Self {
         self.extreme("last_survivor", runs, move |draw, _| crashes.draw(draw))
+    }
+
+    /// Adds the promise's usual runs with their values in another order: reversed, or shuffled. `value` gives the value
+    /// that a request writes, if any. This finds code that takes the greatest value for the newest, or breaks only some
+    /// ties by value. The usual runs are those of all checks, so list this in the last stage that tests the promise.
+    ///
+    /// # Panics
+    ///
+    /// When a run is drawn, if no usual run writes two different values.
+    pub fn values_in_any_order<V: Clone + Ord + 'static>(
+        mut self,
+        value: fn(&mut X::Ask) -> Option<&mut V>,
+        runs: u64,
+    ) -> Self {
+        let (promise, _) = self.current();
+        self.extreme("values_in_any_order", runs, move |draw, usual| {
+            let reordered = (0..TRIES).find_map(|_| {
+                let mut schedule = usual(&mut draw.random);
+                variety::reorder_values(&mut schedule.entries, value, draw).then_some(schedule)
+            });
+            reordered.unwrap_or_else(|| panic!("no schedule of `{promise}` writes two different values"))
+        })
     }
 
     fn with_triggered(

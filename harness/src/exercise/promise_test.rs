@@ -6,6 +6,7 @@
 //! replayed.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
 
 use explore::{
@@ -25,6 +26,9 @@ use crate::panics;
 
 /// The numbers of a failing schedule that shrinking may lower under any rule.
 pub(super) const ALWAYS_LOWERABLE: [Quantity; 2] = [Quantity::Count, Quantity::Values];
+
+/// How many runs of a scenario decide whether its [further ones](super::check::Check::repeated_if) are made.
+const PILOT_RUNS: u64 = 16;
 
 /// A scenario at the limits of the contract. Its runs come last.
 type Extreme<W> = Scenario<<W as World>::Setup, <W as World>::Entry>;
@@ -129,7 +133,7 @@ impl<W: World> PromiseTest<W> {
     pub fn all_schedules(&self, options: Options) -> impl Iterator<Item = Plan<W::Setup, W::Entry>> {
         let checks: BTreeSet<&str> = self.numbering.checks().collect();
         let usual = checks.into_iter().flat_map(move |check| self.numbering.runs_of(check, options));
-        let extreme = self.extremes.iter().flat_map(move |it| it.indices(options.schedules(it.runs)));
+        let extreme = self.extremes.iter().flat_map(move |it| it.indices(it.max_runs(options)));
         usual.chain(extreme).map(move |index| self.draw(Seed::new(options.seed).part(self.name, index), index))
     }
 
@@ -141,6 +145,17 @@ impl<W: World> PromiseTest<W> {
         // As in a play, a checker may give up on many pending requests. Then its rule has no verdict.
         let mut verdict = |rule: Rule<W::Seen>| panics::unless_given_up(|| rule(history, evidence)).unwrap_or(Ok(()));
         rules.try_for_each(|(name, rule)| verdict(*rule).map_err(|violation| violation.of_promise(name)))
+    }
+
+    /// How many runs the scenario has for the code under test. If that depends on its first runs, it makes those.
+    fn runs_of_extreme(&self, extreme: &Extreme<W>, options: Options, on_progress: &mut dyn FnMut(RunProgress)) -> u64 {
+        let max_runs = extreme.max_runs(options);
+        let Some(needed) = extreme.only_if else { return max_runs };
+        let pilot_runs = PILOT_RUNS.min(max_runs);
+        let indices: Vec<u64> = extreme.indices(pilot_runs).collect();
+        let has_follow_ups = false;
+        let (_, evidence) = explore::probe(self, self.name, options.seed, &indices, has_follow_ups, on_progress);
+        if evidence.of(needed) > 0 { max_runs } else { pilot_runs }
     }
 
     fn extremes_of<'a>(&'a self, check: &'a str) -> impl Iterator<Item = &'a Extreme<W>> {
@@ -228,8 +243,9 @@ impl<W: World> PromiseRuns for PromiseTest<W> {
         options: Options,
         on_progress: &mut dyn FnMut(RunProgress),
     ) -> (Finding, u64) {
-        let indices = self.extremes_of(check).flat_map(|it| it.indices(options.schedules(it.runs)));
-        explore::examine_without_follow_ups(self, self.name, options.seed, indices, on_progress)
+        let indices_of = |extreme: &Extreme<W>| extreme.indices(self.runs_of_extreme(extreme, options, on_progress));
+        let indices: Vec<Range<u64>> = self.extremes_of(check).map(indices_of).collect();
+        explore::examine_without_follow_ups(self, self.name, options.seed, indices.into_iter().flatten(), on_progress)
     }
 
     fn needs(&self) -> &[&'static str] {

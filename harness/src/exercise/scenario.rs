@@ -9,7 +9,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use explore::Plan;
+use explore::{Options, Plan};
 use sim::Random;
 use sim::choice::Fnv;
 
@@ -40,6 +40,8 @@ pub struct Scenario<S, E> {
     pub(crate) check: &'static str,
     pub(super) name: &'static str,
     pub(super) runs: u64,
+    /// If set, the runs after the first few are made only if those have given this evidence.
+    pub(super) only_if: Option<&'static str>,
     pub(super) draw: Box<Generator<S, E>>,
 }
 
@@ -52,7 +54,12 @@ impl<S, E> Scenario<S, E> {
         runs: u64,
         draw: impl Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send + Sync + 'static,
     ) -> Self {
-        Scenario { promise, check: promise, name, runs, draw: Box::new(draw) }
+        Scenario { promise, check: promise, name, runs, only_if: None, draw: Box::new(draw) }
+    }
+
+    /// The most runs that it has in a check with these options.
+    pub(super) fn max_runs(&self, options: Options) -> u64 {
+        if self.only_if.is_some() { self.runs } else { options.schedules(self.runs) }
     }
 
     /// The index of the scenario's first run, among those of its check.

@@ -6,9 +6,9 @@
 //! - `history`: the methods with which rules read that record.
 //! - `data`: the digest of a schedule.
 //! - `script`: builds a schedule within the [`Limits`] of a contract ([`Script`]).
-//! - [`variety`]: networks and wall clocks that every random schedule should draw.
+//! - [`variety`]: networks and wall clocks that every random schedule should draw, and other orders of values.
 //! - [`extremes`]: faults that are repeated, as long as allowed, or of any length.
-//! - [`ordinary`]: a steady stream of requests, a second key, an old request, and a last survivor.
+//! - [`ordinary`]: a steady stream of requests, two keys, an old request, and a last survivor.
 //! - [`triggered`]: faults that wait for a message, and runs that go on until the nodes must have recovered.
 //! - `lowering`: the numbers of a schedule that shrinking may lower.
 //! - `steps`: the faults of a run as a story lists them.

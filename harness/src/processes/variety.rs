@@ -1,12 +1,18 @@
 //! Conditions that nearly every contract allows, and that an author's own schedules tend to leave out.
 //!
 //! Wrong programs pass because of them. A timeout that is a little too short hides behind random latencies, and a
-//! duration that is measured with the wall clock hides behind clocks that never jump at the right moment.
+//! duration that is measured with the wall clock hides behind clocks that never jump at the right moment. Code that
+//! takes the greatest value for the newest hides behind clients that count their values up.
+
+use std::collections::BTreeSet;
 
 use rand::RngExt;
+use rand::seq::SliceRandom;
 use sim::{Fault, NodeId, Pick, Random};
 
-use super::schedule::Run;
+use super::aimed::{Act, Aimed};
+use super::schedule::{Entry, Run};
+use crate::exercise::Draw;
 
 /// A large jump back of a wall clock, in milliseconds. A clock starts at 1,000,000 ms, so two such jumps still leave it
 /// above zero.
@@ -67,10 +73,35 @@ pub fn wrong_clocks(nodes: &[NodeId], moments_ms: &[u64], random: &mut Random) -
     nodes.iter().map(fault).collect()
 }
 
+/// Exchanges the values that the requests write, so that their order is reversed, or is a random other one. Equal
+/// values stay equal. Returns false, and changes nothing, if there are fewer than two different values.
+pub(crate) fn reorder_values<A, V: Clone + Ord>(
+    entries: &mut [Entry<A>],
+    value: fn(&mut A) -> Option<&mut V>,
+    draw: &mut Draw,
+) -> bool {
+    let written = entries.iter_mut().filter_map(|entry| match entry {
+        Entry::Ask { ask, .. } | Entry::Aimed(Aimed { act: Act::Ask { ask, .. }, .. }) => value(ask),
+        Entry::Aimed(_) | Entry::Fault(_) => None,
+    });
+    let written: Vec<&mut V> = written.collect();
+    let sorted = Vec::from_iter(written.iter().map(|value| V::clone(value)).collect::<BTreeSet<V>>());
+    let mut reordered = sorted.clone();
+    let shuffles = draw.case(&[false, true]);
+    if shuffles {
+        reordered.shuffle(&mut draw.random);
+    }
+    if reordered == sorted {
+        reordered.reverse();
+    }
+    for value in written {
+        *value = reordered[sorted.partition_point(|smaller| smaller < value)].clone();
+    }
+    sorted.len() > 1
+}
+
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use sim::Seed;
 
     use super::*;
@@ -85,6 +116,27 @@ mod tests {
         let extra_us = |run: &Run| run.longer_us.iter().map(|link| link.2).max().unwrap_or(0);
         let kinds: BTreeSet<_> = runs.map(|run| (run.latency_us, extra_us(&run))).collect();
         assert_eq!(kinds, [((1_000, 1_000), 9_000), ((1_000, 10_000), 0), ((10_000, 10_000), 0)].into());
+    }
+
+    /// The values after reordering, in the run with this index. `None` if there was nothing to reorder.
+    fn reordered(values: &[u8], index: u64) -> Option<Vec<u8>> {
+        let write = |&ask: &u8| Entry::Ask { node: NodeId::new(0), ask, at_ms: 0 };
+        let mut entries: Vec<_> = values.iter().map(write).collect();
+        let mut draw = Draw { index, random: Seed::new(index).stream("variety") };
+        let written = |entry: &Entry<u8>| if let Entry::Ask { ask, .. } = entry { Some(*ask) } else { None };
+        reorder_values(&mut entries, |value| Some(value), &mut draw)
+            .then(|| entries.iter().filter_map(written).collect())
+    }
+
+    #[test]
+    fn values_come_in_every_other_order_and_equal_ones_stay_equal() {
+        assert_eq!(reordered(&[1, 2, 1, 7], 0), Some(vec![7, 2, 7, 1]));
+        let orders: BTreeSet<_> = (0..100).filter_map(|index| reordered(&[1, 2, 1, 7], index)).collect();
+        assert_eq!(
+            orders,
+            [[1, 7, 1, 2], [2, 1, 2, 7], [2, 7, 2, 1], [7, 1, 7, 2], [7, 2, 7, 1]].map(Vec::from).into()
+        );
+        assert_eq!(reordered(&[3, 3], 0), None);
     }
 
     #[test]

@@ -207,6 +207,7 @@ fn at_the_limits() -> Check<Clients<Multicasting>> {
             .scripted("crowd", runs(3), faulty(limits::crowd))
             .scripted("silence", runs(3), faulty(general::silence))
             .second_key(ordinary::REQUESTS, 4)
+            .alternating_keys(ordinary::REQUESTS, 2)
         .testing(SENDERS_ORDER)
             .scripted("hundreds_twice", runs(1), own_faults(limits::hundreds_twice))
             .scripted("hundreds_late", runs(1), own_faults(limits::hundreds_late))

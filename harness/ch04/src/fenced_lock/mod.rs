@@ -315,6 +315,7 @@ fn at_the_limits() -> Check<Clients<Locks>> {
             .scripted("death_after_70_s", runs(3), takeovers::death_after_70_s)
             .triggered(&extremes::among_clients(), 90, Schedules::Any(extremes::recovery_ms))
             .restarts(&extremes::among_clients(), 3, Schedules::Any(extremes::recovery_ms))
+            .late_duplicates(&extremes::among_clients(), 8, Schedules::Any(extremes::recovery_ms))
             .last_survivor(scenarios::ordinary::CRASHES, 2)
         .testing(HANDED_OVER)
             .scripted("long_wait", runs(4), |draw| handovers::long_wait(draw))

@@ -71,8 +71,8 @@ const SMALL_CONTEXTS: &str = "contexts_stay_small";
 /// says that the rule holds under any faults, so it also judges the playground. `released_runs.txt` fixes the indices
 /// of the runs that replay tokens name.
 ///
-/// `second_key`, `steady_stream`, `triggered` and `restarts` add scenarios that all exercises share. The number that
-/// each takes is its number of runs.
+/// Calls without a scenario's name, such as `second_key` and `triggered`, add scenarios that all exercises share. The
+/// number that each takes is its number of runs.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Storing>) -> Table<Storing> {
     vec![
@@ -115,7 +115,8 @@ fn table(nodes: Nodes<Storing>) -> Table<Storing> {
 
         promise(SMALL_CONTEXTS, small_contexts, &[SETTLED, REPLACING])
             .random("many_puts", runs(24), growth)
-            .second_key(scenarios::ordinary::REQUESTS, 4),
+            .second_key(scenarios::ordinary::REQUESTS, 4)
+            .alternating_keys(scenarios::ordinary::REQUESTS, 4),
 
         check("the_earlier_promises_hold_on_a_bad_network", &[SIBLINGS, REPLACING, CUT_OFF])
             .testing(ANSWERS_FIT)
@@ -147,6 +148,7 @@ fn table(nodes: Nodes<Storing>) -> Table<Storing> {
                 .extremes(&extreme_faults(), Counts::USUAL)
                 .triggered(&extreme_faults(), 36, Schedules::Own)
                 .restarts(&extreme_faults(), 4, Schedules::Own)
+                .late_duplicates(&extreme_faults(), 8, Schedules::Own)
             .testing(HOMES_GET_PUTS)
                 .triggered(&extreme_faults(), 24, Schedules::Own)
                 .restarts(&extreme_faults(), 4, Schedules::Own)
@@ -154,6 +156,7 @@ fn table(nodes: Nodes<Storing>) -> Table<Storing> {
                 .triggered(&extreme_faults(), 25, Schedules::Any(|_| contract::REPAIR_MS))
                 .steady_stream(scenarios::ordinary::REQUESTS, 4)
             .testing(HANDOVER)
-                .triggered(&extreme_faults(), 16, Schedules::Own),
+                .triggered(&extreme_faults(), 16, Schedules::Own)
+                .late_duplicates(&extreme_faults(), 8, Schedules::Own),
     ]
 }

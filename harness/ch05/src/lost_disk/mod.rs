@@ -20,6 +20,7 @@ use harness::processes::linearizable::Linearizable;
 use harness::processes::triggered::Schedules;
 use search::exhaustive;
 
+use crate::quorum_register::written_value;
 use rules::{SERVED, answered_in_time, answered_once, linearizable, safe_and_live, within_message_budget};
 use scenarios::forgotten::Twist::{
     EarlierLosses, InterruptedRecoveries, LateAcknowledgement, MostLosses, Plain, WriteBack,
@@ -29,7 +30,7 @@ use scenarios::forgotten::{self, acknowledgement};
 use scenarios::incarnations::Disk::{Kept, Lost};
 use scenarios::recovery::Then::{CrashesHalfway, CutOff, Duplicates, Recovers, RestartsEarly, RestartsLate};
 use scenarios::recovery::{self, missed_write};
-use scenarios::{MAX_FAULT_STEPS, SETTLED_MS, allowed_faults, incarnations, moving_partitions, small};
+use scenarios::{MAX_FAULT_STEPS, SETTLED_MS, allowed_faults, incarnations, moving_partitions, restarts, small};
 use world::Recovering;
 
 pub use contract::{Answer, Config, LostDisk, Operation, Outcome, Request, RequestId};
@@ -62,12 +63,16 @@ const FEW_MESSAGES: &str = "the_number_of_messages_stays_small";
 ///
 /// Most promises have the same rule: the history is linearizable. It holds in every run, but only one promise of stage
 /// 4 is declared `.invariant()`. That lets shrinking move faults closer together, which the earlier stages rule out.
+///
+/// The shared scenarios begin with the `.random` and `.scripted` runs, so one more of those would change what they
+/// draw. Add a scenario with `.extreme`.
 #[rustfmt::skip]
 fn table(nodes: Nodes<Recovering>) -> Table<Recovering> {
     let order = |small| exhaustive(nodes, small, Linearizable::default);
     vec![
         promise("the_value_outlives_every_disk", linearizable, &[DISK_LOST, SERVED])
-            .random("every_disk_in_turn", runs(9), recovery::every_disk_in_turn),
+            .random("every_disk_in_turn", runs(9), recovery::every_disk_in_turn)
+            .values_in_any_order(written_value, 4),
 
         promise(IN_TIME, answered_in_time, &[DISK_LOST, SERVED])
             .random("every_disk_in_turn", runs(9), recovery::every_disk_in_turn),
@@ -76,7 +81,8 @@ fn table(nodes: Nodes<Recovering>) -> Table<Recovering> {
             .random("missed_write", runs(32), |draw| missed_write(draw, &[CutOff(1), Recovers]))
             .random("several_disks", runs(6), recovery::several_disks)
             .search("two_halves", order(small::two_halves))
-            .search("stale_writer", order(small::stale_writer)),
+            .search("stale_writer", order(small::stale_writer))
+            .values_in_any_order(written_value, 8),
 
         check("a_majority_of_intact_nodes_is_enough", &[SERVED, LOST])
             .testing(IN_TIME)
@@ -95,7 +101,8 @@ fn table(nodes: Nodes<Recovering>) -> Table<Recovering> {
             .random("three_nodes", runs(18), |draw| moving_partitions(draw, &[3], &[Lost]))
             .search("any_loss", order(small::any_loss))
             .search("two_readers", order(small::two_readers))
-            .search("replaced_write", order(small::replaced_write)),
+            .search("replaced_write", order(small::replaced_write))
+            .values_in_any_order(written_value, 24),
 
         promise("a_request_is_answered_once", answered_once, &[SERVED, DUPLICATED])
             .partial_invariant(answered_once)
@@ -126,7 +133,9 @@ fn table(nodes: Nodes<Recovering>) -> Table<Recovering> {
             .random("helper_restarts", runs(12), |draw| acknowledgement(draw, &[HelperRestarts]))
             .random("old_answers", runs(6), |draw| incarnations::old_answers(draw, Kept))
             .random("moving_partitions", runs(27), |draw| moving_partitions(draw, &[3, 5, 4], &[Lost, Kept]))
-            .search("loss_and_crash", order(small::loss_and_crash)),
+            .search("loss_and_crash", order(small::loss_and_crash))
+            .values_in_any_order(written_value, 8)
+            .extreme("crashes_after_recoveries", 60, |draw, _| restarts::crashes_after_recoveries(draw)),
 
         promise(FEW_MESSAGES, within_message_budget, &[SERVED])
             .scripted("idle", runs(2), scenarios::idle)
@@ -143,6 +152,7 @@ fn table(nodes: Nodes<Recovering>) -> Table<Recovering> {
             .extremes(&allowed_faults(), Counts::USUAL)
             .triggered(&allowed_faults(), 50, Schedules::Any(|_| SETTLED_MS))
             .restarts(&allowed_faults(), 4, Schedules::Any(|_| SETTLED_MS))
+            .late_duplicates(&allowed_faults(), 8, Schedules::Any(|_| SETTLED_MS))
             .testing(IN_TIME)
                 .steady_stream(scenarios::REQUESTS, 2),
     ]

@@ -163,6 +163,7 @@ fn table(nodes: Nodes<Replicating>) -> Table<Replicating> {
             .testing(NEW_VIEW)
                 .steady_stream(scenarios::ordinary::REQUESTS, STREAM_RUNS)
                 .second_key(scenarios::ordinary::REQUESTS, SECOND_KEY_RUNS)
+                .alternating_keys(scenarios::ordinary::REQUESTS, 2)
                 .old_request(scenarios::ordinary::REQUESTS, OLD_REQUEST_RUNS),
     ]
 }

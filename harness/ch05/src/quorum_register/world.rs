@@ -63,6 +63,11 @@ impl Workload for Registering {
     }
 }
 
+/// The value of a write.
+pub fn written_value(request: &mut Request) -> Option<&mut u32> {
+    if let Operation::Write(value) = &mut request.operation { Some(value) } else { None }
+}
+
 impl LinearizableWorkload for Registering {
     type Object = Register<u32>;
 

@@ -25,6 +25,7 @@ use search::exhaustive;
 use sim::Local;
 
 use crate::joins::{DIFFERENT, JOIN_LAWS};
+use crate::luck::{self, CLOSE_CALL};
 use crate::remote;
 use crate::replicas::Seen;
 use crate::replicas::pairs::{last_changes, old_replies};
@@ -166,7 +167,8 @@ fn node_table(nodes: Nodes<Counting>) -> Table<Counting> {
                 let partition_until_ms = Some(12_001);
                 last_changes(draw, four_changes, Faults::Network, partition_until_ms)
             })
-            .search("partitions", values::<_, Agreed>(nodes, small::partitions)),
+            .search("partitions", values::<_, Agreed>(nodes, small::partitions))
+            .repeated_if(CLOSE_CALL, "luck", luck::RUNS, |_| network::race()),
 
         promise(CRASH, nothing_is_lost, &[SURVIVED, RESTARTED])
             .scripted("five_streams", runs(1), crashes::five_streams)

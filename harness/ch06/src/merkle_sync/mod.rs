@@ -19,6 +19,7 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use search::exhaustive;
 
+use crate::luck::{self, CLOSE_CALL};
 use contract::{LATE_MS, MAX_RUN_MS};
 use rules::{ANSWERED, CHEAP_REPAIR, LEARNT, REMOVED, REPAIRED, SAY_LITTLE};
 use scenarios::{convergence, crashes, of, small, traffic, without_crashes};
@@ -98,6 +99,7 @@ fn table(nodes: Nodes<Syncing>) -> node_table::Table<Syncing> {
             .random("one_difference", runs(99), of(convergence::one_difference))
             .random("bad_links", runs(12), without_crashes(convergence::anything))
             .search("partitions", exhaustive(nodes, small::partitions, small::rule))
+            .repeated_if(CLOSE_CALL, "luck", luck::RUNS, |_| scenarios::race())
             .search("late", exhaustive(nodes, small::late, small::rule)),
 
         promise(CHEAP_REPAIR, rules::cheap_repair, &[REPAIRED])
@@ -133,6 +135,7 @@ fn table(nodes: Nodes<Syncing>) -> node_table::Table<Syncing> {
                 .scripted("recurring_faults", runs(6), of(convergence::recurring_faults))
                 .scripted("many_differences", runs(8), of(convergence::many_differences))
                 .second_key(scenarios::ordinary::REQUESTS, 4)
+                .alternating_keys(scenarios::ordinary::REQUESTS, 2)
                 .steady_stream(scenarios::ordinary::STREAM, 2)
                 .last_survivor(scenarios::ordinary::CRASHES, 2)
             .testing(SAY_LITTLE)

@@ -27,10 +27,11 @@ use search::{RandomWalks, exhaustive};
 use sim::Local;
 
 use crate::joins::{DIFFERENT, JOIN_LAWS};
+use crate::luck::{self, CLOSE_CALL};
 use crate::remote;
 use crate::replicas::pairs::{self, last_changes, old_replies};
 use crate::replicas::promises::{ALONE, ANSWERS, AnswersAlone, IDLE, SILENCE, answers_alone, is_answered};
-use crate::replicas::schedules::{Faults, late_crash, long_partition, one_crash_after_another, slow_trouble};
+use crate::replicas::schedules::{Faults, late_crash, long_partition, one_crash_after_another, race, slow_trouble};
 use crate::replicas::small::values;
 use crate::replicas::{WATCH_MS, mixed};
 
@@ -170,7 +171,8 @@ fn node_table(nodes: Nodes<Listing>) -> Table<Listing> {
                 last_changes(draw, four_changes, Faults::Network, Some(LONG_PARTITION_MS))
             })
             .search("partitions", values::<_, CorrectSets>(nodes, small::partitions))
-            .search("walks", network_walks.about(&[AGREE])),
+            .search("walks", network_walks.about(&[AGREE]))
+            .repeated_if(CLOSE_CALL, "luck", luck::RUNS, |_| race(|node| Change::add(node.to_string()))),
 
         promise(STALE_MESSAGE, rules::nothing_comes_back, &[GONE, DUPLICATED])
             .partial_invariant(rules::nothing_comes_back_in_a_play)
@@ -241,6 +243,7 @@ fn node_table(nodes: Nodes<Listing>) -> Table<Listing> {
                 .random("large_states", runs(5), limits::agreement)
                 .steady_stream(scenarios::ordinary::REQUESTS, 2)
                 .second_key(scenarios::ordinary::REQUESTS, 3)
+                .alternating_keys(scenarios::ordinary::REQUESTS, 2)
             .testing(STALE_MESSAGE)
                 .scripted("oldest_message", runs(2), network::oldest_message)
             .testing(CRASH)
@@ -270,6 +273,7 @@ fn node_table(nodes: Nodes<Listing>) -> Table<Listing> {
                 .random("ordeals_with_crashes", runs(8), |draw| limits::stresses(draw, Faults::Crashes))
                 .scripted("most_restarts", runs(1), |_| pairs::many_lives(ADD_THEN_REMOVE))
                 .random("large_states", runs(4), limits::disks)
+                .restarts(&allowed, 4, Schedules::Own)
             .testing(SILENCE)
                 .random("ordeals", runs(4), |draw| then_idle(limits::stresses(draw, Faults::Network), WATCH_MS))
                 .random("more_ordeals", runs(12), |draw| then_idle(limits::any_stresses(draw), WATCH_MS))

@@ -21,10 +21,13 @@ use std::fmt;
 use std::hash::Hash;
 use std::rc::Rc;
 
+use explore::Evidence;
 use harness::NodeId;
 use harness::processes::{Fact, History, Step, Workload};
 use serde::Serialize;
 use sim::{EventId, Fault};
+
+use crate::luck;
 
 /// How long after the last fault all nodes must agree, in milliseconds.
 pub const AGREED_MS: u64 = 2_000;
@@ -237,6 +240,12 @@ impl<'a, X: Replicated> Seen<'a, X> {
         // there.
         let (last_reads, reads) = reads.partition(|read| read.at_ms > history.run.heal_ms + AGREED_MS);
         Seen { run: history, known, reads, last_reads }
+    }
+
+    /// Counts whether the nodes have needed more than half of their time to converge.
+    pub fn count_close_call(&self, evidence: &mut Evidence) {
+        let shown = self.reads.iter().chain(&self.last_reads).map(|read| (read.at_ms, &read.value));
+        luck::count_close_call(shown, self.run.run.heal_ms, AGREED_MS, evidence);
     }
 
     pub fn past(&self) -> Past<'_, X::Change, X::Value> {

@@ -14,6 +14,7 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Random, Span, When};
 
 use super::{AGREED_MS, Ask};
+use crate::luck::Race;
 
 /// A schedule.
 pub type Schedule<C> = Plan<Run, Entry<C>>;
@@ -134,6 +135,11 @@ pub fn long_partition<C>(draw: &mut Draw, change: ChangeGenerator<C>) -> Schedul
     }
     entries.push(Entry::Fault(Fault::Partition { side, span }));
     read_until(heal_ms, node_count, entries, reads)
+}
+
+/// Five nodes each make a change at once. Finds nodes that converge in time only if their random choices are lucky.
+pub fn race<C>(mut change: impl FnMut(NodeId) -> C) -> Schedule<C> {
+    Race { nodes: 5, agreed_ms: AGREED_MS, read: Some(Ask::Read) }.schedule((), |node| Ask::Change(change(node)))
 }
 
 /// Faults of all kinds that last long enough to affect nodes that gossip only every second or two.

@@ -19,6 +19,7 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{Clients, Nodes};
 use search::exhaustive;
 
+use crate::luck::{self, CLOSE_CALL};
 use rules::{ANSWERED, CHARACTERS, EDITS, MERGED, ORDER, WORDS, agrees, is_cheap, keeps, survives, survives_in_play};
 use scenarios::{Size, extreme_faults, figure, lasting_faults, no_faults, small, without_crashes};
 use scenarios::{anything, compactions, crashes, crowded, edits, handovers, long_texts, most_restarts, silence, words};
@@ -95,7 +96,8 @@ fn table(nodes: Nodes<Editing>) -> Table<Editing> {
             .scripted("lasting_faults", runs(2), lasting_faults)
             .random("crowded", runs(42), crowded)
             .random("no_crashes", runs(12), |draw| without_crashes(anything(draw)))
-            .search("late", exhaustive(nodes, small::late, small::rule::<ORDER, 2>)),
+            .search("late", exhaustive(nodes, small::late, small::rule::<ORDER, 2>))
+            .repeated_if(CLOSE_CALL, "luck", luck::RUNS, |_| scenarios::race()),
 
         promise(rules::CHEAP, is_cheap, &[MERGED])
             .random("long_texts", runs(24), long_texts),

@@ -138,6 +138,7 @@ fn table(nodes: Nodes<Watching>) -> Table<Watching> {
             .extremes(&all_but_the_log, Counts::USUAL)
             .triggered(&all_but_the_log, 40, Schedules::Any(|_| TAIL_MS))
             .restarts(&all_but_the_log, 3, Schedules::Any(|_| TAIL_MS))
+            .late_duplicates(&all_but_the_log, 8, Schedules::Any(|_| TAIL_MS))
             .testing(NOBODY_WAITS)
                 .random("lost_replica", runs(12), |draw| lost_replica(draw, Credit))
                 .scripted("lost_replica_at_the_limits", runs(4), scenarios::lost_replica_at_the_limits),

@@ -228,7 +228,8 @@ fn additions_and_removals(_: &Searches) -> Table<Changing> {
             .random("replaced_members", runs(3), scenarios::replaced_members)
             .extremes(&scenarios::any_faults(), Counts::USUAL)
             .triggered(&scenarios::any_faults(), TRIGGERED_RUNS, Schedules::Own)
-            .restarts(&scenarios::any_faults(), RESTART_RUNS, Schedules::Own),
+            .restarts(&scenarios::any_faults(), RESTART_RUNS, Schedules::Own)
+            .late_duplicates(&scenarios::any_faults(), 8, Schedules::Own),
 
         promise("a_newcomer_becomes_a_member", rules::changes_in_time, &[ADDED])
             .random("slow_addition", runs(2), additions::slow_addition)

@@ -245,6 +245,7 @@ fn under_later_faults() -> Table<Deciding> {
                 .extremes(&Allowed::within(MAX_RUN_MS), Counts::USUAL)
                 .triggered(&Allowed::within(MAX_RUN_MS), TRIGGERED_RUNS, Schedules::Any(|_| RECOVERY_MS))
                 .restarts(&Allowed::within(MAX_RUN_MS), RESTART_RUNS, Schedules::Any(|_| RECOVERY_MS))
+                .late_duplicates(&Allowed::within(MAX_RUN_MS), 8, Schedules::Any(|_| RECOVERY_MS))
                 .steady_stream(scenarios::ordinary::REQUESTS, STREAM_RUNS)
             .testing(MAJORITY)
                 .scripted("stalled_in_30_lives", runs(4), |draw| stalled(draw, Stall { restarts: 30, outage_ms: 500 }))

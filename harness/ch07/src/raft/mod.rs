@@ -286,7 +286,8 @@ fn recovery(Searches { directed, .. }: &Searches) -> Table<Consensus> {
             .extremes(&any_faults(), Counts { bad_network: 0, ..Counts::USUAL })
             .extremes(&small_runs(), Counts { bad_network: 60, ..Counts::NONE })
             .triggered(&any_faults(), TRIGGERED_RUNS, Schedules::Own)
-            .restarts(&any_faults(), RESTART_RUNS, Schedules::Own),
+            .restarts(&any_faults(), RESTART_RUNS, Schedules::Own)
+            .late_duplicates(&any_faults(), 8, Schedules::Own),
     ]
 }
 

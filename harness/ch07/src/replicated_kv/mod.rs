@@ -157,12 +157,14 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
             .random("any_faults", runs(47), |draw| random_faults(draw, Played, &Kind::ANY))
             .search("overwritten", exhaustive(nodes, small::overwritten, InTurn::<Linearizable<Serving>, 2>::default))
             .second_key(scenarios::ordinary::REQUESTS, SECOND_KEY_RUNS)
+            .alternating_keys(scenarios::ordinary::REQUESTS, 2)
             .testing(FRESH_READS)
                 .extremes(&scenarios::any_faults(), Counts::USUAL)
                 .extreme("late_news", DELAYED_LEADER_RUNS, |draw, _| leaders::delayed_leader(draw))
             .testing(ANSWERED)
                 .triggered(&scenarios::few_requests(), TRIGGERED_RUNS, Schedules::Any(scenarios::recovery_ms))
-                .restarts(&scenarios::few_requests(), RESTART_RUNS, Schedules::Any(scenarios::recovery_ms)),
+                .restarts(&scenarios::few_requests(), RESTART_RUNS, Schedules::Any(scenarios::recovery_ms))
+                .late_duplicates(&scenarios::few_requests(), 8, Schedules::Any(scenarios::recovery_ms)),
 
         promise("it_works_on_a_real_log", answered_and_linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
             .random("lost_leaders", runs(12), |draw| lost_leaders(draw, Real, USUAL_READ_PERCENT))

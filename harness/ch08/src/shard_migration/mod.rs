@@ -167,6 +167,7 @@ fn table(nodes: Nodes<Moving>) -> Table<Moving> {
             .testing(MOVE_LOSES_NOTHING)
                 .scripted("full_shard", runs(4), fault_free::full_shard)
                 .second_key(scenarios::ordinary::REQUESTS, 2)
+                .alternating_keys(scenarios::ordinary::REQUESTS, 2)
             .testing(QUICK_MOVE)
                 .steady_stream(scenarios::ordinary::REQUESTS, 2)
             .testing(ONCE)
@@ -180,6 +181,7 @@ fn table(nodes: Nodes<Moving>) -> Table<Moving> {
                 // After its last fault, a run goes on for the latest news, the deadline of the recovery, and as long
                 // again as a margin.
                 .triggered(&scenarios::allowed(), 60, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS))
-                .restarts(&scenarios::allowed(), 3, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS)),
+                .restarts(&scenarios::allowed(), 3, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS))
+                .late_duplicates(&scenarios::allowed(), 8, Schedules::Any(|_| LATE_MS + 2 * PATIENCE_MS)),
     ]
 }

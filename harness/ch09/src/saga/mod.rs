@@ -125,7 +125,8 @@ fn table(nodes: Nodes<Agency>) -> Table<Agency> {
 
         promise(titles::DISKS, rules::disks, with_restarts)
             .scripted("crash_loop", runs(8), races::crash_loop)
-            .random("crowd", runs(32), mixed::crowd),
+            .random("crowd", runs(32), mixed::crowd)
+            .late_duplicates_in(&scenarios::allowed(), 40, mixed::one_after_another),
 
         promise("all_of_this_holds_whatever_fails", rules::everything, with_restarts)
             .scripted("crash_loop", runs(20), races::crash_loop)
@@ -139,10 +140,11 @@ fn table(nodes: Nodes<Agency>) -> Table<Agency> {
             .random("any_faults", runs(425), mixed::anything)
             .search("refused", refused.about(everything))
             .search("in_stock", in_stock.about(everything))
-            // These three, and `steady_stream` below, add scenarios that all exercises share. The numbers count runs.
+            // These four, and `steady_stream` below, add scenarios that all exercises share. The numbers count runs.
             .extremes(&scenarios::allowed(), Counts::USUAL)
             .triggered(&scenarios::allowed(), 200, Schedules::Own)
             .restarts(&scenarios::allowed(), 6, Schedules::Own)
+            .late_duplicates(&scenarios::allowed(), 16, Schedules::Own)
             .testing(titles::NO_WAITING)
                 .scripted("backlog", runs(12), stuck_trips::backlog)
                 .random("stuck_again", runs(32), stuck_trips::stuck)

@@ -28,7 +28,7 @@ use rules::titles::{
 use rules::{ABORTED, ALL_ANOMALIES, Isolated, LOCK_MET, READ, SWEPT};
 use scenarios::late::{self, HistoryKind};
 use scenarios::turns::{self, MaxAgeMs, Pauses};
-use scenarios::{mixed, small, without_sweeps};
+use scenarios::{mixed, small, with_values_in_any_order, without_sweeps};
 use world::Store;
 use world::clients::ForbiddenAnswer;
 use world::coordinators::Coordinators;
@@ -79,7 +79,8 @@ fn table(nodes: Nodes<Store>) -> Table<Store> {
         |store| exhaustive(nodes, store, || Isolated::forbidding(&[], &[ForbiddenAnswer::Forgotten]));
     vec![
         promise(READS, rules::safety, &[READ])
-            .random("no_lock_is_met", runs(4), turns::no_lock_is_met),
+            .random("no_lock_is_met", runs(4), turns::no_lock_is_met)
+            .random("values_in_any_order", runs(4), |draw| with_values_in_any_order(turns::no_lock_is_met(draw))),
 
         promise(NOT_REFUSED, rules::not_refused, &[READ])
             .invariant()
@@ -137,7 +138,8 @@ fn table(nodes: Nodes<Store>) -> Table<Store> {
 
         promise(ISOLATED, rules::isolated_and_answered, &[READ, ABORTED, RESTARTED])
             .partial_invariant(rules::safety)
-            .random("any_faults", runs(60), mixed::any_faults),
+            .random("any_faults", runs(60), mixed::any_faults)
+            .random("values_in_any_order", runs(8), |draw| with_values_in_any_order(mixed::any_faults(draw))),
 
         check("the_earlier_promises_hold_whoever_dies", &[READ])
             .testing(READS)
@@ -180,7 +182,9 @@ fn table(nodes: Nodes<Store>) -> Table<Store> {
                 .extremes(&scenarios::allowed(), Counts::USUAL)
                 .triggered(&scenarios::allowed(), 52, Schedules::Own)
                 .restarts(&scenarios::allowed(), 3, Schedules::Own)
+                .late_duplicates(&scenarios::allowed(), 8, Schedules::Own)
                 .steady_stream(scenarios::ordinary::STREAM, 2)
-                .second_key(scenarios::ordinary::REQUESTS, 2),
+                .second_key(scenarios::ordinary::REQUESTS, 2)
+                .alternating_keys(scenarios::ordinary::REQUESTS, 2),
     ]
 }

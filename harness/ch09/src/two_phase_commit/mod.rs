@@ -182,7 +182,8 @@ fn table(nodes: Nodes<Banking>) -> Table<Banking> {
             .search("one_transfer", exhaustive(nodes, small::one_transfer, atomicity))
             .extremes(&scenarios::allowed(), Counts::USUAL)
             .triggered(&scenarios::allowed(), 180, Schedules::Any(|_| ANSWER_MS + SETTLE_MS))
-            .restarts(&scenarios::allowed(), 6, Schedules::Any(|_| ANSWER_MS + SETTLE_MS)),
+            .restarts(&scenarios::allowed(), 6, Schedules::Any(|_| ANSWER_MS + SETTLE_MS))
+            .late_duplicates(&scenarios::allowed(), 32, Schedules::Any(|_| ANSWER_MS + SETTLE_MS)),
 
         promise(NETWORK, rules::everything, &[COMMITTED, LOST])
             .scripted("decision_lost", runs(2), first_steps::decision_lost)
@@ -213,6 +214,7 @@ fn table(nodes: Nodes<Banking>) -> Table<Banking> {
                 .scripted("most_transfers", runs(1), most_transfers)
                 .steady_stream(scenarios::ordinary::REQUESTS, 2)
                 .second_key(scenarios::ordinary::REQUESTS, 2)
+                .alternating_keys(scenarios::ordinary::REQUESTS, 2)
             .testing(REFUSAL)
                 .scripted("odd_values", runs(1), values::odd_values)
                 .scripted("largest_burst", runs(1), values::largest_burst)

@@ -150,6 +150,7 @@ fn table(nodes: Nodes<Broadcasting>) -> Table<Broadcasting> {
                 .random("any_lies", runs(43), any_lies)
                 // This, `extremes` and `triggered` add scenarios that all exercises share. Their numbers count runs.
                 .second_key(scenarios::ordinary::REQUESTS, 3)
+                .alternating_keys(scenarios::ordinary::REQUESTS, 2)
             .testing(SILENT_NODES)
                 .scripted("straggler", runs(2), straggler)
                 .scripted("stream", runs(1), loads::stream)

@@ -29,7 +29,7 @@ const MAX_REQUESTS: u64 = 150;
 const MIN_BUSY_MS: u64 = 50;
 
 /// How many of a promise's schedules are drawn to find one that fits.
-pub(super) const TRIES: usize = 2_000;
+pub(crate) const TRIES: usize = 2_000;
 
 type Generator = fn(&Bounds, &mut Draw) -> Faults;
 

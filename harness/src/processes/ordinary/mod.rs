@@ -3,11 +3,13 @@
 //! - `steady_stream`: requests come at a fixed rate for longer than a deadline. That starves code that waits for a gap,
 //!   or that lets new requests go first.
 //! - `second_key`: another key is used between the many requests for one. That exposes state that keys wrongly share.
+//! - `alternating_keys`: the two keys alternate at every node. That exposes the same mistake in state that is kept for
+//!   each node, such as a version vector, whose bound is too generous for one node to break it.
 //! - `old_request`: a copy of a client's old request arrives while its next one is open.
 //! - `last_survivor`: all nodes of a cluster crash for good, except one. No other node can do its work for it.
 //!
 //! This module decides what happens when. An exercise says how that becomes a schedule: with [`Requests`] for the first
-//! three, and with [`Crashes`] for the last. Its table asks for each scenario with the
+//! four, and with [`Crashes`] for the last. Its table asks for each scenario with the
 //! [method](crate::exercise::table::Check) of the same name.
 
 mod shapes;
@@ -18,7 +20,7 @@ mod timing;
 use super::workload::{Schedule, Workload};
 use crate::exercise::Draw;
 
-pub(crate) use shapes::{old_request, second_key, steady_stream};
+pub(crate) use shapes::{alternating_keys, old_request, second_key, steady_stream};
 pub use timing::{Load, Survival, Turn, Waves};
 
 /// How an exercise makes requests.

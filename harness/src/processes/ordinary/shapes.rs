@@ -96,7 +96,7 @@ pub(crate) fn second_key(load: &Load, nodes: usize, draw: &mut Draw) -> Vec<Turn
     let varies_node = matches!(case, SecondKey::AtRandom | SecondKey::SeriesInTheMiddle);
     let random = &mut draw.random;
     let count = load.max_requests.min(MAX_REQUESTS_WITH_SECOND_KEY);
-    let every_ms = ((load.until_ms - load.from_ms) / count).min(load.deadline_ms / 4);
+    let every_ms = gap_with_second_key_ms(load, count);
     let usual_node = any_node(nodes, random);
     let turn = |nth: u64| {
         let is_second = match case {
@@ -109,6 +109,27 @@ pub(crate) fn second_key(load: &Load, nodes: usize, draw: &mut Draw) -> Vec<Turn
         Turn { nth, at_ms: load.from_ms + nth * every_ms, node, key: usize::from(is_second), is_copy: false }
     };
     (0..count).map(turn).collect()
+}
+
+/// Every node is asked for the first key. Then, again and again, some node is asked for the second key and for the
+/// first. So no node has two requests in a row for one key, and the first key is interrupted as often as the limits
+/// allow. The nodes take turns, or are chosen at random. This finds state that grows with each change of key.
+pub(crate) fn alternating_keys(load: &Load, nodes: usize, draw: &mut Draw) -> Vec<Turn> {
+    let takes_turns = draw.case(&[true, false]);
+    let count = load.max_requests.min(MAX_REQUESTS_WITH_SECOND_KEY);
+    let every_ms = gap_with_second_key_ms(load, count);
+    let pairs = (0..).flat_map(|pair: usize| {
+        let node = if takes_turns { NodeId::new(pair % nodes) } else { any_node(nodes, &mut draw.random) };
+        [(node, 1), (node, 0)]
+    });
+    let requests = (0..nodes).map(|node| (NodeId::new(node), 0)).chain(pairs);
+    let turn = |(nth, (node, key))| Turn { nth, at_ms: load.from_ms + nth * every_ms, node, key, is_copy: false };
+    (0..count).zip(requests).map(turn).collect()
+}
+
+/// The time from one of this many requests to the next, in a run with two keys.
+fn gap_with_second_key_ms(load: &Load, count: u64) -> u64 {
+    ((load.until_ms - load.from_ms) / count).min(load.deadline_ms / 4)
 }
 
 /// One client makes requests, each when the one before must have been answered. Just after each, a copy of an earlier

@@ -21,7 +21,8 @@ fn drawn(load: &Load, shape: Shape) -> Vec<Vec<Turn>> {
 #[test]
 fn no_run_goes_beyond_its_load() {
     for load in [LOAD, Load { until_ms: 400, ..LOAD }, Load { max_requests: 7, ..LOAD }] {
-        for turns in [steady_stream, second_key, old_request].into_iter().flat_map(|shape| drawn(&load, shape)) {
+        let shapes = [steady_stream, second_key, alternating_keys, old_request];
+        for turns in shapes.into_iter().flat_map(|shape| drawn(&load, shape)) {
             assert!((1..=load.max_requests).contains(&(turns.len() as u64)));
             assert!(turns.is_sorted_by_key(|turn| turn.at_ms));
             assert!(turns.iter().all(|turn| (load.from_ms..=load.until_ms).contains(&turn.at_ms)), "{turns:?}");
@@ -57,6 +58,17 @@ fn the_second_key_comes_between_requests_for_the_first() {
     for turns in drawn(&LOAD, second_key) {
         let second = turns.iter().position(|turn| turn.key == 1).unwrap();
         assert!(second > 0 && turns[second..].iter().any(|turn| turn.key == 0));
+    }
+}
+
+#[test]
+fn the_keys_alternate_at_every_node_for_as_many_requests_as_are_allowed() {
+    for turns in drawn(&LOAD, alternating_keys) {
+        assert_eq!(turns.len() as u64, LOAD.max_requests);
+        for node in (0..3).map(NodeId::new) {
+            let keys: Vec<usize> = turns.iter().filter(|turn| turn.node == node).map(|turn| turn.key).collect();
+            assert!(keys.len() > 2 && keys.iter().enumerate().all(|(nth, key)| *key == nth % 2), "{keys:?}");
+        }
     }
 }
 

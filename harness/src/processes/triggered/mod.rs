@@ -7,10 +7,11 @@
 //! The first and the last use [triggers](sim::trigger). All three go on until the contract's deadline for recovery has
 //! passed, so a node that is stuck fails even if the schedule was written to test safety.
 //!
-//! An exercise asks for three more by themselves, which all use triggers:
+//! An exercise asks for four more by themselves, which all use triggers:
 //!
 //! - `restarts_in_turn`: the nodes restart one after another, at the period of one of their timers.
 //! - `duplicate_then_crash`: a message arrives again much later, and its receiver crashes just after that.
+//! - `late_duplicates`: the same for many messages of one kind. The kinds take turns from run to run.
 //! - `many_in_turn`: the nodes of a large cluster restart or resume one after another, while all messages are lost.
 
 mod generator;
@@ -21,5 +22,5 @@ mod triggers;
 
 pub use generator::Schedules;
 pub(crate) use generator::{ScheduleGenerator, TriggeredScenario, is_inside_a_handler, scenarios};
-pub(crate) use restarts::{in_turn, restarts};
+pub(crate) use restarts::{in_turn, late_duplicates, restarts};
 pub use triggers::rising_lengths;

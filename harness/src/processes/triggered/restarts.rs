@@ -4,13 +4,14 @@
 //! own timers. That period is known only during the run, so the restarts are *triggers*: faults that wait for a
 //! message.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use rand::RngExt;
 use sim::{Fault, Pick, Random, Span};
 
 use super::generator::{AimAt, Generator, ScheduleGenerator, TriggeredScenario, TriggeredSchedule, request_times_ms};
-use super::triggers::{self, Direction, Turns};
+use super::triggers::{self, Direction, DrawnTriggers, Turns};
 use crate::exercise::{Draw, Scenario};
 use crate::processes::extremes::requests;
 use crate::processes::workload::{Schedule, Workload};
@@ -32,6 +33,27 @@ pub(crate) fn restarts<X: Workload>(generator: ScheduleGenerator<X>, runs: u64) 
         Scenario::new(generator.promise, name, runs, move |draw, _| generate(&generator, draw))
     };
     all.into_iter().map(scenario).collect()
+}
+
+/// `late_duplicates`, with this many runs. They begin with a schedule that `start` draws, or else with a usual one.
+///
+/// # Panics
+///
+/// If no crash or no late duplicate is allowed.
+pub(crate) fn late_duplicates<X: Workload>(
+    generator: ScheduleGenerator<X>,
+    runs: u64,
+    start: Option<fn(&mut Draw) -> Schedule<X>>,
+) -> TriggeredScenario<X> {
+    let ScheduleGenerator { promise, ref allowed, .. } = generator;
+    assert!(
+        allowed.crashes > 0 && allowed.duplication && allowed.delay_ms > 0,
+        "`{promise}` must allow crashes and late duplicates to have `late_duplicates`"
+    );
+    Scenario::new(promise, "late_duplicates", runs, move |draw, _| match start {
+        Some(start) => generator.late_duplicates_in(start(draw), draw),
+        None => generator.late_duplicates(draw),
+    })
 }
 
 /// `many_in_turn`, in the runs that `start` draws.
@@ -109,12 +131,35 @@ impl<X: Workload> ScheduleGenerator<X> {
     /// overwrite newer state on its disk.
     pub(super) fn duplicate_then_crash(&self, draw: &mut Draw) -> TriggeredSchedule<X> {
         let mut schedule = self.any_schedule(&mut draw.random);
+        let drawn = self.duplicates_then_crashes(&mut schedule, &mut draw.random);
+        self.add_triggers(schedule, drawn)
+    }
+
+    /// Late duplicates in a schedule with requests at many different times. Some variants are sent only for some
+    /// requests, and of the messages that reach a node at once, only one fires a trigger.
+    pub(super) fn late_duplicates(&self, draw: &mut Draw) -> TriggeredSchedule<X> {
+        let distinct_times = |schedule: &Schedule<X>| BTreeSet::from_iter(busy_times_ms::<X>(schedule)).len();
+        let busiest = self.candidates(&mut draw.random).into_iter().max_by_key(distinct_times);
+        self.late_duplicates_in(busiest.expect("there is at least one"), draw)
+    }
+
+    /// Many messages of one variant arrive again, each followed by a crash. So their damage adds up, and the copy of a
+    /// later step can't repair it. The variants take turns.
+    fn late_duplicates_in(&self, mut schedule: Schedule<X>, draw: &mut Draw) -> TriggeredSchedule<X> {
+        let mut drawn = self.duplicates_then_crashes(&mut schedule, &mut draw.random);
+        drawn.aim_at_variant_of_run(draw.index);
+        self.add_triggers(schedule, drawn)
+    }
+
+    /// Removes the faults of the schedule, and draws triggers for it that each duplicate a message and crash its
+    /// receiver.
+    fn duplicates_then_crashes(&self, schedule: &mut Schedule<X>, random: &mut Random) -> DrawnTriggers {
         schedule.entries.retain(|entry| requests(entry) > 0);
         let run = &schedule.setup;
         let longer_us = run.longer_us.iter().map(|(.., by_us)| *by_us).max().unwrap_or(0);
         let latency_ms = (run.latency_us.1 + longer_us).div_ceil(1_000);
         // A copy is stale only if later requests have come, so none of them is left out.
-        let trigger_bounds = self.trigger_bounds(&mut schedule, AimAt::AnyRequest, &mut draw.random);
-        self.add_triggers(schedule, triggers::duplicates_then_crashes(&trigger_bounds, latency_ms, &mut draw.random))
+        let trigger_bounds = self.trigger_bounds(schedule, AimAt::AnyRequest, random);
+        triggers::duplicates_then_crashes(&trigger_bounds, latency_ms, random)
     }
 }

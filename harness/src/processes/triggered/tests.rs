@@ -327,7 +327,12 @@ fn crashes_ms(seen: &History<Node>) -> Vec<u64> {
 #[test]
 fn no_restart_goes_beyond_what_is_allowed_and_each_that_is_listed_happens() {
     let limited = Allowed { from_ms: 150, delay_ms: 300, crashes: 3, loss: false, ..Allowed::within(4_000) };
-    for generate in [ScheduleGenerator::restarts_in_turn, ScheduleGenerator::duplicate_then_crash, MANY_IN_TURN] {
+    for generate in [
+        ScheduleGenerator::restarts_in_turn,
+        ScheduleGenerator::duplicate_then_crash,
+        ScheduleGenerator::late_duplicates,
+        MANY_IN_TURN,
+    ] {
         let all = histories_of(Allowed { victims: |_| 1, ..limited }, generate);
         assert!(all.iter().any(|seen| !seen.faults.is_empty()));
         for seen in all {
@@ -338,6 +343,18 @@ fn no_restart_goes_beyond_what_is_allowed_and_each_that_is_listed_happens() {
             let mut others = seen.faults.iter().filter(|fault| !matches!(fault, Fault::Crash { .. }));
             assert!(others.all(|fault| matches!(fault, Fault::Duplicate { after_ms: ..=270, .. })));
         }
+    }
+}
+
+#[test]
+fn each_kind_of_message_has_a_run_of_late_duplicates_in_every_eight() {
+    let senders = |seen: &History<Node>| -> BTreeSet<usize> {
+        let sender = |fault: &Fault| if let Fault::Duplicate { from, .. } = fault { Some(from.index()) } else { None };
+        seen.faults.iter().filter_map(sender).collect()
+    };
+    for eight in histories_of(Allowed::within(10_000), ScheduleGenerator::late_duplicates).chunks_exact(8) {
+        // Only n1 sends the first variant, and only n2 the second.
+        assert_eq!([senders(&eight[0]), senders(&eight[1])], [[0].into(), [1].into()]);
     }
 }
 

@@ -68,6 +68,19 @@ pub(super) struct DrawnTriggers {
     pub over_ms: u64,
 }
 
+impl DrawnTriggers {
+    /// Makes the triggers wait for one of the usual variants, which take turns by the index of the run. The rare
+    /// variants have no runs of their own: each gets every fourth trigger in the run of a usual one.
+    pub fn aim_at_variant_of_run(&mut self, index: u64) {
+        let usual = (index % u64::from(USUAL_VARIANTS)) as u8;
+        let rare = Some(usual + USUAL_VARIANTS).filter(|rare| *rare < MESSAGE_VARIANTS);
+        let variants = [usual, usual, usual, rare.unwrap_or(usual)];
+        for (trigger, variant) in self.all.iter_mut().zip(variants.into_iter().cycle()) {
+            trigger.variant = variant;
+        }
+    }
+}
+
 /// The ways to choose the length of a fault.
 #[derive(Clone, Copy)]
 enum LengthKind {

@@ -1,11 +1,13 @@
 //! The scenarios of a register whose disks are lost. Each public function draws the schedule of one run.
 //!
 //! Random faults seldom find the mistakes of a recovery, so `recovery`, `incarnations` and `forgotten` each aim at one
-//! kind. This file has the wide random scenarios, and those at the contract's limits.
+//! kind, and `restarts` adds ordinary crashes to those. This file has the wide random scenarios, and those at the
+//! contract's limits.
 
 pub mod forgotten;
 pub mod incarnations;
 pub mod recovery;
+pub mod restarts;
 pub mod small;
 mod steps;
 

@@ -134,6 +134,12 @@ pub fn forgotten_write() -> SmallCluster<Registering> {
     small(&[(N1, ONE), (N1, TWO), (N2, READ), (N3, READ)], Scope { nodes: 3, about: Crashes, max_faults: 1 })
 }
 
+/// As [`forgotten_write`], and the second value is the smaller one.
+/// Finds a timestamp that is used twice, if a round prefers the greater of its two values.
+pub fn forgotten_greater_write() -> SmallCluster<Registering> {
+    small(&[(N1, TWO), (N1, ONE), (N2, READ), (N3, READ)], Scope { nodes: 3, about: Crashes, max_faults: 1 })
+}
+
 /// An earlier value is written again, and some node has missed the value in between.
 /// Finds replicas that do not store a new timestamp if the value is the same.
 pub fn same_value_again() -> SmallCluster<Registering> {

@@ -189,6 +189,7 @@ fn is_kept(operations: &Operations<'_>) -> Verdict {
 /// The nodes converge on the right value, and keep trying to reach each other during a partition.
 pub fn all_agree(history: &History, evidence: &mut Evidence) -> Verdict {
     let operations = Operations::of(history);
+    operations.count_close_call(evidence);
     let writers = operations.known.changes.values().filter(|change| change.done).map(|change| change.node);
     let writers: BTreeSet<_> = writers.collect();
     if writers.len() > 1 && operations.last_reads.len() == history.run.nodes {

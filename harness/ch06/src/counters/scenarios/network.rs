@@ -10,7 +10,7 @@ use super::amounts::{CHANGES, MAX_AMOUNT, any_change};
 use crate::counters::world::By;
 use crate::replicas::builder::ScheduleBuilder;
 use crate::replicas::mixed::{self, Size};
-use crate::replicas::schedules::Faults;
+use crate::replicas::schedules::{self, Faults};
 
 /// Two nodes are partitioned for the whole run. Each makes five changes, and is read after each of them. Finds nodes
 /// that wait for a peer before they answer, or that miscount their own changes.
@@ -40,6 +40,12 @@ pub fn any_faults(draw: &mut Draw) -> Schedule {
 /// Finds mistakes that show only after many changes or long faults.
 pub fn any_size(draw: &mut Draw) -> Schedule {
     mixed::sized_without_crashes(&mut draw.random, &CHANGES, Size::nth_larger(draw.index))
+}
+
+/// Each node counts by a power of ten of its own, so a value shows whose change is missing. Finds nodes that converge
+/// in time only with luck.
+pub fn race() -> Schedule {
+    schedules::race(|node| By(10_i64.pow(node.index() as u32)))
 }
 
 /// A node makes three changes, and the messages about the last one overtake those about the second. Finds nodes that

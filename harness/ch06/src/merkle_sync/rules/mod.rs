@@ -19,6 +19,7 @@ use sim::Lane;
 use super::contract::{AGREED_MS, Answer, DIFFERENCE_BYTES, HEADER_BYTES, IDLE_BYTES, REPAIR_BYTES, Request, Table};
 use super::contract::{MAX_RUN_MS, MAX_WRITES};
 use super::world::{READ, Syncing};
+use crate::luck;
 use tables::{Answers, Tables, deadline_clause, first_lacking, has_all};
 
 type History = processes::History<Syncing>;
@@ -129,6 +130,8 @@ pub fn agree(history: &History, evidence: &mut Evidence) -> Verdict {
     history.keeps(Tables::of(backups.clone()))?;
     all_learn_in_time(history, &backups)?;
     count_repair(history, &backups, evidence);
+    let shown = tables(history).map(|(observed, table)| (observed.at_ms(), table));
+    luck::count_close_call(shown, history.run.heal_ms, AGREED_MS, evidence);
     Ok(())
 }
 

@@ -14,11 +14,14 @@ pub mod small;
 pub mod traffic;
 mod twins;
 
+use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes;
 use sim::Random;
 
-use super::world::Syncing;
+use super::contract::{AGREED_MS, Entry};
+use super::world::{Ask, Backups, Syncing};
+use crate::luck::Race;
 use shape::Shape;
 
 type Schedule = processes::Schedule<Syncing>;
@@ -31,4 +34,10 @@ pub fn of(shape: fn(u64, &mut Random) -> Shape) -> impl Fn(&mut Draw) -> Schedul
 /// As [`of`], for the stages before replicas crash.
 pub fn without_crashes(shape: fn(u64, &mut Random) -> Shape) -> impl Fn(&mut Draw) -> Schedule {
     move |Draw { index, random }| shape(*index, random).without_crashes().schedule(random)
+}
+
+/// Four replicas each write a key of their own at once. Finds replicas that agree in time only with luck.
+pub fn race() -> Schedule {
+    let write = |node: NodeId| Ask::Write(node.index() as u64, Entry { version: 1, value: Some(1) });
+    Race { nodes: 4, agreed_ms: AGREED_MS, read: Some(Ask::Read) }.schedule(Backups::default(), write)
 }

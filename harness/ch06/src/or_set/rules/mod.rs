@@ -164,6 +164,7 @@ fn something_is_there(operations: &Operations<'_>) -> bool {
 /// Every request is answered, every set is right, and the nodes converge.
 pub fn all_agree(history: &History, evidence: &mut Evidence) -> Verdict {
     let operations = Operations::of(history);
+    operations.count_close_call(evidence);
     let writers = operations.known.changes.values().filter(|change| change.done).map(|change| change.node);
     let writers: BTreeSet<_> = writers.collect();
     if writers.len() > 1 && something_is_there(&operations) {

@@ -15,6 +15,7 @@ use harness::processes::{self, Fact};
 
 use super::contract::{AGREED_MS, Edit, MAX_CRASHES, MAX_RUN_MS};
 use super::world::Editing;
+use crate::luck::CLOSE_CALL;
 use timing::{answers_at_once, converge_in_time, costs_little};
 
 pub use texts::{CHARACTERS, EDITS, ORDER, TextRules, WORDS};
@@ -54,7 +55,14 @@ pub fn keeps<const LEVEL: u8>(history: &History, evidence: &mut Evidence) -> Ver
 /// The texts keep the rules up to this level, and agree in time.
 pub fn agrees<const LEVEL: u8>(history: &History, evidence: &mut Evidence) -> Verdict {
     keeps::<LEVEL>(history, evidence)?;
+    count_close_call(history, evidence);
     converge_in_time(history)
+}
+
+/// A text is seen when it changes, so any that is seen late shows that the nodes have differed until then.
+fn count_close_call(history: &History, evidence: &mut Evidence) {
+    let late = history.since(history.run.heal_ms + AGREED_MS / 2);
+    evidence.count_many(CLOSE_CALL, late.iter().any(|observed| matches!(observed.fact, Fact::Shows(_))).into());
 }
 
 /// Whether a node crashes in the run.

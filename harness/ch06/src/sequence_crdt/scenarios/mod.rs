@@ -18,7 +18,8 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::contract::{AGREED_MS, MAX_CRASHES, MAX_DELAY_MS, MAX_REQUESTS, MAX_RUN_MS};
-use super::world::{Ask, Editing, Place};
+use super::world::{Ask, Editing, LETTERS, Place};
+use crate::luck::Race;
 use crate::replicas::builder::Repeat;
 use builder::faults::{CrashLoop, CrashProbability};
 use builder::{
@@ -279,4 +280,9 @@ pub fn long_texts(draw: &mut Draw) -> Schedule {
     // By then the faults no longer excuse any traffic, and the earlier requests no longer add to the budget.
     run.single_edits_after_ms(2 * AGREED_MS + 100);
     run.finish_after_idle_ms(idle_ms)
+}
+
+/// Five nodes each type a character at once. Finds nodes that converge in time only with luck.
+pub fn race() -> Schedule {
+    Race { nodes: 5, agreed_ms: AGREED_MS, read: None }.schedule(LETTERS, |_| Ask::Type(Place::End))
 }

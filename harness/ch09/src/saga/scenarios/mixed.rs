@@ -11,7 +11,7 @@ use sim::{Pick, Span};
 use super::builder::{START_MS, Schedule, ScheduleBuilder};
 use crate::saga::contract::{FAULTS_END_MS, LEGS, TRIPS};
 use crate::saga::world::calls::Action;
-use crate::saga::world::journal::IN_STOCK;
+use crate::saga::world::journal::{IN_STOCK, SOLD_OUT};
 use crate::saga::world::route::leg;
 
 /// A kind of fault, and the probability that a run has it.
@@ -110,6 +110,21 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
         CrowdFault::Restarts => builder.restarts(),
     }
     with_random_faults(builder, blocked_call)
+}
+
+/// As many trips as the contract allows come one after another, with long ids and many legs at one guard. Most are
+/// refused at their last leg, so every kind of message is sent often. The run has time for faults, and none yet.
+pub fn one_after_another(draw: &mut Draw) -> Schedule {
+    let mut builder = ScheduleBuilder::new(draw);
+    builder.use_long_ids();
+    builder.usable_guards = builder.random.weighted(&[(3, 1), (1, builder.usable_guards)]);
+    let gap_ms = builder.random.random_range(50..=400);
+    for nth in 0..TRIPS as u64 {
+        let last_item = builder.random.weighted(&[(2, SOLD_OUT), (1, IN_STOCK)]);
+        builder.request_longest_trip(START_MS + nth * gap_ms, last_item);
+    }
+    builder.extend_faults_until(builder.last_request_ms + gap_ms);
+    builder.build()
 }
 
 /// Random trips meet random faults. Finds mistakes in retries and recovery that take several faults to show.

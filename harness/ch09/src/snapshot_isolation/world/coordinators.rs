@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use super::clients::{ClientRequest, Fate, ForbiddenAnswer, Report, key_index};
 use super::messages::{Answer, Message, Request};
+use super::values::appended;
 use crate::snapshot_isolation::contract::{LOCK_MS, Lock, Status, Time};
 
 /// The configuration of the coordinators' node.
@@ -406,11 +407,8 @@ impl Coordinators {
         let writes = running.writes.clone();
         let primary = running.writes[0].clone();
         let adds = running.adds;
-        // Any string is a value, even one with many lines. Such values are hard to read, so only the runs with
-        // large timestamps have them.
-        let separator = if owner.0 <= u64::from(u32::MAX) { ' ' } else { '\n' };
         for (key, value) in writes.iter().zip(values) {
-            let value = if adds { format!("{value}{separator}{}", owner.0).trim_start().to_owned() } else { value };
+            let value = if adds { appended(&value, owner, context.config().epoch) } else { value };
             let lock = Lock { start: owner, primary: primary.clone() };
             self.request_at_key(owner, key, Request::Lock(key.clone(), value, lock), context);
         }

@@ -6,6 +6,7 @@
 pub mod clients;
 pub mod coordinators;
 pub mod messages;
+pub mod values;
 
 use std::convert::Infallible;
 

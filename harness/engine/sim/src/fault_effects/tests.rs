@@ -120,7 +120,8 @@ fn a_pause_is_told_as_long_as_it_has_lasted() {
 
 #[test]
 fn a_crash_is_told_with_the_downtime_that_a_later_crash_has_given_it() {
-    let at = |at_ms, back_after_ms| Fault::Crash { node: n(1), when: When::At(at_ms), back_after_ms, keep: Keep::Nothing };
+    let at =
+        |at_ms, back_after_ms| Fault::Crash { node: n(1), when: When::At(at_ms), back_after_ms, keep: Keep::Nothing };
     for (later, whole) in [(Some(50), Some(55)), (Some(900), Some(905)), (None, None)] {
         let trace = run(7, &[at(30, Some(10)), at(35, later)], 2_000);
         assert_eq!(trace.fault_effects()[0].happened, at(30, whole));

@@ -32,6 +32,7 @@ pub enum Id {
 
 /// A request, and the answer that it asks for.
 #[derive(Clone, Debug)]
+#[non_exhaustive]
 pub struct Wanted {
     id: Id,
     request: Kind,
@@ -59,6 +60,7 @@ pub enum Scope {
 
 /// Which kind of answer each request of a protocol asks for.
 /// See [`Workload::ANSWER_KINDS`](super::Workload::ANSWER_KINDS).
+#[non_exhaustive]
 pub struct AnswerKinds<X: Protocol + ?Sized> {
     scope: Scope,
     wanted: fn(&X::Input) -> Option<Wanted>,

@@ -9,9 +9,20 @@ use render::explain::{plural, thousands};
 
 use crate::node::MAX_EFFECTS_BEFORE_TIMER;
 use crate::recovery;
-use crate::search::{MAX_DELIVERIES, MAX_HANDLER_CALLS, MAX_ROUNDS};
 use crate::small::{About, Bounds};
 use crate::suspects::SuspectCounts;
+
+/// A branch is abandoned after this many rounds in one epoch. Where messages may be lost, the search goes on from the
+/// situations after each of these rounds.
+pub(crate) const MAX_ROUNDS: u8 = 8;
+
+/// A branch is abandoned after this many deliveries in one epoch. Both limits bound the work for nodes that never
+/// stop sending. A search that meets one says so.
+pub(crate) const MAX_DELIVERIES: u8 = 60;
+
+/// The maximum number of handler calls into the learner's code. Correct code of a suitable protocol needs a quarter of
+/// that.
+pub(crate) const MAX_HANDLER_CALLS: usize = 40_000;
 
 /// How far a search has got in its order of runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

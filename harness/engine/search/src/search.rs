@@ -19,7 +19,7 @@ use sim::NodeId;
 use sim::digest::Map;
 
 use crate::cache::OutcomeCache;
-use crate::coverage::{Coverage, Finished};
+use crate::coverage::{Coverage, Finished, MAX_HANDLER_CALLS};
 use crate::epoch::{Cause, Epoch};
 use crate::frontier::{Expansion, Frontier, MAX_NODES, NO_MESSAGE, PackedMessage, Reached, Situation};
 use crate::model::Model;
@@ -28,12 +28,7 @@ use crate::small::{About, Bounds};
 use crate::states::{Input, Outcome, StateTable};
 use crate::suspects::ReplayBudget;
 
-pub(crate) use rounds::{MAX_DELIVERIES, MAX_ROUNDS};
 use verdicts::{Suspect, SuspectKind};
-
-/// The maximum number of handler calls into the learner's code. Correct code of a suitable protocol needs a quarter of
-/// that.
-pub(crate) const MAX_HANDLER_CALLS: usize = 40_000;
 
 /// Progress is reported every this many situations.
 const PROGRESS_EVERY: usize = 256;

@@ -8,18 +8,11 @@
 use explore::Gap;
 
 use super::{Branch, Search};
+use crate::coverage::{MAX_DELIVERIES, MAX_ROUNDS};
 use crate::epoch::{CrashPoint, Epoch};
 use crate::frontier::{NO_MESSAGE, PackedMessage};
 use crate::node_set::contains;
 use crate::small::About;
-
-/// A branch is abandoned after this many rounds in one epoch. Where messages may be lost, the search goes on from the
-/// situations after each of these rounds.
-pub(crate) const MAX_ROUNDS: u8 = 8;
-
-/// A branch is abandoned after this many deliveries in one epoch. Both limits bound the work for nodes that never
-/// stop sending. A search that meets one says so.
-pub(crate) const MAX_DELIVERIES: u8 = 60;
 
 impl Search<'_> {
     /// After the first handler, tries each group of nodes in which the epoch can continue.

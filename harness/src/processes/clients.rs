@@ -38,7 +38,9 @@ impl<X: Workload> Cluster for Clients<X> {
     type Entry = Entry<X::Ask>;
     type Seen = History<X>;
 
-    const COMMON_RULE: fn(&History<X>) -> Verdict = History::check_answer_kinds;
+    fn common_rule(&self) -> fn(&History<X>) -> Verdict {
+        History::check_answer_kinds
+    }
 
     fn setup(&self, schedule: &Schedule<X>, seed: Seed) -> sim::Setup {
         let Run { nodes, latency_us, ref longer_us, .. } = schedule.setup;

@@ -112,7 +112,9 @@ pub trait Cluster: Send + Sync + 'static {
 
     /// The rule that every run must keep, whichever promise it tests. It judges the runs that the promise's own rule
     /// accepts.
-    const COMMON_RULE: fn(&Self::Seen) -> Verdict = |_| Ok(());
+    fn common_rule(&self) -> fn(&Self::Seen) -> Verdict {
+        |_| Ok(())
+    }
 
     /// The schedule with the end of its faults at this time, or as soon after it as its entries allow, and with all
     /// that follows moved up. It is `None` unless that is sooner, and right code passes it too.
@@ -218,7 +220,7 @@ pub(super) fn play_in<C: Cluster>(
     if let Some(prefix) = cluster.late_copy_prefix() {
         trace.record_late_copies(prefix);
     }
-    Played::ended(history, panics.into_iter().next(), stopped, trace, evidence).with_common_rule(C::COMMON_RULE)
+    Played::ended(history, panics.into_iter().next(), stopped, trace, evidence).with_common_rule(cluster.common_rule())
 }
 
 fn evidence(counts: Counts) -> Evidence {

@@ -123,7 +123,9 @@ fn stable_periods(history: &History) -> Vec<Range<u64>> {
                 down.insert(observed.node);
                 true
             }
-            // The first fact about a node after a crash is its restart.
+            // This follows a crash in the middle of a handler, at the same instant.
+            Fact::Interrupted => false,
+            // The first other fact about a node after a crash is its restart.
             _ => down.remove(&observed.node),
         };
         changes_ms.extend(is_a_change.then(|| observed.at_ms()));

@@ -80,7 +80,7 @@ fn table(nodes: Nodes<Replicating>) -> Table<Replicating> {
     let order = |small| exhaustive(nodes, small, LinearizableWithViews::default);
     let mixed = |pace, mix| move |draw: &mut _| rounds(draw, pace, mix);
     // Finds writes that are acknowledged although the backup lacks them.
-    let losses = |pace| mixed(pace, FaultMix { often: &[Lost], maybe: &[Crash, Late, StaleView] });
+    let losses = move |pace| mixed(pace, FaultMix { often: &[Lost], maybe: &[Crash, Late, StaleView] });
     // Finds a replaced primary that answers without its backup.
     let stale_primaries =
         |pace| mixed(pace, FaultMix { often: &[Replaced], maybe: &[Crash, Lost, Late, Duplicate, Slow] });
@@ -111,7 +111,9 @@ fn table(nodes: Nodes<Replicating>) -> Table<Replicating> {
             .search("takeover", order(small::takeover))
             .search("exchange", order(small::exchange))
             .search("reordered", order(small::reordered))
-            .search("backup_again", order(|| small::backup_again(About::Partitions))),
+            .search("backup_again", order(|| small::backup_again(About::Partitions)))
+            // Only one or two such runs in a hundred interrupt a copy and then use the same backup again.
+            .extreme("more_losses_while_busy", 150, move |draw, _| losses(Busy)(draw)),
 
         promise(REPLACED_PRIMARY, linearizable, &[TAKEN_OVER, REPLACED])
             .random("idle_primary", runs(60), views::replaced)

@@ -142,7 +142,8 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
             .random("few_transactions", runs(1), mixed::few_cross_group),
 
         promise(DATA_MOVES, rules::serializable_and_once, &[READ, REPEATED, MOVED])
-            .random("moves", runs(26), mixed::moves_with_faults),
+            .random("moves", runs(26), mixed::moves_with_faults)
+            .extreme("moves_while_unheard", 24, |draw, _| mixed::moves_while_unheard(draw)),
 
         promise(PLACED, rules::placed, &[MOVED])
             .partial_invariant(|history, _| rules::exclusive(history))

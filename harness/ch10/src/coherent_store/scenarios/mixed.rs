@@ -2,6 +2,7 @@
 //!
 //! The other scenarios each aim at one mistake. These look for the combinations that none of them has.
 
+use harness::NodeId;
 use harness::exercise::Draw;
 use harness::processes::Entry;
 use rand::RngExt;
@@ -136,6 +137,18 @@ pub fn lost_answers(draw: &mut Draw) -> Schedule {
 pub fn moves_with_faults(draw: &mut Draw) -> Schedule {
     let kinds = &[Kind::Loss, Kind::Delay, Kind::Duplication, Kind::Crash, Kind::Partition, Kind::Pause];
     RandomRun::of(CROSS_GROUP).with_max_moves(4).with_faults(kinds).schedule(draw)
+}
+
+/// Shards move during transactions, while the other groups hear nothing from one group for a time. Finds a transaction
+/// that is not recognised when a shard overtakes the news of it.
+pub fn moves_while_unheard(draw: &mut Draw) -> Schedule {
+    let mut schedule = RandomRun::of(CROSS_GROUP).with_max_moves(4).with_faults(&[Kind::Delay]).schedule(draw);
+    let layout = schedule.setup.extra;
+    let group = draw.random.random_range(0..layout.groups);
+    let (from, to) = (0..layout.servers()).map(NodeId::new).partition(|node| layout.group_of(*node) == group);
+    let until_ms = draw.random.random_range(HEAL_MS / 2..=HEAL_MS);
+    schedule.entries.push(Entry::Fault(Fault::OneWay { from, to, span: Span::new(ELECTED_MS, until_ms) }));
+    schedule
 }
 
 /// Shards move under any faults, with few transactions. Finds shards that never arrive, or that two groups serve.

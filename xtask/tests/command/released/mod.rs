@@ -1,5 +1,6 @@
 //! What was released goes on working. `xtask/tests/released/README.md` says what is recorded, and how.
 
+mod corrections;
 mod history;
 #[cfg(unix)]
 mod launcher;

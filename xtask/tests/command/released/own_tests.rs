@@ -7,6 +7,7 @@ use serde::Deserialize;
 use testkit::{Ran, recorded};
 use xtask::Course;
 
+use super::corrections::corrected_text;
 use crate::checkout::Checkout;
 
 #[derive(Deserialize)]
@@ -42,7 +43,7 @@ impl Crate {
         let outer = module_name(program);
         let inner = module_name(tests);
         let module = self.modules.entry(outer.clone()).or_insert_with(|| recorded::text(program));
-        module.push_str(&format!("\nmod {inner} {{\nuse super::*;\n{}}}\n", recorded::text(tests)));
+        module.push_str(&format!("\nmod {inner} {{\nuse super::*;\n{}}}\n", corrected_text(tests)));
         self.expected.insert((format!("{outer}::{inner}"), outcome.to_owned()), count);
     }
 

@@ -6,6 +6,7 @@ use serde::Deserialize;
 use testkit::recorded;
 use xtask::course::version::File;
 
+use super::corrections::corrected_text;
 use crate::checkout::Checkout;
 
 /// So many events of a run are spelled out. The rest is a count and a fingerprint.
@@ -68,7 +69,7 @@ fn a_token_of_each_form_shows_its_run() {
     let checkout = Checkout::fresh();
     let stories = checkout.root.join(".faultlines/stories");
     for file in recorded::all("tokens.toml") {
-        let tokens: Tokens = toml::from_str(&recorded::text(&file)).expect("it is well-formed");
+        let tokens: Tokens = toml::from_str(&corrected_text(&file)).expect("it is well-formed");
         for Replay { form, program, layer, token, events: released, numbers: values } in tokens.replay {
             assert!(!released.is_empty() || !values.is_empty(), "{form}: nothing is recorded");
             for program in layer.iter().chain([&program]) {

@@ -50,6 +50,24 @@ impl<'a> Base<'a> {
         Some(Base { listing: Listing::of(&version::of_commit(git, &commit).ok()?), is_guessed, root, origin })
     }
 
+    /// Whether a file came from the source of the new version, although the listing does not say so. An instructor may
+    /// commit to a class's repository without making the listing again.
+    pub(super) fn came_from_source(&self, path: &str, mine: &File) -> bool {
+        let (git, tip) = match self.origin {
+            Origin::Commit(id) => (Git::repository(self.root), id.as_str()),
+            Origin::Path(folder) | Origin::Launcher(folder) => (Git::repository(folder), "HEAD"),
+        };
+        let Some(git) = git else { return false };
+        let commits = match self.origin {
+            _ if !self.listing.files.contains_key(path) => git.text(&["rev-list", "--full-history", tip, "--", path]),
+            // To go back to an earlier text of a listed file is a change, so only the last common commit counts.
+            Origin::Commit(_) => git.text(&["merge-base", "HEAD", tip]),
+            Origin::Path(_) | Origin::Launcher(_) => return false,
+        };
+        let is_mine = |id| origin::file_at(git, id, path).is_some_and(|file| file.is(mine));
+        commits.unwrap_or_default().lines().any(is_mine)
+    }
+
     /// The text that a file had, if the listing has it, or the git history of this copy or of the new version.
     pub(super) fn text(&self, path: &str) -> Option<String> {
         if let Some(text) = self.listing.texts.get(path) {

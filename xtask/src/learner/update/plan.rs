@@ -349,6 +349,8 @@ impl Planner<'_> {
             Outcome::Stays
         } else if self.request.merged_before.get(path) == Some(&mine.fingerprint()) {
             Outcome::Merged(mine.clone())
+        } else if base.came_from_source(path, mine) {
+            Outcome::Renewed
         } else {
             merged(path, base, mine, new)
         }

@@ -224,3 +224,23 @@ fn an_update_names_the_week_or_the_syllabus_to_which_it_moves_the_class() {
     assert!(!update(&mine, Some(&theirs)).contains("Your class"));
     assert_eq!(read(&mine)[choice::PRESET].text(), "name = 'term'", "the whole course takes no preset back");
 }
+
+#[test]
+fn what_a_class_repository_has_sent_without_a_new_listing_is_not_taken_for_the_learners() {
+    let scratch = Scratch::new("update-unlisted");
+    let theirs = scratch.0.join("theirs");
+    let mine = scratch.0.join("mine");
+    lay(&theirs, &handout::cut(&growing(1)));
+    commit(&theirs);
+    git(&scratch.0, "-c core.autocrlf=false clone --quiet theirs mine");
+    for week in ["week 1\n", "week 2\n", "week 3\n"] {
+        write(&theirs, &[("news.md", week), (LESSON, week)]);
+        commit(&theirs);
+        update(&mine, None);
+        assert_eq!(["news.md", LESSON].map(|path| fs::read_to_string(mine.join(path)).unwrap()), [week; 2]);
+    }
+    write(&mine, &[("news.md", "my notes\n")]);
+    write(&theirs, &[("news.md", "week 4\n")]);
+    commit(&theirs);
+    assert!(refusal(&mine, None).contains("news.md"));
+}

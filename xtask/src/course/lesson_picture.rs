@@ -14,6 +14,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Picture {
+    /// What the nodes are called, in their order, in place of n1, n2 and so on.
+    pub names: Vec<String>,
     /// What is shown of a node, after what the contract exposes. A path that a node does not have is skipped.
     pub nodes: Vec<Look>,
     /// What is shown of a node that is down. Without it, its whole disk is.

@@ -64,6 +64,9 @@ pub struct Puzzle {
     pub mutant: String,
     /// The token of the generated schedule that it begins with, if any.
     pub start: Option<String>,
+    /// The moment at which it opens, in microseconds, if the nodes first have to settle. No step has a move before it.
+    #[serde(default)]
+    pub opens_at_us: u64,
     /// The bug, as the reader is told it.
     pub bug: String,
     /// The check whose promise is to be broken.

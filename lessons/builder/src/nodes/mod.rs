@@ -20,6 +20,7 @@ use xtask::{Context, Failure};
 
 mod lesson;
 pub mod modules;
+mod page;
 
 pub use lesson::Lesson;
 pub use modules::Optimised;
@@ -27,25 +28,14 @@ pub use modules::Optimised;
 /// The folder in the built book.
 pub const FOLDER: &str = "nodes";
 
-/// The files that only the small form of the page has, by name.
-const OWN_FILES: [(&str, &str); 8] = [
-    ("index.html", include_str!("page/index.html")),
-    ("small.css", include_str!("page/small.css")),
-    ("small.js", include_str!("page/small.js")),
-    ("walkthrough.js", include_str!("page/walkthrough.js")),
-    ("puzzle.js", include_str!("page/puzzle.js")),
-    ("module.js", include_str!("page/module.js")),
-    ("paper.js", include_str!("page/paper.js")),
-    ("worker.js", include_str!("page/worker.js")),
-];
-
-/// The lessons of all exercises with nodes. One that has layers has no nodes in its page: they are the learner's own.
+/// The lessons of all exercises with nodes. One that has layers is among them only if it has an example.
 ///
 /// # Errors
 /// If a file of plays can't be used.
 pub fn lessons(context: &Context) -> Result<Vec<Lesson>, Failure> {
     let load = |id| Ok(lesson(context, id, LessonPlays::load(&context.root, id).map_err(Failure::new)?));
-    playable::with_nodes(context).into_iter().filter(|id| context.course.has_a_file(id)).map(load).collect()
+    let all: Vec<Lesson> = playable::with_nodes(context).into_iter().map(load).collect::<Result<_, Failure>>()?;
+    Ok(all.into_iter().filter(|it| context.course.has_a_file(&it.id) || !it.plays.examples.is_empty()).collect())
 }
 
 /// The lessons of all exercises without nodes that have examples. Their runs are recorded.
@@ -145,8 +135,8 @@ fn add(book: &Path, lessons: &[Lesson], module: impl Fn(&Lesson) -> Option<PathB
 
 /// Writes the `ID.json` of each lesson and, if there is any, the page that shows them.
 fn write_lessons(folder: &Path, lessons: &[&Lesson]) -> Result<(), Failure> {
-    for (name, text) in OWN_FILES.into_iter().chain(play::page::SHARED).filter(|_| !lessons.is_empty()) {
-        files::write_text(&folder.join(name), &play::page::with_stage(text))?;
+    for (name, text) in page::files().filter(|_| !lessons.is_empty()) {
+        files::write_text(&folder.join(name), &text)?;
     }
     for lesson in lessons {
         let json = serde_json::to_string(lesson).expect("a lesson has only string keys");

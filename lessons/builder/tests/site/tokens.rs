@@ -76,7 +76,7 @@ fn the_token_of_a_run_in_the_browser_is_the_same_run_in_the_terminal_for_every_e
     drop(turn);
     for lesson in lessons {
         browser.open(&site.address("nodes/index.html"));
-        let load = format!("import('./module.js').then((it) => it.load('{}'))", lesson.id);
+        let load = format!("import('./module.js').then((it) => it.load({{ id: '{}' }}))", lesson.id);
         browser.value(&format!("{load}.then((play) => void (window.play = play))"));
         let mut same = 0;
         for (mutant, request) in requests(context, lesson) {

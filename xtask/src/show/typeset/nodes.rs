@@ -12,8 +12,7 @@ use super::medium::Medium;
 use crate::course::lesson_plays::{self, LessonPlays, Puzzle};
 use crate::course::recorded_runs;
 
-const WITHOUT_NODES: &str = "The nodes run here if the book was [built with them](../play.md#in-the-book) and comes from a web \
-     server. They can't run in a page that is opened as a file.";
+const WITHOUT_NODES: &str = "To see the nodes run, open the book with `cargo xtask book`.";
 const WITHOUT_A_SERVER: &str =
     "A recorded run is shown here if the book comes from a server, as with `cargo xtask book`.";
 
@@ -61,10 +60,7 @@ pub(super) fn puzzle(medium: Medium, root: &Path, target: &str) -> Result<String
         puzzle.ok_or_else(|| format!("{} has no puzzle `{name}`", lesson_plays::path(id)))?;
     let task = format!("**Puzzle: {title}.** {bug} {}", goal.unwrap_or_default());
     Ok(match medium {
-        Medium::Book => {
-            let absent = WITHOUT_NODES.replace("](../", "](");
-            figure(&format!("data-nodes=\"{id}\" data-puzzle=\"{name}\""), &task, &absent)
-        }
+        Medium::Book => figure(&format!("data-nodes=\"{id}\" data-puzzle=\"{name}\""), &task, WITHOUT_NODES),
         Medium::Terminal => format!("{task} (It runs in the book.)\n"),
     })
 }

@@ -9,13 +9,15 @@ macro_rules! of_render {
 
 /// The files that the page of `play` shares with the nodes in the book, by name. The inspector is taken as text, so that
 /// this crate links no checks.
-pub const SHARED: [(&str, &str); 17] = [
+pub const SHARED: [(&str, &str); 19] = [
     ("play.css", include_str!("page/play.css")),
     ("player.js", include_str!("page/player.js")),
     ("session.js", include_str!("page/session.js")),
     ("scene.js", include_str!("page/scene.js")),
     ("offers.js", include_str!("page/offers.js")),
     ("cluster.js", include_str!("page/cluster.js")),
+    ("bubble.js", include_str!("page/bubble.js")),
+    ("names.js", include_str!("page/names.js")),
     ("cards.js", include_str!("page/cards.js")),
     ("drawings.js", include_str!("page/drawings.js")),
     ("spacetime.js", include_str!("page/spacetime.js")),

@@ -11,7 +11,7 @@ export async function fetchFile(name) {
 }
 
 // A function that plays a request with a mutant (null: with the solution), one at a time. It throws a message for the player.
-export async function load(exercise) {
+export async function load({ id: exercise }) {
   // Not `compileStreaming`, which needs a server that knows the type of the file.
   const module = await WebAssembly.compile(await (await fetchFile(`${exercise}.wasm`)).arrayBuffer());
   let worker = null;

@@ -5,6 +5,7 @@
 
 import { make, ms } from "./dom.js";
 import { fetchFile, load } from "./module.js";
+import { loadRun } from "./names.js";
 import { eventWords, isBetweenNodes, isTimer, wordsOf } from "./scene.js";
 import { Session } from "./session.js";
 
@@ -184,14 +185,15 @@ function tableOf(session, steps, sentences) {
 
 // Replaces the list of sentences in each of these figures, which are examples of one exercise.
 export async function drawExamples(exercise, figures) {
-  const { examples, picture } = await (await fetchFile(`${exercise}.json`)).json();
-  const play = examples.some(({ run }) => !run) && (await load(exercise));
+  const lesson = await (await fetchFile(`${exercise}.json`)).json();
+  const { examples, picture } = lesson;
+  const play = examples.some(({ run }) => !run) && (await load(lesson));
   for (const figure of figures) {
     const { run, mutant, start, steps } = examples.find(({ name }) => name === figure.dataset.example);
     const moves = steps.flatMap(({ at_us, moves }) => moves.map((act) => ({ at_us, ...act })));
     const request = { token: start, moves, until_ms: Math.floor(steps.at(-1).at_us / 1000) + AFTER_MS };
     const session = new Session({ exercise, mutant, picture }, null);
-    session.run = Inspector.load(run ?? (await play(mutant, request)).run);
+    session.run = loadRun(run ? { run } : await play(mutant, request), picture);
     const list = figure.querySelector("ol");
     list.replaceWith(tableOf(session, steps, list.children));
   }

@@ -126,12 +126,14 @@ function drawSurroundings() {
   show(byId("troubles"), failure && errorBox("This could not be played.", failure, afresh));
 }
 
-show(byId("troubles"), make("p.waiting", "Loading the nodes…"));
+const showWaiting = (...words) => show(byId("troubles"), make("p.waiting", words));
+
+showWaiting("Loading the nodes…");
 try {
   if (!/^\w+$/.test(exercise)) throw new Error("This address names no exercise. Open a lesson of the book, and begin there.");
   lesson = await (await fetchFile(`${exercise}.json`)).json();
   const isRecorded = Boolean(exampleOfQuery()?.run);
-  const play = isRecorded ? recorded(exampleOfQuery()) : await load(exercise);
+  const play = isRecorded ? recorded(exampleOfQuery()) : await load(lesson, showWaiting);
   session = new Session({ exercise, mutant: null, picture: lesson.picture }, (request) => play(session.status.mutant, request));
   document.title = `${lesson.title} - Faultlines`;
   document.body.classList.toggle("recorded", isRecorded);
@@ -144,6 +146,6 @@ try {
   enqueue(openFromQuery);
 } catch (error) {
   show(byId("header"), masthead());
-  show(byId("troubles"), errorBox("The nodes can't run.", error.message));
+  show(byId("troubles"), errorBox("The nodes can't run.", error.message, error.details));
   document.body.ariaBusy = "false";
 }

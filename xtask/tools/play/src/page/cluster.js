@@ -1,9 +1,9 @@
 // The network: nodes in a ring, the links between them, and the messages on these. cards.js draws what the nodes hold.
 
+import { bubble } from "./bubble.js";
 import { make, ms, show } from "./dom.js";
 import { Room, labelOf, leaderOf } from "./labels.js";
-import { ofLink, ofMessage } from "./offers.js";
-import { offered } from "./panels.js";
+import { ofLink } from "./offers.js";
 import { groupsOf, isBetweenNodes, isBlamed, kindOf, messageOf, timerShare, wordsOf } from "./scene.js";
 
 // The diameter of a node: of a few, of more than FEW, and of more than MANY.
@@ -143,17 +143,7 @@ function messages(session, scene, layout, room, commands) {
   };
   const selected = drawn.find(({ message }) => message.id === session.message);
   const leaders = make("svg.leaders", { "aria-hidden": "true" }, drawn.map(({ label, point }) => label && leaderOf(label, point)));
-  return [leaders, ...drawn.map(pill), selected && bubble(session, scene, layout, selected, commands)];
-}
-
-// The selected message in full, with what can be done to it.
-function bubble(session, scene, layout, { message, point }, commands) {
-  const { kind, detail } = wordsOf(session, message);
-  const side = point.y < layout.height / 2 ? `top: ${point.y + ARROW}px;` : `bottom: ${layout.height - point.y + ARROW}px;`;
-  const moves = ofMessage(session, message).map((offer) => offered(commands)({ ...offer, name: `pill-${offer.name}` }));
-  const close = make("button.plain.close", { "data-key": "pill-close", "aria-label": "Close", onclick: () => commands.selectMessage(null) }, "✕");
-  const words = make("p", `${scene.nodes[message.from].id} → ${scene.nodes[message.to].id}: `, make("b", kind), ` ${detail}`);
-  return make("div.bubble", { style: side }, close, words, make("div.row", moves));
+  return [leaders, ...drawn.map(pill), selected && bubble(session, scene, layout, { ...selected, gap: ARROW }, commands)];
 }
 
 function losses({ run, event, time_us }, layout) {

@@ -1,6 +1,7 @@
 // All state of the page: the moves, the resulting run, and where in it we are.
 
 import { count } from "./dom.js";
+import { loadRun } from "./names.js";
 import { sessionStore } from "./storage.js";
 
 // A run is asked for up to here at first, and made longer when time comes near its end.
@@ -101,7 +102,7 @@ export class Session {
     this.token = this.answer.start;
     this.moves = this.answer.moves.map((made) => made.move);
     this.until_ms = Math.max(until_ms, this.answer.until_ms);
-    this.run = Inspector.load(this.answer.run);
+    this.run = loadRun(this.answer, this.status.picture);
     this.stops = stopsOf(this.run);
     return true;
   }

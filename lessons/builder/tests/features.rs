@@ -1,0 +1,34 @@
+//! The servers link the command and the simulator. If cargo gave a library of those other features here, `book` and `play`
+//! would compile them once more, which takes longer than mdBook does.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+
+/// Each library in the build of a package: its name and version, and its features.
+fn libraries(package: &str) -> BTreeSet<(String, String)> {
+    let tree =
+        ["tree", "--offline", "--edges", "normal,no-proc-macro", "--prefix", "none", "--format", "{p}|{f}|", "-p"];
+    let output = Command::new(env!("CARGO")).args(tree).arg(package).output().expect("cargo starts");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let library = |line: &str| line.split('|').map(str::to_owned).take(2).collect::<Vec<_>>().try_into().ok();
+    String::from_utf8_lossy(&output.stdout)
+        .lines()
+        .filter_map(library)
+        .map(|[name, features]: [_; 2]| (name, features))
+        .collect()
+}
+
+#[test]
+fn the_servers_use_the_libraries_that_the_command_and_the_harness_have_compiled() {
+    // Only the harness has tokio's paused clock, and nothing is in `unify`.
+    let may_differ = |name: &str| name.starts_with("tokio ") || name.starts_with("unify ");
+    let compiled = [libraries("xtask"), libraries("harness")];
+    for server in ["book", "play"] {
+        let needed = libraries(server);
+        assert!(needed.iter().any(|(name, _)| name.starts_with("serde_json ")));
+        for (name, features) in compiled.iter().flatten().filter(|(name, _)| !may_differ(name)) {
+            let other = needed.iter().find(|(its_name, its_features)| its_name == name && its_features != features);
+            assert_eq!(other, None, "`{server}` has other features than {features}; add them to `unify` or `xtask`");
+        }
+    }
+}

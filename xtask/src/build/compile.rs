@@ -11,6 +11,7 @@ use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::Once;
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
@@ -26,6 +27,9 @@ use crate::{Context, Failure};
 
 /// The flag that enables `tokio::runtime::Builder::rng_seed`.
 const SEEDED_SELECT: &str = "tokio_unstable";
+
+/// How often a build looks whether it is cancelled.
+const CANCEL_POLL: Duration = Duration::from_millis(25);
 
 /// The result of a finished build.
 #[derive(Debug, Default)]
@@ -154,7 +158,7 @@ fn without_debug_info(context: &Context) -> Vec<String> {
 /// Runs cargo with `args` and reads its messages; `target` is the name of the program that is wanted.
 ///
 /// # Errors
-/// If cargo can't be started, or the build runs out of memory. That says nothing about the code.
+/// If cargo can't be started, the build runs out of memory, or it is [cancelled](Meter::cancel). That says nothing about the code.
 pub fn cargo(
     context: &Context,
     meter: &Meter,
@@ -171,21 +175,17 @@ pub fn cargo(
         command.args(unoptimised(context));
     }
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    meter.priority().before_start(&mut command);
     let child = Guarded::spawn(&mut command).map_err(|error| {
         Failure::new(format!(
             "cargo can't be started: {error}\n\nIs it installed and on the PATH? See https://rustup.rs."
         ))
     })?;
-    let stdout = child.stdout();
-    let stderr = child.stderr();
-    let mut output = Output::default();
-    thread::scope(|scope| {
-        let log = scope.spawn(|| read_log(meter, stderr));
-        for line in stdout.into_iter().flat_map(|pipe| BufReader::new(pipe).split(b'\n')).map_while(Result::ok) {
-            output.message(target, &String::from_utf8_lossy(&line));
-        }
-        output.log = log.join().expect("reading cargo's output does not panic");
-    });
+    meter.priority().after_start(child.id());
+    let mut output = read_output(&child, meter, target);
+    if meter.is_cancelled() {
+        return Err(Failure::new("The build was cancelled."));
+    }
     let status = child.wait(Duration::from_secs(60)).ok().flatten();
     output.success = status.is_some_and(|status| status.success());
     let sign = status.is_some_and(out_of_memory::was_killed).then_some("cargo was ended by SIGKILL.");
@@ -193,6 +193,29 @@ pub fn cargo(
         Some(sign) => Err(no_memory(sign)),
         None => Ok(output),
     }
+}
+
+/// Reads what cargo says until it ends, and ends it if the meter is cancelled.
+fn read_output(child: &Guarded, meter: &Meter, target: &str) -> Output {
+    let stdout = child.stdout();
+    let stderr = child.stderr();
+    let mut output = Output::default();
+    thread::scope(|scope| {
+        let (_is_reading, end_of_reading) = mpsc::channel::<()>();
+        scope.spawn(move || {
+            while end_of_reading.recv_timeout(CANCEL_POLL) == Err(RecvTimeoutError::Timeout) {
+                if meter.is_cancelled() {
+                    child.kill();
+                }
+            }
+        });
+        let log = scope.spawn(|| read_log(meter, stderr));
+        for line in stdout.into_iter().flat_map(|pipe| BufReader::new(pipe).split(b'\n')).map_while(Result::ok) {
+            output.message(target, &String::from_utf8_lossy(&line));
+        }
+        output.log = log.join().expect("reading cargo's output does not panic");
+    });
+    output
 }
 
 fn no_memory(sign: &str) -> Failure {

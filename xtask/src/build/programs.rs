@@ -5,15 +5,19 @@
 //! away before the next begins. Running needs no lock.
 
 use std::cell::OnceCell;
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
+use std::{fs, io, thread};
 
 use crate::build::compile::BuildResult;
 use crate::system::files;
 use crate::system::lock::Lock;
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
+
+/// How often a build in the background looks whether another command wants to compile.
+const POLL: Duration = Duration::from_millis(25);
 
 /// While this value lives, no other command compiles.
 #[derive(Debug)]
@@ -24,8 +28,39 @@ pub struct BuildLock {
 impl BuildLock {
     /// Waits for the lock, and says so.
     pub fn take(context: &Context, meter: &Meter) -> BuildLock {
-        let busy = || meter.begin_step("waiting for another `cargo xtask` that is compiling");
+        let mut waiting = None;
+        let busy = || {
+            meter.begin_step("waiting for another `cargo xtask` that is compiling");
+            waiting = Some(Lock::take(&BuildLock::path_of_waiting(context), || {}));
+        };
         BuildLock { _lock: Lock::take(&BuildLock::path(context), busy) }
+    }
+
+    /// Runs `build` with the lock, after all commands that wait for it. As soon as another one waits, the meter is
+    /// [cancelled](Meter::cancel). Returns `None` if the meter was cancelled, by that or by the caller.
+    pub fn in_background<T>(context: &Context, meter: &Meter, build: impl FnOnce(&BuildLock) -> T) -> Option<T> {
+        let is_wanted = || Lock::is_held(&BuildLock::path_of_waiting(context));
+        let try_take = || if is_wanted() { None } else { Lock::take_unless_busy(&BuildLock::path(context), || {}) };
+        let build_lock = loop {
+            match try_take() {
+                Some(lock) => break BuildLock { _lock: lock },
+                None if meter.is_cancelled() => return None,
+                None => meter.begin_step("waiting for another `cargo xtask` that is compiling"),
+            }
+            thread::sleep(POLL);
+        };
+        let built = thread::scope(|scope| {
+            let (_is_building, end_of_build) = mpsc::channel::<()>();
+            scope.spawn(move || {
+                while end_of_build.recv_timeout(POLL) == Err(RecvTimeoutError::Timeout) {
+                    if is_wanted() {
+                        meter.cancel();
+                    }
+                }
+            });
+            build(&build_lock)
+        });
+        (!meter.is_cancelled()).then_some(built)
     }
 
     /// Whether a command is compiling in this checkout.
@@ -35,6 +70,11 @@ impl BuildLock {
 
     fn path(context: &Context) -> PathBuf {
         context.scratch().join("compiling.lock")
+    }
+
+    /// The lock that the first of the waiting commands holds.
+    fn path_of_waiting(context: &Context) -> PathBuf {
+        context.scratch().join("waiting.lock")
     }
 }
 
@@ -79,9 +119,14 @@ impl Programs {
     }
 }
 
+/// Copies a program.
+///
 /// macOS scans every new file before it runs it, which takes longer than a check. A hard link is not a new file, and
 /// linkers there never write into an old file; elsewhere some do.
-fn copy(from: &Path, to: &Path) -> io::Result<()> {
+///
+/// # Errors
+/// Any error of the file system.
+pub fn copy(from: &Path, to: &Path) -> io::Result<()> {
     if cfg!(target_os = "macos") && fs::hard_link(from, to).is_ok() {
         return Ok(());
     }

@@ -1,13 +1,17 @@
 //! Progress, on standard error.
 //!
 //! A spinner is for somebody who waits in front of a terminal. A log gets one plain line for each step instead, and one a minute
-//! while it lasts. Standard output never gets any of it.
+//! while it lasts. Standard output never gets any of it. Work in the background shows nothing, but another thread can ask
+//! for its progress, and cancel it.
 
 use std::io::{IsTerminal, stderr};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
+
+use super::priority::Priority;
 
 /// The interval between a log's lines about one step.
 const LINE_EVERY: Duration = Duration::from_secs(60);
@@ -19,6 +23,8 @@ pub struct Meter {
     terminal: bool,
     /// When the last line went to a log.
     said: Mutex<Instant>,
+    priority: Priority,
+    is_cancelled: AtomicBool,
 }
 
 impl Meter {
@@ -28,12 +34,41 @@ impl Meter {
         let bar = if terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
         let style = ProgressStyle::with_template("{spinner} {msg}").expect("the template is well-formed");
         bar.set_style(style);
-        Meter { bar, terminal, said: Mutex::new(Instant::now()) }
+        Meter::with(bar, terminal, Priority::Normal)
     }
 
     /// A meter that shows nothing.
     pub fn silent() -> Self {
-        Meter { bar: ProgressBar::hidden(), terminal: true, said: Mutex::new(Instant::now()) }
+        Meter::in_background(Priority::Normal)
+    }
+
+    /// A meter that shows nothing, for a build with this priority.
+    pub fn in_background(priority: Priority) -> Self {
+        Meter::with(ProgressBar::hidden(), true, priority)
+    }
+
+    fn with(bar: ProgressBar, terminal: bool, priority: Priority) -> Self {
+        Meter { bar, terminal, said: Mutex::new(Instant::now()), priority, is_cancelled: AtomicBool::new(false) }
+    }
+
+    /// The priority of the compiler.
+    pub fn priority(&self) -> Priority {
+        self.priority
+    }
+
+    /// The last step or detail.
+    pub fn message(&self) -> String {
+        self.bar.message()
+    }
+
+    /// Asks for the compiler to be stopped. The crates that are finished stay.
+    pub fn cancel(&self) {
+        self.is_cancelled.store(true, Ordering::SeqCst);
+    }
+
+    /// Whether [`Meter::cancel`] was called.
+    pub fn is_cancelled(&self) -> bool {
+        self.is_cancelled.load(Ordering::SeqCst)
     }
 
     /// A new step begins.

@@ -15,6 +15,8 @@ use xtask::course::{Chapter, Exercise, checkout};
 
 use terminal::Terminal;
 
+#[path = "waits/book.rs"]
+mod book;
 #[path = "waits/terminal.rs"]
 mod terminal;
 
@@ -41,6 +43,8 @@ enum Part {
     Watch,
     /// The first `check --solutions`, and the second.
     Solutions,
+    /// From a fresh clone to the first puzzle of the tour, beside the first verdict; and the moves of the tour.
+    Book,
 }
 
 #[derive(Parser)]
@@ -180,11 +184,16 @@ impl Checkout {
         seconds(&self.root, &["cargo", "xtask", "check", target], status)
     }
 
-    fn first(&self, rustlings: &Rustlings) {
+    /// The seconds until the verdict on the stub, and from there to that on code of one's own.
+    fn first_verdict_s(&self) -> (f64, f64) {
         let (chapter, warm_up) = self.course.exercise("warm_up").expect("the course begins with it");
         let command_s = self.check_s("warm_up", 1);
         save(&self.file("exercises", chapter, warm_up), &self.solution(chapter, warm_up), 0);
-        let own_s = self.check_s("warm_up", 0);
+        (command_s, self.check_s("warm_up", 0))
+    }
+
+    fn first(&self, rustlings: &Rustlings) {
+        let (command_s, own_s) = self.first_verdict_s();
         let install_s = rustlings.install_s;
         let ratio = (command_s + own_s) / install_s;
         println!(
@@ -289,6 +298,11 @@ fn main() {
         let clone = Checkout::of(&source, &work, "solutions");
         let [first_s, second_s] = [(); 2].map(|()| clone.check_s("--solutions", 0));
         println!("check --solutions: {first_s:.0} s on a fresh clone, then {second_s:.0} s");
+    }
+    if wants(Part::Book) {
+        let (command_s, own_s) = Checkout::of(&source, &work, "verdict").first_verdict_s();
+        let root = Checkout::of(&source, &work, "book").root;
+        book::time(command(&root, &["cargo", "xtask", "book", "--tour", "--no-open"]), &root, command_s + own_s);
     }
     fs::remove_dir_all(&work).expect("the temporary folder is ours");
 }

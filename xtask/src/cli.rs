@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 
-use crate::system::web_address::WebAddress;
+use crate::system::web_address::{SiteAddress, WebAddress};
 
 /// A course in distributed systems that grades itself.
 #[derive(Debug, Parser)]
@@ -304,6 +304,12 @@ pub struct HandoutArgs {
     /// The address at which students find the copy; `repository` of course.toml if left out
     #[arg(long, value_name = "URL")]
     pub repository: Option<WebAddress>,
+    /// The address of your published book, to which the examples and puzzles link; `site` of course.toml if left out
+    #[arg(long, value_name = "URL")]
+    pub site: Option<SiteAddress>,
+    /// Carry our solutions as WebAssembly, so that the examples and puzzles run; students can then study their behaviour
+    #[arg(long)]
+    pub nodes: bool,
     /// The syllabus that the students' commands follow, unless they choose another
     #[arg(long, value_name = "NAME")]
     pub syllabus: Option<String>,

@@ -4,7 +4,7 @@ use std::env;
 use std::path::Path;
 use std::process::{self, ExitCode};
 
-use crate::author::{ci, new, prove, stubs};
+use crate::author::{ci, modules, new, prove, stubs};
 use crate::build::{fresh, handover};
 use crate::cli::{Cli, Command};
 use crate::course::checkout;
@@ -53,7 +53,7 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
         Command::Solution(args) => solution::run(&context, &args),
         Command::Watch(args) => watch::run(&context, &args),
         Command::Stubs(args) => stubs::run(&context, &args),
-        Command::Handout(args) => handout::run(&context, &args),
+        Command::Handout(args) => handout::run(&context, &args, &|| modules::for_handout(&context)),
         Command::Update(_) => unreachable!("an update runs before the course is read"),
         Command::New(args) => new::run(&context, &args),
     };

@@ -5,21 +5,32 @@
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
+use std::sync::Arc;
+use std::thread;
 
-use book::nodes::Optimised;
+use book::nodes::NodeServer;
 use book::{Problem, build, check, nodes, pdf, serve};
 use clap::Parser;
+use xtask::author::modules::Optimised;
+use xtask::course::lessons::NodeCode;
+use xtask::course::repository;
 use xtask::supervise::prepare::Preparer;
 use xtask::system::meter::Meter;
 use xtask::system::{files, interrupt, invocation};
 use xtask::{Context, Exit, Failure};
 
-/// Read the lessons in a browser, with your progress
+/// The page of the tour, without its extension.
+const TOUR: &str = "tour";
+
+/// Read the lessons in a browser, with running nodes and your progress
 #[derive(Parser)]
 #[command(name = "cargo xtask book", bin_name = "cargo xtask book")]
 struct Arguments {
     #[command(flatten)]
     serving: loopback::Options,
+    /// Open the tour: ten puzzles, from a lost reply to Raft, for which you write no code
+    #[arg(long, conflicts_with_all = ["build", "pdf", "check"])]
+    tour: bool,
     /// Serve nothing; write the book to lessons/book, as a static site with nodes that run in its pages
     #[arg(long, conflicts_with_all = ["port", "no_open", "check"])]
     build: bool,
@@ -54,25 +65,58 @@ fn run(arguments: &Arguments) -> Result<Exit, Failure> {
         let file = file.clone().unwrap_or_else(|| context.scratch().join("book.pdf"));
         return write_pdf(&context, &lessons, &file).map(|()| Exit::Ok);
     }
-    let folder = temporary_folder()?;
-    let is_ok = build_and_report(&lessons, folder.path());
     if arguments.check {
+        let is_ok = build_and_report(&lessons, temporary_folder()?.path());
         if is_ok {
             println!("the book has no problems");
         }
         return Ok(Exit::passed(is_ok));
     }
-    add_recorded(&context, folder.path());
-    // Nobody should wait minutes for a lesson, so these are the nodes of the last `--build`, if any.
-    if let Err(failure) = nodes::add_compiled(&context, folder.path()) {
+    serve_book(context, lessons, arguments).map(|()| Exit::Ok)
+}
+
+/// Serves the text as soon as it is built. Its check and its nodes follow in the background.
+fn serve_book(context: Context, lessons: PathBuf, arguments: &Arguments) -> Result<(), Failure> {
+    let nodes = node_server(&context);
+    let mut preparer = Preparer::default();
+    if arguments.tour {
+        // The compiler starts while the text is being built.
+        if let Some(id) = nodes::first_puzzle_of(&lessons, TOUR) {
+            nodes.await_now(&id);
+        }
+    } else {
+        preparer.start_current(&context);
+    }
+    let files = files_to_serve(&context, &nodes, |folder| report(&build::build(&lessons, Some(folder.to_owned()))))?;
+    thread::spawn(move || report(&check::check(&lessons)));
+    match (NodeCode::of(&context.root), repository::site(&context.root)) {
+        (NodeCode::Missing, Some(site)) => eprintln!("The examples and puzzles run at {site}, and not in this copy."),
+        (NodeCode::Missing, None) => eprintln!("The examples and puzzles do not run.\n{}", nodes::NO_SOLUTIONS),
+        (_, Some(site)) => eprintln!("The book is also published at {site}."),
+        (_, None) => {}
+    }
+    let (what, page) = if arguments.tour { ("The tour", format!("{TOUR}.html")) } else { ("The book", String::new()) };
+    loopback::serve_page(&arguments.serving, what, &page, || serve::router(context, files, &nodes))
+}
+
+/// A slip in a file of plays is shown, and leaves the book without nodes.
+fn node_server(context: &Context) -> Arc<NodeServer> {
+    NodeServer::start(context).unwrap_or_else(|failure| {
+        eprintln!("{failure}");
+        NodeServer::empty(context)
+    })
+}
+
+/// The text that `build` writes into a folder, with the nodes that need no WebAssembly target. The folder is gone
+/// afterwards, so Ctrl-C can't leave it behind.
+fn files_to_serve(context: &Context, server: &NodeServer, build: impl FnOnce(&Path)) -> Result<serve::Files, Failure> {
+    let folder = temporary_folder()?;
+    build(folder.path());
+    add_recorded(context, folder.path());
+    if let Err(failure) = nodes::add_for_serving(context, folder.path(), server) {
         eprintln!("{failure}");
     }
-    let files = serve::Files::read(folder.path())?;
-    // Ctrl-C would leave the temporary folder behind.
-    drop(folder);
-    let mut preparer = Preparer::default();
-    preparer.start_current(&context);
-    loopback::serve(&arguments.serving, "The book", || serve::router(context, files)).map(|()| Exit::Ok)
+    serve::Files::read(folder.path())
 }
 
 fn temporary_folder() -> Result<tempfile::TempDir, Failure> {
@@ -92,16 +136,13 @@ fn write_pdf(context: &Context, lessons: &Path, file: &Path) -> Result<(), Failu
         )));
     }
     let browser = pdf::Browser::find()?;
-    let folder = temporary_folder()?;
-    build_and_report(lessons, folder.path());
-    add_recorded(context, folder.path());
+    let nodes = node_server(context);
+    let book = files_to_serve(context, &nodes, |folder| _ = build_and_report(lessons, folder))?;
     let meter = Meter::new();
-    if let Err(why) = nodes::add_or_compile(context, folder.path(), &meter) {
-        meter.note(&why.to_string());
+    if NodeCode::of(&context.root) == NodeCode::Missing {
+        meter.note(nodes::NO_SOLUTIONS);
     }
-    let book = serve::Files::read(folder.path())?;
-    drop(folder);
-    let printed = pdf::print(&browser, book, &context.scratch(), &meter);
+    let printed = pdf::print(&browser, book, &nodes, &context.scratch(), &meter);
     meter.clear();
     let printed = printed?;
     files::write_through(file, &printed.bytes).map_err(|error| {
@@ -122,12 +163,8 @@ fn build_site(context: &Context, lessons: &Path, optimised: Optimised) -> Exit {
         return Exit::NotPassed;
     }
     add_recorded(context, &site);
-    let nodes = match nodes::missing_prerequisite(context) {
-        Some(missing) => Err(Failure::new(missing)),
-        None => nodes::compile_into(context, &site, optimised, &Meter::new()),
-    };
-    match nodes {
-        Ok(()) => eprintln!("The nodes run when a web server has the folder: `cargo xtask book`, or any other."),
+    match nodes::add_modules(context, &site, optimised) {
+        Ok(()) => eprintln!("The nodes run when any web server has the folder."),
         Err(why) => eprintln!("{why}"),
     }
     println!("built {}", index.display());
@@ -144,9 +181,13 @@ fn add_recorded(context: &Context, book: &Path) {
 /// Builds the book and shows its problems. Returns whether it has none.
 fn build_and_report(lessons: &Path, into: &Path) -> bool {
     let problems: Vec<Problem> = [check::check(lessons), build::build(lessons, Some(into.to_owned()))].concat();
+    report(&problems);
+    problems.is_empty()
+}
+
+fn report(problems: &[Problem]) {
     problems.iter().for_each(|problem| eprintln!("{problem}"));
     if !problems.is_empty() {
         eprintln!("the book has {} problem{}", problems.len(), if problems.len() == 1 { "" } else { "s" });
     }
-    problems.is_empty()
 }

@@ -1,6 +1,7 @@
 //! An author's commands.
 
 pub mod ci;
+pub mod modules;
 pub mod new;
 pub mod prove;
 pub mod stubs;

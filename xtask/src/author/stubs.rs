@@ -6,7 +6,7 @@ use crate::cli::StubsArgs;
 use crate::course::checkout::relative;
 use crate::course::source::Source;
 use crate::course::stub::{self, same_text};
-use crate::course::{Chapter, Exercise, lists};
+use crate::course::{Chapter, Exercise, lists, repository};
 use crate::learner::reset;
 use crate::system::files;
 use crate::{Context, Exit, Failure};
@@ -29,6 +29,12 @@ pub fn run(context: &Context, args: &StubsArgs) -> Result<Exit, Failure> {
         stale.push(format!("{} does not list the exercises as they are", relative(&context.root, &listed.path)));
         if !args.check {
             listed.write()?;
+        }
+    }
+    if let Some(text) = outdated_readme(context) {
+        stale.push(format!("{} does not link to the `site` that course.toml has", repository::README));
+        if !args.check {
+            files::write_text(&context.root.join(repository::README), &text)?;
         }
     }
     for chapter in &context.course.chapters {
@@ -74,6 +80,12 @@ pub fn run(context: &Context, args: &StubsArgs) -> Result<Exit, Failure> {
         }
         _ => Ok(Exit::Ok),
     }
+}
+
+/// The text that the README should have, if its link to the site is not as in `course.toml`.
+fn outdated_readme(context: &Context) -> Option<String> {
+    let text = fs::read_to_string(context.root.join(repository::README)).ok()?;
+    Some(repository::with_site_link(&text, context.course.site.as_ref())).filter(|wanted| *wanted != text)
 }
 
 /// An exercise that was not begun gets the new stub; what somebody has written stays.

@@ -16,7 +16,7 @@ use serde::de::DeserializeOwned;
 
 use crate::Failure;
 use crate::system::settings;
-use crate::system::web_address::WebAddress;
+use crate::system::web_address::{SiteAddress, WebAddress};
 
 pub mod checkout;
 pub(crate) mod context;
@@ -26,6 +26,7 @@ pub mod kept_plays;
 pub mod layers;
 pub mod lesson_picture;
 pub mod lesson_plays;
+pub mod lessons;
 pub mod library;
 pub mod lineage;
 pub mod lists;
@@ -62,6 +63,9 @@ pub struct Course {
     /// Where the course is published. Without it, a git remote is taken.
     #[serde(default)]
     pub repository: Option<WebAddress>,
+    /// Where the book is published.
+    #[serde(default)]
+    pub site: Option<SiteAddress>,
     /// See [`Budget`].
     pub budget: Budget,
     /// The chapters, in the order in which they are taught.

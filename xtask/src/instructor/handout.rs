@@ -15,8 +15,10 @@ use crate::course::syllabus::choice::{self, Choice};
 use crate::course::version::{self, File, Listing, Version};
 use crate::course::{SYLLABUSES, repository, required, stub};
 use crate::system::git::Git;
-use crate::system::web_address::WebAddress;
+use crate::system::web_address::{SiteAddress, WebAddress};
 use crate::{Context, Exit, Failure};
+
+mod nodes;
 
 /// The [`Listing`] of a handout, at its top. It also marks a copy as a handout.
 pub const LISTING: &str = "handout.json";
@@ -81,31 +83,42 @@ pub fn need_solutions(root: &Path) -> Result<(), Failure> {
     )))
 }
 
+/// Compiles the nodes of the lessons, as files of a handout.
+pub type CompileNodes<'a> = &'a dyn Fn() -> Result<Version, Failure>;
+
+/// What an instructor adds to the copy.
+#[derive(Default)]
+struct Additions<'a> {
+    repository: Option<&'a WebAddress>,
+    site: Option<&'a SiteAddress>,
+    preset: Choice,
+    nodes: Option<CompileNodes<'a>>,
+}
+
 /// The `handout` command.
 ///
 /// # Errors
 /// If git can't say what was committed, the choice of what is [`required`] is not committed, an answer or a hidden seed
-/// would be given away, there is no such syllabus or week, or the folder is in use or can't be written.
-pub fn run(context: &Context, args: &HandoutArgs) -> Result<Exit, Failure> {
+/// would be given away, there is no such syllabus or week, the nodes can't be compiled, or the folder is in use or can't
+/// be written.
+pub fn run(context: &Context, args: &HandoutArgs, compile_nodes: CompileNodes<'_>) -> Result<Exit, Failure> {
     let preset = Choice { name: args.syllabus.clone(), week: args.week };
     Followed::of(context, &preset)?;
-    print!("{}", make_with_preset(&context.root, &args.folder, args.repository.as_ref(), &preset)?);
+    let nodes = args.nodes.then_some(compile_nodes);
+    let additions = Additions { repository: args.repository.as_ref(), site: args.site.as_ref(), preset, nodes };
+    print!("{}", make_with(&context.root, &args.folder, &additions)?);
     Ok(Exit::Ok)
 }
 
-/// Writes the copy, with no syllabus preset.
+/// Writes the copy, with no other addition than the address of its repository.
 #[cfg(test)]
-pub(crate) fn make(root: &Path, folder: &Path, address: Option<&WebAddress>) -> Result<String, Failure> {
-    make_with_preset(root, folder, address, &Choice::default())
+pub(crate) fn make(root: &Path, folder: &Path, repository: Option<&WebAddress>) -> Result<String, Failure> {
+    make_with(root, folder, &Additions { repository, ..Additions::default() })
 }
 
 /// Writes the copy. Returns the message for the instructor.
-fn make_with_preset(
-    root: &Path,
-    folder: &Path,
-    address: Option<&WebAddress>,
-    preset: &Choice,
-) -> Result<String, Failure> {
+fn make_with(root: &Path, folder: &Path, additions: &Additions<'_>) -> Result<String, Failure> {
+    let preset = &additions.preset;
     let git = Git::repository(root).ok_or_else(|| "this folder is not a git repository".to_owned());
     let mut course = git.and_then(|git| version::of_commit(git, "HEAD")).map_err(|reason| {
         Failure::new(format!(
@@ -113,8 +126,11 @@ fn make_with_preset(
              archive, run\n`git init`, `git add .` and `git commit` in it first."
         ))
     })?;
-    if let Some(address) = address {
+    if let Some(address) = additions.repository {
         repository::set(&mut course, address);
+    }
+    if let Some(site) = additions.site {
+        repository::set_site(&mut course, site);
     }
     add_preset(&mut course, preset)?;
     let mut copy = cut(&course);
@@ -125,6 +141,12 @@ fn make_with_preset(
             "No handout was made: {path} has {COPIED_LINES} or more lines in a row from {source}.\n\n\
              Students would get them. Take them out of that file, commit, and run this again."
         )));
+    }
+    if let Some(compile) = additions.nodes {
+        nodes::code_is_committed(root)?;
+        copy.remove(LISTING);
+        copy.extend(compile()?);
+        copy.insert(LISTING.to_owned(), Listing::of(&copy).to_file());
     }
     let goes_back = add_lineage(root, folder, &mut copy);
     let had_preset = folder.join(choice::PRESET).exists();
@@ -149,6 +171,7 @@ fn make_with_preset(
     if let Some(url) = repository::setting(folder) {
         told += &format!("Its messages and its site name {url} as its repository.\n");
     }
+    told += &nodes::describe(&copy, repository::site(folder).as_ref());
     if goes_back {
         told += "\nIt is older than the handout that it replaces, so `update` refuses it for students who have that one.\n\
                  To take a change back, use `git revert`, and make the handout from that commit.\n";

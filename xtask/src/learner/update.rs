@@ -331,6 +331,9 @@ fn adapt_to_copy(root: &Path, new: &mut Version) -> bool {
         if let Some(address) = repository::setting(root) {
             repository::set(new, &address);
         }
+        if let Some(site) = repository::site(root) {
+            repository::set_site(new, &site);
+        }
         *new = handout::cut(new);
         return false;
     }

@@ -184,6 +184,12 @@ impl Browser {
         self.wait(TIMEOUT, expression, || self.value(expression) == true);
     }
 
+    /// The same, if the compiler has to run first.
+    #[track_caller]
+    pub fn waits_for_a_build(&self, expression: &str) {
+        self.wait(BUILD_TIMEOUT, expression, || self.value(expression) == true);
+    }
+
     /// Waits until the page has done what it was told.
     pub fn settle(&self) {
         self.wait(TIMEOUT, "the page to be through", || self.value("document.body.ariaBusy") != "true");

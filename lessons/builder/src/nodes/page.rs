@@ -1,7 +1,7 @@
 //! The files of the page that shows the nodes. `page/small.js` has an overview.
 
 /// The files that only the small form of the page has, by name.
-const OWN_FILES: [(&str, &str); 9] = [
+const OWN_FILES: [(&str, &str); 10] = [
     ("index.html", include_str!("page/index.html")),
     ("small.css", include_str!("page/small.css")),
     ("small.js", include_str!("page/small.js")),
@@ -11,6 +11,7 @@ const OWN_FILES: [(&str, &str); 9] = [
     ("module.js", include_str!("page/module.js")),
     ("paper.js", include_str!("page/paper.js")),
     ("worker.js", include_str!("page/worker.js")),
+    ("server.js", include_str!("page/server.js")),
 ];
 
 /// All files of the page, each with its name.

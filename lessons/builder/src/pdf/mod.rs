@@ -12,6 +12,7 @@ use xtask::Failure;
 use xtask::system::meter::Meter;
 
 use crate::frame::whole_book;
+use crate::nodes::NodeServer;
 use crate::serve::Files;
 use browser::Pass;
 pub use browser::{BROWSER_ENV, Browser};
@@ -35,18 +36,25 @@ pub struct Printed {
 ///
 /// # Errors
 /// If the book has no print page, or the browser does not print it.
-pub fn print(browser: &Browser, book: Files, scratch: &Path, meter: &Meter) -> Result<Printed, Failure> {
+pub fn print(
+    browser: &Browser,
+    book: Files,
+    nodes: &Arc<NodeServer>,
+    scratch: &Path,
+    meter: &Meter,
+) -> Result<Printed, Failure> {
     if book.get(whole_book::PAGE).is_none() {
         return Err(Failure::new("The book has no print page.\n\nTurn on `output.html.print` in lessons/book.toml."));
     }
     let book = Arc::new(book);
+    nodes.build_all(|_| true, meter);
     meter.begin_step("laying out the pages, which may take a few minutes");
-    let draft = browser.print(Server::start(Arc::clone(&book), styles(&[]))?.address(), Pass::Draft, scratch)?;
+    let draft = browser.print(Server::start(Arc::clone(&book), nodes, styles(&[]))?.address(), Pass::Draft, scratch)?;
     let destinations = Destinations::read(&draft);
     let first_pages: Vec<usize> = (0..).map_while(|index| destinations.page_of(&whole_book::anchor(index))).collect();
 
     meter.begin_step("printing the pages, which takes as long again");
-    let server = Server::start(book, styles(&first_pages))?;
+    let server = Server::start(book, nodes, styles(&first_pages))?;
     let bytes = browser.print(server.address(), Pass::Final, scratch)?;
     let Some(undrawn) = server.lessons_without_diagrams() else {
         return Err(browser.failure("printed before the book was loaded"));

@@ -5,6 +5,7 @@
 //! | `GET` of a file of the book | the file, from `files`; a page with its `progress` and `syllabus` |
 //! | `GET /stories/ID/FILE` | what a check has left of a failure |
 //! | `POST /figures/ID` | JSON: the learner's figure (`figures`) or none, and a caption |
+//! | requests below `/nodes/` | the runs of the lessons' nodes, from the [`NodeServer`] |
 //! | `POST /play/ID` or `/play/TOKEN` | starts it (`plays`), and redirects to the next row |
 //! | `GET /plays/N` | redirects to that play once it listens; until then shows its progress |
 //!
@@ -26,7 +27,7 @@ use xtask::course::source::Source;
 use xtask::course::{playable, stories};
 use xtask::system::interrupt;
 
-use crate::nodes;
+use crate::nodes::{self, NodeServer};
 use figures::Figures;
 pub use files::Files;
 use markup::with_code;
@@ -49,7 +50,7 @@ struct Book {
 type Shared = State<Arc<Book>>;
 
 /// The router that answers requests. The plays that it starts end on Ctrl-C.
-pub fn router(context: Context, files: Files) -> Router {
+pub fn router(context: Context, files: Files, nodes: &Arc<NodeServer>) -> Router {
     interrupt::before_exit(plays::end_all);
     Router::new()
         .route("/stories/{exercise}/{file}", get(story))
@@ -58,6 +59,7 @@ pub fn router(context: Context, files: Files) -> Router {
         .route("/plays/{number}", get(await_play))
         .fallback(get(file))
         .with_state(Arc::new(Book { context, files, figures: Figures::default() }))
+        .merge(nodes.router())
 }
 
 /// Forbids caching, because the next check changes the page, and forbids framing by other sites (clickjacking).

@@ -1,5 +1,18 @@
-// What only a served book can show: the chapters that pass, on the map of the first page, and the learner's own figures.
+// What only a served book does: it marks the chapters that pass on the map of the first page, draws the learner's own
+// figures, and has the nodes of this page and the next compiled.
 "use strict";
+
+prepareNodes().catch(() => console.info("The book's server does not answer, so no nodes are compiled in advance."));
+
+async function prepareNodes() {
+    // The page with the whole book asks for its nodes one by one.
+    if (document.querySelector(".title-page")) return;
+    const lessonsOf = (page) => [...page.querySelectorAll("figure.nodes")].map(({ dataset }) => dataset.nodes);
+    const next = document.querySelector("a[rel~=next]");
+    const nextPage = next && new DOMParser().parseFromString(await (await fetch(next.href)).text(), "text/html");
+    const ids = [document, nextPage].filter(Boolean).flatMap(lessonsOf);
+    await fetch("/nodes/prepare", { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(ids) });
+}
 
 for (const { href } of document.querySelectorAll(".standing .chapters a.kept")) {
     const link = [...document.querySelectorAll(".map a")].find((link) => link.href === href);

@@ -174,6 +174,8 @@ impl SmallCourse {
 pub struct Served {
     pub child: Child,
     pub host: String,
+    /// The path in the address that was printed.
+    pub page: String,
 }
 
 /// Its status, and all of it as text.
@@ -184,8 +186,8 @@ impl Served {
         let mut child = command.args(["--no-open", "--port", "0"]).stdout(Stdio::piped()).spawn().expect("it starts");
         let mut address = String::new();
         BufReader::new(child.stdout.as_mut().expect("a pipe")).read_line(&mut address).expect("a line");
-        let host = address.trim().trim_start_matches("http://").trim_end_matches('/').to_owned();
-        Served { child, host }
+        let (host, page) = address.trim().trim_start_matches("http://").split_once('/').expect("an address");
+        Served { child, host: host.to_owned(), page: page.to_owned() }
     }
 
     pub fn get(&self, path: &str) -> Response {
@@ -197,13 +199,24 @@ impl Served {
         self.send(&format!("POST {path}"), &format!("Host: {0}\r\nOrigin: http://{0}", self.host))
     }
 
+    /// The same with JSON.
+    pub fn post_json(&self, path: &str, json: &str) -> Response {
+        let headers = format!("Host: {0}\r\nOrigin: http://{0}\r\nContent-Type: application/json", self.host);
+        self.send_with_body(&format!("POST {path}"), &headers, json)
+    }
+
     pub fn send(&self, request: &str, headers: &str) -> Response {
+        self.send_with_body(request, headers, "")
+    }
+
+    fn send_with_body(&self, request: &str, headers: &str, body: &str) -> Response {
         let mut stream = TcpStream::connect(&self.host).expect("it listens");
-        stream
-            .write_all(
-                format!("{request} HTTP/1.1\r\n{headers}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n").as_bytes(),
-            )
-            .expect("it reads");
+        let length = body.len();
+        write!(
+            stream,
+            "{request} HTTP/1.1\r\n{headers}\r\nConnection: close\r\nContent-Length: {length}\r\n\r\n{body}"
+        )
+        .expect("it reads");
         let mut text = String::new();
         stream.read_to_string(&mut text).expect("it answers");
         Response(text[9..12].parse().expect("a status"), text)

@@ -1,14 +1,16 @@
 //! The command as a browser meets it, over HTTP.
 
 mod checkout;
+#[cfg(unix)]
+mod nodes;
 mod pdf;
 mod released;
 #[cfg(unix)]
 mod started;
 
-use book::nodes::modules::RUSTC_ENV;
 use checkout::{Response, SmallCourse};
 use report::{CheckResult, CheckStatus};
+use xtask::author::modules::RUSTC_ENV;
 
 const TOKEN: &str = "vote/all_agree@1.0.2-3.171d99d1";
 
@@ -179,7 +181,7 @@ fn a_recorded_example_is_served_and_built_without_solutions_and_without_webassem
     checkout.write("lessons/plays/recorded/ring/a_run.json", r#"{"lanes":["client"]}"#);
     checkout.write("lessons/src/ch01/ring.md", "# Ring {#ring}\n\n{{#example ring/a_run}}\n");
     let has_the_example = |get: &dyn Fn(&str) -> Response| {
-        get("/ch01/ring.html").says(r#"data-nodes="ring" data-example="a_run""#).says("A recorded run");
+        get("/ch01/ring.html").says(r#"data-nodes="ring" data-example="a_run""#).says("To see this run");
         get("/nodes/ring.json").says("It begins.").says(r#""run":"{\"lanes\":[\"client\"]}""#);
         get("/nodes/index.html").says("<script");
         get("/nodes/vote.json").lacks("examples");

@@ -11,13 +11,13 @@ use report::{CheckResult, CheckStatus};
 
 use crate::checkout::{Response, Served, SmallCourse};
 
-fn script(checkout: &SmallCourse, name: &str, text: &str) {
+pub fn script(checkout: &SmallCourse, name: &str, text: &str) {
     checkout.write(name, format!("#!/bin/sh\n{text}\n"));
     fs::set_permissions(checkout.path(name), fs::Permissions::from_mode(0o755)).expect("it can be made a program");
 }
 
 /// A line of shell that sends a frame.
-fn send(frame: &Frame) -> String {
+pub fn send(frame: &Frame) -> String {
     format!("printf '%s' '{}'\n", frame.encode("NONCE").replace("NONCE", "'\"$FAULTLINES_FRAMES\"'"))
 }
 
@@ -68,7 +68,7 @@ fn a_stub_a_compile_error_a_panic_and_a_hang_each_give_a_sentence() {
     figure("it does not compile");
 }
 
-fn eventually<T>(mut look: impl FnMut() -> Option<T>) -> T {
+pub fn eventually<T>(mut look: impl FnMut() -> Option<T>) -> T {
     let until = Instant::now() + Duration::from_secs(60);
     loop {
         if let Some(found) = look() {

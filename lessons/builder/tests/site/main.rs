@@ -13,5 +13,6 @@ mod pictures;
 mod practice;
 mod puzzles;
 mod released;
+mod served;
 mod site;
 mod tokens;

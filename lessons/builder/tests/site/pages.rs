@@ -2,12 +2,9 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::io::{BufRead, BufReader};
 use std::path::Path;
-use std::process::{Command, Stdio};
 
 use xtask::author::prove::specimen;
-use xtask::system::interrupt::Guarded;
 
 use crate::site::{Site, text_visited};
 use testkit::browser::{Browser, key};
@@ -60,19 +57,6 @@ fn the_figures_of_chapter_1_turn() {
     browser.sees(storm, "has not recovered");
     browser.click("[name=budget]");
     browser.sees(storm, "The system recovers");
-}
-
-#[test]
-#[ignore = "full tier: builds the site, and needs Chromium"]
-fn the_served_book_has_the_sliders_and_the_nodes_of_the_last_build() {
-    let (_, browser) = Site::visited();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_book"));
-    let server = Guarded::spawn(command.arg("--no-open").stdin(Stdio::null()).stdout(Stdio::piped())).unwrap();
-    let address = BufReader::new(server.stdout().expect("it is a pipe")).lines().next().unwrap().unwrap();
-    browser.open(&format!("{address}ch02/lamport_clock.html"));
-    assert_eq!(browser.value("typeof Figures"), "object");
-    browser.enter("figure.nodes:not([data-example]) iframe");
-    browser.sees("#guide", "Your goal:");
 }
 
 #[test]

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use book::nodes::{self, Lesson};
 use serde_json::Value;
 use xtask::course::lesson_picture::{Look, Shape};
+use xtask::course::lessons::{self, Lesson};
 
 use crate::site::Site;
 use testkit::browser::{Browser, key};
@@ -40,7 +40,7 @@ fn open_example(site: &Site, browser: &Browser, id: &str, name: &str) {
 fn no_step_of_any_example_cuts_a_text_off_and_each_field_of_a_picture_exists() {
     let (site, browser) = Site::visited();
     browser.reduce_motion();
-    let recorded = nodes::recorded_lessons(&site.context).unwrap();
+    let recorded = lessons::recorded(&site.context).unwrap();
     let mut faults = Vec::new();
     for Lesson { id, plays, .. } in site.lessons.iter().chain(&recorded) {
         let mut labels = BTreeSet::new();

@@ -46,6 +46,14 @@ fn click_through(browser: &Browser, steps: &[Step]) {
     }
 }
 
+/// Solves the open puzzle by the moves of its solution.
+pub fn solve(browser: &Browser, id: &str, name: &str) {
+    let root = xtask::course::checkout::root().unwrap();
+    let puzzles = xtask::course::lesson_plays::LessonPlays::load(&root, id).unwrap().puzzles;
+    click_through(browser, &puzzles.iter().find(|puzzle| puzzle.name == name).unwrap().steps);
+    browser.sees("#guide", "Solved");
+}
+
 #[test]
 #[ignore = "full tier: builds the site, and needs Chromium"]
 fn a_copy_that_is_held_back_can_be_released_after_the_original_has_arrived() {

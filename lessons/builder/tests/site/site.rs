@@ -7,8 +7,9 @@ use std::process::Command;
 use std::sync::OnceLock;
 use std::{fs, io, thread};
 
-use book::nodes::{self, Lesson};
 use xtask::Context;
+use xtask::author::modules;
+use xtask::course::lessons::{self, Lesson};
 
 use testkit::browser::Browser;
 
@@ -30,7 +31,7 @@ impl Site {
     pub fn built() -> &'static Site {
         static SITE: OnceLock<Site> = OnceLock::new();
         let context = Context::load().expect("tests run in a checkout");
-        if nodes::missing_prerequisite(&context).is_some() {
+        if modules::need_target(&context).is_err() {
             testkit::skip("Rust's WebAssembly target", "run `rustup target add wasm32-unknown-unknown`");
         }
         SITE.get_or_init(|| {
@@ -40,7 +41,7 @@ impl Site {
             let told = String::from_utf8_lossy(&output.stderr);
             assert!(output.status.success() && told.contains("The nodes run when"), "{told}");
             let folder = context.root.join("lessons/book");
-            let lessons = nodes::lessons(&context).unwrap();
+            let lessons = lessons::with_nodes(&context).unwrap();
             Site { address: serve(folder.clone()), context, folder, lessons }
         })
     }

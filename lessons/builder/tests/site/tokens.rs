@@ -1,42 +1,21 @@
-//! A token means the same run in the browser as in the terminal. A `usize` has 32 bits there, and 64 here.
+//! A module and the server of the book give the same run, and so does its token in a terminal. A `usize` has 32 bits in a
+//! module, and 64 here.
 
-use book::nodes::Lesson;
 use report::play::{Answer, Request};
 use serde_json::json;
-use xtask::Context;
-use xtask::author::prove::specimen;
-use xtask::build::guest::{self, Guest};
-use xtask::build::programs::{BuildLock, Programs};
-use xtask::course::lesson_plays;
-use xtask::supervise::play;
-use xtask::system::files;
-use xtask::system::meter::Meter;
-
-use crate::site::Site;
 use testkit::browser::Browser;
+use xtask::Context;
+use xtask::course::lesson_plays;
+use xtask::course::lessons::Lesson;
+
+use crate::served::Served;
+use crate::site::Site;
+
+/// The lesson with which the tour begins.
+const FIRST: &str = "exactly_once";
 
 /// Its generated schedules ask for positions such as `usize::MAX`, which is another number in the browser.
 const HAS_EXTREME_USIZES: &str = "sequence_crdt";
-
-fn name(lesson: &Lesson, mutant: Option<&str>) -> String {
-    format!("{}__{}", lesson.id, mutant.unwrap_or("solution"))
-}
-
-/// All code that runs in the site.
-fn guests(context: &Context, lessons: &[Lesson]) -> Vec<Guest> {
-    let guest = |lesson: &Lesson, mutant| {
-        let name = name(lesson, mutant);
-        let file = context.scratch().join("site").join(format!("{name}.rs"));
-        files::write_if_changed(&file, &specimen::code(context, &lesson.id, mutant).unwrap()).unwrap();
-        Guest { name, file, chapter: lesson.chapter.clone(), exercise: lesson.id.clone(), ..Guest::default() }
-    };
-    let of = |lesson| [None].into_iter().chain(mutants(lesson)).map(move |mutant| guest(lesson, mutant));
-    lessons.iter().flat_map(of).collect()
-}
-
-fn mutants(lesson: &Lesson) -> impl Iterator<Item = Option<&str>> {
-    lesson.plays.mutants().into_iter().map(Some)
-}
 
 /// Each play after each of its moves, with its own code; each whole play with the solution; and a generated schedule of each check.
 fn requests<'a>(context: &Context, lesson: &'a Lesson) -> Vec<(Option<&'a str>, Request)> {
@@ -57,45 +36,55 @@ fn requests<'a>(context: &Context, lesson: &'a Lesson) -> Vec<(Option<&'a str>, 
     requests
 }
 
-fn in_the_browser(browser: &Browser, mutant: Option<&str>, request: &Request) -> Result<Answer, String> {
+/// Has the page of the nodes below `root` load a lesson, in the way that its `ID.json` says.
+fn load(browser: &Browser, root: &str, id: &str) {
+    browser.open(&format!("{root}nodes/index.html"));
+    let loading = format!("Promise.all([import('./module.js'), fetch('{id}.json').then((it) => it.json())])");
+    let loaded = "(play) => (window.play = play), (error) => (window.play = () => Promise.reject(error))";
+    browser.value(&format!("void {loading}.then(([{{ load }}, lesson]) => load(lesson, () => {{}})).then({loaded})"));
+    browser.waits_for_a_build("typeof window.play === 'function'");
+}
+
+fn play(browser: &Browser, mutant: Option<&str>, request: &Request) -> Result<Answer, String> {
     let call = format!("play({}, {})", json!(mutant), request.to_json());
     let json = browser
         .value(&format!("{call}.then((Ok) => ({{ Ok }}), (it) => ({{ Err: it.message }})).then(JSON.stringify)"));
     serde_json::from_str(json.as_str().expect("it is text")).expect("it is an answer")
 }
 
-#[test]
-#[ignore = "full tier: builds the site, and needs Chromium"]
-fn the_token_of_a_run_in_the_browser_is_the_same_run_in_the_terminal_for_every_exercise() {
-    let (site @ Site { context, lessons, .. }, browser) = Site::visited();
-    let meter = Meter::silent();
-    let programs = Programs::new(context);
-    let turn = BuildLock::take(context, &meter);
-    let settled = guest::build(context, &meter, &turn, "site", guests(context, lessons), &[]).unwrap();
-    let program = programs.keep(&turn, settled).unwrap().program.expect("they compile");
-    drop(turn);
-    for lesson in lessons {
-        browser.open(&site.address("nodes/index.html"));
-        let load = format!("import('./module.js').then((it) => it.load({{ id: '{}' }}))", lesson.id);
-        browser.value(&format!("{load}.then((play) => void (window.play = play))"));
+fn assert_same_runs(is_wanted: impl Fn(&Lesson) -> bool) {
+    let (site @ Site { context, lessons, .. }, of_module) = Site::visited();
+    let of_server = Browser::start();
+    let book = Served::start(&[], &[]);
+    for lesson in lessons.iter().filter(|lesson| is_wanted(lesson)) {
+        load(&of_module, &site.address(""), &lesson.id);
+        load(&of_server, &book.address, &lesson.id);
         let mut same = 0;
         for (mutant, request) in requests(context, lesson) {
-            let in_the_terminal = |request: &Request| {
-                play::with(&program, &name(lesson, mutant), context.course.budget, request).map_err(|it| it.to_string())
-            };
-            let what = format!("{} {}", name(lesson, mutant), request.to_json());
-            match in_the_browser(&browser, mutant, &request) {
-                Ok(there) => {
-                    let token = request.token.filter(|_| request.moves.is_empty()).unwrap_or(there.token.clone());
-                    let here = in_the_terminal(&Request { token: Some(token), ..Request::default() }).expect(&what);
-                    // Not `assert_eq!`: a run has megabytes.
-                    assert!(here == there, "the runs differ: {what}");
-                    same += 1;
-                }
-                // A promise about values has no nodes.
-                Err(why) => assert_eq!(in_the_terminal(&request).err(), Some(why), "{what}"),
-            }
+            let what = format!("{} {mutant:?} {}", lesson.id, request.to_json());
+            let answer = play(&of_module, mutant, &request);
+            // Not `assert_eq!`: a run has megabytes.
+            assert!(play(&of_server, mutant, &request) == answer, "the runs differ: {what}");
+            // A promise about values has no nodes.
+            let Ok(answer) = answer else { continue };
+            let token = request.token.filter(|_| request.moves.is_empty()).unwrap_or(answer.token.clone());
+            // The server has the program that `cargo xtask play` runs.
+            let of_token = play(&of_server, mutant, &Request { token: Some(token), ..Request::default() });
+            assert!(of_token == Ok(answer), "its token gives another run: {what}");
+            same += 1;
         }
         assert!(same > 0, "nothing of {} was played", lesson.id);
     }
+}
+
+#[test]
+#[ignore = "push tier: builds the site, and needs Chromium"]
+fn the_server_and_the_module_give_the_same_runs_of_the_first_puzzles() {
+    assert_same_runs(|lesson| lesson.id == FIRST);
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn the_server_and_the_module_give_the_same_runs_of_every_other_lesson() {
+    assert_same_runs(|lesson| lesson.id != FIRST);
 }

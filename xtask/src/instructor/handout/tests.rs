@@ -5,6 +5,7 @@ use testkit::Scratch;
 
 use super::*;
 use crate::cli::Cli;
+use crate::course::lessons::{self, NodeCode};
 use crate::course::required::tests::{COURSE, SWAPPED, passes};
 
 /// Runs git, which has to succeed.
@@ -60,15 +61,49 @@ fn a_preset_syllabus_is_a_listed_file_of_the_handout_and_must_be_committed() {
     let copy = scratch.path("copy");
     let preset = |week| Choice { name: Some("term".to_owned()), week: Some(week) };
     scratch.write("course/docs/syllabuses/term/week-03.toml", "exercise = [{ id = 'first' }]");
-    let refusal = make_with_preset(&course, &copy, None, &preset(3)).unwrap_err().to_string();
+    let with_preset = |week| Additions { preset: preset(week), ..Additions::default() };
+    let refusal = make_with(&course, &copy, &with_preset(3)).unwrap_err().to_string();
     assert!(refusal.contains("docs/syllabuses/term/ is not in your last commit"), "{refusal}");
     commit(&course);
     for week in [3, 4] {
-        assert!(make_with_preset(&course, &copy, None, &preset(week)).unwrap().contains("follow the syllabus `term`"));
+        assert!(make_with(&course, &copy, &with_preset(week)).unwrap().contains("follow the syllabus `term`"));
         assert_eq!(Choice::read(&copy, choice::PRESET).unwrap(), Some(preset(week)));
     }
     assert!(hand_out(&scratch).unwrap().contains("it follows no syllabus"));
     assert!(!copy.join(choice::PRESET).exists());
+}
+
+#[test]
+fn compiled_nodes_are_listed_files_of_the_handout_and_come_from_committed_code() {
+    let scratch = small("handout-nodes");
+    let course = scratch.path("course");
+    let copy = scratch.path("copy");
+    let path = lessons::carried_module("first");
+    let module = File::new(*b"\0asm\r\n");
+    let compile = || Ok(Version::from([(path.clone(), module.clone())]));
+    let with_nodes = || make_with(&course, &copy, &Additions { nodes: Some(&compile), ..Additions::default() });
+    assert!(with_nodes().unwrap().contains("They give away"));
+    assert_eq!((NodeCode::of(&copy), &read(&copy)[&path]), (NodeCode::Carried, &module));
+    assert!(Listing::load(&copy.join(LISTING)).unwrap().has(&path, &module));
+    assert_eq!(cut(&read(&copy))[&path], module, "`update` cuts what it is given");
+
+    assert!(hand_out(&scratch).unwrap().contains("do not run. `--nodes`"));
+    assert_eq!(NodeCode::of(&copy), NodeCode::Missing);
+
+    scratch.write("course/solutions/ch01-one/src/first.rs", "changed");
+    let refusal = with_nodes().unwrap_err().to_string();
+    assert!(refusal.contains("solutions/ch01-one/src/first.rs") && refusal.contains("git stash"), "{refusal}");
+}
+
+#[test]
+fn the_site_of_a_handout_is_in_its_settings_and_in_its_readme() {
+    let scratch = Scratch::new("handout-site");
+    let site: SiteAddress = "https://example.org/class/book".parse().unwrap();
+    let told = make_with(checkout(), &scratch.0, &Additions { site: Some(&site), ..Additions::default() }).unwrap();
+    assert!(told.contains("link to https://example.org/class/book/."), "{told}");
+    assert_eq!(crate::Course::load(&scratch.0).unwrap().site, Some(site));
+    let readme = fs::read_to_string(scratch.path("README.md")).unwrap();
+    assert!(readme.contains("(https://example.org/class/book/tour.html)"));
 }
 
 #[test]

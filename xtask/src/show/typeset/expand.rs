@@ -130,7 +130,7 @@ impl<'a> Lessons<'a> {
             let inside = is_fence(line).then(|| lines[at + 1..].iter().position(is_fence)).flatten();
             let Some(inside) = inside else {
                 at += 1;
-                parts.push((at, self.directive(line).unwrap_or(Part::Text(line))));
+                parts.push((at, self.directive(page, line).unwrap_or(Part::Text(line))));
                 continue;
             };
             let block = &lines[at..at + inside + 2];
@@ -164,21 +164,23 @@ impl<'a> Lessons<'a> {
     }
 
     /// What a line with a directive of ours, such as `{{#stage …}}`, stands for.
-    fn directive(&self, line: &str) -> Option<Part<'a>> {
+    fn directive(&self, page: &str, line: &str) -> Option<Part<'a>> {
         let (before, rest) = line.split_once("{{#").filter(|(before, _)| !before.ends_with('\\'))?;
         let (inside, after) = rest.split_once("}}")?;
         let (word, target) = inside.split_once(' ').unwrap_or((inside, ""));
+        let place = nodes::Place { medium: self.medium, root: self.root, page };
         let part = match word {
-            "stage" | stages::FINE_PRINT | "example" | "puzzle" | "puzzles" | "practice" | "clone"
+            "stage" | stages::FINE_PRINT | "example" | "puzzle" | "puzzles" | "no_nodes" | "practice" | "clone"
                 if !before.is_empty() || !after.trim().is_empty() =>
             {
                 Err(format!("`{word}` needs a line of its own, and begins at the margin"))
             }
             "stage" => self.stage(target.trim()),
             stages::FINE_PRINT => self.staged(target.trim()).map(|(file, _)| Part::FinePrint(file)),
-            "example" => nodes::example(self.medium, self.root, target.trim()).map(Part::Nodes),
-            "puzzle" => nodes::puzzle(self.medium, self.root, target.trim()).map(Part::Nodes),
-            "puzzles" => self.puzzles(target.trim()),
+            "example" => nodes::example(place, target.trim()).map(Part::Nodes),
+            "puzzle" => nodes::puzzle(place, target.trim()).map(Part::Nodes),
+            "puzzles" => self.puzzles(place, target.trim()),
+            "no_nodes" => Ok(Part::Nodes(nodes::absence(place, ""))),
             "practice" => self.practice(target.trim()),
             "clone" => Ok(Part::Clone),
             _ => return None,
@@ -194,9 +196,9 @@ impl<'a> Lessons<'a> {
         Ok(Part::Stage(file, stage))
     }
 
-    fn puzzles(&self, id: &str) -> Result<Part<'a>, String> {
+    fn puzzles(&self, place: nodes::Place<'_>, id: &str) -> Result<Part<'a>, String> {
         self.course.and_then(|course| course.exercise(id)).ok_or_else(|| format!("there is no exercise `{id}`"))?;
-        nodes::puzzles(self.medium, self.root, id).map(Part::Nodes)
+        nodes::puzzles(place, id).map(Part::Nodes)
     }
 
     fn practice(&self, id: &str) -> Result<Part<'a>, String> {

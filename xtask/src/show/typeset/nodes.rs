@@ -1,4 +1,4 @@
-//! What `{{#example ID/NAME}}`, `{{#puzzles ID}}` and `{{#puzzle ID/NAME}}` stand for.
+//! What `{{#example ID/NAME}}`, `{{#puzzles ID}}`, `{{#puzzle ID/NAME}}` and `{{#no_nodes}}` stand for.
 //!
 //! In the book each is a `figure`, in which `nodes.js` lets the nodes run. Its text is what a reader sees where they
 //! can't run, and on paper.
@@ -10,14 +10,24 @@ use report::text::sentence;
 
 use super::medium::Medium;
 use crate::course::lesson_plays::{self, LessonPlays, Puzzle};
-use crate::course::recorded_runs;
+use crate::course::lessons::NodeCode;
+use crate::course::{recorded_runs, repository};
 
-const WITHOUT_NODES: &str = "To see the nodes run, open the book with `cargo xtask book`.";
-const WITHOUT_A_SERVER: &str =
-    "A recorded run is shown here if the book comes from a server, as with `cargo xtask book`.";
+const WITHOUT_A_SERVER: &str = "To see this run, open the book with `cargo xtask book`.";
+const WITHOUT_SOLUTIONS: &str =
+    "Nothing runs here, because the nodes are made from the reference solutions, and your copy of the course has none.";
+
+/// Where a directive stands.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Place<'a> {
+    pub medium: Medium,
+    pub root: &'a Path,
+    /// The Markdown file, seen from the book's source folder.
+    pub page: &'a str,
+}
 
 /// An example. The text around it does not need it, so the terminal leaves it out.
-pub(super) fn example(medium: Medium, root: &Path, target: &str) -> Result<String, String> {
+pub(super) fn example(place @ Place { medium, root, .. }: Place<'_>, target: &str) -> Result<String, String> {
     let (id, name) = target.split_once('/').ok_or_else(|| format!("`{target}` is not of the form ID/NAME"))?;
     if medium == Medium::Terminal {
         return Ok(String::new());
@@ -25,17 +35,21 @@ pub(super) fn example(medium: Medium, root: &Path, target: &str) -> Result<Strin
     let example = LessonPlays::load(root, id)?.examples.into_iter().find(|example| example.name == name);
     let example = example.ok_or_else(|| format!("{} has no example `{name}`", lesson_plays::path(id)))?;
     let attributes = format!("data-nodes=\"{id}\" data-example=\"{name}\" id=\"example-{name}\"");
-    let absent = if root.join(recorded_runs::path(id, name)).is_file() { WITHOUT_A_SERVER } else { WITHOUT_NODES };
+    let absent = if root.join(recorded_runs::path(id, name)).is_file() {
+        medium.framed("on-screen", WITHOUT_A_SERVER)
+    } else {
+        absence(place, &format!("#example-{name}"))
+    };
     let bug = if example.mutant.is_some() { " These nodes run code with a bug." } else { "" };
     let mut text = format!("**Example: {}.**{bug}\n\n", example.title);
     for (number, step) in (1..).zip(&example.steps) {
         let _ = writeln!(text, "{number}. {}", step.says.replace('\n', " "));
     }
-    Ok(figure(&attributes, &text, absent))
+    Ok(figure(&attributes, &text, &absent))
 }
 
 /// The puzzles of an exercise. In the book, its nodes are there to play with even if it has none.
-pub(super) fn puzzles(medium: Medium, root: &Path, id: &str) -> Result<String, String> {
+pub(super) fn puzzles(place @ Place { medium, root, .. }: Place<'_>, id: &str) -> Result<String, String> {
     let mut list = String::new();
     for Puzzle { title, mutant, start, bug, breaks, .. } in LessonPlays::load(root, id)?.puzzles {
         let _ = write!(list, "- **{title}.** {bug} Break by hand: *{}*.", sentence(&breaks));
@@ -47,27 +61,40 @@ pub(super) fn puzzles(medium: Medium, root: &Path, id: &str) -> Result<String, S
         list.push('\n');
     }
     Ok(match medium {
-        Medium::Book => figure(&format!("data-nodes=\"{id}\""), &list, WITHOUT_NODES),
+        Medium::Book => figure(&format!("data-nodes=\"{id}\""), &list, &absence(place, "#break_it")),
         Medium::Terminal => list,
     })
 }
 
 /// One puzzle, on a page that belongs to no chapter.
-pub(super) fn puzzle(medium: Medium, root: &Path, target: &str) -> Result<String, String> {
+pub(super) fn puzzle(place @ Place { medium, root, .. }: Place<'_>, target: &str) -> Result<String, String> {
     let (id, name) = target.split_once('/').ok_or_else(|| format!("`{target}` is not of the form ID/NAME"))?;
     let puzzle = LessonPlays::load(root, id)?.puzzles.into_iter().find(|puzzle| puzzle.name == name);
     let Puzzle { title, bug, goal, .. } =
         puzzle.ok_or_else(|| format!("{} has no puzzle `{name}`", lesson_plays::path(id)))?;
     let task = format!("**Puzzle: {title}.** {bug} {}", goal.unwrap_or_default());
     Ok(match medium {
-        Medium::Book => figure(&format!("data-nodes=\"{id}\" data-puzzle=\"{name}\""), &task, WITHOUT_NODES),
+        Medium::Book => {
+            let attributes = format!("data-nodes=\"{id}\" data-puzzle=\"{name}\" id=\"puzzle-{name}\"");
+            figure(&attributes, &task, &absence(place, &format!("#puzzle-{name}")))
+        }
         Medium::Terminal => format!("{task} (It runs in the book.)\n"),
     })
 }
 
-/// `absent` says why nothing runs in the figure, which needs no saying on paper.
+/// Why nothing runs in a figure, or where it does. That needs no saying on paper. `fragment` leads to the figure.
+pub(super) fn absence(Place { medium, root, page }: Place<'_>, fragment: &str) -> String {
+    let sentence = match (NodeCode::of(root), repository::site(root)) {
+        (NodeCode::Missing, Some(site)) => {
+            format!("This runs [on your course's site]({site}{}.html{fragment}).", page.trim_end_matches(".md"))
+        }
+        (NodeCode::Missing, None) => WITHOUT_SOLUTIONS.to_owned(),
+        (NodeCode::Solutions | NodeCode::Carried, _) => WITHOUT_A_SERVER.to_owned(),
+    };
+    medium.framed("on-screen", &sentence)
+}
+
 fn figure(attributes: &str, text: &str, absent: &str) -> String {
-    let absent = Medium::Book.framed("on-screen", absent);
     format!("<figure class=\"nodes\" {attributes}>\n\n{text}\n\n{absent}\n</figure>\n")
 }
 
@@ -90,11 +117,30 @@ mod tests {
         step = [{ at_us = 0, says = "A secret." }]
     "#;
 
+    fn place(medium: Medium, scratch: &Scratch) -> Place<'_> {
+        Place { medium, root: &scratch.0, page: "ch02/vote.md" }
+    }
+
+    #[test]
+    fn an_empty_box_says_why_or_links_to_itself_on_the_site() {
+        let scratch = Scratch::new("typeset-absence");
+        scratch.write(lesson_plays::path("vote"), PLAYS);
+        let place = place(Medium::Book, &scratch);
+        let boxes = || [example(place, "vote/a_run"), puzzle(place, "vote/twice"), puzzles(place, "vote")];
+        assert!(boxes().iter().flatten().all(|text| text.contains(WITHOUT_SOLUTIONS)));
+        scratch.write("course.toml", "site = 'https://example.org/ds'");
+        for (text, fragment) in boxes().into_iter().zip(["example-a_run", "puzzle-twice", "break_it"]) {
+            assert!(text.unwrap().contains(&format!("(https://example.org/ds/ch02/vote.html#{fragment})")));
+        }
+        scratch.write("solutions/a.rs", "");
+        assert!(boxes().iter().flatten().all(|text| text.contains(WITHOUT_A_SERVER)));
+    }
+
     #[test]
     fn without_nodes_a_reader_gets_the_tasks_and_only_commands_that_work() {
         let scratch = Scratch::new("typeset-nodes");
         scratch.write(lesson_plays::path("vote"), PLAYS);
-        let told = || puzzles(Medium::Terminal, &scratch.0, "vote").unwrap();
+        let told = || puzzles(place(Medium::Terminal, &scratch), "vote").unwrap();
         assert_eq!(told(), "- **Twice.** They vote twice. Break by hand: *One wins*.\n");
         scratch.write("solutions/a.rs", "");
         assert!(told().contains("cargo xtask play vote --mutant votes_twice") && !told().contains("secret"));
@@ -104,7 +150,7 @@ mod tests {
     fn the_book_refuses_an_example_that_is_not_there() {
         let scratch = Scratch::new("typeset-examples");
         scratch.write(lesson_plays::path("vote"), PLAYS);
-        let told = |target| example(Medium::Book, &scratch.0, target);
+        let told = |target| example(place(Medium::Book, &scratch), target);
         assert!(told("vote/a_run").unwrap().contains("data-example=\"a_run\""));
         assert_eq!(told("vote/a_rum").unwrap_err(), "lessons/plays/vote.toml has no example `a_rum`");
     }

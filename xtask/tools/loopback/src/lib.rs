@@ -30,6 +30,14 @@ pub struct Options {
 /// # Errors
 /// If the port can't be bound.
 pub fn serve(options: &Options, what: &str, router: impl FnOnce() -> Router) -> Result<(), Failure> {
+    serve_page(options, what, "", router)
+}
+
+/// As [`serve`], with the address of the page at this path.
+///
+/// # Errors
+/// If the port can't be bound.
+pub fn serve_page(options: &Options, what: &str, path: &str, router: impl FnOnce() -> Router) -> Result<(), Failure> {
     let cannot_listen = |error| {
         let port = options.port.map_or_else(|| "a port".to_owned(), |port| format!("port {port}"));
         Failure::new(format!(
@@ -39,7 +47,7 @@ pub fn serve(options: &Options, what: &str, router: impl FnOnce() -> Router) -> 
     };
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, options.port.unwrap_or(0))).map_err(cannot_listen)?;
     listener.set_nonblocking(true).map_err(cannot_listen)?;
-    let address = format!("http://{}/", listener.local_addr().map_err(cannot_listen)?);
+    let address = format!("http://{}/{path}", listener.local_addr().map_err(cannot_listen)?);
     println!("{address}");
     eprintln!("{what} is at this address until you press Ctrl-C.");
     let router = router().layer(middleware::from_fn(refuse_other_sites));

@@ -1,4 +1,6 @@
-// The nodes of an exercise as WebAssembly. They run in a worker, so that a long run does not stop the page.
+// The nodes of an exercise. As WebAssembly they run in a worker, so that a long run does not stop the page.
+
+import { loadFromServer } from "./server.js";
 
 // How long a run may take. Code with a bug may never end.
 const TIMEOUT_MS = 30_000;
@@ -11,7 +13,10 @@ export async function fetchFile(name) {
 }
 
 // A function that plays a request with a mutant (null: with the solution), one at a time. It throws a message for the player.
-export async function load({ id: exercise }) {
+// `showWaiting` is given what to show while the nodes are being compiled.
+export const load = ({ id, runner }, showWaiting) => (runner === "server" ? loadFromServer(id, showWaiting) : loadModule(id));
+
+async function loadModule(exercise) {
   // Not `compileStreaming`, which needs a server that knows the type of the file.
   const module = await WebAssembly.compile(await (await fetchFile(`${exercise}.wasm`)).arrayBuffer());
   let worker = null;

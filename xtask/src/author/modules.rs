@@ -1,4 +1,4 @@
-//! The nodes of each exercise as a module of WebAssembly.
+//! The nodes of each lesson as a module of WebAssembly, for the static site and for `handout --nodes`.
 //!
 //! A package is written into the target folder, with one program for each exercise: its solution, the mutants of its
 //! plays, and `harness/runners/web`. Cargo builds them side by side, and again only what has changed.
@@ -9,14 +9,14 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use xtask::author::prove::specimen;
-use xtask::build::compile;
-use xtask::course::library;
-use xtask::system::files;
-use xtask::system::meter::Meter;
-use xtask::{Context, Failure};
-
-use super::lesson::Lesson;
+use super::prove::specimen;
+use crate::build::compile;
+use crate::course::lessons::{self, Lesson};
+use crate::course::library;
+use crate::course::version::{File, Version};
+use crate::system::files;
+use crate::system::meter::Meter;
+use crate::{Context, Failure};
 
 /// The target that the modules are compiled for.
 pub const TARGET: &str = "wasm32-unknown-unknown";
@@ -51,9 +51,17 @@ fn other_rustc() -> Option<OsString> {
 }
 
 /// Whether the compiler has the standard library of [`TARGET`].
-pub fn has_target(context: &Context) -> bool {
+///
+/// # Errors
+/// If it has not, with the command that installs it.
+pub fn need_target(context: &Context) -> Result<(), Failure> {
     let rustc = other_rustc().or_else(|| env::var_os("RUSTC")).unwrap_or_else(|| "rustc".into());
-    compile::has_target(context, rustc, TARGET)
+    if compile::has_target(context, rustc, TARGET) {
+        return Ok(());
+    }
+    Err(Failure::new(format!(
+        "Nodes that run in a browser need Rust's WebAssembly target. Install it, and run this again:\n  rustup target add {TARGET}"
+    )))
 }
 
 fn package(context: &Context) -> PathBuf {
@@ -105,11 +113,8 @@ fn remap_paths_argument(context: &Context) -> String {
     format!("--config=target.{TARGET}.rustflags={}", serde_json::Value::from(flags))
 }
 
-/// Compiles the modules of these lessons. Returns the compiler's messages about those that don't compile.
-///
-/// # Errors
-/// If a solution or a mutant is missing, or a write fails.
-pub(super) fn build(
+/// Returns the compiler's messages about the modules that don't compile.
+fn build(
     context: &Context,
     lessons: &[Lesson],
     optimised: Optimised,
@@ -122,6 +127,8 @@ pub(super) fn build(
     for lesson in lessons {
         // Cargo puts it back at once if nothing has changed. If the build fails, no old module is left.
         let _ = fs::remove_file(module(context, &lesson.id));
+    }
+    for lesson in lessons {
         sources(context, lesson)?.iter().try_for_each(|(path, text)| write(path, text))?;
     }
     let manifest_path = package.join("Cargo.toml");
@@ -139,46 +146,38 @@ pub(super) fn build(
     Ok((!output.success).then(|| output.error_text()))
 }
 
+/// Compiles the modules of these lessons. Returns an error for those that don't compile; the others are [`built`].
+///
+/// # Errors
+/// Also if a solution or a mutant is missing, or a write fails.
+pub fn compile(context: &Context, lessons: &[Lesson], optimised: Optimised, meter: &Meter) -> Result<(), Failure> {
+    let Some(errors) = build(context, lessons, optimised, meter)? else { return Ok(()) };
+    let lacking: Vec<&str> = lessons.iter().filter(|it| built(context, it).is_none()).map(|it| &*it.id).collect();
+    Err(Failure::new(format!(
+        "These lessons have no nodes, because their code does not compile for {TARGET}: {}.\n\n{errors}",
+        lacking.join(", ")
+    )))
+}
+
 /// The module that the last build has left for a lesson.
-pub(super) fn built(context: &Context, lesson: &Lesson) -> Option<PathBuf> {
+pub fn built(context: &Context, lesson: &Lesson) -> Option<PathBuf> {
     Some(module(context, &lesson.id)).filter(|module| module.is_file())
 }
 
-/// The same, if neither its solution, its mutants nor the harness have changed since.
-pub(super) fn up_to_date(context: &Context, lesson: &Lesson) -> Option<PathBuf> {
-    let module = built(context, lesson)?;
-    let is_same = |(path, text): &(PathBuf, String)| fs::read_to_string(path).is_ok_and(|there| there == *text);
-    (sources(context, lesson).ok()?.iter().all(is_same) && is_newer_than_its_sources(&module)).then_some(module)
-}
-
-/// Cargo lists the sources beside a module, as a rule of make.
-fn is_newer_than_its_sources(module: &Path) -> bool {
-    let date = |path: &Path| fs::metadata(path).and_then(|file| file.modified()).ok();
-    let rule = fs::read_to_string(module.with_extension("d")).unwrap_or_default().replace("\\ ", "\0");
-    let made = date(module);
-    let is_older = |source: &str| date(Path::new(&source.replace('\0', " "))).is_some_and(|it| Some(it) <= made);
-    rule.split_once(": ").is_some_and(|(_, sources)| sources.split_whitespace().all(is_older))
-}
-
-#[cfg(test)]
-mod tests {
-    use std::time::{Duration, SystemTime};
-
-    use super::*;
-
-    #[test]
-    fn a_module_is_stale_once_a_source_is_newer_or_gone() {
-        let folder = tempfile::tempdir().unwrap();
-        let [source, module] = ["a source.rs", "raft.wasm"].map(|name| folder.path().join(name));
-        let file = fs::File::create(&source).unwrap();
-        fs::write(&module, "").unwrap();
-        let rule = format!("raft.wasm: {}\n", source.display().to_string().replace(' ', "\\ "));
-        fs::write(module.with_extension("d"), rule).unwrap();
-        assert!(is_newer_than_its_sources(&module));
-        file.set_modified(SystemTime::now() + Duration::from_secs(60)).unwrap();
-        assert!(!is_newer_than_its_sources(&module));
-        drop(file);
-        fs::remove_file(&source).unwrap();
-        assert!(!is_newer_than_its_sources(&module));
-    }
+/// The modules of all lessons, as files of a handout.
+///
+/// # Errors
+/// If the target is missing, or a lesson gets no module.
+pub fn for_handout(context: &Context) -> Result<Version, Failure> {
+    need_target(context)?;
+    let lessons = lessons::with_nodes(context)?;
+    let optimised = if env::var_os(compile::UNOPTIMISED_ENV).is_some() { Optimised::Engine } else { Optimised::All };
+    compile(context, &lessons, optimised, &Meter::new())?;
+    let read = |lesson: &Lesson| {
+        let path = module(context, &lesson.id);
+        let bytes =
+            fs::read(&path).map_err(|error| Failure::new(format!("{} can't be read: {error}.", path.display())))?;
+        Ok((lessons::carried_module(&lesson.id), File::new(bytes)))
+    };
+    lessons.iter().map(read).collect()
 }

@@ -1,0 +1,84 @@
+//! Plain `cargo xtask book`, on a machine without the WebAssembly target.
+
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Stdio};
+
+use testkit::browser::Browser;
+use xtask::author::modules::RUSTC_ENV;
+use xtask::system::interrupt::Guarded;
+
+/// The server of the book, which ends with this value.
+pub struct Served {
+    /// What it has printed.
+    pub address: String,
+    _server: Guarded,
+}
+
+impl Served {
+    pub fn start(args: &[&str], env: &[(&str, &str)]) -> Served {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_book"));
+        command.arg("--no-open").args(args).env(RUSTC_ENV, "no-such-rustc").envs(env.iter().copied());
+        let server = Guarded::spawn(command.stdin(Stdio::null()).stdout(Stdio::piped())).unwrap();
+        let address = BufReader::new(server.stdout().expect("it is a pipe")).lines().next().unwrap().unwrap();
+        Served { address, _server: server }
+    }
+}
+
+/// Scrolls to a frame, and waits until it shows this.
+fn await_in_frame(browser: &Browser, frame: &str, css: &str) {
+    browser.finds(frame);
+    browser.value(&format!("all({frame:?})[0].scrollIntoView()"));
+    browser.waits_for_a_build(&format!("Boolean(all({frame:?})[0].contentDocument?.querySelector({css:?}))"));
+}
+
+#[test]
+#[ignore = "push tier: compiles the nodes of a lesson, and needs Chromium"]
+fn the_plain_book_runs_its_nodes_without_webassembly_and_a_puzzle_is_solved() {
+    let browser = Browser::start();
+    let book = Served::start(&[], &[]);
+    browser.open(&format!("{}tour.html", book.address));
+    let frame = "figure[data-puzzle=paid_twice] iframe";
+    await_in_frame(&browser, frame, "#stage .node, .box.bad");
+    browser.enter(frame);
+    crate::puzzles::solve(&browser, "exactly_once", "paid_twice");
+    assert_eq!(browser.value("performance.getEntries().some(({ name }) => name.endsWith('.wasm'))"), false);
+
+    browser.open(&format!("{}ch03/exactly_once.html", book.address));
+    assert_eq!(browser.value("typeof Figures"), "object");
+    browser.enter("figure.nodes[data-example] iframe");
+    browser.sees("#guide", "Step 1 of");
+}
+
+#[cfg(unix)]
+#[test]
+#[ignore = "push tier: needs Chromium"]
+fn a_box_shows_that_it_is_being_compiled_and_then_why_that_has_failed() {
+    use std::os::unix::fs::PermissionsExt;
+
+    let browser = Browser::start();
+    let scratch = testkit::Scratch::new("failed-nodes");
+    let [cargo, failed, log, target] =
+        ["cargo", "failed", "log", "target"].map(|name| scratch.path(name).display().to_string());
+    let wait = format!("until [ -e '{failed}' ] || [ ! -e '{cargo}' ]; do sleep 0.1; done");
+    scratch.write(
+        "cargo",
+        format!("#!/bin/sh\necho \"$@\" >> '{log}'\n{wait}\necho 'error: <no> linker' >&2; exit 101\n"),
+    );
+    std::fs::set_permissions(&cargo, std::fs::Permissions::from_mode(0o755)).unwrap();
+    let book = Served::start(&["--tour"], &[("CARGO", &cargo), ("CARGO_TARGET_DIR", &target)]);
+    browser.open(&book.address);
+    let frame = "figure[data-puzzle=paid_twice] iframe";
+    let text = || browser.value(&format!("all({frame:?})[0].contentDocument.body.innerText")).to_string();
+    await_in_frame(&browser, frame, ".waiting b");
+    assert!(text().contains("being compiled"), "{}", text());
+    scratch.write("failed", "");
+    await_in_frame(&browser, frame, ".box.bad");
+    assert!(text().contains("error: <no> linker") && text().contains("reload"), "{}", text());
+    // The last puzzle is far below, and is compiled all the same.
+    while !std::fs::read_to_string(&log).unwrap().contains("ch07/replicated_kv") {
+        assert!(
+            scratch.path("log").metadata().unwrap().modified().unwrap().elapsed().unwrap_or_default().as_secs() < 120
+        );
+        std::thread::sleep(std::time::Duration::from_millis(100));
+    }
+}

@@ -28,7 +28,10 @@ pub const SHARED: [(&str, &str); 19] = [
     ("storage.js", include_str!("page/storage.js")),
     ("dom.js", include_str!("page/dom.js")),
     ("inspector.js", concat!(of_render!("values.js"), of_render!("picture.js"), of_render!("inspector.js"))),
-    ("inspector.css", concat!(of_render!("picture.css"), of_render!("inspector.css"))),
+    (
+        "inspector.css",
+        concat!(of_render!("picture.css"), of_render!("inspector.css"), include_str!("page/drawings.css")),
+    ),
 ];
 
 /// A page with the cluster and its diagram in place of the comment `<!-- stage.html -->`. Other files stay as they are.

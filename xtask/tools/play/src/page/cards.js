@@ -2,9 +2,10 @@
 
 import { byId, make, show } from "./dom.js";
 import { drawingOfNode } from "./drawings.js";
+import { namedSentence } from "./names.js";
 import * as offers from "./offers.js";
 import { offered, row } from "./panels.js";
-import { groupsOf, isBlamed, partsOf, reworded } from "./scene.js";
+import { groupsOf, isBlamed, partsOf, titleOf } from "./scene.js";
 
 const MAX_IN_ONE_COLUMN = 9;
 
@@ -17,12 +18,13 @@ function moves(session, scene, node, commands) {
   const faults = [...offers.ofLife(session, node), ...offers.ofIsolation(session, scene, node), ...offers.ofHealing(session, scene)];
   const linkButtons = buttons(links);
   for (const button of linkButtons) button.classList.add("for-link");
+  const called = namedSentence(session.run, node.code);
   const rows = [
-    row(`Ask ${node.id}:`, buttons(offers.ofMenu(session, node))),
+    row(`Ask ${called}:`, buttons(offers.ofMenu(session, node))),
     row("Fire timer:", buttons(offers.ofTimers(session, node))),
-    row(`Faults of ${node.id}:`, [...buttons(faults), ...linkButtons]),
+    row(`Faults of ${called}:`, [...buttons(faults), ...linkButtons]),
   ];
-  return rows.some(Boolean) && make("div", { id: "node", "data-key": "moves", role: "group", "aria-label": `Moves of ${node.id}` }, rows);
+  return rows.some(Boolean) && make("div", { id: "node", "data-key": "moves", role: "group", "aria-label": `Moves of ${called}` }, rows);
 }
 
 function nextTimer({ timers: [timer] }, time_us) {
@@ -40,7 +42,8 @@ function demoMoves(session, node, commands) {
 }
 
 function card(session, scene, node, commands) {
-  const { lane, name, life, role } = node;
+  const { lane, life, role } = node;
+  const title = titleOf(node);
   const { spotlight } = session;
   const isSelected = lane === session.node;
   const said = node.talk.findLast(({ kind }) => kind === "said");
@@ -54,8 +57,8 @@ function card(session, scene, node, commands) {
   };
   const head = make(
     "div.head",
-    make("button.plain.name", { "data-key": `select-${lane}`, "aria-pressed": String(isSelected) }, node.isLiar ? node.id : name),
-    life !== "down" && role && make(`span.picture-role.picture-${role.colour}`, role.text),
+    make("button.plain.name", { "data-key": `select-${lane}`, "aria-pressed": String(isSelected) }, title.name),
+    life !== "down" && title.role && make(`span.picture-role.picture-${role.colour}`, role.text),
     life !== "up" && make("span.life", life === "down" ? "down, with this on its disk:" : life),
     life !== "down" && nextTimer(node, session.time_us),
   );
@@ -67,7 +70,7 @@ function card(session, scene, node, commands) {
     head,
     parts.length > 0 ? Picture.draw(parts, before, isSpoken) : life === "down" && make("p.soft", "nothing"),
     drawingOfNode(session, scene, node),
-    said && life !== "down" && !session.isDemo && make(`p.said.${said.event.tone ?? "plain"}`, reworded(session, said.words)),
+    said && life !== "down" && !session.isDemo && make(`p.said.${said.event.tone ?? "plain"}`, said.words),
     session.isDemo ? demoMoves(session, node, commands) : isSelected && !isNarrow() && moves(session, scene, node, commands),
   );
 }

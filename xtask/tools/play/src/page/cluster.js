@@ -2,9 +2,9 @@
 
 import { bubble } from "./bubble.js";
 import { make, ms, show } from "./dom.js";
-import { Room, labelOf, leaderOf } from "./labels.js";
+import { Room, labelOf, leaderOf, widthOf } from "./labels.js";
 import { ofLink } from "./offers.js";
-import { groupsOf, isBetweenNodes, isBlamed, kindOf, messageOf, timerShare, wordsOf } from "./scene.js";
+import { eventWords, groupsOf, isBetweenNodes, isBlamed, kindOf, messageOf, timerShare, titleOf, wordsOf } from "./scene.js";
 
 // The diameter of a node: of a few, of more than FEW, and of more than MANY.
 const DISCS = [46, 38, 26];
@@ -12,6 +12,8 @@ const [FEW, MANY] = [5, 12];
 // The size of a message's arrow, and the offset of a link's two directions from its middle line.
 const ARROW = 18;
 const SIDE = 9;
+// What a disc needs besides the letters of a name.
+const NAME_PADDING = 18;
 const LABEL_WIDTH = 170;
 // How many labels a step of a walkthrough has at most, besides those of held messages.
 const MAX_LABELS = 2;
@@ -20,8 +22,11 @@ const LOSS_US = 4000;
 
 // Geometry.
 
-function layOut(number, { clientWidth: width, clientHeight: height }) {
+function layOut(nodes, { clientWidth: width, clientHeight: height }) {
+  const number = nodes.length;
   const disc = DISCS[Number(number > FEW) + Number(number > MANY)];
+  // A disc is stretched until the longest word of its name fits.
+  const widths = nodes.map(({ id, code }) => (id === code ? disc : Math.max(disc, ...id.split(" ").map((word) => Math.ceil(widthOf(word, true)) + NAME_PADDING))));
   // Two nodes stand side by side; of more, the first is at the top.
   const angle = (lane) => (2 * Math.PI * lane) / number - (number === 2 ? Math.PI / 2 : 0);
   const points = Array.from({ length: number }, (_, lane) => ({ x: Math.sin(angle(lane)), y: -Math.cos(angle(lane)) }));
@@ -30,17 +35,17 @@ function layOut(number, { clientWidth: width, clientHeight: height }) {
     const [least, span] = [Math.min(...values), Math.max(...values) - Math.min(...values)];
     return values.map((value) => (span < 0.01 ? length / 2 : margin + ((value - least) / span) * (length - 2 * margin)));
   };
-  const [xs, ys] = [stretch("x", width, disc / 2 + 18), stretch("y", height, disc / 2 + (number > FEW ? 8 : 20))];
-  return { disc, width, height, places: xs.map((x, lane) => ({ x, y: ys[lane] })) };
+  const [xs, ys] = [stretch("x", width, Math.max(disc / 2 + 18, ...widths.map((wide, lane) => (Math.abs(points[lane].x) > 0.01 ? wide / 2 + 6 : 0)))), stretch("y", height, disc / 2 + (number > FEW ? 8 : 20))];
+  return { disc, widths, width, height, places: xs.map((x, lane) => ({ x, y: ys[lane] })) };
 }
 
 // The point at this share of the way from the edge of one node to that of another, on the right of the link.
-function along({ disc, places }, from, to, share, side = SIDE) {
+function along({ disc, widths, places }, from, to, share, side = SIDE) {
   const [start, end] = [places[from], places[to]];
   const [dx, dy] = [end.x - start.x, end.y - start.y];
   const length = Math.hypot(dx, dy);
-  const edge = Math.min(0.45, (disc / 2 + ARROW * 0.75) / length);
-  const part = edge + share * (1 - 2 * edge);
+  const edge = (lane) => Math.min(0.45, (disc / 2 + ((widths[lane] - disc) / 2) * (dx / length) ** 2 + ARROW * 0.75) / length);
+  const part = edge(from) + share * (1 - edge(from) - edge(to));
   return { x: start.x + part * dx - (side * dy) / length, y: start.y + part * dy + (side * dx) / length, angle: Math.atan2(dy, dx) };
 }
 
@@ -52,17 +57,17 @@ function disc(session, scene, layout, room, node, commands) {
   const isInGroup = groupsOf(scene).some(([, lanes]) => lanes.includes(node.lane));
   const { lane, id, life, role, timers } = node;
   const point = layout.places[lane];
-  const caption = layout.places.length <= FEW && (life === "up" ? (role?.text ?? (isInGroup ? "" : node.name.slice(id.length).trim())) : life);
+  const caption = layout.places.length <= FEW && (life === "up" ? (role ? titleOf(node).role?.text : !isInGroup && node.name.slice(id.length).trim()) : life);
   const isAbove = point.y < layout.height / 2 - 1;
-  room.take(point, layout.disc);
+  room.take(point, layout.widths[lane], layout.disc);
   if (caption) room.take({ x: point.x, y: point.y + (isAbove ? -1 : 1) * (layout.disc / 2 + 9) }, 7 * caption.length, 16);
   const attributes = {
     "data-key": `disc-${lane}`,
     "aria-pressed": String(lane === session.node),
     // The keyboard reaches the node's card.
     tabindex: -1,
-    class: [life, `picture-${role?.colour ?? "grey"}`, isBlamed(session, lane) && "blamed"].filter(Boolean).join(" "),
-    style: `${at(point)} --size: ${layout.disc}px; --left: ${timers[0] ? timerShare(session, lane, timers[0]).toFixed(3) : 0};`,
+    class: [life, `picture-${role?.colour ?? "grey"}`, id !== node.code && "named", isBlamed(session, lane) && "blamed"].filter(Boolean).join(" "),
+    style: `${at(point)} --size: ${layout.disc}px; --wide: ${layout.widths[lane]}px; --left: ${timers[0] ? timerShare(session, lane, timers[0]).toFixed(3) : 0};`,
     onclick: () => commands.selectNode(lane),
   };
   return make("button.disc", attributes, make("b", id), caption && make(`span.caption.${isAbove ? "above" : "below"}`, caption));
@@ -146,20 +151,21 @@ function messages(session, scene, layout, room, commands) {
   return [leaders, ...drawn.map(pill), selected && bubble(session, scene, layout, { ...selected, gap: ARROW }, commands)];
 }
 
-function losses({ run, event, time_us }, layout) {
+function losses(session, layout) {
+  const { run, event, time_us } = session;
   const crosses = [];
   for (let id = event; id >= 0 && run.event(id).at_us > time_us - LOSS_US; id--) {
     const message = run.event(id).kind === "lost" && messageOf(run, run.event(id));
     if (!message || !isBetweenNodes(run, message) || message.from === message.to) continue;
     const point = along(layout, message.from, message.to, run.event(id).text.endsWith("is down") ? 1 : 0.5);
-    crosses.push(make("span.loss", { style: at(point), title: `${ms(run.event(id).at_us)}: ${run.event(id).words}` }, "✕"));
+    crosses.push(make("span.loss", { style: at(point), title: `${ms(run.event(id).at_us)}: ${eventWords(session, run.event(id))}` }, "✕"));
   }
   return crosses;
 }
 
 export function drawCluster(ring, session, scene, commands) {
   ring.classList.toggle("many", scene.nodes.length > FEW);
-  const layout = layOut(scene.nodes.length, ring);
+  const layout = layOut(scene.nodes, ring);
   const room = new Room(layout.width, layout.height);
   const groups = groupsOf(scene).map((one) => group(layout, room, one));
   const links = scene.nodes.flatMap(({ lane: b }) => scene.nodes.slice(0, b).map(({ lane: a }) => link(session, scene, layout, a, b, commands)));

@@ -1,6 +1,7 @@
 // The drawings that belong to one algorithm each. `Drawing` in `xtask::course::lesson_picture` says what they read.
 
 import { make, ms } from "./dom.js";
+import { namedSentence, namedValue } from "./names.js";
 import { isBetweenNodes } from "./scene.js";
 
 const { at, fill, inner, tree } = Values;
@@ -21,15 +22,15 @@ function answersOf({ run }, { nodes }) {
   const reply = run.messages.find(({ label }) => at(tree(label), "time_ms"));
   if (!reply) return [];
   const begin_ms = Number(at(tree(reply.label), "time_ms").text) - Math.floor(reply.sent_us / 1000);
-  const answer = (id) => ({ event, words }) => {
-    const found = /the time is (\d+) to (\d+)$|the timestamp (\d+)$|does not know the time/.exec(words);
+  const answer = (who) => ({ event, words }) => {
+    const found = /the time is (\d+) to (\d+)$|the timestamp (\d+)$|does not know the time/.exec(event.words);
     if (!found) return [];
-    return { event, true_ms: begin_ms + Math.floor(event.at_us / 1000), bounds_ms: found.slice(1).filter(Boolean).map(Number), words: `${id} ${words}` };
+    return { event, true_ms: begin_ms + Math.floor(event.at_us / 1000), bounds_ms: found.slice(1).filter(Boolean).map(Number), who, words };
   };
-  return nodes.flatMap(({ id, talk }) => talk.flatMap(answer(id))).sort((one, other) => one.event.id - other.event.id);
+  return nodes.flatMap(({ code, talk }) => talk.flatMap(answer(namedSentence(run, code)))).sort((one, other) => one.event.id - other.event.id);
 }
 
-function intervalRow({ event, true_ms, bounds_ms, words }, reach_ms) {
+function intervalRow({ event, true_ms, bounds_ms, who, words }, reach_ms) {
   const [earliest_ms, latest_ms] = bounds_ms;
   const place = (time_ms) => 0.5 + (time_ms - true_ms) / (2 * reach_ms);
   const style = `left: ${percent(place(earliest_ms))}; right: ${percent(1 - place(latest_ms ?? earliest_ms))};`;
@@ -37,7 +38,7 @@ function intervalRow({ event, true_ms, bounds_ms, words }, reach_ms) {
   const isWrong = isInterval && (true_ms < earliest_ms || true_ms > latest_ms);
   const ends = bounds_ms.map((time_ms) => make("span", String(time_ms)));
   const mark = ends.length === 0 ? make("span.unbounded") : make(isInterval ? "span.interval" : "span.timestamp", { style, class: isWrong && "bad" }, ends);
-  const title = isInterval ? `${words.split(" ")[0]} answers with an interval that is ${latest_ms - earliest_ms} ms wide` : words;
+  const title = isInterval ? `${who} answers with an interval that is ${latest_ms - earliest_ms} ms wide` : `${who} ${words}`;
   return make("div.answer", make("p", make("span.soft", `At ${ms(event.at_us)}, `), title), make("div.axis", mark, make("span.true-time", make("span", `true time ${true_ms}`))));
 }
 
@@ -91,10 +92,10 @@ function hashTree({ run, event }, { nodes }, { children }) {
 // Successive values differ in colour and in shape.
 const VALUE_HUES = [195, 330, 60];
 
-function tally({ key, value: voters }, needed, { nodes }) {
+function tally({ key, value: voters }, needed, { run, nodes }) {
   const value = inner(tree(key)).text;
   const ids = voters.items.map((item) => item.value.text);
-  const vote = (id) => make("span.vote", { class: nodes.some((node) => node.id === id && node.isLiar) && "of-liar" }, id);
+  const vote = (id) => make("span.vote", { class: nodes.some((node) => node.code === id && node.isLiar) && "of-liar" }, namedValue(run, id));
   const missing = Array.from({ length: Math.max(0, needed - ids.length) }, () => make("span.vote.missing"));
   const attributes = { class: value % 2 === 1 && "round", style: `--hue: ${VALUE_HUES[value % VALUE_HUES.length]};`, title: `${ids.length} of the ${needed} votes that are needed` };
   return make("span.tally", attributes, make("b", `for ${value}`), ids.map(vote), missing);
@@ -108,7 +109,7 @@ function tallies(session, scene, node) {
     const votes = itemsOf(at(state, field)).map((item) => tally(item, needed, scene));
     return make("div.tallies", { class: field }, make("span.picture-label", field), votes.length > 0 ? votes : make("span.picture-empty", "none"));
   };
-  const title = (key) => broadcasts.length > 1 && make("p.soft", fill("broadcast {number} of {origin}", tree(key)) ?? key);
+  const title = (key) => broadcasts.length > 1 && make("p.soft", namedSentence(session.run, fill("broadcast {number} of {origin}", tree(key)) ?? key));
   return broadcasts.flatMap(({ key, value }) => [title(key), ...Object.entries(quorums).map(row(value))]);
 }
 

@@ -13,7 +13,7 @@ const GRID_PX = 8;
 
 const ruler = document.createElement("canvas").getContext("2d");
 
-function widthOf(text, isBold) {
+export function widthOf(text, isBold) {
   ruler.font = `${isBold ? "600 " : ""}${FONT}`;
   return ruler.measureText(text).width;
 }

@@ -1,5 +1,7 @@
 // The state at the event that is shown: what the run says, with what only the moves know.
 
+import { isSaidBy, namedSentence, namedValue, shortName } from "./names.js";
+
 const SOON_US = 30_000;
 // At how many events of a run its states are searched for variants.
 const SAMPLES = 12;
@@ -20,18 +22,20 @@ export function isNotable(run, event) {
 let last = null;
 
 // { nodes, messages, isCut(from, to), isAnyCut, step }, where step is the events of the last step.
-// A node's id is "n1", and its name may say more: "n1 (g1)".
+// A node's id is what it is called, "n1" or "hotel", and its name may say more: "n1 (g1)". Its code is always "n1".
 export function sceneOf(session) {
   const { run, answer, event } = session;
   if (last?.run !== run || last.event !== event) {
     const { nodes, messages } = run.at(event);
     const cuts = answer.cuts.findLast((cuts) => cuts.event <= event)?.links ?? [];
     const first = run.event(event)?.step ?? event;
-    const talk = nodeLogsOf(run, event);
+    const talk = nodeLogsOf(session, event);
     const nodeOf = (node, lane) => {
       const isLiar = node.name.endsWith("(liar)");
       const role = isLiar ? LIAR : partsOf(session, lane, event).find(({ as }) => as === "role");
-      return { ...node, lane, id: `n${lane + 1}`, ...answer.nodes[lane], talk: talk[lane], isLiar, role };
+      const names = { code: `n${lane + 1}`, id: shortName(run, lane), name: run.lanes[lane] };
+      const timers = node.timers.map((timer) => ({ ...timer, words: namedValue(run, timer.words) }));
+      return { ...node, lane, ...names, timers, ...answer.nodes[lane], talk: talk[lane], isLiar, role };
     };
     last = {
       run,
@@ -70,15 +74,28 @@ function variantsOf(run) {
   return new Set([...names.values()].filter((set) => set.size > 1).flatMap((set) => [...set]));
 }
 
-// A text with the lesson's words in place of those of the code.
-export const reworded = ({ status }, text) => (status.picture?.words ?? []).reduce((result, [phrase, words]) => result.replaceAll(phrase, words), text);
+const withWords = ({ status }, text) => (status.picture?.words ?? []).reduce((result, [phrase, words]) => result.replaceAll(phrase, words), text);
+
+// A sentence with the lesson's words and names in place of those of the code.
+export const reworded = (session, text) => namedSentence(session.run, withWords(session, text));
+
+// The same for a value, in which a name has no article.
+export const rewordedValue = (session, text) => namedValue(session.run, withWords(session, text));
+
+// What a node's card and disc say of it: { name, role }. Neither repeats the other.
+export function titleOf({ id, name, role, isLiar }) {
+  const tag = name.slice(id.length).trim();
+  // "watcher A" is a Watcher, but the "old leader" may or may not be a Leader.
+  const isRoleSaid = role && [id, id.replace(/ \w$/, "")].some((name) => name.toLowerCase() === role.text.toLowerCase());
+  return { name: isLiar || (tag && role && isSaidBy(tag, role.text)) ? id : name, role: isRoleSaid ? undefined : role };
+}
 
 function rewordedPart(session, part) {
-  const reword = (text) => text && reworded(session, text);
+  const reword = (text) => text && rewordedValue(session, text);
   const { label, field, text, items, rows, cells } = part;
   const empty = session.status.picture?.nodes.find((look) => look.label === label)?.empty;
   if (empty && (items ?? rows ?? cells)?.length === 0) return { as: "value", label, field, text: empty };
-  return { ...part, text: reword(text), items: items?.map(reword), rows: rows?.map((row) => row.map(reword)), cells: cells?.map((cell) => ({ ...cell, text: reword(cell.text) })) };
+  return { ...part, text: reword(text), items: items?.map(reword), rows: rows?.map((row) => row.map(reword)), cells: cells?.map((cell) => ({ ...cell, label: cell.label && namedValue(session.run, cell.label), text: reword(cell.text) })) };
 }
 
 // The picture of a node after an event. See picture.js.
@@ -140,7 +157,7 @@ export function wordsOf(session, message) {
   const { run } = session;
   return memo(run, `message ${message.label}`, () => {
     const { kind, detail } = isBetweenNodes(run, message) ? Picture.message(message.label, lessonFor(session, message)) : { kind: "", detail: message.label };
-    return { kind, detail: reworded(session, detail), hue: hueOf(session, message) };
+    return { kind, detail: (isBetweenNodes(run, message) ? rewordedValue : reworded)(session, detail), hue: hueOf(session, message) };
   });
 }
 
@@ -149,7 +166,7 @@ export function eventWords(session, event) {
   const message = messageOf(session.run, event);
   if (!message) return reworded(session, event.words);
   const { kind, detail } = wordsOf(session, message);
-  return event.words.replace(message.label, () => (kind && detail ? `${kind} (${detail})` : kind || detail));
+  return namedSentence(session.run, event.words.replace(message.label, () => (kind && detail ? `${kind} (${detail})` : kind || detail)));
 }
 
 // The groups of nodes, whose names end alike, as in "n1 (g1)": [[name, lanes]].
@@ -175,18 +192,19 @@ export const isBetweenNodes = (run, { from, to }) => from < run.nodes && to < ru
 export const messageOf = (run, event) => run.messages[event.message];
 
 // For each node what it was asked for, what it has answered or announced, and its crashes: [{ event, words, kind }].
-function nodeLogsOf(run, until) {
+function nodeLogsOf(session, until) {
+  const { run } = session;
   const talk = Array.from({ length: run.nodes }, () => []);
   for (const event of run.events.slice(0, until + 1)) {
     const message = event.kind === "send" && messageOf(run, event);
     if (message && !isBetweenNodes(run, message)) {
-      talk[message.to]?.push({ event, words: message.label, kind: "asked" });
-      talk[message.from]?.push({ event, words: message.label, kind: "said" });
+      talk[message.to]?.push({ event, words: wordsOf(session, message).detail, kind: "asked" });
+      talk[message.from]?.push({ event, words: wordsOf(session, message).detail, kind: "said" });
     } else if (event.kind === "life") {
       talk[event.lane]?.push({ event, words: event.words, kind: "life" });
     } else if (event.kind === "note" && !isTimer(event)) {
       const kind = event.step === event.id ? "asked" : event.tone === "fault" ? "life" : "said";
-      talk[event.lane]?.push({ event, words: event.words, kind });
+      talk[event.lane]?.push({ event, words: memo(run, `words ${event.id}`, () => reworded(session, event.words)), kind });
     }
   }
   return talk;

@@ -3,6 +3,7 @@
 
 import { make, ms, show } from "./dom.js";
 import { Room, labelOf, leaderOf } from "./labels.js";
+import { shortName } from "./names.js";
 import { isBetweenNodes, isTimer, kindOf, messageOf, reworded, wordsOf } from "./scene.js";
 
 // Without steps, the diagram has this many of the last events.
@@ -108,7 +109,7 @@ export function drawSpaceTime(element, session) {
   const { run, event: last, spotlight } = session;
   if (element.clientWidth < MIN_WIDTH_PX) return;
   const lanes = [...run.lanes.keys()].filter((lane) => lane < run.nodes || run.events.some((event) => event.lane === lane));
-  const name = (lane) => (lane < run.nodes && !run.lanes[lane].endsWith("(liar)") ? `n${lane + 1}` : run.lanes[lane]);
+  const name = (lane) => (lane < run.nodes && !run.lanes[lane].endsWith("(liar)") ? shortName(run, lane) : run.lanes[lane]);
   const gap = isAlone(run) ? Math.max(70, 170 / (lanes.length - 1)) : lanes.length > 5 ? 24 : 42;
   const [width, height] = [element.clientWidth, TOP + (lanes.length - 1) * gap + BOTTOM];
   const left = Math.min(120, 16 + 7.5 * Math.max(...lanes.map((lane) => name(lane).length)));

@@ -14,7 +14,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Picture {
-    /// What the nodes are called, in their order, in place of n1, n2 and so on.
+    /// What the nodes are called, in their order, in place of n1, n2 and so on. An empty name, or the end of the list,
+    /// leaves a node as it is. A run that begins with a token has the names only if it has exactly as many nodes.
     pub names: Vec<String>,
     /// What is shown of a node, after what the contract exposes. A path that a node does not have is skipped.
     pub nodes: Vec<Look>,
@@ -30,10 +31,25 @@ pub struct Picture {
     pub cases: BTreeMap<String, Vec<Case>>,
     /// Phrases of the code, each with the words that the lesson has for it. They are replaced in this order.
     pub words: Vec<(String, String)>,
-    /// The roles whose cards show only their first line until they are selected.
+    /// The roles and the groups whose cards show only their first line until they are selected.
     pub folded: Vec<String>,
+    /// The colour of the items on a card that have a certain word.
+    pub colours: BTreeMap<String, ItemColour>,
     /// What is drawn besides the fields.
     pub drawing: Option<Drawing>,
+}
+
+/// The colour of an item on a card.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ItemColour {
+    /// For what is well.
+    Green,
+    /// For what is in doubt.
+    Gold,
+    /// Light letters on dark, for what is over. It differs from the others also for a reader who sees no colours.
+    Black,
 }
 
 /// The template for a message in which a field has a certain value.
@@ -69,6 +85,13 @@ pub enum Drawing {
         shards: BTreeMap<String, String>,
         /// The mutants that take no locks.
         not_in: Vec<String>,
+    },
+    /// The revisions of a log, with each replica's `history` and each watcher's `watch.offset` below them.
+    Feed {},
+    /// A line in the diagram through the events at which the nodes record their state.
+    Cut {
+        /// A part of the text of these events. Those with the same text belong to one cut.
+        at: String,
     },
 }
 

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use book::nodes::{self, Lesson};
-use serde_json::Value;
+use serde_json::{Value, json};
 use xtask::course::lesson_picture::{Look, Shape};
 
 use crate::site::Site;
 use testkit::browser::{Browser, key};
 
-/// Goes through the open example. Returns the labels in its pictures, and its faults: a text that is cut off or is Rust
-/// syntax, a message that changes its colour, and a label that is not needed or covers an arrow.
+/// Goes through the open example. Returns the labels and the ids of nodes in its pictures, and its faults: a text that
+/// is cut off or is Rust syntax, a message that changes its colour, and a label that is not needed or covers an arrow.
 const STEP_THROUGH: &str = include_str!("step_through.js");
 
 const PUZZLES: &str = "figure.nodes:not([data-example]) iframe";
@@ -224,4 +224,153 @@ fn the_logs_line_up_across_the_cards_and_only_the_named_message_has_a_label() {
     let lefts = edges(&browser, "#cards .picture-entry", "left");
     assert_eq!(lefts, [lefts[0]; 3]);
     assert_eq!(browser.count("#diagram .label"), 1);
+}
+
+/// The ids of nodes, such as n3, that the examples and puzzles of a lesson show or speak of, each with the name of its play.
+fn ids_in(site: &Site, browser: &Browser, Lesson { id, plays, .. }: &Lesson) -> Vec<(String, String)> {
+    let mut ids = Vec::new();
+    for example in &plays.examples {
+        open_example(site, browser, id, &example.name);
+        ids.extend(texts(&browser.value(STEP_THROUGH)["ids"]).map(|id| (id, example.name.clone())));
+    }
+    for puzzle in &plays.puzzles {
+        browser.open(&site.address(&format!("nodes/index.html?exercise={id}&puzzle={}", puzzle.name)));
+        browser.click("[data-key=way]");
+        browser.finds("[data-key=walkthrough-next]");
+        browser.settle();
+        ids.extend(texts(&browser.value(STEP_THROUGH)["ids"]).map(|id| (id, puzzle.name.clone())));
+        let sentences = [&puzzle.title, &puzzle.bug, &puzzle.hint, &puzzle.right].into_iter().chain(&puzzle.goal);
+        let words = sentences.flat_map(|sentence| sentence.split(|letter: char| !letter.is_alphanumeric()));
+        ids.extend(words.filter(|word| word.starts_with('n')).map(|word| (word.to_owned(), puzzle.name.clone())));
+    }
+    ids
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn a_node_that_has_a_name_is_never_called_by_its_id() {
+    let (site, browser) = Site::visited();
+    browser.reduce_motion();
+    let recorded = nodes::recorded_lessons(&site.context).unwrap();
+    let mut named_lessons = Vec::new();
+    let mut faults = BTreeSet::new();
+    for lesson in site.lessons.iter().chain(&recorded) {
+        let names = lesson.plays.picture.iter().flat_map(|picture| &picture.names);
+        let pairs = names.zip(1..).map(|(name, number)| (name, format!("n{number}")));
+        let replaced: Vec<_> = pairs.filter(|(name, id)| !name.is_empty() && *name != id).map(|(_, id)| id).collect();
+        if replaced.is_empty() {
+            continue;
+        }
+        named_lessons.push(lesson.id.as_str());
+        let bare = ids_in(site, &browser, lesson).into_iter().filter(|(id, _)| replaced.contains(id));
+        faults.extend(bare.map(|(id, play)| format!("{}/{play} has {id}", lesson.id)));
+    }
+    assert!(named_lessons.contains(&"saga") && named_lessons.contains(&"change_feed"), "{named_lessons:?}");
+    assert!(faults.is_empty(), "{faults:#?}");
+    browser.has_no_errors();
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn names_keep_groups_and_liars_and_are_left_out_of_a_run_that_they_may_not_fit() {
+    let browser = at_step("saga", "sold_out", 1);
+    let lanes = ["n1 coord.", "n2 (g1)", "n3 (g1)", "n4 (liar)", "c1"];
+    let run = json!({ "lanes": lanes, "first": 0, "events": [], "messages": [], "nodes": [], "prints": [] });
+    let named = |names: &[&str], start: Option<&str>, expression: &str| {
+        let arguments = format!("{}, {}", json!({ "run": run, "start": start }), json!({ "names": names }));
+        browser.value(&format!(
+            "import('./names.js').then((names) => {{ const run = names.loadRun({arguments}); return {expression}; }})"
+        ))
+    };
+    let all = ["bank", "Ann", "", "Eve"];
+    assert_eq!(named(&all, Some("token"), "run.lanes"), json!(["bank", "Ann (g1)", "n3 (g1)", "Eve (liar)", "c1"]));
+    assert_eq!(named(&all[..1], None, "run.lanes.slice(0, 2)"), json!(["bank", "n2 (g1)"]));
+    assert_eq!(named(&all[..3], Some("token"), "run.lanes"), json!(lanes));
+    assert_eq!(named(&["a", "b", "c", "d", "e"], None, "run.lanes"), json!(lanes));
+    let sentence = named(&all, None, "names.namedSentence(run, 'n1 coord. tells n2 of {n1, n3} and n12')");
+    assert_eq!(sentence, "the bank tells Ann of {bank, n3} and n12");
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn a_card_says_once_what_its_node_is() {
+    let browser = at_step("saga", "sold_out", 1);
+    assert_eq!(
+        browser.value("all('.disc').map((it) => it.textContent)"),
+        json!(["coordinator", "flight", "hotel", "car"])
+    );
+    assert_eq!(browser.count("#cards .picture-role"), 0);
+    let title = "import('./scene.js').then(({ titleOf }) => titleOf({ id: 'n1', name: 'n1 coord.', role: { text: 'Coordinator' } }))";
+    assert_eq!(browser.value(title), json!({ "name": "n1", "role": { "text": "Coordinator" } }));
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn an_offset_moves_along_the_log_and_a_restart_forgets_it() {
+    let browser = at_step("change_feed", "one_number_is_enough", 3);
+    let is_at_revision = |revision: usize| {
+        edges(&browser, "[data-key=feed-2] .offset", "right")
+            == [edges(&browser, ".feed .number", "right")[revision - 1]]
+    };
+    let lengths = [4, 0, 1].map(|lane| browser.count(&format!("[data-key=feed-{lane}] .revision")));
+    assert_eq!(lengths, [2, 1, 2], "n1 is cut off from the log");
+    browser.sees("[data-key=feed-4]", "put a/x");
+    assert!(is_at_revision(2));
+    browser.press(&key::RIGHT.repeat(2));
+    browser.sees("[data-key=feed-2]", "no offset");
+    assert_eq!(browser.count("[data-key=feed-2] .offset, [data-key=node-2] .said"), 0);
+    browser.sees("[data-key=node-4] .timer", "timer “no heartbeat” in 150 ms");
+    browser.press(key::RIGHT);
+    browser.sees("[data-key=feed-2]", "offset 3");
+    assert!(is_at_revision(3));
+    let ticks = browser.value("all('[data-key=feed-2] .progress').map((it) => it.textContent)");
+    assert_eq!(ticks, json!(["", "✓", "✓", "", ""]), "each change is delivered once");
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn in_a_busy_diagram_only_the_messages_of_the_story_stand_out() {
+    let browser = at_step("coherent_store", "somebody_waits", 4);
+    assert!(browser.count(".flight.faint") > 20);
+    assert_eq!([".strong[data-kind=Over]", ".told[data-kind=Visit]"].map(|part| browser.count(part)), [3, 3]);
+    assert_eq!(at_step("saga", "sold_out", 6).count(".flight.faint"), 0);
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn a_transaction_in_the_log_outlives_its_leader_and_every_step_fits_a_laptop() {
+    let browser = at_step("own_store", "down_into_the_log", 1);
+    // For each step, the lengths of the logs of g1, and how many of its stores have appended.
+    let states = [([2, 1, 1], 0), ([2, 2, 2], 0), ([2, 2, 2], 0), ([2, 3, 2], 0), ([2, 3, 3], 1), ([2, 3, 3], 1)];
+    for (state, step) in states.into_iter().zip(1..) {
+        browser.sees("#guide", &format!("Step {step} of"));
+        let logs = [0, 1, 2].map(|lane| browser.count(&format!("[data-key=node-{lane}] .picture-entry")));
+        assert_eq!((logs, browser.count("#cards .picture-row")), state, "step {step}");
+        assert_eq!(browser.count(".node.down"), u64::from(step >= 3));
+        assert!(browser.is_in_sight("#guide") && browser.is_in_sight("#diagram"), "step {step}");
+        browser.press(key::RIGHT);
+    }
+    browser.sees("[data-key=node-1] .picture-role", "Leader");
+    browser.sees("#diagram", "done");
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn money_in_transit_crosses_the_cut() {
+    let browser = at_step("snapshot", "money_in_transit", 4);
+    let [cut, money] = [".snapshot-cut path", ".flight[data-kind=Money] line"]
+        .map(|part| ["left", "right"].map(|side| edges(&browser, part, side)[0]));
+    // n1 records first, and the sender n2 last.
+    assert!(cut[0] < money[0] && money[0] < cut[1] && cut[1] < money[1], "{cut:?} {money:?}");
+    assert_eq!(browser.count(".snapshot-cut"), 1);
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn a_dead_member_does_not_look_like_a_living_one() {
+    let browser = at_step("swim_membership", "back_from_the_dead", 2);
+    assert_eq!(browser.text("[data-key=node-0] .picture-item.picture-black"), "n3 Dead 0");
+    let colours = "all('[data-key=node-0] .picture-item').map((it) => getComputedStyle(it).backgroundColor)";
+    let colours: Vec<_> = texts(&browser.value(colours)).collect();
+    assert_eq!(colours.iter().map(|colour| *colour == colours[0]).collect::<Vec<_>>(), [true, true, false, true]);
 }

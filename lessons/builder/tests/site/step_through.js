@@ -1,6 +1,6 @@
 (async () => {
-  // A browser test evaluates this in the page of an example.
-  const [labels, faults] = [new Set(), new Set()];
+  // A browser test evaluates this in the page of an example, or of a puzzle's walkthrough.
+  const [labels, ids, faults] = [new Set(), new Set(), new Set()];
   const next = () => document.querySelector("[data-key=walkthrough-next]");
 
   // Whether an ancestor hides a part of this box, or it leaves its section.
@@ -58,14 +58,24 @@
     if (all("#diagram .label").length > 4) faults.add(`step ${step}: the diagram has more than four labels`);
   }
 
+  // The ids of nodes in all texts, also in folded ones and in tooltips. Only the state as Rust prints it is left out.
+  function collectIds() {
+    for (const element of all("#guide *, main *").filter((element) => !element.closest("#held, .command"))) {
+      const own = [...element.childNodes].filter(({ nodeType }) => nodeType === Node.TEXT_NODE).map(({ data }) => data);
+      const texts = [...own, element.getAttribute("title"), element.getAttribute("aria-label")];
+      for (const id of texts.join(" ").match(/\bn\d+\b/g) ?? []) ids.add(id);
+    }
+  }
+
   for (let steps = 1; ; steps++) {
     document.querySelectorAll("#guide, #stage, #history").forEach((section) => inspect(section, steps));
     document.querySelectorAll(".picture-label").forEach((label) => labels.add(label.textContent));
+    collectIds();
     checkColours(steps);
     checkLabels(steps);
     if (next().ariaDisabled) {
       sessionStorage.clear();
-      return { steps, labels: [...labels], faults: [...faults] };
+      return { steps, labels: [...labels], ids: [...ids], faults: [...faults] };
     }
     next().click();
     while (document.body.ariaBusy === "true") await new Promise((resolve) => setTimeout(resolve, 2));

@@ -31,7 +31,25 @@ function nextTimer({ timers: [timer] }, time_us) {
   if (!timer) return undefined;
   const left_ms = Math.ceil((timer.due_us - time_us) / 1000);
   const when = timer.due_us < time_us ? "is overdue" : `in ${left_ms.toLocaleString("en-US")} ms`;
-  return make("span.timer", `${offers.timerName(timer).split(" ")[0]} ${when}`);
+  // The card has no room for the fields of a timer. A name that is a phrase is quoted, or it would read as a statement.
+  const { name } = Values.tree(timer.words);
+  const called = !name ? "timer" : name.includes(" ") ? `timer “${name}”` : name;
+  return make("span.timer", `${called} ${when}`);
+}
+
+// What a node has said last. What it said before a crash is no part of its state.
+function lastWords({ talk }) {
+  const last = talk.findLast(({ kind, event }) => kind === "said" || event.state === "down");
+  return last?.kind === "said" && last;
+}
+
+// Gives each item in a picture the colour that the lesson has for one of its words.
+function coloured(picture, colours = {}) {
+  for (const item of picture.querySelectorAll(".picture-item, .picture-row > .picture-text, .picture-cell > .picture-text")) {
+    const word = item.textContent.split(/\W+/).find((word) => Object.hasOwn(colours, word));
+    if (word) item.classList.add("coloured", `picture-${colours[word]}`);
+  }
+  return picture;
 }
 
 // On the first page of the book, each card has the moves that need no explanation: a crash, and a command for the leader.
@@ -46,7 +64,7 @@ function card(session, scene, node, commands) {
   const title = titleOf(node);
   const { spotlight } = session;
   const isSelected = lane === session.node;
-  const said = node.talk.findLast(({ kind }) => kind === "said");
+  const said = lastWords(node);
   const isSpoken = ({ label, field }) => isSelected && Boolean(spotlight?.names.some((name) => name === label || name === field));
   const before = partsOf(session, lane, spotlight?.since ?? session.stops.findLast((stop) => stop < session.event) ?? -1);
   const parts = partsOf(session, lane, session.event).filter(({ as }) => as !== "role");
@@ -62,13 +80,14 @@ function card(session, scene, node, commands) {
     life !== "up" && make("span.life", life === "down" ? "down, with this on its disk:" : life),
     life !== "down" && nextTimer(node, session.time_us),
   );
-  const isFolded = !isSelected && !isBlamed(session, lane) && session.status.picture?.folded.includes(role?.text);
+  const kinds = [role?.text, groupsOf(scene).find(([, lanes]) => lanes.includes(lane))?.[0]];
+  const isFolded = !isSelected && !isBlamed(session, lane) && session.status.picture?.folded.some((kind) => kinds.includes(kind));
   if (isFolded) return make("div.node.folded", attributes, head);
   return make(
     "div.node",
     attributes,
     head,
-    parts.length > 0 ? Picture.draw(parts, before, isSpoken) : life === "down" && make("p.soft", "nothing"),
+    parts.length > 0 ? coloured(Picture.draw(parts, before, isSpoken), session.status.picture?.colours) : life === "down" && make("p.soft", "nothing"),
     drawingOfNode(session, scene, node),
     said && life !== "down" && !session.isDemo && make(`p.said.${said.event.tone ?? "plain"}`, said.words),
     session.isDemo ? demoMoves(session, node, commands) : isSelected && !isNarrow() && moves(session, scene, node, commands),

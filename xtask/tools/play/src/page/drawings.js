@@ -1,6 +1,7 @@
 // The drawings that belong to one algorithm each. `Drawing` in `xtask::course::lesson_picture` says what they read.
 
 import { make, ms } from "./dom.js";
+import { feed } from "./feed.js";
 import { namedSentence, namedValue } from "./names.js";
 import { isBetweenNodes } from "./scene.js";
 
@@ -136,7 +137,7 @@ function locks(session, scene, node, { shards, not_in }) {
 
 // What is drawn where.
 
-const OF_CLUSTER = { intervals, hash_tree: hashTree };
+const OF_CLUSTER = { intervals, hash_tree: hashTree, feed };
 const OF_NODE = { tallies, locks };
 
 // The elements below the cluster.

@@ -55,7 +55,7 @@ export function sceneOf(session) {
 // What is worked out once for each run.
 const memos = new WeakMap();
 
-function memo(run, key, work) {
+export function memo(run, key, work) {
   if (!memos.has(run)) memos.set(run, new Map());
   const known = memos.get(run);
   if (!known.has(key)) known.set(key, work());

@@ -15,6 +15,8 @@ const MIN_STEP_PX = 42;
 const MIN_WIDTH_PX = 200;
 const MAX_LABELS = 8;
 const MAX_LABELS_OF_STEP = 4;
+// If a walkthrough has more arrows than this outside its story, they recede.
+const MAX_BYSTANDERS = 15;
 // By how much the diagram of a step may grow, for labels that have no room between its arrows.
 const SPARE_PX = 200;
 const [TOP, BOTTOM, RIGHT] = [44, 30, 14];
@@ -64,11 +66,33 @@ function flightsOf({ run, event: last, time_us }, from_us, x, y, right) {
   return flights.filter(({ message }) => message.from !== message.to);
 }
 
-function arrow(session, { message, start, end, state }, isStrong) {
+function arrow(session, { message, start, end, state }, weight) {
   const angle = (180 * Math.atan2(end.y - start.y, end.x - start.x)) / Math.PI;
   const tip = make("path.tip", { d: state === "lost" ? "M-4 -4 L4 4 M-4 4 L4 -4" : "M0 0 L-8 -3.5 L-8 3.5 Z", transform: `translate(${end.x} ${end.y}) rotate(${angle})` });
-  const attributes = { "data-kind": kindOf(session.run, message), class: `${state} ${isStrong ? "strong" : ""}`, style: `--hue: ${wordsOf(session, message).hue};` };
+  const attributes = { "data-kind": kindOf(session.run, message), class: `${state} ${weight}`, style: `--hue: ${wordsOf(session, message).hue};` };
   return make("g.flight", attributes, make("line", { x1: start.x, y1: start.y, x2: end.x, y2: end.y }), tip);
+}
+
+// Returns a function that says how a flight is drawn: "strong", "told", "" or "faint", from the most visible to the least.
+function weightsOf({ run, spotlight }, flights, strong) {
+  const bystanders = spotlight ? flights.filter(({ message }) => !spotlight.story.has(message.id) && isBetweenNodes(run, message)) : [];
+  const faint = new Set(bystanders.length > MAX_BYSTANDERS ? bystanders : []);
+  return (flight) => (strong.includes(flight) ? "strong" : faint.has(flight) ? "faint" : spotlight?.story.has(flight.message.id) ? "told" : "");
+}
+
+// The drawing `cut`: a line through the events at which the nodes record their state. Equal events belong to one cut.
+function cuts({ run, event: last, status }, from_us, x, y, gap) {
+  const { as, at } = status.picture?.drawing ?? {};
+  if (as !== "cut") return [];
+  const records = run.events.slice(0, last + 1).filter(({ kind, words }) => kind === "note" && words.includes(at));
+  const visible = new Set(records.filter(({ at_us }) => at_us > from_us).map(({ words }) => words));
+  return [...visible].map((words) => {
+    const own = records.filter((event) => event.words === words).toSorted((one, other) => one.lane - other.lane);
+    // The line is open where a node has not recorded yet.
+    const through = ({ lane, at_us }, index) => `${own[index - 1]?.lane === lane - 1 ? "L" : "M"}${x(at_us)} ${y(lane) - gap / 3}V${y(lane) + gap / 3}`;
+    const foot = { x: x(own.at(-1).at_us), y: y(own.at(-1).lane) + gap / 3 + 11 };
+    return { foot, shape: make("g.snapshot-cut", make("path", { d: own.map(through).join("") }), make("text", foot, "cut")) };
+  });
 }
 
 // The stretches in which a lane is down or paused.
@@ -127,12 +151,15 @@ export function drawSpaceTime(element, session) {
   const recent = flights.filter(({ message, until_us, state }) => (state === "flying" ? message.sent_us : until_us) > since_us);
   const isClear = ({ message }) => recent.length <= MAX_LABELS || (run.nodes > 0 && !isBetweenNodes(run, message));
   const strong = spotlight ? flights.filter(({ message }) => spotlight.messages.has(message.id)) : recent.filter(isClear);
+  const weightOf = weightsOf(session, flights, strong);
   const notes = events.filter((event) => !messageOf(run, event) && (!isTimer(event) || isSpoken(event))).map((event) => ({ event, point: { x: x(event.at_us), y: y(event.lane) } }));
 
   const room = new Room(width, height + (spotlight ? SPARE_PX : 0), () => 1);
   room.keepClear(spotlight ? flights : strong);
   room.take({ x: left / 2, y: height / 2 }, left, height);
   room.take({ x: width / 2, y: 8 }, width, 18);
+  const drawnCuts = cuts(session, segments[0].from_us, x, y, gap);
+  for (const { foot } of drawnCuts) room.take({ x: foot.x, y: foot.y - 4 }, 28, 14);
   for (const point of [...strong.flatMap(({ start, end }) => [start, end, middleOf({ start, end }, present.left)]), ...notes.map(({ point }) => point)]) room.take(point, 12);
   const segment = ({ left, width, title }, index) => [
     make(index === segments.length - 1 ? "rect.present" : "rect.past", { x: left, y: 0, width, height }),
@@ -151,7 +178,8 @@ export function drawSpaceTime(element, session) {
       segments.flatMap(segment),
       lanes.flatMap(lane),
       outages(run, lanes, last, x, y, right),
-      flights.map((flight) => arrow(session, flight, strong.includes(flight))),
+      drawnCuts.map(({ shape }) => shape),
+      flights.map((flight) => arrow(session, flight, weightOf(flight))),
       placed.map(({ leader }) => leader),
       notes.map(note),
     ),

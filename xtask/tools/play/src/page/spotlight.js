@@ -47,13 +47,11 @@ function asAnswers(moved, recent, shown) {
   return moved.map((request) => answerTo(request, shown) ?? answerTo(request, recent) ?? request);
 }
 
-// { times_us, since, shown, events, messages, names }: `shown` are the events that have the step's `shows`. `events` and `messages`
-// are the ids of all that the sentence speaks of, and `names` is what it has as code.
-export function spotlightOf(session, steps, index) {
-  const { run, event: last } = session;
+function ofStep(session, steps, index) {
+  const { run } = session;
   const { at_us, shows, says } = steps[index];
   const times_us = steps.slice(0, index + 1).map((step) => step.at_us);
-  const past = run.events.slice(0, last + 1);
+  const past = run.events.filter((event) => event.at_us <= at_us);
   const recent = past.filter((event) => event.at_us > (times_us.at(-2) ?? -1));
   const names = says.split("`").filter((_, place) => place % 2 === 1);
   // Of a message that is repeated, the last ones are meant.
@@ -68,5 +66,15 @@ export function spotlightOf(session, steps, index) {
   const named = ofNamed(session, recent, steps[index], shown);
   const spoken = [...shown, ...asAnswers(moved, recent, shown), ...sent, ...lost, ...quoted, ...named.slice(-MAX_SPOKEN)];
   const messages = new Set(spoken.flatMap(({ message }) => message ?? []));
-  return { times_us, since: (recent[0]?.id ?? last + 1) - 1, shown, events: new Set(spoken.map(({ id }) => id)), messages, names };
+  return { times_us, since: (recent[0]?.id ?? past.length) - 1, shown, events: new Set(spoken.map(({ id }) => id)), messages, names };
+}
+
+// { times_us, since, shown, events, messages, names, story }: `shown` are the events that have the step's `shows`. `events` and
+// `messages` are the ids of all that the sentence speaks of, and `names` is what it has as code. `story` has the ids of the
+// messages that the sentences so far speak of, and of those whose arrival has caused something that they speak of.
+export function spotlightOf(session, steps, index) {
+  const { run } = session;
+  const all = steps.slice(0, index + 1).map((_, place) => ofStep(session, steps, place));
+  const causeOf = (id) => run.event(run.event(id).step)?.message ?? [];
+  return { ...all.at(-1), story: new Set(all.flatMap(({ events, messages }) => [...messages, ...[...events].flatMap(causeOf)])) };
 }

@@ -66,7 +66,7 @@ pub struct Case {
     pub called: Option<String>,
 }
 
-/// A drawing that belongs to one algorithm. `drawings.js` in the crate `play` makes it.
+/// A drawing that belongs to one algorithm. `drawings.js`, `feed.js` or `spacetime.js` in the crate `play` makes it.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(tag = "as", rename_all = "snake_case", deny_unknown_fields)]
 pub enum Drawing {

@@ -235,6 +235,7 @@ fn ids_in(site: &Site, browser: &Browser, Lesson { id, plays, .. }: &Lesson) -> 
     }
     for puzzle in &plays.puzzles {
         browser.open(&site.address(&format!("nodes/index.html?exercise={id}&puzzle={}", puzzle.name)));
+        browser.finds("[data-key=way]");
         browser.click("[data-key=way]");
         browser.finds("[data-key=walkthrough-next]");
         browser.settle();

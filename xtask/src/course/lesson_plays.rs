@@ -71,6 +71,8 @@ pub struct Puzzle {
     pub bug: String,
     /// The check whose promise is to be broken.
     pub breaks: String,
+    /// The pattern by which a solved puzzle is told in plain words. Without it, the checker's sentence is shown.
+    pub verdict: Option<Verdict>,
     /// What the reader has to make happen, as one imperative sentence.
     pub goal: Option<String>,
     /// A push, on request.
@@ -80,6 +82,30 @@ pub struct Puzzle {
     /// The way, on request.
     #[serde(rename(deserialize = "step"))]
     pub steps: Vec<Step>,
+}
+
+/// What goes wrong in a puzzle. `verdict.js` in the crate `book` finds it in the reader's run, and makes a sentence of it.
+/// Each variant knows the fields and messages of one exercise's solution.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Verdict {
+    /// The server of `exactly_once` has made one deposit twice.
+    RepeatedDeposit,
+    /// A running node of `gossip_broadcast` lacks a value at the deadline.
+    MissingValue,
+    /// A read of `quorum_register` has missed a write, or the value of an earlier read.
+    StaleRead,
+    /// Several nodes of `leader_election` lead at the deadline.
+    TwoLeaders,
+    /// A node of `raft` has voted twice in one term.
+    TwoVotes,
+    /// A leader of `raft` lacks an entry that was applied.
+    LostEntry,
+    /// A get of `replicated_kv` has missed a write, or the value of an earlier get.
+    StaleGet,
+    /// A replica of `replicated_kv` has applied one append more than once.
+    RepeatedAppend,
 }
 
 /// A moment of an example or a puzzle.

@@ -129,9 +129,15 @@ fn is_shown(Step { at_us, moves, shows, .. }: &Step, before_us: Option<u64>, run
     }
 }
 
-/// The way breaks the promise by its last step, and doing nothing breaks none.
+/// The way has no move before the puzzle opens, and breaks the promise by its last step. Doing nothing breaks none.
 fn solve(puzzle: &Puzzle, play: Player<'_>) -> Result<(), String> {
-    let Puzzle { mutant, start, breaks, steps, .. } = puzzle;
+    let Puzzle { mutant, start, opens_at_us, breaks, steps, .. } = puzzle;
+    if let Some(Step { at_us, .. }) = steps.iter().find(|step| step.at_us < *opens_at_us && !step.moves.is_empty()) {
+        return Err(format!(
+            "the step at {at_us} has a move before the puzzle opens at {opens_at_us}; \
+             make the move later, or lower `opens_at_us`"
+        ));
+    }
     let (answer, run) = play_steps(Some(mutant), start.as_deref(), steps, play)?;
     judge_solution(start.as_deref(), steps, None, play)?;
     let violation = answer.promises.iter().find(|it| it.name == *breaks).and_then(|it| it.broken.as_ref());
@@ -213,6 +219,14 @@ mod tests {
         assert!(flaws_of(PUZZLE, |_, _| false).contains("is not broken by the last step"));
         assert!(flaws_of(PUZZLE, |mutant, _| mutant.is_some()).contains("without any move"));
         assert!(flaws_of(PUZZLE, |_, moves| moves > 0).contains("the solution breaks"));
+    }
+
+    #[test]
+    fn a_puzzle_has_no_move_before_it_opens() {
+        let opening_at =
+            |at_us: u64| flaws_of(&PUZZLE.replace("bug =", &format!("opens_at_us = {at_us}\nbug =")), as_it_should);
+        assert_eq!(opening_at(1), "");
+        assert!(opening_at(2).contains("the step at 1 has a move before the puzzle opens at 2"));
     }
 
     #[test]

@@ -138,3 +138,19 @@ fn a_puzzle_without_a_verdict_of_its_own_has_the_sentence_of_the_checker() {
     let moves = [(5, isolate(0)), (10, ask(2, 1)), (100, Act::Heal), (110, ask(0, 1)), (200, ask(1, 0))];
     says(site, &browser, "quorum_register/a_writer_that_was_away", &moves, "At 215.7 ms n2 answered");
 }
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn a_run_without_the_pattern_of_its_puzzle_gets_a_plain_sentence() {
+    let (site, browser) = Site::visited();
+    browser.open(&site.address("nodes/index.html?exercise=quorum_register"));
+    let told = |name: &str| {
+        let session = json!({ "run": { "events": [], "named": [] }, "status": {} });
+        let violation = json!({ "name": name, "words": "A request is answered once", "broken": { "event": 0 } });
+        let call = format!("verdictOf({session}, {{ verdict: 'stale_read' }}, {violation})");
+        browser.value(&format!("import(new URL('verdict.js', location)).then(({{ verdictOf }}) => {call})"))
+    };
+    assert_eq!(told("a_request_is_answered_once"), "The nodes broke their promise “A request is answered once”.");
+    let misfit = "A client got an answer that does not fit the other requests and answers.";
+    assert_eq!(told("every_history_is_linearizable"), misfit);
+}

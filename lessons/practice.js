@@ -4,9 +4,11 @@
 const Practice = (() => {
     const { make, keepGestures } = Figures.parts;
 
-    // A verdict without `isRight` has not judged the answer.
-    const EMPTY = { words: "You have not answered this yet." };
-    const judged = (isRight) => ({ isRight, words: isRight ? "Correct." : "Not correct." });
+    // The working waits until each question has a right answer, or has had this many different wrong ones.
+    const MAX_TRIES = 2;
+
+    // A verdict is that of typed.js. Without `isRight`, it has not judged the answer, and `why` is all that it says.
+    const EMPTY = { why: "You have not answered this yet." };
 
     let ids = 0;
     const newId = () => `practice-field-${++ids}`;
@@ -24,14 +26,10 @@ const Practice = (() => {
     }
 
     // A field is { elements, judge }, where judge() gives its verdict.
-    function textField(note, expected, isRight) {
+    function textField(shape, note, judgeText) {
         // The keypad for decimals has no minus sign on some phones, so this asks for the usual keyboard.
-        const input = make("input", { type: "text", autocapitalize: "off", spellcheck: false });
-        const judge = () => {
-            if (input.value.trim() === "") return EMPTY;
-            const result = isRight(input.value);
-            return result === null ? { words: `This can't be read. Type ${expected}.` } : judged(result);
-        };
+        const input = make(`input.${shape}`, { type: "text", autocapitalize: "off", spellcheck: false });
+        const judge = () => (input.value.trim() === "" ? EMPTY : judgeText(input.value));
         return { elements: [make("label", {}, "Answer: ", input, ` ${note}`)], judge };
     }
 
@@ -39,7 +37,10 @@ const Practice = (() => {
     function choiceField(type, options) {
         const name = newId();
         const inputs = options.map(() => make("input", { type, name }));
-        const judge = () => (inputs.some(({ checked }) => checked) ? judged(options.every(([, applies], index) => inputs[index].checked === applies)) : EMPTY);
+        const judge = () => {
+            const marks = inputs.map(({ checked }) => checked);
+            return marks.includes(true) ? { isRight: options.every(([, applies], index) => marks[index] === applies), reading: marks.join() } : EMPTY;
+        };
         return { inputs, elements: options.map(([words], index) => make("label.option", {}, inputs[index], words)), judge };
     }
 
@@ -58,26 +59,62 @@ const Practice = (() => {
         yes_no: (isYes) => choiceField("radio", [["yes", isYes], ["no", !isYes]]),
         one_of: ({ options, correct }) => choiceField("radio", options.map((words, index) => [words, index === correct])),
         some_of: someOfField,
-        number: (number) => textField(number.unit, `one number, such as ${number.places > 0 ? "2.5" : "12"} ${number.unit}`.trim(), (text) => Typed.isNumber(text, number)),
-        numbers: (numbers) => textField("(numbers, separated by commas)", "whole numbers, such as 2, 0, 1", (text) => Typed.areNumbers(text, numbers)),
+        number: (number, notation) => textField("single", number.unit, (text) => Typed.judgeNumber(text, number, notation)),
+        numbers: (numbers, notation) => textField("several", "(separated by commas)", (text) => Typed.judgeNumbers(text, numbers, notation)),
     };
 
-    function questionOf({ text, answer, answer_text, working_html }) {
-        const field = FIELDS[answer.form](answer.value);
-        const verdict = make("p.verdict", { id: newId() });
+    // Counts the tries at one question. An answer that is checked again, however it is spelled, is still one try.
+    function triesOf(field) {
+        const wrongReadings = new Set();
+        return () => {
+            const { isRight, isNearMiss, reading, why } = field.judge();
+            const isRepeated = wrongReadings.has(reading);
+            if (isRight === false && !isNearMiss) wrongReadings.add(reading);
+            const isSettled = isRight === true || (isRight === false && !isNearMiss && wrongReadings.size >= MAX_TRIES);
+            return { isRight, isNearMiss, isRepeated, isSettled, why };
+        };
+    }
+
+    function wordsOf({ isRight, isNearMiss, isRepeated, isSettled, why }, isRevealed) {
+        if (isRight === undefined) return why;
+        if (isRight) return "Correct.";
+        if (isNearMiss) return `Not quite. ${why}`;
+        const advice = isRepeated ? "This is the same answer as before, so you still have your second try." : "You have a second try.";
+        return ["Not correct.", why, !isSettled && !isRevealed && advice].filter(Boolean).join(" ");
+    }
+
+    function questionOf({ text, answer, notation, answer_text, working_html }) {
+        const field = FIELDS[answer.form](answer.value, notation);
+        const verdict = make("p.verdict", { id: newId(), "aria-live": "polite" });
         const working = make("div.working", { hidden: "" }, blocks(working_html), make("p", {}, make("strong", {}, `Answer: ${answer_text}`)));
         const question = make("p", { id: newId() }, text);
         const group = make("div", { role: "group", "aria-labelledby": question.id }, question, ...field.elements);
-        group.querySelectorAll("input").forEach((input) => input.setAttribute("aria-describedby", verdict.id));
-        group.addEventListener("input", () => verdict.replaceChildren());
-        const check = () => {
-            const { isRight, words } = field.judge();
-            verdict.textContent = words;
-            verdict.classList.toggle("correct", isRight === true);
-            verdict.classList.toggle("incorrect", isRight === false);
-            return { isRight, words };
+        const attempt = triesOf(field);
+        let result = null;
+        const showVerdict = () => {
+            verdict.textContent = result ? wordsOf(result, !working.hidden) : "";
+            verdict.classList.toggle("correct", result?.isRight === true);
+            verdict.classList.toggle("incorrect", result?.isRight === false);
         };
-        return { element: make("li", {}, group, verdict, working), check };
+        group.querySelectorAll("input").forEach((input) => input.setAttribute("aria-describedby", verdict.id));
+        group.addEventListener("input", () => {
+            result = null;
+            showVerdict();
+        });
+        const check = () => {
+            result = attempt();
+            showVerdict();
+            return result;
+        };
+        return { element: make("li", {}, group, verdict, working), check, showVerdict };
+    }
+
+    // The line under the buttons. It names the questions that are left, because on a phone they may be out of sight.
+    function summaryOf(results, isRevealed) {
+        const score = `You have ${results.filter(({ isRight }) => isRight).length} of ${results.length} right.`;
+        const open = results.flatMap(({ isSettled }, place) => (isSettled ? [] : [`(${String.fromCharCode("a".charCodeAt(0) + place)})`]));
+        if (isRevealed || open.length === 0) return score;
+        return `${score} Go back to ${new Intl.ListFormat("en-GB").format(open)}, or press “Show the answers”.`;
     }
 
     function button(name, words, onclick) {
@@ -88,8 +125,11 @@ const Practice = (() => {
         const problem = kind.problems[index];
         const questions = problem.questions.map(questionOf);
         const status = make("p.on-screen", { role: "status" });
+        let isRevealed = false;
         const reveal = () => {
+            isRevealed = true;
             form.querySelectorAll(".working").forEach((working) => (working.hidden = false));
+            questions.forEach(({ showVerdict }) => showVerdict());
             status.append(" The working is shown above.");
             status.scrollIntoView({ block: "nearest" });
         };
@@ -111,10 +151,10 @@ const Practice = (() => {
         form.addEventListener("input", () => status.replaceChildren());
         form.addEventListener("submit", (event) => {
             event.preventDefault();
-            const verdicts = questions.map(({ check }) => check());
-            status.textContent = verdicts.map(({ words }, place) => `(${String.fromCharCode("a".charCodeAt(0) + place)}) ${words}`).join(" ");
+            const results = questions.map(({ check }) => check());
+            status.textContent = summaryOf(results, isRevealed);
             // The working of one question may give away the answer to another.
-            if (verdicts.every(({ isRight }) => isRight !== undefined)) reveal();
+            if (results.every(({ isSettled }) => isSettled)) reveal();
         });
         return form;
     }

@@ -8,7 +8,7 @@ use std::{fs, io};
 
 use maud::{Markup, html};
 use problems::html::{blocks, unsolved};
-use problems::{Answer, KINDS, Kind, Problem, Question};
+use problems::{Answer, KINDS, Kind, Notation, Problem, Question};
 use serde::Serialize;
 use sim::Seed;
 use xtask::show::typeset::practice::slot;
@@ -39,6 +39,7 @@ struct ShownQuestion {
     text: String,
     answer_text: String,
     answer: Answer,
+    notation: Notation,
     working_html: String,
 }
 
@@ -47,26 +48,26 @@ impl From<&Kind> for ShownKind {
         ShownKind {
             title: kind.title,
             section: format!("{}.html#{}", chapter_id(kind), kind.section),
-            problems: (0..PROBLEMS_PER_KIND).map(|index| draw(kind, index).into()).collect(),
+            problems: (0..PROBLEMS_PER_KIND).map(|index| kind.problem_with_notations(seed(index)).into()).collect(),
         }
     }
 }
 
-impl From<Problem> for ShownProblem {
-    fn from(Problem { statement, questions, working }: Problem) -> Self {
-        let questions = questions.into_iter().map(ShownQuestion::from).collect();
+impl From<(Problem, Vec<Notation>)> for ShownProblem {
+    fn from((Problem { statement, questions, working }, notations): (Problem, Vec<Notation>)) -> Self {
+        let questions = questions.into_iter().zip(notations).map(ShownQuestion::from).collect();
         ShownProblem { statement_html: blocks(&statement).0, working_html: blocks(&working).0, questions }
     }
 }
 
-impl From<Question> for ShownQuestion {
-    fn from(Question { text, answer, working }: Question) -> Self {
-        ShownQuestion { text, answer_text: answer.to_string(), answer, working_html: blocks(&working).0 }
+impl From<(Question, Notation)> for ShownQuestion {
+    fn from((Question { text, answer, working }, notation): (Question, Notation)) -> Self {
+        ShownQuestion { text, answer_text: answer.to_string(), answer, notation, working_html: blocks(&working).0 }
     }
 }
 
-fn draw(kind: &Kind, index: u64) -> Problem {
-    kind.problem(Seed::new(0).part("practice", index))
+fn seed(index: u64) -> Seed {
+    Seed::new(0).part("practice", index)
 }
 
 fn chapter_id(kind: &Kind) -> String {
@@ -86,7 +87,7 @@ fn insert(page: &str, chapter: &str, content: &Markup) -> String {
 /// The page with one problem in each of its slots.
 pub(crate) fn add_for_paper(page: &str) -> String {
     chapters_in(page).fold(page.to_owned(), |page, (chapter, kinds)| {
-        insert(&page, &chapter, &html! { p { strong { (kinds[0].title) } } (unsolved(&draw(&kinds[0], 0))) })
+        insert(&page, &chapter, &html! { p { strong { (kinds[0].title) } } (unsolved(&kinds[0].problem(seed(0)))) })
     })
 }
 

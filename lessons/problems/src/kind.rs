@@ -2,6 +2,7 @@
 
 use sim::{Random, Seed};
 
+use crate::notation::Notation;
 use crate::problem::{Answer, Problem};
 
 /// The data of one problem, such as five logs or a history.
@@ -13,6 +14,11 @@ pub(crate) trait Instance: Sized {
 
     /// Puts the instance into words, and solves it.
     fn problem(&self) -> Problem;
+
+    /// For each question that is answered with numbers, what the problem calls them. Those with options are skipped.
+    fn notations(&self) -> Vec<Notation> {
+        Vec::new()
+    }
 
     /// For each question, the answer of a student who follows the most tempting wrong rule.
     fn naive_answers(&self) -> Vec<Answer>;
@@ -47,7 +53,15 @@ pub struct Kind {
     pub title: &'static str,
     /// The anchor of the section that teaches it, on the chapter's page.
     pub section: &'static str,
-    generate: fn(&mut Random) -> (Problem, Vec<Answer>),
+    generate: fn(&mut Random) -> Drawn,
+}
+
+/// All that an [`Instance`] provides.
+struct Drawn {
+    problem: Problem,
+    notations: Vec<Notation>,
+    #[cfg_attr(not(test), expect(dead_code, reason = "only tests ask how the naive rule fares"))]
+    naive_answers: Vec<Answer>,
 }
 
 impl Kind {
@@ -59,17 +73,36 @@ impl Kind {
     ) -> Self {
         let generate = |random: &mut Random| {
             let instance = I::draw(random);
-            (instance.problem(), instance.naive_answers())
+            Drawn {
+                problem: instance.problem(),
+                notations: instance.notations(),
+                naive_answers: instance.naive_answers(),
+            }
         };
         Kind { chapter, id, title, section, generate }
     }
 
     /// The problem for this seed. It is the same on every machine, whichever other kinds are drawn.
     pub fn problem(&self, seed: Seed) -> Problem {
-        self.problem_with_naive_answers(seed).0
+        self.draw(seed).problem
     }
 
+    /// The same problem, and for each of its questions the words in which the answer may be typed.
+    pub fn problem_with_notations(&self, seed: Seed) -> (Problem, Vec<Notation>) {
+        let Drawn { problem, notations, .. } = self.draw(seed);
+        let mut notations = notations.into_iter();
+        let next = |answer: &Answer| if answer.is_written() { notations.next() } else { None };
+        let all = problem.questions.iter().map(|it| &it.answer).map(next).map(Option::unwrap_or_default).collect();
+        (problem, all)
+    }
+
+    #[cfg(test)]
     pub(crate) fn problem_with_naive_answers(&self, seed: Seed) -> (Problem, Vec<Answer>) {
+        let Drawn { problem, naive_answers, .. } = self.draw(seed);
+        (problem, naive_answers)
+    }
+
+    fn draw(&self, seed: Seed) -> Drawn {
         (self.generate)(&mut seed.stream(self.id))
     }
 }

@@ -4,6 +4,7 @@
 //!
 //! - [`figure`]: drawings, as SVG.
 //! - [`problem`]: a problem as data: its statement, its questions, and their answers with the working.
+//! - [`notation`]: the words in which a reader of the book may type an answer.
 //! - [`html`]: the parts of a problem as HTML, for a sheet and for the book.
 //! - [`kind`]: what a kind of problem has to provide.
 //! - [`kinds`]: the kinds, a module each, and the list [`KINDS`].
@@ -14,8 +15,10 @@ pub mod figure;
 pub mod html;
 pub mod kind;
 pub mod kinds;
+pub mod notation;
 pub mod problem;
 
 pub use kind::Kind;
 pub use kinds::KINDS;
+pub use notation::Notation;
 pub use problem::{Answer, Block, Problem, Question};

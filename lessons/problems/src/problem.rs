@@ -88,6 +88,11 @@ impl Answer {
         options.iter().any(|(_, applies)| *applies) && options.iter().any(|(_, applies)| !applies)
     }
 
+    /// Whether a student writes the answer down, instead of marking options.
+    pub(crate) fn is_written(&self) -> bool {
+        matches!(self, Answer::Number { .. } | Answer::Numbers(_))
+    }
+
     /// A whole number.
     pub fn integer(value: i64, unit: &'static str) -> Self {
         Answer::Number { scaled: value, places: 0, unit }

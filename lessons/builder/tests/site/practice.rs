@@ -1,7 +1,9 @@
 //! The problems under "Practice".
 
-use problems::{Answer, KINDS};
-use serde_json::{Value, json};
+mod spellings;
+
+use problems::{Answer, KINDS, Kind, Problem};
+use serde_json::json;
 use sim::Seed;
 use testkit::browser::{Browser, key};
 
@@ -10,7 +12,7 @@ use crate::site::{text_folder, text_visited};
 /// Gives this answer to the question with this number, counted from 1.
 fn give(browser: &Browser, number: usize, answer: &Answer) {
     let inputs = format!("all('.practice .questions > :nth-child({number}) input')");
-    let mark = |index: usize| drop(browser.value(&format!("{inputs}[{index}].click()")));
+    let mark = |index: usize| drop(browser.value(&format!("{inputs}[{index}].checked || {inputs}[{index}].click()")));
     match answer {
         Answer::YesNo(is_yes) => mark(usize::from(!is_yes)),
         Answer::OneOf { correct, .. } => mark(*correct),
@@ -25,15 +27,60 @@ fn give(browser: &Browser, number: usize, answer: &Answer) {
     }
 }
 
-fn spoiled(mut answer: Answer) -> Answer {
+/// A wrong answer. Those for 1 and 2 differ, unless the question has only two answers.
+fn spoiled(answer: &Answer, by: usize) -> Answer {
+    let mut answer = answer.clone();
     match &mut answer {
         Answer::YesNo(is_yes) => *is_yes ^= true,
-        Answer::OneOf { options, correct } => *correct = (*correct + 1) % options.len(),
-        Answer::SomeOf(options) => options[0].1 ^= true,
-        Answer::Number { scaled, .. } => *scaled += 1,
-        Answer::Numbers(numbers) => numbers[0] += 1,
+        Answer::OneOf { options, correct } => *correct = (*correct + by.min(options.len() - 1)) % options.len(),
+        Answer::SomeOf(options) => options[by - 1].1 ^= true,
+        Answer::Number { scaled, .. } => *scaled += by as i64,
+        Answer::Numbers(numbers) => numbers[0] += by as i64,
     }
     answer
+}
+
+/// The problem of the book with this index.
+fn problem(kind: &Kind, index: u64) -> Problem {
+    kind.problem(Seed::new(0).part("practice", index))
+}
+
+/// Calls `test` with the first problem of each kind on the screen. `folder` is the address of the book.
+fn for_each_kind(browser: &Browser, folder: &str, test: impl Fn(&Kind)) {
+    for kinds in KINDS.chunk_by(|one, next| one.chapter == next.chapter) {
+        browser.open(&format!("{folder}ch{:02}.html", kinds[0].chapter));
+        for (place, kind) in kinds.iter().enumerate() {
+            let choose = format!("(it) => (it.selectedIndex = {place}, it.dispatchEvent(new Event('change')))");
+            browser.value(&format!("all('.practice select').forEach({choose})"));
+            test(kind);
+        }
+    }
+    browser.has_no_errors();
+}
+
+fn press(browser: &Browser, button: &str) {
+    browser.value(&format!("all('.practice [name={button}]')[0].click()"));
+}
+
+/// Answers every question with what `change` makes of its right answer, and checks.
+fn check(browser: &Browser, problem: &Problem, change: impl Fn(&Answer) -> Answer) {
+    (1..).zip(&problem.questions).for_each(|(number, it)| give(browser, number, &change(&it.answer)));
+    press(browser, "check");
+}
+
+/// Whether the working and the answers are shown. It is all of them or none.
+fn is_revealed(browser: &Browser) -> bool {
+    let is_revealed = browser.text(".practice").contains("The working is shown above.");
+    let others = if is_revealed { ".working[hidden]" } else { ".working:not([hidden])" };
+    assert_eq!(browser.count(others), 0, "{}", browser.text(".practice"));
+    is_revealed
+}
+
+/// Asserts that this many verdicts have this class, and that their words are nowhere else.
+fn assert_verdicts(browser: &Browser, class: &str, words: &str, count: usize) {
+    let text = browser.text(".practice");
+    assert_eq!(browser.count(&format!(".verdict.{class}")), count as u64, "{text}");
+    assert_eq!(text.matches(words).count(), count, "{text}");
 }
 
 #[test]
@@ -41,32 +88,89 @@ fn spoiled(mut answer: Answer) -> Answer {
 fn every_kind_tells_right_answers_from_wrong_ones_on_a_phone_without_a_server() {
     let (_, browser) = text_visited();
     browser.be_narrow_and_dark(360);
-    for kinds in KINDS.chunk_by(|one, next| one.chapter == next.chapter) {
-        browser.open(&format!("file://{}/ch{:02}.html", text_folder().display(), kinds[0].chapter));
-        for (place, kind) in kinds.iter().enumerate() {
-            let choose = format!("(it) => (it.selectedIndex = {place}, it.dispatchEvent(new Event('change')))");
-            browser.value(&format!("all('.practice select').forEach({choose})"));
-            for (index, is_right) in [(0, true), (1, false)] {
-                let questions = kind.problem(Seed::new(0).part("practice", index)).questions;
-                for (number, question) in (1..).zip(&questions) {
-                    let answer = question.answer.clone();
-                    give(&browser, number, &if is_right { answer } else { spoiled(answer) });
-                }
-                browser.click(".practice [name=check]");
-                let verdicts = if is_right { ".verdict.correct" } else { ".verdict.incorrect" };
-                assert_eq!(browser.count(verdicts), questions.len() as u64, "{}", browser.text(".practice"));
-                assert_eq!(browser.count(".working[hidden]"), 0, "{}", kind.id);
-                assert_eq!(
-                    browser.value("all('.practice').some((it) => it.scrollWidth > it.clientWidth)"),
-                    false,
-                    "{}",
-                    kind.id
-                );
-                browser.click(".practice [name=another]");
-            }
+    for_each_kind(&browser, &format!("file://{}/", text_folder().display()), |kind| {
+        let fits = || browser.value("all('.practice').every((it) => it.scrollWidth <= it.clientWidth)") == true;
+        let count = problem(kind, 0).questions.len();
+        check(&browser, &problem(kind, 0), Answer::clone);
+        assert_verdicts(&browser, "correct", "Correct.", count);
+        assert!(is_revealed(&browser) && fits(), "{}", kind.id);
+        browser.click(".practice [name=another]");
+
+        check(&browser, &problem(kind, 1), |answer| spoiled(answer, 1));
+        assert_verdicts(&browser, "incorrect", "Not correct.", count);
+        browser.click(".practice [name=reveal]");
+        assert!(is_revealed(&browser) && fits(), "{}", kind.id);
+        assert!(!browser.text(".practice").contains("second try"), "{}", kind.id);
+    });
+}
+
+#[test]
+#[ignore = "full tier: needs Chromium"]
+fn every_kind_keeps_its_working_back_until_a_wrong_answer_has_had_a_second_try() {
+    let (site, browser) = text_visited();
+    for_each_kind(&browser, site, |kind| {
+        let first = problem(kind, 0);
+        for _ in 0..3 {
+            check(&browser, &first, |answer| spoiled(answer, 1));
+            assert_verdicts(&browser, "incorrect", "second try", first.questions.len());
+            assert!(!is_revealed(&browser), "{}", kind.id);
         }
+        // The second try at a yes or a no can only be right.
+        check(&browser, &first, |it| if matches!(it, Answer::YesNo(_)) { it.clone() } else { spoiled(it, 2) });
+        assert!(is_revealed(&browser), "{}", kind.id);
+        press(&browser, "another");
+
+        // Tries are counted for each question: two at the first leave the second try at the last.
+        let second = problem(kind, 1);
+        let last = second.questions.len();
+        (1..).zip(&second.questions).for_each(|(number, question)| give(&browser, number, &question.answer));
+        give(&browser, last, &spoiled(&second.questions[last - 1].answer, 1));
+        for by in [1, 2] {
+            give(&browser, 1, &spoiled(&second.questions[0].answer, by));
+            press(&browser, "check");
+            assert!(!is_revealed(&browser), "{}", kind.id);
+        }
+        give(&browser, last, &second.questions[last - 1].answer);
+        press(&browser, "check");
+        assert_verdicts(&browser, "correct", "Correct.", last - 1);
+        assert!(is_revealed(&browser), "{}", kind.id);
+    });
+}
+
+/// Types this as the answer to the question with this number, checks, and returns the verdict.
+fn verdict_on(browser: &Browser, number: usize, text: &str) -> String {
+    let question = format!("all('.practice .questions > :nth-child({number})')[0]");
+    let steps = format!("input.value = {}, input.form.requestSubmit()", json!(text));
+    let verdict = browser.value(&format!(
+        "((input) => ({steps}, {question}.querySelector('.verdict').innerText))({question}.querySelector('input'))"
+    ));
+    verdict.as_str().expect("it is text").to_owned()
+}
+
+#[test]
+#[ignore = "push tier: needs Chromium"]
+fn a_near_miss_says_why_and_like_a_respelled_answer_uses_no_try() {
+    let (site, browser) = text_visited();
+    browser.open(&format!("{site}ch01.html"));
+    let first = problem(&KINDS[0], 0);
+    (1..).zip(&first.questions).for_each(|(number, question)| give(&browser, number, &question.answer));
+    assert_eq!(first.questions[2].answer.to_string(), "87.26 %");
+    for (text, words) in [
+        ("87.3", "needs 2 decimal places"),
+        ("87 %", "needs 2 decimal places"),
+        ("0.8726", "as a percentage"),
+        ("0,87", "as a percentage"),
+        ("87.4", "You have a second try."),
+        ("87,40 %", "the same answer as before"),
+        ("87.2", "needs 2 decimal places"),
+    ] {
+        let verdict = verdict_on(&browser, 3, text);
+        assert!(verdict.contains(words) && !verdict.contains("87.26"), "{text}: {verdict}");
+        assert!(browser.count(".verdict.incorrect") == 1 && !is_revealed(&browser), "{text}");
     }
-    browser.has_no_errors();
+    browser.sees(".practice [role=status]", "You have 2 of 3 right. Go back to (c)");
+    assert_eq!(verdict_on(&browser, 3, "0.5"), "Not correct.");
+    assert!(is_revealed(&browser));
 }
 
 #[test]
@@ -76,37 +180,12 @@ fn an_unreadable_or_empty_answer_is_not_marked_wrong_and_reveals_nothing() {
     browser.open(&format!("{site}ch01.html#practice"));
     browser.tab_to(".practice [type=text]");
     browser.press(&format!("six?{}{}", key::LEFT, key::ENTER));
-    browser.sees(".practice [role=status]", "This can't be read.");
-    browser.sees(".practice [role=status]", "You have not answered this yet.");
+    browser.sees(".practice .verdict", "This can't be read.");
+    browser.sees(".practice .verdict", "You have not answered this yet.");
     assert_eq!(browser.count(".incorrect, .working:not([hidden])"), 0);
     browser.tab_to(".practice [name=reveal]");
     browser.press(key::ENTER);
     assert_eq!(browser.count(".working[hidden]"), 0);
     browser.press(&format!("{}{}", key::TAB, key::ENTER));
     browser.sees(".practice :focus", "problem 2 of");
-}
-
-#[test]
-#[ignore = "push tier: needs Chromium"]
-fn numbers_are_read_as_people_type_them() {
-    let (site, browser) = text_visited();
-    browser.open(&format!("{site}ch01.html"));
-    let assert_all = |answer: &Answer, texts: &[&str], expected: Value| {
-        let function = if matches!(answer, Answer::Numbers(_)) { "areNumbers" } else { "isNumber" };
-        for text in texts {
-            let call = format!("Typed.{function}({}, {}.value)", json!(text), json!(answer));
-            assert_eq!(browser.value(&call), expected, "`{text}` for {answer}");
-        }
-    };
-    let offset = Answer::rounded(-7.5, 1, "ms");
-    assert_all(&offset, &["-7.5", " − 7,5 ms ", "(-7.50MS)", "–7.52", "= -7.5."], json!(true));
-    assert_all(&offset, &["7.5", "-75", "-7.6"], json!(false));
-    assert_all(&offset, &["-7.5 s", "7 5", "-", "ms", "1.2.3", "-15/2"], Value::Null);
-    let workers = Answer::integer(1200, "workers");
-    assert_all(&workers, &["1200", "1,200", "1 200 workers", "+1200.0"], json!(true));
-    assert_all(&workers, &["1200.3", "1 worker"], json!(false));
-    let vector = Answer::Numbers(vec![2, 0, -1]);
-    assert_all(&vector, &["2 0 -1", "2ms, 0 ms and -1 ms", "[2,0,−1]", "⟨ 2; 0; -1 ⟩"], json!(true));
-    assert_all(&vector, &["0, 2, -1", "2, 0"], json!(false));
-    assert_all(&vector, &["2, x, 1", "[]", "2, 0 - 1"], Value::Null);
 }

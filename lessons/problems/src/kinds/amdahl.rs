@@ -6,6 +6,7 @@ use rand::RngExt;
 use sim::Random;
 
 use crate::kind::{Instance, draw_until};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem, Question, rounds_safely};
 
 /// A job, a number of workers to run it on, and a deadline that needs more workers than that.
@@ -46,6 +47,15 @@ impl Instance for Job {
                 self.parallel_s
             ))],
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        let speed_up = ["speed-up", "speed up", "speedup", "x", "×", "times"];
+        vec![
+            Notation::words(speed_up),
+            Notation::words(speed_up.into_iter().chain(["limit"])),
+            Notation::words(["n", "worker"]),
+        ]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

@@ -7,6 +7,7 @@ use sim::Random;
 
 use super::parts::question;
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem, rounds_safely};
 
 /// A service with three tiers, and the availability of one machine in each.
@@ -84,6 +85,10 @@ impl Instance for Service {
             question("What is the availability of the whole service?", percentage(whole), [whole_step]),
         ];
         Problem { statement: vec![Block::text(statement)], questions, working: Vec::new() }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        ["web tier", "database", "service"].map(|part| Notation::words(["availability", part])).into()
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

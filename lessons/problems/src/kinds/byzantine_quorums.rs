@@ -9,6 +9,7 @@ use sim::Random;
 
 use super::parts::{node, nodes, pick, question, shuffled};
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem, Question};
 
 /// The f of the broadcast, which has seven nodes.
@@ -32,6 +33,12 @@ struct Message {
 enum Round {
     Echo,
     Ready,
+}
+
+impl Message {
+    fn name(&self) -> String {
+        format!("{:?}({}) from {}", self.round, self.value, node(self.sender))
+    }
 }
 
 /// The senders of the messages that have the round and the value of the last one, with repetitions.
@@ -117,10 +124,7 @@ impl Instance for Tallies {
         let setting = "Seven nodes run Bracha's reliable broadcast, and up to f = 2 of them lie. The correct node n7 \
             receives these messages of one broadcast, in this order. Its messages to itself arrive only after all of \
             these, and don't count until then.";
-        let messages = self
-            .messages
-            .iter()
-            .map(|Message { round, sender, value }| format!("{round:?}({value}) from {}", node(*sender)));
+        let messages = self.messages.iter().map(Message::name);
         let [ready, delivery] = self.moments(senders);
         let questions = vec![
             question(
@@ -142,6 +146,15 @@ impl Instance for Tallies {
                 "n7 keeps a tally for each kind of message and each value, and counts each sender only once.",
             )],
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        // The text of a message that arrives twice does not say which of the two is meant.
+        let is_unique = |message: &Message| self.messages.iter().filter(|other| *other == message).count() == 1;
+        let names = self.messages.iter().zip(1..).filter(|(message, _)| is_unique(message));
+        let position = Notation::words(["at", "the", "message", "position", "number", "#", "st", "nd", "rd", "th"])
+            .with_names(names.map(|(message, position)| (message.name(), position)));
+        vec![position.clone(), position, Notation::words(["q", "nodes"])]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

@@ -7,6 +7,7 @@ use sim::Random;
 
 use super::parts::{list, node, numbers, pick, question, shuffled, some_of, table};
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem};
 
 /// What n1 to n3 did, and the order in which their messages arrive at n4. Messages are numbered from 1.
@@ -137,6 +138,11 @@ impl Instance for Broadcasts {
             ],
             working: vec![Block::text(rule), table(["arrival", "its causes", "n4 then delivers"], rows)],
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        let names = (1..=self.arrivals.len()).map(|message| (name(message), message));
+        vec![Notation::words(["message", "messages"]).with_names(names)]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

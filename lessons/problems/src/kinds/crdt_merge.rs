@@ -8,6 +8,7 @@ use sim::Random;
 
 use super::parts::{list, node, pick, shuffled, some_of, table};
 use crate::kind::{Instance, draw_until};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem, Question};
 
 /// A run of a counter and a run of a set, each on three replicas.
@@ -232,6 +233,11 @@ impl Instance for Merges {
             questions: vec![self.counter_question(), self.set_question()],
             working: Vec::new(),
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        let last = self.counter.len();
+        vec![Notation::words(["n1", "counter", "value", "after"]).for_each("step", [last - 1, last])]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

@@ -5,9 +5,10 @@
 use rand::RngExt;
 use sim::Random;
 
-use super::parts::{list, numbers, question, shuffled, some_of, subset, which};
+use super::parts::{list, node, numbers, question, shuffled, some_of, subset, which};
 use super::space_time::{Counts, LEGEND, Run, name};
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem};
 
 /// A run, some cuts to judge, and an event that a cut has to leave out.
@@ -84,6 +85,12 @@ impl Instance for Cuts {
             questions,
             working: Vec::new(),
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        let labels = ["x", "y", "z"].into_iter().enumerate().map(|(place, letter)| [letter.to_owned(), node(place)]);
+        let events = (0..3).map(|place| self.run.events_of(place).into_iter().map(name).collect());
+        vec![Notation::words(["cut", "event", "events"]).with_labels(labels).with_events(events)]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

@@ -7,6 +7,7 @@ use sim::Random;
 
 use super::parts::{capital, pick, question, some_of, table};
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem, Question};
 
 /// One grant of a lease, and the requests that reach a storage, each with its token.
@@ -109,6 +110,10 @@ impl Instance for Lease {
             ],
             working: Vec::new(),
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        vec![Notation::words(["until", "up to"])]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

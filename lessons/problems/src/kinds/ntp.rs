@@ -7,6 +7,7 @@ use sim::Random;
 
 use super::parts::{question, table};
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem};
 
 /// The timestamps t₁ to t₄ of two exchanges, in milliseconds.
@@ -65,6 +66,17 @@ impl Instance for Exchanges {
         ];
         let statement = vec![Block::text(STATEMENT), table(["exchange", "t₁", "t₂", "t₃", "t₄"], rows)];
         Problem { statement, questions, working: Vec::new() }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        let offset = ["θ", "theta", "offset"];
+        let range = ["ms", "from", "between", "≤ θ ≤", "<= θ <=", "< θ <", "θ ∈", "θ in"];
+        let ends = [["smallest", "min"], ["greatest", "max"]];
+        vec![
+            Notation::words(["δ", "delta", "delay", "network delay"]),
+            Notation::words(offset),
+            Notation::words(offset.into_iter().chain(range)).with_labels(ends).of_a_range(),
+        ]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

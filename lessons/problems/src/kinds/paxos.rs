@@ -10,6 +10,7 @@ use sim::Random;
 
 use super::parts::{list, node, nodes, numbers, pick, question, shuffled, some_of, subset, subsets, table, which};
 use crate::kind::{Instance, draw_until};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem, Question};
 
 const ACCEPTORS: usize = 5;
@@ -159,6 +160,10 @@ impl Instance for Ballots {
             questions: vec![self.proposal_question(), self.chosen_question(), self.future_question()],
             working: Vec::new(),
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        vec![Notation::words(["value", "proposes"]).for_each("ballot", 1..=self.0.len())]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

@@ -7,6 +7,7 @@ use sim::Random;
 
 use super::parts::{capital, numbers, pick, question, shuffled, some_of, table};
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem};
 
 /// N, R and W of several stores.
@@ -70,6 +71,10 @@ impl Instance for Stores {
             questions,
             working: Vec::new(),
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        vec![Notation::words(["replica", "replicas"]).for_each("store", (0..self.0.len()).map(capital))]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

@@ -8,6 +8,7 @@ use sim::Random;
 use super::parts::{capital, list, node, numbers, pick, question, table, which};
 use super::raft_logs::{Cluster, TERMS};
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem, Question};
 
 /// The logs at an election, its winner, and the replies that it gets: a follower and the index that it confirms.
@@ -124,6 +125,13 @@ impl Instance for Term {
             questions: vec![self.commit_question(), self.removal_question()],
             working: Vec::new(),
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        vec![
+            Notation::words(["index", "commit index", "after"]).for_each("reply", (0..self.replies.len()).map(capital)),
+            Notation::words(["entry", "entries"]).for_each("node", (0..self.cluster.0.len()).map(node)),
+        ]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

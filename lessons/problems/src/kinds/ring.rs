@@ -8,6 +8,7 @@ use sim::Random;
 use super::parts::{list, node, numbers, question, shuffled, some_of, subset, which};
 use crate::figure::{Figure, Fill, Point, Stroke};
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem, Question};
 
 const POSITIONS: usize = 64;
@@ -138,6 +139,12 @@ impl Instance for Ring {
             questions: vec![self.owner_question(), self.replica_question(), self.join_question()],
             working: Vec::new(),
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        // The node that joins is a wrong answer, and not an unreadable one.
+        let nodes = Notation::words(["node", "nodes"]).with_names((0..5).map(|owner| (node(owner), owner + 1)));
+        vec![nodes.clone().for_each("key", &self.keys), nodes]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

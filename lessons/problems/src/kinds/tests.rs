@@ -10,6 +10,7 @@ use sim::choice::Fnv;
 use super::KINDS;
 use crate::html;
 use crate::kind::Kind;
+use crate::notation::Notation;
 use crate::problem::{Answer, Problem};
 
 const SEEDS: usize = 300;
@@ -80,6 +81,23 @@ fn every_answer_has_its_working() {
     for (kind, sample) in SAMPLES.iter() {
         let mut questions = sample.iter().flat_map(|(problem, _)| &problem.questions);
         assert!(questions.all(|question| !question.working.is_empty()), "{}", kind.id);
+    }
+}
+
+#[test]
+fn every_written_answer_has_a_notation_that_fits_it_and_gives_no_phrase_two_meanings() {
+    for (kind, seed) in KINDS.iter().flat_map(|kind| (0..10).map(move |seed| (kind, Seed::new(seed)))) {
+        let (problem, notations) = kind.problem_with_notations(seed);
+        for (question, notation) in problem.questions.iter().zip(&notations) {
+            assert_eq!(question.answer.is_written(), *notation != Notation::default(), "{}", question.text);
+            let count = if let Answer::Numbers(numbers) = &question.answer { numbers.len() } else { 0 };
+            let Notation { words, names, labels, events, is_range } = notation;
+            assert!([labels, events].iter().all(|lists| [0, count].contains(&lists.len())), "{}", question.text);
+            assert!(!is_range || count == 2, "{}", question.text);
+            let phrases = labels.iter().chain(events).flatten().chain(words).chain(names.iter().map(|(name, _)| name));
+            let mut seen = BTreeSet::new();
+            phrases.for_each(|phrase| assert!(seen.insert(phrase.to_lowercase()), "{}: {phrase}", question.text));
+        }
     }
 }
 

@@ -8,6 +8,7 @@ use sim::Random;
 use super::parts::{list, node, numbers, question, shuffled, some_of, table, which};
 use super::space_time::{Counts, EVENTS, LEGEND, Run, name};
 use crate::kind::{Instance, draw_hard};
+use crate::notation::Notation;
 use crate::problem::{Answer, Block, Problem, Question};
 
 /// A run, and the event that each question asks about.
@@ -110,6 +111,15 @@ impl Instance for Clocks {
             ],
             working: vec![table(["event", "node", "receives from", "Lamport", "vector"], rows)],
         }
+    }
+
+    fn notations(&self) -> Vec<Notation> {
+        let [first, second, _] = self.asked.map(name);
+        vec![
+            Notation::words([&first, &format!("L({first})"), &format!("C({first})"), "Lamport", "timestamp"]),
+            Notation::words([&second, &format!("V({second})"), "vector", "timestamp"])
+                .for_each("node", (0..3).map(node)),
+        ]
     }
 
     fn naive_answers(&self) -> Vec<Answer> {

@@ -1,0 +1,179 @@
+//! The ways in which an answer may be typed.
+
+use problems::{Answer, Block, Notation, Problem};
+use serde_json::{Value, json};
+use testkit::browser::Browser;
+
+use super::{for_each_kind, press, problem, verdict_on};
+use crate::site::text_visited;
+
+/// For each question that is answered by typing: its kind, its number, the spellings that are accepted, and some in
+/// words that mean something else. `$0` is the answer's first number, and `$*` all of them.
+#[rustfmt::skip]
+const SPELLINGS: &[(&str, usize, &[&str], &[&str])] = &[
+    ("availability", 1, &["$0%", "web tier: $0 percent"], &["database: $0", "$0 ms"]),
+    ("availability", 2, &["database = $0 %"], &["web tier: $0"]),
+    ("availability", 3, &["availability ≈ $0"], &["$0x"]),
+    ("amdahl", 1, &["$0×", "speed-up = $0"], &["$0 %", "$0 workers"]),
+    ("amdahl", 2, &["$0 times", "limit: $0"], &["$0 s"]),
+    ("amdahl", 3, &["n = $0", "$0 workers"], &["n = -$0", "$0x"]),
+    ("ntp", 1, &["δ = $0 ms", "delay $0"], &["θ = $0", "$0 s"]),
+    ("ntp", 2, &["θ=$0"], &["δ = $0", "θ = −$0"]),
+    ("ntp", 3,
+        &["$0-$1", "$0 – $1 ms", "$0ms-$1ms", "$0..$1", "from $0 to $1", "between $0 and $1", "$0 ≤ θ ≤ $1",
+            "θ ∈ [$0, $1]", "max $1, min $0"],
+        &["$1-$0", "-$0-$1", "$0, -$1", "$0 to -$1", "$0--$1", "$0 > θ > $1", "max $0, min $1"]),
+    ("timestamps", 1, &["Lamport timestamp $0"], &["n$0", "L(a) = $0"]),
+    ("timestamps", 2, &["<$*>", "n1: $0, n2: $1, n3: $2", "n3=$2 n1=$0 n2=$1"],
+        &["n$0, n$1, n$2", "n1: $0, n1: $1, n3: $2"]),
+    ("cuts", 2, &["x = $0, y = $1, z = $2", "z=$2, y=$1, x=$0", "n1: $0, n2: $1, n3: $2"], &["n$0, n$1, n$2"]),
+    ("causal_delivery", 2,
+        &["m$0, m$1, m$2, m$3, m$4, m$5", "M$0 → M$1 -> m$2-m$3 then m$4 < m$5"],
+        &["n$0, n$1, n$2, n$3, n$4, n$5", "m$0, m$1, m$2, m$3, m$4", "m$0 > m$1 > m$2 > m$3 > m$4 > m$5"]),
+    ("leases", 1, &["until $0 ms"], &["$0 s", "$0.5"]),
+    ("quorums", 3, &["A: $0, B: $1, C: $2, D: $3, E: $4", "store E $4; store D $3; C$2 B$1 A$0"],
+        &["n$0, n$1, n$2, n$3, n$4", "A: $0, B: $1, C: $2, D: $3, F: $4"]),
+    ("crdt_merge", 1, &["step 8: $0, step 9: $1", "after step 9: $1, after step 8: $0"],
+        &["step 7: $0, step 8: $1", "$0-$1"]),
+    ("paxos", 1,
+        &["ballot 1: $0, ballot 2: $1, ballot 3: $2, ballot 4: $3, ballot 5: $4",
+            "(1, $0), (2, $1), (3, $2), (4, $3), (5, $4)"],
+        &["ballot $0, ballot $1, ballot $2, ballot $3, ballot $4"]),
+    ("raft_commit", 1, &["A: $0, B: $1, C: $2, D: $3, reply E: index $4"], &["n1: $0, n2: $1, n3: $2, n4: $3, n5: $4"]),
+    ("raft_commit", 2, &["n5: $4, n1: $0, n2: $1, n3: $2, n4: $3 entries"], &["A: $0, B: $1, C: $2, D: $3, E: $4"]),
+    ("ring", 1, &["n$0, n$1, n$2, n$3, n$4, n$5"], &["m$0, m$1, m$2, m$3, m$4, m$5", "key $0, $1, $2, $3, $4, $5"]),
+    ("ring", 2, &["n$0 n$1 n$2", "node $0, node $1 and N$2"], &["T$0, T$1, T$2", "n$1, n$0, n$2", "n$0, n$1, n-$2"]),
+    ("byzantine_quorums", 1, &["message $0", "#$0", "the $0th"], &["n$0", "q = $0"]),
+    ("byzantine_quorums", 2, &["position $0"], &["Ready($0)"]),
+    ("byzantine_quorums", 3, &["q = $0", "$0 nodes"], &["n$0", "f = $0", "message $0"]),
+];
+
+/// The numbers of an answer as it is printed. One with options has none.
+fn numbers_of(answer: &Answer) -> Vec<String> {
+    match *answer {
+        Answer::Number { scaled, places, .. } => vec![Answer::Number { scaled, places, unit: "" }.to_string()],
+        Answer::Numbers(ref numbers) => numbers.iter().map(i64::to_string).collect(),
+        _ => Vec::new(),
+    }
+}
+
+fn spell(template: &str, answer: &Answer) -> String {
+    let numbers = numbers_of(answer);
+    let text = template.replace("$*", &numbers.join(", "));
+    numbers.iter().enumerate().fold(text, |text, (at, number)| text.replace(&format!("${at}"), number))
+}
+
+fn assert_judged(browser: &Browser, number: usize, text: &str, is_right: bool) {
+    let verdict = verdict_on(browser, number, text);
+    assert_eq!(verdict == "Correct.", is_right, "`{text}`: {verdict}\n{}", browser.text(".practice"));
+}
+
+#[test]
+#[ignore = "full tier: needs Chromium"]
+fn every_kind_accepts_its_own_words_for_the_right_answer_and_for_no_other() {
+    let (site, browser) = text_visited();
+    for_each_kind(&browser, site, |kind| {
+        for problem in (0..3).map(|index| problem(kind, index)) {
+            let answers = (1..).zip(problem.questions.iter().map(|question| &question.answer));
+            for (number, answer) in answers.filter(|(_, answer)| !numbers_of(answer).is_empty()) {
+                let row = SPELLINGS.iter().find(|row| (row.0, row.1) == (kind.id, number));
+                let (_, _, own, foreign) = row.unwrap_or_else(|| panic!("SPELLINGS lacks {} {number}", kind.id));
+                for template in *own {
+                    assert_judged(&browser, number, &spell(template, answer), true);
+                    assert_judged(&browser, number, &spell(template, &super::spoiled(answer, 1)), false);
+                }
+                foreign.iter().for_each(|template| assert_judged(&browser, number, &spell(template, answer), false));
+            }
+            match kind.id {
+                "timestamps" => events_label_their_timestamps(&browser, &problem),
+                "cuts" => events_give_a_cut(&browser, &problem),
+                "ring" => keys_label_their_owners(&browser, &problem),
+                "byzantine_quorums" => a_message_is_named_unless_it_arrives_twice(&browser, &problem),
+                _ => {}
+            }
+            press(&browser, "another");
+        }
+    });
+}
+
+/// What the reader sees between two phrases of this text.
+fn between<'a>(text: &'a str, before: &str, after: &str) -> &'a str {
+    let (_, rest) = text.split_once(before).expect("the text has the first phrase");
+    rest.split_once(after).expect("the text has the second phrase").0
+}
+
+fn events_label_their_timestamps(browser: &Browser, problem: &Problem) {
+    for (at, clock, end) in [(0, "L", "?"), (1, "V", ",")] {
+        let question = &problem.questions[at];
+        let event = between(&question.text, " of ", end);
+        assert_judged(browser, at + 1, &format!("{clock}({event}) = [{}]", question.answer), true);
+    }
+}
+
+fn events_give_a_cut(browser: &Browser, problem: &Problem) {
+    let figure = problems::html::blocks(&problem.statement).0;
+    let events = [1, 2, 3].map(|node| between(&figure, &format!("n{node} has the events "), "."));
+    let events = events.map(|list| list.split(", ").collect::<Vec<_>>());
+    let Answer::Numbers(counts) = &problem.questions[1].answer else { panic!("a cut is three numbers") };
+    let cut = [0, 1, 2].map(|node| &events[node][..counts[node] as usize]);
+    let last_events = |shift: usize| {
+        let labelled = (0..3).filter_map(|node| Some(format!("n{}: {}", (node + shift) % 3 + 1, cut[node].last()?)));
+        labelled.collect::<Vec<_>>().join(", ")
+    };
+    assert_judged(browser, 2, &format!("{{{}}}", cut.concat().join(", ")), true);
+    assert_judged(browser, 2, &last_events(0), true);
+    assert_judged(browser, 2, &last_events(1), false);
+    assert_judged(browser, 2, &events.concat().join(", "), false);
+    if let Some(long) = cut.iter().find(|events| events.len() > 2) {
+        let with_a_gap: Vec<_> = cut.concat().into_iter().filter(|event| *event != long[0]).collect();
+        assert_judged(browser, 2, &with_a_gap.join(", "), false);
+    }
+}
+
+fn keys_label_their_owners(browser: &Browser, problem: &Problem) {
+    let question = &problem.questions[0];
+    let keys = between(&question.text, "keys at ", "?").split(", ");
+    let pairs = keys.zip(numbers_of(&question.answer)).map(|(key, owner)| format!("{key} → n{owner}"));
+    let mut pairs: Vec<_> = pairs.collect();
+    pairs.reverse();
+    assert_judged(browser, 1, &pairs.join(", "), true);
+    assert_judged(browser, 1, &pairs[1..].join(", "), false);
+}
+
+fn a_message_is_named_unless_it_arrives_twice(browser: &Browser, problem: &Problem) {
+    let Block::Steps(messages) = &problem.statement[1] else { panic!("the messages are a list") };
+    for (position, message) in (1..).zip(messages) {
+        let is_unique = messages.iter().filter(|other| *other == message).count() == 1;
+        let is_meant = problem.questions[1].answer == Answer::integer(position, "");
+        assert_judged(browser, 2, message, is_unique && is_meant);
+    }
+}
+
+#[test]
+#[ignore = "push tier: needs Chromium"]
+fn numbers_are_read_as_people_type_them() {
+    let (site, browser) = text_visited();
+    browser.open(&format!("{site}ch01.html"));
+    let mut notation = Notation::default();
+    notation.words = vec!["worker".to_owned(), "ms".to_owned()];
+    let notation = json!(notation);
+    let assert_all = |answer: &Answer, texts: &[&str], expected: Value| {
+        let function = if matches!(answer, Answer::Numbers(_)) { "judgeNumbers" } else { "judgeNumber" };
+        for text in texts {
+            let call =
+                format!("Typed.{function}({}, {}.value, {notation}).isRight ?? null", json!(text), json!(answer));
+            assert_eq!(browser.value(&call), expected, "`{text}` for {answer}");
+        }
+    };
+    let offset = Answer::rounded(-7.5, 1, "ms");
+    assert_all(&offset, &["-7.5", " − 7,5 ms ", "(-7.50MS)", "–7.52", "= -7.5."], json!(true));
+    assert_all(&offset, &["7.5", "-75", "-7.6"], json!(false));
+    assert_all(&offset, &["-7.5 s", "7 5", "-", "ms", "1.2.3", "-15/2", "< -7.5"], Value::Null);
+    let workers = Answer::integer(1200, "workers");
+    assert_all(&workers, &["1200", "1,200", "1 200 workers", "+1200.0"], json!(true));
+    assert_all(&workers, &["1200.3", "1 worker"], json!(false));
+    let vector = Answer::Numbers(vec![2, 0, -1]);
+    assert_all(&vector, &["2 0 -1", "2ms, 0 ms and -1 ms", "[2,0,−1]", "⟨ 2; 0; -1 ⟩"], json!(true));
+    assert_all(&vector, &["0, 2, -1", "2, 0"], json!(false));
+    assert_all(&vector, &["2, x, 1", "[]", "2, 0 - 1", "2, 0-1", "2: 0, -1"], Value::Null);
+}

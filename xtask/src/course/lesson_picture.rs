@@ -29,7 +29,8 @@ pub struct Picture {
     pub entries: Vec<String>,
     /// The special cases of each kind of message. The first that fits replaces its template.
     pub cases: BTreeMap<String, Vec<Case>>,
-    /// Phrases of the code, each with the words that the lesson has for it. They are replaced in this order.
+    /// Phrases of the code, each with the words that the lesson has for it. They are replaced in this order. `*` stands
+    /// for a number.
     pub words: Vec<(String, String)>,
     /// The roles and the groups whose cards show only their first line until they are selected.
     pub folded: Vec<String>,

@@ -138,7 +138,9 @@ const Picture = (() => {
       const entry = lesson?.entries.length > 0 ? itemText({ each: lesson.entries }) : (item) => words(item, "entries", mayBeVariant);
       // A Debug that is written by hand is a sentence, which may end in a list.
       const [, kind = "", rest] = /^(?:([A-Z]\w*) )?(.*)$/s.exec(label);
-      return { kind, detail: rest.replace(/\[.*\]$/, (list) => `[${tree(list).items.map((item) => entry(item.value)).join(", ")}]`) };
+      // A long list is cut off within its last item.
+      const entries = (list) => tree(list).items.map(({ value }, index, all) => (list.endsWith("…") && index === all.length - 1 ? "…" : entry(value)));
+      return { kind, detail: rest.replace(/\[.*[\]…]$/, (list) => `[${entries(list).join(", ")}]`) };
     }
     const kind = value.name === "Message" ? "" : value.name;
     const described = value.name in templates ? fill(templates[value.name], value) : undefined;

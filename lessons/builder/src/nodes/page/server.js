@@ -24,7 +24,7 @@ async function awaitBuild(id, showWaiting) {
       throw Object.assign(error, { details: make("pre", { tabindex: 0 }, why) });
     }
     const progress = [`${Math.floor((performance.now() - begun_ms) / 1000)} s`, activity].filter(Boolean).join(", ");
-    showWaiting?.(make("b", "These nodes are being compiled. "), "They start by themselves, so you can read on. The first ones take a minute or two, and later ones a few seconds.", make("br"), make("span.soft", progress));
+    showWaiting?.(make("b", "These nodes are being compiled. "), "They start by themselves, so you can read on. The first ones may take a minute, and later ones a few seconds.", make("br"), make("span.soft", progress));
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
 }

@@ -34,7 +34,7 @@ export function sceneOf(session) {
       const isLiar = node.name.endsWith("(liar)");
       const role = isLiar ? LIAR : partsOf(session, lane, event).find(({ as }) => as === "role");
       const names = { code: `n${lane + 1}`, id: shortName(run, lane), name: run.lanes[lane] };
-      const timers = node.timers.map((timer) => ({ ...timer, words: namedValue(run, timer.words) }));
+      const timers = node.timers.map((timer) => ({ ...timer, words: rewordedValue(session, timer.words) }));
       return { ...node, lane, ...names, timers, ...answer.nodes[lane], talk: talk[lane], isLiar, role };
     };
     last = {
@@ -74,7 +74,10 @@ function variantsOf(run) {
   return new Set([...names.values()].filter((set) => set.size > 1).flatMap((set) => [...set]));
 }
 
-const withWords = ({ status }, text) => (status.picture?.words ?? []).reduce((result, [phrase, words]) => result.replaceAll(phrase, words), text);
+// In a phrase of `words`, `*` stands for a number.
+const phrasePattern = (phrase) => new RegExp(phrase.replace(/[^\w *]/g, "\\$&").replaceAll("*", "\\d+"), "g");
+
+const withWords = ({ status }, text) => (status.picture?.words ?? []).reduce((result, [phrase, words]) => result.replace(phrasePattern(phrase), () => words), text);
 
 // A sentence with the lesson's words and names in place of those of the code.
 export const reworded = (session, text) => namedSentence(session.run, withWords(session, text));

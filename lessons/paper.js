@@ -1,4 +1,7 @@
 // Gets a page ready for printing. paper.css has the styles.
+//
+// The page with the whole book also becomes an edition for paper: all of the book, or with `?chapters` in its address only the
+// chapters and the glossary. builder/src/frame/whole_book.rs writes its sections, and `book --pdf` supplies the page numbers.
 "use strict";
 
 const Paper = (() => {
@@ -9,12 +12,148 @@ const Paper = (() => {
         addEventListener("afterprint", () => setOpen(false), { once: true });
     });
 
+    const isChapters = new URLSearchParams(location.search).has("chapters");
+    const all = (selector, within = document) => [...within.querySelectorAll(selector)];
+    const targetOf = (link) => document.getElementById(decodeURIComponent(link.hash.slice(1)));
+    const linkTo = ({ id }, text, className = "") => make("a", { href: `#${id}`, className }, text);
+
+    function make(tag, properties, ...children) {
+        const element = Object.assign(document.createElement(tag), properties);
+        element.append(...children);
+        return element;
+    }
+
+    // The elements between this one and the heading of its section, the nearest first.
+    function elementsBefore(element) {
+        const before = element.previousElementSibling;
+        return before && !before.matches("h1, h2") ? [before, ...elementsBefore(before)] : [];
+    }
+
+    // The chapters alone.
+
+    // Of the section with the exercises, their list is left. `cargo xtask stubs` writes the comment above it.
+    function shortenExercises(chapter) {
+        const list = [...chapter.childNodes].find(({ data }) => data?.startsWith(" exercises: begin"))?.nextElementSibling;
+        if (!list?.matches("ol")) return;
+        elementsBefore(list).filter((element) => !element.matches("figure, .box")).forEach((element) => element.remove());
+        list.classList.add("exercise-list");
+        list.before(make("p", {}, "These programming exercises go with the chapter. The whole book has their lessons."));
+    }
+
+    // A link to a part that is left out becomes its text. In the glossary, that says which exercise teaches the term.
+    function unlink(link, part) {
+        const { exercise } = part.dataset;
+        const where = exercise && link.closest("[data-kind=glossary]") ? [" (exercise ", make("code", {}, exercise), ")"] : [];
+        link.replaceWith(...link.childNodes, ...where);
+    }
+
+    function keepOnlyChapters() {
+        const isLeftOut = (part) => part && !["chapter", "glossary"].includes(part.dataset.kind);
+        all("[data-kind=chapter]").forEach(shortenExercises);
+        for (const link of all("main a[href^='#']")) {
+            const part = targetOf(link)?.closest(".book-part");
+            if (!isLeftOut(part)) continue;
+            if (link.closest(".contents")) link.remove();
+            else unlink(link, part);
+        }
+        all(".book-part").filter(isLeftOut).forEach((part) => part.remove());
+        const rest = ["The whole book also has the lessons of the programming exercises, and case studies. The command ", make("code", {}, "cargo xtask book"), " opens it."];
+        document.querySelector(".title-page").append(make("p", {}, make("b", {}, "The chapters")), make("p", { className: "the-rest" }, ...rest));
+    }
+
+    // Both editions.
+
+    // An example that a chapter and an exercise both have is printed at its first place.
+    function printExamplesOnce() {
+        const firsts = new Map();
+        for (const figure of all("figure.nodes[data-example]")) {
+            const name = `${figure.dataset.nodes}/${figure.dataset.example}`;
+            const first = firsts.get(name);
+            if (first) {
+                const where = linkTo(first, first.closest(".book-part").dataset.head);
+                figure.replaceWith(make("p", { id: figure.id, className: "printed-earlier" }, figure.querySelector("strong"), " It is printed in ", where, "."));
+            } else {
+                // Examples of different exercises may have the same name, and so the same id.
+                if (document.getElementById(figure.id) !== figure) figure.id += `-of-${figure.dataset.nodes}`;
+                firsts.set(name, figure);
+            }
+        }
+    }
+
+    // What an answer is called, and the element that begins its question.
+    function questionOf(fold, { dataset }) {
+        const practice = fold.closest(".practice");
+        if (practice) return { name: `Practice ${dataset.number}`, question: practice };
+        const earlier = elementsBefore(fold);
+        const previous = earlier.findIndex((element) => element.matches("details"));
+        const own = previous < 0 ? earlier : earlier.slice(0, previous);
+        const question = own.findLast((element) => element.matches("p") && element.firstChild.nodeName === "STRONG") ?? fold.parentElement;
+        const title = question.querySelector("strong")?.textContent ?? "Question";
+        const number = /^(\d+)\. /.exec(title)?.[1];
+        return { name: number && dataset.number ? `Self-test ${dataset.number}.${number}` : title, question };
+    }
+
+    // Leaves a link to the answer in its place, and returns the answer with a link back.
+    function takeAnswer({ fold, name, question }, id) {
+        question.id ||= `${id}-question`;
+        fold.querySelector("summary").remove();
+        const answer = make("div", { id, className: "moved-answer" }, make("p", { className: "answer-to" }, linkTo(question, name)), ...fold.childNodes);
+        fold.replaceWith(make("p", { className: "to-answer" }, "Answer: ", linkTo(answer, name)));
+        return answer;
+    }
+
+    function moveAnswersToTheEnd() {
+        const groups = all(".book-part").flatMap((part) => {
+            const folds = all("details", part).filter((fold) => fold.querySelector("summary")?.textContent === "Answer");
+            const questions = folds.map((fold) => ({ fold, ...questionOf(fold, part) }));
+            const answers = questions.map((question, index) => takeAnswer(question, `${part.id}-answer-${index + 1}`));
+            return answers.length > 0 ? [make("h2", {}, part.dataset.head), ...answers] : [];
+        });
+        if (groups.length === 0) return;
+        const part = make("section", { id: "book-part-answers", className: "book-part" }, make("h1", {}, "Answers"), ...groups);
+        Object.assign(part.dataset, { kind: "answers", head: "Answers" });
+        document.querySelector("main").append(part);
+        document.querySelector(".contents").append(linkTo(part, "Answers"));
+    }
+
+    function listSections() {
+        for (const entry of all(".contents .of-chapter")) {
+            const headings = all(":scope > :is(h2, h3)[id]", targetOf(entry));
+            entry.after(...headings.map((heading) => linkTo(heading, heading.textContent, heading.matches("h2") ? "of-section" : "of-subsection")));
+        }
+    }
+
+    // Marks the links that get a page number. Citations, the items of a contract and the fine print are near their links.
+    function markReferences() {
+        for (const link of all("main a[href^='#']:not(.header)")) {
+            // A PDF names the target of a link with this form of its address.
+            link.setAttribute("href", link.hash);
+            link.classList.toggle("paged", !link.closest(".contents") && !/^#(sources|item-|fine-print)/.test(link.hash));
+        }
+    }
+
+    // Chromium can't copy a heading into the margin, so each part has a kind of page of its own.
+    function addRunningHeads() {
+        const rules = all(".book-part").map(({ id, dataset }) => `#${id} { page: ${id}; } @page ${id} { @top-center { content: ${JSON.stringify(dataset.head)}; } }`);
+        document.head.append(make("style", {}, rules.join("\n")));
+    }
+
+    function arrangeEdition() {
+        if (isChapters) keepOnlyChapters();
+        printExamplesOnce();
+        moveAnswersToTheEnd();
+        listSections();
+        markReferences();
+        addRunningHeads();
+    }
+
+    // The examples.
+
     async function loadDrawing() {
         if (location.protocol === "file:") throw new Error("The nodes need a server.");
         const address = (name) => new URL(`${path_to_root}nodes/${name}`, location.href).href;
-        await new Promise((onload, onerror) => {
-            document.head.append(Object.assign(document.createElement("script"), { src: address("inspector.js"), onload, onerror }));
-        });
+        const add = (tag, properties) => new Promise((onload, onerror) => document.head.append(make(tag, { ...properties, onload, onerror })));
+        await Promise.all([add("script", { src: address("inspector.js") }), add("link", { rel: "stylesheet", href: address("inspector.css") })]);
         return import(address("paper.js"));
     }
 
@@ -38,10 +177,14 @@ const Paper = (() => {
     async function offerToPrint(status) {
         status.textContent = "Drawing the diagrams of the examples…";
         const lacks = (await drawn).length > 0 ? " Some examples have no diagram, because their nodes can't run in this copy of the book." : "";
-        const button = Object.assign(document.createElement("button"), { textContent: "Print the whole book", onclick: () => print() });
-        status.replaceChildren(button, ` It has several hundred pages. To print one chapter or lesson, open it and use your browser's Print command.${lacks}`);
+        const button = make("button", { onclick: () => print() }, isChapters ? "Print the chapters" : "Print the whole book");
+        const other = isChapters
+            ? [" You can also print ", make("a", { href: "?" }, "the whole book"), "."]
+            : [" It has several hundred pages. You can also print ", make("a", { href: "?chapters" }, "the chapters alone"), "."];
+        status.replaceChildren(button, ...other, ` To print one chapter or lesson, open it and use your browser's Print command.${lacks}`);
     }
 
+    if (document.querySelector(".book-part")) arrangeEdition();
     const drawn = drawExamples();
     document.querySelectorAll("#print-status").forEach(offerToPrint);
     return { drawn };

@@ -23,6 +23,7 @@ pub(crate) mod whole_book;
 pub(crate) const FIRST_PAGE: &str = "index.md";
 
 const GET_THE_COURSE: &str = "get-the-course.md";
+const GLOSSARY: &str = "glossary.md";
 
 /// An entry of the table of contents.
 struct Page<'a> {
@@ -62,6 +63,11 @@ impl<'a> Place<'a> {
 
     fn chapter_label(&self) -> String {
         format!("Chapter {} of {}: {}", self.number, self.course.chapters.len(), self.chapter.title)
+    }
+
+    fn running_head(&self) -> String {
+        let exercise = self.exercise.map(|exercise| format!(" · exercise {}", exercise.id)).unwrap_or_default();
+        format!("Chapter {}: {}{exercise}", self.number, self.chapter.title)
     }
 
     fn exercise_label(&self, exercise: &Exercise) -> String {
@@ -111,7 +117,7 @@ pub(crate) fn add(book: &MDBook, checkout: &Path, course: Option<&Course>) -> io
     let whole = folder.join(whole_book::PAGE);
     if whole.is_file() {
         let parts: Vec<_> = frame.pages.iter().map(|page| frame.part(page)).collect();
-        let text = practice::add_for_paper(&fs::read_to_string(&whole)?);
+        let text = practice::add_with_answers(&fs::read_to_string(&whole)?);
         fs::write(&whole, whole_book::arrange(&text, title, description, &parts))?;
     }
     if book.source_dir().join("404.md").exists() {
@@ -140,18 +146,20 @@ impl Frame<'_> {
     }
 
     /// A page as a part of the whole book.
-    fn part<'p>(&self, page: &Page<'p>) -> whole_book::Part<'p> {
+    fn part<'p>(&'p self, page: &Page<'p>) -> whole_book::Part<'p> {
         let place = self.course.and_then(|course| Place::of(course, &page.path));
         let level = match &place {
-            Some(Place { exercise: Some(_), .. }) => whole_book::Level::Exercise,
+            Some(Place { exercise: Some(exercise), .. }) => whole_book::Level::Exercise(&exercise.id),
             Some(place) => whole_book::Level::Chapter(place.number),
+            None if page.path == GLOSSARY => whole_book::Level::Glossary,
             None => whole_book::Level::Other,
         };
+        let running_head = place.as_ref().map_or_else(|| page.title.to_owned(), Place::running_head);
         let position = place.map(|place| match place.exercise {
             Some(exercise) => format!("{} · {}", place.chapter_label(), place.exercise_label(exercise)),
             None => format!("Chapter {}", place.number),
         });
-        whole_book::Part { title: page.title, level, position }
+        whole_book::Part { title: page.title, level, position, running_head }
     }
 
     /// The tags of the Open Graph protocol (<https://ogp.me>) that need no absolute address.

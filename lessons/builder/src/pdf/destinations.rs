@@ -2,29 +2,34 @@
 //!
 //! This reads only what Chromium writes: the dictionaries are not compressed, and the pages stand in their order.
 
-use std::borrow::Cow;
+use std::collections::BTreeMap;
 
-/// The named destinations of a PDF. Chromium makes one for each id that a link leads to.
-pub(super) struct Destinations<'a> {
-    text: Cow<'a, str>,
-    /// The object number of each page.
-    pages: Vec<u32>,
+/// The page of each named destination, counted from 1. Chromium makes one for each id that a link leads to, and names it
+/// with the fragment of the link's address.
+pub(super) type Destinations = BTreeMap<String, usize>;
+
+pub(super) fn read(pdf: &[u8]) -> Destinations {
+    let text = String::from_utf8_lossy(pdf);
+    let line_before = |(end, _): (usize, &str)| text[..end].rsplit('\n').next();
+    let page_objects = text.match_indices(" 0 obj\n<</Type /Page\n").filter_map(line_before);
+    let pages: BTreeMap<&str, usize> = page_objects.zip(1..).collect();
+    let destination = |line: &str| {
+        let (name, object) = line.trim_start_matches('<').strip_prefix('/')?.split_once(" [")?;
+        Some((unescaped(name)?, *pages.get(object)?))
+    };
+    let lines = text.match_indices(" 0 R /XYZ ").filter_map(line_before);
+    // An entry of the outline has its destination under this key.
+    lines.filter_map(destination).filter(|(name, _)| name != "Dest").collect()
 }
 
-impl<'a> Destinations<'a> {
-    pub(super) fn read(pdf: &'a [u8]) -> Self {
-        let text = String::from_utf8_lossy(pdf);
-        let number_before = |(end, _): (usize, &str)| text[..end].rsplit('\n').next()?.parse().ok();
-        let pages = text.match_indices(" 0 obj\n<</Type /Page\n").filter_map(number_before).collect();
-        Destinations { text, pages }
-    }
-
-    /// The page with this id, counted from 1.
-    pub(super) fn page_of(&self, id: &str) -> Option<usize> {
-        let (_, destination) = self.text.rsplit_once(&format!("/{id} ["))?;
-        let object: u32 = destination.split(' ').next()?.parse().ok()?;
-        self.pages.iter().position(|page| *page == object).map(|index| index + 1)
-    }
+/// A name in a PDF has `#` and two hexadecimal digits for each special character.
+fn unescaped(name: &str) -> Option<String> {
+    let mut pieces = name.split('#');
+    let first = pieces.next()?.to_owned();
+    pieces.try_fold(first, |name, piece| {
+        let (digits, rest) = piece.split_at_checked(2)?;
+        Some(format!("{name}{}{rest}", char::from(u8::from_str_radix(digits, 16).ok()?)))
+    })
 }
 
 #[cfg(test)]
@@ -32,10 +37,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_destination_is_found_by_its_whole_name() {
+    fn destinations_are_read_with_their_whole_names_and_their_pages() {
         let pdf = b"\xff\n2 0 obj\n<</Type /Page\n>>\n5 0 obj\n<</Type /Pages\n>>\n17 0 obj\n<</Type /Page\n>>\n\
-                    <</a-1 [2 0 R /XYZ 0 0 0]\n/a-10 [17 0 R /XYZ 0 0 0]>>";
-        let destinations = Destinations::read(pdf);
-        assert_eq!(["a-1", "a-10", "a"].map(|id| destinations.page_of(id)), [Some(1), Some(2), None]);
+                    <</a-1 [2 0 R /XYZ 0 0 0]\n/a-10 [17 0 R /XYZ 0 0 0]\n/#25CF#2589-1 [17 0 R /XYZ 0 0 0]>>\n\
+                    <</Title (A)\n/Dest [2 0 R /XYZ 0 0 0]>>";
+        let expected = [("a-1", 1), ("a-10", 2), ("%CF%89-1", 2)].map(|(name, page)| (name.to_owned(), page));
+        assert_eq!(read(pdf), expected.into());
     }
 }

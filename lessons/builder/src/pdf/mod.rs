@@ -1,8 +1,8 @@
-//! The whole book as a PDF.
+//! The book as a PDF: the whole of it, or its chapters alone.
 //!
 //! A `browser` prints the page with the whole book, which it gets from a `server`. It does so twice, because Chromium
 //! can't put the page number of a link's target into the text. The `destinations` in the first PDF give the contents
-//! of the second their numbers.
+//! and the references of the second their numbers. `lessons/paper.js` arranges the page for the [`Edition`].
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -22,6 +22,33 @@ mod browser;
 mod destinations;
 mod server;
 
+/// The styles of both passes.
+const A4: &str = "@page { size: A4; }\n";
+
+/// In the draft this stands for every page number. `lessons/paper.css` gives all numbers the same room.
+const ANY_PAGE: &str = ":root { --page: '0'; }\n";
+
+/// What is printed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Edition {
+    /// Every page of the site.
+    WholeBook,
+    /// The chapters and the glossary, without the pages of the exercises.
+    Chapters,
+}
+
+impl Edition {
+    /// The address at which the server has this edition.
+    fn address(self, server: &Server) -> String {
+        let query = match self {
+            Edition::WholeBook => "",
+            Edition::Chapters => "?chapters",
+        };
+        format!("{}{query}", server.address())
+    }
+}
+
 /// A printed book.
 #[derive(Debug)]
 pub struct Printed {
@@ -31,23 +58,26 @@ pub struct Printed {
     pub warnings: Vec<String>,
 }
 
-/// Prints a built book. The browser keeps its temporary files below `scratch`.
+/// Prints an edition of a built book. The browser keeps its temporary files below `scratch`.
 ///
 /// # Errors
-/// If the book has no print page, or the browser does not print it.
-pub fn print(browser: &Browser, book: Files, scratch: &Path, meter: &Meter) -> Result<Printed, Failure> {
-    if book.get(whole_book::PAGE).is_none() {
-        return Err(Failure::new("The book has no print page.\n\nTurn on `output.html.print` in lessons/book.toml."));
-    }
+/// If the book lacks what this edition is made from, or the browser does not print it.
+pub fn print(
+    browser: &Browser,
+    book: Files,
+    edition: Edition,
+    scratch: &Path,
+    meter: &Meter,
+) -> Result<Printed, Failure> {
+    check_printable(&book, edition)?;
     let book = Arc::new(book);
     meter.begin_step("laying out the pages, which may take a few minutes");
-    let draft = browser.print(Server::start(Arc::clone(&book), styles(&[]))?.address(), Pass::Draft, scratch)?;
-    let destinations = Destinations::read(&draft);
-    let first_pages: Vec<usize> = (0..).map_while(|index| destinations.page_of(&whole_book::anchor(index))).collect();
+    let server = Server::start(Arc::clone(&book), format!("{A4}{ANY_PAGE}"))?;
+    let pages = destinations::read(&browser.print(&edition.address(&server), Pass::Draft, scratch)?);
 
     meter.begin_step("printing the pages, which takes as long again");
-    let server = Server::start(book, styles(&first_pages))?;
-    let bytes = browser.print(server.address(), Pass::Final, scratch)?;
+    let server = Server::start(book, styles(&pages))?;
+    let bytes = browser.print(&edition.address(&server), Pass::Final, scratch)?;
     let Some(undrawn) = server.lessons_without_diagrams() else {
         return Err(browser.failure("printed before the book was loaded"));
     };
@@ -58,18 +88,39 @@ pub fn print(browser: &Browser, book: Files, scratch: &Path, meter: &Meter) -> R
             undrawn.join(", ")
         ));
     }
-    if first_pages.is_empty() {
+    if pages.is_empty() {
         warnings
             .push("The contents have no page numbers, because this browser writes its PDF in an unknown form.".into());
+    } else if destinations::read(&bytes) != pages {
+        warnings.push(
+            "Some page numbers in the contents and references are wrong, because the text moved between the two \
+             passes. Print the book again."
+                .into(),
+        );
     }
     Ok(Printed { bytes, warnings })
 }
 
-/// The size of the paper, and the page number of each entry of the contents.
-fn styles(first_pages: &[usize]) -> String {
-    let mut styles = "@page { size: A4; }\n".to_owned();
-    for (index, page) in first_pages.iter().enumerate() {
-        let _ = writeln!(styles, ".contents [href='#{}'] {{ --page: '{page}'; }}", whole_book::anchor(index));
+fn check_printable(book: &Files, edition: Edition) -> Result<(), Failure> {
+    let Some(page) = book.get(whole_book::PAGE) else {
+        return Err(Failure::new("The book has no print page.\n\nTurn on `output.html.print` in lessons/book.toml."));
+    };
+    // mdBook puts a hash into the script's name.
+    if edition == Edition::Chapters && !String::from_utf8_lossy(page).contains("<script src=\"paper") {
+        return Err(Failure::new(
+            "The chapters can't be printed alone, because the book lacks the script that selects them.\n\n\
+             Add \"paper.js\" to `output.html.additional-js` in lessons/book.toml, or leave out --chapters.",
+        ));
+    }
+    Ok(())
+}
+
+/// The size of the paper, and for each link the number of the page that it leads to.
+fn styles(pages: &Destinations) -> String {
+    let mut styles = A4.to_owned();
+    for (fragment, page) in pages {
+        // An address has no quotation marks or angle brackets in its fragment, but it may have backslashes.
+        let _ = writeln!(styles, "[href=\"#{}\"] {{ --page: '{page}'; }}", fragment.replace('\\', "\\\\"));
     }
     styles
 }

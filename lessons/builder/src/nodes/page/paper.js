@@ -1,12 +1,13 @@
 // Draws the examples of a lesson for paper. It runs in the page of the book, and `lessons/paper.css` has its styles.
 //
-// An example becomes a table with a row for each step: a slice of the space-time diagram, and beside it the sentence. Time
-// runs downwards, so a long example can go on on the next sheet. Only the order of events is true to scale.
+// An example becomes a table with a row for each step: a slice of the space-time diagram, and beside it the sentence and the
+// nodes whose state has changed. Time runs downwards, so a long example can go on on the next sheet. Only the order of events
+// is true to scale.
 
 import { make, ms } from "./dom.js";
 import { fetchFile, load } from "./module.js";
 import { loadRun } from "./names.js";
-import { eventWords, isBetweenNodes, isTimer, wordsOf } from "./scene.js";
+import { eventWords, isBetweenNodes, isTimer, partsOf, wordsOf } from "./scene.js";
 import { Session } from "./session.js";
 
 // How long the run goes on after the last step. As in `xtask::course::lesson_plays`.
@@ -14,7 +15,6 @@ const AFTER_MS = 1000;
 // The sizes of `.steps` in paper.css.
 const WIDTH_PX = 410;
 const FONT = "10.5px sans-serif";
-const SENTENCE = { lineLength: 33, line_px: 16 };
 const LINE_PX = 12;
 const MARGIN_PX = 30;
 const PADDING_PX = 8;
@@ -80,16 +80,17 @@ function bandsOf(session, steps) {
     const matches = (shown.length > 0 ? shown : events.filter(isNamed)).slice(-MAX_STRONG);
     const isSpoken = (event) => matches.some((match) => match === event || (match.message !== undefined && match.message === event.message));
     const isBusy = events.filter(({ kind }) => kind === "send").length > MAX_STRONG;
-    return { at_us, says, events, isSpoken, isBusy };
+    return { events, isSpoken, isBusy };
   });
 }
 
 // Gives each event its height, and each band its `top`, `bottom` and `labels`. A label has lines of its own, so none covers another.
-function layOut(session, steps) {
+// A band is at least as high as its caption, or the diagram would have gaps.
+function layOut(session, steps, captions_px) {
   const heights = new Map();
   const labelled = new Set();
   let y = 0;
-  const bands = bandsOf(session, steps).map((band) => {
+  const bands = bandsOf(session, steps).map((band, place) => {
     const top = y;
     const texts = labelsOf(session, band, labelled);
     const instants = band.events.filter((event, index) => event.at_us !== band.events[index - 1]?.at_us);
@@ -104,7 +105,7 @@ function layOut(session, steps) {
       if (event.kind !== "receive") heights.set(event.id, y);
       labels.push({ event, lines, y, isSpoken: band.isSpoken(event) });
     }
-    y = Math.ceil(Math.max(y, top + Math.ceil(band.says.length / SENTENCE.lineLength + 0.4) * SENTENCE.line_px) + PADDING_PX);
+    y = Math.ceil(Math.max(y, top + captions_px[place]) + PADDING_PX);
     return { ...band, top, bottom: y, labels };
   });
   return { bands, heights, bottom: y };
@@ -163,23 +164,87 @@ function laneNames(run, lanes, x) {
   return slice(0, LINE_PX * Math.max(...names.map(({ length }) => length)) + 4, texts);
 }
 
+// What the card of a node shows after all events up to this time: { life, parts }.
+function stateAt(session, lane, time_us) {
+  const event = session.run.events.findLast(({ at_us }) => at_us <= time_us)?.id ?? -1;
+  // The bar of a timer is drawn for the session's moment.
+  Object.assign(session, { event, time_us });
+  return { life: session.run.node(lane, event).life, parts: partsOf(session, lane, event) };
+}
+
+// A running timer is no change, or every heartbeat would bring all cards back.
+function hasChanged({ status }, before, now) {
+  const isTimerBar = ({ as, field }) => as === "bar" && status.picture?.nodes.some((look) => look.as === "timer" && look.of === field);
+  const text = ({ life, parts }) => JSON.stringify([life, parts.filter((part) => !isTimerBar(part))]);
+  return text(before) !== text(now);
+}
+
+// All of a card but the name of its node.
+function cardBody(before, { life, parts }) {
+  const role = life !== "down" && parts.find(({ as }) => as === "role");
+  const shown = parts.filter(({ as }) => as !== "role");
+  const body = Picture.draw(shown, before?.parts);
+  const isNewRole = role && before && before.parts.every(({ as, text }) => as !== "role" || text !== role.text);
+  if (role) body.prepend(make("span.picture-role", { class: isNewRole && "picture-new" }, role.text));
+  if (life !== "up") body.prepend(make("i", life === "down" && shown.length > 0 ? "down, with this on its disk:" : life));
+  return body;
+}
+
+// The cards of a step: all in the first step, and then those that have changed or that the sentence speaks of. Nodes that
+// look alike share a card.
+function cardsOf(session, steps, index) {
+  const { run } = session;
+  const cards = new Map();
+  for (let lane = 0; lane < run.nodes; lane++) {
+    const before = index > 0 ? stateAt(session, lane, steps[index - 1].at_us) : undefined;
+    const now = stateAt(session, lane, steps[index].at_us);
+    const isSpoken = lane === steps[index].node;
+    if (before && !isSpoken && !hasChanged(session, before, now)) continue;
+    const body = cardBody(before, now);
+    // A node that has come back may have nothing else to show.
+    if (!body.hasChildNodes() && before && before.life !== now.life) body.append(make("i", now.life));
+    if (!body.hasChildNodes()) continue;
+    cards.set(body.outerHTML, { body, names: [...(cards.get(body.outerHTML)?.names ?? []), run.lanes[lane]] });
+  }
+  return [...cards.values()].map(({ body, names }) => {
+    body.prepend(make("b", names.join(", ")));
+    return make("div.state", body);
+  });
+}
+
+// What stands beside the diagram in a step.
+function captionOf(session, steps, index, sentence) {
+  const words = [...sentence.cloneNode(true).childNodes];
+  const time = make("small", `(${ms(steps[index].at_us)})`);
+  return make("div.beside", make("b", `${index + 1}. `), words, " ", time, make("div.states", cardsOf(session, steps, index)));
+}
+
+// How high these captions are on paper. The figure itself may be hidden on the screen.
+function heightsOf(captions) {
+  const gauge = make("div.steps.gauge", captions);
+  document.querySelector("main").append(gauge);
+  const heights_px = captions.map(({ offsetHeight }) => offsetHeight);
+  gauge.remove();
+  return heights_px;
+}
+
 // `sentences` are the items of the example's list.
 function tableOf(session, steps, sentences) {
   const { run } = session;
-  const layout = layOut(session, steps);
+  const captions = steps.map((_, index) => captionOf(session, steps, index, sentences[index]));
+  const layout = layOut(session, steps, heightsOf(captions));
   const isUsed = (lane) => lane < run.nodes || run.events.some((event) => event.lane === lane) || run.messages.some(({ to }) => to === lane);
   const lanes = [...run.lanes.keys()].filter(isUsed);
   const gap_px = (WIDTH_PX - 2 * MARGIN_PX) / Math.max(1, lanes.length - 1);
   const x = Object.assign((lane) => MARGIN_PX + lanes.indexOf(lane) * gap_px, { gap_px });
   const flights = flightsOf(run, layout, x).sort((one, other) => one.isStrong - other.isStrong);
-  const row = ({ top, bottom, labels, at_us }, index) => {
+  const row = ({ top, bottom, labels }, index) => {
     const lifelines = lanes.map((lane) => make("line.lifeline", { x1: x(lane), x2: x(lane), y1: top, y2: bottom }));
     const arrows = flights.filter(({ start, end }) => start.y < bottom && end.y > top).map(arrow);
     const diagram = slice(top, bottom - top, lifelines, outages(run, layout, x), arrows, labels.map((one) => label(run, one, x)));
-    const sentence = [...sentences[index].cloneNode(true).childNodes];
-    return make("tr", make("td", diagram), make("td", make("b", `${index + 1}. `), sentence, " ", make("small", `(${ms(at_us)})`)));
+    return make("tr", make("td", diagram), make("td", captions[index]));
   };
-  const key = make("small", "Time runs downwards. × is a lost message.");
+  const key = make("small", "Time runs downwards. × is a lost message.", run.nodes > 0 && " Boxes show nodes after a step; what is new is shaded.");
   return make("table.steps", make("thead", make("tr", make("td", laneNames(run, lanes, x)), make("td", key))), make("tbody", layout.bands.map(row)));
 }
 
@@ -188,6 +253,7 @@ export async function drawExamples(exercise, figures) {
   const lesson = await (await fetchFile(`${exercise}.json`)).json();
   const { examples, picture } = lesson;
   const play = examples.some(({ run }) => !run) && (await load(lesson));
+  await document.fonts.ready;
   for (const figure of figures) {
     const { run, mutant, start, steps } = examples.find(({ name }) => name === figure.dataset.example);
     const moves = steps.flatMap(({ at_us, moves }) => moves.map((act) => ({ at_us, ...act })));

@@ -12,6 +12,9 @@ const Paper = (() => {
         addEventListener("afterprint", () => setOpen(false), { once: true });
     });
 
+    // A block with more lines than this may be split. Kept whole, it would leave most of a sheet empty.
+    const MAX_UNSPLIT_LINES = 35;
+
     const isChapters = new URLSearchParams(location.search).has("chapters");
     const all = (selector, within = document) => [...within.querySelectorAll(selector)];
     const targetOf = (link) => document.getElementById(decodeURIComponent(link.hash.slice(1)));
@@ -29,34 +32,35 @@ const Paper = (() => {
         return before && !before.matches("h1, h2") ? [before, ...elementsBefore(before)] : [];
     }
 
-    // The chapters alone.
+    // The chapters alone. What a chapter marks with the class `for-exercises` is left out too.
 
-    // Of the section with the exercises, their list is left. `cargo xtask stubs` writes the comment above it.
+    // Of the section with the exercises, their list is left, and the text if it introduces a figure or a box.
+    // `cargo xtask stubs` writes the comment above it.
     function shortenExercises(chapter) {
         const list = [...chapter.childNodes].find(({ data }) => data?.startsWith(" exercises: begin"))?.nextElementSibling;
         if (!list?.matches("ol")) return;
-        elementsBefore(list).filter((element) => !element.matches("figure, .box")).forEach((element) => element.remove());
+        const above = elementsBefore(list);
+        const teaches = above.some((element) => element.matches("figure, .box"));
+        above.filter((element) => !teaches || element.matches("pre")).forEach((element) => element.remove());
         list.classList.add("exercise-list");
         list.before(make("p", {}, "These programming exercises go with the chapter. The whole book has their lessons."));
     }
 
-    // A link to a part that is left out becomes its text. In the glossary, that says which exercise teaches the term.
-    function unlink(link, part) {
-        const { exercise } = part.dataset;
+    // A link to something that is left out becomes its text. In the glossary, that says which exercise teaches the term.
+    function unlink(link) {
+        const { exercise } = targetOf(link).closest(".book-part").dataset;
         const where = exercise && link.closest("[data-kind=glossary]") ? [" (exercise ", make("code", {}, exercise), ")"] : [];
         link.replaceWith(...link.childNodes, ...where);
     }
 
     function keepOnlyChapters() {
-        const isLeftOut = (part) => part && !["chapter", "glossary"].includes(part.dataset.kind);
+        const leftOut = ".book-part:not([data-kind=chapter], [data-kind=glossary]), .for-exercises";
         all("[data-kind=chapter]").forEach(shortenExercises);
-        for (const link of all("main a[href^='#']")) {
-            const part = targetOf(link)?.closest(".book-part");
-            if (!isLeftOut(part)) continue;
+        for (const link of all("main a[href^='#']").filter((one) => targetOf(one)?.closest(leftOut))) {
             if (link.closest(".contents")) link.remove();
-            else unlink(link, part);
+            else unlink(link);
         }
-        all(".book-part").filter(isLeftOut).forEach((part) => part.remove());
+        all(leftOut).forEach((element) => element.remove());
         const rest = ["The whole book also has the lessons of the programming exercises, and case studies. The command ", make("code", {}, "cargo xtask book"), " opens it."];
         document.querySelector(".title-page").append(make("p", {}, make("b", {}, "The chapters")), make("p", { className: "the-rest" }, ...rest));
     }
@@ -184,6 +188,7 @@ const Paper = (() => {
         status.replaceChildren(button, ...other, ` To print one chapter or lesson, open it and use your browser's Print command.${lacks}`);
     }
 
+    all("main pre").forEach((block) => block.classList.toggle("long", block.textContent.split("\n").length > MAX_UNSPLIT_LINES));
     if (document.querySelector(".book-part")) arrangeEdition();
     const drawn = drawExamples();
     document.querySelectorAll("#print-status").forEach(offerToPrint);

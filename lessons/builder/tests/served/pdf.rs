@@ -20,6 +20,18 @@ fn a_pdf_that_can_not_be_printed_is_explained_and_the_old_file_stays() {
 }
 
 #[test]
+fn the_chapters_alone_are_refused_without_pdf_and_where_the_book_lacks_their_script() {
+    let checkout = SmallCourse::new();
+    let refusal = |flags: &[&str]| {
+        let output = checkout.command().args(flags).env(BROWSER_ENV, "no-such-browser").output().expect("it starts");
+        assert_eq!(output.status.code(), Some(2));
+        String::from_utf8_lossy(&output.stderr).into_owned()
+    };
+    assert!(refusal(&["--chapters"]).contains("--pdf"));
+    assert!(refusal(&["--pdf", "--chapters"]).contains("Add \"paper.js\""));
+}
+
+#[test]
 #[ignore = "push tier: needs Chromium"]
 fn a_pdf_without_nodes_is_written_and_the_lessons_without_diagrams_are_named() {
     if book::pdf::Browser::find().is_err() {
@@ -35,5 +47,5 @@ fn a_pdf_without_nodes_is_written_and_the_lessons_without_diagrams_are_named() {
     let told = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success() && checkout.path("target/faultlines/book.pdf").is_file(), "{told}");
     assert!(told.contains("this copy of the course has none") && told.contains("did not run: vote."), "{told}");
-    assert!(!told.contains("no page numbers"), "{told}");
+    assert!(!told.contains("page numbers"), "{told}");
 }

@@ -29,6 +29,19 @@ fn lay_out_for_paper(browser: &Browser) {
     browser.resize(PAPER_PX, 1000);
 }
 
+/// The links within the site that do not lead to an element of the open page.
+const BROKEN_LINKS: &str = "all('main a[href]:not(#print-status a)').filter((it) => it.host === location.host)
+    .filter((it) => it.pathname !== location.pathname || !document.getElementById(decodeURI(it.hash.slice(1))))
+    .map((it) => it.href)";
+
+/// The links to answers whose answer is not at the end under the same name, or does not lead back to just above them.
+const LOST_ANSWERS: &str = "all('.to-answer a').filter((link) => {
+    const back = document.querySelector(`[data-kind=answers] ${link.hash} .answer-to a`);
+    const question = back && document.querySelector(back.hash);
+    const first = question && all('.to-answer a').find((it) => question.compareDocumentPosition(it) & Node.DOCUMENT_POSITION_FOLLOWING);
+    return first !== link || back.textContent !== link.textContent || !back.parentElement.nextElementSibling;
+}).map((link) => link.textContent)";
+
 fn is_visible(browser: &Browser, css: &str) -> bool {
     browser.value(&format!("all({}).some((it) => it.checkVisibility())", json!(css))) == true
 }
@@ -59,15 +72,52 @@ fn the_whole_book_fits_the_paper_and_its_links_stay_in_it() {
     browser.sees("#print-status", "Some examples have no diagram");
     lay_out_for_paper(&browser);
     assert_eq!(browser.value(CUT_OFF), json!([]));
-    let broken = "all('main a[href]').filter((it) => it.host === location.host)
-        .filter((it) => it.pathname !== location.pathname || !document.getElementById(decodeURI(it.hash.slice(1))))
-        .map((it) => it.href)";
-    assert_eq!(browser.value(broken), json!([]));
+    assert_eq!(browser.value(BROKEN_LINKS), json!([]));
     let unknown = "all('code[class*=language-]').map((it) => /language-(\\w+)/.exec(it.className)[1])
         .filter((language) => !hljs.getLanguage(language))";
     assert_eq!(browser.value(unknown), json!([]), "the highlighter warns of a language that it does not know");
     assert_eq!(browser.count("[data-example] ol"), browser.count("[data-example]"));
     assert_eq!(browser.count(".practice .questions"), browser.count(".contents .of-chapter"));
+    let examples = "all('[data-example]').map(({ dataset }) => `${dataset.nodes}/${dataset.example}`)";
+    assert_eq!(browser.value(&format!("{examples}.filter((it, place, list) => list.indexOf(it) < place)")), json!([]));
+    let misled = "all('.printed-earlier a').filter((link) => link.parentElement.firstChild.textContent
+        !== document.getElementById(link.hash.slice(1)).querySelector('strong').textContent).map((link) => link.hash)";
+    assert!(browser.count(".printed-earlier") > 0);
+    assert_eq!(browser.value(misled), json!([]));
+    assert_eq!(browser.value(LOST_ANSWERS), json!([]));
+    assert!(is_visible(&browser, "[data-turn=histories] .to-answer"));
+}
+
+#[test]
+#[ignore = "push tier: needs Chromium"]
+fn the_chapters_alone_have_their_answers_at_the_end_and_need_no_other_page() {
+    let (site, browser) = text_visited();
+    browser.open(&format!("{site}print.html?chapters"));
+    browser.sees("#print-status", "Print the chapters");
+    lay_out_for_paper(&browser);
+    let kinds = browser.value("all('.book-part').map((it) => it.dataset.kind)");
+    assert_eq!(kinds, json!([vec!["chapter"; 10], vec!["glossary", "answers"]].concat()));
+    assert_eq!(browser.value(BROKEN_LINKS), json!([]));
+    assert_eq!(browser.value(CUT_OFF), json!([]));
+    assert_eq!(browser.count(".contents .of-section"), browser.count("[data-kind=chapter] > h2"));
+    assert_eq!(browser.count(".exercise-list"), 10);
+    let head = "[...document.styleSheets].flatMap((sheet) => [...sheet.cssRules])
+        .find((rule) => rule instanceof CSSPageRule && rule.selectorText === getComputedStyle(all('[data-number=\"7\"]')[0]).page)
+        .cssRules[0].style.content";
+    assert_eq!(browser.value(head), "\"Chapter 7: Consensus\"");
+    browser.sees("[data-kind=glossary]", "Chapter 6 (exercise merkle_sync)");
+
+    assert_eq!(browser.count("details, [data-kind=chapter] .working"), 0);
+    assert_eq!(browser.value(LOST_ANSWERS), json!([]));
+    let names = browser.value("all('.answer-to').map((it) => it.textContent)");
+    for name in (1..=10).flat_map(|chapter| [format!("Self-test {chapter}.5"), format!("Practice {chapter}")]) {
+        assert!(names.as_array().is_some_and(|names| names.contains(&json!(name))), "{name} is not in {names}");
+    }
+    assert_eq!(browser.count(".moved-answer .answer"), browser.count(".practice .blank"));
+
+    let for_a_screen = r"all('[data-kind=chapter]').flatMap((it) =>
+        it.innerText.match(/.*\b(click|drag the|press (next|play)|in the browser|open an answer)\b.*/gi) ?? [])";
+    assert_eq!(browser.value(for_a_screen), json!([]), "put such a sentence into an element of the class `on-screen`");
 }
 
 #[test]
@@ -91,21 +141,55 @@ fn a_lesson_that_was_never_scrolled_prints_its_examples_as_diagrams_and_its_puzz
 }
 
 #[test]
-#[ignore = "full tier: prints the whole book with Chromium"]
-fn the_pdf_has_every_diagram_and_an_outline_and_page_numbers_in_its_contents() {
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn an_example_on_paper_shows_all_nodes_at_first_and_then_those_that_change() {
+    let (site, browser) = Site::visited();
+    browser.open(&site.address("ch07/raft.html"));
+    assert_eq!(browser.value("Paper.drawn"), json!([]));
+    lay_out_for_paper(&browser);
+    let in_step = |step: usize, css: &str| {
+        let css = format!("[data-example=a_first_election] tbody tr:nth-child({step}) .state {css}");
+        browser.value(&format!("all({}).map((it) => it.checkVisibility() && it.textContent)", json!(css)))
+    };
+    assert_eq!([1, 2, 3].map(|step| in_step(step, "b")), [json!(["n1, n2, n3"]), json!(["n1"]), json!(["n2, n3"])]);
+    assert_eq!(in_step(2, ".picture-new"), json!(["Candidate", "1", "n1"]));
+    let gaps =
+        "all('.steps tbody tr').filter((row) => row.offsetHeight > row.querySelector('svg').clientHeight + 2).length";
+    assert_eq!(browser.value(gaps), 0, "a caption is higher than its slice of the diagram");
+
+    // The cards of this lesson have only a drawing of their own.
+    browser.open(&site.address("ch10/byzantine_broadcast.html"));
+    assert_eq!(browser.value("Paper.drawn"), json!([]));
+    lay_out_for_paper(&browser);
+    assert!(is_visible(&browser, ".state .vote"));
+}
+
+/// The PDF of `book --pdf` with these flags, as text. It has every diagram, an outline, and the right page numbers.
+fn printed(flags: &[&str]) -> String {
     // This skips the test where there is no browser, and compiles the nodes.
     drop(Site::visited());
     let folder = Scratch::new("pdf");
     let file = folder.path("the book.pdf");
-    let output = Command::new(env!("CARGO_BIN_EXE_book")).arg("--pdf").arg(&file).output().expect("it starts");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_book"));
+    let output = command.arg("--pdf").arg(&file).args(flags).output().expect("it starts");
     let told = String::from_utf8_lossy(&output.stderr);
-    assert!(
-        output.status.success() && !told.contains("without a diagram") && !told.contains("no page numbers"),
-        "{told}"
-    );
-    let bytes = fs::read(file).expect("it was written");
-    let pdf = String::from_utf8_lossy(&bytes);
-    assert!(pdf.matches("/Type /Page\n").count() > 200);
-    assert!(pdf.contains("/Outlines") && pdf.contains("/Title (Consensus)"));
+    assert!(output.status.success() && !told.contains("without a diagram") && !told.contains("page numbers"), "{told}");
+    let pdf = String::from_utf8_lossy(&fs::read(file).expect("it was written")).into_owned();
+    assert!(pdf.contains("/Outlines") && pdf.contains("/Title (Consensus)") && pdf.contains("/Title (Answers)"));
     assert!(!pdf.contains("/URI (http://127.0.0.1"), "a link leads to the server that the book was printed from");
+    pdf
+}
+
+#[test]
+#[ignore = "full tier: prints the whole book with Chromium"]
+fn the_pdf_has_every_diagram_and_an_outline_and_page_numbers_in_its_contents() {
+    let pdf = printed(&[]);
+    assert!(pdf.matches("/Type /Page\n").count() > 200 && pdf.contains("/Title (Stage 1"));
+}
+
+#[test]
+#[ignore = "full tier: prints the chapters with Chromium"]
+fn the_pdf_of_the_chapters_has_no_lesson_of_an_exercise() {
+    let pdf = printed(&["--chapters"]);
+    assert!((100..350).contains(&pdf.matches("/Type /Page\n").count()) && !pdf.contains("/Title (Stage 1"));
 }

@@ -5,9 +5,10 @@
 // is true to scale.
 
 import { make, ms } from "./dom.js";
+import { drawingOfNode } from "./drawings.js";
 import { fetchFile, load } from "./module.js";
 import { loadRun } from "./names.js";
-import { eventWords, isBetweenNodes, isTimer, partsOf, wordsOf } from "./scene.js";
+import { eventWords, isBetweenNodes, isTimer, partsOf, sceneOf, wordsOf } from "./scene.js";
 import { Session } from "./session.js";
 
 // How long the run goes on after the last step. As in `xtask::course::lesson_plays`.
@@ -27,6 +28,8 @@ const MAX_LABELS = 5;
 const MAX_STRONG = 8;
 // How far across a message gets that is lost or still in flight.
 const PART_WAY = 0.6;
+// Half of the width of a bold text, as a share of its plain width.
+const HALF_IN_BOLD = 0.6;
 
 const ruler = Object.assign(document.createElement("canvas").getContext("2d"), { font: FONT });
 const widthOf = (text) => ruler.measureText(text).width;
@@ -160,30 +163,33 @@ const slice = (top, height, ...shapes) => make("svg", { viewBox: `0 ${top} ${WID
 
 function laneNames(run, lanes, x) {
   const names = lanes.map((lane) => wrap(run.lanes[lane], Math.min(x.gap_px - 4, 2 * MARGIN_PX)));
-  const texts = names.flatMap((lines, place) => lines.map((line, index) => make("text.lane", { x: x(lanes[place]), y: (index + 1) * LINE_PX }, line)));
+  // A long name at the edge moves inwards.
+  const middle = (lane, line) => Math.max(widthOf(line) * HALF_IN_BOLD, Math.min(x(lane), WIDTH_PX - widthOf(line) * HALF_IN_BOLD));
+  const texts = names.flatMap((lines, place) => lines.map((line, index) => make("text.lane", { x: middle(lanes[place], line), y: (index + 1) * LINE_PX }, line)));
   return slice(0, LINE_PX * Math.max(...names.map(({ length }) => length)) + 4, texts);
 }
 
-// What the card of a node shows after all events up to this time: { life, parts }.
+// What the card of a node shows after all events up to this time: { life, parts, drawing }.
 function stateAt(session, lane, time_us) {
   const event = session.run.events.findLast(({ at_us }) => at_us <= time_us)?.id ?? -1;
-  // The bar of a timer is drawn for the session's moment.
-  Object.assign(session, { event, time_us });
-  return { life: session.run.node(lane, event).life, parts: partsOf(session, lane, event) };
+  const scene = sceneOf(Object.assign(session, { event, time_us }));
+  const node = scene.nodes[lane];
+  return { life: node.life, parts: partsOf(session, lane, event), drawing: drawingOfNode(session, scene, node).filter(Boolean) };
 }
 
 // A running timer is no change, or every heartbeat would bring all cards back.
 function hasChanged({ status }, before, now) {
   const isTimerBar = ({ as, field }) => as === "bar" && status.picture?.nodes.some((look) => look.as === "timer" && look.of === field);
-  const text = ({ life, parts }) => JSON.stringify([life, parts.filter((part) => !isTimerBar(part))]);
+  const text = ({ life, parts, drawing }) => JSON.stringify([life, parts.filter((part) => !isTimerBar(part)), drawing.map(({ outerHTML }) => outerHTML)]);
   return text(before) !== text(now);
 }
 
 // All of a card but the name of its node.
-function cardBody(before, { life, parts }) {
+function cardBody(before, { life, parts, drawing }) {
   const role = life !== "down" && parts.find(({ as }) => as === "role");
   const shown = parts.filter(({ as }) => as !== "role");
   const body = Picture.draw(shown, before?.parts);
+  body.append(...drawing);
   const isNewRole = role && before && before.parts.every(({ as, text }) => as !== "role" || text !== role.text);
   if (role) body.prepend(make("span.picture-role", { class: isNewRole && "picture-new" }, role.text));
   if (life !== "up") body.prepend(make("i", life === "down" && shown.length > 0 ? "down, with this on its disk:" : life));
@@ -259,7 +265,8 @@ export async function drawExamples(exercise, figures) {
     const moves = steps.flatMap(({ at_us, moves }) => moves.map((act) => ({ at_us, ...act })));
     const request = { token: start, moves, until_ms: Math.floor(steps.at(-1).at_us / 1000) + AFTER_MS };
     const session = new Session({ exercise, mutant, picture }, null);
-    session.run = loadRun(run ? { run } : await play(mutant, request), picture);
+    session.answer = run ? { run } : await play(mutant, request);
+    session.run = loadRun(session.answer, picture);
     const list = figure.querySelector("ol");
     list.replaceWith(tableOf(session, steps, list.children));
   }

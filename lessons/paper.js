@@ -74,7 +74,8 @@ const Paper = (() => {
             const name = `${figure.dataset.nodes}/${figure.dataset.example}`;
             const first = firsts.get(name);
             if (first) {
-                const where = linkTo(first, first.closest(".book-part").dataset.head);
+                const { number, head } = first.closest(".book-part").dataset;
+                const where = linkTo(first, number ? `chapter ${number}` : head);
                 figure.replaceWith(make("p", { id: figure.id, className: "printed-earlier" }, figure.querySelector("strong"), " It is printed in ", where, "."));
             } else {
                 // Examples of different exercises may have the same name, and so the same id.

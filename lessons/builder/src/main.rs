@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::thread;
 
 use book::nodes::NodeServer;
+use book::pdf::Edition;
 use book::{Problem, build, check, nodes, pdf, serve};
 use clap::Parser;
 use xtask::author::modules::Optimised;
@@ -37,6 +38,9 @@ struct Arguments {
     /// Serve nothing; write the whole book as a PDF, to target/faultlines/book.pdf if FILE is left out; needs Chromium, Chrome or Edge
     #[arg(long, value_name = "FILE", conflicts_with_all = ["port", "no_open", "check", "build", "quick"])]
     pdf: Option<Option<PathBuf>>,
+    /// With --pdf, print only the chapters, their answers and the glossary; to target/faultlines/chapters.pdf if FILE is left out
+    #[arg(long, requires = "pdf", conflicts_with_all = ["port", "no_open", "check", "build", "quick", "tour"])]
+    chapters: bool,
     /// Authors: with --build, compile sooner; the nodes are too large and slow to be published
     #[arg(long, requires = "build")]
     quick: bool,
@@ -62,8 +66,10 @@ fn run(arguments: &Arguments) -> Result<Exit, Failure> {
         return Ok(build_site(&context, &lessons, optimised));
     }
     if let Some(file) = &arguments.pdf {
-        let file = file.clone().unwrap_or_else(|| context.scratch().join("book.pdf"));
-        return write_pdf(&context, &lessons, &file).map(|()| Exit::Ok);
+        let (edition, name) =
+            if arguments.chapters { (Edition::Chapters, "chapters.pdf") } else { (Edition::WholeBook, "book.pdf") };
+        let file = file.clone().unwrap_or_else(|| context.scratch().join(name));
+        return write_pdf(&context, &lessons, edition, &file).map(|()| Exit::Ok);
     }
     if arguments.check {
         let is_ok = build_and_report(&lessons, temporary_folder()?.path());
@@ -125,8 +131,8 @@ fn temporary_folder() -> Result<tempfile::TempDir, Failure> {
     })
 }
 
-/// Prints the whole book to `file`, and says what it lacks.
-fn write_pdf(context: &Context, lessons: &Path, file: &Path) -> Result<(), Failure> {
+/// Prints an edition of the book to `file`, and says what it lacks.
+fn write_pdf(context: &Context, lessons: &Path, edition: Edition, file: &Path) -> Result<(), Failure> {
     if file.is_dir() {
         let example = file.join("faultlines.pdf");
         return Err(Failure::new(format!(
@@ -142,7 +148,7 @@ fn write_pdf(context: &Context, lessons: &Path, file: &Path) -> Result<(), Failu
     if NodeCode::of(&context.root) == NodeCode::Missing {
         meter.note(nodes::NO_SOLUTIONS);
     }
-    let printed = pdf::print(&browser, book, &nodes, &context.scratch(), &meter);
+    let printed = pdf::print(&browser, book, &nodes, edition, &context.scratch(), &meter);
     meter.clear();
     let printed = printed?;
     files::write_through(file, &printed.bytes).map_err(|error| {

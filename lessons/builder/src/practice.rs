@@ -7,7 +7,7 @@ use std::path::Path;
 use std::{fs, io};
 
 use maud::{Markup, html};
-use problems::html::{blocks, unsolved};
+use problems::html::{blocks, solved, unsolved};
 use problems::{Answer, KINDS, Kind, Notation, Problem, Question};
 use serde::Serialize;
 use sim::Seed;
@@ -85,13 +85,22 @@ fn insert(page: &str, chapter: &str, content: &Markup) -> String {
 }
 
 /// The page with one problem in each of its slots.
-pub(crate) fn add_for_paper(page: &str) -> String {
+fn add_for_paper(page: &str) -> String {
     chapters_in(page).fold(page.to_owned(), |page, (chapter, kinds)| {
         insert(&page, &chapter, &html! { p { strong { (kinds[0].title) } } (unsolved(&kinds[0].problem(seed(0)))) })
     })
 }
 
-/// The same, and each slot loads the script of its chapter, which is written into the book in `book`.
+/// The same, and each problem has its folded answer, which `lessons/paper.js` moves to the end of the book.
+pub(crate) fn add_with_answers(page: &str) -> String {
+    let with_answers = chapters_in(page).fold(page.to_owned(), |page, (chapter, kinds)| {
+        let problem = Problem { statement: Vec::new(), ..kinds[0].problem(seed(0)) };
+        insert(&page, &chapter, &html! { details { summary { "Answer" } (solved(&problem)) } })
+    });
+    add_for_paper(&with_answers)
+}
+
+/// As [`add_for_paper`], and each slot loads the script of its chapter, which is written into the book in `book`.
 pub(crate) fn add_with_scripts(page: &str, path_to_root: &str, book: &Path) -> io::Result<String> {
     chapters_in(page).try_fold(add_for_paper(page), |page, (chapter, kinds)| {
         let json = serde_json::to_string(&kinds.iter().map(ShownKind::from).collect::<Vec<_>>())?;

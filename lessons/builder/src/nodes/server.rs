@@ -102,11 +102,10 @@ impl NodeServer {
         self.has_work.notify_one();
     }
 
-    /// Compiles the lessons whose ids are wanted now, and shows the progress and the failures.
-    pub(crate) fn build_all(&self, is_wanted: impl Fn(&str) -> bool, meter: &Meter) {
-        let wanted: Vec<&Lesson> = self.lessons.iter().filter(|lesson| is_wanted(&lesson.id)).collect();
-        for (number, lesson) in (1..).zip(&wanted) {
-            meter.begin_step(&format!("compiling the nodes of {} ({number} of {})", lesson.id, wanted.len()));
+    /// Compiles all lessons now, and shows the progress and the failures.
+    pub(crate) fn build_all(&self, meter: &Meter) {
+        for (number, lesson) in (1..).zip(&self.lessons) {
+            meter.begin_step(&format!("compiling the nodes of {} ({number} of {})", lesson.id, self.lessons.len()));
             let built = loop {
                 if let Some(built) = Program::of(&self.context, lesson, &Meter::silent()) {
                     break built.map_err(|failure| failure.to_string());

@@ -1,12 +1,14 @@
 // Draws the examples of a lesson for paper. It runs in the page of the book, and `lessons/paper.css` has its styles.
 //
-// An example becomes a table with a row for each step: a slice of the space-time diagram, and beside it the sentence. Time
-// runs downwards, so a long example can go on on the next sheet. Only the order of events is true to scale.
+// An example becomes a table with a row for each step: a slice of the space-time diagram, and beside it the sentence and the
+// nodes whose state has changed. Time runs downwards, so a long example can go on on the next sheet. Only the order of events
+// is true to scale.
 
 import { make, ms } from "./dom.js";
+import { drawingOfNode } from "./drawings.js";
 import { fetchFile, load } from "./module.js";
 import { loadRun } from "./names.js";
-import { eventWords, isBetweenNodes, isTimer, wordsOf } from "./scene.js";
+import { eventWords, isBetweenNodes, isTimer, partsOf, sceneOf, wordsOf } from "./scene.js";
 import { Session } from "./session.js";
 
 // How long the run goes on after the last step. As in `xtask::course::lesson_plays`.
@@ -14,7 +16,6 @@ const AFTER_MS = 1000;
 // The sizes of `.steps` in paper.css.
 const WIDTH_PX = 410;
 const FONT = "10.5px sans-serif";
-const SENTENCE = { lineLength: 33, line_px: 16 };
 const LINE_PX = 12;
 const MARGIN_PX = 30;
 const PADDING_PX = 8;
@@ -27,6 +28,8 @@ const MAX_LABELS = 5;
 const MAX_STRONG = 8;
 // How far across a message gets that is lost or still in flight.
 const PART_WAY = 0.6;
+// Half of the width of a bold text, as a share of its plain width.
+const HALF_IN_BOLD = 0.6;
 
 const ruler = Object.assign(document.createElement("canvas").getContext("2d"), { font: FONT });
 const widthOf = (text) => ruler.measureText(text).width;
@@ -80,16 +83,17 @@ function bandsOf(session, steps) {
     const matches = (shown.length > 0 ? shown : events.filter(isNamed)).slice(-MAX_STRONG);
     const isSpoken = (event) => matches.some((match) => match === event || (match.message !== undefined && match.message === event.message));
     const isBusy = events.filter(({ kind }) => kind === "send").length > MAX_STRONG;
-    return { at_us, says, events, isSpoken, isBusy };
+    return { events, isSpoken, isBusy };
   });
 }
 
 // Gives each event its height, and each band its `top`, `bottom` and `labels`. A label has lines of its own, so none covers another.
-function layOut(session, steps) {
+// A band is at least as high as its caption, or the diagram would have gaps.
+function layOut(session, steps, captions_px) {
   const heights = new Map();
   const labelled = new Set();
   let y = 0;
-  const bands = bandsOf(session, steps).map((band) => {
+  const bands = bandsOf(session, steps).map((band, place) => {
     const top = y;
     const texts = labelsOf(session, band, labelled);
     const instants = band.events.filter((event, index) => event.at_us !== band.events[index - 1]?.at_us);
@@ -104,7 +108,7 @@ function layOut(session, steps) {
       if (event.kind !== "receive") heights.set(event.id, y);
       labels.push({ event, lines, y, isSpoken: band.isSpoken(event) });
     }
-    y = Math.ceil(Math.max(y, top + Math.ceil(band.says.length / SENTENCE.lineLength + 0.4) * SENTENCE.line_px) + PADDING_PX);
+    y = Math.ceil(Math.max(y, top + captions_px[place]) + PADDING_PX);
     return { ...band, top, bottom: y, labels };
   });
   return { bands, heights, bottom: y };
@@ -159,27 +163,94 @@ const slice = (top, height, ...shapes) => make("svg", { viewBox: `0 ${top} ${WID
 
 function laneNames(run, lanes, x) {
   const names = lanes.map((lane) => wrap(run.lanes[lane], Math.min(x.gap_px - 4, 2 * MARGIN_PX)));
-  const texts = names.flatMap((lines, place) => lines.map((line, index) => make("text.lane", { x: x(lanes[place]), y: (index + 1) * LINE_PX }, line)));
+  // A long name at the edge moves inwards.
+  const middle = (lane, line) => Math.max(widthOf(line) * HALF_IN_BOLD, Math.min(x(lane), WIDTH_PX - widthOf(line) * HALF_IN_BOLD));
+  const texts = names.flatMap((lines, place) => lines.map((line, index) => make("text.lane", { x: middle(lanes[place], line), y: (index + 1) * LINE_PX }, line)));
   return slice(0, LINE_PX * Math.max(...names.map(({ length }) => length)) + 4, texts);
+}
+
+// What the card of a node shows after all events up to this time: { life, parts, drawing }.
+function stateAt(session, lane, time_us) {
+  const event = session.run.events.findLast(({ at_us }) => at_us <= time_us)?.id ?? -1;
+  const scene = sceneOf(Object.assign(session, { event, time_us }));
+  const node = scene.nodes[lane];
+  return { life: node.life, parts: partsOf(session, lane, event), drawing: drawingOfNode(session, scene, node).filter(Boolean) };
+}
+
+// A running timer is no change, or every heartbeat would bring all cards back.
+function hasChanged({ status }, before, now) {
+  const isTimerBar = ({ as, field }) => as === "bar" && status.picture?.nodes.some((look) => look.as === "timer" && look.of === field);
+  const text = ({ life, parts, drawing }) => JSON.stringify([life, parts.filter((part) => !isTimerBar(part)), drawing.map(({ outerHTML }) => outerHTML)]);
+  return text(before) !== text(now);
+}
+
+// All of a card but the name of its node.
+function cardBody(before, { life, parts, drawing }) {
+  const role = life !== "down" && parts.find(({ as }) => as === "role");
+  const shown = parts.filter(({ as }) => as !== "role");
+  const body = Picture.draw(shown, before?.parts);
+  body.append(...drawing);
+  const isNewRole = role && before && before.parts.every(({ as, text }) => as !== "role" || text !== role.text);
+  if (role) body.prepend(make("span.picture-role", { class: isNewRole && "picture-new" }, role.text));
+  if (life !== "up") body.prepend(make("i", life === "down" && shown.length > 0 ? "down, with this on its disk:" : life));
+  return body;
+}
+
+// The cards of a step: all in the first step, and then those that have changed or that the sentence speaks of. Nodes that
+// look alike share a card.
+function cardsOf(session, steps, index) {
+  const { run } = session;
+  const cards = new Map();
+  for (let lane = 0; lane < run.nodes; lane++) {
+    const before = index > 0 ? stateAt(session, lane, steps[index - 1].at_us) : undefined;
+    const now = stateAt(session, lane, steps[index].at_us);
+    const isSpoken = lane === steps[index].node;
+    if (before && !isSpoken && !hasChanged(session, before, now)) continue;
+    const body = cardBody(before, now);
+    // A node that has come back may have nothing else to show.
+    if (!body.hasChildNodes() && before && before.life !== now.life) body.append(make("i", now.life));
+    if (!body.hasChildNodes()) continue;
+    cards.set(body.outerHTML, { body, names: [...(cards.get(body.outerHTML)?.names ?? []), run.lanes[lane]] });
+  }
+  return [...cards.values()].map(({ body, names }) => {
+    body.prepend(make("b", names.join(", ")));
+    return make("div.state", body);
+  });
+}
+
+// What stands beside the diagram in a step.
+function captionOf(session, steps, index, sentence) {
+  const words = [...sentence.cloneNode(true).childNodes];
+  const time = make("small", `(${ms(steps[index].at_us)})`);
+  return make("div.beside", make("b", `${index + 1}. `), words, " ", time, make("div.states", cardsOf(session, steps, index)));
+}
+
+// How high these captions are on paper. The figure itself may be hidden on the screen.
+function heightsOf(captions) {
+  const gauge = make("div.steps.gauge", captions);
+  document.querySelector("main").append(gauge);
+  const heights_px = captions.map(({ offsetHeight }) => offsetHeight);
+  gauge.remove();
+  return heights_px;
 }
 
 // `sentences` are the items of the example's list.
 function tableOf(session, steps, sentences) {
   const { run } = session;
-  const layout = layOut(session, steps);
+  const captions = steps.map((_, index) => captionOf(session, steps, index, sentences[index]));
+  const layout = layOut(session, steps, heightsOf(captions));
   const isUsed = (lane) => lane < run.nodes || run.events.some((event) => event.lane === lane) || run.messages.some(({ to }) => to === lane);
   const lanes = [...run.lanes.keys()].filter(isUsed);
   const gap_px = (WIDTH_PX - 2 * MARGIN_PX) / Math.max(1, lanes.length - 1);
   const x = Object.assign((lane) => MARGIN_PX + lanes.indexOf(lane) * gap_px, { gap_px });
   const flights = flightsOf(run, layout, x).sort((one, other) => one.isStrong - other.isStrong);
-  const row = ({ top, bottom, labels, at_us }, index) => {
+  const row = ({ top, bottom, labels }, index) => {
     const lifelines = lanes.map((lane) => make("line.lifeline", { x1: x(lane), x2: x(lane), y1: top, y2: bottom }));
     const arrows = flights.filter(({ start, end }) => start.y < bottom && end.y > top).map(arrow);
     const diagram = slice(top, bottom - top, lifelines, outages(run, layout, x), arrows, labels.map((one) => label(run, one, x)));
-    const sentence = [...sentences[index].cloneNode(true).childNodes];
-    return make("tr", make("td", diagram), make("td", make("b", `${index + 1}. `), sentence, " ", make("small", `(${ms(at_us)})`)));
+    return make("tr", make("td", diagram), make("td", captions[index]));
   };
-  const key = make("small", "Time runs downwards. × is a lost message.");
+  const key = make("small", "Time runs downwards. × is a lost message.", run.nodes > 0 && " Boxes show nodes after a step; what is new is shaded.");
   return make("table.steps", make("thead", make("tr", make("td", laneNames(run, lanes, x)), make("td", key))), make("tbody", layout.bands.map(row)));
 }
 
@@ -188,12 +259,14 @@ export async function drawExamples(exercise, figures) {
   const lesson = await (await fetchFile(`${exercise}.json`)).json();
   const { examples, picture } = lesson;
   const play = examples.some(({ run }) => !run) && (await load(lesson));
+  await document.fonts.ready;
   for (const figure of figures) {
     const { run, mutant, start, steps } = examples.find(({ name }) => name === figure.dataset.example);
     const moves = steps.flatMap(({ at_us, moves }) => moves.map((act) => ({ at_us, ...act })));
     const request = { token: start, moves, until_ms: Math.floor(steps.at(-1).at_us / 1000) + AFTER_MS };
     const session = new Session({ exercise, mutant, picture }, null);
-    session.run = loadRun(run ? { run } : await play(mutant, request), picture);
+    session.answer = run ? { run } : await play(mutant, request);
+    session.run = loadRun(session.answer, picture);
     const list = figure.querySelector("ol");
     list.replaceWith(tableOf(session, steps, list.children));
   }

@@ -1,12 +1,15 @@
 //! The files of the page that shows the nodes. `page/small.js` has an overview.
 
 /// The files that only the small form of the page has, by name.
-const OWN_FILES: [(&str, &str); 9] = [
+const OWN_FILES: [(&str, &str); 12] = [
     ("index.html", include_str!("page/index.html")),
     ("small.css", include_str!("page/small.css")),
     ("small.js", include_str!("page/small.js")),
     ("walkthrough.js", include_str!("page/walkthrough.js")),
     ("puzzle.js", include_str!("page/puzzle.js")),
+    ("needs.js", include_str!("page/needs.js")),
+    ("moments.js", include_str!("page/moments.js")),
+    ("narration.js", include_str!("page/narration.js")),
     ("verdict.js", include_str!("page/verdict.js")),
     ("module.js", include_str!("page/module.js")),
     ("paper.js", include_str!("page/paper.js")),

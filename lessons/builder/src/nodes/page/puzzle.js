@@ -1,9 +1,12 @@
-// A puzzle: its task, its hint, its walkthrough, and the same moves against the right code.
+// A puzzle: its task, its hint, its walkthrough, its verdict, and the same moves against the right code.
 
-import { make, prose } from "./dom.js";
-import { button, row } from "./panels.js";
+import { byId, make, prose } from "./dom.js";
+import { needsOf } from "./needs.js";
+import { button, row, violation as checkerText } from "./panels.js";
 import { commands, enqueue } from "./player.js";
+import { sceneOf } from "./scene.js";
 import { localStore } from "./storage.js";
+import { verdictOf } from "./verdict.js";
 import { Walkthrough } from "./walkthrough.js";
 
 const storageKey = (exercise, { name }) => `faultlines solved ${exercise}/${name}`;
@@ -13,24 +16,29 @@ export const isSolved = (exercise, puzzle) => localStore.get(storageKey(exercise
 const action = (name, words, work, more) => button(name, words, () => enqueue(work), more);
 
 export class Puzzle {
-  #open;
+  #around;
   #hasHint = false;
+  // Whether the reader has asked for all moves and panels.
+  #isWorkbench = false;
+  // Whether "Solved" was shown when the page was last drawn; null while a play is being opened.
+  #wasSolved = null;
   // Whether this is the reader's own play. The walkthrough and a link are plays apart from it, and solve nothing.
   #isOwn = false;
   // The walkthrough that shows how to solve it, while it is shown.
   #walkthrough = null;
 
-  // `open(name, token, mutant)` puts a play into the session.
-  constructor(session, puzzle, open) {
+  // `around.open(name, token, mutant)` puts a play into the session. `around.next()` is what comes after this puzzle, and `around.section` its section of the tour.
+  constructor(session, puzzle, around) {
     Object.assign(this, { session, puzzle });
-    this.#open = open;
+    this.#around = around;
   }
 
   // Goes to the reader's own play, where they have left it.
   async openOwnPlay() {
-    [this.#isOwn, this.#walkthrough] = [true, null];
+    [this.#isOwn, this.#walkthrough, this.#wasSolved] = [true, null, null];
     const { session, puzzle } = this;
-    await this.#open(`puzzle ${puzzle.name}`, puzzle.start, puzzle.mutant);
+    await this.#around.open(`puzzle ${puzzle.name}`, puzzle.start, puzzle.mutant);
+    if (session.run) await session.openAt(puzzle.opens_at_us);
     // Of several kinds of nodes, begin with one whose menu matters.
     const asked = puzzle.steps.flatMap(({ moves }) => moves).find(({ act }) => act === "ask");
     if (asked && session.moves.length === 0) session.node = asked.node;
@@ -38,8 +46,27 @@ export class Puzzle {
 
   async #showWalkthrough() {
     [this.#isOwn, this.#walkthrough] = [false, new Walkthrough(this.session, this.puzzle.steps)];
-    await this.#open(null, this.puzzle.start, this.puzzle.mutant);
+    await this.#around.open(null, this.puzzle.start, this.puzzle.mutant);
+    this.session.opens_us = this.puzzle.opens_at_us;
     await this.#walkthrough.goTo(0);
+  }
+
+  get #isLink() {
+    return !this.#isOwn && !this.#walkthrough;
+  }
+
+  get isFirstScreen() {
+    return !this.#isLink && !this.#isWorkbench;
+  }
+
+  // In a lesson, choosing among the requests is a part of the puzzle. The tour spares its reader that.
+  get needs() {
+    return needsOf(this.puzzle, this.session.answer, Boolean(this.#around.section));
+  }
+
+  // Whether the panel says what has gone wrong, so that the picture need not.
+  get tellsVerdict() {
+    return !this.#isLink && Boolean(this.#violation);
   }
 
   // Whether the right code runs.
@@ -54,9 +81,18 @@ export class Puzzle {
     return past.find(({ name }) => name === this.puzzle.breaks) ?? past[0];
   }
 
-  // Notes that the puzzle is solved, if it is.
+  // Notes that the puzzle is solved or its solution shown, if it is.
   remember() {
-    if (this.#violation && this.#isOwn) localStore.set(storageKey(this.session.status.exercise, this.puzzle), "");
+    const { section } = this.#around;
+    const isSolvedNow = this.tellsVerdict && this.#isOwn;
+    if (this.tellsVerdict) section?.revealMoral();
+    if (isSolvedNow) {
+      localStore.set(storageKey(this.session.status.exercise, this.puzzle), "");
+      section?.markSolved();
+    }
+    // On a phone, the last move may have been made far below.
+    if (isSolvedNow && this.#wasSolved === false) requestAnimationFrame(() => byId("guide").scrollIntoView({ block: "nearest" }));
+    if (this.session.run) this.#wasSolved = isSolvedNow;
   }
 
   // Plays the same moves with this mutant, or with the right code. If that fails, the last run and its code stay.
@@ -88,29 +124,61 @@ export class Puzzle {
     return [
       make("p", { role: "status" }, make("b", "The right code, with the same moves. "), verdict),
       make("p", !isWalkthrough && make("span.soft", "With the moves of our solution: "), prose(this.puzzle.right)),
-      row("", [action("compare", "Back to the bug", () => this.#runWith(this.puzzle.mutant))]),
+      row("", [!this.#isLink && this.#next(true), action("compare", "Back to the bug", () => this.#runWith(this.puzzle.mutant)), !this.#isLink && this.#more()]),
+    ];
+  }
+
+  #next(isLeading) {
+    const next = this.#around.next();
+    return next && action("next", `${next.words} ›`, next.go, { class: isLeading && "primary" });
+  }
+
+  #more() {
+    const words = this.#isWorkbench ? "Fewer moves and panels" : "More moves and panels";
+    return action("more", words, () => (this.#isWorkbench = !this.#isWorkbench), { "aria-expanded": String(this.#isWorkbench) });
+  }
+
+  // What has gone wrong as one sentence, and folded below it the checker's own words.
+  #verdict(violation) {
+    const { session, puzzle } = this;
+    return [
+      make("p.verdict", prose(verdictOf(session, puzzle, violation))),
+      make("details.checker", make("summary", "What the checker says"), checkerText(session, sceneOf(session), commands)),
+    ];
+  }
+
+  #solved(violation, compare) {
+    const { section } = this.#around;
+    return [
+      make("p.solved", { role: "status", "data-key": "solved" }, "✓ Solved"),
+      ...this.#verdict(violation),
+      violation.name !== this.puzzle.breaks && make("p", "That is not the goal that was set, but it shows the bug, so it counts."),
+      section && make("p.moral", section.moral),
+      row("", [this.#next(true), compare, button("again", "Start over", commands.startOver), this.#more()]),
+    ];
+  }
+
+  #unsolved() {
+    const { session, puzzle } = this;
+    return [
+      this.#task(),
+      this.#hasHint && make("p", { role: "status" }, make("span.soft", "Hint: "), prose(puzzle.hint)),
+      row("", [
+        action("hint", "Hint", () => (this.#hasHint = !this.#hasHint), { "aria-pressed": String(this.#hasHint) }),
+        action("way", "Show a solution", () => this.#showWalkthrough()),
+        (session.moves.length > 0 || session.time_us !== session.opens_us) && button("again", "Start over", commands.startOver),
+        this.#more(),
+      ]),
     ];
   }
 
   panel() {
     if (this.#isCompared) return this.#compared();
     const violation = this.#violation;
-    const compare = violation && action("compare", "The same moves with the right code", () => this.#runWith(null), { class: "primary" });
+    const compare = violation && action("compare", "The same moves with the right code", () => this.#runWith(null), { class: !this.#isOwn && "primary" });
     const alone = action("way", "Try it yourself", () => this.openOwnPlay());
-    if (this.#walkthrough) return [...this.#walkthrough.panel(compare, alone)];
-    if (!this.#isOwn) return [this.#task(), make("p.soft", "These moves came with the link."), row("", [compare, alone])];
-    if (violation) {
-      const other = violation.name === this.puzzle.breaks ? "" : " You have broken another promise, and that counts.";
-      return [row("", [make("p.solved", { role: "status" }, `✓ Solved.${other}`), compare])];
-    }
-    return [
-      this.#task(),
-      this.#hasHint && make("p", { role: "status" }, make("span.soft", "Hint: "), prose(this.puzzle.hint)),
-      row("", [
-        action("hint", "Hint", () => (this.#hasHint = !this.#hasHint), { "aria-pressed": String(this.#hasHint) }),
-        action("way", "Show a solution", () => this.#showWalkthrough()),
-        this.session.moves.length > 0 && button("again", "Start over", commands.startOver),
-      ]),
-    ];
+    if (this.#walkthrough) return [...this.#walkthrough.panel(compare, alone, violation && this.#next(false), this.#more()), ...(violation ? this.#verdict(violation) : [])];
+    if (this.#isLink) return [this.#task(), make("p.soft", "These moves came with the link."), row("", [compare, alone])];
+    return violation ? this.#solved(violation, compare) : this.#unsolved();
   }
 }

@@ -5,9 +5,12 @@
 //   ?exercise=ID                the puzzles, and the right code to play with
 //   ?exercise=ID&puzzle=NAME    one puzzle, for the tour
 //   ?play=TOKEN&mutant=NAME     a play; without a mutant, of the right code
+//
+// puzzle.js has a puzzle. Its first screen is made of needs.js (the moves), moments.js (time) and narration.js (what has happened).
 
 import { byId, make, show } from "./dom.js";
 import { fetchFile, load } from "./module.js";
+import { moments } from "./moments.js";
 import { button } from "./panels.js";
 import { commands, enqueue, start } from "./player.js";
 import { Puzzle, isSolved } from "./puzzle.js";
@@ -22,7 +25,7 @@ const isFramed = window.parent !== window;
 // What the builder has written about the exercise: { title, chapter, picture, examples, puzzles }.
 let lesson;
 let session;
-// What is said above the picture: { puzzle?, walkthrough?, remember?(), panel() }.
+// What is said above the picture: { puzzle?, walkthrough?, isFirstScreen?, needs?, tellsVerdict?, remember?(), panel() }.
 let guide;
 
 const errorBox = (title, words, ...more) => make("section.box.bad", make("h2", title), make("p", words), more);
@@ -58,8 +61,25 @@ async function openDemo() {
   session.isPlaying = Boolean(session.run) && !matchMedia("(prefers-reduced-motion)").matches;
 }
 
+const hasTabs = !["example", "demo", "puzzle"].some((key) => query.has(key));
+
+// The section of the tour around this frame, if there is one. See tour.js of the book.
+const tourSection = () => window.frameElement?.ownerDocument.defaultView.tourSectionOf?.(window.frameElement);
+
+// What comes after a puzzle: { words, go() }, or nothing.
+function nextAfter(puzzle) {
+  const section = tourSection();
+  if (section?.nextHeading) return { words: section.isLast ? section.nextHeading.textContent : "Next puzzle", go: () => section.goOn() };
+  if (!hasTabs) return undefined;
+  const place = lesson.puzzles.indexOf(puzzle);
+  const next = lesson.puzzles[place + 1] ?? lesson.puzzles.find((other) => other !== puzzle && !isSolved(exercise, other));
+  return next ? { words: "Next puzzle", go: () => openPuzzle(next) } : { words: "Play with the right code", go: openFree };
+}
+
+const puzzleGuide = (puzzle) => new Puzzle(session, puzzle, { open, section: tourSection(), next: () => nextAfter(puzzle) });
+
 async function openPuzzle(puzzle) {
-  guide = new Puzzle(session, puzzle, open);
+  guide = puzzleGuide(puzzle);
   await guide.openOwnPlay();
 }
 
@@ -76,7 +96,7 @@ async function openLink(token, mutant) {
   if (!puzzle || !session.run) return;
   // Without moves, it is an invitation to the puzzle.
   if (session.moves.length === 0 && session.token === puzzle.start) await openPuzzle(puzzle);
-  else guide = new Puzzle(session, puzzle, open);
+  else guide = puzzleGuide(puzzle);
 }
 
 const exampleOfQuery = () => lesson.examples.find(({ name }) => name === query.get("example"));
@@ -118,9 +138,15 @@ function masthead() {
 function drawSurroundings() {
   const { run, failure, status } = session;
   status.options = status.mutant ? ` --mutant ${status.mutant}` : " --solutions";
+  const isFirstScreen = Boolean(run && guide.isFirstScreen);
+  session.needs = isFirstScreen ? guide.needs : null;
+  document.body.classList.toggle("first-screen", isFirstScreen);
+  document.body.classList.toggle("verdict-told", Boolean(guide?.tellsVerdict));
   guide?.remember?.();
-  show(byId("header"), masthead(), !["example", "demo", "puzzle"].some((key) => query.has(key)) && tabs());
+  show(byId("header"), masthead(), hasTabs && tabs());
   show(byId("guide"), run && make("div.box", guide.panel()));
+  // A walkthrough has buttons of its own, until the reader leaves it.
+  show(byId("moments"), isFirstScreen && !session.spotlight && moments(session, guide.tellsVerdict));
   show(byId("footer"), run?.nodes > 0 && link(), button("keys", "Keys", commands.showKeys, { key: "?" }));
   const afresh = session.moves.length > 0 && button("afresh", "Start over", commands.startOver);
   show(byId("troubles"), failure && errorBox("This could not be played.", failure, afresh));

@@ -2,10 +2,10 @@
 //
 // An offer is { name, words, key, act }. An act and its opposite have one name, so that their button keeps the focus.
 
-// The offers that are allowed at all of these nodes.
-function allowed({ answer }, lanes, ...offers) {
+// The offers that are allowed at all of these nodes. The first screen of a puzzle has only those that the puzzle needs.
+function allowed({ answer, needs }, lanes, ...offers) {
   if (answer.no_moves) return [];
-  return offers.filter((offer) => offer && lanes.every((lane) => answer.nodes[lane].acts.includes(offer.act.act)));
+  return offers.filter((offer) => offer && (needs?.has(offer) ?? true) && lanes.every((lane) => answer.nodes[lane].acts.includes(offer.act.act)));
 }
 
 const all = (scene) => scene.nodes.map((node) => node.lane);
@@ -74,16 +74,17 @@ export function ofMessage(session, { from, to, nth, isHeld }) {
   );
 }
 
-// What a key does to the selected node, the selected message or the network.
+// What a key does to the selected node, the selected message or the network. A key works whether or not a puzzle needs its move.
 export function ofKey(session, scene, key) {
+  const whole = { answer: session.answer, status: session.status, needs: null };
   const node = scene.nodes[session.node];
   const message = scene.messages.find(({ id }) => id === session.message);
   return [
-    ...ofLife(session, node),
-    ...ofMenu(session, node),
-    ...ofTimers(session, node),
-    ...ofIsolation(session, scene, node),
-    ...ofHealing(session, scene),
-    ...(message ? ofMessage(session, message) : []),
+    ...ofLife(whole, node),
+    ...ofMenu(whole, node),
+    ...ofTimers(whole, node),
+    ...ofIsolation(whole, scene, node),
+    ...ofHealing(whole, scene),
+    ...(message ? ofMessage(whole, message) : []),
   ].find((offer) => offer.key === key);
 }

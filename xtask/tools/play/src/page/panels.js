@@ -73,8 +73,8 @@ export function marks(session, scene, commands) {
   const ofEvent = (kind, event, words) => mark(kind, event.at_us, `${ms(event.at_us)}: ${words}`, () => commands.goToEvent(event.id));
   const good = run.events.filter((event) => event.tone === "good");
   return [
-    ...(good.length > MAX_GOOD_MARKS ? [] : good).map((event) => ofEvent("good", event, `${run.lanes[event.lane] ?? ""} ${event.words}`)),
-    ...answer.moves.filter(({ move }) => move.at_us <= session.end_us).map((made) => mark("fault", made.move.at_us, made.words, () => commands.goToMove(made))),
+    ...(good.length > MAX_GOOD_MARKS ? [] : good).map((event) => ofEvent("good", event, `${run.lanes[event.lane] ?? ""} ${reworded(session, event.words)}`)),
+    ...answer.moves.filter(({ move }) => move.at_us <= session.end_us).map((made) => mark("fault", made.move.at_us, reworded(session, made.words), () => commands.goToMove(made))),
     ...violations.filter(({ broken }) => run.event(broken.event)).map(({ words, broken }) => ofEvent("bad", run.event(broken.event), `broken: ${words}`)),
     session.hasPanicked && mark("bad", session.end_us, answer.end.words, () => commands.goToTime(Infinity)),
   ];
@@ -83,7 +83,7 @@ export function marks(session, scene, commands) {
 // The last step in words.
 export function happening(session, { step }) {
   const { run, answer } = session;
-  const given = answer.schedule.length > 0 ? [make("span", ` This will happen by itself: ${answer.schedule.join("; ")}.`)] : [];
+  const given = answer.schedule.length > 0 ? [make("span", ` This will happen by itself: ${reworded(session, answer.schedule.join("; "))}.`)] : [];
   if (step.length === 0) return [make("span.soft", "Click on a node, a link or a message to act on it. Step and Play let time pass."), ...given];
   const [first, ...rest] = step.filter((event) => event.lane === step[0].lane);
   // The picture shows the messages. Here many of them would crowd out what the node has announced.
@@ -100,8 +100,8 @@ export function notice(session, scene, commands) {
   const isNear = ({ broken }) => broken.event > event && session.stops.findLast((stop) => stop < broken.event) === event;
   const hasLater = session.movesDone < session.moves.length;
   return [
-    answer.no_moves && make("p.box", answer.no_moves),
-    session.notice && make("p.box", { "data-key": "notice" }, session.notice, " ", hasLater && button("drop", "Drop the later moves", commands.dropLater)),
+    answer.no_moves && make("p.box", reworded(session, answer.no_moves)),
+    session.notice && make("p.box", { "data-key": "notice" }, reworded(session, session.notice), " ", hasLater && button("drop", "Drop the later moves", commands.dropLater)),
     !session.isPlaying && session.violations.some(isNear) && make("p.box.fault", { "data-key": "near" }, "A promise breaks in the next step."),
   ];
 }
@@ -110,7 +110,7 @@ export function notice(session, scene, commands) {
 export function violation(session, scene, commands) {
   const told = ({ name, words, broken }, index) => {
     if (index > 0) return make("p.bad", { "data-key": name }, `Also broken, at ${timeOf(session, broken.event)}: ${words}`);
-    const values = [["expected", broken.expected], ["actual", broken.actual]].flatMap(([title, text]) => (text ? [make("dt", title), make("dd", prose(text))] : []));
+    const values = [["expected", broken.expected], ["actual", broken.actual]].flatMap(([title, text]) => (text ? [make("dt", title), make("dd", prose(reworded(session, text)))] : []));
     const promise = `The contract forbids that, as a part of “${words}”.`;
     const details = [
       make("dl", values),
@@ -159,7 +159,7 @@ export function messages(session, scene, commands) {
 export function talk(session, scene) {
   const { name, talk } = scene.nodes[session.node];
   const line = ({ event, words, kind }) =>
-    make(`li.${kind}.${event.tone ?? "plain"}`, make("span.soft", ms(event.at_us)), make("span", kind === "asked" && !words.startsWith("is ") && "asked: ", words));
+    make(`li.${kind}.${event.tone ?? "plain"}`, make("span.soft", ms(event.at_us)), make("span", kind === "asked" && !words.startsWith("is ") && "asked: ", reworded(session, words)));
   return [make("h2", `Requests and answers of ${name}`), talk.length > 0 ? make("ul", talk.slice(-TALK).map(line)) : make("p.soft", "None yet.")];
 }
 
@@ -182,14 +182,20 @@ export function promises(session, scene, commands) {
   ];
 }
 
-export function network(session, scene, commands) {
-  const [partition] = offers.ofPartition(session, scene);
+// The rows of buttons that make a partition, if one is offered.
+export function partition(session, scene, commands) {
+  const [offer] = offers.ofPartition(session, scene);
+  if (!offer) return [];
   const pick = ({ lane, id }) => button(`side-${lane}`, id, () => commands.pick(lane), { "aria-pressed": String(session.side.has(lane)) });
   const isOff = [0, scene.nodes.length].includes(session.side.size);
-  const split = partition && button("partition", "Partition", () => commands.partition(partition.act), { isOff, title: "Cuts all links between the nodes that you pick and the others" });
-  const rows = [partition && row("One side", scene.nodes.map(pick)), row("", [split].filter(Boolean))];
+  const split = button("partition", "Partition", () => commands.partition(offer.act), { isOff, title: "Cuts all links between the nodes that you pick and the others" });
+  return [row("One side", scene.nodes.map(pick)), row("", [split])];
+}
+
+export function network(session, scene, commands) {
+  const rows = partition(session, scene, commands);
   const late = scene.isAnyCut && make("p.soft", { "data-key": "late" }, "What was sent before a cut still arrives.");
-  return [rows.some(Boolean) && make("h2", "Network"), ...rows, late, session.answer.limits !== "" && make("p.soft", { id: "limits" }, session.answer.limits)];
+  return [rows.length > 0 && make("h2", "Network"), ...rows, late, session.answer.limits !== "" && make("p.soft", { id: "limits" }, reworded(session, session.answer.limits))];
 }
 
 export function moves(session, scene, commands) {
@@ -197,8 +203,8 @@ export function moves(session, scene, commands) {
   const line = (made, place) =>
     make(
       place < movesDone ? "li" : "li.later",
-      button("move", [made.words, made.no_effect && make("div.fault", `No effect: ${made.no_effect}`)], () => commands.goToMove(made), { class: "plain" }),
-      button("remove", "✕", () => commands.remove(place), { class: "plain", "aria-label": `Remove: ${made.words}`, title: "Remove this move" }),
+      button("move", [reworded(session, made.words), made.no_effect && make("div.fault", `No effect: ${reworded(session, made.no_effect)}`)], () => commands.goToMove(made), { class: "plain" }),
+      button("remove", "✕", () => commands.remove(place), { class: "plain", "aria-label": `Remove: ${reworded(session, made.words)}`, title: "Remove this move" }),
     );
   const isEmpty = answer.moves.length === 0;
   return [
@@ -208,7 +214,7 @@ export function moves(session, scene, commands) {
       button("start-over", "Start over", commands.startOver, { isOff: isEmpty }),
       commands.keep && button("keep", "Keep", commands.keep, { key: "k", isOff: isEmpty && !answer.start, title: "Makes this run a test" }),
     ]),
-    answer.schedule.length > 0 && folded("schedule", "What happens by itself", make("ul", answer.schedule.map((words) => make("li", words)))),
+    answer.schedule.length > 0 && folded("schedule", "What happens by itself", make("ul", answer.schedule.map((words) => make("li", reworded(session, words))))),
     folded("token", commands.keep ? "To open this again" : "The same run in a terminal", command(session, "play", answer.token)),
   ];
 }

@@ -9,6 +9,7 @@
 //
 // Here they are put together: a command changes the session, and then all is drawn from it.
 
+import { narrowBubble } from "./bubble.js";
 import { drawCards } from "./cards.js";
 import { drawCluster } from "./cluster.js";
 import { byId, ms, show } from "./dom.js";
@@ -114,6 +115,7 @@ export function drawTime() {
   const scene = sceneOf(session);
   if (scene.nodes.length === 0) return;
   drawCluster(byId("ring"), session, scene, commands);
+  show(byId("narrow-bubble"), narrowBubble(session, scene, commands));
   drawCards(session, scene, commands);
   show(byId("controls"), panels.controls(session, scene, commands));
   // In this order: a slider cuts its value down to its end.

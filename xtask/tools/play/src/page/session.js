@@ -58,6 +58,9 @@ export class Session {
   side = new Set();
   // What the sentence of a walkthrough speaks of, while the run is at that sentence. See walkthrough.js.
   spotlight = null;
+  // The moment at which a puzzle opens, and the moves that its first screen offers. See needs.js in the book's page.
+  opens_us = 0;
+  needs = null;
   // Whether this is the cluster on the first page of the book.
   isDemo = false;
   // Why the last request brought no run, and what else the player is told until the next move.
@@ -79,7 +82,7 @@ export class Session {
   resume(name, token) {
     this.#name = name;
     const fresh = { token, moves: [], until_ms: FIRST_MS, wanted_us: null, event: -1, node: 0, undos: [] };
-    Object.assign(this, fresh, JSON.parse((name && sessionStore.get(name)) ?? "{}"), { run: null, isPlaying: false, notice: null });
+    Object.assign(this, fresh, JSON.parse((name && sessionStore.get(name)) ?? "{}"), { run: null, isPlaying: false, notice: null, opens_us: 0, needs: null });
     this.side.clear();
   }
 
@@ -198,6 +201,16 @@ export class Session {
     this.#passTime(to_us);
   }
 
+  // Lets time pass until the next event that `fits` or breaks a promise, and for a second at most. Undo takes that back.
+  async passUntil(fits) {
+    const limit_us = this.time_us + WAIT_US;
+    const next = () => this.run.events.find((event) => event.id > this.event && event.at_us <= limit_us && fits(event));
+    if (!next() && this.end_us < limit_us) await this.extend();
+    if (!this.isAtEnd) this.#keepForUndo({ moves: this.moves, time_us: this.time_us });
+    Object.assign(this, { isPlaying: false, notice: null });
+    this.#passTime(next()?.at_us ?? limit_us);
+  }
+
   // Goes on to this time, or to a promise that breaks before it. Returns whether one has.
   #passTime(exact_us) {
     // Rounded before it is compared, or the rounding could carry the clock past a violation.
@@ -269,7 +282,18 @@ export class Session {
   }
 
   async startOver() {
-    if (await this.#change([], FIRST_MS)) this.goToTime(0);
+    if (await this.#change([], this.#firstUntil_ms)) this.goToTime(this.opens_us);
+  }
+
+  get #firstUntil_ms() {
+    return Math.ceil(this.opens_us / 1000) + FIRST_MS;
+  }
+
+  // Makes this the moment at which the play opens, and goes there unless the player has begun.
+  async openAt(opens_us) {
+    this.opens_us = opens_us;
+    const hasBegun = this.moves.length > 0 || this.time_us >= opens_us;
+    if (!hasBegun && (await this.#play([], this.#firstUntil_ms))) this.goToTime(opens_us);
   }
 
   // Replaces all moves with those of a walkthrough, which Undo does not take back.
@@ -281,13 +305,17 @@ export class Session {
   async #change(moves, until_ms = Math.max(this.until_ms, Math.ceil(this.time_us / 1000) + FIRST_MS / 2)) {
     const before = { moves: this.moves, time_us: this.time_us };
     if (!(await this.#play(moves, until_ms))) return false;
-    this.undos = [...this.undos, before].slice(-MAX_UNDOS);
+    this.#keepForUndo(before);
     this.notice = null;
     this.goToTime(this.time_us);
     return true;
   }
 
-  // Undoes the last change of the moves, and goes to where it was made.
+  #keepForUndo(before) {
+    this.undos = [...this.undos, before].slice(-MAX_UNDOS);
+  }
+
+  // Undoes the last change of the moves or the last `passUntil`, and goes to where it was made.
   async undo() {
     const before = this.undos.at(-1);
     if (!before || !(await this.#play(before.moves, Math.max(this.until_ms, Math.ceil(before.time_us / 1000))))) return;

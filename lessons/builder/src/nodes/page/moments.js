@@ -1,0 +1,45 @@
+// Time on the first screen of a puzzle. It goes from one moment at which the reader may want to act to the next, so no move needs a slider or a quick hand.
+
+import { make, ms } from "./dom.js";
+import { narration } from "./narration.js";
+import { hasMovesOnMessages, instructions } from "./needs.js";
+import { button, partition } from "./panels.js";
+import { commands, onRun } from "./player.js";
+import { isNotable, isTimer, partsOf, sceneOf } from "./scene.js";
+
+// Whether an event changes those parts of its node's card that `fit`.
+function changes(session, { id, lane, state }, fit) {
+  const textAt = (event) => JSON.stringify(partsOf(session, lane, event).filter(fit));
+  const isTouched = (lane ?? Infinity) < session.run.nodes && state !== undefined;
+  return isTouched && textAt(id) !== textAt(id - 1);
+}
+
+// The events at which each button stops, by its name.
+const STOPS = {
+  // All but a timer that does nothing. So every message is seen in flight.
+  forward: (session, event) => !isTimer(event) || changes(session, event, ({ as }) => as !== "bar"),
+  // An answer, an announcement, a fault, or a new role.
+  onward: (session, event) => isNotable(session.run, event) || changes(session, event, ({ as }) => as === "role"),
+};
+
+export const pass = (session, name) => session.passUntil((event) => STOPS[name](session, event));
+
+// The buttons, what has just happened, and where the moves are.
+export function moments(session, isSolved) {
+  const scene = sceneOf(session);
+  const leading = !isSolved && (hasMovesOnMessages(session.needs) ? "forward" : "onward");
+  const passing = (name, words, title) => button(name, words, onRun(() => pass(session, name)), { title, class: name === leading && "primary" });
+  return [
+    make(
+      "div.row",
+      make("b.title", "Let time pass:"),
+      passing("forward", "One step ›", "Until the next message is sent or arrives"),
+      passing("onward", "Until a node has news »", "Until a node answers, reports something or takes a new role, and a second at most"),
+      button("undo", "Undo", commands.undo, { isOff: session.undos.length === 0, title: "Takes back your last move or step" }),
+      make("span.clock", ms(session.time_us)),
+    ),
+    make("p.narration", { "aria-live": session.isPlaying ? "off" : "polite" }, narration(session, scene)),
+    !isSolved && make("p.soft", instructions(session.needs)),
+    make("div.partition", partition(session, scene, commands)),
+  ];
+}

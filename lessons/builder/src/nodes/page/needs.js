@@ -1,0 +1,48 @@
+// Which moves the first screen of a puzzle offers: the kinds that its solution makes, on every node and message alike.
+
+// What takes a fault back is always offered. It shows only after the fault, which a key may have made.
+const REPAIRS = ["restart", "resume", "release", "heal"];
+
+// The kinds that come with a kind, because they do much the same, or because one is of no use without the other.
+const RELATED = { cut: ["mend", "isolate"], mend: ["cut", "isolate"], partition: ["isolate"], lose_disk: ["crash"], duplicate: ["hold"] };
+
+// The kind of a move is its act. A partition with one node on a side has a button of its own.
+function kindOf({ act, side }, nodes) {
+  return act === "partition" && [1, nodes - 1].includes(side.length) ? "isolate" : act;
+}
+
+// { kinds, has(offer) }. With `isMenuNarrowed`, a menu has only the requests that the solution makes of some node.
+export function needsOf({ steps }, { nodes }, isMenuNarrowed) {
+  const moves = steps.flatMap((step) => step.moves);
+  const made = moves.map((move) => kindOf(move, nodes.length));
+  const kinds = new Set([...REPAIRS, ...made, ...made.flatMap((kind) => RELATED[kind] ?? [])]);
+  const requestOf = ({ node, item }) => nodes[node].menu[item];
+  const requests = moves.filter(({ act }) => act === "ask").map(requestOf);
+  const has = ({ name, act }) => {
+    if (act.act === "ask" && isMenuNarrowed) return requests.includes(requestOf(act));
+    return kinds.has(name === "isolate" ? name : act.act);
+  };
+  return { kinds, has };
+}
+
+// What can be done to a node and to a message, by kind.
+const OF_NODES = {
+  ask: "ask it for something",
+  timer: "make its timer end now",
+  crash: "crash it",
+  lose_disk: "destroy its disk",
+  pause: "pause it",
+  isolate: "isolate it (cut all its links)",
+  cut: "cut one link",
+};
+const OF_MESSAGES = { lose: "lose it", hold: "hold it back", duplicate: "duplicate it" };
+
+const wordsFor = (table, { kinds }) => Object.entries(table).filter(([kind]) => kinds.has(kind)).map(([, words]) => words);
+
+export const hasMovesOnMessages = (needs) => wordsFor(OF_MESSAGES, needs).length > 0;
+
+// Where the moves are.
+export function instructions(needs) {
+  const sentence = (what, words) => (words.length > 0 ? [`Click ${what} to ${new Intl.ListFormat("en-GB", { type: "disjunction" }).format(words)}.`] : []);
+  return [...sentence("a node", wordsFor(OF_NODES, needs)), ...sentence("a message (an arrow)", wordsFor(OF_MESSAGES, needs))].join(" ");
+}

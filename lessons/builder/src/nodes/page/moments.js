@@ -8,10 +8,9 @@ import { commands, onRun } from "./player.js";
 import { isNotable, isTimer, partsOf, sceneOf } from "./scene.js";
 
 // Whether an event changes those parts of its node's card that `fit`.
-function changes(session, { id, lane, state }, fit) {
+function changes(session, { id, lane }, fit) {
   const textAt = (event) => JSON.stringify(partsOf(session, lane, event).filter(fit));
-  const isTouched = (lane ?? Infinity) < session.run.nodes && state !== undefined;
-  return isTouched && textAt(id) !== textAt(id - 1);
+  return (lane ?? Infinity) < session.run.nodes && textAt(id) !== textAt(id - 1);
 }
 
 // The events at which each button stops, by its name.

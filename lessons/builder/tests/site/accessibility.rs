@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::js_tools;
 use crate::site::{Site, text_visited};
-use testkit::browser::Browser;
+use testkit::browser::{Browser, key};
 
 /// The options of `axe.run`: all of its default rules, or the one for which a theme matters most.
 const ALL_RULES: &str = "{ resultTypes: ['violations'] }";
@@ -69,7 +69,19 @@ fn the_page_of_the_nodes_has_no_serious_finding_in_light_or_dark() {
     browser.open(&site.address("nodes/index.html?exercise=raft"));
     browser.finds("#stage .node");
     browser.settle();
-    assert_accessible(&browser, &axe, ALL_RULES);
+    // The first screen, all moves and panels, and "Solved".
+    let visit = || {
+        assert_accessible(&browser, &axe, ALL_RULES);
+        browser.click("[data-key=more]");
+        assert_accessible(&browser, &axe, ALL_RULES);
+        browser.click("[data-key=more]");
+        browser.press("1t2t");
+        browser.press(&key::RIGHT.repeat(12));
+        browser.click(".checker > summary");
+        assert_accessible(&browser, &axe, ALL_RULES);
+        browser.click("[data-key=again]");
+    };
+    visit();
     browser.be_narrow_and_dark(1280);
-    assert_accessible(&browser, &axe, ALL_RULES);
+    visit();
 }

@@ -1,7 +1,7 @@
-window.waysOnFirstScreen = async (exercise, tour, maxTimeClicks) => {
-  // A browser test calls this in the page of the nodes. For each puzzle of an exercise, it looks for a way to make the moves of the solution
+window.wayOnFirstScreen = async (exercise, puzzleName, isOfTour, maxTimeClicks) => {
+  // A browser test calls this in the page of the nodes. It looks for a way to make the moves of a puzzle's solution
   // with the first screen alone: only its offers, and only at the moments at which its two buttons stop.
-  // The result has { name, clicks } for each puzzle, where clicks are the `data-key`s of buttons, or null. `tour` names the tour's puzzles.
+  // The result is the `data-key`s of the buttons to press, or null.
   const [{ load }, { Session }, { pass }, { needsOf }, offers, { sceneOf }] = await Promise.all(
     ["module", "session", "moments", "needs", "offers", "scene"].map((name) => import(new URL(`${name}.js`, location.href))),
   );
@@ -100,19 +100,17 @@ window.waysOnFirstScreen = async (exercise, tour, maxTimeClicks) => {
     session.resume(null, puzzle.start);
     await session.replay();
     await session.openAt(puzzle.opens_at_us);
-    session.needs = needsOf(puzzle, session.answer, tour.includes(puzzle.name));
+    session.needs = needsOf(puzzle, session.answer, isOfTour);
     const opening = save(session);
     const context = { session, end_us: puzzle.steps.at(-1).at_us, tries: 0 };
     const steps = puzzle.steps.filter(({ moves }) => moves.length > 0);
     for (const [maxSteps, departures] of SEARCHES) {
       Object.assign(session, opening);
       const clicks = await search(Object.assign(context, { maxSteps }), steps, puzzle.opens_at_us, maxTimeClicks, departures);
-      if (clicks) return { name: puzzle.name, clicks };
+      if (clicks) return clicks;
     }
-    return { name: puzzle.name, clicks: null };
+    return null;
   }
 
-  const results = [];
-  for (const puzzle of lesson.puzzles) results.push(await solve(puzzle));
-  return results;
+  return solve(lesson.puzzles.find(({ name }) => name === puzzleName));
 };

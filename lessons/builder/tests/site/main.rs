@@ -5,6 +5,7 @@
 
 mod accessibility;
 mod figures;
+mod first_screen;
 mod frame;
 mod js_tools;
 mod pages;

@@ -6,7 +6,7 @@ use xtask::course::lesson_plays::Step;
 use crate::site::Site;
 use testkit::browser::{Browser, key};
 
-fn press_button(browser: &Browser, name: &str) {
+pub fn press_button(browser: &Browser, name: &str) {
     browser.click(&format!("[data-key=\"{name}\"]"));
 }
 
@@ -39,7 +39,9 @@ fn buttons(act: &Act) -> Vec<String> {
     }
 }
 
+/// With all moves and panels, at the very moments of the steps.
 fn click_through(browser: &Browser, steps: &[Step]) {
+    press_button(browser, "more");
     for Step { at_us, moves, .. } in steps {
         go_to(browser, *at_us);
         moves.iter().flat_map(buttons).for_each(|name| press_button(browser, &name));
@@ -56,7 +58,7 @@ fn a_copy_that_is_held_back_can_be_released_after_the_original_has_arrived() {
         browser.sees("#guide", "Your goal:");
         press_button(&browser, &format!("puzzle-{name}"));
         click_through(&browser, &puzzles.iter().find(|puzzle| puzzle.name == name).unwrap().steps);
-        browser.sees("#guide", "Solved.");
+        browser.sees("#guide", "✓ Solved");
     }
 }
 
@@ -70,7 +72,7 @@ fn the_puzzles_about_lost_disks_and_feeds_are_solved_by_clicks() {
             browser.sees("#guide", "Your goal:");
             press_button(&browser, &format!("puzzle-{}", puzzle.name));
             click_through(&browser, &puzzle.steps);
-            browser.sees("#guide", "Solved.");
+            browser.sees("#guide", "✓ Solved");
         }
     }
 }
@@ -91,7 +93,7 @@ fn each_puzzle_of_the_tour_opens_in_its_frame_and_is_solved_by_clicks() {
         browser.sees("#guide", puzzle.goal.as_ref().unwrap());
         assert_eq!(browser.count("#header nav"), 0, "the tour has its own order");
         click_through(&browser, &puzzle.steps);
-        browser.sees("#guide", "Solved.");
+        browser.sees("#guide", "✓ Solved");
     }
 }
 
@@ -105,8 +107,9 @@ fn the_first_puzzle_of_every_lesson_is_solved_by_clicks_and_the_right_code_survi
         browser.open(&site.address(&format!("nodes/index.html?exercise={id}")));
         browser.sees("#guide", "Your goal:");
         click_through(&browser, &puzzle.steps);
-        browser.sees("#guide", "Solved.");
-        browser.sees("#violation", &report::text::sentence(&puzzle.breaks));
+        browser.sees("#guide", "✓ Solved");
+        browser.click(".checker > summary");
+        browser.sees(".checker", &report::text::sentence(&puzzle.breaks));
         press_button(&browser, "compare");
         browser.sees("#guide", "It keeps its promises.");
         assert_eq!(browser.count("#violation .bad"), 0, "{id}");
@@ -131,7 +134,8 @@ fn a_puzzle_in_a_lesson_is_loaded_late_solved_by_keys_remembered_and_shared() {
     browser.press(key::RIGHT);
     browser.sees("[data-key=node-0]", "Candidate");
     browser.press(&format!("2t{}", key::RIGHT.repeat(12)));
-    browser.sees("#guide", "Solved.");
+    browser.sees("#guide", "✓ Solved");
+    press_button(&browser, "more");
     let link = browser.value("link.href");
     let moves = browser.text("#moves ol");
     let link = link.as_str().expect("it is text");
@@ -173,8 +177,9 @@ fn a_shown_solution_solves_nothing_and_an_example_says_something_at_each_step() 
     browser.sees("#guide", "Show a solution");
     press_button(&browser, "way");
     follow(&plays.puzzles[0].steps);
-    browser.sees("#violation", "Broken at");
-    assert!(!browser.text("#violation").contains("Tokens only grow"), "the tokens are 1 and 2");
+    browser.click(".checker > summary");
+    browser.sees(".checker", "Broken at");
+    assert!(!browser.text(".checker").contains("Tokens only grow"), "the tokens are 1 and 2");
     press_button(&browser, "compare");
     browser.sees("#guide", &plays.puzzles[0].right.replace('`', ""));
     browser.reload();
@@ -224,6 +229,6 @@ fn a_missed_deadline_solves_a_puzzle_once_the_reader_has_let_the_time_pass() {
         assert!(browser.value("slider.valueAsNumber < 3e6") == true, "the deadline is two seconds");
         press_button(&browser, "wait");
     }
-    browser.sees("#guide", "Solved.");
+    browser.sees("#guide", "✓ Solved");
     browser.sees("#diagram", "the deadline has passed");
 }

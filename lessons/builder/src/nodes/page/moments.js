@@ -1,24 +1,20 @@
 // Time on the first screen of a puzzle. It goes from one moment at which the reader may want to act to the next, so no move needs a slider or a quick hand.
 
 import { make, ms } from "./dom.js";
-import { narration } from "./narration.js";
+import { isWaitingForMove, narration, roleAt } from "./narration.js";
 import { hasMovesOnMessages, instructions } from "./needs.js";
 import { button, partition } from "./panels.js";
 import { commands, onRun } from "./player.js";
-import { isNotable, isTimer, partsOf, sceneOf } from "./scene.js";
+import { isNotable, sceneOf } from "./scene.js";
 
-// Whether an event changes those parts of its node's card that `fit`.
-function changes(session, { id, lane }, fit) {
-  const textAt = (event) => JSON.stringify(partsOf(session, lane, event).filter(fit));
-  return (lane ?? Infinity) < session.run.nodes && textAt(id) !== textAt(id - 1);
-}
+const hasNewRole = (session, { id, lane }) => (lane ?? Infinity) < session.run.nodes && roleAt(session, lane, id) !== roleAt(session, lane, id - 1);
 
 // The events at which each button stops, by its name.
 const STOPS = {
-  // All but a timer that does nothing. So every message is seen in flight.
-  forward: (session, event) => !isTimer(event) || changes(session, event, ({ as }) => as !== "bar"),
+  // So every message is seen in flight.
+  forward: () => true,
   // An answer, an announcement, a fault, or a new role.
-  onward: (session, event) => isNotable(session.run, event) || changes(session, event, ({ as }) => as === "role"),
+  onward: (session, event) => isNotable(session.run, event) || hasNewRole(session, event),
 };
 
 export const pass = (session, name) => session.passUntil((event) => STOPS[name](session, event));
@@ -26,13 +22,13 @@ export const pass = (session, name) => session.passUntil((event) => STOPS[name](
 // The buttons, what has just happened, and where the moves are.
 export function moments(session, isSolved) {
   const scene = sceneOf(session);
-  const leading = !isSolved && (hasMovesOnMessages(session.needs) ? "forward" : "onward");
+  const leading = !isSolved && !isWaitingForMove(session, scene) && (hasMovesOnMessages(session.needs) ? "forward" : "onward");
   const passing = (name, words, title) => button(name, words, onRun(() => pass(session, name)), { title, class: name === leading && "primary" });
   return [
     make(
       "div.row",
       make("b.title", "Let time pass:"),
-      passing("forward", "One step ›", "Until the next message is sent or arrives"),
+      passing("forward", "One step ›", "Until a message arrives or a timer ends"),
       passing("onward", "Until a node has news »", "Until a node answers, reports something or takes a new role, and a second at most"),
       button("undo", "Undo", commands.undo, { isOff: session.undos.length === 0, title: "Takes back your last move or step" }),
       make("span.clock", ms(session.time_us)),

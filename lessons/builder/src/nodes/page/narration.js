@@ -7,12 +7,13 @@ import { isBetweenNodes, isTimer, messageOf, partsOf, reworded, wordsOf } from "
 // Of how many nodes it tells, if several act at one moment.
 const MAX_NODES = 3;
 
+const capitalised = (words) => words.replace(/^(?!n\d)./, (first) => first.toUpperCase());
 const listed = (words) => new Intl.ListFormat("en-GB").format(words);
 
 // Without the numbers by which a checker tells requests apart.
 const plain = (session, words) => reworded(session, words).replace(/ \((tag \d+|c\d+#\d+)\)/, "");
 
-const roleAt = (session, lane, event) => partsOf(session, lane, event).find(({ as }) => as === "role")?.text;
+export const roleAt = (session, lane, event) => partsOf(session, lane, event).find(({ as }) => as === "role")?.text;
 
 // What one node has done in these events, as parts of a sentence.
 function deeds(session, { nodes }, events) {
@@ -39,7 +40,7 @@ function deeds(session, { nodes }, events) {
 }
 
 function sentences(session, scene, events) {
-  const ofWorld = events.filter(({ lane }) => lane === null).map(({ words }) => make("span", `${plain(session, words)}. `));
+  const ofWorld = events.filter(({ lane }) => lane === null).map(({ words }) => make("span", `${capitalised(plain(session, words))}. `));
   const ofNodes = scene.nodes.map((node) => [node, events.filter(({ lane }) => lane === node.lane)]).filter(([, its]) => its.length > 0);
   const told = ofNodes.slice(0, MAX_NODES).map(([{ id }, its]) => make("span", make("b", `${id}: `), `${deeds(session, scene, its).join("; ")}. `));
   return [...ofWorld, ...told, ofNodes.length > MAX_NODES && `And so on, at ${count(ofNodes.length - MAX_NODES, "more node")}. `];
@@ -54,18 +55,24 @@ function passedOver({ run, time_us, undos }) {
   return parts.length > 0 && make("span.soft", `Meanwhile, ${listed(parts)}.`);
 }
 
+// Whether nothing has been done, and nothing is under way.
+export function isWaitingForMove({ moves, answer }, { nodes, messages }) {
+  return moves.length + answer.schedule.length + messages.length === 0 && nodes.every(({ timers }) => timers.length === 0);
+}
+
 export function narration(session, scene) {
   const { run, answer, time_us } = session;
   const made = answer.moves[session.movesDone - 1];
+  if (isWaitingForMove(session, scene)) return [make("b", "Begin with a move:"), " press a blue button of a node. Then let time pass, and see what comes of it."];
   if (!made && time_us === session.opens_us) {
     const given = answer.schedule.length > 0 && ` This will happen by itself: ${reworded(session, answer.schedule.join("; "))}.`;
-    return [make("b", "Time stands still until you let it pass."), " Make a move first, or watch what the nodes do.", given];
+    return [make("b", "Time stands still until you let it pass."), " Make a move with the blue buttons of a node, or first watch what the nodes do.", given];
   }
   const isJustMade = made?.move.at_us === time_us;
   const first = isJustMade ? (made.event ?? Infinity) : 0;
   const events = run.events.filter(({ id, at_us }) => at_us === time_us && id >= first && id <= session.event);
   const told = sentences(session, scene, events).filter(Boolean);
-  if (isJustMade) return told.length > 0 ? told : [`Your move: ${reworded(session, made.words)}.`];
+  if (isJustMade) return told.length > 0 ? told : [`Your move: ${plain(session, made.words)}.`];
   if (told.length > 0) return [...told, passedOver(session)];
   const since = made ? `Your last move was ${ms(Math.round((time_us - made.move.at_us) / 1000) * 1000)} ago. ` : "";
   return [`No node has anything new to report. ${since}`, passedOver(session)];

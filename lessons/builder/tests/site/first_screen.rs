@@ -1,0 +1,145 @@
+//! The first screen of a puzzle: its few moves, its two buttons for time, "Solved", and the way through the tour.
+
+use serde_json::{Value, json};
+
+use crate::puzzles::press_button;
+use crate::site::Site;
+use testkit::browser::Browser;
+
+/// How often a solution may have to press a button that lets time pass. A deadline of 15 seconds alone takes 15.
+const MAX_TIME_CLICKS: u32 = 40;
+
+/// The value of a call of an `async` function that `script` defines. The driver would give up on it after 30 seconds.
+fn awaited(browser: &Browser, script: &str, call: &str) -> Value {
+    let keep = "(it) => (window.outcome = { it }), (error) => (window.outcome = { error: error.stack })";
+    browser.value(&format!("(() => {{ {script}\n window.outcome = null; {call}.then({keep}); }})()"));
+    browser.waits_for("window.outcome !== null");
+    assert_eq!(browser.value("window.outcome.error"), Value::Null, "{call}");
+    browser.value("window.outcome.it")
+}
+
+/// The buttons of the first screen that solve a puzzle, in their order. A page of the nodes must be open.
+fn way(browser: &Browser, id: &str, name: &str, is_of_tour: bool) -> Option<Vec<String>> {
+    let call = format!("wayOnFirstScreen('{id}', '{name}', {is_of_tour}, {MAX_TIME_CLICKS})");
+    serde_json::from_value(awaited(browser, include_str!("first_screen.js"), &call)).unwrap()
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn the_solution_of_every_puzzle_can_be_played_at_the_moments_at_which_the_first_screen_stops() {
+    let (site, browser) = Site::visited();
+    let mut unplayable = Vec::new();
+    for lesson in &site.lessons {
+        // A page keeps the nodes that it has loaded.
+        browser.open(&site.address("nodes/index.html"));
+        let lacking = lesson.plays.puzzles.iter().filter(|it| way(&browser, &lesson.id, &it.name, false).is_none());
+        unplayable.extend(lacking.map(|it| format!("{}/{}", lesson.id, it.name)));
+    }
+    assert!(unplayable.is_empty(), "these need a move between two events, or too many clicks: {unplayable:?}");
+}
+
+#[track_caller]
+fn assert_solved_stands_out(browser: &Browser, name: &str) {
+    browser.sees("#guide", "✓ Solved");
+    let size = "(it) => parseFloat(getComputedStyle(it).fontSize)";
+    let others = "all('body *').filter((it) => it.checkVisibility() && !it.matches('.solved'))";
+    let is_largest = format!("({size})(all('.solved')[0]) > 1.5 * Math.max(...{others}.map({size}))");
+    assert_eq!(browser.value(&is_largest), true, "{name}");
+    assert_eq!(browser.value("all('#violation, .checker .bad').some((it) => it.checkVisibility())"), false, "{name}");
+    assert!(browser.is_in_sight("#guide"), "{name}");
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn the_tour_is_solved_on_one_screen_each_and_ticks_its_puzzles_off() {
+    let (site, browser) = Site::visited();
+    browser.resize(1366, 768);
+    browser.open(&site.address("tour.html"));
+    let puzzles = browser.value("all('figure[data-puzzle]').map(({ dataset }) => [dataset.nodes, dataset.puzzle])");
+    let puzzles: Vec<(String, String)> = serde_json::from_value(puzzles).unwrap();
+    let sections = browser.value("all('main h2').map(({ id }) => `#${id}`)");
+    let in_tour = |css: &str| format!("parent.document.querySelectorAll('{css}').length");
+    for (place, (id, name)) in puzzles.iter().enumerate() {
+        browser.open(&site.address("tour.html"));
+        browser.enter(&format!("figure[data-puzzle={name}] iframe"));
+        browser.value("frameElement.parentElement.scrollIntoView()");
+        assert!(browser.is_in_sight("body"), "{name} is higher than the window");
+        assert_eq!(browser.value(&in_tour(".tick")), place, "the ticks outlast a reload");
+        assert_eq!(browser.value(&in_tour(".moral[open]")), place, "the moral of {name} gives it away");
+        for button in way(&browser, id, name, true).unwrap_or_else(|| panic!("{name} can't be solved")) {
+            browser.click_in_sight(&format!("[data-key=\"{button}\"]"));
+        }
+        assert_solved_stands_out(&browser, name);
+        assert_eq!(browser.value(&in_tour(".tick")), place + 1);
+        assert_eq!(browser.value(&in_tour(".moral[open]")), place + 1);
+        press_button(&browser, "next");
+        assert_eq!(browser.value("parent.location.hash"), sections[place + 1]);
+    }
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn a_puzzle_offers_the_kinds_of_moves_that_it_needs_on_every_node_and_the_rest_after_one_click() {
+    let (site, browser) = Site::visited();
+    let is_shown = |css: &str| browser.value(&format!("all('{css}').some((it) => it.checkVisibility())")) == true;
+    let workbench = || ["[data-key=pause]", "#slider", "#diagram", "#moves"].map(is_shown);
+    browser.open(&site.address("nodes/index.html?exercise=exactly_once&puzzle=a_ledger_without_its_table"));
+    browser.sees("#moments", "Begin with a move");
+    for node in 0..3 {
+        press_button(&browser, &format!("disc-{node}"));
+        assert!(is_shown("[data-key=crash]"), "node {node}");
+        assert_eq!(workbench(), [false; 4]);
+    }
+    browser.press("p");
+    browser.sees("#node", "Resume");
+    press_button(&browser, "more");
+    assert_eq!(workbench(), [true; 4]);
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn a_puzzle_opens_at_its_moment_and_undo_and_start_over_return_there() {
+    let (site, browser) = Site::visited();
+    let puzzles = site.lessons.iter().flat_map(|lesson| lesson.plays.puzzles.iter().map(move |it| (&lesson.id, it)));
+    let (id, puzzle) = puzzles.max_by_key(|(_, puzzle)| puzzle.opens_at_us).unwrap();
+    assert!(puzzle.opens_at_us > 0);
+    browser.open(&site.address(&format!("nodes/index.html?exercise={id}&puzzle={}", puzzle.name)));
+    browser.sees("#guide", "Your goal:");
+    browser.settle();
+    let is_at_opening = || browser.value("slider.valueAsNumber") == puzzle.opens_at_us;
+    assert!(is_at_opening());
+    for back in ["undo", "again"] {
+        press_button(&browser, "onward");
+        assert!(!is_at_opening());
+        press_button(&browser, back);
+        assert!(is_at_opening(), "{back}");
+    }
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn a_solved_puzzle_of_a_lesson_leads_to_the_next_tab() {
+    let (site, browser) = Site::visited();
+    browser.open(&site.address("nodes/index.html?exercise=unique_ids"));
+    browser.sees("#guide", "Your goal:");
+    browser.press("1a2a");
+    assert_solved_stands_out(&browser, "unique_ids");
+    press_button(&browser, "next");
+    browser.sees("nav [aria-pressed=true]", "2.");
+}
+
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn on_a_phone_the_bubble_of_a_message_covers_no_control() {
+    let (site, browser) = Site::visited();
+    browser.resize(390, 844);
+    let mut bubbles = 0;
+    for lesson in site.lessons.iter().filter(|lesson| !lesson.plays.puzzles.is_empty()) {
+        browser.open(&site.address(&format!("nodes/index.html?exercise={}", lesson.id)));
+        browser.sees("#guide", "Your goal:");
+        let seen = awaited(&browser, include_str!("bubbles.js"), "controlsUnderBubbles()");
+        assert_eq!(seen["covered"], json!([]), "{}", lesson.id);
+        bubbles += seen["bubbles"].as_u64().expect("it is a number");
+    }
+    assert!(bubbles > 100, "only {bubbles} messages were selected");
+}

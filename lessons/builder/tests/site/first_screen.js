@@ -8,7 +8,15 @@ window.wayOnFirstScreen = async (exercise, puzzleName, isOfTour, maxTimeClicks) 
   // How many moments are tried for the moves of all steps together.
   const MAX_TRIES = 150;
   // The searches, the cheapest first: how often "One step" may be pressed in a row, and how often a move may be made at another than its likeliest moment.
-  const SEARCHES = [[0, 0], [0, 1], [14, 0], [14, 1], [14, 2]];
+  // The likeliest moment is as long after the last move as in the solution, or, `byClock`, at the solution's time.
+  const SEARCHES = [
+    { maxSteps: 0, departures: 0 },
+    { maxSteps: 0, departures: 1 },
+    { maxSteps: 14, departures: 0 },
+    { maxSteps: 14, departures: 0, byClock: true },
+    { maxSteps: 14, departures: 1 },
+    { maxSteps: 14, departures: 2 },
+  ];
 
   const lesson = await (await fetch(`${exercise}.json`)).json();
   const play = await load(lesson, () => {});
@@ -85,6 +93,7 @@ window.wayOnFirstScreen = async (exercise, puzzleName, isOfTour, maxTimeClicks) 
     if (isSolved(session)) return [];
     if (!step) return finish(session, end_us - last_us, maxClicks);
     const targets_us = [session.time_us + step.at_us - last_us, step.at_us];
+    if (context.byClock) targets_us.reverse();
     const moments = (await reachable(context, Math.max(...targets_us), maxClicks)).filter(({ state }) => offerFor(Object.assign(session, state), step.moves[0]));
     for (const [place, { state, clicks }] of nearest(moments, targets_us).entries()) {
       if ((place > 0 && departures === 0) || context.tries++ >= MAX_TRIES) break;
@@ -104,9 +113,9 @@ window.wayOnFirstScreen = async (exercise, puzzleName, isOfTour, maxTimeClicks) 
     const opening = save(session);
     const context = { session, end_us: puzzle.steps.at(-1).at_us, tries: 0 };
     const steps = puzzle.steps.filter(({ moves }) => moves.length > 0);
-    for (const [maxSteps, departures] of SEARCHES) {
+    for (const { maxSteps, departures, byClock } of SEARCHES) {
       Object.assign(session, opening);
-      const clicks = await search(Object.assign(context, { maxSteps }), steps, puzzle.opens_at_us, maxTimeClicks, departures);
+      const clicks = await search(Object.assign(context, { maxSteps, byClock }), steps, puzzle.opens_at_us, maxTimeClicks, departures);
       if (clicks) return clicks;
     }
     return null;

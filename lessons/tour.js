@@ -57,6 +57,7 @@
 
         revealMoral() {
             this.#fold.open = true;
+            this.#fold.firstChild.textContent = "What this puzzle shows";
         }
 
         markSolved() {

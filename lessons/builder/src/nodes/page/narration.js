@@ -22,16 +22,20 @@ function deeds(session, { nodes }, events) {
     const { kind, detail } = wordsOf(session, message);
     return `“${kind || detail}”`;
   };
-  const sent = events.filter(({ kind }) => kind === "send").map((event) => messageOf(run, event)).filter((message) => isBetweenNodes(run, message));
+  // One message to several nodes is told once.
+  const receivers = (event) => {
+    const messages = events.filter(({ kind }) => kind === event.kind).map((other) => messageOf(run, other));
+    const alike = messages.filter((message) => message && isBetweenNodes(run, message) && called(message) === called(messageOf(run, event)));
+    return listed(new Set(alike.map(({ to }) => nodes[to].id)));
+  };
   const deed = (event) => {
     const message = messageOf(run, event);
     if (isTimer(event)) return `its timer ends (${timerName({ words: event.words.slice("timer ".length) }).split(" ")[0]})`;
     if (!message) return plain(session, event.words);
     if (!isBetweenNodes(run, message)) return plain(session, message.label);
-    if (event.kind === "lost") return `its ${called(message)} to ${nodes[message.to].id} is lost`;
+    if (event.kind === "lost") return `its ${called(message)} to ${receivers(event)} is lost`;
     if (event.kind === "receive") return `receives ${called(message)} from ${nodes[message.from].id}`;
-    const receivers = sent.filter((other) => called(other) === called(message)).map(({ to }) => nodes[to].id);
-    return `sends ${called(message)} to ${listed(new Set(receivers))}`;
+    return `sends ${called(message)} to ${receivers(event)}`;
   };
   const { lane, id } = events[0];
   const role = nodes[lane].life === "up" && roleAt(session, lane, session.event);

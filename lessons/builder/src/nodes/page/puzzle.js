@@ -112,7 +112,7 @@ export class Puzzle {
   #task() {
     const { bug, goal, breaks } = this.puzzle;
     const promise = this.session.answer.promises.find(({ name }) => name === breaks)?.words ?? breaks.replaceAll("_", " ");
-    return make("p", prose(bug), " ", make("b", "Your goal: ", goal ? prose(goal) : `Break the promise “${promise}”.`));
+    return make("p", prose(bug), " ", make("b.goal", "Your goal: ", goal ? prose(goal) : `Break the promise “${promise}”.`));
   }
 
   #compared() {
@@ -166,7 +166,8 @@ export class Puzzle {
       row("", [
         action("hint", "Hint", () => (this.#hasHint = !this.#hasHint), { "aria-pressed": String(this.#hasHint) }),
         action("way", "Show a solution", () => this.#showWalkthrough()),
-        (session.moves.length > 0 || session.time_us !== session.opens_us) && button("again", "Start over", commands.startOver),
+        // It is always there, so that the buttons below stay in place.
+        button("again", "Start over", commands.startOver, { isOff: session.moves.length === 0 && session.time_us === session.opens_us }),
         this.#more(),
       ]),
     ];

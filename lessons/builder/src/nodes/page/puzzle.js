@@ -134,7 +134,7 @@ export class Puzzle {
   }
 
   #more() {
-    const words = this.#isWorkbench ? "Fewer moves and panels" : "More moves and panels";
+    const words = [this.#isWorkbench ? "Fewer" : "More", make("span.if-wide", " moves and panels")];
     return action("more", words, () => (this.#isWorkbench = !this.#isWorkbench), { "aria-expanded": String(this.#isWorkbench) });
   }
 

@@ -8,7 +8,10 @@
     function fitHeight(frame) {
         const { body } = frame.contentDocument;
         const fit = () => {
-            if (!body.querySelector(".waiting")) frame.style.height = `${Math.ceil(body.getBoundingClientRect().height)}px`;
+            const isCompiling = Boolean(body.querySelector(".compiling"));
+            // Until the nodes run, the reader gets the text of the figure.
+            frame.parentElement.classList.toggle("with-text", isCompiling || Boolean(body.querySelector("main[hidden]") && body.querySelector(".box.bad")));
+            if (isCompiling || !body.querySelector(".waiting")) frame.style.height = `${Math.ceil(body.getBoundingClientRect().height)}px`;
         };
         new frame.contentWindow.ResizeObserver(fit).observe(body);
     }

@@ -5,6 +5,7 @@
 
 mod accessibility;
 mod figures;
+mod first_screen;
 mod frame;
 mod js_tools;
 mod pages;
@@ -16,3 +17,4 @@ mod released;
 mod served;
 mod site;
 mod tokens;
+mod verdicts;

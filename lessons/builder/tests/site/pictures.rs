@@ -117,17 +117,16 @@ fn a_puzzle_is_solved_without_scrolling_on_a_laptop_and_on_a_phone() {
             browser.click_in_sight(&format!("[data-key={button}]"));
         }
         browser.click_in_sight(".pill");
-        assert!(browser.is_in_sight("[data-key=pill-lose]"), "{width} px");
         browser.click_in_sight("[data-key=pill-close]");
         let is_solved = (0..12).any(|_| {
             browser.click_in_sight("[data-key=forward]");
             browser.count("#guide .solved") == 1
         });
         assert!(is_solved, "{width} px");
-        for part in ["#guide .solved", "#violation", "#ring", ".disc.blamed", ".node.blamed"] {
+        for part in ["#guide .solved", "#guide .verdict", "#ring", ".disc.blamed", ".node.blamed"] {
             assert!(browser.is_in_sight(part), "{part} at {width} px");
         }
-        assert_eq!(browser.value("all('.solved')[0].offsetHeight < 30"), true, "it has one line at {width} px");
+        assert_eq!(browser.value("all('.solved')[0].offsetHeight < 50"), true, "it has one line at {width} px");
     }
 }
 

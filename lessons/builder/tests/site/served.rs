@@ -40,7 +40,10 @@ fn the_plain_book_runs_its_nodes_without_webassembly_and_a_puzzle_is_solved() {
     let frame = "figure[data-puzzle=paid_twice] iframe";
     await_in_frame(&browser, frame, "#stage .node, .box.bad");
     browser.enter(frame);
-    crate::puzzles::solve(&browser, "exactly_once", "paid_twice");
+    for button in ["disc-1", "ask-1", "onward", "pill-0-1-1", "pill-lose", "onward"] {
+        browser.click(&format!("[data-key={button}]"));
+    }
+    browser.sees("#guide", "✓ Solved");
     assert_eq!(browser.value("performance.getEntries().some(({ name }) => name.endsWith('.wasm'))"), false);
 
     browser.open(&format!("{}ch03/exactly_once.html", book.address));
@@ -69,8 +72,9 @@ fn a_box_shows_that_it_is_being_compiled_and_then_why_that_has_failed() {
     browser.open(&book.address);
     let frame = "figure[data-puzzle=paid_twice] iframe";
     let text = || browser.value(&format!("all({frame:?})[0].contentDocument.body.innerText")).to_string();
-    await_in_frame(&browser, frame, ".waiting b");
+    await_in_frame(&browser, frame, ".compiling");
     assert!(text().contains("being compiled"), "{}", text());
+    browser.sees("figure[data-puzzle=paid_twice]", "Puzzle: ");
     scratch.write("failed", "");
     await_in_frame(&browser, frame, ".box.bad");
     assert!(text().contains("error: <no> linker") && text().contains("reload"), "{}", text());

@@ -4,11 +4,12 @@
 //   scene.js     the state at that event; spotlight.js: what the sentence of a step speaks of
 //   offers.js    what the player can do then
 //   cluster.js   the ring of nodes; cards.js: what they hold; spacetime.js: the diagram; labels.js: room for labels
-//   drawings.js  what only one lesson draws, such as a tree
+//   drawings.js  what only one lesson draws, such as a tree; feed.js: a log with offsets; names.js: what nodes are called
 //   panels.js    all around these; keys.js: the keyboard; dom.js: making elements
 //
 // Here they are put together: a command changes the session, and then all is drawn from it.
 
+import { narrowBubble } from "./bubble.js";
 import { drawCards } from "./cards.js";
 import { drawCluster } from "./cluster.js";
 import { byId, ms, show } from "./dom.js";
@@ -114,6 +115,7 @@ export function drawTime() {
   const scene = sceneOf(session);
   if (scene.nodes.length === 0) return;
   drawCluster(byId("ring"), session, scene, commands);
+  show(byId("narrow-bubble"), narrowBubble(session, scene, commands));
   drawCards(session, scene, commands);
   show(byId("controls"), panels.controls(session, scene, commands));
   // In this order: a slider cuts its value down to its end.

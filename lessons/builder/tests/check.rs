@@ -172,6 +172,16 @@ fn every_lesson_of_this_course_has_boxes_and_a_place_for_the_figure_that_its_exe
 }
 
 #[test]
+fn every_chapter_of_this_course_shows_an_example_on_its_page() {
+    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("../src");
+    // An instructor's own chapters need none.
+    for page in (1..=10).map(|number| format!("ch{number:02}.md")) {
+        let text = fs::read_to_string(source.join(&page)).expect("it is a page");
+        assert!(text.lines().any(|line| line.starts_with("{{#example ")), "{page} has no example");
+    }
+}
+
+#[test]
 fn the_glossary_leads_to_every_definition() {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("../src");
     let read = |path: &str| fs::read_to_string(source.join(path)).expect("it is a page");

@@ -34,6 +34,11 @@
             return this.closing.map((element) => element.textContent).join(" ");
         }
 
+        // The puzzles before this one: [{ nodes, puzzle }].
+        get earlier() {
+            return sections.slice(0, sections.indexOf(this)).map(({ figure }) => figure.dataset);
+        }
+
         get isLast() {
             return this === sections.at(-1);
         }

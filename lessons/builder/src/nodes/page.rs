@@ -1,7 +1,7 @@
 //! The files of the page that shows the nodes. `page/small.js` has an overview.
 
 /// The files that only the small form of the page has, by name.
-const OWN_FILES: [(&str, &str); 13] = [
+const OWN_FILES: [(&str, &str); 15] = [
     ("index.html", include_str!("page/index.html")),
     ("small.css", include_str!("page/small.css")),
     ("small.js", include_str!("page/small.js")),
@@ -10,6 +10,8 @@ const OWN_FILES: [(&str, &str); 13] = [
     ("needs.js", include_str!("page/needs.js")),
     ("moments.js", include_str!("page/moments.js")),
     ("narration.js", include_str!("page/narration.js")),
+    ("clients.js", include_str!("page/clients.js")),
+    ("countdown.js", include_str!("page/countdown.js")),
     ("verdict.js", include_str!("page/verdict.js")),
     ("module.js", include_str!("page/module.js")),
     ("paper.js", include_str!("page/paper.js")),

@@ -17,4 +17,5 @@ mod released;
 mod served;
 mod site;
 mod tokens;
+mod tour;
 mod verdicts;

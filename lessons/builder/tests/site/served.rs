@@ -39,6 +39,8 @@ fn the_plain_book_runs_its_nodes_without_webassembly_and_a_puzzle_is_solved() {
     browser.open(&format!("{}tour.html", book.address));
     let frame = "figure[data-puzzle=paid_twice] iframe";
     await_in_frame(&browser, frame, "#stage .node, .box.bad");
+    let is_progress_shown = browser.value("all('.standing').map((it) => it.checkVisibility())[0]");
+    assert_eq!(is_progress_shown, false, "the ten chapters look like the ten puzzles");
     browser.enter(frame);
     for button in ["disc-1", "ask-1", "onward", "pill-0-1-1", "pill-lose", "onward"] {
         browser.click(&format!("[data-key={button}]"));

@@ -1,5 +1,7 @@
 // Time on the first screen of a puzzle. It goes from one moment at which the reader may want to act to the next, so no move needs a slider or a quick hand.
 
+import { clientLines } from "./clients.js";
+import { countdown, deadlineOf } from "./countdown.js";
 import { make, ms } from "./dom.js";
 import { isWaitingForMove, narration, roleAt } from "./narration.js";
 import { hasMovesOnMessages, instructions } from "./needs.js";
@@ -19,11 +21,14 @@ const STOPS = {
 
 export const pass = (session, name) => session.passUntil((event) => STOPS[name](session, event));
 
-// The buttons, what has just happened, and where the moves are.
-export function moments(session, isSolved) {
+// The buttons, what has just happened, what is being waited for, and where the moves are.
+export function moments(session, puzzle, isSolved) {
   const scene = sceneOf(session);
   const leading = !isSolved && !isWaitingForMove(session, scene) && (hasMovesOnMessages(session.needs) ? "forward" : "onward");
   const passing = (name, words, title) => button(name, words, onRun(() => pass(session, name)), { title, class: name === leading && "primary" });
+  const waits = isSolved ? [] : [...clientLines(session, scene), countdown(session, scene, deadlineOf(puzzle))].filter(Boolean);
+  // Whoever has made a move has found the buttons of the nodes, but perhaps not those of the messages.
+  const needsInstructions = !isSolved && (waits.length === 0 || hasMovesOnMessages(session.needs));
   return [
     make(
       "div.row",
@@ -34,7 +39,8 @@ export function moments(session, isSolved) {
       make("span.clock", ms(session.time_us)),
     ),
     make("p.narration", { "aria-live": session.isPlaying ? "off" : "polite" }, narration(session, scene)),
-    !isSolved && make("p.soft", instructions(session.needs)),
+    ...waits,
+    needsInstructions && make("p.soft", instructions(session.needs)),
     make("div.partition", partition(session, scene, commands)),
   ];
 }

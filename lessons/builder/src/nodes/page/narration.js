@@ -1,11 +1,14 @@
 // What has just happened, in words for somebody who is new to all this.
 
+import { exchangeOf, exchangesByRequest } from "./clients.js";
 import { count, make, ms } from "./dom.js";
 import { timerName } from "./offers.js";
-import { isBetweenNodes, isTimer, messageOf, partsOf, reworded, wordsOf } from "./scene.js";
+import { crossesCut, isBetweenNodes, isNotable, isTimer, messageOf, partsOf, reworded, rewordedValue, wordsOf } from "./scene.js";
 
-// Of how many nodes it tells, if several act at one moment.
+// Of how many nodes it tells, if several act at one moment. Those that do the same count as one.
 const MAX_NODES = 3;
+// A message without a name is quoted if it has no more letters than this.
+const MAX_QUOTED = 30;
 
 const capitalised = (words) => words.replace(/^(?!n\d)./, (first) => first.toUpperCase());
 const listed = (words) => new Intl.ListFormat("en-GB").format(words);
@@ -15,45 +18,92 @@ const plain = (session, words) => reworded(session, words).replace(/ \((tag \d+|
 
 export const roleAt = (session, lane, event) => partsOf(session, lane, event).find(({ as }) => as === "role")?.text;
 
-// What one node has done in these events, as parts of a sentence.
-function deeds(session, { nodes }, events) {
+// What a message between nodes is called.
+function called(session, message) {
+  const { kind, detail } = wordsOf(session, message);
+  if (kind) return `“${kind}”`;
+  return detail.length <= MAX_QUOTED && !detail.includes("[") ? `“${detail}”` : "a message";
+}
+
+// Whether a node's memory and disk are the same after an event as before its step.
+function changesNothing(run, { lane, id, step }) {
+  const [before, after] = [step - 1, id].map((event) => run.node(lane, event));
+  return before.memory === after.memory && JSON.stringify(before.disk) === JSON.stringify(after.disk);
+}
+
+// What a node hears from a client, or tells it.
+function toClient(session, event, message) {
   const { run } = session;
-  const called = (message) => {
-    const { kind, detail } = wordsOf(session, message);
-    return `“${kind || detail}”`;
-  };
+  const exchange = exchangeOf(run, message);
+  if (!exchange) return plain(session, message.label);
+  const [client, said] = [run.lanes[exchange.client], reworded(session, exchange.said)];
+  const asks = exchangesByRequest(run).get(exchange.id).filter((one) => one.isRequest && one.event.id <= event.id);
+  if (exchange.isRequest) return `is asked ${asks.length > 1 ? "again " : ""}by ${client}: ${said}`;
+  const isRepeated = asks.length > 1 && said === "done" && event.step === asks.at(-1).event.id + 1 && changesNothing(run, event);
+  return `${isRepeated ? "has already applied that request, so it only " : ""}answers ${client}: ${said}`;
+}
+
+// The events of a node that are worth telling. Its messages to itself are not, and beside news, neither are those without a name.
+function worthTelling(session, events, isNewRole) {
+  const { run } = session;
+  const hasNews = isNewRole || events.some((event) => isNotable(run, event));
+  return events.filter((event) => {
+    const message = messageOf(run, event);
+    if (!message || !isBetweenNodes(run, message)) return true;
+    return message.from !== message.to && (!hasNews || wordsOf(session, message).kind);
+  });
+}
+
+// What one node has done in these events, as parts of a sentence.
+function deeds(session, { nodes }, all) {
+  const { run } = session;
+  const { lane, id } = all[0];
+  const role = nodes[lane].life === "up" && roleAt(session, lane, session.event);
+  const isNewRole = role && role !== roleAt(session, lane, id - 1);
+  const events = worthTelling(session, all, isNewRole);
   // One message to several nodes is told once.
   const receivers = (event) => {
     const messages = events.filter(({ kind }) => kind === event.kind).map((other) => messageOf(run, other));
-    const alike = messages.filter((message) => message && isBetweenNodes(run, message) && called(message) === called(messageOf(run, event)));
+    const alike = messages.filter((message) => message && isBetweenNodes(run, message) && called(session, message) === called(session, messageOf(run, event)));
     return listed(new Set(alike.map(({ to }) => nodes[to].id)));
   };
   const deed = (event) => {
     const message = messageOf(run, event);
-    if (isTimer(event)) return `its timer ends (${timerName({ words: event.words.slice("timer ".length) }).split(" ")[0]})`;
+    if (isTimer(event)) return `its timer ends (${timerName({ words: rewordedValue(session, event.words.slice("timer ".length)) }).split(" ")[0]})`;
     if (!message) return plain(session, event.words);
-    if (!isBetweenNodes(run, message)) return plain(session, message.label);
-    if (event.kind === "lost") return `its ${called(message)} to ${receivers(event)} is lost`;
-    if (event.kind === "receive") return `receives ${called(message)} from ${nodes[message.from].id}`;
-    return `sends ${called(message)} to ${receivers(event)}`;
+    if (!isBetweenNodes(run, message)) return toClient(session, event, message);
+    if (event.kind === "lost") return `its ${wordsOf(session, message).kind ? called(session, message) : "message"} to ${receivers(event)} is lost`;
+    if (event.kind === "receive") return `receives ${called(session, message)} from ${nodes[message.from].id}`;
+    return `sends ${called(session, message)} to ${receivers(event)}`;
   };
-  const { lane, id } = events[0];
-  const role = nodes[lane].life === "up" && roleAt(session, lane, session.event);
-  const isNewRole = role && role !== roleAt(session, lane, id - 1);
-  return [...new Set(events.map(deed)), ...(isNewRole ? [`is now ${role}`] : [])];
+  const told = [...new Set(events.map(deed)), ...(isNewRole ? [`is now ${role}`] : [])];
+  return told.length > 0 ? told : ["handles a message to itself"];
 }
 
 function sentences(session, scene, events) {
   const ofWorld = events.filter(({ lane }) => lane === null).map(({ words }) => make("span", `${capitalised(plain(session, words))}. `));
-  const ofNodes = scene.nodes.map((node) => [node, events.filter(({ lane }) => lane === node.lane)]).filter(([, its]) => its.length > 0);
-  const told = ofNodes.slice(0, MAX_NODES).map(([{ id }, its]) => make("span", make("b", `${id}: `), `${deeds(session, scene, its).join("; ")}. `));
-  return [...ofWorld, ...told, ofNodes.length > MAX_NODES && `And so on, at ${count(ofNodes.length - MAX_NODES, "more node")}. `];
+  const doers = new Map();
+  for (const { lane, id } of scene.nodes) {
+    const its = events.filter((event) => event.lane === lane);
+    const done = its.length > 0 && deeds(session, scene, its).join("; ");
+    if (done) doers.set(done, [...(doers.get(done) ?? []), id]);
+  }
+  const told = [...doers].slice(0, MAX_NODES).map(([done, ids]) => make("span", make("b", `${ids.length > 1 ? "Each of " : ""}${listed(ids)}: `), `${done}. `));
+  const others = [...doers.values()].slice(MAX_NODES).flat().length;
+  return [...ofWorld, ...told, others > 0 && `And so on, at ${count(others, "more node")}. `];
+}
+
+// A cut stops only what is sent after it.
+function stillArriving(scene) {
+  const number = scene.messages.filter((message) => crossesCut(scene, message)).length;
+  return number > 0 && make("span.fault", `${count(number, "message")} ${number === 1 ? "was" : "were"} sent before the cut, and will still arrive. `);
 }
 
 // The messages that have come and gone since the reader last saw the picture.
 function passedOver({ run, time_us, undos }) {
   const from_us = undos.at(-1)?.time_us ?? time_us;
-  const between = run.events.filter((event) => event.at_us > from_us && event.at_us < time_us && event.message !== undefined && isBetweenNodes(run, messageOf(run, event)));
+  const isOnLink = (message) => message && isBetweenNodes(run, message) && message.from !== message.to;
+  const between = run.events.filter((event) => event.at_us > from_us && event.at_us < time_us && isOnLink(messageOf(run, event)));
   const [arrived, lost] = ["receive", "lost"].map((kind) => between.filter((event) => event.kind === kind).length);
   const parts = [arrived > 0 && `${count(arrived, "message")} arrived`, lost > 0 && `${count(lost, "message")} got lost`].filter(Boolean);
   return parts.length > 0 && make("span.soft", `Meanwhile, ${listed(parts)}.`);
@@ -73,10 +123,11 @@ export function narration(session, scene) {
     return [make("b", "Time stands still until you let it pass."), " Make a move with the blue buttons of a node, or first watch what the nodes do.", given];
   }
   const isJustMade = made?.move.at_us === time_us;
-  const first = isJustMade ? (made.event ?? Infinity) : 0;
+  // The first event of a fired timer is the jump of the node's clocks by which the simulator does it.
+  const first = isJustMade ? (made.event ?? Infinity) + Number(made.move.act === "timer") : 0;
   const events = run.events.filter(({ id, at_us }) => at_us === time_us && id >= first && id <= session.event);
   const told = sentences(session, scene, events).filter(Boolean);
-  if (isJustMade) return told.length > 0 ? told : [`Your move: ${plain(session, made.words)}.`];
+  if (isJustMade) return [...(told.length > 0 ? told : [`Your move: ${plain(session, made.words)}. `]), stillArriving(scene)];
   if (told.length > 0) return [...told, passedOver(session)];
   const since = made ? `Your last move was ${ms(Math.round((time_us - made.move.at_us) / 1000) * 1000)} ago. ` : "";
   return [`No node has anything new to report. ${since}`, passedOver(session)];

@@ -1,4 +1,5 @@
 // Which moves the first screen of a puzzle offers: the kinds that its solution makes, on every node and message alike.
+// In the tour, it also offers those of the puzzles before it.
 
 // What takes a fault back is always offered. It shows only after the fault, which a key may have made.
 const REPAIRS = ["restart", "resume", "release", "heal"];
@@ -11,18 +12,25 @@ function kindOf({ act, side }, nodes) {
   return act === "partition" && [1, nodes - 1].includes(side.length) ? "isolate" : act;
 }
 
+const movesOf = ({ steps }) => steps.flatMap(({ moves }) => moves);
+
+function kindsOf(moves, nodes) {
+  const made = moves.map((move) => kindOf(move, nodes));
+  return new Set([...REPAIRS, ...made, ...made.flatMap((kind) => RELATED[kind] ?? [])]);
+}
+
 // { kinds, has(offer) }. With `isMenuNarrowed`, a menu has only the requests that the solution makes of some node.
-export function needsOf({ steps }, { nodes }, isMenuNarrowed) {
-  const moves = steps.flatMap((step) => step.moves);
-  const made = moves.map((move) => kindOf(move, nodes.length));
-  const kinds = new Set([...REPAIRS, ...made, ...made.flatMap((kind) => RELATED[kind] ?? [])]);
+// The faults that the reader has learnt in `earlier` puzzles stay on offer, but are not among the `kinds` that this one needs.
+export function needsOf(puzzle, { nodes }, isMenuNarrowed, earlier = []) {
+  const moves = movesOf(puzzle);
+  const offered = kindsOf([...moves, ...earlier.flatMap(movesOf)], nodes.length);
   const requestOf = ({ node, item }) => nodes[node].menu[item];
   const requests = moves.filter(({ act }) => act === "ask").map(requestOf);
   const has = ({ name, act }) => {
     if (act.act === "ask" && isMenuNarrowed) return requests.includes(requestOf(act));
-    return kinds.has(name === "isolate" ? name : act.act);
+    return offered.has(name === "isolate" ? name : act.act);
   };
-  return { kinds, has };
+  return { kinds: kindsOf(moves, nodes.length), has };
 }
 
 // What can be done to a node and to a message, by kind.

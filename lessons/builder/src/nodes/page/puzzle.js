@@ -28,6 +28,7 @@ export class Puzzle {
   #walkthrough = null;
 
   // `around.open(name, token, mutant)` puts a play into the session. `around.next()` is what comes after this puzzle, and `around.section` its section of the tour.
+  // `around.earlier` are the puzzles before it there.
   constructor(session, puzzle, around) {
     Object.assign(this, { session, puzzle });
     this.#around = around;
@@ -39,9 +40,16 @@ export class Puzzle {
     const { session, puzzle } = this;
     await this.#around.open(`puzzle ${puzzle.name}`, puzzle.start, puzzle.mutant);
     if (session.run) await session.openAt(puzzle.opens_at_us);
-    // Of several kinds of nodes, begin with one whose menu matters.
-    const asked = puzzle.steps.flatMap(({ moves }) => moves).find(({ act }) => act === "ask");
-    if (asked && session.moves.length === 0) session.node = asked.node;
+    if (session.run && session.moves.length === 0) session.node = this.#firstNode ?? session.node;
+  }
+
+  // Of several kinds of nodes, one whose menu matters. If that kind has a leader, the others would only refer a client to it.
+  get #firstNode() {
+    const asked = this.puzzle.steps.flatMap(({ moves }) => moves).find(({ act }) => act === "ask");
+    if (!asked) return undefined;
+    const { nodes } = sceneOf(this.session);
+    const isItsLeader = ({ role, menu }) => role?.text === "Leader" && menu.join() === nodes[asked.node].menu.join();
+    return nodes.find(isItsLeader)?.lane ?? asked.node;
   }
 
   async #showWalkthrough() {
@@ -61,7 +69,7 @@ export class Puzzle {
 
   // In a lesson, choosing among the requests is a part of the puzzle. The tour spares its reader that.
   get needs() {
-    return needsOf(this.puzzle, this.session.answer, Boolean(this.#around.section));
+    return needsOf(this.puzzle, this.session.answer, Boolean(this.#around.section), this.#around.earlier);
   }
 
   // Whether the panel says what has gone wrong, so that the picture need not.

@@ -6,7 +6,8 @@
 //   ?exercise=ID&puzzle=NAME    one puzzle, for the tour
 //   ?play=TOKEN&mutant=NAME     a play; without a mutant, of the right code
 //
-// puzzle.js has a puzzle. Its first screen is made of needs.js (the moves), moments.js (time) and narration.js (what has happened).
+// puzzle.js has a puzzle. Its first screen is made of needs.js (the moves), moments.js (time), narration.js (what has happened),
+// clients.js (who waits for an answer) and countdown.js (the time until a deadline).
 
 import { byId, make, show } from "./dom.js";
 import { fetchFile, load } from "./module.js";
@@ -24,6 +25,7 @@ const isFramed = window.parent !== window;
 
 // What the builder has written about the exercise: { title, chapter, picture, examples, puzzles }.
 let lesson;
+let earlierPuzzles;
 let session;
 // What is said above the picture: { puzzle?, walkthrough?, isFirstScreen?, needs?, tellsVerdict?, remember?(), panel() }.
 let guide;
@@ -55,7 +57,7 @@ function recorded({ run, steps }) {
 }
 
 async function openDemo() {
-  guide = { panel: () => [make("p", make("b", "Three nodes run Raft in your browser. "), "Crash the leader, and watch the others elect a new one.")] };
+  guide = { panel: () => [make("p", make("b", "Three nodes run Raft here. "), "Crash the leader, and watch the others elect a new one.")] };
   session.isDemo = true;
   await open(null, null, null);
   session.isPlaying = Boolean(session.run) && !matchMedia("(prefers-reduced-motion)").matches;
@@ -76,7 +78,14 @@ function nextAfter(puzzle) {
   return next ? { words: "Next puzzle", go: () => openPuzzle(next) } : { words: "Play with the right code", go: openFree };
 }
 
-const puzzleGuide = (puzzle) => new Puzzle(session, puzzle, { open, section: tourSection(), next: () => nextAfter(puzzle) });
+// The puzzles that come before this one in the tour. One that can't be loaded only takes its moves off the first screen.
+async function loadEarlierPuzzles() {
+  const named = async ({ nodes, puzzle }) => (await (await fetchFile(`${nodes}.json`)).json()).puzzles.filter(({ name }) => name === puzzle);
+  const loaded = await Promise.allSettled(Array.from(tourSection()?.earlier ?? [], named));
+  return loaded.flatMap(({ value }) => value ?? []);
+}
+
+const puzzleGuide = (puzzle) => new Puzzle(session, puzzle, { open, section: tourSection(), earlier: earlierPuzzles, next: () => nextAfter(puzzle) });
 
 async function openPuzzle(puzzle) {
   guide = puzzleGuide(puzzle);
@@ -146,7 +155,7 @@ function drawSurroundings() {
   show(byId("header"), masthead(), hasTabs && tabs());
   show(byId("guide"), run && make("div.box", guide.panel()));
   // A walkthrough has buttons of its own, until the reader leaves it.
-  show(byId("moments"), isFirstScreen && !session.spotlight && moments(session, guide.tellsVerdict));
+  show(byId("moments"), isFirstScreen && !session.spotlight && moments(session, guide.puzzle, guide.tellsVerdict));
   show(byId("footer"), run?.nodes > 0 && link(), button("keys", "Keys", commands.showKeys, { key: "?" }));
   const afresh = session.moves.length > 0 && button("afresh", "Start over", commands.startOver);
   show(byId("troubles"), failure && errorBox("This could not be played.", failure, afresh));
@@ -158,6 +167,7 @@ showWaiting("Loading the nodes…");
 try {
   if (!/^\w+$/.test(exercise)) throw new Error("This address names no exercise. Open a lesson of the book, and begin there.");
   lesson = await (await fetchFile(`${exercise}.json`)).json();
+  earlierPuzzles = await loadEarlierPuzzles();
   const isRecorded = Boolean(exampleOfQuery()?.run);
   const play = isRecorded ? recorded(exampleOfQuery()) : await load(lesson, showWaiting);
   session = new Session({ exercise, mutant: null, picture: lesson.picture }, (request) => play(session.status.mutant, request));

@@ -4,7 +4,8 @@
 // looks for it in the run up to the violation. It returns a sentence with the ids of nodes, or nothing if the reader has
 // broken a promise in another way.
 
-import { isBetweenNodes, messageOf, reworded } from "./scene.js";
+import { exchangesByRequest } from "./clients.js";
+import { messageOf, reworded } from "./scene.js";
 
 const idOf = (lane) => `n${lane + 1}`;
 const lanesOf = (run) => Array.from({ length: run.nodes }, (_, lane) => lane);
@@ -41,28 +42,19 @@ function missingValue(run, event) {
   return `${listed(lacking)} still ${lack} the value ${value}, although ${listed(having)} ${have} it and all links work`;
 }
 
-// A run has only the label of what a client and a node tell each other: the id of the request, and then what is said.
-const CLIENT_LABEL = /\((c\d+#\d+)\): (.*)$/;
 // A node that does not lead sends the client on, and that is no answer.
 const ANSWER = /^(written|done|nil|\d+|".*")$/;
 
 // The answered requests, in the order of their answers: [{ isRead, values, lane, asked, answered }]. `values` are the
 // numbers that were written or read, the latest last. `asked` and `answered` are events.
 function operationsOf(run, event) {
-  const requests = new Map();
-  const operations = new Map();
-  for (const sending of eventsUpTo(run, event).filter(({ kind }) => kind === "send")) {
-    const message = messageOf(run, sending);
-    const [, id, said] = (!isBetweenNodes(run, message) && CLIENT_LABEL.exec(message.label)) || [];
-    if (!id || operations.has(id)) continue;
-    if (!requests.has(id)) {
-      requests.set(id, { asked: sending.id, written: said.match(/\d+/g) });
-    } else if (message.from < run.nodes && ANSWER.test(said)) {
-      const { asked, written } = requests.get(id);
-      operations.set(id, { isRead: !written, values: written ?? said.match(/\d+/g) ?? [], lane: message.from, asked, answered: sending.id });
-    }
-  }
-  return [...operations.values()];
+  const operations = [...exchangesByRequest(run).values()].flatMap(([request, ...later]) => {
+    const answer = later.find((one) => !one.isRequest && one.event.id <= event && ANSWER.test(one.said));
+    if (!answer) return [];
+    const written = request.said.match(/\d+/g);
+    return { isRead: !written, values: written ?? answer.said.match(/\d+/g) ?? [], lane: answer.node, asked: request.event.id, answered: answer.event.id };
+  });
+  return operations.sort((one, other) => one.answered - other.answered);
 }
 
 // The operations that were finished before a read began, and have a newer value than it has returned.

@@ -3,7 +3,7 @@
 import { make } from "./dom.js";
 import { ofMessage } from "./offers.js";
 import { offered } from "./panels.js";
-import { wordsOf } from "./scene.js";
+import { crossesCut, wordsOf } from "./scene.js";
 
 // As in play.css.
 const isNarrow = () => matchMedia("(max-width: 640px)").matches;
@@ -13,7 +13,10 @@ function content(session, scene, message, commands) {
   const moves = ofMessage(session, message).map((offer) => offered(commands)({ ...offer, name: `pill-${offer.name}` }));
   const close = make("button.plain.close", { "data-key": "pill-close", "aria-label": "Close", onclick: () => commands.selectMessage(null) }, "✕");
   const words = make("p", `${scene.nodes[message.from].id} → ${scene.nodes[message.to].id}: `, make("b", kind), ` ${detail}`);
-  return [close, words, moves.length > 0 && make("div.row", moves)];
+  const late = crossesCut(scene, message) && make("p.fault", "It was sent before the cut, so it will still arrive.");
+  const hasHiddenMoves = moves.length === 0 && ofMessage({ answer: session.answer }, message).length > 0;
+  const hidden = hasHiddenMoves && make("p.soft", "This puzzle needs no move on a message. “More moves and panels” has them.");
+  return [close, words, late, hidden, moves.length > 0 && make("div.row", moves)];
 }
 
 // In the ring. `point` is where the message is drawn, and `gap` the distance to keep from it.

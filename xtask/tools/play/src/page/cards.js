@@ -1,16 +1,24 @@
-// A card for each node: what it holds, what it has said last, and its next timer. The selected card has the node's moves.
+// A card for each node: what it holds, what it has said last, and its next timer. The selected card has the node's moves,
+// unless they have a place of their own.
 
 import { byId, make, show } from "./dom.js";
 import { drawingOfNode } from "./drawings.js";
 import { namedSentence } from "./names.js";
 import * as offers from "./offers.js";
 import { offered, row } from "./panels.js";
-import { groupsOf, isBlamed, partsOf, titleOf } from "./scene.js";
+import { groupsOf, isBlamed, partsOf, rewordedValue, titleOf } from "./scene.js";
 
 const MAX_IN_ONE_COLUMN = 9;
 
 // As in play.css. Below this width the cards are under the ring, so the moves stand between them.
 const isNarrow = () => matchMedia("(max-width: 640px)").matches;
+
+// On the first screen of a puzzle the moves are in a bar above the picture, where growing cards can't push them out of the window.
+function placeOfMoves({ isDemo, needs }) {
+  if (isDemo) return "each card";
+  if (isNarrow()) return "below the ring";
+  return needs ? "bar" : "selected card";
+}
 
 function moves(session, scene, node, commands) {
   const buttons = (list) => list.map(offered(commands));
@@ -19,15 +27,22 @@ function moves(session, scene, node, commands) {
   const linkButtons = buttons(links);
   for (const button of linkButtons) button.classList.add("for-link");
   const called = namedSentence(session.run, node.code);
+  const isBar = placeOfMoves(session) === "bar";
   const rows = [
-    row(`Ask ${called}:`, buttons(offers.ofMenu(session, node))),
+    row(isBar ? "Ask:" : `Ask ${called}:`, buttons(offers.ofMenu(session, node))),
     row("Fire timer:", buttons(offers.ofTimers(session, node))),
-    row(`Faults of ${called}:`, [...buttons(faults), ...linkButtons]),
+    row(isBar ? "Faults:" : `Faults of ${called}:`, [...buttons(faults), ...linkButtons]),
   ];
-  return rows.some(Boolean) && make("div", { id: "node", "data-key": "moves", role: "group", "aria-label": `Moves of ${called}` }, rows);
+  const group = (...children) => make("div", { id: "node", "data-key": "moves", role: "group", "aria-label": `Moves of ${called}` }, ...children);
+  if (!isBar) return rows.some(Boolean) && group(rows);
+  return group(make("b.whose", node.id), rows.some(Boolean) ? rows : make("span.soft", "This puzzle needs no move here."));
 }
 
-function nextTimer({ timers: [timer] }, time_us) {
+// The next timer of a node. A follower may keep the timer of a leader running, but it waits for the one that the lesson draws.
+function nextTimer(session, { timers, role }) {
+  const { status, time_us } = session;
+  const isDrawn = ({ words }) => status.picture?.nodes.some(({ as, of }) => as === "timer" && rewordedValue(session, of) === words);
+  const timer = (role?.text === "Follower" && timers.find(isDrawn)) || timers[0];
   if (!timer) return undefined;
   const left_ms = Math.ceil((timer.due_us - time_us) / 1000);
   const when = timer.due_us < time_us ? "is overdue" : `in ${left_ms.toLocaleString("en-US")} ms`;
@@ -78,7 +93,7 @@ function card(session, scene, node, commands) {
     make("button.plain.name", { "data-key": `select-${lane}`, "aria-pressed": String(isSelected) }, title.name),
     life !== "down" && title.role && make(`span.picture-role.picture-${role.colour}`, role.text),
     life !== "up" && make("span.life", life === "down" ? "down, with this on its disk:" : life),
-    life !== "down" && nextTimer(node, session.time_us),
+    life !== "down" && nextTimer(session, node),
   );
   const kinds = [role?.text, groupsOf(scene).find(([, lanes]) => lanes.includes(lane))?.[0]];
   const isFolded = !isSelected && !isBlamed(session, lane) && session.status.picture?.folded.some((kind) => kinds.includes(kind));
@@ -90,7 +105,7 @@ function card(session, scene, node, commands) {
     parts.length > 0 ? coloured(Picture.draw(parts, before, isSpoken), session.status.picture?.colours) : life === "down" && make("p.soft", "nothing"),
     drawingOfNode(session, scene, node),
     said && life !== "down" && !session.isDemo && make(`p.said.${said.event.tone ?? "plain"}`, said.words),
-    session.isDemo ? demoMoves(session, node, commands) : isSelected && !isNarrow() && moves(session, scene, node, commands),
+    session.isDemo ? demoMoves(session, node, commands) : isSelected && placeOfMoves(session) === "selected card" && moves(session, scene, node, commands),
   );
 }
 
@@ -104,6 +119,8 @@ export function drawCards(session, scene, commands) {
   byId("cards").classList.toggle("many", scene.nodes.length > MAX_IN_ONE_COLUMN);
   // On a phone most cards are off the screen, so that of a node which has broken a promise moves up to the ring.
   const raised = isNarrow() && scene.nodes.find(({ lane }) => isBlamed(session, lane));
+  const movesAt = (place) => placeOfMoves(session) === place && moves(session, scene, scene.nodes[session.node], commands);
   show(byId("cards"), scene.nodes.flatMap((node) => [heading(node), node !== raised && card(session, scene, node, commands)]));
-  show(byId("narrow-moves"), raised && card(session, scene, raised, commands), isNarrow() && !session.isDemo && moves(session, scene, scene.nodes[session.node], commands));
+  show(byId("narrow-moves"), raised && card(session, scene, raised, commands), movesAt("below the ring"));
+  show(byId("move-bar"), movesAt("bar"));
 }

@@ -23,7 +23,9 @@ export function ofLife(session, { lane, life }) {
   );
 }
 
-export function ofMenu(session, { lane, menu }) {
+// A request to a node that is down is only lost, so the first screen of a puzzle leaves it out.
+export function ofMenu(session, { lane, life, menu }) {
+  if (session.needs && life === "down") return [];
   const offer = (words, item) => ({ name: `ask-${item}`, key: item === 0 && "a", words, act: { act: "ask", node: lane, item } });
   return allowed(session, [lane], ...menu.map(offer));
 }

@@ -77,7 +77,12 @@ function variantsOf(run) {
 // In a phrase of `words`, `*` stands for a number.
 const phrasePattern = (phrase) => new RegExp(phrase.replace(/[^\w *]/g, "\\$&").replaceAll("*", "\\d+"), "g");
 
-const withWords = ({ status }, text) => (status.picture?.words ?? []).reduce((result, [phrase, words]) => result.replace(phrasePattern(phrase), () => words), text);
+// The clients of a store end each number that they write with a space, which keeps appended numbers apart: "1 2 ".
+const withoutLastSpace = (text) => text.replace(/"((?:\d+ )*\d+) "/g, '"$1"');
+
+function withWords({ status: { picture } }, text) {
+  return picture ? picture.words.reduce((result, [phrase, words]) => result.replace(phrasePattern(phrase), () => words), withoutLastSpace(text)) : text;
+}
 
 // A sentence with the lesson's words and names in place of those of the code.
 export const reworded = (session, text) => namedSentence(session.run, withWords(session, text));
@@ -101,6 +106,16 @@ function rewordedPart(session, part) {
   return { ...part, text: reword(text), items: items?.map(reword), rows: rows?.map((row) => row.map(reword)), cells: cells?.map((cell) => ({ ...cell, label: cell.label && namedValue(session.run, cell.label), text: reword(cell.text) })) };
 }
 
+// A disk does not say which entries are committed. So the log of a node that is down keeps the borders that it had before the crash.
+function withLastCommit(session, lane, event, part) {
+  const { run } = session;
+  if (part.as !== "cells" || part.committed !== undefined || run.node(lane, event).life !== "down") return part;
+  const crash = run.events.findLast((one) => one.id <= event && one.lane === lane && one.state === "down");
+  const old = crash && partsOf(session, lane, crash.id - 1).find(({ as, label }) => as === "cells" && label === part.label);
+  const isSameLog = old?.committed !== undefined && part.cells.every(({ term }, index) => index < old.cells.length && term === old.cells[index].term);
+  return isSameLog ? { ...part, committed: old.committed - old.before + part.before } : part;
+}
+
 // The picture of a node after an event. See picture.js.
 export function partsOf(session, lane, event) {
   const { run, status } = session;
@@ -110,7 +125,7 @@ export function partsOf(session, lane, event) {
       names: Array.from({ length: run.nodes }, (_, index) => `n${index + 1}`),
       isVariant: (name) => memo(run, "variants", () => variantsOf(run)).has(name),
       timerShare: (timer) => timerShare(session, lane, timer),
-    }).map((part) => rewordedPart(session, part));
+    }).map((part) => rewordedPart(session, withLastCommit(session, lane, event, part)));
   // Cards are drawn in every frame, and only the bar of a timer changes between two events.
   const hasTimerBar = status.picture?.nodes.some(({ as }) => as === "timer");
   return hasTimerBar ? parts() : memo(run, `parts ${lane} ${event}`, parts);
@@ -188,6 +203,9 @@ export function isSilent({ nodes, messages }, time_us) {
   const isSoon = ({ due_us, lost_us }) => (due_us ?? lost_us ?? Infinity) - time_us < SOON_US;
   return messages.every((message) => message.isHeld || nodes[message.to].life === "paused" || !isSoon(message));
 }
+
+// Whether a message will arrive although its link is cut, because it was sent before the cut.
+export const crossesCut = (scene, { from, to, due_us, isHeld }) => scene.isCut(from, to) && due_us !== null && !isHeld;
 
 export const isBetweenNodes = (run, { from, to }) => from < run.nodes && to < run.nodes;
 

@@ -321,7 +321,7 @@ impl<'a, X: Experiment> Case<'a, X> {
     /// The report of this run. It lists the entries that took effect, in the order of time.
     fn failure(&self, trace: Trace) -> Failure {
         let step = |entry: &X::Entry| match self.experiment.resolved(entry, &trace) {
-            Some(Resolved::Fired { at_ms, text, .. }) => Some((at_ms, text)),
+            Some(Resolved::Fired { at_ms, text, .. }) => (!text.is_empty()).then_some((at_ms, text)),
             Some(Resolved::NeverFired) => None,
             None => Some((self.experiment.start_ms(entry).unwrap_or(u64::MAX), entry.to_string())),
         };

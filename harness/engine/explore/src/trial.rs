@@ -95,7 +95,8 @@ pub enum Resolved {
     Fired {
         /// When, in milliseconds.
         at_ms: u64,
-        /// Its effect, as a line in the story's list of steps.
+        /// Its effect, as a line in the story's list of steps. It is empty if the entry shares a line with others,
+        /// which is one of the [implied faults](Experiment::implied_faults).
         text: String,
         /// Whether the code under test seems to have ignored that, or it has hit nothing.
         is_ignored: bool,

@@ -64,6 +64,24 @@ fn items(text: &str) -> (Vec<&str>, usize) {
     (items, end)
 }
 
+/// The items of a list, a set or a map, such as `[1, 2]` or `{n1: 7}`; `None` for any other text, or one that is cut short.
+pub fn collection(text: &str) -> Option<Vec<&str>> {
+    let inside = text.strip_prefix(['[', '{'])?;
+    let (mut items, end) = items(inside);
+    items.retain(|item| !item.is_empty());
+    (end + 1 == inside.len()).then_some(items)
+}
+
+/// The two parts of an item of a map, `key: value`; `None` for an item of a set.
+pub fn key_and_value(item: &str) -> Option<(&str, &str)> {
+    let mut depth = 0;
+    let (at, _, _) = scan(item).filter(|(_, _, is_quoted)| !is_quoted).find(|(_, letter, _)| {
+        depth += i32::from("([{".contains(*letter)) - i32::from(")]}".contains(*letter));
+        depth == 0 && *letter == ':'
+    })?;
+    Some((&item[..at], item[at + 1..].trim_start()))
+}
+
 /// The two parts of `name: value`; `None` for an item without a name, such as one of a tuple.
 pub fn name_and_value(field: &str) -> Option<(&str, &str)> {
     field.split_once(": ").filter(|(name, _)| name.chars().all(is_name_char))

@@ -21,6 +21,7 @@ use crate::coverage::Searched;
 use crate::play::Answer;
 use crate::probe::{Flaw, Probe};
 use crate::terminal::{is_unsafe, sanitize};
+use crate::text::Text;
 use crate::verdict::CheckResult;
 
 /// The environment variable that carries the nonce. Setting it turns frames on.
@@ -91,6 +92,11 @@ impl Frame {
 pub enum OptionalFrame {
     /// A search of the current check has found no failure. The flag `--coverage` asks for it.
     Searched(Searched),
+    /// The current check has failed, and a shorter run is looked for. This result stands if the process ends before it
+    /// has reported another. The flag `--short` asks for it.
+    Failed(Box<CheckResult>),
+    /// The diagram of a replayed run that keeps its promise. The flag `--draw` asks for it.
+    Drawn(Text),
 }
 
 impl OptionalFrame {
@@ -170,7 +176,7 @@ fn sanitize_texts(value: &mut Value) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{CheckStatus, Counterexample, Text};
+    use crate::{CheckStatus, Counterexample};
 
     fn decode(bytes: &str) -> Vec<Line> {
         let mut decoder = Decoder::new("n0");

@@ -51,7 +51,7 @@ impl CheckStatus {
 }
 
 /// The result of one check.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckResult {
     /// The promise, as an identifier: `a_lost_request_is_retried`.
     pub name: String,
@@ -108,7 +108,7 @@ impl CheckResult {
 }
 
 /// The shortest story of how a promise breaks.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counterexample {
     /// A description of the violation, in one sentence with values.
     pub happened: String,
@@ -135,7 +135,7 @@ pub struct Counterexample {
 }
 
 /// The parts of a story that only a screen needs.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Screen {
     /// The name of the promise whose sentence is broken, if the rule that found it says so.
     pub promise: Option<String>,

@@ -401,6 +401,9 @@ impl<'a> Replayer<'a> {
             self.apply_effects(node, effects)?;
             return self.observe_view(node);
         };
+        if !effects.is_empty() {
+            self.record.trace.interrupt(effects.len().saturating_sub(crash_point.after.into()));
+        }
         effects.truncate(crash_point.after.into());
         for effect in &effects {
             match effect {

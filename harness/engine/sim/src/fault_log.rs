@@ -26,8 +26,22 @@ pub struct FaultLog {
     /// The arrivals of the [late copies](crate::Trace::record_late_copies) that the exercise's own nodes have sent, in
     /// order.
     pub late_copies: Vec<EventId>,
+    /// The requests whose node was chosen during the run, in order.
+    pub aimed_requests: Vec<AimedRequest>,
     /// The effect of each fault, once the run has ended.
     pub(crate) effects: Vec<FaultEffect>,
+}
+
+/// A request whose node was chosen during the run, such as one to the leader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct AimedRequest {
+    /// The entry of the schedule that it comes from.
+    pub source: Source,
+    /// When it was made, in microseconds.
+    pub at_us: u64,
+    /// The node that was asked.
+    pub node: NodeId,
 }
 
 /// Where a fault comes from.

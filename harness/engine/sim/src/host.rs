@@ -186,6 +186,12 @@ pub trait Protocol: 'static {
         Vec::new()
     }
 
+    /// The notes for a node that has just restarted with this view. A view that is not worth a note at the first boot,
+    /// such as an empty one, may be worth one then.
+    fn news_after_restart(now: &Self::View) -> Vec<(Tone, String)> {
+        Self::news(None, now)
+    }
+
     /// How a page draws a node with this view, beside the node's own fields.
     fn picture(_view: &Self::View) -> Vec<Part> {
         Vec::new()

@@ -22,6 +22,7 @@
 //!
 //! Start at [`process::Process`] for a node, at [`world::World`] for a world, at [`choice::Seed`] for everything else.
 
+pub mod calls;
 pub mod choice;
 mod clock;
 pub mod codec;

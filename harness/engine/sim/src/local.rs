@@ -5,7 +5,9 @@ use std::any::Any;
 use rand::SeedableRng;
 use report::picture::Part;
 
+use crate::calls::Reason;
 use crate::choice::Random;
+use crate::codec::Codec;
 use crate::digest::fingerprint;
 use crate::disk::Image;
 use crate::host::{ClockReading, Effect, Fingerprints, Handle, Host, Protocol, RawHost, TimerId};
@@ -112,9 +114,11 @@ where
         &mut self,
         node: NodeId,
         moment: ClockReading,
+        reason: Option<Reason>,
         effects: &mut Vec<Effect>,
         handler: impl FnOnce(&mut Option<P>, &mut Context<'_, P>),
     ) {
+        let earlier_effects = effects.len();
         let nodes = self.nodes.len();
         let Node { config, memory, .. } = &mut self.nodes[node.index()];
         let Memory { process, timers, random, image } = memory;
@@ -131,6 +135,9 @@ where
             effects,
         };
         handler(process, &mut context);
+        if let Some(reason) = reason {
+            inspect::record_handled(reason, &effects[earlier_effects..]);
+        }
     }
 }
 
@@ -142,7 +149,9 @@ where
     fn boot(&mut self, node: NodeId, moment: ClockReading, seed: u64, disk: &Image, effects: &mut Vec<Effect>) {
         let memory = Memory { random: Random::seed_from_u64(seed), image: disk.clone(), ..Memory::empty() };
         self.nodes[node.index()].memory = memory;
-        self.step(node, moment, effects, |process, context| *process = Some(P::boot(context)));
+        let config = &self.nodes[node.index()].config;
+        let reason = inspect::is_recording_calls().then(|| Reason::Boot { seed, config: config.to_bytes() });
+        self.step(node, moment, reason, effects, |process, context| *process = Some(P::boot(context)));
     }
 
     fn message(
@@ -153,16 +162,22 @@ where
         moment: ClockReading,
         effects: &mut Vec<Effect>,
     ) {
+        let reason = inspect::is_recording_calls().then(|| Reason::Message {
+            from,
+            message,
+            bytes: self.message_bytes(message),
+        });
         let message = self.messages.take_or_clone(message);
-        self.step(node, moment, effects, |process, context| {
+        self.step(node, moment, reason, effects, |process, context| {
             let process = process.as_mut().expect("the world delivers only to nodes that are up");
             process.on_message(from, message, context);
         });
     }
 
     fn timer(&mut self, node: NodeId, timer: TimerId, moment: ClockReading, effects: &mut Vec<Effect>) {
+        let reason = inspect::is_recording_calls().then(|| Reason::Timer(self.describe_timer(node, timer)));
         let timer = self.nodes[node.index()].memory.timers.expire(timer);
-        self.step(node, moment, effects, |process, context| {
+        self.step(node, moment, reason, effects, |process, context| {
             let process = process.as_mut().expect("a node that is down has no timers");
             process.on_timer(timer, context);
         });
@@ -170,7 +185,8 @@ where
 
     fn input(&mut self, node: NodeId, input: Handle, moment: ClockReading, effects: &mut Vec<Effect>) {
         let input = self.inputs.take(input).expect("a request is made once");
-        self.step(node, moment, effects, |process, context| {
+        let reason = inspect::is_recording_calls().then(|| Reason::Request(input.to_bytes()));
+        self.step(node, moment, reason, effects, |process, context| {
             let process = process.as_mut().expect("the world hands requests only to nodes that are up");
             process.on_input(input, context);
         });

@@ -12,11 +12,12 @@ use std::collections::BTreeMap;
 
 use report::play::{Act, DownLinks};
 
+use crate::calls::{Call, CallId, Delays};
 use crate::choice::Seed;
 use crate::disk::{Image, Keep};
 use crate::engine::{Counts, Engine, Limits, RawHappeningKind, Stop};
 use crate::fault::{Fault, duration_us};
-use crate::fault_log::Source;
+use crate::fault_log::{AimedRequest, Source};
 use crate::host::{Host, Protocol, TimerId};
 use crate::node_id::NodeId;
 use crate::past::Past;
@@ -132,7 +133,41 @@ pub struct World<X: Protocol> {
 
 impl<X: Protocol> World<X> {
     /// A world at the beginning of a run.
-    pub fn new(setup: Setup, mut host: Box<dyn Host<X>>) -> Self {
+    pub fn new(setup: Setup, host: Box<dyn Host<X>>) -> Self {
+        let mut world = World::without_boots(&setup, host);
+        for (node, place) in setup.places.iter().enumerate() {
+            world.engine.boot_at(place.joins_ms * 1000, NodeId::new(node));
+        }
+        world
+    }
+
+    /// A world in which nothing happens but the [calls](World::call) that are made, not even a first boot. `delays` has
+    /// an item for each node.
+    pub fn scripted(setup: &Setup, host: Box<dyn Host<X>>, delays: Vec<Delays>) -> Self {
+        let mut world = World::without_boots(setup, host);
+        world.engine.follow_calls(delays);
+        world
+    }
+
+    /// Makes a call in a [scripted](World::scripted) world, and returns it as it was made; `None` if it is impossible
+    /// now. It is over when there is no [next](World::next_by_us) happening at this instant. For a request this only
+    /// moves the clock, and the caller [makes](World::input_at_ms) it.
+    pub fn call(&mut self, call: &Call) -> Option<Call> {
+        self.engine.call(&mut *self.host, call)
+    }
+
+    /// The call of a timer that has to be made before this one, under the name `id`. The timers of a node fire in their
+    /// order, and none is later than its [`Delays`] allow.
+    pub fn timer_before(&self, call: &Call, id: CallId) -> Option<Call> {
+        self.engine.timer_before(&*self.host, call, id)
+    }
+
+    /// Whether a message of a [scripted](World::scripted) world can't arrive any more within its [`Delays`].
+    pub fn has_lost_a_message(&self) -> bool {
+        self.engine.has_lost_a_message()
+    }
+
+    fn without_boots(setup: &Setup, mut host: Box<dyn Host<X>>) -> Self {
         host.expect_words(!setup.quiet);
         let names = setup.places.iter().map(|place| &place.name).chain(&setup.clients);
         let trace = Trace::new(names.cloned());
@@ -141,9 +176,6 @@ impl<X: Protocol> World<X> {
         let mut engine = Engine::new(setup.choice, trace, &scripted, setup.latency_us, setup.limits);
         for (from, to, by_us) in &setup.longer_us {
             engine.add_latency(*from, *to, *by_us);
-        }
-        for (node, place) in setup.places.iter().enumerate() {
-            engine.boot_at(place.joins_ms * 1000, NodeId::new(node));
         }
         World {
             engine,
@@ -179,6 +211,12 @@ impl<X: Protocol> World<X> {
     /// each entry of the schedule has really done.
     pub fn inject_from(&mut self, source: Source, fault: Fault) {
         self.engine.inject(fault, source);
+    }
+
+    /// Records that this node was chosen for a request now, so that the report of a failure can name it.
+    pub fn record_aimed_request(&mut self, source: Source, node: NodeId) {
+        let request = AimedRequest { source, at_us: self.engine.now_us, node };
+        self.engine.trace.faults.aimed_requests.push(request);
     }
 
     /// What has happened so far, to tell whether a fault lies in the past. A quiet world does not know which messages

@@ -6,6 +6,7 @@
 use std::fmt::Display;
 use std::marker::PhantomData;
 
+use super::quoted_key;
 use crate::model::{Ahead, AllAhead, Model};
 
 /// A model of `M` under every key. An input is a key and a request to the object under that key.
@@ -41,7 +42,7 @@ impl<K: Ord + Clone + Display, M: Model> Model for Keyed<K, M> {
     }
 
     fn label(&self, (key, input): &Self::Input, output: Option<&M::Output>) -> String {
-        format!("{key}: {}", self.each.label(input, output))
+        format!("{}: {}", quoted_key(key), self.each.label(input, output))
     }
 
     fn observes(&self, (_, input): &Self::Input, output: &M::Output) -> bool {

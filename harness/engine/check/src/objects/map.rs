@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use super::quoted_key;
 use crate::model::{Ahead, AllAhead, COMPARISONS, Deterministic, LOOK_AHEAD, Model};
 
 /// Strings under keys, all empty at first.
@@ -79,11 +80,12 @@ impl Model for Map {
     }
 
     fn label(&self, input: &MapInput, output: Option<&MapOutput>) -> String {
+        let key = quoted_key(input.key());
         match (input, output) {
-            (MapInput::Get { key }, Some(MapOutput::Value(value))) => format!("get {key} → \"{value}\""),
-            (MapInput::Get { key }, _) => format!("get {key}"),
-            (MapInput::Put { key, value }, _) => format!("put {key} \"{value}\""),
-            (MapInput::Append { key, value }, _) => format!("append {key} \"{value}\""),
+            (MapInput::Get { .. }, Some(MapOutput::Value(value))) => format!("get {key} → \"{value}\""),
+            (MapInput::Get { .. }, _) => format!("get {key}"),
+            (MapInput::Put { value, .. }, _) => format!("put {key} \"{value}\""),
+            (MapInput::Append { value, .. }, _) => format!("append {key} \"{value}\""),
         }
     }
 

@@ -7,6 +7,7 @@
 //! - [`Lock`]: acquire and release, with optional fencing tokens.
 //! - [`Keyed`]: many objects of one model, each under a key of its own.
 
+mod key;
 mod keyed;
 mod list;
 mod lock;
@@ -14,6 +15,7 @@ mod map;
 mod queue;
 mod register;
 
+pub use key::quoted_key;
 pub use keyed::Keyed;
 pub use list::{List, ListInput, ListOutput};
 pub use lock::{Lock, LockInput, LockOutput, LockState};

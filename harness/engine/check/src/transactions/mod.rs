@@ -31,6 +31,7 @@ use std::fmt;
 use std::hash::Hash;
 
 use crate::history::{History, OperationId};
+use crate::objects::quoted_key;
 
 /// One step of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -234,13 +235,13 @@ fn describe_steps<K: fmt::Display, E: fmt::Display>(history: &Transactions<K, E>
     let operation = history.operation(id);
     let mut reads = operation.output().into_iter().flatten();
     let step = |step: &Step<K, E>| match step {
-        Step::Append(key, element) => format!("append {key} {element}"),
+        Step::Append(key, element) => format!("append {} {element}", quoted_key(key)),
         Step::Read(key) => match reads.next() {
             Some(observed) => {
                 let observed: Vec<String> = observed.iter().map(ToString::to_string).collect();
-                format!("read {key} → [{}]", observed.join(" "))
+                format!("read {} → [{}]", quoted_key(key), observed.join(" "))
             }
-            None => format!("read {key}"),
+            None => format!("read {}", quoted_key(key)),
         },
     };
     operation.input.iter().map(step).collect::<Vec<_>>().join(", ")

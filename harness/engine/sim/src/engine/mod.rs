@@ -11,6 +11,7 @@ mod faults;
 mod limits;
 mod moves;
 mod old_messages;
+mod script;
 mod stale;
 mod steps;
 mod transitions;
@@ -195,6 +196,8 @@ pub(crate) struct Engine {
     player: moves::Player,
     /// Most runs have none.
     triggers: Option<Box<trigger_state::Triggers>>,
+    /// In a run that is a list of calls, it holds the messages and timers in place of the queue.
+    script: Option<Box<script::Script>>,
 }
 
 impl Engine {
@@ -245,6 +248,7 @@ impl Engine {
             crash_points: CrashPoints::new(scripted.len()),
             player: moves::Player::default(),
             triggers: None,
+            script: None,
         }
     }
 

@@ -4,6 +4,7 @@
 //! sends and writes. They are applied afterwards, one at a time, so that a fault can crash the node between any two.
 
 use super::{Arrival, Engine, Event, RawHappeningKind, lane};
+use crate::calls::is_visible;
 use crate::fault::{When, duration_us};
 use crate::host::{Effect, Handle, RawHost, TimerId};
 use crate::network::{Delivery, Loss};
@@ -13,7 +14,7 @@ use crate::trace::{EventId, Life, Tone};
 /// A crash in the middle of a handler, relative to one of its effects. `fault` is the index of the fault that asks for
 /// it.
 #[derive(Clone, Copy)]
-enum Interruption {
+pub(super) enum Interruption {
     BeforeEffect { fault: u32 },
     AfterEffect { fault: u32 },
 }
@@ -39,7 +40,8 @@ impl Engine {
         let slot = &self.nodes[node.index()];
         self.counts.restarts += u64::from(slot.boots > 1);
         if !slot.scripted {
-            let seed = self.seed.part("node", node.index() as u64).part("boot", u64::from(slot.boots)).seed();
+            let drawn = self.seed.part("node", node.index() as u64).part("boot", u64::from(slot.boots)).seed();
+            let seed = self.script.as_ref().map_or(drawn, |script| script.boot_seed);
             let moment = slot.clock.moment(self.now_us);
             let mut effects = std::mem::take(&mut self.effects);
             self.trace.begin_step(self.now_us, node);
@@ -189,11 +191,16 @@ impl Engine {
         let slot = &mut self.nodes[node.index()];
         slot.written = slot.disk.unsynced();
         let mut crash = None;
+        let mut prevented = 0;
+        let mut discard = |host: &mut dyn RawHost, effect| {
+            prevented += usize::from(is_visible(&effect, node));
+            discard_effect(host, effect);
+        };
         let mut rest = effects.drain(..);
         for effect in rest.by_ref() {
             crash = self.crash_at_effect(node, &effect);
             if let Some(Interruption::BeforeEffect { .. }) = crash {
-                discard_effect(host, effect);
+                discard(host, effect);
                 break;
             }
             self.apply_effect(host, node, effect);
@@ -201,16 +208,20 @@ impl Engine {
                 break;
             }
         }
-        rest.for_each(|effect| discard_effect(host, effect));
+        rest.for_each(|effect| discard(host, effect));
         self.effects = effects;
         if let Some(Interruption::BeforeEffect { fault } | Interruption::AfterEffect { fault }) = crash {
             self.nodes[node.index()].crash_conditions.retain(|(_, other)| *other != fault);
+            self.trace.interrupt(prevented);
             self.crash(host, fault);
         }
     }
 
     /// Counts this effect, and returns the crash that waits for it, if there is one.
     fn crash_at_effect(&mut self, node: NodeId, effect: &Effect) -> Option<Interruption> {
+        if let Some(script) = &mut self.script {
+            return is_visible(effect, node).then(|| script.count_effect()).flatten();
+        }
         let slot = &mut self.nodes[node.index()];
         let (before, after) = match effect {
             Effect::Send { .. } => {
@@ -259,7 +270,11 @@ impl Engine {
                     triggers.record_timer(after_us);
                 }
                 self.trace.timer_set(host, node, timer, due_us);
-                self.push(due_us, Event::Timer { node, boot, timer });
+                let event = Event::Timer { node, boot, timer };
+                match &mut self.script {
+                    Some(script) => script.keep_timer(due_us, event),
+                    None => self.push(due_us, event),
+                }
             }
             Effect::CancelTimer { timer } => {
                 self.nodes[node.index()].timers[timer.0 as usize] = false;
@@ -295,6 +310,10 @@ impl Engine {
         let text = self.text_unless_quiet(|| host.describe_message(message));
         let id = self.trace.send(self.now_us, lane(from), lane(to), text);
         self.counts.sent += u64::from(from != to);
+        if let Some(script) = self.script.as_mut().filter(|_| from != to) {
+            let arrival = Arrival { from, to, nth, message, id, is_duplicate: false };
+            return script.keep_message(self.now_us, arrival, host.message_bytes(message));
+        }
         match delivery {
             Delivery::Lost(loss) => {
                 let why = match loss {

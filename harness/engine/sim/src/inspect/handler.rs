@@ -8,8 +8,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::{BoundedText, run_describing};
+use crate::calls::{Handled, Reason};
 use crate::digest::digest;
 use crate::disk::Write;
+use crate::host::Effect;
 use crate::node_id::NodeId;
 
 /// How many bytes of one handler's prints are recorded.
@@ -27,12 +29,16 @@ pub(super) struct Handler {
     pub printed: Vec<(u64, String)>,
     /// The values that the handler wrote, as text, by the digests of their writes.
     pub written: BTreeMap<u64, String>,
+    /// The handlers of this step that have returned.
+    pub handled: Vec<Handled>,
 }
 
 thread_local! {
     static HANDLER: RefCell<Option<Handler>> = const { RefCell::new(None) };
     /// The maximum length of a value's text. Zero while no text is wanted; a quiet run checks only this.
     static VALUE_BYTES: Cell<usize> = const { Cell::new(0) };
+    /// Whether the running handler is one of an inspected run.
+    static IS_INSPECTED: Cell<bool> = const { Cell::new(false) };
     /// Where prints go instead of the terminal.
     static SINK: Cell<Option<Sink>> = const { Cell::new(None) };
 }
@@ -40,21 +46,47 @@ thread_local! {
 /// A handler begins. If the previous handler has not [ended](end), the two are one step.
 pub(super) fn begin(node: NodeId, at_us: u64, is_inspected: bool, value_bytes: usize) {
     VALUE_BYTES.set(value_bytes);
+    IS_INSPECTED.set(is_inspected);
     let printed = Vec::new();
     let written = BTreeMap::new();
     let remaining_bytes = MAX_PRINTED_BYTES;
-    let first = Handler { node, at_us, is_inspected, is_in_line: false, remaining_bytes, printed, written };
+    let first = Handler {
+        node,
+        at_us,
+        is_inspected,
+        is_in_line: false,
+        remaining_bytes,
+        printed,
+        written,
+        handled: Vec::new(),
+    };
     HANDLER.with_borrow_mut(|handler| handler.get_or_insert(first).at_us = at_us);
 }
 
 /// The handler has returned or panicked. Returns its node, and what it did.
 pub(super) fn end() -> Option<(NodeId, Handler)> {
     VALUE_BYTES.set(0);
+    IS_INSPECTED.set(false);
     let handler = HANDLER.take()?;
     if handler.is_in_line {
         emit(Stream::Out, format_args!("\n"));
     }
     Some((handler.node, handler))
+}
+
+/// Whether a host has to [record](record_handled) the handler that it is about to call.
+#[inline]
+pub(crate) fn is_recording_calls() -> bool {
+    IS_INSPECTED.get()
+}
+
+/// A handler has returned with these effects.
+pub(crate) fn record_handled(reason: Reason, effects: &[Effect]) {
+    HANDLER.with_borrow_mut(|handler| {
+        if let Some(handler) = handler {
+            handler.handled.push(Handled { at_us: handler.at_us, reason, effects: effects.to_vec() });
+        }
+    });
 }
 
 /// Describes the value of a write, if a description is wanted. A disk has only bytes, and only the writer knows their

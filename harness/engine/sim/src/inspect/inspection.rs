@@ -6,6 +6,7 @@ use std::ops::Range;
 use report::picture::Part;
 
 use super::memory::Memory;
+use crate::calls::Calls;
 use crate::disk::Write;
 use crate::event::{EventId, MessageId};
 use crate::host::TimerId;
@@ -23,6 +24,8 @@ pub struct Inspection {
     pub changes: Vec<Change>,
     /// The pictures of nodes, in the order of time. A node gets a new one when it looks different.
     pub pictures: Vec<Picture>,
+    /// The calls of handlers, if the run is inspected.
+    pub calls: Calls,
     pub(super) spent_bytes: usize,
     /// The text of what the last handler wrote, by the digests of its writes.
     pub(super) written: BTreeMap<u64, String>,

@@ -24,8 +24,8 @@ use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 pub(crate) use bounded_text::{BoundedText, truncate_label};
-pub(crate) use handler::describe_write;
 pub use handler::{Stream, print, redirected};
+pub(crate) use handler::{describe_write, is_recording_calls, record_handled};
 pub use inspection::{Change, Changed, Inspection, Picture};
 pub(crate) use memory::describe_memory;
 pub use memory::{Memory, Probe, WithoutDebug};

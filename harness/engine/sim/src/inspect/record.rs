@@ -84,6 +84,14 @@ impl Trace {
         }
     }
 
+    /// The next [crash](Trace::crash) interrupts the last handler, and prevents this many of its
+    /// [visible](crate::calls::is_visible) effects.
+    pub fn interrupt(&mut self, prevented: usize) {
+        if self.is_inspected() {
+            self.inspection.calls.interrupt(prevented);
+        }
+    }
+
     /// A node crashes. This records the event, and what the crash has done to the disk.
     pub fn crash(&mut self, at_us: u64, node: NodeId, keep: Keep, damage: &Damage) -> EventId {
         let text = match keep {
@@ -92,6 +100,9 @@ impl Trace {
             _ => damage.to_string(),
         };
         let event = self.life(at_us, Lane::from(node), Life::Down, text);
+        if self.is_inspected() {
+            self.inspection.calls.record_crash(node, at_us, keep);
+        }
         self.crashed(node, damage);
         if keep == Keep::DiskLost && !self.is_quiet() {
             self.push_change(node, Changed::DiskLost);
@@ -154,6 +165,7 @@ impl Trace {
         self.inspection.written = handler.written;
         self.inspection.events.as_ref()?;
         self.push_change(node, Changed::Stepped);
+        handler.handled.into_iter().for_each(|handled| self.inspection.calls.record(node, handled));
         for (at_us, text) in handler.printed {
             if self.records_states() {
                 self.inspection.spent_bytes += text.len() + size_of::<Change>();

@@ -169,9 +169,14 @@ impl Process for Voter {
 
 /// n1 votes twice, and crashes before the second sync; its second message is still in flight at the end.
 pub(crate) fn voting() -> Trace {
+    voting_with(2, &[])
+}
+
+/// As [`voting`], among this many nodes and with these faults too.
+pub(crate) fn voting_with(nodes: usize, faults: &[Fault]) -> Trace {
     sim::show_memory_of!(Voter);
-    let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Seed::new(1), 2) };
-    let mut world = World::new(setup, Box::new(Local::<Voter, Voter>::new(vec![(); 2], |_| ())));
+    let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Seed::new(1), nodes) };
+    let mut world = World::new(setup, Box::new(Local::<Voter, Voter>::new(vec![(); nodes], |_| ())));
     let node = NodeId::new(0);
     let to = NodeId::new(1);
     world.inject(Fault::Crash {
@@ -181,6 +186,7 @@ pub(crate) fn voting() -> Trace {
         keep: Keep::FirstThenTorn(0),
     });
     world.inject(Fault::Delay { from: node, to, nth: 2, by_ms: 1_000 });
+    faults.iter().for_each(|fault| world.inject(fault.clone()));
     world.input_at_ms(10, node, 1, None);
     world.input_at_ms(30, node, 2, None);
     world.run_until_ms(50);

@@ -12,10 +12,8 @@
 //! What a node fails to do causes no event. So the [turning points](Novelty) of a run have a weight of their own,
 //! and so have the crashes that lose writes and the first message after a restart.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use report::debug_text::values;
 use sim::inspect::{Changed, Memory};
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, Life, MessageId, Trace};
@@ -38,20 +36,12 @@ const REPETITION_PERCENTS: [u32; 3] = [100, 55, 25];
 const FIRST_OF_A_KIND: u32 = 60;
 /// The minimum weight of a handler that is a turning point.
 const TURNING_POINT: u32 = 105;
-/// The weight of the message in which a value is first sent that later leads to the violation.
-const ORIGIN: u32 = 120;
 /// The minimum weight of the first message that a node sends after a restart. It shows what the node has recovered.
 const AFTER_A_RESTART: u32 = 120;
 /// The minimum weight of a crash that loses a write or tears a record.
 const CRASH_WITH_LOSS: u32 = 140;
 /// Of a run's restarts, and of its crashes with a loss, the first has that weight, and this many of the last.
 const LAST_FAULTS: usize = 2;
-
-/// How many values are followed back to their origin, from messages of at least which weight.
-const MAX_VALUES: usize = 4;
-const MIN_WEIGHT_OF_A_VALUE: u32 = 50;
-/// A shorter value, such as `(1, 2)`, is often the same by chance.
-const MIN_VALUE_CHARS: usize = 10;
 
 /// The events after which a node's state is known to have changed or stayed.
 #[derive(Default)]
@@ -109,7 +99,7 @@ impl Causes {
     pub fn of(trace: &Trace, roots: &[EventId], changes: &StateChanges, is_missed_deadline: bool) -> Self {
         let end = roots.iter().max().map_or(0, |last| last.0 as usize + 1);
         let handlers = handlers(trace, end);
-        let mut comparisons = compare(trace, &handlers, end);
+        let comparisons = compare(trace, &handlers, end);
         let initial_state_weight = if is_missed_deadline { FULL_WEIGHT * NO_EFFECT_PERCENT / 100 } else { 0 };
         let mut pass = BackwardPass {
             event_weights: vec![0; end],
@@ -127,10 +117,6 @@ impl Causes {
             pass.visit(trace, handler, is_root, changes_state);
         }
         let mut weights = pass.event_weights;
-        // A missed deadline has no wrong value that could be followed back.
-        for index in if is_missed_deadline { Vec::new() } else { origins_of_values(trace, &weights) } {
-            comparisons[index].novelty = Novelty::Origin;
-        }
         prefer_what_is_new(&mut weights, &comparisons);
         for (index, min_weight) in around_crashes(&trace.events[..end], changes) {
             weights[index] = weights[index].max(min_weight);
@@ -184,22 +170,6 @@ impl BackwardPass {
     }
 }
 
-/// Where the values in the heaviest messages were first sent. A value may be handed on many times before it does harm.
-fn origins_of_values(trace: &Trace, weights: &[u32]) -> Vec<usize> {
-    let sends = trace.events[..weights.len()].iter().enumerate().filter_map(|(index, event)| match &event.kind {
-        Kind::Send { label, .. } => Some((index, label.as_str())),
-        _ => None,
-    });
-    let mut weighty: Vec<_> = sends.clone().filter(|(index, _)| weights[*index] >= MIN_WEIGHT_OF_A_VALUE).collect();
-    weighty.sort_by_key(|(index, _)| Reverse(weights[*index]));
-    let mut distinct = BTreeSet::new();
-    let values = weighty.into_iter().flat_map(|(_, label)| values(label));
-    let is_distinctive =
-        |value: &&str| value.len() >= MIN_VALUE_CHARS && value.contains(|it: char| it.is_ascii_digit());
-    let values = values.filter(is_distinctive).filter(|value| distinct.insert(*value)).take(MAX_VALUES);
-    values.filter_map(|value| Some(sends.clone().find(|(_, label)| label.contains(value))?.0)).collect()
-}
-
 /// Of many events of one kind, only the last ones and the new ones keep a weight worth a row.
 fn prefer_what_is_new(weights: &mut [u32], comparisons: &[Comparison]) {
     let mut later: BTreeMap<usize, usize> = BTreeMap::new();
@@ -208,7 +178,6 @@ fn prefer_what_is_new(weights: &mut [u32], comparisons: &[Comparison]) {
         let percentage = REPETITION_PERCENTS[(*later).min(REPETITION_PERCENTS.len() - 1)];
         *later += usize::from(*weight > 0);
         *weight = match novelty {
-            Novelty::Origin => ORIGIN,
             Novelty::TurningPoint => TURNING_POINT.max(*weight),
             Novelty::FirstOfAKind => FIRST_OF_A_KIND.max(*weight),
             _ => *weight * percentage / 100,

@@ -266,7 +266,7 @@ fn five_nodes_and_a_leader_that_comes_back_fit_on_a_screen() {
       150→156.2  ├──╌ vote? term 1 to the others │                        │          │      │
     153.8→160.2  │◀─╌ yes term 1 from the others │                        │          │      │
             162  ● leader of term 1              │                        │          │      │
-  203.8→1,660.2  ⋮ append ×120 from n1; ok ×120
+  203.8→1,660.2  ⋮ append term 1 ×120 from n1; ok ×120
           1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
           1,675  ╳ crashes, loses what was not   │                        │          │      │
                    synced                        │                        │          │      │
@@ -309,7 +309,7 @@ fn twenty_five_nodes_fit_on_a_terminal() {
       150→156.8  ├╌│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  vote? term 1 to the others
     153.1→160.8  │◀│ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  yes term 1 from the others
             162  ● │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: leader of term 1
-  203.1→1,660.8  ⋮ append ×720 from n1; ok ×720
+  203.1→1,660.8  ⋮ append term 1 ×720 from n1; ok ×720
           1,670  ╌╌ network partition: n1 n2 │ n3 ╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌
           1,675  ╳ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  n1: crashes, loses what was not
                    │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │ │  synced
@@ -410,7 +410,7 @@ fn what_is_summarised_names_each_kind_once_and_the_commonest_first() {
         trace.note(100_000, N1, Tone::Good, "goes on");
     }
     let drawn = diagram(&trace, &View { max_rows: 42, width: 200, ..View::default() }).to_plain();
-    assert!(drawn.contains("⋮ Prepare ×24 from n1 (8 lost); Ack ×8 from n2"), "{drawn}");
+    assert!(drawn.contains("⋮ Prepare(2) ×24 from n1 (8 lost); Ack(2) ×8 from n2"), "{drawn}");
 }
 
 #[test]

@@ -96,7 +96,7 @@ fn merge_equal_messages(rows: impl Iterator<Item = Row>, single_row_messages: &B
 
 /// The content of `row` with the message of `next` merged into it; `None` if they can't share a row.
 fn merged_kind(row: &Row, next: &Row, single_row_messages: &BTreeSet<MessageId>) -> Option<RowKind> {
-    if row.focus || next.focus || !matches!(next.kind, RowKind::Message { .. }) {
+    if row.focus || next.focus || row.is_copy != next.is_copy || !matches!(next.kind, RowKind::Message { .. }) {
         return None;
     }
     let sent_us = |row: &Row| row.time_us.map(|time_us| time_us.start);

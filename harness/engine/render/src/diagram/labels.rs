@@ -8,6 +8,11 @@ use super::layout::text_width;
 use super::rows::{Row, RowKind, Symbol};
 use super::values::without_inner_names;
 
+/// A field of at most this many characters, with its name, is short.
+const MAX_SHORT_FIELD_CHARS: usize = 20;
+/// The characters that may follow a label, as in " from n1".
+const ADDRESS_CHARS: usize = 8;
+
 /// The label of a row, if the row shows a message.
 fn label(kind: &mut RowKind) -> Option<&mut String> {
     match kind {
@@ -25,20 +30,46 @@ pub(super) fn drop_inner_field_names(rows: &mut [Row], max_chars: usize) {
     }
 }
 
-/// A label of more than `max_chars` characters keeps only the fields in which it differs from the previous message of its
-/// kind, with `..` for the others. The row of the violation (the focus) and the rows that explain it keep all fields.
+/// A label of more than `max_chars` characters loses fields that the previous message of its kind has too, with `..` in
+/// their place. The row of the violation (the focus), the rows that explain it and those that the text speaks of keep
+/// all fields.
 pub(super) fn keep_changed_fields(rows: &mut [Row], max_chars: usize) {
     let mut last_of_its_kind: BTreeMap<String, String> = BTreeMap::new();
     for row in rows {
+        let is_needed = row.is_needed();
         let Some(label) = label(&mut row.kind) else { continue };
         let whole = without_inner_names(label);
         let Some(current) = DebugStruct::parse(&whole) else { continue };
         let previous = last_of_its_kind.insert(current.name.to_owned(), whole.clone());
         if let Some(previous) = previous.as_deref().and_then(DebugStruct::parse)
             && text_width(label) > max_chars
-            && !(row.focus || row.explains_focus)
+            && !is_needed
         {
-            *label = current.only(|field| previous.lacks(field));
+            *label = shortened(&current, &previous, max_chars);
         }
     }
+}
+
+/// A message with the fields that have changed, and with its first short one, which most often says what it is about.
+/// Other fields stay if they take no further line: a field that has not changed may be the bug.
+fn shortened(current: &DebugStruct, previous: &DebugStruct, line_chars: usize) -> String {
+    let first_short = current.fields.iter().copied().find(|field| text_width(field) <= MAX_SHORT_FIELD_CHARS);
+    let is_kept = |field: &&str| previous.lacks(field) || Some(*field) == first_short;
+    let (mut kept, others): (Vec<&str>, Vec<&str>) = current.fields.iter().copied().partition(is_kept);
+    let text = |kept: &[&str]| current.only(|field| kept.contains(&field));
+    let lines = |kept: &[&str]| (text_width(&text(kept)) + ADDRESS_CHARS).div_ceil(line_chars);
+    let max_lines = lines(&kept);
+    for field in others {
+        kept.push(field);
+        if kept.len() > 1 && lines(&kept) > max_lines {
+            kept.pop();
+        }
+    }
+    text(&kept)
+}
+
+/// Says in its label that a message is a second copy, which the network has made.
+pub(super) fn mark_copies(rows: &mut [Row]) {
+    let copies = rows.iter_mut().filter(|row| row.is_copy).filter_map(|row| label(&mut row.kind));
+    copies.for_each(|label| label.insert_str(0, "copy of "));
 }

@@ -9,7 +9,7 @@
 //! on a terminal that way, with no label cut. And where even that is too wide, a drawing would be unreadable, so we
 //! fall back to a list that says who sent what to whom.
 
-use super::lane_names::short_name;
+use super::lane_names::{are_consecutive_nodes, short_name};
 use super::rows::{Direction, MessagePart, Row, RowKind};
 use super::selection::Selection;
 use crate::canvas::wrap;
@@ -51,6 +51,8 @@ pub(super) struct Layout<'a> {
     /// Over how many lines the names of the lanes alternate, so that they don't overlap.
     pub name_lines: usize,
     names: Vec<&'a str>,
+    /// How many lanes the run has, drawn or not.
+    lane_count: usize,
 }
 
 /// A lane's lifeline.
@@ -77,7 +79,9 @@ impl<'a> Layout<'a> {
         let fractions = widest(true) <= TIME_WIDTH.min(TIME_WIDTH * width / report::DRAWING_WIDTH);
         let time = widest(fractions);
         let names = shown.lanes.clone();
-        let mut layout = Layout { width, time, fractions, lanes: Vec::new(), beside: None, name_lines: 1, names };
+        let lane_count = shown.lane_count;
+        let mut layout =
+            Layout { width, time, fractions, lanes: Vec::new(), beside: None, name_lines: 1, names, lane_count };
         let lanes = shown.lanes.len().max(1);
         let left = time + 2;
         let room = width.saturating_sub(left + lanes);
@@ -167,10 +171,8 @@ impl<'a> Layout<'a> {
         let mut lanes = lanes.to_vec();
         lanes.sort_unstable();
         let names: Vec<&str> = lanes.iter().map(|lane| short_name(self.names[*lane])).collect();
-        match (&lanes[..], &names[..]) {
-            ([first, .., last], [from, _, .., to]) if last - first + 1 == lanes.len() && lanes.len() > 2 => {
-                format!("{from}–{to}")
-            }
+        match &names[..] {
+            [first, _, .., last] if are_consecutive_nodes(&names) => format!("{first}–{last}"),
             _ => names.join(", "),
         }
     }
@@ -178,7 +180,7 @@ impl<'a> Layout<'a> {
     /// The label of messages to or from several lanes.
     pub fn fan_label(&self, kind: &RowKind) -> String {
         let RowKind::Many { lane, others, label, direction } = kind else { return String::new() };
-        let are_all = others.len() > 2 && others.len() + 1 == self.names.len() && !others.contains(lane);
+        let are_all = others.len() > 2 && others.len() + 1 == self.lane_count && !others.contains(lane);
         let others = if are_all { "the others".to_owned() } else { self.join_names(others) };
         match direction {
             Direction::Arrive => format!("{label} from {others}"),

@@ -30,17 +30,20 @@
 //!     300  ║                  ▲ boots from its disk
 //! ```
 //!
-//! A short run is shown whole. A longer one is drawn in several heights (`sizes.rs`), in these steps:
+//! A run of few rows is shown whole. A longer one is drawn in several heights (`sizes.rs`), in these steps:
 //!
 //! 1. `writes.rs` adds remarks on what crashed nodes had written, had synced, and found after the restart.
 //!    `lost_disks.rs` names the events around a lost disk that get a row in any case.
 //! 2. `selection.rs` keeps the events that led to the [focus](View::focus). If that is a missed deadline, `repeats.rs`
-//!    replaces each series of retries or heartbeats with one row.
+//!    replaces each series of retries or heartbeats with one row, in the words of `repeat_text.rs`. `log_upkeep.rs`
+//!    names the messages of the course's own log that a story leaves out.
 //! 3. `rows.rs` turns events into rows. If they don't fit, `dense.rs` draws most messages in one row.
 //! 4. `fold.rs` scores the rows, with the help of `causes.rs`, `novelty.rs` and `idle.rs`, and `summary.rs` summarises
-//!    those with low scores.
+//!    those with low scores. `claims.rs` has what such rows say, for comparison with the trace.
 //! 5. `page.rs` has long labels shortened (`labels.rs`, `values.rs`), columns assigned (`layout.rs`), and the rows
 //!    drawn (`draw.rs`).
+//!
+//! `steps` draws a run in which every step is needed, with the changes of each.
 //!
 //! `node_states.rs` lists the states of the nodes at a missed deadline.
 //!
@@ -50,6 +53,7 @@
 #[cfg(test)]
 mod cause_tests;
 mod causes;
+mod claims;
 #[cfg(test)]
 mod cluster_tests;
 mod dense;
@@ -59,6 +63,8 @@ mod idle;
 mod labels;
 mod lane_names;
 mod layout;
+#[doc(hidden)]
+pub mod log_upkeep;
 mod lost_disks;
 #[cfg(test)]
 mod miss_tests;
@@ -66,16 +72,20 @@ mod node_states;
 mod novelty;
 mod numbers;
 mod page;
+mod repeat_text;
 mod repeats;
 #[cfg(test)]
 mod room_tests;
 mod rows;
 pub(crate) mod selection;
 mod sizes;
+mod steps;
 mod summary;
 #[cfg(test)]
 mod tests;
 mod time_span;
+#[cfg(test)]
+mod truth_tests;
 mod values;
 mod view;
 mod writes;
@@ -89,9 +99,11 @@ use self::page::Page;
 use self::repeats::Repeats;
 use self::selection::Selection;
 
+pub use claims::Claim;
 pub use node_states::node_states;
 pub use page::Drawing;
 pub use sizes::{WHOLE_ROWS, drawings};
+pub use steps::{StepDiagram, step_diagram};
 pub use view::{Focus, Needs, Outline, View};
 
 #[doc(hidden)]
@@ -137,16 +149,17 @@ pub fn whole_diagram(trace: &Trace, width: usize, marked: Option<EventId>) -> Te
     }
     let view = View { width, ..View::whole() };
     let annotated = writes::with_disk_remarks(trace, &view);
-    let marked = marked.map(|event| annotated.as_ref().map_or(event, |copy| copy.moved(event)));
-    let trace = annotated.as_ref().map_or(trace, |copy| &copy.trace);
-    let shown = Selection::of(trace, None, &[]);
+    let moved = |event: EventId| annotated.as_ref().map_or(event, |copy| copy.moved(event));
+    let marked = marked.map(moved);
+    let drawn = annotated.as_ref().map_or(trace, |copy| &copy.trace);
+    let shown = Selection::of(drawn, None, &[]).with_faults_of(trace, moved);
     let mut rows = rows::rows(&shown, &view, &Repeats::default());
     rows.iter_mut().for_each(|row| row.focus = marked.is_some_and(|event| row.ids.contains(&event)));
-    Page::of(trace, &shown, &view, &rows, usize::MAX).size(trace.events.len(), usize::MAX).text
+    Page::of(drawn, &shown, &view, &rows, usize::MAX).size(drawn.events.len(), usize::MAX).text
 }
 
 /// How many rows the whole trace has up to this event, as the replay draws it.
 pub fn rows_up_to(trace: &Trace, last: EventId) -> usize {
-    let shown = Selection::without(trace, last, &BTreeSet::new());
+    let shown = Selection::without(trace, last, &BTreeSet::new()).with_faults_of(trace, |event| event);
     rows::rows(&shown, &View::whole(), &Repeats::default()).iter().filter(|row| row.events > 0).count()
 }

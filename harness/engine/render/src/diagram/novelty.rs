@@ -31,8 +31,6 @@ pub(super) enum Novelty {
     /// The node reacts to a known message or timer in a new way, such as with silence. Or it gets a message that is
     /// late or a duplicate, or it writes what a crash will lose.
     TurningPoint,
-    /// The node is the first to send a value that matters. Only `causes.rs` knows which values do.
-    Origin,
 }
 
 /// The result of comparing an event with the earlier ones.

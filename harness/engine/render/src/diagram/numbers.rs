@@ -32,20 +32,27 @@ pub(super) fn pattern(text: &str) -> String {
 pub(super) fn merge_numbers(texts: &[&str]) -> String {
     let distinct: BTreeSet<&str> = texts.iter().copied().collect();
     let all: Vec<Vec<&str>> = distinct.into_iter().map(|text| split_at_numbers(text).collect()).collect();
-    let piece = |(index, piece): (usize, &str)| {
-        let numbers = all.iter().filter_map(|text| text.get(index).copied()).filter(|it| is_number(it));
+    let first: Vec<&str> = split_at_numbers(texts[0]).collect();
+    // Only the beginnings of long texts have one shape. Numbers that follow would be merged with unrelated ones.
+    let alike = all.iter().map(|text| alike_pieces(&first, text)).min().unwrap_or_default();
+    let piece = |index: usize| {
+        let numbers = all.iter().map(|text| text[index]).filter(|it| is_number(it));
         // Ordering by length first sorts strings of digits by their value.
         let numbers: BTreeSet<(usize, &str)> = numbers.map(|number| (number.len(), number)).collect();
         match (numbers.first(), numbers.last()) {
-            (Some(min), Some(max)) if !is_number(piece) || min == max => piece.to_owned(),
-            _ if is_number(piece) && index > 0 && ends_with_a_node(all[0].get(index - 1).unwrap_or(&"")) => {
+            (Some(min), Some(max)) if min == max => first[index].to_owned(),
+            (Some(_), _) if index > 0 && ends_with_a_node(first[index - 1]) => {
                 node_numbers(&Vec::from_iter(numbers.iter().map(|(_, number)| *number)))
             }
             (Some((_, min)), Some((_, max))) => format!("{min}…{max}"),
-            _ => piece.to_owned(),
+            _ => first[index].to_owned(),
         }
     };
-    let whole: String = split_at_numbers(texts[0]).enumerate().map(piece).collect();
+    let mut whole = without_ranges_in_sets(&Vec::from_iter((0..alike).map(piece)));
+    if all.iter().any(|text| text.len() > alike) && !whole.ends_with('…') {
+        // A space keeps the mark from reading as a range.
+        whole += if whole.ends_with(|letter: char| letter.is_ascii_digit()) { " …" } else { "…" };
+    }
     if whole.chars().count() <= MAX_WHOLE_CHARS {
         return whole;
     }
@@ -56,6 +63,33 @@ pub(super) fn merge_numbers(texts: &[&str]) -> String {
         Some(fields) => fields.only(has_range),
         None => short,
     }
+}
+
+/// How many of their first pieces two texts have in common, if all numbers count as equal.
+fn alike_pieces(one: &[&str], other: &[&str]) -> usize {
+    one.iter().zip(other).take_while(|(one, other)| one == other || is_number(one) && is_number(other)).count()
+}
+
+/// Joins the pieces of a merged text. Where several members of a set vary, one `…` stands for them and the later ones,
+/// because `{0, 2…4, 3…9}` would read as a set that holds all those numbers.
+fn without_ranges_in_sets(pieces: &[String]) -> String {
+    let is_a_range = |piece: &String| is_number(piece) && piece.contains('…');
+    let is_in_a_set = |text: &str| {
+        text.trim_end_matches(|letter: char| letter.is_ascii_digit() || ",… ".contains(letter)).ends_with('{')
+    };
+    let mut text = String::new();
+    let mut rest = pieces;
+    while let [piece, later @ ..] = rest {
+        let members = later.chunks_exact(2).take_while(|pair| pair[0] == ", ");
+        if is_a_range(piece) && is_in_a_set(&text) && members.clone().any(|pair| is_a_range(&pair[1])) {
+            text.push('…');
+            rest = &later[2 * members.count()..];
+        } else {
+            text += piece;
+            rest = later;
+        }
+    }
+    text
 }
 
 /// Whether the number after this piece is that of a node.
@@ -100,6 +134,13 @@ mod tests {
         assert_eq!(merge_numbers(&["names n1 in 1", "names n5 in 3"]), "names n1/n5 in 1…3");
         assert_eq!(shape("Ask(9, n1)"), shape("Ask(10, n2)"));
         assert_ne!(shape("Ask(9)"), shape("Ask(None)"));
+    }
+
+    #[test]
+    fn a_merged_text_has_no_set_and_no_field_that_no_text_had() {
+        assert_eq!(merge_numbers(&["IHave({0, 4, 8, 12}, 1)", "IHave({0, 5, 9, 13}, 2)"]), "IHave({0, …}, 1…2)");
+        assert_eq!(merge_numbers(&["IHave({0, 4})", "IHave({0, 5})"]), "IHave({0, 4…5})");
+        assert_eq!(merge_numbers(&["Vote(1, None, 7)", "Vote(2, Some(900), 7)"]), "Vote(1…2 …");
     }
 
     #[test]

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use report::{Style, Text};
 use sim::{EventId, Lane, Trace};
 
+use super::claims::Claim;
 use super::layout::{self, Layout, NOTE_LINES};
 use super::rows::{self, Row};
 use super::selection::Selection;
@@ -34,6 +35,8 @@ pub struct Drawing {
     pub marked: Option<Vec<Lane>>,
     /// Whether a row without an effect takes room while rows with one are summarised.
     pub prefers_idle_rows: bool,
+    /// What its summaries say about the run.
+    pub claims: Vec<Claim>,
     /// How many lines it has below the names of the lanes.
     pub(super) lines: usize,
 }
@@ -51,8 +54,8 @@ pub(super) struct Page {
 type Line = Vec<report::Span>;
 
 impl Page {
-    /// Lays out and draws at most `budget` of these rows. Unless that is `usize::MAX`, long labels keep only their
-    /// changed fields.
+    /// Lays out and draws at most `budget` of these rows. Unless that is `usize::MAX`, long labels lose fields
+    /// that have not changed.
     pub fn of(trace: &Trace, shown: &Selection, view: &View, rows: &[Row], budget: usize) -> Self {
         let width = view.width.max(20);
         // A row takes a line or more, so rows that can't fit anyway needn't be laid out, nor take columns from others.
@@ -70,6 +73,7 @@ impl Page {
         if budget < usize::MAX {
             labels::keep_changed_fields(&mut rows, room);
         }
+        labels::mark_copies(&mut rows);
         let layout = Layout::of(&shown, &rows, width);
         let blocks = rows.iter().map(|row| draw::row(&layout, row)).collect();
         Page { lanes: shown.drawn_lanes(), names: draw::names(&layout), blocks, rows, width }
@@ -96,6 +100,7 @@ impl Page {
             lanes: self.lanes.clone(),
             marked: rows.iter().find(|row| row.focus).map(lanes_of),
             prefers_idle_rows: fold::prefers_idle_rows(&rows),
+            claims: rows.iter().flat_map(|row| &row.claims).cloned().collect(),
             lines: kept_rows.iter().map(|row| lines[*row]).sum(),
         }
     }

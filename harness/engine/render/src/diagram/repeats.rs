@@ -12,11 +12,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, MessageId, Tone, Trace};
 
-use super::lane_names::{is_node_name, short_name};
-use super::numbers::{merge_numbers, shape};
+use super::claims::Claim;
+use super::lane_names::is_node_name;
+use super::numbers::shape;
+use super::repeat_text::describe_group;
 use super::selection::message_of;
 use super::time_span::TimeSpan;
-use crate::explain::{ms_of_us, thousands};
 
 /// A message or note counts as repeating if it occurs at this many instants or more.
 const MIN_OCCURRENCES: usize = 4;
@@ -27,8 +28,6 @@ const PAUSE_FACTOR: u64 = 4;
 const MANY_EVENTS: usize = 16;
 /// The maximum number of rows for repeating events.
 const MAX_REPORTED: usize = 4;
-/// More lanes than this are counted and not named.
-const MAX_NAMED_LANES: usize = 9;
 
 /// The summary of a series of events that repeat until the focus.
 pub(super) struct Repeat {
@@ -37,6 +36,8 @@ pub(super) struct Repeat {
     pub text: String,
     /// How many events it stands for.
     pub events: usize,
+    /// What the text says about the run.
+    pub claims: Vec<Claim>,
 }
 
 /// All series of events that repeat until the focus.
@@ -50,33 +51,33 @@ pub(super) struct Repeats {
 
 /// Events with equal keys are repetitions of each other.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Key<'a> {
-    lane: Lane,
-    is_message: bool,
+pub(super) struct Key<'a> {
+    pub lane: Lane,
+    pub is_message: bool,
     /// The text without its numbers.
-    shape: String,
+    pub shape: String,
     /// The nodes that a note names. "names n1 as the leader" and "names n2 as the leader" are no repetition.
     named_nodes: Vec<&'a str>,
-    why_lost: Option<&'a str>,
-    is_timer: bool,
+    pub why_lost: Option<&'a str>,
+    pub is_timer: bool,
 }
 
 /// One note, or one message with its end.
-struct Occurrence<'a> {
-    at_us: u64,
-    text: &'a str,
-    to: Option<Lane>,
+pub(super) struct Occurrence<'a> {
+    pub at_us: u64,
+    pub text: &'a str,
+    pub to: Option<Lane>,
     events: Vec<EventId>,
 }
 
 /// The occurrences of one thing, from its last pause on.
-struct Series<'a> {
-    key: Key<'a>,
-    all: Vec<Occurrence<'a>>,
+pub(super) struct Series<'a> {
+    pub key: Key<'a>,
+    pub all: Vec<Occurrence<'a>>,
     /// The instants at which it happens.
-    times_us: Vec<u64>,
+    pub times_us: Vec<u64>,
     /// How many of its events have no row of their own.
-    left_out: usize,
+    pub left_out: usize,
 }
 
 impl Series<'_> {
@@ -102,12 +103,16 @@ impl Series<'_> {
 }
 
 impl Repeats {
-    /// Finds the events that repeat until `focus`. The events of `because` stay in the diagram.
-    pub fn of(trace: &Trace, focus: EventId, because: &[EventId]) -> Self {
+    /// Finds the events that repeat until `focus`. The events of `because` stay in the diagram, and those
+    /// that are `hidden` are in no series.
+    pub fn of(trace: &Trace, focus: EventId, because: &[EventId], hidden: &BTreeSet<EventId>) -> Self {
         let Event { at_us: end_us, lane, .. } = trace.events[focus.0 as usize];
-        let mut series: Vec<Series> =
-            occurrences(trace, focus).into_iter().filter_map(|(key, all)| series_until(key, all, end_us)).collect();
-        let causes = causes(trace, focus, &series.iter().flat_map(Series::events).collect(), because);
+        let mut series: Vec<Series> = occurrences(trace, focus, hidden)
+            .into_iter()
+            .filter_map(|(key, all)| series_until(key, all, end_us))
+            .collect();
+        let recurring = series.iter().flat_map(Series::events).chain(hidden.iter().copied()).collect();
+        let causes = causes(trace, focus, &recurring, because);
         let events: BTreeSet<EventId> = series.iter_mut().flat_map(|it| it.leave_out(&causes)).collect();
         if events.len() < MANY_EVENTS {
             return Repeats::default();
@@ -128,6 +133,7 @@ impl Repeats {
             at_us,
             text: format!("and {} more things that repeat", others.len()),
             events: others.iter().map(|it| it.events).sum(),
+            claims: Vec::new(),
         }));
         Repeats { reported, events }
     }
@@ -150,14 +156,18 @@ fn group_series<'s, 'a>(series: &'s [Series<'a>], go_together: fn(&Key, &Key) ->
 }
 
 /// The notes and messages before the focus, by what they are like.
-fn occurrences(trace: &Trace, focus: EventId) -> BTreeMap<Key<'_>, Vec<Occurrence<'_>>> {
+fn occurrences<'a>(
+    trace: &'a Trace,
+    focus: EventId,
+    hidden: &BTreeSet<EventId>,
+) -> BTreeMap<Key<'a>, Vec<Occurrence<'a>>> {
     let numbered = || (0..).map(EventId).zip(&trace.events);
     let ends: BTreeMap<MessageId, (EventId, &Kind)> = numbered()
         .filter(|(_, event)| !matches!(event.kind, Kind::Send { .. }))
         .filter_map(|(id, event)| Some((message_of(&event.kind)?, (id, &event.kind))))
         .collect();
     let mut all: BTreeMap<Key, Vec<Occurrence>> = BTreeMap::new();
-    for (id, event) in numbered().take(focus.0 as usize) {
+    for (id, event) in numbered().take(focus.0 as usize).filter(|(id, _)| !hidden.contains(id)) {
         let (text, to, end) = match &event.kind {
             Kind::Send { message, to, label } => (label, Some(*to), ends.get(message)),
             Kind::Note { text, tone } if *tone != Tone::Bad && event.lane != Lane::WORLD => (text, None, None),
@@ -192,7 +202,7 @@ fn series_until<'a>(key: Key<'a>, mut all: Vec<Occurrence<'a>>, end_us: u64) -> 
     (end_us.saturating_sub(*times_us.last()?) <= 2 * longest).then_some(Series { key, all, times_us, left_out: 0 })
 }
 
-fn gaps(times_us: &[u64]) -> impl Iterator<Item = u64> {
+pub(super) fn gaps(times_us: &[u64]) -> impl Iterator<Item = u64> {
     times_us.windows(2).map(|pair| pair[1].saturating_sub(pair[0]))
 }
 
@@ -211,55 +221,6 @@ fn causes(trace: &Trace, focus: EventId, recurring: &BTreeSet<EventId>, because:
     causes
 }
 
-fn describe_group(trace: &Trace, group: &[&Series]) -> Repeat {
-    let events = group.iter().map(|it| it.left_out).sum();
-    let reported: Vec<&Series> = group.iter().copied().filter(|it| it.key.shape == group[0].key.shape).collect();
-    let named = |lanes: BTreeSet<Lane>| {
-        let names: Vec<&str> = lanes.iter().map(|lane| short_name(&trace.lanes[usize::from(lane.0)])).collect();
-        let has_no_gap = lanes.iter().zip(lanes.iter().skip(1)).all(|(lane, next)| lane.0 + 1 == next.0);
-        match &names[..] {
-            [first, .., last] if names.len() > MAX_NAMED_LANES && has_no_gap => format!("{first} to {last}"),
-            [first, .., last] if names.len() > MAX_NAMED_LANES => format!("{} of {first} to {last}", names.len()),
-            _ => names.join(", "),
-        }
-    };
-    let to = |is_lost: bool| {
-        let these = reported.iter().filter(|it| it.key.why_lost.is_some() == is_lost);
-        // The first attempt may also go to nodes that answer it, and are not asked again.
-        let repetitions = these.flat_map(|it| it.all.iter().filter(|one| one.at_us > it.times_us[0]));
-        named(repetitions.filter_map(|one| one.to).collect())
-    };
-    let from = named(reported.iter().map(|it| it.key.lane).collect());
-    let who = match (to(false).as_str(), to(true).as_str()) {
-        ("", "") => from,
-        (reached, "") => format!("{from} → {reached}"),
-        ("", lost) => format!("{from} → {lost} (lost)"),
-        (reached, lost) => format!("{from} → {reached} (lost to {lost})"),
-    };
-    let gaps_us = reported
-        .iter()
-        .flat_map(|it| gaps(&it.times_us))
-        .map(TimeSpan::instant)
-        .reduce(TimeSpan::union)
-        .unwrap_or_default();
-    let at_us = reported
-        .iter()
-        .flat_map(|it| &it.times_us)
-        .map(|at_us| TimeSpan::instant(*at_us))
-        .reduce(TimeSpan::union)
-        .unwrap_or_default();
-    let texts: Vec<&str> = reported.iter().flat_map(|it| &it.all).map(|one| one.text).collect();
-    Repeat { at_us, text: format!("{}, {who}: {}", describe_period(gaps_us), merge_numbers(&texts)), events }
-}
-
-/// "every 590 ms", "every 100 to 800 ms".
-fn describe_period(TimeSpan { start: min_us, end: max_us }: TimeSpan) -> String {
-    let ms = |us: u64| if us < 1_000 { ms_of_us(us) } else { thousands((us + 500) / 1_000) };
-    let min_ms = ms(min_us);
-    let max_ms = ms(max_us);
-    if min_ms == max_ms { format!("every {max_ms} ms") } else { format!("every {min_ms} to {max_ms} ms") }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -273,6 +234,6 @@ mod tests {
             trace.receive(at_us, to, message);
         }
         let focus = trace.note(1_000_000, Lane(0), Tone::Bad, "no answer");
-        assert_eq!(Repeats::of(&trace, focus, &[]).reported[0].text, "every 100 ms, n1 → n3: Get");
+        assert_eq!(Repeats::of(&trace, focus, &[], &BTreeSet::new()).reported[0].text, "every 100 ms, n1 → n3: Get");
     }
 }

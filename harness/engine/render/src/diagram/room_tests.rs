@@ -73,7 +73,7 @@ fn a_long_message_shows_the_fields_that_have_changed_since_the_one_above() {
     let mut trace = Trace::new(["n1", "n2"]);
     let arrivals = [1, 2, 3].map(|round| deliver(&mut trace, round * 2, (0, 1), &label(round)));
     let drawn = drawn(&trace, arrivals[2], 5);
-    assert!(drawn.contains("Accept { round: 2, .. }") && drawn.matches("floor: 0").count() == 2, "{drawn}");
+    assert!(drawn.contains("Accept { round: 2, floor: 0, .. }") && drawn.matches("Entry(").count() == 2, "{drawn}");
 }
 
 #[test]

@@ -7,6 +7,7 @@
 use sim::trace::Event;
 use sim::{EventId, Kind, Life, MessageId, Tone};
 
+use super::claims::Claim;
 use super::repeats::{Repeat, Repeats};
 use super::selection::{Selection, Sent, message_of};
 use super::time_span::TimeSpan;
@@ -106,10 +107,14 @@ pub(super) struct Row {
     pub changes_lane_state: bool,
     /// Whether the row shows a single timer that fires.
     pub is_timer: bool,
+    /// Whether the row shows a second copy of a message.
+    pub is_copy: bool,
     /// Whether nothing comes of its events (`idle.rs`).
     pub is_idle: bool,
     /// Whether the row stands for several rows (`fold.rs`).
     pub is_summary: bool,
+    /// What a summary says about the run.
+    pub claims: Vec<Claim>,
     /// The state of each lane after this row.
     pub lane_states: Vec<Life>,
 }
@@ -128,8 +133,10 @@ impl Row {
             messages: Vec::new(),
             changes_lane_state: false,
             is_timer: false,
+            is_copy: false,
             is_idle: false,
             is_summary: false,
+            claims: Vec::new(),
             lane_states: lane_states.to_vec(),
         }
     }
@@ -208,9 +215,9 @@ pub(super) fn rows(shown: &Selection, view: &View, repeats: &Repeats) -> Vec<Row
 fn insert_repeats_above_focus(rows: &mut Vec<Row>, repeats: &[Repeat]) {
     let Some(focus) = rows.iter().position(|row| row.focus).filter(|_| !repeats.is_empty()) else { return };
     let lane_states = rows[focus].lane_states.clone();
-    let row = |Repeat { at_us, text, events }: &Repeat| {
+    let row = |Repeat { at_us, text, events, claims }: &Repeat| {
         let row = Row::new(*at_us, RowKind::Repeat { text: without_control_chars(text) }, *at_us, &lane_states);
-        Row { events: *events, is_summary: true, ..row }
+        Row { events: *events, is_summary: true, claims: claims.clone(), ..row }
     };
     let is_silent = rows[..focus].last().is_some_and(|row| matches!(row.kind, RowKind::Silence { .. }));
     rows.splice(focus - usize::from(is_silent)..focus, repeats.iter().map(row));
@@ -263,13 +270,19 @@ fn row(shown: &Selection, events: &[(EventId, &Event)], lane_states: &mut LaneSt
     if let Kind::Life { state, text } = &event.kind {
         return state_change_row(shown, events, (*state, text), lane_states);
     }
-    let (from_us, kind) = single_event_row(shown, event);
     let at_us = TimeSpan::instant(event.at_us);
+    let comes_next = |ids: &[EventId]| events.iter().map(|(id, _)| id).take(ids.len()).eq(ids);
+    if let Some((ids, text)) = shown.merged_faults.iter().find(|(ids, _)| comes_next(ids)) {
+        let kind = RowKind::World { text: text.clone(), tone: Tone::Fault };
+        return Row { events: ids.len(), ..Row::new(at_us, kind, at_us, lane_states.after(id)) };
+    }
+    let (from_us, kind) = single_event_row(shown, event);
     let messages = message_of(&event.kind).into_iter().collect();
     let is_timer = shown.timer_events.contains(&id);
     Row {
         messages,
         is_timer,
+        is_copy: shown.copies.contains(&id),
         ..Row::new(TimeSpan { start: from_us, end: event.at_us }, kind, at_us, lane_states.after(id))
     }
 }

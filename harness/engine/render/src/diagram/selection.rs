@@ -34,6 +34,12 @@ pub(crate) struct Selection<'a> {
     pub events: Vec<(EventId, &'a Event)>,
     /// All messages of the trace, shown or not.
     pub sent: BTreeMap<MessageId, Sent<'a>>,
+    /// The messages of the trace that arrive.
+    pub arrived: BTreeSet<MessageId>,
+    /// The events at which a message that has already ended arrives or is lost, because the network has copied it.
+    pub copies: BTreeSet<EventId>,
+    /// How many lanes the trace has, drawn or not.
+    pub lane_count: usize,
     /// Names of the lanes that are drawn, from left to right.
     pub lanes: Vec<&'a str>,
     /// Every crash, boot, pause and resumption on the lanes that are drawn, shown or not.
@@ -42,6 +48,8 @@ pub(crate) struct Selection<'a> {
     pub down_at_first: BTreeSet<Lane>,
     /// The events of the trace at which a timer fires.
     pub timer_events: &'a BTreeSet<EventId>,
+    /// The events of faults that differ only in their links, each group with its sentence.
+    pub merged_faults: Vec<(Vec<EventId>, String)>,
     /// The lanes that stay, even if nothing is shown in them.
     pub named_lanes: BTreeSet<Lane>,
     columns: BTreeMap<Lane, usize>,
@@ -89,10 +97,14 @@ impl<'a> Selection<'a> {
         let mut selection = Selection {
             events,
             sent,
+            arrived: arrived_messages(trace),
+            copies: copies(trace),
+            lane_count: trace.lanes.len(),
             lanes,
             state_changes,
             down_at_first,
             timer_events,
+            merged_faults: Vec::new(),
             named_lanes: BTreeSet::new(),
             columns,
         };
@@ -104,6 +116,13 @@ impl<'a> Selection<'a> {
     pub fn with_lanes(mut self, trace: &'a Trace, named: &BTreeSet<Lane>) -> Self {
         self.set_lanes(trace, &self.columns.keys().chain(named).copied().collect());
         Selection { named_lanes: named.clone(), ..self }
+    }
+
+    /// The selection with one row for the faults of `run` that differ only in their links. The drawn trace may be a
+    /// copy with remarks and without faults, so `moved` says where an event of `run` is in it.
+    pub fn with_faults_of(self, run: &Trace, moved: impl Fn(EventId) -> EventId) -> Self {
+        let group = |(events, text): (Vec<EventId>, String)| (events.into_iter().map(&moved).collect(), text);
+        Selection { merged_faults: run.merged_fault_events().into_iter().map(group).collect(), ..self }
     }
 
     fn set_lanes(&mut self, trace: &'a Trace, used: &BTreeSet<Lane>) {
@@ -146,6 +165,19 @@ pub(crate) fn down_at_first(trace: &Trace) -> BTreeSet<Lane> {
         }
     }
     down.into_iter().filter(|(_, down)| *down).map(|(lane, _)| lane).collect()
+}
+
+/// The messages that arrive at least once.
+pub(super) fn arrived_messages(trace: &Trace) -> BTreeSet<MessageId> {
+    let arrivals = trace.events.iter().filter(|event| matches!(event.kind, Kind::Receive { .. }));
+    arrivals.filter_map(|event| message_of(&event.kind)).collect()
+}
+
+fn copies(trace: &Trace) -> BTreeSet<EventId> {
+    let mut ended = BTreeSet::new();
+    let mut is_a_copy =
+        |kind: &Kind| matches!(kind, Kind::Receive { message } | Kind::Lost { message, .. } if !ended.insert(*message));
+    (0..).map(EventId).zip(&trace.events).filter(|(_, event)| is_a_copy(&event.kind)).map(|(id, _)| id).collect()
 }
 
 fn changes_lane_state(event: &Event) -> bool {

@@ -1,6 +1,7 @@
 //! Draws a terminal diagram in several heights, called *sizes*, so that the caller can pick one that fits the screen.
 //!
-//! A short run is shown whole. A longer one is *folded*: with each size, more of its rows are replaced with summaries.
+//! A short run is shown whole, except for the [upkeep](log_upkeep) of the course's own log.
+//! A longer one is *folded*: with each size, more of its rows are replaced with summaries.
 //! The *focus* is the event that the diagram explains, usually the violation of a property. A *story* is the report of
 //! a failed check, as the learner reads it. A *lane* is the column of one node or client in a space-time diagram.
 
@@ -16,7 +17,7 @@ use super::repeats::Repeats;
 use super::rows::{self, Row};
 use super::selection::{self, Selection};
 use super::view::{Focus, Needs, Outline, View};
-use super::{dense, idle, writes};
+use super::{dense, idle, log_upkeep, writes};
 
 /// A story shows a run of up to this many rows whole.
 pub const WHOLE_ROWS: usize = 40;
@@ -45,19 +46,47 @@ pub fn drawings(trace: &Trace, outline: &Outline) -> Vec<Drawing> {
         lanes: needs.lanes.clone(),
     });
     needs.events.extend(annotated.iter().flat_map(|copy| &copy.of_lost_disks));
+    let hidden: BTreeSet<EventId> = hidden_events(trace, outline).into_iter().map(moved).collect();
+    let abridged = Abridgement { hidden: &hidden - &needs.events, run: trace, moved: &moved };
     let is_short =
         |rows: usize| rows <= WHOLE_ROWS || super::rows_up_to(trace, last_event(trace, &outline.view)) <= WHOLE_ROWS;
-    let mut sizes = outline.needs.as_ref().and_then(|_| whole(drawn, view, &needs, is_short)).unwrap_or_else(|| {
-        let nodes = trace.inspection.nodes;
-        let changes = (nodes > 0).then(|| (nodes, StateChanges::of(trace, moved)));
-        folded(drawn, &Outline { view: view.clone(), needs: Some(needs), ..*outline }, changes)
-    });
+    let mut sizes =
+        outline.needs.as_ref().and_then(|_| whole(drawn, view, &needs, &abridged, is_short)).unwrap_or_else(|| {
+            let nodes = trace.inspection.nodes;
+            let changes = (nodes > 0).then(|| (nodes, StateChanges::of(trace, moved)));
+            folded(drawn, &Outline { view: view.clone(), needs: Some(needs), ..*outline }, changes, &abridged)
+        });
     if let Some(copy) = &annotated {
         sizes
             .iter_mut()
             .for_each(|size| size.events = size.events.iter().filter_map(|it| copy.original(*it)).collect());
     }
     sizes
+}
+
+/// What every size leaves out or tells in one row, whether it is folded or not.
+struct Abridgement<'a> {
+    /// The events of the drawn trace that get no row.
+    hidden: BTreeSet<EventId>,
+    /// The trace without remarks, which has the faults.
+    run: &'a Trace,
+    /// Where an event of `run` is in the drawn trace.
+    moved: &'a dyn Fn(EventId) -> EventId,
+}
+
+impl Abridgement<'_> {
+    fn apply<'a>(&self, mut shown: Selection<'a>) -> Selection<'a> {
+        shown.events.retain(|(id, _)| !self.hidden.contains(id));
+        shown.with_faults_of(self.run, self.moved)
+    }
+}
+
+/// The events of the course's own log that a story leaves out. Any other diagram has them.
+fn hidden_events(trace: &Trace, outline: &Outline) -> BTreeSet<EventId> {
+    let Some((needs, focus)) = outline.needs.as_ref().zip(outline.view.focus) else { return BTreeSet::new() };
+    let roots = outline.view.because.iter().copied().chain([focus]);
+    let arrivals = roots.clone().filter_map(|event| selection::handled_arrival(trace, event));
+    log_upkeep::left_out(trace, focus, &roots.chain(arrivals).chain(needs.events.iter().copied()).collect())
 }
 
 /// The last event that a story is about.
@@ -69,16 +98,25 @@ fn last_event(trace: &Trace, view: &View) -> EventId {
 
 /// The run up to the violation, if it `is_short` with one row for each message. If it is short enough with a row for each
 /// end of a message too, that form comes first.
-fn whole(trace: &Trace, view: &View, needs: &Needs, is_short: impl Fn(usize) -> bool) -> Option<Vec<Drawing>> {
+fn whole(
+    trace: &Trace,
+    view: &View,
+    needs: &Needs,
+    abridged: &Abridgement,
+    is_short: impl Fn(usize) -> bool,
+) -> Option<Vec<Drawing>> {
     let last = Some(last_event(trace, view)).filter(|last| last.0 < MAX_WHOLE_EVENTS)?;
-    let shown = Selection::without(trace, last, &BTreeSet::new()).with_lanes(trace, &needs.lanes);
+    let shown = abridged.apply(Selection::without(trace, last, &BTreeSet::new()).with_lanes(trace, &needs.lanes));
     let spacious = rows::rows(&shown, view, &Repeats::default());
     let dense = dense::densify(spacious.clone());
     if !is_short(dense.iter().filter(|row| row.events > 0).count()) {
         return None;
     }
-    // What follows the violation is no part of the story, so nothing is said to be missing.
-    let draw = |rows: &[Row]| Page::of(trace, &shown, view, rows, usize::MAX).size(0, usize::MAX);
+    // What follows the violation is no part of the story, so it is not said to be missing.
+    let draw = |rows: &[Row]| {
+        let events = rows.iter().map(|row| row.events).sum::<usize>() + abridged.hidden.range(..=last).count();
+        Page::of(trace, &shown, view, rows, usize::MAX).size(events, usize::MAX)
+    };
     let dense = draw(&dense);
     let spacious = (spacious.len() <= WHOLE_ROWS).then(|| draw(&spacious));
     Some(match spacious.filter(|it| it.lines <= WHOLE_ROWS) {
@@ -88,7 +126,12 @@ fn whole(trace: &Trace, view: &View, needs: &Needs, is_short: impl Fn(usize) -> 
 }
 
 /// The sizes of a run that is not shown whole. `changes` has the number of its nodes, and what has changed them.
-fn folded(trace: &Trace, outline: &Outline, changes: Option<(usize, StateChanges)>) -> Vec<Drawing> {
+fn folded(
+    trace: &Trace,
+    outline: &Outline,
+    changes: Option<(usize, StateChanges)>,
+    abridged: &Abridgement,
+) -> Vec<Drawing> {
     let Outline { view, focus, min_rows, by_cause, needs } = outline;
     let Needs { events: pinned, lanes } = needs.as_ref().expect("the caller has given them");
     let missed_deadline = view.focus.filter(|_| *focus == Focus::Missing);
@@ -102,13 +145,13 @@ fn folded(trace: &Trace, outline: &Outline, changes: Option<(usize, StateChanges
         view.because.iter().chain(pinned).copied().chain(novel).collect()
     };
     let repeats = missed_deadline
-        .map(|focus| Repeats::of(trace, focus, &needed_or_novel_events(Novelty::FirstOfAKind)))
+        .map(|focus| Repeats::of(trace, focus, &needed_or_novel_events(Novelty::FirstOfAKind), &abridged.hidden))
         .unwrap_or_default();
     let shown = match missed_deadline {
         Some(focus) => Selection::without(trace, focus, &repeats.events),
         None => Selection::of(trace, view.focus, &needed_or_novel_events(Novelty::TurningPoint)),
     };
-    let shown = shown.with_lanes(trace, lanes);
+    let shown = abridged.apply(shown.with_lanes(trace, lanes));
     // The bug is most often in the handler of the message that led to either end of the story.
     let arrivals = roots.iter().filter_map(|event| selection::handled_arrival(trace, *event));
     let view = &View { because: arrivals.chain(view.because.iter().copied()).collect(), ..view.clone() };

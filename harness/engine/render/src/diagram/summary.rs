@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim::MessageId;
 
+use super::claims::Claim;
 use super::lane_names::short_name;
 use super::numbers::{merge_numbers, pattern};
 use super::rows::{Direction, MessagePart, Row, RowKind};
@@ -54,6 +55,7 @@ pub(super) fn loss_reason(row: &Row) -> Option<&str> {
 pub(super) fn message_kind(label: &str) -> String {
     let ends = |letter: char| letter.is_whitespace() || "({[".contains(letter);
     let word = label.split(ends).find(|word| !matches!(*word, "" | "is")).unwrap_or_default();
+    let word = word.trim_end_matches([';', ':', ',']);
     // A number or a name, as in "i3 is up", does not say what kind of message this is.
     let number = word.strip_prefix(|letter: char| letter.is_ascii_lowercase()).unwrap_or(word);
     if number.parse::<u64>().is_ok() { pattern(label) } else { word.to_owned() }
@@ -88,14 +90,16 @@ pub(super) fn summary_row(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> R
     let kinds: BTreeSet<&RowKey> = keys.iter().filter(|key| **key != RowKey::Silence).collect();
     let times = || item_count(&rows.iter().collect::<Vec<_>>());
     let is_in_flight = |row: &Row| matches!(row.kind, RowKind::Message { part: MessagePart::Departure, .. });
+    let mut claims = vec![Claim::Lost(lost_messages(shown, rows))];
     let kind = match kinds.into_iter().collect::<Vec<_>>()[..] {
         [RowKey::Message { from, to, word, lost: false }]
             if from.len() == 1 && to.len() == 1 && !rows.iter().any(is_in_flight) =>
         {
+            claims.push(Claim::Arrived(rows.iter().flat_map(|row| row.messages.iter().copied()).collect()));
             RowKind::Message {
                 from: from[0],
                 to: to[0],
-                label: format!("{word} ×{}", times()),
+                label: format!("{} ×{}", common_label(rows).as_ref().unwrap_or(word), times()),
                 part: MessagePart::Whole,
             }
         }
@@ -121,10 +125,26 @@ pub(super) fn summary_row(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> R
         messages: Vec::new(),
         changes_lane_state: false,
         is_timer: false,
+        is_copy: false,
+        claims,
         is_idle: rows.iter().all(|row| row.is_idle || row.events == 0),
         is_summary: true,
         lane_states: last.lane_states.clone(),
     }
+}
+
+/// The messages that these rows show as lost, and of which no copy arrives.
+fn lost_messages<'a>(shown: &Selection, rows: impl IntoIterator<Item = &'a Row>) -> Vec<MessageId> {
+    let lost = rows.into_iter().filter(|row| loss_reason(row).is_some()).flat_map(|row| row.messages.iter().copied());
+    Vec::from_iter(BTreeSet::from_iter(lost.filter(|message| !shown.arrived.contains(message))))
+}
+
+/// The label of these messages, if it is short, and they differ at most in the nodes that they name: `add n4/n5`.
+fn common_label<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Option<String> {
+    let labels: BTreeSet<&str> = rows.into_iter().filter(|row| row.events > 0).map(row_text).collect();
+    let first = pattern(labels.first()?);
+    let are_alike = labels.iter().all(|label| label.len() <= MAX_TEXT_WIDTH && pattern(label) == first);
+    are_alike.then(|| merge_numbers(&Vec::from_iter(labels))).filter(|merged| !merged.contains('…'))
 }
 
 /// How many things these rows show: a message is one, whichever of its ends are there.
@@ -185,9 +205,12 @@ impl Group<'_> {
             (1, true) => short(row_text(self.rows[0])),
             (1, false) => short(self.word),
             (_, false) if !are_equal() => format!("{} ×{times}", self.with_ranges()),
-            _ => format!("{} ×{times}", short(self.word)),
+            (_, false) => format!("{} ×{times}", short(self.word)),
+            (_, true) => {
+                format!("{} ×{times}", short(common_label(self.rows.iter().copied()).as_deref().unwrap_or(self.word)))
+            }
         };
-        let lost = match self.rows.iter().filter(|row| loss_reason(row).is_some()).map(|row| row.messages.len()).sum() {
+        let lost = match lost_messages(shown, self.rows.iter().copied()).len() {
             0 => String::new(),
             lost if lost >= times => " (lost)".to_owned(),
             lost => format!(" ({lost} lost)"),

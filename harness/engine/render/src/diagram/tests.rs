@@ -137,9 +137,9 @@ fn a_message_that_arrives_twice_is_drawn_twice() {
         &trace,
         &View::default(),
         r"
- ms  client            server
-0→5  ├── charge #1 ───▶│
-0→9  │ ╌╌ charge #1 ──▶│
+ ms  client                    server
+0→5  ├── charge #1 ───────────▶│
+0→9  │ ╌╌ copy of charge #1 ──▶│
 ",
     );
 }

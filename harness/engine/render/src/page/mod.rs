@@ -106,9 +106,14 @@ pub struct Story<'a> {
 
 /// The HTML of the page. The number of events is halved until the page fits [`MAX_BYTES`].
 pub fn page(story: &Story) -> String {
+    page_with_steps(story, None)
+}
+
+/// As [`page`]. If there is a [diagram of steps](crate::diagram::step_diagram), it comes before the run.
+pub fn page_with_steps(story: &Story, steps: Option<&Text>) -> String {
     let mut max_events = MAX_WHOLE_EVENTS;
     loop {
-        let page = page_with_event_limit(story, max_events);
+        let page = page_with_event_limit(story, steps, max_events);
         if page.len() <= MAX_BYTES || max_events < 50 {
             return page;
         }
@@ -116,7 +121,7 @@ pub fn page(story: &Story) -> String {
     }
 }
 
-fn page_with_event_limit(story: &Story, max_events: usize) -> String {
+fn page_with_event_limit(story: &Story, steps: Option<&Text>, max_events: usize) -> String {
     let mut out = String::new();
     let title = escape(story.promise);
     let _ = write!(
@@ -143,6 +148,9 @@ fn page_with_event_limit(story: &Story, max_events: usize) -> String {
     out.push_str("</div>\n");
     if let Some(intervals) = story.intervals.filter(|text| !text.is_empty()) {
         let _ = writeln!(out, "<h2>What clients did, in time</h2>\n<pre class=\"drawn\">{}</pre>", styled(intervals));
+    }
+    if let Some(steps) = steps {
+        let _ = writeln!(out, "<h2>Step by step</h2>\n<pre class=\"drawn\">{}</pre>", styled(steps));
     }
     write_run(&mut out, story, max_events);
     write_links(&mut out, story);

@@ -1,0 +1,189 @@
+//! What differs between two `Debug` texts of a node's state, or of a value on its disk.
+
+use report::debug_text::{DebugStruct, collection, key_and_value, name_and_value};
+
+use crate::canvas::truncate;
+use crate::diagram::values::compact;
+
+/// A value is cut to this many characters.
+const MAX_VALUE_CHARS: usize = 120;
+
+/// A collection of at most this many characters is shown whole when it changes.
+const MAX_WHOLE_CHARS: usize = 24;
+
+/// A longer list is shown by its first and last items.
+const MAX_ITEMS: usize = 6;
+
+/// A number with more digits is most often random or a time, and is shown by its last ones.
+const MAX_DIGITS: usize = 8;
+const LAST_DIGITS: usize = 4;
+
+/// A number this close to a power of two stays whole, because its size is the point.
+const NEAR_A_LIMIT: u128 = 1_000;
+
+/// The text with each long number cut to its last digits.
+pub(super) fn with_short_numbers(text: &str) -> String {
+    let is_a_limit = |number: u128| (0..=64).any(|power| number.abs_diff(1 << power) <= NEAR_A_LIMIT);
+    let short = |run: &[char]| {
+        let run: String = run.iter().collect();
+        match run.len() > MAX_DIGITS && run.parse().is_ok_and(|number| !is_a_limit(number)) {
+            true => format!("…{}", &run[run.len() - LAST_DIGITS..]),
+            false => run,
+        }
+    };
+    let letters: Vec<char> = text.chars().collect();
+    letters.chunk_by(|one, next| one.is_ascii_digit() == next.is_ascii_digit()).map(short).collect()
+}
+
+/// A value as a step shows it.
+pub(super) fn shown(value: &str) -> String {
+    truncate(&with_short_numbers(&compact(value)), MAX_VALUE_CHARS)
+}
+
+/// Items with commas between them. Equal ones that follow each other are counted, and a long list loses its middle.
+pub(super) fn listed(items: impl IntoIterator<Item = String>) -> String {
+    let items = Vec::from_iter(items);
+    let counted =
+        |same: &[String]| if same.len() > 1 { format!("{} ×{}", same[0], same.len()) } else { same[0].clone() };
+    let mut items: Vec<String> = items.chunk_by(|one, next| one == next).map(counted).collect();
+    if items.len() > MAX_ITEMS {
+        items.splice(MAX_ITEMS / 2..items.len() - MAX_ITEMS / 2, ["…".to_owned()]);
+    }
+    items.join(", ")
+}
+
+/// The path of a part of the value at `path`.
+pub(super) fn below(path: &str, name: &str) -> String {
+    if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
+}
+
+/// The name of a struct, and its fields.
+pub(super) fn fields_of(text: &str) -> Option<(&str, Vec<(&str, &str)>)> {
+    let parsed = DebugStruct::parse(text)?;
+    Some((parsed.name, parsed.fields.iter().filter_map(|field| name_and_value(field)).collect()))
+}
+
+/// Each change within the value at `path`, such as `term: 1 → 2`.
+pub(super) fn changes(path: &str, before: &str, after: &str) -> Vec<String> {
+    if before == after {
+        return Vec::new();
+    }
+    let of_parts = of_struct(path, before, after).or_else(|| of_collection(path, before, after));
+    of_parts.filter(|changes| !changes.is_empty()).unwrap_or_else(|| {
+        let name = if path.is_empty() { String::new() } else { format!("{path}: ") };
+        vec![format!("{name}{} → {}", shown(before), shown(after))]
+    })
+}
+
+fn of_struct(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
+    let (old_name, old) = fields_of(before)?;
+    let (name, new) = fields_of(after)?;
+    let is_alike = old_name == name && old.iter().map(|(name, _)| name).eq(new.iter().map(|(name, _)| name));
+    let of_field = |((name, old), (_, new)): (&(&str, &str), &(&str, &str))| changes(&below(path, name), old, new);
+    is_alike.then(|| old.iter().zip(&new).flat_map(of_field).collect())
+}
+
+fn of_collection(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
+    let old = collection(before)?;
+    let new = collection(after)?;
+    if shown(before).chars().count().max(shown(after).chars().count()) <= MAX_WHOLE_CHARS {
+        return None;
+    }
+    let keys = |items: &[&'_ str]| items.iter().map(|item| key_and_value(item).is_some()).all(|is_entry| is_entry);
+    Some(match after.starts_with('[') {
+        true => of_list(path, &old, &new),
+        false if keys(&old) && keys(&new) => of_map(path, &old, &new),
+        false => {
+            let lacking = |items: &[&str], others: &[&str]| shown_all(items.iter().filter(|it| !others.contains(it)));
+            lost_and_gained(path, lacking(&old, &new), lacking(&new, &old))
+        }
+    })
+}
+
+fn of_list(path: &str, old: &[&str], new: &[&str]) -> Vec<String> {
+    if old.len() == new.len() {
+        return of_items(path, old, new);
+    }
+    let same = old.iter().zip(new).take_while(|(old, new)| old == new).count();
+    match same == 0 && old.ends_with(new) {
+        true => lost_and_gained(path, shown_all(old[..old.len() - new.len()].iter()), Vec::new()),
+        false => lost_and_gained(path, shown_all(old[same..].iter()), shown_all(new[same..].iter())),
+    }
+}
+
+/// The changes of items that have kept their places. Items that change alike are named together.
+fn of_items(path: &str, old: &[&str], new: &[&str]) -> Vec<String> {
+    let mut groups: Vec<(Vec<String>, (&str, &str))> = Vec::new();
+    for (index, (old, new)) in old.iter().zip(new).enumerate().filter(|(_, (old, new))| old != new) {
+        let change = changes(path, old, new);
+        match groups.iter_mut().find(|(_, (old, new))| changes(path, old, new) == change) {
+            Some((indices, _)) => indices.push(index.to_string()),
+            None => groups.push((vec![index.to_string()], (old, new))),
+        }
+    }
+    groups
+        .into_iter()
+        .flat_map(|(indices, (old, new))| changes(&format!("{path}[{}]", listed(indices)), old, new))
+        .collect()
+}
+
+fn of_map(path: &str, old: &[&str], new: &[&str]) -> Vec<String> {
+    let entries = |items: &[&'_ str]| -> Vec<(String, String)> {
+        items.iter().filter_map(|item| key_and_value(item)).map(|(key, value)| (key.into(), value.into())).collect()
+    };
+    let [old, new] = [old, new].map(entries);
+    let mut all = Vec::new();
+    for (key, value) in &new {
+        let place = format!("{path}[{}]", shown(key));
+        match old.iter().find(|(other, _)| other == key) {
+            Some((_, before)) => all.extend(changes(&place, before, value)),
+            None => all.push(format!("{place} = {}", shown(value))),
+        }
+    }
+    let gone = old.iter().filter(|(key, _)| new.iter().all(|(other, _)| other != key));
+    all.extend(lost_and_gained(path, gone.map(|(key, _)| shown(key)).collect(), Vec::new()));
+    all
+}
+
+fn shown_all<'a>(items: impl Iterator<Item = &'a &'a str>) -> Vec<String> {
+    items.map(|item| shown(item)).collect()
+}
+
+fn lost_and_gained(path: &str, lost: Vec<String>, gained: Vec<String>) -> Vec<String> {
+    let told = [("loses", lost), ("gains", gained)].into_iter().filter(|(_, items)| !items.is_empty());
+    told.map(|(verb, items)| format!("{path} {verb} {}", listed(items))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_innermost_fields_that_differ_are_named() {
+        let state = |term, vote| format!("Node {{ id: n1, ballot: Ballot {{ term: {term}, vote: {vote} }} }}");
+        assert_eq!(changes("", &state(1, "None"), &state(1, "Some(n2)")), ["ballot.vote: None → Some(n2)"]);
+        assert!(changes("", &state(1, "None"), &state(1, "None")).is_empty());
+    }
+
+    #[test]
+    fn a_short_collection_is_shown_whole_and_a_long_one_by_what_differs() {
+        assert_eq!(changes("votes", "{n3}", "{n3, n5}"), ["votes: {n3} → {n3, n5}"]);
+        let log = |last: &str| format!("[\"the first entry\", \"the second\"{last}]");
+        assert_eq!(changes("log", &log(""), &log(", \"x\"")), ["log gains \"x\""]);
+        assert_eq!(changes("log", &log(", 1, 2"), &log(", 3")), ["log loses 1, 2", "log gains 3"]);
+        let peers = |next: [u8; 3]| format!("[{}]", next.map(|next| format!("Progress {{ next: {next} }}")).join(", "));
+        assert_eq!(changes("peers", &peers([1, 1, 1]), &peers([2, 1, 2])), ["peers[0, 2].next: 1 → 2"]);
+        assert_eq!(changes("peers", "[]", &peers([1, 1, 1])), ["peers: [] → [Progress(1) ×3]"]);
+        let map = |more: &str| format!("{{n1: At {{ ms: 1000000 }}, n2: At {{ ms: 2000000 }}{more}}}");
+        assert_eq!(
+            changes("seen", &map(", n3: 1, n4: 1"), &map(", n3: 2, n5: 7")),
+            ["seen[n3]: 1 → 2", "seen[n5] = 7", "seen loses n4"]
+        );
+    }
+
+    #[test]
+    fn a_change_of_variant_shows_both_values_and_a_random_number_its_last_digits() {
+        assert_eq!(changes("", "Up { id: 9109525823767038820 }", "Down"), ["Up(…8820) → Down"]);
+        assert_eq!(changes("", "4294967295", "0"), ["4294967295 → 0"]);
+    }
+}

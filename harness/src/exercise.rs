@@ -30,6 +30,7 @@ pub mod node_table;
 pub(crate) mod numbering;
 mod promise_test;
 pub(crate) mod released;
+mod retell;
 mod runs;
 mod scenario;
 pub mod table;

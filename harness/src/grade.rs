@@ -13,6 +13,8 @@
 //! person steers with *moves*, such as crashing a node. A *worker* is a sandboxed process that runs a submission.
 
 mod as_tests;
+mod request;
+mod witnesses;
 
 use std::io::{Read, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -22,20 +24,21 @@ use std::sync::Barrier;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use explore::{Options, RunProgress, Token};
+use explore::{RunProgress, Token};
+use render::diagram::whole_diagram;
 use report::frame::{Frame, NONCE_ENV, OptionalFrame};
 use report::play::{PLAY, RANDOM_PLAYS};
 use report::probe::FIRST_DIFFERENCE;
 use report::{CheckResult, CheckStatus};
 
+use self::request::{Request, is_among};
 pub use crate::exercise::Named;
 use crate::exercise::first_difference::{self, ShownStory};
 use crate::exercise::{BoundPromise, CheckTask, Exercise};
 use crate::panics::{self, WorkerGone};
-use crate::play::KeptPlays;
 use crate::remote;
-use crate::stories::Stories;
-use crate::tell::{CheckReport, Medium};
+use crate::short_run::ShortRun;
+use crate::tell::{self, CheckReport, Medium};
 use crate::{audit, built, figure, memory, play, simulation};
 
 /// The stack size of the thread that runs the checks. It is fixed so that an endless recursion ends at the same depth
@@ -77,103 +80,6 @@ pub fn supervised(exercises: Vec<Named>) -> ExitCode {
 fn figure_asked_for() -> Option<String> {
     let mut args = std::env::args().skip_while(|arg| arg != "--figure");
     args.next().map(|_| args.next().unwrap_or_default())
-}
-
-/// The parsed command line from the watcher.
-#[derive(Default)]
-struct Request {
-    exercises: Vec<String>,
-    checks: Vec<String>,
-    options: Options,
-    replay: Option<Token>,
-    stories: Option<Stories>,
-    /// How many columns a terminal has for drawings.
-    width: Option<usize>,
-    /// Correct solutions of the exercise. They must not fail in a schedule in which other code fails.
-    witnesses: Vec<String>,
-    /// The name under which the figure of the exercise is requested, as if it were a check.
-    figure: Option<String>,
-    /// The learner's types, if the run that is replayed is also wanted as the source of a test.
-    as_test: Option<String>,
-    /// Moves to play, in addition to the checks.
-    play: Option<report::play::Request>,
-    /// How many plays of random moves to make, in addition to the checks.
-    random_plays: u64,
-    /// Whether to report what each scenario finds by itself, instead of a verdict.
-    probes: bool,
-    /// Whether to check each story for flaws, such as a fault that is listed but not drawn.
-    audits: bool,
-    /// Whether to report what each search has left out.
-    reports_coverage: bool,
-    /// The token of a failure whose run is to be compared with that of `origin`, instead of a check.
-    compare: Option<Token>,
-    /// The name of the correct solution from which the code under test, a mutant, was made by adding a bug.
-    origin: String,
-    /// How many lines of that failure's diagram were shown.
-    diagram_lines: usize,
-    /// The plays that the learner has saved as regression tests.
-    kept: KeptPlays,
-}
-
-impl Request {
-    /// Only `cargo xtask` writes these arguments, so a mistake here is a bug of ours.
-    fn from_args(mut args: impl Iterator<Item = String>) -> Self {
-        let mut request = Request::default();
-        while let Some(flag) = args.next() {
-            match flag.as_str() {
-                "--deep" => request.options.deep = true,
-                "--probe" => request.probes = true,
-                "--audit" => request.audits = true,
-                "--coverage" => request.reports_coverage = true,
-                "--drawn" => request.options.drawn = true,
-                _ => request.set_flag(&flag, args.next().unwrap_or_else(|| panic!("{flag} has a value"))),
-            }
-        }
-        request
-    }
-
-    fn set_flag(&mut self, flag: &str, value: String) {
-        match flag {
-            "--exercise" => self.exercises.push(value),
-            "--check" => self.checks.push(value),
-            "--seed" => self.options.seed = value.parse().expect("--seed is a number"),
-            "--memory-mib" => memory::limit_mib(value.parse().expect("--memory-mib is a number")),
-            "--stories" => self.stories = Some(Stories::new(value)),
-            "--width" => self.width = Some(value.parse().expect("--width is a number")),
-            "--figure-as" => self.figure = Some(value),
-            "--as-test" => self.as_test = Some(value),
-            "--witness" => self.witnesses.push(value),
-            "--play" => self.play = Some(report::play::Request::from_json(&value)),
-            "--random-plays" => self.random_plays = value.parse().expect("--random-plays is a number"),
-            "--compare" => self.compare = Some(Token::from_str(&value).expect("a grading program made the token")),
-            "--origin" => self.origin = value,
-            "--diagram-lines" => self.diagram_lines = value.parse().expect("--diagram-lines is a number"),
-            "--kept" => self.kept = KeptPlays::read(value),
-            "--replay" => self.replay = Some(Token::from_str(&value).expect("xtask looked at the token")),
-            _ => panic!("{flag} is not a flag of the grader"),
-        }
-    }
-
-    fn wants(&self, name: &str) -> bool {
-        self.replay.as_ref().map_or(is_among(&self.exercises, name), |token| token.exercise == name)
-    }
-
-    fn wants_check(&self, check: &BoundPromise) -> bool {
-        self.replay.as_ref().map_or(is_among(&self.checks, check.name), |token| token.check == check.name)
-    }
-
-    fn is_witness(&self, name: &str) -> bool {
-        self.witnesses.iter().any(|witness| witness == name)
-    }
-
-    fn task(&self) -> CheckTask {
-        self.replay.clone().map_or(CheckTask::Examine(self.options), CheckTask::Replay)
-    }
-}
-
-/// An empty list asks for all names.
-fn is_among(asked: &[String], name: &str) -> bool {
-    asked.is_empty() || asked.iter().any(|asked| asked == name)
 }
 
 /// Sends frames to the watcher. The nonce in each tells it apart from what the learner's code prints.
@@ -223,9 +129,11 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
             // Keep the order of the command line, which has the earlier stages of the exercise first.
             checks.sort_by_key(|check| request.checks.iter().position(|name| name == check.name));
             for check in checks {
-                let result = grade_check(&reporter, name, &exercise, check, &request);
-                let mut witnesses = exercises.iter().filter(|(name, _)| request.is_witness(name));
-                if let Some(note) = witnesses.find_map(|witness| false_story_note(&reporter, witness, &result)) {
+                let (result, short) = grade_check(&reporter, name, &exercise, check, &request);
+                // This frame restarts the watcher's timeout, so each witness gets the full time for its run.
+                let restart = || reporter.send(&Frame::Progress { schedules: 0, situations: 0 });
+                let failure = (&result, short.as_ref());
+                if let Some(note) = witnesses::false_story_note(&exercises, &request, failure, &restart) {
                     reporter.send(&Frame::Note(note));
                 }
             }
@@ -241,7 +149,7 @@ pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Ite
     }
 }
 
-/// Grades a check and reports it.
+/// Grades a check and reports it. Returns its result, and the short run that tells its failure.
 #[expect(clippy::disallowed_methods, reason = "how long a check takes is real time, and no verdict depends on it")]
 fn grade_check(
     reporter: &Reporter,
@@ -249,7 +157,7 @@ fn grade_check(
     exercise: &Exercise,
     check: &BoundPromise,
     request: &Request,
-) -> CheckResult {
+) -> (CheckResult, Option<ShortRun>) {
     reporter.send(&Frame::Started { exercise: name.to_owned(), check: check.name.to_owned() });
     let began = Instant::now();
     let mut last = began;
@@ -271,6 +179,7 @@ fn grade_check(
             reporter.send(&Frame::Progress { schedules, situations });
         }
     };
+    let medium = Medium { stories: request.stories.as_ref(), width: request.width };
     let reported = catch_worker_gone(check, || {
         if request.probes {
             check
@@ -279,7 +188,6 @@ fn grade_check(
                 .for_each(|it| reporter.send(&Frame::Probed(it)));
             return CheckReport { result: CheckResult::new(check.name, CheckStatus::Holds, ""), note: None };
         }
-        let medium = Medium { stories: request.stories.as_ref(), width: request.width };
         let mut on_searched = |searched| {
             if request.reports_coverage {
                 reporter.send_optional(&OptionalFrame::Searched(searched));
@@ -294,14 +202,37 @@ fn grade_check(
         reporter.send(&Frame::Fault(why));
         std::process::exit(1)
     });
-    if let (Some(types), Some(token)) = (&request.as_test, &request.replay) {
-        reporter.send(&Frame::Test(simulation::export::as_test(exercise, token, types)));
+    let failure = reported.result.replay.as_ref().map(|token| Token::from_str(token).expect("the token was made here"));
+    let may_be_short = request.wants_short_runs && reported.result.status == CheckStatus::Violated;
+    let short = failure.as_ref().filter(|_| may_be_short && exercise.has_short_runs()).and_then(|token| {
+        // The code under test may hang in a run that the check has not made.
+        reporter.send_optional(&OptionalFrame::Failed(Box::new(reported.result.clone())));
+        memory::with_room_to_draw(|| exercise.short_run(token, &mut on_progress))
+    });
+    let reported = match &short {
+        Some(short) => {
+            let context = tell::Context { chapter: exercise.chapter, exercise: exercise.id, whole: false, medium };
+            let told = tell::with_short_story(reported.result, &context, short);
+            CheckReport { note: reported.note.or(told.note), ..told }
+        }
+        None => reported,
+    };
+    if let Some(token) = &request.replay {
+        if let Some(types) = &request.as_test {
+            let play = short.as_ref().filter(|_| !play::is_play(token));
+            let play = play.and_then(|short| quietly(|| play::token_of_short_run(exercise, token, short)));
+            reporter.send(&Frame::Test(simulation::export::as_test(exercise, token, play.as_ref(), types)));
+        }
+        if request.draws && reported.result.holds() {
+            draw_passing_run(reporter, exercise, token, request.width.unwrap_or(report::DRAWING_WIDTH));
+        }
     }
-    if let Some(token) = reported.result.replay.as_ref().filter(|_| request.audits) {
-        let token = Token::from_str(token).expect("the token was made here");
+    if let Some(token) = failure.filter(|_| request.audits) {
         reporter.send(&Frame::Drawing);
-        let flaws = || audit::flaws(exercise, check.name, &token, request.width.unwrap_or(report::DRAWING_WIDTH));
-        memory::with_room_to_draw(flaws).into_iter().for_each(|flaw| reporter.send(&Frame::Flawed(flaw)));
+        let width = request.width.unwrap_or(report::DRAWING_WIDTH);
+        let of_short_run = short.iter().flat_map(|short| audit::flaws_of_short_run(check.name, short));
+        let flaws = || audit::flaws(exercise, check.name, &token, width).into_iter().chain(of_short_run);
+        memory::with_room_to_draw(flaws).for_each(|flaw| reporter.send(&Frame::Flawed(flaw)));
     }
     remote::keep_prints(false);
     reporter.forward_prints(&remote::take_prints());
@@ -312,7 +243,21 @@ fn grade_check(
     debug_assert!(result.status == CheckStatus::Holds || !result.message.is_empty(), "a failure always says why");
     let millis = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
     reporter.send(&Frame::Finished(Box::new(CheckResult { millis, ..result.clone() })));
-    result
+    (result, short)
+}
+
+/// Runs `work` without the prints of the code under test.
+fn quietly<T>(work: impl FnOnce() -> T) -> T {
+    sim::inspect::redirected(|_| {}, work)
+}
+
+/// Reports the diagram of a token's run, if it has events.
+fn draw_passing_run(reporter: &Reporter, exercise: &Exercise, token: &Token, width: usize) {
+    reporter.send(&Frame::Drawing);
+    let draw = || Some(whole_diagram(&quietly(|| exercise.trace_of(token))?, width, None));
+    if let Some(diagram) = memory::with_room_to_draw(draw).filter(|diagram| !diagram.is_empty()) {
+        reporter.send_optional(&OptionalFrame::Drawn(diagram));
+    }
 }
 
 /// Plays the requested moves. The watcher treats that as a check, so it notices a hang.
@@ -324,7 +269,11 @@ fn run_plays(reporter: &Reporter, name: &str, exercise: &Exercise, request: &Req
     };
     if let Some(moves) = request.play.as_ref().filter(|_| is_among(&request.checks, PLAY)) {
         start(PLAY);
-        let answer = play::answer(exercise, moves, &mut || on_progress(RunProgress::Drawing));
+        let failure = moves.token.as_ref().filter(|_| request.wants_short_runs && moves.moves.is_empty());
+        let failure = failure.and_then(|token| Token::from_str(token).ok()).filter(|it| it.exercise == exercise.id);
+        let short = failure.map(|token| exercise.shortest_play(&token, &mut |_| {}).to_string());
+        let moves = report::play::Request { token: short.or(moves.token.clone()), ..moves.clone() };
+        let answer = play::answer(exercise, &moves, &mut || on_progress(RunProgress::Drawing));
         reporter.send(&Frame::Played(answer.map(Box::new)));
         reporter.send(&Frame::Finished(Box::new(CheckResult::new(PLAY, CheckStatus::Holds, ""))));
     }
@@ -343,20 +292,6 @@ fn compare_with_origin(reporter: &Reporter, name: &str, mutant: &Exercise, exerc
     let width = request.width.unwrap_or(report::DRAWING_WIDTH);
     let story = ShownStory { token, width, diagram_lines: request.diagram_lines };
     reporter.send(&Frame::Finished(Box::new(first_difference::as_check(mutant, &origin(), &story))));
-}
-
-/// The message to report if correct code breaks the same promise in the same schedule as `result`. Then the reported
-/// failure is false: shrinking has left a schedule to which the rule does not apply.
-fn false_story_note(reporter: &Reporter, (name, make): &Named, result: &CheckResult) -> Option<String> {
-    let replay = result.replay.as_ref().filter(|_| result.status != CheckStatus::Undecided)?;
-    let token = Token::from_str(replay).expect("the token was made here");
-    let witness = make();
-    let check = witness.check(&token.check).expect("a witness solves the same exercise");
-    // This frame restarts the watcher's timeout, so each correct solution gets the full time for its run.
-    reporter.send(&Frame::Progress { schedules: 0, situations: 0 });
-    let again = check.run(&witness, &CheckTask::Witness(token), &mut |_| {});
-    let why = || format!("reported a false story, because {name} fails in {replay} too: {}", again.message);
-    (!again.holds()).then(why)
 }
 
 /// The result of a check, even if the process that ran its code is gone. An error describes a failure of the system

@@ -18,6 +18,7 @@
 //! - [`mod@grade`]: the `main` of every chapter's test target; `figure`: the figures that it draws on request.
 //! - [`chapter!`]: the table of a chapter's exercises.
 //! - [`node_exercise!`] and [`workload_defaults!`]: the code that is the same in every exercise with nodes.
+//! - [`short_run`]: a failing run with only the steps that it needs.
 //! - [`hex`]: bytes in a form that people can read.
 //! - [`remote`] and [`serve`]: the two ends of the connection when the learner's code runs in separate processes.
 //! - [`remote_runtime`]: the remote runtime, which does that for async exercises.
@@ -46,6 +47,7 @@ pub mod real;
 pub mod remote;
 pub mod remote_runtime;
 pub mod serve;
+pub mod short_run;
 pub mod simulation;
 pub mod stories;
 pub mod tell;

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 
 use render::export;
 use render::page::{self, Story};
+use report::Text;
 
 /// The extensions of a story's files, and their descriptions.
 const EXPORTS: [(&str, &str); 3] =
@@ -38,13 +39,18 @@ impl Stories {
     ///
     /// A sentence that says what could not be written and why.
     pub fn keep(&self, check: &str, story: &Story) -> Result<PathBuf, String> {
+        self.keep_with_steps(check, story, None)
+    }
+
+    /// As [`keep`](Stories::keep). `steps` is the diagram of a short run, if the story is of one.
+    pub(crate) fn keep_with_steps(&self, check: &str, story: &Story, steps: Option<&Text>) -> Result<PathBuf, String> {
         let folder = self.folder.join(story.exercise);
         let path = |ending: &str| folder.join(format!("{check}.{ending}"));
         let page = path("html");
         let is_exported = (1..=MAX_EVENTS).contains(&story.trace.events.len());
         let exports: Vec<(&str, String)> =
             EXPORTS.iter().filter(|_| is_exported).map(|(ending, what)| (*what, format!("{check}.{ending}"))).collect();
-        let mut files = vec![(page.clone(), page::page(&Story { exports: &exports, ..*story }))];
+        let mut files = vec![(page.clone(), page::page_with_steps(&Story { exports: &exports, ..*story }, steps))];
         if is_exported {
             files.push((path("jsonl"), export::json_lines(story.trace)));
             files.push((path("shiviz.log"), export::shiviz(story.trace)));

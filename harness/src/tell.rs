@@ -16,6 +16,8 @@ use report::text::sentence;
 use report::{CheckResult, CheckStatus, Counterexample, DRAWING_WIDTH, Screen, Text};
 use sim::{EventId, Kind, Lane, Tone, Trace};
 
+use crate::short_run::ShortRun;
+use crate::short_run::script::Breach;
 use crate::stories::Stories;
 
 pub(crate) mod fault_events;
@@ -231,7 +233,31 @@ fn with_story(
             .map_or_else(Screen::default, |width| screen(&violation, &failure.trace, diagrams, width)),
     };
     let result = CheckResult { replay: Some(token.to_string()), counterexample: Some(counterexample), ..result };
-    let kept = context.medium.stories.map(|stories| save_story(stories, &result, context, &failure.trace, &violation));
+    with_page(result, context, (&failure.trace, &violation), None)
+}
+
+/// The result with the story of its short run in place of its own. Its verdict and its token stay.
+pub(crate) fn with_short_story(result: CheckResult, context: &Context, short: &ShortRun) -> CheckReport {
+    let Breach { violation, trace, .. } = &short.breach;
+    let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
+    let counterexample = Counterexample {
+        happened: violation.happened.clone(),
+        expected: violation.expected.clone(),
+        actual: violation.actual.clone(),
+        schedule: Vec::new(),
+        entries_before: 0,
+        diagram: short.diagram(width).text,
+        intervals: violation.intervals.as_ref().map(|intervals| intervals.drawn(width)),
+        lesson: format!("{}#{}", context.chapter, context.exercise),
+        screen: screen(violation, trace, Vec::new(), width),
+    };
+    let result = CheckResult { counterexample: Some(counterexample), page: None, ..result };
+    with_page(result, context, (trace, violation), Some(&short.diagram(DRAWING_WIDTH).text))
+}
+
+/// Keeps the page of a result, if pages are kept. `steps` is the diagram of a short run.
+fn with_page(result: CheckResult, context: &Context, run: (&Trace, &Violation), steps: Option<&Text>) -> CheckReport {
+    let kept = context.medium.stories.map(|stories| save_story(stories, &result, context, run, steps));
     match kept {
         None => CheckReport { result, note: None },
         Some(Ok(page)) => CheckReport { result: CheckResult { page: Some(page), ..result }, note: None },
@@ -244,8 +270,8 @@ fn save_story(
     stories: &Stories,
     result: &CheckResult,
     context: &Context,
-    trace: &Trace,
-    violation: &Violation,
+    (trace, violation): (&Trace, &Violation),
+    steps: Option<&Text>,
 ) -> Result<String, String> {
     let example = result.counterexample.as_ref().expect("a story is about a counterexample");
     let replay = result.replay.as_ref().map_or_else(String::new, |token| format!("cargo xtask replay {token}"));
@@ -271,12 +297,13 @@ fn save_story(
         focus: violation.focus,
         because: &earlier_events(violation, trace),
     };
-    stories.keep(&result.name, &story).map(|page| page.display().to_string())
+    stories.keep_with_steps(&result.name, &story, steps).map(|page| page.display().to_string())
 }
 
 /// A result as the failure of a `#[test]` shows it. `printed` is what the learner's code has printed in that run.
 pub(crate) fn as_plain_text(result: &CheckResult, printed: &str) -> String {
-    let mut text = format!("{}: {}\n", result.status.as_str(), result.message);
+    let happened = result.counterexample.as_ref().map(|story| &story.happened).filter(|text| !text.is_empty());
+    let mut text = format!("{}: {}\n", result.status.as_str(), happened.unwrap_or(&result.message));
     if result.status == CheckStatus::Undecided {
         text += &format!("{}\n", report::UNDECIDED);
     }

@@ -221,6 +221,9 @@ pub struct ReplayArgs {
     /// The failure was found on your own log
     #[arg(long, value_name = "WHOSE")]
     pub log: Option<Whose>,
+    /// Use the whole run that the check has made, also where a short run tells the failure
+    #[arg(long)]
+    pub whole: bool,
     /// Print the run as a #[test] for your own file, instead of its story
     #[arg(long, conflicts_with = "log")]
     pub as_test: bool,

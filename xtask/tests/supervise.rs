@@ -43,6 +43,7 @@ run() {
         prints) printf 'to stdout'; echo ' and to stderr' >&2; holds "$1" ;;
         twice) holds "$1" first; holds "$1" second; holds somebody_else '' ;;
         dies_late) holds "$1"; echo 'last words'; exit 4 ;;
+        fails_and_hangs) frame "{\"failed\":{\"name\":\"$1\",\"status\":\"violated\",\"schedules\":1,\"millis\":0,\"message\":\"wrong\"}}"; sleep 100 ;;
         mute) exec >/dev/null 2>&1; while :; do :; done ;;
         *) holds "$1" ;;
     esac
@@ -94,6 +95,11 @@ fn a_check_that_hangs_is_timed_out_and_the_others_get_their_verdicts() {
     let outcome = run(&["before", "hangs", "after"]);
     assert_eq!(statuses(&outcome), [Holds, TimedOut, Holds]);
     assert!(outcome.checks[1].message.contains("std::thread::sleep"));
+}
+
+#[test]
+fn a_hang_while_a_short_run_is_looked_for_changes_no_verdict() {
+    assert_eq!(statuses(&run(&["fails_and_hangs", "after"])), [CheckStatus::Violated, Holds]);
 }
 
 #[test]

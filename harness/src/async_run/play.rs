@@ -82,6 +82,10 @@ impl<S> Played<S> {
             // The exercise's own nodes send the late copies of requests. They are not in the schedule, so shrinking
             // can't remove those that follow the violation.
             trace.faults.late_copies.retain(|arrival| arrival <= focus);
+            // The same holds for the later requests of an entry that makes several.
+            if let Some(end_us) = trace.events.get(focus.0 as usize).map(|event| event.at_us) {
+                trace.faults.aimed_requests.retain(|request| request.at_us <= end_us);
+            }
         }
         Trial { outcome, evidence, cost: u64::from(trace.len()), trace }
     }

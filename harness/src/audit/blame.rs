@@ -1,9 +1,10 @@
 //! Rule 2: the node that the text blames has a lane and the mark, and the events that the text mentions are drawn.
+//! The marked row has no other size than the text.
 //!
 //! This is one of the rules for a *story*: the report of a failure, with a title, a text, a list of faults and a
 //! space-time diagram. The diagram has a *lane* for each node, and a *mark* on the row of the violation.
 
-use sim::Lane;
+use sim::{EventId, Kind, Lane};
 
 use super::story::{AuditResult, Story};
 use crate::tell::mentions;
@@ -28,6 +29,7 @@ pub(super) fn check(story: &Story) -> AuditResult {
             return Err(format!("the text blames {}, and the mark is on {marked}", name(&blamed[0])));
         }
     }
+    has_the_size_of_the_text(story, last)?;
     // The diagram of a missed deadline ends at that deadline.
     let end = if crate::tell::is_missed_deadline(story.violation) { last.0 } else { story.trace.len() };
     let mut earlier = story.violation.because.iter().filter(|event| event.0 < end);
@@ -39,4 +41,28 @@ pub(super) fn check(story: &Story) -> AuditResult {
         Some((at_ms, _)) => Err(format!("the text mentions {at_ms} ms, and what happened then is not drawn")),
         None => Ok(()),
     }
+}
+
+/// A node's marked note that gives a size has to give one of the verdict. Other units are not compared: a time or a
+/// count of requests in a row is often rightly another than that of the verdict.
+fn has_the_size_of_the_text(story: &Story, marked: EventId) -> AuditResult {
+    let Some(Kind::Note { text, .. }) = story.trace.events.get(marked.0 as usize).map(|event| &event.kind) else {
+        return Ok(());
+    };
+    let violation = story.violation;
+    let told: Vec<u64> = [&violation.happened, &violation.actual].into_iter().flat_map(|it| sizes_bytes(it)).collect();
+    let shown = sizes_bytes(text);
+    // In an async run, a note is about one piece of a stream, and the verdict about their sum.
+    let are_comparable = story.trace.inspection.nodes > 0 && !told.is_empty() && !shown.is_empty();
+    if are_comparable && !shown.iter().any(|size| told.contains(size)) {
+        return Err(format!("the text speaks of {} bytes, and the marked row says \"{text}\"", told[0]));
+    }
+    Ok(())
+}
+
+/// The numbers that stand before "byte" or "bytes".
+fn sizes_bytes(text: &str) -> Vec<u64> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let sizes = words.windows(2).filter(|pair| pair[1].starts_with("byte"));
+    sizes.filter_map(|pair| pair[0].replace([',', '('], "").parse().ok()).collect()
 }

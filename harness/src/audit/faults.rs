@@ -1,10 +1,11 @@
-//! Rule 3: the listed faults are those that happened, as they happened, and each is drawn.
+//! Rule 3: the listed faults are those that happened, as they happened, and each is drawn. A fault of several
+//! links is listed once.
 //!
 //! This is one of the rules for a *story*: the report of a failure, with a title, a text, a list of faults and a
 //! space-time diagram.
 
 use sim::fault_log::{END_SLACK_US, FaultEffect, Source};
-use sim::{EventId, Kind};
+use sim::{EventId, Fault, Kind};
 
 use super::story::{AuditResult, Story};
 use crate::tell::{fault_events, late_copies};
@@ -22,7 +23,12 @@ const PHRASES: [&str; 6] = [
 pub(super) fn check(story: &Story) -> AuditResult {
     let Some(last) = story.last_event() else { return Ok(()) };
     let effects = story.trace.fault_effects();
-    effects.iter().try_for_each(|effect| is_listed_as_it_happened(story, effect, last))?;
+    let mut merged = story.trace.merged_faults();
+    merged.retain(|fault| story.steps.contains(&fault.to_string()));
+    // A fault may share its line with those that are alike on other links.
+    let mut alone = effects.iter().filter(|effect| !merged.iter().any(|fault| fault.effects.contains(effect)));
+    alone.try_for_each(|effect| is_listed_as_it_happened(story, effect, last))?;
+    is_listed_once(story)?;
     if let Some((_, missing)) = late_copies::steps(story.trace).iter().find(|(_, step)| !story.steps.contains(step)) {
         return Err(format!("the list does not say that {missing}"));
     }
@@ -60,6 +66,23 @@ fn is_listed_as_it_happened(story: &Story, effect: &FaultEffect, last: EventId) 
         _ if is_listed(&planned) => Err(format!("the list says \"{planned}\", but {happened}")),
         _ => Err(format!("the list does not say that {happened}")),
     }
+}
+
+/// Slow links that differ only in the receiver are one fault to a reader.
+fn is_listed_once(story: &Story) -> AuditResult {
+    let links: Vec<_> = (story.trace.fault_effects().iter())
+        .filter(|effect| effect.first_event().is_some() && story.steps.contains(&effect.happened.to_string()))
+        .filter_map(|effect| match &effect.happened {
+            fault @ Fault::SlowLink { from, to, by_ms, span } => Some((fault, to, (effect.source, from, by_ms, span))),
+            _ => None,
+        })
+        .collect();
+    for (fault, to, rest) in &links {
+        if let Some((_, other, _)) = links.iter().find(|(_, other, other_rest)| other != to && other_rest == rest) {
+            return Err(format!("the list says \"{fault}\", and the same again for {other}"));
+        }
+    }
+    Ok(())
 }
 
 /// "All faults are over" has to stand where the last one ends.

@@ -19,6 +19,8 @@ use explore::{Finding, Token, Violation};
 use report::probe::{Flaw, StoryRule};
 
 use crate::exercise::Exercise;
+use crate::short_run::ShortRun;
+use crate::short_run::script::Breach;
 use crate::{simulation, tell};
 use story::Story;
 
@@ -48,7 +50,26 @@ pub(crate) fn flaws(exercise: &Exercise, check: &str, token: &Token, width: usiz
         }
         _ => return Vec::new(),
     };
-    let test = simulation::export::as_test(exercise, token, "");
+    let test = simulation::export::as_test(exercise, token, None, "");
     let flaws = Story { title, test, ..Story::new(&violation, &failure, width) }.flaws();
     flaws.into_iter().map(|(rule, detail)| Flaw { check: check.to_owned(), rule, detail }).collect()
+}
+
+/// How the story of a short run breaks the rules. It lists no faults and folds nothing, so not all of them apply.
+pub(crate) fn flaws_of_short_run(check: &str, short: &ShortRun) -> Vec<Flaw> {
+    let Breach { violation, trace, .. } = &short.breach;
+    let title = violation.promise.map(report::text::sentence);
+    let story = Story { violation, title, steps: &[], trace, drawings: Vec::new(), test: String::new() };
+    let diagram = short.diagram(report::DRAWING_WIDTH).text.to_plain();
+    let is_marked = diagram.lines().any(|line| line.ends_with(" ◀"));
+    let marked = if is_marked { Ok(()) } else { Err("no step carries the mark".to_owned()) };
+    let results = [
+        (StoryRule::Title, title::check(&story)),
+        (StoryRule::Blame, marked),
+        (StoryRule::Values, values::check(&story)),
+    ];
+    let flaw = |(rule, result): (_, Result<(), String>)| {
+        Some(Flaw { check: check.to_owned(), rule, detail: format!("in its short run, {}", result.err()?) })
+    };
+    results.into_iter().filter_map(flaw).collect()
 }

@@ -1,17 +1,21 @@
-//! Rule 4: a short run is shown whole. In a longer one, rows without an effect are folded first.
+//! Rule 4: a short run is shown whole. In a longer one, rows without an effect are folded first. A row that
+//! stands for many events is true of them. The upkeep of the course's own log may be left out of any run.
 //!
 //! This is one of the rules for a *story*: the report of a failure, with a title, a text, a list of faults and a
 //! space-time diagram. The diagram has a row for each event, and *folds* (hides) rows if it lacks room.
 
-use render::diagram::{WHOLE_ROWS, rows_up_to};
-use sim::EventId;
+use std::collections::BTreeSet;
+
+use render::diagram::{Claim, WHOLE_ROWS, log_upkeep, rows_up_to};
+use sim::{EventId, Kind, MessageId, Trace};
 
 use super::story::{AuditResult, Story};
 
 pub(super) fn check(story: &Story) -> AuditResult {
     let Some(last) = story.last_event() else { return Ok(()) };
     let rows = rows_up_to(story.trace, last);
-    let is_hidden = |event: &EventId| !story.always_shows_one_of(&[*event]);
+    let upkeep = log_upkeep::events(story.trace);
+    let is_hidden = |event: &EventId| !upkeep.contains(event) && !story.always_shows_one_of(&[*event]);
     if rows <= WHOLE_ROWS
         && let Some(hidden) = (0..=last.0).map(EventId).find(is_hidden)
     {
@@ -20,5 +24,37 @@ pub(super) fn check(story: &Story) -> AuditResult {
     if story.drawings.iter().any(|drawing| drawing.prefers_idle_rows) {
         return Err("a row without an effect is drawn, while rows with one are folded".to_owned());
     }
-    Ok(())
+    let arrived = story.trace.events.iter().filter_map(|event| match event.kind {
+        Kind::Receive { message } => Some(message),
+        _ => None,
+    });
+    let arrived = arrived.collect();
+    let mut claims = story.drawings.iter().flat_map(|drawing| &drawing.claims);
+    claims.try_for_each(|claim| is_true(claim, story.trace, &arrived))
+}
+
+fn is_true(claim: &Claim, trace: &Trace, arrived: &BTreeSet<MessageId>) -> AuditResult {
+    match claim {
+        Claim::Repeats { lane, during_us, max_gap_us } => {
+            let own = trace.events.iter().filter(|event| event.lane == *lane && during_us.contains(&event.at_us));
+            let actions = own.filter(|event| matches!(event.kind, Kind::Send { .. } | Kind::Note { .. }));
+            let mut times_us: Vec<u64> =
+                actions.map(|it| it.at_us).chain([*during_us.start(), *during_us.end()]).collect();
+            times_us.sort_unstable();
+            let Some(gap) = times_us.windows(2).find(|pair| pair[1] - pair[0] > *max_gap_us) else { return Ok(()) };
+            Err(format!(
+                "a row says that {} repeats something, and it does nothing from {} ms to {} ms",
+                trace.lanes[usize::from(lane.0)],
+                gap[0] / 1_000,
+                gap[1] / 1_000
+            ))
+        }
+        Claim::Lost(messages) if messages.iter().any(|message| arrived.contains(message)) => {
+            Err("a row says that messages are lost, and one of them arrives".to_owned())
+        }
+        Claim::Arrived(messages) if !messages.iter().all(|message| arrived.contains(message)) => {
+            Err("a row says that messages arrive, and one of them does not".to_owned())
+        }
+        _ => Ok(()),
+    }
 }

@@ -7,9 +7,10 @@
 //! as 2^40 = 1,099,511,627,776 ms. The 78 in the calls is the width of the screen, in columns.
 
 use explore::{Failure, RunId};
+use render::diagram::Claim;
 use sim::disk::Keep;
 use sim::fault_log::Source;
-use sim::{Context, Fault, Lane, Local, NodeId, Process, Protocol, Seed, Setup, When, World};
+use sim::{Context, Fault, Kind, Lane, Local, NodeId, Process, Protocol, Seed, Setup, When, World};
 
 use super::*;
 
@@ -183,4 +184,59 @@ fn late_copies_have_to_be_listed() {
     assert!(faults::check(&Story::new(&violation, &failure, 78)).is_err());
     failure.entries.extend(tell::late_copies::steps(&failure.trace).into_iter().map(|(_, step)| step));
     assert_eq!(faults::check(&Story::new(&violation, &failure, 78)), Ok(()));
+}
+
+#[test]
+fn a_row_that_stands_for_many_events_has_to_be_true() {
+    let with = |claim: Claim| broken(|_, _| {}, |story| story.drawings[0].claims.push(claim));
+    // n2 is down from 15 to 20 ms, so it sends nothing at 20 ms. Its restart is no action.
+    let repeats = |lane| Claim::Repeats { lane: Lane(lane), during_us: 10_000..=100_000, max_gap_us: 11_000 };
+    assert_eq!(with(repeats(0)), []);
+    assert_eq!(with(repeats(1)), [StoryRule::Rows]);
+    let all = Vec::from_iter((0..20).map(sim::MessageId));
+    assert_eq!(with(Claim::Lost(all)), [StoryRule::Rows]);
+    assert_eq!(with(Claim::Arrived(vec![sim::MessageId(u32::MAX)])), [StoryRule::Rows]);
+}
+
+/// Gives the marked note another text.
+fn set_marked_text(violation: &Violation, failure: &mut Failure, new: &str) {
+    let Kind::Note { text, .. } = &mut failure.trace.events[violation.focus.unwrap().0 as usize].kind else {
+        panic!("a missed deadline is a note");
+    };
+    *text = new.to_owned();
+}
+
+#[test]
+fn no_sentence_ends_in_the_middle() {
+    let with_row = |text| broken(|violation, failure| set_marked_text(violation, failure, text), |_| {});
+    assert_eq!(with_row("ignores all calls for 1000 ms, beginning"), [StoryRule::Values]);
+    assert_eq!(with_row("reads from the beginning"), []);
+    assert_eq!(broken(|_, failure| failure.entries.push("at 5 ms n1 lags,".into()), |_| {}), [StoryRule::Values]);
+}
+
+#[test]
+fn the_marked_row_has_the_size_of_the_verdict() {
+    let with_row = |text| {
+        let change = |violation: &mut Violation, failure: &mut Failure| {
+            violation.actual = "a snapshot of 25802 bytes".to_owned();
+            set_marked_text(violation, failure, text);
+        };
+        broken(change, |_| {})
+    };
+    assert_eq!(with_row("holds 1,036 bytes"), [StoryRule::Blame]);
+    assert_eq!(with_row("holds 25,802 bytes"), []);
+    assert_eq!(with_row("holds 3 keys"), []);
+}
+
+#[test]
+fn a_fault_is_not_listed_once_for_each_receiver() {
+    let check = |delays_ms: [u64; 2]| {
+        let span = sim::fault::Span::new(0, 50);
+        let slow = |to, by_ms| Fault::SlowLink { from: NodeId::new(0), to: NodeId::new(to), by_ms, span };
+        let (violation, mut failure) = failure_with(90, &[slow(1, delays_ms[0]), slow(2, delays_ms[1])]);
+        failure.entries = failure.trace.fault_effects().iter().map(|effect| effect.happened.to_string()).collect();
+        faults::check(&Story::new(&violation, &failure, 78))
+    };
+    assert!(check([3, 3]).is_err_and(|flaw| flaw.ends_with("the same again for n3")));
+    assert_eq!(check([3, 4]), Ok(()));
 }

@@ -1,12 +1,13 @@
-//! Rule 5: neither a story nor its printed test has a placeholder or raw bytes.
+//! Rule 5: neither a story nor its printed test has a placeholder or raw bytes. No listed fault and no row
+//! ends in the middle of a sentence.
 //!
 //! This is one of the rules for a *story*: the report of a failure, with a title, a text, a list of faults and a
 //! space-time diagram.
 //!
 //! A *placeholder* is a huge time that stands for "never". The *printed test* is the same run as Rust source.
 
-use sim::Fault;
 use sim::fault_log::FaultEffect;
+use sim::{Fault, Kind};
 
 use super::story::{AuditResult, Story};
 
@@ -20,7 +21,11 @@ const MAX_RUN_MS: u64 = 100_000_000;
 /// A list of at least this many numbers below 256 is taken for bytes, if they are not in order.
 const MIN_BYTES: usize = 8;
 
+/// The endings with which the text of a request leads up to its time, as in "…, beginning at 5 ms".
+const OPEN_ENDINGS: [&str; 3] = [",", ", beginning", ", starting"];
+
 pub(super) fn check(story: &Story) -> AuditResult {
+    has_whole_sentences(story)?;
     let violation = story.violation;
     let sentences = [&violation.happened, &violation.expected, &violation.actual].into_iter().chain(story.steps);
     let diagrams: Vec<String> = story.drawings.iter().map(|drawing| drawing.text.to_plain()).collect();
@@ -38,6 +43,19 @@ pub(super) fn check(story: &Story) -> AuditResult {
         }
     }
     Ok(())
+}
+
+fn has_whole_sentences(story: &Story) -> AuditResult {
+    let drawn = story.drawings.iter().flat_map(|drawing| &drawing.events);
+    let rows = drawn.filter_map(|event| match &story.trace.events.get(event.0 as usize)?.kind {
+        Kind::Note { text, .. } | Kind::World { text, .. } | Kind::Send { label: text, .. } => Some(text),
+        _ => None,
+    });
+    let is_open = |text: &&String| OPEN_ENDINGS.iter().any(|ending| text.ends_with(ending));
+    match story.steps.iter().chain(rows).find(is_open) {
+        Some(text) => Err(format!("a sentence ends in the middle: \"{text}\"")),
+        None => Ok(()),
+    }
 }
 
 fn has_changed_a_wall_clock(effect: &FaultEffect) -> bool {

@@ -57,15 +57,27 @@ impl BoundPromise {
         self.runs.checks().into_iter().chain(self.searches.iter().map(|search| search.check)).collect()
     }
 
+    /// The search that has found a spelled-out run, and the steps without its prefix.
+    fn search_of<'a>(&self, steps: &'a str) -> Option<(&Search, &'a str)> {
+        self.searches.iter().enumerate().find_map(|(index, search)| {
+            let own = steps.strip_prefix(&search_prefix(index));
+            Some((search, own.filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()))?))
+        })
+    }
+
+    /// The check that has the run of a token. A play belongs to the promise's own check.
+    pub(super) fn check_of(&self, token: &Token) -> &'static str {
+        let check = match &token.schedule {
+            RunId::Drawn { index, .. } => self.runs.check_of(*index),
+            RunId::Spelled(steps) => self.search_of(steps).map(|(search, _)| search.check),
+        };
+        check.unwrap_or(self.name)
+    }
+
     pub(super) fn replay_search(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
         let RunId::Spelled(steps) = &token.schedule else { return Err(TokenError::OtherVersion) };
-        let own = |(index, Search { engine, .. }): (usize, &Search)| {
-            let own = steps
-                .strip_prefix(&search_prefix(index))
-                .filter(|own| !own.starts_with(|c: char| c.is_ascii_uppercase()));
-            Some(engine.replay(own?))
-        };
-        let (outcome, failure) = self.searches.iter().enumerate().find_map(own).ok_or(TokenError::OtherVersion)??;
+        let (search, steps) = self.search_of(steps).ok_or(TokenError::OtherVersion)?;
+        let (outcome, failure) = search.engine.replay(steps)?;
         Ok((outcome, Failure { schedule: token.schedule.clone(), ..failure }))
     }
 

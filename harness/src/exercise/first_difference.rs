@@ -5,7 +5,7 @@
 //! A *mutant* is a correct solution with one bug added. A *story* is the report of a failure, with its faults and a
 //! space-time diagram.
 
-use explore::{Finding, RunId, Token};
+use explore::{Finding, Token};
 use report::probe::FIRST_DIFFERENCE;
 use report::{CheckResult, CheckStatus};
 use sim::{EventId, Kind, Trace};
@@ -34,11 +34,7 @@ pub(crate) fn as_check(mutant: &Exercise, origin: &Exercise, story: &ShownStory)
 /// Whether the event is shown, and the event in words.
 fn compare(mutant: &Exercise, origin: &Exercise, story: &ShownStory) -> Option<(bool, String)> {
     let Finding::Broken(violation, failure) = mutant.failure_of(story.token)? else { return None };
-    let check = origin.check(&story.token.check)?;
-    let correct = match story.token.schedule {
-        RunId::Drawn { .. } => check.runs.trace(story.token)?,
-        RunId::Spelled(_) => check.replay_search(story.token).ok()?.1.trace,
-    };
+    let correct = origin.trace_of(story.token)?;
     let event = first_difference(&failure.trace, &correct, violation.focus?)?;
     let drawings = tell::drawings(&violation, &failure, Some(story.width));
     let is_shown = drawings.iter().any(|it| it.text.lines.len() == story.diagram_lines && it.events.contains(&event));

@@ -163,6 +163,11 @@ impl Numbering {
         }
     }
 
+    /// The check that lists the scenario of a run.
+    pub fn check_of(&self, index: u64) -> Option<&'static str> {
+        self.scenario_at(index).map(|(position, _)| self.scenarios[position].row.check)
+    }
+
     /// The runs that plays and extreme scenarios begin with: the released ones, or else all.
     pub fn usual(&self) -> Vec<u64> {
         let mut released: Vec<u64> = self.scenarios.iter().flat_map(|scenario| scenario.released.clone()).collect();

@@ -252,6 +252,10 @@ impl<W: World> PromiseRuns for PromiseTest<W> {
         self.needs
     }
 
+    fn check_of(&self, index: u64) -> Option<&'static str> {
+        self.extreme_at(index).map(|(extreme, _)| extreme.check).or_else(|| self.numbering.check_of(index))
+    }
+
     fn checks(&self) -> Vec<&'static str> {
         self.numbering.checks().chain(self.extremes.iter().map(|extreme| extreme.check)).collect()
     }

@@ -48,6 +48,11 @@ pub(super) trait PromiseRuns: Send + Sync {
     /// The checks that its runs count for.
     fn checks(&self) -> Vec<&'static str>;
 
+    /// The check that has the run with this index.
+    fn check_of(&self, index: u64) -> Option<&'static str> {
+        self.numbering().check_of(index)
+    }
+
     /// Makes the runs of each scenario, also after another one has failed.
     fn probe(&self, check: &str, seed: u64, on_progress: &mut dyn FnMut(RunProgress)) -> Vec<ScenarioProbe>;
 

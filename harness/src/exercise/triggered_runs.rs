@@ -158,6 +158,10 @@ impl<W: World> PromiseRuns for WithTriggered<W> {
         PromiseRuns::needs(&*self.usual)
     }
 
+    fn check_of(&self, index: u64) -> Option<&'static str> {
+        self.triggered.check_of(index).or_else(|| self.usual.check_of(index))
+    }
+
     fn checks(&self) -> Vec<&'static str> {
         [self.usual.checks(), self.triggered.checks()].concat()
     }

@@ -56,7 +56,13 @@ fn test(exercise: &Exercise, check: &BoundPromise, prints_all: bool) -> Result<C
     match result.status {
         CheckStatus::Holds => Ok(Completion::Completed),
         CheckStatus::NotImplemented => Ok(Completion::ignored_with("not written yet")),
-        _ => Err(tell::as_plain_text(&result, &printed_in(exercise, &result).unwrap_or_default()).into()),
+        _ => {
+            let (short, printed) = with_prints(|on_progress| exercise.with_short_story(&result, on_progress));
+            Err(match short {
+                Some(short) => tell::as_plain_text(&short, &printed).into(),
+                None => tell::as_plain_text(&result, &printed_in(exercise, &result).unwrap_or_default()).into(),
+            })
+        }
     }
 }
 
@@ -66,16 +72,22 @@ fn printed_in(exercise: &Exercise, result: &CheckResult) -> Option<String> {
     let token = Token::from_str(result.replay.as_ref()?).expect("the token was made here");
     // The run may have been drawn for another promise than the one that it counts for.
     let check = exercise.check(&token.check).expect("a token names a check of its exercise");
+    // In an inspected run, each line of a node begins with the node and the time.
+    let (again, printed) =
+        with_prints(|on_progress| inspect::during(|| check.run(exercise, &CheckTask::Replay(token), on_progress)));
+    (again.status == result.status).then_some(printed)
+}
+
+/// The result of `work`, and the prints of the run that it reports.
+fn with_prints<T>(work: impl FnOnce(&mut dyn FnMut(RunProgress)) -> T) -> (T, String) {
     let mut on_progress = |step| {
         if step == RunProgress::Story {
             reported_run_begins();
         }
     };
-    // In an inspected run, each line of a node begins with the node and the time.
-    let replay = || inspect::during(|| check.run(exercise, &CheckTask::Replay(token), &mut on_progress));
-    let again = inspect::redirected(|piece| PRINTED.with_borrow_mut(|printed| printed.add(piece)), replay);
-    let printed = PRINTED.take().finish();
-    (again.status == result.status).then_some(printed)
+    let keep = |piece: &str| PRINTED.with_borrow_mut(|printed| printed.add(piece));
+    let result = inspect::redirected(keep, || work(&mut on_progress));
+    (result, PRINTED.take().finish())
 }
 
 /// A debugger stops here to skip all other runs, so `docs/troubleshooting.md` names this function.

@@ -7,6 +7,9 @@ use std::fmt;
 
 use report::play::{Act, Move};
 use sim::NodeId;
+use sim::calls::Delays;
+
+use crate::processes::Allow;
 
 /// The limits of a contract on the faults that its [playground](crate::processes::Playground) allows. Write them as in
 /// `PlayBounds::NONE.with_max_pause_ms(MAX_PAUSE_MS)`.
@@ -52,6 +55,17 @@ impl PlayBounds {
     #[must_use]
     pub const fn with_max_lost_disks(self, max_lost_disks: u64) -> Self {
         PlayBounds { max_lost_disks, ..self }
+    }
+
+    /// How long a contract with these faults and these limits lets the events of a node wait.
+    pub(crate) fn delays(&self, allowed: &[Allow], max_latency_us: u64) -> Delays {
+        let is_delayed = allowed.iter().any(|allow| matches!(allow, Allow::Delay | Allow::DelayUpTo { .. }));
+        let max_delay_us = Allow::most_delay_us(allowed).min(self.max_delay_ms.saturating_mul(1_000));
+        let max_pause_us = if allowed.contains(&Allow::Pause) { self.max_pause_ms.saturating_mul(1_000) } else { 0 };
+        Delays::new(
+            if is_delayed { max_delay_us } else { max_latency_us },
+            Some(max_pause_us).filter(|_| !allowed.contains(&Allow::EarlyTimer)),
+        )
     }
 
     /// Whether this act among so many nodes is made although the contract does not allow it.
@@ -150,7 +164,9 @@ impl fmt::Display for Excess {
             Limit::Drift => out.write_str("no timer fire early"),
             Limit::Pause(max_ms) => write!(out, "a pause last at most {max_ms} ms"),
             Limit::Delay(max_ms) => write!(out, "a message be delayed by at most {max_ms} ms"),
+            Limit::Crashes(1) => out.write_str("this node crash at most once"),
             Limit::Crashes(max) => write!(out, "this node crash at most {max} times"),
+            Limit::LostDisks(1) => out.write_str("a run lose at most 1 disk"),
             Limit::LostDisks(max) => write!(out, "a run lose at most {max} disks"),
         }
     }

@@ -7,6 +7,7 @@
 //! - `deadline_verdicts`: judges a play by those.
 //! - `answer`: everything that a page needs to show a play ([`answer()`]).
 //! - `token`: a play as a short text; `kept`: the plays that a learner has kept as tests.
+//! - `short`: the play that makes a [short run](crate::short_run).
 //! - `released`: the digests in the tokens of version 0.2.0.
 //! - `random`: random moves, under which correct code must keep every judged promise ([`random_plays`]).
 //!
@@ -23,6 +24,7 @@ mod prepared;
 mod random;
 mod released;
 mod replay;
+mod short;
 #[cfg(test)]
 mod tests;
 mod token;
@@ -35,5 +37,6 @@ pub use deadline::Deadline;
 pub(crate) use kept::KeptPlays;
 pub use playable::{Aim, Playable, Start, Steered};
 pub use random::random_plays;
-pub(crate) use replay::{printable, replay};
+pub(crate) use replay::{printable, replay, start_of, trace_of};
+pub(crate) use short::token_of_short_run;
 pub(crate) use token::is_play;

@@ -6,7 +6,7 @@
 use std::any::Any;
 use std::ops::RangeInclusive;
 
-use explore::{Token, TokenError, Trial, Verdict};
+use explore::{Detail, Token, TokenError, Trial, Verdict};
 use report::play::{Act, DownLinks, Move};
 use sim::{NodeId, Trace};
 
@@ -14,6 +14,8 @@ use super::bounds::{Excess, PlayBounds};
 use super::deadline::Deadline;
 use crate::panics::Panic;
 use crate::processes::Allow;
+use crate::short_run::Stages;
+use crate::short_run::script::{Breach, Script};
 use crate::simulation::printed::Printed;
 
 /// An exercise with nodes, without the types of its protocol.
@@ -37,6 +39,11 @@ pub trait Playable: Any + Send + Sync {
     /// The promises that are judged at a deadline.
     fn deadlines(&self) -> Vec<(&'static str, Deadline)> {
         Vec::new()
+    }
+
+    /// If the exercise has [short runs](crate::short_run): its stages, and the smaller sizes that a cluster may have.
+    fn short_runs(&self) -> Option<(Stages, &'static [usize])> {
+        None
     }
 
     /// Why some acts are not allowed.
@@ -77,6 +84,18 @@ pub trait Start {
 
     /// The schedule, and the requests among these moves, for a printed test; `None` if its verbs can't say them.
     fn printed(&self, _moves: &[Move]) -> Option<Printed> {
+        None
+    }
+
+    /// Makes the calls of a script with this schedule's settings, and returns the first invariant that they break.
+    #[doc(hidden)]
+    fn run_script(&self, _script: &Script, _detail: Detail) -> Option<Breach> {
+        None
+    }
+
+    /// The item of a node's menu that is most like this request, after the requests among these moves.
+    #[doc(hidden)]
+    fn item_like(&self, _earlier: &[Move], _node: NodeId, _request: &[u8]) -> Option<u32> {
         None
     }
 

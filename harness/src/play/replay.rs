@@ -2,10 +2,11 @@
 //!
 //! A *play* is a run that a person has steered with moves, and its *token* is a short text that encodes those moves.
 
-use explore::{Evidence, Failure, Finding, RunProgress, Token, TokenError, Trial};
+use explore::{Evidence, Failure, Finding, RunId, RunProgress, Token, TokenError, Trial};
 use report::play::Move;
+use sim::Trace;
 
-use super::playable::Steered;
+use super::playable::{Start, Steered};
 use super::prepared::{Play, PreparedPlay, has_deadline, is_judged, with_time};
 use super::token::{self, is_play};
 use crate::async_run::Played;
@@ -33,6 +34,21 @@ pub(crate) fn replay(
     let failure =
         Failure { schedule: token.schedule.clone(), entries: Vec::new(), entries_before: 0, trace: again.trace };
     Ok(CheckRun::of((Finding::NotDeterministic(failure), 1)))
+}
+
+/// The schedule that the run of any token begins with. For a search, it is that of the playground.
+pub(crate) fn start_of<'a>(exercise: &'a Exercise, token: &Token) -> Option<Box<dyn Start + 'a>> {
+    let play = match token.schedule {
+        _ if is_play(token) => token::read(exercise, token).ok()?,
+        RunId::Drawn { .. } => Play { start: Some(token.clone()), moves: Vec::new(), until_ms: 0 },
+        RunId::Spelled(_) => Play { start: None, moves: Vec::new(), until_ms: 0 },
+    };
+    Some(PreparedPlay::new(exercise, play).ok()?.start)
+}
+
+/// The events of the play that a token stands for.
+pub(crate) fn trace_of(exercise: &Exercise, token: &Token) -> Option<Trace> {
+    Some(PreparedPlay::new(exercise, token::read(exercise, token).ok()?).ok()?.run(&mut || {}).trace)
 }
 
 /// A play, for a printed test.

@@ -104,6 +104,13 @@ pub(super) fn source_of(at_ms: u64, who: Who, loss: Loss, for_ms: u64) -> Source
     Source::Aimed(explore::data::digest(&(at_ms, who, loss, for_ms)))
 }
 
+impl<A: fmt::Display> Aimed<A> {
+    /// The id by which a trace refers to the requests of an [`Act::Ask`].
+    pub(super) fn source_of_requests(&self) -> Source {
+        Source::Aimed(explore::data::digest(&(self.who, self.to_string())))
+    }
+}
+
 impl fmt::Display for Who {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -119,8 +126,14 @@ impl fmt::Display for Who {
 impl<A: fmt::Display> fmt::Display for Aimed<A> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Aimed { at_ms, who, act } = self;
-        write!(out, "at {at_ms} ms {who} ")?;
-        match act {
+        write!(out, "at {at_ms} ms {who} {act}")
+    }
+}
+
+/// The predicate of a sentence whose subject is the target.
+impl<A: fmt::Display> fmt::Display for Act<A> {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
             Act::Ask { ask, times: 1, .. } => ask.fmt(out),
             Act::Ask { ask, times, every_ms: 0 } => write!(out, "{ask}, {times} times at once"),
             Act::Ask { ask, times, every_ms } => write!(out, "{ask}, {times} times, every {every_ms} ms"),

@@ -304,7 +304,7 @@ impl<X: Workload> Recorder<X> {
 
     /// Carries out the entry with this index, whose time has come.
     fn step(&mut self, index: u64, schedule: &Schedule<X>, event: EventId, world: &mut World<X>) {
-        let Aimed { at_ms, who, act } = match &schedule.entries[index as usize] {
+        let aimed @ Aimed { at_ms, who, act } = match &schedule.entries[index as usize] {
             Entry::Ask { node, ask, .. } => return self.ask(index, (*node, ask), event, world),
             Entry::Aimed(aimed) => aimed,
             Entry::Fault(_) => unreachable!("faults wake nobody"),
@@ -318,7 +318,17 @@ impl<X: Workload> Recorder<X> {
         let nodes = self.resolve_targets(*who, world);
         match act {
             _ if nodes.is_empty() => self.waiting.push(index),
-            Act::Ask { ask, .. } => nodes.iter().for_each(|node| self.ask(index, (*node, ask), event, world)),
+            Act::Ask { ask, .. } => {
+                for node in nodes {
+                    let next = self.request_facts.len();
+                    self.ask(index, (node, ask), event, world);
+                    // The workload may have put the request off, or have sent it to another node.
+                    let asked = self.request_facts.get(next).map(|fact| self.history.facts[*fact].node);
+                    if self.history.is_told && asked == Some(node) {
+                        world.record_aimed_request(aimed.source_of_requests(), node);
+                    }
+                }
+            }
             Act::Lose { loss, for_ms } => {
                 let others: Vec<NodeId> = world.nodes().filter(|node| !nodes.contains(node)).collect();
                 let faults = loss.faults(&nodes, &others, Span::new(now_ms, now_ms + for_ms));
@@ -412,7 +422,9 @@ impl<X: Workload> Recorder<X> {
         }
         if self.history.is_told {
             let before = self.history.view(node, self.history.facts.len());
-            for (tone, words) in X::news(before, &view) {
+            let is_crash = |it: &TimedFact<X>| it.node == node && matches!(it.fact, Fact::Crashed);
+            let has_restarted = before.is_none() && self.history.facts.iter().any(is_crash);
+            for (tone, words) in if has_restarted { X::news_after_restart(&view) } else { X::news(before, &view) } {
                 event = world.note(node, tone, words);
             }
         }

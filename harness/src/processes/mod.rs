@@ -18,6 +18,7 @@
 //! - `cluster`: what all worlds of nodes have in common ([`Cluster`]), for exercises that need their own world.
 //! - `playground`: what a player may do to such nodes, and what is judged then ([`Playground`]); `steered`: plays the
 //!   moves; `move_recorder`: records a run with moves, for plays and for tests.
+//! - `scripted`: makes and judges the calls of a [short run](crate::short_run).
 //! - [`answer_kinds`]: which kind of answer a request asks for, in every run.
 //! - [`linearizable`]: nodes that look to their clients like one object.
 //! - [`evidence`]: what may have happened in a world.
@@ -39,6 +40,7 @@ pub mod ordinary;
 mod playground;
 mod schedule;
 mod script;
+mod scripted;
 mod steered;
 mod steps;
 #[cfg(test)]
@@ -61,6 +63,7 @@ pub use playground::{Allow, Menu, NO_PAUSES, Playground, no_verdict};
 pub(crate) use schedule::NEVER_MS;
 pub use schedule::{Entry, Run};
 pub use script::{Limited, Limits, Script, WALL_START_MS};
+pub(crate) use scripted::Scripted;
 pub(crate) use steered::Steerable;
 pub use workload::{History, Scenarios, Schedule, Sends, Step, Workload};
 

@@ -4,12 +4,14 @@
 //! A *play* is a run that a person steers with *moves*, such as crashing a node. A *token* is a short text that names a
 //! run, so that it can be replayed.
 
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use explore::data::{self, AsData};
 use explore::{Detail, Evidence, Token, TokenError, Trial, Verdict};
 use report::play::{Act, DownLinks, Move};
+use sim::codec::Codec;
 use sim::trigger::Trigger;
 use sim::{NodeId, Seed, World};
 
@@ -18,12 +20,15 @@ use super::cluster::{self, Cluster};
 use super::move_recorder::{MoveRecorder, request_entry};
 use super::playground::{Allow, Menu, Playground, verdict_of};
 use super::schedule::Entry;
-use super::workload::{History, Schedule, Workload};
+use super::scripted::Scripted;
+use super::workload::{History, Schedule, Step, Workload};
 use crate::exercise::PromiseTest;
 use crate::exercise::trigger_world::{self, TriggerWorld};
 use crate::exercise::world::Rule;
 use crate::panics;
 use crate::play::{Aim, Deadline, PlayBounds, Playable, Start, Steered};
+use crate::short_run::Stages;
+use crate::short_run::script::{Breach, Script};
 use crate::simulation::printed::{self, Printed};
 
 /// Everything that a play needs of an exercise: its nodes, its promises, and the moves that it allows.
@@ -103,6 +108,10 @@ impl<X: Workload> Playable for Steerable<X> {
         self.deadlines.iter().map(|(name, (deadline, _))| (*name, *deadline)).collect()
     }
 
+    fn short_runs(&self) -> Option<(Stages, &'static [usize])> {
+        Some((X::SHORT_RUNS?, X::FEWER_NODES))
+    }
+
     fn limits(&self) -> &'static str {
         self.playground.limits
     }
@@ -151,6 +160,11 @@ impl<X: Workload> StartSchedule<'_, X> {
         entries
     }
 
+    fn asks(&self, moves: &[Move]) -> Vec<X::Ask> {
+        let ask = |entry| if let Entry::Ask { ask, .. } = entry { Some(ask) } else { None };
+        self.requests(moves).into_iter().filter_map(ask).collect()
+    }
+
     /// Makes each move at its time, and records its result. That is the index of its first event, or why it had no
     /// effect. `aim` may rewrite a move just before it is made, given the acts that are possible then.
     fn record(
@@ -184,6 +198,13 @@ impl<X: Workload> StartSchedule<'_, X> {
         recorder.run_until(until_us, world, |_| false);
         recorder.finish(last_move_us, world)
     }
+}
+
+/// The index of the text that shares the most words with `wanted`, and has the fewest others.
+fn most_like(wanted: &str, texts: Vec<String>) -> Option<u32> {
+    let words = |text: &str| -> BTreeSet<String> { text.split(|c: char| !c.is_alphabetic()).map(Into::into).collect() };
+    let wanted = words(wanted);
+    (0..).zip(texts).min_by_key(|(_, text)| words(text).symmetric_difference(&wanted).count()).map(|(item, _)| item)
 }
 
 impl<X: Workload> Start for StartSchedule<'_, X> {
@@ -227,8 +248,7 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
         if self.has_triggered_rules {
             return None;
         }
-        let ask = |entry| if let Entry::Ask { ask, .. } = entry { Some(ask) } else { None };
-        let asks: Vec<X::Ask> = self.requests(moves).into_iter().filter_map(ask).collect();
+        let asks = self.asks(moves);
         let mut sorted = self.schedule.clone();
         sorted.entries.sort_by_key(printed::planned_ms);
         // The order of the entries decides which of two events at the same instant comes first.
@@ -237,6 +257,28 @@ impl<X: Workload> Start for StartSchedule<'_, X> {
         let is_the_same = fingerprint(&sorted) == fingerprint(&self.schedule);
         let schedule = if is_the_same { &sorted } else { &self.schedule };
         Printed::of::<X>(self.seed.seed(), schedule, &(self.of.playground.start)(), &asks)
+    }
+
+    fn run_script(&self, script: &Script, detail: Detail) -> Option<Breach> {
+        // An exercise without short runs does not compile the code for them.
+        if const { X::SHORT_RUNS.is_none() } {
+            return None;
+        }
+        let Steerable { clients, playground, .. } = self.of;
+        Scripted { clients, playground, schedule: &self.schedule }.run(script, detail)
+    }
+
+    fn item_like(&self, earlier: &[Move], node: NodeId, request: &[u8]) -> Option<u32> {
+        if const { X::SHORT_RUNS.is_none() } {
+            return None;
+        }
+        let wanted = X::Input::from_bytes(request)?.to_string();
+        let history = History::new(self.schedule.setup.clone());
+        let text = |(_, ask): (_, X::Ask)| match X::step(&ask, node, &history) {
+            Step::Ask(request) | Step::At(_, request) | Step::Repeat { request, .. } => request.to_string(),
+            Step::Lie(_) | Step::Wait | Step::Skip => String::new(),
+        };
+        most_like(&wanted, self.menu(node, &self.asks(earlier)).into_iter().map(text).collect())
     }
 
     fn check(&self) -> (Trial, Vec<DownLinks>) {

@@ -9,16 +9,21 @@
 use std::fmt;
 
 use explore::Resolved;
+use render::explain::list_in_words;
 use sim::disk::Keep;
+use sim::fault::MergedFault;
 use sim::fault_log::{FaultEffect, Source};
-use sim::{Fault, Trace, When};
+use sim::{Fault, NodeId, Trace, When};
 
 use super::aimed::{Act, Aimed, Loss, Who, source_of};
 use super::schedule::Entry;
 use crate::tell::late_copies;
 
-/// The actual effect of an entry of the schedule. A request that has reached its node stays as it is, and so does
-/// everything in a quiet trace.
+/// If an aimed entry has asked more nodes than this in turn, their order is left out.
+const MAX_TURNS: usize = 3;
+
+/// The actual effect of an entry of the schedule. A request that has reached the node that it names stays as it is,
+/// and so does everything in a quiet trace.
 pub(super) fn resolved<A: fmt::Display>(entry: &Entry<A>, trace: &Trace) -> Option<Resolved> {
     match *entry {
         _ if trace.is_quiet() => return None,
@@ -26,25 +31,59 @@ pub(super) fn resolved<A: fmt::Display>(entry: &Entry<A>, trace: &Trace) -> Opti
             let text = format!("{node} is down, and misses this request: {entry}");
             return Some(Resolved::Fired { at_ms, text, is_ignored: true });
         }
-        Entry::Ask { .. } | Entry::Aimed(Aimed { act: Act::Ask { .. }, .. }) => return None,
+        Entry::Ask { .. } => return None,
+        Entry::Aimed(ref aimed @ Aimed { act: Act::Ask { .. }, .. }) => return aimed_requests(aimed, trace),
         Entry::Aimed(_) | Entry::Fault(_) => {}
     }
     let effects: Vec<&FaultEffect> = happened(trace).filter(|effect| comes_from(effect, entry)).collect();
     let Some(first) = effects.first() else { return Some(Resolved::NeverFired) };
     let text = match entry {
         Entry::Aimed(Aimed { who, act: Act::Lose { loss, .. }, .. }) => aimed_text(*who, *loss, &effects),
+        _ if is_merged(first, &trace.merged_faults()) => String::new(),
         _ => first.happened.to_string(),
     };
     Some(Resolved::Fired { at_ms: start_ms(first, trace), text, is_ignored: effects.iter().all(|it| it.is_idle()) })
 }
 
-/// The faults that the workload has [added](super::Workload::played) to these entries, and its late copies.
+/// The requests of an entry that names a role, with the nodes that had this role.
+fn aimed_requests<A: fmt::Display>(aimed: &Aimed<A>, trace: &Trace) -> Option<Resolved> {
+    let Aimed { who: who @ (Who::Leader | Who::Follower | Who::Anybody(_)), act, .. } = aimed else { return None };
+    let source = aimed.source_of_requests();
+    let requests = trace.faults.aimed_requests.iter().filter(|request| request.source == source);
+    let at_ms = requests.clone().next()?.at_us / 1_000;
+    let nodes = in_turn(requests.map(|request| request.node).collect());
+    Some(Resolved::Fired { at_ms, text: format!("at {at_ms} ms {who} ({nodes}) {act}"), is_ignored: false })
+}
+
+/// `n1`, `n1, then n3`, or `n1, n2 and n3 by turns`.
+fn in_turn(mut nodes: Vec<NodeId>) -> String {
+    nodes.dedup();
+    if nodes.len() <= MAX_TURNS {
+        return nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", then ");
+    }
+    nodes.sort_unstable();
+    nodes.dedup();
+    format!("{} by turns", list_in_words(&nodes))
+}
+
+/// The lines that belong to none of these entries alone: the faults that the workload has
+/// [added](super::Workload::played), those that are alike on several links, and the late copies.
 pub(super) fn implied_faults<A>(entries: &[Entry<A>], trace: &Trace) -> Vec<(u64, String)> {
     let is_implied = |effect: &&FaultEffect| {
         matches!(effect.source, Source::Entry | Source::Aimed(_)) && !entries.iter().any(|it| comes_from(effect, it))
     };
-    let added = happened(trace).filter(is_implied).map(|effect| (start_ms(effect, trace), effect.happened.to_string()));
-    added.chain(late_copies::steps(trace)).collect()
+    let mut merged = trace.merged_faults();
+    // An aimed entry has one line for all its faults already.
+    merged.retain(|fault| fault.effects[0].source == Source::Entry || is_implied(&fault.effects[0]));
+    let added = happened(trace).filter(|effect| is_implied(effect) && !is_merged(effect, &merged));
+    let added = added.map(|effect| (start_ms(effect, trace), effect.happened.to_string()));
+    let first_ms = |fault: &MergedFault| fault.effects.iter().map(|effect| start_ms(effect, trace)).min();
+    let merged_lines = merged.iter().filter_map(|fault| Some((first_ms(fault)?, fault.to_string())));
+    added.chain(merged_lines).chain(late_copies::steps(trace)).collect()
+}
+
+fn is_merged(effect: &FaultEffect, merged: &[MergedFault]) -> bool {
+    merged.iter().any(|fault| fault.effects.contains(&effect))
 }
 
 fn happened(trace: &Trace) -> impl Iterator<Item = &FaultEffect> {
@@ -97,4 +136,17 @@ fn aimed_text(who: Who, loss: Loss, effects: &[&FaultEffect]) -> String {
 
 fn keeps_writes(effect: &&FaultEffect) -> bool {
     !matches!(effect.happened, Fault::Crash { keep: Keep::Nothing, .. })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_nodes_of_a_role_are_named_in_their_order_if_they_are_few() {
+        let named = |indices: &[usize]| in_turn(indices.iter().copied().map(NodeId::new).collect());
+        assert_eq!(named(&[2, 2]), "n3");
+        assert_eq!(named(&[2, 2, 0, 2]), "n3, then n1, then n3");
+        assert_eq!(named(&[2, 0, 2, 1]), "n1, n2 and n3 by turns");
+    }
 }

@@ -23,6 +23,7 @@ use super::fact::TimedFact;
 use super::schedule::{Entry, Run};
 use crate::exercise::Scenario;
 use crate::play::PlayBounds;
+use crate::short_run::Stages;
 use crate::simulation::Source;
 
 /// A schedule for nodes with this workload.
@@ -220,6 +221,24 @@ pub trait Workload: Protocol<Input: Clone, View: PartialEq, Wire: Clone> {
     fn shorten(_ask: &mut Self::Ask, _parts: usize) -> bool {
         false
     }
+
+    // Short runs.
+
+    /// Lets a [short run](crate::short_run) tell a broken invariant of the stages up to that of its check. It leaves out any messages, timers, requests
+    /// and crashes of a failing run, as far as the playground allows.
+    const SHORT_RUNS: Option<Stages> = None;
+
+    /// Whether the stage with this number, from 1, allows a short run. It may ask more of clients or of faults than the
+    /// playground does.
+    fn allows_short_run(_history: &History<Self>, _stage: usize) -> bool
+    where
+        Self: Sized,
+    {
+        true
+    }
+
+    /// Gives the requests of a short run [smaller numbers](crate::short_run::lower).
+    fn renumber(_requests: &mut [Self::Input]) {}
 }
 
 /// The clients' action when an [`Entry::Ask`] is due.

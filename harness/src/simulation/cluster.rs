@@ -21,7 +21,8 @@ use super::timeline::At;
 use crate::exercise::Exercise;
 use crate::panics::Panic;
 use crate::play::Excess;
-use crate::processes::{self, NEVER_MS, Steerable, Workload};
+use crate::processes::{self, NEVER_MS, Scripted, Steerable, Workload};
+use crate::short_run::{Failed, ShortRun};
 use crate::tell::{self, CheckRun, Medium};
 
 const BY_HAND: &str =
@@ -248,8 +249,8 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             copy.script.until_us = schedule.setup.end_ms * 1_000;
             copy.execute(|_, _| ());
         }
-        let trial =
-            processes::play(&self.exercise.clients, *seed, schedule, Vec::new(), Detail::Story).judge(test.rule);
+        let play = || processes::play(&self.exercise.clients, *seed, schedule, Vec::new(), Detail::Story);
+        let trial = with_calls(play).judge(test.rule);
         if trial.outcome != Outcome::Kept {
             panic!("{}", self.story(promise, trial, schedule.entries.iter().map(ToString::to_string).collect()));
         }
@@ -304,7 +305,8 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
     #[track_caller]
     fn fail(&self, by_promises: bool, earlier_panic: Option<Panic>) -> ! {
         let (script, in_shrinking) = if self.shrinks { self.shrunk(by_promises) } else { (self.script.clone(), None) };
-        let Judged { trial, steps, panic: shown, .. } = execution::judge(&self.exercise, &script, by_promises);
+        let Judged { trial, steps, panic: shown, .. } =
+            with_calls(|| execution::judge(&self.exercise, &script, by_promises));
         let mut text = self.story("your_code_runs_to_the_end", trial, steps);
         if let Some(panic) = earlier_panic.as_ref().filter(|_| earlier_panic != shown) {
             text += &format!("The test has also met this panic: {}\n", panic.describe());
@@ -327,11 +329,32 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         X::PLAY_BOUNDS.first_excess(&made, &max_crashes, self.script.until_us)
     }
 
+    /// The short run of a trial that breaks a promise of the contract. An invariant of the test has none, because it may
+    /// rely on the faults that the test leaves out.
+    fn short_run(&self, promise: &str, trial: &Trial) -> Option<ShortRun> {
+        let Steerable { clients, playground, tests, .. } = &*self.exercise;
+        let Outcome::Broken(violation) = &trial.outcome else { return None };
+        let is_own = self.script.invariants.iter().any(|(name, _)| Some(*name) == violation.promise);
+        if const { X::SHORT_RUNS.is_none() } || self.has_whole_story || is_own {
+            return None;
+        }
+        // Only `assert_as_in_check` names a promise of the exercise.
+        let promise = Some(promise).filter(|name| tests.iter().any(|test| test.name == *name));
+        let invariants = playground.promises.iter().map(|(name, _)| *name).collect();
+        let failed =
+            Failed { violation, trace: &trial.trace, stages: X::SHORT_RUNS?, invariants, check: promise, promise };
+        let scripted = Scripted { clients, playground, schedule: &self.script.schedule };
+        let shrink = || ShortRun::of(failed, &[], &mut |script, detail| scripted.run(script, detail), &mut |_| {});
+        sim::inspect::redirected(|_| {}, shrink)
+    }
+
     /// The text of a failed run. `promise` is its title, unless the rule names another.
     pub(super) fn story(&self, promise: &str, trial: Trial, steps: Vec<String>) -> String {
+        let short = self.short_run(promise, &trial);
         let Trial { outcome, trace, .. } = trial;
-        let promise =
-            if let Outcome::Broken(violation) = &outcome { violation.promise.unwrap_or(promise) } else { promise };
+        let violation = if let Outcome::Broken(violation) = &outcome { Some(violation) } else { None };
+        let violation = short.as_ref().map(|short| &short.breach.violation).or(violation);
+        let promise = violation.and_then(|violation| violation.promise).unwrap_or(promise);
         let schedule = RunId::Spelled(String::new());
         let failure = Failure { schedule, entries_before: steps.len(), entries: steps, trace };
         let finding = match outcome {
@@ -345,6 +368,9 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             medium: Medium::default(),
         };
         let mut result = tell::check_report(promise, &context, CheckRun::of((finding, 1))).result;
+        if let Some(short) = &short {
+            result = tell::with_short_story(result, &context, short).result;
+        }
         result.replay = None;
         let replay =
             if self.has_whole_story { "" } else { "For a replay with all events, add `.with_whole_story()`.\n" };
@@ -355,4 +381,9 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
             .map_or_else(String::new, |excess| format!("Correct code may fail this test, because {excess}.\n"));
         format!("{}\n{}{caution}{excess}{replay}", sanitize(&sentence(promise)), tell::as_plain_text(&result, ""))
     }
+}
+
+/// Makes a run whose calls are recorded, so that it can be shortened.
+fn with_calls<T>(run: impl FnOnce() -> T) -> T {
+    sim::inspect::near(sim::EventId(0), run)
 }

@@ -37,9 +37,12 @@ fn with_verbs(exercise: &Exercise, token: &Token, sim: &str) -> Option<(Printer,
 }
 
 /// The source of a test that makes the run of this token. `types` are the learner's, as the exercise takes them.
-pub(crate) fn as_test(exercise: &Exercise, token: &Token, types: &str) -> String {
+/// `short` is the token of the play that makes its short run, which is printed instead if verbs can say it.
+pub(crate) fn as_test(exercise: &Exercise, token: &Token, short: Option<&Token>, types: &str) -> String {
     let module = format!("{}::{}", exercise.chapter, exercise.id);
-    let (printer, lines) = with_verbs(exercise, token, &format!("{module}::sim::<{types}>")).unwrap_or_else(|| {
+    let sim = format!("{module}::sim::<{types}>");
+    let printed = short.into_iter().chain([token]).find_map(|token| with_verbs(exercise, token, &sim));
+    let (printer, lines) = printed.unwrap_or_else(|| {
         let printer = Printer::default();
         // The token of a mutant or of a variant of the solution has that program's name in place of the exercise's.
         let token = Token { exercise: exercise.id.to_owned(), ..token.clone() };

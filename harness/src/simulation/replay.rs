@@ -47,7 +47,10 @@ pub fn assert_replay(exercise: &Exercise, token: &str) {
         Err(_) if is_measured => result_alone(&number).unwrap_or(result),
         _ => result,
     };
-    assert!(result.holds(), "{}", tell::as_plain_text(&result, ""));
+    if !result.holds() {
+        let short = sim::inspect::redirected(|_| {}, || exercise.with_short_story(&result, &mut |_| {}));
+        panic!("{}", tell::as_plain_text(&short.unwrap_or(result), ""));
+    }
 }
 
 fn report_and_exit(result: CheckResult) -> ! {

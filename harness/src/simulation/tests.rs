@@ -333,7 +333,7 @@ fn a_generated_run_is_printed_in_the_order_of_time_and_fails_as_its_token_does()
     let token = result.replay.unwrap();
     // The seed of a run is derived from its index, which is the second number of its token.
     let seed = sim::Seed::new(1).part("counts_grow", token.split('.').nth(1).unwrap().parse().unwrap()).seed();
-    let printed = export::as_test(&wrong, &token.parse().unwrap(), "Node");
+    let printed = export::as_test(&wrong, &token.parse().unwrap(), None, "Node");
     let lines: Vec<&str> = printed.lines().map(str::trim).collect();
     assert_eq!(
         lines[..5],
@@ -374,7 +374,7 @@ fn counts_grow() {
     sim.assert_promises();
 }
 ";
-    assert_eq!(export::as_test(&exercise, &answer.token.parse().unwrap(), "Node"), expected);
+    assert_eq!(export::as_test(&exercise, &answer.token.parse().unwrap(), None, "Node"), expected);
 }
 
 /// Each statement is run, and its text is compared with what is printed for the entry that it has planned.

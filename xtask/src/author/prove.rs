@@ -360,9 +360,7 @@ fn run_specimens(
     let graded = |runs: &[(&Specimen, u64)]| {
         let job = |(specimen, seed): &(&Specimen, u64)| {
             let program = build_result.program.as_deref().expect("there is a program as long as something compiles");
-            let witnesses = compiled.iter().filter(|other| other.is_witness_for(specimen));
-            let witnesses: Vec<&str> = witnesses.map(|other| other.guest.name.as_str()).collect();
-            let job = job(context, specimen, effort.extent(specimen, *seed), &witnesses, program, *seed);
+            let job = job(context, specimen, effort.extent(specimen, *seed), &compiled, program, *seed);
             Some(with_plays(context, specimen, effort.plays, job))
         };
         grade::run_all(&runs.iter().map(job).collect::<Vec<_>>(), meter)
@@ -394,12 +392,12 @@ fn run_specimens(
     Ok(results)
 }
 
-/// The job for a specimen.
+/// The job for a specimen. Those of the `others` that are correct where it is wrong must survive its failures.
 fn job(
     context: &Context,
     specimen: &Specimen,
     extent: Extent,
-    witnesses: &[&str],
+    others: &[&Specimen],
     program: &std::path::Path,
     seed: u64,
 ) -> Job {
@@ -413,7 +411,14 @@ fn job(
         Kind::Stage(name) => exercise.stage(name).map(|it| it.checks_up_to().map(|check| check.name.clone()).collect()),
         _ => None,
     };
-    let witnesses = witnesses.iter().flat_map(|name| ["--witness".to_owned(), (*name).to_owned()]);
+    let witnesses = others.iter().filter(|other| other.is_witness_for(specimen));
+    let witnesses = witnesses.flat_map(|other| ["--witness".to_owned(), other.guest.name.clone()]);
+    let is_told = seed == 1 && specimen.mutant().is_some();
+    let stage_witnesses = exercise.checks.iter().filter(|_| is_told).filter_map(|check| {
+        let stage = Kind::Stage(exercise.stage_of(&check.name)?.stage.name.clone());
+        let witness = others.iter().find(|it| it.kind == stage && it.guest.exercise == exercise.id)?;
+        Some(["--stage-witness".to_owned(), format!("{}={}", check.name, witness.guest.name)])
+    });
     let width = (seed == 1).then(|| ["--width".to_owned(), grade::drawing_width(&context.plain()).to_string()]);
     Job {
         program: program.to_owned(),
@@ -425,7 +430,8 @@ fn job(
         options: (["--seed".to_owned(), seed.to_string()].into_iter())
             .chain((seed > 1 && specimen.mutant().is_none()).then(|| "--drawn".to_owned()))
             .chain(width.into_iter().flatten())
-            .chain((seed == 1 && specimen.mutant().is_some()).then(|| "--audit".to_owned()))
+            .chain(["--audit", "--short"].into_iter().filter(|_| is_told).map(str::to_owned))
+            .chain(stage_witnesses.flatten())
             .chain((specimen.kind == Kind::Solution).then(|| "--coverage".to_owned()))
             .chain(witnesses)
             .collect(),

@@ -85,6 +85,7 @@ fn load_progress(context: &Context, meter: &Meter) -> Progress {
 
 fn request<'c>(context: &Context, args: &CheckArgs, selection: Selection<'c>, source: Source) -> Request<'c> {
     Request {
+        whole: false,
         deep: args.deep,
         stops: !args.all && !args.json,
         seed: args.seed,

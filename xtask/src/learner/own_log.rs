@@ -30,8 +30,18 @@ pub fn run(context: &Context, args: &CheckArgs, selection: &Selection<'_>, sourc
         let deep = args.deep;
         let seed = args.seed;
         let width = (!args.json).then(|| grade::drawing_width(context));
-        let request =
-            Request { selection, source, deep, stops: false, seed, own_log, replay: None, stories: None, width };
+        let request = Request {
+            selection,
+            source,
+            deep,
+            stops: false,
+            seed,
+            own_log,
+            replay: None,
+            stories: None,
+            width,
+            whole: false,
+        };
         let summary = grade::grade(context, &request, &meter)?;
         meter.clear();
         Ok(summary)

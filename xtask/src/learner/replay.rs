@@ -1,4 +1,4 @@
-//! `cargo xtask replay`: a failing schedule once more, with its whole diagram.
+//! `cargo xtask replay`: a failing run once more, with nothing folded.
 
 use report::{CheckStatus, ExerciseResult};
 
@@ -26,7 +26,7 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     let replay = Some(token.to_owned());
     // A whole run does not fit a screen anyway.
     let width = Some(context.paint.columns().map_or(report::DRAWING_WIDTH, |_| grade::drawing_width(context)));
-    let request = Request { own_log, replay, stories, width, ..Request::new(selection, source) };
+    let request = Request { own_log, replay, stories, width, whole: args.whole, ..Request::new(selection, source) };
     let meter = Meter::new();
     let summary = grade::grade(context, &request, &meter)?;
     meter.clear();
@@ -44,7 +44,15 @@ pub fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure> {
     let text = match exercise.checks.first() {
         Some(check) if check.status == CheckStatus::Holds => {
             let what = if old_token.is_some() { "Every run of the check" } else { "This schedule" };
-            format!("{}: {}\n\n{what} keeps the promise now.\n", exercise.id, report::text::sentence(&check.name))
+            let work = old_token.is_none().then(|| Work::read(context, &request));
+            let diagram = work.map(|work| work.into_diagram(context, &meter)).transpose()?.flatten();
+            meter.clear();
+            let diagram = diagram.map_or_else(String::new, |it| format!("\n{}", context.paint.text(&it, "  ")));
+            format!(
+                "{}: {}\n{diagram}\n{what} keeps the promise now.\n",
+                exercise.id,
+                report::text::sentence(&check.name)
+            )
         }
         Some(check) => show::story(context, exercise, check),
         None => show::details(context, exercise),

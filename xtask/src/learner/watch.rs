@@ -507,6 +507,7 @@ fn request<'c>(context: &'c Context, targets: &[String]) -> Result<Request<'c>, 
     let selection = target::select(&context.course, targets)?;
     let stories = stories::folder(context, &Source::Exercises, None);
     Ok(Request {
+        whole: false,
         selection,
         source: Source::Exercises,
         deep: false,

@@ -51,8 +51,8 @@ pub(super) fn within(context: &Context, id: &str, check: &CheckResult, room: usi
         let _ = writeln!(out, "  {} {}", paint.dim("found by the check:"), sentence(&check.name));
     }
     let happened = check.counterexample.as_ref().map_or("", |example| example.happened.as_str());
-    let message = Some(check.message.as_str()).filter(|message| *message != happened);
-    for paragraph in [happened].into_iter().chain(message).filter(|text| !text.is_empty()) {
+    // The message is about the whole run, and the story may be about a short one.
+    if let Some(paragraph) = [happened, &check.message].into_iter().find(|text| !text.is_empty()) {
         let _ = write!(out, "\n{}", wrapped(paint, paragraph, "  "));
     }
     let pointers = pointers(context, id, check);

@@ -219,8 +219,18 @@ mod stages {
         let replay = None;
         let stories = None;
         let width = None;
-        let request =
-            Request { selection, source, deep: false, stops: true, seed, own_log: false, replay, stories, width };
+        let request = Request {
+            selection,
+            source,
+            deep: false,
+            stops: true,
+            seed,
+            own_log: false,
+            replay,
+            stories,
+            width,
+            whole: false,
+        };
         let score = Score::of(&context.course, &now, &empty_sources());
         super::summary(&context, &request, &summary, Some(&Standing { earlier, now, score }))
     }

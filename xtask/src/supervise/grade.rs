@@ -8,11 +8,12 @@
 
 use std::path::PathBuf;
 
-use report::{ExerciseStatus, Summary};
+use report::{ExerciseStatus, Summary, Text};
 
 use crate::build::programs::Programs;
 use crate::course::source::Source;
 use crate::course::{scan, stories, target};
+use crate::supervise::Outcome;
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
 
@@ -77,16 +78,34 @@ impl<'c> Work<'c> {
     ///
     /// # Errors
     /// If the course itself does not compile.
-    pub fn into_test(mut self, context: &Context, meter: &Meter) -> Result<Option<String>, Failure> {
+    pub fn into_test(self, context: &Context, meter: &Meter) -> Result<Option<String>, Failure> {
+        let options = |entry: &Entry<'_>| vec!["--as-test".to_owned(), entry.wanted.exercise.types.join(", ")];
+        Ok(self.replay_with(context, meter, options)?.and_then(|outcome| outcome.test))
+    }
+
+    /// As [`into_test`](Work::into_test), for the diagram of a run that passes.
+    ///
+    /// # Errors
+    /// If the course itself does not compile.
+    pub fn into_diagram(self, context: &Context, meter: &Meter) -> Result<Option<Text>, Failure> {
+        Ok(self.replay_with(context, meter, |_| vec!["--draw".to_owned()])?.and_then(|outcome| outcome.passing_run))
+    }
+
+    fn replay_with(
+        mut self,
+        context: &Context,
+        meter: &Meter,
+        options: impl Fn(&Entry<'_>) -> Vec<String>,
+    ) -> Result<Option<Outcome>, Failure> {
         let programs = Programs::new(context);
         build::compile(context, self.request, &mut self.chapters, &programs, meter)?;
         let job = |entry: &Entry<'_>| {
             let mut job = run::job(context, self.request, entry)?;
-            job.options.extend(["--as-test".to_owned(), entry.wanted.exercise.types.join(", ")]);
+            job.options.extend(options(entry));
             Some(job)
         };
         let jobs: Vec<_> = self.chapters.iter().flat_map(|(_, entries)| entries).map(job).collect();
-        Ok(run_all(&jobs, meter)?.into_iter().flatten().find_map(|outcome| outcome.test))
+        Ok(run_all(&jobs, meter)?.into_iter().flatten().next())
     }
 
     /// As [`Work::grade`]. If one exercise was asked for and passes, its program is kept for a deep check.

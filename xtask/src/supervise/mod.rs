@@ -19,7 +19,7 @@ use std::time::Duration;
 use report::coverage::Searched;
 use report::play::Answer;
 use report::probe::{Flaw, Probe};
-use report::{CheckResult, CheckStatus};
+use report::{CheckResult, CheckStatus, Text};
 
 use crate::course::Budget;
 use crate::system::priority::Priority;
@@ -93,8 +93,19 @@ pub struct Outcome {
     pub flaws: Vec<Flaw>,
     /// The source of a test that makes the same run, if the job replayed a token and asked for that.
     pub test: Option<String>,
+    /// The failures for which a short run was looked for, each with the story of its whole run.
+    pub whole_failures: Vec<CheckResult>,
+    /// The diagram of a replayed run that passes, if the job asked for that.
+    pub passing_run: Option<Text>,
     /// What is left of [`Job::time`]. If that is zero, checks may be undecided for this reason alone.
     pub time_left: Option<Duration>,
+}
+
+impl Outcome {
+    /// The result of a check with the story of its whole run, if it is told by a short one.
+    pub fn whole_failure(&self, told: &CheckResult) -> Option<&CheckResult> {
+        self.whole_failures.iter().find(|whole| whole.name == told.name && whole.counterexample != told.counterexample)
+    }
 }
 
 /// Somebody who waits for a job, and may lose interest in some of its checks.
@@ -219,6 +230,10 @@ impl<'w> State<'w> {
         let between = running.is_none();
         let next = left.iter().find(|name| !self.results.contains_key(*name)).cloned();
         let Some(name) = running.or(next) else { return };
+        // What the code does while a short run is looked for changes no verdict.
+        if let Some(failure) = self.outcome.whole_failures.iter().find(|failure| failure.name == name) {
+            return self.record(failure.clone());
+        }
         if let Some(why) = cause::machine_failure(&end, &run.last_output, run.fault.as_deref(), job.apart) {
             if end == End::Starved {
                 self.faults = TRIES;

@@ -55,6 +55,14 @@ impl Program {
     pub fn play(&self, request: &Request) -> Result<Answer, Failure> {
         with(&self.path, &self.exercise, self.budget, request)
     }
+
+    /// As [`play`](Program::play). A failure without moves becomes the play of its short run, if moves can express that.
+    ///
+    /// # Errors
+    /// As [`play`](Program::play).
+    pub fn play_short_run(&self, request: &Request) -> Result<Answer, Failure> {
+        with_options(&self.path, &self.exercise, self.budget, request, &["--short"]).or_else(|_| self.play(request))
+    }
 }
 
 /// Plays a request with the exercise or guest that a grading program knows by this name.
@@ -62,6 +70,16 @@ impl Program {
 /// # Errors
 /// As [`Program::play`].
 pub fn with(program: &Path, name: &str, budget: Budget, request: &Request) -> Result<Answer, Failure> {
+    with_options(program, name, budget, request, &[])
+}
+
+fn with_options(
+    program: &Path,
+    name: &str,
+    budget: Budget,
+    request: &Request,
+    more: &[&str],
+) -> Result<Answer, Failure> {
     // Check here too, because a command line can't hold any number of moves.
     report::play::validate_moves(&request.moves).map_err(Failure::new)?;
     let job = Job {
@@ -69,7 +87,7 @@ pub fn with(program: &Path, name: &str, budget: Budget, request: &Request) -> Re
         exercise: name.to_owned(),
         checks: vec![PLAY.to_owned()],
         unlisted: false,
-        options: vec!["--play".to_owned(), request.to_json()],
+        options: ["--play", &request.to_json()].iter().chain(more).map(|option| (*option).to_owned()).collect(),
         budget,
         time: None,
         apart: false,

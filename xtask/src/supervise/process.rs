@@ -6,6 +6,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use report::CheckResult;
 use report::frame::{Decoder, Frame, Line, NONCE_ENV, OptionalFrame};
 
 use super::{Job, SLOW_RUN_FACTOR, State, Waiter};
@@ -233,14 +234,26 @@ impl Run {
     fn line(&mut self, line: &[u8], state: &mut State<'_>, on_progress: &dyn Fn(&str, u64, u64)) {
         let text = String::from_utf8_lossy(line);
         let text = text.strip_suffix('\r').unwrap_or(&text);
-        if let Some(OptionalFrame::Searched(searched)) = self.decoder.optional_frame(text) {
-            return state.outcome.searches.push(searched);
+        if let Some(frame) = self.decoder.optional_frame(text) {
+            return self.optional_frame(frame, state);
         }
         for line in self.decoder.line(text) {
             match line {
                 Line::Frame(frame) => self.frame(frame, state, on_progress),
                 Line::Printed(text) => self.print(&text),
             }
+        }
+    }
+
+    fn optional_frame(&mut self, frame: OptionalFrame, state: &mut State<'_>) {
+        match frame {
+            OptionalFrame::Searched(searched) => state.outcome.searches.push(searched),
+            OptionalFrame::Drawn(diagram) => state.outcome.passing_run = Some(diagram),
+            OptionalFrame::Failed(result) => {
+                let printed = self.current.as_ref().map(|current| current.printed.finish()).unwrap_or_default();
+                state.outcome.whole_failures.push(CheckResult { printed, ..*result });
+            }
+            _ => {}
         }
     }
 

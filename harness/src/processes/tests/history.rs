@@ -5,12 +5,13 @@
 //! "told" is an output, and "shows" is the node's *view*, its visible state: here the sum. A request that has to wait
 //! is tried again 5 ms after the next such fact. The *leader* is the first node whose sum is odd.
 
-use explore::{Outcome, Violation};
+use explore::{Outcome, Resolved, Violation};
 use sim::disk::Keep;
 use sim::{Fault, NodeId, Span, When};
 
 use super::adder::{AFTER_AN_OUTPUT, Adding, BEFORE_ANY_OUTPUT, LIE, POSTPONED, Sum, THRICE, play, run_requests};
 use crate::async_run::Played;
+use crate::processes::steps::{implied_faults, resolved};
 use crate::processes::{Act, Aimed, Clients, Cluster, Entry, Fact, History, Loss, TimedFact, Who};
 use crate::simulation::n;
 
@@ -216,4 +217,28 @@ fn a_story_lists_each_fault_as_it_has_happened() {
     assert_eq!(Vec::from_iter(entries.iter().map(text)), [paused, "None", "Some(NeverFired)", crashed]);
     assert_eq!(Cluster::implied_faults(&world, &entries, &trace), []);
     assert_eq!(Cluster::implied_faults(&world, &entries[..3], &trace), [(40, crashed.to_owned())]);
+}
+
+#[test]
+fn a_request_to_the_leader_is_listed_with_its_node_and_its_real_time() {
+    let aimed =
+        Entry::Aimed(Aimed { at_ms: 10, who: Who::Leader, act: Act::Ask { ask: Sum(4), times: 1, every_ms: 0 } });
+    let entries = vec![aimed.clone(), Entry::Ask { node: n(2), ask: Sum(1), at_ms: 33 }];
+    let trace = play(entries.clone()).judge(|_, _| Ok(())).trace;
+    let text = "at 38 ms the leader (n2) adds 4".to_owned();
+    assert_eq!(resolved(&aimed, &trace), Some(Resolved::Fired { at_ms: 38, text, is_ignored: false }));
+    // After the violation, the request must look to the shrinker as it does in the schedule.
+    let trace = play(entries).judge(|_, _| Err(Violation::default().at(sim::EventId(0)))).trace;
+    assert_eq!(resolved(&aimed, &trace), None);
+}
+
+#[test]
+fn faults_that_differ_only_in_their_links_share_a_line() {
+    let narrow = |node| Entry::Fault(Fault::Narrow { node: n(node), bytes_per_s: 5, span: Span::new(10, 20) });
+    let entries = vec![narrow(1), narrow(2)];
+    let trace = play(entries.clone()).judge(|_, _| Ok(())).trace;
+    let has_no_line = |entry| matches!(resolved(entry, &trace), Some(Resolved::Fired { text, .. }) if text.is_empty());
+    assert!(entries.iter().all(has_no_line));
+    let line = "each of n1 and n2 can send only 5 bytes a second over each link from 10 ms to 20 ms";
+    assert_eq!(implied_faults(&entries, &trace), [(10, line.to_owned())]);
 }

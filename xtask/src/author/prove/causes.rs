@@ -1,7 +1,8 @@
 //! Do stories show their causes? `cargo xtask prove --causes ID`.
 //!
 //! A mutant is an edit of correct code, so the two runs of the schedule that catches it have a first event at which they
-//! differ. This counts the mutants whose diagram, as `check` prints it into a pipe, has a row for that event.
+//! differ. This counts the mutants whose diagram, as `check` prints it into a pipe, has a row for that event. Those
+//! whose story is a short run are left out.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -15,7 +16,7 @@ use super::{Effort, Extent, compile_specimens, job, program_of_all};
 use crate::build::programs::BuildLock;
 use crate::course::{Chapter, Exercise};
 use crate::show::Measured;
-use crate::supervise::{Job, grade};
+use crate::supervise::{Job, Outcome, grade};
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
 
@@ -83,7 +84,9 @@ fn compare(
     meter: &Meter,
 ) -> Result<Vec<Story>, Failure> {
     let run = |jobs: &[Option<Job>]| -> Result<Vec<Option<CheckResult>>, Failure> {
-        Ok(grade::run_all(jobs, meter)?.into_iter().map(|outcome| outcome?.checks.pop()).collect())
+        // A short run shows all of its events.
+        let folded = |outcome: Outcome| outcome.checks.last().filter(|it| outcome.whole_failure(it).is_none()).cloned();
+        Ok(grade::run_all(jobs, meter)?.into_iter().map(|outcome| folded(outcome?)).collect())
     };
     let job_of = |mutant: &Specimen| job(context, mutant, Extent::Least, &[], program, 1);
     // A learner's check keeps pages, and so it knows the states of the nodes.

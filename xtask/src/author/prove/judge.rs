@@ -38,6 +38,9 @@ pub struct Caught {
     pub entries: Option<usize>,
     /// What `caught_by` said, its `millis` left out (zero); none if it does not compile.
     pub result: Option<CheckResult>,
+    /// The same with the story of its short run, if it has one.
+    #[serde(skip)]
+    pub short: Option<CheckResult>,
     /// That result as a person reads it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub story: Option<Measured>,
@@ -211,7 +214,9 @@ fn caught(exercise: &Exercise, mutant: &Mutant, specimen_result: &SpecimenResult
         SpecimenResult::Graded(outcomes) => outcomes.first().map(|(_, outcome)| outcome),
         SpecimenResult::Refused(_) => None,
     };
-    let result = outcome.and_then(|outcome| outcome.checks.iter().find(|check| check.name == mutant.caught_by));
+    let told = outcome.and_then(|outcome| outcome.checks.iter().find(|check| check.name == mutant.caught_by));
+    let whole = outcome.zip(told).and_then(|(outcome, told)| outcome.whole_failure(told));
+    let result = whole.or(told);
     let example = result.and_then(|result| result.counterexample.as_ref());
     Caught {
         name: mutant.name.clone(),
@@ -222,6 +227,7 @@ fn caught(exercise: &Exercise, mutant: &Mutant, specimen_result: &SpecimenResult
         entries_before: example.map(|example| example.entries_before),
         entries: example.map(|example| example.schedule.len()),
         result: result.map(|result| CheckResult { millis: 0, ..result.clone() }),
+        short: whole.and(told).cloned(),
         story: None,
     }
 }
@@ -229,9 +235,9 @@ fn caught(exercise: &Exercise, mutant: &Mutant, specimen_result: &SpecimenResult
 /// Adds the story of each mutant. Its result is left as the JSON of `check` has it.
 pub(super) fn measure_stories(context: &Context, proven: &mut Proven) {
     let plain = context.plain();
-    for Caught { result, story, .. } in &mut proven.mutants {
+    for Caught { result, short, story, .. } in &mut proven.mutants {
         let Some(result) = result.as_mut().filter(|result| !result.holds()) else { continue };
-        *story = Some(Measured::of(&plain, &proven.id, result));
+        *story = Some(Measured::of(&plain, &proven.id, short.as_ref().unwrap_or(result)));
         result.counterexample.iter_mut().for_each(|example| example.screen = report::Screen::default());
     }
 }

@@ -5,6 +5,7 @@
 use std::path::Path;
 use std::process::Command;
 
+use report::text::sentence;
 use report::{CheckResult, CheckStatus};
 
 use super::specimen::{Collection, Specimen};
@@ -22,8 +23,8 @@ struct Case<'a> {
     mutant: &'a Specimen,
     /// The promise that the token names. The test has that name.
     promise: String,
-    /// The sentence with which the test has to fail.
-    happened: String,
+    /// The test has to fail with one of these.
+    sentences: Vec<String>,
     job: Job,
 }
 
@@ -75,16 +76,21 @@ fn case<'a>(context: &Context, collection: &'a Collection<'_>, proof: &Proven, p
         else {
             return None;
         };
-        Some((mutant, token, message))
+        // The test may have other values than the short run, but it breaks the same promise.
+        let of_short_run = caught.short.iter().flat_map(|short| {
+            short.counterexample.iter().map(|it| it.happened.clone()).chain([sentence(short.promise())])
+        });
+        Some((mutant, token, [message.clone()].into_iter().chain(of_short_run).collect()))
     });
-    let (mutant, token, happened) = failures.min_by_key(|(_, token, _)| target::is_spelled_out(token))?;
+    let (mutant, token, sentences) = failures.min_by_key(|(_, token, _)| target::is_spelled_out(token))?;
     let (_, promise) = target::of_token(token)?.split_once('/')?;
     // The program knows a specimen by its own name.
     let token = token.replacen(&proof.id, &mutant.guest.name, 1);
     let mut job = job(context, mutant, Extent::Least, &[], program, 1);
     job.checks = vec![promise.to_owned()];
     job.options = vec!["--replay".to_owned(), token, "--as-test".to_owned(), collection.exercise.types.join(", ")];
-    Some(Case { mutant, promise: promise.to_owned(), happened: happened.clone(), job })
+    job.options.push("--short".to_owned());
+    Some(Case { mutant, promise: promise.to_owned(), sentences, job })
 }
 
 /// Writes the mutant with the test at its end.
@@ -101,6 +107,7 @@ fn flaw(case: &Case<'_>, guest: &Guest, program: &Path) -> Result<Option<String>
     let output = Command::new(program).args(["--exact", &test]).env("RUST_BACKTRACE", "0").output();
     let output = output.map_err(|error| Failure::new(format!("{} can't be started: {error}.", program.display())))?;
     let printed = String::from_utf8_lossy(&output.stdout);
-    let is_right = !output.status.success() && printed.contains(&case.happened);
-    Ok((!is_right).then(|| format!("does not fail with \"{}\" ({}):\n{printed}", case.happened, guest.file.display())))
+    let is_right = !output.status.success() && case.sentences.iter().any(|sentence| printed.contains(sentence));
+    Ok((!is_right)
+        .then(|| format!("does not fail with \"{}\" ({}):\n{printed}", case.sentences[0], guest.file.display())))
 }

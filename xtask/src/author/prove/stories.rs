@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::Path;
 
+use report::CheckResult;
 use report::probe::{Flaw, StoryRule};
 use serde::Serialize;
 
@@ -41,6 +42,8 @@ struct Story {
     notes: BTreeSet<String>,
     /// The story as it is printed; empty if the check holds.
     text: String,
+    /// How many steps its short run has, if it is told by one.
+    short_run_steps: Option<usize>,
 }
 
 /// What the proof has to say about the stories of an exercise that has asked for the rules.
@@ -94,27 +97,33 @@ pub fn audit(
     let build_lock = BuildLock::take(context, meter);
     let collections = exercises.iter().map(|(chapter, exercise)| specimen::collect(context, chapter, exercise));
     let collections: Vec<Collection<'_>> = collections.collect::<Result<_, _>>()?;
-    let is_needed = |it: &&Specimen| matches!(it.kind, Kind::Solution | Kind::Variant(_) | Kind::Mutant(_));
+    let is_needed =
+        |it: &&Specimen| matches!(it.kind, Kind::Solution | Kind::Variant(_) | Kind::Stage(_) | Kind::Mutant(_));
     let specimens: Vec<&Specimen> = collections.iter().flat_map(|it| &it.specimens).filter(is_needed).collect();
     let (build_result, _kept) = compile_specimens(context, build_lock, &specimens, effort, meter)?;
     let program = program_of_all(&build_result)?;
     let mutants: Vec<_> = collections.iter().flat_map(Collection::mutants).collect();
-    let job_of = |mutant: &Specimen| {
-        let witnesses = specimens.iter().filter(|other| other.is_witness_for(mutant));
-        let witnesses: Vec<&str> = witnesses.map(|other| other.guest.name.as_str()).collect();
-        Some(job(context, mutant, Extent::Least, &witnesses, program, 1))
-    };
+    let job_of = |mutant: &Specimen| Some(job(context, mutant, Extent::Least, &specimens, program, 1));
     meter.begin_step(&format!("running {} mutants", mutants.len()));
     let outcomes = grade::run_all(&mutants.iter().map(|(it, _)| job_of(it)).collect::<Vec<_>>(), meter)?;
     let story = |((specimen, mutant), outcome): (&(&Specimen, &specimen::Mutant), Option<Outcome>)| {
-        let Outcome { checks, flaws, notes, .. } = outcome.unwrap_or_default();
+        let outcome = outcome.unwrap_or_default();
+        let short_run_steps = outcome.checks.iter().find(|it| outcome.whole_failure(it).is_some()).and_then(steps_of);
+        let Outcome { checks, flaws, notes, .. } = outcome;
         let exercise = specimen.guest.exercise.clone();
         let text = checks.iter().find(|it| !it.holds()).map(|it| Measured::of(context, &exercise, it).text);
         let bug = mutant.bug.clone();
         let mutant = mutant.name.clone();
-        Story { exercise, mutant, bug, flaws, notes, text: text.unwrap_or_default() }
+        Story { exercise, mutant, bug, flaws, notes, text: text.unwrap_or_default(), short_run_steps }
     };
     Ok(Stories { schema: SCHEMA, stories: mutants.iter().zip(outcomes).map(story).collect() })
+}
+
+/// The number of the last step in the diagram of a short run.
+fn steps_of(check: &CheckResult) -> Option<usize> {
+    let diagram = check.counterexample.as_ref()?.diagram.to_plain();
+    let steps = diagram.lines().take_while(|line| !line.is_empty());
+    steps.filter_map(|line| line.split_whitespace().next()?.parse().ok()).last()
 }
 
 impl Stories {
@@ -135,6 +144,18 @@ impl Stories {
             let broken = self.stories.iter().filter(|story| story.flaws.iter().any(|flaw| flaw.rule == rule));
             format!("{} {}", rule.as_str(), broken.count())
         };
+        for stories in self.stories.chunk_by(|one, next| one.exercise == next.exercise) {
+            let mut steps: Vec<usize> = stories.iter().filter_map(|story| story.short_run_steps).collect();
+            steps.sort_unstable();
+            if let Some(most) = steps.last() {
+                let (id, all, median) = (&stories[0].exercise, stories.len(), steps[(steps.len() - 1) / 2]);
+                let _ = writeln!(
+                    out,
+                    "{id}: {} of {all} are short runs, of {median} steps in the median and {most} at most",
+                    steps.len()
+                );
+            }
+        }
         let counts = StoryRule::ALL.map(count).join(", ");
         out + &format!("{} mutants; stories that break each rule: {counts}\n", self.stories.len())
     }
@@ -158,6 +179,7 @@ mod tests {
                 .collect(),
             notes: BTreeSet::new(),
             text: String::new(),
+            short_run_steps: None,
         };
         let stories = [&[][..], &[StoryRule::Rows], &[StoryRule::Title, StoryRule::Rows]].map(story).into();
         let stories = Stories { schema: SCHEMA, stories };

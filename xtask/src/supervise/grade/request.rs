@@ -27,6 +27,8 @@ pub struct Request<'c> {
     pub stories: Option<PathBuf>,
     /// The maximum number of columns of a drawing, if a person reads the stories. See [`drawing_width`].
     pub width: Option<usize>,
+    /// Whether a story for a person is that of the whole run, even if it has a short one.
+    pub whole: bool,
 }
 
 /// The width of what a person reads, if it does not go to a terminal.
@@ -44,7 +46,8 @@ impl<'c> Request<'c> {
         let deep = false;
         let stops = false;
         let own_log = false;
-        Request { selection, source, deep, stops, seed: None, own_log, replay: None, stories: None, width: None }
+        let whole = false;
+        Request { selection, source, deep, stops, seed: None, own_log, replay: None, stories: None, width: None, whole }
     }
 
     /// The options that the grading program is given besides exercise and checks.
@@ -54,6 +57,7 @@ impl<'c> Request<'c> {
         let stories = self.stories.iter().flat_map(|folder| ["--stories".to_owned(), folder.display().to_string()]);
         let width = self.width.iter().flat_map(|width| ["--width".to_owned(), width.to_string()]);
         let deep = self.deep.then(|| "--deep".to_owned());
-        deep.into_iter().chain(seed).chain(replay).chain(stories).chain(width).collect()
+        let short = (self.width.is_some() && !self.whole).then(|| "--short".to_owned());
+        deep.into_iter().chain(short).chain(seed).chain(replay).chain(stories).chain(width).collect()
     }
 }

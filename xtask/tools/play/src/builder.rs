@@ -46,6 +46,8 @@ pub struct Builder {
     /// The code whose tests the kept plays become.
     tested: Source,
     exercise: String,
+    /// The token of a failure that is opened as its short run.
+    shortened: Option<String>,
     latest: Mutex<Latest>,
 }
 
@@ -68,8 +70,14 @@ impl Builder {
             is_building: true,
             ..Status::default()
         };
+        let shortened = status.token.clone();
         let latest = Mutex::new(Latest { status, program: None });
-        Builder { context, tested: source.clone(), source, exercise, latest }
+        Builder { context, tested: source.clone(), source, exercise, shortened, latest }
+    }
+
+    /// The same, but a failure is opened as its check has made it.
+    pub fn with_whole_runs(self) -> Builder {
+        Builder { shortened: None, ..self }
     }
 
     /// The same for code of ours: a play with it is kept as a test for the learner's work.
@@ -128,7 +136,9 @@ impl Builder {
     /// A message for the player, if there is no run to show.
     pub fn play(&self, request: &Request) -> Result<Answer, Failure> {
         let program = self.latest().program.clone();
-        program.ok_or_else(|| Failure::new("There is nothing to play until the code compiles."))?.play(request)
+        let program = program.ok_or_else(|| Failure::new("There is nothing to play until the code compiles."))?;
+        let is_shortened = request.token.is_some() && request.token == self.shortened && request.moves.is_empty();
+        if is_shortened { program.play_short_run(request) } else { program.play(request) }
     }
 
     /// Keeps a request as a test. Returns the file that it is in.

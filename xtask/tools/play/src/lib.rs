@@ -40,6 +40,9 @@ pub struct Args {
     /// Play with the reference solution and one planted bug, as a lesson's puzzle names it
     #[arg(long, value_name = "NAME", conflicts_with_all = ["root", "solutions"])]
     mutant: Option<String>,
+    /// Open the whole run of a failure, also where moves can make its short run
+    #[arg(long)]
+    whole: bool,
     #[command(flatten)]
     serving: loopback::Options,
 }
@@ -60,6 +63,7 @@ pub fn run(args: &Args) -> Result<(), Failure> {
     let plays = is_ours.then(|| LessonPlays::load(&context.root, &asked.exercise)).transpose().map_err(Failure::new)?;
     loopback::serve(&args.serving, &format!("The page for `{}`", asked.exercise), || {
         let builder = Builder::new(context, source, asked).drawn_as(plays.and_then(|plays| plays.picture));
+        let builder = if args.whole { builder.with_whole_runs() } else { builder };
         let builder = Arc::new(if args.mutant.is_some() { builder.keeping_plays_in_exercises() } else { builder });
         builder.start();
         server::router(builder)

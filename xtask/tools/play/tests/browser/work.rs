@@ -61,6 +61,7 @@ impl Work {
     pub fn check(&self, promise: &str) -> CheckResult {
         let context = Context::load().expect("tests run in a checkout");
         let request = grade::Request {
+            whole: false,
             selection: target::select(&context.course, &[format!("{EXERCISE}/{promise}")])
                 .expect("there is such a one"),
             source: Source::Folder(self.folder.clone()),

@@ -1,0 +1,79 @@
+//! Other forms of the run that a token stands for: its [short run](crate::short_run), and its events if it passes.
+//!
+//! A *token* is a short text that names a run, so that it can be replayed.
+
+use explore::{Detail, Finding, RunId, RunProgress, Token};
+use report::CheckResult;
+use sim::{EventId, Trace, inspect};
+
+use super::definition::Exercise;
+use crate::short_run::script::Breach;
+use crate::short_run::{Failed, ShortRun};
+use crate::tell::{self, Medium};
+use crate::{play, remote};
+
+impl Exercise {
+    /// Whether a broken invariant may be told by a short run. Nodes in other processes would make that too slow.
+    pub(crate) fn has_short_runs(&self) -> bool {
+        !remote::is_remote() && self.playable.as_ref().is_some_and(|playable| playable.short_runs().is_some())
+    }
+
+    /// The short run of a failure, if it has one.
+    pub(crate) fn short_run(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Option<ShortRun> {
+        let playable = self.playable.as_ref().filter(|_| self.has_short_runs())?;
+        let (stages, sizes) = playable.short_runs()?;
+        let promise = self.check(&token.check)?;
+        // The calls of the whole run are recorded, whatever the event is.
+        let replay =
+            || inspect::near(EventId(0), || promise.replay(self, token, &mut |_| on_progress(RunProgress::Aside)));
+        let Finding::Broken(violation, failure) = inspect::redirected(|_| {}, replay).ok()? else { return None };
+        let start = play::start_of(self, token)?;
+        let failed = Failed {
+            violation: &violation,
+            trace: &failure.trace,
+            stages,
+            invariants: playable.judged(),
+            check: Some(promise.check_of(token)),
+            promise: Some(promise.name),
+        };
+        ShortRun::of(failed, sizes, &mut |script, detail| start.run_script(script, detail), on_progress)
+    }
+
+    /// A failure with the story of its short run, as a `#[test]` tells it; `None` if it has none.
+    pub(crate) fn with_short_story(
+        &self,
+        result: &CheckResult,
+        on_progress: &mut dyn FnMut(RunProgress),
+    ) -> Option<CheckResult> {
+        let short = self.short_run(&result.replay.as_ref()?.parse().ok()?, on_progress)?;
+        let context =
+            tell::Context { chapter: self.chapter, exercise: self.id, whole: false, medium: Medium::default() };
+        Some(tell::with_short_story(result.clone(), &context, &short).result)
+    }
+
+    /// The invariant that this code breaks in the steps of another's short run, if it breaks one.
+    pub(crate) fn breach_in(&self, token: &Token, short: &ShortRun) -> Option<Breach> {
+        let start = play::start_of(self, token)?;
+        [short.script.clone(), short.script.with_any_timers()]
+            .iter()
+            .find_map(|it| start.run_script(it, Detail::Verdict))
+    }
+
+    /// The token of a play that makes the short run of a failure, or else the token itself.
+    pub(crate) fn shortest_play(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Token {
+        let find = || play::token_of_short_run(self, token, &self.short_run(token, on_progress)?);
+        // A play is as its player wants it.
+        let found = (!play::is_play(token)).then(|| inspect::redirected(|_| {}, find));
+        found.flatten().unwrap_or_else(|| token.clone())
+    }
+
+    /// The events of a token's run, whether it fails or not. Plain functions have none.
+    pub(crate) fn trace_of(&self, token: &Token) -> Option<Trace> {
+        let check = self.check(&token.check)?;
+        match token.schedule {
+            RunId::Drawn { .. } => check.runs.trace(token),
+            RunId::Spelled(_) if play::is_play(token) => play::trace_of(self, token),
+            RunId::Spelled(_) => Some(check.replay_search(token).ok()?.1.trace),
+        }
+    }
+}

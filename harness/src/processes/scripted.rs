@@ -1,0 +1,121 @@
+//! Makes the calls of a [short run](crate::short_run) on the nodes of an exercise, and judges them by its invariants.
+
+use explore::{Detail, Violation};
+use sim::calls::{Call, CallId, Cause, Delays};
+use sim::codec::Codec;
+use sim::{EventId, NodeId, Seed, World};
+
+use super::clients::{Clients, Recorder};
+use super::playground::{Allow, Playground, verdict_of};
+use super::schedule::{NEVER_MS, Run};
+use super::workload::{History, Schedule, Workload};
+use crate::panics;
+use crate::short_run::script::{Breach, Script};
+
+/// The most timers that a run may add to its script, because they would be too late otherwise.
+const MAX_ADDED_TIMERS: u32 = 500;
+
+/// The nodes of an exercise, with the settings of a schedule.
+pub(crate) struct Scripted<'a, X: Workload> {
+    pub clients: &'a Clients<X>,
+    pub playground: &'a Playground<X>,
+    pub schedule: &'a Schedule<X>,
+}
+
+/// The calls that a run has made, and the first event of each.
+#[derive(Default)]
+struct Made {
+    calls: Vec<Call>,
+    starts: Vec<EventId>,
+}
+
+impl<X: Workload> Scripted<'_, X> {
+    /// The first invariant that a script breaks. `None` also if a node panics, or the contract rules the run out.
+    pub fn run(&self, script: &Script, detail: Detail) -> Option<Breach> {
+        let setup = Run { nodes: script.nodes.len(), heal_ms: NEVER_MS, ..self.schedule.setup.clone() };
+        let schedule = Schedule::<X> { setup, entries: Vec::new() };
+        let allowed = |node| (self.playground.allows)(&schedule, NodeId::new(node));
+        let may_lose = (0..script.nodes.len()).all(|node| allowed(node).contains(&Allow::Loss));
+        let delays = |node| X::PLAY_BOUNDS.delays(allowed(node), schedule.setup.latency_us.1);
+        let mut world = self.world(script, (0..script.nodes.len()).map(delays).collect(), detail)?;
+        let mut made = Made::default();
+        let (history, panics) = panics::watch(|| record(script, &schedule, &mut world, &mut made));
+        let history = history.flatten().filter(|_| panics.is_empty() && world.stopped().is_none())?;
+        if !may_lose && world.has_lost_a_message() || !X::allows_short_run(&history, script.stage) {
+            return None;
+        }
+        let violation = self.first_violation(script, &history)?;
+        let needed = made.starts.partition_point(|start| Some(*start) <= violation.focus);
+        made.calls.truncate(needed);
+        made.starts.truncate(needed);
+        Some(Breach { calls: made.calls, starts: made.starts, violation, trace: world.take_trace_without_states() })
+    }
+
+    fn world(&self, script: &Script, delays: Vec<Delays>, detail: Detail) -> Option<World<X>> {
+        let configs = script.nodes.iter().map(|node| X::Config::from_bytes(&node.config)).collect::<Option<_>>()?;
+        let mut setup = sim::Setup::of(Seed::new(report::DEFAULT_SEED), script.nodes.len());
+        setup.places.iter_mut().zip(&script.nodes).for_each(|(place, node)| place.name.clone_from(&node.name));
+        setup.clients = X::CLIENTS.iter().map(ToString::to_string).collect();
+        setup.quiet = detail == Detail::Verdict;
+        Some(World::scripted(&setup, (self.clients.nodes)(configs), delays))
+    }
+
+    /// A violation without an event of its own says that something is missing, as it is in any run that is cut short.
+    fn first_violation(&self, script: &Script, history: &History<X>) -> Option<Violation> {
+        let rules = self.playground.promises.iter().filter(|(name, _)| script.promises.contains(name));
+        let violations = rules.filter_map(|(name, rule)| {
+            let violation = panics::unless_rule_panics(|| verdict_of(*rule, history))??.err()?;
+            (violation.focus.is_some() && violation.remark.is_none()).then(|| violation.of_promise(name))
+        });
+        violations.min_by_key(|violation| violation.focus)
+    }
+}
+
+/// The requests of a script, in their order.
+fn requests<X: Workload>(script: &Script) -> Option<Vec<X::Input>> {
+    let bytes =
+        script.calls.iter().filter_map(|call| if let Cause::Request(it) = &call.cause { Some(it) } else { None });
+    let mut requests: Vec<X::Input> = bytes.map(|bytes| X::Input::from_bytes(bytes)).collect::<Option<_>>()?;
+    if script.is_renumbered {
+        X::renumber(&mut requests);
+    }
+    Some(requests)
+}
+
+/// Makes each call that is possible, after the timers that have to come before it.
+fn record<X: Workload>(
+    script: &Script,
+    schedule: &Schedule<X>,
+    world: &mut World<X>,
+    made: &mut Made,
+) -> Option<History<X>> {
+    let mut recorder = Recorder::begin(schedule, 0..0, world);
+    let mut requests = requests::<X>(script)?.into_iter();
+    let last_id = script.calls.iter().map(|call| call.id.0).max()?;
+    let mut ids = last_id + 1..=last_id + MAX_ADDED_TIMERS;
+    let mut make = |call: &Call, request: Option<X::Input>, world: &mut World<X>| {
+        let start = EventId(world.events());
+        let Some(call) = world.call(call) else { return };
+        if let Some(request) = request {
+            recorder.input(call.node, request, start, world);
+        }
+        recorder.run_until_us(schedule, world.now_us(), false, world);
+        made.calls.push(call);
+        made.starts.push(start);
+    };
+    for call in &script.calls {
+        while let Some(timer) = world.timer_before(call, CallId(*ids.start())) {
+            ids.next()?;
+            make(&timer, None, world);
+        }
+        make(call, matches!(call.cause, Cause::Request(_)).then(|| requests.next()).flatten(), world);
+        if world.stopped().is_some() {
+            return None;
+        }
+    }
+    let mut history = recorder.finish(world);
+    // As in a play with a fault that still lasts, no deadline has begun to run.
+    (history.run.end_ms, history.run.heal_ms) = (world.now_ms(), world.now_ms() + 1);
+    history.is_steered = true;
+    Some(history)
+}

@@ -1,0 +1,92 @@
+//! A run as a list of [calls](sim::calls), and what comes of it.
+
+use explore::{Detail, Violation};
+use sim::calls::{Call, Cause};
+use sim::{EventId, NodeId, Trace};
+
+/// The nodes of a run, the calls that are made, and what judges them.
+#[derive(Clone, Debug)]
+pub struct Script {
+    pub(crate) nodes: Vec<ScriptNode>,
+    pub(crate) calls: Vec<Call>,
+    /// The number of the stage whose contract has to allow the run.
+    pub(crate) stage: usize,
+    /// The invariants that judge it.
+    pub(crate) promises: Vec<&'static str>,
+    /// Whether the requests get smaller numbers.
+    pub(crate) is_renumbered: bool,
+}
+
+/// A node of a [`Script`].
+#[derive(Clone, Debug)]
+pub(crate) struct ScriptNode {
+    /// The name of its lane.
+    pub name: String,
+    /// The bytes of its configuration.
+    pub config: Vec<u8>,
+}
+
+/// A run of a [`Script`] that breaks an invariant.
+#[derive(Debug)]
+pub struct Breach {
+    /// The calls as they were made, up to the one that breaks it.
+    pub(crate) calls: Vec<Call>,
+    /// The first event of each of these calls.
+    pub(crate) starts: Vec<EventId>,
+    /// It names its promise.
+    pub(crate) violation: Violation,
+    pub(crate) trace: Trace,
+}
+
+/// Runs a script on the code under test.
+pub(crate) type RunScript<'a> = &'a mut dyn FnMut(&Script, Detail) -> Option<Breach>;
+
+/// Whether a call starts a node together with the run. Such calls are not steps, and are never left out.
+pub(crate) fn is_first_boot(call: &Call) -> bool {
+    call.at_us == 0 && matches!(call.cause, Cause::Boot(_)) && call.interruption.is_none()
+}
+
+impl Script {
+    /// The script of an [inspected](sim::inspect) run, up to the instant of an event; `None` if calls can't express it.
+    pub(crate) fn of(trace: &Trace, last: EventId, stage: usize, promises: Vec<&'static str>) -> Option<Self> {
+        let recorded = &trace.inspection.calls;
+        let until_us = trace.events.get(last.0 as usize)?.at_us;
+        let mut calls: Vec<Call> = recorded.all()?.iter().filter(|call| call.at_us <= until_us).cloned().collect();
+        let booted = |node: usize| recorded.config(NodeId::new(node));
+        // A node that never boots needs a configuration too, but does not read it.
+        let any = (0..trace.inspection.nodes).find_map(booted)?;
+        let node =
+            |node: usize| ScriptNode { name: trace.lanes[node].clone(), config: booted(node).unwrap_or(any).to_vec() };
+        let nodes: Vec<ScriptNode> = (0..trace.inspection.nodes).map(node).collect();
+        let mut seen: Vec<NodeId> = Vec::new();
+        for call in &mut calls {
+            // A search restarts a node at the instant of its crash, which may be the first.
+            let is_first_of_its_node = !seen.contains(&call.node);
+            call.at_us = call.at_us.max(u64::from(!is_first_of_its_node));
+            seen.extend(is_first_of_its_node.then_some(call.node));
+        }
+        calls.sort_by_key(|call| !is_first_boot(call));
+        Some(Script { nodes, calls, stage, promises, is_renumbered: false })
+    }
+
+    pub(crate) fn with_calls(&self, calls: Vec<Call>) -> Self {
+        let Script { nodes, stage, promises, is_renumbered, .. } = self;
+        Script { nodes: nodes.clone(), calls, stage: *stage, promises: promises.clone(), is_renumbered: *is_renumbered }
+    }
+
+    /// How many of the calls are [first boots](is_first_boot). They come first.
+    pub(crate) fn first_boots(&self) -> usize {
+        self.calls.iter().take_while(|call| is_first_boot(call)).count()
+    }
+
+    /// The script for other code, which has other names for its timers.
+    pub(crate) fn with_any_timers(&self) -> Self {
+        let mut script = self.clone();
+        for call in &mut script.calls {
+            if let Cause::Timer(label) = &mut call.cause {
+                label.clear();
+            }
+        }
+        script
+    }
+}

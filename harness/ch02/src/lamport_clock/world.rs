@@ -4,6 +4,7 @@
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::{self, Stages};
 use harness::{NodeId, Random};
 use sim::Protocol;
 
@@ -71,6 +72,15 @@ impl Workload for Lamport {
 
     fn step(request: &Self::Ask, _: NodeId, history: &History<Lamport>) -> Step<Lamport> {
         traffic::step(request, history)
+    }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    fn renumber(requests: &mut [Request]) {
+        short_run::lower(requests.iter_mut().filter_map(|request| match request {
+            Request::Happen(number) | Request::Tell(number, _) => Some(number),
+            Request::Sort(_) => None,
+        }));
     }
 }
 

@@ -10,6 +10,7 @@ use std::fmt;
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
 use harness::processes::{self, Allow, Entry, Fact, Menu, Playground, Run, Step, Tally, TimedFact, Workload};
+use harness::short_run::{self, Stages};
 use harness::simulation::n;
 use serde::Serialize;
 use sim::{Fault, Protocol};
@@ -175,6 +176,32 @@ impl Workload for Locking {
             _ => Step::Wait,
         }
     }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    /// In stage 2, nodes may rely on the time that a message takes, which a short run does not keep. In every stage,
+    /// all nodes have started before the first request.
+    fn allows_short_run(history: &History, stage: usize) -> bool {
+        stage != 2 && !history.up.contains(&false) && requests_fit_phases(history)
+    }
+
+    fn renumber(requests: &mut [Request]) {
+        short_run::lower(requests.iter_mut().filter_map(|request| match request {
+            Request::Greet(number, _) => Some(number),
+            Request::Enter | Request::Leave => None,
+        }));
+    }
+}
+
+/// Whether only idle nodes are asked to enter, and only nodes that are inside to leave.
+fn requests_fit_phases(history: &History) -> bool {
+    let mut phases = vec![Phase::Idle; history.run.nodes];
+    history.facts.iter().all(|observed| {
+        let phase = &mut phases[observed.node.index()];
+        let next = phase.after(&observed.fact);
+        *phase = next.unwrap_or(*phase);
+        next.is_some() || !matches!(observed.fact, Fact::Asked(Request::Enter | Request::Leave))
+    })
 }
 
 /// The first time from `at_ms` on at which all nodes have started and this node is not paused. A request that waited
@@ -195,6 +222,7 @@ impl fmt::Display for Ask {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Ask::Once(request) => request.fmt(out),
+            Ask::Often { times: 1, .. } => out.write_str("is asked to enter"),
             Ask::Often { times, gap_ms } => {
                 write!(out, "is asked to enter {gap_ms} ms after each stay, up to {times} times in all, beginning")
             }

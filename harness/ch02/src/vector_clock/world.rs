@@ -7,6 +7,7 @@ use std::ops::Range;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::{self, Stages};
 use harness::{NodeId, Random};
 use rand::RngExt;
 use sim::Protocol;
@@ -105,6 +106,20 @@ impl Workload for Vectors {
 
     fn step(request: &Self::Ask, _: NodeId, history: &History<Vectors>) -> Step<Vectors> {
         traffic::step(request, history)
+    }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    /// Stage 2 promises nothing about the vectors of events, and only those are judged.
+    fn allows_short_run(_: &History<Self>, stage: usize) -> bool {
+        stage != 2
+    }
+
+    fn renumber(requests: &mut [Request]) {
+        short_run::lower(requests.iter_mut().filter_map(|request| match request {
+            Request::Happen(number) | Request::Tell(number, _) => Some(number),
+            Request::Compare(..) | Request::Merge(..) => None,
+        }));
     }
 }
 

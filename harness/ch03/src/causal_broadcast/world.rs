@@ -5,6 +5,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::{self, Stages};
 use serde::Serialize;
 use sim::Protocol;
 
@@ -59,6 +60,12 @@ impl Workload for Broadcasting {
             Ask::Value(value) => *value,
             Ask::Next => history.last_request(|Broadcast(value)| Some(value.wrapping_add(1))).unwrap_or(1),
         }))
+    }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    fn renumber(requests: &mut [Broadcast]) {
+        short_run::lower(requests.iter_mut().map(|Broadcast(value)| value));
     }
 }
 

@@ -5,14 +5,17 @@ use std::convert::Infallible;
 use std::ops::Range;
 use std::{fmt, iter};
 
-use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Step, TimedFact, Workload};
+use harness::short_run::Stages;
 use harness::{Either, NodeId};
 use serde::Serialize;
 use sim::picture::Part;
 use sim::{Protocol, Tone};
 
 use super::ANSWERS_SURVIVE;
-use super::contract::{ACCOUNTS, Account, Answer, Config, DISK_BYTES, Deposit, MAX_RESTARTS, Request, index_of};
+use super::contract::{
+    ACCOUNTS, Account, Answer, Config, DISK_BYTES, Deposit, LATEST_MS, MAX_RESTARTS, Request, index_of,
+};
 
 /// The marker type that stands for this exercise in generic code.
 pub struct Bank;
@@ -100,15 +103,14 @@ impl Workload for Bank {
     /// from relying on either order.
     fn step(Deposits(account, amounts): &Deposits, node: NodeId, history: &History<Bank>) -> Step<Bank> {
         let window = history.run.extra as u8;
-        let recent = recent_requests(history, node, window.into());
-        if recent.get(usize::from(window) - 1).is_some_and(|oldest| oldest.is_open) {
+        let recent = recent_requests(&history.facts, node, window.into());
+        if is_window_full(&recent, window.into()) {
             return Step::Wait;
         }
         let amount = next_amount(history, node, amounts);
         let first_tag = recent.first().filter(|_| amount.is_multiple_of(2)).map_or(0, |newest| newest.tag + 1);
         let mut tags = (first_tag..first_tag + window).map(|tag| tag % window);
-        let is_free = |tag: &u8| !recent.iter().any(|request| request.is_open && request.tag == *tag);
-        let Some(tag) = tags.find(is_free) else { return Step::Wait };
+        let Some(tag) = tags.find(|tag| is_free(&recent, *tag)) else { return Step::Wait };
         let request = Either::Second(Request { tag, deposit: Deposit { account: *account, amount } });
         if amount + 1 == amounts.end { Step::Ask(request) } else { Step::Repeat { at_ms: 0, node, request } }
     }
@@ -122,6 +124,22 @@ impl Workload for Bank {
     fn role(_: &Schedule<Bank>, node: NodeId) -> &'static str {
         if node == server() { "server" } else { "client" }
     }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    /// A node may rely on the longest delay of a message. No message exceeds it in a run that is no longer than that.
+    fn allows_short_run(history: &History<Bank>, stage: usize) -> bool {
+        let is_client_crash =
+            |observed: &TimedFact<Bank>| observed.node != server() && matches!(observed.fact, Fact::Crashed);
+        let fits_stage = match stage {
+            // The first two stages let a retry make a second deposit.
+            ..=2 => false,
+            // In the stage of the server's crashes, only a client with a disk has to survive one.
+            4 => !history.facts.iter().any(is_client_crash),
+            _ => true,
+        };
+        fits_stage && history.run.end_ms <= LATEST_MS && requests_fit_window(history)
+    }
 }
 
 struct RecentRequest {
@@ -129,16 +147,35 @@ struct RecentRequest {
     is_open: bool,
 }
 
-fn facts_newest_first(history: &History<Bank>, node: NodeId) -> impl Iterator<Item = &Fact<Bank>> {
-    history.facts.iter().rev().filter(move |observed| observed.node == node).map(|observed| &observed.fact)
+/// Whether the request one window before the next is still open.
+fn is_window_full(recent: &[RecentRequest], window: usize) -> bool {
+    recent.get(window - 1).is_some_and(|oldest| oldest.is_open)
+}
+
+fn is_free(recent: &[RecentRequest], tag: u8) -> bool {
+    !recent.iter().any(|request| request.is_open && request.tag == tag)
+}
+
+/// Whether each request has a free tag, and comes after the answer to the request one window earlier.
+fn requests_fit_window(history: &History<Bank>) -> bool {
+    let window = history.run.extra as usize;
+    history.requests().all(|(index, asked, request)| {
+        let Either::Second(Request { tag, .. }) = request else { return true };
+        let recent = recent_requests(&history.facts[..index], asked.node, window);
+        !is_window_full(&recent, window) && is_free(&recent, *tag)
+    })
+}
+
+fn facts_newest_first(facts: &[TimedFact<Bank>], node: NodeId) -> impl Iterator<Item = &Fact<Bank>> {
+    facts.iter().rev().filter(move |observed| observed.node == node).map(|observed| &observed.fact)
 }
 
 /// The last `count` requests of a client since its boot, newest first.
-fn recent_requests(history: &History<Bank>, client: NodeId, count: usize) -> Vec<RecentRequest> {
+fn recent_requests(facts: &[TimedFact<Bank>], client: NodeId, count: usize) -> Vec<RecentRequest> {
     let mut recent = Vec::new();
     // Going backwards, the answer with a tag comes before its request.
     let mut is_answered = [false; 256];
-    for fact in facts_newest_first(history, client) {
+    for fact in facts_newest_first(facts, client) {
         match *fact {
             _ if recent.len() == count => break,
             Fact::Crashed => break,
@@ -154,7 +191,7 @@ fn recent_requests(history: &History<Bank>, client: NodeId, count: usize) -> Vec
 
 /// The amount after the last one of this series that the client was asked for, or else the first of the series.
 fn next_amount(history: &History<Bank>, client: NodeId, series: &Range<u64>) -> u64 {
-    let mut amounts = facts_newest_first(history, client).filter_map(|fact| match fact {
+    let mut amounts = facts_newest_first(&history.facts, client).filter_map(|fact| match fact {
         Fact::Asked(Either::Second(request)) => Some(request.deposit.amount),
         _ => None,
     });

@@ -5,6 +5,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::{self, Stages};
 use serde::Serialize;
 use sim::Protocol;
 
@@ -81,6 +82,15 @@ impl Workload for Gossiping {
             Ask::Plus(step) => Request::Broadcast(last.map_or(0, |last| last.wrapping_add(*step))),
             Ask::Read => Request::Read,
         })
+    }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    fn renumber(requests: &mut [Request]) {
+        short_run::lower(requests.iter_mut().filter_map(|request| match request {
+            Request::Broadcast(value) => Some(value),
+            Request::Read => None,
+        }));
     }
 }
 

@@ -6,6 +6,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::{self, Stages};
 use serde::Serialize;
 use sim::Protocol;
 
@@ -68,6 +69,12 @@ impl Workload for Multicasting {
                 Multicast { value, to: to.clone() }
             }
         })
+    }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    fn renumber(requests: &mut [Multicast]) {
+        short_run::lower(requests.iter_mut().map(|multicast| &mut multicast.value));
     }
 }
 

@@ -3,10 +3,11 @@
 
 use std::fmt;
 
-use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
 use harness::simulation::n;
+use harness::{NodeId, short_run};
 use serde::Serialize;
 use sim::Protocol;
 
@@ -79,6 +80,36 @@ impl Workload for Storing {
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    /// Stages 1 and 2 have no faults. A put carries only a context that its get has returned in this run.
+    fn allows_short_run(history: &History<Storing>, stage: usize) -> bool {
+        if stage < 3 {
+            return false;
+        }
+        history.requests().all(|(_, asked, request)| {
+            let Operation::Put { after: Some((get, carried)), .. } = &request.operation else { return true };
+            history.answers().find(|(_, answer)| answer.id == *get).is_some_and(|(told, answer)| {
+                told.event < asked.event
+                    && matches!(&answer.outcome, Outcome::Found { context, .. } if context == carried)
+            })
+        })
+    }
+
+    fn renumber(requests: &mut [Request]) {
+        let mut ids = Vec::new();
+        let mut values = Vec::new();
+        for Request { id, operation, .. } in requests {
+            ids.push(&mut id.0);
+            if let Operation::Put { value, after } = operation {
+                ids.extend(after.as_mut().map(|(get, _)| &mut get.0));
+                values.push(value);
+            }
+        }
+        short_run::lower(ids);
+        short_run::lower(values);
+    }
 
     fn values(request: &mut Ask) -> Vec<&mut u64> {
         request.value.iter_mut().collect()

@@ -2,11 +2,12 @@
 //! nodes, and its budget of messages. It also has the playground, in which a person steers a run by hand.
 
 use check::objects::{Register, RegisterInput, RegisterOutput};
-use harness::NodeId;
 use harness::play::PlayBounds;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
+use harness::{NodeId, short_run};
 use sim::Protocol;
 
 use super::contract::{Answer, Config, Operation, Outcome, Request, RequestId};
@@ -61,6 +62,18 @@ impl Workload for Registering {
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
     const DURABLE: &[&str] = &["what_was_acknowledged_survives_crashes"];
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    /// No message is late in stage 1.
+    fn allows_short_run(_: &History<Self>, stage: usize) -> bool {
+        stage > 1
+    }
+
+    fn renumber(requests: &mut [Request]) {
+        short_run::lower(requests.iter_mut().map(|request| &mut request.id.number));
+        short_run::lower(requests.iter_mut().filter_map(written_value));
+    }
 
     fn most_crashes(_: &Run<Self::Extra>, _: NodeId) -> u64 {
         MAX_CRASHES

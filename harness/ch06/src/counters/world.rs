@@ -8,6 +8,7 @@ use std::fmt;
 use harness::NodeId;
 use harness::processes::answer_kinds::AnswerKinds;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::{self, Stages};
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
 
@@ -105,6 +106,16 @@ impl Workload for Counting {
         let last = history.last_request(|request| Some(Self::request_parts(request).0));
         let number = last.map_or(u32::MAX, |last| last.reverse_bits().wrapping_add(1).reverse_bits());
         replicas::step_with_number(number, request, node, history)
+    }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const FEWER_NODES: &[usize] = &[2, 3, 4];
+
+    fn renumber(requests: &mut [Request]) {
+        short_run::lower(requests.iter_mut().map(|request| {
+            let (Request::Up { number, .. } | Request::Down { number, .. } | Request::Read { number }) = request;
+            number
+        }));
     }
 }
 

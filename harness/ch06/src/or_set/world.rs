@@ -10,6 +10,7 @@ use std::sync::LazyLock;
 use harness::NodeId;
 use harness::processes::answer_kinds::AnswerKinds;
 use harness::processes::{Allow, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use sim::Protocol;
 
@@ -174,6 +175,17 @@ impl Workload for Listing {
         let changes =
             history.requests().filter(|(_, asked, it)| asked.node == node && !matches!(it, Request::Read { .. }));
         replicas::step(&Ask::Change(next(node, changes.count())), node, history)
+    }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const FEWER_NODES: &[usize] = &[2, 3, 4];
+
+    /// The rules read the order of the requests from their numbers, so these follow the positions in the run.
+    fn renumber(requests: &mut [Request]) {
+        for (position, request) in (1..).zip(requests) {
+            let (Request::Add { number, .. } | Request::Remove { number, .. } | Request::Read { number }) = request;
+            *number = scrambled(position);
+        }
     }
 }
 

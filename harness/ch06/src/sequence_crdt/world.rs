@@ -8,6 +8,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{Allow, Fact, History, NO_PAUSES, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::{self, Stages};
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
@@ -37,6 +38,11 @@ impl Protocol for Editing {
         } else {
             vec![(Tone::Plain, format!("shows {}", quote(&new, first_difference(&old, &new))))]
         }
+    }
+
+    /// An empty text is shown too, because the node may have lost all its characters.
+    fn news_after_restart(now: &Text) -> Vec<(Tone, String)> {
+        vec![(Tone::Plain, format!("shows {}", quote(&now.characters(), 0)))]
     }
 
     fn picture(Text(text): &Text) -> Vec<Part> {
@@ -234,6 +240,17 @@ impl Workload for Editing {
             Ask::Delete(_) => Edit::Delete { position },
         };
         Step::Ask(Request { number: number as u32, edit })
+    }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    /// In stages 2 and 3, nodes may rely on the time that a message takes, which a short run does not keep.
+    fn allows_short_run(_: &History<Self>, stage: usize) -> bool {
+        !matches!(stage, 2 | 3)
+    }
+
+    fn renumber(requests: &mut [Request]) {
+        short_run::lower(requests.iter_mut().map(|request| &mut request.number));
     }
 }
 

@@ -1,8 +1,9 @@
 //! Connects the learner's Paxos nodes to the simulator: their types, and the limits of a run. The playground is the
 //! cluster that a person steers by hand; such a run is a *play*.
 
-use harness::NodeId;
 use harness::processes::{Allow, History, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
+use harness::{NodeId, short_run};
 use sim::Protocol;
 
 use super::contract::{Decided, MAX_CRASHES, MAX_MESSAGES, MORE_MESSAGES_A_SECOND, Propose, Value};
@@ -29,6 +30,14 @@ impl Workload for Deciding {
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const DURABLE: &[&str] = &[super::DURABLE];
+
+    // By the fine print "Always", agreement and validity hold on any network, in every stage.
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const FEWER_NODES: &[usize] = &[3, 4];
+
+    fn renumber(requests: &mut [Propose]) {
+        short_run::lower(requests.iter_mut().map(|Propose(Value(number))| number));
+    }
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
         MAX_CRASHES

@@ -9,7 +9,8 @@ use std::fmt;
 
 use explore::Violation;
 use harness::processes::{Fact, History, Playground, Run, Schedule, Step, TimedFact, Workload};
-use harness::{NodeId, panics};
+use harness::short_run::Stages;
+use harness::{NodeId, panics, short_run};
 use serde::{Deserialize, Serialize};
 use sim::picture::{Cell, Colour, Part};
 use sim::{Protocol, Tone};
@@ -239,6 +240,13 @@ impl Workload for Consensus {
     const FAULTS_MAY_END_SOONER: bool = true;
     const CLIENTS: &[&str] = &["clients"];
     const DURABLE: &[&str] = &["commands_survive_a_crash_of_every_node"];
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const FEWER_NODES: &[usize] = &[3];
+
+    fn renumber(commands: &mut [Command]) {
+        short_run::lower(commands.iter_mut().map(|Command(number)| number));
+    }
 
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
         MAX_CRASHES

@@ -13,6 +13,7 @@ use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{
     Act, Aimed, Allow, Entry, Fact, History, Loss, Menu, Playground, Run, Schedule, Step, Who, Workload,
 };
+use harness::short_run::Stages;
 use render::explain::{list_in_words, thousands};
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
@@ -113,6 +114,7 @@ impl fmt::Display for Event {
             Event::Ask(request) => request.fmt(out),
             Event::Late(request) => write!(out, "{request}, once more"),
             Event::Own(shard) => write!(out, "is assigned {shard}"),
+            Event::Exchange(1) => out.write_str("is assigned all shards, and then the next group is,"),
             Event::Exchange(times) => {
                 write!(out, "is assigned all shards, then the next group, and so on, {times} times,")
             }
@@ -223,6 +225,13 @@ impl Workload for Moving {
     const ANSWER_KINDS: Option<AnswerKinds<Self>> = Some(AnswerKinds::new(Scope::EveryAnswer, wanted, given));
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    /// No message is lost or late before stage 4.
+    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
+        stage >= 4 && retrying::is_one_at_a_time(history) && has_news_in_time(history)
+    }
 
     /// The number that may be lowered when a failing run is shrunk.
     fn count(event: &mut Event) -> Option<&mut u64> {
@@ -363,4 +372,25 @@ fn menu(menu: &Menu<'_, Moving>) -> Vec<(&'static str, Event)> {
         items.push(("append to a", ask(Operation::Append { key, value })));
     }
     items
+}
+
+/// No group acts without an assignment that another has known for more than [`LATE_MS`], unless it has crashed since
+/// its last news.
+fn has_news_in_time(history: &History<Moving>) -> bool {
+    // When each assignment was first told, and how many assignments each group knows.
+    let mut published_ms: Vec<u64> = Vec::new();
+    let mut known: Vec<Option<usize>> = vec![Some(0); history.run.nodes];
+    history.facts.iter().all(|observed| {
+        let own = &mut known[observed.node.index()];
+        match &observed.fact {
+            Fact::Asked(Input::News(news)) => {
+                published_ms.resize(published_ms.len().max(news.len()), observed.at_ms());
+                *own = Some(news.len());
+            }
+            Fact::Crashed => *own = None,
+            _ => {}
+        }
+        let missed_ms = own.and_then(|count| published_ms.get(count).copied());
+        missed_ms.is_none_or(|missed_ms| observed.at_ms() <= missed_ms + LATE_MS)
+    })
 }

@@ -8,6 +8,7 @@ use std::convert::Infallible;
 use std::fmt;
 
 use harness::processes::{Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
 use harness::simulation::n;
 use harness::{Either, NodeId};
 use render::explain::list_in_words;
@@ -15,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Fault, Protocol, Tone};
 
-use super::contract::{Answer, Branch, MAX_CRASHES, MESSAGE_LIFE_MS, Posting, Transfer};
+use super::contract::{Answer, Branch, LAST_HEAL_MS, MAX_CRASHES, MESSAGE_LIFE_MS, Posting, Transfer};
 
 /// Names the types of this contract for the simulator. In each `Either`, `First` is the coordinator's and `Second` a
 /// branch's.
@@ -127,6 +128,13 @@ impl Workload for Banking {
 
     const DURABLE: &[&str] = &["a_torn_record_costs_no_other"];
 
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+
+    /// Stage 1 has no faults, and no stage has any after [`LAST_HEAL_MS`].
+    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
+        stage >= 2 && history.run.end_ms <= LAST_HEAL_MS && has_gapless_references(history)
+    }
+
     fn most_crashes(_: &Run, _: NodeId) -> u64 {
         MAX_CRASHES
     }
@@ -162,6 +170,24 @@ impl Workload for Banking {
     fn role(_: &Schedule<Banking>, node: NodeId) -> &'static str {
         if node == coordinator() { "coord." } else { "" }
     }
+}
+
+/// Whether the references of each client are 1, 2, 3 and so on over each connection.
+fn has_gapless_references(history: &History<Banking>) -> bool {
+    let mut last: BTreeMap<u16, u32> = BTreeMap::new();
+    for observed in &history.facts {
+        match &observed.fact {
+            Fact::Asked(Either::First(transfer)) => {
+                let previous = last.insert(transfer.client, transfer.reference).unwrap_or(0);
+                if transfer.reference != previous + 1 {
+                    return false;
+                }
+            }
+            Fact::Crashed if observed.node == coordinator() => last.clear(),
+            _ => {}
+        }
+    }
+    true
 }
 
 /// The time at which all faults are over and every delayed message has arrived, in milliseconds.

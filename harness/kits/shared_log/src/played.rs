@@ -15,6 +15,7 @@ use std::fmt;
 use std::hash::Hash;
 
 use rand::RngExt;
+use render::diagram::log_upkeep::{ACKNOWLEDGED, CONFIRMED, ENTRIES, HEARTBEAT, HELLO};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::{Context, NodeId, Process};
@@ -444,7 +445,7 @@ impl<E: LogValue, S: LogValue> Keeper<E, S> {
 impl fmt::Debug for Timer {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str(match self {
-            Timer::Again => "heartbeat",
+            Timer::Again => HEARTBEAT,
             Timer::Silence => "no heartbeat",
             Timer::HandOver => "hand over entries",
         })
@@ -454,21 +455,21 @@ impl fmt::Debug for Timer {
 impl<E: fmt::Debug, S: fmt::Debug> fmt::Debug for Message<E, S> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Message::Hello(_) => out.write_str("hello"),
-            Message::Beat(..) => out.write_str("heartbeat"),
-            Message::Confirmed(.., committed) => write!(out, "confirmed; committed up to {committed}"),
+            Message::Hello(_) => out.write_str(HELLO),
+            Message::Beat(..) => out.write_str(HEARTBEAT),
+            Message::Confirmed(.., committed) => write!(out, "{CONFIRMED} {committed}"),
             Message::Propose(_, after_index, entries) => {
                 out.write_str("proposal")?;
                 (after_index + 1..).zip(entries).try_for_each(|(index, entry)| write!(out, " {index}: {entry:?}"))
             }
             Message::Entries(_, Term { leader, since, .. }, after_index, entries) => {
-                write!(out, "log: {leader} leads from index {since}")?;
+                write!(out, "{ENTRIES} {leader} leads from index {since}")?;
                 (after_index + 1..).zip(entries).try_for_each(|(index, entry)| match entry {
                     Some(entry) => write!(out, "; {index}: {entry:?}"),
                     None => write!(out, "; {index}: blank"),
                 })
             }
-            Message::Has(_, index) => write!(out, "acknowledged up to {index}"),
+            Message::Has(_, index) => write!(out, "{ACKNOWLEDGED} {index}"),
             Message::State(_, Term { leader, since, .. }, index, state) => {
                 write!(out, "state: {leader} leads from index {since}; up to {index} {state:?}")
             }

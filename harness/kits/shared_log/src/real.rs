@@ -12,6 +12,7 @@
 
 use std::fmt;
 
+use render::diagram::log_upkeep::{ACKNOWLEDGED, NOTHING_NEW};
 use serde::{Deserialize, Serialize};
 use sim::{Context, NodeId, Process};
 
@@ -385,10 +386,10 @@ impl<E: fmt::Debug, S: fmt::Debug> fmt::Debug for Message<E, S> {
             Message::Join(Held { view, log, .. }, _) => write!(out, "joins view {view} with {:?}", log.entries),
             Message::Begin(Held { view, log, .. }, _) => write!(out, "view {view} begins with {:?}", log.entries),
             Message::Append(_, after_index, entries, _) if entries.is_empty() => {
-                write!(out, "heartbeat; nothing after {after_index}")
+                write!(out, "{NOTHING_NEW} {after_index}")
             }
             Message::Append(_, after_index, entries, _) => write!(out, "log behind {after_index}: {entries:?}"),
-            Message::Has(_, index, _) => write!(out, "acknowledged up to {index}"),
+            Message::Has(_, index, _) => write!(out, "{ACKNOWLEDGED} {index}"),
         }
     }
 }

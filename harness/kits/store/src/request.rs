@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use check::objects::MapInput;
+use check::objects::{MapInput, quoted_key};
 use harness::processes::answer_kinds::{Id, Kind, Wanted};
 use serde::{Deserialize, Serialize};
 
@@ -113,9 +113,9 @@ impl Operation {
 impl fmt::Display for Operation {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Operation::Get { key } => write!(out, "get {}", Short(key)),
-            Operation::Put { key, value } => write!(out, "put {} \"{}\"", Short(key), Short(value)),
-            Operation::Append { key, value } => write!(out, "append {} \"{}\"", Short(key), Short(value)),
+            Operation::Get { key } => write!(out, "get {}", quoted_key(Short(key))),
+            Operation::Put { key, value } => write!(out, "put {} \"{}\"", quoted_key(Short(key)), Short(value)),
+            Operation::Append { key, value } => write!(out, "append {} \"{}\"", quoted_key(Short(key)), Short(value)),
         }
     }
 }

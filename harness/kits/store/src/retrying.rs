@@ -191,6 +191,36 @@ pub fn late<W: RetryingWorkload>(request: &W::Input, history: &History<W>) -> St
     if is_answered { Step::Ask(request.clone()) } else { Step::Skip }
 }
 
+/// Whether each client makes one request at a time, with rising numbers. Copies of earlier requests may come at any time.
+pub fn is_one_at_a_time<W: RetryingWorkload>(history: &History<W>) -> bool {
+    let mut turns = Turns::default();
+    history.facts.iter().all(|observed| match &observed.fact {
+        Fact::Asked(input) => W::id(input).is_none_or(|id| turns.ask(id)),
+        Fact::Told(output) => {
+            if let (id, Reply::Answer) = W::reply(output) {
+                turns.answered.insert(id);
+            }
+            true
+        }
+        _ => true,
+    })
+}
+
+/// The requests that were made, and those that were answered.
+#[derive(Default)]
+struct Turns {
+    asked: BTreeSet<RequestId>,
+    answered: BTreeSet<RequestId>,
+}
+
+impl Turns {
+    /// Takes note of a request. Returns whether it is a copy, or follows an answer to its client's last request.
+    fn ask(&mut self, id: RequestId) -> bool {
+        let last = self.asked.iter().rfind(|other| other.client == id.client).copied();
+        !self.asked.insert(id) || last.is_none_or(|last| last < id && self.answered.contains(&last))
+    }
+}
+
 /// The title of a violation of [`Answered`]. It is true with and without faults.
 pub const ANSWERED_IN_TIME: &str = "Every client is answered in time";
 
@@ -249,5 +279,33 @@ impl<W: RetryingWorkload<Input: fmt::Display>> Monitor<W> for Answered {
             plural(redirects.count() as u64, "redirect")
         );
         Violation { actual, ..violation }.because(first.event)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Whether client 1 may make this request after its request 2.
+    fn may_follow(is_answered: bool, client: u16, number: u32) -> bool {
+        let first = RequestId { client: 1, number: 2 };
+        let mut turns = Turns::default();
+        assert!(turns.ask(first));
+        turns.answered.extend(is_answered.then_some(first));
+        turns.ask(RequestId { client, number })
+    }
+
+    #[test]
+    fn a_new_request_needs_an_answer_to_the_last_one_and_a_greater_number() {
+        assert!(may_follow(true, 1, 5));
+        assert!(!may_follow(false, 1, 5));
+        assert!(!may_follow(true, 1, 1));
+    }
+
+    #[test]
+    fn copies_and_other_clients_need_not_wait() {
+        assert!(may_follow(false, 1, 2));
+        assert!(may_follow(true, 1, 2));
+        assert!(may_follow(false, 2, 1));
     }
 }

@@ -6,9 +6,11 @@ pub mod links;
 use harness::NodeId;
 use harness::processes::extremes::Allowed;
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::{self, Stages};
 use sim::Protocol;
 
 use super::contract::{Account, MAX_RUN_MS, Request, Transfer};
+use super::rules::{Books, Clause};
 use links::Observed;
 
 /// The types of this contract.
@@ -48,6 +50,17 @@ impl Workload for Banking {
 
     fn step(request: &Request, _: NodeId, _: &History<Banking>) -> Step<Banking> {
         Step::Ask(*request)
+    }
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+
+    /// Stage 2 may still hold up a transfer, so its runs must not end for that.
+    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
+        stage != 2 || history.keeps(Books::new(&[Clause::Transfers], &accounts(&history.run))).is_ok()
+    }
+
+    fn renumber(requests: &mut [Request]) {
+        short_run::lower(requests.iter_mut().flat_map(Self::values));
     }
 }
 

@@ -1,4 +1,4 @@
-use harness::processes::{Clients, Cluster};
+use harness::processes::{Clients, Cluster, Workload};
 use harness::simulation::{Timeline, n};
 use harness::{Context, Process};
 use sim::{Local, Seed, World};
@@ -97,4 +97,14 @@ fn the_budget_pays_for_the_request_the_recovery_and_the_background() {
     let history = |sent| run(Operation::Write(sent), |faults| faults.at_ms(250).crash_for(n(1), 50));
     assert!(within_message_budget(&history(allowed), &mut Evidence::default()).is_ok());
     assert!(within_message_budget(&history(allowed + 1), &mut Evidence::default()).is_err());
+}
+
+#[test]
+fn a_short_run_loses_a_disk_only_when_its_stage_allows_that() {
+    let allowed = |history: History| [2, 3, 4].map(|stage| Recovering::allows_short_run(&history, stage));
+    let at_n1: Faults = |timeline| timeline.at_ms(300).lose_disk_for(n(1), 50);
+    let at_n2: Faults = |timeline| timeline.at_ms(300).lose_disk_for(n(2), 50);
+    assert_eq!(allowed(run(Operation::Write(10), at_n2)), [false, true, true]);
+    assert_eq!(allowed(run(Operation::Read, at_n1)), [false, true, true]);
+    assert_eq!(allowed(run(Operation::Read, at_n2)), [false, false, true]);
 }

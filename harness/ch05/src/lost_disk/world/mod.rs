@@ -3,6 +3,7 @@
 
 pub mod budget;
 pub mod health;
+mod short_runs;
 
 use check::objects::{Register, RegisterInput, RegisterOutput};
 use harness::NodeId;
@@ -10,6 +11,7 @@ use harness::play::PlayBounds;
 use harness::processes::answer_kinds::{AnswerKinds, Scope};
 use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Allow, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
 use sim::Protocol;
 
 use super::contract::{Answer, Config, MAX_CRASHES, MAX_LOST_DISKS, MAX_PAUSE_MS, Operation, Request, RequestId};
@@ -53,6 +55,16 @@ impl Workload for Recovering {
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = Registering::CLIENTS;
     const DURABLE: &[&str] = &[super::DURABLE];
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+
+    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
+        short_runs::allows(history, stage)
+    }
+
+    fn renumber(requests: &mut [Request]) {
+        Registering::renumber(requests);
+    }
 
     fn most_crashes(_: &Run<u64>, _: NodeId) -> u64 {
         MAX_CRASHES

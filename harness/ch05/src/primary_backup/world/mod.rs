@@ -6,6 +6,7 @@
 
 mod playground;
 mod service;
+mod short_runs;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -17,6 +18,7 @@ use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::linearizable::LinearizableWorkload;
 use harness::processes::{Entry, Fact, History, Schedule, Step, Tally, TimedFact, Workload};
+use harness::short_run::Stages;
 use render::explain::thousands;
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
@@ -238,6 +240,17 @@ impl Workload for Replicating {
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"];
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+
+    /// No message is lost or late before stage 5.
+    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
+        stage >= 5 && short_runs::allows(history)
+    }
+
+    fn renumber(inputs: &mut [Input]) {
+        short_runs::renumber(inputs);
+    }
 
     /// The schedule with the actions that every schedule implies.
     fn played(schedule: &Schedule<Self>) -> Cow<'_, Schedule<Self>> {

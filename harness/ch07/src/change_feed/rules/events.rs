@@ -63,7 +63,7 @@ impl Feed {
     /// Fails if the watch has not had all its changes up to `through`. `did` is the event that claims so.
     fn skips_nothing(&self, watch: &Watch, through: Revision, title: &'static str, did: &str) -> Verdict {
         let Some((next, change)) = self.next_change(watch).filter(|(next, _)| *next <= through) else { return Ok(()) };
-        let happened = format!("{did}, but had not delivered revision {next} ({change})");
+        let happened = format!("{did}, but had not delivered revision {next} ({change}) in its current watch");
         let actual = format!("revision {next} is skipped");
         Err(match self.compactions().find(|through| next <= *through) {
             Some(through) => {

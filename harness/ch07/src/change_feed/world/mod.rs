@@ -4,9 +4,11 @@
 //!
 //! - `protocol`: the inputs, outputs and views of the nodes.
 //! - `machine`: the process that runs a node of any kind.
+//! - `short_runs`: which shortened runs the contract allows.
 
 pub mod machine;
 pub mod protocol;
+mod short_runs;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,6 +17,7 @@ use harness::NodeId;
 use harness::processes::{
     Allow, Entry, Fact, History, Menu, Playground, Run, Schedule, Step, Tally, TimedFact, Workload,
 };
+use harness::short_run::Stages;
 use harness::simulation::{Timeline, n};
 use serde::Serialize;
 use shared_log::Group;
@@ -215,6 +218,12 @@ impl Workload for Watching {
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const WEIGHS_MESSAGES: bool = true;
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+
+    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
+        short_runs::allows(history, stage)
+    }
 
     fn most_events(_: &Run<usize>) -> u64 {
         // The contract allows about 70,000 messages in the longest run. Each may arrive twice, and have a timer.

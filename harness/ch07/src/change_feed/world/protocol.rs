@@ -88,8 +88,13 @@ impl fmt::Display for Output {
             Output::Committed(revision, Some(command)) => write!(out, "commits revision {revision}: {command}"),
             Output::Committed(revision, None) => write!(out, "commits revision {revision}: blank"),
             Output::Event(event) => event.fmt(out),
-            Output::WatcherSize { bytes } | Output::ReplicaSize { bytes, .. } => {
-                write!(out, "holds {}", plural(*bytes as u64, "byte"))
+            Output::WatcherSize { bytes } => write!(out, "holds {}", plural(*bytes as u64, "byte")),
+            Output::ReplicaSize { bytes, snapshot: 0, .. } => {
+                write!(out, "holds {} in memory, and no snapshot", plural(*bytes as u64, "byte"))
+            }
+            Output::ReplicaSize { bytes, snapshot, snapshot_bytes } => {
+                let [memory, kept] = [bytes, snapshot_bytes].map(|bytes| plural(*bytes as u64, "byte"));
+                write!(out, "holds {memory} in memory, and a snapshot of {kept} at revision {snapshot}")
             }
         }
     }

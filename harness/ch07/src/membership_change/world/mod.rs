@@ -5,8 +5,9 @@ pub mod playground;
 
 use std::fmt;
 
-use harness::NodeId;
 use harness::processes::{Fact, History, Run, Schedule, Step, TimedFact, Workload};
+use harness::short_run::Stages;
+use harness::{NodeId, short_run};
 use serde::{Deserialize, Serialize};
 use sim::picture::Part;
 use sim::{Protocol, Tone};
@@ -161,6 +162,19 @@ impl Workload for Changing {
 
     const FAULTS_MAY_END_SOONER: bool = true;
     const CLIENTS: &[&str] = &["clients"];
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+
+    fn allows_short_run(history: &History<Changing>, _stage: usize) -> bool {
+        super::short_runs::allows(history)
+    }
+
+    fn renumber(requests: &mut [Request]) {
+        short_run::lower(requests.iter_mut().filter_map(|request| match request {
+            Request::Command(Command(number)) => Some(number),
+            Request::Add(_) | Request::Remove(_) => None,
+        }));
+    }
 
     fn most_messages(run: &Run<Voters>) -> u64 {
         most_messages(run.end_ms)

@@ -9,6 +9,7 @@ use std::fmt;
 
 use harness::NodeId;
 use harness::processes::{History, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use shared_log::{Config, Context, Group, Index, Node, Replica, Standing};
 use sim::picture::Part;
@@ -251,6 +252,8 @@ impl Workload for OnTop {
 
     const FAULTS_MAY_END_SOONER: bool = true;
     const CLIENTS: &[&str] = &["clients"];
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
 
     fn most_messages(run: &Run<Habits>) -> u64 {
         crate::raft::world::most_messages(run.end_ms)

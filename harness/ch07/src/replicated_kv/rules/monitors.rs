@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use check::objects::quoted_key;
 use explore::{Verdict, Violation};
 use harness::NodeId;
 use harness::processes::{Fact, Monitor, Seen};
@@ -35,7 +36,7 @@ impl Monitor<Serving> for Alike {
             return Ok(());
         }
         let key_index = strings.iter().zip(known.iter()).position(|(a, b)| a != b).expect("they differ");
-        let key = KEYS[key_index];
+        let key = quoted_key(KEYS[key_index]);
         let own = &strings[key_index];
         let theirs = &known[key_index];
         let pieces = own.split_inclusive(' ').zip(theirs.split_inclusive(' '));
@@ -75,6 +76,7 @@ impl Monitor<Serving> for Once {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
         let Some(Surplus { key, string, value, times, requests }) = self.surplus_after(fact) else { return Ok(()) };
         let title = if requests > 0 { ONCE } else { ONLY_WRITTEN };
+        let key = quoted_key(key);
         let times = plural(times as u64, "time");
         let requests = plural(requests as u64, "request");
         Err(Violation::of(

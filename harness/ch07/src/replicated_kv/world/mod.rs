@@ -10,10 +10,12 @@ pub mod redis;
 
 use std::fmt;
 
+use check::objects::quoted_key;
 use explore::Violation;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope};
 use harness::processes::{Entry, History, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
 use shared_log::{Config, Either, Group, Index, Node};
@@ -139,8 +141,8 @@ impl Protocol for Serving {
         // Rules judge the strings, so a change of one needs a row that the diagram of a failure can highlight.
         let previous = |key: usize| before.and_then(|before| before.strings.get(key)).map_or("", String::as_str);
         let changed = now.strings.iter().enumerate().filter(|(key, string)| previous(*key) != string.as_str());
-        let holds =
-            changed.map(|(key, string)| (Tone::Plain, format!("holds \"{}\" under {}", Short(string), KEYS[key])));
+        let holds = changed
+            .map(|(key, string)| (Tone::Plain, format!("holds \"{}\" under {}", Short(string), quoted_key(KEYS[key]))));
         role.into_iter().chain(holds).collect()
     }
 
@@ -191,7 +193,9 @@ impl fmt::Display for ClientAction {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             ClientAction::Ask(request) => request.fmt(out),
+            ClientAction::Series(request, 1) => request.fmt(out),
             ClientAction::Series(request, times) => write!(out, "{request}, {times} times, one after another,"),
+            ClientAction::Tour(id, 1) => write!(out, "is asked ({id:?}): put \"\" under a key"),
             ClientAction::Tour(id, keys) => {
                 write!(out, "is asked ({id:?}): put \"\" under {keys} keys, one after another,")
             }
@@ -245,6 +249,14 @@ impl Workload for Serving {
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "others"];
+
+    const SHORT_RUNS: Option<Stages> =
+        Some(Stages::of(include_str!("../exercise.toml")).with_promise_from("every_history_is_linearizable", 3));
+
+    /// Before stage 3, code need not be linearizable if messages are lost or late.
+    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
+        stage >= 3 && retrying::is_one_at_a_time(history)
+    }
 
     fn explain_stop(history: &History<Serving>, violation: Violation) -> Violation {
         layers::explain_stop(history, |view| view.log.is_some(), STORE_FILE, violation)

@@ -13,12 +13,13 @@ use std::convert::Infallible;
 use std::fmt;
 
 use harness::processes::{Allow, Entry, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
 use harness::{Either, NodeId};
 use serde::Serialize;
 use sim::picture::{Cell, Part};
 use sim::{Protocol, Tone};
 
-use super::contract::{Answer, GuardConfig, Leg, MESSAGE_LIFE_MS, Service, Trip};
+use super::contract::{Answer, FAULTS_END_MS, GuardConfig, Leg, MESSAGE_LIFE_MS, Service, Trip};
 use calls::{Action, Outage};
 use journal::{IN_STOCK, LAST_SEAT, SOLD_OUT};
 use route::{Route, leg};
@@ -88,6 +89,13 @@ impl Workload for Agency {
 
     // When a failing run is minimised, repeated requests and faults may be cut short.
     const FEWER_REPETITIONS: bool = true;
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+
+    /// Stages 1 and 2 have no faults, and no stage has any after [`FAULTS_END_MS`].
+    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
+        stage >= 3 && history.run.end_ms <= FAULTS_END_MS
+    }
 
     fn configs(schedule: &Schedule<Agency>) -> Vec<Self::Config> {
         configs(schedule.setup.nodes, &Self::played(schedule).setup.extra)

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use check::objects::quoted_key;
 use check::transactions::{Because, Isolation, Kind, Step, Transactions, find};
 use check::{Client, OperationId};
 use explore::{Verdict, Violation};
@@ -88,8 +89,8 @@ impl Log {
             let operation = lists.operation(*id);
             let mut values = operation.output().into_iter().flatten().map(|value| value.join(" "));
             let step = |step: &Step<String, String>| match step {
-                Step::Read(key) => values.next().map(|value| format!("read {key}: \"{value}\"")),
-                Step::Append(key, _) => Some(format!("wrote {key}")),
+                Step::Read(key) => values.next().map(|value| format!("read {}: \"{value}\"", quoted_key(key))),
+                Step::Append(key, _) => Some(format!("wrote {}", quoted_key(key))),
             };
             let steps: Vec<String> = operation.input.iter().filter_map(step).collect();
             format!("{} {}", starts[id.0], steps.join(", "))

@@ -180,6 +180,7 @@ impl fmt::Display for ClientRequest {
         write!(out, "begins a transaction that {}", parts.join(", and "))?;
         match fate {
             Fate::Lives => Ok(()),
+            Fate::Dies(1) => out.write_str("; its coordinator dies after 1 request"),
             Fate::Dies(after) => write!(out, "; its coordinator dies after {after} requests"),
             Fate::Sleeps(for_ms) => write!(out, "; its coordinator sleeps for {for_ms} ms before it commits"),
             Fate::Thinks(for_ms, then_ms) => {

@@ -4,6 +4,7 @@
 use std::convert::Infallible;
 use std::fmt;
 
+use check::objects::quoted_key;
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
@@ -128,13 +129,14 @@ impl<S: SnapshotIsolation> Process for Shard<S> {
 impl fmt::Debug for Request {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Request::Read(key, at) => write!(out, "read {key} as of {at}"),
+            Request::Read(key, at) => write!(out, "read {} as of {at}", quoted_key(key)),
             Request::Lock(key, value, lock) => {
-                write!(out, "lock {key} for {}, which writes {value:?}; primary: {}", lock.start, lock.primary)
+                let [key, primary] = [key, &lock.primary].map(quoted_key);
+                write!(out, "lock {key} for {}, which writes {value:?}; primary: {primary}", lock.start)
             }
-            Request::Commit(key, start, at) => write!(out, "commit {start} at {key}, as of {at}"),
-            Request::Abort(key, start) => write!(out, "abort {start} at {key}"),
-            Request::Status(key, start, now) => write!(out, "status of {start} at {key}? It is {now}"),
+            Request::Commit(key, start, at) => write!(out, "commit {start} at {}, as of {at}", quoted_key(key)),
+            Request::Abort(key, start) => write!(out, "abort {start} at {}", quoted_key(key)),
+            Request::Status(key, start, now) => write!(out, "status of {start} at {}? It is {now}", quoted_key(key)),
             Request::Forget(before) => write!(out, "forget what was before {before}"),
         }
     }

@@ -11,6 +11,7 @@ pub mod values;
 use std::convert::Infallible;
 
 use harness::processes::{Allow, Fact, History, Menu, Playground, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
 use harness::{Either, NodeId};
 use sim::Protocol;
 
@@ -51,6 +52,13 @@ impl Workload for Store {
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
     const LATE_COPY_PREFIX: Option<&str> = Some(messages::LATE_COPY_PREFIX);
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+
+    /// Only in stages 5 and 6 may a request arrive after all that was sent later.
+    fn allows_short_run(_: &History<Self>, stage: usize) -> bool {
+        stage >= 5
+    }
 
     fn configs(schedule: &Schedule<Store>) -> Vec<Either<Config, bool>> {
         let (epoch, copies) = schedule.setup.extra;

@@ -6,6 +6,7 @@
 mod layout;
 mod playground;
 pub mod redis;
+mod short_runs;
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -16,6 +17,7 @@ use explore::Violation;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope, Wanted};
 use harness::processes::{Entry, History, Run, Schedule, Step, Workload};
+use harness::short_run::Stages;
 use render::explain::plural;
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
@@ -221,6 +223,13 @@ impl Workload for Serving {
         "c81", "c82", "c83", "c84", "c85", "c86", "c87", "c88", "c89", "c90",
         "c91", "c92", "c93", "c94", "c95", "c96", "c97", "c98", "c99", "c100",
     ];
+
+    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+
+    /// Stages 1 and 3 have no faults.
+    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
+        !matches!(stage, 1 | 3) && short_runs::allows(history)
+    }
 
     /// Each second that has begun counts in full: nodes may spend its messages at any time in it.
     fn most_messages(run: &Run<Layout>) -> u64 {

@@ -334,7 +334,7 @@ impl fmt::Display for Input {
             Input::Outage { how, percent, for_ms } => {
                 let calls = format!("{percent} % of all calls");
                 let fails = how.map_or_else(|| format!("fails {calls} in various ways"), |how| how.describe(&calls));
-                write!(out, "{fails} for {for_ms} ms, beginning")
+                write!(out, "{fails} for {for_ms} ms")
             }
             Input::Hiccup(how) => out.write_str(&how.describe("the next call")),
         }
@@ -355,6 +355,7 @@ impl fmt::Display for Output {
 impl fmt::Display for Ask {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Stream { clients, per_s, at_once, for_ms, important, .. } = match self {
+            Ask::Once(outage @ Input::Outage { .. }) => return write!(out, "{outage}, beginning"),
             Ask::Once(input) => return input.fmt(out),
             Ask::Burst(ids) => return write!(out, "gets {} requests at once", ids.end - ids.start),
             Ask::Stream(stream) => *stream,

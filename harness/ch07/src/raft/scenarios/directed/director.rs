@@ -8,6 +8,7 @@ use render::explain::list_in_words;
 use report::play::Act;
 use sim::{EventId, Fault, Happening, Lane, NodeId, Span, What, When, World};
 
+use super::effects::{Effect, Effects};
 use super::plots::{Cue, REPLICATION_MS};
 use crate::raft::contract::{Command, ELECTION_MS, MAX_BUSY_MS, MAX_CRASHES, MAX_DELAY_MS, Output, Role};
 use crate::raft::invariants::{Invariant, Invariants};
@@ -38,7 +39,7 @@ pub struct Requirements {
 }
 
 /// Plays the cues one after another, until a promise is broken or time is up.
-pub fn direct(cues: &[Cue], requirements: Requirements, world: &mut World<Consensus>) -> Verdict {
+pub fn direct(cues: &[Cue], requirements: Requirements, effects: &Effects, world: &mut World<Consensus>) -> Verdict {
     world.allow_messages(most_messages(MAX_BUSY_MS));
     let nodes = world.nodes().count();
     let is_interrupted = cues.iter().any(|cue| matches!(cue, Cue::CrashOnSync(..)));
@@ -51,6 +52,8 @@ pub fn direct(cues: &[Cue], requirements: Requirements, world: &mut World<Consen
     let invariants = Invariants::of(invariants, nodes);
     let mut director = Director {
         world,
+        effects,
+        victim: None,
         invariants: invariants.clone(),
         facts: Vec::new(),
         needs_progress: requirements.progress,
@@ -92,6 +95,9 @@ fn explained(violation: Violation, invariants: &Invariants, facts: &[Recorded]) 
 /// The state of a run whose cues are being executed.
 struct Director<'a> {
     world: &'a mut World<Consensus>,
+    effects: &'a Effects,
+    /// The node that a cue is crashing at this moment. Any other crash is one on a sync.
+    victim: Option<NodeId>,
     invariants: Invariants,
     /// The facts so far, if the run will be reported.
     facts: Vec<Recorded>,
@@ -118,20 +124,32 @@ impl Director<'_> {
         match *cue {
             Cue::RunForElection(node, ref voters) => {
                 let term = self.view(node).term;
-                self.help_in_election(node, voters, |view| view.term > term && view.vote == Some(node));
+                if self.help_in_election(node, voters, |view| view.term > term && view.vote == Some(node)) {
+                    self.record(Effect::Runs { node, term: self.view(node).term });
+                }
             }
-            Cue::Elect(node, ref voters) => self.help_in_election(node, voters, |view| view.role == Role::Leader),
+            Cue::Elect(node, ref voters) => {
+                if self.help_in_election(node, voters, |view| view.role == Role::Leader) {
+                    self.record(Effect::Leads { node, term: self.view(node).term });
+                }
+            }
             Cue::Reach(node, ref others) => self.connect(&[node], others),
             Cue::Ask(node, count) => self.ask_for(node, count),
             Cue::AskUntilLevel(node, other) => {
                 self.ask_for(node, self.view(other).log.last().saturating_sub(self.view(node).log.last()));
             }
             Cue::AwaitReplication(node, other) => {
-                _ = self.wait(REPLICATION_MS, |it| it.view(node).log == it.view(other).log)
+                if self.wait(REPLICATION_MS, |it| it.view(node).log == it.view(other).log) {
+                    self.record(Effect::SameLog { node: other, leader: node });
+                }
             }
-            Cue::HoldTo(node) => self.hold(|act| matches!(act, Act::Hold { to, .. } if *to == number(node))),
-            Cue::HoldFrom(node) => self.hold(|act| matches!(act, Act::Hold { from, .. } if *from == number(node))),
-            Cue::Release => self.act_all(|act| matches!(act, Act::Release { .. })),
+            Cue::HoldTo(node) => {
+                self.hold("to", node, |act| matches!(act, Act::Hold { to, .. } if *to == number(node)))
+            }
+            Cue::HoldFrom(node) => {
+                self.hold("from", node, |act| matches!(act, Act::Hold { from, .. } if *from == number(node)))
+            }
+            Cue::Release => self.release(),
             Cue::Crash(node) => self.crash(node),
             Cue::Restart(node) => {
                 self.crash(node);
@@ -148,6 +166,7 @@ impl Director<'_> {
                 self.world.inject(Fault::Jittery { up_to_ms, span });
                 self.world.inject(Fault::Duplicating { percent: 50, span });
                 self.stable_from_ms = span.until_ms + up_to_ms;
+                self.effects.record(span.from_ms, Effect::DuplicatedAndReordered(span));
             }
             Cue::Rest(for_ms) => self.run_for(for_ms),
             Cue::AwaitProgress(ref group) => self.await_progress(group),
@@ -155,8 +174,8 @@ impl Director<'_> {
     }
 
     /// Helps a node to get this far in an election, whatever the timeouts are. If a voter runs for election first, the
-    /// voters are down until the node sends something.
-    fn help_in_election(&mut self, node: NodeId, voters: &[NodeId], goal: impl Fn(&View) -> bool) {
+    /// voters are down until the node sends something. Returns whether it has got that far.
+    fn help_in_election(&mut self, node: NodeId, voters: &[NodeId], goal: impl Fn(&View) -> bool) -> bool {
         self.connect(&[node], voters);
         let term = |it: &Self| voters.iter().map(|voter| it.view(*voter).term).max().unwrap_or(0);
         let has_reached_goal = |it: &Self| goal(it.view(node)) && it.view(node).term >= term(it);
@@ -166,7 +185,7 @@ impl Director<'_> {
                 |view: &View| view.role == Role::Leader || view.role == Role::Candidate && view.term > before;
             let has_rival = |it: &Self| voters.iter().any(|voter| is_rival(it.view(*voter)));
             if !self.wait(ELECTION_MS, |it| has_reached_goal(it) || has_rival(it)) || has_reached_goal(self) {
-                return;
+                break;
             }
             voters.iter().for_each(|voter| self.crash(*voter));
             // The rival's request arrives and is answered first, so that the answer is not mistaken for the node's own
@@ -176,6 +195,7 @@ impl Director<'_> {
             self.wait(ELECTION_MS, |it| it.world.sent(node, voters[0]) > sent);
             self.boot(voters);
         }
+        has_reached_goal(self)
     }
 
     /// Leaves a majority alone, and asks each of its leaders for a command. Only a command that comes [`ELECTION_MS`]
@@ -206,6 +226,9 @@ impl Director<'_> {
                 term = 0;
             }
         }
+        if behind(self).is_none() {
+            self.record(Effect::Applied(group.to_vec()));
+        }
     }
 
     fn stuck(&self, node: NodeId, group: &[NodeId]) -> Violation {
@@ -231,25 +254,44 @@ impl Director<'_> {
     fn connect(&mut self, some: &[NodeId], others: &[NodeId]) {
         let has = |nodes: &[NodeId], node: u16| nodes.contains(&NodeId::new(node.into()));
         let works = |a, b| a == b || has(some, a) && has(others, b) || has(some, b) && has(others, a);
-        for (a, b) in (0..self.views.len() as u16).flat_map(|b| (0..b).map(move |a| (a, b))) {
-            self.act(&if works(a, b) { Act::Mend { a, b } } else { Act::Cut { a, b } });
+        let links = (0..self.views.len() as u16).flat_map(|b| (0..b).map(move |a| (a, b)));
+        let mut has_changed = false;
+        for (a, b) in links.clone() {
+            has_changed |= self.act(&if works(a, b) { Act::Mend { a, b } } else { Act::Cut { a, b } });
         }
+        let mut lost = 0;
         for act in self.world.possible_acts() {
             if let Act::Hold { from, to, nth } = act
                 && !works(from, to)
             {
-                self.act(&Act::Lose { from, to, nth });
+                lost += u64::from(self.act(&Act::Lose { from, to, nth }));
             }
+        }
+        if has_changed || lost > 0 {
+            let partly = || Effect::Links { some: some.to_vec(), others: others.to_vec(), lost };
+            self.record(if links.clone().all(|(a, b)| works(a, b)) { Effect::AllLinksWork } else { partly() });
         }
         self.boot(&[some, others].concat());
     }
 
     /// Holds these messages back for a little longer than a heartbeat. No message arrives in less than a millisecond,
     /// so looking once per millisecond catches them all.
-    fn hold(&mut self, is_selected: impl Fn(&Act) -> bool) {
+    fn hold(&mut self, way: &'static str, node: NodeId, is_selected: impl Fn(&Act) -> bool) {
+        let from_ms = self.world.now_ms();
+        let mut messages = 0;
         for _ in 0..HOLD_MS {
-            self.act_all(|act| is_selected(act) && matches!(act, Act::Hold { from, to, .. } if from != to));
+            messages += self.act_all(|act| is_selected(act) && matches!(act, Act::Hold { from, to, .. } if from != to));
             self.run_for(1);
+        }
+        if messages > 0 {
+            self.effects.record(from_ms, Effect::Held { way, node, messages });
+        }
+    }
+
+    fn release(&mut self) {
+        let messages = self.act_all(|act| matches!(act, Act::Release { .. }));
+        if messages > 0 {
+            self.record(Effect::Released { messages });
         }
     }
 
@@ -261,6 +303,7 @@ impl Director<'_> {
     fn ask(&mut self, node: NodeId) {
         self.world.input_at_ms(self.world.now_ms() + 1, node, Command(self.commands_sent), Some(0));
         self.commands_sent += 1;
+        self.effects.record(self.world.now_ms() + 1, Effect::Asked { node, commands: 1 });
     }
 
     /// Counts one more crash of this node, and returns whether that is still within the contract's limit.
@@ -271,12 +314,16 @@ impl Director<'_> {
 
     fn crash(&mut self, node: NodeId) {
         if self.may_crash(node) {
+            self.victim = Some(node);
             self.act(&Act::Crash { node: number(node) });
+            self.victim = None;
         }
     }
 
     fn boot(&mut self, nodes: &[NodeId]) {
-        nodes.iter().for_each(|node| self.act(&Act::Restart { node: number(*node) }));
+        for node in nodes {
+            self.act(&Act::Restart { node: number(*node) });
+        }
     }
 }
 
@@ -290,15 +337,22 @@ impl Director<'_> {
         self.verdict.is_ok() && self.world.stopped().is_none() && self.world.now_ms() < MAX_BUSY_MS
     }
 
-    /// Does this, unless it would change nothing.
-    fn act(&mut self, act: &Act) {
-        if self.is_running() && self.world.act(act, MAX_DELAY_MS * 1_000).is_ok() {
-            self.run_for(0);
-        }
+    fn record(&self, effect: Effect) {
+        self.effects.record(self.world.now_ms(), effect);
     }
 
-    fn act_all(&mut self, is_selected: impl Fn(&Act) -> bool) {
-        self.world.possible_acts().into_iter().filter(is_selected).for_each(|act| self.act(&act));
+    /// Does this, unless it would change nothing. Returns whether it was done.
+    fn act(&mut self, act: &Act) -> bool {
+        let is_done = self.is_running() && self.world.act(act, MAX_DELAY_MS * 1_000).is_ok();
+        if is_done {
+            self.run_for(0);
+        }
+        is_done
+    }
+
+    /// Returns how many acts were done.
+    fn act_all(&mut self, is_selected: impl Fn(&Act) -> bool) -> u64 {
+        self.world.possible_acts().into_iter().filter(is_selected).map(|act| u64::from(self.act(&act))).sum()
     }
 
     fn run_for(&mut self, for_ms: u64) {
@@ -320,7 +374,19 @@ impl Director<'_> {
         false
     }
 
+    fn record_crash_or_restart(&self, happening: &Happening<Consensus>) {
+        let node = happening.node;
+        match happening.what {
+            What::Crashed if self.victim == Some(node) => self.record(Effect::Crash(vec![node])),
+            What::Crashed => self.record(Effect::CrashOnSync(node)),
+            // Every node has booted before the first cue.
+            What::Booted if self.crashes[node.index()] > 0 => self.record(Effect::Restart(vec![node])),
+            _ => {}
+        }
+    }
+
     fn observe(&mut self, happening: &Happening<Consensus>) -> Verdict {
+        self.record_crash_or_restart(happening);
         let Happening { node, mut event, .. } = *happening;
         let fact: Fact<Consensus> = match happening.what {
             What::Output(output @ Output::Applied { command, .. }) => {

@@ -6,8 +6,10 @@
 //!
 //! - `plots`: generates the script of a run (a *plot*), which is a list of steps (*cues*).
 //! - `director`: carries out the cues, and judges what the nodes do.
+//! - `effects`: lists what the cues have brought about, for the story of a failure.
 
 mod director;
+mod effects;
 mod plots;
 
 use std::mem::discriminant;
@@ -23,6 +25,7 @@ use sim::{Seed, World};
 use crate::raft::invariants::Invariant;
 use crate::raft::world::{CONFIG, Consensus};
 use director::Requirements;
+use effects::Effects;
 use plots::{Cue, Plot, plot};
 
 /// How many plots a normal check plays, and how many a deep check does.
@@ -111,7 +114,14 @@ struct Directed {
     shared: Arc<Mutex<Shared>>,
 }
 
-impl Cluster for Directed {
+/// One directed run.
+struct DirectedRun {
+    nodes: Nodes<Consensus>,
+    requirements: Requirements,
+    effects: Effects,
+}
+
+impl Cluster for DirectedRun {
     type Protocol = Consensus;
     type Setup = usize;
     type Entry = Cue;
@@ -126,7 +136,7 @@ impl Cluster for Directed {
     }
 
     fn script(&self, plot: &Plot, world: &mut World<Consensus>) -> Verdict {
-        director::direct(&plot.entries, self.requirements, world)
+        director::direct(&plot.entries, self.requirements, &self.effects, world)
     }
 }
 
@@ -139,11 +149,13 @@ impl Directed {
         // A quiet run records no trace, and is faster. But it does not know how old a held message is, so a plot that
         // releases messages always runs with a trace.
         let is_quiet = purpose == Purpose::Verdict && !part.entries.contains(&Cue::Release);
-        let played = if is_quiet { self.play_quietly(seed, &part) } else { self.play(seed, &part) };
+        let run = DirectedRun { nodes: self.nodes, requirements: self.requirements, effects: Effects::default() };
+        let played = if is_quiet { run.play_quietly(seed, &part) } else { run.play(seed, &part) };
         let trial = played.judge(|verdict, _| verdict.clone());
         let schedule = RunId::Spelled(kept.iter().fold(number.to_string(), |name, index| format!("{name}-{index}")));
-        // A report merges entries that are alike, but the order of cues matters. So they are one entry.
-        let entries = vec![part.entries.iter().map(Cue::to_string).collect::<Vec<_>>().join("\n")];
+        // A report merges entries that are alike, but the order of these lines matters. So they are one entry.
+        let lines = trial.trace.events.last().map_or_else(Vec::new, |last| run.effects.lines(last.at_us / 1_000));
+        let entries = if lines.is_empty() { Vec::new() } else { vec![lines.join("\n")] };
         (trial.outcome, Failure { schedule, entries, entries_before: whole.entries.len(), trace: trial.trace })
     }
 

@@ -9,7 +9,6 @@ use std::fmt;
 use explore::Plan;
 use rand::RngExt;
 use rand::seq::SliceRandom;
-use render::explain::{list_in_words, plural};
 use sim::disk::Keep;
 use sim::{NodeId, Pick, Random, Seed};
 
@@ -19,61 +18,46 @@ pub type Plot = Plan<usize, Cue>;
 /// For how long [`Cue::AwaitReplication`] waits, in milliseconds.
 pub const REPLICATION_MS: u64 = 500;
 
-/// One step of a run; its `Display` says what happens. A cue that waits in vain is given up, except for
-/// `AwaitProgress`.
+/// One step of a run. A cue that waits in vain is given up, except for `AwaitProgress`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cue {
+    /// Like `Elect`, but only until the node runs for election.
     RunForElection(NodeId, Vec<NodeId>),
+    /// Only the links of the node with these voters work, and the run waits until it leads. If a voter runs first, all
+    /// voters crash and restart.
     Elect(NodeId, Vec<NodeId>),
+    /// Only the links of the node with these others work.
     Reach(NodeId, Vec<NodeId>),
+    /// The node is asked for this many commands.
     Ask(NodeId, u64),
+    /// The first node is asked for commands until its log is as long as that of the second.
     AskUntilLevel(NodeId, NodeId),
+    /// The run waits for the second node to have the same log as the first.
     AwaitReplication(NodeId, NodeId),
+    /// The next messages to the node are held back.
     HoldTo(NodeId),
+    /// The next messages from the node are held back.
     HoldFrom(NodeId),
+    /// The messages that were held back arrive.
     Release,
+    /// The node crashes, and stays down until a later cue connects it.
     Crash(NodeId),
+    /// The node crashes and restarts.
     Restart(NodeId),
+    /// The node will crash when it next syncs one of several writes.
     CrashOnSync(NodeId, Keep),
+    /// For a moment, messages are duplicated and reordered.
     DuplicateAndReorder,
+    /// This many milliseconds pass.
     Rest(u64),
+    /// Only the links among these nodes work, and the run waits for them to apply a new command.
     AwaitProgress(Vec<NodeId>),
 }
 
+/// The entries of every plan have a text. A story lists no cues, but their [effects](super::effects).
 impl fmt::Display for Cue {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Cue::RunForElection(node, voters) | Cue::Elect(node, voters) => {
-                let goal = if matches!(self, Cue::RunForElection(..)) { "runs for election" } else { "leads" };
-                let voters = list_in_words(voters);
-                write!(out, "only the links of {node} with {voters} work, and the run waits until {node} {goal} ")?;
-                write!(out, "(if another of these nodes runs first, all of them but {node} crash and restart)")
-            }
-            Cue::Reach(_, others) if others.is_empty() => write!(out, "all links go down"),
-            Cue::Reach(node, others) => write!(out, "only the links of {node} with {} work", list_in_words(others)),
-            Cue::Ask(node, count) => write!(out, "{node} is asked for {}", plural(*count, "command")),
-            Cue::AskUntilLevel(node, other) => {
-                write!(out, "{node} is asked for commands until its log is as long as that of {other}")
-            }
-            Cue::AwaitReplication(node, other) => {
-                write!(out, "the run waits up to {REPLICATION_MS} ms for {other} to have the same log as {node}")
-            }
-            Cue::HoldTo(node) => write!(out, "the next messages to {node} are held back"),
-            Cue::HoldFrom(node) => write!(out, "the next messages from {node} are held back"),
-            Cue::Release => write!(out, "the messages that were held back arrive"),
-            Cue::Crash(node) => write!(out, "{node} crashes, and stays down until a later step connects it"),
-            Cue::Restart(node) => write!(out, "{node} crashes and restarts"),
-            Cue::CrashOnSync(node, _) => write!(out, "{node} will crash when it next syncs one of several writes"),
-            Cue::DuplicateAndReorder => write!(out, "for a moment, messages are duplicated and reordered"),
-            Cue::Rest(for_ms) => write!(out, "{for_ms} ms pass"),
-            Cue::AwaitProgress(group) => {
-                write!(
-                    out,
-                    "only the links among {} work, and the run waits for them to apply a new command",
-                    list_in_words(group)
-                )
-            }
-        }
+        fmt::Debug::fmt(self, out)
     }
 }
 

@@ -13,6 +13,9 @@ use xtask::course::checkout;
 use xtask::system::lock::Lock;
 use xtask::{Context, Course, Paint, show};
 
+/// The line above the steps of a short run.
+const SHORT_RUN: &str = "each of these steps is needed";
+
 fn context() -> Context {
     let root = checkout::root().expect("tests run in a checkout");
     let course = Course::load(&root).expect("our own course.toml is well-formed");
@@ -67,12 +70,13 @@ fn the_first_mutant_of_every_exercise_fails_in_words_that_were_agreed_upon() {
 
 /// The bugs of the model-written programs in `hard_stories` show long after their causes, or not as an event at all.
 #[test]
-fn a_cause_that_lies_far_back_is_shown_on_one_screen() {
-    const PROGRAMS: [&str; 8] = [
+fn a_cause_that_lies_far_back_is_shown_on_one_screen_or_step_by_step() {
+    const PROGRAMS: [&str; 9] = [
         "coherent_store",
         "failure_detector",
         "fenced_lock",
         "flaky_rpc",
+        "lost_disk",
         "overload",
         "paxos",
         "raft",
@@ -96,9 +100,44 @@ fn a_cause_that_lies_far_back_is_shown_on_one_screen() {
         let story = &said[from..from + said[from..].find("  lesson: ").expect("a story names its lesson")];
         let is_narrow = |line: &str| line.chars().count() <= 80 || line.contains(" cargo xtask ");
         let below_the_promises = story.lines().skip(1).skip_while(|line| !line.starts_with(&format!("{id}:")));
-        assert!(below_the_promises.count() < show::MAX_LINES && story.lines().all(is_narrow), "{story}");
+        let fits = story.contains(SHORT_RUN) || below_the_promises.count() < show::MAX_LINES;
+        assert!(fits && story.lines().all(is_narrow), "{story}");
         insta::assert_snapshot!(format!("hard_{id}"), story);
     }
+}
+
+#[test]
+fn a_replay_tells_the_short_run_of_its_check_and_has_the_whole_run_too() {
+    let context = context();
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("old_votes");
+    let _alone = Lock::take(&folder.with_extension("lock"), || {});
+    let src = folder.join("ch07-consensus/src");
+    fs::create_dir_all(&src).expect("the target folder is writable");
+    fs::copy(context.root.join("xtask/tests/hard_stories/raft_old_votes.rs"), src.join("raft.rs"))
+        .expect("it is there");
+    let root = ["--root", folder.to_str().expect("the path is text")];
+    let said = |args: &[&str], source: &[&str]| {
+        let output = Command::new(env!("CARGO_BIN_EXE_xtask")).args(args).args(source).output();
+        String::from_utf8(output.expect("xtask starts").stdout).expect("a story is text")
+    };
+    let steps =
+        |story: &str| story[story.find(SHORT_RUN).expect(story)..story.find("  again: ").expect(story)].to_owned();
+
+    let checked = said(&["check", "raft/a_leader_has_the_votes_of_a_majority"], &root);
+    insta::assert_snapshot!("short_raft", steps(&checked));
+    let after = |label: &str| checked.split_once(label).and_then(|(_, rest)| rest.lines().next()).expect(label).trim();
+    let token = after("cargo xtask replay ");
+    let page = fs::read_to_string(context.root.join(after("page: "))).expect("the page is written");
+    assert!(page.contains(SHORT_RUN));
+    assert_eq!(steps(&said(&["replay", token], &root)), steps(&checked));
+    assert!(said(&["replay", token, "--as-test"], &root).contains("sim.release("));
+
+    let whole = said(&["replay", token, "--whole"], &root);
+    assert!(whole.contains("what it takes") && !whole.contains(SHORT_RUN), "{whole}");
+    let json = said(&["check", "raft/a_leader_has_the_votes_of_a_majority", "--json"], &root);
+    assert!(json.contains(token) && !json.contains(SHORT_RUN), "{json}");
+    let passing = said(&["replay", token], &["--solutions"]);
+    assert!(passing.contains("leads in term") && passing.ends_with("keeps the promise now.\n"), "{passing}");
 }
 
 #[test]

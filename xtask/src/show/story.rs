@@ -39,7 +39,7 @@ pub fn story(context: &Context, exercise: &ExerciseResult, check: &CheckResult) 
 }
 
 /// The story, in this many lines if it can be: its values, drawings and prints become shorter, but none is left out.
-/// The replay shows them whole. The diagram of a short run has only sizes that show all of it.
+/// The replay shows them whole. A run of few rows, and a short run, have only sizes that show all of it.
 pub(super) fn within(context: &Context, id: &str, check: &CheckResult, room: usize) -> String {
     let paint = context.paint;
     let what = check_state(paint, check);

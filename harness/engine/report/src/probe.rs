@@ -19,7 +19,8 @@ pub enum StoryRule {
     Blame,
     /// The listed faults are those that happened, as they happened, and each is drawn.
     Faults,
-    /// A short run is shown whole. In a longer one, rows without an effect are folded first.
+    /// A run of few rows is shown whole. In a longer one, rows without an effect are folded first, and a row that
+    /// stands for many events is true of them.
     Rows,
     /// Neither the story nor its printed test has a placeholder or raw bytes.
     Values,

@@ -36,7 +36,13 @@ pub fn text(context: &Context, proof: &Proof) -> String {
 /// They are no problems: some bugs take many steps to show.
 fn long_stories(context: &Context, proof: &Proof) -> String {
     let line = |id: &str, mutant: &Caught| {
-        let excess = mutant.story.as_ref().map(Measured::excess).filter(|excess| !excess.is_empty())?;
+        // A short run takes the room that it needs.
+        let excess = mutant
+            .story
+            .as_ref()
+            .filter(|_| mutant.short.is_none())
+            .map(Measured::excess)
+            .filter(|excess| !excess.is_empty())?;
         Some(format!("  {id}: {} ({})\n", mutant.name, excess.join(", ")))
     };
     let lines = proof.exercises.iter().flat_map(|it| it.mutants.iter().filter_map(|mutant| line(&it.id, mutant)));

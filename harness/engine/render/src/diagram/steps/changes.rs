@@ -89,7 +89,7 @@ fn of_collection(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
     if shown(before).chars().count().max(shown(after).chars().count()) <= MAX_WHOLE_CHARS {
         return None;
     }
-    let keys = |items: &[&'_ str]| items.iter().map(|item| key_and_value(item).is_some()).all(|is_entry| is_entry);
+    let keys = |items: &[&'_ str]| items.iter().all(|item| key_and_value(item).is_some());
     Some(match after.starts_with('[') {
         true => of_list(path, &old, &new),
         false if keys(&old) && keys(&new) => of_map(path, &old, &new),

@@ -219,8 +219,7 @@ fn grade_check(
     };
     if let Some(token) = &request.replay {
         if let Some(types) = &request.as_test {
-            let play = short.as_ref().filter(|_| !play::is_play(token));
-            let play = play.and_then(|short| quietly(|| play::token_of_short_run(exercise, token, short)));
+            let play = short.as_ref().and_then(|short| quietly(|| play::token_of_short_run(exercise, token, short)));
             reporter.send(&Frame::Test(simulation::export::as_test(exercise, token, play.as_ref(), types)));
         }
         if request.draws && reported.result.holds() {

@@ -8,9 +8,13 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use report::Summary;
+use report::play::Request;
 use xtask::author::prove::specimen::{self, Mutant};
 use xtask::course::checkout;
+use xtask::course::source::Source;
+use xtask::supervise::play::Program;
 use xtask::system::lock::Lock;
+use xtask::system::meter::Meter;
 use xtask::{Context, Course, Paint, show};
 
 /// The line above the steps of a short run.
@@ -123,7 +127,8 @@ fn a_replay_tells_the_short_run_of_its_check_and_has_the_whole_run_too() {
     let steps =
         |story: &str| story[story.find(SHORT_RUN).expect(story)..story.find("  again: ").expect(story)].to_owned();
 
-    let checked = said(&["check", "raft/a_leader_has_the_votes_of_a_majority"], &root);
+    let pages = folder.join("pages").display().to_string();
+    let checked = said(&["check", "raft/a_leader_has_the_votes_of_a_majority", "--stories", &pages], &root);
     insta::assert_snapshot!("short_raft", steps(&checked));
     let after = |label: &str| checked.split_once(label).and_then(|(_, rest)| rest.lines().next()).expect(label).trim();
     let token = after("cargo xtask replay ");
@@ -131,6 +136,12 @@ fn a_replay_tells_the_short_run_of_its_check_and_has_the_whole_run_too() {
     assert!(page.contains(SHORT_RUN));
     assert_eq!(steps(&said(&["replay", token], &root)), steps(&checked));
     assert!(said(&["replay", token, "--as-test"], &root).contains("sim.release("));
+    let source = Source::Folder(folder.clone());
+    let program = Program::build(&context, &source, "raft", &Meter::new()).unwrap().unwrap();
+    let request = Request { token: Some(token.to_owned()), ..Request::default() };
+    let short = program.play_short_run(&request).unwrap();
+    assert!(!short.moves.is_empty() && short.promises.iter().any(|promise| promise.broken.is_some()));
+    assert!(program.play(&request).unwrap().moves.is_empty());
 
     let whole = said(&["replay", token, "--whole"], &root);
     assert!(whole.contains("what it takes") && !whole.contains(SHORT_RUN), "{whole}");

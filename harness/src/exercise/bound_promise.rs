@@ -65,7 +65,7 @@ impl BoundPromise {
         })
     }
 
-    /// The check that has the run of a token. A play belongs to the promise's own check.
+    /// The check that has the run of a token.
     pub(super) fn check_of(&self, token: &Token) -> &'static str {
         let check = match &token.schedule {
             RunId::Drawn { index, .. } => self.runs.check_of(*index),

@@ -18,9 +18,9 @@ impl Exercise {
         !remote::is_remote() && self.playable.as_ref().is_some_and(|playable| playable.short_runs().is_some())
     }
 
-    /// The short run of a failure, if it has one.
+    /// The short run of a failure, if it has one. A play has none: it is told as its player has made it.
     pub(crate) fn short_run(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Option<ShortRun> {
-        let playable = self.playable.as_ref().filter(|_| self.has_short_runs())?;
+        let playable = self.playable.as_ref().filter(|_| self.has_short_runs() && !play::is_play(token))?;
         let (stages, sizes) = playable.short_runs()?;
         let promise = self.check(&token.check)?;
         // The calls of the whole run are recorded, whatever the event is.
@@ -62,9 +62,7 @@ impl Exercise {
     /// The token of a play that makes the short run of a failure, or else the token itself.
     pub(crate) fn shortest_play(&self, token: &Token, on_progress: &mut dyn FnMut(RunProgress)) -> Token {
         let find = || play::token_of_short_run(self, token, &self.short_run(token, on_progress)?);
-        // A play is as its player wants it.
-        let found = (!play::is_play(token)).then(|| inspect::redirected(|_| {}, find));
-        found.flatten().unwrap_or_else(|| token.clone())
+        inspect::redirected(|_| {}, find).unwrap_or_else(|| token.clone())
     }
 
     /// The events of a token's run, whether it fails or not. Plain functions have none.

@@ -7,9 +7,6 @@ use std::fmt;
 
 use report::play::{Act, Move};
 use sim::NodeId;
-use sim::calls::Delays;
-
-use crate::processes::Allow;
 
 /// The limits of a contract on the faults that its [playground](crate::processes::Playground) allows. Write them as in
 /// `PlayBounds::NONE.with_max_pause_ms(MAX_PAUSE_MS)`.
@@ -17,8 +14,8 @@ use crate::processes::Allow;
 #[non_exhaustive]
 pub struct PlayBounds {
     accepts_early_timers: bool,
-    max_pause_ms: u64,
-    max_delay_ms: u64,
+    pub(crate) max_pause_ms: u64,
+    pub(crate) max_delay_ms: u64,
     max_lost_disks: u64,
 }
 
@@ -55,17 +52,6 @@ impl PlayBounds {
     #[must_use]
     pub const fn with_max_lost_disks(self, max_lost_disks: u64) -> Self {
         PlayBounds { max_lost_disks, ..self }
-    }
-
-    /// How long a contract with these faults and these limits lets the events of a node wait.
-    pub(crate) fn delays(&self, allowed: &[Allow], max_latency_us: u64) -> Delays {
-        let is_delayed = allowed.iter().any(|allow| matches!(allow, Allow::Delay | Allow::DelayUpTo { .. }));
-        let max_delay_us = Allow::most_delay_us(allowed).min(self.max_delay_ms.saturating_mul(1_000));
-        let max_pause_us = if allowed.contains(&Allow::Pause) { self.max_pause_ms.saturating_mul(1_000) } else { 0 };
-        Delays::new(
-            if is_delayed { max_delay_us } else { max_latency_us },
-            Some(max_pause_us).filter(|_| !allowed.contains(&Allow::EarlyTimer)),
-        )
     }
 
     /// Whether this act among so many nodes is made although the contract does not allow it.

@@ -36,13 +36,10 @@ pub(crate) fn replay(
     Ok(CheckRun::of((Finding::NotDeterministic(failure), 1)))
 }
 
-/// The schedule that the run of any token begins with. For a search, it is that of the playground.
+/// The schedule that the run of a check begins with. For a search, it is that of the playground.
 pub(crate) fn start_of<'a>(exercise: &'a Exercise, token: &Token) -> Option<Box<dyn Start + 'a>> {
-    let play = match token.schedule {
-        _ if is_play(token) => token::read(exercise, token).ok()?,
-        RunId::Drawn { .. } => Play { start: Some(token.clone()), moves: Vec::new(), until_ms: 0 },
-        RunId::Spelled(_) => Play { start: None, moves: Vec::new(), until_ms: 0 },
-    };
+    let start = matches!(token.schedule, RunId::Drawn { .. }).then(|| token.clone());
+    let play = Play { start, moves: Vec::new(), until_ms: 0 };
     Some(PreparedPlay::new(exercise, play).ok()?.start)
 }
 

@@ -10,6 +10,7 @@ use super::playground::{Allow, Playground, verdict_of};
 use super::schedule::{NEVER_MS, Run};
 use super::workload::{History, Schedule, Workload};
 use crate::panics;
+use crate::play::PlayBounds;
 use crate::short_run::script::{Breach, Script};
 
 /// The most timers that a run may add to its script, because they would be too late otherwise.
@@ -36,8 +37,8 @@ impl<X: Workload> Scripted<'_, X> {
         let schedule = Schedule::<X> { setup, entries: Vec::new() };
         let allowed = |node| (self.playground.allows)(&schedule, NodeId::new(node));
         let may_lose = (0..script.nodes.len()).all(|node| allowed(node).contains(&Allow::Loss));
-        let delays = |node| X::PLAY_BOUNDS.delays(allowed(node), schedule.setup.latency_us.1);
-        let mut world = self.world(script, (0..script.nodes.len()).map(delays).collect(), detail)?;
+        let delays_at = |node| delays(X::PLAY_BOUNDS, allowed(node), schedule.setup.latency_us.1);
+        let mut world = self.world(script, (0..script.nodes.len()).map(delays_at).collect(), detail)?;
         let mut made = Made::default();
         let (history, panics) = panics::watch(|| record(script, &schedule, &mut world, &mut made));
         let history = history.flatten().filter(|_| panics.is_empty() && world.stopped().is_none())?;
@@ -69,6 +70,17 @@ impl<X: Workload> Scripted<'_, X> {
         });
         violations.min_by_key(|violation| violation.focus)
     }
+}
+
+/// How long a contract with these limits and these faults lets the events of a node wait.
+fn delays(bounds: PlayBounds, allowed: &[Allow], max_latency_us: u64) -> Delays {
+    let is_delayed = allowed.iter().any(|allow| matches!(allow, Allow::Delay | Allow::DelayUpTo { .. }));
+    let max_delay_us = Allow::most_delay_us(allowed).min(bounds.max_delay_ms.saturating_mul(1_000));
+    let max_pause_us = if allowed.contains(&Allow::Pause) { bounds.max_pause_ms.saturating_mul(1_000) } else { 0 };
+    Delays::new(
+        if is_delayed { max_delay_us } else { max_latency_us },
+        Some(max_pause_us).filter(|_| !allowed.contains(&Allow::EarlyTimer)),
+    )
 }
 
 /// The requests of a script, in their order.

@@ -10,7 +10,6 @@ use harness::short_run::{self, Stages};
 use sim::Protocol;
 
 use super::contract::{Account, MAX_RUN_MS, Request, Transfer};
-use super::rules::{Books, Clause};
 use links::Observed;
 
 /// The types of this contract.
@@ -53,11 +52,6 @@ impl Workload for Banking {
     }
 
     const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
-
-    /// Stage 2 may still hold up a transfer, so its runs must not end for that.
-    fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
-        stage != 2 || history.keeps(Books::new(&[Clause::Transfers], &accounts(&history.run))).is_ok()
-    }
 
     fn renumber(requests: &mut [Request]) {
         short_run::lower(requests.iter_mut().flat_map(Self::values));

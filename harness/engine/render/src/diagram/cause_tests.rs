@@ -101,15 +101,6 @@ fn the_first_message_after_a_restart_outweighs_the_others() {
 }
 
 #[test]
-fn a_value_is_followed_back_to_where_it_was_first_sent() {
-    let mut trace = three_node_trace();
-    let answer = |version: u64| Some(format!("Have(Copy(version {version}))"));
-    poll_rounds(&mut trace, 100, (0..40).map(|round: u64| answer(round.min(20))));
-    let drawn = drawn(trace);
-    assert!(drawn.lines().any(|line| line.contains("301→302") && line.contains("version 20")), "{drawn}");
-}
-
-#[test]
 fn only_a_message_that_changed_the_memory_of_the_blamed_node_has_weight() {
     let mut trace = three_node_trace();
     let arrivals: Vec<EventId> =

@@ -34,8 +34,8 @@
 //!
 //! 1. `writes.rs` adds remarks on what crashed nodes had written, had synced, and found after the restart.
 //!    `lost_disks.rs` names the events around a lost disk that get a row in any case.
-//! 2. `selection.rs` keeps the events that led to the [focus](View::focus). If that is a missed deadline, `repeats.rs`
-//!    replaces each series of retries or heartbeats with one row, in the words of `repeat_text.rs`. `log_upkeep.rs`
+//! 2. `selection.rs` keeps the events that led to the [focus](View::focus). If that is a missed deadline, `repeats`
+//!    replaces each series of retries or heartbeats with one row. `log_upkeep.rs`
 //!    names the messages of the course's own log that a story leaves out.
 //! 3. `rows.rs` turns events into rows. If they don't fit, `dense.rs` draws most messages in one row.
 //! 4. `fold.rs` scores the rows, with the help of `causes.rs`, `novelty.rs` and `idle.rs`, and `summary.rs` summarises
@@ -72,7 +72,6 @@ mod node_states;
 mod novelty;
 mod numbers;
 mod page;
-mod repeat_text;
 mod repeats;
 #[cfg(test)]
 mod room_tests;

@@ -29,7 +29,7 @@ pub(super) enum RowKind {
     World { text: String, tone: Tone },
     /// A summary of several rows (`fold.rs`).
     Folded { text: String },
-    /// Something that recurs until the focus (`repeats.rs`).
+    /// Something that recurs until the focus (`repeats`).
     Repeat { text: String },
 }
 

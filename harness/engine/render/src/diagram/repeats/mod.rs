@@ -7,15 +7,17 @@
 //! something new. So each thing that recurs until the deadline is taken out of the diagram, and reported once: since when,
 //! how often, and which of its numbers change. The rows that remain end with the last progress.
 
+mod text;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, MessageId, Tone, Trace};
 
+use self::text::describe_group;
 use super::claims::Claim;
 use super::lane_names::is_node_name;
 use super::numbers::shape;
-use super::repeat_text::describe_group;
 use super::selection::message_of;
 use super::time_span::TimeSpan;
 

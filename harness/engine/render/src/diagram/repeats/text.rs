@@ -9,12 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim::{Kind, Lane, MessageId, Trace};
 
-use super::claims::Claim;
-use super::lane_names::short_name;
-use super::numbers::{merge_numbers, shape};
-use super::repeats::{Repeat, Series, gaps};
-use super::selection::arrived_messages;
-use super::time_span::TimeSpan;
+use super::{Repeat, Series, gaps};
+use crate::diagram::claims::Claim;
+use crate::diagram::lane_names::short_name;
+use crate::diagram::numbers::{merge_numbers, shape};
+use crate::diagram::selection::arrived_messages;
+use crate::diagram::time_span::TimeSpan;
 use crate::explain::{ms_of_us, thousands};
 
 /// More lanes than this are counted and not named.

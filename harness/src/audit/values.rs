@@ -51,7 +51,8 @@ fn has_whole_sentences(story: &Story) -> AuditResult {
         Kind::Note { text, .. } | Kind::World { text, .. } | Kind::Send { label: text, .. } => Some(text),
         _ => None,
     });
-    let is_open = |text: &&String| OPEN_ENDINGS.iter().any(|ending| text.ends_with(ending));
+    // The later lines of a text are a dump of bytes.
+    let is_open = |text: &&String| !text.contains('\n') && OPEN_ENDINGS.iter().any(|ending| text.ends_with(ending));
     match story.steps.iter().chain(rows).find(is_open) {
         Some(text) => Err(format!("a sentence ends in the middle: \"{text}\"")),
         None => Ok(()),

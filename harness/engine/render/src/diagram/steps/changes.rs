@@ -1,6 +1,6 @@
 //! What differs between two `Debug` texts of a node's state, or of a value on its disk.
 
-use report::debug_text::{DebugStruct, collection, key_and_value, name_and_value};
+use report::debug_text::{DebugStruct, collection, is_name_char, key_and_value, name_and_value};
 
 use crate::canvas::truncate;
 use crate::diagram::values::compact;
@@ -68,7 +68,9 @@ pub(super) fn changes(path: &str, before: &str, after: &str) -> Vec<String> {
     if before == after {
         return Vec::new();
     }
-    let of_parts = of_struct(path, before, after).or_else(|| of_collection(path, before, after));
+    let of_parts = of_struct(path, before, after)
+        .or_else(|| of_collection(path, before, after))
+        .or_else(|| of_wrapper(path, before, after));
     of_parts.filter(|changes| !changes.is_empty()).unwrap_or_else(|| {
         let name = if path.is_empty() { String::new() } else { format!("{path}: ") };
         vec![format!("{name}{} → {}", shown(before), shown(after))]
@@ -83,10 +85,27 @@ fn of_struct(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
     is_alike.then(|| old.iter().zip(&new).flat_map(of_field).collect())
 }
 
+/// A long value such as `Journal([…])` changes by what it holds.
+fn of_wrapper(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
+    let [(old_name, old), (name, new)] = [wrapped(before)?, wrapped(after)?];
+    (old_name == name && !is_short(before, after)).then(|| changes(path, old, new))
+}
+
+/// The name of a tuple with one field, and that field.
+fn wrapped(text: &str) -> Option<(&str, &str)> {
+    let (name, rest) = text.split_once('(').filter(|(name, _)| !name.is_empty() && name.chars().all(is_name_char))?;
+    let inside = rest.strip_suffix(')')?;
+    (collection(&format!("[{inside}]"))?.len() == 1).then_some((name, inside))
+}
+
+fn is_short(before: &str, after: &str) -> bool {
+    [before, after].iter().all(|value| shown(value).chars().count() <= MAX_WHOLE_CHARS)
+}
+
 fn of_collection(path: &str, before: &str, after: &str) -> Option<Vec<String>> {
     let old = collection(before)?;
     let new = collection(after)?;
-    if shown(before).chars().count().max(shown(after).chars().count()) <= MAX_WHOLE_CHARS {
+    if is_short(before, after) {
         return None;
     }
     let keys = |items: &[&'_ str]| items.iter().all(|item| key_and_value(item).is_some());
@@ -179,6 +198,16 @@ mod tests {
             changes("seen", &map(", n3: 1, n4: 1"), &map(", n3: 2, n5: 7")),
             ["seen[n3]: 1 → 2", "seen[n5] = 7", "seen loses n4"]
         );
+    }
+
+    #[test]
+    fn a_long_value_in_a_wrapper_is_shown_by_what_differs() {
+        let journal = |last: &str| format!("Service(Journal([(Book, 1), (Book, 2){last}]))");
+        assert_eq!(
+            changes("service", &journal(""), &journal(", (Cancel, 2), (Cancel, 1)")),
+            ["service gains (Cancel, 2), (Cancel, 1)"]
+        );
+        assert_eq!(changes("vote", "Some(n1)", "Some(n2)"), ["vote: Some(n1) → Some(n2)"]);
     }
 
     #[test]

@@ -134,7 +134,9 @@ fn a_replay_tells_the_short_run_of_its_check_and_has_the_whole_run_too() {
     let token = after("cargo xtask replay ");
     let page = fs::read_to_string(context.root.join(after("page: "))).expect("the page is written");
     assert!(page.contains(SHORT_RUN));
-    assert_eq!(steps(&said(&["replay", token], &root)), steps(&checked));
+    // A replay has longer lines.
+    let words = |story: &str| steps(story).replace('│', " ").split_whitespace().collect::<Vec<_>>().join(" ");
+    assert_eq!(words(&said(&["replay", token], &root)), words(&checked));
     assert!(said(&["replay", token, "--as-test"], &root).contains("sim.release("));
     let source = Source::Folder(folder.clone());
     let program = Program::build(&context, &source, "raft", &Meter::new()).unwrap().unwrap();

@@ -42,7 +42,8 @@ impl Stories {
         self.keep_with_steps(check, story, None)
     }
 
-    /// As [`keep`](Stories::keep). `steps` is the diagram of a short run, if the story is of one.
+    /// As [`keep`](Stories::keep). `steps` is the diagram of a short run, if the story is of one. Then only the page
+    /// is replaced, and the files of the whole run stay beside it.
     pub(crate) fn keep_with_steps(&self, check: &str, story: &Story, steps: Option<&Text>) -> Result<PathBuf, String> {
         let folder = self.folder.join(story.exercise);
         let path = |ending: &str| folder.join(format!("{check}.{ending}"));
@@ -51,11 +52,11 @@ impl Stories {
         let exports: Vec<(&str, String)> =
             EXPORTS.iter().filter(|_| is_exported).map(|(ending, what)| (*what, format!("{check}.{ending}"))).collect();
         let mut files = vec![(page.clone(), page::page_with_steps(&Story { exports: &exports, ..*story }, steps))];
-        if is_exported {
+        if is_exported && steps.is_none() {
             files.push((path("jsonl"), export::json_lines(story.trace)));
             files.push((path("shiviz.log"), export::shiviz(story.trace)));
             files.push((path("trace.json"), export::chrome_trace(story.trace)));
-        } else {
+        } else if !is_exported {
             // The files of an earlier failure would be taken for this one's.
             EXPORTS.iter().for_each(|(ending, _)| drop(fs::remove_file(path(ending))));
         }
@@ -118,6 +119,19 @@ mod tests {
         for name in &expected[1..] {
             assert!(html.contains(&format!("href=\"{name}\"")), "{name}");
         }
+    }
+
+    #[test]
+    fn a_short_run_replaces_only_the_page() {
+        let scratch = Scratch::new("short");
+        let stories = Stories::new(&scratch.0);
+        for (note, steps) in [("of the whole run", None), ("of the short run", Some(&Text::plain("step 1")))] {
+            let mut trace = Trace::new(["client"]);
+            trace.note(0, Lane(0), Tone::Bad, note);
+            stories.keep_with_steps("a_check", &story_of(&trace), steps).expect("the folder can be written");
+        }
+        let read = |ending| fs::read_to_string(scratch.0.join(format!("flaky_rpc/a_check.{ending}"))).unwrap();
+        assert!(read("html").contains("step 1") && read("jsonl").contains("of the whole run"));
     }
 
     #[test]

@@ -1,10 +1,19 @@
-//! Stage 2: an id is a counter and the node's index. Nothing is on the disk.
+//! Never the same id twice.
+//!
+//! Contract: `harness/ch03/src/unique_ids/contract.rs`. Lesson: `cargo xtask lesson unique_ids`.
+//!
+//! Up to stage 2: an id is made of a counter and the node's index. A crash still sets the counter back to zero.
 
 use ch03::unique_ids::{Generate, Ids, UniqueIds};
 use harness::{Context, NodeId, Process};
 
+/// How many nodes there are at most.
+const MAX_NODES: u64 = 20;
+
+/// What a node remembers until it crashes.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
+    /// The counter of the next id.
     next: u64,
 }
 
@@ -20,9 +29,11 @@ impl Process for Node {
     }
 
     fn on_input(&mut self, Generate { count }: Generate, context: &mut Context<'_, Self>) {
+        let counters = self.next..self.next + count;
+        self.next = counters.end;
         let me = context.me().index() as u64;
-        context.output(Ids((self.next..self.next + count).map(|counter| counter * 20 + me).collect()));
-        self.next += count;
+        // The ids of different nodes leave different remainders when they are divided by `MAX_NODES`.
+        context.output(Ids(counters.map(|counter| counter * MAX_NODES + me).collect()));
     }
 
     fn on_message(&mut self, _: NodeId, (): (), _: &mut Context<'_, Self>) {}

@@ -1,4 +1,8 @@
-//! Stage 1: a node sends each value that it is handed to all others, once.
+//! Tell everybody.
+//!
+//! Contract: `harness/ch03/src/gossip_broadcast/contract.rs`. Lesson: `cargo xtask lesson gossip_broadcast`.
+//!
+//! Up to stage 1: a node that is handed a value sends it to all others, once. A lost message is not made up for.
 
 use std::collections::BTreeSet;
 
@@ -6,17 +10,33 @@ use ch03::gossip_broadcast::{Answer, Config, Gossip, Request};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+// You will probably need this in stage 5.
+#[allow(unused_imports)]
+use ch03::gossip_broadcast::Aim;
+
+/// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
+    /// A value that a client has just handed to the sender.
     News(u64),
+    // Stage 2: which message makes up for a value that got lost?
 }
 
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    // Stage 2: what happens again and again? Stage 5: what is worth waiting for?
+}
+
+/// A node's state. It is lost in a crash.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     values: BTreeSet<u64>,
+    // Stage 5: which values must still be sent to which nodes?
 }
 
 impl Node {
+    /// Delivers a value, unless this node has it already.
     fn deliver(&mut self, value: u64, context: &mut Context<'_, Self>) {
         if self.values.insert(value) {
             context.output(Answer::Delivered(value));
@@ -26,12 +46,14 @@ impl Node {
 
 impl Process for Node {
     type Message = Message;
-    type Timer = ();
+    type Timer = Timer;
     type Config = Config;
     type Input = Request;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        let _ = context;
+        // Stage 2: start the repair. Stage 3: what is on the disk?
         Node { values: BTreeSet::new() }
     }
 
@@ -45,14 +67,15 @@ impl Process for Node {
         }
     }
 
-    fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
+    fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         match message {
             Message::News(value) => self.deliver(value, context),
         }
     }
 
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {
-        todo!("stage 2: repair")
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        let _ = context;
+        match timer {}
     }
 }
 

@@ -1,4 +1,9 @@
-//! Stage 1: a write and a read take one round each. There are no timestamps.
+//! One register on many nodes.
+//!
+//! Contract: `harness/ch05/src/quorum_register/contract.rs`. Lesson: `cargo xtask lesson quorum_register`.
+//!
+//! Up to stage 1: a write and a read each take one round, which ends when a majority has answered. A reader does not
+//! write back what it has found.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,60 +11,87 @@ use ch05::quorum_register::{Answer, Config, Operation, Outcome, QuorumRegister, 
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
-    Do(Request),
-    Done(Request, Option<u32>),
+    /// Keep the value if this is a write, and send me your copy.
+    Ask { request: Request },
+    /// I have done that, and this is my copy now.
+    Done { request: Request, copy: Option<u32> },
 }
 
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    // Stage 4: what if an answer never comes?
+}
+
+/// A request in progress.
 #[derive(Clone, Debug, Default, Hash)]
+struct Task {
+    /// The replicas that have answered in this round. It is a set, so that a duplicate counts once.
+    answered: BTreeSet<NodeId>,
+    /// The newest copy among the answers. With only one write, a value is newer than `None`.
+    newest: Option<u32>,
+}
+
+/// A node's state. It is lost in a crash.
+#[derive(Clone, Debug, Hash)]
 pub struct Node {
     copy: Option<u32>,
-    /// For each open request: who has answered, and what was found.
-    open: BTreeMap<RequestId, (BTreeSet<NodeId>, Option<u32>)>,
+    tasks: BTreeMap<RequestId, Task>,
 }
 
 impl Process for Node {
     type Message = Message;
-    type Timer = ();
+    type Timer = Timer;
     type Config = Config;
     type Input = Request;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
-        Node::default()
+    fn boot(_context: &mut Context<'_, Self>) -> Self {
+        // Stage 5: restart from the disk.
+        Node { copy: None, tasks: BTreeMap::new() }
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
-        self.open.insert(request.id, Default::default());
+        self.tasks.insert(request.id, Task::default());
         for node in context.nodes() {
-            context.send(node, Message::Do(request));
+            context.send(node, Message::Ask { request });
         }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         match message {
-            Message::Do(request) => {
+            Message::Ask { request } => {
                 if let Operation::Write(value) = request.operation {
                     self.copy = Some(value);
                 }
-                context.send(from, Message::Done(request, self.copy));
+                context.send(from, Message::Done { request, copy: self.copy });
             }
-            Message::Done(Request { id, operation }, copy) => {
-                let Some((answered, found)) = self.open.get_mut(&id) else { return };
-                answered.insert(from);
-                *found = found.or(copy);
-                if answered.len() > context.node_count() / 2 {
-                    let outcome = if operation == Operation::Read { Outcome::Value(*found) } else { Outcome::Written };
-                    context.output(Answer { id, outcome });
-                    self.open.remove(&id);
-                }
-            }
+            Message::Done { request, copy } => self.count(from, request, copy, context),
         }
     }
 
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {
-        todo!("stage 4: try again")
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        let _ = context;
+        match timer {}
+    }
+}
+
+impl Node {
+    /// Counts an answer. The round is over when a majority has answered.
+    fn count(&mut self, from: NodeId, request: Request, copy: Option<u32>, context: &mut Context<'_, Self>) {
+        let Request { id, operation } = request;
+        let Some(task) = self.tasks.get_mut(&id) else { return };
+        task.answered.insert(from);
+        task.newest = task.newest.or(copy);
+        if task.answered.len() > context.node_count() / 2 {
+            let outcome = if operation == Operation::Read { Outcome::Value(task.newest) } else { Outcome::Written };
+            context.output(Answer { id, outcome });
+            // Later answers find no task, so the client is answered only once.
+            self.tasks.remove(&id);
+        }
     }
 }
 

@@ -1,4 +1,9 @@
-//! Stage 3: two rounds for everything, with timestamps. Each message is sent once.
+//! One register on many nodes.
+//!
+//! Contract: `harness/ch05/src/quorum_register/contract.rs`. Lesson: `cargo xtask lesson quorum_register`.
+//!
+//! Up to stage 3: every copy has a timestamp, and reads and writes both take two rounds. Each message is still sent
+//! only once.
 
 use std::collections::BTreeMap;
 
@@ -17,11 +22,17 @@ pub enum Message {
     Done { round: Round, copy: Copy },
 }
 
-/// A timestamp: a count, and the node that wrote. It orders all writes: the greater stamp is the later one, and no two
-/// writes share one.
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    // Stage 4: what if an answer never comes?
+}
+
+/// A timestamp: a count, and the node that wrote. The greater stamp is the later one. The lesson adds the request's id,
+/// so that no two writes of one node share a stamp. Here the method `second` ensures that instead.
 pub type Stamp = (u64, NodeId);
 
-/// Identifies one question to all replicas, and its answers.
+/// The number of a round at its node. An answer names its round, so a late answer does not count in the next one.
 pub type Round = u64;
 
 /// What a replica holds.
@@ -54,19 +65,22 @@ enum Phase {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     copy: Copy,
+    /// How many rounds this node has begun.
     rounds: u64,
     tasks: BTreeMap<Round, Task>,
 }
 
 impl Process for Node {
     type Message = Message;
-    type Timer = ();
+    type Timer = Timer;
     type Config = Config;
     type Input = Request;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
-        Node { copy: Copy { stamp: (0, NodeId::new(0)), value: None }, rounds: 0, tasks: BTreeMap::new() }
+    fn boot(_context: &mut Context<'_, Self>) -> Self {
+        // Stage 5: restart from the disk.
+        let copy = Copy { stamp: (0, NodeId::new(0)), value: None };
+        Node { copy, rounds: 0, tasks: BTreeMap::new() }
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
@@ -84,8 +98,9 @@ impl Process for Node {
         }
     }
 
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {
-        todo!("stage 4: try again")
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        let _ = context;
+        match timer {}
     }
 }
 
@@ -102,7 +117,7 @@ impl Node {
         self.count(context.me(), round, self.copy, context);
     }
 
-    /// Sends a round's message to all replicas.
+    /// Sends a round's message to all other replicas.
     fn send(&mut self, round: Round, context: &mut Context<'_, Self>) {
         let task = &self.tasks[&round];
         let message = match task.phase {
@@ -121,7 +136,7 @@ impl Node {
         }
     }
 
-    /// Counts an answer. The round is over when a majority has answered.
+    /// Counts an answer, once for each replica. The round is over when a majority has answered.
     fn count(&mut self, from: NodeId, round: Round, copy: Copy, context: &mut Context<'_, Self>) {
         let Some(task) = self.tasks.get_mut(&round) else { return };
         if task.answered.contains(&from) {
@@ -146,7 +161,8 @@ impl Node {
         match operation {
             Operation::Read => Phase::Keep(newest, Outcome::Value(newest.value)),
             Operation::Write(value) => {
-                // This node's copy may come from a write that has begun here in the meantime.
+                // Another write at this node may have found the same count. But `begin` has put that write into this
+                // node's copy, so this one gets a greater stamp.
                 let (count, _) = newest.stamp.max(self.copy.stamp);
                 let copy = Copy { stamp: (count + 1, context.me()), value: Some(value) };
                 Phase::Keep(copy, Outcome::Written)

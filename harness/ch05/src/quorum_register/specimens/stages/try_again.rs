@@ -1,4 +1,8 @@
-//! Stage 4: a round is sent again until a majority has answered. Nothing is on the disk.
+//! One register on many nodes.
+//!
+//! Contract: `harness/ch05/src/quorum_register/contract.rs`. Lesson: `cargo xtask lesson quorum_register`.
+//!
+//! Up to stage 4: a round's message is sent again until a majority has answered. Nothing is on the disk yet.
 
 use std::collections::BTreeMap;
 
@@ -24,11 +28,11 @@ pub enum Timer {
     Again(Round),
 }
 
-/// A timestamp: a count, and the node that wrote. It orders all writes: the greater stamp is the later one, and no two
-/// writes share one.
+/// A timestamp: a count, and the node that wrote. The greater stamp is the later one. The lesson adds the request's id,
+/// so that no two writes of one node share a stamp. Here the method `second` ensures that instead.
 pub type Stamp = (u64, NodeId);
 
-/// Identifies one question to all replicas, and its answers.
+/// The number of a round at its node. An answer names its round, so a late answer does not count in the next one.
 pub type Round = u64;
 
 /// What a replica holds.
@@ -61,6 +65,7 @@ enum Phase {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     copy: Copy,
+    /// How many rounds this node has begun.
     rounds: u64,
     tasks: BTreeMap<Round, Task>,
 }
@@ -72,8 +77,10 @@ impl Process for Node {
     type Input = Request;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
-        Node { copy: Copy { stamp: (0, NodeId::new(0)), value: None }, rounds: 0, tasks: BTreeMap::new() }
+    fn boot(_context: &mut Context<'_, Self>) -> Self {
+        // Stage 5: restart from the disk.
+        let copy = Copy { stamp: (0, NodeId::new(0)), value: None };
+        Node { copy, rounds: 0, tasks: BTreeMap::new() }
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
@@ -93,6 +100,7 @@ impl Process for Node {
 
     fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
         let Timer::Again(round) = timer;
+        // A retry sends the same message. A write that started over could take effect twice.
         if self.tasks.contains_key(&round) {
             self.send(round, context);
         }
@@ -112,7 +120,7 @@ impl Node {
         self.count(context.me(), round, self.copy, context);
     }
 
-    /// Sends a round's message to all replicas that have not answered it, and retries until they do.
+    /// Sends a round's message to all other replicas that have not answered it, and retries until they do.
     fn send(&mut self, round: Round, context: &mut Context<'_, Self>) {
         let task = &self.tasks[&round];
         let message = match task.phase {
@@ -132,7 +140,7 @@ impl Node {
         }
     }
 
-    /// Counts an answer. The round is over when a majority has answered.
+    /// Counts an answer, once for each replica. The round is over when a majority has answered.
     fn count(&mut self, from: NodeId, round: Round, copy: Copy, context: &mut Context<'_, Self>) {
         let Some(task) = self.tasks.get_mut(&round) else { return };
         if task.answered.contains(&from) {
@@ -158,7 +166,8 @@ impl Node {
         match operation {
             Operation::Read => Phase::Keep(newest, Outcome::Value(newest.value)),
             Operation::Write(value) => {
-                // This node's copy may come from a write that has begun here in the meantime.
+                // Another write at this node may have found the same count. But `begin` has put that write into this
+                // node's copy, so this one gets a greater stamp.
                 let (count, _) = newest.stamp.max(self.copy.stamp);
                 let copy = Copy { stamp: (count + 1, context.me()), value: Some(value) };
                 Phase::Keep(copy, Outcome::Written)

@@ -1,10 +1,19 @@
-//! Stage 1: writes go through the log, and the leader answers reads from its memory.
+//! A store on a log.
+//!
+//! Contract: `harness/ch07/src/replicated_kv/contract.rs`. Lesson: `cargo xtask lesson replicated_kv`.
+//!
+//! Up to stage 1: writes go through the log, and the leader answers reads from its memory. A write that a client sends
+//! twice is still applied twice.
 
 use std::collections::BTreeMap;
 
 use ch07::replicated_kv::{Answer, Context, Index, Replica, ReplicatedKv, Request};
 use ch07::replicated_kv::{Operation, Outcome, RequestId};
 use serde::{Deserialize, Serialize};
+
+// You will probably need these in stage 4.
+#[allow(unused_imports)]
+use ch07::replicated_kv::{LEASE_MS, Standing};
 
 /// A log entry.
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
@@ -17,6 +26,7 @@ pub struct Entry {
 #[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct State {
     strings: BTreeMap<String, String>,
+    // Stage 2: what else follows from the entries?
 }
 
 /// A replica's in-memory state.
@@ -50,6 +60,7 @@ impl Replica for Node {
         if let Operation::Get { key } = operation {
             context.output(Answer { id, outcome: Outcome::Value(self.value(&key)) });
         } else {
+            // The write is answered in `on_entry`, once it is committed.
             context.propose(Entry { id, operation });
             self.waiting.push(id);
         }
@@ -58,11 +69,7 @@ impl Replica for Node {
     fn on_entry(&mut self, index: Index, entry: Option<Entry>, context: &mut Context<'_, Self>) {
         self.applied = index;
         if let Some(Entry { id, operation }) = entry {
-            match operation {
-                Operation::Put { key, value } => drop(self.state.strings.insert(key, value)),
-                Operation::Append { key, value } => self.state.strings.entry(key).or_default().push_str(&value),
-                Operation::Get { .. } => {}
-            }
+            self.state.apply(operation);
             if self.waiting.contains(&id) {
                 self.waiting.retain(|waiting| *waiting != id);
                 context.output(Answer { id, outcome: Outcome::Done });
@@ -70,8 +77,14 @@ impl Replica for Node {
         }
     }
 
-    fn on_state(&mut self, _: Index, _: State, _: &mut Context<'_, Self>) {
+    fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
+        let _ = (index, state, &context);
         todo!("stage 5: replace your state with the snapshot")
+    }
+
+    fn on_standing(&mut self, context: &mut Context<'_, Self>) {
+        let _ = context;
+        // Stage 4: which of the waiting reads can be answered?
     }
 }
 
@@ -82,5 +95,16 @@ impl ReplicatedKv for Node {
 
     fn value(&self, key: &str) -> String {
         self.state.strings.get(key).cloned().unwrap_or_default()
+    }
+}
+
+impl State {
+    /// Applies a write.
+    fn apply(&mut self, operation: Operation) {
+        match operation {
+            Operation::Put { key, value } => drop(self.strings.insert(key, value)),
+            Operation::Append { key, value } => self.strings.entry(key).or_default().push_str(&value),
+            Operation::Get { .. } => {}
+        }
     }
 }

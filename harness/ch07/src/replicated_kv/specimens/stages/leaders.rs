@@ -1,10 +1,18 @@
-//! Stage 3: reads go through the log, like writes.
+//! A store on a log.
+//!
+//! Contract: `harness/ch07/src/replicated_kv/contract.rs`. Lesson: `cargo xtask lesson replicated_kv`.
+//!
+//! Up to stage 3: reads go through the log like writes, so a leader that was replaced cannot answer them.
 
 use std::collections::BTreeMap;
 
 use ch07::replicated_kv::{Answer, Context, Index, Replica, ReplicatedKv, Request};
 use ch07::replicated_kv::{Operation, Outcome, RequestId};
 use serde::{Deserialize, Serialize};
+
+// You will probably need these in stage 4.
+#[allow(unused_imports)]
+use ch07::replicated_kv::{LEASE_MS, Standing};
 
 /// A log entry.
 #[derive(Clone, Debug, Hash, Serialize, Deserialize)]
@@ -17,7 +25,7 @@ pub struct Entry {
 #[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct State {
     strings: BTreeMap<String, String>,
-    /// The number of the last write of each client.
+    /// The number of the last write of each client. That is enough, because a client has only one request at a time.
     written: BTreeMap<u16, u32>,
 }
 
@@ -49,6 +57,7 @@ impl Replica for Node {
             context.output(Answer { id, outcome });
             return;
         }
+        // A retry is proposed again, because the earlier proposal may never be committed.
         context.propose(Entry { id, operation });
         self.waiting.push(id);
     }
@@ -62,6 +71,7 @@ impl Replica for Node {
                 self.state.apply(id, operation);
                 Outcome::Done
             };
+            // A duplicate is answered too, because the first answer may have been lost.
             if self.waiting.contains(&id) {
                 self.waiting.retain(|waiting| *waiting != id);
                 context.output(Answer { id, outcome });
@@ -69,8 +79,14 @@ impl Replica for Node {
         }
     }
 
-    fn on_state(&mut self, _: Index, _: State, _: &mut Context<'_, Self>) {
+    fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
+        let _ = (index, state, &context);
         todo!("stage 5: replace your state with the snapshot")
+    }
+
+    fn on_standing(&mut self, context: &mut Context<'_, Self>) {
+        let _ = context;
+        // Stage 4: which of the waiting reads can be answered?
     }
 }
 
@@ -89,7 +105,8 @@ impl State {
         self.written.get(&id.client).is_some_and(|last| id.number <= *last)
     }
 
-    /// Applies a request, unless it is a duplicate or a late copy.
+    /// Applies a write, unless it is a duplicate or a late copy. The test has to be here, because two copies of a
+    /// request may be on their way into the log at the same time.
     fn apply(&mut self, id: RequestId, operation: Operation) {
         if self.has_written(id) {
             return;

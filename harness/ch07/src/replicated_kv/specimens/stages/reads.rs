@@ -1,4 +1,9 @@
-//! Stage 4: reads wait for a confirmation. No snapshot is ever kept.
+//! A store on a log.
+//!
+//! Contract: `harness/ch07/src/replicated_kv/contract.rs`. Lesson: `cargo xtask lesson replicated_kv`.
+//!
+//! Up to stage 4: a read needs no entry in the log, but waits until the leader is confirmed and has applied enough.
+//! There are no snapshots yet.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +22,7 @@ pub struct Entry {
 #[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct State {
     strings: BTreeMap<String, String>,
-    /// The number of the last write of each client.
+    /// The number of the last write of each client. That is enough, because a client has only one request at a time.
     written: BTreeMap<u16, u32>,
 }
 
@@ -63,8 +68,10 @@ impl Replica for Node {
         let committed = context.standing().committed;
         match operation {
             Operation::Get { key } => self.reads.push(Read { id, key, asked_ms: context.elapsed_ms(), committed }),
+            // A write that has been applied is committed, so its retry needs no entry.
             _ if self.state.has_written(id) => context.output(Answer { id, outcome: Outcome::Done }),
             operation => {
+                // Any other retry is proposed again, because the earlier proposal may never be committed.
                 context.propose(Entry { id, operation });
                 self.writes.push(id);
             }
@@ -75,6 +82,7 @@ impl Replica for Node {
         self.applied = index;
         if let Some(Entry { id, operation }) = entry {
             self.state.apply(id, operation);
+            // A duplicate is answered too, because the first answer may have been lost.
             if self.writes.contains(&id) {
                 self.writes.retain(|waiting| *waiting != id);
                 context.output(Answer { id, outcome: Outcome::Done });
@@ -83,13 +91,14 @@ impl Replica for Node {
         self.answer_reads(context);
     }
 
-    fn on_state(&mut self, _: Index, _: State, _: &mut Context<'_, Self>) {
+    fn on_state(&mut self, index: Index, state: State, context: &mut Context<'_, Self>) {
+        let _ = (index, state, &context);
         todo!("stage 5: replace your state with the snapshot")
     }
 
     fn on_standing(&mut self, context: &mut Context<'_, Self>) {
         if !context.leads() {
-            // Their clients will ask another replica.
+            // The clients of these requests will ask another replica.
             self.reads.clear();
             self.writes.clear();
         }
@@ -112,7 +121,8 @@ impl State {
         self.written.get(&id.client).is_some_and(|last| id.number <= *last)
     }
 
-    /// Applies a request, unless it is a duplicate or a late copy.
+    /// Applies a write, unless it is a duplicate or a late copy. The test has to be here, because two copies of a
+    /// request may be on their way into the log at the same time.
     fn apply(&mut self, id: RequestId, operation: Operation) {
         if self.has_written(id) {
             return;
@@ -127,11 +137,11 @@ impl State {
 }
 
 impl Node {
-    /// Answers a read if this replica certainly led at or after its arrival, and has applied everything that any client
-    /// may have been told by then.
+    /// Answers a read if this replica certainly led after its arrival, and has applied everything that any client may
+    /// have been told by then. That includes the first entry of this leader's term, which is at the index `since`.
     fn answer_reads(&mut self, context: &mut Context<'_, Self>) {
         let Standing { since, confirmed_ms, .. } = context.standing();
-        // Within one millisecond nobody can say which came first.
+        // A confirmation from the same millisecond as the read does not count, because it may have come first.
         let is_ready =
             |read: &mut Read| confirmed_ms > Some(read.asked_ms) && self.applied >= since.max(read.committed);
         for Read { id, key, .. } in self.reads.extract_if(.., is_ready) {

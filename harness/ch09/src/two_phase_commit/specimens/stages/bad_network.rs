@@ -1,4 +1,9 @@
-//! Stage 2: missing votes abort, and a branch in doubt asks. Nothing is on a disk.
+//! All of it or nothing.
+//!
+//! Contract: `harness/ch09/src/two_phase_commit/contract.rs`. Lesson: `cargo xtask lesson two_phase_commit`.
+//!
+//! Up to stage 2: the coordinator aborts a transfer whose votes are late, and a branch in doubt keeps asking for the
+//! decision. Nothing is on a disk yet.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -7,31 +12,111 @@ use ch09::two_phase_commit::{Answer, Branch, CommitCoordinator, CommitParticipan
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+// You will probably need this in stage 5.
+#[allow(unused_imports)]
+use ch09::two_phase_commit::MESSAGE_LIFE_MS;
+
+/// How long the coordinator waits for votes.
 const VOTES_MS: u64 = 300;
+
+/// How long a branch in doubt waits before it asks for the decision.
 const AGAIN_MS: u64 = 200;
 
-type Id = u64;
+/// The number of a transfer.
+pub type Id = u64;
 
+/// What the coordinator and the branches send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
+    /// The coordinator asks a branch for its vote.
     Prepare { id: Id, posting: Posting },
+    /// A branch votes. After a yes, it is in doubt until it hears the decision.
     Vote { id: Id, yes: bool },
+    /// The coordinator tells a branch the decision.
     Decided { id: Id, commit: bool },
+    /// A branch in doubt asks for the decision.
     WhatOf { id: Id },
+    // Stage 5: an acknowledgement.
 }
 
+/// What the coordinator waits for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Waiting {
+    /// The votes on this transfer.
+    Votes(Id),
+}
+
+/// What a branch waits for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Alarm {
+    /// The decision on this transfer.
+    InDoubt(Id),
+}
+
+/// The coordinator, which decides each transfer.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Coordinator {
     transfers: u64,
-    /// The transfers that are being voted on, and whose votes are missing.
+    /// The transfers that are being voted on, each with the branches whose votes are missing.
     ballots: BTreeMap<Id, (Transfer, BTreeSet<NodeId>)>,
+    /// The committed transfers, because a branch may ask about them later.
     commits: BTreeSet<Id>,
 }
 
+impl CommitCoordinator for Coordinator {}
+
+impl Process for Coordinator {
+    type Message = Message;
+    type Timer = Waiting;
+    type Config = ();
+    type Input = Transfer;
+    type Output = Answer;
+
+    fn boot(_context: &mut Context<'_, Self>) -> Self {
+        // Stage 4: read what was decided before the crash.
+        Coordinator::default()
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        match message {
+            Message::Vote { id, yes } => {
+                let Some((_, missing)) = self.ballots.get_mut(&id) else { return };
+                missing.remove(&from);
+                // The first no aborts the transfer, and the last yes commits it.
+                if !yes || missing.is_empty() {
+                    self.decide(id, yes, context);
+                }
+            }
+            // While the votes are still coming in, "not committed" does not mean "aborted".
+            Message::WhatOf { id } if self.ballots.contains_key(&id) => {}
+            Message::WhatOf { id } => context.send(from, Message::Decided { id, commit: self.commits.contains(&id) }),
+            Message::Prepare { .. } | Message::Decided { .. } => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Waiting, context: &mut Context<'_, Self>) {
+        // Nothing is decided while a vote is missing, so the coordinator may abort.
+        let Waiting::Votes(id) = timer;
+        self.decide(id, false, context);
+    }
+
+    fn on_input(&mut self, transfer: Transfer, context: &mut Context<'_, Self>) {
+        self.transfers += 1;
+        let id = self.transfers;
+        for &posting in &transfer.postings {
+            context.send(posting.branch, Message::Prepare { id, posting });
+        }
+        let missing = transfer.postings.iter().map(|posting| posting.branch).collect();
+        self.ballots.insert(id, (transfer, missing));
+        context.set_timer(Waiting::Votes(id), VOTES_MS);
+    }
+}
+
 impl Coordinator {
+    /// Ends the vote on a transfer, and tells the client and the branches.
     fn decide(&mut self, id: Id, commit: bool, context: &mut Context<'_, Self>) {
         let Some((Transfer { client, reference, postings }, _)) = self.ballots.remove(&id) else { return };
-        context.cancel_timer(&id);
+        context.cancel_timer(&Waiting::Votes(id));
         if commit {
             self.commits.insert(id);
         }
@@ -43,64 +128,14 @@ impl Coordinator {
     }
 }
 
-impl CommitCoordinator for Coordinator {}
-
-impl Process for Coordinator {
-    type Message = Message;
-    type Timer = Id;
-    type Config = ();
-    type Input = Transfer;
-    type Output = Answer;
-
-    fn boot(_: &mut Context<'_, Self>) -> Self {
-        Coordinator::default()
-    }
-
-    fn on_input(&mut self, transfer: Transfer, context: &mut Context<'_, Self>) {
-        self.transfers += 1;
-        let id = self.transfers;
-        for &posting in &transfer.postings {
-            context.send(posting.branch, Message::Prepare { id, posting });
-        }
-        let missing = transfer.postings.iter().map(|posting| posting.branch).collect();
-        self.ballots.insert(id, (transfer, missing));
-        context.set_timer(id, VOTES_MS);
-    }
-
-    fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        if let Message::WhatOf { id } = message
-            && !self.ballots.contains_key(&id)
-        {
-            context.send(from, Message::Decided { id, commit: self.commits.contains(&id) });
-        }
-        let Message::Vote { id, yes } = message else { return };
-        let Some((_, missing)) = self.ballots.get_mut(&id) else { return };
-        missing.remove(&from);
-        if !yes || missing.is_empty() {
-            self.decide(id, yes, context);
-        }
-    }
-
-    fn on_timer(&mut self, id: Id, context: &mut Context<'_, Self>) {
-        self.decide(id, false, context);
-    }
-}
-
+/// A branch, which votes, waits, and does what was decided.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Participant {
     balances: BTreeMap<u32, i64>,
+    /// The transfers in doubt: this branch has voted yes, and has not heard the decision.
     prepared: BTreeMap<Id, Posting>,
+    /// The decided transfers. Without them, a late copy of a Prepare would look like a new transfer.
     decided: BTreeSet<Id>,
-}
-
-impl Participant {
-    fn finish(&mut self, id: Id, commit: bool) {
-        let Some(posting) = self.prepared.remove(&id) else { return };
-        if commit {
-            *self.balances.entry(posting.account).or_default() += posting.cents;
-        }
-        self.decided.insert(id);
-    }
 }
 
 impl CommitParticipant for Participant {
@@ -115,12 +150,13 @@ impl CommitParticipant for Participant {
 
 impl Process for Participant {
     type Message = Message;
-    type Timer = Id;
+    type Timer = Alarm;
     type Config = Branch;
     type Input = Infallible;
     type Output = Infallible;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
+    fn boot(_context: &mut Context<'_, Self>) -> Self {
+        // Stage 3: read what is done, and what is in doubt.
         Participant::default()
     }
 
@@ -130,25 +166,37 @@ impl Process for Participant {
                 let yes = !context.config().frozen.contains(&posting.account);
                 if yes && !self.prepared.contains_key(&id) {
                     self.prepared.insert(id, posting);
-                    context.set_timer(id, AGAIN_MS);
+                    context.set_timer(Alarm::InDoubt(id), AGAIN_MS);
                 }
                 context.send(from, Message::Vote { id, yes });
             }
             Message::Decided { id, commit } if self.prepared.contains_key(&id) => {
                 self.finish(id, commit);
-                context.cancel_timer(&id);
+                context.cancel_timer(&Alarm::InDoubt(id));
             }
-            _ => {}
+            Message::Prepare { .. } | Message::Decided { .. } | Message::Vote { .. } | Message::WhatOf { .. } => {}
         }
     }
 
-    fn on_timer(&mut self, id: Id, context: &mut Context<'_, Self>) {
-        let coordinator = context.config().coordinator;
-        context.send(coordinator, Message::WhatOf { id });
-        context.set_timer(id, AGAIN_MS);
+    fn on_timer(&mut self, timer: Alarm, context: &mut Context<'_, Self>) {
+        // After a yes, a branch may neither commit nor abort by itself. It can only keep asking.
+        let Alarm::InDoubt(id) = timer;
+        context.send(context.config().coordinator, Message::WhatOf { id });
+        context.set_timer(Alarm::InDoubt(id), AGAIN_MS);
     }
 
     fn on_input(&mut self, input: Infallible, _: &mut Context<'_, Self>) {
         match input {}
+    }
+}
+
+impl Participant {
+    /// Does what was decided about a transfer in doubt.
+    fn finish(&mut self, id: Id, commit: bool) {
+        let Some(posting) = self.prepared.remove(&id) else { return };
+        if commit {
+            *self.balances.entry(posting.account).or_default() += posting.cents;
+        }
+        self.decided.insert(id);
     }
 }

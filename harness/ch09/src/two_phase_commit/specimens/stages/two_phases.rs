@@ -1,4 +1,9 @@
-//! Stage 1: votes and a decision. Every message is expected to arrive once.
+//! All of it or nothing.
+//!
+//! Contract: `harness/ch09/src/two_phase_commit/contract.rs`. Lesson: `cargo xtask lesson two_phase_commit`.
+//!
+//! Up to stage 1: the coordinator collects the votes, and tells the branches its decision. Both still rely on every
+//! message arriving exactly once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -7,44 +12,76 @@ use ch09::two_phase_commit::{Answer, Branch, CommitCoordinator, CommitParticipan
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
-type Id = u64;
+// You will probably need this in stage 5.
+#[allow(unused_imports)]
+use ch09::two_phase_commit::MESSAGE_LIFE_MS;
 
+/// The number of a transfer.
+pub type Id = u64;
+
+/// What the coordinator and the branches send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
+    /// The coordinator asks a branch for its vote.
     Prepare { id: Id, posting: Posting },
+    /// A branch votes. After a yes, it is in doubt until it hears the decision.
     Vote { id: Id, yes: bool },
+    /// The coordinator tells a branch the decision.
     Decided { id: Id, commit: bool },
+    // Stage 2: a question. Stage 5: an acknowledgement.
 }
 
+/// What the coordinator waits for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Waiting {
+    // Stage 2: one timer runs for each value. So which transfer's votes is it waiting for?
+}
+
+/// What a branch waits for.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Alarm {
+    // Stage 2: what does a branch do when it hears nothing?
+}
+
+/// The coordinator, which decides each transfer.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Coordinator {
     transfers: u64,
-    /// The transfers that are being voted on, and whose votes are missing.
+    /// The transfers that are being voted on, each with the branches whose votes are missing.
     ballots: BTreeMap<Id, (Transfer, BTreeSet<NodeId>)>,
-}
-
-impl Coordinator {
-    fn decide(&mut self, id: Id, commit: bool, context: &mut Context<'_, Self>) {
-        let Some((Transfer { client, reference, postings }, _)) = self.ballots.remove(&id) else { return };
-        let outcome = if commit { Outcome::Committed } else { Outcome::Aborted };
-        context.output(Answer { client, reference, outcome });
-        for posting in postings {
-            context.send(posting.branch, Message::Decided { id, commit });
-        }
-    }
 }
 
 impl CommitCoordinator for Coordinator {}
 
 impl Process for Coordinator {
     type Message = Message;
-    type Timer = Id;
+    type Timer = Waiting;
     type Config = ();
     type Input = Transfer;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
+    fn boot(_context: &mut Context<'_, Self>) -> Self {
+        // Stage 4: read what was decided before the crash.
         Coordinator::default()
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        match message {
+            Message::Vote { id, yes } => {
+                let Some((_, missing)) = self.ballots.get_mut(&id) else { return };
+                missing.remove(&from);
+                // The first no aborts the transfer, and the last yes commits it.
+                if !yes || missing.is_empty() {
+                    self.decide(id, yes, context);
+                }
+            }
+            Message::Prepare { .. } | Message::Decided { .. } => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Waiting, context: &mut Context<'_, Self>) {
+        let _ = (timer, &context);
+        todo!("stage 2: a vote may never come")
     }
 
     fn on_input(&mut self, transfer: Transfer, context: &mut Context<'_, Self>) {
@@ -56,34 +93,26 @@ impl Process for Coordinator {
         let missing = transfer.postings.iter().map(|posting| posting.branch).collect();
         self.ballots.insert(id, (transfer, missing));
     }
+}
 
-    fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        let Message::Vote { id, yes } = message else { return };
-        let Some((_, missing)) = self.ballots.get_mut(&id) else { return };
-        missing.remove(&from);
-        if !yes || missing.is_empty() {
-            self.decide(id, yes, context);
+impl Coordinator {
+    /// Ends the vote on a transfer, and tells the client and the branches.
+    fn decide(&mut self, id: Id, commit: bool, context: &mut Context<'_, Self>) {
+        let Some((Transfer { client, reference, postings }, _)) = self.ballots.remove(&id) else { return };
+        let outcome = if commit { Outcome::Committed } else { Outcome::Aborted };
+        context.output(Answer { client, reference, outcome });
+        for posting in postings {
+            context.send(posting.branch, Message::Decided { id, commit });
         }
-    }
-
-    fn on_timer(&mut self, _: Id, _: &mut Context<'_, Self>) {
-        todo!("stage 2")
     }
 }
 
+/// A branch, which votes, waits, and does what was decided.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Participant {
     balances: BTreeMap<u32, i64>,
+    /// The transfers in doubt: this branch has voted yes, and has not heard the decision.
     prepared: BTreeMap<Id, Posting>,
-}
-
-impl Participant {
-    fn finish(&mut self, id: Id, commit: bool) {
-        let Some(posting) = self.prepared.remove(&id) else { return };
-        if commit {
-            *self.balances.entry(posting.account).or_default() += posting.cents;
-        }
-    }
 }
 
 impl CommitParticipant for Participant {
@@ -98,12 +127,13 @@ impl CommitParticipant for Participant {
 
 impl Process for Participant {
     type Message = Message;
-    type Timer = Id;
+    type Timer = Alarm;
     type Config = Branch;
     type Input = Infallible;
     type Output = Infallible;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
+    fn boot(_context: &mut Context<'_, Self>) -> Self {
+        // Stage 3: read what is done, and what is in doubt.
         Participant::default()
     }
 
@@ -121,11 +151,22 @@ impl Process for Participant {
         }
     }
 
-    fn on_timer(&mut self, _: Id, _: &mut Context<'_, Self>) {
-        todo!("stage 2")
+    fn on_timer(&mut self, timer: Alarm, context: &mut Context<'_, Self>) {
+        let _ = (timer, &context);
+        todo!("stage 2: if in doubt, ask")
     }
 
     fn on_input(&mut self, input: Infallible, _: &mut Context<'_, Self>) {
         match input {}
+    }
+}
+
+impl Participant {
+    /// Does what was decided about a transfer in doubt.
+    fn finish(&mut self, id: Id, commit: bool) {
+        let Some(posting) = self.prepared.remove(&id) else { return };
+        if commit {
+            *self.balances.entry(posting.account).or_default() += posting.cents;
+        }
     }
 }

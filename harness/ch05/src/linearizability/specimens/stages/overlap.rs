@@ -1,7 +1,13 @@
-//! Stage 2: a search with backtracking, among operations that have returned and do not touch.
+//! Did it look like one register?
+//!
+//! Contract: `harness/ch05/src/linearizability/contract.rs`. Lesson: `cargo xtask lesson linearizability`.
+//!
+//! Up to stage 2: a search with backtracking tries every order. It does not handle pending operations yet, or a return
+//! and a call at the same time.
 
 use ch05::linearizability::{Action, Checker, Operation, OutOfSteps, Outcome, Steps, Verdict};
 
+/// Judges histories of one register.
 pub struct Judge;
 
 impl Checker for Judge {
@@ -9,28 +15,39 @@ impl Checker for Judge {
         Judge
     }
 
-    fn check(&self, history: Vec<Operation>, _: &mut Steps) -> Result<Verdict, OutOfSteps> {
+    fn check(&self, history: Vec<Operation>, _steps: &mut Steps) -> Result<Verdict, OutOfSteps> {
+        let mut left: Vec<usize> = (0..history.len()).collect();
         let mut order = Vec::new();
-        let fits = search(&history, None, &mut order);
+        let fits = search(&history, None, &mut left, &mut order);
         Ok(if fits { Verdict::Linearizable(order) } else { Verdict::NotLinearizable })
     }
 }
 
-fn search(history: &[Operation], value: Option<u32>, order: &mut Vec<usize>) -> bool {
-    let left: Vec<usize> = (0..history.len()).filter(|place| !order.contains(place)).collect();
+/// Tries to complete `order`, after which the register holds `value`. An operation is named by its place in the
+/// history, and `left` has those that are not in `order` yet.
+fn search(history: &[Operation], value: Option<u32>, left: &mut Vec<usize>, order: &mut Vec<usize>) -> bool {
     let returns = left.iter().filter_map(|place| history[*place].returned);
     let Some(first_return) = returns.map(|returned| returned.at).min() else { return true };
-    for place in left.into_iter().filter(|place| history[*place].called < first_return) {
+    for index in 0..left.len() {
+        let place = left[index];
+        // An operation may come next only if no other remaining operation returned before it was called.
+        if history[place].called >= first_return {
+            continue;
+        }
         let Some(next) = apply(value, &history[place]) else { continue };
-        order.push(place);
-        if search(history, next, order) {
+        order.push(left.remove(index));
+        if search(history, next, left, order) {
             return true;
         }
+        // No complete order follows from this choice, so it is undone.
         order.pop();
+        left.insert(index, place);
     }
     false
 }
 
+/// The value of the register after the operation, or `None` if the operation's result is impossible while the register
+/// holds `value`. An empty register is `Some(None)`.
 fn apply(value: Option<u32>, operation: &Operation) -> Option<Option<u32>> {
     let (next, outcome) = match operation.action {
         Action::Read => (value, Outcome::Value(value)),

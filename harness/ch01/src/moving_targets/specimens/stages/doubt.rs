@@ -1,17 +1,26 @@
-//! Ignores old news, and waits for a registry that is down. A call makes one attempt.
+//! Topology doesn't change.
+//!
+//! Contract: `harness/ch01/src/moving_targets/contract.rs`. Lesson: `cargo xtask lesson moving_targets`.
+//!
+//! Up to stage 3: the balancer ignores stale events, and waits for a registry that is down. A call makes one attempt.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
+use std::sync::Mutex;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ch01::moving_targets::{
-    CallError, Event, InstanceId, LoadBalancer, Network, Policy, Registry, Reply, Request, Status,
-};
+use ch01::moving_targets::{CallError, LoadBalancer, Network, Policy, Registry, Reply, Request};
+use ch01::moving_targets::{Event, InstanceId, Status};
 use harness::Random;
 use rand::seq::IteratorRandom;
 use tokio::time::sleep;
 
+// You will probably need this too.
+#[allow(unused_imports)]
+use ch01::moving_targets::NetworkError;
+
+/// Sends each call to an instance that is likely to answer it soon.
 pub struct Balancer {
     network: Arc<dyn Network>,
     fleet: Arc<Mutex<Fleet>>,
@@ -26,21 +35,26 @@ impl LoadBalancer for Balancer {
     }
 
     async fn call(&self, request: Request) -> Result<Reply, CallError> {
+        // The lock is released at the end of this statement, before the `.await`.
         let instance = self.fleet.lock().unwrap().choose().ok_or(CallError::NoInstances)?;
+        // The guard needs a name to live until the attempt has ended. `let _ = ...` would drop it at once.
         let _lease = Lease { instance, fleet: self.fleet.clone() };
         self.network.send(instance, request).await.map_err(|last| CallError::Failed { last })
     }
 }
 
+/// Reads the news for as long as the runtime exists.
 async fn follow(registry: Arc<dyn Registry>, fleet: Arc<Mutex<Fleet>>, retry: Duration) {
     loop {
         match registry.next_event().await {
             Ok(event) => fleet.lock().unwrap().hear(event),
+            // The instances may be up while the registry is down, so the fleet stays as it is.
             Err(_) => sleep(retry).await,
         }
     }
 }
 
+/// An attempt in flight. It is counted until it is dropped, so that a caller who gives up is not counted forever.
 struct Lease {
     instance: InstanceId,
     fleet: Arc<Mutex<Fleet>>,
@@ -52,7 +66,10 @@ impl Drop for Lease {
     }
 }
 
+/// What the calls share with the task that reads the news.
 struct Fleet {
+    /// All instances, including departed ones: their attempts may still be in flight.
+    /// Their versions are also needed to recognise stale events about them.
     members: BTreeMap<InstanceId, Member>,
     random: Random,
 }
@@ -60,6 +77,7 @@ struct Fleet {
 struct Member {
     version: u64,
     status: Status,
+    /// The number of attempts in flight.
     under_way: u32,
 }
 
@@ -79,6 +97,7 @@ impl Fleet {
     }
 
     fn hear(&mut self, event: Event) {
+        // The first event about an instance always counts, even if it is a departure or has version 0.
         let member = self.members.entry(event.instance).or_insert_with(|| Member::new(event));
         if event.version > member.version {
             member.version = event.version;
@@ -86,10 +105,12 @@ impl Fleet {
         }
     }
 
+    /// Chooses the instance with the fewest attempts in flight, and counts one more. Ties are broken at random: if the
+    /// first instance always won, it would get everything while calls come one at a time.
     fn choose(&mut self) -> Option<InstanceId> {
-        let up = self.members.iter().filter(|(_, member)| member.is_up());
-        let least = up.clone().map(|(_, member)| member.under_way).min()?;
-        let idlest = up.filter(|(_, member)| member.under_way == least).map(|(instance, _)| *instance);
+        let candidates = self.members.iter().filter(|(_, member)| member.is_up());
+        let least = candidates.clone().map(|(_, member)| member.under_way).min()?;
+        let idlest = candidates.filter(|(_, member)| member.under_way == least).map(|(instance, _)| *instance);
         let chosen = idlest.choose(&mut self.random)?;
         self.member(chosen).under_way += 1;
         Some(chosen)

@@ -1,17 +1,22 @@
-//! Ejects an instance that fails. When the ejection is over, the instance starts fresh, without a probe.
+//! Topology doesn't change.
+//!
+//! Contract: `harness/ch01/src/moving_targets/contract.rs`. Lesson: `cargo xtask lesson moving_targets`.
+//!
+//! Up to stage 5: an instance that keeps failing is ejected for a while. After that it gets calls as before.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
+use std::sync::Mutex;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use ch01::moving_targets::{
-    CallError, Event, InstanceId, LoadBalancer, Network, NetworkError, Policy, Registry, Reply, Request, Status,
-};
+use ch01::moving_targets::{CallError, LoadBalancer, Network, Policy, Registry, Reply, Request};
+use ch01::moving_targets::{Event, InstanceId, NetworkError, Status};
 use harness::Random;
 use rand::seq::IteratorRandom;
 use tokio::time::{Instant, sleep};
 
+/// Sends each call to an instance that is likely to answer it soon.
 pub struct Balancer {
     network: Arc<dyn Network>,
     fleet: Arc<Mutex<Fleet>>,
@@ -32,6 +37,7 @@ impl LoadBalancer for Balancer {
             Ok(reply) => return Ok(reply),
             Err(error) => error,
         };
+        // Choose the second instance only now, because news may have come during the first attempt.
         match self.lease(Some(tried)) {
             Some(second) => self.attempt(second, request).await.map_err(|last| CallError::Failed { last }),
             None => Err(CallError::Failed { last }),
@@ -40,11 +46,13 @@ impl LoadBalancer for Balancer {
 }
 
 impl Balancer {
+    /// Chooses an instance for one attempt, if there is one other than `tried`.
     fn lease(&self, tried: Option<InstanceId>) -> Option<Lease> {
         let instance = self.fleet.lock().unwrap().choose(tried)?;
         Some(Lease { instance, fleet: self.fleet.clone() })
     }
 
+    /// Makes one attempt. It owns the lease, so the attempt is counted until it ends or its caller gives up.
     async fn attempt(&self, lease: Lease, request: Request) -> Result<Reply, NetworkError> {
         let result = self.network.send(lease.instance, request).await;
         self.fleet.lock().unwrap().learn(lease.instance, result.is_ok());
@@ -52,15 +60,18 @@ impl Balancer {
     }
 }
 
+/// Reads the news for as long as the runtime exists.
 async fn follow(registry: Arc<dyn Registry>, fleet: Arc<Mutex<Fleet>>, retry: Duration) {
     loop {
         match registry.next_event().await {
             Ok(event) => fleet.lock().unwrap().hear(event),
+            // The instances may be up while the registry is down, so the fleet stays as it is.
             Err(_) => sleep(retry).await,
         }
     }
 }
 
+/// An attempt in flight. It is counted until it is dropped, so that a caller who gives up is not counted forever.
 struct Lease {
     instance: InstanceId,
     fleet: Arc<Mutex<Fleet>>,
@@ -72,7 +83,10 @@ impl Drop for Lease {
     }
 }
 
+/// What the calls share with the task that reads the news.
 struct Fleet {
+    /// All instances, including departed ones: their attempts may still be in flight.
+    /// Their versions are also needed to recognise stale events about them.
     members: BTreeMap<InstanceId, Member>,
     policy: Policy,
     random: Random,
@@ -81,7 +95,9 @@ struct Fleet {
 struct Member {
     version: u64,
     status: Status,
+    /// The number of attempts in flight.
     under_way: u32,
+    /// The failures in a row since the last success or ejection.
     failures: u32,
     ejected_until: Option<Instant>,
 }
@@ -106,6 +122,7 @@ impl Fleet {
     }
 
     fn hear(&mut self, event: Event) {
+        // The first event about an instance always counts, even if it is a departure or has version 0.
         let member = self.members.entry(event.instance).or_insert_with(|| Member::new(event));
         if event.version > member.version {
             member.version = event.version;
@@ -113,17 +130,21 @@ impl Fleet {
         }
     }
 
+    /// Chooses the instance with the fewest attempts in flight, and counts one more. Ties are broken at random: if the
+    /// first instance always won, it would get everything while calls come one at a time.
     fn choose(&mut self, tried: Option<InstanceId>) -> Option<InstanceId> {
+        // Ejected instances get calls only when no healthy one is left. `tried` counts here, if it is still healthy.
         let desperate = !self.members.values().any(Member::may_get_calls);
         let usable = |member: &Member| if desperate { member.is_up() } else { member.may_get_calls() };
-        let others = self.members.iter().filter(|(instance, member)| Some(**instance) != tried && usable(member));
-        let least = others.clone().map(|(_, member)| member.under_way).min()?;
-        let idlest = others.filter(|(_, member)| member.under_way == least).map(|(instance, _)| *instance);
+        let candidates = self.members.iter().filter(|(instance, member)| Some(**instance) != tried && usable(member));
+        let least = candidates.clone().map(|(_, member)| member.under_way).min()?;
+        let idlest = candidates.filter(|(_, member)| member.under_way == least).map(|(instance, _)| *instance);
         let chosen = idlest.choose(&mut self.random)?;
         self.member(chosen).under_way += 1;
         Some(chosen)
     }
 
+    /// Records the outcome of an attempt, and ejects an instance that has failed too often in a row.
     fn learn(&mut self, instance: InstanceId, success: bool) {
         let policy = self.policy;
         let member = self.member(instance);

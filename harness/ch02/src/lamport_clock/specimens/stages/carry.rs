@@ -1,17 +1,27 @@
-//! Stage 2: a message carries the time of its sending. Nothing is sorted.
+//! Which came first?
+//!
+//! Contract: `harness/ch02/src/lamport_clock/contract.rs`. Lesson: `cargo xtask lesson lamport_clock`.
+//!
+//! Up to stage 2: a message carries the time of its sending, and its receipt gets a greater time.
 
-use ch02::lamport_clock::{Answer, Event, LamportClock, Request, Stamp};
+use ch02::lamport_clock::{Answer, LamportClock, Request};
+use ch02::lamport_clock::{Event, Stamp};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Message {
+    /// The number from the request, which names the message in the answers.
     number: u32,
+    /// The time of the send event.
     time: u64,
 }
 
+/// A node's state. It is lost in a crash.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
+    /// The time of this node's latest event.
     time: u64,
 }
 
@@ -28,9 +38,10 @@ impl Process for Node {
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         match request {
-            Request::Happen(number) => self.tick(Event::Local(number), context),
+            Request::Happen(number) => self.tick(0, Event::Local(number), context),
             Request::Tell(number, to) => {
-                self.tick(Event::Sent(number), context);
+                // Tick first, so that the message carries the time of the send event.
+                self.tick(0, Event::Sent(number), context);
                 context.send(to, Message { number, time: self.time });
             }
             Request::Sort(_stamps) => todo!("stage 3: answer with the sorted stamps"),
@@ -38,16 +49,17 @@ impl Process for Node {
     }
 
     fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        self.time = self.time.max(message.time);
-        self.tick(Event::Received(message.number), context);
+        self.tick(message.time, Event::Received(message.number), context);
     }
 
     fn on_timer(&mut self, (): (), _context: &mut Context<'_, Self>) {}
 }
 
 impl Node {
-    fn tick(&mut self, event: Event, context: &mut Context<'_, Self>) {
-        self.time += 1;
+    /// An event happens. It comes after all earlier events of this node, and after `seen`, the time in a message.
+    fn tick(&mut self, seen: u64, event: Event, context: &mut Context<'_, Self>) {
+        // Add one after taking the maximum. Otherwise a receipt could get the same time as its send event.
+        self.time = self.time.max(seen) + 1;
         context.output(Answer::Stamped(event, Stamp { time: self.time, node: context.me() }));
     }
 }

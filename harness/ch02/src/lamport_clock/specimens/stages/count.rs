@@ -1,16 +1,26 @@
-//! Stage 1: each node counts its own events. A message carries only its number.
+//! Which came first?
+//!
+//! Contract: `harness/ch02/src/lamport_clock/contract.rs`. Lesson: `cargo xtask lesson lamport_clock`.
+//!
+//! Up to stage 1: each node counts its own events. A message does not carry the count.
 
-use ch02::lamport_clock::{Answer, Event, LamportClock, Request, Stamp};
+use ch02::lamport_clock::{Answer, LamportClock, Request};
+use ch02::lamport_clock::{Event, Stamp};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Message {
+    /// The number from the request, which names the message in the answers.
     number: u32,
+    // Stage 2: what else does the receiver need?
 }
 
+/// A node's state. It is lost in a crash.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
+    /// The time of this node's latest event.
     time: u64,
 }
 
@@ -44,6 +54,7 @@ impl Process for Node {
 }
 
 impl Node {
+    /// An event happens. It comes after all earlier events of this node.
     fn tick(&mut self, event: Event, context: &mut Context<'_, Self>) {
         self.time += 1;
         context.output(Answer::Stamped(event, Stamp { time: self.time, node: context.me() }));

@@ -1,16 +1,27 @@
-//! Stage 2: vectors are compared and merged. A message still carries only its number.
+//! Did it know?
+//!
+//! Contract: `harness/ch02/src/vector_clock/contract.rs`. Lesson: `cargo xtask lesson vector_clock`.
+//!
+//! Up to stage 2: each node counts its own events, and can compare and merge two vectors. A message does not carry
+//! the vector.
 
-use ch02::vector_clock::{Answer, Event, Order, Request, Vector, VectorClock};
+use ch02::vector_clock::{Answer, Request, VectorClock};
+use ch02::vector_clock::{Event, Order, Vector};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Message {
+    /// The number from the request, which names the message in the answers.
     number: u32,
+    // Stage 3: what else does the receiver need?
 }
 
+/// A node's state. It is lost in a crash.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
+    /// The stamp of this node's latest event.
     vector: Vector,
 }
 
@@ -45,12 +56,15 @@ impl Process for Node {
 }
 
 impl Node {
+    /// An event happens at this node.
     fn tick(&mut self, event: Event, context: &mut Context<'_, Self>) {
+        // Raise only this node's entry. Raising another would claim an event that never happened.
         *self.vector.0.entry(context.me()).or_insert(0) += 1;
         context.output(Answer::Stamped(event, self.vector.clone()));
     }
 }
 
+/// The greater of each pair of entries.
 fn merge(mut one: Vector, other: &Vector) -> Vector {
     for (node, count) in &other.0 {
         let entry = one.0.entry(*node).or_insert(0);
@@ -59,6 +73,7 @@ fn merge(mut one: Vector, other: &Vector) -> Vector {
     one
 }
 
+/// Looks in both directions, because an entry that only one vector has may decide the order.
 fn compare(one: &Vector, other: &Vector) -> Order {
     match (is_greater_somewhere(one, other), is_greater_somewhere(other, one)) {
         (false, false) => Order::Equal,
@@ -68,6 +83,7 @@ fn compare(one: &Vector, other: &Vector) -> Order {
     }
 }
 
+/// A missing entry is a zero, so only the entries of `one` can be greater.
 fn is_greater_somewhere(one: &Vector, other: &Vector) -> bool {
     one.0.iter().any(|(node, count)| *count > other.0.get(node).copied().unwrap_or(0))
 }

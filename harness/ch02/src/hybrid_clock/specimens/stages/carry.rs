@@ -1,17 +1,27 @@
-//! Stage 2: a stamp comes after the last one, and after that of a message. No count may get full.
+//! About when was it?
+//!
+//! Contract: `harness/ch02/src/hybrid_clock/contract.rs`. Lesson: `cargo xtask lesson hybrid_clock`.
+//!
+//! Up to stage 2: a new stamp comes after the node's last stamp, and after the stamp of a message that it receives.
 
-use ch02::hybrid_clock::{Answer, Config, Event, HybridClock, Request, Stamp};
+use ch02::hybrid_clock::{Answer, Config, HybridClock, Request};
+use ch02::hybrid_clock::{Event, Stamp};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Message {
+    /// The number from the request, which names the message in the answers.
     number: u32,
+    /// The stamp of the send event.
     stamp: Stamp,
 }
 
+/// A node's state. It is lost in a crash.
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
+    /// The stamp of this node's latest event, if it has had one.
     last: Option<Stamp>,
 }
 
@@ -48,6 +58,7 @@ impl Process for Node {
 }
 
 impl Node {
+    /// An event happens at this node. It comes after all earlier events here, and after the stamp of a message, if any.
     fn tick(&mut self, seen: Option<Stamp>, event: Event, context: &mut Context<'_, Self>) -> Stamp {
         let stamp = next(context.clock_ms(), &[self.last, seen]);
         self.last = Some(stamp);
@@ -56,9 +67,11 @@ impl Node {
     }
 }
 
+/// The least stamp that is not below the clock, and is above all stamps in `before`.
 fn next(clock_ms: u64, before: &[Option<Stamp>]) -> Stamp {
     let before = || before.iter().flatten();
     let wall_ms = before().map(|stamp| stamp.wall_ms).fold(clock_ms, u64::max);
+    // Each millisecond has its own count, so only the stamps with this time matter.
     match before().filter(|stamp| stamp.wall_ms == wall_ms).map(|stamp| stamp.count).max() {
         None => Stamp { wall_ms, count: 0 },
         Some(u8::MAX) => todo!("stage 3: the count is full"),

@@ -1,16 +1,27 @@
-//! Stage 1: a stamp is a reading of the wall clock. A message carries only its number.
+//! About when was it?
+//!
+//! Contract: `harness/ch02/src/hybrid_clock/contract.rs`. Lesson: `cargo xtask lesson hybrid_clock`.
+//!
+//! Up to stage 1: a stamp is a reading of the wall clock, with a count of zero. A message does not carry a stamp.
 
-use ch02::hybrid_clock::{Answer, Config, Event, HybridClock, Request, Stamp};
+use ch02::hybrid_clock::{Answer, Config, HybridClock, Request};
+use ch02::hybrid_clock::{Event, Stamp};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// What nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Message {
+    /// The number from the request, which names the message in the answers.
     number: u32,
+    // Stage 2: what else does the receiver need?
 }
 
+/// A node's state. It is lost in a crash.
 #[derive(Clone, Debug, Hash)]
-pub struct Node {}
+pub struct Node {
+    // From stage 2 on: the last stamp?
+}
 
 impl Process for Node {
     type Message = Message;
@@ -25,9 +36,9 @@ impl Process for Node {
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         match request {
-            Request::Happen(number) => answer(Event::Local(number), context),
+            Request::Happen(number) => self.tick(Event::Local(number), context),
             Request::Tell(number, to) => {
-                answer(Event::Sent(number), context);
+                self.tick(Event::Sent(number), context);
                 context.send(to, Message { number });
             }
             Request::Sort(mut stamps) => {
@@ -38,14 +49,18 @@ impl Process for Node {
     }
 
     fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
-        answer(Event::Received(message.number), context);
+        self.tick(Event::Received(message.number), context);
     }
 
     fn on_timer(&mut self, (): (), _context: &mut Context<'_, Self>) {}
 }
 
-fn answer(event: Event, context: &mut Context<'_, Node>) {
-    context.output(Answer::Stamped(event, Stamp { wall_ms: context.clock_ms(), count: 0 }));
+impl Node {
+    /// An event happens at this node.
+    fn tick(&mut self, event: Event, context: &mut Context<'_, Self>) {
+        let stamp = Stamp { wall_ms: context.clock_ms(), count: 0 };
+        context.output(Answer::Stamped(event, stamp));
+    }
 }
 
 impl HybridClock for Node {}

@@ -1,27 +1,42 @@
-//! Stage 4: the ledger and all receipts are one value on the disk. A client counts from one after each boot.
+//! A command takes effect exactly once.
+//!
+//! Contract: `harness/ch03/src/exactly_once/contract.rs`. Lesson: `cargo xtask lesson exactly_once`.
+//!
+//! Up to stage 4: the server keeps its ledger and its table on the disk. A client counts from one after each boot.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
-use ch03::exactly_once::{Account, Answer, CommandClient, CommandServer, Config, Deposit, Ledger, Receipt, Request};
+use ch03::exactly_once::{Account, Answer, CommandClient, CommandServer, Config, Request};
+use ch03::exactly_once::{Deposit, Ledger, Receipt};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// What clients and server send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
+    /// A command, sent to the server.
     Command { number: u64, deposit: Deposit },
+    /// A receipt, sent to the client. The number says which request it answers.
     Done { number: u64, receipt: Receipt },
 }
 
+/// Keeps the ledger.
 #[derive(Clone, Debug, Default, Hash, Serialize, Deserialize)]
 pub struct Server {
     ledger: Ledger,
+    /// The receipt of each finished request. The key includes the client, because all clients count from one.
     receipts: BTreeMap<(NodeId, u64), Receipt>,
+    // Stage 6: until when must the server remember a receipt?
 }
+
+/// The server's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum ServerTimer {}
 
 impl Process for Server {
     type Message = Message;
-    type Timer = ();
+    type Timer = ServerTimer;
     type Config = Config;
     type Input = Infallible;
     type Output = Infallible;
@@ -32,13 +47,18 @@ impl Process for Server {
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let Message::Command { number, deposit } = message else { return };
+        // Stage 6: is it so old that nobody waits for the answer?
+        // Only a new request changes the ledger. A repeat gets the stored receipt, not the present balance.
         let receipt = *self.receipts.entry((from, number)).or_insert_with(|| self.ledger.apply(deposit));
+        // The ledger and the table are one value, so a crash can't come between them. Sync before the answer leaves.
         context.disk().write("server", self);
         context.disk().sync();
         context.send(from, Message::Done { number, receipt });
     }
 
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
+    fn on_timer(&mut self, timer: ServerTimer, _: &mut Context<'_, Self>) {
+        match timer {}
+    }
 
     fn on_input(&mut self, never: Infallible, _: &mut Context<'_, Self>) {
         match never {}
@@ -51,42 +71,49 @@ impl CommandServer for Server {
     }
 }
 
+/// Sends deposits to the server.
 #[derive(Clone, Debug, Hash)]
 pub struct Client {
+    /// The requests that have no answer yet, by their numbers. A tag is used again, but a number is not.
     open: BTreeMap<u64, Request>,
+    /// The number of the latest request.
     last: u64,
+    // Stage 5: what must a client remember about itself, forever?
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Resend(u64);
+/// The wait before a retry: longer than a round trip, and short enough to notice soon when the server is back.
+const WAIT_MS: u64 = 200;
 
-impl Client {
-    fn send(&self, number: u64, context: &mut Context<'_, Self>) {
-        context.send(context.config().server, Message::Command { number, deposit: self.open[&number].deposit });
-        context.set_timer(Resend(number), 200);
-    }
+/// The client's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum ClientTimer {
+    /// The request with this number may have got lost.
+    Resend(u64),
 }
 
 impl Process for Client {
     type Message = Message;
-    type Timer = Resend;
+    type Timer = ClientTimer;
     type Config = Config;
     type Input = Request;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
+    fn boot(_context: &mut Context<'_, Self>) -> Self {
+        // Stage 5: is this the first boot of this client?
         Client { open: BTreeMap::new(), last: 0 }
     }
 
-    fn on_message(&mut self, _: NodeId, message: Message, context: &mut Context<'_, Self>) {
+    fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         let Message::Done { number, receipt } = message else { return };
+        // A second answer to a request finds nothing here.
         if let Some(Request { tag, .. }) = self.open.remove(&number) {
-            context.cancel_timer(&Resend(number));
+            context.cancel_timer(&ClientTimer::Resend(number));
             context.output(Answer { tag, receipt });
         }
     }
 
-    fn on_timer(&mut self, Resend(number): Resend, context: &mut Context<'_, Self>) {
+    fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
+        let ClientTimer::Resend(number) = timer;
         self.send(number, context);
     }
 
@@ -98,3 +125,11 @@ impl Process for Client {
 }
 
 impl CommandClient for Client {}
+
+impl Client {
+    /// Sends or retries a request, and sets the timer for the next retry.
+    fn send(&self, number: u64, context: &mut Context<'_, Self>) {
+        context.send(context.config().server, Message::Command { number, deposit: self.open[&number].deposit });
+        context.set_timer(ClientTimer::Resend(number), WAIT_MS);
+    }
+}

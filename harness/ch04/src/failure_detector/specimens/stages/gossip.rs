@@ -1,80 +1,116 @@
-//! Stage 4: nodes pass on a counter for each node. It begins at zero again after a crash.
+//! Dead or slow?
+//!
+//! Contract: `harness/ch04/src/failure_detector/contract.rs`. Lesson: `cargo xtask lesson failure_detector`.
+//!
+//! Up to stage 4: nodes gossip a table of counters, to one node at a time. A counter begins at zero after each boot.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::convert::Infallible;
 
 use ch04::failure_detector::FailureDetector;
 use harness::{Context, NodeId, Process};
+use serde::{Deserialize, Serialize};
 
-const TICK_MS: u64 = 150;
-const FIRST_TIMEOUT_MS: u64 = 1_600;
-const MOST_TIMEOUT_MS: u64 = 6_000;
-
-#[derive(Clone, Debug, Hash)]
-pub struct Node {
-    heard_ms: BTreeMap<NodeId, u64>,
-    suspected: BTreeSet<NodeId>,
-    due_ms: u64,
-    timeout_ms: BTreeMap<NodeId, u64>,
+/// What nodes send each other.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Message {
+    /// The sender's table of counters.
     counts: Vec<u64>,
 }
 
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// It is time to check which nodes have been silent, and to send.
+    Tick,
+}
+
+/// A node's state. It is lost in a crash.
+#[derive(Clone, Debug, Hash)]
+pub struct Node {
+    /// When each peer last showed that it is alive, on the monotonic clock. The wall clock may jump.
+    heard_ms: BTreeMap<NodeId, u64>,
+    suspected: BTreeSet<NodeId>,
+    /// When the timer fires next, unless this node is paused.
+    due_ms: u64,
+    /// How long each peer may be silent before it is suspected.
+    timeout_ms: BTreeMap<NodeId, u64>,
+    /// The greatest count that is known of each node, indexed by node. This node raises only its own.
+    counts: Vec<u64>,
+}
+
+const TICK_MS: u64 = 150;
+const FIRST_TIMEOUT_MS: u64 = 1_600;
+/// Without a limit, many mistakes would let a crash go unnoticed for a very long time.
+const MAX_TIMEOUT_MS: u64 = 6_000;
+
 impl Node {
-    fn hear(&mut self, node: NodeId, now_ms: u64) {
-        self.heard_ms.insert(node, now_ms);
-        if self.suspected.remove(&node) {
-            self.timeout_ms.insert(node, MOST_TIMEOUT_MS.min(2 * self.timeout_ms[&node]));
+    /// Records that a peer is alive.
+    fn hear(&mut self, peer: NodeId, now_ms: u64) {
+        self.heard_ms.insert(peer, now_ms);
+        if self.suspected.remove(&peer) {
+            // The suspicion was a mistake, so the timeout was too short for this peer.
+            self.timeout_ms.insert(peer, MAX_TIMEOUT_MS.min(2 * self.timeout_ms[&peer]));
         }
+    }
+
+    /// Sends the table to one other node, each time to the next one. The turns count from this node's own number, so
+    /// that the nodes do not all send to the same receiver. Suspected nodes get their turn too.
+    fn tell(&self, context: &mut Context<'_, Self>) {
+        let me = context.me().index();
+        let nodes = context.node_count();
+        let turn = self.counts[me] as usize % (nodes - 1);
+        context.send(NodeId::new((me + 1 + turn) % nodes), Message { counts: self.counts.clone() });
     }
 }
 
 impl Process for Node {
-    type Message = Vec<u64>;
-    type Timer = ();
+    type Message = Message;
+    type Timer = Timer;
     type Config = ();
     type Input = Infallible;
     type Output = Infallible;
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
-        context.set_timer((), TICK_MS);
+        // Stage 5: tell this boot from the earlier ones.
+        context.set_timer(Timer::Tick, TICK_MS);
+        // The silence of each peer counts from this boot, so a peer that never sends is suspected too.
         let heard_ms = context.peers().map(|peer| (peer, 0)).collect();
         let timeout_ms = context.peers().map(|peer| (peer, FIRST_TIMEOUT_MS)).collect();
-        Node {
-            heard_ms,
-            suspected: BTreeSet::new(),
-            due_ms: TICK_MS,
-            timeout_ms,
-            counts: vec![0; context.node_count()],
-        }
+        let counts = vec![0; context.node_count()];
+        Node { heard_ms, suspected: BTreeSet::new(), due_ms: TICK_MS, timeout_ms, counts }
     }
 
-    fn on_message(&mut self, _: NodeId, counts: Vec<u64>, context: &mut Context<'_, Self>) {
+    fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         for peer in context.peers() {
-            if counts[peer.index()] > self.counts[peer.index()] {
-                self.counts[peer.index()] = counts[peer.index()];
+            // Only a greater count is a sign of life. The last count of a crashed node is passed on forever.
+            if message.counts[peer.index()] > self.counts[peer.index()] {
+                self.counts[peer.index()] = message.counts[peer.index()];
                 self.hear(peer, context.elapsed_ms());
             }
         }
     }
 
-    fn on_timer(&mut self, (): (), context: &mut Context<'_, Self>) {
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        let Timer::Tick = timer;
         let now_ms = context.elapsed_ms();
+        // A late timer means that this node was paused. That time does not count as silence of the others.
         let late_ms = now_ms.saturating_sub(self.due_ms);
         self.due_ms = now_ms + TICK_MS;
         for (peer, heard_ms) in &mut self.heard_ms {
+            // A message may have been handled since the pause, so don't move its time beyond now.
             *heard_ms = now_ms.min(*heard_ms + late_ms);
             if now_ms - *heard_ms > self.timeout_ms[peer] {
                 self.suspected.insert(*peer);
             }
         }
-        let (me, nodes) = (context.me().index(), context.node_count());
-        self.counts[me] += 1;
-        let turn = self.counts[me] as usize % (nodes - 1);
-        context.send(NodeId::new((me + 1 + turn) % nodes), self.counts.clone());
-        context.set_timer((), TICK_MS);
+        self.counts[context.me().index()] += 1;
+        self.tell(context);
+        context.set_timer(Timer::Tick, TICK_MS);
     }
 
-    fn on_input(&mut self, input: Infallible, _: &mut Context<'_, Self>) {
+    fn on_input(&mut self, input: Infallible, _context: &mut Context<'_, Self>) {
         match input {}
     }
 }

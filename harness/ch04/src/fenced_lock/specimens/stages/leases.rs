@@ -1,27 +1,44 @@
-//! Stage 3: the service ends a lease that is not renewed. The holder never notices that.
+//! A lock that stops its holder.
+//!
+//! Contract: `harness/ch04/src/fenced_lock/contract.rs`. Lesson: `cargo xtask lesson fenced_lock`.
+//!
+//! Up to stage 3: the lock is granted for a lease, which its holder renews. Only the service measures the lease.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
-use ch04::fenced_lock::{Answer, Client, Config, LockService, Request, Storage, Token, Verdict, Write};
+use ch04::fenced_lock::Token;
+use ch04::fenced_lock::{Answer, Client, Config, LockService, Request, Storage, Verdict, Write};
 use harness::{Context, NodeId, Process};
-use rand::RngExt;
+use rand::RngExt as _;
 use serde::{Deserialize, Serialize};
 
+/// What the nodes send each other.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Message {
+    /// To the service: give me the lock. `attempt` is a random number, which stays the same in retries.
     Acquire { attempt: u32 },
+    /// To a client: the lock is yours.
     Granted { attempt: u32, token: Token },
+    /// To the service: I don't need the lock any more.
     Release { token: Token },
+    /// To the service: I need the lock for longer.
     Renew { token: Token },
+    // Stage 4: more between a client and the service. Stage 5: between a client and the storage.
 }
 
+/// Grants the lock.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct LockServer {
+    /// The last token that was granted.
     last: u64,
+    /// The holder, and the attempt in which it acquired the lock. `None` after a release.
     holder: Option<(NodeId, u32)>,
+    /// The attempt that each client released last. A late retry of that attempt must not get the lock again.
     released: BTreeMap<NodeId, u32>,
+    /// When the lease is over, on the monotonic clock.
     over_ms: u64,
+    // Stage 6: what must be on the disk?
 }
 
 impl Process for LockServer {
@@ -31,7 +48,9 @@ impl Process for LockServer {
     type Input = Infallible;
     type Output = Infallible;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        let _ = context;
+        // Stage 6: after a restart, somebody may have the lock already.
         LockServer::default()
     }
 
@@ -39,18 +58,22 @@ impl Process for LockServer {
         let now_ms = context.elapsed_ms();
         match message {
             Message::Acquire { attempt } if self.released.get(&from) != Some(&attempt) => {
+                // When the lease is over, even a retry of the old holder is a new request, and gets a new token.
                 if self.holder.is_none() || now_ms >= self.over_ms {
-                    (self.last, self.holder) = (self.last + 1, Some((from, attempt)));
+                    self.last += 1;
+                    self.holder = Some((from, attempt));
                 }
+                // A retry of the holder gets the same token again. Other clients get no answer, and will ask again.
                 if self.holder == Some((from, attempt)) {
                     self.over_ms = now_ms + context.config().lease_ms;
                     context.send(from, Message::Granted { attempt, token: Token(self.last) });
                 }
             }
-            Message::Renew { token } if self.holder.is_some() && token.0 == self.last => {
+            Message::Renew { token } if self.holder.is_some() && token == Token(self.last) => {
                 self.over_ms = now_ms + context.config().lease_ms;
             }
-            Message::Release { token } if token.0 == self.last => self.released.extend(self.holder.take()),
+            // Only a release with the current token frees the lock. It moves the holder's attempt into `released`.
+            Message::Release { token } if token == Token(self.last) => self.released.extend(self.holder.take()),
             _ => {}
         }
     }
@@ -64,23 +87,34 @@ impl Process for LockServer {
 
 impl LockService for LockServer {}
 
+/// Wants the lock, now and then.
+#[derive(Clone, Debug, Default, Hash)]
+pub struct LockClient {
+    /// The current attempt, while the client wants the lock or holds it.
+    attempt: Option<u32>,
+    /// The token, while the client holds the lock.
+    token: Option<Token>,
+    // Stage 5: which write is open?
+}
+
+/// How long to wait for an answer before a retry.
+const RETRY_MS: u64 = 100;
+
+/// The client's timers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ClientTimer {
+    /// The lock has not been granted yet.
     AskAgain,
+    /// A quarter of a lease has passed.
     Renew,
 }
 
-#[derive(Clone, Debug, Default, Hash)]
-pub struct LockClient {
-    attempt: Option<u32>,
-    token: Option<Token>,
-}
-
 impl LockClient {
-    fn ask(&self, context: &mut Context<'_, Self>) {
+    /// Asks for the lock, if the client still waits for it, and sets the timer for the next retry.
+    fn acquire(&self, context: &mut Context<'_, Self>) {
         if let (Some(attempt), None) = (self.attempt, self.token) {
             context.send(context.config().service, Message::Acquire { attempt });
-            context.set_timer(ClientTimer::AskAgain, 100);
+            context.set_timer(ClientTimer::AskAgain, RETRY_MS);
         }
     }
 }
@@ -92,16 +126,20 @@ impl Process for LockClient {
     type Input = Request;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        let _ = context;
+        // A client begins without the lock and does not want it, also after a crash.
         LockClient::default()
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
         match message {
+            // This grant is for an attempt that has ended, so give the lock back.
             Message::Granted { attempt, token } if self.attempt != Some(attempt) => {
-                context.send(from, Message::Release { token })
+                context.send(from, Message::Release { token });
             }
             Message::Granted { token, .. } if self.token.is_none() => {
+                // Stage 4: from when does the lease count?
                 self.token = Some(token);
                 context.set_timer(ClientTimer::Renew, context.config().lease_ms / 4);
                 context.output(Answer::Acquired(token));
@@ -111,8 +149,9 @@ impl Process for LockClient {
     }
 
     fn on_timer(&mut self, timer: ClientTimer, context: &mut Context<'_, Self>) {
+        // Stage 4: is the lease over?
         match timer {
-            ClientTimer::AskAgain => self.ask(context),
+            ClientTimer::AskAgain => self.acquire(context),
             ClientTimer::Renew => {
                 if let Some(token) = self.token {
                     context.send(context.config().service, Message::Renew { token });
@@ -126,13 +165,14 @@ impl Process for LockClient {
         match request {
             Request::Acquire => {
                 self.attempt = Some(context.random().random());
-                self.ask(context);
+                self.acquire(context);
             }
-            Request::Write(_) => todo!("stage 5: write"),
+            Request::Write(_value) => todo!("stage 5: is the lock still held, by this node's clock?"),
             Request::Release => {
-                if let Some(token) = std::mem::take(self).token {
+                if let Some(token) = self.token {
                     context.send(context.config().service, Message::Release { token });
                 }
+                *self = LockClient::default();
             }
         }
     }
@@ -140,23 +180,29 @@ impl Process for LockClient {
 
 impl Client for LockClient {
     fn holds_until_ms(&self) -> Option<u64> {
+        // Stage 4: until when, on the clock of this boot?
         self.token.map(|_| u64::MAX)
     }
 }
 
+/// Keeps one value behind the fence.
 #[derive(Clone, Debug, Hash)]
 pub struct Vault {
+    /// The write that was taken last. Its token is the greatest so far.
     kept: Option<Write>,
 }
 
 impl Vault {
+    /// The fence: takes a write unless it is from an earlier holder, and says whether it was taken.
     fn take(&mut self, write: Write, context: &mut Context<'_, Self>) -> bool {
-        let is_newer =
-            |kept: Write| kept.token > write.token || (kept.token == write.token && kept.holder != write.holder);
-        if self.kept.is_some_and(is_newer) {
+        // A holder may write often with one token, but no other client may use that token.
+        let is_behind =
+            |kept: Write| write.token < kept.token || (write.token == kept.token && write.holder != kept.holder);
+        if self.kept.is_some_and(is_behind) {
             return false;
         }
         self.kept = Some(write);
+        // Sync before the answer. A storage that forgot its token in a crash would take the writes of old holders.
         context.disk().write("kept", &write);
         context.disk().sync();
         true
@@ -174,8 +220,9 @@ impl Process for Vault {
         Vault { kept: context.disk().read("kept") }
     }
 
-    fn on_message(&mut self, _: NodeId, _: Message, _: &mut Context<'_, Self>) {
-        todo!("stage 5: the writes of clients")
+    fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        let _ = (from, message, &context);
+        todo!("stage 5: take the write or refuse it, and tell the client")
     }
 
     fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}

@@ -1,4 +1,8 @@
-//! Stage 3: a node counts in its own copy, and tells nobody.
+//! Counting apart.
+//!
+//! Contract: `harness/ch06/src/counters/contract.rs`. Lesson: `cargo xtask lesson counters`.
+//!
+//! Up to stage 3: a node counts in its own copy of a PN-counter, and tells no other node.
 
 use std::collections::BTreeMap;
 
@@ -6,8 +10,11 @@ use ch06::counters::{Answer, Counters, GrowOnly, Request, UpAndDown};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// A counter that only grows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Growing {
+    /// How much each replica has counted. Only that replica raises its entry, so the greater of two copies is the newer
+    /// one.
     by_replica: BTreeMap<NodeId, u64>,
 }
 
@@ -28,9 +35,11 @@ impl GrowOnly for Growing {
     }
 }
 
+/// A counter that goes up and down.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Both {
     ups: Growing,
+    /// Counting down makes this grow. If it lowered an entry of `ups`, the next join would undo that.
     downs: Growing,
 }
 
@@ -44,6 +53,7 @@ impl UpAndDown for Both {
     }
 
     fn value(&self) -> i64 {
+        // Convert before subtracting, because the difference may be negative.
         self.ups.value() as i64 - self.downs.value() as i64
     }
 
@@ -53,19 +63,34 @@ impl UpAndDown for Both {
     }
 }
 
-#[derive(Clone, Hash)]
+/// What nodes send each other.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Message {
+    // Stage 4: everything you know, or only what is new?
+}
+
+/// What a node remembers until it crashes.
+#[derive(Clone, Debug, Hash)]
 pub struct Node {
     counter: Both,
 }
 
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    // Stage 4: when do you tell the others?
+}
+
 impl Process for Node {
-    type Message = ();
-    type Timer = ();
+    type Message = Message;
+    type Timer = Timer;
     type Config = ();
     type Input = Request;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        let _ = context;
+        // Stage 5: restart from the disk.
         Node { counter: Both::default() }
     }
 
@@ -87,12 +112,14 @@ impl Process for Node {
         context.output(Answer::Done { number });
     }
 
-    fn on_message(&mut self, _: NodeId, (): (), _: &mut Context<'_, Self>) {
-        todo!("stage 4")
+    fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        let _ = (message, &context);
+        todo!("stage 4: learn what the other node knows")
     }
 
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {
-        todo!("stage 4")
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        let _ = context;
+        match timer {}
     }
 }
 

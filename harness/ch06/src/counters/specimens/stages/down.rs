@@ -1,4 +1,8 @@
-//! Stage 2: both counters, and no node.
+//! Counting apart.
+//!
+//! Contract: `harness/ch06/src/counters/contract.rs`. Lesson: `cargo xtask lesson counters`.
+//!
+//! Up to stage 2: `Growing` is a G-counter, and `Both` makes a PN-counter from two of them.
 
 use std::collections::BTreeMap;
 
@@ -6,8 +10,11 @@ use ch06::counters::{Answer, Counters, GrowOnly, Request, UpAndDown};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// A counter that only grows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Growing {
+    /// How much each replica has counted. Only that replica raises its entry, so the greater of two copies is the newer
+    /// one.
     by_replica: BTreeMap<NodeId, u64>,
 }
 
@@ -28,9 +35,11 @@ impl GrowOnly for Growing {
     }
 }
 
+/// A counter that goes up and down.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Both {
     ups: Growing,
+    /// Counting down makes this grow. If it lowered an entry of `ups`, the next join would undo that.
     downs: Growing,
 }
 
@@ -44,6 +53,7 @@ impl UpAndDown for Both {
     }
 
     fn value(&self) -> i64 {
+        // Convert before subtracting, because the difference may be negative.
         self.ups.value() as i64 - self.downs.value() as i64
     }
 
@@ -53,30 +63,52 @@ impl UpAndDown for Both {
     }
 }
 
-#[derive(Clone, Hash)]
-pub struct Node;
+/// What nodes send each other.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Message {
+    // Stage 4: everything you know, or only what is new?
+}
+
+/// What a node remembers until it crashes.
+#[derive(Clone, Debug, Hash)]
+pub struct Node {
+    // Stage 3: one of the counters above?
+}
+
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    // Stage 4: when do you tell the others?
+}
 
 impl Process for Node {
-    type Message = ();
-    type Timer = ();
+    type Message = Message;
+    type Timer = Timer;
     type Config = ();
     type Input = Request;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
-        todo!("stage 3")
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        let _ = context;
+        todo!("stage 3: start with nothing; stage 5: restart from the disk")
     }
 
-    fn on_input(&mut self, _: Request, _: &mut Context<'_, Self>) {
-        todo!("stage 3")
+    fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
+        let _ = context;
+        match request {
+            Request::Up { .. } | Request::Down { .. } => todo!("stage 3: count, and answer that it is done"),
+            Request::Read { .. } => todo!("stage 3: answer with the count"),
+        }
     }
 
-    fn on_message(&mut self, _: NodeId, (): (), _: &mut Context<'_, Self>) {
-        todo!("stage 4")
+    fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        let _ = (message, &context);
+        todo!("stage 4: learn what the other node knows")
     }
 
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {
-        todo!("stage 4")
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        let _ = context;
+        match timer {}
     }
 }
 

@@ -1,4 +1,8 @@
-//! Stage 4: nodes send each other their copies, and keep nothing on the disk.
+//! Counting apart.
+//!
+//! Contract: `harness/ch06/src/counters/contract.rs`. Lesson: `cargo xtask lesson counters`.
+//!
+//! Up to stage 4: nodes send each other their whole counters, again and again. Nothing is on the disk.
 
 use std::collections::BTreeMap;
 
@@ -6,8 +10,11 @@ use ch06::counters::{Answer, Counters, GrowOnly, Request, UpAndDown};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// A counter that only grows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Growing {
+    /// How much each replica has counted. Only that replica raises its entry, so the greater of two copies is the newer
+    /// one.
     by_replica: BTreeMap<NodeId, u64>,
 }
 
@@ -28,9 +35,11 @@ impl GrowOnly for Growing {
     }
 }
 
+/// A counter that goes up and down.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Both {
     ups: Growing,
+    /// Counting down makes this grow. If it lowered an entry of `ups`, the next join would undo that.
     downs: Growing,
 }
 
@@ -44,6 +53,7 @@ impl UpAndDown for Both {
     }
 
     fn value(&self) -> i64 {
+        // Convert before subtracting, because the difference may be negative.
         self.ups.value() as i64 - self.downs.value() as i64
     }
 
@@ -53,22 +63,39 @@ impl UpAndDown for Both {
     }
 }
 
-const TELL_MS: u64 = 100;
+/// What nodes send each other.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Message {
+    /// The sender's whole counter. If a message is lost, the next one includes its contents.
+    counter: Both,
+}
 
-#[derive(Clone, Hash)]
+/// What a node remembers until it crashes.
+#[derive(Clone, Debug, Hash)]
 pub struct Node {
     counter: Both,
 }
 
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// It is time to send the counter to the others.
+    Tell,
+}
+
+/// How often a node sends its whole state to the others.
+const TELL_MS: u64 = 100;
+
 impl Process for Node {
-    type Message = Both;
-    type Timer = ();
+    type Message = Message;
+    type Timer = Timer;
     type Config = ();
     type Input = Request;
     type Output = Answer;
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
-        context.set_timer((), TELL_MS);
+        context.set_timer(Timer::Tell, TELL_MS);
+        // Stage 5: restart from the disk.
         Node { counter: Both::default() }
     }
 
@@ -90,13 +117,14 @@ impl Process for Node {
         context.output(Answer::Done { number });
     }
 
-    fn on_message(&mut self, _: NodeId, counter: Both, _: &mut Context<'_, Self>) {
-        self.counter.join(&counter);
+    fn on_message(&mut self, _from: NodeId, message: Message, _context: &mut Context<'_, Self>) {
+        self.counter.join(&message.counter);
     }
 
-    fn on_timer(&mut self, (): (), context: &mut Context<'_, Self>) {
-        context.broadcast(self.counter.clone());
-        context.set_timer((), TELL_MS);
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        let Timer::Tell = timer;
+        context.broadcast(Message { counter: self.counter.clone() });
+        context.set_timer(Timer::Tell, TELL_MS);
     }
 }
 

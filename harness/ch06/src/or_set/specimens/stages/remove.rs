@@ -1,18 +1,29 @@
-//! Stage 2: tags and tombstones, and no node.
+//! Adding and removing apart.
+//!
+//! Contract: `harness/ch06/src/or_set/contract.rs`. Lesson: `cargo xtask lesson or_set`.
+//!
+//! Up to stage 2: each addition has a tag, and a removal leaves a tombstone for each tag that it has seen.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use ch06::or_set::{Answer, GuestList, ObservedRemove, Request};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// Identifies an addition: the replica that made it, and its number among the additions of that replica.
 type Tag = (NodeId, u64);
 
-#[derive(Clone, Debug, Default, PartialEq, Hash, Serialize, Deserialize)]
+/// A set that remembers what it has observed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Set {
+    /// For each replica, the number of its last addition.
     last: BTreeMap<NodeId, u64>,
+    /// The additions that have not been removed, each with its element.
     alive: BTreeMap<Tag, String>,
+    /// The tombstones. They tell a removed tag from one that is new to this copy.
     removed: BTreeSet<Tag>,
+    // Stage 5: how do you know what you have seen already?
 }
 
 impl ObservedRemove for Set {
@@ -23,6 +34,7 @@ impl ObservedRemove for Set {
     }
 
     fn remove(&mut self, element: &str) {
+        // Only the tags that this copy has are removed, so a concurrent addition survives.
         self.removed.extend(self.alive.iter().filter(|(_, name)| *name == element).map(|(tag, _)| *tag));
         self.alive.retain(|_, name| name != element);
     }
@@ -34,6 +46,7 @@ impl ObservedRemove for Set {
     fn join(&mut self, other: &Self) {
         self.alive.extend(other.alive.clone());
         self.removed.extend(&other.removed);
+        // A tombstone of either copy removes its tag, whichever copy the tag came from.
         self.alive.retain(|tag, _| !self.removed.contains(tag));
         for (replica, theirs) in &other.last {
             let mine = self.last.entry(*replica).or_insert(0);
@@ -42,30 +55,52 @@ impl ObservedRemove for Set {
     }
 }
 
-#[derive(Clone, Hash)]
-pub struct Node;
+/// What nodes send each other.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Message {
+    // Stage 3: everything you know, or only what is new?
+}
+
+/// What a node remembers until it crashes.
+#[derive(Clone, Debug, Hash)]
+pub struct Node {
+    // Stage 3: the set from above?
+}
+
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    // Stage 3: when do you tell the others?
+}
 
 impl Process for Node {
-    type Message = ();
-    type Timer = ();
+    type Message = Message;
+    type Timer = Timer;
     type Config = ();
     type Input = Request;
     type Output = Answer;
 
-    fn boot(_: &mut Context<'_, Self>) -> Self {
-        todo!("stage 3")
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        let _ = context;
+        todo!("stage 3: start with nothing; stage 4: restart from the disk")
     }
 
-    fn on_input(&mut self, _: Request, _: &mut Context<'_, Self>) {
-        todo!("stage 3")
+    fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
+        let _ = context;
+        match request {
+            Request::Add { .. } | Request::Remove { .. } => todo!("stage 3: change the set, and answer"),
+            Request::Read { .. } => todo!("stage 3: answer with the elements"),
+        }
     }
 
-    fn on_message(&mut self, _: NodeId, (): (), _: &mut Context<'_, Self>) {
-        todo!("stage 3")
+    fn on_message(&mut self, _from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        let _ = (message, &context);
+        todo!("stage 3: learn what the other node knows")
     }
 
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {
-        todo!("stage 3")
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        let _ = context;
+        match timer {}
     }
 }
 

@@ -1,18 +1,29 @@
-//! Stage 3: nodes send each other their copies, and keep nothing on the disk.
+//! Adding and removing apart.
+//!
+//! Contract: `harness/ch06/src/or_set/contract.rs`. Lesson: `cargo xtask lesson or_set`.
+//!
+//! Up to stage 3: nodes send each other their whole sets, with tags and tombstones. Nothing is on the disk.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use ch06::or_set::{Answer, GuestList, ObservedRemove, Request};
 use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 
+/// Identifies an addition: the replica that made it, and its number among the additions of that replica.
 type Tag = (NodeId, u64);
 
-#[derive(Clone, Debug, Default, PartialEq, Hash, Serialize, Deserialize)]
+/// A set that remembers what it has observed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Set {
+    /// For each replica, the number of its last addition.
     last: BTreeMap<NodeId, u64>,
+    /// The additions that have not been removed, each with its element.
     alive: BTreeMap<Tag, String>,
+    /// The tombstones. They tell a removed tag from one that is new to this copy.
     removed: BTreeSet<Tag>,
+    // Stage 5: how do you know what you have seen already?
 }
 
 impl ObservedRemove for Set {
@@ -23,6 +34,7 @@ impl ObservedRemove for Set {
     }
 
     fn remove(&mut self, element: &str) {
+        // Only the tags that this copy has are removed, so a concurrent addition survives.
         self.removed.extend(self.alive.iter().filter(|(_, name)| *name == element).map(|(tag, _)| *tag));
         self.alive.retain(|_, name| name != element);
     }
@@ -34,6 +46,7 @@ impl ObservedRemove for Set {
     fn join(&mut self, other: &Self) {
         self.alive.extend(other.alive.clone());
         self.removed.extend(&other.removed);
+        // A tombstone of either copy removes its tag, whichever copy the tag came from.
         self.alive.retain(|tag, _| !self.removed.contains(tag));
         for (replica, theirs) in &other.last {
             let mine = self.last.entry(*replica).or_insert(0);
@@ -42,22 +55,39 @@ impl ObservedRemove for Set {
     }
 }
 
-const TELL_MS: u64 = 100;
+/// What nodes send each other.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Message {
+    /// The sender's whole set. If a message is lost, the next one includes its contents.
+    set: Set,
+}
 
-#[derive(Clone, Hash)]
+/// What a node remembers until it crashes.
+#[derive(Clone, Debug, Hash)]
 pub struct Node {
     set: Set,
 }
 
+/// The node's timers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Timer {
+    /// It is time to send the set to the others.
+    Tell,
+}
+
+/// How often a node sends its whole state to the others.
+const TELL_MS: u64 = 100;
+
 impl Process for Node {
-    type Message = Set;
-    type Timer = ();
+    type Message = Message;
+    type Timer = Timer;
     type Config = ();
     type Input = Request;
     type Output = Answer;
 
     fn boot(context: &mut Context<'_, Self>) -> Self {
-        context.set_timer((), TELL_MS);
+        context.set_timer(Timer::Tell, TELL_MS);
+        // Stage 4: restart from the disk.
         Node { set: Set::default() }
     }
 
@@ -78,13 +108,15 @@ impl Process for Node {
         context.output(Answer::Done { number });
     }
 
-    fn on_message(&mut self, _: NodeId, set: Set, _: &mut Context<'_, Self>) {
-        self.set.join(&set);
+    fn on_message(&mut self, _from: NodeId, message: Message, _context: &mut Context<'_, Self>) {
+        // Join every message. A set with the same elements as ours may still have other tags.
+        self.set.join(&message.set);
     }
 
-    fn on_timer(&mut self, (): (), context: &mut Context<'_, Self>) {
-        context.broadcast(self.set.clone());
-        context.set_timer((), TELL_MS);
+    fn on_timer(&mut self, timer: Timer, context: &mut Context<'_, Self>) {
+        let Timer::Tell = timer;
+        context.broadcast(Message { set: self.set.clone() });
+        context.set_timer(Timer::Tell, TELL_MS);
     }
 }
 

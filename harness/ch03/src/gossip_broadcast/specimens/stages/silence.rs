@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use ch03::gossip_broadcast::{Answer, Config, Gossip, Request};
 use harness::{Context, NodeId, Process};
+use rand::RngExt;
 use serde::{Deserialize, Serialize};
 
 // You will probably need this in stage 5.
@@ -37,12 +38,10 @@ pub enum Timer {
 #[derive(Clone, Debug, Hash)]
 pub struct Node {
     values: BTreeSet<u64>,
-    /// How many comparisons this node has begun. That decides which partner is next.
-    comparisons: usize,
     // Stage 5: which values must still be sent to which nodes?
 }
 
-const COMPARE_MS: u64 = 500;
+const COMPARE_MS: u64 = 250;
 
 impl Node {
     /// Delivers a value, unless this node has it already.
@@ -52,11 +51,11 @@ impl Node {
         }
     }
 
-    /// Sends all values to the next partner. Each node counts from itself, so no node is the partner of all others.
-    fn compare(&mut self, context: &mut Context<'_, Self>) {
-        self.comparisons += 1;
-        let offset = 1 + self.comparisons % (context.node_count() - 1);
-        let partner = NodeId::new((context.me().index() + offset) % context.node_count());
+    /// Sends all values to a random partner. The offset is never 0, so that is another node.
+    fn compare(&self, context: &mut Context<'_, Self>) {
+        let nodes = context.node_count();
+        let offset = context.random().random_range(1..nodes);
+        let partner = NodeId::new((context.me().index() + offset) % nodes);
         context.send(partner, Message::Have(self.values.clone()));
         context.set_timer(Timer::Compare, COMPARE_MS);
     }
@@ -73,7 +72,7 @@ impl Process for Node {
         context.set_timer(Timer::Compare, COMPARE_MS);
         // `flatten` skips torn records, which were never delivered. Good records may follow them.
         let values = context.disk().log("handed in").into_iter().flatten().collect();
-        Node { values, comparisons: 0 }
+        Node { values }
     }
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {

@@ -4,6 +4,9 @@
 //!
 //! Up to stage 3: an id is made of the time, the node's index and a sequence number, as in Snowflake. The node keeps
 //! its last time and sequence number on the disk, but it still trusts its wall clock never to go back.
+//!
+//! The counter of stage 2 would do as well, if you keep it on the disk. The whole solution does that. This design is here
+//! because stage 4 is about its weak points.
 
 use ch03::unique_ids::{Generate, Ids, UniqueIds};
 use harness::{Context, NodeId, Process};

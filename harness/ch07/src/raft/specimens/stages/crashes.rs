@@ -3,7 +3,7 @@
 //! Contract: `harness/ch07/src/raft/contract.rs`. Lesson: `cargo xtask lesson raft`.
 //!
 //! Up to stage 4: the term, the vote and the log are on the disk. Recovery is still slow: a repair goes back entry by
-//! entry, entries are sent until they are acknowledged, and every later term resets the election timer.
+//! entry, and entries are sent until they are acknowledged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -196,14 +196,14 @@ impl Node {
     fn step_down(&mut self, term: Term, context: &mut Context<'_, Self>) {
         if self.role == Role::Leader {
             context.cancel_timer(&Timer::Heartbeat);
+            // A leader has no election timer running, so it needs one again.
+            self.wait_for_a_leader(context);
         }
         self.term = term;
         self.vote = None;
         self.leader = None;
         self.role = Role::Follower;
         self.save_ballot(context);
-        // Stage 5: a former leader needs an election timer again. But should every node reset its timer here?
-        self.wait_for_a_leader(context);
     }
 
     fn stand_for_election(&mut self, context: &mut Context<'_, Self>) {

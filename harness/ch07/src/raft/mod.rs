@@ -80,6 +80,9 @@ fn assemble(nodes: Nodes<Consensus>) -> Exercise {
 /// A promise that is named in more than one place. Those that rules name too are in [`names`].
 const SURVIVE: &str = "commands_survive_a_crash_of_every_node";
 
+/// The name of the directed runs in which no node crashes.
+const WITHOUT_CRASHES: &str = "directed_without_crashes";
+
 /// The evidence that logs have diverged on a bad network.
 const DIVERGED: &[&str] = &[APPLIED, LOGS_DIFFER, CUT_OFF, DUPLICATED, OVERTAKEN];
 
@@ -160,25 +163,28 @@ fn commands(_: &Searches) -> Table<Consensus> {
 
 /// The checks of safety when logs have diverged.
 #[rustfmt::skip]
-fn agreement(Searches { logs, .. }: &Searches) -> Table<Consensus> {
+fn agreement(Searches { logs, directed_without_crashes: directed, .. }: &Searches) -> Table<Consensus> {
     vec![
         promise(names::ORDER, invariants!(Order), DIVERGED)
             .partial_invariant(only!(Order))
             .random("stray_logs", runs(4), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
-            .search("partitions", logs.about(|| of_three(&[Order]))),
+            .search("partitions", logs.about(|| of_three(&[Order])))
+            .search(WITHOUT_CRASHES, directed.checking(&[Order])),
 
         promise(names::MATCHING, invariants!(Matching), DIVERGED)
             .partial_invariant(only!(Matching))
             .random("stray_logs", runs(4), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
-            .search("partitions", logs.about(|| of_three(&[Matching]))),
+            .search("partitions", logs.about(|| of_three(&[Matching])))
+            .search(WITHOUT_CRASHES, directed.checking(&[Matching])),
 
         promise(names::MAJORITY, invariants!(Majority), DIVERGED)
             .partial_invariant(only!(Majority))
             .random("stray_logs", runs(3), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
-            .search("partitions", logs.about(|| of_three(&[Majority]))),
+            .search("partitions", logs.about(|| of_three(&[Majority])))
+            .search(WITHOUT_CRASHES, directed.checking(&[Majority])),
 
         promise(names::ONE_COMMAND, invariants!(OneCommand), DIVERGED)
             .partial_invariant(only!(OneCommand))
@@ -186,7 +192,8 @@ fn agreement(Searches { logs, .. }: &Searches) -> Table<Consensus> {
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
             // The contract does not allow this run. It is listed only so that the lesson can name it by a token.
             .scripted("lost_disk", runs(0), lost_disk::one_of_two_copies)
-            .search("partitions", logs.about(|| of_three(&[OneCommand]))),
+            .search("partitions", logs.about(|| of_three(&[OneCommand])))
+            .search(WITHOUT_CRASHES, directed.checking(&[OneCommand])),
     ]
 }
 
@@ -226,26 +233,29 @@ fn durability(Searches { crashes, directed, .. }: &Searches) -> Table<Consensus>
 
 /// The checks that a new leader preserves the entries that earlier leaders committed.
 #[rustfmt::skip]
-fn successions(Searches { logs, .. }: &Searches) -> Table<Consensus> {
+fn successions(Searches { logs, directed_without_crashes: directed, .. }: &Searches) -> Table<Consensus> {
     vec![
         promise(names::COMMITTED, invariants!(Committed), &[LOGS_DIFFER])
             .partial_invariant(only!(Committed))
             .random("leader_wins_again", runs(4), early::leader_wins_again)
             .random("stray_logs", runs(2), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
-            .search("partitions", logs.about(|| of_three(&[Committed]))),
+            .search("partitions", logs.about(|| of_three(&[Committed])))
+            .search(WITHOUT_CRASHES, directed.checking(&[Committed])),
 
         promise(names::COMPLETE, invariants!(Complete), DIVERGED)
             .partial_invariant(only!(Complete))
             .random("stray_logs", runs(4), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
-            .search("partitions", logs.about(|| of_three(&[Complete]))),
+            .search("partitions", logs.about(|| of_three(&[Complete])))
+            .search(WITHOUT_CRASHES, directed.checking(&[Complete])),
 
         promise(names::KEPT, invariants!(Kept), DIVERGED)
             .partial_invariant(only!(Kept))
             .random("stray_logs", runs(4), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
-            .search("partitions", logs.about(|| of_three(&[Kept]))),
+            .search("partitions", logs.about(|| of_three(&[Kept])))
+            .search(WITHOUT_CRASHES, directed.checking(&[Kept])),
     ]
 }
 
@@ -293,15 +303,17 @@ fn recovery(Searches { directed, .. }: &Searches) -> Table<Consensus> {
 
 /// The promises of earlier stages, in runs that have commands, restarts, or extreme values.
 #[rustfmt::skip]
-fn under_later_faults(Searches { directed, .. }: &Searches) -> Table<Consensus> {
+fn under_later_faults(Searches { directed, directed_without_crashes, .. }: &Searches) -> Table<Consensus> {
     vec![
         check("elections_also_work_with_commands", DIVERGED)
             .testing(names::VOTES)
                 .random("stray_logs", runs(4), replication::stray_logs)
                 .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+                .search(WITHOUT_CRASHES, directed_without_crashes.checking(&[Votes]))
             .testing(names::ONE_LEADER)
                 .random("stray_logs", runs(4), replication::stray_logs)
                 .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
+                .search(WITHOUT_CRASHES, directed_without_crashes.checking(&[OneLeader, OneVote]))
             .testing(names::NEW_LEADER)
                 .random("asked_meanwhile", runs(1), elections::asked_meanwhile)
                 .random("asked_on_any_network", runs(1), |draw| on_any_network(draw, elections::asked_meanwhile)),

@@ -6,7 +6,7 @@
 use harness::processes::Nodes;
 use search::{About, At, Bounds, SharedSearch, SmallCluster};
 
-use super::directed::DirectedRuns;
+use super::directed::{DirectedRuns, Faults};
 use crate::raft::contract::Command;
 use crate::raft::invariants::Invariant::{
     Committed, Complete, Kept, Majority, Matching, Memory, OneCommand, OneLeader, OneVote, Order, Votes,
@@ -55,6 +55,8 @@ pub struct Searches {
     pub crashes: SharedSearch<Consensus, Invariants>,
     /// Runs whose faults wait for what the nodes do. Nodes restart in all of them.
     pub directed: DirectedRuns,
+    /// The same runs for the stages in which no node restarts.
+    pub directed_without_crashes: DirectedRuns,
 }
 
 impl Searches {
@@ -76,7 +78,8 @@ impl Searches {
                 || small(About::Crashes, Size { nodes: 3, commands: 2, max_states: 9_000 }),
                 || of_three(&[Memory, Votes, OneLeader, Majority, OneCommand, Kept]),
             ),
-            directed: DirectedRuns::of(nodes),
+            directed: DirectedRuns::of(nodes, Faults::NetworkAndCrashes),
+            directed_without_crashes: DirectedRuns::of(nodes, Faults::Network),
         }
     }
 }

@@ -57,31 +57,42 @@ impl Monitor<Serving> for Alike {
     }
 }
 
-/// A written value occurs in a string no more often than it was requested. A retry does not count as another request.
-///
-/// Strings are counted word by word. For each word, this has the requests that write it, and its index in their value.
+/// A written value comes into a replica's string no more often than it was requested. A retry does not count as another
+/// request. Strings are counted word by word.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Once(BTreeMap<String, BTreeSet<(RequestId, usize)>>);
+pub struct Once {
+    /// For each word, the requests that write it, and its index in their value.
+    requests: BTreeMap<String, BTreeSet<(RequestId, usize)>>,
+    /// The strings that each replica has shown last.
+    shown: BTreeMap<NodeId, Vec<String>>,
+    /// The words that a replica has held under a key since its boot, and that a put has replaced.
+    replaced: BTreeSet<(NodeId, &'static str, String)>,
+}
 
-/// A value that a string holds more often than it was requested.
+/// A value that has come into a string more often than it was requested.
 struct Surplus<'a> {
     key: &'static str,
     string: &'a str,
     value: &'a str,
+    /// How often the string holds it.
     times: usize,
     requests: usize,
 }
 
 impl Monitor<Serving> for Once {
     fn see(&mut self, node: NodeId, fact: &Fact<Serving>) -> Verdict {
-        let Some(Surplus { key, string, value, times, requests }) = self.surplus_after(fact) else { return Ok(()) };
+        let Some(surplus) = self.surplus_after(node, fact) else { return Ok(()) };
+        let Surplus { key, string, value, times, requests } = surplus;
         let title = if requests > 0 { ONCE } else { ONLY_WRITTEN };
         let key = quoted_key(key);
-        let times = plural(times as u64, "time");
+        let held = match times > requests {
+            true => format!("{} under {key}", plural(times as u64, "time")),
+            false => format!("under {key} again, although a later put had replaced it"),
+        };
         let requests = plural(requests as u64, "request");
         Err(Violation::of(
             title,
-            format!("{node} holds \"{value}\" {times} under {key}, after {requests} to write it"),
+            format!("{node} holds \"{value}\" {held}, after {requests} to write it"),
             "each request takes effect once, however often it is retried",
             format!("\"{}\"", Short(string)),
         ))
@@ -90,10 +101,10 @@ impl Monitor<Serving> for Once {
     /// Shows the first and the last attempt to write the value that is there too often.
     fn explain(violation: Violation, history: &[Seen<'_, Serving>]) -> Violation {
         let mut once = Once::default();
-        let Some(surplus) = history.iter().find_map(|observed| once.surplus_after(observed.fact)) else {
+        let Some(surplus) = history.iter().find_map(|observed| once.surplus_after(observed.node, observed.fact)) else {
             return violation;
         };
-        let has_it = |value: &str| value.split_inclusive(' ').any(|word| word == surplus.value);
+        let has_it = |value: &str| words(value).any(|word| word == surplus.value);
         let mut attempts =
             history.iter().filter(|observed| write(observed.fact).is_some_and(|(_, value)| has_it(value)));
         let ends = [attempts.next(), attempts.next_back()];
@@ -102,24 +113,44 @@ impl Monitor<Serving> for Once {
 }
 
 impl Once {
-    /// Takes note of a fact. If it shows a replica's strings, returns the first value that is there too often.
-    fn surplus_after<'a>(&mut self, fact: &'a Fact<Serving>) -> Option<Surplus<'a>> {
+    /// Takes note of a fact. If it shows a replica's strings, returns the first value that has come too often.
+    fn surplus_after<'a>(&mut self, node: NodeId, fact: &'a Fact<Serving>) -> Option<Surplus<'a>> {
         if let Some((id, value)) = write(fact) {
-            for (index, word) in value.split_inclusive(' ').enumerate() {
-                self.0.entry(word.to_owned()).or_default().insert((id, index));
+            for (index, word) in words(value).enumerate() {
+                self.requests.entry(word.to_owned()).or_default().insert((id, index));
             }
         }
+        if let Fact::Crashed = fact {
+            // The replica applies the same entries again.
+            self.shown.remove(&node);
+            self.replaced.retain(|(other, ..)| *other != node);
+        }
         let Fact::Shows(View { strings, .. }) = fact else { return None };
+        self.note_replaced(node, strings);
         strings.iter().zip(KEYS).find_map(|(string, key)| {
-            // Every written value ends with a space.
-            let values = || string.split_inclusive(' ');
-            values().find_map(|value| {
-                let times = values().filter(|other| *other == value).count();
-                let requests = self.0.get(value).map_or(0, BTreeSet::len);
-                (times > requests).then_some(Surplus { key, string, value, times, requests })
+            words(string).find_map(|value| {
+                let times = words(string).filter(|other| *other == value).count();
+                let requests = self.requests.get(value).map_or(0, BTreeSet::len);
+                let is_back = requests == 1 && self.replaced.contains(&(node, key, value.to_owned()));
+                (times > requests || is_back).then_some(Surplus { key, string, value, times, requests })
             })
         })
     }
+
+    fn note_replaced(&mut self, node: NodeId, strings: &[String]) {
+        let before = self.shown.insert(node, strings.to_vec()).unwrap_or_default();
+        for ((before, now), key) in before.iter().zip(strings).zip(KEYS) {
+            if !now.starts_with(before.as_str()) {
+                let gone = words(before).filter(|word| words(now).all(|other| other != *word));
+                self.replaced.extend(gone.map(|word| (node, key, word.to_owned())));
+            }
+        }
+    }
+}
+
+/// Every written value ends with a space.
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split_inclusive(' ')
 }
 
 /// The id and the value of a request to write, if the fact is one.

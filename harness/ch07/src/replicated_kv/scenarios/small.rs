@@ -96,12 +96,22 @@ pub fn recovery() -> SmallCluster<Serving> {
 }
 
 /// Two clients write, and a copy of the first client's write arrives at the current leader.
-pub fn overwritten() -> SmallCluster<Serving> {
+fn two_puts_and_a_copy() -> Vec<(At, Request)> {
     let put = |client, at, value: &str| {
         let operation = Operation::Put { key: KEYS[0].to_owned(), value: value.to_owned() };
         (at, Request { id: RequestId { client, number: 1 }, operation })
     };
-    small(vec![put(1, N1, "a "), put(2, N1, "b "), put(1, N2, "a "), get(3, N2)], About::Partitions, MAX_DISRUPTIONS)
+    vec![put(1, N1, "a "), put(2, N1, "b "), put(1, N2, "a ")]
+}
+
+/// The copy of a put arrives after another put has replaced its value.
+pub fn repeated_put() -> SmallCluster<Serving> {
+    small(two_puts_and_a_copy(), About::Partitions, MAX_DISRUPTIONS)
+}
+
+/// The same, and a third client reads.
+pub fn overwritten() -> SmallCluster<Serving> {
+    small([two_puts_and_a_copy(), vec![get(3, N2)]].concat(), About::Partitions, MAX_DISRUPTIONS)
 }
 
 /// A rule for clients that wait for each of the first `FIRST` answers before they make the next request.

@@ -9,7 +9,7 @@ use report::play::Act;
 use sim::{EventId, Fault, Happening, Lane, NodeId, Span, What, When, World};
 
 use super::effects::{Effect, Effects};
-use super::plots::{Cue, REPLICATION_MS};
+use super::plots::{Cue, Faults, REPLICATION_MS};
 use crate::raft::contract::{Command, ELECTION_MS, MAX_BUSY_MS, MAX_CRASHES, MAX_DELAY_MS, Output, Role};
 use crate::raft::invariants::{Invariant, Invariants};
 use crate::raft::names;
@@ -39,7 +39,13 @@ pub struct Requirements {
 }
 
 /// Plays the cues one after another, until a promise is broken or time is up.
-pub fn direct(cues: &[Cue], requirements: Requirements, effects: &Effects, world: &mut World<Consensus>) -> Verdict {
+pub fn direct(
+    cues: &[Cue],
+    faults: Faults,
+    requirements: Requirements,
+    effects: &Effects,
+    world: &mut World<Consensus>,
+) -> Verdict {
     world.allow_messages(most_messages(MAX_BUSY_MS));
     let nodes = world.nodes().count();
     let is_interrupted = cues.iter().any(|cue| matches!(cue, Cue::CrashOnSync(..)));
@@ -52,6 +58,7 @@ pub fn direct(cues: &[Cue], requirements: Requirements, effects: &Effects, world
     let invariants = Invariants::of(invariants, nodes);
     let mut director = Director {
         world,
+        faults,
         effects,
         victim: None,
         invariants: invariants.clone(),
@@ -95,6 +102,7 @@ fn explained(violation: Violation, invariants: &Invariants, facts: &[Recorded]) 
 /// The state of a run whose cues are being executed.
 struct Director<'a> {
     world: &'a mut World<Consensus>,
+    faults: Faults,
     effects: &'a Effects,
     /// The node that a cue is crashing at this moment. Any other crash is one on a sync.
     victim: Option<NodeId>,
@@ -173,14 +181,63 @@ impl Director<'_> {
         }
     }
 
-    /// Helps a node to get this far in an election, whatever the timeouts are. If a voter runs for election first, the
-    /// voters are down until the node sends something. Returns whether it has got that far.
+    /// Helps a node to get this far in an election, whatever the timeouts are. Returns whether it has got that far.
     fn help_in_election(&mut self, node: NodeId, voters: &[NodeId], goal: impl Fn(&View) -> bool) -> bool {
         self.connect(&[node], voters);
-        let term = |it: &Self| voters.iter().map(|voter| it.view(*voter).term).max().unwrap_or(0);
-        let has_reached_goal = |it: &Self| goal(it.view(node)) && it.view(node).term >= term(it);
+        let has_reached_goal = |it: &Self| goal(it.view(node)) && it.view(node).term >= it.latest_term(voters);
+        match self.faults {
+            Faults::Network => self.lose_messages_of_rivals(node, voters, has_reached_goal),
+            Faults::NetworkAndCrashes => self.crash_rivals(node, voters, has_reached_goal),
+        }
+        has_reached_goal(self)
+    }
+
+    fn latest_term(&self, nodes: &[NodeId]) -> u64 {
+        nodes.iter().map(|node| self.view(*node).term).max().unwrap_or(0)
+    }
+
+    /// Loses the node's votes for a voter, and the messages of a voter that leads. The requests of a candidate do arrive,
+    /// so the node keeps up with its terms, and wins as soon as its own timeout is the first to end.
+    fn lose_messages_of_rivals(&mut self, node: NodeId, voters: &[NodeId], has_reached_goal: impl Fn(&Self) -> bool) {
+        let unwanted_link = |it: &Self, voter: NodeId| match it.view(voter).role {
+            Role::Leader => Some((voter, node)),
+            Role::Candidate if it.view(node).vote == Some(voter) => Some((node, voter)),
+            Role::Candidate | Role::Follower => None,
+        };
+        let unwanted = |it: &Self| {
+            let links = voters.iter().filter_map(|voter| unwanted_link(it, *voter));
+            Vec::from_iter(links.map(|(from, to)| (from, to, it.world.sent(from, to))))
+        };
+        let until_ms = self.world.now_ms() + ELECTION_MS;
+        while self.is_running() && self.world.now_ms() < until_ms && !has_reached_goal(self) {
+            let links = unwanted(self);
+            for &(sender, receiver, _) in &links {
+                let messages = self.lose_in_flight(|from, to| (from, to) == (number(sender), number(receiver)));
+                if messages > 0 {
+                    self.record(Effect::Lost { sender, receiver, messages });
+                }
+            }
+            self.wait(until_ms - self.world.now_ms(), |it| has_reached_goal(it) || unwanted(it) != links);
+        }
+    }
+
+    /// Loses the messages that are in flight on these links, and returns their number.
+    fn lose_in_flight(&mut self, is_selected: impl Fn(u16, u16) -> bool) -> u64 {
+        let mut lost = 0;
+        for act in self.world.possible_acts() {
+            if let Act::Hold { from, to, nth } = act
+                && is_selected(from, to)
+            {
+                lost += u64::from(self.act(&Act::Lose { from, to, nth }));
+            }
+        }
+        lost
+    }
+
+    /// If a voter runs for election first, the voters are down until the node sends something.
+    fn crash_rivals(&mut self, node: NodeId, voters: &[NodeId], has_reached_goal: impl Fn(&Self) -> bool) {
         for _ in 0..MAX_ELECTION_ATTEMPTS {
-            let before = term(self);
+            let before = self.latest_term(voters);
             let is_rival =
                 |view: &View| view.role == Role::Leader || view.role == Role::Candidate && view.term > before;
             let has_rival = |it: &Self| voters.iter().any(|voter| is_rival(it.view(*voter)));
@@ -195,7 +252,6 @@ impl Director<'_> {
             self.wait(ELECTION_MS, |it| it.world.sent(node, voters[0]) > sent);
             self.boot(voters);
         }
-        has_reached_goal(self)
     }
 
     /// Leaves a majority alone, and asks each of its leaders for a command. Only a command that comes [`ELECTION_MS`]
@@ -259,14 +315,7 @@ impl Director<'_> {
         for (a, b) in links.clone() {
             has_changed |= self.act(&if works(a, b) { Act::Mend { a, b } } else { Act::Cut { a, b } });
         }
-        let mut lost = 0;
-        for act in self.world.possible_acts() {
-            if let Act::Hold { from, to, nth } = act
-                && !works(from, to)
-            {
-                lost += u64::from(self.act(&Act::Lose { from, to, nth }));
-            }
-        }
+        let lost = self.lose_in_flight(|from, to| !works(from, to));
         if has_changed || lost > 0 {
             let partly = || Effect::Links { some: some.to_vec(), others: others.to_vec(), lost };
             self.record(if links.clone().all(|(a, b)| works(a, b)) { Effect::AllLinksWork } else { partly() });

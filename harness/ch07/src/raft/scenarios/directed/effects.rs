@@ -42,6 +42,11 @@ pub enum Effect {
     Released {
         messages: u64,
     },
+    Lost {
+        sender: NodeId,
+        receiver: NodeId,
+        messages: u64,
+    },
     DuplicatedAndReordered(Span),
     Crash(Vec<NodeId>),
     CrashOnSync(NodeId),
@@ -87,6 +92,9 @@ impl Effect {
             Effect::SameLog { node, leader } => format!("{node} has the same log as {leader}"),
             Effect::Applied(nodes) => format!("{} have applied a new command", list_in_words(nodes)),
             Effect::Released { messages } => format!("{} released", messages_are(*messages, "held back")),
+            Effect::Lost { sender, receiver, messages } => {
+                format!("{} lost", messages_are(*messages, &format!("from {sender} to {receiver}")))
+            }
             Effect::Crash(nodes) => subject_and_verb(nodes, "crashes", "crash"),
             Effect::CrashOnSync(node) => format!("{node} crashes just before it syncs one of several writes,"),
             Effect::Restart(nodes) => subject_and_verb(nodes, "restarts", "restart"),

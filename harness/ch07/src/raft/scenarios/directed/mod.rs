@@ -26,7 +26,8 @@ use crate::raft::invariants::Invariant;
 use crate::raft::world::{CONFIG, Consensus};
 use director::Requirements;
 use effects::Effects;
-use plots::{Cue, Plot, plot};
+pub use plots::Faults;
+use plots::{Cue, Plot};
 
 /// How many plots a normal check plays, and how many a deep check does.
 const PLOTS: u64 = 160;
@@ -35,17 +36,25 @@ const DEEP_PLOTS: u64 = 8_000;
 /// The directed runs of an exercise. Each check reports the first plot in which its own promise is broken.
 pub struct DirectedRuns {
     nodes: Nodes<Consensus>,
+    faults: Faults,
     shared: Arc<Mutex<Shared>>,
 }
 
 impl DirectedRuns {
     /// Prepares the runs without playing them.
-    pub fn of(nodes: Nodes<Consensus>) -> Self {
-        let remaining = Requirements { invariants: Invariant::all(false), progress: true };
-        DirectedRuns {
-            nodes,
-            shared: Arc::new(Mutex::new(Shared { checks: Vec::new(), played: 0, broken: Vec::new(), remaining })),
-        }
+    pub fn of(nodes: Nodes<Consensus>, faults: Faults) -> Self {
+        use Invariant::{Committed, Complete, Kept, Majority, Matching, OneCommand, OneLeader, OneVote, Order, Votes};
+        let remaining = match faults {
+            Faults::Network => Requirements {
+                invariants: &[
+                    Votes, OneLeader, Complete, Kept, Matching, Order, Majority, Committed, OneCommand, OneVote,
+                ],
+                progress: false,
+            },
+            Faults::NetworkAndCrashes => Requirements { invariants: Invariant::all(false), progress: true },
+        };
+        let shared = Shared { checks: Vec::new(), played: 0, broken: Vec::new(), remaining };
+        DirectedRuns { nodes, faults, shared: Arc::new(Mutex::new(shared)) }
     }
 
     /// The runs for a check of these invariants.
@@ -60,7 +69,7 @@ impl DirectedRuns {
 
     fn requiring(&self, requirements: Requirements) -> Directed {
         self.shared.lock().expect("nothing has run yet").checks.push(requirements);
-        Directed { nodes: self.nodes, requirements, shared: Arc::clone(&self.shared) }
+        Directed { nodes: self.nodes, faults: self.faults, requirements, shared: Arc::clone(&self.shared) }
     }
 }
 
@@ -110,6 +119,7 @@ enum Purpose {
 #[derive(Clone)]
 struct Directed {
     nodes: Nodes<Consensus>,
+    faults: Faults,
     requirements: Requirements,
     shared: Arc<Mutex<Shared>>,
 }
@@ -117,6 +127,7 @@ struct Directed {
 /// One directed run.
 struct DirectedRun {
     nodes: Nodes<Consensus>,
+    faults: Faults,
     requirements: Requirements,
     effects: Effects,
 }
@@ -136,20 +147,21 @@ impl Cluster for DirectedRun {
     }
 
     fn script(&self, plot: &Plot, world: &mut World<Consensus>) -> Verdict {
-        director::direct(&plot.entries, self.requirements, &self.effects, world)
+        director::direct(&plot.entries, self.faults, self.requirements, &self.effects, world)
     }
 }
 
 impl Directed {
     /// Plays these cues of the plot with this number. The run's name is the number, and then the indices of the cues.
     fn run(&self, number: u64, kept: &[usize], purpose: Purpose) -> (Outcome, Failure) {
-        let whole = plot(number);
+        let whole = self.faults.plot(number);
         let seed = Seed::new(number);
         let part = Plot { entries: kept.iter().map(|index| whole.entries[*index].clone()).collect(), ..whole };
         // A quiet run records no trace, and is faster. But it does not know how old a held message is, so a plot that
         // releases messages always runs with a trace.
         let is_quiet = purpose == Purpose::Verdict && !part.entries.contains(&Cue::Release);
-        let run = DirectedRun { nodes: self.nodes, requirements: self.requirements, effects: Effects::default() };
+        let Directed { nodes, faults, requirements, .. } = *self;
+        let run = DirectedRun { nodes, faults, requirements, effects: Effects::default() };
         let played = if is_quiet { run.play_quietly(seed, &part) } else { run.play(seed, &part) };
         let trial = played.judge(|verdict, _| verdict.clone());
         let schedule = RunId::Spelled(kept.iter().fold(number.to_string(), |name, index| format!("{name}-{index}")));
@@ -164,7 +176,7 @@ impl Directed {
         let mut shared = self.shared.lock().expect("a run catches the panics of its nodes");
         while shared.played < plots && shared.broken_in(self.requirements).is_none() {
             let number = shared.played;
-            let all = Vec::from_iter(0..plot(number).entries.len());
+            let all = Vec::from_iter(0..self.faults.plot(number).entries.len());
             let mut fails = |requirements| {
                 report_progress(RunProgress::Aside);
                 Directed { requirements, ..self.clone() }.run(number, &all, Purpose::Verdict).0 != Outcome::Kept
@@ -188,7 +200,7 @@ impl Directed {
             report_progress(RunProgress::Aside);
             discriminant(&self.run(number, kept, Purpose::Verdict).0)
         };
-        let all: Vec<usize> = (0..plot(number).entries.len()).collect();
+        let all: Vec<usize> = (0..self.faults.plot(number).entries.len()).collect();
         let found = kind(&all);
         if found == discriminant(&Outcome::Kept) {
             return None;
@@ -219,7 +231,7 @@ impl SearchEngine for Directed {
     fn replay(&self, steps: &str) -> Result<(Outcome, Failure), TokenError> {
         let numbers: Result<Vec<usize>, _> = steps.split('-').map(str::parse).collect();
         let Ok([number, kept @ ..]) = numbers.as_deref() else { return Err(TokenError::OtherVersion) };
-        let cues = plot(*number as u64).entries.len();
+        let cues = self.faults.plot(*number as u64).entries.len();
         let fits = kept.iter().all(|index| *index < cues);
         fits.then(|| self.run(*number as u64, kept, Purpose::Report)).ok_or(TokenError::OtherVersion)
     }
@@ -233,7 +245,7 @@ mod tests {
     /// A token names a plot by its number.
     #[test]
     fn every_number_draws_the_plot_that_was_released() {
-        let digests: Vec<u32> = (0..8_000).map(|number| plot(number).digest()).collect();
+        let digests: Vec<u32> = (0..8_000).map(|number| Faults::NetworkAndCrashes.plot(number).digest()).collect();
         assert_eq!(explore::data::digest(&digests), 0x1499_2053, "new plots need new numbers");
     }
 
@@ -241,12 +253,11 @@ mod tests {
     fn every_invariant_that_ends_the_runs_is_reported_by_a_check() {
         let searches = Searches::of(harness::processes::remote);
         crate::raft::table(&searches);
-        let checks = &searches.directed.shared.lock().unwrap().checks;
-        assert!(
-            Invariant::all(false)
-                .iter()
-                .all(|invariant| checks.iter().any(|check| check.invariants.contains(invariant)))
-        );
-        assert!(checks.iter().any(|check| check.progress));
+        for runs in [&searches.directed, &searches.directed_without_crashes] {
+            let Shared { checks, remaining, .. } = &*runs.shared.lock().unwrap();
+            let is_reported = |invariant| checks.iter().any(|check| check.invariants.contains(invariant));
+            assert!(remaining.invariants.iter().all(is_reported));
+            assert_eq!(checks.iter().any(|check| check.progress), remaining.progress);
+        }
     }
 }

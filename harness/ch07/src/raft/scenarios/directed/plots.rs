@@ -23,8 +23,8 @@ pub const REPLICATION_MS: u64 = 500;
 pub enum Cue {
     /// Like `Elect`, but only until the node runs for election.
     RunForElection(NodeId, Vec<NodeId>),
-    /// Only the links of the node with these voters work, and the run waits until it leads. If a voter runs first, all
-    /// voters crash and restart.
+    /// Only the links of the node with these voters work, and the run waits until it leads. [`Faults`] says what keeps a
+    /// voter from winning first.
     Elect(NodeId, Vec<NodeId>),
     /// Only the links of the node with these others work.
     Reach(NodeId, Vec<NodeId>),
@@ -54,6 +54,26 @@ pub enum Cue {
     AwaitProgress(Vec<NodeId>),
 }
 
+/// The faults that a run may have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Faults {
+    /// Those of stages 1 to 3: no node crashes. A voter that runs for election loses the votes that it is sent.
+    Network,
+    /// Nodes crash and restart, too. If a voter runs for election, all voters do.
+    NetworkAndCrashes,
+}
+
+impl Faults {
+    /// The plot with this number, without the cues that need other faults.
+    pub fn plot(self, number: u64) -> Plot {
+        let mut plot = plot(number);
+        if self == Faults::Network {
+            plot.entries.retain(|cue| !matches!(cue, Cue::Crash(_) | Cue::Restart(_) | Cue::CrashOnSync(..)));
+        }
+        plot
+    }
+}
+
 /// The entries of every plan have a text. A story lists no cues, but their [effects](super::effects).
 impl fmt::Display for Cue {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -63,7 +83,7 @@ impl fmt::Display for Cue {
 
 /// The plot with this number. In most, two leaders overwrite each other's entries, as in figure 8 of the Raft
 /// paper.
-pub fn plot(number: u64) -> Plot {
+fn plot(number: u64) -> Plot {
     // 4 and the 3 below have no common factor, so both sizes occur with and without held messages.
     let nodes = if number.is_multiple_of(4) { 3 } else { 5 };
     let all: Vec<NodeId> = (0..nodes).map(NodeId::new).collect();

@@ -23,14 +23,16 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{self, History, Nodes, Run};
 use harness::serve::Service;
 use render::explain::thousands;
-use shared_log::layers::{self, Below, LayeredWorkload, LogView, NEW_LEADER};
+use shared_log::layers::{self, Below, ByteLog, LayeredWorkload, LogView, NEW_LEADER};
 use shared_log::{Config, Node, Replica};
 use sim::Local;
 use store::retrying::Answered;
 
+use crate::raft::Raft;
 use crate::raft_snapshot::RaftSnapshot;
 use crate::replicated_kv::ReplicatedKv;
 use crate::replicated_kv::rules::{self, Alike, READ, REPEATED};
+use crate::replicated_kv::world::raft_log::RaftLog;
 use crate::replicated_kv::world::{Log, STORE_FILE, Serving, View, playground, redis};
 use contract::{LAG_MS, PATIENCE_MS, RECOVERY_MS};
 
@@ -41,6 +43,13 @@ const _: () = assert!(PATIENCE_MS == RECOVERY_MS + crate::replicated_kv::contrac
 /// The exercise, with `L` as the log and `R` as the store.
 pub fn exercise<L: RaftSnapshot, R: ReplicatedKv>() -> Exercise {
     assemble(|configs| Box::new(nodes::<L, R>(configs)))
+}
+
+/// The same checks for the store `R` on a log that is made of the Raft `L`, as in
+/// [`serve_on_raft`](crate::replicated_kv::serve_on_raft). The course tests that log with them.
+#[doc(hidden)]
+pub fn on_raft<L: Raft, R: ReplicatedKv>() -> Exercise {
+    assemble(|configs| Box::new(nodes::<RaftLog<L>, R>(configs)))
 }
 
 /// The exercise, with every node in its own process.
@@ -56,7 +65,7 @@ pub fn serve<L: RaftSnapshot, R: ReplicatedKv>() -> Box<dyn Service> {
 /// A node that runs the store `R` on the log `L`.
 type Layers<L, R> = Node<Below<L, <R as Replica>::Entry, <R as Replica>::State>, R>;
 
-fn nodes<L: RaftSnapshot, R: ReplicatedKv>(configs: Vec<Config<()>>) -> Local<Serving, Layers<L, R>> {
+fn nodes<L: ByteLog, R: ReplicatedKv>(configs: Vec<Config<()>>) -> Local<Serving, Layers<L, R>> {
     Local::new(configs, |node: &Layers<L, R>| View { log: Some(node.log().view().clone()), ..View::of(node) })
 }
 

@@ -4,7 +4,8 @@
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.
 //! - `scenarios`: the runs, and the small clusters that are searched.
-//! - `world`: what clients do, what can be seen of a replica, the playground, and the Redis commands.
+//! - `world`: what clients do, what can be seen of a replica, the playground, the Redis commands, and a log that is
+//!   made of a learner's `raft`.
 //!
 //! The log comes from [`shared_log`]. With `Played`, the last node of a run simulates it. With `Real`, the replicas
 //! keep it themselves.
@@ -35,11 +36,13 @@ use harness::processes::{self, Nodes};
 use harness::serve::Service;
 use harness::simulation::Sim;
 use search::{About, exhaustive};
+use shared_log::layers::Below;
 use shared_log::{Config, Log, Node};
 use sim::Local;
 use sim::swarm::Kind;
 use store::retrying::Answered;
 
+use crate::raft::Raft;
 use rules::{Alike, NEW_LEADER, Once, READ, REPEATED, RESTORED, SnapshotsKept};
 use rules::{
     alike, answered, answered_and_linearizable, answers_in_time, kept, linearizable, once, proposes_only_writes,
@@ -51,6 +54,7 @@ use scenarios::snapshots::{self, many_writes};
 use scenarios::traffic::{HIGH_READ_PERCENT, Traffic, USUAL_READ_PERCENT};
 use scenarios::{no_faults, random_faults, without_copies};
 use world::Log::{Played, Real};
+use world::raft_log::RaftLog;
 use world::{DefaultLog, Serving, View, playground, redis};
 
 pub use contract::{Answer, Outcome, ReplicatedKv};
@@ -87,6 +91,17 @@ pub fn remote() -> Exercise {
 pub fn serve<R: ReplicatedKv>() -> Box<dyn Service> {
     processes::serve(nodes::<DefaultLog<R>, R>)
 }
+
+/// Like [`serve`], with a log that is made of the Raft `L`. It is for `cargo xtask run replicated_kv --log raft`.
+pub fn serve_on_raft<L: Raft, R: ReplicatedKv>() -> Box<dyn Service> {
+    processes::serve(|configs| {
+        let view = |node: &OnRaft<L, R>| View { election: Some(node.log().log().election()), ..View::of(node) };
+        Local::<Serving, OnRaft<L, R>>::new(configs, view)
+    })
+}
+
+/// A node that runs the store `R` on the Raft `L`.
+type OnRaft<L, R> = Node<Below<RaftLog<L>, <R as Replica>::Entry, <R as Replica>::State>, R>;
 
 fn nodes<L: Log<R>, R: ReplicatedKv>(configs: Vec<Config<()>>) -> Local<Serving, Node<L, R>> {
     Local::new(configs, View::of)
@@ -139,7 +154,8 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
             .partial_invariant(|history, _| history.keeps(Once::default()))
             .random("retries", runs(30), |draw| random_faults(draw, Played, &[Loss, OneWay, Pause, Crash, SlowNode]))
             .search("retried", exhaustive(nodes, small::retried, Once::default))
-            .search("late_copy", exhaustive(nodes, small::late, InTurn::<Once, 2>::default)),
+            .search("late_copy", exhaustive(nodes, small::late, InTurn::<Once, 2>::default))
+            .search("repeated_put", exhaustive(nodes, small::repeated_put, InTurn::<Once, 2>::default)),
 
         promise("nothing_is_answered_before_it_is_committed", linearizable, &[READ, NEW_LEADER])
             .random("partitions", runs(20), |draw| random_faults(draw, Played, &[Partition, OneWay, Loss]))

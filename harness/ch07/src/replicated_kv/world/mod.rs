@@ -3,18 +3,21 @@
 //! The replicas either run a real consensus log, or use a log that one extra node simulates. That node is the *keeper*.
 //!
 //! - `playground`: what a player may do.
+//! - `raft_log`: a log that is made of a learner's `raft`.
 //! - `redis`: how `cargo xtask run` translates Redis commands.
 
 pub mod playground;
+pub mod raft_log;
 pub mod redis;
 
+use std::borrow::Cow;
 use std::fmt;
 
 use check::objects::quoted_key;
 use explore::Violation;
 use harness::NodeId;
 use harness::processes::answer_kinds::{AnswerKinds, Id, Kind, Scope};
-use harness::processes::{Entry, History, Run, Schedule, Step, Workload};
+use harness::processes::{Act, Aimed, Entry, History, Run, Schedule, Step, Workload};
 use harness::short_run::Stages;
 use serde::{Deserialize, Serialize};
 use shared_log::layers::{self, LogView};
@@ -25,6 +28,7 @@ use store::retrying::{self, Reply, RetryingWorkload};
 use store::{Operation, Request, RequestId, Short};
 
 use super::contract::{Answer, Outcome, PATIENCE_MS, ReplicatedKv};
+use raft_log::Election;
 
 /// The learner's file with the store, which a failure names if the store is to blame and not the log.
 pub const STORE_FILE: &str = "replicated_kv.rs";
@@ -62,6 +66,8 @@ pub struct View {
     pub restored: Index,
     /// The log's notifications to the replica, if the log is a learner's too.
     pub log: Option<LogView>,
+    /// The role, term and vote of the Raft below the replica, if that is the learner's `raft`.
+    pub election: Option<Election>,
 }
 
 impl View {
@@ -78,6 +84,7 @@ impl View {
             kept: node.kept(),
             restored: node.restored(),
             log: None,
+            election: None,
         }
     }
 }
@@ -133,6 +140,9 @@ impl Protocol for Serving {
     }
 
     fn news(before: Option<&View>, now: &View) -> Vec<(Tone, String)> {
+        if let Some(election) = now.election {
+            return election.news(before.and_then(|before| before.election));
+        }
         let role = match (before.and_then(|before| before.leads_since), now.leads_since) {
             (before, Some(since)) if before != Some(since) => Some((Tone::Good, format!("leads from index {since}"))),
             (Some(_), None) => Some((Tone::Plain, "steps down".to_owned())),
@@ -260,6 +270,21 @@ impl Workload for Serving {
 
     fn explain_stop(history: &History<Serving>, violation: Violation) -> Violation {
         layers::explain_stop(history, |view| view.log.is_some(), STORE_FILE, violation)
+    }
+
+    /// An entry that is aimed at a role ends with the last fault, but a client retries until it is answered. So at that
+    /// moment a plain entry takes each such request over. It does nothing if the request has been answered.
+    fn played(schedule: &Schedule<Serving>) -> Cow<'_, Schedule<Serving>> {
+        let heal_ms = schedule.setup.heal_ms;
+        let mut played = Cow::Borrowed(schedule);
+        for entry in &schedule.entries {
+            if let Entry::Aimed(Aimed { at_ms, act: Act::Ask { ask: ask @ ClientAction::Ask(_), .. }, .. }) = entry
+                && *at_ms < heal_ms
+            {
+                played.to_mut().entries.push(Entry::Ask { node: NodeId::new(0), ask: ask.clone(), at_ms: heal_ms });
+            }
+        }
+        played
     }
 
     fn configs(schedule: &Schedule<Serving>) -> Vec<Config<()>> {

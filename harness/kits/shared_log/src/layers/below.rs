@@ -82,6 +82,11 @@ impl<L, E, S> Below<L, E, S> {
     pub fn view(&self) -> &LogView {
         &self.watcher.view
     }
+
+    /// The log that carries the bytes.
+    pub fn log(&self) -> &L {
+        &self.log
+    }
 }
 
 /// No UTF-8 text begins with this byte. So the report of a failure shows such a value as `bytes`, and a log that takes

@@ -15,6 +15,7 @@ use tokio::time::Instant;
 
 use crate::cluster::{Cluster, DOWN_TIME, Event};
 use crate::error::RunError;
+use crate::redis::known_commands;
 use crate::screen;
 use crate::session::Session;
 
@@ -22,7 +23,7 @@ use crate::session::Session;
 const TICK: Duration = Duration::from_millis(10);
 
 const COMMANDS: &str = "\
-Type `kill n1` (it is back after a second, as after any `kill -9` of its pid), `stop n1`, `start n1`, `status` or `help`.
+Type `kill n1` (it is back after a second, as after any `kill -9` of its pid), `stop n1`, `start n1`, `status` or `help`. \
 `reset n1` starts a stopped node with an empty disk. `quit` or Ctrl-C ends all nodes; their files stay.";
 
 struct Console<'a> {
@@ -142,12 +143,14 @@ impl Console<'_> {
         let port = self.cluster.redis_ports().first().map_or_else(|| "PORT".to_owned(), u16::to_string);
         screen::paragraph(&match self.store.map(|store| store.values) {
             Some(Values::Strings) => format!(
-                "Any node answers GET, SET and APPEND. In another terminal:\n  redis-cli -p {port} set greeting hello\n  \
-                 redis-benchmark -p {port} -t set,get -n 5000"
+                "Any node answers {}. In another terminal:\n  redis-cli -p {port} set greeting hello\n  \
+                 redis-benchmark -p {port} -t set,get -n 5000",
+                known_commands(Values::Strings)
             ),
             Some(Values::Lists) => format!(
-                "Any node answers GET, APPEND of a number, and MULTI … EXEC around them. In another terminal:\n  \
-                 printf 'multi\\nappend ann 1\\nappend joe 2\\nget ann\\nexec\\n' | redis-cli -p {port}"
+                "Any node answers {}. In another terminal:\n  \
+                 printf 'multi\\nappend ann 1\\nappend joe 2\\nget ann\\nexec\\n' | redis-cli -p {port}",
+                known_commands(Values::Lists)
             ),
             None => self.menus(),
         });

@@ -45,6 +45,15 @@ const MAX_OPERATIONS: usize = 12;
 /// The prefix of the error for an answer of the store that does not fit its request.
 pub const WRONG_ANSWER_PREFIX: &str = "ERR the store is wrong:";
 
+/// The commands that reach a store with these values. `INCR` would need a read and a write in one request, and `KEYS` a
+/// request that lists keys. No store's contract has those.
+pub fn known_commands(values: Values) -> &'static str {
+    match values {
+        Values::Strings => "GET, SET, APPEND and DEL",
+        Values::Lists => "GET, APPEND of a number, and MULTI with EXEC around them",
+    }
+}
+
 /// Listens on this port (any port for 0), and returns the port.
 pub async fn listen(port: u16, values: Values, calls: Sender<Call>) -> io::Result<u16> {
     static CONNECTIONS: AtomicU64 = AtomicU64::new(1);
@@ -125,18 +134,27 @@ impl Multi {
 enum Command {
     /// An operation for the store.
     Operation(MapInput),
+    /// `DEL` of these keys.
+    Delete(Vec<String>),
     /// A command that does not need the store, with its reply.
     Known(Reply),
 }
 
 impl Command {
     /// An append is followed by a get: Redis replies with the new length, and the stores say only that it is done.
+    /// Likewise, a get before a deletion tells whether there was a value.
     fn operations(&self) -> Vec<MapInput> {
         match self {
             Command::Operation(append @ MapInput::Append { key, .. }) => {
                 vec![append.clone(), MapInput::Get { key: key.clone() }]
             }
             Command::Operation(operation) => vec![operation.clone()],
+            Command::Delete(keys) => {
+                let delete = |key: &String| {
+                    [MapInput::Get { key: key.clone() }, MapInput::Put { key: key.clone(), value: String::new() }]
+                };
+                keys.iter().flat_map(delete).collect()
+            }
             Command::Known(_) => Vec::new(),
         }
     }
@@ -222,6 +240,7 @@ impl Connection {
                 Command::Operation(MapInput::Put { key: text(key)?, value: text(value)? })
             }
             ("set", [_, _, ..]) if has_strings => return Err("ERR syntax error".to_owned()),
+            ("del", keys @ [_, ..]) if has_strings => Command::Delete(keys.iter().map(text).collect::<Result<_, _>>()?),
             ("append", [key, value]) => {
                 let key = text(key)?;
                 let value = text(value)?;
@@ -243,11 +262,14 @@ impl Connection {
             ("hello", arguments) => Command::Known(self.setup.hello(arguments)?),
             ("client", arguments) => Command::Known(self.setup.client(arguments)?),
             _ if matches!(name, "get" | "append" | "ping" | "echo" | "select" | "multi" | "discard")
-                || (name == "set" && has_strings) =>
+                || (matches!(name, "set" | "del") && has_strings) =>
             {
                 return Err(setup::arity_error(name));
             }
-            (_, arguments) => return Err(resp::unknown_command(&words[0], arguments)),
+            (_, arguments) => {
+                let error = resp::unknown_command(&words[0], arguments);
+                return Err(format!("{error}(this store knows {})", known_commands(self.values)));
+            }
         })
     }
 
@@ -267,6 +289,7 @@ impl Connection {
         let mut next = || found.next().expect("each get has found something");
         let reply = |command| match command {
             Command::Known(reply) => reply,
+            Command::Delete(keys) => Reply::Integer(keys.iter().filter(|_| !next().is_empty()).count() as u64),
             Command::Operation(MapInput::Put { .. }) => Reply::OK,
             // The stores treat a key that was never written as empty.
             Command::Operation(MapInput::Get { .. }) => {

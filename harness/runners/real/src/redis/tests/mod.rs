@@ -79,7 +79,7 @@ async fn what_a_store_does_not_know_gets_the_error_of_redis_and_the_connection_g
     let sent =
         b"COMMAND DOCS\r\nget\r\nset k v EX 1\r\n*2\r\n$3\r\nGET\r\n$1\r\n\xff\r\nCONFIG GET save\r\nquit\r\nping\r\n";
     let replies = [
-        "-ERR unknown command 'COMMAND', with args beginning with: 'DOCS' ",
+        "-ERR unknown command 'COMMAND', with args beginning with: 'DOCS' (this store knows GET, SET, APPEND and DEL)",
         "-ERR wrong number of arguments for 'get' command",
         "-ERR syntax error",
         "-ERR keys and values of this store are UTF-8 text",
@@ -87,6 +87,21 @@ async fn what_a_store_does_not_know_gets_the_error_of_redis_and_the_connection_g
         "+OK|",
     ];
     assert_eq!(talk(Values::Strings, sent).await, (replies.join("|"), 0));
+}
+
+#[tokio::test]
+async fn del_empties_keys_and_counts_those_that_had_a_value() {
+    let (replies, _) = talk(Values::Strings, b"set a 1\nset b 2\ndel a none a\nget a\nget b\ndel\n").await;
+    assert_eq!(replies, "+OK|+OK|:1|$-1|$1|2|-ERR wrong number of arguments for 'del' command|");
+}
+
+#[tokio::test]
+async fn what_no_request_can_express_is_refused_with_the_commands_that_exist() {
+    for (values, command) in [(Values::Strings, "incr a"), (Values::Strings, "keys *"), (Values::Lists, "del a")] {
+        let (reply, requests) = talk(values, format!("{command}\n").as_bytes()).await;
+        let end = format!("' (this store knows {})|", known_commands(values));
+        assert!(reply.starts_with("-ERR unknown command") && reply.ends_with(&end) && requests == 0, "{reply}");
+    }
 }
 
 #[tokio::test]

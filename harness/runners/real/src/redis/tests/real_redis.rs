@@ -89,7 +89,10 @@ impl RealRedis {
 #[tokio::test]
 async fn a_node_gives_the_replies_of_redis() {
     for (sent, got) in exchanges() {
-        assert_eq!(talk(Values::Lists, sent.as_bytes()).await.0, got, "{sent:?}");
+        let replies = talk(Values::Lists, sent.as_bytes()).await.0;
+        // The error for an unknown command goes on after that of Redis.
+        let addition = format!("(this store knows {})", known_commands(Values::Lists));
+        assert_eq!(replies.replace(&addition, ""), got, "{sent:?}");
     }
     // Redis has no fixed order here.
     let both = talk(Values::Lists, b"config get save appendonly\n").await.0;

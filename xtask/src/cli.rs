@@ -198,12 +198,15 @@ pub struct ResetArgs {
 /// `solution`.
 #[derive(Clone, Debug, Args)]
 pub struct SolutionArgs {
-    /// The exercise
+    /// raft for the whole solution, or raft/copy for our code up to that stage
     #[arg(value_name = "EXERCISE")]
     pub exercise: String,
     /// Show it although yours does not pass yet
     #[arg(long)]
     pub anyway: bool,
+    /// Put it into your file, so that you can go on; what you have is kept under another name
+    #[arg(long)]
+    pub take: bool,
 }
 
 /// `replay`.
@@ -249,6 +252,9 @@ pub struct RunArgs {
     /// Run what is in another folder that is shaped like exercises/
     #[arg(long, value_name = "DIR")]
     pub root: Option<PathBuf>,
+    /// For replicated_kv: run the store on your own raft instead of the course's log
+    #[arg(long, value_name = "EXERCISE")]
+    pub log: Option<LogExercise>,
     /// How many nodes: 3 or 5 for most exercises, 6 or 9 for coherent_store
     #[arg(long, value_name = "N")]
     pub nodes: Option<usize>,
@@ -279,6 +285,13 @@ pub struct RunArgs {
     /// How many clients the load of a store has; 8 if left out
     #[arg(long, value_name = "N", requires = "load", value_parser = value_parser!(u64).range(1..=200))]
     pub clients: Option<u64>,
+}
+
+/// An exercise whose code can be the log below a store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum LogExercise {
+    /// Your solution of raft, from its stage 4 on.
+    Raft,
 }
 
 /// `update`.

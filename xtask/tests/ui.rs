@@ -245,6 +245,66 @@ fn the_solution_waits_for_a_pass_or_to_be_asked_twice() {
     checkout.run(&["solution", "first"]).exits(1).says("you have changed it since");
 }
 
+const FIRST_STAGE: &str = "pub fn answer() -> u32 {\n    6\n}\n";
+
+/// With two stages in `first`, of which the learner's code has passed none.
+fn with_stages() -> SmallCourse {
+    let checkout = with_a_syllabus();
+    let whole =
+        "hints = [\"a nudge\", \"a push\", \"nearly the answer\"]\nchecks = [{ name = \"it_works\", points = 3 }]";
+    let staged = "checks = [{ name = 'it_is_six', points = 1, stage = 'six' }, { name = 'it_works', points = 2, stage = 'seven' }]\n\
+        stage = [{ name = 'six', title = 'Six', hints = ['take six'] }, { name = 'seven', title = 'Seven', hints = ['multiply'] }]";
+    checkout.write("course.toml", COURSE.replace(whole, staged));
+    checkout.write("harness/ch01/src/first/specimens/stages/six.rs", FIRST_STAGE);
+    checkout.write("exercises/ch01-one/src/first.rs", MINE);
+    checkout
+}
+
+#[test]
+fn the_solution_of_a_stage_goes_no_further_and_can_be_taken() {
+    let checkout = with_stages();
+    checkout.run(&["solution", "first"]).exits(1).says("cargo xtask solution first/six --anyway");
+    checkout.run(&["solution", "first/six", "--take"]).exits(1).says("cargo xtask solution first/six --anyway --take");
+    let shown = checkout.run(&["solution", "first/six", "--anyway"]).exits(0).stdout;
+    assert!(shown.contains("+     6\n") && shown.contains("-     42") && !shown.contains("* 7"), "{shown}");
+    checkout.run(&["solution", "first/seven", "--anyway"]).exits(0).says("+     6 * 7");
+    assert_eq!(read(&checkout.first()), MINE);
+
+    checkout.run(&["solution", "first/six", "--anyway", "--take"]).exits(0).says("is kept in .faultlines");
+    assert_eq!([read(&checkout.first()), read(&checkout.kept()[0])], [FIRST_STAGE, MINE]);
+    checkout.run(&["list"]).exits(0).says("Stages taken from our solution: first/six\n");
+    checkout.run(&["reset", "first"]).exits(0);
+    assert!(!checkout.run(&["list"]).stdout.contains("taken"));
+}
+
+#[test]
+fn the_last_hint_offers_a_way_on_unless_there_are_no_solutions() {
+    let checkout = with_stages();
+    checkout.run(&["hint", "first"]).exits(0).says("solution first/six --anyway --take").says("press n");
+    checkout.run(&["syllabus", "term"]).exits(0);
+    assert!(!checkout.run(&["hint", "second"]).stdout.contains("solution"));
+    checkout.run(&["hint", "second"]).exits(0);
+    checkout.run(&["hint", "second"]).says("solution second --anyway").says("cargo xtask syllabus term --week 2");
+    fs::remove_dir_all(checkout.path("solutions")).unwrap();
+    let said = checkout.run(&["hint", "first"]).exits(0).stdout;
+    assert!(said.contains("take six") && !said.contains("solution") && !said.contains("for later"), "{said}");
+    checkout.run(&["solution", "first/six", "--anyway", "--take"]).exits(2);
+    assert_eq!(read(&checkout.first()), MINE);
+}
+
+#[test]
+fn a_hint_is_about_the_stage_whose_promise_is_broken() {
+    let checkout = with_stages();
+    let verdicts = r#"{"it_is_six":{"status":"holds","source":""},"it_works":{"status":"violated","promise":"it_is_six","source":""}}"#;
+    let schema = xtask::course::progress::SCHEMA;
+    checkout.write(
+        ".faultlines/progress.json",
+        format!(r#"{{"schema":"{schema}","exercises":{{"first":{{"promises":{verdicts}}}}}}}"#),
+    );
+    checkout.run(&["hint", "first"]).exits(0).says("take six").says("hint first/seven").says("solution first/seven");
+    checkout.run(&["hint", "first/seven"]).exits(0).says("multiply");
+}
+
 #[test]
 fn a_chapter_and_each_exercise_have_a_lesson_of_their_own() {
     let checkout = SmallCourse::new();

@@ -42,7 +42,7 @@ pub struct Guest {
     pub is_optimised: bool,
 }
 
-/// A `raft_snapshot` that keeps the log of another exercise.
+/// The code of an exercise that keeps the log of another one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OwnLog {
     /// The absolute path of the log's file.
@@ -51,8 +51,19 @@ pub struct OwnLog {
     pub node: String,
     /// The type of the replica that builds on the log.
     pub replica: String,
-    /// Whether the guest's exercise has the two as its layers. Otherwise it is the replica's own exercise.
-    pub is_layer: bool,
+    /// What the log is, and how it is joined with the replica.
+    pub kind: LogKind,
+}
+
+/// The ways in which a replica runs on a log of its author's.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LogKind {
+    /// The log is a `raft_snapshot`, and the guest's exercise has the two as its layers.
+    Layer,
+    /// The log is a `raft_snapshot`, and the guest's exercise is the replica's own.
+    BelowTheExercise,
+    /// The log is made of a `raft`. The guest's exercise is `replicated_kv` for a cluster, and `own_kv` for checks.
+    Raft,
 }
 
 /// Compiles `guests` into one program; those that do not compile are left out. `list` names the list, and `options` are
@@ -125,7 +136,8 @@ fn build_program(
         let included: Vec<&Guest> = guests.iter().filter(is_included).collect();
         let env = write_list(&path, &included, program)?;
         let world = |chapter: &str, exercise: &str| [chapter.to_owned(), format!("{chapter}/{exercise}")];
-        let with_logs = included.iter().map(|guest| if guest.log.is_some() { LOG } else { &guest.exercise });
+        let with_logs =
+            included.iter().map(|guest| guest.log.as_ref().map_or(&guest.exercise[..], |log| log.exercise()));
         let layers = with_logs.flat_map(|id| context.course.written_as(id));
         let logs = layers.flat_map(|(chapter, layer)| world(&chapter.id, &layer.id));
         let worlds = included.iter().flat_map(|guest| world(&guest.chapter, &guest.exercise));
@@ -193,6 +205,12 @@ fn lines(guests: &[&Guest], program: Program) -> String {
     guests.iter().enumerate().map(line).collect()
 }
 
+impl OwnLog {
+    fn exercise(&self) -> &'static str {
+        if self.kind == LogKind::Raft { RAFT } else { LOG }
+    }
+}
+
 impl Guest {
     /// The guest's files, under its name: its own, and that of its log.
     fn units(&self) -> Vec<Unit> {
@@ -211,19 +229,21 @@ impl Guest {
                 (String::new(), format!("{chapter}::{exercise}::remote().with_node({node})"))
             }
             None => (String::new(), format!("{chapter}::exercise!({exercise}, crate::{name})")),
-            Some(OwnLog { file, node, replica, is_layer: true }) => {
+            Some(OwnLog { file, node, replica, kind: kind @ (LogKind::Layer | LogKind::Raft) }) => {
                 let module = format!("{chapter}::{exercise}");
                 let types = format!("crate::{name}_log::{node}, crate::{name}::{replica}");
+                let [serve, check] =
+                    if *kind == LogKind::Raft { ["serve_on_raft", "on_raft"] } else { ["serve", "exercise"] };
                 let made = match program {
-                    Program::Cluster => format!("{module}::remote().with_node({module}::serve::<{types}>)"),
+                    Program::Cluster => format!("{module}::remote().with_node({module}::{serve}::<{types}>)"),
                     Program::Grader | Program::Tests => format!(
                         "{{ harness::show_memory_of!(crate::{name}_log::{node}); \
-                         harness::show_memory_of!(crate::{name}::{replica}); {module}::exercise::<{types}>() }}"
+                         harness::show_memory_of!(crate::{name}::{replica}); {module}::{check}::<{types}>() }}"
                     ),
                 };
                 (file.display().to_string(), made)
             }
-            Some(OwnLog { file, node, replica, is_layer: false }) => {
+            Some(OwnLog { file, node, replica, kind: LogKind::BelowTheExercise }) => {
                 let log = format!("ch07::raft_snapshot::Below<crate::{name}_log::{node}, _, _>");
                 let made = format!("{chapter}::{exercise}::on_log::<{log}, crate::{name}::{replica}>()");
                 let made = format!("{{ harness::show_memory_of!(crate::{name}::{replica}); {made} }}");
@@ -243,7 +263,24 @@ pub fn own_log(context: &Context, source: &Source, exercise: &str) -> Option<Own
     let (chapter, log) = context.course.exercise(LOG)?;
     above.on_logs.as_ref()?;
     let file = source.unit(&context.root, chapter, LOG).file;
-    Some(OwnLog { file, node: log.types.first()?.clone(), replica: above.types.first()?.clone(), is_layer: false })
+    let kind = LogKind::BelowTheExercise;
+    Some(OwnLog { file, node: log.types.first()?.clone(), replica: above.types.first()?.clone(), kind })
+}
+
+/// The exercise whose code can be [made into a log](LogKind::Raft).
+pub const RAFT: &str = "raft";
+
+/// The store that can run on that log.
+pub const STORE: &str = "replicated_kv";
+
+/// The guest for the store of a source on the Raft of that source; `None` if the course lacks one of the two exercises.
+pub fn store_on_raft(context: &Context, source: &Source) -> Option<Guest> {
+    let (chapter, store) = context.course.exercise(STORE)?;
+    let (rafts_chapter, raft) = context.course.exercise(RAFT)?;
+    let file = source.unit(&context.root, rafts_chapter, RAFT).file;
+    let log =
+        OwnLog { file, node: raft.types.first()?.clone(), replica: store.types.first()?.clone(), kind: LogKind::Raft };
+    Some(Guest { log: Some(log), ..of_exercise(context, source, chapter, STORE) })
 }
 
 /// The guest for an exercise of a source, under the exercise's id.
@@ -252,7 +289,7 @@ pub fn of_exercise(context: &Context, source: &Source, chapter: &Chapter, id: &s
     let file = units.pop().expect("an exercise of the course has code").file;
     let log = match (units.pop(), &context.course.written_as(id)[..]) {
         (Some(Unit { file, .. }), [(_, log), (_, store)]) => {
-            Some(OwnLog { file, node: log.types[0].clone(), replica: store.types[0].clone(), is_layer: true })
+            Some(OwnLog { file, node: log.types[0].clone(), replica: store.types[0].clone(), kind: LogKind::Layer })
         }
         _ => None,
     };

@@ -1,6 +1,7 @@
 //! Cargo, and whose mistake a compiler error is.
 
 pub mod advice;
+pub mod cluster;
 pub mod compile;
 pub mod diagnostic;
 pub mod fresh;

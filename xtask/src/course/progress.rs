@@ -4,7 +4,7 @@
 //! be read is moved aside, a folder that can't be written is a warning, and a result counts for a source only as long
 //! as the hash of that source is the same.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -50,6 +50,9 @@ pub struct Entry {
     /// none.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub promises: BTreeMap<String, Verdict>,
+    /// The names of the stages whose code the learner has taken from our solution.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub taken: BTreeSet<String>,
 }
 
 /// The last check of one promise.
@@ -60,6 +63,9 @@ pub struct Verdict {
     /// What happened instead of what was promised; empty if it holds.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub happened: String,
+    /// The promise that was broken, if it is not the check's own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub promise: Option<String>,
     /// The token of the failure, if it has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replay: Option<String>,
@@ -71,7 +77,8 @@ impl Verdict {
     fn of(check: &CheckResult, source: &str) -> Verdict {
         let told = check.counterexample.as_ref().map(|example| &example.happened).filter(|text| !text.is_empty());
         let happened = told.unwrap_or(&check.message).clone();
-        Verdict { status: check.status, happened, replay: check.replay.clone(), source: source.to_owned() }
+        let promise = (check.promise() != check.name).then(|| check.promise().to_owned());
+        Verdict { status: check.status, happened, promise, replay: check.replay.clone(), source: source.to_owned() }
     }
 }
 
@@ -174,6 +181,23 @@ impl Progress {
         let entry = self.exercises.entry(stage.exercise.id.clone()).or_default();
         entry.hints += 1;
         *entry.stage_hints.entry(stage.stage.name.clone()).or_default() += 1;
+    }
+
+    /// Records which stages of an exercise have our code.
+    pub fn set_taken(&mut self, exercise: &str, stages: BTreeSet<String>) {
+        self.exercises.entry(exercise.to_owned()).or_default().taken = stages;
+    }
+
+    /// The stage whose rules the code broke when this stage was last checked. That is an earlier one only if all checks
+    /// that failed have found a broken promise of an earlier stage.
+    pub fn stage_to_read<'c>(&self, stage: Staged<'c>) -> Staged<'c> {
+        let promises = self.entry(&stage.exercise.id).promises;
+        let failed = stage.checks().filter_map(|check| promises.get_key_value(&check.name));
+        let failed = failed.filter(|(_, it)| !matches!(it.status, CheckStatus::Holds | CheckStatus::Undecided));
+        let teaches = |(name, verdict): (&String, &Verdict)| {
+            stage.exercise.stage_that_teaches(name, verdict.promise.as_ref().unwrap_or(name))
+        };
+        failed.filter_map(teaches).max_by_key(|stage| stage.number).unwrap_or(stage)
     }
 
     /// The first stage that did not pass when it was last checked; none if the exercise has passed, or has no stages.

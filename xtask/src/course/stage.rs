@@ -86,6 +86,12 @@ impl Exercise {
         self.stage(self.checks.iter().find(|it| it.name == check)?.stage.as_ref()?)
     }
 
+    /// The stage to read when a check has found that a promise is broken: that of the promise, unless it comes later.
+    pub fn stage_that_teaches(&self, check: &str, promise: &str) -> Option<Staged<'_>> {
+        let found = self.stage_of(check)?;
+        Some(self.stage_of(promise).filter(|promised| promised.number < found.number).unwrap_or(found))
+    }
+
     /// The first stage with a check that does not hold, given which do, by their names.
     pub fn current_stage(&self, holds: impl Fn(&str) -> bool) -> Option<Staged<'_>> {
         self.staged().find(|stage| !stage.checks().all(|check| holds(&check.name)))
@@ -175,6 +181,13 @@ pub(crate) mod tests {
         assert_eq!((names, again.points()), (vec!["it_is_retried", "it_is_sent", "it_is_paid_once"], 3));
         assert_eq!(again.next().unwrap().target(), "first/stop");
         assert!(exercise.stage("0").is_none() && exercise.stage("3").unwrap().next().is_none());
+    }
+
+    #[test]
+    fn a_broken_promise_is_taught_by_its_own_stage_if_that_is_an_earlier_one() {
+        let exercise = staged();
+        let number = |promise| exercise.stage_that_teaches("it_is_retried", promise).unwrap().number;
+        assert_eq!(["it_is_sent", "it_is_retried", "it_ends", "A sentence"].map(number), [1, 2, 2, 2]);
     }
 
     #[test]

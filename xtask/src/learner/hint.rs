@@ -7,6 +7,7 @@ use crate::cli::HintArgs;
 use crate::course::progress::{self, Progress};
 use crate::course::syllabus::Followed;
 use crate::course::{Exercise, Staged, lookup};
+use crate::instructor::handout;
 use crate::system::wrap;
 use crate::{Context, Exit, Failure, Paint};
 
@@ -22,12 +23,8 @@ pub fn run(context: &Context, args: &HintArgs) -> Result<Exit, Failure> {
         Some(target) => lookup::stage(&context.course, target)?,
         None => (current_exercise(context, followed.as_ref(), &progress)?, None),
     };
-    let mut hint = String::new();
-    let target = stage.map_or_else(|| exercise.id.clone(), Staged::target);
-    let again = format!("cargo xtask hint {target}");
-    let stage = stage.or_else(|| followed.as_ref()?.current_stage(exercise, &progress));
-    let (_, notes) =
-        progress::update(&context.root, |progress| hint = next(context.paint, exercise, stage, progress, &again));
+    let again = format!("cargo xtask hint {}", stage.map_or_else(|| exercise.id.clone(), Staged::target));
+    let (hint, _, notes) = give(context, followed.as_ref(), exercise, stage, &again);
     print!("{hint}");
     for warning in note.into_iter().chain(syllabus_note).chain(notes) {
         eprintln!("{}", context.paint.fault(&warning));
@@ -50,20 +47,86 @@ fn current_exercise<'c>(
     })
 }
 
-/// The next hint of an exercise, to show; after the last one all of them. Counts it in `progress`. Where there are
-/// stages, it is about `stage`, or else about the one at hand.
+/// Counts the next hint in the stored progress. Returns its text, that progress, and notes for the learner.
 ///
-/// `again` says how to ask for the next one.
-pub fn next(
+/// Unless a stage is `named`, the hint is about the stage at hand, or about an earlier one whose promise is broken there.
+/// `again` says how to ask for the next hint.
+pub fn give(
+    context: &Context,
+    followed: Option<&Followed<'_>>,
+    exercise: &Exercise,
+    named: Option<Staged<'_>>,
+    again: &str,
+) -> (String, Progress, Vec<String>) {
+    let mut hint = String::new();
+    let (progress, notes) = progress::update(&context.root, |progress| {
+        let stage = named.or_else(|| followed?.current_stage(exercise, progress));
+        let stage = stage.or_else(|| progress.current_stage(exercise)).or_else(|| exercise.staged().last());
+        let earlier = stage.filter(|_| named.is_none()).and_then(|stage| {
+            Some((stage, progress.stage_to_read(stage))).filter(|(stage, earlier)| earlier.number < stage.number)
+        });
+        hint.extend(earlier.map(|(stage, earlier)| why_earlier(stage, earlier)));
+        let way_on = way_on(context, followed, exercise, stage);
+        hint += &next(context.paint, exercise, earlier.map(|(_, earlier)| earlier).or(stage), progress, again, &way_on);
+    });
+    (hint, progress, notes)
+}
+
+fn why_earlier(stage: Staged<'_>, earlier: Staged<'_>) -> String {
+    let words = format!(
+        "A run of stage {} has broken a promise of stage {}, so this hint is about that stage. `cargo xtask hint {}` gives \
+         those of stage {0}.",
+        stage.number,
+        earlier.number,
+        stage.target()
+    );
+    wrap::paragraphs(&words, "", 80) + "\n"
+}
+
+/// What a learner can do whom no hint has helped. A copy without solutions offers nothing.
+fn way_on(
+    context: &Context,
+    followed: Option<&Followed<'_>>,
+    exercise: &Exercise,
+    stage: Option<Staged<'_>>,
+) -> String {
+    if handout::need_solutions(&context.root).is_err() {
+        return String::new();
+    }
+    let mut ways = String::from("\nIf you are still stuck:\n");
+    if exercise.has_a_file() {
+        let target = stage.map_or_else(|| exercise.id.clone(), Staged::target);
+        let what = if stage.is_some() { "our code up to this stage" } else { "our solution" };
+        ways += &format!(
+            "  Read {what} beside yours:\n    cargo xtask solution {target} --anyway\n  Or put it into your file and go \
+             on. What you have written is kept:\n    cargo xtask solution {target} --anyway --take\n"
+        );
+    }
+    let after = followed.and_then(|followed| Some((&followed.syllabus, followed.week_after(&exercise.id, stage)?)));
+    ways + &match after {
+        Some((syllabus, week)) => format!(
+            "  To leave this exercise for later, go on to {}:\n    cargo xtask syllabus {} --{} {}\n",
+            week.label(),
+            syllabus.name,
+            week.unit,
+            week.number
+        ),
+        None => "  To leave this exercise for later, press n in `cargo xtask watch`.\n".to_owned(),
+    }
+}
+
+/// The next hint of a stage, or of an exercise without stages; after the last one all of them. Counts it in `progress`.
+/// `way_on` follows the last hint.
+fn next(
     paint: Paint,
     exercise: &Exercise,
     stage: Option<Staged<'_>>,
     progress: &mut Progress,
     again: &str,
+    way_on: &str,
 ) -> String {
     let id = &exercise.id;
     let entry = progress.entry(&exercise.id);
-    let stage = stage.or_else(|| progress.current_stage(exercise)).or_else(|| exercise.staged().last());
     let (hints, seen, about, lesson) = match stage {
         Some(it) => {
             let seen = entry.stage_hints.get(&it.stage.name).copied().unwrap_or(0);
@@ -77,17 +140,14 @@ pub fn next(
     };
     if seen >= hints.len() {
         let all: String = (0..hints.len()).map(one).collect();
-        return format!(
-            "{all}\nThere are no more hints. `cargo xtask lesson {lesson}` explains the ideas.\nIf your copy has \
-             solutions, `cargo xtask solution {id} --anyway` shows one.\n"
-        );
+        return format!("{all}\nThere are no more hints. `cargo xtask lesson {lesson}` explains the ideas.\n{way_on}");
     }
     match stage {
         Some(stage) => progress.add_hint(stage),
         None => progress.set_hints(id, seen + 1),
     }
     let more = match hints.len() - seen - 1 {
-        0 => String::new(),
+        0 => way_on.to_owned(),
         _ => paint.dim(&format!("\nAsk again for a stronger one: {again}")) + "\n",
     };
     format!("{}{more}", one(seen))
@@ -103,16 +163,16 @@ mod tests {
         let course = course();
         let mut progress = Progress::default();
         let exercise = &course.chapters[0].exercises[0];
-        let mut ask = || next(Paint::plain(), exercise, None, &mut progress, "cargo xtask hint first");
+        let mut ask = || next(Paint::plain(), exercise, None, &mut progress, "cargo xtask hint first", "go on");
         assert_eq!(ask(), "first: hint 1 of 3\n  a\n\nAsk again for a stronger one: cargo xtask hint first\n");
         assert!(ask().starts_with("first: hint 2 of 3\n  b\n"));
-        assert_eq!(ask(), "first: hint 3 of 3\n  c\n");
+        assert_eq!(ask(), "first: hint 3 of 3\n  c\ngo on");
         let all = ask();
         assert!(
             all.starts_with("first: hint 1 of 3\n  a\nfirst: hint 2 of 3\n  b\nfirst: hint 3 of 3\n  c\n"),
             "{all}"
         );
-        assert!(all.contains("cargo xtask solution first"), "{all}");
+        assert!(all.ends_with("explains the ideas.\ngo on"), "{all}");
         assert_eq!(ask(), all);
     }
 
@@ -121,7 +181,9 @@ mod tests {
         let course = staged_course();
         let mut progress = Progress::default();
         let exercise = &course.chapters[0].exercises[0];
-        let ask = |progress: &mut Progress, stage| next(Paint::plain(), exercise, stage, progress, "again");
+        let ask = |progress: &mut Progress, stage: Option<Staged<'_>>| {
+            next(Paint::plain(), exercise, stage.or(progress.current_stage(exercise)), progress, "again", "")
+        };
         assert_eq!(ask(&mut progress, None), "first, stage 1 of 3: Ask once, hint 1 of 1\n  send it\n");
         progress = stopped_at_the_second_stage(progress);
         assert!(ask(&mut progress, None).starts_with("first, stage 2 of 3: Ask again, hint 1 of 2\n  a loop\n"));

@@ -11,7 +11,7 @@ use crate::cli::ListArgs;
 use crate::course::progress::{self, Progress, Score, Sources, source_folder};
 use crate::course::syllabus::Followed;
 use crate::course::{Chapter, Course, Exercise, Staged, stub, unwritten};
-use crate::system::files;
+use crate::system::{files, wrap};
 use crate::{Context, Exit, Failure, show};
 
 mod syllabus;
@@ -98,7 +98,8 @@ pub fn of_syllabus(context: &Context, followed: &Followed<'_>, progress: &Progre
     let score = Score::of(&context.course, progress, &Sources::now(&context.root, &context.course));
     let bar = progress::bar(score.chapters_passed, context.course.chapters.len());
     let how_far = show::syllabus::how_far(followed, progress);
-    format!("{table}\n\n{how_far}\n\nThe whole course: cargo xtask list --all\n{bar}\n")
+    let taken = taken(context, progress);
+    format!("{table}\n\n{taken}{how_far}\n\nThe whole course: cargo xtask list --all\n{bar}\n")
 }
 
 fn page(context: &Context, progress: &Progress, only: Option<State>) -> String {
@@ -108,10 +109,25 @@ fn page(context: &Context, progress: &Progress, only: Option<State>) -> String {
     match only {
         Some(state) if rows.is_empty() => format!("Nothing is {}.\n\n{bar}\n", spoken(state)),
         _ => format!(
-            "{}\n\n{bar}\n",
-            table(&rows, context.paint.is_colour(), context.paint.columns().unwrap_or(PIPE_COLUMNS))
+            "{}\n\n{}{bar}\n",
+            table(&rows, context.paint.is_colour(), context.paint.columns().unwrap_or(PIPE_COLUMNS)),
+            taken(context, progress)
         ),
     }
+}
+
+/// The stages that were taken with `solution --take`, and an empty line; or else nothing.
+fn taken(context: &Context, progress: &Progress) -> String {
+    let stages = context.course.chapters.iter().flat_map(|chapter| &chapter.exercises).flat_map(|exercise| {
+        let taken = progress.entry(&exercise.id).taken;
+        exercise.staged().filter(move |it| taken.contains(&it.stage.name))
+    });
+    let names = Vec::from_iter(stages.map(Staged::target));
+    if names.is_empty() {
+        return String::new();
+    }
+    let line = format!("Stages taken from our solution: {}", names.join(", "));
+    wrap::hanging(&line, "", "  ", context.paint.columns()) + "\n"
 }
 
 fn spoken(state: State) -> String {
@@ -231,7 +247,7 @@ fn row(
 
 /// The row of a stage, below that of an exercise that the learner is at.
 fn stage_row(stage: Staged<'_>, progress: &Progress) -> Row {
-    let promises = progress.entry(&stage.exercise.id).promises;
+    let progress::Entry { promises, taken, .. } = progress.entry(&stage.exercise.id);
     let kept =
         stage.checks().filter(|check| promises.get(&check.name).is_some_and(|it| it.status == CheckStatus::Holds));
     let earned: u32 = kept.map(|check| check.points).sum();
@@ -244,7 +260,7 @@ fn stage_row(stage: Staged<'_>, progress: &Progress) -> Row {
         id: format!("    {} {}", stage.number, stage.stage.name),
         title: stage.stage.title.clone(),
         state: state.to_owned(),
-        remark: "",
+        remark: if taken.contains(&stage.stage.name) { ", taken" } else { "" },
         points: format!("{earned}/{}", stage.points()),
         checked: String::new(),
         has_changed: false,

@@ -9,6 +9,7 @@ pub mod real;
 pub mod replay;
 pub mod reset;
 pub mod solution;
+pub mod stage_code;
 pub mod syllabus;
 pub mod update;
 pub mod watch;

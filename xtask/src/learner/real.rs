@@ -14,17 +14,21 @@ use report::Text;
 use report::run::{Load, Options};
 use report::terminal::sanitize;
 
-use crate::build::guest::{self, Guest};
-use crate::build::programs::{BuildLock, Programs};
-use crate::build::{compile, fresh};
-use crate::cli::RunArgs;
+use crate::build::guest::{self, Guest, RAFT, STORE};
+use crate::build::programs::Programs;
+use crate::build::{cluster, fresh};
+use crate::cli::{LogExercise, RunArgs};
+use crate::course::progress::{self, Progress};
 use crate::course::source::Source;
-use crate::course::{lookup, playable, progress};
+use crate::course::{Staged, lookup, playable};
 use crate::system::interrupt::Guarded;
 use crate::system::lock::{self, Lock};
 use crate::system::meter::Meter;
-use crate::system::stdout;
+use crate::system::{fold, invocation, stdout};
 use crate::{Context, Exit, Failure};
+
+/// The stage of `raft` from which on its log survives crashes.
+const RAFT_STAGE: &str = "crashes";
 
 /// Runs the cluster until it is ended, or its load is over.
 ///
@@ -37,7 +41,12 @@ pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
     if !playable::has_nodes(context, id) {
         return Err(no_nodes(context, id));
     }
-    let folder = Path::new(progress::FOLDER).join("run").join(id);
+    let (guest, folder) = match args.log {
+        None => (guest::of_exercise(context, &source, chapter, id), id.clone()),
+        // The two logs write different files.
+        Some(LogExercise::Raft) => (store_on_raft(context, &source, id)?, format!("{id}-on-{RAFT}")),
+    };
+    let folder = Path::new(progress::FOLDER).join("run").join(folder);
     let no_locks = || eprintln!("note: {}", lock::describe_no_locks(&folder));
     let Some(_alone) = Lock::take_unless_busy(&context.root.join(&folder).join("lock"), no_locks) else {
         return Err(Failure::new(format!(
@@ -46,20 +55,66 @@ pub fn run(context: &Context, args: &RunArgs) -> Result<Exit, Failure> {
             folder.display()
         )));
     };
-    let units = source.units(&context.root, &context.course, id);
+    let ids = args.log.map(|LogExercise::Raft| RAFT).into_iter().chain([id.as_str()]);
+    let units = Vec::from_iter(ids.flat_map(|id| source.units(&context.root, &context.course, id)));
     units.iter().try_for_each(|unit| source.read(context, unit).map(drop)).map_err(Failure::new)?;
     let code = fresh::fingerprint(units.into_iter().flat_map(|unit| [unit.file, unit.folder]), "");
     let programs = Programs::new(context);
-    match build(context, guest::of_exercise(context, &source, chapter, id), &programs)? {
-        Ok(program) => relay(context, &program, &options(args, folder, code)),
+    match cluster::build(context, guest, &programs, &Meter::new())? {
+        Ok(program) => {
+            if args.log.is_some() {
+                show(context, &about_raft(context, &source));
+            }
+            relay(context, &program, &options(args, folder, code))
+        }
         Err(messages) => {
             let messages = source
                 .with_relative_paths(messages.trim_end())
                 .replace(&context.root.join("").display().to_string(), "");
-            stdout::print(&format!("{messages}\n\n`{id}` does not compile, so nothing was started.\n"));
+            let what = if args.log.is_some() { format!("`{RAFT}` or `{id}`") } else { format!("`{id}`") };
+            stdout::print(&format!("{messages}\n\n{what} does not compile, so nothing was started.\n"));
             Ok(Exit::NotPassed)
         }
     }
+}
+
+fn store_on_raft(context: &Context, source: &Source, id: &str) -> Result<Guest, Failure> {
+    if id != STORE {
+        return Err(Failure::new(format!(
+            "`{id}` can't run on `{RAFT}`.\n\nOnly the store of `{STORE}` can: `cargo xtask run {STORE} --log {RAFT}`."
+        )));
+    }
+    guest::store_on_raft(context, source).ok_or_else(|| {
+        Failure::new(format!(
+            "This copy of the course has no exercise `{RAFT}`.\n\nLeave out --log to use the course's log."
+        ))
+    })
+}
+
+/// Which files run, and what a log that is made of Raft can't do.
+fn about_raft(context: &Context, source: &Source) -> String {
+    let [store, raft] = [STORE, RAFT].map(|id| source.file_names(context, id).concat());
+    let mut words = format!(
+        "\nThe store is {store}\nIts log is {raft}\n\nThis log has no snapshots. It keeps every entry, and applies all of \
+         them again after a restart. `--fresh` begins with an empty log.\n"
+    );
+    let progress = Progress::load(&context.root).0;
+    let needed = context.course.exercise(RAFT).and_then(|(_, raft)| raft.stage(RAFT_STAGE));
+    let has_passed = |stage: Staged<'_>| stage.checks_up_to().all(|check| progress.holds(RAFT, &check.name));
+    if let Some(stage) = needed.filter(|stage| *source == Source::Exercises && !has_passed(*stage)) {
+        let warning = format!("Your {RAFT} has not passed stage {} yet, so it may lose writes.", stage.number);
+        words += &format!("\n{} `cargo xtask check {RAFT}` says what it lacks.\n", context.paint.fault(&warning));
+    }
+    words
+}
+
+/// Prints lines. On a terminal, one that is too long is broken between words.
+fn show(context: &Context, lines: &str) {
+    let Some(width) = context.paint.columns() else { return stdout::print(lines) };
+    let lines = invocation::as_typed(lines);
+    stdout::print(
+        &lines.lines().flat_map(|line| fold::between_words(line, width)).map(|row| row + "\n").collect::<String>(),
+    );
 }
 
 fn no_nodes(context: &Context, id: &str) -> Failure {
@@ -85,21 +140,6 @@ fn options(args: &RunArgs, folder: PathBuf, code: String) -> Options {
     }
 }
 
-/// The program, or why the file does not compile.
-fn build(context: &Context, guest: Guest, programs: &Programs) -> Result<Result<PathBuf, String>, Failure> {
-    let id = &guest.name.clone();
-    let meter = Meter::new();
-    let build_lock = BuildLock::take(context, &meter);
-    meter.begin_step(&format!("compiling {id} for a real cluster"));
-    // The log below a store is compiled with the learner's types, and so is all that turns them into bytes. Below level 2 neither
-    // is inlined, and generic code is borrowed from crates that are not optimised.
-    let optimised = compile::for_packages(compile::GUESTS.into_iter().chain(["real"]), &["opt-level=2"]);
-    let mut build_result =
-        programs.keep(&build_lock, guest::build_cluster(context, &meter, &build_lock, guest, &optimised)?)?;
-    meter.clear();
-    Ok(build_result.program.ok_or_else(|| build_result.refused.remove(id).unwrap_or_default()))
-}
-
 /// Shows what the program says, and passes on what is typed. When this process ends, in whatever way, the program's
 /// input closes, and then the program ends too.
 fn relay(context: &Context, program: &Path, options: &Options) -> Result<Exit, Failure> {
@@ -112,7 +152,7 @@ fn relay(context: &Context, program: &Path, options: &Options) -> Result<Exit, F
         thread::spawn(|| pass_on(input));
     }
     for line in child.stdout().into_iter().flat_map(|pipe| BufReader::new(pipe).lines()).map_while(Result::ok) {
-        stdout::print(&context.paint.text(&text_of(&line), ""));
+        show(context, &context.paint.text(&text_of(&line), ""));
     }
     match child.wait(Duration::from_secs(60)).ok().flatten().and_then(|status| status.code()) {
         Some(0) => Ok(Exit::Ok),

@@ -3,14 +3,16 @@
 //! Starting over is a normal step of learning, so it must never cost anything: whatever was in the file, even bytes
 //! that are not text, is kept beside the progress before the stub is written.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::cli::ResetArgs;
 use crate::course::checkout::{relative, shell_path};
+use crate::course::progress::{self, Progress};
 use crate::course::source::Source;
-use crate::course::{Chapter, Exercise, lookup, progress, stub};
+use crate::course::{Chapter, Exercise, lookup, stub};
 use crate::system::files;
 use crate::{Context, Exit, Failure};
 
@@ -41,17 +43,14 @@ pub fn restore_stub(context: &Context, chapter: &Chapter, exercise: &Exercise) -
     let mut told = match replace(&context.root, &path, &exercise.id, &stub)? {
         Replaced::Same => vec![format!("{name} is the stub already.")],
         Replaced::Missing => vec![format!("{name} was missing. The stub is there now.")],
-        Replaced::Kept(kept) => {
-            let from = shell_path(&kept);
-            let kept = relative(&context.root, &kept);
-            vec![
-                format!("{name} is the stub again."),
-                format!("What you had is kept in {kept}."),
-                "To get it back:".to_owned(),
-                format!("  {} {from} {}", if cfg!(windows) { "copy" } else { "cp" }, shell_path(&path)),
-            ]
-        }
+        Replaced::Kept(kept) => [format!("{name} is the stub again.")]
+            .into_iter()
+            .chain(how_to_get_back(&context.root, &kept, &path))
+            .collect(),
     };
+    if !Progress::load(&context.root).0.entry(&exercise.id).taken.is_empty() {
+        told.extend(progress::update(&context.root, |progress| progress.set_taken(&exercise.id, BTreeSet::new())).1);
+    }
     let extra: Vec<String> = progress::files_of(&folder, &exercise.id)
         .iter()
         .filter(|file| **file != path)
@@ -61,6 +60,15 @@ pub fn restore_stub(context: &Context, chapter: &Chapter, exercise: &Exercise) -
         told.push(format!("Your other files of this exercise are left alone: {}", extra.join(", ")));
     }
     Ok(told)
+}
+
+/// The lines that say where the former text of the file at `path` is kept.
+pub(super) fn how_to_get_back(root: &Path, kept: &Path, path: &Path) -> [String; 3] {
+    [
+        format!("What you had is kept in {}.", relative(root, kept)),
+        "To get it back:".to_owned(),
+        format!("  {} {} {}", if cfg!(windows) { "copy" } else { "cp" }, shell_path(kept), shell_path(path)),
+    ]
 }
 
 /// The stub of an exercise.
@@ -78,7 +86,7 @@ pub fn solution_of(root: &Path, chapter: &Chapter, exercise: &Exercise) -> Resul
 }
 
 /// A file that no learner writes, and its path for messages.
-fn part_of_the_course(root: &Path, path: &Path, what: &str) -> Result<(String, String), Failure> {
+pub(super) fn part_of_the_course(root: &Path, path: &Path, what: &str) -> Result<(String, String), Failure> {
     let name = relative(root, path);
     match fs::read_to_string(path) {
         Ok(text) => Ok((text, name)),
@@ -101,7 +109,7 @@ pub enum Replaced {
     Kept(PathBuf),
 }
 
-/// Writes the stub to `path`, after keeping what is there.
+/// Writes the stub or other code of ours to `path`, after keeping what is there.
 ///
 /// # Errors
 ///
@@ -127,7 +135,7 @@ pub fn replace(root: &Path, path: &Path, exercise: &str, stub: &str) -> Result<R
         .map(|bytes| files::keep(&folder, exercise, "rs", &bytes, files::now_s()))
         .transpose()
         .map_err(|error| refused("a copy of it can't be kept", error))?;
-    files::write_through(path, stub.as_bytes()).map_err(|error| refused("the stub can't be written", error))?;
+    files::write_through(path, stub.as_bytes()).map_err(|error| refused("it can't be written", error))?;
     Ok(kept.map_or(Replaced::Missing, Replaced::Kept))
 }
 

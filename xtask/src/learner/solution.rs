@@ -1,4 +1,4 @@
-//! `solution`: the reference beside yours.
+//! `solution`: the reference beside yours, whole or up to a stage.
 //!
 //! A solution teaches most after one's own works: then every difference is a decision to compare. Before that it mostly
 //! ends the thinking. So it is offered once the exercise passes, and must be asked for twice otherwise.
@@ -10,10 +10,9 @@ use crate::cli::SolutionArgs;
 use crate::course::checkout::relative;
 use crate::course::progress::{Progress, fingerprint, source_folder};
 use crate::course::syllabus::Followed;
-use crate::course::{Chapter, Exercise, lookup, stub};
-use crate::instructor::handout;
-use crate::learner::reset;
-use crate::system::{pager, wrap};
+use crate::course::{Chapter, Exercise, Staged, lookup};
+use crate::learner::stage_code::{self, StageCode};
+use crate::system::{pager, stdout, wrap};
 use crate::{Context, Exit, Failure, Paint};
 
 /// From this width on, two files of usual code fit beside each other.
@@ -25,50 +24,79 @@ const BESIDE_COLUMNS: usize = 120;
 ///
 /// When there is no such exercise, or its reference can't be read.
 pub fn run(context: &Context, args: &SolutionArgs) -> Result<Exit, Failure> {
-    let (chapter, exercise) = lookup::exercise(&context.course, &args.exercise)?;
+    let (exercise, stage) = lookup::stage(&context.course, &args.exercise)?;
+    let (chapter, _) = lookup::exercise(&context.course, &exercise.id)?;
     exercise.need_a_file("cargo xtask solution")?;
     if !args.anyway
-        && let Some(reason) = withheld(context, chapter, exercise)
+        && let Some(reason) = withheld(context, chapter, exercise, stage, args.take)
     {
         println!("{reason}");
         return Ok(Exit::NotPassed);
     }
-    pager::show(&page(context, chapter, exercise)?);
+    if args.take {
+        stdout::print(&stage_code::take(context, chapter, exercise, stage)?);
+    } else {
+        pager::show(&page(context, chapter, exercise, stage)?);
+    }
     Ok(Exit::Ok)
 }
 
-/// Why the solution is not shown yet, in words for the learner; none when the exercise passes as it stands.
-fn withheld(context: &Context, chapter: &Chapter, exercise: &Exercise) -> Option<String> {
+/// Why the solution is not given yet, in words for the learner; none when the exercise or its stage passes as it stands.
+fn withheld(
+    context: &Context,
+    chapter: &Chapter,
+    exercise: &Exercise,
+    stage: Option<Staged<'_>>,
+    takes: bool,
+) -> Option<String> {
     let id = &exercise.id;
     let (progress, _) = Progress::load(&context.root);
-    let last = progress.entry(id).last;
-    let unchanged = last.is_some_and(|last| last.source == fingerprint(&source_folder(&context.root, chapter), id));
-    let followed = Followed::load(context).ok().flatten();
-    let is_done_for_syllabus = followed.is_some_and(|followed| followed.is_done(id, &progress));
-    match (progress.passed(id) || is_done_for_syllabus, unchanged) {
+    let entry = progress.entry(id);
+    let source = fingerprint(&source_folder(&context.root, chapter), id);
+    let checks = || stage.into_iter().flat_map(Staged::checks_up_to);
+    let is_stage_unchanged =
+        checks().all(|check| entry.promises.get(&check.name).is_some_and(|it| it.source == source));
+    let unchanged =
+        entry.last.as_ref().is_some_and(|last| last.source == source) || stage.is_some() && is_stage_unchanged;
+    let passes = match stage {
+        Some(_) => checks().all(|check| progress.holds(id, &check.name)),
+        None => {
+            progress.passed(id) || Followed::load(context).ok().flatten().is_some_and(|it| it.is_done(id, &progress))
+        }
+    };
+    let target = stage.map_or_else(|| id.clone(), Staged::target);
+    let (verb, flag) = if takes { ("take", " --take") } else { ("read", "") };
+    let anyway = format!("cargo xtask solution {target} --anyway{flag}");
+    let at_hand = progress.current_stage(exercise).filter(|it| stage.is_none() && it.next().is_some());
+    let only_stage =
+        at_hand.map(|it| format!("\nOnly up to your stage: cargo xtask solution {} --anyway{flag}", it.target()));
+    match (passes, unchanged) {
         (true, true) => None,
         (true, false) => Some(format!(
-            "{id} passed, but you have changed it since. Check it once more, then the solution is yours to read:\n\n  \
-             cargo xtask check {id}\n\nOr read it now: cargo xtask solution {id} --anyway"
+            "{target} passed, but you have changed it since. Check it once more, then the solution is yours to read:\n\n  \
+             cargo xtask check {target}\n\nOr {verb} it now: {anyway}"
         )),
         (false, _) => Some(format!(
-            "{id} does not pass yet, and the solution is worth more afterwards. A hint may be all you need:\n\n  \
-             cargo xtask hint {id}\n\nIf you have just got it to work, `cargo xtask check {id}` opens the solution.\n\
-             If you would rather read it now: cargo xtask solution {id} --anyway"
+            "{target} does not pass yet, and the solution is worth more afterwards. A hint may be all you need:\n\n  \
+             cargo xtask hint {target}\n\nIf you have just got it to work, `cargo xtask check {target}` opens the solution.\n\
+             If you would rather {verb} it now: {anyway}{}",
+            only_stage.unwrap_or_default()
         )),
     }
 }
 
-/// Both versions, ready to show; yours missing is no error.
+/// Your version and ours up to a stage, ready to show; yours missing is no error.
 ///
 /// # Errors
 ///
 /// When the reference can't be read.
-pub fn page(context: &Context, chapter: &Chapter, exercise: &Exercise) -> Result<String, Failure> {
-    handout::need_solutions(&context.root)?;
-    exercise.need_a_file("cargo xtask solution")?;
-    let (source, reference_name) = reset::solution_of(&context.root, chapter, exercise)?;
-    let reference = stub::without_markers(&source);
+pub fn page(
+    context: &Context,
+    chapter: &Chapter,
+    exercise: &Exercise,
+    stage: Option<Staged<'_>>,
+) -> Result<String, Failure> {
+    let StageCode { text: reference, name: reference_name } = StageCode::read(context, chapter, exercise, stage)?;
     let path = source_folder(&context.root, chapter).join(format!("{}.rs", exercise.id));
     let name = relative(&context.root, &path);
     let mine = match intake::read(&path, crate::course::source::LIMIT) {
@@ -211,7 +239,7 @@ mod tests {
 
     fn reason(context: &Context) -> Option<String> {
         let (chapter, exercise) = context.course.exercise("first").unwrap();
-        withheld(context, chapter, exercise)
+        withheld(context, chapter, exercise, None, false)
     }
 
     #[test]
@@ -229,7 +257,7 @@ mod tests {
     fn the_page_has_both_whole_and_no_markers() {
         let (_scratch, context) = context("solution-page");
         let (chapter, exercise) = context.course.exercise("first").unwrap();
-        let page = page(&context, chapter, exercise).unwrap();
+        let page = page(&context, chapter, exercise, None).unwrap();
         let expected = "- exercises/ch01-one/src/first.rs\n+ solutions/ch01-one/src/first.rs\n\n  fn f() {\n-     1\n+     \
                         let a = 2;\n+     a\n  }\n";
         assert_eq!(page, expected);
@@ -240,7 +268,7 @@ mod tests {
         let (scratch, context) = context("solution-alone");
         fs::remove_file(scratch.0.join("exercises/ch01-one/src/first.rs")).unwrap();
         let (chapter, exercise) = context.course.exercise("first").unwrap();
-        assert!(page(&context, chapter, exercise).unwrap().ends_with(REFERENCE));
+        assert!(page(&context, chapter, exercise, None).unwrap().ends_with(REFERENCE));
     }
 
     #[test]

@@ -378,12 +378,13 @@ impl Watch<'_> {
         let paint = self.context.paint;
         let id = &result.id;
         let details = show::story_and_verdicts(&self.context, result);
+        let solved = show::milestone(&self.context, self.pair().1);
         match result.status {
             ExerciseStatus::Passed if !self.has_solutions => {
-                format!("{} next exercise\n\n{details}", paint.strong("n"))
+                format!("{solved}{} next exercise\n\n{details}", paint.strong("n"))
             }
             ExerciseStatus::Passed => format!(
-                "{} next exercise   {} the reference solution beside yours\n\n{details}",
+                "{solved}{} next exercise   {} the reference solution beside yours\n\n{details}",
                 paint.strong("n"),
                 paint.strong("s")
             ),
@@ -400,15 +401,10 @@ impl Watch<'_> {
     }
 
     fn next_hint(&mut self) {
-        // Another terminal may have asked as well.
-        let mut hint = String::new();
-        let exercise = self.pair().1;
         let followed = self.followed.as_ref().filter(|_| self.named_stage.is_none());
-        let (progress, notes) = progress::update(&self.context.root, |progress| {
-            let stage = followed.and_then(|followed| followed.current_stage(exercise, progress));
-            hint = hint::next(self.context.paint, exercise, stage, progress, "press h")
-        });
-        (self.hint, self.progress) = (hint, progress);
+        let (hint, progress, notes) = hint::give(&self.context, followed, self.pair().1, None, "press h");
+        self.hint = hint;
+        self.progress = progress;
         self.warn(notes);
         self.scroll = 0;
     }
@@ -439,6 +435,8 @@ impl Watch<'_> {
             Some(followed) => show::syllabus::bar(followed, &self.progress),
             None => progress::bar(self.chapters_passed, course.chapters.len()),
         };
+        let mut keys = keys::offered(self.model.view(), self.model.passes(), self.has_solutions).to_vec();
+        keys.retain(|(key, _)| *key != 'n' || self.model.has_next() || self.model.view() == View::Question);
         let screen = Screen {
             exercise: &exercise.id,
             title: &exercise.title,
@@ -447,7 +445,7 @@ impl Watch<'_> {
             status: &status,
             body: &body,
             next: &next,
-            keys: keys::offered(self.model.view(), self.model.passes(), self.has_solutions),
+            keys: &keys,
         };
         let page = screen.draw(self.context.paint, size, self.scroll);
         (self.scroll, self.window) = (page.scroll, page.window);
@@ -475,7 +473,8 @@ impl Watch<'_> {
             }
             View::Solution => {
                 let (chapter, exercise) = self.pair();
-                solution::page(&self.context, chapter, exercise).unwrap_or_else(|failure| failure.to_string())
+                solution::page(&self.context, chapter, exercise, self.last_stage())
+                    .unwrap_or_else(|failure| failure.to_string())
             }
             View::Question => {
                 status = paint.fault(&format!("Put the stub of {} back? [y/N]", exercise.id));
@@ -492,7 +491,7 @@ impl Watch<'_> {
             Scope::All => "checking the whole course",
         };
         let seconds = self.started.elapsed().as_secs();
-        let long = if seconds >= 5 { "  the first time, what the course depends on is compiled too" } else { "" };
+        let long = if seconds >= 5 { "  the first time, the checks are compiled too" } else { "" };
         let elapsed = if seconds >= 1 { format!(" {seconds} s") } else { String::new() };
         self.context.paint.dim(&format!("{what}…{elapsed}{long}"))
     }

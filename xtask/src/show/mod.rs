@@ -265,6 +265,11 @@ fn check_to_explain(exercise: &ExerciseResult) -> Option<&CheckResult> {
     open().filter(|check| check.status != CheckStatus::Undecided).min_by_key(length).or_else(|| open().next())
 }
 
+/// What to tell a learner who has solved an exercise that is a milestone, and an empty line; or else nothing.
+pub fn milestone(context: &Context, exercise: &Exercise) -> String {
+    if exercise.solved.is_empty() { String::new() } else { wrapped(context.paint, &exercise.solved, "") + "\n" }
+}
+
 /// What one can take in between two saves: one story, and then each promise with its verdict. The story is first,
 /// because the list alone can fill a screen.
 pub fn story_and_verdicts(context: &Context, exercise: &ExerciseResult) -> String {

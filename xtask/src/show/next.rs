@@ -2,7 +2,7 @@
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
-use super::{StageView, deep, wrapped};
+use super::{StageView, deep, milestone};
 use crate::Context;
 use crate::course::progress::Standing;
 use crate::course::source::Source;
@@ -87,8 +87,7 @@ fn chapter_progress(context: &Context, chapter: &Chapter, standing: &Standing) -
 /// What there is to say to somebody who has solved everything that was asked for.
 pub(super) fn solved(context: &Context, summary: &Summary) -> String {
     let passed = summary.exercises().filter(|exercise| exercise.status == ExerciseStatus::Passed);
-    let words = passed.filter_map(|exercise| Some(&context.course.exercise(&exercise.id)?.1.solved));
-    words.filter(|words| !words.is_empty()).map(|words| wrapped(context.paint, words, "") + "\n").collect()
+    passed.filter_map(|result| Some(milestone(context, context.course.exercise(&result.id)?.1))).collect()
 }
 
 /// The file to edit. An exercise with layers has two, on a line each.

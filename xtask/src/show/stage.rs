@@ -90,29 +90,30 @@ impl<'a> StageView<'a> {
         out
     }
 
-    /// The [`status`](Self::status) for `watch`, with the time that the check `took`. Below a story nobody would see which
-    /// stages have just passed, so then that is said here.
+    /// The [`status`](Self::status) for `watch`, with the time that the check `took`.
     pub fn status_in_watch(&self, took: &str) -> String {
-        let status = format!("{} {}", self.status(), self.context.paint.dim(&format!("({took})")));
-        match self.failure() {
-            Some(_) if !self.gained.is_empty() => format!("{status}  {}", self.gains().trim()),
-            _ => status,
-        }
+        format!("{} {}", self.status(), self.context.paint.dim(&format!("({took})")))
     }
 
-    /// The [`body`](Self::body) for `watch`, which shows the top of it and scrolls. So a failure comes first, and all the
-    /// rest follows, however long the story is. `room` matters only if there is no story.
+    /// The [`body`](Self::body) for `watch`, which shows the top of it and scrolls. A new stage opens with what it asks, and
+    /// with its lesson. After that, a failure comes first, however long its story is. `room` matters only if there is no story.
     pub fn body_in_watch(&self, room: usize) -> String {
         let Some(check) = self.failure() else { return self.body(room) };
         let story = story_within(self.context, &self.result.id, check, MAX_LINES);
         let story = with_notes_below_title(&story, &causes(self.context.paint, self.result));
-        format!("{story}\n{}{}{}", self.sentences(), self.promises(None), self.warnings().unwrap_or_default())
+        let rest = self.promises(None) + &self.warnings().unwrap_or_default();
+        if !self.is_new {
+            return format!("{story}\n{}{rest}", self.sentences());
+        }
+        let lesson = self.context.paint.strong(&format!("cargo xtask lesson {}", self.stage.target()));
+        let why = self.context.paint.dim("Your code does not do that yet:");
+        format!("{}{}  Read its lesson: {lesson}\n\n  {why}\n\n{story}\n{rest}", self.gains(), self.sentences())
     }
 
     /// The next step in a few words, for a screen that is too short for [`next_in_watch`](Self::next_in_watch).
     pub fn next_in_short(&self) -> String {
         match self.failure() {
-            Some(_) if self.is_new => format!("Next: read stage {} below, edit, and save.", self.stage.number),
+            Some(_) if self.is_new => "Next: read its lesson, edit, and save.".to_owned(),
             _ => "Next: edit the file above, and save it.".to_owned(),
         }
     }

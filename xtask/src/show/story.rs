@@ -229,7 +229,9 @@ fn pointers(context: &Context, id: &str, check: &CheckResult) -> String {
         }
     }
     let place = context.course.exercise(id).map(|(chapter, known)| {
-        known.stage_of(&check.name).map_or_else(|| format!("{}#{}", chapter.id, known.id), Staged::target)
+        known
+            .stage_that_teaches(&check.name, check.promise())
+            .map_or_else(|| format!("{}#{}", chapter.id, known.id), Staged::target)
     });
     if let Some(place) = place {
         let _ = writeln!(out, "  {} cargo xtask lesson {place}", paint.dim("lesson:"));

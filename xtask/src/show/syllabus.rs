@@ -2,7 +2,7 @@
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
-use super::{StageView, deep, next, prose, wrapped};
+use super::{StageView, deep, milestone, next, prose, wrapped};
 use crate::Context;
 use crate::course::progress::{Progress, Standing};
 use crate::course::syllabus::{Followed, Position, Task};
@@ -28,6 +28,10 @@ pub fn summary(
     let step = match focus.filter(|result| result.status != ExerciseStatus::NotStarted || next_id != Some(&result.id)) {
         Some(result) => next::advice(context, result, StageView::of(context, result, Some(standing))),
         None if is_new(followed, &standing.now) => beginning(context, followed, &standing.now),
+        // Whoever checks an earlier exercise again has seen the ending.
+        None if next_id.is_none() && request.selection.explicit && !is_ending(followed, summary, standing) => {
+            String::new()
+        }
         None => {
             deep_check_suggestion(request, followed, standing)
                 + &last_success(context, followed, &standing.now)
@@ -38,6 +42,12 @@ pub fn summary(
         format!("{step}\n{}\n{}", how_far(followed, &standing.now), super::score(context, summary, Some(standing)));
     let ends_here = |result: &ExerciseResult| followed.completes_a_task(result);
     super::results(context, request, summary, Some(standing), focus, &ends_here, &foot) + &foot
+}
+
+/// Whether a check has finished the syllabus, or is about its last exercise.
+fn is_ending(followed: &Followed<'_>, summary: &Summary, standing: &Standing) -> bool {
+    let last = followed.previous(&standing.now).map(|position| &position.task.exercise.id);
+    followed.next(&standing.earlier).is_some() || summary.exercises().any(|result| Some(&result.id) == last)
 }
 
 /// What a learner who has just chosen a syllabus, or asks for it, is to do.
@@ -130,8 +140,12 @@ fn last_success(context: &Context, followed: &Followed<'_>, progress: &Progress)
 
 /// Why the next exercise follows from the one that has been finished.
 fn bridge(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
-    let after = just_finished(followed, progress).and_then(|task| followed.syllabus.guide.after.get(&task.exercise.id));
-    after.map(|sentence| paragraph(context, sentence)).unwrap_or_default()
+    let Some(Task { exercise, .. }) = just_finished(followed, progress) else { return String::new() };
+    match followed.syllabus.guide.after.get(&exercise.id) {
+        Some(sentence) => paragraph(context, sentence),
+        None if progress.passed(&exercise.id) && followed.next(progress).is_some() => milestone(context, exercise),
+        None => String::new(),
+    }
 }
 
 fn deep_check_suggestion(request: &Request<'_>, followed: &Followed<'_>, standing: &Standing) -> String {
@@ -168,7 +182,7 @@ fn end(context: &Context, followed: &Followed<'_>) -> String {
     let done = context.paint.good(&format!("You have finished the syllabus “{}”.", followed.syllabus.title));
     let own = &followed.syllabus.guide.end;
     let own = if own.trim().is_empty() { String::new() } else { prose(context.paint, own) + "\n" };
-    format!("{done}\n\n{own}To go on with the whole course: cargo xtask syllabus --drop\n")
+    format!("{own}{done}\nTo go on with the whole course: cargo xtask syllabus --drop\n")
 }
 
 /// The text and an empty line, or nothing.

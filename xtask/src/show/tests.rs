@@ -281,12 +281,19 @@ mod stages {
         let score = Score::of(&context.course, &Progress::default(), &empty_sources());
         let standing = Standing { earlier: Progress::default(), now: Progress::default(), score };
         let view = StageView::of(&context, &exercise, Some(&standing)).unwrap();
-        let body = view.body_in_watch(40);
+        let new = view.body_in_watch(40);
+        assert!(new.starts_with("  ✓ Stage 1 passes: Ask once (1 point).\n\n  Stage 2 asks:"), "{new}");
+        has_in_order(
+            &new,
+            &["Read its lesson: cargo xtask lesson first/again", "It is retried  broken", "? It is paid once"],
+        );
+        assert!(view.status_in_watch("1 s").ends_with("(1 s)"));
+        assert_eq!(view.next_in_short(), "Next: read its lesson, edit, and save.");
+        let standing = Standing { earlier: stopped_at_the_second_stage(Progress::default()), ..standing };
+        let body = StageView::of(&context, &exercise, Some(&standing)).unwrap().body_in_watch(40);
         let top = "first: It is retried  broken\n\n  no reply came\n\n  note: line 3: a sleep\n\n  expected";
         assert!(body.starts_with(top), "{body}");
         has_in_order(&body, &["lesson:", "Stage 2 asks:", "? It is paid once", "Undecided means", "Nothing was paid."]);
-        assert!(view.status_in_watch("1 s").ends_with("(1 s)  ✓ Stage 1 passes: Ask once (1 point)."));
-        assert_eq!(view.next_in_short(), "Next: read stage 2 below, edit, and save.");
     }
 
     #[test]

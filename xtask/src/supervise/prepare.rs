@@ -7,6 +7,8 @@
 use std::thread::{self, JoinHandle};
 
 use crate::Context;
+use crate::build::cluster;
+use crate::build::guest::{self, RAFT, STORE};
 use crate::build::programs::Programs;
 use crate::course::progress::Progress;
 use crate::course::source::Source;
@@ -46,10 +48,24 @@ impl Preparer {
         let exercise = id.to_owned();
         let thread = thread::spawn(move || {
             // If this fails, the next check fails in the same way and says why.
-            let _ = grade::program(&context, &Source::Exercises, &exercise, &Programs::new(&context), &Meter::silent());
+            let programs = Programs::new(&context);
+            let _ = grade::program(&context, &Source::Exercises, &exercise, &programs, &Meter::silent());
+            if exercise == STORE
+                && ends_with_the_store_on_raft(&context)
+                && let Some(guest) = guest::store_on_raft(&context, &Source::Exercises)
+            {
+                let _ = cluster::build(&context, guest, &programs, &Meter::silent());
+            }
         });
         self.last = Some((id.to_owned(), thread));
     }
+}
+
+/// Whether the learner's syllabus ends as the short way does. Then they will run the two as real processes.
+fn ends_with_the_store_on_raft(context: &Context) -> bool {
+    let Ok(Some(followed)) = Followed::load(context) else { return false };
+    let last = followed.syllabus.weeks.last().and_then(|week| week.tasks.last());
+    last.is_some_and(|task| task.exercise.id == STORE) && !followed.tasks_of(RAFT).is_empty()
 }
 
 impl Drop for Preparer {

@@ -32,7 +32,7 @@ impl Meter {
     pub fn new() -> Self {
         let terminal = stderr().is_terminal() && !crate::system::paint::is_dumb();
         let bar = if terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
-        let style = ProgressStyle::with_template("{spinner} {msg}").expect("the template is well-formed");
+        let style = ProgressStyle::with_template("{spinner} {msg}{prefix}").expect("the template is well-formed");
         bar.set_style(style);
         Meter::with(bar, terminal, Priority::Normal)
     }
@@ -75,10 +75,16 @@ impl Meter {
     pub fn begin_step(&self, what: &str) {
         self.bar.enable_steady_tick(Duration::from_millis(120));
         self.bar.set_message(what.to_owned());
+        self.bar.set_prefix("");
         if !self.terminal {
             eprintln!("{what}");
             *self.said() = Instant::now();
         }
+    }
+
+    /// Says what the running step is for. On a terminal that stays beside its details.
+    pub fn explain(&self, purpose: &str) {
+        self.bar.set_prefix(format!(" ({purpose})"));
     }
 
     /// Detail of the running step: how far it has come.

@@ -3,6 +3,7 @@
 pub mod editors;
 pub(crate) mod failure;
 pub mod files;
+pub mod fold;
 pub mod git;
 pub mod interrupt;
 pub mod invocation;

@@ -1,11 +1,10 @@
-//! The short way, followed with the specimens of its stages, up to a store whose leader is killed.
+//! The short way, followed by taking each stage, up to a store on a Raft whose nodes are killed.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::process::Stdio;
 
 use testkit::Ran;
-use xtask::Course;
 
 use crate::checkout::Checkout;
 
@@ -28,7 +27,6 @@ fn lessons(output: &str) -> Vec<&str> {
 #[ignore = "full tier: compiles a copy of the course"]
 fn each_stage_leads_to_the_next_and_the_last_to_a_store_that_survives_its_leader() {
     let checkout = Checkout::fresh();
-    let course = Course::load(&checkout.root).unwrap();
     let stages: Vec<_> = WAY.iter().flat_map(|(id, stages)| stages.iter().map(move |stage| (*id, *stage))).collect();
     checkout.run(&["check"]).exits(1).says("cargo xtask syllabus short");
     let mut said = checkout.run(&["syllabus", "short"]).exits(0).stdout;
@@ -42,38 +40,65 @@ fn each_stage_leads_to_the_next_and_the_last_to_a_store_that_survives_its_leader
         assert_eq!(lessons(&said).last(), Some(&format!("{id}/{stage}").as_str()), "{said}");
         assert!(said.contains(&format!("; {passed} of 21 stages passed")), "{said}");
         checkout.run(&["hint"]).exits(0).says(&format!("{id}, stage"));
-        let (chapter, _) = course.exercise(id).unwrap();
-        let specimen = checkout.read(&format!("harness/{}/src/{id}/specimens/stages/{stage}.rs", chapter.id));
-        checkout.write(&format!("exercises/{}/src/{id}.rs", chapter.dir), specimen);
+        checkout.run(&["solution", &format!("{id}/{stage}"), "--anyway", "--take"]).exits(0);
         // A check without a target runs the earlier exercises again, which takes long without optimisation.
         said = checkout.run(&["check", id][..if passed < 7 { 1 } else { 2 }]).stdout;
         assert!(said.ends_with("\n0 of 10 chapters passed\n") && said.contains("The short way: "), "{said}");
     }
-    assert!(said.contains("cargo xtask run replicated_kv") && said.contains("syllabus --drop"), "{said}");
+    assert!(said.contains("cargo xtask run replicated_kv --log raft") && said.contains("syllabus --drop"), "{said}");
     checkout.run(&["check"]).exits(0).says("The short way: 21 of 21 stages passed");
-    the_store_survives_its_leader(&checkout);
+    assert!(!checkout.run(&["check", "unique_ids"]).exits(0).stdout.contains("redis-cli"));
+    checkout.run(&["list"]).exits(0).says("Stages taken from our solution: ");
+    the_store_survives_its_leader_and_all_nodes(&checkout);
+    a_load_finds_the_writes_that_a_wrong_raft_loses(&checkout);
 
     checkout.run(&["syllabus", "--drop"]).exits(0);
     checkout.run(&["list"]).exits(0).says("stage 5 of 5").says("31/39");
     checkout.run(&["hint"]).exits(0).says("flaky_rpc");
 }
 
-fn the_store_survives_its_leader(checkout: &Checkout) {
-    let mut command = checkout.command(&["run", "replicated_kv", "--port", "27431"]);
-    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
-    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map_while(Result::ok);
-    let announcement = lines.find(|line| line.contains(" leads")).expect("a node says that it leads");
-    let leader = (1..=3).find(|number| announcement.contains(&format!("n{number} "))).unwrap();
-    let ask = |node: u16, request: &str, count: usize| {
-        let mut stream = TcpStream::connect(("127.0.0.1", 27430 + node)).unwrap();
-        write!(stream, "{request}\r\n").unwrap();
-        BufReader::new(stream).lines().nth(count - 1).unwrap().unwrap()
-    };
-    assert_eq!(ask(1, "set greeting hello", 1), "+OK");
-    writeln!(child.stdin.as_ref().unwrap(), "stop n{leader}").unwrap();
-    lines.find(|line| line.contains("stays down")).expect("it is killed");
-    assert_eq!(ask(leader % 3 + 1, "get greeting", 2), "hello");
-    writeln!(child.stdin.as_ref().unwrap(), "quit").unwrap();
-    lines.for_each(drop);
-    Ran::from(child.wait_with_output().unwrap()).exits(0);
+const RUN: [&str; 6] = ["run", "replicated_kv", "--log", "raft", "--port", "27431"];
+
+/// The last of `count` lines of a node's reply.
+fn ask(node: u16, request: &str, count: usize) -> String {
+    let mut stream = TcpStream::connect(("127.0.0.1", 27430 + node)).unwrap();
+    write!(stream, "{request}\r\n").unwrap();
+    BufReader::new(stream).lines().nth(count - 1).unwrap().unwrap()
+}
+
+fn next_leader(lines: &mut impl Iterator<Item = String>) -> u16 {
+    let announcement = lines.find(|line| line.contains(" leads in term ")).expect("a node says that it leads");
+    (1..=3).find(|number| announcement.contains(&format!("n{number} "))).unwrap()
+}
+
+fn the_store_survives_its_leader_and_all_nodes(checkout: &Checkout) {
+    for is_first_run in [true, false] {
+        let mut child = checkout.command(&RUN).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map_while(Result::ok);
+        let mut leader = next_leader(&mut lines);
+        if is_first_run {
+            assert_eq!(ask(1, "set greeting hello", 1), "+OK");
+            // A node repeats its last request after a restart, and that must not be what brings the value back.
+            assert_eq!(ask(1, "get greeting", 2), "hello");
+            writeln!(child.stdin.as_ref().unwrap(), "stop n{leader}").unwrap();
+            lines.find(|line| line.contains("stays down")).expect("it is killed");
+            leader = next_leader(&mut lines);
+        }
+        assert_eq!(ask(leader, "get greeting", 2), "hello");
+        writeln!(child.stdin.as_ref().unwrap(), "quit").unwrap();
+        lines.for_each(drop);
+        Ran::from(child.wait_with_output().unwrap()).exits(0);
+    }
+}
+
+fn a_load_finds_the_writes_that_a_wrong_raft_loses(checkout: &Checkout) {
+    const RAFT: &str = "exercises/ch07-consensus/src/raft.rs";
+    let load = [&RUN[..], &["--load"]].concat();
+    checkout.run(&load).exits(0).says("the history is linearizable");
+    let correct = checkout.read(RAFT);
+    let forgetful = correct.replacen(".map_while(Result::ok)", ".map_while(Result::ok).take(0)", 1);
+    assert_ne!(forgetful, correct);
+    checkout.write(RAFT, forgetful);
+    checkout.run(&load).exits(1).says("broken");
+    checkout.write(RAFT, correct);
 }

@@ -87,6 +87,14 @@ impl<'c> Followed<'c> {
         self.positions().into_iter().take_while(|position| position.task.is_done(progress)).last()
     }
 
+    /// The week after the one that ends with this exercise or stage.
+    pub fn week_after(&self, id: &str, stage: Option<Staged<'_>>) -> Option<&Week<'c>> {
+        let has_it = |task: &Task<'_>| {
+            task.exercise.id == id && stage.is_none_or(|stage| task.staged().any(|its| its.number == stage.number))
+        };
+        self.syllabus.weeks.iter().skip_while(|week| !week.tasks.last().is_some_and(has_it)).nth(1)
+    }
+
     /// The tasks of one exercise, in the order of their stages.
     pub fn tasks_of(&self, id: &str) -> Vec<&Task<'c>> {
         self.syllabus.weeks.iter().flat_map(|week| &week.tasks).filter(|task| task.exercise.id == id).collect()

@@ -125,8 +125,8 @@ pub struct Model {
     exercises: Vec<(String, bool)>,
     /// The indices of those that no chapter needs.
     optional: Vec<usize>,
-    /// The indices of those that a syllabus still asks for, in its order.
-    way: Vec<usize>,
+    /// The indices of those that a syllabus still asks for, in its order; none without a syllabus.
+    way: Option<Vec<usize>>,
     current: usize,
     view: View,
     run: Option<Run>,
@@ -150,7 +150,7 @@ impl Model {
         let run = None;
         let queued = None;
         let due_ms = None;
-        Model { exercises, optional: Vec::new(), way: Vec::new(), current, view, run, queued, due_ms, opening: !chosen }
+        Model { exercises, optional: Vec::new(), way: None, current, view, run, queued, due_ms, opening: !chosen }
     }
 
     /// Says that no chapter needs the exercises at these indices. They are the next one only if all others pass.
@@ -158,19 +158,25 @@ impl Model {
         Model { optional, ..self }
     }
 
-    /// Says which exercises a syllabus still asks for, in its order. They come before all others.
+    /// Says which exercises a syllabus still asks for, in its order. Only these can be the next one.
     pub fn lead_along<'i>(&mut self, ids: impl IntoIterator<Item = &'i str>) {
-        self.way.clear();
+        let way = self.way.insert(Vec::new());
         for id in ids {
             let index = self.exercises.iter().position(|(known, _)| known == id);
-            self.way.extend(index.filter(|index| !self.way.contains(index)));
+            way.extend(index.filter(|index| !way.contains(index)));
         }
+    }
+
+    /// Whether there is a next exercise. At the end of a syllabus there is none.
+    pub fn has_next(&self) -> bool {
+        self.way.as_ref().is_none_or(|way| !way.is_empty())
     }
 
     /// The exercise of the syllabus to go on with. Whoever leaves one that does not pass gets the one after it.
     fn next_on_the_way(&self) -> Option<usize> {
-        let skipped = self.way.iter().position(|index| *index == self.current).filter(|_| !self.passes());
-        skipped.and_then(|place| self.way.get(place + 1)).or(self.way.first()).copied()
+        let way = self.way.as_ref()?;
+        let skipped = way.iter().position(|index| *index == self.current).filter(|_| !self.passes());
+        skipped.and_then(|place| way.get(place + 1)).or(way.first()).copied()
     }
 
     /// The first actions.
@@ -249,7 +255,7 @@ impl Model {
             return if key == Key::Yes { vec![Action::Reset, Action::Draw] } else { vec![Action::Draw] };
         }
         match key {
-            Key::Next => {
+            Key::Next if self.has_next() => {
                 self.opening = false;
                 self.go_on()
             }
@@ -267,7 +273,7 @@ impl Model {
             }
             Key::Quit => vec![Action::Quit],
             Key::Scroll(scroll) => vec![Action::Scroll(scroll), Action::Draw],
-            Key::Yes | Key::Solution | Key::Interrupt | Key::Other => Vec::new(),
+            Key::Next | Key::Yes | Key::Solution | Key::Interrupt | Key::Other => Vec::new(),
         }
     }
 
@@ -326,7 +332,7 @@ impl Model {
             }
         }
         let all_pass = self.exercises.iter().all(|(_, passes)| *passes);
-        if self.opening && self.passes() && !all_pass {
+        if self.opening && self.passes() && !all_pass && self.has_next() {
             return [vec![Action::Pass], self.go_on()].concat();
         }
         self.opening = false;
@@ -378,6 +384,15 @@ mod tests {
             id
         };
         assert_eq!([next(false), next(false), next(true), next(true)], ["c", "b", "a", "a"]);
+    }
+
+    #[test]
+    fn at_the_end_of_a_syllabus_there_is_no_next_exercise() {
+        let mut model = idle();
+        let last = model.exercise().to_owned();
+        model.lead_along([]);
+        assert_eq!(model.handle(Event::Key(Key::Next), 0), []);
+        assert_eq!(model.exercise(), last);
     }
 
     #[test]

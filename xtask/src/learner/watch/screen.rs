@@ -4,6 +4,7 @@
 //! top, so the page never scrolls by itself: it is cut to the screen, and the arrow keys move through it.
 
 use crate::Paint;
+use crate::system::fold;
 use crate::system::wrap::columns;
 
 /// What is on the page.
@@ -63,14 +64,13 @@ fn rows(line: &str, width: usize) -> Vec<Row> {
     let is_copied = crate::system::invocation::as_typed(line)
         .contains(&format!("{} ", crate::system::invocation::name()))
         || line.contains(".faultlines");
-    let pieces = break_up(line, width, !is_copied).into_iter().enumerate();
-    pieces.map(|(nth, text)| Row { text, continues: is_copied && nth > 0 }).collect()
+    let pieces = if is_copied { fold::for_copying(line, width) } else { fold::between_words(line, width) };
+    pieces.into_iter().enumerate().map(|(nth, text)| Row { text, continues: is_copied && nth > 0 }).collect()
 }
 
 /// Whether a line of the page ends at the right edge. Erasing to the end of the line would then erase its last character.
 pub fn ends_at_the_edge(line: &str, width: usize) -> bool {
-    let pieces = break_up(line, width, false);
-    break_up(&format!("{line}x"), width, false).len() > pieces.len()
+    fold::at_the_edge(&format!("{line}x"), width).len() > fold::at_the_edge(line, width).len()
 }
 
 impl Screen<'_> {
@@ -83,7 +83,7 @@ impl Screen<'_> {
         let mut lines = self.head(paint, size.columns);
         for (nth, row) in seen.iter().enumerate() {
             if row.continues && nth > 0 {
-                last(&mut lines).push_str(&row.text);
+                lines.last_mut().expect("the head has lines").push_str(&row.text);
             } else {
                 lines.push(row.text.clone());
             }
@@ -105,7 +105,7 @@ impl Screen<'_> {
             (paint.strong(&name), cut(format!("{rule} {}", self.bar).trim_start(), width))
         };
         // A long status takes the blank row below it. A further row would push the keys off the screen.
-        let mut status = fold(self.status, width);
+        let mut status = fold::between_words(self.status, width);
         status.resize(2, String::new());
         [vec![first, paint.dim(&path_cut(self.file, width)), rule], status].concat()
     }
@@ -163,77 +163,6 @@ fn cut(text: &str, width: usize) -> String {
     out
 }
 
-/// A line in pieces that fit `width` columns. A word is broken only if no line has room for it: it may be a name to type. Escapes take no room, and a colour goes on in the next piece.
-fn fold(line: &str, width: usize) -> Vec<String> {
-    break_up(line, width, true)
-}
-
-/// Breaks a line into pieces of at most `width` columns: between words, or else exactly at the edge.
-fn break_up(line: &str, width: usize, between_words: bool) -> Vec<String> {
-    let width = width.max(10);
-    let mut pieces = vec![String::new()];
-    let mut colours = String::new();
-    let mut used = 0;
-    let mut rest = line;
-    let mut is_after_space = false;
-    while let Some(first) = rest.chars().next() {
-        if let Some(length) = escape_length(rest) {
-            let (escape, after) = rest.split_at(length);
-            if matches!(escape, "\u{1b}[0m" | "\u{1b}[m") {
-                colours.clear()
-            } else {
-                colours.push_str(escape)
-            }
-            last(&mut pieces).push_str(escape);
-            rest = after;
-            continue;
-        }
-        rest = &rest[first.len_utf8()..];
-        let text = match first {
-            '\t' => "    ".to_owned(),
-            // Anything else that moves the cursor would tear the page.
-            c if c.is_control() => continue,
-            c => c.to_string(),
-        };
-        let word = if between_words && is_after_space { word_columns(first, rest) } else { 0 };
-        is_after_space = first == ' ';
-        if used + columns(&text) > width || (used + word > width && word <= width) {
-            if !colours.is_empty() {
-                last(&mut pieces).push_str("\u{1b}[0m");
-            }
-            pieces.push(colours.clone());
-            used = 0;
-            if between_words && first == ' ' {
-                continue;
-            }
-        }
-        used += columns(&text);
-        last(&mut pieces).push_str(&text);
-    }
-    pieces
-}
-
-/// The columns of the word that begins with `first` and goes on in `rest`.
-fn word_columns(first: char, rest: &str) -> usize {
-    if first == ' ' {
-        return 0;
-    }
-    let word = format!("{first}{}", rest.split(' ').next().unwrap_or_default());
-    let escapes: usize = word.match_indices('\u{1b}').filter_map(|(at, _)| escape_length(&word[at..])).sum();
-    word.chars().count() - escapes
-}
-
-fn last(pieces: &mut [String]) -> &mut String {
-    pieces.last_mut().expect("there is a piece from the start")
-}
-
-/// The length of the colour escape at the start of `text`, if there is one.
-fn escape_length(text: &str) -> Option<usize> {
-    let codes = text.strip_prefix("\u{1b}[")?;
-    let end = codes.find(|c: char| !c.is_ascii_digit() && c != ';')?;
-    codes[end..].starts_with('m').then_some(2 + end + 1)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -253,7 +182,8 @@ mod tests {
             keys: &[('q', "quit")],
         };
         let page = screen.draw(Paint::plain(), SIZE, 0).text;
-        assert!(page.contains(&format!("\n{command}\nafter\n")), "{page}");
+        let filled = format!("{:60}{}", "again: cargo xtask replay", "t".repeat(50));
+        assert!(page.contains(&format!("\n{filled}\nafter\n")), "{page}");
         assert_eq!(page.lines().count(), SIZE.rows - 1, "the command takes two rows");
         assert!(ends_at_the_edge(&"x".repeat(120), 60) && !ends_at_the_edge(&command, 60) && !ends_at_the_edge("", 60));
     }
@@ -300,13 +230,13 @@ mod tests {
     #[test]
     fn below_a_body_that_is_cut_one_line_says_how_to_see_the_rest_and_what_to_do() {
         let body = format!("the title\n{}", "a row\n".repeat(119));
-        let screen = Screen { next: "Next: read stage 3 below, edit, and save.", ..screen(&body) };
+        let screen = Screen { next: "Next: read its lesson, edit, and save.", ..screen(&body) };
         let draw = |columns| screen.draw(Paint::plain(), Size { columns, rows: 40 }, 0).text;
         for columns in [80, 100] {
             let page = draw(columns);
             let lines: Vec<&str> = page.lines().collect();
             assert_eq!((lines.len(), lines[HEAD_ROWS]), (40, "the title"));
-            assert_eq!(lines[38], "↓ 87 more lines: arrow keys, space. Next: read stage 3 below, edit, and save.");
+            assert_eq!(lines[38], "↓ 87 more lines: arrow keys, space. Next: read its lesson, edit, and save.");
         }
         assert_eq!(draw(60).lines().nth(38), Some("↓ 87 more lines: arrow keys, space"));
     }
@@ -321,24 +251,5 @@ mod tests {
         let page = screen("body").draw(Paint::plain(), Size { columns: 10, rows: 4 }, 0);
         assert_eq!(page.text.split('\n').next_back(), Some("q quit"));
         assert_eq!(page.text.lines().nth(1), Some("…/a.rs"));
-    }
-
-    #[test]
-    fn a_long_line_is_folded_and_keeps_its_colour() {
-        assert_eq!(fold("abcdefghijklm", 10), ["abcdefghij", "klm"]);
-        assert_eq!(fold("", 10), [""]);
-        let folded = fold("ab\u{1b}[1;31mcdefghijklm\u{1b}[0mn", 10);
-        assert_eq!(folded, ["ab\u{1b}[1;31mcdefghij\u{1b}[0m", "\u{1b}[1;31mklm\u{1b}[0mn"]);
-    }
-
-    #[test]
-    fn a_name_that_fits_in_a_line_is_not_broken() {
-        assert_eq!(fold("type cargo hint flaky_rpc", 20), ["type cargo hint ", "flaky_rpc"]);
-        assert_eq!(fold("type \u{1b}[1mabcde\u{1b}[0m", 10), ["type \u{1b}[1mabcde\u{1b}[0m"]);
-    }
-
-    #[test]
-    fn what_would_move_the_cursor_is_left_out() {
-        assert_eq!(fold("a\u{1b}[2Jb\rc\u{7}\td", 80), ["a[2Jbc    d"]);
     }
 }

@@ -16,8 +16,8 @@ pub(super) fn first_exercise<'c>(followed: &Followed<'c>, progress: &Progress) -
 impl Watch<'_> {
     /// Tells the model which exercises the syllabus still asks for.
     pub(super) fn lead(&mut self) {
-        let positions = self.followed.iter().flat_map(Followed::positions);
-        let open = positions.filter(|position| !position.task.is_done(&self.progress));
+        let Some(followed) = &self.followed else { return };
+        let open = followed.positions().into_iter().filter(|position| !position.task.is_done(&self.progress));
         self.model.lead_along(open.map(|position| position.task.exercise.id.as_str()));
     }
 
@@ -30,7 +30,7 @@ impl Watch<'_> {
     }
 
     /// The stage after which the syllabus stops the check of the current exercise, if that is not its last one.
-    fn last_stage(&self) -> Option<Staged<'_>> {
+    pub(super) fn last_stage(&self) -> Option<Staged<'_>> {
         let exercise = self.pair().1;
         let last = self.followed.as_ref()?.last_stage(exercise, &self.progress)?;
         let named = self.named_stage.as_deref().and_then(|target| lookup::stage(&self.context.course, target).ok()?.1);

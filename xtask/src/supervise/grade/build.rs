@@ -9,8 +9,9 @@ use crate::build::compile::{self, BuildResult};
 use crate::build::guest::{self, Guest};
 use crate::build::programs::{BuildLock, Programs};
 use crate::build::{advice, fresh};
-use crate::course::Chapter;
 use crate::course::source::{Source, Unit};
+use crate::course::syllabus::Followed;
+use crate::course::{Chapter, Exercise};
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
 
@@ -50,6 +51,7 @@ pub(super) fn compile(
         if let Some(package) = package.filter(|_| !units.is_empty()) {
             let build_lock = BuildLock::take(context, meter);
             meter.begin_step(&format!("compiling {}", part.chapter.id));
+            meter.explain("your code and its checks");
             let build_result = package_of(context, part.chapter, &package, units, meter)?;
             let entries = entries.iter_mut().filter(|entry| entry.wanted.exercise.has_a_file());
             distribute(source, entries, &mut programs.keep(&build_lock, build_result)?);
@@ -90,7 +92,9 @@ fn package_of(
     };
     // The grading code stays the same when an exercise that does not compile is left out. Otherwise it would be
     // recompiled, which takes half a minute.
-    let worlds = features(&units, &format!("{}/", chapter.id));
+    let related =
+        related_in_the_syllabus(context, chapter, &units).into_iter().map(|id| format!(",{}/{id}", chapter.id));
+    let worlds = features(&units, &format!("{}/", chapter.id)) + &related.collect::<String>();
     let gains = |unit: &Unit| chapter.exercises.iter().any(|it| it.id == unit.name && it.optimised);
     let optimised = compile::for_packages(units.iter().all(gains).then_some(package), &OPTIMISED);
     compile::build_what_compiles(&context.root, units, |units| {
@@ -100,6 +104,18 @@ fn package_of(
             args.into_iter().map(str::to_owned).chain([features]).chain(optimised.clone()).collect();
         compile::cargo(context, meter, "grade", &args, &[(fresh::TEXT_ENV, text.clone())])
     })
+}
+
+/// The exercises of the learner's syllabus that share grading code with these units, as a store does with its Raft.
+/// Compiled with them from the start, the chapter stays the same when the learner goes on to the next of them.
+fn related_in_the_syllabus<'c>(context: &Context, chapter: &'c Chapter, units: &[Unit]) -> Vec<&'c str> {
+    let Ok(Some(followed)) = Followed::load(context) else { return Vec::new() };
+    let uses = |user: &Exercise, used: &Exercise| user.id == used.id || user.needs.contains(&used.id);
+    let is_compiled = |exercise: &&Exercise| units.iter().any(|unit| unit.name == exercise.id);
+    let all = || chapter.exercises.iter();
+    let used = Vec::from_iter(all().filter(|used| all().filter(is_compiled).any(|user| uses(user, used))));
+    let related = all().filter(|user| used.iter().any(|used| uses(user, used)));
+    related.map(|it| it.id.as_str()).filter(|id| !followed.tasks_of(id).is_empty()).collect()
 }
 
 /// Distributes the results of compiling to the entries.
@@ -141,6 +157,22 @@ fn warnings_note(warnings: &[String]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn on_the_short_way_raft_and_the_store_are_compiled_with_the_same_worlds() {
+        let course = Context::load().unwrap();
+        let scratch = testkit::Scratch::new("related");
+        let context = Context { root: scratch.0.clone(), ..course.clone() };
+        let chapter = course.course.chapter("ch07").unwrap();
+        let related =
+            |id| related_in_the_syllabus(&context, chapter, &[Source::Exercises.unit(&context.root, chapter, id)]);
+        assert_eq!(related("raft"), [""; 0]);
+        let exercises = ["paxos", "raft", "replicated_kv"].map(|id| format!("[[exercise]]\nid = '{id}'\n")).concat();
+        scratch.write("docs/syllabuses/mine/step-01.toml", format!("title = 'One'\n{exercises}"));
+        scratch.write(crate::course::syllabus::choice::OWN, "name = 'mine'");
+        assert_eq!(["raft", "replicated_kv"].map(related), [["raft", "replicated_kv"]; 2]);
+        assert_eq!(related("paxos"), ["paxos"]);
+    }
 
     #[test]
     fn the_first_warnings_are_shown_as_rustc_wrote_them() {

@@ -43,8 +43,11 @@ impl Program {
             return Some(Ok(Program(path)));
         }
         BuildLock::in_background(context, meter, |build_lock| {
-            let built = compile(context, sources, build_lock, meter)?;
-            keep(&built, &path).map_err(|error| files::cannot_write(&path, &error))?;
+            // Another book may have compiled it while this one waited, and may be running it.
+            if !path.is_file() {
+                let built = compile(context, sources, build_lock, meter)?;
+                keep(&built, &path).map_err(|error| files::cannot_write(&path, &error))?;
+            }
             Ok(Program(path))
         })
     }

@@ -40,7 +40,7 @@ fn enter(browser: &Browser, server: &Server) {
 fn a_wrong_solution_is_caught_by_hand_kept_as_a_test_and_mended() {
     let browser = Browser::start();
     let work = Work::new("caught");
-    let server = work.play(EXERCISE);
+    let server = work.play(&[EXERCISE]);
     enter(&browser, &server);
 
     // Not at 0 ms, where a page that has lost its time would be too.
@@ -92,7 +92,7 @@ fn a_wrong_solution_is_caught_by_hand_kept_as_a_test_and_mended() {
 
     drop(server);
     browser.sees("#troubles", "has ended");
-    let server = work.play(&token);
+    let server = work.play(&[&token]);
     enter(&browser, &server);
     assert_eq!(browser.text(MOVES), moves);
 }
@@ -102,7 +102,7 @@ fn a_wrong_solution_is_caught_by_hand_kept_as_a_test_and_mended() {
 fn all_that_the_contract_allows_can_be_done_by_key_or_click_in_a_narrow_and_dark_window() {
     let browser = Browser::start();
     let work = Work::new("acts");
-    let server = work.play(EXERCISE);
+    let server = work.play(&[EXERCISE]);
     browser.be_narrow_and_dark(400);
     enter(&browser, &server);
     messages_are_held_doubled_and_lost(&browser);
@@ -223,11 +223,15 @@ fn a_failure_of_check_opens_where_it_broke_on_its_page_and_just_before_that_in_p
     assert_eq!((place(), browser.count("img")), (broke_at, 0));
     browser.has_no_errors();
 
-    let server = work.play(&failure.replay.expect("a failure has a token"));
-    enter(&browser, &server);
-    browser.sees("#notice", "A promise breaks in the next step");
-    assert_eq!(browser.text("#violation"), "");
-    browser.press(key::RIGHT);
-    browser.sees("#violation", &happened);
-    browser.has_no_errors();
+    // The short run has numbers of its own, so only the whole run is told in the words of the result.
+    let token = failure.replay.expect("a failure has a token");
+    for (args, told) in [(&[&token, "--whole"][..], happened), (&[&token], report::text::sentence(PROMISE))] {
+        let server = work.play(args);
+        enter(&browser, &server);
+        browser.sees("#notice", "A promise breaks in the next step");
+        assert_eq!(browser.text("#violation"), "");
+        browser.press(key::RIGHT);
+        browser.sees("#violation", &told);
+        browser.has_no_errors();
+    }
 }

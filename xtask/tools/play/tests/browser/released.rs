@@ -46,7 +46,7 @@ fn a_released_request_is_played_and_kept_and_answers_keep_their_fields() {
             &folder.with_file_name("wrong/lamport_clock.forgetful.rs"),
             &work.folder.join("lamport_clock.rs"),
         );
-        let server = work.play(EXERCISE);
+        let server = work.play(&[EXERCISE]);
         let get = |route: &str| body(minreq::get(format!("{}{route}", server.address)));
         let request = recorded::text(&folder.join("request.json"));
         let post = |route: &str| body(minreq::post(format!("{}{route}", server.address)).with_body(request.as_str()));

@@ -49,9 +49,9 @@ impl Work {
         fs::write(file, FORGETFUL.replace("// The bug.", line)).expect("the target folder is writable");
     }
 
-    pub fn play(&self, target: &str) -> Server {
+    pub fn play(&self, args: &[&str]) -> Server {
         let mut command = Command::new(env!("CARGO_BIN_EXE_play"));
-        command.args([target, "--no-open", "--root"]).arg(&self.folder).stdin(Stdio::null()).stdout(Stdio::piped());
+        command.args(args).args(["--no-open", "--root"]).arg(&self.folder).stdin(Stdio::null()).stdout(Stdio::piped());
         let process = Guarded::spawn(&mut command).expect("the server starts");
         let address = BufReader::new(process.stdout().expect("it is a pipe")).lines().next();
         Server { address: address.expect("its first line is its address").expect("it is text"), _process: process }

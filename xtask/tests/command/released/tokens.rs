@@ -76,7 +76,9 @@ fn a_token_of_each_form_shows_its_run() {
                 checkout.hand_in(&recorded::beside(&file, program));
             }
             fs::remove_dir_all(&stories).ok();
-            let said = checkout.run(&["replay", &token]).exits(1).stdout;
+            // A short run has numbers of its own.
+            let whole = if values.is_empty() { &[][..] } else { &["--whole"] };
+            let said = checkout.run(&[&["replay", &token], whole].concat()).exits(1).stdout;
             let (check, _) = token.split_once('@').expect("it is a token");
             let lines = fs::read_to_string(stories.join(format!("{check}.jsonl"))).unwrap_or_default();
             assert_eq!(events(&lines), released.lines().collect::<Vec<_>>(), "{form}: {token}\n{said}");
@@ -99,7 +101,7 @@ fn a_token_whose_run_is_gone_shows_the_failure_that_its_check_finds() {
     checkout.hand_in(&recorded::path("c841401/wrong/lamport_clock.no_tick.rs"));
     let token = recorded::text(&recorded::path("c841401/token.txt"));
     let said = checkout.run(&["replay", &token]).exits(1).stdout;
-    assert!(said.starts_with(report::OLD_TOKEN) && said.contains("what it takes"), "{said}");
+    assert!(said.starts_with(report::OLD_TOKEN) && said.contains("each of these steps is needed"), "{said}");
     let mended = checkout.run(&["replay", &token, "--solutions"]).exits(0).stdout;
     assert!(mended.contains(WHOLE_CHECK) && mended.contains("Every run of the check keeps"), "{mended}");
 }

@@ -87,7 +87,9 @@ fn the_site_has_no_source_of_a_solution() {
     for lesson in lessons {
         let module = texts(&folder.join(format!("nodes/{}.wasm", lesson.id)));
         assert!(!module.contains(&*context.root.join("harness").to_string_lossy()), "it has the author's paths");
-        let stub = fs::read_to_string(xtask::course::stub::path(&context.root, &lesson.chapter, &lesson.id)).unwrap();
+        let files = context.course.written_as(&lesson.id).into_iter();
+        let stubs = files.map(|(chapter, it)| xtask::course::stub::path(&context.root, &chapter.id, &it.id));
+        let stub: String = stubs.map(|path| fs::read_to_string(path).unwrap()).collect();
         let secret = &lines(&specimen::code(context, &lesson.id, None).unwrap()) - &lines(&stub);
         let leaked: Vec<_> = secret.iter().filter(|line| pages.contains(*line) || module.contains(*line)).collect();
         // A lesson may have one line of an example that a solution has too.

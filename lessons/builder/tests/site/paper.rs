@@ -130,7 +130,11 @@ fn a_lesson_that_was_never_scrolled_prints_its_examples_as_diagrams_and_its_puzz
     browser.finds("figure.nodes iframe");
     lay_out_for_paper(&browser);
     assert!(!is_visible(&browser, "iframe"));
-    for example in &plays.examples {
+    // The other examples of this exercise are in chapters.
+    let page = std::fs::read_to_string(site.context.root.join("lessons/src/ch07/raft.md")).unwrap();
+    let shown = Vec::from_iter(plays.examples.iter().filter(|it| page.contains(&format!("raft/{}}}", it.name))));
+    assert_eq!(shown.len(), 3);
+    for example in shown {
         let figure = format!("[data-example={}]", example.name);
         assert!(
             is_visible(&browser, &format!("{figure} .flight")) && is_visible(&browser, &format!("{figure} .spoken"))

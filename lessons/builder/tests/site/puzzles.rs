@@ -41,7 +41,10 @@ fn buttons(act: &Act) -> Vec<String> {
 
 /// With all moves and panels, at the very moments of the steps.
 fn click_through(browser: &Browser, steps: &[Step]) {
-    press_button(browser, "more");
+    // A click would scroll a lesson, whose other frames then load and move the button.
+    browser.value("all('[data-key=more]')[0].focus()");
+    browser.press(key::ENTER);
+    browser.finds("[data-key=more][aria-expanded=true]");
     for Step { at_us, moves, .. } in steps {
         go_to(browser, *at_us);
         moves.iter().flat_map(buttons).for_each(|name| press_button(browser, &name));

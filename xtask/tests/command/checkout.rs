@@ -18,8 +18,8 @@ pub const FLAKY_RPC: &str = "exercises/ch01-what-is-a-distributed-system/src/fla
 /// Its reference solution.
 pub const SOLUTION: &str = "solutions/ch01-what-is-a-distributed-system/src/flaky_rpc.rs";
 
-/// Not part of the course.
-const LEFT_OUT: [&str; 4] = [".git", "target", ".faultlines", "node_modules"];
+/// Not part of the course. `book` is the built site, which another test may be replacing.
+const LEFT_OUT: [&str; 5] = [".git", "target", ".faultlines", "node_modules", "book"];
 
 static ALONE: Mutex<()> = Mutex::new(());
 

@@ -1,11 +1,12 @@
 //! The earlier names of types, functions and methods.
 
 use explore::{RunProgress, Verdict};
+use sim::{NodeId, When};
 
 use crate::exercise::{BoundPromise, CheckTask, Exercise};
 use crate::panics::Panic;
 use crate::play::Deadline;
-use crate::processes::{Clients, History, Workload};
+use crate::processes::{Clients, History, Limited, Script, Workload};
 use crate::remote_runtime::{Caller, CancelSafeCaller};
 use crate::tell::{CheckReport, Medium};
 
@@ -71,5 +72,28 @@ impl<X: Workload> Spec<Clients<X>> {
 impl Panic {
     pub fn told(&self) -> String {
         self.describe()
+    }
+}
+
+#[doc(hidden)]
+impl<X: Limited> Script<'_, X> {
+    pub fn ask_often(&mut self, ask: X::Ask, times: u64, every_ms: u64) {
+        self.ask_repeatedly(ask, times, every_ms);
+    }
+
+    pub fn crash_when(&mut self, node: NodeId, when: When, back_after_ms: Option<u64>) {
+        self.crash_keeping_any(node, when, back_after_ms);
+    }
+
+    pub fn restart(&mut self, nodes: &[NodeId], down_ms: u64, jump_ms: i64) {
+        self.crash_and_restart(nodes, down_ms, jump_ms);
+    }
+
+    pub fn jump(&mut self, node: NodeId, by_ms: i64) {
+        self.jump_clock(node, by_ms);
+    }
+
+    pub fn freeze(&mut self, for_ms: u64) {
+        self.freeze_clock_for(for_ms);
     }
 }

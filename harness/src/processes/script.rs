@@ -133,7 +133,7 @@ impl<'a, X: Limited> Script<'a, X> {
     }
 
     /// Asks the [node](Script::node) this many times, and waits for the last of these requests.
-    pub fn ask_often(&mut self, ask: X::Ask, times: u64, every_ms: u64) {
+    pub fn ask_repeatedly(&mut self, ask: X::Ask, times: u64, every_ms: u64) {
         let in_time = (X::LIMITS.run_ms - FINISH_MS - self.now_ms).checked_div(every_ms).unwrap_or(times);
         let times = self.admit(self.node, &ask, times.min(in_time));
         if times > 0 {
@@ -155,7 +155,7 @@ impl<'a, X: Limited> Script<'a, X> {
     }
 
     /// A node crashes at that point, and keeps a random part of its unsynced writes.
-    pub fn crash_when(&mut self, node: NodeId, when: When, back_after_ms: Option<u64>) {
+    pub fn crash_keeping_any(&mut self, node: NodeId, when: When, back_after_ms: Option<u64>) {
         // Each pair is a weight and a value. The weights are heuristics, on which the runs of released tokens depend.
         let kept_writes = self.random.weighted(&[(3, 1), (2, 2), (1, 3)]);
         let keep = self.random.weighted(&[
@@ -177,18 +177,18 @@ impl<'a, X: Limited> Script<'a, X> {
     }
 
     /// These nodes crash, and time passes until they are back. Meanwhile their wall clocks jump by `jump_ms`.
-    pub fn restart(&mut self, nodes: &[NodeId], down_ms: u64, jump_ms: i64) {
+    pub fn crash_and_restart(&mut self, nodes: &[NodeId], down_ms: u64, jump_ms: i64) {
         // At one instant, faults come before requests. So the requests so far need an instant of their own.
         self.wait(1);
         for node in nodes {
-            self.crash_when(*node, When::At(self.now_ms), Some(down_ms.max(1)));
-            self.jump(*node, jump_ms);
+            self.crash_keeping_any(*node, When::At(self.now_ms), Some(down_ms.max(1)));
+            self.jump_clock(*node, jump_ms);
         }
         self.wait(down_ms.max(1));
     }
 
     /// The wall clock of a node jumps now, at most to 0 or to the latest time.
-    pub fn jump(&mut self, node: NodeId, by_ms: i64) {
+    pub fn jump_clock(&mut self, node: NodeId, by_ms: i64) {
         let used = &mut self.used[node.index()];
         let shown_ms = WALL_START_MS + self.now_ms as i64 + used.offset_ms;
         let by_ms = by_ms.clamp(-shown_ms, X::LIMITS.ahead_ms() - used.ahead_ms);
@@ -209,7 +209,7 @@ impl<'a, X: Limited> Script<'a, X> {
     }
 
     /// The wall clock of the node stops now, for this long.
-    pub fn freeze(&mut self, for_ms: u64) {
+    pub fn freeze_clock_for(&mut self, for_ms: u64) {
         self.fault(Fault::Freeze { node: self.node, span: Span::new(self.now_ms, self.now_ms + for_ms) });
     }
 

@@ -89,7 +89,7 @@ fn a_request_beyond_the_load_is_left_out_and_each_node_has_its_own_limit() {
 
 #[test]
 fn repeated_requests_end_at_the_first_limit_that_they_meet() {
-    let asked = |ask, every_ms| requests(&script(1, |script, _| script.ask_often(ask, 99, every_ms)));
+    let asked = |ask, every_ms| requests(&script(1, |script, _| script.ask_repeatedly(ask, 99, every_ms)));
     // The limits are, in this order: five requests, a load of 20, and a run of 100 ms.
     assert_eq!(asked(0, 0), [(0, 0); 5]);
     assert_eq!(asked(8, 2), [(0, 8), (2, 8), (3, 1)]);
@@ -106,7 +106,7 @@ fn the_longest_run_has_time_for_its_last_request() {
 fn a_restart_comes_after_the_requests_so_far_and_not_beyond_the_limit() {
     let schedule = script(1, |script, node| {
         script.loses_all = true;
-        (0..3).for_each(|_| script.restart(&[node], 4, 0));
+        (0..3).for_each(|_| script.crash_and_restart(&[node], 4, 0));
     });
     let crash = |at_ms| Fault::Crash {
         node: NodeId::new(0),
@@ -120,10 +120,10 @@ fn a_restart_comes_after_the_requests_so_far_and_not_beyond_the_limit() {
 #[test]
 fn a_wall_clock_stays_between_zero_and_the_latest_time_even_without_its_jumps_back() {
     let schedule = script(1, |script, node| {
-        script.jump(node, i64::MAX);
+        script.jump_clock(node, i64::MAX);
         script.wait(10);
-        script.jump(node, i64::MIN);
-        script.jump(node, 1);
+        script.jump_clock(node, i64::MIN);
+        script.jump_clock(node, 1);
         assert_eq!(script.behind_ms(), WALL_START_MS + 1_010);
     });
     let node = NodeId::new(0);
@@ -137,4 +137,23 @@ fn a_wall_clock_stays_between_zero_and_the_latest_time_even_without_its_jumps_ba
 fn the_extreme_scenarios_get_the_same_limits() {
     let allowed = Weights::LIMITS.allowed::<Weights>();
     assert_eq!((allowed.run_ms, allowed.pause_ms), (100, 0));
+}
+
+#[test]
+fn the_released_names_of_the_verbs_write_the_same_schedule() {
+    let released = script(2, |script, node| {
+        script.ask_often(1, 2, 3);
+        script.crash_when(node, When::BeforeSync(1), None);
+        script.restart(&[node], 4, -5);
+        script.jump(node, 6);
+        script.freeze(7);
+    });
+    let current = script(2, |script, node| {
+        script.ask_repeatedly(1, 2, 3);
+        script.crash_keeping_any(node, When::BeforeSync(1), None);
+        script.crash_and_restart(&[node], 4, -5);
+        script.jump_clock(node, 6);
+        script.freeze_clock_for(7);
+    });
+    assert_eq!(format!("{released:?}"), format!("{current:?}"));
 }

@@ -93,13 +93,13 @@ pub fn end_of_reserved_time(draw: &mut Draw) -> Schedule {
             script.wait(later_ms);
         } else {
             script.wait(1);
-            script.jump(node, later_ms as i64 - 1);
+            script.jump_clock(node, later_ms as i64 - 1);
         }
         script.request_ids(node, count);
         Disturbance::RestartEarlier.add_to(&mut script);
         script.request_ids(node, 1);
         // The next round needs a clock that is ahead of everything that the node has reserved.
-        script.restart(&[node], MIN_DOWN_MS, script.behind_ms() + BEYOND_ANY_RESERVATION_MS);
+        script.crash_and_restart(&[node], MIN_DOWN_MS, script.behind_ms() + BEYOND_ANY_RESERVATION_MS);
     }
     script.finish(ONE_ID)
 }
@@ -130,7 +130,7 @@ pub fn special_times(draw: &mut Draw, disturbance: Disturbance) -> Schedule {
     let mut script = Script::new(&mut draw.random, start.nodes);
     for node in script.nodes() {
         // A wall clock starts at `WALL_START_MS`, so this sets it to the special time, or just before it.
-        script.jump(node, special_ms - WALL_START_MS - start.early_ms);
+        script.jump_clock(node, special_ms - WALL_START_MS - start.early_ms);
         script.fault(at(0).freeze_clock_for(node, MAX_RUN_MS));
     }
     let node = script.node;
@@ -140,7 +140,7 @@ pub fn special_times(draw: &mut Draw, disturbance: Disturbance) -> Schedule {
     // The clock visits the next two milliseconds, and returns through times that the node has already used.
     for step_ms in [0, 1, 1, -1, -1, 0] {
         disturbance.add_to(&mut script);
-        script.jump(node, step_ms);
+        script.jump_clock(node, step_ms);
         let count = script.random.weighted(&[(2, 1), (1, 3)]);
         script.request_ids_from_each(&script.nodes(), count);
     }
@@ -153,12 +153,12 @@ pub fn huge_jumps_back(draw: &mut Draw) -> Schedule {
     let nodes = 1;
     let mut script = Script::new(&mut draw.random, nodes);
     let node = script.node;
-    script.jump(node, MAX_JUMP_MS);
+    script.jump_clock(node, MAX_JUMP_MS);
     for by_ms in [1 << 31, 3 << 30, 1 << 32, 1 << 41] {
         let extra_ms = script.random.pick(&[0, 1, 2, 1_000]);
         script.request_ids(node, 2);
         script.wait(1);
-        script.jump(node, -by_ms - extra_ms);
+        script.jump_clock(node, -by_ms - extra_ms);
     }
     script.finish(ONE_ID)
 }

@@ -13,7 +13,7 @@ const TWO_NODES: usize = 2;
 pub fn max_requests(draw: &mut Draw) -> Schedule {
     let mut script = Script::new(&mut draw.random, TWO_NODES);
     let every_ms = 0;
-    script.ask_often(ONE_ID, MAX_REQUESTS - 1, every_ms);
+    script.ask_repeatedly(ONE_ID, MAX_REQUESTS - 1, every_ms);
     finish_with_peers(script)
 }
 

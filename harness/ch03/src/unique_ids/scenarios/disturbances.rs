@@ -50,7 +50,7 @@ impl Disturbance {
             Self::ManyRequests => {
                 let times = script.random.pick(&[2, 3, 5, 17, 70]);
                 let every_ms = script.random.weighted(&[(2, 0), (1, 1)]);
-                script.ask_often(ONE_ID, times, every_ms);
+                script.ask_repeatedly(ONE_ID, times, every_ms);
             }
             Self::Tick => script.wait(1),
             Self::Idle => {
@@ -62,7 +62,7 @@ impl Disturbance {
             Self::SwitchNode => script.node = script.random.pick(&nodes),
             Self::OthersCrash => {
                 for other in script.others() {
-                    script.crash_when(other, When::At(script.now_ms()), None);
+                    script.crash_keeping_any(other, When::At(script.now_ms()), None);
                 }
             }
             Self::ClockBack | Self::ClockAhead => {
@@ -70,11 +70,11 @@ impl Disturbance {
                 let ahead_ms = any_jump_ahead_ms(script);
                 let by_ms = if self == Self::ClockBack { any_jump_back_ms(script) } else { ahead_ms };
                 script.wait(1);
-                script.jump(script.node, by_ms);
+                script.jump_clock(script.node, by_ms);
             }
             Self::ClockStops => {
                 let for_ms = script.random.pick(&[2, 10, 100, MAX_RUN_MS]);
-                script.freeze(for_ms);
+                script.freeze_clock_for(for_ms);
             }
             Self::Restart | Self::RestartEarlier => {
                 let down_ms = script.random.weighted(&[(3, 1), (1, 2), (1, 20), (1, 150)]);
@@ -82,7 +82,7 @@ impl Disturbance {
                 let jump_ms = if self == Self::RestartEarlier { any_jump_back_ms(script) - down_ms as i64 } else { 0 };
                 let all_restart = nodes.len() <= 5 && script.random.random_bool(0.2);
                 let restarting = if all_restart { nodes } else { vec![script.node] };
-                script.restart(&restarting, down_ms, jump_ms);
+                script.crash_and_restart(&restarting, down_ms, jump_ms);
             }
             Self::CrashInHandler => consecutive_crashes_in_handlers(script),
         }
@@ -123,5 +123,5 @@ pub fn crash_in_handler(script: &mut Script<'_>, nth: u32) {
     let points = [(3, When::BeforeSync(nth)), (2, When::AfterSync(nth)), (1, between_writes), (1, at_another_effect)];
     let when = script.random.weighted(&points);
     let down_ms = script.random.pick(&[0, 1]);
-    script.crash_when(script.node, when, Some(down_ms));
+    script.crash_keeping_any(script.node, when, Some(down_ms));
 }

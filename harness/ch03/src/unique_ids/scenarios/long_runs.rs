@@ -49,8 +49,8 @@ pub fn many_boots(draw: &mut Draw) -> Schedule {
         // A crash loses either all unsynced writes or a random part of them.
         script.loses_all = case != Case::GrowingRequests;
         if case != Case::CorrectClock {
-            script.jump(node, MAX_JUMP_MS);
-            script.freeze(MAX_RUN_MS);
+            script.jump_clock(node, MAX_JUMP_MS);
+            script.freeze_clock_for(MAX_RUN_MS);
         }
         for incarnation in 1..MAX_CRASHES {
             script.request_ids(node, if case == Case::GrowingRequests { incarnation } else { 1 });
@@ -62,7 +62,7 @@ pub fn many_boots(draw: &mut Draw) -> Schedule {
 
 /// A node gets as many requests as it may, over the longest run. Finds reservations that are not renewed.
 pub fn steady_requests(draw: &mut Draw) -> Schedule {
-    long_run(draw, TWO_NODES, |script, _| script.ask_often(ONE_ID, MAX_REQUESTS - 1, STEADY_INTERVAL_MS))
+    long_run(draw, TWO_NODES, |script, _| script.ask_repeatedly(ONE_ID, MAX_REQUESTS - 1, STEADY_INTERVAL_MS))
 }
 
 /// A node is asked for as many ids as it may, at once. Finds counters that overflow into the ids of the next boot.
@@ -75,8 +75,8 @@ pub fn all_ids_at_once(draw: &mut Draw) -> Schedule {
 pub fn frozen_clock(draw: &mut Draw) -> Schedule {
     long_run(draw, TWO_NODES, |script, _| {
         let every_ms = 1;
-        script.freeze(MAX_RUN_MS);
-        script.ask_often(ONE_ID, MAX_REQUESTS - 1, every_ms);
+        script.freeze_clock_for(MAX_RUN_MS);
+        script.ask_repeatedly(ONE_ID, MAX_REQUESTS - 1, every_ms);
     })
 }
 
@@ -109,7 +109,7 @@ pub fn crash_in_a_rare_request(draw: &mut Draw) -> Schedule {
     long_run(draw, TWO_NODES, |script, node| {
         script.crash_keeping(node, when, RESTART_AT_ONCE, keep);
         let request = Generate { count: MAX_IDS / MAX_REQUESTS };
-        script.ask_often(request, MAX_REQUESTS - 1, STEADY_INTERVAL_MS);
+        script.ask_repeatedly(request, MAX_REQUESTS - 1, STEADY_INTERVAL_MS);
     })
 }
 
@@ -135,12 +135,12 @@ pub fn carries(draw: &mut Draw) -> Schedule {
             let ahead_ms = step * advance.clock_step_ms;
             script.request_ids(node, 1);
             script.wait(1);
-            script.jump(node, ahead_ms);
+            script.jump_clock(node, ahead_ms);
             script.crash_keeping(node, When::Halfway(script.now_ms()), Some(DOWN_MS), Keep::First(1));
             script.request_ids(node, advance.ids_per_step);
             script.wait(1);
             // The clock is back before the node is, so the node has only its disk to go by.
-            script.jump(node, -ahead_ms);
+            script.jump_clock(node, -ahead_ms);
             script.wait(DOWN_MS);
         }
     })

@@ -141,7 +141,7 @@ fn skew_clocks(script: &mut Script<'_>) {
     for node in script.nodes() {
         let skew_ms = script.random.random_range(-2..=2);
         let ppm = script.random.weighted(&[(2, 0), (1, -ONE_PERCENT_PPM), (1, ONE_PERCENT_PPM)]);
-        script.jump(node, common_offset_ms + skew_ms);
+        script.jump_clock(node, common_offset_ms + skew_ms);
         if ppm != 0 {
             script.fault(at(0).drift_clock(node, ppm));
         }

@@ -17,7 +17,7 @@ pub const ONE_ID: Generate = Generate { count: 1 };
 /// A jump of a wall clock that the script trims to the largest one that the contract allows.
 pub const MAX_JUMP_MS: i64 = i64::MAX;
 
-/// The shortest time for which [`Script::restart`] keeps a node down.
+/// The shortest time for which [`Script::crash_and_restart`] keeps a node down.
 pub const MIN_DOWN_MS: u64 = 1;
 
 /// The steps that this exercise adds to the shared [`Script`].
@@ -44,6 +44,6 @@ impl ScriptExt for Script<'_> {
 
     fn restart_quickly(&mut self, node: NodeId) {
         let jump_ms = 0;
-        self.restart(&[node], MIN_DOWN_MS, jump_ms);
+        self.crash_and_restart(&[node], MIN_DOWN_MS, jump_ms);
     }
 }

@@ -64,7 +64,8 @@ fn table() -> Vec<Check<Callers>> {
     let promise = promise::<Callers>;
     vec![
         promise(titles::SHARED_TRIPS, share_round_trips, &[TOGETHER])
-            .random("groups", runs(12), before_writes(batching::together)),
+            .random("groups", runs(12), before_writes(batching::together))
+            .scripted("failure_beside_a_batch", runs(1), batching::failure_beside_a_batch),
 
         promise(titles::WINDOW, window_holds, &[LEFT_EARLY])
             .random("one_by_one", runs(6), before_writes(batching::trickle)),

@@ -100,7 +100,8 @@ fn table() -> Table<Detection> {
             .random("in_a_row", runs(1), pauses::in_a_row)
             .random("longest_at_boot", runs(1), |draw| pauses::at_boot(draw, HALF_A_MINUTE))
             .random("any_at_boot", runs(1), |draw| pauses::at_boot(draw, ANY_LENGTH))
-            .random("ever_longer", runs(4), pauses::ever_longer),
+            .random("ever_longer", runs(4), pauses::ever_longer)
+            .scripted("then_another_crashes", runs(1), pauses::then_another_crashes),
 
         promise(AFTER_A_CRASH, every_promise, &[RETURNED, RESTARTED])
             .eventually(played::AFTER_A_RESTART, played::the_restarted_is_trusted)

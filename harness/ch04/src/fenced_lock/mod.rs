@@ -172,7 +172,10 @@ fn table() -> Table<Locks> {
             .random("holder_dies", runs(3), plain::holder_dies)
             .random("late_death", runs(1), takeovers::late_death)
             .random("dead_in_the_queue", runs(3), takeovers::dead_in_the_queue)
-            .random("early_death", runs(2), takeovers::early_death),
+            .random("early_death", runs(2), takeovers::early_death)
+            .testing(HANDED_OVER)
+                // No lease expires in this run, so it must give no evidence.
+                .extreme("overtaken_renewal", 1, |draw, _| handovers::overtaken_renewal(draw)),
 
         promise(HANDED_OVER, all![handed_over, one_holder, lock_kept, tokens_grow, true_answers],
             &[PASSED_ON, RELEASED])

@@ -161,6 +161,18 @@ pub fn bad_key(draw: &mut Draw) -> Schedule {
     with_policy(policy, entries)
 }
 
+/// A batch is open when the call of the one before it fails. Finds a failure that sends the open batch too early.
+pub fn failure_beside_a_batch(draw: &mut Draw) -> Schedule {
+    let window_ms = draw.random.random_range(ROUND_TRIP_MS / 2..ROUND_TRIP_MS);
+    let failure_ms = window_ms + ROUND_TRIP_MS;
+    let entries = vec![
+        AtMs(0).read_key(1),
+        Entry::Down { from_ms: 0, to_ms: failure_ms },
+        AtMs(failure_ms - window_ms / 2).read_key(2),
+    ];
+    with_policy(Policy { window_ms, max_batch: 2, ..roomy_policy(draw) }, entries)
+}
+
 /// A few reads, and a limit for batches that they never reach. Finds a reader that truncates the limit.
 pub fn huge_limit(draw: &mut Draw) -> Schedule {
     with_policy(Policy { max_batch: HUGE, ..roomy_policy(draw) }, vec![AtMs(0).read_keys(1..=5)])

@@ -54,6 +54,12 @@ pub fn long(draw: &mut Draw) -> Schedule {
     Schedule { setup, entries: faults.into_iter().map(Into::into).collect() }
 }
 
+/// A node is paused, and later another one crashes. This finds a node that suspects nobody once it has been paused.
+pub fn then_another_crashes(draw: &mut Draw) -> Schedule {
+    let parts = [episode(&[Pause], MainNode, PAST_FIRST_TIMEOUT), crash_then_wait(OtherNode, TIME_TO_SETTLE)];
+    Recipe { nodes: 3..=3, pace: OneAtATime, parts: &parts }.generate(draw)
+}
+
 /// A long pause after pauses, restarts and partitions. This finds state from earlier faults that delays the end of a
 /// suspicion.
 pub fn among_faults(draw: &mut Draw) -> Schedule {

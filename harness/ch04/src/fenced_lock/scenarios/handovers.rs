@@ -164,3 +164,26 @@ pub fn to_and_fro(draw: &mut Draw) -> Schedule {
     }
     Setup { clients: 2, heal_ms: end_ms, end_ms }.schedule(entries).with_latency_ms(MAX_LATENCY_MS)
 }
+
+/// A release overtakes the holder's last messages, and another client asks just afterwards. Each hold is a little longer
+/// than the one before, so that some release follows a renewal closely. This finds a service for which a renewal makes
+/// its sender the holder again.
+pub fn overtaken_renewal(_: &mut Draw) -> Schedule {
+    const TURNS: u64 = 10;
+    const TURN_MS: u64 = 2_500;
+    // Longer than the 500 ms that a handover may take, so each client has the lock before its release is due.
+    const MIN_HOLD_MS: u64 = 600;
+    const STEP_MS: u64 = HARMLESS_DELAY_MS - MAX_ROUND_TRIP_MS;
+    let mut entries = Vec::new();
+    for turn in 0..TURNS {
+        let from_ms = TIME_TO_GRANT_MS + turn * TURN_MS;
+        let release_ms = from_ms + MIN_HOLD_MS + turn * STEP_MS;
+        let slow_ms = release_ms - HARMLESS_DELAY_MS;
+        let next_ms = release_ms + HARMLESS_DELAY_MS + MAX_ROUND_TRIP_MS;
+        entries.push(hold(client(1), from_ms..release_ms));
+        entries.push(fault(at(slow_ms).delay_link_for(client(1), service(), HARMLESS_DELAY_MS, HARMLESS_DELAY_MS)));
+        entries.push(hold(client(2), next_ms..next_ms + MIN_HOLD_MS));
+    }
+    let end_ms = TIME_TO_GRANT_MS + TURNS * TURN_MS;
+    Setup { clients: 2, heal_ms: end_ms, end_ms }.schedule(entries)
+}

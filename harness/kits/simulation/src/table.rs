@@ -15,7 +15,7 @@ use harness::processes::{Allow, Clients, History, Menu, Playground, Run, Schedul
 use sim::{NodeId, Seed};
 
 use crate::rules::{self, LINEARIZABLE, Safety};
-use crate::scenarios::{self, Draft, Ending, MAX_FAULT_MS, echoes, majorities, rounds, small};
+use crate::scenarios::{self, Draft, Ending, MAX_FAULT_MS, echoes, majorities, minorities, rounds, small};
 use crate::system::{Expectation, Mode, Own, System, current};
 use crate::workload::{Ask, LIVENESS, SAFETY};
 
@@ -107,9 +107,13 @@ fn with_runs(check: Check, system: &System, count: u64, ending: Ending) -> Check
         ("echoes", has_delays, 60, echoes::near),
     ];
     // These come last, because their stories are long.
-    let long: [Row; 4] = [
+    let long: [Row; 8] = [
+        ("brief_minorities", has_minorities, 50, minorities::brief),
+        ("majority_restarts", has_minorities && system.faults.crashes, 150, majorities::with_restarts),
+        ("long_minority", has_minorities, 24, minorities::long),
         ("long_partition", has_partitions, 10, scenarios::long_partition),
         ("far_echoes", has_delays, 16, echoes::far),
+        ("many_requests", true, 2, scenarios::many_requests),
         ("many_rounds", true, 2, rounds::many),
         ("many_majorities", has_minorities, 2, majorities::many),
     ];

@@ -10,7 +10,7 @@ use super::Draft;
 use super::rounds::{IN_PROGRESS_MS, crash_in_handlers};
 
 /// The time for one request: two round trips, and a little more.
-const TURN_MS: u64 = 50;
+pub(super) const TURN_MS: u64 = 50;
 
 /// The turns of a usual run, and of one that lets logs grow until they are compacted.
 const TURNS: u64 = 20;
@@ -36,6 +36,21 @@ pub(crate) fn few(draft: &mut Draft) {
         }
         if draft.random().random_bool(interruption_probability) {
             interrupt(draft, last, from_ms);
+        }
+    }
+}
+
+/// A few turns. Each request is interrupted, or its node restarts when it is over. This finds a node that counts itself
+/// into a majority with something that it has not synced.
+pub(crate) fn with_restarts(draft: &mut Draft) {
+    const INTERRUPTION_PROBABILITY: f64 = 0.4;
+    for from_ms in (1..=TURNS).map(|turn| turn * TURN_MS) {
+        let node = draft.cluster.any_node();
+        turn(draft, node, from_ms);
+        if draft.random().random_bool(INTERRUPTION_PROBABILITY) {
+            interrupt(draft, node, from_ms);
+        } else if draft.system.may_restart(node) {
+            restart_before(draft, node, from_ms + TURN_MS);
         }
     }
 }
@@ -72,6 +87,11 @@ fn interrupt(draft: &mut Draft, node: NodeId, from_ms: u64) {
     let until_ms = from_ms + TURN_MS;
     draft.at_ms(at_ms).isolate_for(node, until_ms - at_ms);
     if draft.system.may_restart(node) && draft.random().random_bool(0.7) {
-        draft.at_ms(until_ms - 2).crash_for(node, 1);
+        restart_before(draft, node, until_ms);
     }
+}
+
+/// The node crashes, and is up again just before this time.
+fn restart_before(draft: &mut Draft, node: NodeId, until_ms: u64) {
+    draft.at_ms(until_ms - 2).crash_for(node, 1);
 }

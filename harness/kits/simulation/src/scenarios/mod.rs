@@ -3,12 +3,14 @@
 //! - `draft`: a schedule that is being drawn.
 //! - `rounds`: faults that hit requests in progress.
 //! - `majorities`: each request reaches another bare majority.
+//! - `minorities`: a minority is cut off during its requests.
 //! - `echoes`: old replies arrive in place of new ones.
 //! - `small`: the clusters that are searched.
 
 mod draft;
 pub(crate) mod echoes;
 pub(crate) mod majorities;
+pub(crate) mod minorities;
 pub(crate) mod rounds;
 pub(crate) mod small;
 
@@ -38,6 +40,22 @@ pub(crate) fn no_faults(draft: &mut Draft) {
     draft.lasts_until_ms(until_ms);
 }
 
+/// A thousand requests, one after another and without faults. This finds counters of a byte. Faults would leave requests
+/// open, and such a long history would then be too hard for the checker of linearizability.
+pub(crate) fn many_requests(draft: &mut Draft) {
+    const REQUESTS: u64 = 1_000;
+    for turn in 1..=REQUESTS {
+        let node = draft.cluster.any_node();
+        draft.request(node, turn * majorities::TURN_MS);
+    }
+    draft.lasts_until_ms((REQUESTS + 1) * majorities::TURN_MS);
+}
+
+/// The faults in those rows of a table that the system allows.
+fn allowed<T: Copy>(table: &[(bool, &[T])]) -> Vec<T> {
+    table.iter().filter(|(is_allowed, _)| *is_allowed).flat_map(|(_, faults)| *faults).copied().collect()
+}
+
 /// Requests at any times, and a few faults of a few kinds.
 pub(crate) fn any_faults(draft: &mut Draft) {
     let system = draft.system.clone();
@@ -52,8 +70,7 @@ pub(crate) fn any_faults(draft: &mut Draft) {
         (faults.pauses, &[Kind::Pause]),
         (faults.wrong_clocks, &[Kind::Clock, Kind::Drift]),
     ];
-    let kinds =
-        Vec::from_iter(kinds.iter().filter(|(is_allowed, _)| *is_allowed).flat_map(|(_, kinds)| *kinds).copied());
+    let kinds = allowed(&kinds);
     if !kinds.is_empty() {
         let swarm = Swarm { mortal: system.crashing_nodes(), ..Swarm::of(system.size(), &kinds, until_ms) };
         let faults = swarm.draw(draft.random());

@@ -12,7 +12,7 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use sim::{NodeId, Pick};
 
-use super::Draft;
+use super::{Draft, allowed};
 
 /// The rounds of a usual run, and of one that lets counters and logs grow.
 const ROUNDS: u64 = 6;
@@ -106,8 +106,7 @@ fn some_blows(draft: &mut Draft) -> Vec<Blow> {
         (faults.crashes, &[Restart, Restart, Outage, RestartOfAll]),
         (faults.pauses, &[Pause]),
     ];
-    let mut blows =
-        Vec::from_iter(all.iter().filter(|(is_allowed, _)| *is_allowed).flat_map(|(_, blows)| *blows).copied());
+    let mut blows = allowed(&all);
     blows.shuffle(draft.random());
     blows.truncate(draft.random().random_range(1..=3));
     blows

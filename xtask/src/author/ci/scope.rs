@@ -158,8 +158,23 @@ pub(super) fn changes(root: &Path, since: Option<&str>) -> Result<(String, Vec<S
     let base = git.text(&["merge-base", "--end-of-options", &other, "HEAD"]).map_err(failed)?;
     let changed = git.text(&["diff", "--name-only", "--no-renames", "-z", &base, "--"]).map_err(failed)?;
     let new = git.text(&["ls-files", "--others", "--exclude-standard", "-z"]).map_err(failed)?;
-    let paths = changed.split('\0').chain(new.split('\0')).filter(|path| !path.is_empty()).map(str::to_owned);
-    Ok((base.chars().take(8).collect(), paths.collect()))
+    let paths = changed.split('\0').chain(new.split('\0')).filter(|path| !path.is_empty());
+    let counts = |path: &&str| {
+        let versions =
+            || git.text(&["show", &format!("{base}:{path}")]).ok().zip(fs::read_to_string(root.join(path)).ok());
+        *path != "Cargo.lock" || !versions().is_some_and(|(old, new)| only_adds_or_removes_packages(&old, &new))
+    };
+    Ok((base.chars().take(8).collect(), paths.filter(counts).map(str::to_owned).collect()))
+}
+
+/// Whether one of two lock files has all packages of the other unchanged, as when a learner has made or deleted a project.
+/// Then the crates that both have are built as before.
+fn only_adds_or_removes_packages(old: &str, new: &str) -> bool {
+    let packages = |text: &str| {
+        BTreeSet::from_iter(text.replace('\r', "").split("[[package]]").map(|package| package.trim().to_owned()))
+    };
+    let [old, new] = [old, new].map(packages);
+    old.is_subset(&new) || new.is_subset(&old)
 }
 
 /// The exercises whose proof this file can change; `None` if it may change anything.
@@ -173,6 +188,8 @@ fn reach(course: &Course, path: &str) -> Option<Vec<String>> {
     match path.split('/').collect::<Vec<_>>()[..] {
         // Quick tests read these.
         ["docs", ..] | ["lessons", "src" | "problems", ..] | ["solutions", "paper", ..] => Some(Vec::new()),
+        // A learner's own.
+        ["projects", ..] => Some(Vec::new()),
         ["lessons", "plays", file] => one(file.strip_suffix(".toml")?),
         ["lessons", "plays", "recorded", id, _] => one(id),
         [page] if page.ends_with(".md") => Some(Vec::new()),
@@ -235,7 +252,7 @@ mod tests {
         assert_eq!(reached("lessons/plays/saga.toml").as_deref(), Some("saga"));
         assert_eq!(reached("lessons/plays/recorded/flaky_rpc/a_run.json").as_deref(), Some("flaky_rpc"));
         assert!(reached("harness/ch09/src/saga/rules/mod.rs").unwrap().starts_with("two_phase_commit saga "));
-        for path in ["README.md", "docs/run.md", "lessons/src/ch09/saga.md"] {
+        for path in ["README.md", "docs/run.md", "lessons/src/ch09/saga.md", "projects/mine/src/lib.rs"] {
             assert_eq!(reached(path).as_deref(), Some(""), "{path}");
         }
         let unknown = ["Cargo.lock", "harness/src/lib.rs", "harness/engine/src/x.rs", "lessons/builder/src/lib.rs"];
@@ -270,7 +287,19 @@ mod tests {
         };
         scratch.write("xtask/tests/command/one.rs", "raft");
         scratch.write("xtask/tests/released/exercises.txt", "saga");
+        let lock = |packages: &[&str]| {
+            scratch.write(
+                "Cargo.lock",
+                Vec::from_iter(packages.iter().map(|it| format!("[[package]]\n{it}\n"))).join("\n"),
+            );
+        };
+        lock(&["rand 1", "sim"]);
         ["init", "add .", "commit -m one", "tag one"].into_iter().for_each(|line| drop(git(line)));
+        assert_eq!(narrowed(None).unwrap(), (None, false));
+
+        lock(&["rand 2", "sim"]);
+        assert_eq!(narrowed(None).unwrap(), (Some(String::new()), true), "everything");
+        lock(&["my_project", "rand 1", "sim"]);
         assert_eq!(narrowed(None).unwrap(), (None, false));
 
         scratch.write("solutions/a/src/saga.rs", "");

@@ -133,7 +133,7 @@ impl<'a> StoreBuilder<'a> {
     }
 
     /// One group loses whichever node leads it: each of its nodes in turn is cut off. Returns when that is over.
-    fn lose_each_node(&mut self, from_ms: u64) -> u64 {
+    fn fail_each_node(&mut self, from_ms: u64) -> u64 {
         let mut now_ms = from_ms;
         for node in LAYOUT.members(self.cluster.random.random_range(0..LAYOUT.groups)) {
             // Long enough for most logs to elect another leader.
@@ -202,7 +202,7 @@ pub fn a_large_shard_moves(draw: &mut Draw) -> Schedule {
 pub fn lost_leaders(draw: &mut Draw) -> Schedule {
     let mut store = StoreBuilder::new(draw);
     let from_ms = ELECTED_MS + store.cluster.random.random_range(0..300);
-    let over_ms = store.lose_each_node(from_ms);
+    let over_ms = store.fail_each_node(from_ms);
     store.keep_busy(Traffic { transactions: 30, period_ms: ELECTED_MS..over_ms });
     store.end_faults_at_ms(over_ms)
 }

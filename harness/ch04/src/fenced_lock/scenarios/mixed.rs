@@ -279,7 +279,7 @@ impl LockRun {
             ServerCrashAnywhere => random_restart(server, random_crash_point(draw, self.until_ms), for_ms, draw),
             ServerCrash => random_restart(server, When::At(from_ms), for_ms, draw),
             ClientCrashAnywhere | ClientCrash if node == client(1) => {
-                self.stall_first_client(from_ms, until_ms - from_ms)
+                self.pause_or_isolate_first_client(from_ms, until_ms - from_ms)
             }
             ClientCrashAnywhere => random_restart(node, random_crash_point(draw, self.until_ms), for_ms, draw),
             ClientCrash => random_restart(node, When::At(from_ms), 10, draw),
@@ -290,7 +290,7 @@ impl LockRun {
 
     /// In place of crashes, the first client gets one pause and then partitions. The rules can tell when a paused
     /// client handles a request only if it is paused once and never crashes.
-    fn stall_first_client(&mut self, from_ms: u64, for_ms: u64) -> Entries {
+    fn pause_or_isolate_first_client(&mut self, from_ms: u64, for_ms: u64) -> Entries {
         if self.was_first_client_paused {
             return fault(at(from_ms).isolate_for(client(1), for_ms));
         }

@@ -50,7 +50,7 @@ pub fn acknowledgement(draw: &mut Draw, twists: &[Twist]) -> Schedule {
     let mut steps = Steps::new(draw, 5, step_ms);
     let [coordinator, victim, helper, fourth, fifth] = steps.cluster.roles();
     if has_stopped_clocks {
-        steps.stop_wall_clocks();
+        steps.freeze_clocks();
     }
     begin_round(&mut steps, twist);
     let recovery_steps =
@@ -67,11 +67,11 @@ pub fn acknowledgement(draw: &mut Draw, twists: &[Twist]) -> Schedule {
         // The end of the previous delay on this link would also end one that begins at the same time.
         steps.cluster.timeline.at_ms(steps.now_ms + 1).delay_link_for(victim, coordinator, 3 * step_ms, step_ms);
     }
-    steps.wait().partition_for_steps(&[coordinator], recovery_steps).lose_disk(victim).wait();
+    steps.wait().partition_for_steps(&[coordinator], recovery_steps).lose_disk_briefly(victim).wait();
     match twist {
-        Twist::HelperLosesDisk => _ = steps.lose_disk(helper).wait(),
-        Twist::HelperRestarts => _ = steps.restart(helper).wait(),
-        Twist::HelperIsRecovering => _ = steps.lose_disk(helper),
+        Twist::HelperLosesDisk => _ = steps.lose_disk_briefly(helper).wait(),
+        Twist::HelperRestarts => _ = steps.crash_briefly(helper).wait(),
+        Twist::HelperIsRecovering => _ = steps.lose_disk_briefly(helper),
         Twist::OldRecoveryArrives => _ = steps.wait(),
         _ => {}
     }
@@ -98,7 +98,7 @@ fn begin_round(steps: &mut Steps, twist: Twist) {
         _ => 0,
     };
     for _ in 0..earlier_losses {
-        steps.lose_disk(victim).wait();
+        steps.lose_disk_briefly(victim).wait();
     }
     if earlier_losses > 0 {
         steps.now().jump_clock(victim, BACK_MS);
@@ -106,7 +106,7 @@ fn begin_round(steps: &mut Steps, twist: Twist) {
     if twist == Twist::OldRecoveryArrives {
         let step_ms = steps.step_ms;
         steps.now().delay_link_for(victim, others[0], (rounds + 3) * step_ms, step_ms);
-        steps.lose_disk(victim).wait();
+        steps.lose_disk_briefly(victim).wait();
     }
     if twist == Twist::WriteBack {
         // The victim's own write reaches only the coordinator, until the victim loses its disk.
@@ -129,10 +129,10 @@ pub fn answer_to_a_recovery(draw: &mut Draw) -> Schedule {
     let [coordinator, victim, helper, fourth, fifth] = steps.cluster.roles();
     begin_round(&mut steps, Twist::Plain);
     steps.partition_for_steps(&[coordinator, victim], 1).wait();
-    steps.partition_for_steps(&[coordinator], rounds + 1).lose_disk(victim).pass_rounds(victim, rounds);
+    steps.partition_for_steps(&[coordinator], rounds + 1).lose_disk_briefly(victim).pass_rounds(victim, rounds);
     steps.partition_for_steps(&[victim, helper], 1).wait();
     steps.now().block_for(&[coordinator], &[fourth, fifth], step_ms);
-    steps.partition_for_steps(&[victim], 1).lose_disk(helper).wait();
+    steps.partition_for_steps(&[victim], 1).lose_disk_briefly(helper).wait();
     steps.partition_for_steps(&[coordinator, helper], 2).wait().read(victim).wait();
     steps.end()
 }

@@ -23,15 +23,15 @@ pub fn old_answers(draw: &mut Draw, disk: Disk) -> Schedule {
     let size = cases.next(&[3, 5]);
     let mut steps = Steps::new(draw, size, step_ms);
     let [victim, writer] = steps.cluster.roles();
-    steps.stop_wall_clocks();
+    steps.freeze_clocks();
     if has_lost_one_before {
-        steps.lose_disk(victim).wait();
+        steps.lose_disk_briefly(victim).wait();
     }
     // A recovery may use up some numbers of rounds. With several reads, one still has the number of the later read.
     steps.delay_incoming_by_steps(victim, 3).read(victim).read(victim).read(victim).read(victim).wait();
     match disk {
-        Disk::Lost => steps.lose_disk(victim).wait(),
-        Disk::Kept => steps.restart(victim).wait(),
+        Disk::Lost => steps.lose_disk_briefly(victim).wait(),
+        Disk::Kept => steps.crash_briefly(victim).wait(),
     };
     steps.partition_for_steps(&[victim], 2).write(writer).wait().read(victim).wait();
     steps.end()
@@ -46,11 +46,11 @@ pub fn old_recovery(draw: &mut Draw) -> Schedule {
     let mut steps = Steps::new(draw, size, step_ms);
     let [victim] = steps.cluster.roles();
     let (majority, behind) = steps.cluster.majority_with(victim);
-    steps.stop_wall_clocks();
+    steps.freeze_clocks();
     // The node recovers in the second step, when it asks again.
-    steps.lose_disk(victim).delay_incoming_by_steps(victim, 3).wait().wait();
+    steps.lose_disk_briefly(victim).delay_incoming_by_steps(victim, 3).wait().wait();
     steps.partition_for_steps(&behind, 1).write(majority[1]).wait();
-    steps.partition_for_steps(&majority[1..], 2).lose_disk(victim).wait().read(victim).wait();
+    steps.partition_for_steps(&majority[1..], 2).lose_disk_briefly(victim).wait().read(victim).wait();
     steps.end()
 }
 
@@ -61,15 +61,15 @@ pub fn forgotten_write(draw: &mut Draw) -> Schedule {
     let mut steps = Steps::new(draw, 5, step_ms);
     let [writer, witness] = steps.cluster.roles();
     let rounds = steps.cluster.random.weighted(&[(4, 1), (1, 2)]);
-    steps.stop_wall_clocks();
+    steps.freeze_clocks();
     if steps.cluster.random.random_bool(0.5) {
-        steps.lose_disk(writer).wait();
+        steps.lose_disk_briefly(writer).wait();
     }
     // The first round trips of the write reach all nodes. The next one reaches only the witness.
     steps.write(writer).pass_rounds(writer, rounds);
     steps.partition_for_steps(&[writer, witness], 1).wait();
     // While the witness is cut off, the writer recovers in one step, and writes in the next.
-    steps.partition_for_steps(&[witness], 2).lose_disk(writer).wait().write(writer).wait();
+    steps.partition_for_steps(&[witness], 2).lose_disk_briefly(writer).wait().write(writer).wait();
     for _ in 0..3 {
         steps.read_in_a_majority(witness).read_in_a_majority(writer);
     }
@@ -90,7 +90,7 @@ pub fn interrupted_recoveries(draw: &mut Draw) -> Schedule {
     if is_for_a_recovery {
         steps
             .partition_for_steps(&[absent], 1)
-            .lose_disk(third)
+            .lose_disk_briefly(third)
             .wait()
             .partition_for_steps(&[witness, absent], 1)
             .read(third)
@@ -104,8 +104,8 @@ pub fn interrupted_recoveries(draw: &mut Draw) -> Schedule {
 /// Takes `2 * rounds + 3` steps. One node is absent from the first two attempts, so that they need the witness.
 pub(super) fn recover_at_the_third_attempt(steps: &mut Steps, [victim, witness, absent]: [NodeId; 3], rounds: u64) {
     for _ in 0..2 {
-        steps.partition_for_steps(&[absent], rounds + 1).lose_disk(victim).pass_rounds(victim, rounds);
+        steps.partition_for_steps(&[absent], rounds + 1).lose_disk_briefly(victim).pass_rounds(victim, rounds);
         steps.partition_for_steps(&[victim, witness], 1).wait();
     }
-    steps.partition_for_steps(&[witness], 1).lose_disk(victim).wait();
+    steps.partition_for_steps(&[witness], 1).lose_disk_briefly(victim).wait();
 }

@@ -51,8 +51,8 @@ pub fn moving_partitions(draw: &mut Draw, sizes: &[usize], disks: &[Disk]) -> Sc
             steps.partition_for_steps(&side[..1], 1);
         }
         match steps.cluster.random.pick(disks) {
-            Disk::Lost => steps.lose_disk(victim).wait(),
-            Disk::Kept => steps.restart(victim).restart(writer),
+            Disk::Lost => steps.lose_disk_briefly(victim).wait(),
+            Disk::Kept => steps.crash_briefly(victim).crash_briefly(writer),
         };
         let [first, second] = steps.cluster.roles();
         steps.read_in_a_majority(first).read_in_a_majority(second);
@@ -66,7 +66,7 @@ pub fn concurrent_writes(draw: &mut Draw) -> Schedule {
     let mut steps = Steps::new(draw, 5, LONG_STEP_MS);
     let [writer] = steps.cluster.roles();
     steps.now().reorder_messages_for(MAX_ROUND_TRIP_MS, LONG_STEP_MS);
-    steps.lose_disk(writer).write(writer).write(writer).wait().wait();
+    steps.lose_disk_briefly(writer).write(writer).write(writer).wait().wait();
     for reader in steps.cluster.nodes.clone() {
         steps.read_in_a_majority(reader);
     }
@@ -119,7 +119,7 @@ pub fn most_losses(draw: &mut Draw) -> Schedule {
     for _ in 0..MAX_LOST_DISKS {
         let victim = steps.cluster.any_node();
         let writer = steps.cluster.any_node();
-        steps.lose_disk(victim).read(victim).write(writer).wait();
+        steps.lose_disk_briefly(victim).read(victim).write(writer).wait();
     }
     steps.end()
 }
@@ -130,7 +130,7 @@ pub fn crowd(draw: &mut Draw) -> Schedule {
     let size = draw.case(&[3, 5]);
     let mut steps = Steps::new(draw, size, LONG_STEP_MS);
     let [victim, writer] = steps.cluster.roles();
-    steps.write(writer).wait().lose_disk(victim);
+    steps.write(writer).wait().lose_disk_briefly(victim);
     for _ in 1..MAX_REQUESTS {
         steps.read(victim);
     }
@@ -148,7 +148,7 @@ pub fn idle(draw: &mut Draw) -> Schedule {
     let mut steps = Steps::new(draw, size, SHORT_STEP_MS);
     let [victim, writer] = steps.cluster.roles();
     steps.write(writer).now_ms += LONG_STEP_MS;
-    steps.lose_disk(victim).read(victim).wait();
+    steps.lose_disk_briefly(victim).read(victim).wait();
     let mut schedule = steps.end();
     schedule.setup.extra = MIN_ROUND_TRIP_MS;
     schedule.setup.end_ms = MAX_RUN_MS;
@@ -175,7 +175,7 @@ pub const REQUESTS: Requests<Recovering> = Requests {
 fn stream(draw: &mut Draw, size: usize, turns: &[Turn]) -> Schedule {
     let mut steps = Steps::new(draw, size, MEDIUM_STEP_MS);
     let [victim] = steps.cluster.roles();
-    steps.lose_disk(victim);
+    steps.lose_disk_briefly(victim);
     for turn in turns {
         steps.now_ms = turn.at_ms;
         steps.ask(turn.node, if turn.key == 0 { Operation::Write(turn.nth as u32) } else { Operation::Read });

@@ -17,7 +17,7 @@ pub fn every_disk_in_turn(draw: &mut Draw) -> Schedule {
         steps.write(writer).wait();
     }
     for node in steps.cluster.nodes.clone() {
-        steps.lose_disk(node).wait();
+        steps.lose_disk_briefly(node).wait();
     }
     let [first, second, third] = steps.cluster.roles();
     steps.read(first).wait().write(second).wait().read(third).wait();
@@ -54,12 +54,12 @@ pub fn missed_write(draw: &mut Draw, sequels: &[Then]) -> Schedule {
     if steps.cluster.random.random_bool(0.5) {
         steps.write(behind[0]).wait();
     }
-    steps.partition_for_steps(&behind, 1).write(writer).wait().lose_disk(victim);
+    steps.partition_for_steps(&behind, 1).write(writer).wait().lose_disk_briefly(victim);
     behind.push(victim);
     match then {
         Then::CutOff(length) => steps.partition_for_steps(&behind, length).now_ms += (length - 1) * LONG_STEP_MS,
         Then::Duplicates => steps.partition_for_steps(&behind, 1).now().duplicate_messages_for(100, 4 * LONG_STEP_MS),
-        Then::RestartsEarly => _ = steps.partition_for_steps(&behind, 2).wait().restart(victim),
+        Then::RestartsEarly => _ = steps.partition_for_steps(&behind, 2).wait().crash_briefly(victim),
         Then::Recovers | Then::RestartsLate => {}
         Then::CrashesHalfway => {
             let keep = steps.cluster.random.pick(&[Keep::Nothing, Keep::First(1), Keep::First(2)]);
@@ -69,7 +69,7 @@ pub fn missed_write(draw: &mut Draw, sequels: &[Then]) -> Schedule {
     }
     steps.wait().partition_for_steps(&behind, 2);
     if matches!(then, Then::RestartsLate) {
-        steps.restart(victim);
+        steps.crash_briefly(victim);
     }
     behind.rotate_right(steps.cluster.random.random_range(0..=1));
     // In the last step all nodes are connected, so that requests can finish while messages are still duplicated.
@@ -86,7 +86,7 @@ pub fn several_disks(draw: &mut Draw) -> Schedule {
     let (majority, behind) = steps.cluster.majority_with(victim);
     steps.partition_for_steps(&behind, 1).write(majority[1]).wait();
     for node in majority.iter().chain(&behind).take(losses) {
-        steps.lose_disk(*node);
+        steps.lose_disk_briefly(*node);
     }
     if losses < majority.len() {
         steps.partition_for_steps(&majority[losses..], 2);
@@ -108,13 +108,13 @@ pub fn needed_again(draw: &mut Draw) -> Schedule {
     if let Some(&fifth) = steps.cluster.nodes.get(4) {
         steps.now().crash(fifth);
     }
-    steps.lose_disk(first);
+    steps.lose_disk_briefly(first);
     if outage_ms > 0 {
         let percent = steps.cluster.random.pick(&[70, 100]);
         steps.now().lose_messages_for(percent, outage_ms);
         steps.now_ms += outage_ms;
     }
-    steps.wait().lose_disk(second).read(second).write(second).wait();
+    steps.wait().lose_disk_briefly(second).read(second).write(second).wait();
     steps.now().crash(third);
     steps.write(first).wait().read(second).wait();
     steps.end()
@@ -126,9 +126,9 @@ pub fn power_failure(draw: &mut Draw) -> Schedule {
     let size = draw.case(&[3, 5, 4]);
     let mut steps = Steps::new(draw, size, LONG_STEP_MS);
     let [victim, writer] = steps.cluster.roles();
-    steps.write(writer).wait().lose_disk(victim).wait();
+    steps.write(writer).wait().lose_disk_briefly(victim).wait();
     for node in steps.cluster.nodes.clone() {
-        steps.restart(node);
+        steps.crash_briefly(node);
     }
     steps.read_in_a_majority(victim);
     steps.end()

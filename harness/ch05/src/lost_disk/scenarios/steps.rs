@@ -72,19 +72,19 @@ impl<'a> Steps<'a> {
         self.ask(node, Operation::Write(self.writes))
     }
 
-    pub fn lose_disk(&mut self, node: NodeId) -> &mut Self {
+    pub fn lose_disk_briefly(&mut self, node: NodeId) -> &mut Self {
         self.now().lose_disk_for(node, DOWN_MS);
         self
     }
 
     /// The node crashes, and restarts with its disk.
-    pub fn restart(&mut self, node: NodeId) -> &mut Self {
+    pub fn crash_briefly(&mut self, node: NodeId) -> &mut Self {
         self.now().crash_for(node, DOWN_MS);
         self
     }
 
     /// All wall clocks stand still for the whole run. Finds names and leases that depend on them.
-    pub fn stop_wall_clocks(&mut self) {
+    pub fn freeze_clocks(&mut self) {
         for node in &self.cluster.nodes {
             self.cluster.timeline.at_ms(0).freeze_clock_for(*node, MAX_RUN_MS);
         }

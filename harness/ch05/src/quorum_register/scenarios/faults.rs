@@ -8,7 +8,7 @@ use sim::{Fault, Pick, Random, Span};
 use crate::quorum_register::contract::MAX_PAUSE_MS;
 
 /// Messages between two groups are lost in one direction, or the first group is partitioned from all other nodes.
-pub fn random_partition(random: &mut Random, side: &[NodeId], others: &[NodeId], span: Span) -> Fault {
+pub fn partition_or_block(random: &mut Random, side: &[NodeId], others: &[NodeId], span: Span) -> Fault {
     random.weighted(&[
         (1, Fault::OneWay { from: side.to_vec(), to: others.to_vec(), span }),
         (1, Fault::OneWay { from: others.to_vec(), to: side.to_vec(), span }),
@@ -55,6 +55,6 @@ pub fn random_fault(random: &mut Random, nodes: &[NodeId], node: NodeId, within:
         Kind::Pause => vec![at(from_ms).pause_for(node, for_ms.min(MAX_PAUSE_MS))],
         Kind::OutgoingDelay => others.iter().map(|other| delay(node, *other)).collect(),
         Kind::IncomingDelay => others.iter().map(|other| delay(*other, node)).collect(),
-        Kind::Partition => vec![random_partition(random, &[node], &others, span)],
+        Kind::Partition => vec![partition_or_block(random, &[node], &others, span)],
     }
 }

@@ -12,7 +12,7 @@ use sim::swarm::Kind;
 use sim::{Fault, Pick, Random, Span, Swarm};
 
 use super::building_blocks::{CHECKED_WRITES, Numbering, Schedule, Setup, TimedRequest, cluster_size, node_ids};
-use super::faults::{random_fault, random_partition};
+use super::faults::{partition_or_block, random_fault};
 use crate::quorum_register::contract::{MAX_OUTAGE_MS, Operation, PROMPT_MS};
 
 /// No limit on the number of writes, for rules that do not check linearizability.
@@ -208,7 +208,7 @@ impl<'a> OutageRun<'a> {
             requests.push(TimedRequest { node: nodes[0], operation: Operation::Read, at_ms: STALE_READ_MS });
         }
         let is_partitioned = size.is_long() || size.is_crowded() || random.random_bool(PARTITION_PROBABILITY);
-        let mut partition = is_partitioned.then(|| random_partition(random, side, others, span));
+        let mut partition = is_partitioned.then(|| partition_or_block(random, side, others, span));
         if victim == Victim::LastWrite && size.is_long() {
             // Only the first messages of the last write get out. The other side has time for a read before the heal.
             let blocked_ms = requested_ms + 1;
@@ -240,7 +240,7 @@ impl<'a> OutageRun<'a> {
         let (majority, minority) = self.nodes.split_at(self.nodes.len() / 2 + 1);
         let from_ms = self.random.pick(&[0, first_partition_ms, outage_ms, outage_ms + self.round_trip_ms]);
         let unreachable = &majority[..self.random.random_range(1..=majority.len())];
-        self.faults.push(random_partition(self.random, minority, unreachable, Span::new(from_ms, self.setup.end_ms)));
+        self.faults.push(partition_or_block(self.random, minority, unreachable, Span::new(from_ms, self.setup.end_ms)));
         self.setup.heal_ms = self.setup.end_ms;
         // This tells the rules which nodes have deadlines, and from when on.
         self.setup.extra = Some((outage_ms, majority.to_vec()));

@@ -350,17 +350,17 @@ impl<'a> PhaseBuilder<'a> {
 
     pub fn all_down_for_ms(self, down_ms: u64) -> Self {
         let nodes = 0..self.nodes;
-        self.down(nodes, down_ms)
+        self.crash_for_and_read(nodes, down_ms)
     }
 
     /// One of the first two nodes crashes, or both.
     pub fn some_down_for_ms(self, down_ms: u64) -> Self {
         let nodes = self.random.pick(&[0..1, 1..2, 0..2]);
-        self.down(nodes, down_ms)
+        self.crash_for_and_read(nodes, down_ms)
     }
 
     /// Nodes crash. When they are back, they show what their disks have held.
-    fn down(mut self, nodes: Range<usize>, down_ms: u64) -> Self {
+    fn crash_for_and_read(mut self, nodes: Range<usize>, down_ms: u64) -> Self {
         for node in nodes {
             let keep = self.random.weighted(&[(2, Keep::Nothing), (1, Keep::First(1)), (1, Keep::FirstThenTorn(0))]);
             self.entries.push(at(self.now_ms).keeping(keep).crash_for(NodeId::new(node), down_ms));

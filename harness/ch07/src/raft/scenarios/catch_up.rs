@@ -6,7 +6,7 @@ use harness::exercise::Draw;
 use harness::processes::{Act, Aimed, Entry, Loss, Schedule, Who};
 use harness::simulation::at;
 use sim::disk::Keep;
-use sim::{Fault, NodeId, Pick, Span};
+use sim::{NodeId, Pick};
 
 use super::mixed::vary_clocks_and_network;
 use super::schedules::replication::{Network, long_conflict, narrow_links};
@@ -173,11 +173,12 @@ pub fn narrow_succession(draw: &mut Draw) -> Schedule<Consensus> {
 pub fn long_repair(draw: &mut Draw) -> Schedule<Consensus> {
     let network = draw.case(&[Network::Good, Network::Bad, Network::Bad, Network::Bad]);
     let missed = draw.random.pick(&[20, 80, 150]);
-    let span = Span::new(2_800, 4_000);
+    const BACK_MS: u64 = 2_800;
+    const REPAIR_MS: u64 = 1_200;
     let mut entries = vec![
         // The repaired log has 290 commands. The 60 that may follow the faults bring it to the contract's limit.
         clients_at(600).submit(290 - missed),
-        at(1_000).isolate_for(Who::Leader, span.from_ms - 1_000),
+        at(1_000).isolate_for(Who::Leader, BACK_MS - 1_000),
         clients_at(1_020).submit(between(draw, 1, missed)),
         at(1_040).crash_for(Who::Leader, 20),
         clients_at(1_900).submit(missed),
@@ -185,10 +186,10 @@ pub fn long_repair(draw: &mut Draw) -> Schedule<Consensus> {
         at(2_300).crash_for(Who::Leader, 40),
     ];
     if network == Network::Bad {
-        entries.push(Fault::Jittery { up_to_ms: between(draw, 40, 140), span }.into());
-        entries.push(Fault::Duplicating { percent: 100, span }.into());
+        entries.push(at(BACK_MS).reorder_messages_for(between(draw, 40, 140), REPAIR_MS));
+        entries.push(at(BACK_MS).duplicate_messages_for(100, REPAIR_MS));
     }
-    cluster_of(3).heal_at(span.until_ms, entries)
+    cluster_of(3).heal_at(BACK_MS + REPAIR_MS, entries)
 }
 
 /// A leader has no majority for a long time, and clients keep asking it. It may restart before the others are back.

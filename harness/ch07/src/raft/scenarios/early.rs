@@ -5,7 +5,6 @@
 use harness::exercise::Draw;
 use harness::processes::{Act, Aimed, Entry, Schedule, Who};
 use harness::simulation::at;
-use sim::{Fault, Span};
 
 use super::schedules::replication::{Network, slow_stray_logs, stray_logs_on};
 use super::schedules::{PERMANENT_MS, between, clients_at, cluster_of, n, shuffled};
@@ -44,10 +43,11 @@ pub fn one_never_starts(draw: &mut Draw) -> Schedule<Consensus> {
 ///
 /// It looks for a candidate that waits forever if it is not elected.
 pub fn lost_elections(draw: &mut Draw) -> Schedule<Consensus> {
-    let span = Span::new(between(draw, 700, 900), between(draw, 1_400, 1_800));
+    let from_ms = between(draw, 700, 900);
+    let until_ms = between(draw, 1_400, 1_800);
     let entries =
-        vec![at(span.from_ms).crash_for(Who::Leader, PERMANENT_MS), Fault::Lossy { percent: 100, span }.into()];
-    cluster_of(3).run_until(span.until_ms + ELECTION_MS + 700, entries)
+        vec![at(from_ms).crash_for(Who::Leader, PERMANENT_MS), at(from_ms).lose_messages_for(100, until_ms - from_ms)];
+    cluster_of(3).run_until(until_ms + ELECTION_MS + 700, entries)
 }
 
 /// Commands come only when even the slowest nodes have a leader.
@@ -78,8 +78,7 @@ pub fn split_vote(draw: &mut Draw) -> Schedule<Consensus> {
 pub fn leader_wins_again(draw: &mut Draw) -> Schedule<Consensus> {
     // A leader that sends batches needs several for 100 commands, so old entries reach a majority before a new one.
     let first_backlog = draw.case(&[1, 1, 1, 100]);
-    let mut entries =
-        vec![Fault::Jittery { up_to_ms: between(draw, 20, 40), span: Span::new(600, PERMANENT_MS) }.into()];
+    let mut entries = vec![at(600).reorder_messages_for(between(draw, 20, 40), PERMANENT_MS - 600)];
     for round in 0..3 {
         let from_ms = 700 + round * 1_200;
         entries.extend([

@@ -5,7 +5,7 @@
 
 use harness::exercise::Draw;
 use harness::processes::variety::{any_network, wrong_clocks};
-use harness::processes::{Entry, Loss, Schedule, Who};
+use harness::processes::{Loss, Schedule, Who};
 use harness::simulation::{at, message};
 use sim::disk::Keep;
 use sim::swarm::Kind;
@@ -238,9 +238,9 @@ pub fn lone_successor(draw: &mut Draw) -> Schedule<Consensus> {
         vec![partition, clients_at(ELECTION_MS).submit(1), at(lost_ms + 10).crash_for(Who::Leader, PERMANENT_MS)];
     if let Some(pause_ms) = pause_ms {
         // Overdue timers fire when a pause ends. So every node has just begun a timeout when the outage ends.
-        let span = Span::new(back_ms - pause_ms, back_ms - 300);
-        entries.extend([n(1), n(2)].map(|node| Entry::from(Fault::Pause { node, span })));
-        entries.push(Fault::Pause { node: n(3), span: Span::new(back_ms - SHORT_PAUSE_MS, back_ms - 20) }.into());
+        entries.push(at(back_ms - pause_ms).pause_for(n(1), pause_ms - 300));
+        entries.push(at(back_ms - pause_ms).pause_for(n(2), pause_ms - 300));
+        entries.push(at(back_ms - SHORT_PAUSE_MS).pause_for(n(3), SHORT_PAUSE_MS - 20));
     }
     if misses_a_term {
         entries.push(at(0).crash_for(Who::Node(n(3)), lost_ms));

@@ -9,7 +9,7 @@ use harness::simulation::{at, n};
 use rand::RngExt;
 use rand::seq::SliceRandom;
 use shared_log::LEASE_MS;
-use sim::{Fault, Span};
+use sim::Span;
 use store::{Operation, Request, RequestId};
 
 use super::super::contract::{MAX_ENTRIES, WRITE_MS};
@@ -164,8 +164,8 @@ fn leads_before_and_after_an_absence(replica: NodeId, replicas: usize) -> Entrie
     // The log appoints the replicas in turn, and waits a lease for each. Three leases are enough to get past the two
     // others.
     for span in [Span::new(0, 3 * LEASE_MS), Span::new(ABSENCE.until_ms + 20, HEAL_MS)] {
-        let side = (0..replicas).map(NodeId::new).filter(|node| *node != replica).collect();
-        entries.push(Fault::Partition { side, span }.into());
+        let side = Vec::from_iter((0..replicas).map(NodeId::new).filter(|node| *node != replica));
+        entries.push(at(span.from_ms).partition_for(&side, span.until_ms - span.from_ms));
     }
     entries
 }

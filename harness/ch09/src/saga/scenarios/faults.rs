@@ -135,7 +135,7 @@ impl AgencyBuilder {
     }
 
     /// For a while, messages to or from a node are slow. Later messages overtake them.
-    pub fn slow_node(&mut self) {
+    pub fn delay_links_of_a_node(&mut self) {
         const COORDINATOR_PROBABILITY: f64 = 0.3;
         let span = self.random_span();
         let node = self.random_node(COORDINATOR_PROBABILITY);

@@ -23,7 +23,7 @@ const FAULT_KINDS: [FaultKind; 12] = [
     (AgencyBuilder::unreachable_node, 0.2),
     (AgencyBuilder::outage, 0.3),
     (AgencyBuilder::outage, 0.1),
-    (AgencyBuilder::slow_node, 0.35),
+    (AgencyBuilder::delay_links_of_a_node, 0.35),
     (AgencyBuilder::slow_coordinator, 0.1),
     (AgencyBuilder::torn_writes, 0.15),
     (AgencyBuilder::crashes_before_syncs, 0.25),

@@ -8,7 +8,7 @@ use harness::simulation::at;
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span, When};
+use sim::{Span, When};
 
 use super::{
     DOUBLE_SPEED_PPM, ELECTION_MS, PERMANENT_MS, Schedule, between, case_per_pair, clients_at, cluster_of, fault_at,
@@ -140,9 +140,9 @@ fn lost_leader(draw: &mut Draw, after: AfterLoss) -> Schedule {
     }
     let mut end_ms = 5_500;
     // In an outage a candidate is not elected, and has to try again.
-    let mut outage_until = |until_ms| {
+    let mut outage_until = |until_ms: u64| {
         end_ms = until_ms + ELECTION_MS + 700;
-        Fault::Lossy { percent: 100, span: Span::new(1_000, until_ms) }.into()
+        at(1_000).lose_messages_for(100, until_ms - 1_000)
     };
     entries.push(match after {
         AfterLoss::ShortOutage => outage_until(between(draw, 1_400, 1_800)),

@@ -9,7 +9,6 @@ use harness::simulation::{at, message};
 use rand::RngExt;
 use sim::disk::Keep;
 use sim::swarm::Kind;
-use sim::{Fault, Span};
 
 use super::{
     ELECTION_MS, Entry, MEND_MS, NARROW_FROM_MS, PERMANENT_MS, Schedule, between, clients_at, cluster_of, fault_at,
@@ -116,16 +115,17 @@ pub fn stray_logs_on(draw: &mut Draw, network: Network) -> Schedule {
 /// It looks for the same mistakes, in nodes with long election timeouts.
 pub fn slow_stray_logs(draw: &mut Draw) -> Schedule {
     let cut_ms = ELECTION_MS + 500;
-    let span = Span::new(cut_ms + ELECTION_MS, cut_ms + ELECTION_MS + 600);
+    let disorder_from_ms = cut_ms + ELECTION_MS;
+    let disorder_ms = 600;
     let entries = vec![
         clients_at(ELECTION_MS).submit(1),
-        at(cut_ms).isolate_for(Who::Leader, span.until_ms - cut_ms),
+        at(cut_ms).isolate_for(Who::Leader, ELECTION_MS + disorder_ms),
         clients_at(cut_ms + 20).submit(between(draw, 2, 6)),
-        clients_at(span.from_ms).every_ms(20).submit(10),
-        Fault::Jittery { up_to_ms: 80, span }.into(),
-        Fault::Duplicating { percent: 50, span }.into(),
+        clients_at(disorder_from_ms).every_ms(20).submit(10),
+        at(disorder_from_ms).reorder_messages_for(80, disorder_ms),
+        at(disorder_from_ms).duplicate_messages_for(50, disorder_ms),
     ];
-    cluster_of(3).heal_at(span.until_ms + 100, entries)
+    cluster_of(3).heal_at(disorder_from_ms + disorder_ms + 100, entries)
 }
 
 /// A node that led two terms ago, with only one follower, leads again, and receives that follower's old messages. The
@@ -164,8 +164,7 @@ pub fn second_reign(draw: &mut Draw) -> Schedule {
 ///
 /// It looks for a leader that commits an entry of an old term by counting replicas (figure 8 of the Raft paper).
 pub fn leader_restarts_and_wins_again(draw: &mut Draw) -> Schedule {
-    let mut entries =
-        vec![Fault::Jittery { up_to_ms: between(draw, 20, 40), span: Span::new(600, PERMANENT_MS) }.into()];
+    let mut entries = vec![at(600).reorder_messages_for(between(draw, 20, 40), PERMANENT_MS - 600)];
     for round in 0..3 {
         let from_ms = 700 + round * 1_200;
         entries.extend([
@@ -217,8 +216,8 @@ fn leader_misses_most(draw: &mut Draw, requests: Entry) -> Schedule {
 /// It looks for a leader that keeps sending entries that a follower already has.
 pub fn narrow_links(draw: &mut Draw) -> Schedule {
     let commands = draw.case(&[150, 300]);
-    let span = Span::new(NARROW_FROM_MS, PERMANENT_MS);
-    let narrow = |number| Fault::Narrow { node: n(number), bytes_per_s: NARROW_BYTES_PER_S, span }.into();
+    let narrow =
+        |number| at(NARROW_FROM_MS).limit_bandwidth_for(n(number), NARROW_BYTES_PER_S, PERMANENT_MS - NARROW_FROM_MS);
     let entries = [clients_at(700).submit(commands), clients_at(NARROW_FROM_MS).every_ms(150).submit(8)];
     cluster_of(3).run_until(3_600, entries.into_iter().chain((1..=3).map(narrow)).collect())
 }

@@ -48,9 +48,11 @@ const MAY_SKIP_ENV: &str = "FAULTLINES_MAY_SKIP";
 pub fn test(context: &Context, args: &TestArgs) -> Result<Exit, Failure> {
     let selection = if args.all { Selection::default() } else { select_by_changes(context)? };
     let records = selection.is_whole().then(|| Records::of(&context.root, &context.scratch())).transpose()?;
-    let exit = run_scope(context, "test", &Scope::of_test(), &selection, &Journal::default())?;
+    let (exit, tally) = run_scope(context, "test", &Scope::of_test(), &selection, &Journal::default())?;
     if let Some(records) = records {
-        records.set_first_tier(exit == Exit::Ok)?;
+        // `ci --rest` must still run a test that was skipped, and code that was edited during the run.
+        let is_whole = exit == Exit::Ok && tally.skips_only(&allowed_skips());
+        records.set_first_tier(is_whole && records.is_current(context)?)?;
     }
     Ok(exit)
 }
@@ -91,9 +93,9 @@ pub fn run(context: &Context, args: &CiArgs) -> Result<Exit, Failure> {
     }
     let journal = records.journal(&scope);
     stdout::print(&records::taken_over(&journal));
-    let exit = run_scope(context, "ci", &scope, &Selection::default(), &journal)?;
+    let (exit, _) = run_scope(context, "ci", &scope, &Selection::default(), &journal)?;
     // After an edit during the run, it is not known which code has passed.
-    if exit == Exit::Ok || Records::of(&context.root, &context.scratch())? != records {
+    if exit == Exit::Ok || !records.is_current(context)? {
         records.remove_journal(&scope)?;
     }
     Ok(exit)
@@ -105,7 +107,7 @@ fn run_scope(
     scope: &Scope,
     selection: &Selection,
     journal: &Journal,
-) -> Result<Exit, Failure> {
+) -> Result<(Exit, Tally), Failure> {
     let mut steps = Steps { context, journal, begun: Vec::new(), tally: Tally::default(), left_to_later_tiers: 0 };
     let is_complete = steps.run(scope, selection)?;
     stdout::print(&format!("\n{}\n{}", times(&steps.begun, Instant::now()), steps.tally.list_of_skipped()));
@@ -119,13 +121,16 @@ fn run_scope(
         stdout::print(&format!("{count} slower tests belong to a later tier. `cargo xtask ci` runs them.\n"));
     }
     let allows_any_skip = env::var_os(NO_SKIPS_ENV).is_none_or(|value| value.is_empty());
-    let exceptions = env::var(MAY_SKIP_ENV).unwrap_or_default();
-    let allows_skips = allows_any_skip || steps.tally.skips_only(&exceptions);
+    let allows_skips = allows_any_skip || steps.tally.skips_only(&allowed_skips());
     if !allows_skips {
         stdout::print(&format!("{NO_SKIPS_ENV} is set, so a skipped test is a failure.\n"));
     }
     stdout::print(&steps.tally.last_line(command));
-    Ok(Exit::passed(steps.tally.passes(allows_skips)))
+    Ok((Exit::passed(steps.tally.passes(allows_skips)), steps.tally))
+}
+
+fn allowed_skips() -> String {
+    env::var(MAY_SKIP_ENV).unwrap_or_default()
 }
 
 /// The steps of a command that have begun, and their results.

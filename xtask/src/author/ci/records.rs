@@ -7,15 +7,16 @@ use std::process::Command;
 use std::{env, fs, io};
 
 use super::scope::Scope;
-use crate::Failure;
 use crate::author::journal::{Journal, Passed};
 use crate::course::version;
 use crate::system::files::cannot_write;
 use crate::system::git::Git;
+use crate::{Context, Failure};
 
 /// The beginnings of the variables that may change the result of a test.
-const VARIABLES: [&str; 10] = [
+const VARIABLES: [&str; 11] = [
     "FAULTLINES_",
+    "SIM_PLANS",
     "INSTA_",
     "RUSTC",
     "RUSTDOC",
@@ -49,6 +50,11 @@ impl Records {
         let matters = |name: &str| VARIABLES.iter().any(|beginning| name.starts_with(beginning));
         BTreeMap::from_iter(env::vars_os().filter(|(name, _)| name.to_str().is_some_and(matters))).hash(&mut hasher);
         Ok(Records { folder, fingerprint: hasher.finish() })
+    }
+
+    /// Whether the checkout is still as it was when these were opened.
+    pub fn is_current(&self, context: &Context) -> Result<bool, Failure> {
+        Ok(*self == Records::of(&context.root, &context.scratch())?)
     }
 
     /// Whether `cargo xtask test` has passed the whole first tier.

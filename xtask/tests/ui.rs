@@ -285,6 +285,12 @@ fn the_last_hint_offers_a_way_on_unless_there_are_no_solutions() {
     assert!(!checkout.run(&["hint", "second"]).stdout.contains("solution"));
     checkout.run(&["hint", "second"]).exits(0);
     checkout.run(&["hint", "second"]).says("solution second --anyway").says("cargo xtask syllabus term --week 2");
+    fs::create_dir_all(checkout.path("docs/syllabuses/one")).unwrap();
+    fs::write(checkout.path("docs/syllabuses/one/step-1.toml"), "exercise = [{ id = 'first' }]").unwrap();
+    checkout.run(&["syllabus", "one"]).exits(0);
+    let said = checkout.run(&["hint"]).exits(0).stdout;
+    assert!(said.contains("--take") && !said.contains("for later"), "there is no other exercise: {said}");
+    checkout.run(&["syllabus", "term"]).exits(0);
     fs::remove_dir_all(checkout.path("solutions")).unwrap();
     let said = checkout.run(&["hint", "first"]).exits(0).stdout;
     assert!(said.contains("take six") && !said.contains("solution") && !said.contains("for later"), "{said}");

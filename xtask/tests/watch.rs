@@ -252,6 +252,20 @@ stage = [{ name = "a", title = "A", hints = ["a"] }, { name = "b", title = "B", 
 }
 
 #[test]
+fn the_last_exercise_of_a_syllabus_has_its_ending_although_an_earlier_one_was_left_for_later() {
+    let files = [
+        ("docs/syllabuses/way/step-1.toml", "exercise = [{ id = 'first' }]"),
+        ("docs/syllabuses/way/step-2.toml", "exercise = [{ id = 'second' }]"),
+        ("docs/syllabuses/way/guide.toml", "early_end = 'Run it.'"),
+        ("harness/syllabus.toml", "name = 'way'\nweek = 2"),
+    ];
+    let mut session = Session::with_files("early-end", &["watch", "--no-deep"], "// passes\n", &files);
+    session.sees("second passes.");
+    session.sees("Run it.");
+    session.sees("goes on to step 1");
+}
+
+#[test]
 fn a_save_starts_another_run() {
     let mut session = Session::start("save");
     session.sees("could not be run");

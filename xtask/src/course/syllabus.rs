@@ -54,6 +54,8 @@ pub struct Guide {
     pub reading: Option<BTreeMap<String, Vec<String>>>,
     /// What a learner reads who has passed everything.
     pub end: String,
+    /// What a learner reads who has passed the last exercise, and has left earlier ones for later.
+    pub early_end: String,
 }
 
 /// The names of the syllabuses in a checkout.

@@ -66,7 +66,7 @@ pub fn give(
             Some((stage, progress.stage_to_read(stage))).filter(|(stage, earlier)| earlier.number < stage.number)
         });
         hint.extend(earlier.map(|(stage, earlier)| why_earlier(stage, earlier)));
-        let way_on = way_on(context, followed, exercise, stage);
+        let way_on = way_on(context, followed, exercise, stage, progress);
         hint += &next(context.paint, exercise, earlier.map(|(_, earlier)| earlier).or(stage), progress, again, &way_on);
     });
     (hint, progress, notes)
@@ -89,6 +89,7 @@ fn way_on(
     followed: Option<&Followed<'_>>,
     exercise: &Exercise,
     stage: Option<Staged<'_>>,
+    progress: &Progress,
 ) -> String {
     if handout::need_solutions(&context.root).is_err() {
         return String::new();
@@ -103,7 +104,11 @@ fn way_on(
         );
     }
     let after = followed.and_then(|followed| Some((&followed.syllabus, followed.week_after(&exercise.id, stage)?)));
+    let is_all_that_is_left = followed.is_some_and(|followed| {
+        followed.positions().iter().all(|it| it.task.exercise.id == exercise.id || it.task.is_done(progress))
+    });
     ways + &match after {
+        _ if is_all_that_is_left => String::new(),
         Some((syllabus, week)) => format!(
             "  To leave this exercise for later, go on to {}:\n    cargo xtask syllabus {} --{} {}\n",
             week.label(),

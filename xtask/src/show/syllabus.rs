@@ -38,6 +38,11 @@ pub fn summary(
                 + &next_step(context, followed, &standing.now)
         }
     };
+    let is_news = |task: &Task<'_>| {
+        let is_checked = summary.exercises().any(|result| result.id == task.exercise.id);
+        is_checked && (request.selection.explicit || !task.is_done(&standing.earlier))
+    };
+    let step = early_end(context, followed, &standing.now, is_news) + &step;
     let foot =
         format!("{step}\n{}\n{}", how_far(followed, &standing.now), super::score(context, summary, Some(standing)));
     let ends_here = |result: &ExerciseResult| followed.completes_a_task(result);
@@ -72,7 +77,8 @@ pub fn in_watch(
     let status = paint.good(&format!("{} Well done!", done.map(success).unwrap_or_default()));
     let text = match followed.next(progress) {
         Some(next) => format!(
-            "{}{} goes on to {}: {}{}\n{}",
+            "{}{}{} goes on to {}: {}{}\n{}",
+            early_end(context, followed, progress, |task| task.exercise.id == result.id),
             bridge(context, followed, progress),
             paint.strong("n"),
             next.week.label(),
@@ -183,6 +189,18 @@ fn end(context: &Context, followed: &Followed<'_>) -> String {
     let own = &followed.syllabus.guide.end;
     let own = if own.trim().is_empty() { String::new() } else { prose(context.paint, own) + "\n" };
     format!("{own}{done}\n{}To go on with the whole course: cargo xtask syllabus --drop\n", next::last_lesson())
+}
+
+/// What follows the last task of the syllabus, if earlier ones are still open and `is_news` holds for it.
+fn early_end(
+    context: &Context,
+    followed: &Followed<'_>,
+    progress: &Progress,
+    is_news: impl FnOnce(&Task<'_>) -> bool,
+) -> String {
+    let last = followed.syllabus.weeks.last().and_then(|week| week.tasks.last());
+    let is_due = followed.next(progress).is_some() && last.is_some_and(|task| task.is_done(progress) && is_news(task));
+    if is_due { paragraph(context, &followed.syllabus.guide.early_end) } else { String::new() }
 }
 
 /// The text and an empty line, or nothing.

@@ -242,7 +242,8 @@ impl<N: Simulated> Simulation<N> {
 
     // The runs.
 
-    /// About how many random runs test safety. Liveness gets fewer, because its runs are longer. The default is 1,000.
+    /// About how many random runs test safety: half as many without faults, and half as many again with all kinds.
+    /// Liveness gets fewer, because its runs are longer. The default is 1,000.
     #[track_caller]
     pub fn runs(mut self, runs: u64) -> Self {
         const MAX_RUNS: u64 = 1_000_000;

@@ -281,7 +281,8 @@ pub(crate) fn untested(condition: &Condition) -> Option<&'static str> {
         (Part::Unanswered, "it reads the unanswered requests, but there was no request"),
     ];
     let unused = reasons.into_iter().find(|(part, _)| read.contains(*part) && !read_after_a_change.contains(*part));
-    unused.map(|(_, reason)| reason)
+    let reads_silent_nodes = read.contains(Part::OutputsOfOne) && !read.contains(Part::SomeOutputOfOne);
+    unused.map(|(_, reason)| reason).or(reads_silent_nodes.then_some("it reads the outputs of a node that had none"))
 }
 
 /// Why the runs so far have not tested linearizability, if the system has to be linearizable and they have not.

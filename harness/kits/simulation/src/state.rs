@@ -14,6 +14,10 @@ pub(crate) enum Part {
     Requests,
     Outputs,
     Unanswered,
+    /// The outputs of a single node. They are read together with all outputs.
+    OutputsOfOne,
+    /// The same, of a node that has had an output.
+    SomeOutputOfOne,
 }
 
 /// A set of parts of the state.
@@ -72,6 +76,12 @@ impl<'a, N: Simulated> State<'a, N> {
         self.observed
     }
 
+    #[track_caller]
+    fn assert_exists(&self, node: NodeId) {
+        let count = self.observed.nodes.len();
+        assert!(node.index() < count, "{node} is not one of the {count} nodes");
+    }
+
     /// The nodes that are up, in the order of their ids.
     pub fn nodes(&self) -> impl Iterator<Item = &'a N> + Clone + use<'a, N> {
         self.reading(Part::Nodes).nodes.iter().flatten().map(Value::get)
@@ -84,9 +94,8 @@ impl<'a, N: Simulated> State<'a, N> {
     /// If there is no such node.
     #[track_caller]
     pub fn node(&self, node: NodeId) -> Option<&'a N> {
-        let nodes = &self.reading(Part::Nodes).nodes;
-        assert!(node.index() < nodes.len(), "{node} is not one of the {} nodes", nodes.len());
-        nodes[node.index()].as_ref().map(Value::get)
+        self.assert_exists(node);
+        self.reading(Part::Nodes).nodes[node.index()].as_ref().map(Value::get)
     }
 
     /// The requests that have reached a node, in order. A request that is retried is listed once.
@@ -100,9 +109,19 @@ impl<'a, N: Simulated> State<'a, N> {
     }
 
     /// The outputs of one node, in order, across all its restarts.
+    ///
+    /// # Panics
+    ///
+    /// If there is no such node.
+    #[track_caller]
     pub fn outputs_of(&self, node: NodeId) -> impl Iterator<Item = &'a N::Output> + Clone + use<'a, N> {
-        let outputs = self.reading(Part::Outputs).outputs.iter();
-        outputs.filter(move |(from, _)| *from == node).map(|(_, output)| output.get())
+        self.assert_exists(node);
+        self.reading(Part::OutputsOfOne);
+        let outputs = self.reading(Part::Outputs).outputs.iter().filter(move |(from, _)| *from == node);
+        if outputs.clone().next().is_some() {
+            self.reading(Part::SomeOutputOfOne);
+        }
+        outputs.map(|(_, output)| output.get())
     }
 
     /// The requests whose clients wait for an answer. A client that does not retry gives up when its node crashes.

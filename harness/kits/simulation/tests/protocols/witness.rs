@@ -155,6 +155,17 @@ fn what_was_never_tested_is_undecided() {
 }
 
 #[test]
+fn a_condition_on_a_silent_or_missing_node_does_not_pass() {
+    let with_outputs_of = |node| {
+        let simulation = asked(3, Request::Spread).crashes().never_crashing(&[n(2)]);
+        simulation.always("Restarts", move |state| state.outputs_of(node).all(|it| *it == Noticed::Restart))
+    };
+    with_outputs_of(n(1)).check();
+    assert_fails(with_outputs_of(n(2)), &["undecided", "it reads the outputs of a node that had none"]);
+    assert_fails(with_outputs_of(n(4)), &["n4 is not one of the 3 nodes"]);
+}
+
+#[test]
 fn real_processes_leave_conditions_on_nodes_and_deadlines_undecided() {
     use harness::real::{Bytes, RealFact, TimedRealFact};
     let simulation = asked(3, Request::Spread)

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 pub enum Gap {
     /// The search tries only some runs by design, as an adversary and random walks do.
     Sample,
-    /// It has stopped at its limit on situations.
+    /// It has stopped at its limit on global states.
     Situations,
     /// It has stopped at its limit on calls of the code under test.
     HandlerCalls,
@@ -27,11 +27,11 @@ pub enum Gap {
     BusyTimers,
     /// A step had more timers, messages or crash points to choose from than a token can name.
     Choices,
-    /// Situations that differ in the age of a late message were merged, and some late message has expired.
+    /// Global states that differ in the age of a late message were merged, and some late message has expired.
     LateMessageAge,
     /// A run broke the promise before the fault that the search is about. It was neither reported nor continued.
     EarlyViolations,
-    /// The recovery without faults was not run from every situation.
+    /// The recovery without faults was not run from every global state.
     RecoverySample,
     /// A recovery was ended before its deadline, because it had many events.
     RecoveryEvents,

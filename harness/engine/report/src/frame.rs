@@ -46,7 +46,7 @@ pub enum Frame {
     Progress {
         /// Schedules run so far.
         schedules: u64,
-        /// Situations of small clusters explored so far.
+        /// Global states of small clusters explored so far.
         situations: u64,
     },
     /// A run is taking long, but the learner's code has returned control since the last frame.

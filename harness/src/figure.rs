@@ -1,5 +1,5 @@
 //! A figure of what an exercise measures, drawn from a run of the current code. It is for a terminal, or for the
-//! *watcher*: the `cargo xtask` process that supervises this one.
+//! watcher.
 
 use std::process::ExitCode;
 

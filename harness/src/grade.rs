@@ -5,8 +5,9 @@
 //! process ends, whatever the learner's code is doing. Started with `--figure ID`, it draws what that exercise measures
 //! (`cargo test -q -p ch01-exercises --test grade -- --figure scale_out`).
 //!
-//! The *watcher* is the `cargo xtask` process that supervises this one, and a *frame* is a message to it on the
-//! standard output.
+//! A *frame* is a message to the watcher on the standard output.
+//!
+//! The term *watcher* is defined in `harness/src/lib.rs`.
 
 mod as_tests;
 mod request;

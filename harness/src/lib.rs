@@ -27,6 +27,9 @@
 //!
 //! Start at `ch01::warm_up`, the smallest whole exercise.
 //!
+//! The *watcher* is the `cargo xtask` process that starts and supervises a grading program. The *playground* of an
+//! exercise declares the requests and faults that a player may cause, and the promises that hold under them.
+//!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
 
 pub mod async_run;

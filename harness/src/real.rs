@@ -1,8 +1,9 @@
 //! The interface between an exercise and the crate `real`, which runs its nodes as processes on real sockets. Requests,
 //! outputs and views cross it as bytes, so that crate needs none of the exercise's types.
 //!
-//! The *playground* of an exercise declares the requests and faults that a player may cause, and the promises that hold
-//! under them. Its *menu* lists the requests. A *liar* is a Byzantine node, whose messages the exercise scripts.
+//! The *menu* of an exercise's playground lists the requests.
+//!
+//! The term *playground* is defined in `harness/src/lib.rs`.
 
 use std::fmt;
 

@@ -1,4 +1,8 @@
 //! Chapter 2: time and clocks. What can be said about before and after without a clock that all nodes agree on.
+//!
+//! In the exercises with Lamport, vector and hybrid clocks, a *stamp* is the timestamp of an event. A *question* is a
+//! request to sort, compare or merge stamps, and is not an event. A *life* is one incarnation of a node, from a boot to
+//! the next crash.
 
 // Exercises share code, and a build of some of them needs only a part of it.
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]

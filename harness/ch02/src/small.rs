@@ -1,7 +1,9 @@
 //! Small clusters of Lamport or vector clocks whose runs the model checker explores, and the monitors that check them.
 //!
-//! A timestamp (*stamp*) comes with the name of its event, and a message has the same number at its sender and its
-//! receiver. So the stamps are enough to know which event could have influenced which.
+//! A stamp comes with the name of its event, and a message has the same number at its sender and its receiver. So the
+//! stamps are enough to know which event could have influenced which.
+//!
+//! The term *stamp* is defined in `ch02/src/lib.rs`.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};

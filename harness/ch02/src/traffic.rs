@@ -1,8 +1,10 @@
 //! The code that the Lamport, vector and hybrid clocks share: events, the requests for them, and their timestamps.
 //!
-//! A node answers each local event, send and receipt with a *stamp*, which is its timestamp. A protocol that does so is
-//! a [`Stamping`]. [`Traffic`] collects the stamps of a run, and derives the true happens-before relation from the
-//! history, not from any clock. A *question* is a request to sort, compare or merge stamps. It is not an event.
+//! A node answers each local event, send and receipt with a stamp. A protocol that does so is a [`Stamping`].
+//! [`Traffic`] collects the stamps of a run, and derives the true happens-before relation from the history, not from
+//! any clock.
+//!
+//! The terms *stamp* and *question* are defined in `ch02/src/lib.rs`.
 
 pub(crate) mod entries;
 mod mixed;

@@ -1,5 +1,7 @@
 //! Chapter 6: convergence. Copies that are changed independently, without asking each other first, and still end up the
 //! same.
+//!
+//! In `counters` and `or_set`, a change is *done* once its node has acknowledged it to the client.
 
 // Exercises share code, and a build of some of them needs only a part of it.
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]

@@ -1,4 +1,7 @@
 //! Chapter 7: consensus. One decision among many machines, and then a whole log of them.
+//!
+//! In the rules for Raft, a node is *lost* while it is down, paused or cut off, and such a period is a *loss*. The
+//! *fine print* is the part of a contract with its limits and tolerances, which a violation may cite.
 
 // Exercises share code, and a build of some of them needs only a part of it.
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]

@@ -1,4 +1,6 @@
 //! Chapter 10: one coherent system. What is still possible when some of the machines lie.
+//!
+//! In `coherent_store` and `own_store`, an *assignment* says which group owns which shard.
 
 // Exercises share code, and a build of some of them needs only a part of it.
 #![cfg_attr(not(feature = "default"), allow(dead_code, unused_imports, unused_macros))]

@@ -1,11 +1,11 @@
 //! Writes the modules for this crate's guests in the list that `FAULTLINES_GUESTS` names, and a table of these guests.
 //!
-//! A *guest* is an implementation of an exercise that is compiled from a file outside the workspace's crates: a
-//! learner's file in another folder, a mutant or a variant.
+//! A line of the list is `crate<TAB>name<TAB>file<TAB>log<TAB>exercise<TAB>names`. After the name come the absolute
+//! path of the guest's file, the path of the file that implements its log (if any), the expression that makes the
+//! exercise, and more names for it. The table has one line for each guest, so that a compiler error in it names one
+//! guest.
 //!
-//! A line of the list is `crate<TAB>name<TAB>file<TAB>log<TAB>exercise<TAB>names`. After the name come the absolute path
-//! of the guest's file, the path of the file that implements its log (if any), the expression that makes the exercise, and
-//! more names for it. The table has one line for each guest, so that a compiler error in it names one guest.
+//! The term *guest* is defined in `src/main.rs`.
 
 use std::env;
 use std::fmt::Write as _;

@@ -1,7 +1,5 @@
 //! The handle through which the mocks of an async exercise read the virtual clock, and record events for the diagram of
 //! a failure.
-//!
-//! The mocks together are the *world*.
 
 use std::collections::BTreeMap;
 use std::future::pending;

@@ -1,8 +1,7 @@
 //! Rule 2: the node that the text blames has a lane and the mark, and the events that the text mentions are drawn.
 //! The marked row has no other size than the text.
 //!
-//! This is one of the rules for a story. The diagram has a *lane* for each node, and a *mark* on the row of the
-//! violation.
+//! This is one of the rules for a story. The diagram has a *mark* on the row of the violation.
 
 use sim::{EventId, Kind, Lane};
 

@@ -1,4 +1,4 @@
-//! A *story*, which is a counterexample as a learner sees it, in the typed form that the audit checks.
+//! A story in the typed form that the audit checks.
 
 use explore::{Failure, Violation};
 use render::diagram::Drawing;

@@ -1,4 +1,6 @@
-//! The command line with which the *watcher*, which is the `cargo xtask` process, starts a grading program.
+//! The command line with which the watcher starts a grading program.
+//!
+//! The term *watcher* is defined in `harness/src/lib.rs`.
 
 use std::str::FromStr;
 

@@ -1,4 +1,4 @@
-//! Judges the liveness promises of a *play*, which is a run that a person steers with moves.
+//! Judges the liveness promises of a play.
 //!
 //! Each move starts a [`Deadline`]. If that passes before the next move, the play is run again with only the moves so
 //! far, and the promise's rule judges the shorter run.

@@ -1,4 +1,4 @@
-//! Validates and runs a *play*: a run of simulated nodes that a person steers with moves, such as a crash or a request.
+//! Validates and runs a play of simulated nodes.
 //!
 //! The callback `judging` is called when the code under test has finished a run.
 

@@ -1,4 +1,4 @@
-//! The *play*, which is a run with moves, that makes a [short run](crate::short_run).
+//! The play that makes a [short run](crate::short_run).
 
 use explore::{RunId, Token};
 

@@ -1,8 +1,9 @@
 //! Tests of plays, with toy nodes that forward the numbers in their requests.
 //!
-//! A test writes a move as `(at_ms, act)`. Acts count nodes from 0, so node 0 is n1. The *playground* of an exercise
-//! declares the requests and faults that a player may cause, and the promises that hold under them. `Run::of` takes the
-//! number of nodes, the time at which all faults end, and the end of the run.
+//! A test writes a move as `(at_ms, act)`. Acts count nodes from 0, so node 0 is n1. `Run::of` takes the number of
+//! nodes, the time at which all faults end, and the end of the run.
+//!
+//! The term *playground* is defined in `harness/src/lib.rs`.
 
 mod bounds;
 mod deadlines;

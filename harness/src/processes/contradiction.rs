@@ -2,8 +2,7 @@
 //! report can show both. It feeds suffixes of the history to a fresh [`Monitor`], and looks for the shortest that still
 //! fails in the same way.
 //!
-//! In a history, `Fact::Asked` is a request, `Fact::Told` is an output, and `Fact::Shows` is a *view*: the visible part
-//! of a node's state.
+//! In a history, `Fact::Asked` is a request, `Fact::Told` is an output, and `Fact::Shows` is a view.
 
 use explore::Violation;
 use sim::{Codec, EventId, Protocol};

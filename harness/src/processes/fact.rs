@@ -2,8 +2,6 @@
 //!
 //! A [`Monitor`] is given one [`Fact`] after another. It does not know where they come from: a schedule that was played
 //! in virtual time, or a search through all runs of a small cluster.
-//!
-//! A *liar* is a Byzantine node, whose messages the exercise scripts.
 
 use std::hash::Hash;
 

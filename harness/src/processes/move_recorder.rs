@@ -1,7 +1,6 @@
 //! Records a run in which somebody makes moves: a player, or a test with faults.
 //!
-//! A *move* is an action in the middle of a run, such as a crash or a request. *Implied* entries are those that the
-//! exercise adds to a schedule by itself.
+//! *Implied* entries are those that the exercise adds to a schedule by itself.
 
 use std::ops::Range;
 

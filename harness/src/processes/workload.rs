@@ -3,8 +3,6 @@
 //! A [`Schedule`] says when each request is due. The workload then decides what the node is handed, and may read the
 //! history so far to do so. When the run is over, the exercise's rules judge the history. The two types refer to each
 //! other, so both are defined here; the methods that read a history are in `history.rs`.
-//!
-//! A *liar* is a Byzantine node, whose messages the exercise scripts.
 
 use std::any::Any;
 use std::borrow::Cow;

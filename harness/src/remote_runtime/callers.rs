@@ -1,8 +1,8 @@
 //! Ways for grading code to call the learner's async methods when the order within one virtual instant matters.
 //!
-//! The learner's code runs either in this process or in a sandboxed *worker* process. A call to a worker is only queued
-//! at first, and is sent when all tasks of this process are idle. So its future is pending at its first poll, even if
-//! the method returns at once. The functions here hide that difference, so that both places give the same verdict.
+//! The learner's code runs either in this process or in a worker. A call to a worker is only queued at first, and is
+//! sent when all tasks of this process are idle. So its future is pending at its first poll, even if the method returns
+//! at once. The functions here hide that difference, so that both places give the same verdict.
 
 use std::future::{Future, poll_fn};
 use std::pin::{Pin, pin};

@@ -1,10 +1,11 @@
 //! The remote runtime: async exercises with the learner's objects in another process.
 //!
 //! The [judge](self)'s runtime has the mocks and the callers of the learner's code. A worker's runtime has the objects
-//! of one run and the tasks that they spawn. Both count virtual time, and the judge's clock is authoritative. When all
-//! tasks at the judge's end wait, and before its clock advances, the two take a turn. The judge says what has happened
-//! (calls of the learner's methods, replies of mocks), and until when nothing else will. The worker lets its own time
-//! run up to there, or up to the first instant at which it has effects, and reports them.
+//! of one run and the tasks that they spawn. A *call* goes from the judge to an object, and a *request* from an object
+//! to a mock. Both runtimes count virtual time, and the judge's clock is authoritative. When all tasks at the judge's
+//! end wait, and before its clock advances, the two take a *turn*. The judge says what has happened (calls of the
+//! learner's methods, replies of mocks), and until when nothing else will. The worker lets its own time run up to
+//! there, or up to the first instant at which it has effects, and reports them.
 //!
 //! So within an instant the judge runs first, then the worker, back and forth, until neither has anything left to send.
 //! Within one millisecond, this order differs from that of a single runtime. Where a promise depends on it, the world

@@ -1,8 +1,6 @@
 //! The worker's end: the learner's objects of one run, and their runtime.
 //!
-//! The judge has the mocks. The worker has the learner's objects. A *call* goes from the judge to an object, and a
-//! *request* from an object to a mock. The two processes share virtual time by taking *turns*: the judge sends its
-//! updates and a time limit, and the worker runs until it has effects to report or reaches that limit.
+//! The terms *call*, *request* and *turn* are defined in `remote_runtime/mod.rs`.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::future::{Future, pending, poll_fn};

@@ -1,9 +1,8 @@
 //! Tests the worker's side of the remote runtime. Each test acts as the judge, and writes its commands by hand.
 //!
-//! The judge has the mocks. The worker has the learner's objects. A *call* goes from the judge to an object, and a
-//! *request* from an object to a mock. The two processes share virtual time by taking *turns*: the judge sends its
-//! updates and a time limit, and the worker runs until it has effects to report or reaches that limit. Calls and
-//! requests are each numbered from zero.
+//! Calls and requests are each numbered from zero.
+//!
+//! The terms *call*, *request* and *turn* are defined in `remote_runtime/mod.rs`.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;

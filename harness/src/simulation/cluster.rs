@@ -1,8 +1,8 @@
 //! The simulated cluster of a test: how it is set up, and how it is judged.
 //!
-//! A test either *plans* a fault or a request for a later time, or makes a *move*, which takes effect at once. The
-//! *playground* of an exercise declares the requests and faults that a player may cause, and the promises that hold
-//! under them.
+//! A test either *plans* a fault or a request for a later time, or makes a move, which takes effect at once.
+//!
+//! The term *playground* is defined in `harness/src/lib.rs`.
 
 use std::any::Any;
 use std::rc::Rc;

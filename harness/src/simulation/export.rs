@@ -1,8 +1,10 @@
 //! Prints the run of a token as a `#[test]`, for `cargo xtask replay --as-test`.
 //!
-//! Each fault, request and move becomes the call of a *verb*: a method of the test API, such as `crash_for`. The test
-//! makes exactly the run of the token. Other runs have no verbs: those of a search, those with triggered faults, and
-//! those without nodes. Their test [replays](super::assert_replay) the token.
+//! Each fault, request and move becomes the call of a verb. The test makes exactly the run of the token. Other runs
+//! have no verbs: those of a search, those with triggered faults, and those without nodes. Their test
+//! [replays](super::assert_replay) the token.
+//!
+//! The term *verb* is defined in `simulation/mod.rs`.
 
 use explore::{RunId, Token};
 

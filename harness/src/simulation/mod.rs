@@ -13,6 +13,8 @@
 //!
 //! The lesson "Testing with faults" teaches it. To call single handlers by hand, use [`testing`](crate::testing).
 //!
+//! A *verb* is a method of the test API that adds a fault or a request, such as `crash_for`.
+//!
 //! - `cluster`: the [`Sim`], its set-up and its verdicts; `moves`: what a test does now; `observe`: how it lets time
 //!   pass and looks at the nodes; `seeds`: the same test with many seeds; `handler_crashes`: the same run with a crash
 //!   in a handler; `shrinking`: the same failure with fewer steps.

@@ -1,7 +1,9 @@
 //! Prints a run as the Rust statements of a test that makes the same run with a [`Sim`](super::Sim).
 //!
-//! A *verb* is a method that adds a fault or a request, such as `crash_for`. Each entry of the schedule becomes
-//! `sim.at_ms(…).verb(…)`, and each move that a player has made becomes `sim.verb(…)`.
+//! Each entry of the schedule becomes `sim.at_ms(…).verb(…)`, and each move that a player has made becomes
+//! `sim.verb(…)`.
+//!
+//! The term *verb* is defined in `simulation/mod.rs`.
 
 use std::fmt::Error;
 

@@ -1,6 +1,4 @@
 //! The same test with many seeds, and random faults.
-//!
-//! A *move* is an immediate action of a test, such as crashing a node.
 
 use std::any::Any;
 

@@ -1,8 +1,9 @@
 //! Tests of [`Sim`], the API with which learners write their own tests with faults. In the toy protocol, a request is
 //! an amount that its node broadcasts, and that every node adds to its count.
 //!
-//! `sim::<true>()` has three correct nodes, and those of `sim::<false>()` lose their count in a crash. A *verb* is a
-//! method that plans a fault or a request, such as `crash_for`.
+//! `sim::<true>()` has three correct nodes, and those of `sim::<false>()` lose their count in a crash.
+//!
+//! The term *verb* is defined in `simulation/mod.rs`.
 
 mod isolation;
 mod lost_disks;

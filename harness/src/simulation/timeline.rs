@@ -1,5 +1,6 @@
-//! Faults and requests that are planned for a given time. Each *verb*, a method of [`At`] such as `crash_for`, makes one
-//! entry of a schedule.
+//! Faults and requests that are planned for a given time. Each verb of [`At`] makes one entry of a schedule.
+//!
+//! The term *verb* is defined in `simulation/mod.rs`.
 
 use std::marker::PhantomData;
 

@@ -1,6 +1,9 @@
 //! **Transport cost is zero.** Answer queries over a table whose partitions are stored in three regions: correctly, in
 //! time, and cheaply.
 //!
+//! A *detour* is the failover to another replica when a region fails. The *main query* is the one that a schedule ends
+//! with, its `Entry::Ask`. Other queries may run before it or at the same time.
+//!
 //! - [`contract`]: what you implement ([`QueryPlanner`]) and what you are given ([`Regions`], [`Catalog`]).
 //! - `world`: the table and the regions, and how a schedule is played.
 //! - `scenarios`: the schedules.

@@ -1,6 +1,8 @@
 //! **Why we build them.** Scatter the tasks of a job over many workers, some of them slow and some of them dying, and
 //! gather a result in which every task counts once.
 //!
+//! A task is *poisoned* once it has failed on `poison_after` different workers. That ends the job with an error.
+//!
 //! - [`contract`]: what you implement ([`Coordinator`]) and what you are given ([`Source`], [`Cluster`], [`Policy`]).
 //! - `world`: the source and the workers, and how a schedule is played.
 //! - `scenarios`: the schedules, and the figure of throughput that is measured with some of them.

@@ -1,7 +1,11 @@
 //! **The network is secure.** Open a channel over a wire that anybody may read and change. Both ends know whom they
 //! talk to, nobody else can read a message, and every change on the way is detected.
 //!
-//! - [`contract`]: what you implement ([`SecureChannel`]) and what you are given ([`Wire`], [`Credentials`], [`Limits`]).
+//! An *end* is the client or the server. It is either the code under test or a peer that the harness provides. A
+//! *goodbye* is TLS's `close_notify`.
+//!
+//! - [`contract`]: what you implement ([`SecureChannel`]) and what you are given ([`Wire`], [`Credentials`],
+//!   [`Limits`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.
 //! - `scenarios`: the runs.

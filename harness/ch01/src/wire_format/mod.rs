@@ -1,6 +1,8 @@
 //! **The network is homogeneous.** Encode and decode a record so that any machine can read it, and read it from an
 //! untrusted stream of bytes.
 //!
+//! A *reading* is that record: the message that is encoded, and that the payload of a frame holds.
+//!
 //! - [`contract`]: what you implement ([`WireFormat`]) and the record ([`Reading`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold for a value.

@@ -1,6 +1,8 @@
-//! The rules that check a recorded run of hybrid logical clocks. A *stamp* is a wall time and an 8-bit count.
+//! The rules that check a recorded run of hybrid logical clocks. Each stamp consists of a wall time and an 8-bit count.
 //!
 //! [`Traffic`] has the true happens-before relation, and in `given` the stamp of each event.
+//!
+//! The term *stamp* is defined in `ch02/src/lib.rs`.
 
 use std::collections::BTreeSet;
 

@@ -1,6 +1,8 @@
-//! The rules that check a recorded run of Lamport clocks. A *stamp* is a logical time and the id of a node.
+//! The rules that check a recorded run of Lamport clocks. Each stamp consists of a logical time and the id of a node.
 //!
 //! [`Traffic`] has the true happens-before relation, and in `given` the stamp of each event.
+//!
+//! The term *stamp* is defined in `ch02/src/lib.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 use harness::processes::{self, Fact, TimedFact};

@@ -1,5 +1,9 @@
 //! **Whose turn is it?** Nodes share a lock without a server, and take turns in an order that respects causality.
 //!
+//! A *stay* is the time that a node holds the lock. A *greeting* is an application message from one node to another,
+//! which can make one request a cause of another. Its receiver has then heard of every request that its sender knew of,
+//! and must not overtake those requests.
+//!
 //! - [`contract`]: what you implement ([`MutualExclusion`]), what you are asked ([`Request`]) and what you answer
 //!   ([`Answer`]).
 //! - this file: the table of checks, each with its rule, its evidence, its scenarios and its searches.

@@ -1,7 +1,8 @@
 //! How the simulator runs the nodes of the distributed lock, and what the interactive playground allows.
 //!
-//! Each node has a client, which asks it to enter the critical section and later to leave. The time in between is a
-//! *stay*. A *greeting* is an application message, which can make one request a cause of another.
+//! Each node has a client, which asks it to enter the critical section and later to leave.
+//!
+//! The terms *stay* and *greeting* are defined in `mutual_exclusion/mod.rs`.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

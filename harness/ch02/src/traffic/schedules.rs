@@ -1,7 +1,8 @@
 //! Building blocks for the schedules of the Lamport, vector and hybrid clocks.
 //!
-//! A *step* is an entry of a schedule: a request or a fault. A *question* asks a node to sort, compare or merge
-//! timestamps. A *life* is one incarnation of a node, from a boot to the next crash.
+//! A *step* is an entry of a schedule: a request or a fault.
+//!
+//! The terms *question* and *life* are defined in `ch02/src/lib.rs`.
 
 use std::ops::Range;
 

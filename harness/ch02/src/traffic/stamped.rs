@@ -1,5 +1,7 @@
-//! Checks that every local event, send and receipt gets exactly one timestamp (*stamp*). The Lamport, vector and hybrid
-//! clocks all promise that. A hybrid clock may answer a receipt with a refusal instead.
+//! Checks that every local event, send and receipt gets exactly one stamp. The Lamport, vector and hybrid clocks all
+//! promise that. A hybrid clock may answer a receipt with a refusal instead.
+//!
+//! The term *stamp* is defined in `ch02/src/lib.rs`.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

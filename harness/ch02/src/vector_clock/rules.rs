@@ -1,7 +1,9 @@
 //! The rules that check a recorded run of vector clocks against the true happens-before relation.
 //!
-//! [`Traffic`] has that relation, and in `given` the vector (*stamp*) of each event. A search calls a rule after each
-//! new stamp, so the rules skip the first `checked` of them. A *question* is a request to compare or merge two vectors.
+//! [`Traffic`] has that relation, and in `given` the vector stamp of each event. A search calls a rule after each new
+//! stamp, so the rules skip the first `checked` of them.
+//!
+//! The terms *stamp* and *question* are defined in `ch02/src/lib.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

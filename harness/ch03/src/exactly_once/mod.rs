@@ -2,6 +2,8 @@
 //! delays and reorders messages, and both sides crash. However often a command is sent, it takes effect once, and its
 //! client gets the result.
 //!
+//! A client's *window* is the number of requests that it may have open.
+//!
 //! - [`contract`]: what you implement ([`CommandServer`], [`CommandClient`]) and what you are given ([`Ledger`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.

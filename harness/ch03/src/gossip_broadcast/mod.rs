@@ -1,5 +1,7 @@
 //! **Tell everybody.** Nodes that get every value to every node: soon, with few messages, and in spite of faults.
 //!
+//! A client *hands in* a value when it asks a node, the origin of the value, to broadcast it.
+//!
 //! - [`contract`]: what you implement ([`Gossip`]), its configuration, its requests and its answers.
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.

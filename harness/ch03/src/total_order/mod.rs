@@ -1,5 +1,8 @@
 //! **One order for all.** Each multicast goes to some of the nodes, and all nodes deliver in one common order.
 //!
+//! A *wave* is a group of concurrent random multicasts, with the run's faults placed around it. A node has a
+//! *head start*, or is *ahead*, if it has multicast to itself and so advanced its logical clock.
+//!
 //! - [`contract`]: what you implement ([`TotalOrder`]), the request ([`Multicast`]) and your output ([`Delivered`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.

@@ -1,5 +1,8 @@
 //! **Dead or slow?** Nodes that watch each other, and say which nodes they suspect to be dead.
 //!
+//! A node *stutters* if it is paused for seconds again and again. The others must adapt to that by raising their
+//! timeout for it.
+//!
 //! - [`contract`]: what you implement ([`FailureDetector`]), and the bounds.
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.

@@ -1,5 +1,8 @@
 //! **Who is in the group?** Nodes join, leave, crash and come back, and each keeps a list of the members.
 //!
+//! A node's *contact* is the node through which it joins, and the only one that it knows at its boot. A group is
+//! *formed* once its nodes have had time to list each other. A member *stops* when it crashes or is asked to leave.
+//!
 //! - [`contract`]: what you implement ([`Membership`]), the request ([`Leave`]) and your answer ([`Left`]).
 //! - this file: the table of checks, each with its rule, its evidence, its scenarios and its searches.
 //! - `rules`: what must hold for the history of a run.

@@ -1,7 +1,8 @@
 //! **A store that always takes a write.** Any two nodes answer, and concurrent values are kept side by side.
 //!
-//! Each key has three *homes*, which are its replicas. Another node that takes a put for them is a *stand-in*, as in
-//! Dynamo's sloppy quorums and hinted handoff. A get *covers* a put if it returns its value, or one that replaces it.
+//! Each key has three *homes*, which are its replicas. Any other node is a *stand-in* for that key, and may take a put
+//! for the homes, as in Dynamo's sloppy quorums and hinted handoff. A get *covers* a put if it returns its value, or
+//! one that replaces it.
 //!
 //! - [`contract`]: what you implement ([`DynamoQuorum`]), its requests ([`Request`]) and its answers ([`Answer`]).
 //! - `table`, below: what is checked.

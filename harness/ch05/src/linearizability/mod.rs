@@ -1,6 +1,9 @@
 //! **Did it look like one register?** Write the checker: given what clients saw, say whether a single register could
 //! have given those answers.
 //!
+//! A *pending* operation never returns. The *width* of a history is the greatest number of its operations that are in
+//! progress at once.
+//!
 //! - [`contract`]: what you implement ([`Checker`]), what a history is ([`Operation`]) and what it costs ([`Steps`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what a checker's answers must be.

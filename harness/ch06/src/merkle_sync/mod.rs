@@ -1,5 +1,9 @@
 //! **Finding the difference.** Replicas of a large table find the few keys in which they differ, and send little else.
 //!
+//! A *backup* is the table with which a replica starts: a part that all have in common, plus a few entries of its own.
+//! *Twins* are two different entries for one key that a careless hash, log or comparison takes for the same. The
+//! *victim* is the replica that gets most faults.
+//!
 //! - [`contract`]: what you implement ([`MerkleSync`]), its requests and its answers.
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.

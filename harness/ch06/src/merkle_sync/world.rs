@@ -1,7 +1,9 @@
 //! Connects the learner's replicas of a key-value table to the simulator.
 //!
-//! Each replica boots with a *backup*, its initial table. [`Backups`] describes these tables compactly, and [`Syncing`]
-//! tells the simulator how an entry of a schedule becomes a request. The playground is the cluster that a person steers.
+//! [`Backups`] describes the backups of all replicas compactly, and [`Syncing`] tells the simulator how an entry of a
+//! schedule becomes a request. The playground is the cluster that a person steers.
+//!
+//! The term *backup* is defined in `merkle_sync/mod.rs`.
 
 use std::borrow::Cow;
 use std::fmt;

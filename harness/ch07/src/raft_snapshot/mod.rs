@@ -1,5 +1,7 @@
 //! **A log without its beginning.** Raft that replaces old entries with a snapshot, so that it can run for years.
 //!
+//! The *service* is the state machine on top of the log. Here it is simulated.
+//!
 //! - [`contract`]: what you implement ([`RaftSnapshot`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.

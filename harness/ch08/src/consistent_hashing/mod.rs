@@ -1,6 +1,8 @@
 //! **Who holds this key?** Place keys on the members of a fleet. Every node computes the same answer without asking,
 //! every member gets its share, and a change of the fleet moves few keys.
 //!
+//! A *fleet* is the set of members on which keys are placed, each with a weight.
+//!
 //! - [`contract`]: what you implement ([`Placement`]) and what you are given ([`hash64`], [`bound`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold for a value.

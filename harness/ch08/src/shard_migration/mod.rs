@@ -1,5 +1,7 @@
 //! **Shards that move.** Groups share the shards of a store, and hand them over while clients keep sending requests.
 //!
+//! An *assignment* says which group owns which shard. A controller moves shards by publishing assignments.
+//!
 //! - [`contract`]: what you implement ([`ShardMigration`]), hear ([`Input`]) and answer ([`Answer`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.

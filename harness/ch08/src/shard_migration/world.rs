@@ -1,7 +1,9 @@
 //! The simulated environment of shard migration: clients, the controller, and the interactive playground.
 //!
-//! Each group is one node. The controller publishes *assignments* of shards to groups. A schedule lists only the
-//! changes of owners. This file derives the assignments from them, and when each group gets them as an `Input::News`.
+//! Each group is one node. A schedule lists only the changes of owners. This file derives the assignments from them,
+//! and when each group gets them as an `Input::News`.
+//!
+//! The term *assignment* is defined in `shard_migration/mod.rs`.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

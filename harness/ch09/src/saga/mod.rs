@@ -1,6 +1,9 @@
 //! **There and back again.** A trip is booked leg by leg, each at its own service and without locks. If a leg can't be
 //! booked, the earlier legs are cancelled.
 //!
+//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. Once
+//! the *pivot* leg is booked, the trip can only go forward.
+//!
 //! - [`contract`]: what you implement ([`SagaCoordinator`] and [`SagaGuard`]) and what they are told.
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.

@@ -1,6 +1,10 @@
 //! **One moment for each reader.** A shard of a store whose transactions read the state of one moment, even while
 //! others write, are slow or die.
 //!
+//! The store works like Percolator. A transaction is named by its start time. Its coordinator reads, locks the keys
+//! that it writes, and commits the first of them (the *primary*) before the others. A *sweep* is garbage collection: it
+//! tells the shards to forget old versions and finished transactions.
+//!
 //! - [`contract`]: what you implement ([`SnapshotIsolation`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold for all that clients are told, and what shards have to answer.

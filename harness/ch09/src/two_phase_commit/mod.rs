@@ -1,6 +1,9 @@
 //! **All of it or nothing.** A transfer touches accounts at several branches of a bank. It happens at all of them or at
 //! none, whichever nodes crash, however often, and at whatever moment.
 //!
+//! A branch is a participant. It is *in doubt* from its vote of yes until it hears the decision. A *posting* is one
+//! branch's part of a transfer: an account and an amount. A transfer has one for each branch involved.
+//!
 //! - [`contract`]: what you implement ([`CommitCoordinator`] and [`CommitParticipant`]) and what they are told.
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold in a run.

@@ -1,5 +1,5 @@
 //! **One word among liars.** If one correct node delivers a value, all correct nodes deliver it, whatever fewer than a
-//! third of the nodes say. This is Bracha's reliable broadcast, and a *liar* is a Byzantine node.
+//! third of the nodes say. This is Bracha's reliable broadcast.
 //!
 //! - [`contract`]: what you implement ([`ByzantineBroadcast`]), what nodes say ([`Message`]), what you are asked
 //!   ([`Ask`]) and what you answer ([`Deliver`]).

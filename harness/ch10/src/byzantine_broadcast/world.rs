@@ -1,7 +1,6 @@
 //! The simulated environment of Byzantine broadcast, and its interactive playground.
 //!
-//! Correct nodes run the learner's code. A *liar* is a Byzantine node: it runs no code, and sends the messages that the
-//! schedule's [`Action`]s give it.
+//! Correct nodes run the learner's code. A liar sends the messages that the schedule's [`Action`]s give it.
 
 use std::fmt;
 use std::ops::Range;

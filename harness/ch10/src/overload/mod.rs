@@ -1,6 +1,10 @@
 //! **More than the machine can do.** A gate keeps a server useful under overload, and clients retry without keeping it
 //! overloaded.
 //!
+//! A client gets a request, and sends *calls* for it to the *gate*, which is the server's admission control. The gate
+//! refuses a call, or starts a job on the *machine*, whose capacity is limited. A request is *served* if the client
+//! answers in time with a value that was computed for it.
+//!
 //! - [`contract`]: what you implement ([`Gate`], [`Client`]), and what the nodes send each other ([`Message`]).
 //! - `table`, below: what is checked.
 //! - `rules`: what must hold for each request, and for most of them.

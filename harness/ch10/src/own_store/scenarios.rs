@@ -1,7 +1,9 @@
 //! Scenarios for a sharded store that runs on real Raft logs: two groups of three nodes, each group with its own log.
 //!
 //! Clients run transactions that read lists and append to them. A controller moves shards between the groups by
-//! publishing an *assignment*. Each public function draws one schedule.
+//! publishing an assignment. Each public function draws one schedule.
+//!
+//! The term *assignment* is defined in `ch10/src/lib.rs`.
 
 use std::ops::Range;
 

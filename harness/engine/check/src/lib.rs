@@ -25,6 +25,9 @@
 //! - [`log`]: log matching, and state-machine safety.
 //! - [`commitment`]: atomic commitment.
 //!
+//! In the search for a linearization, a *guess* is an operation whose outcome is unknown, and that the search places in
+//! its order.
+//!
 //! You can judge a history of your own, in one of the formats of [`mod@format`]:
 //!
 //! ```text

@@ -1,11 +1,12 @@
-//! Tests one *promise*, a property of an exercise's contract, by running generated *schedules*: lists of faults and
-//! requests. A *follow-up* is a schedule that is run again with one more crash. A failure gets a token.
+//! Tests one promise by running generated schedules and their follow-ups. A failure gets a token.
 //!
 //! A verdict is only as good as its weakest run, so there are three safeguards. Some schedules, and every failing one,
 //! are run twice and must behave the same. A failing schedule is shrunk before it is reported. A promise that no run
 //! tested is undecided, not kept.
 //!
 //! A token includes a *digest*, a hash of its schedule, which shows whether this version still generates the same one.
+//!
+//! The term *follow-up* is defined in `explore/src/lib.rs`.
 
 use sim::crash_point::CrashPoint;
 use sim::{Seed, Trace};

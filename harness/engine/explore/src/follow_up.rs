@@ -1,9 +1,11 @@
-//! Chooses *follow-ups*: schedules that have passed, and are run again with one more crash. The crash comes at a [crash
-//! point](sim::crash_point), a sync of the disk that the first run has reached. Similar points have the same *kind*.
+//! Chooses follow-ups. The added crash of each comes at a [crash point](sim::crash_point), a sync of the disk that the
+//! first run has reached. Similar points have the same *kind*.
 //!
 //! Each kind of point is tried in the cheapest runs that have it. A follow-up has crash points of its own, in the
 //! recovery from its crash, so a second and a third crash come where they matter. Like a fuzzer that is guided by
 //! coverage, this ends when there is nothing new.
+//!
+//! The term *follow-up* is defined in `explore/src/lib.rs`.
 
 use std::collections::BTreeMap;
 

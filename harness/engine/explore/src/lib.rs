@@ -8,6 +8,9 @@
 //! - `escapes`: keeps that digest the same with every version of Rust.
 //! - [`property`]: tests plain functions, with generated values instead of schedules.
 //!
+//! A *follow-up* is a schedule that has passed, and is run again with one more crash. It may have follow-ups of its
+//! own.
+//!
 //! Start at [`Experiment`].
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.

@@ -1,6 +1,5 @@
-//! Shrinks a failing schedule, so that its *story*, the counterexample that a learner reads, is short. First it removes
-//! *entries*, which are faults and requests. Then it lowers numbers, such as the count of nodes or the length of a
-//! fault.
+//! Shrinks a failing schedule, so that its story is short. First it removes entries. Then it lowers numbers, such as
+//! the count of nodes or the length of a fault.
 //!
 //! A number is lowered only to a round value, so that few runs are needed and a story is easy to read. Which numbers
 //! may change at all is up to the experiment, because right code has to pass the smaller schedule too.

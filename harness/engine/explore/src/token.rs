@@ -5,8 +5,6 @@
 //! the code under test is spelled out: the crashes of a follow-up, and each number that was made smaller. A token also
 //! has a digest of the schedule's [data](crate::data). The digest detects a token from another version of the course,
 //! in which the same numbers may mean other faults.
-//!
-//! A *follow-up* is a schedule that has passed, and is run again with added crashes.
 
 use std::fmt;
 use std::str::FromStr;

@@ -1,8 +1,6 @@
 //! What a search that has found no failure has left out.
 //!
-//! A search explores the runs of a small cluster. A *situation* is the released name of a global state: the state of
-//! the whole cluster between two *exchanges*, in each of which something happens at one node, and then messages are
-//! delivered in rounds.
+//! A search explores the runs of a small cluster. A *situation* is the released name of a global state.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,4 @@
-//! The requests and responses of a *play*: a simulated run in which a person injects faults and requests, called
-//! [`Move`]s.
+//! The requests and responses of a play, and its [`Move`]s.
 //!
 //! A play has no state except its moves. After each move the whole run is played again from time 0, and the viewer
 //! steps back and forth in the result. Neither a move nor a later end changes what came before: events keep their

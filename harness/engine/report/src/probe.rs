@@ -1,7 +1,6 @@
-//! The diagnostics that a grading program gives to `cargo xtask prove`, which tests the course's checks on *mutants*:
-//! correct programs with one bug added.
+//! The diagnostics that a grading program gives to `cargo xtask prove`, which tests the course's checks on mutants.
 //!
-//! A [`Probe`] says whether one scenario finds the bug by itself. A [`Flaw`] is a defect in a story.
+//! A [`Probe`] says whether one scenario finds a mutant's bug by itself. A [`Flaw`] is a defect in a story.
 
 use serde::{Deserialize, Serialize};
 

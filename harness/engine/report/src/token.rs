@@ -1,6 +1,6 @@
 //! The grammar of a token, `exercise/check@schedule`. What a token means is up to `explore::token`.
 //!
-//! A token gives the seed and the index from which the schedule is generated, and how *shrinking* then simplified it:
+//! A token gives the seed and the index from which the schedule is generated, and how shrinking then simplified it:
 //! which entries were kept, and which numbers were lowered.
 //!
 //! The command refuses a text before it compiles anything, and the grading program reads what the command lets through.

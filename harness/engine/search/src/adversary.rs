@@ -8,9 +8,11 @@
 //! It knows nothing of phases, ballots or timeouts, so it suits any design. It can afford many attempts, because the
 //! learner's code handles each input in each state only once.
 //!
-//! The [`Board`] holds the cluster, and can undo *moves*: requests, deliveries, timeouts and crashes. A *hop* is half a
-//! round trip. `one_in(n)` is true with probability 1/n. These odds are heuristics: they decide which runs are tried
-//! within the budget, and have no part in judging a run.
+//! The [`Board`] holds the cluster, and can undo moves. A *hop* is half a round trip. `one_in(n)` is true with
+//! probability 1/n. These odds are heuristics: they decide which runs are tried within the budget, and have no part in
+//! judging a run.
+//!
+//! The term *move* is defined in `search/src/lib.rs`.
 
 use rand::RngExt;
 use rand::seq::SliceRandom;

@@ -1,7 +1,9 @@
-//! The cluster on which the [adversary](crate::adversary) makes its *moves*: requests, deliveries, timeouts and
-//! crashes. Every move can be taken back, because node states are interned and a position holds only their numbers.
+//! The cluster on which the [adversary](crate::adversary) makes its moves. Every move can be taken back, because node
+//! states are interned and a position holds only their numbers.
 //!
 //! In an *attempt*, one node, the leader, makes round trips to a majority until some node outputs a decision.
+//!
+//! The term *move* is defined in `search/src/lib.rs`.
 
 use rand::RngExt;
 use sim::{NodeId, Random, Seed};

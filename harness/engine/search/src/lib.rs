@@ -26,6 +26,9 @@
 //!   `board`.
 //! - [`RandomWalks`]: many random runs of replicas. The exercise steers each [`Walk`], and its [`Oracle`] judges it.
 //!
+//! A run of the adversary or of a random walk is a list of *moves*. Each is one event at one node: a request, a
+//! delivery, a timeout, a crash or a restart.
+//!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
 
 mod adversary;

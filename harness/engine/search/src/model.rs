@@ -1,7 +1,7 @@
 //! Hides the types of an exercise from the search, which is therefore compiled only once.
 //!
-//! [`TypedModel`] interns facts and rule states, and the search handles only their numbers, through [`Model`]. A *liar*
-//! is a Byzantine node, and a *lie* is one of the messages that it may send.
+//! [`TypedModel`] interns facts and rule states, and the search handles only their numbers, through [`Model`]. A *lie*
+//! is one of the messages that a liar may send.
 
 use std::any::Any;
 use std::collections::BTreeMap;

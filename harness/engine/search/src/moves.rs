@@ -1,7 +1,9 @@
-//! A run of the [adversary](crate::adversary) or of a [random walk](crate::walk) as a list of *moves*, each of which is
-//! one event at one node. This file encodes moves for a replay token, and replays them with a full trace.
+//! A run of the [adversary](crate::adversary) or of a [random walk](crate::walk) as a list of moves. This file encodes
+//! moves for a replay token, and replays them with a full trace.
 //!
 //! For example, `2m0l1` says that node 2 gets the last message but one that node 0 has sent to it.
+//!
+//! The term *move* is defined in `search/src/lib.rs`.
 
 use sim::NodeId;
 

@@ -1,9 +1,7 @@
 //! Replays one run that a search has found, to confirm it and to record its trace.
 //!
 //! A search merges states that only look alike, and has no common time. Here every handler really runs, and all nodes
-//! share one clock. A run is a list of *exchanges*: something happens at one node, a group of nodes exchanges messages
-//! in rounds, and the other messages are lost. A *liar* is a Byzantine node, which runs no code and sends scripted
-//! messages.
+//! share one clock. A run is a list of exchanges.
 
 mod describe;
 

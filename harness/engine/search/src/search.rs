@@ -1,12 +1,9 @@
 //! The exhaustive search: all runs of a small cluster, ordered by fewest requests, then by fewest disruptions, then by
 //! length.
 //!
-//! A run is a sequence of *exchanges*. In an exchange, something happens at one node, a group of nodes exchanges
-//! messages in rounds, and all other messages are lost. A *global state* is the state of the cluster between two
-//! exchanges. A *disruption* is a timer that fires, a crash, a late message, or a *lie*: a message of a Byzantine node.
-//!
-//! The search takes a global state from the [`Frontier`], tries every exchange that can begin there, and adds the
-//! global states that they lead to. States, messages and facts are interned, and appear here as numbers.
+//! A run is a sequence of exchanges. The search takes a global state from the [`Frontier`], tries every exchange that
+//! can begin there, and adds the global states that they lead to. States, messages and facts are interned, and appear
+//! here as numbers.
 
 mod rounds;
 mod verdicts;

@@ -2,7 +2,7 @@
 //! and checks that a search with the right faults finds it, and that others don't.
 //!
 //! `Fact::Asked` is a request for the lock, and `Fact::Told` is a node's output that it is taken. `Recovery` is a final
-//! phase without faults, and a *liar* is a Byzantine node.
+//! phase without faults.
 
 mod false_alarms;
 mod gaps;

@@ -1,11 +1,13 @@
-//! One random walk: a run of replicas in which the exercise chooses each *move*, such as a request, a delivery or a
-//! restart. An [`Oracle`] tracks which updates each node can know of, and judges the answers.
+//! One random walk: a run of replicas in which the exercise chooses each move. An [`Oracle`] tracks which updates each
+//! node can know of, and judges the answers.
 //!
 //! States are interned, and a handler runs once for each state and input, so most moves are only looked up. Time is not
 //! exact here, so a violation is only a suspicion until [`random_walks`](crate::random_walks) has replayed it.
 //!
 //! So a shortcut in this file can miss a bug or waste a replay, but it can't fail correct code. An *update* is a
 //! client's change of the replicated value, and a *link* is the messages from one node to another.
+//!
+//! The term *move* is defined in `search/src/lib.rs`.
 
 use std::hash::Hash;
 use std::ops::Range;

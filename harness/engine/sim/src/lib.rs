@@ -20,6 +20,9 @@
 //! - [`remote`]: a host in which each node is an operating system process; [`codec`] is what can be passed to it.
 //! - [`world`]: nodes and links, and a queue of what happens next; [`heartbeat`] shows that it still makes progress.
 //!
+//! A *player* is a person or a test that steers a run by hand. A *quiet* run will not be shown to anybody, so its
+//! events get no text.
+//!
 //! Start at [`process::Process`] for a node, at [`world::World`] for a world, at [`choice::Seed`] for everything else.
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.

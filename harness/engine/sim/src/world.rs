@@ -4,7 +4,7 @@
 //! [next](World::next), one happening at a time. After each one it can look at the nodes as they are at that instant.
 //! There are no callbacks, so the script of an exercise reads from top to bottom, like the clients it plays.
 //!
-//! That owner is called the *driver*. A *player* is a person or a test that steers the run by hand.
+//! That owner is called the *driver*.
 
 use std::any::Any;
 use std::collections::BTreeMap;

@@ -1,7 +1,8 @@
 //! Runs an exercise as a real cluster.
 //!
-//! A *guest* is an implementation of an exercise that is compiled from a file outside the workspace's crates: a
-//! learner's file in another folder, a mutant or a variant. The guests are divided between two crates.
+//! The guests are divided between two crates.
+//!
+//! The term *guest* is defined in `src/main.rs`.
 
 use std::process::ExitCode;
 

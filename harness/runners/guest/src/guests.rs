@@ -1,10 +1,9 @@
 //! The modules of the guests, and the table `GUESTS` that finds them by name.
 //!
-//! A *guest* is an implementation of an exercise that is compiled from a file outside the workspace's crates: a
-//! learner's file in another folder, a mutant or a variant.
-//!
 //! A list says what is compiled (see `build.rs`). So a submission needs no manifest, and a hundred mutants cost one
 //! build. Without a list there are no guests.
+//!
+//! The term *guest* is defined in `src/main.rs`.
 
 // Nobody reads the warnings about a mutant, and it is not our job to show those of a submission.
 #![allow(warnings, clippy::all)]

@@ -1,7 +1,8 @@
 //! The interactive console of a real cluster: it shows the outputs of the nodes, and executes typed commands.
 //!
-//! A *store* is an exercise that implements a key-value store, which clients reach with the Redis protocol. A node's
-//! *menu* is the list of requests that can be sent to it.
+//! A node's *menu* is the list of requests that can be sent to it.
+//!
+//! The term *store* is defined in `real/src/lib.rs`.
 
 use std::time::Duration;
 

@@ -1,7 +1,5 @@
 //! The messages between the cluster and a node: one per line, over the node's standard input and output.
 //!
-//! A *liar* is a Byzantine node, whose messages the client chooses.
-//!
 //! What a process has written into a pipe can still be read when it has been killed. The learner's `println!` goes into
 //! the same pipe, so our messages follow a marker.
 

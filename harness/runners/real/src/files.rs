@@ -1,10 +1,10 @@
 //! Creates the data folders of a real cluster's nodes, and checks that existing ones are safe to restart from.
 //!
-//! A *journal* is the file that holds a node's disk. A *store* is an exercise that implements a key-value store, which
-//! clients reach with the Redis protocol. A *load* is a run of real processes in which generated clients send requests
-//! while nodes are killed.
+//! A *journal* is the file that holds a node's disk.
 //!
 //! A new cluster gets a journal for each node, and then its `origin.json`. So a file that is missing later was lost.
+//!
+//! The terms *store* and *load* are defined in `real/src/lib.rs`.
 
 use std::fs;
 use std::io;

@@ -1,7 +1,8 @@
 //! The nodes of an exercise as processes of the operating system: the implementation of `cargo xtask run`.
 //!
-//! A *store* is an exercise that implements a key-value store, which clients reach with the Redis protocol. A *liar* is
-//! a Byzantine node, whose messages the client chooses. A `Place` has the role and the configuration of one node.
+//! A *store* is an exercise that implements a key-value store, which clients reach with the Redis protocol. A *load* is
+//! a run of real processes in which generated clients send requests while nodes are killed. The client chooses the
+//! messages of a liar. A `Place` has the role and the configuration of one node.
 //!
 //! One program is started once as the cluster, which starts it again for each incarnation of each node. It knows an
 //! exercise only by its [`RealRunSpec`](harness::real::RealRunSpec).

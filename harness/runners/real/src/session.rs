@@ -1,7 +1,5 @@
 //! The client of a real cluster, for all exercises that are not key-value stores. It sends the requests that a person
 //! or a load test has chosen, and observes the nodes' outputs.
-//!
-//! A *liar* is a Byzantine node, whose messages the client chooses.
 
 use harness::real::{Client, Due, RealFact, TimedRealFact};
 use report::Style;

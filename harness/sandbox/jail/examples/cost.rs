@@ -1,10 +1,9 @@
 //! Measures the overhead of the sandbox: `cargo run --release -p jail --example cost`.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code.
-//!
 //! Starts the same program with and without a jail, alternately, so that other load on the machine affects both. Also
 //! measures how long it takes to lock a forked process in.
+//!
+//! The terms *cell* and *conduct* are defined in `jail/src/lib.rs`.
 
 #[cfg(not(target_os = "linux"))]
 fn main() {

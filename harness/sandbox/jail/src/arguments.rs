@@ -1,12 +1,10 @@
 //! Encodes a cell as arguments of the launcher, and decodes it.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code. The *launcher* is the small
-//! program that applies a cell to itself and then executes the jailed program.
-//!
 //! The cell is passed as arguments and not in the environment, because arguments are gone once the launcher has become
 //! the program. The program should not learn the names of the grader's folders. Each path is a separate argument, in
 //! the system's own encoding, so that names that are not UTF-8 work too.
+//!
+//! The terms *cell*, *conduct* and *launcher* are defined in `jail/src/lib.rs`.
 
 use std::ffi::{OsStr, OsString};
 use std::path::PathBuf;

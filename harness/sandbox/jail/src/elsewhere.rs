@@ -1,4 +1,4 @@
-//! The fallback for systems on which the sandbox (the *jail*) is not available.
+//! The fallback for systems on which the jail is not available.
 
 use std::ffi::OsString;
 use std::io;

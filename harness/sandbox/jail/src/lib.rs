@@ -1,8 +1,13 @@
 //! Runs an untrusted program so that it can neither learn nor change anything it was not given.
 //!
+//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
+//! selects the system calls of a compiler or of a worker that runs a learner's code. The *first stage* is the seccomp
+//! filter that a jailed program starts with. The *second stage* is the stricter one that a forked process adds with
+//! `no_more_processes`.
+//!
 //! [`Cell`] says what a program may touch and use up. [`Jailer::command`] turns a cell into an ordinary
 //! [`Command`](std::process::Command), and [`run`] runs that to its end within a time limit. The command starts the
-//! small program `jail`, which applies these restrictions to itself and then becomes the program:
+//! *launcher*: the small program `jail`, which applies these restrictions to itself and then becomes the program:
 //!
 //! - **landlock** for files: what the cell doesn't list can't be opened, listed, made, moved or run, `/proc` included;
 //! - **seccomp** for all other system calls ([what is allowed](Conduct));

@@ -1,15 +1,15 @@
 //! Judges untrusted code. None of that code runs in this process.
 //!
-//! This program, the *judge*, has the simulations and checks of every exercise. The learner's code runs in a *worker*:
-//! a separate program in a sandbox (the *jail*). It is started like the test target of a chapter, reports the same
-//! frames, and takes these extra arguments:
+//! This program, the judge, has the simulations and checks of every exercise. The learner's code runs in a worker. The
+//! judge is started like the test target of a chapter, reports the same frames, and takes these extra arguments:
 //!
 //! - `--worker PROGRAM`: the worker, with the learner's code in it.
 //! - `--jailer PROGRAM`: the launcher that jails the worker. Without it there is no jail.
 //! - `--no-threads`: code that starts a thread gets no verdict. It needs a jail.
 //! - `--groups FILE`: the judge adds a line with the worker's process group. A process that kills the judge can then
 //!   clean up.
-//! - `--core N`: the processor to stay on. An order and its answer are ten times faster when judge and worker share one.
+//! - `--core N`: the processor to stay on. An order and its answer are ten times faster when judge and worker share
+//!   one.
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
 

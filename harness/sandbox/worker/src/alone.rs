@@ -1,4 +1,4 @@
-//! Simulates a whole run (a *play*) in one sandboxed process, without a judge, to show the states of its nodes.
+//! Simulates a whole play in one sandboxed process, without a judge, to show the states of its nodes.
 //!
 //! A judge sees of a node only what it does, and of a disk only bytes. What a node holds can be put into words only in
 //! the process that has the learner's types. That process can also lie, so nothing that it writes may decide a mark.

@@ -2,8 +2,8 @@
 //! and a request is written as `(number, at_ms)`.
 //!
 //! An adder sums up its requests, and outputs the sum whenever it is odd. In the expected texts, "asked" is a request,
-//! "told" is an output, and "shows" is the node's *view*, its visible state: here the sum. A request that has to wait
-//! is tried again 5 ms after the next such fact. The *leader* is the first node whose sum is odd.
+//! "told" is an output, and "shows" is the node's view: here the sum. A request that has to wait is tried again 5 ms
+//! after the next such fact. The *leader* is the first node whose sum is odd.
 
 use explore::{Outcome, Resolved, Violation};
 use sim::disk::Keep;

@@ -3,8 +3,8 @@
 //!
 //! An adder sums up its requests, and outputs the sum whenever it is odd. A monitor is a state machine that reads one
 //! fact at a time, and is *settled* when it waits for nothing more. In a history, `Fact::Asked` is a request,
-//! `Fact::Told` is an output, and `Fact::Shows` is a *view*: the visible part of a node's state. The `focus` of a
-//! violation is the event that shows it, and `because` lists the earlier events that it contradicts.
+//! `Fact::Told` is an output, and `Fact::Shows` is a view. The `focus` of a violation is the event that shows it, and
+//! `because` lists the earlier events that it contradicts.
 
 use std::collections::BTreeSet;
 

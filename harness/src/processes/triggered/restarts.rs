@@ -1,8 +1,7 @@
 //! The scenarios in which nodes restart: one after another, or just after a late duplicate.
 //!
 //! In a rolling restart, each node has one *turn*, and the turns are as far apart as the period of one of the nodes'
-//! own timers. That period is known only during the run, so the restarts are *triggers*: faults that wait for a
-//! message.
+//! own timers. That period is known only during the run, so the restarts are triggers.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

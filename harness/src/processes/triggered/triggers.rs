@@ -1,8 +1,8 @@
 //! Draws the triggers of the [shared scenarios](super). Nothing here depends on a protocol, so it is compiled once.
 //!
-//! A *trigger* is a fault that waits for a message of one *variant* of the learner's message enum, and then hits its
-//! sender or its receiver. The generator does not know that enum. So a run has many triggers, most of which never fire,
-//! and shrinking removes those.
+//! Each trigger waits for a message of one *variant* of the learner's message enum, and then hits its sender or its
+//! receiver. The generator does not know that enum. So a run has many triggers, most of which never fire, and shrinking
+//! removes those.
 //!
 //! Only [`Bounds`] comes from the contract. The other ranges, and the `(weight, value)` pairs, are heuristics on which
 //! the runs of released replay tokens depend. A *stale* message is the copy of an old one, which arrives in place of a

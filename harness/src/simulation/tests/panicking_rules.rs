@@ -1,7 +1,7 @@
 //! Checks that a panic in the code that judges a run fails a learner's test, and is shown in its failure.
 //!
-//! That code is either a *rule*, which checks a promise of the exercise, or an *invariant*, which the test adds with
-//! `always`. The nodes are counters: `Add(1)` adds 1 at every node, and `node.0` is the count.
+//! That code is either a rule of the exercise, or an *invariant*, which the test adds with `always`. The nodes are
+//! counters: `Add(1)` adds 1 at every node, and `node.0` is the count.
 
 use std::cell::Cell;
 

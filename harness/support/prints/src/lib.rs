@@ -1,8 +1,6 @@
 //! `println!` and similar macros, for the learner's code. `#[macro_use] extern crate prints;` replaces the standard
 //! library's macros with them.
 //!
-//! A *story* is the report of a failed check, as the learner reads it.
-//!
 //! A program can't read its own output, so a story has no other way to know which node printed a line, and when. The
 //! macros take the same arguments and print the same text, except in a run that is [inspected](sim::inspect). Under
 //! `cargo test` they let a check show only the prints of the run that it reports.

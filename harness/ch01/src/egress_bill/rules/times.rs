@@ -1,8 +1,10 @@
 //! Rules about time: when regions are asked, and when a query ends.
 //!
 //! A region *owes* the partitions that it was asked for and has not sent. When it fails, the planner must fail over to
-//! other replicas, which is called a *detour*. The times of subqueries are counted from the start of their query.
-//! A run may have several queries, and the rules judge the one that `main_query` returns.
+//! other replicas. The times of subqueries are counted from the start of their query. A run may have several queries,
+//! and the rules judge the one that `main_query` returns.
+//!
+//! The term *detour* is defined in `egress_bill/mod.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 

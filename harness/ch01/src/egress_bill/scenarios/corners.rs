@@ -1,7 +1,9 @@
 //! Corner cases of failover and filtering that random scenarios seldom reach.
 //!
 //! The planner runs in the region `home`. The two other regions are called `cheap` and `expensive`. A region *owes* the
-//! partitions that it was asked for and has not sent. A *detour* is the failover to another replica.
+//! partitions that it was asked for and has not sent.
+//!
+//! The term *detour* is defined in `egress_bill/mod.rs`.
 
 use harness::exercise::Draw;
 use rand::RngExt;

@@ -2,7 +2,8 @@
 //! limit of the contract. Lists of plain numbers are a spread from small to large.
 //!
 //! The planner runs in the region `home`. The two other regions are called `cheap` and `expensive`.
-//! The *main query* is the one that a schedule ends with; others may run before it or at the same time.
+//!
+//! The term *main query* is defined in `egress_bill/mod.rs`.
 
 use harness::exercise::Draw;
 use rand::RngExt;

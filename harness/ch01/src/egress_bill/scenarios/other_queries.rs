@@ -1,9 +1,10 @@
-//! Scenarios in which the planner has other queries besides the *main query*, with which each schedule is finished.
-//! They run before it (`Entry::Earlier`) or concurrently with it (`Entry::Beside`), and find state that leaks from one
-//! query into another, such as cached plans or failures.
+//! Scenarios in which the planner has other queries besides the main query. They run before it (`Entry::Earlier`) or
+//! concurrently with it (`Entry::Beside`), and find state that leaks from one query into another, such as cached plans
+//! or failures.
 //!
-//! The planner runs in the region `home`. Of the two other regions, `cheap` is slow and `expensive` is fast. A *detour*
-//! is the failover to another replica.
+//! The planner runs in the region `home`. Of the two other regions, `cheap` is slow and `expensive` is fast.
+//!
+//! The terms *main query* and *detour* are defined in `egress_bill/mod.rs`.
 
 use harness::exercise::Draw;
 use harness::processes::extremes::any_length;

@@ -1,6 +1,8 @@
 //! The history of a run, which the rules read: the queries, the subqueries that the planner sent, and their replies.
 //!
-//! A history is about one query, the *main query*. Others may run before it or at the same time.
+//! A history is about the main query only.
+//!
+//! The term *main query* is defined in `egress_bill/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -1,11 +1,13 @@
-//! The simulated environment of `egress_bill`. It sets up the table, asks the *main query* of a schedule, which is its
-//! `Entry::Ask`, and records the result. Other queries may run before it, or at the same time.
+//! The simulated environment of `egress_bill`. It sets up the table, asks the main query of a schedule, and records the
+//! result.
 //!
 //! - `table`: the table, and what a single machine would answer.
 //! - `schedule`: the partitions, queries and faults that a run can have.
 //! - `history`: the record of a run, which the rules read.
 //! - `cloud`: the regions, with their faults and what their replies cost.
 //! - `proxy`: the planner in another process.
+//!
+//! The term *main query* is defined in `egress_bill/mod.rs`.
 
 pub mod cloud;
 pub mod history;

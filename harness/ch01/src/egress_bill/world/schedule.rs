@@ -1,8 +1,9 @@
 //! The contents of a schedule, which is the input of a run: regions, partitions, queries and faults.
 //!
 //! The table's partitions are entries of the schedule, each with its rows, so that shrinking leaves only the partitions
-//! that matter. A schedule has one *main query*, its `Entry::Ask`. The planner may have had earlier queries, and may
-//! have others at the same time.
+//! that matter.
+//!
+//! The term *main query* is defined in `egress_bill/mod.rs`.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,5 +1,7 @@
-//! Rules about a job that has to end with an error. Either a task is *poisoned*, which means that it has failed on
-//! `poison_after` different workers, or no worker has returned a result for `give_up_ms`.
+//! Rules about a job that has to end with an error. Either a task is poisoned, or no worker has returned a result for
+//! `give_up_ms`.
+//!
+//! The term *poisoned* is defined in `scale_out/mod.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 use render::explain::plural;

@@ -1,8 +1,9 @@
 //! Scenarios in which workers die, fail and come back, or a task is poisoned.
 //!
 //! A *dead* worker is either silent or breaks its connections. A *broken* one reports a failure for every task. The
-//! coordinator must back off from both for `rest_ms`, which is called a *rest*. A task that fails on `poison_after`
-//! workers is *poisoned*, and ends the job.
+//! coordinator must back off from both for `rest_ms`, which is called a *rest*.
+//!
+//! The term *poisoned* is defined in `scale_out/mod.rs`.
 
 use harness::exercise::Draw;
 use harness::processes::extremes::any_length;

@@ -2,7 +2,9 @@
 //!
 //! The other scenarios each aim at one mistake of a coordinator. These look for the combinations that none of them has.
 //! Lists of numbers without a name are a spread from small to large, and a weighted list has pairs of a weight and a
-//! value. A task is *poisoned* if it fails on every worker.
+//! value. To poison a task, a schedule makes it fail on every worker.
+//!
+//! The term *poisoned* is defined in `scale_out/mod.rs`.
 
 use harness::exercise::Draw;
 use rand::RngExt;

@@ -1,5 +1,7 @@
-//! Checks on the history of a TLS session that a client or server (an *end*) which fails tells its peer. It must end
-//! its stream, and before that send an alert if TLS has one. A [`Pose`] is the way in which the peer misbehaves.
+//! Checks on the history of a TLS session that an end which fails tells its peer. It must end its stream, and before
+//! that send an alert if TLS has one. A [`Pose`] is the way in which the peer misbehaves.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 

@@ -1,5 +1,7 @@
-//! The invariants that are checked on the history of every TLS session. An *end* is the client or the server, and its
-//! `pose` is the way in which it misbehaves on purpose.
+//! The invariants that are checked on the history of every TLS session. The `pose` of an end is the way in which it
+//! misbehaves on purpose.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 use std::collections::VecDeque;
 

@@ -1,7 +1,8 @@
 //! Checks on the history of a TLS session in which the peer misbehaves, or an attacker tampers with the wire.
 //!
-//! An *end* is the client or the server, and a [`Pose`] is the way in which it misbehaves. A *goodbye* is TLS's
-//! `close_notify`.
+//! A [`Pose`] is the way in which an end misbehaves.
+//!
+//! The terms *end* and *goodbye* are defined in `secure_channel/mod.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 

@@ -1,5 +1,7 @@
-//! Checks on the history of a TLS session that `close` ends one direction cleanly, and leaves the other open. An *end*
-//! is the client or the server. A `close_ms` of 0 means that it never called `close`.
+//! Checks on the history of a TLS session that `close` ends one direction cleanly, and leaves the other open. A
+//! `close_ms` of 0 means that an end never called `close`.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 

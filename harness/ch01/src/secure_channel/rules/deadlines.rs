@@ -1,5 +1,7 @@
 //! Checks that `open` and `receive` return soon after the bytes that they need have arrived. The functions read the
-//! history of one TLS session, in which an *end* is the client or the server.
+//! history of one TLS session.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 use explore::{Verdict, Violation};
 use render::explain::plural;

@@ -1,8 +1,10 @@
 //! The rules: functions that read the history of a TLS session, and return a violation if it breaks a property of the
-//! contract. They count in `Evidence` that the tested situation really occurred. An *end* is the client or the server.
+//! contract. They count in `Evidence` that the tested situation really occurred.
 //!
 //! `always` applies to every run. `arriving`, `closing` and `deadlines` are about honest ends, and `attacks` and
 //! `alerts` about failures. `words` and `titles` provide the text of failure reports.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 mod alerts;
 mod always;

@@ -1,5 +1,7 @@
 //! The headlines of failure reports. Each is the name of a check, or a sentence of the contract that has no check of
-//! its own. An *end* is the client or the server, and a [`Pose`] is the way in which a peer misbehaves.
+//! its own. A [`Pose`] is the way in which a peer misbehaves.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 use super::super::world::history::History;
 use super::super::world::schedule::{Entry, Pose, Side};

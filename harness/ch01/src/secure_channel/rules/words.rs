@@ -1,5 +1,7 @@
-//! Helpers for failure reports: they describe the results of the client or the server (an *end*) in words, and link a
-//! violation to the events of the trace that caused it.
+//! Helpers for failure reports: they describe the results of an end in words, and link a violation to the events of the
+//! trace that caused it.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 use std::collections::BTreeSet;
 

@@ -1,11 +1,13 @@
 //! TLS sessions in which an attacker changes, repeats or truncates the bytes on the wire.
 //!
-//! An *end* is the client or the server. `from` is the harness's end, and the other one is under test. `Entry::Says`
-//! sends messages. The client's *proof of identity* is its last flight of the handshake, and a *goodbye* is TLS's
-//! `close_notify`. `per_mille` is a position in the attacked bytes, from 0 (their start) to 1000 (their end).
+//! `from` is the harness's end, and the other one is under test. `Entry::Says` sends messages. The client's *proof of
+//! identity* is its last flight of the handshake. `per_mille` is a position in the attacked bytes, from 0 (their start)
+//! to 1000 (their end).
 //!
 //! `draw.index` is the number of the run. The numbers of a normal check are fixed in `released_runs.txt`, so that
 //! released replay tokens keep naming the same runs.
+//!
+//! The terms *end* and *goodbye* are defined in `secure_channel/mod.rs`.
 
 use super::*;
 

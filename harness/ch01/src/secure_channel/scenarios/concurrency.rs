@@ -1,8 +1,9 @@
 //! TLS sessions with concurrent calls: sending while receiving, sending from several tasks, and cancelled receives.
 //!
-//! An *end* is the client or the server, and `who` is the one under test. `Entry::Says` sends messages from one task,
-//! and `Entry::SayTogether` from one task each. With `Setup::at_once`, an end receives while it sends. To *give up* a
-//! receive is to drop its future, and a *goodbye* is TLS's `close_notify`.
+//! `who` is the end under test. `Entry::Says` sends messages from one task, and `Entry::SayTogether` from one task
+//! each. With `Setup::at_once`, an end receives while it sends. To *give up* a receive is to drop its future.
+//!
+//! The terms *end* and *goodbye* are defined in `secure_channel/mod.rs`.
 
 use std::ops::Range;
 

@@ -1,8 +1,10 @@
 //! TLS sessions with a peer that must be refused: it has a bad certificate, speaks the wrong protocol, or stalls.
 //!
-//! An *end* is the client or the server, and `Cast::Only` names the one under test. A [`Pose`] is the way in which its
-//! peer misbehaves. `draw.index` is the number of the run. The numbers of a normal check are fixed in
-//! `released_runs.txt`, so that released replay tokens keep naming the same runs.
+//! `Cast::Only` names the end under test. A [`Pose`] is the way in which its peer misbehaves. `draw.index` is the
+//! number of the run. The numbers of a normal check are fixed in `released_runs.txt`, so that released replay tokens
+//! keep naming the same runs.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 use super::*;
 

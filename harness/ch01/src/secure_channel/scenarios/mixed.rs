@@ -1,7 +1,9 @@
 //! Random TLS sessions between honest ends that combine features, to find mistakes that no single feature shows.
 //!
-//! An *end* is the client or the server, and `who` is the one under test. `Entry::Says` sends messages. With
-//! `Setup::at_once` an end receives while it sends, and with `Setup::in_a_hurry` it closes right after its last send.
+//! `who` is the end under test. `Entry::Says` sends messages. With `Setup::at_once` an end receives while it sends, and
+//! with `Setup::in_a_hurry` it closes right after its last send.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 use sim::Pick;
 

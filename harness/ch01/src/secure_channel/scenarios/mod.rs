@@ -1,10 +1,11 @@
 //! The scenarios of `secure_channel`, and the helpers that they share. A scenario generates a schedule: the settings,
 //! messages and faults of one TLS session.
 //!
-//! An *end* is the client or the server. It is either the code under test or a peer that the harness provides.
 //! `draw.index` is the number of the run, and selects among the cases of a scenario. The numbers that a scenario gets
 //! in a normal check are in `released_runs.txt`. They have gaps, because released replay tokens must keep naming the
 //! same runs. `draw.case` picks from a list by that number, modulo the length of the list.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 pub mod attacks;
 pub mod concurrency;

@@ -1,7 +1,9 @@
 //! TLS sessions that test message sizes, delays, closing and the length limit. Nobody changes the bytes on the wire.
 //!
-//! An *end* is the client or the server, and a `Cast` says which ends are under test. `Entry::Says` sends messages. The
-//! client's *proof of identity* is its last flight of the handshake, and a *goodbye* is TLS's `close_notify`.
+//! A `Cast` says which ends are under test. `Entry::Says` sends messages. The client's *proof of identity* is its last
+//! flight of the handshake.
+//!
+//! The terms *end* and *goodbye* are defined in `secure_channel/mod.rs`.
 
 use harness::processes::extremes::any_length;
 use sim::Pick;

@@ -1,7 +1,9 @@
-//! The history of one simulated TLS session: the calls of the client and the server (the two *ends*), their results,
-//! and the bytes on the wire. The rules decide from it whether the run was correct.
+//! The history of one simulated TLS session: the calls of the two ends, their results, and the bytes on the wire. The
+//! rules decide from it whether the run was correct.
 //!
 //! An `EventId` refers to the trace, from which a failure report draws its sequence diagram.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 use sim::EventId;
 

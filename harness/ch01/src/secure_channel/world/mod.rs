@@ -1,11 +1,13 @@
 //! Runs one schedule (a list of messages and faults) in virtual time, and records its history. A run is a TLS session
-//! between two *ends*, a client and a server. A replay attack or a second session may follow it.
+//! between two ends. A replay attack or a second session may follow it.
 //!
 //! - `schedule`: the types of a schedule. `history`: the observations of a run.
 //! - `driver`, `steps`, `settings`: the application that calls one end, its timetable, and its credentials.
 //! - `network`: the wire, and the attacker in the middle. `tls`: the constants of TLS's record layer.
 //! - `peer`, `broken_peer`, `config`: the ends that the harness provides. `identities`: all certificates.
 //! - `proxy`: both ends in another process.
+//!
+//! The term *end* is defined in `secure_channel/mod.rs`.
 
 mod broken_peer;
 mod config;

@@ -4,7 +4,9 @@
 //! so it can tell a hello from encrypted data. Its notes in the trace contain no lengths and no bytes of encrypted
 //! data. Those are random, and two runs of a schedule must look alike.
 //!
-//! A side *hands in* bytes by calling `Wire::send`. A *goodbye* is TLS's `close_notify`.
+//! A side *hands in* bytes by calling `Wire::send`.
+//!
+//! The term *goodbye* is defined in `secure_channel/mod.rs`.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

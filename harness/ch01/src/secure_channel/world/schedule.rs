@@ -3,8 +3,10 @@
 //! A schedule is one session between a client and a server. Either end may be the code under test or the harness's own.
 //! So a client and a server that share a mistake still meet an end that doesn't.
 //!
-//! A *goodbye* is TLS's `close_notify`. An authority *vouches* for an end if it is the root of that end's certificate
-//! chain. Replay tokens contain a hash of the schedule, so the names of these types and fields must not change.
+//! An authority *vouches* for an end if it is the root of that end's certificate chain. Replay tokens contain a hash of
+//! the schedule, so the names of these types and fields must not change.
+//!
+//! The term *goodbye* is defined in `secure_channel/mod.rs`.
 
 use std::fmt;
 

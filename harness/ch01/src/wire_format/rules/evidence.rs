@@ -1,6 +1,7 @@
 //! Events that the rules count. A check passes only if the events that it names occurred in some run, so that code
-//! which does nothing can't pass. A *reading* is the message that is encoded, and prost is the reference
-//! implementation.
+//! which does nothing can't pass. The reference implementation is prost.
+//!
+//! The term *reading* is defined in `wire_format/mod.rs`.
 
 pub const READ: &str = "a reading that is not empty is read";
 pub const READ_TOO: &str = "your code can read the reading as prost wrote it";

@@ -1,8 +1,10 @@
 //! Checks how the learner's codec writes frames (length, payload, checksum) and reads them from a stream of bytes.
 //!
-//! Each public function runs one test case, and counts in `evidence` that the case tested something. A *reading* is the
-//! message in a payload. Other checks cover its encoding, so here a reading that comes out of a stream is compared with
-//! the result of the same codec's `decode`.
+//! Each public function runs one test case, and counts in `evidence` that the case tested something. Other checks cover
+//! the encoding of a payload, so here a reading that comes out of a stream is compared with the result of the same
+//! codec's `decode`.
+//!
+//! The term *reading* is defined in `wire_format/mod.rs`.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,7 @@
-//! Protocol Buffers bytes that try to make the learner's decoder panic or allocate too much. The message is a
-//! *reading*: `tags` and `gusts` are its lists, and `corrects` holds a nested reading.
+//! Protocol Buffers bytes that try to make the learner's decoder panic or allocate too much. `tags` and `gusts` are the
+//! lists of a reading, and `corrects` holds a nested reading.
+//!
+//! The term *reading* is defined in `wire_format/mod.rs`.
 
 use proptest::arbitrary::any;
 use proptest::collection::vec;

@@ -1,5 +1,7 @@
 //! Generators of valid Protocol Buffers bytes that are unusual in several ways at once: field order, repeated fields,
-//! padded varints, unknown fields and nesting. The message is a *reading*, and its field `corrects` holds a nested one.
+//! padded varints, unknown fields and nesting. The field `corrects` of a reading holds a nested one.
+//!
+//! The term *reading* is defined in `wire_format/mod.rs`.
 
 use proptest::arbitrary::any;
 use proptest::collection::vec;

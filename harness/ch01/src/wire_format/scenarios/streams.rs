@@ -1,8 +1,10 @@
 //! Streams of frames for the learner's frame decoder. A frame is a varint length, a payload and a CRC-32C, and a valid
-//! payload is an encoded message (a *reading*).
+//! payload is an encoded reading.
 //!
 //! A [`Stream`] also says in which `pieces` its bytes arrive, and how many `calls` of `next` follow each piece.
 //! `Frame::least` is the size to which a length is padded. `index` is the number of the run.
+//!
+//! The term *reading* is defined in `wire_format/mod.rs`.
 
 use proptest::collection::vec;
 use proptest::prelude::Just;

@@ -1,7 +1,9 @@
 //! The test case for the frame decoder: a stream of bytes, the pieces in which it arrives, and the expected results.
 //!
 //! A frame is a varint length, a payload and a CRC-32C. The decoder gets each piece through `push`, and returns one
-//! decoded message (a *reading*) or error from each call of `next`.
+//! decoded reading or error from each call of `next`.
+//!
+//! The term *reading* is defined in `wire_format/mod.rs`.
 
 use std::fmt;
 

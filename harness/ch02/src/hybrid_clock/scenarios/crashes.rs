@@ -1,10 +1,12 @@
 //! Scenarios that crash a node with a hybrid logical clock when its disk is most likely to have a wrong time.
 //!
 //! They find timestamps that go back after a restart. A node may log each timestamp and compact the log, or reserve a
-//! block of time with one write. A *life* lasts from a boot to the next crash. All times are in milliseconds.
+//! block of time with one write. All times are in milliseconds.
 //!
 //! `Keep` says which unsynced writes survive a crash. `When::Halfway(ms)` is the first sync of several writes from that
 //! time on, and `When::BeforeSync(k)` is just before the kth sync.
+//!
+//! The term *life* is defined in `ch02/src/lib.rs`.
 
 use harness::exercise::Draw;
 use harness::processes::Run;

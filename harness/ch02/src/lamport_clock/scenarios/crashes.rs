@@ -1,11 +1,13 @@
 //! Scenarios in which nodes with Lamport clocks crash. They find nodes whose time goes back after a restart.
 //!
 //! A node may log each time and compact the log, or reserve a block of times with one write. The crashes aim at the
-//! rare steps of both designs. A *life* lasts from a boot to the next crash. Many steps are just over a second apart,
-//! because a sender may hold a message back for a second. All times are in milliseconds.
+//! rare steps of both designs. Many steps are just over a second apart, because a sender may hold a message back for a
+//! second. All times are in milliseconds.
 //!
 //! `Keep` says which unsynced writes survive a crash. `When::Halfway(ms)` is the first sync of several writes from that
 //! time on, and `When::BeforeSync(k)` is just before the kth sync.
+//!
+//! The term *life* is defined in `ch02/src/lib.rs`.
 
 use harness::exercise::Draw;
 use harness::processes::Run;

@@ -1,6 +1,8 @@
 //! The rules that check a recorded run of the distributed lock: `safety` always, and `timing` once the faults are over.
 //!
-//! A rule also counts evidence that the run has tested it. A *greeting* is an application message between two nodes.
+//! A rule also counts evidence that the run has tested it.
+//!
+//! The term *greeting* is defined in `mutual_exclusion/mod.rs`.
 
 mod safety;
 mod timing;

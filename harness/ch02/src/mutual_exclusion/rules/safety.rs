@@ -1,7 +1,7 @@
 //! The properties of the distributed lock that need no clock: mutual exclusion, freedom from deadlock, and causal
 //! order.
 //!
-//! A *greeting* is an application message. Its receiver has then heard of every request that its sender knew of.
+//! The term *greeting* is defined in `mutual_exclusion/mod.rs`.
 
 use std::collections::BTreeMap;
 

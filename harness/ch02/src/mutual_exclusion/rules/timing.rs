@@ -1,7 +1,8 @@
 //! The properties of the distributed lock that depend on time: deadlines, the order of requests, and message counts.
 //!
-//! Most apply only once the run is *stable*: the faults have ended, and every delayed message has arrived. A *greeting*
-//! is an application message from one node to another.
+//! Most apply only once the run is *stable*: the faults have ended, and every delayed message has arrived.
+//!
+//! The term *greeting* is defined in `mutual_exclusion/mod.rs`.
 
 use std::collections::BTreeMap;
 

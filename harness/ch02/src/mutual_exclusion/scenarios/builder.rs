@@ -1,8 +1,9 @@
 //! The builder of all schedules of the distributed lock.
 //!
-//! A run consists of a few *bursts* of requests with silence between them. A *stay* is the time that a node holds the
-//! lock, and a *greeting* is an application message. Lists of times to pick from are spreads from short to long. Many
-//! include 11 ms, which is just more than a message takes without faults.
+//! A run consists of a few *bursts* of requests with silence between them. Lists of times to pick from are spreads from
+//! short to long. Many include 11 ms, which is just more than a message takes without faults.
+//!
+//! The terms *stay* and *greeting* are defined in `mutual_exclusion/mod.rs`.
 
 use std::ops::RangeInclusive;
 

@@ -1,7 +1,6 @@
 //! The scenarios of the distributed lock. Each draws the requests and faults of one run, and several come in [`Sizes`].
 //!
-//! A *greeting* is an application message. Its receiver has then heard of every request that its sender knew of, and
-//! must not overtake those requests.
+//! The term *greeting* is defined in `mutual_exclusion/mod.rs`.
 
 mod builder;
 pub mod ordinary;

@@ -1,9 +1,9 @@
 //! Situations for the distributed lock that independent random faults would hardly ever produce.
 //!
-//! A *stay* is the time that a node holds the lock. A *greeting* is an application message. Its receiver has then heard
-//! of every request that its sender knew of, and must not overtake those requests. Lists of times are spreads from
-//! short to long. After 11 ms, a message without a fault has arrived. After 40 ms, a node that was asked has taken a
-//! free lock.
+//! Lists of times are spreads from short to long. After 11 ms, a message without a fault has arrived. After 40 ms, a
+//! node that was asked has taken a free lock.
+//!
+//! The terms *stay* and *greeting* are defined in `mutual_exclusion/mod.rs`.
 
 use harness::NodeId;
 use harness::processes::Entry;

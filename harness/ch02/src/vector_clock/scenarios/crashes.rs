@@ -1,11 +1,13 @@
 //! Scenarios in which nodes with vector clocks crash. They find nodes that forget or reuse a count after a restart.
 //!
 //! A node may log each vector and compact the log, or reserve a block of counts with one write. The crashes aim at the
-//! rare steps of both designs. A *life* lasts from a boot to the next crash. `Ask::Happen` requests a local event, and
-//! `Ask::Tell` a message, which has arrived after `HOP_MS`. All times are in milliseconds.
+//! rare steps of both designs. `Ask::Happen` requests a local event, and `Ask::Tell` a message, which has arrived after
+//! `HOP_MS`. All times are in milliseconds.
 //!
 //! `Keep` says which unsynced writes survive a crash. `When::Halfway(ms)` is the first sync of several writes from that
 //! time on, and `When::BeforeSync(k)` is just before the kth sync.
+//!
+//! The term *life* is defined in `ch02/src/lib.rs`.
 
 use std::ops::Range;
 

@@ -1,7 +1,9 @@
-//! Scenarios in which a node compares or merges made-up vectors. Such a request is called a *question*.
+//! Scenarios in which questions ask a node to compare or merge made-up vectors.
 //!
 //! They find nodes that mishandle missing entries, zeros, large counts or long vectors, that reuse an earlier answer,
 //! or that merge the vectors of a question into their own clock.
+//!
+//! The term *question* is defined in `ch02/src/lib.rs`.
 
 use std::collections::BTreeMap;
 

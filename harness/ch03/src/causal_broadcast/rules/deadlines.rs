@@ -1,8 +1,8 @@
 //! Checks the deadlines of deliveries and the budget of packets, on a recorded run that is indexed by message.
 //!
-//! A *message* is what a node, its origin, is asked to broadcast (`Fact::Asked`), and what nodes deliver
-//! (`Fact::Told`). Its *causes* are the messages that its origin had delivered before it. A *survivor* is a node that
-//! never crashes.
+//! A *survivor* is a node that never crashes.
+//!
+//! The terms *message* and *cause* are defined in `causal_broadcast/mod.rs`.
 
 use std::collections::BTreeMap;
 

@@ -1,8 +1,7 @@
 //! The safety properties of deliveries, as monitors: state machines that judge recorded runs and exhaustive searches.
 //! `see` gets one fact at a time, and `explain` marks the events that have caused a violation.
 //!
-//! A *message* is what a node, its origin, is asked to broadcast (`Fact::Asked`), and what nodes deliver
-//! (`Fact::Told`). Its *causes* are the messages that its origin had delivered before it.
+//! The terms *message* and *cause* are defined in `causal_broadcast/mod.rs`.
 
 use explore::{Verdict, Violation};
 use harness::NodeId;

@@ -1,7 +1,6 @@
 //! Reconstructs the causal order of a run from its requests and deliveries alone, without looking at any packet.
 //!
-//! A *message* is what a node, its origin, is asked to broadcast (`Fact::Asked`), and what nodes deliver
-//! (`Fact::Told`). Its *causes* are the messages that its origin had delivered before it.
+//! The terms *message* and *cause* are defined in `causal_broadcast/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

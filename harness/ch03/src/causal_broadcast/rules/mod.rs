@@ -1,13 +1,13 @@
 //! The rules: functions that read the history of a run and say whether a promise of the contract was kept. They also
 //! count evidence.
 //!
-//! A *message* is what a node, its origin, is asked to broadcast (`Fact::Asked`), and what nodes deliver
-//! (`Fact::Told`). Its *causes* are the messages that its origin had delivered before it. A *survivor* is a node that
-//! never crashes.
+//! A *survivor* is a node that never crashes.
 //!
 //! - `message_log`: which message a delivery stands for, and what its causes are.
 //! - `deliveries`: which deliveries are allowed; `deadlines`: what must happen in time, and with how many packets.
 //! - `faults`: when a link is faulty.
+//!
+//! The terms *message* and *cause* are defined in `causal_broadcast/mod.rs`.
 
 mod deadlines;
 pub mod deliveries;

@@ -1,8 +1,9 @@
 //! Scenarios in which nodes crash permanently. If one survivor delivers a message, all survivors must.
 //!
-//! A *message* is what a node, its origin, is asked to broadcast. *Packets* are what nodes send each other. The builder
-//! shuffles its nodes, draws from each range that it is given, and loses packets from a given time up to its current
-//! one.
+//! The builder shuffles its nodes, draws from each range that it is given, and loses packets from a given time up to
+//! its current one.
+//!
+//! The terms *message* and *packet* are defined in `causal_broadcast/mod.rs`.
 
 use harness::exercise::Draw;
 use harness::simulation::at;

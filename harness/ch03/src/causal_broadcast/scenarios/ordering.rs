@@ -1,9 +1,10 @@
 //! Scenarios in which a message arrives before its causes. A *question* is a message, and an *answer* is one whose
 //! origin has delivered the question first. The *listener* is the node that gets them in the wrong order.
 //!
-//! A *message* is what a node, its origin, is asked to broadcast. *Packets* are what nodes send each other. The builder
-//! shuffles its nodes, draws from each range that it is given, and loses packets from a given time up to its current
-//! one.
+//! The builder shuffles its nodes, draws from each range that it is given, and loses packets from a given time up to
+//! its current one.
+//!
+//! The terms *message* and *packet* are defined in `causal_broadcast/mod.rs`.
 
 use harness::exercise::Draw;
 use harness::simulation::{at, message};

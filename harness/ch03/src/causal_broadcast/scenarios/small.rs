@@ -1,5 +1,5 @@
 //! The small clusters whose runs a search explores exhaustively, as a model checker does. A run has a bounded number of
-//! *disruptions*: timers that fire, and late or duplicated packets.
+//! disruptions, which include duplicated packets.
 //!
 //! No node crashes here, because a search restarts every node that crashes. The scenario `halfway` goes through the
 //! moments of a crash instead.

@@ -1,9 +1,10 @@
 //! Scenarios in which a client restarts. Its new requests must not be taken for retries of the old ones.
 //!
-//! n1 is the server, and the other nodes are its clients. A client's *window* is the number of requests that it may
-//! have open. An answer is due within `PROMPT_MS` without faults, and otherwise `PATIENCE_MS` after the last fault.
-//! `When::Halfway` crashes a node between the writes of one step, and `Keep` says which unsynced writes survive.
-//! `LATEST_MS` is the longest delay of a message that the contract allows.
+//! n1 is the server, and the other nodes are its clients. An answer is due within `PROMPT_MS` without faults, and
+//! otherwise `PATIENCE_MS` after the last fault. `When::Halfway` crashes a node between the writes of one step, and
+//! `Keep` says which unsynced writes survive. `LATEST_MS` is the longest delay of a message that the contract allows.
+//!
+//! The term *window* is defined in `exactly_once/mod.rs`.
 
 use harness::exercise::Draw;
 use harness::processes::{Act, Aimed, Entry, Who};

@@ -1,10 +1,11 @@
 //! Scenarios in which the server crashes, or sometimes a client. No deposit may be lost or made twice.
 //!
-//! n1 is the server, and the other nodes are its clients. A client's *window* is the number of requests that it may
-//! have open. An answer is due within `PROMPT_MS` without faults, and otherwise `PATIENCE_MS` after the last fault.
-//! `When::Halfway` crashes a node between the writes of one step, and `Keep` says which unsynced writes survive.
-//! `LATEST_MS` is the longest delay of a message that the contract allows. `BUDGET_MS` is the length of the longest
-//! run.
+//! n1 is the server, and the other nodes are its clients. An answer is due within `PROMPT_MS` without faults, and
+//! otherwise `PATIENCE_MS` after the last fault. `When::Halfway` crashes a node between the writes of one step, and
+//! `Keep` says which unsynced writes survive. `LATEST_MS` is the longest delay of a message that the contract allows.
+//! `BUDGET_MS` is the length of the longest run.
+//!
+//! The term *window* is defined in `exactly_once/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,8 +1,9 @@
 //! Scenarios without faults. They test that answers come quickly and cost few messages, under any load.
 //!
-//! n1 is the server, and the other nodes are its clients. A client's *window* is the number of requests that it may
-//! have open. An answer is due within `PROMPT_MS` without faults, and otherwise `PATIENCE_MS` after the last fault.
-//! `BUDGET_MS` is the length of the longest run.
+//! n1 is the server, and the other nodes are its clients. An answer is due within `PROMPT_MS` without faults, and
+//! otherwise `PATIENCE_MS` after the last fault. `BUDGET_MS` is the length of the longest run.
+//!
+//! The term *window* is defined in `exactly_once/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

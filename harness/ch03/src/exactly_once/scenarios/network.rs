@@ -1,8 +1,10 @@
 //! Scenarios in which messages are lost, duplicated or late, and no node crashes.
 //!
-//! n1 is the server, and the other nodes are its clients. A client's *window* is the number of requests that it may
-//! have open. An answer is due within `PROMPT_MS` without faults, and otherwise `PATIENCE_MS` after the last fault.
-//! `LATEST_MS` is the longest delay of a message that the contract allows.
+//! n1 is the server, and the other nodes are its clients. An answer is due within `PROMPT_MS` without faults, and
+//! otherwise `PATIENCE_MS` after the last fault. `LATEST_MS` is the longest delay of a message that the contract
+//! allows.
+//!
+//! The term *window* is defined in `exactly_once/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,7 +1,9 @@
 //! The parts from which this exercise's schedules are built. A schedule lists the requests and faults of one run.
 //!
-//! n1 is the server, and the other nodes are its clients. A client's *window* is the number of requests that it may
-//! have open. An answer is due within `PROMPT_MS` without faults, and otherwise `PATIENCE_MS` after the last fault.
+//! n1 is the server, and the other nodes are its clients. An answer is due within `PROMPT_MS` without faults, and
+//! otherwise `PATIENCE_MS` after the last fault.
+//!
+//! The term *window* is defined in `exactly_once/mod.rs`.
 
 use std::ops::Range;
 

@@ -4,8 +4,10 @@
 //! That finds mistakes that need a combination, such as a very late duplicate after a restart. Lists of numbers are
 //! spreads from small to large. `weighted` draws from pairs of a weight and a value.
 //!
-//! n1 is the server, and the other nodes are its clients. A client's *window* is the number of requests that it may
-//! have open. An answer is due within `PROMPT_MS` without faults, and otherwise `PATIENCE_MS` after the last fault.
+//! n1 is the server, and the other nodes are its clients. An answer is due within `PROMPT_MS` without faults, and
+//! otherwise `PATIENCE_MS` after the last fault.
+//!
+//! The term *window* is defined in `exactly_once/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

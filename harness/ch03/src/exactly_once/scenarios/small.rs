@@ -1,5 +1,5 @@
 //! The small clusters whose runs a search explores exhaustively, as a model checker does: a server with one or two
-//! clients. A run has a few *disruptions*: timers that fire, crashes, and late or duplicated messages.
+//! clients. A run has a few disruptions, which include duplicated messages.
 
 use harness::Either;
 use search::{About, At, Bounds, Recovery, SmallCluster};

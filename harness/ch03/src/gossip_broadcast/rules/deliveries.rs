@@ -1,8 +1,9 @@
 //! The rules about deliveries, as monitors: state machines that judge both recorded runs and exhaustive searches.
 //!
 //! `see` gets each request (`Fact::Asked`), output (`Fact::Told`) and crash. `settled` checks at the end that nothing
-//! is outstanding, and `explain` adds details to a violation. A value is *handed in* when a node is asked to broadcast
-//! it.
+//! is outstanding, and `explain` adds details to a violation.
+//!
+//! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

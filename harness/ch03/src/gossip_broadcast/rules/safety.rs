@@ -1,7 +1,9 @@
 //! The rule that each request is handled at once, and each value is delivered once.
 //!
-//! A rule reads the history of a run, in which `Fact::Asked` is a request and `Fact::Told` is an output. A value is
-//! *handed in* when a client asks a node to broadcast it. `Evidence` counts the situations that a check has reached.
+//! A rule reads the history of a run, in which `Fact::Asked` is a request and `Fact::Told` is an output. `Evidence`
+//! counts the situations that a check has reached.
+//!
+//! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 use harness::processes::Fact;

@@ -1,8 +1,10 @@
 //! Scenarios in which nodes crash and restart. `When::Halfway` crashes a node between the writes of one step, and
 //! `Keep` says which unsynced writes survive.
 //!
-//! To *hand in* a value is to ask a node, its origin, to broadcast it. `Ask::Next` and `Ask::Plus` hand in a new value.
-//! Every node must have every value `REPAIR_MS` after the last fault, which a final read checks.
+//! `Ask::Next` and `Ask::Plus` hand in a new value. Every node must have every value `REPAIR_MS` after the last fault,
+//! which a final read checks.
+//!
+//! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

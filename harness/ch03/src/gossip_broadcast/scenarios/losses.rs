@@ -1,7 +1,9 @@
 //! Scenarios in which messages are lost or late, in ways that random faults rarely produce.
 //!
-//! To *hand in* a value is to ask a node, its origin, to broadcast it. `Ask::Next` and `Ask::Plus` hand in a new value.
-//! Every node must have every value `REPAIR_MS` after the last fault, which a final read checks.
+//! `Ask::Next` and `Ask::Plus` hand in a new value. Every node must have every value `REPAIR_MS` after the last fault,
+//! which a final read checks.
+//!
+//! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

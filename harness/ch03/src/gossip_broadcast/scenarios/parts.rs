@@ -1,4 +1,6 @@
-//! The parts from which this exercise's schedules are built. To *hand in* a value is to ask a node to broadcast it.
+//! The parts from which this exercise's schedules are built.
+//!
+//! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -2,8 +2,10 @@
 //! a combination of faults. Lists of numbers are spreads from small to large. `weighted` draws from pairs of a weight
 //! and a value. A [`Load`] is the values of a run, and its *busy* node is handed most of them.
 //!
-//! To *hand in* a value is to ask a node, its origin, to broadcast it. `Ask::Next` and `Ask::Plus` hand in a new value.
-//! Every node must have every value `REPAIR_MS` after the last fault, which a final read checks.
+//! `Ask::Next` and `Ask::Plus` hand in a new value. Every node must have every value `REPAIR_MS` after the last fault,
+//! which a final read checks.
+//!
+//! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
 
 use std::collections::BTreeSet;
 

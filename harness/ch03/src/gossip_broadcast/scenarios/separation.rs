@@ -1,8 +1,10 @@
 //! Scenarios in which a long fault separates a group of nodes from the others, and the group may restart meanwhile.
 //! They find nodes that give up on a peer, or that stop announcing their restart too early.
 //!
-//! To *hand in* a value is to ask a node, its origin, to broadcast it. `Ask::Next` and `Ask::Plus` hand in a new value.
-//! Every node must have every value `REPAIR_MS` after the last fault, which a final read checks.
+//! `Ask::Next` and `Ask::Plus` hand in a new value. Every node must have every value `REPAIR_MS` after the last fault,
+//! which a final read checks.
+//!
+//! The term *hand in* is defined in `gossip_broadcast/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

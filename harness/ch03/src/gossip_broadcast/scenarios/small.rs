@@ -1,7 +1,7 @@
 //! The small clusters whose runs a search explores exhaustively, as a model checker does.
 //!
-//! A search bounds the *disruptions* of a run: crashes, late or duplicated messages, and timers that fire. By default,
-//! only one of them is not a timer (`Bounds::max_faults`). `At::Node` counts nodes from zero.
+//! A search bounds the disruptions of a run, which include duplicated messages. By default, only one disruption is not
+//! a timer (`Bounds::max_faults`). `At::Node` counts nodes from zero.
 
 use harness::NodeId;
 use search::{About, At, Bounds, Poll, Recovery, SmallCluster};

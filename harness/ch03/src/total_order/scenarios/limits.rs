@@ -1,7 +1,7 @@
 //! Scenarios with the most nodes or hundreds of multicasts. These runs are too expensive to rely on random faults,
 //! which often miss, so there are variants with fixed ones.
 //!
-//! A *wave* is a group of concurrent random multicasts, with the run's faults placed around it.
+//! The term *wave* is defined in `total_order/mod.rs`.
 
 use harness::exercise::Draw;
 use rand::RngExt;

@@ -1,7 +1,6 @@
 //! Scenarios in which a node is paused, often for longer than any timeout.
 //!
-//! A *wave* is a group of concurrent random multicasts, with the run's faults placed around it.
-//! A node has a *head start*, or is *ahead*, if it has multicast to itself and so advanced its logical clock.
+//! The terms *wave*, *head start* and *ahead* are defined in `total_order/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,7 +1,7 @@
 //! Scenarios in which a link becomes slow in the middle of a multicast. They find nodes that give a later multicast a
 //! lower timestamp than an earlier one, which is still undecided at one of its addressees.
 //!
-//! A node has a *head start*, or is *ahead*, if it has multicast to itself and so advanced its logical clock.
+//! The terms *head start* and *ahead* are defined in `total_order/mod.rs`.
 
 use std::collections::BTreeSet;
 

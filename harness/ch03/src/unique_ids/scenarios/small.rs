@@ -1,8 +1,8 @@
 //! The small clusters whose runs a search explores exhaustively, as a model checker does.
 //!
 //! A scenario says when each fault happens. A search gets only the nodes, the requests in their order, and a bound on
-//! the *disruptions* of a run: crashes, late or duplicated messages, and timers that fire. It tries them at every
-//! point, and a monitor from `rules` watches each run. Wall clocks stand still unless a timer fires.
+//! the disruptions of a run, which include duplicated messages. It tries the disruptions at every point, and a monitor
+//! from `rules` watches each run. Wall clocks stand still unless a timer fires.
 
 use harness::simulation::n;
 use search::{About, At, Bounds, SmallCluster};

@@ -2,11 +2,12 @@
 //! live node must suspect exactly the nodes that are down.
 //!
 //! Each is a [`Recipe`]: a range of cluster sizes, and the parts of the run in order. An `episode` is one fault, given
-//! by its possible kinds, its node and its length. `MainNode` is the same random node throughout a run. A node
-//! *stutters* if it is paused for seconds again and again.
+//! by its possible kinds, its node and its length. `MainNode` is the same random node throughout a run.
 //!
 //! `pace` sets the gaps between episodes. `main_stutters_after` and `other_stutters_after` append a stutter and two
 //! crashes, which test that timeouts still adapt and are still bounded. The contract allows 12 episodes before that.
+//!
+//! The term *stutter* is defined in `failure_detector/mod.rs`.
 
 use harness::exercise::Draw;
 use rand::RngExt;

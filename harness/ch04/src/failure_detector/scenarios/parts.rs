@@ -1,7 +1,8 @@
 //! The lengths of faults and the endings of runs that many scenarios of the failure detector share.
 //!
-//! The *main node* of a run is a random node that most of its faults hit. A node *stutters* if it is paused for seconds
-//! again and again. The others must adapt to that by raising their timeout for it.
+//! The *main node* of a run is a random node that most of its faults hit.
+//!
+//! The term *stutter* is defined in `failure_detector/mod.rs`.
 
 use harness::exercise::Draw;
 

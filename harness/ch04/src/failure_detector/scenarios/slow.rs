@@ -1,10 +1,12 @@
 //! Scenarios of the failure detector in which live nodes are heard late: on a slow network, in a large cluster, or
-//! because a node *stutters*, which means that it is paused for seconds again and again.
+//! because a node stutters.
 //!
 //! Each is a [`Recipe`]: a range of cluster sizes, and the parts of the run in order. An `episode` is one fault, given
 //! by its possible kinds, its node and its length. `MainNode` is the same random node throughout a run.
 //!
 //! `main_stutters_after` appends a stutter and two crashes to the given faults. The contract allows 12 of those faults.
+//!
+//! The term *stutter* is defined in `failure_detector/mod.rs`.
 
 use harness::exercise::Draw;
 

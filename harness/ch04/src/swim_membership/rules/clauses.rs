@@ -1,11 +1,13 @@
 //! The single sentences of the membership contract, each as a check of a run's history or of its [`Timeline`].
 //!
-//! Throughout, `by` is the node that keeps a list, and `of` is the node that is or isn't in it. A member *stops* when
-//! it crashes or is asked to leave. In a history, `Asked` is that request, `Told` is the output `Left`, and `Shows` is
-//! a node's list. A violation's `title` names the broken sentence in the report.
+//! Throughout, `by` is the node that keeps a list, and `of` is the node that is or isn't in it. In a history, `Asked`
+//! is a request to leave, `Told` is the output `Left`, and `Shows` is a node's list. A violation's `title` names the
+//! broken sentence in the report.
 //!
-//! Two members are *connected* if a chain of contacts or mutual listings joins them. A group is *formed* once its nodes
-//! have had time to list each other. `OPEN` is the end of a period that lasts to the end of the run.
+//! Two members are *connected* if a chain of contacts or mutual listings joins them. `OPEN` is the end of a period that
+//! lasts to the end of the run.
+//!
+//! The terms *stop* and *formed* are defined in `swim_membership/mod.rs`.
 
 use std::collections::VecDeque;
 use std::ops::Range;

@@ -1,8 +1,10 @@
 //! The rules that judge a run of the membership protocol. Each combines several `clauses`, which check single sentences
 //! of the contract against a `timeline` of who listed whom. `played` has the rules for interactive runs.
 //!
-//! A member *stops* when it crashes or is asked to leave. A run is *steady* if its network is reliable, no node is
-//! paused, and at most [`MAX_STOPS`] members stop within [`CRASH_MS`].
+//! A run is *steady* if its network is reliable, no node is paused, and at most [`MAX_STOPS`] members stop within
+//! [`CRASH_MS`].
+//!
+//! The term *stop* is defined in `swim_membership/mod.rs`.
 
 mod clauses;
 pub mod played;

@@ -1,6 +1,8 @@
-//! Adds random churn to a schedule: members *stop*, by a crash or a request to leave, and may restart.
+//! Adds random churn to a schedule: members stop, and may restart.
 //!
 //! A scenario draws random settings with `any_churn`, overrides those that it cares about, and passes them to `churn`.
+//!
+//! The term *stop* is defined in `swim_membership/mod.rs`.
 
 use harness::NodeId;
 use rand::RngExt;

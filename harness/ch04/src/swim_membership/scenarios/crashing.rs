@@ -1,9 +1,10 @@
 //! Scenarios in which members crash, and the others must remove them from their lists within [`CRASH_MS`].
 //!
-//! The network is reliable. A [`Group`] builds the schedule, and a [`Churn`] describes a random series of *stops*:
-//! crashes and requests to leave. A group is *formed* once its nodes have had time to list each other.
+//! The network is reliable. A [`Group`] builds the schedule, and a [`Churn`] describes a random series of stops.
 //!
 //! `latest_ms(deadline)` is the last time at which an event leaves room for that deadline before the run ends.
+//!
+//! The terms *stop* and *formed* are defined in `swim_membership/mod.rs`.
 
 use harness::exercise::Draw;
 use rand::RngExt;

@@ -1,10 +1,11 @@
 //! The builder behind all schedules of the membership exercise: who joins through whom, and when nodes boot, stop and
 //! restart.
 //!
-//! A node's *contact* is the node through which it joins. A group is *formed* once its nodes have had time to list each
-//! other. A run is *steady* if its network is reliable, no node is paused, and only a few members stop at a time.
+//! A run is *steady* if its network is reliable, no node is paused, and only a few members stop at a time.
 //!
 //! Each choice is independent of the others, and often at an end of its range. Times are often near earlier events.
+//!
+//! The terms *contact* and *formed* are defined in `swim_membership/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,5 +1,7 @@
-//! Scenarios in which nodes join a group, each through its *contact*: the one node that it knows at its boot. The
-//! network is reliable, and all connected members must list each other within [`JOIN_MS`].
+//! Scenarios in which nodes join a group, each through its contact. The network is reliable, and all connected members
+//! must list each other within [`JOIN_MS`].
+//!
+//! The term *contact* is defined in `swim_membership/mod.rs`.
 
 use harness::exercise::Draw;
 

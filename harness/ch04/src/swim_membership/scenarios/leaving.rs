@@ -1,10 +1,11 @@
 //! Scenarios in which members are asked to leave. Such a node says goodbye, outputs `Left` within [`FAREWELL_MS`] and
 //! falls silent. The others must remove it within [`LEAVE_MS`], which is sooner than after a crash.
 //!
-//! A [`Group`] builds the schedule, and a [`Churn`] describes a random series of *stops*: crashes and requests to
-//! leave.
+//! A [`Group`] builds the schedule, and a [`Churn`] describes a random series of stops.
 //!
 //! `latest_ms(deadline)` is the last time at which an event leaves room for that deadline before the run ends.
+//!
+//! The term *stop* is defined in `swim_membership/mod.rs`.
 
 use harness::exercise::Draw;
 use rand::RngExt;

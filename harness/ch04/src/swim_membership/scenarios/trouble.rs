@@ -1,7 +1,8 @@
 //! Scenarios with faults of all kinds, which then end. [`SETTLE_MS`] later, all lists of members must be right.
 //!
-//! A [`Group`] builds the schedule, and a [`Churn`] describes a random series of *stops*: crashes and requests to
-//! leave. A node's *contact* is the node through which it joins.
+//! A [`Group`] builds the schedule, and a [`Churn`] describes a random series of stops.
+//!
+//! The terms *stop* and *contact* are defined in `swim_membership/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,9 +1,9 @@
 //! The gets and puts of a run with their times, and the rules that depend on when there were faults.
 //!
-//! - The *homes* of a key are its three replicas.
-//! - A get *covers* a put if it returns its value, or one that replaces it.
 //! - The store is *healthy* if it has had no fault at all, or none for [`REPAIR_MS`].
 //! - A get is *settled* if the store is healthy, and its key has had no put for that long.
+//!
+//! The terms *home* and *cover* are defined in `dynamo_quorum/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! The rules that judge a run of the Dynamo-style store. Each reads the run's history, in which `Fact::Told` is an
 //! answer.
 //!
-//! The *homes* of a key are its three replicas, and a *stand-in* is another node that takes a put for them.
+//! The terms *home* and *stand-in* are defined in `dynamo_quorum/mod.rs`.
 
 mod answers;
 mod last_get;

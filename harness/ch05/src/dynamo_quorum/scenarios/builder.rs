@@ -1,7 +1,7 @@
 //! Builds a schedule for the Dynamo-style store as a series of *phases*: periods with their own requests and faults.
 //! It leaves out whatever would exceed the limits of the contract.
 //!
-//! The *homes* of a key are its three replicas, and any other node is a *stand-in* for that key.
+//! The terms *home* and *stand-in* are defined in `dynamo_quorum/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

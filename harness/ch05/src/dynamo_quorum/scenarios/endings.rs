@@ -1,7 +1,7 @@
 //! The endings of runs: the store gets its time for handoffs and anti-entropy, and then gets show what it holds.
 //!
-//! The *homes* of a key are its three replicas, and any other node is a *stand-in* for that key.
-//! Requests and faults gather at the first two nodes of the builder: the *writer* and its *partner*.
+//! The term *home* is defined in `dynamo_quorum/mod.rs`.
+//! The terms *writer* and *partner* are defined in `scenarios/mod.rs`.
 
 use harness::NodeId;
 use sim::{Fault, Pick, Span};

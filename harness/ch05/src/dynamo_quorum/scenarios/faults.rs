@@ -1,6 +1,6 @@
 //! Random faults for one phase of a run of the Dynamo-style store: partitions, faults of messages, and crashes.
 //!
-//! Requests and faults gather at the first two nodes of the builder: the *writer* and its *partner*.
+//! The terms *writer* and *partner* are defined in `scenarios/mod.rs`.
 
 use harness::NodeId;
 use harness::simulation::{at, message};

@@ -1,5 +1,7 @@
 //! The scenarios of the Dynamo-style store. Each generates schedules: lists of gets, puts and faults.
 //!
+//! Requests and faults gather at the first two nodes of the builder: the *writer* and its *partner*.
+//!
 //! - [`short`]: fixed runs. [`no_faults`] and [`with_faults`]: random ones. [`ordinary`]: everyday traffic.
 //! - [`small`]: clusters for the model checker.
 //! - `builder` writes a schedule. `faults` and `traffic` fill one period of it, `phases` combines those, and `endings`

@@ -1,7 +1,7 @@
 //! The *phases* that random runs of the Dynamo-style store are made of: periods with their own faults and requests.
 //! One kind is fully random, and each of the others sets up a situation that chance would rarely produce.
 //!
-//! Requests and faults gather at the first two nodes of the builder: the *writer* and its *partner*.
+//! The term *writer* is defined in `scenarios/mod.rs`.
 
 use harness::simulation::{at, message};
 use rand::RngExt;

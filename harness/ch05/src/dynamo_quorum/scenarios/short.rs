@@ -1,7 +1,7 @@
 //! Fixed runs of the Dynamo-style store. They make sure that siblings and hinted handoffs occur, and their
 //! counterexamples are easy to read.
 //!
-//! The *homes* of a key are its three replicas, and any other node is a *stand-in* for that key.
+//! The terms *home* and *stand-in* are defined in `dynamo_quorum/mod.rs`.
 
 use harness::exercise::Draw;
 use harness::simulation::n;

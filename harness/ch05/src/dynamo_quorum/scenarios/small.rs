@@ -1,7 +1,9 @@
-//! Small clusters for the model checker, which explores all their runs within some bounds. Each has the three replicas
-//! of one key, which are its *homes*, and one other node.
+//! Small clusters for the model checker, which explores all their runs within some bounds. Each has the three homes of
+//! one key, and one other node.
 //!
 //! The requests of a search are fixed before it begins, so its puts carry no context.
+//!
+//! The term *home* is defined in `dynamo_quorum/mod.rs`.
 
 use harness::simulation::n;
 use search::{About, At, Bounds, Poll, Recovery, SmallCluster};

@@ -1,7 +1,9 @@
 //! Random gets and puts for one phase of a run of the Dynamo-style store.
 //!
-//! A put that is made `after` a get carries that get's context, and so replaces its values. The *writer* is the first
-//! of the builder's nodes. Lists of times and counts are just spreads from small to large.
+//! A put that is made `after` a get carries that get's context, and so replaces its values. Lists of times and counts
+//! are just spreads from small to large.
+//!
+//! The term *writer* is defined in `scenarios/mod.rs`.
 
 use harness::NodeId;
 use rand::RngExt;

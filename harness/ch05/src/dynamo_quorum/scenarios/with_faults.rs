@@ -1,9 +1,10 @@
 //! Random runs of the Dynamo-style store: some phases with faults, and then an ending that shows what the store has
 //! kept.
 //!
-//! The *homes* of a key are its three replicas, and any other node is a *stand-in* for that key.
-//! Requests and faults gather at the first two nodes of the builder: the *writer* and its *partner*.
 //! The store is *healthy* once it has had [`REPAIR_MS`] without a fault.
+//!
+//! The terms *home* and *stand-in* are defined in `dynamo_quorum/mod.rs`.
+//! The terms *writer* and *partner* are defined in `scenarios/mod.rs`.
 
 use harness::exercise::Draw;
 use rand::RngExt;

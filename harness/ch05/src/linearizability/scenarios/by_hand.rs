@@ -2,7 +2,9 @@
 //! to read. Each scenario takes the index of a run, and returns that entry of its list.
 //!
 //! `read(1, 10..=15)` is called at time 10, and returns 1 at time 15. `swap(1, 2, ..)` is a compare-and-set from 1 to 2
-//! that succeeds. A *pending* operation never returns, so its last argument is only the time of its call.
+//! that succeeds. The last argument of a pending operation is only the time of its call.
+//!
+//! The term *pending* is defined in `linearizability/mod.rs`.
 
 use proptest::strategy::Just;
 

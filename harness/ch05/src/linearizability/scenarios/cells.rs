@@ -1,7 +1,9 @@
 //! Builds random histories of a register that are linearizable by construction.
 //!
 //! Time is divided into *cells*, and one operation takes effect in each cell. Operations then grow into the
-//! neighbouring cells, as far as the limit on concurrent operations allows. A *pending* operation never returns.
+//! neighbouring cells, as far as the limit on concurrent operations allows.
+//!
+//! The term *pending* is defined in `linearizability/mod.rs`.
 
 use rand::RngExt;
 use rand::seq::SliceRandom;

@@ -1,7 +1,8 @@
 //! Random histories of a register that reach the contract's limits, in several styles.
 //!
-//! Each is built to be linearizable (see `cells`), and some styles then spoil it. The *width* of a history is the
-//! greatest number of its operations that are in progress at once.
+//! Each is built to be linearizable (see `cells`), and some styles then spoil it.
+//!
+//! The term *width* is defined in `linearizability/mod.rs`.
 
 use std::ops::RangeInclusive;
 

@@ -1,8 +1,9 @@
 //! Histories of up to the greatest length, which test that a checker stays within its budget of search steps. They are
 //! not shrunk, because checking a thousand of them takes a minute.
 //!
-//! The *width* of a history is the greatest number of its operations that are in progress at once. `index` is the
-//! number of a run, and selects its case.
+//! `index` is the number of a run, and selects its case.
+//!
+//! The term *width* is defined in `linearizability/mod.rs`.
 
 use std::ops::RangeInclusive;
 

@@ -2,7 +2,9 @@
 //! the end. A checker has to keep all their combinations open until then.
 //!
 //! A history is a random beginning and a designed ending. It is written as a list of effects, one for each *cell* of
-//! time. A short operation stays in its cell. A *swap* is a compare-and-set, and a *pending* operation never returns.
+//! time. A short operation stays in its cell. A *swap* is a compare-and-set.
+//!
+//! The term *pending* is defined in `linearizability/mod.rs`.
 
 use rand::RngExt;
 use sim::{Pick, Random};

@@ -1,11 +1,13 @@
 //! Generators of the histories that a learner's linearizability checker has to judge. Each scenario takes the index of
-//! a run, which selects its case. The *width* of a history is the most operations that it has in progress at once.
+//! a run, which selects its case.
 //!
 //! - [`by_hand`] and [`patterns`]: fixed histories.
 //! - [`histories`]: small random ones; [`general`]: random ones of any size; [`long`]: the largest.
 //! - [`bursts`](mod@bursts) and [`one_trace`]: random ones of two special shapes.
 //! - [`variations`]: the same histories with unusual numbers.
 //! - here: scenarios in which several of those take turns.
+//!
+//! The term *width* is defined in `linearizability/mod.rs`.
 
 pub mod bursts;
 pub mod by_hand;

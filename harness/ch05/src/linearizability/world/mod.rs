@@ -1,5 +1,5 @@
-//! Calls a learner's linearizability checker. When a class is graded, the checker runs in a sandboxed *worker* process,
-//! one for each question.
+//! Calls a learner's linearizability checker. When a class is graded, the checker runs in a worker process, one for
+//! each question.
 //!
 //! Its budget of search steps is an object of the harness in that process. The checker can only take steps from it, and
 //! the number that it took comes back with its answer.

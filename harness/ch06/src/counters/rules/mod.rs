@@ -1,9 +1,10 @@
 //! The rules that check the history of a run of counter nodes. `laws` has the rules for the data types alone.
 //!
 //! - Safety ([`Possible`]): a value is the sum of its node's own changes and of some subset of the other changes.
-//! - Convergence ([`Agreed`]): two seconds after the last fault, all nodes have the same value, with every change in it.
+//! - Convergence ([`Agreed`]): two seconds after the last fault, all nodes have the same value, with every change in
+//!   it.
 //!
-//! A change is *done* once its node has acknowledged it to the client.
+//! The term *done* is defined in `ch06/src/lib.rs`.
 
 pub mod laws;
 

@@ -1,5 +1,7 @@
 //! The rules that check the history of a run of replicas that synchronize a key-value table: immediate answers, safety
-//! (in `tables`), convergence within the deadline, and the limits on traffic. A *backup* is the initial table of a replica.
+//! (in `tables`), convergence within the deadline, and the limits on traffic.
+//!
+//! The term *backup* is defined in `merkle_sync/mod.rs`.
 
 pub mod tables;
 

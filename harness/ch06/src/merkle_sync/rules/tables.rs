@@ -1,7 +1,9 @@
 //! The safety rules for replicas of a key-value table: which answers they may give, and which entries a read may show.
 //!
-//! Each rule is a [`Monitor`], a state machine that is fed the requests (`Fact::Asked`), answers (`Fact::Told`) and crashes
-//! of a run. It uses no times, so it also works in an exhaustive search. A *backup* is the initial table of a replica.
+//! Each rule is a [`Monitor`], a state machine that is fed the requests (`Fact::Asked`), answers (`Fact::Told`) and
+//! crashes of a run. It uses no times, so it also works in an exhaustive search.
+//!
+//! The term *backup* is defined in `merkle_sync/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

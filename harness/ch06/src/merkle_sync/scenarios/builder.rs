@@ -1,7 +1,8 @@
 //! Turns a [`Shape`], which says how many writes and faults of each kind a run has, into a random schedule.
 //!
-//! Each replica starts from a *backup* of a key-value table: a part that all have in common, plus a few entries of its own.
-//! *Twins* are two entries for one key that a careless hash takes for the same. All faults are over at `heal_ms`.
+//! All faults are over at `heal_ms`.
+//!
+//! The terms *backup* and *twin* are defined in `merkle_sync/mod.rs`.
 
 use harness::NodeId;
 use harness::processes::{self, Act, Aimed, Run, Schedule, Who, variety};

@@ -1,8 +1,9 @@
 //! Scenarios for the promise that a replica of a key-value table loses no acknowledged write in a crash.
 //!
 //! Each function gets the index of its run and returns a [`Shape`], the parameters of a random schedule. It fixes those
-//! that matter to it, and leaves the others random. A *backup* is the table with which a replica starts. *Twins* are two
-//! entries for one key that a careless hash or comparison takes for the same. The *victim* is the replica with most faults.
+//! that matter to it, and leaves the others random.
+//!
+//! The terms *backup*, *twin* and *victim* are defined in `merkle_sync/mod.rs`.
 
 use sim::{Pick, Random};
 

@@ -1,7 +1,6 @@
 //! The parameters of a random run of replicas that synchronize a key-value table. `builder` turns them into a schedule.
 //!
-//! Each replica starts from a *backup*: a part that all have in common, plus a few entries of its own. *Twins* are two
-//! entries for one key that a careless hash takes for the same. The *victim* is the replica that gets most faults.
+//! The terms *backup*, *twin* and *victim* are defined in `merkle_sync/mod.rs`.
 
 use harness::NodeId;
 use rand::RngExt;

@@ -1,7 +1,9 @@
-//! Generates *twins*: two different entries for one key that a careless hash, log or comparison takes for the same.
+//! Generates twins.
 //!
-//! An entry is a version together with a value or a removal (a tombstone). If two replicas hold twins, their Merkle trees
-//! must differ, or the replicas never converge.
+//! An entry is a version together with a value or a removal (a tombstone). If two replicas hold twins, their Merkle
+//! trees must differ, or the replicas never converge.
+//!
+//! The term *twin* is defined in `merkle_sync/mod.rs`.
 
 use rand::RngExt;
 use sim::{Pick, Random};

@@ -1,10 +1,12 @@
-//! Works out which elements a node's observed-remove set must and must not contain, from the history of a run.
-//! A removal covers the additions that its node knew of. A change is *done* once it is acknowledged to the client.
+//! Works out which elements a node's observed-remove set must and must not contain, from the history of a run. A
+//! removal covers the additions that its node knew of.
 //!
 //! The checker can't see which node has heard of what, so there is often more than one right answer. Two things are
 //! certain: a node knows what it has done itself, and after two seconds without changes or faults all nodes know
 //! everything that was done. Two things are impossible: to know of a change that has not been requested yet, and to
 //! know of a change that no chain of messages can have brought.
+//!
+//! The term *done* is defined in `ch06/src/lib.rs`.
 
 use std::cell::LazyCell;
 use std::collections::BTreeMap;

@@ -1,10 +1,10 @@
 //! The rules that check the history of a run of nodes that keep an observed-remove set.
 //!
-//! A change is *done* once its node has acknowledged it to the client.
-//!
 //! - `certainty` works out which elements a node must and must not show, given the clients' requests.
 //! - `ledger` does the same for a random walk, in which every delivery is known.
 //! - `laws` has the rules for the data type alone.
+//!
+//! The term *done* is defined in `ch06/src/lib.rs`.
 
 mod certainty;
 pub mod laws;

@@ -5,9 +5,11 @@
 //! equal requests. `holds_in_time` finds the first request of each series. `deadline_of_first` works out whether the
 //! contract promises anything for it, and by when. `meets_deadline` inspects the nodes at that time.
 //!
-//! A node is *lost* while it is down, paused or cut off, and `history.losses()` lists those periods. A run with
-//! arbitrary faults has `heal_ms < end_ms`, and its faults end at `heal_ms`. A run with no faults, or with a few that
-//! are part of its script, has `heal_ms > end_ms`.
+//! `history.losses()` lists the periods in which a node is lost. A run with arbitrary faults has `heal_ms < end_ms`,
+//! and its faults end at `heal_ms`. A run with no faults, or with a few that are part of its script, has
+//! `heal_ms > end_ms`.
+//!
+//! The term *lost* is defined in `ch07/src/lib.rs`.
 
 use std::collections::BTreeMap;
 

@@ -2,8 +2,10 @@
 //! checks that a joining or leaving node does not disrupt the others. `configurations` has the invariants,
 //! `deadlines` the time for a change, and `step_down` the duty of a leader to resign.
 //!
-//! `run.extra` holds the initial members, and `keepers` gives the current ones. A node is *lost* while it is down,
-//! paused or cut off. `reigns` lists the periods in which a node led.
+//! `run.extra` holds the initial members, and `keepers` gives the current ones. `reigns` lists the periods in which a
+//! node led.
+//!
+//! The term *lost* is defined in `ch07/src/lib.rs`.
 
 mod configurations;
 mod deadlines;

@@ -1,7 +1,7 @@
 //! The rules that judge the history of a Paxos run: safety, and the deadlines for a decision. They also count evidence.
 //! `heal_ms` is the time at which the last fault ends.
 //!
-//! The *fine print* is the part of the contract with its limits and tolerances, which a violation may cite.
+//! The term *fine print* is defined in `ch07/src/lib.rs`.
 
 mod facts;
 

@@ -1,5 +1,4 @@
-//! The rules that judge the history of a Raft run. A `Reign` is a period in which one node leads, and a *loss* a period in
-//! which a node is down, paused or cut off.
+//! The rules that judge the history of a Raft run. A `Reign` is a period in which one node leads.
 //!
 //! The rules in this file are for this exercise only. The exercises that build on Raft share the others:
 //!
@@ -7,7 +6,7 @@
 //!   majority.
 //! - `reigns`: who led when; `judges`: the deadlines, and the evidence.
 //!
-//! The *fine print* is the part of the contract with its limits and tolerances, which a violation may cite.
+//! The term *loss* is defined in `ch07/src/lib.rs`.
 
 pub(crate) mod invariants;
 pub(crate) mod judges;

@@ -3,7 +3,7 @@
 //!
 //! `Fact::Shows` has a node's state after a handler, and a `Reign` is a period in which one node leads.
 //!
-//! The *fine print* is the part of the contract with its limits and tolerances, which a violation may cite.
+//! The term *fine print* is defined in `ch07/src/lib.rs`.
 
 use std::mem;
 

@@ -1,8 +1,10 @@
-//! The rules that judge a run of Raft with snapshots: safety, the size of disks, and the time to catch up. They build on
-//! those of [`raft`](crate::raft). The *service* is the simulated state machine on top of the log.
+//! The rules that judge a run of Raft with snapshots: safety, the size of disks, and the time to catch up. They build
+//! on those of [`raft`](crate::raft).
 //!
 //! - `service`: what the service is told.
 //! - `leases`: when a leader is confirmed, and when a node may vote.
+//!
+//! The term *service* is defined in `raft_snapshot/mod.rs`.
 
 mod leases;
 mod service;

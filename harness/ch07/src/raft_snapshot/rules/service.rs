@@ -1,8 +1,10 @@
-//! The rules for the log's notifications to its *service*, the state machine on top of it: entries arrive in order,
-//! and the claims about the leader and the commit index (the `standing`) are true.
+//! The rules for the log's notifications to its service: entries arrive in order, and the claims about the leader and
+//! the commit index (the `standing`) are true.
 //!
 //! Most are monitors, which read the facts of a run one at a time. `Fact::Told` is an output of the service, and
 //! `Fact::Shows` has a node's state after a handler.
+//!
+//! The term *service* is defined in `raft_snapshot/mod.rs`.
 
 use std::collections::BTreeMap;
 use std::mem;

@@ -1,7 +1,9 @@
-//! Connects Raft with snapshots to the simulator. A *service* is the state machine on top of the log. The simulated one
-//! proposes the clients' commands, takes snapshots, and reports every notification from the log to the rules.
+//! Connects Raft with snapshots to the simulator. The simulated service proposes the clients' commands, takes
+//! snapshots, and reports every notification from the log to the rules.
 //!
 //! - `playground`: what a player may do.
+//!
+//! The term *service* is defined in `raft_snapshot/mod.rs`.
 
 pub mod playground;
 

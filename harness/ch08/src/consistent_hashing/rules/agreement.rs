@@ -1,5 +1,7 @@
-//! The rules that a placement is deterministic: instances with the same members and weights (the same *fleet*) give the
-//! same answers. `make` creates an instance of the learner's code.
+//! The rules that a placement is deterministic: instances with the same fleet give the same answers. `make` creates an
+//! instance of the learner's code.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 

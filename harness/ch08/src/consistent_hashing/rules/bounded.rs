@@ -2,7 +2,9 @@
 //! share plus a *slack* in percent. A key skips a member in its list of replicas only if that member is full.
 //!
 //! Random keys rarely reach the corner cases. So the rules first ask the placement for each key's list, and then choose
-//! batches of keys that do. A test case (`Load`) has keys and a *fleet* of weighted members.
+//! batches of keys that do. A test case (`Load`) has keys and a fleet.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

@@ -1,7 +1,9 @@
-//! The rule that a placement depends only on its current members and weights (its *fleet*), and not on its past.
+//! The rule that a placement depends only on its current fleet, and not on its past.
 //!
 //! One instance goes through a history of joins and leaves, and is queried after each burst of them. The queries are
 //! designed to expose stale caches. Then new instances with the same fleets must give the same answers.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

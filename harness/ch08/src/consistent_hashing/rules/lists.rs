@@ -1,5 +1,7 @@
 //! The rules for a key's list of replicas: it has the right length, its members are distinct, and a shorter list is a
-//! prefix of a longer one. A test case (`Load`) has keys and a *fleet* of weighted members.
+//! prefix of a longer one. A test case (`Load`) has keys and a fleet.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,7 @@
 //! The rule of minimal disruption: when a member joins, leaves or changes its weight, keys move only to it or from it.
-//! A *fleet* is the set of members with their weights, and a member outside it has weight 0.
+//! A member outside the fleet has weight 0.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,7 @@
 //! The rule of balance: every member owns about its fair share of the keys, in proportion to its weight. A test case
-//! (`Load`) has keys and a *fleet* of weighted members.
+//! (`Load`) has keys and a fleet.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

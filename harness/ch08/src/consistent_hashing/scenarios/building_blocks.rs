@@ -1,4 +1,6 @@
-//! Generators of keys and of *fleets*, the sets of weighted members on which keys are placed.
+//! Generators of keys and of fleets.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,8 +1,10 @@
 //! Test cases in which members join, leave or change their weight. They find placements that move more keys than
 //! consistent hashing allows.
 //!
-//! A *fleet* is a set of weighted members. `Step::Join` has a member and its weight, and sets a new weight if the
-//! member is in the fleet already. `nth` is the index of the run.
+//! `Step::Join` has a member and its weight, and sets a new weight if the member is in the fleet already. `nth` is the
+//! index of the run.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use proptest::prelude::*;
 use proptest::sample::Index;

@@ -1,7 +1,9 @@
 //! Test cases for consistent hashing in which the members do not change.
 //!
-//! Each case is a [`Load`]: a *fleet* of weighted members, and keys to place on it. A scenario is a list of cases, or a
-//! proptest strategy for the run with a given index. `Keys::users(n)` is `user:0`, `user:1` and so on.
+//! Each case is a [`Load`]: a fleet and keys to place on it. A scenario is a list of cases, or a proptest strategy for
+//! the run with a given index. `Keys::users(n)` is `user:0`, `user:1` and so on.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use std::collections::BTreeMap;
 

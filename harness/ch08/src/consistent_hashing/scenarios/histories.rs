@@ -1,7 +1,9 @@
 //! Series of joins and leaves for one instance of a placement, with queries between them.
 //!
-//! A placement may depend only on the current *fleet*: the members and their weights. These scenarios find caches,
-//! counters and leftover points on a ring through which the past affects an answer.
+//! A placement may depend only on the current fleet. These scenarios find caches, counters and leftover points on a
+//! ring through which the past affects an answer.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use proptest::collection::vec;
 use proptest::prelude::{BoxedStrategy, Just, Strategy, any};

@@ -1,5 +1,6 @@
-//! The test cases of consistent hashing, which the scenarios generate and the rules check. A *fleet* is the set of
-//! members on which keys are placed, each with a weight.
+//! The test cases of consistent hashing, which the scenarios generate and the rules check.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use std::fmt;
 

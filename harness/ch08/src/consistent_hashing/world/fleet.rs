@@ -1,5 +1,6 @@
-//! A *fleet* is the set of members on which keys are placed, each with a weight. This file has the fleet, the joins and
-//! leaves that change it, and the descriptions of both in a failure report.
+//! The fleet, the joins and leaves that change it, and the descriptions of both in a failure report.
+//!
+//! The term *fleet* is defined in `consistent_hashing/mod.rs`.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,8 +1,9 @@
 //! The availability of shards: one that stays is served without a break, and one that moves is soon served again.
 //!
-//! The rules feed the facts of a run to [`Groups`], which tracks the controller's *assignments* of shards to groups,
-//! and the shards that each group serves. The *path* of a shard is its last server and all groups that it was assigned
-//! to since.
+//! The rules feed the facts of a run to [`Groups`], which tracks the controller's assignments and the shards that each
+//! group serves. The *path* of a shard is its last server and all groups that it was assigned to since.
+//!
+//! The term *assignment* is defined in `shard_migration/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

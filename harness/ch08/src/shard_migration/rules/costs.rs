@@ -1,7 +1,9 @@
 //! The limits on the cost of moving shards: the messages between groups, and the bytes that stay on their disks.
 //!
 //! Both limits are computed from the inputs (`Asked`) and answers (`Told`) of a run. An `Input::News` tells a group of
-//! all *assignments* of shards to groups so far.
+//! all assignments so far.
+//!
+//! The term *assignment* is defined in `shard_migration/mod.rs`.
 
 use std::collections::BTreeMap;
 

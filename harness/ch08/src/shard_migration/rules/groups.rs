@@ -1,8 +1,9 @@
 //! Tracks which group serves which shard, and checks that a shard has at most one server, and in the end the right one.
 //!
 //! The monitors here read the facts of a run one by one: inputs (`Asked`), answers (`Told`), and the shards that a
-//! group serves after a handler (`Shows`). An `Input::News` tells a group of the controller's *assignments* of shards
-//! to groups.
+//! group serves after a handler (`Shows`). An `Input::News` tells a group of the controller's assignments.
+//!
+//! The term *assignment* is defined in `shard_migration/mod.rs`.
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,9 @@
 //! Scenarios of shard migration in which no message is lost and no group crashes.
 //!
-//! A controller moves shards by publishing *assignments*. A group may be cut off from the controller for a while
-//! (`Event::Deaf`). That is no fault: the group just hears of the assignments late.
+//! A group may be cut off from the controller for a while (`Event::Deaf`). That is no fault: the group just hears of
+//! the assignments late.
+//!
+//! The term *assignment* is defined in `shard_migration/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,7 +1,9 @@
 //! Scenarios of shard migration in which messages are lost, late or duplicated, and groups crash.
 //!
-//! Each of the three groups is one node. A controller moves shards between them by publishing *assignments*. Faults end
-//! at `HEAL_MS` unless a scenario says otherwise, and `HOT_KEY` is the key that clients use most.
+//! Each of the three groups is one node. Faults end at `HEAL_MS` unless a scenario says otherwise, and `HOT_KEY` is the
+//! key that clients use most.
+//!
+//! The term *assignment* is defined in `shard_migration/mod.rs`.
 
 use std::collections::BTreeMap;
 

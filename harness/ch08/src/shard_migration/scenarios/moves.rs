@@ -1,7 +1,9 @@
 //! Random moves of shards between groups.
 //!
-//! A controller publishes *assignments* of shards to groups. All shards that a schedule assigns at the same time form
-//! one assignment. A group may be cut off from the controller (`Event::Deaf`), and then hears of them late.
+//! All shards that a schedule assigns at the same time form one assignment. A group may be cut off from the controller
+//! (`Event::Deaf`), and then hears of the assignments late.
+//!
+//! The term *assignment* is defined in `shard_migration/mod.rs`.
 
 use std::ops::RangeInclusive;
 

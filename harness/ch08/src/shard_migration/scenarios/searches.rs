@@ -1,5 +1,5 @@
-//! Small clusters for the model checker, which explores all their runs with a few *disruptions*: timeouts, crashes, and
-//! late or duplicated messages.
+//! Small clusters for the model checker, which explores all their runs with a few disruptions. These include duplicated
+//! messages.
 //!
 //! Each cluster has a list of inputs for its groups. Clients use one key. With two groups, its shard belongs to n1 by
 //! assignment 1, to n2 by assignment 2, and to n1 again by assignment 3.

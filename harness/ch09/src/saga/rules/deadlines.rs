@@ -1,11 +1,10 @@
 //! The time limits of the saga: by when a trip must be answered and must have ended, and by when disks must be small
 //! again. The rules replay the history into a [`Ledger`], and look at each trip when its deadline comes.
 //!
-//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. If a
-//! leg is refused, the earlier ones are cancelled. Once the *pivot* leg is booked, the trip can only go forward.
-//!
 //! The facts of a history are a client's request (`Asked`), an answer (`Told`), a crash, or a service's journal of
 //! bookings and cancellations as its guard shows it (`Shows`).
+//!
+//! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 use harness::processes::{self, Fact, Monitor, Seen, TimedFact};

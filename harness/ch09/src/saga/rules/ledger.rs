@@ -1,11 +1,10 @@
 //! A monitor that follows the history of a run, counts the bookings and cancellations of each leg, and checks the
 //! properties of a saga that need no clock.
 //!
-//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. If a
-//! leg is refused, the earlier ones are cancelled. Once the *pivot* leg is booked, the trip can only go forward.
-//!
 //! The facts of a history are a client's request (`Asked`), an answer (`Told`), a crash, or a service's journal of
 //! bookings and cancellations as its guard shows it (`Shows`).
+//!
+//! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,8 +1,7 @@
 //! The rules of `saga`: functions that read the history of a run and return a violation if it breaks the contract. They
 //! combine the safety properties in `ledger` with the time limits in `deadlines`.
 //!
-//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. If a
-//! leg is refused, the earlier ones are cancelled. Once the *pivot* leg is booked, the trip can only go forward.
+//! The terms *leg* and *pivot* are defined in `saga/mod.rs`.
 
 mod causes;
 mod deadlines;

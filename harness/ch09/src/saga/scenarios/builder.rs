@@ -1,11 +1,10 @@
 //! Builds a random schedule for a travel agency: its network, its trips, and the times and nodes for its faults. The
 //! methods that add faults are in `faults.rs`.
 //!
-//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. If a
-//! leg is refused, the earlier ones are cancelled. Once the *pivot* leg is booked, the trip can only go forward.
-//!
 //! Each fault and each later trip is placed near a *moment*: a request, or the start or end of an earlier fault. So a
 //! fault often hits the recovery from another. Lists of times without a comment are spreads from short to long.
+//!
+//! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,10 +1,9 @@
 //! The methods that add faults to a schedule of the travel agency. The first ones add a given fault, and the others
 //! draw random faults of one kind.
 //!
-//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. If a
-//! leg is refused, the earlier ones are cancelled. Once the *pivot* leg is booked, the trip can only go forward.
-//!
 //! `random.weighted` takes pairs of a weight and a value. Lists of times and counts are spreads from small to large.
+//!
+//! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.
 
 use std::ops::RangeInclusive;
 

@@ -1,7 +1,6 @@
 //! Scenarios with random trips, and with each kind of fault drawn independently of the others.
 //!
-//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. If a
-//! leg is refused, the earlier ones are cancelled. Once the *pivot* leg is booked, the trip can only go forward.
+//! The terms *leg* and *guard* are defined in `saga/mod.rs`.
 
 use harness::exercise::Draw;
 use rand::RngExt;

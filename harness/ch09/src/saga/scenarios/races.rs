@@ -1,7 +1,6 @@
 //! Scenarios that bring together faults which would seldom meet at random, such as an old message and a restart.
 //!
-//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. If a
-//! leg is refused, the earlier ones are cancelled. Once the *pivot* leg is booked, the trip can only go forward.
+//! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

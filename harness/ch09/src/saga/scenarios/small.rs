@@ -1,8 +1,7 @@
 //! Small agencies for the model checker, which explores all their runs: a coordinator, up to three guards, and one
 //! trip.
 //!
-//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. If a
-//! leg is refused, the earlier ones are cancelled. Once the *pivot* leg is booked, the trip can only go forward.
+//! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.
 
 use harness::Either;
 use harness::simulation::n;

@@ -1,8 +1,7 @@
 //! Connects the contract of `saga` to the simulator: how the nodes of a travel agency are configured, what a schedule
 //! can request, and how that is printed. The playground is the agency that a learner steers by hand.
 //!
-//! A trip is a saga: its *legs* are booked in order, each at a *guard*, which is the node in front of one service. If a
-//! leg is refused, the earlier ones are cancelled. Once the *pivot* leg is booked, the trip can only go forward.
+//! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.
 
 pub mod calls;
 pub mod journal;

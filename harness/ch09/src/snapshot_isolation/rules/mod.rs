@@ -2,9 +2,7 @@
 //! contract. Each selects what it forbids from two checkers: `isolation` reads the results of transactions, and `model`
 //! compares each answer of a shard with a reference model.
 //!
-//! The store works like Percolator. A transaction is named by its start time. Its coordinator reads, locks the keys
-//! that it writes, and commits the first of them (the *primary*) before the others. A *sweep* is garbage collection: it
-//! tells the shards to forget old versions and finished transactions.
+//! The term *sweep* is defined in `snapshot_isolation/mod.rs`.
 
 mod causes;
 mod isolation;

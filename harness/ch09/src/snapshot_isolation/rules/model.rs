@@ -1,14 +1,14 @@
 //! A reference model of a shard. It gets the same calls in the same order, and each answer of the real shard is
 //! compared with the model's.
 //!
-//! The store works like Percolator. A transaction is named by its start time. Its coordinator reads, locks the keys
-//! that it writes, and commits the first of them (the *primary*) before the others. A transaction is *old* after
-//! [`LOCK_MS`], and *forgotten* once it has been garbage collected.
+//! A transaction is *old* after [`LOCK_MS`], and *forgotten* once it has been garbage collected.
 //!
 //! The model is as lenient as the contract. In any call, a shard may abort a transaction whose coordinator has been
 //! silent for too long. It may apply a decision at one of its keys to all of them. And it may use the fact that a
 //! transaction that gets a lock commits later than all earlier requests. In these cases the model follows the shard's
 //! answer.
+//!
+//! The term *primary* is defined in `snapshot_isolation/mod.rs`.
 
 use std::collections::BTreeMap;
 

@@ -1,9 +1,7 @@
 //! Builds the schedule of a run: its requests and faults. The first nodes are the shards, and the last node runs all
 //! coordinators.
 //!
-//! The store works like Percolator. A transaction is named by its start time. Its coordinator reads, locks the keys
-//! that it writes, and commits the first of them (the *primary*) before the others. A *sweep* is garbage collection: it
-//! tells the shards to forget old versions and finished transactions.
+//! The term *sweep* is defined in `snapshot_isolation/mod.rs`.
 
 use std::collections::BTreeSet;
 

@@ -1,9 +1,7 @@
 //! Scenarios with random transactions, whose coordinators may pause or die, and with random faults of shards and the
 //! network.
 //!
-//! The store works like Percolator. A transaction is named by its start time. Its coordinator reads, locks the keys
-//! that it writes, and commits the first of them (the *primary*) before the others. A *sweep* is garbage collection: it
-//! tells the shards to forget old versions and finished transactions.
+//! The term *sweep* is defined in `snapshot_isolation/mod.rs`.
 
 use std::ops::{Range, RangeInclusive};
 

@@ -1,9 +1,7 @@
 //! Small stores for the model checker, which explores all their runs: a shard with the key `x`, a shard with `y`, and a
 //! third node for the coordinators.
 //!
-//! The store works like Percolator. A transaction is named by its start time. Its coordinator reads, locks the keys
-//! that it writes, and commits the first of them (the *primary*) before the others. A *sweep* is garbage collection: it
-//! tells the shards to forget old versions and finished transactions.
+//! The term *sweep* is defined in `snapshot_isolation/mod.rs`.
 
 use harness::Either;
 use search::{About, At, Bounds, SmallCluster};

@@ -1,9 +1,7 @@
 //! Scenarios in which writers take turns, or all want the same keys at once. A reader that pauses does so between its
 //! two reads, and a writer before it commits.
 //!
-//! The store works like Percolator. A transaction is named by its start time. Its coordinator reads, locks the keys
-//! that it writes, and commits the first of them (the *primary*) before the others. A *sweep* is garbage collection: it
-//! tells the shards to forget old versions and finished transactions.
+//! The terms *primary* and *sweep* are defined in `snapshot_isolation/mod.rs`.
 
 use std::ops::Range;
 

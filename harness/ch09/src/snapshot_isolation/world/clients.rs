@@ -1,8 +1,6 @@
 //! The requests that clients make to the simulated coordinators, and the reports that they get back.
 //!
-//! The store works like Percolator. A transaction is named by its start time. Its coordinator reads, locks the keys
-//! that it writes, and commits the first of them (the *primary*) before the others. A *sweep* is garbage collection: it
-//! tells the shards to forget old versions and finished transactions.
+//! The terms *primary* and *sweep* are defined in `snapshot_isolation/mod.rs`.
 
 use std::fmt;
 

@@ -1,12 +1,10 @@
 //! The client side of the store: the timestamp oracle, and a coordinator for each transaction. They run on one node
 //! that never fails, but each coordinator can pause or die as its [`Fate`] says.
 //!
-//! The store works like Percolator. A transaction is named by its start time. Its coordinator reads, locks the keys
-//! that it writes, and commits the first of them (the *primary*) before the others. A *sweep* is garbage collection: it
-//! tells the shards to forget old versions and finished transactions.
-//!
 //! A coordinator that meets a lock asks for the status of its holder, and then commits or aborts that key on the
 //! holder's behalf. The node also reports answers that contradict earlier ones, as `Report::Odd`.
+//!
+//! The terms *primary* and *sweep* are defined in `snapshot_isolation/mod.rs`.
 
 use std::collections::BTreeMap;
 

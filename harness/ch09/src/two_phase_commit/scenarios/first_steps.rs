@@ -1,7 +1,7 @@
 //! Short runs of two-phase commit, most with a single fault. Checks run them first, so that a common mistake gets a
 //! short counterexample.
 //!
-//! A branch is a participant. It is *in doubt* from its vote of yes until it hears the decision.
+//! The term *in doubt* is defined in `two_phase_commit/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

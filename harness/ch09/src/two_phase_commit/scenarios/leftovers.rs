@@ -1,8 +1,9 @@
 //! Scenarios of two-phase commit in which a restart or the end of an outage meets what earlier transfers have left
 //! behind: messages in flight, or a backlog of unfinished transfers.
 //!
-//! A branch is a participant. It is *in doubt* from its vote of yes until it hears the decision. A commit is *open*
-//! until every branch has acknowledged it.
+//! A commit is *open* until every branch has acknowledged it.
+//!
+//! The term *in doubt* is defined in `two_phase_commit/mod.rs`.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,8 +1,7 @@
 //! Small banks for the model checker, which explores all their runs: a coordinator and two branches.
 //!
-//! A search is bounded by the number of *disruptions* in a run. A timer that fires is one, and so is each fault: a
-//! crash, or a delayed or duplicated message. From every state, the search also lets the bank run on without faults
-//! (`Recovery`), and then everything must settle in time.
+//! A search is bounded by the number of disruptions in a run, which include duplicated messages. From every state, the
+//! search also lets the bank run on without faults (`Recovery`), and then everything must settle in time.
 
 use std::convert::Infallible;
 

@@ -1,8 +1,9 @@
 //! Scenarios with unusual account numbers, amounts and sizes. They find nodes that store a number in too small a type,
 //! or treat a value such as 0 specially.
 //!
-//! A transfer has one *posting* (an account and an amount) for each branch involved. A branch votes no if the account
-//! of its posting is one of its three frozen accounts.
+//! A branch votes no if the account of its posting is one of its three frozen accounts.
+//!
+//! The term *posting* is defined in `two_phase_commit/mod.rs`.
 
 use std::collections::BTreeMap;
 

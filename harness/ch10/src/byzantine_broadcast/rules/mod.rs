@@ -1,8 +1,7 @@
 //! The rules of Byzantine reliable broadcast. Each reads the history of a run, and returns a violation if its promise
 //! is broken. It also counts evidence.
 //!
-//! The rules with deadlines are here, and the others in `monitors`. A *liar* is a Byzantine node, and `run.extra` lists
-//! them.
+//! The rules with deadlines are here, and the others in `monitors`. `run.extra` lists the liars.
 
 mod monitors;
 

@@ -1,7 +1,7 @@
 //! Scenarios in which the votes for a broadcast are minutes apart, perhaps with a flood of made-up votes between them.
 //! They find nodes that forget a broadcast or a vote, after some time or to make room.
 //!
-//! A cluster has 3f + 1 nodes, of which f (`faults`) are Byzantine *liars*.
+//! A cluster has 3f + 1 nodes, of which f (`faults`) are liars.
 
 use harness::NodeId;
 use harness::exercise::Draw;

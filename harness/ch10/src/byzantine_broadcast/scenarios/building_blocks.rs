@@ -1,6 +1,6 @@
 //! Clusters, requests and limits that the scenarios of Byzantine broadcast share.
 //!
-//! A cluster has 3f + 1 nodes, of which up to f are Byzantine (*liars*). A variable `faults` is that f.
+//! A cluster has 3f + 1 nodes, of which up to f are liars. A variable `faults` is that f.
 
 use std::collections::BTreeSet;
 

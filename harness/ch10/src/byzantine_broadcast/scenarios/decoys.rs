@@ -1,8 +1,8 @@
 //! Lies that deceive no correct implementation of Bracha's broadcast. They find code that limits what it stores,
 //! ignores suspects, or confuses similar ids and values.
 //!
-//! A cluster has 3f + 1 nodes, of which f (`faults`) are Byzantine *liars*. A list of [`Lie`]s says what they send to
-//! each correct node, in the order of the nodes.
+//! A cluster has 3f + 1 nodes, of which f (`faults`) are liars. A list of [`Lie`]s says what they send to each correct
+//! node, in the order of the nodes.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,4 +1,4 @@
-//! The messages that the Byzantine nodes (the *liars*) send in the scenarios of Bracha's broadcast.
+//! The messages that the liars send in the scenarios of Bracha's broadcast.
 
 use harness::NodeId;
 use harness::processes::Entry;

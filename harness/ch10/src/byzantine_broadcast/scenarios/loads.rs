@@ -1,7 +1,7 @@
 //! Scenarios with as many requests and lies as the contract allows. They find fixed capacities and rate limits.
 //!
-//! Each has four nodes, of which one is a Byzantine *liar*. With `Action::Begin` it starts many broadcasts of its own,
-//! and with `Action::Babble` it floods nodes with made-up votes.
+//! Each has four nodes, of which one is a liar. With `Action::Begin` it starts many broadcasts of its own, and with
+//! `Action::Babble` it floods nodes with made-up votes.
 
 use harness::NodeId;
 use harness::exercise::Draw;

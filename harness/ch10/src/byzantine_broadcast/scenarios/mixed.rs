@@ -1,7 +1,7 @@
 //! Fully random runs of Bracha's broadcast: the cluster, the requests, the lies and the faults are drawn independently.
 //!
-//! A cluster has 3f + 1 nodes, of which up to f (`faults`) are Byzantine *liars*. In each run, some messages and lies
-//! come `late_ms` late.
+//! A cluster has 3f + 1 nodes, of which up to f (`faults`) are liars. In each run, some messages and lies come
+//! `late_ms` late.
 
 use harness::NodeId;
 use harness::exercise::Draw;

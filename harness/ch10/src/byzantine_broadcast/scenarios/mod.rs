@@ -1,5 +1,5 @@
-//! The scenarios of Byzantine reliable broadcast. Each draws a schedule: requests, the messages of the Byzantine nodes
-//! (the *liars*), and faults of the network.
+//! The scenarios of Byzantine reliable broadcast. Each draws a schedule: requests, the messages of the liars, and
+//! faults of the network.
 //!
 //! - `short`: small runs, whose failures are easy to read.
 //! - `mixed`: fully random runs.

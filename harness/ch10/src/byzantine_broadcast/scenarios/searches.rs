@@ -1,5 +1,5 @@
-//! Clusters of four for the model checker, which explores all their runs. n4 is Byzantine (the *liar*): it may send any
-//! node any message from a given list, up to a given number of times in all.
+//! Clusters of four for the model checker, which explores all their runs. n4 is the liar: it may send any node any
+//! message from a given list, up to a given number of times in all.
 //!
 //! Links are reliable. Except in [`late`], all effects of a request or a lie are over before the next one.
 

@@ -1,7 +1,7 @@
 //! Short runs of Byzantine broadcast, most of them with four nodes. They are checked first, because their failures are
 //! easy to read.
 //!
-//! A cluster has 3f + 1 nodes, of which up to f (`faults`) are Byzantine *liars*.
+//! A cluster has 3f + 1 nodes, of which up to f (`faults`) are liars.
 
 use harness::NodeId;
 use harness::exercise::Draw;

@@ -1,7 +1,7 @@
 //! Scenarios in which the votes of Bracha's broadcast end exactly at a quorum, or one vote below it. Random runs of
 //! large clusters rarely do that.
 //!
-//! A cluster has 3f + 1 nodes, and the last f (`faults`) are Byzantine *liars*.
+//! A cluster has 3f + 1 nodes, and the last f (`faults`) are liars.
 
 use harness::exercise::Draw;
 use harness::processes::Who;

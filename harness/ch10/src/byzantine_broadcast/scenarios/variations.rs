@@ -1,5 +1,5 @@
-//! Changes that adapt a scenario of Byzantine broadcast to one promise, so that several promises can share it. A *liar*
-//! is a Byzantine node, and `setup.extra` lists them.
+//! Changes that adapt a scenario of Byzantine broadcast to one promise, so that several promises can share it.
+//! `setup.extra` lists the liars.
 
 use harness::exercise::Draw;
 use harness::processes::Entry;

@@ -1,4 +1,6 @@
-//! Which group of the store owns which shard during a run. An *assignment* maps each shard to a group.
+//! Which group of the store owns which shard during a run.
+//!
+//! The term *assignment* is defined in `ch10/src/lib.rs`.
 
 use std::collections::BTreeSet;
 

@@ -1,8 +1,9 @@
 //! The pieces that all schedules of the sharded store share: requests, crashes, and the reads at the end of a run.
 //!
-//! The store consists of groups of replicas. Each key holds a list of numbers and belongs to a shard, and an
-//! *assignment* says which group owns which shard. Groups and shards are counted from 0 here. At first the shards are
-//! dealt out to the groups in turn.
+//! The store consists of groups of replicas. Each key holds a list of numbers and belongs to a shard. Groups and shards
+//! are counted from 0 here. At first the shards are dealt out to the groups in turn.
+//!
+//! The term *assignment* is defined in `ch10/src/lib.rs`.
 
 use std::collections::BTreeMap;
 

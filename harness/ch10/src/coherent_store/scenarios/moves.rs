@@ -1,7 +1,8 @@
 //! Scenarios about shards that move between the groups of the store.
 //!
-//! A shard moves when the controller publishes a new *assignment* of shards to groups. The groups may hear of it at
-//! different times.
+//! A shard moves when the controller publishes a new assignment. The groups may hear of it at different times.
+//!
+//! The term *assignment* is defined in `ch10/src/lib.rs`.
 
 use std::ops::Range;
 

@@ -1,7 +1,9 @@
 //! The simulated environment of the sharded store: its clients, its controller, and the state that rules can observe.
 //!
 //! Clients run transactions and retry until they have an answer. The controller moves shards by telling each group a
-//! new *assignment* of shards to groups. It retries like a client.
+//! new assignment. It retries like a client.
+//!
+//! The term *assignment* is defined in `ch10/src/lib.rs`.
 
 mod layout;
 mod playground;

@@ -1,7 +1,6 @@
 //! Sorts the history of a run by request: its calls, the gate's decisions, the computed values and the answers.
 //!
-//! A client gets a request and sends *calls* for it to the *gate*. The gate refuses a call or starts a job on the
-//! *machine*. A request is *served* if the client answers in time with a value that was computed for it.
+//! The terms *call*, *gate*, *machine* and *served* are defined in `overload/mod.rs`.
 
 use std::collections::BTreeMap;
 

@@ -1,8 +1,9 @@
-//! The rules of the overload exercise. Clients get requests and send *calls* to a *gate*, which admits jobs to a
-//! machine.
+//! The rules of the overload exercise.
 //!
 //! This file checks that every request gets exactly one true answer, and has the helpers of the other rules. All of
 //! them read the `ledger`, which sorts a run by request. They also count evidence.
+//!
+//! The terms *call* and *gate* are defined in `overload/mod.rs`.
 
 mod decisions;
 mod ledger;

@@ -1,8 +1,9 @@
 //! The rules about rates under steady overload: goodput, priority for important requests, and fairness between clients.
 //!
-//! They hold in every sliding window (*period*) of the measured part of a run. A request is *served* if it gets its
-//! value in time. The preconditions of each rule are read from the run, because shrinking a failing run may have
-//! removed a stream of requests or a slowdown.
+//! They hold in every sliding window (*period*) of the measured part of a run. The preconditions of each rule are read
+//! from the run, because shrinking a failing run may have removed a stream of requests or a slowdown.
+//!
+//! The term *served* is defined in `overload/mod.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 use harness::NodeId;

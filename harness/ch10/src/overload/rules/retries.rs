@@ -1,7 +1,9 @@
 //! The rules for a client's retries: they keep a minimum distance, and stay within a retry budget.
 //!
-//! A *call* is a client's message to the server's gate, and every call for a request but the first is a retry. The
-//! [`Ledger`] has the times at which calls arrived. Latencies are fixed, so these also show when they were sent.
+//! Every call for a request but the first is a retry. The [`Ledger`] has the times at which calls arrived. Latencies
+//! are fixed, so these also show when they were sent.
+//!
+//! The term *call* is defined in `overload/mod.rs`.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

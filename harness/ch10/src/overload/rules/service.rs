@@ -1,7 +1,9 @@
-//! The rules that say when every single request must be *served*, that is, answered in time with its value.
+//! The rules that say when every single request must be served.
 //!
 //! They apply under *light* load: from the start of a run, after a recovery from overload or faults, and if the
 //! server's gate fails only a single call. The [`Ledger`] has the calls and answers of each request.
+//!
+//! The term *served* is defined in `overload/mod.rs`.
 
 use std::ops::RangeInclusive;
 

@@ -1,8 +1,9 @@
 //! Builds a run of the overload exercise phase by phase.
 //!
-//! Clients get requests and call a *gate*, which admits jobs to a *machine* of limited capacity. A phase has *light*
-//! load (at most five requests in 100 ms), *steady* load (evenly spaced requests), or *trouble*: overload, a slow or
-//! stalled machine, or a gate that fails calls.
+//! A phase has *light* load (at most five requests in 100 ms), *steady* load (evenly spaced requests), or *trouble*:
+//! overload, a slow or stalled machine, or a gate that fails calls.
+//!
+//! The terms *gate* and *machine* are defined in `overload/mod.rs`.
 
 use harness::exercise::Draw;
 use harness::processes::Entry;

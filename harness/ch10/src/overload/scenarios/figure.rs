@@ -1,5 +1,7 @@
-//! The lesson's chart of goodput against load, with the learner's admission control (the *gate*) and without it. The
-//! clients retry at once, and nothing fails.
+//! The lesson's chart of goodput against load, with the learner's gate and without it. The clients retry at once, and
+//! nothing fails.
+//!
+//! The term *gate* is defined in `overload/mod.rs`.
 
 use harness::exercise::World;
 use harness::processes::{Clients, Entry};

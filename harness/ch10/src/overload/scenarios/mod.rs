@@ -1,9 +1,10 @@
 //! The scenarios of the overload exercise. Most have random trouble, and then the load that a promise is about.
 //!
-//! Clients call a *gate*, which admits jobs to a *machine* of limited capacity. The learner writes both halves: gate
-//! and client. Their gate is also tested with *rude* clients, which retry at once. Their client is also tested with the
-//! *naive* gate, which queues every call, and the *unreliable* gate, which fails calls on command. *Trouble* is
-//! overload, a slow or stalled machine, or failing calls.
+//! The learner writes both halves: gate and client. Their gate is also tested with *rude* clients, which retry at once.
+//! Their client is also tested with the *naive* gate, which queues every call, and the *unreliable* gate, which fails
+//! calls on command. *Trouble* is overload, a slow or stalled machine, or failing calls.
+//!
+//! The terms *gate* and *machine* are defined in `overload/mod.rs`.
 
 mod builder;
 pub mod figure;

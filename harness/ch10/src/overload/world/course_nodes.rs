@@ -1,5 +1,7 @@
 //! The course's own nodes: the machine that does the jobs, two gates that test a learner's client, and a client that
-//! tests a learner's gate. A *gate* receives the clients' calls, and decides which become jobs.
+//! tests a learner's gate.
+//!
+//! The term *gate* is defined in `overload/mod.rs`.
 
 use std::collections::{BTreeMap, VecDeque};
 

@@ -1,7 +1,8 @@
 //! The simulated environment of the overload exercise: the roles of the nodes, streams of requests, and faults.
 //!
-//! Clients call a *gate*, which admits jobs to a *machine* of limited capacity. `course_nodes` has the machine and the
-//! course's own gates and clients, and `node` mixes them with the learner's.
+//! `course_nodes` has the machine and the course's own gates and clients, and `node` mixes them with the learner's.
+//!
+//! The terms *gate* and *machine* are defined in `overload/mod.rs`.
 
 mod course_nodes;
 pub mod node;

@@ -1,11 +1,10 @@
 //! The shortest prefix of a history that has no linearization.
 //!
-//! The *culprit* is the operation whose return ends that prefix. A *moment* is a call or a return, and its number
-//! (`place`) is its position among all calls and returns of the history.
-//!
 //! Every prefix of a linearizable history is linearizable. So one return makes the difference: the history up to it has
 //! no valid order, but without it there still is one. That is where a reader should look. Later events and other keys
 //! are left out.
+//!
+//! The terms *culprit* and *moment* are defined in `linearizability/mod.rs`.
 
 use super::race::{Limits, Race, race};
 use super::search::{Progress, Search};

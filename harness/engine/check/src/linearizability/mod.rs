@@ -9,6 +9,10 @@
 //! keys take turns with growing budgets. Checking one key after another would not work: one hard key can use up all
 //! memory while the next key has a violation that is easy to find.
 //!
+//! A *moment* is a call or a return, and its number (`place`) is its position among all calls and returns of the
+//! history. The *culprit* is the first operation whose return leaves no valid order. That return ends the shortest
+//! prefix of the history that has no linearization.
+//!
 //! ```
 //! use check::linearizability::{self, Limits, Verdict};
 //! use check::objects::{Register, RegisterInput, RegisterOutput};

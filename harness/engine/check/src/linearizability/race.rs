@@ -1,8 +1,5 @@
 //! Runs the searches for a linearization of each key round-robin, with doubling budgets, because a single key without
 //! one decides the verdict.
-//!
-//! A *moment* is a call or a return, and its number (`place`) is its position among all calls and returns of the
-//! history.
 
 use super::search::{Progress, Search};
 use crate::history::{History, OperationId};

@@ -1,8 +1,7 @@
 //! The backtracking search for a linearization of one key's operations.
 //!
 //! To *place* an operation is to append it to the order that is being built. The *front* is the earliest return of an
-//! operation that is not placed. A *guess* is a placed operation whose outcome is unknown. A *moment* is a call or a
-//! return, and its number (`place`) is its position among all calls and returns of the history.
+//! operation that is not placed.
 //!
 //! Wing and Gong (1993) try, one after another, the operations that may come next. These are the ones called before the
 //! first return of an operation that is not placed yet. Lowe (2017, "Testing for Linearizability") remembers the
@@ -14,6 +13,9 @@
 //!   It is also tried only after an earlier one with the same input, because the earlier one can do all that the later
 //!   one can.
 //! - A state that the next answers contradict is abandoned at once ([`Model::hopeless`]).
+//!
+//! The term *guess* is defined in `check/src/lib.rs`.
+//! The term *moment* is defined in `linearizability/mod.rs`.
 
 use std::cell::Cell;
 

@@ -1,12 +1,13 @@
 //! The configurations that a search has seen before and need not try again.
 //!
-//! The search builds a linearization by *placing* one operation after another. A *guess* is a placed operation whose
-//! outcome is unknown.
+//! The search builds a linearization by *placing* one operation after another.
 //!
 //! A configuration has four parts: how far the search has come, which of the overlapping operations it has placed, the
 //! resulting state, and which operations with an unknown outcome it has used. Suppose that two configurations differ
 //! only in the last part. The one that used fewer can do all that the other can, because it may leave the rest out for
 //! ever. So the other is not worth trying. Histories with many timeouts owe most of their speed to this.
+//!
+//! The term *guess* is defined in `check/src/lib.rs`.
 
 use std::collections::HashMap;
 

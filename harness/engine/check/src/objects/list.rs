@@ -1,8 +1,10 @@
 //! A list that grows at its end: a log, a topic, or the transaction workload of Elle (Kingsbury and Alvaro 2020).
 //! Elle's authors chose it because one read reveals the whole order of the writes.
 //!
-//! `observes`, `notices` and `hopeless` only prune the search for a linearization. A *guess* is an operation whose
-//! outcome is unknown, and `ahead` has the calls and returns of the operations that the search has not ordered yet.
+//! `observes`, `notices` and `hopeless` only prune the search for a linearization. `ahead` has the calls and returns of
+//! the operations that the search has not ordered yet.
+//!
+//! The term *guess* is defined in `check/src/lib.rs`.
 
 use std::fmt::Display;
 use std::hash::Hash;

@@ -1,8 +1,10 @@
 //! A map from keys to strings that can be appended to. It is the model of the labs of MIT's course 6.824, and of the
 //! public histories that checkers are compared on.
 //!
-//! `observes`, `notices` and `hopeless` only prune the search for a linearization. A *guess* is an operation whose
-//! outcome is unknown, and `ahead` has the calls and returns of the operations that the search has not ordered yet.
+//! `observes`, `notices` and `hopeless` only prune the search for a linearization. `ahead` has the calls and returns of
+//! the operations that the search has not ordered yet.
+//!
+//! The term *guess* is defined in `check/src/lib.rs`.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,9 @@
 //! A register, with the operations that real stores offer on one key.
 //!
-//! `observes`, `notices` and `hopeless` only prune the search for a linearization. A *guess* is an operation whose
-//! outcome is unknown, and `ahead` has the calls and returns of the operations that the search has not ordered yet.
+//! `observes`, `notices` and `hopeless` only prune the search for a linearization. `ahead` has the calls and returns of
+//! the operations that the search has not ordered yet.
+//!
+//! The term *guess* is defined in `check/src/lib.rs`.
 
 use std::fmt::Display;
 use std::hash::Hash;

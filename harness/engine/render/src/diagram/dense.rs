@@ -1,9 +1,9 @@
 //! Compacts the rows of a terminal diagram that has no room for separate rows for sending and receiving a message.
 //!
-//! A *silence* is a row for a long time without events.
-//!
 //! A message is drawn once, where it ends: there it stands right above what its handler does. Its row has the time at
 //! which it was sent, too.
+//!
+//! The term *silence* is defined in `diagram/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

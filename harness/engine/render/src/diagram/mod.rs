@@ -1,6 +1,7 @@
 //! Draws a run as a space-time diagram for a terminal: time runs downwards, and messages are arrows.
 //!
-//! The *focus* is the event that the diagram explains, usually the violation of a property.
+//! A *size* is a version of a diagram with a certain height. A *silence* is a long time without events, or the row that
+//! stands for it.
 //!
 //! ```text
 //!      ms  client                 server

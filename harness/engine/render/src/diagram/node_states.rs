@@ -1,6 +1,6 @@
 //! Lists the state of each node at a missed deadline, in a few lines: the fields of its `Debug` text.
 //!
-//! The *focus* is the event at which the deadline was missed. A run that is *inspected* records every change of a
+//! Here the focus is the event at which the deadline was missed. A run that is *inspected* records every change of a
 //! node's memory and disk.
 //!
 //! A field that is the same as at the first boot is most often the configuration, so it is left out. Of a state without

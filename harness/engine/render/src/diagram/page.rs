@@ -1,7 +1,5 @@
 //! Assembles the rows of a terminal diagram into a drawing of limited height, with a notice of the events that it
 //! omits.
-//!
-//! A *size* is a version of a diagram with a certain height.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;

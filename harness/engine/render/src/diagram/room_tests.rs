@@ -1,6 +1,8 @@
 //! Tests of which rows and fields a terminal diagram keeps when it has too few lines for all events.
 //!
-//! A *size* is a version of a diagram with a certain height. `trace.life` records a crash or a restart.
+//! `trace.life` records a crash or a restart.
+//!
+//! The term *size* is defined in `diagram/mod.rs`.
 
 use sim::{EventId, Lane, Life, Tone};
 

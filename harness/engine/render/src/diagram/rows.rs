@@ -1,7 +1,9 @@
 //! Turns events into the rows of a terminal diagram. A message gets one row, or two if something else happens while it
-//! is in flight. A long time without events (a *silence*) gets a row too.
+//! is in flight. A silence gets a row too.
 //!
 //! [`Life`] says whether a node is up, down or paused.
+//!
+//! The term *silence* is defined in `diagram/mod.rs`.
 
 use sim::trace::Event;
 use sim::{EventId, Kind, Life, MessageId, Tone};

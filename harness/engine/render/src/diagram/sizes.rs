@@ -1,4 +1,4 @@
-//! Draws a terminal diagram in several heights, called *sizes*, so that the caller can pick one that fits the screen.
+//! Draws a terminal diagram in several sizes, so that the caller can pick one that fits the screen.
 //!
 //! A run of few rows is shown whole, except for the [upkeep](log_upkeep) of the course's own log. A longer one is
 //! *folded*: with each size, more of its rows are replaced with summaries.
@@ -6,6 +6,8 @@
 //! Only the command knows how much room is left on the screen, so the grading program draws all sizes. Each has the
 //! violation, the earlier fact that it contradicts, the events that show the faults, and those that the story's text
 //! mentions.
+//!
+//! The term *size* is defined in `diagram/mod.rs`.
 
 use std::collections::BTreeSet;
 

@@ -1,6 +1,8 @@
 //! Replaces several rows of a terminal diagram with one that counts their events: "append ×48 from n1; ok ×48".
 //!
-//! A *mark* is a note on a lane, a *world* row concerns all lanes, and a *silence* is a long time without events.
+//! A *mark* is a note on a lane, and a *world* row concerns all lanes.
+//!
+//! The term *silence* is defined in `diagram/mod.rs`.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,7 +1,6 @@
 //! Places the arrow and the label of each message in the SVG diagram of a failure.
 //!
-//! A message is *decisive* if it triggered the violation, or one of the events that explain it. Its label is always
-//! shown.
+//! The term *decisive* is defined in `page/mod.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,5 +1,5 @@
 //! Draws the space-time diagram of a failure as SVG: lifelines, messages, notes, and network faults (events of the
-//! *world*).
+//! world).
 //!
 //! The [`Story`] has the content of the whole page.
 //!

@@ -1,7 +1,9 @@
 //! Places the labels of messages in an SVG diagram so that they overlap neither each other nor an arrow.
 //!
-//! Coordinates are pixels, and the small offsets are paddings. A [`Strip`] is the area that a text or a line covers. A
-//! *decisive* label belongs to a message that explains the failure, and is placed even if no area is free.
+//! Coordinates are pixels, and the small offsets are paddings. A [`Strip`] is the area that a text or a line covers.
+//! The label of a decisive message is placed even if no area is free.
+//!
+//! The term *decisive* is defined in `page/mod.rs`.
 
 use std::collections::BTreeMap;
 

@@ -1,14 +1,15 @@
-//! Writes the report of a failed check (its *story*) as an HTML page.
-//!
-//! The *focus* is the event that the diagram explains, usually the violation of a property.
+//! Writes the story of a failed check as an HTML page.
 //!
 //! The page is one file that loads nothing from the network, so it can be opened from a disk, mailed to an instructor,
 //! or attached to a bug. It has what the terminal leaves out: "the whole run" shows every event, those that led to the
 //! violation in full and the rest faded.
 //!
-//! The diagram is drawn where the run is known, not by a script in the browser. That costs bytes for long runs, so there
-//! is a bound ([`MAX_BYTES`]) at which the oldest events are left out, and the page says so. Scripts add a slider (`story.js`), and
-//! what nodes hold at the event that it is at (`inspector.js`, which reads [`run_json`]).
+//! The diagram is drawn where the run is known, not by a script in the browser. That costs bytes for long runs, so
+//! there is a bound ([`MAX_BYTES`]) at which the oldest events are left out, and the page says so. Scripts add a slider
+//! (`story.js`), and what nodes hold at the event that it is at (`inspector.js`, which reads [`run_json`]).
+//!
+//! A message is *decisive* if it triggered the violation, or one of the events that explain it. Its label is always
+//! shown.
 //!
 //! - `layout`: where events are; `arrows`, `labels`: messages and their words; `draw`: all of it as SVG.
 //! - `json`: the run for scripts; `held`: the states of a node in it; `track`: their storage as diffs.

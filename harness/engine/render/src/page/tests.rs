@@ -1,6 +1,8 @@
 //! Tests of the HTML page of a failure: its content, escaping and size, and the layout of its diagram.
 //!
-//! A [`Story`] is the content of a page. A *decisive* message is one that triggered it.
+//! A [`Story`] is the content of a page.
+//!
+//! The term *decisive* is defined in `page/mod.rs`.
 
 use std::collections::BTreeMap;
 

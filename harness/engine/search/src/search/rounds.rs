@@ -1,9 +1,8 @@
 //! Enumerates the ways in which an exchange of the exhaustive search can go on after its first handler.
 //!
-//! In an *exchange*, something happens at one node, and then a group of nodes exchanges messages in rounds. The search
-//! branches on the group, on the round after which all messages are lost, on a crash in each handler, and on the one
-//! message that arrives late. Each [`Branch`] ends in a global state, from which the next exchange
-//! begins. Sets of nodes are bit masks.
+//! The search branches on the group of nodes that exchange messages, on the round after which all messages are lost, on
+//! a crash in each handler, and on the one message that arrives late. Each [`Branch`] ends in a global state, from
+//! which the next exchange begins. Sets of nodes are bit masks.
 
 use explore::Gap;
 

@@ -1,6 +1,8 @@
 //! Faults of nodes and of the network: faults begin and end, nodes crash and pause, everything heals.
 //!
-//! A `fault: u32` is an index into the faults of the run. A *player* is somebody who steers the run by hand.
+//! A `fault: u32` is an index into the faults of the run.
+//!
+//! The term *player* is defined in `sim/src/lib.rs`.
 
 use super::{Engine, Event, RawHappeningKind, lane};
 use crate::disk::{Damage, Keep};

@@ -4,8 +4,12 @@
 //! events are in one queue, ordered by time and, within an instant, by insertion order.
 //!
 //! The *driver* is the code that owns the [`World`](crate::World). It injects faults and requests, and is notified of
-//! *happenings*, such as an output or a crash. A run *heals* when all its faults end permanently. A *quiet* run will
-//! not be shown to anybody, so its events get no text.
+//! *happenings*, such as an output or a crash. A run *heals* when all its faults end permanently.
+//!
+//! A trigger is *armed* until a message of the kind that it waits for is sent. Then it *fires*, and becomes one or more
+//! ordinary faults, such as a partition of the sender.
+//!
+//! The term *quiet* is defined in `sim/src/lib.rs`.
 
 mod faults;
 mod limits;

@@ -1,9 +1,10 @@
-//! The *moves* ([`Act`]) of a *player*: a person or a test that steers a run by hand, and crashes a node or holds a
-//! message back while the run lasts.
+//! The moves ([`Act`]) of a player, who crashes a node or holds a message back while the run lasts.
 //!
 //! The faults of a schedule are injected into a run before it begins, and end when it heals. A move can't be such a
 //! fault. The message that a move hits is already in flight, but a fault would lose it when it was sent, which is in
 //! the player's past. So a move changes the queue at its own instant, and lasts until another move undoes it.
+//!
+//! The term *player* is defined in `sim/src/lib.rs`.
 
 use report::play::{Act, DownLinks};
 

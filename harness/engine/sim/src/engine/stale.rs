@@ -1,11 +1,12 @@
 //! Triggers that deliver [stale](Stale) messages: copies of old messages, such as a vote of an earlier term, that
-//! arrive in place of new ones. A trigger is a fault that waits until a certain kind of message is sent, and then
-//! *fires*.
+//! arrive in place of new ones.
 //!
 //! Correct code ignores nearly all copies, and a fault for each would leave a run no time for anything else. So a
 //! trigger first delivers one copy as a *probe*, ahead of the new message. Only if the probe changes the state of its
 //! receiver, or makes it answer a client, is the new message lost and the fault begun. More copies follow while it
 //! lasts.
+//!
+//! The term *fire* is defined in `engine/mod.rs`.
 
 use super::old_messages::{OldMessage, Outgoing, Resemblance};
 use super::trigger_state::{ActiveTrigger, Phase, StaleState, Triggers};

@@ -1,13 +1,14 @@
-//! The state of the triggers of a run. A [`Trigger`] is a fault that waits until a certain kind of message is sent.
+//! The state of the [`Trigger`]s of a run.
 //!
 //! Triggers adapt to the code under test. So this state includes the lengths of the timers that nodes have set, from
 //! which a fault may take its length, and the old messages that a trigger may deliver again (*stale* messages).
 //!
-//! A trigger is *armed* until its message is sent. Then it *fires*, and becomes ordinary faults, such as a partition of
-//! the sender. The engine does that in `triggers.rs` and `stale.rs`; this file only keeps their books. There are three
-//! cases. Most triggers take turns, one fault at a time (`busy_until_ms`). Those that duplicate a message and then
-//! crash its receiver may overlap, and keep out of each other's way with a [`Reservation`]. Those with stale messages
-//! stay active after they fire ([`ActiveTrigger`]), because they deliver more copies as the run goes on.
+//! The engine fires triggers in `triggers.rs` and `stale.rs`; this file only keeps their books. There are three cases.
+//! Most triggers take turns, one fault at a time (`busy_until_ms`). Those that duplicate a message and then crash its
+//! receiver may overlap, and keep out of each other's way with a [`Reservation`]. Those with stale messages stay active
+//! after they fire ([`ActiveTrigger`]), because they deliver more copies as the run goes on.
+//!
+//! The terms *armed* and *fire* are defined in `engine/mod.rs`.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

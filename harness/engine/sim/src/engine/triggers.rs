@@ -1,8 +1,8 @@
-//! Shows each message that is being sent to the triggers of the run.
+//! Shows each message that is being sent to the [`Trigger`]s of the run.
 //!
-//! A [`Trigger`] is a fault that waits for a certain kind of message. It is *armed* until that message is sent. Then it
-//! *fires*, and becomes one or more ordinary faults. Triggers that deliver old messages again are in
-//! [`stale`](super::stale).
+//! Triggers that deliver old messages again are in [`stale`](super::stale).
+//!
+//! The terms *armed* and *fire* are defined in `engine/mod.rs`.
 
 use super::Engine;
 use super::old_messages::{MessageHead, OldMessage, Outgoing};

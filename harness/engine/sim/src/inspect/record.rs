@@ -1,7 +1,9 @@
 //! The calls with which a world records an [`Inspection`].
 //!
-//! There are three levels of detail. A *quiet* trace, which nobody will read, records nothing. An ordinary trace
-//! records writes, syncs and crashes. An *inspected* trace also records the states, timers and prints of the nodes.
+//! There are three levels of detail. The trace of a quiet run records nothing. An ordinary trace records writes, syncs
+//! and crashes. An *inspected* trace also records the states, timers and prints of the nodes.
+//!
+//! The term *quiet* is defined in `sim/src/lib.rs`.
 
 use report::picture::Part;
 

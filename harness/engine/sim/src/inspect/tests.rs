@@ -1,7 +1,8 @@
 //! Tests of inspection, which records the state, the disk and the prints of each node next to the events of a run.
 //!
-//! `during` and `near` turn it on. A *memory* is the `Debug` text of a node's state. A *quiet* run is one that nobody
-//! will read, so its events get no text.
+//! `during` and `near` turn it on. A *memory* is the `Debug` text of a node's state.
+//!
+//! The term *quiet* is defined in `sim/src/lib.rs`.
 
 use std::collections::BTreeMap;
 use std::fmt;

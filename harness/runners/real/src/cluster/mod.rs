@@ -1,8 +1,7 @@
 //! Supervises the processes of a real cluster: starts, kills and restarts them, and tells them each other's ports. A
 //! node that was killed is restarted. A node that failed by itself is not, because it would fail again.
 //!
-//! A *store* is an exercise that implements a key-value store, which clients reach with the Redis protocol. A *liar* is
-//! a Byzantine node, whose messages the client chooses.
+//! The term *store* is defined in `real/src/lib.rs`.
 
 mod process;
 

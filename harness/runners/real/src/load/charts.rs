@@ -1,6 +1,6 @@
 //! Throughput and latency over the time of a load: drawn in the terminal, and kept as SVG.
 //!
-//! A *load* is a run of real processes in which generated clients send requests while nodes are killed.
+//! The term *load* is defined in `real/src/lib.rs`.
 
 use std::fs;
 use std::path::Path;

@@ -1,7 +1,6 @@
 //! Decides when to kill which node during a load.
 //!
-//! A *load* is a run of real processes in which generated clients send requests while nodes are killed. A *liar* is a
-//! Byzantine node.
+//! The term *load* is defined in `real/src/lib.rs`.
 
 use std::time::Duration;
 

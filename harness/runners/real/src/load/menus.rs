@@ -1,5 +1,5 @@
 //! The load test of an exercise that is not a key-value store: sends random requests to real processes, kills some of
-//! them, and checks the history against the exercise's properties (its *promises*).
+//! them, and checks the history against the exercise's promises.
 //!
 //! A node's *menu* is the list of requests that can be sent to it.
 //!

@@ -1,5 +1,5 @@
 //! The gateway of a key-value store's node: it turns calls from Redis connections into the numbered, retried client
-//! requests that the exercise's specification (its *contract*) describes.
+//! requests that the exercise's contract describes.
 //!
 //! The contracts have numbered clients. Each retries one request until it is answered, and only then makes the next,
 //! with a higher number. Every node owns some of these clients, and keeps this rule even across a crash: a request is

@@ -1,13 +1,14 @@
 //! The event loop of one node's process: it hands the learner's code its inputs, and carries out the effects in their
 //! order.
 //!
-//! A *turn* is one iteration of the loop. A *store* is an exercise that implements a key-value store, which clients
-//! reach with the Redis protocol. A *liar* is a Byzantine node, whose messages the client chooses.
+//! A *turn* is one iteration of the loop.
 //!
 //! The node is one thread, and does nothing else while it syncs. A store handles everything that has arrived meanwhile
 //! in one turn, and syncs once for all of it (group commit). From the first sync of a turn on, everything that would
 //! leave the node is held until the disk has finished. Other exercises sync at once, because their outputs are judged,
 //! and must stay between the same two syncs as in their handlers.
+//!
+//! The term *store* is defined in `real/src/lib.rs`.
 
 mod backlog;
 mod code;

@@ -1,6 +1,6 @@
 //! The system calls that a jailed program may make, and with which arguments.
 //!
-//! There is one allowlist for each [`Conduct`]: for a compiler, and for a *worker*, which runs a learner's code.
+//! There is one allowlist for each [`Conduct`]: for a compiler, and for a worker.
 //!
 //! A call that isn't listed here doesn't exist for the program. These are left out on purpose, because landlock does
 //! not control them: calls that change the mode, owner, times or attributes of a path; truncation by a path; `inotify`

@@ -1,7 +1,6 @@
 //! Restricts a process's access to files, with landlock.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code.
+//! The term *cell* is defined in `jail/src/lib.rs`.
 
 use std::path::{Path, PathBuf};
 

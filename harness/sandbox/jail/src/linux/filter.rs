@@ -1,8 +1,8 @@
 //! Builds and installs the seccomp filters that restrict the system calls of a jailed program.
 //!
-//! The *first stage* is the seccomp filter that a jailed program starts with. The *second stage* is the stricter one
-//! that a forked process adds with `no_more_processes`. A *way* to make a call is a list of conditions on its
-//! arguments.
+//! A *way* to make a call is a list of conditions on its arguments.
+//!
+//! The term *first stage* is defined in `jail/src/lib.rs`.
 
 use std::collections::BTreeMap;
 use std::ffi::CStr;

@@ -1,8 +1,6 @@
 //! The launcher: it enters the cell step by step, then becomes the program.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code. The *launcher* is the small
-//! program that applies a cell to itself and then executes the jailed program.
+//! The terms *cell*, *conduct* and *launcher* are defined in `jail/src/lib.rs`.
 
 use std::convert::Infallible;
 use std::ffi::{CString, OsStr, OsString};

@@ -1,7 +1,6 @@
 //! Tests that rustc works in the sandbox, and can read nothing outside its cell.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code.
+//! The terms *cell* and *conduct* are defined in `jail/src/lib.rs`.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;

@@ -1,8 +1,9 @@
 //! Tests the environment in which a jailed program starts, and that harmless operations work there.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code. The *probe* is a helper process
-//! that attempts one named action. `inside` runs it in a cell.
+//! `inside` runs the probe in a cell.
+//!
+//! The terms *cell* and *conduct* are defined in `jail/src/lib.rs`.
+//! The term *probe* is defined in `cells/main.rs`.
 
 use std::fs::File;
 use std::io::{IoSlice, Read, Write};

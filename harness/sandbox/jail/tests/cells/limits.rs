@@ -1,9 +1,9 @@
 //! Tests the limits on a jailed program's memory, processor time, file size and open files.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code. The *probe* is a helper process
-//! that attempts one named action. `inside` runs it in a cell. `forbidden` asserts that the action works without the
-//! sandbox and fails in the cell.
+//! `inside` runs the probe in a cell. `forbidden` asserts that an action works without the sandbox and fails in the
+//! cell.
+//!
+//! The terms *cell* and *conduct* are defined in `jail/src/lib.rs`.
 
 use std::time::Instant;
 

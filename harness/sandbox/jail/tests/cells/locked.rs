@@ -1,9 +1,8 @@
-//! Tests the second stage of the sandbox. The *first stage* is the seccomp filter that a jailed program starts with.
-//! The *second stage* is the stricter one that a forked process adds with `no_more_processes`.
+//! Tests the second stage of the sandbox.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code. The *probe* is a helper process
-//! that attempts one named action. `inside` runs it in a cell.
+//! `inside` runs the probe in a cell.
+//!
+//! The terms *first stage*, *second stage*, *cell* and *conduct* are defined in `jail/src/lib.rs`.
 
 use jail::{Cell, Conduct};
 

@@ -1,10 +1,10 @@
 //! Tests the sandbox from inside: the actions that it forbids, and those that it allows.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code.
+//! The jailed program is this test itself, started once more as the *probe* (`probe`): a helper process that attempts
+//! one named action, and prints whether that worked. Whatever is forbidden is also tried without a jail, where it has
+//! to work: a test that only ever sees failures would not notice if the attempt itself were wrong.
 //!
-//! The program is this test itself, started once more as a probe (`probe`). Whatever is forbidden is also tried without
-//! a jail, where it has to work: a test that only ever sees failures would not notice if the attempt itself were wrong.
+//! The terms *cell* and *conduct* are defined in `jail/src/lib.rs`.
 #![cfg(target_os = "linux")]
 
 mod compiler;

@@ -1,9 +1,9 @@
 //! Tests that a jailed program can't affect other processes, the network or the machine.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code. The *probe* is a helper process
-//! that attempts one named action. `inside` runs it in a cell. `forbidden` asserts that the action works without the
-//! sandbox and fails in the cell.
+//! `inside` runs the probe in a cell. `forbidden` asserts that an action works without the sandbox and fails in the
+//! cell.
+//!
+//! The terms *cell* and *conduct* are defined in `jail/src/lib.rs`.
 
 use std::net::{TcpListener, UdpSocket};
 use std::os::linux::net::SocketAddrExt;

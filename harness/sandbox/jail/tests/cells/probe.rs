@@ -1,5 +1,6 @@
-//! The *probe*: a helper process that the tests of the sandbox start. It attempts one named action, and prints whether
-//! that worked.
+//! The actions that the probe can attempt.
+//!
+//! The term *probe* is defined in `cells/main.rs`.
 
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, Read, Write};

@@ -1,9 +1,9 @@
 //! Tests that `jail::run` enforces its limits on time and output, and leaves no process running.
 //!
-//! A *cell* is a sandbox policy: the paths that a jailed program may use, its resource limits, and its *conduct*, which
-//! selects the system calls of a compiler or of a worker that runs a learner's code. The *probe* is a helper process
-//! that performs one named action. With "leave somebody behind", it starts a child that creates a file two seconds
-//! later.
+//! With "leave somebody behind", the probe starts a child that creates a file two seconds later.
+//!
+//! The terms *cell* and *conduct* are defined in `jail/src/lib.rs`.
+//! The term *probe* is defined in `cells/main.rs`.
 
 use std::fs;
 use std::io::Read;

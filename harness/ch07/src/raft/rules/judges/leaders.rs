@@ -1,7 +1,8 @@
 //! The liveness rules for Raft's elections: a leader is elected, stays, is replaced and steps down, each in time.
 //!
-//! A `Reign` is a period in which one node leads. A node is *lost* while it is down, paused or cut off. The `keepers` are
-//! the members of the cluster.
+//! A `Reign` is a period in which one node leads. The `keepers` are the members of the cluster.
+//!
+//! The term *lost* is defined in `ch07/src/lib.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 use harness::processes::{Fact, History, TimedFact};

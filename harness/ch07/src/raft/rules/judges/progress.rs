@@ -1,7 +1,8 @@
 //! The deadlines by which Raft nodes apply commands: in a stable cluster, after the last fault, and after an absence.
 //!
-//! `reigns` lists the periods in which a node led. A node is *lost* while it is down, paused or cut off. The `keepers` are
-//! the members of the cluster.
+//! `reigns` lists the periods in which a node led. The `keepers` are the members of the cluster.
+//!
+//! The term *lost* is defined in `ch07/src/lib.rs`.
 
 use explore::{Evidence, Verdict, Violation};
 use harness::processes::{History, TimedFact};

@@ -1,7 +1,9 @@
 //! Random transfers between the branches of a bank.
 //!
-//! A transfer has one *posting* (an account and an amount) for each branch involved. Consecutive transfers form
-//! *groups* that use the same accounts at the same branches, so that an account is part of several transfers at once.
+//! Consecutive transfers form *groups* that use the same accounts at the same branches, so that an account is part of
+//! several transfers at once.
+//!
+//! The term *posting* is defined in `two_phase_commit/mod.rs`.
 
 use harness::NodeId;
 use rand::RngExt;

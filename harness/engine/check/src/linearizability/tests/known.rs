@@ -1,5 +1,7 @@
 //! Tests of the linearizability checker on histories that are small enough to verify by eye. Each is drawn as text,
-//! with a row for each client and time running to the right. The *culprit* is the operation that fits into no order.
+//! with a row for each client and time running to the right.
+//!
+//! The term *culprit* is defined in `linearizability/mod.rs`.
 
 use super::*;
 

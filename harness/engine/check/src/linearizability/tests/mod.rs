@@ -1,7 +1,6 @@
 //! Compares the linearizability checker with a brute-force search, on random histories of each model.
 //!
-//! A *moment* is a call or a return, and its number (`place`) is its position among all calls and returns of the
-//! history. The *culprit* is the first operation whose return leaves no valid order.
+//! The terms *moment* and *culprit* are defined in `linearizability/mod.rs`.
 
 pub(crate) mod known;
 mod limits;

@@ -1,11 +1,11 @@
 //! Finds the events that repeat until a deadline is missed, so that a diagram can show each series in one row.
 //!
-//! The *focus* is the event that the diagram explains, which here is the missed deadline.
+//! Here the focus is the missed deadline.
 //!
 //! The moments before a missed deadline are retries and heartbeats. The cause is further back, where the run last did
-//! something new. So each thing that recurs until the deadline is taken out of the diagram, and reported once: since when,
-//! how often, and which of its numbers change. The rows that remain end with the last progress.
-//! A repetition that leads to a new kind of event is still drawn.
+//! something new. So each thing that recurs until the deadline is taken out of the diagram, and reported once: since
+//! when, how often, and which of its numbers change. The rows that remain end with the last progress. A repetition that
+//! leads to a new kind of event is still drawn.
 
 mod text;
 

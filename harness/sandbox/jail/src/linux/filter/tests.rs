@@ -1,8 +1,8 @@
 //! Tests the seccomp filters in a small BPF interpreter, which also covers calls that safe Rust can't make.
 //!
-//! The *first stage* is the seccomp filter that a jailed program starts with. The *second stage* is the stricter one
-//! that a forked process adds with `no_more_processes`. `MISSING` is the answer `ENOSYS`. The jailed process has the id
-//! 77.
+//! `MISSING` is the answer `ENOSYS`. The jailed process has the id 77.
+//!
+//! The terms *first stage* and *second stage* are defined in `jail/src/lib.rs`.
 
 use libc::c_long;
 use seccompiler::{

@@ -24,13 +24,9 @@ const MUTANTS_OF_PROGRESS: [&str; 8] = [
     "room_for_208_requests",
 ];
 
-/// The unsafe mutants that pass. The target is at most one in ten, which these exceed.
-const MISSED: [&str; 8] = [
-    "mutant_what_a_reader_finds_is_not_synced",
-    "mutant_counts_of_eight_bits",
-    "mutant_overtaken_is_written",
+/// The unsafe mutants that pass. They may be at most one in ten.
+const MISSED: [&str; 4] = [
     "mutant_a_message_to_itself",
-    "mutant_written_when_it_can",
     "mutant_request_numbers_of_31_bits",
     "mutant_a_long_journal_is_cut_first",
     "mutant_rounds_run_into_the_next_boot",
@@ -99,6 +95,6 @@ fn unsafe_registers_are_caught_except_the_known_ones_and_no_correct_one_is_refus
     let has_story = |name: &str| text.contains(&format!("--exact {name} "));
     let missed = Vec::from_iter(wrong.iter().map(|it| it.name()).filter(|name| !has_story(name)));
     println!("{} correct programs pass. Of {} unsafe ones, these are missed: {missed:?}", correct.len(), wrong.len());
-    assert!(wrong.len() >= 50);
+    assert!(wrong.len() >= 50 && 10 * missed.len() <= wrong.len());
     assert_eq!(missed, MISSED);
 }

@@ -276,9 +276,9 @@ pub(crate) fn untested(condition: &Condition) -> Option<&'static str> {
     }
     let reasons = [
         (Part::Nodes, "it reads the nodes, but no handler has changed one"),
-        (Part::Requests, "it reads the requests, but there was none"),
+        (Part::Requests, "it reads the requests, but there was none, or no node has reacted to one"),
         (Part::Outputs, "it reads the outputs, but there was none"),
-        (Part::Unanswered, "it reads the unanswered requests, but there was no request"),
+        (Part::Unanswered, "it reads the unanswered requests, but there was no request, or no node has reacted to one"),
     ];
     let unused = reasons.into_iter().find(|(part, _)| read.contains(*part) && !read_after_a_change.contains(*part));
     let reads_silent_nodes = read.contains(Part::OutputsOfOne) && !read.contains(Part::SomeOutputOfOne);

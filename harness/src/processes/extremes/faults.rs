@@ -143,10 +143,11 @@ impl<'a> FaultsBuilder<'a> {
     }
 
     /// The kind of fault for the run with this index. The allowed kinds take turns in the order of their list, so even
-    /// a few runs have the first ones, which matter most.
-    fn kind_of(&self, run: u64) -> Kind {
+    /// a few runs have the first ones, which matter most. There is none if only crashes are allowed, and the victim may
+    /// not crash.
+    fn kind_of(&self, run: u64) -> Option<Kind> {
         let allowed_kinds = self.allowed_kinds();
-        allowed_kinds[(run % allowed_kinds.len() as u64) as usize]
+        Some(allowed_kinds[run.checked_rem(allowed_kinds.len() as u64)? as usize])
     }
 
     fn crashes(&self) -> u64 {
@@ -210,7 +211,7 @@ impl<'a> FaultsBuilder<'a> {
 /// grows with each fault, such as a backoff that doubles until it overflows.
 pub(super) fn repeated(bounds: &Bounds, draw: &mut Draw) -> Faults {
     let mut builder = FaultsBuilder::new(bounds, &mut draw.random);
-    let kind = builder.kind_of(draw.index);
+    let Some(kind) = builder.kind_of(draw.index) else { return builder.faults };
     let from_ms = builder.any_start_ms();
     let times = if kind == Kind::Crash { REPETITIONS.min(builder.crashes()) } else { REPETITIONS };
     // One more period is left for the restart at the end.
@@ -230,7 +231,7 @@ pub(super) fn repeated(bounds: &Bounds, draw: &mut Draw) -> Faults {
 /// that forgets something after a fixed time.
 pub(super) fn longest(bounds: &Bounds, draw: &mut Draw) -> Faults {
     let mut builder = FaultsBuilder::new(bounds, &mut draw.random);
-    let kind = builder.kind_of(draw.index);
+    let Some(kind) = builder.kind_of(draw.index) else { return builder.faults };
     let from_ms = builder.any_start_ms();
     builder.add(kind, from_ms, u64::MAX, u64::MAX);
     builder.faults

@@ -166,6 +166,26 @@ fn a_condition_on_a_silent_or_missing_node_does_not_pass() {
 }
 
 #[test]
+fn each_kind_of_fault_can_be_drawn_for_any_cluster_in_which_some_nodes_never_crash() {
+    type AddFault = fn(Simulation<Witness>) -> Simulation<Witness>;
+    let kinds: [AddFault; 6] = [
+        Simulation::partitions,
+        Simulation::late_messages,
+        Simulation::crashes,
+        Simulation::pauses,
+        Simulation::wrong_clocks,
+        |simulation| simulation.permanent_crashes(1),
+    ];
+    for add in kinds {
+        for size in [2, 3, 7, 8] {
+            let all_but_the_last = Vec::from_iter((1..size).map(n));
+            let simulation = add(asked(size, Request::Spread)).never_crashing(&all_but_the_last);
+            simulation.always("Few requests", |state| state.requests().count() < 9_999).runs(8).check();
+        }
+    }
+}
+
+#[test]
 fn real_processes_leave_conditions_on_nodes_and_deadlines_undecided() {
     use harness::real::{Bytes, RealFact, TimedRealFact};
     let simulation = asked(3, Request::Spread)

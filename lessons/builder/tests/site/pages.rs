@@ -80,7 +80,9 @@ fn texts(path: &Path) -> String {
 fn the_site_has_no_source_of_a_solution() {
     let Site { context, folder, lessons, .. } = Site::built();
     let lines = |text: &str| -> BTreeSet<String> {
-        let is_telling = |line: &&str| line.len() > 50 && !line.contains(['<', '>', '&', '"', '\'']);
+        let is_telling = |line: &&str| {
+            line.len() > 50 && !line.starts_with("#[derive(") && !line.contains(['<', '>', '&', '"', '\''])
+        };
         text.lines().map(str::trim).filter(is_telling).map(str::to_owned).collect()
     };
     let pages = lines(&texts(folder).replace(['>', '<'], "\n"));

@@ -193,7 +193,8 @@ fn table() -> Table<Locks> {
             .scripted("crowd", runs(1), leases::crowd)
             .scripted("never_renewed", runs(2), leases::never_renewed)
             .random("late_renewals", runs(6), leases::late_renewals)
-            .scripted("release_after_the_loss", runs(1), plain::release_after_the_loss),
+            // Its release passes on even a lock that never expires, so this run must give no evidence.
+            .extreme("release_after_the_loss", 1, |draw, _| plain::release_after_the_loss(draw)),
 
         promise(NO_LATE_WRITE, all![only_holders_write, writes_answered, true_answers, losses_reported, one_holder],
             &[WRITTEN, TOO_LATE])

@@ -13,6 +13,9 @@ const TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a build may take: cargo may have to wait for others that compile the whole course.
 const BUILD_TIMEOUT: Duration = Duration::from_secs(40 * 60);
 
+/// How often `chromedriver` is started before a test gives up.
+const START_ATTEMPTS: u32 = 3;
+
 /// Keys that have no letter, as WebDriver writes them.
 #[expect(missing_docs, reason = "their names say it all")]
 pub mod key {
@@ -34,6 +37,21 @@ pub struct Browser {
 /// The process of `chromedriver`, which ends with this value.
 struct Driver(Child);
 
+impl Driver {
+    /// The driver and its port; `None` if it has exited without listening.
+    fn start() -> Option<(Driver, String)> {
+        let mut command = Command::new("chromedriver");
+        command.arg("--port=0").stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
+        let Ok(mut driver) = command.spawn().map(Driver) else {
+            crate::skip("Chromium, and chromedriver on the PATH", "run `.ci/packages chromium chromium-driver`")
+        };
+        let mut lines = BufReader::new(driver.0.stdout.take().expect("it is a pipe")).lines().map_while(Result::ok);
+        let port = lines.find_map(|line| Some(line.split_once("successfully on port ")?.1.replace('.', "")))?;
+        thread::spawn(move || lines.for_each(drop));
+        Some((driver, port))
+    }
+}
+
 impl Drop for Driver {
     fn drop(&mut self) {
         self.0.kill().and_then(|()| self.0.wait()).ok();
@@ -43,15 +61,10 @@ impl Drop for Driver {
 impl Browser {
     /// Starts Chromium. The test is [skipped](crate::skip) where there is no `chromedriver`.
     pub fn start() -> Browser {
-        let mut command = Command::new("chromedriver");
-        command.arg("--port=0").stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
-        let Ok(mut driver) = command.spawn().map(Driver) else {
-            crate::skip("Chromium, and chromedriver on the PATH", "run `.ci/packages chromium chromium-driver`")
-        };
-        let mut lines = BufReader::new(driver.0.stdout.take().expect("it is a pipe")).lines().map_while(Result::ok);
-        let port = lines.find_map(|line| Some(line.split_once("successfully on port ")?.1.replace('.', "")));
-        thread::spawn(move || lines.for_each(drop));
-        let sessions = format!("http://127.0.0.1:{}/session", port.expect("chromedriver says where it listens"));
+        // It exits if the port that it has chosen turns out to be taken, which can happen beside other tests.
+        let started = (0..START_ATTEMPTS).find_map(|_| Driver::start());
+        let (driver, port) = started.expect("chromedriver says where it listens");
+        let sessions = format!("http://127.0.0.1:{port}/session");
         let options =
             json!({ "goog:chromeOptions": { "args": flags() }, "goog:loggingPrefs": { "browser": "SEVERE" } });
         let session = post(&sessions, &json!({ "capabilities": { "alwaysMatch": options } })).expect("chromium starts");

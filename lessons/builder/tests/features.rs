@@ -1,14 +1,18 @@
 //! The servers link the command and the simulator. If cargo gave a library of those other features here, `book` and `play`
-//! would compile them once more, which takes longer than mdBook does.
+//! would compile them once more, which takes longer than mdBook does. The same holds for the other tools, and
+//! for the quick tests.
 
 use std::collections::BTreeSet;
 use std::process::Command;
 
 /// Each library in the build of a package: its name and version, and its features.
 fn libraries(package: &str) -> BTreeSet<(String, String)> {
-    let tree =
-        ["tree", "--offline", "--edges", "normal,no-proc-macro", "--prefix", "none", "--format", "{p}|{f}|", "-p"];
-    let output = Command::new(env!("CARGO")).args(tree).arg(package).output().expect("cargo starts");
+    libraries_in(&["--edges", "normal,no-proc-macro", "-p", package])
+}
+
+fn libraries_in(selection: &[&str]) -> BTreeSet<(String, String)> {
+    let tree = ["tree", "--offline", "--prefix", "none", "--format", "{p}|{f}|"];
+    let output = Command::new(env!("CARGO")).args(tree).args(selection).output().expect("cargo starts");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let library = |line: &str| line.split('|').map(str::to_owned).take(2).collect::<Vec<_>>().try_into().ok();
     String::from_utf8_lossy(&output.stdout)
@@ -20,8 +24,8 @@ fn libraries(package: &str) -> BTreeSet<(String, String)> {
 
 #[test]
 fn the_servers_use_the_libraries_that_the_command_and_the_harness_have_compiled() {
-    // Only the harness has tokio's paused clock, and nothing is in `unify`.
-    let may_differ = |name: &str| name.starts_with("tokio ") || name.starts_with("unify ");
+    // Only the harness has tokio's paused clock.
+    let may_differ = |name: &str| name.starts_with("tokio ");
     let compiled = [libraries("xtask"), libraries("harness")];
     for server in ["book", "play"] {
         let needed = libraries(server);
@@ -30,5 +34,15 @@ fn the_servers_use_the_libraries_that_the_command_and_the_harness_have_compiled(
             let other = needed.iter().find(|(its_name, its_features)| its_name == name && its_features != features);
             assert_eq!(other, None, "`{server}` has other features than {features}; add them to `unify` or `xtask`");
         }
+    }
+}
+
+#[test]
+fn the_quick_tests_and_the_other_tools_use_the_command_as_it_was_compiled() {
+    let tests = libraries_in(&["--edges", "normal,dev,no-proc-macro", "-p", "xtask", "-p", "harness", "-p", "check"]);
+    let compiled = libraries("xtask");
+    for (user, needed) in [("test", tests), ("grade", libraries("class")), ("sheet", libraries("sheet"))] {
+        let differing = Vec::from_iter(compiled.difference(&needed));
+        assert!(differing.is_empty(), "`{user}` has other features for {differing:?}; add them to `unify` or `xtask`");
     }
 }

@@ -26,6 +26,8 @@ fn program() -> &'static Path {
     PROGRAM.get_or_init(|| {
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(["build", "--package", "check", "--example", "judge", "--message-format=json"]);
+        // With these packages, the dependencies have the features with which `cargo xtask test` has compiled them.
+        cargo.args(["--package", "xtask", "--package", "harness"]);
         // The histories here are tiny, so optimising would only cost time.
         let built = cargo.args(["--config", "profile.dev.package.check.opt-level=0"]).output().expect("cargo is there");
         assert!(built.status.success(), "{}", String::from_utf8_lossy(&built.stderr));

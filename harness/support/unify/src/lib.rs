@@ -1,7 +1,6 @@
 //! This crate has no code: see its manifest. It names its dependencies only so that cargo does not warn of them as unused.
 
 use {
-    async_trait as _, bitflags as _, clap as _, libc as _, memchr as _, serde as _, serde_core as _, serde_json as _,
+    async_trait as _, bitflags as _, clap as _, libc as _, memchr as _, num_traits as _, serde as _, serde_core as _,
+    serde_json as _, thiserror as _,
 };
-#[cfg(feature = "harness")]
-use {num_traits as _, thiserror as _};

@@ -5,7 +5,7 @@ use std::path::Path;
 use super::builds::{builds, is_repeated};
 use super::programs::Program;
 use super::scope::{FirstTier, Scope};
-use super::selection::{QUICK_PACKAGES, Selection, WITH_FURTHER_EXERCISES};
+use super::selection::{QUICK_CHAPTERS, QUICK_PACKAGES, Selection, WITH_FURTHER_EXERCISES};
 use super::tier::{Ignored, Tier};
 use super::workspace::COMMAND;
 use crate::author::journal::{JOURNAL_ENV, Journal};
@@ -78,10 +78,9 @@ impl<'a> Plan<'a> {
 
     fn solutions(&self, selection: &Selection) -> Result<Program, Failure> {
         let mut check = self.xtask(&["check", "--solutions", "--seed", OTHER_SEED])?;
-        if selection.only_required {
-            let exercises = self.context.course.chapters.iter().flat_map(|chapter| &chapter.exercises);
-            check.command.args(exercises.filter(|exercise| !exercise.further).map(|exercise| &exercise.id));
-            check.name += ", for the required exercises";
+        if let Some(ids) = selection.solutions(&self.context.course) {
+            check.command.args(ids);
+            check.name += &format!(", for only {} chapters", QUICK_CHAPTERS.len());
         }
         Ok(check)
     }

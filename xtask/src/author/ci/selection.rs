@@ -3,11 +3,16 @@
 use std::collections::BTreeSet;
 
 use super::workspace::{COMMAND, Workspace};
+use crate::Course;
 
 /// The packages of the quick tests: the engine and the command. `unify` keeps the features of their dependencies the same
 /// in every build. Each is in a folder of its name.
 pub(super) const QUICK_PACKAGES: [&str; 9] =
     ["report", "sim", "check", "explore", "render", "search", "harness", COMMAND, "unify"];
+
+/// The chapters whose required solutions the quick tests check. The first has the async exercises, and the tests of the
+/// command compile the others anyway. `docs/benchmarks.md` says what the remaining chapters would cost.
+pub(super) const QUICK_CHAPTERS: [&str; 4] = ["ch01", "ch02", "ch04", "ch07"];
 
 /// The tests of the command that compile exercises which are not required. They are not among the quick tests.
 pub(super) const WITH_FURTHER_EXERCISES: [&str; 4] = [
@@ -22,7 +27,7 @@ pub(super) const WITH_FURTHER_EXERCISES: [&str; 4] = [
 pub(super) struct Selection {
     /// The packages whose tests are neither built nor run.
     pub left_out: BTreeSet<String>,
-    /// Whether only the required exercises are compiled and checked.
+    /// Whether only the required exercises of the [`QUICK_CHAPTERS`] are compiled and checked.
     pub only_required: bool,
 }
 
@@ -37,6 +42,13 @@ impl Selection {
         !self.left_out.contains(package)
     }
 
+    /// The ids of the exercises whose solutions are checked; `None` for all.
+    pub fn solutions<'c>(&self, course: &'c Course) -> Option<Vec<&'c str>> {
+        let chapters = course.chapters.iter().filter(|chapter| QUICK_CHAPTERS.contains(&chapter.id.as_str()));
+        let required = chapters.flat_map(|chapter| &chapter.exercises).filter(|exercise| !exercise.further);
+        self.only_required.then(|| required.map(|exercise| exercise.id.as_str()).collect())
+    }
+
     pub fn is_whole(&self) -> bool {
         *self == Selection::default()
     }
@@ -45,7 +57,9 @@ impl Selection {
     pub fn omissions(&self) -> String {
         let mut text = "Left out:\n".to_owned();
         if self.only_required {
-            text += "  the solutions of the exercises that are not required, and most stories of failures\n";
+            let chapters = QUICK_CHAPTERS.join(", ");
+            text += &format!("  the solutions that are not required, and those of other chapters than {chapters}\n");
+            text += "  most stories of failures\n";
         }
         if !self.left_out.is_empty() {
             let names = format!("the tests of {}", Vec::from_iter(self.left_out.clone()).join(", "));
@@ -68,6 +82,17 @@ mod tests {
         let text = selection.omissions();
         assert!(["book", "not required", "test --all"].iter().all(|it| text.contains(it)), "{text}");
         assert!(Selection::quick_and(&workspace, &workspace.names()).is_whole());
+    }
+
+    #[test]
+    fn a_solution_outside_the_quick_chapters_is_checked_once_it_has_changed() {
+        let context = Context::load().unwrap();
+        let workspace = Workspace::load(&context).unwrap();
+        let after = |paths: &[String]| Selection::quick_and(&workspace, &workspace.reached_by(paths));
+        let quick = after(&[]).solutions(&context.course).unwrap();
+        assert!(["flaky_rpc", "lamport_clock", "fenced_lock", "raft"].iter().all(|id| quick.contains(id)));
+        assert!(!quick.contains(&"or_set") && !quick.contains(&"own_kv"));
+        assert_eq!(after(&["solutions/ch06-convergence/src/or_set.rs".to_owned()]).solutions(&context.course), None);
     }
 
     #[test]

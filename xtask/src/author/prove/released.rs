@@ -2,7 +2,8 @@
 //!
 //! A contract never asks for more than it did, so this code has to pass today's checks. Without it, a check could be
 //! tightened and the solution mended in one commit, and no test would notice. A program that differs from one of today's
-//! correct specimens only in comments and indentation runs anyway, so only the others are added.
+//! correct specimens only in comments and indentation runs anyway, so only the others are added. One that several
+//! releases share is added once, under the name of the oldest.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -50,7 +51,7 @@ pub(super) fn collect(
     collections: &[Collection<'_>],
     meter: &Meter,
 ) -> Result<Vec<Specimen>, Failure> {
-    let mut found = Vec::new();
+    let mut found: Vec<Specimen> = Vec::new();
     for commit in COMMITS {
         let Ok(git) = find(&context.root, commit).inspect_err(|why| meter.note(why)) else { continue };
         let release = name(commit);
@@ -60,7 +61,8 @@ pub(super) fn collect(
         for Collection { exercise, specimens, .. } in collections {
             let Some(solution) = specimens.iter().find(|it| it.kind == Kind::Solution) else { continue };
             let correct = specimens.iter().filter(|it| matches!(it.kind, Kind::Solution | Kind::Variant(_)));
-            let known = correct.map(Specimen::text).collect::<Result<_, _>>()?;
+            let of_older_releases = found.iter().filter(|it| it.guest.exercise == exercise.id);
+            let known = correct.chain(of_older_releases).map(Specimen::text).collect::<Result<_, _>>()?;
             for (title, text) in missing(&files, &exercise.id, &known).map_err(unread)? {
                 let name = format!("{}__released_{release}_{title}", exercise.id);
                 let file = context.scratch().join("specimens").join(&exercise.id).join(format!("{name}.rs"));
@@ -70,7 +72,9 @@ pub(super) fn collect(
             }
         }
         let count = found.iter().filter(|it| it.guest.name.contains(release)).count();
-        meter.note(&format!("Solutions and variants of {release} that differ from today's, and run too: {count}."));
+        meter.note(&format!(
+            "Solutions and variants of {release} that differ from today's and older ones, and run too: {count}."
+        ));
     }
     Ok(found)
 }
@@ -120,6 +124,21 @@ mod tests {
         assert_eq!(missing_beside("first", &["c + 1", "c + 9", "b + 1"]), ["solution: a + 1", "slow: a + 9"]);
         assert_eq!(missing_beside("first", &["// One more.\na + 1", "a + 9", "b\n    + 1 /* too */"]), [""; 0]);
         assert_eq!(missing_beside("newer", &[]), [""; 0]);
+    }
+
+    #[test]
+    #[ignore = "needs the git history"]
+    fn a_program_that_several_releases_share_runs_once() {
+        let context = Context::load().unwrap();
+        if COMMITS.iter().any(|commit| find(&context.root, commit).is_err()) {
+            testkit::skip("the git history of the course", "run `git fetch --unshallow` in a clone");
+        }
+        let (chapter, exercise) = context.course.exercise("gossip_broadcast").unwrap();
+        let collections = [specimen::collect(&context, chapter, exercise).unwrap()];
+        let released = collect(&context, &collections, &Meter::silent()).unwrap();
+        let texts = BTreeSet::from_iter(released.iter().map(|it| it.text().unwrap()));
+        assert!(!texts.is_empty());
+        assert_eq!(texts.len(), released.len());
     }
 
     #[test]

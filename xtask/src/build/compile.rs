@@ -232,11 +232,7 @@ fn no_memory(sign: &str) -> Failure {
 pub fn command(context: &Context, meter: &Meter) -> Command {
     let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     command.current_dir(&context.root);
-    // Another cargo must not see the variables that `cargo run` sets about this package. Build scripts that read them
-    // (ring's does) would run again, and rebuild half of the harness, whenever a learner calls cargo directly.
-    for (name, _) in env::vars_os().filter(|(name, _)| name.to_str().is_some_and(tells_about_a_package)) {
-        command.env_remove(name);
-    }
+    remove_package_variables(&mut command);
     // This variable makes a stable compiler accept code that others refuse.
     command.env_remove("RUSTC_BOOTSTRAP");
     // `build.warnings = "deny"` in somebody's configuration would let each new warning of Rust stop a check or a grade.
@@ -269,6 +265,14 @@ pub fn has_target(context: &Context, rustc: impl AsRef<OsStr>, target: &str) -> 
     let mut rustc = Command::new(rustc);
     let said = rustc.args(["--print", "target-libdir", "--target", target]).current_dir(&context.root).output();
     said.is_ok_and(|said| Path::new(String::from_utf8_lossy(&said.stdout).trim()).is_dir())
+}
+
+/// Keeps the variables that `cargo run` and `cargo test` set about this package from another cargo. Build scripts that
+/// read them (ring's does) would run again, and rebuild half of the harness, whenever a cargo without them follows.
+pub fn remove_package_variables(command: &mut Command) {
+    for (name, _) in env::vars_os().filter(|(name, _)| name.to_str().is_some_and(tells_about_a_package)) {
+        command.env_remove(name);
+    }
 }
 
 fn tells_about_a_package(name: &str) -> bool {

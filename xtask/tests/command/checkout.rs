@@ -116,6 +116,7 @@ impl Checkout {
         // What comes from elsewhere was compiled for the original already. (A cargo before 1.91 does it once more.)
         let built = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().expect("it is in the build folder");
         command.env("CARGO_BUILD_BUILD_DIR", built);
+        xtask::build::compile::remove_package_variables(&mut command);
         for name in ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"] {
             command.env_remove(name);
         }

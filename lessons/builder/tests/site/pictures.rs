@@ -141,6 +141,23 @@ fn the_cluster_of_the_first_page_runs_by_itself_and_survives_a_crash_of_its_lead
     browser.sees(".node.picture-gold", "Leader");
 }
 
+#[test]
+#[ignore = "full tier: builds the site, and needs Chromium"]
+fn a_page_requests_no_frames_while_its_time_stands_still() {
+    let (site, browser) = Site::visited();
+    browser.open(&site.address("nodes/index.html?exercise=raft&demo"));
+    browser.finds(".node.picture-gold");
+    browser.value("import(new URL('player.js', location.href)).then(({ commands }) => commands.goToTime(0))");
+    browser.settle();
+    let requests_in_three_frames = "(async (request) => {
+        let count = 0;
+        window.requestAnimationFrame = (callback) => (count++, request(callback));
+        for (let frame = 0; frame < 3; frame++) await new Promise(request);
+        return count;
+    })(requestAnimationFrame.bind(window))";
+    assert_eq!(browser.value(requests_in_three_frames), 0);
+}
+
 /// A browser in which an example is open at this step, counted from 1.
 fn at_step(id: &str, name: &str, step: usize) -> Browser {
     let (site, browser) = Site::visited();

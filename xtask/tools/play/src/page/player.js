@@ -127,6 +127,7 @@ export function draw() {
   drawOnce();
   // The page has become so long or so short that a scrollbar has come or gone.
   if (document.body.clientWidth !== width) drawOnce();
+  if (session.isPlaying && !isAnimating) startAnimating();
 }
 
 function drawOnce() {
@@ -150,12 +151,24 @@ function drawOnce() {
 // Time.
 
 let [frame_ms, panels_ms] = [0, 0];
+// Frames are requested only while time runs, because even empty ones keep the browser busy.
+let isAnimating = false;
+
+function startAnimating() {
+  isAnimating = true;
+  requestAnimationFrame((now_ms) => {
+    frame_ms = now_ms;
+    requestAnimationFrame(frame);
+  });
+}
 
 function frame(now_ms) {
+  isAnimating = session.isPlaying;
+  if (!isAnimating) return;
   requestAnimationFrame(frame);
   const seconds = Math.min(now_ms - frame_ms, FRAME_MS) / 1000;
   frame_ms = now_ms;
-  if (!session.isPlaying || waiting > 0) return;
+  if (waiting > 0) return;
   session.advance(seconds, isSilent(sceneOf(session), session.time_us));
   if (session.isPlaying) session.stopIfIdle(sceneOf(session));
   if (session.isPlaying && session.isAtEnd) enqueue(() => session.extend());
@@ -171,5 +184,4 @@ export function start(shown, around) {
   byId("slider").addEventListener("input", (event) => commands.goToTime(Number(event.target.value)));
   addEventListener("resize", draw);
   addEventListener("pagehide", () => session.store());
-  requestAnimationFrame(frame);
 }

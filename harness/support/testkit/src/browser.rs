@@ -259,6 +259,10 @@ fn flags() -> Vec<&'static str> {
         "--disable-background-networking",
         "--disable-component-update",
         "--disable-extensions",
+        // The pop-ups of the address bar take half of the time of a start. The other features prepare or keep a frame
+        // or a process at each navigation.
+        "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,\
+         RenderDocument,BackForwardCache,SpareRendererForSitePerProcess",
         "--disable-sync",
         "--no-first-run",
         "--no-proxy-server",

@@ -71,7 +71,7 @@ impl<'a> Plan<'a> {
         }
         for program in &mut programs {
             program.command.env(compile::UNOPTIMISED_ENV, "1");
-            program.command.envs(selection.only_required.then_some((ONLY_REQUIRED_ENV, "1")));
+            program.command.envs(selection.only_quick_exercises.then_some((ONLY_REQUIRED_ENV, "1")));
         }
         Ok(programs)
     }
@@ -136,7 +136,7 @@ fn first_tier_arguments<'a>(
     match part {
         FirstTier::WithoutQuickTests if is_command => args.extend(WITH_FURTHER_EXERCISES),
         FirstTier::WithoutQuickTests if QUICK_PACKAGES.iter().any(|name| package.ends_with(name)) => return None,
-        _ if is_command && selection.only_required => {
+        _ if is_command && selection.only_quick_exercises => {
             args.extend(WITH_FURTHER_EXERCISES.into_iter().flat_map(|name| ["--skip", name]))
         }
         _ => {}
@@ -177,8 +177,8 @@ mod tests {
     #[test]
     fn the_rest_has_the_tests_that_a_quick_run_leaves_out() {
         let ignored = Ignored::default();
-        let filters = |package: &str, part, only_required| {
-            let selection = Selection { only_required, ..Selection::default() };
+        let filters = |package: &str, part, only_quick_exercises| {
+            let selection = Selection { only_quick_exercises, ..Selection::default() };
             first_tier_arguments(package.as_ref(), &ignored, part, &selection).map(|args| args[2..].join(" "))
         };
         let rest = |package| filters(package, FirstTier::WithoutQuickTests, false);

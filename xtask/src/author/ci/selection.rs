@@ -28,14 +28,14 @@ pub(super) struct Selection {
     /// The packages whose tests are neither built nor run.
     pub left_out: BTreeSet<String>,
     /// Whether only the required exercises of the [`QUICK_CHAPTERS`] are compiled and checked.
-    pub only_required: bool,
+    pub only_quick_exercises: bool,
 }
 
 impl Selection {
     /// The quick tests, and all tests of the `reached` packages.
     pub fn quick_and(workspace: &Workspace, reached: &BTreeSet<&str>) -> Selection {
         let others = workspace.names().into_iter().filter(|it| !QUICK_PACKAGES.contains(it) && !reached.contains(it));
-        Selection { left_out: others.map(str::to_owned).collect(), only_required: !reached.contains(COMMAND) }
+        Selection { left_out: others.map(str::to_owned).collect(), only_quick_exercises: !reached.contains(COMMAND) }
     }
 
     pub fn has(&self, package: &str) -> bool {
@@ -46,7 +46,7 @@ impl Selection {
     pub fn solutions<'c>(&self, course: &'c Course) -> Option<Vec<&'c str>> {
         let chapters = course.chapters.iter().filter(|chapter| QUICK_CHAPTERS.contains(&chapter.id.as_str()));
         let required = chapters.flat_map(|chapter| &chapter.exercises).filter(|exercise| !exercise.further);
-        self.only_required.then(|| required.map(|exercise| exercise.id.as_str()).collect())
+        self.only_quick_exercises.then(|| required.map(|exercise| exercise.id.as_str()).collect())
     }
 
     pub fn is_whole(&self) -> bool {
@@ -56,7 +56,7 @@ impl Selection {
     /// The lines that say what is left out, and how to run it.
     pub fn omissions(&self) -> String {
         let mut text = "Left out:\n".to_owned();
-        if self.only_required {
+        if self.only_quick_exercises {
             let chapters = QUICK_CHAPTERS.join(", ");
             text += &format!("  the solutions that are not required, and those of other chapters than {chapters}\n");
             text += "  most stories of failures\n";

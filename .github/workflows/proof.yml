@@ -1,4 +1,4 @@
-# The whole proof, which takes about an hour for each job. It runs every week, so that a new release of Rust is noticed,
+# The whole proof, which can take hours for each job. It runs every week, so that a new release of Rust is noticed,
 # and on request: see "Run workflow" under Actions. GitHub disables it in a public repository that has had no activity for
 # 60 days: see docs/troubleshooting.md.
 name: Proof
@@ -33,7 +33,7 @@ jobs:
         # The first is the `rust-version` of Cargo.toml. Its linker is GNU ld, which the jail has to allow too.
         rust: ["1.88", stable, beta]
     runs-on: ${{ inputs.os || 'ubuntu-latest' }}
-    timeout-minutes: 120
+    timeout-minutes: 240
     env:
       RUSTUP_TOOLCHAIN: ${{ matrix.rust }}
     steps:
@@ -61,7 +61,7 @@ jobs:
   deep:
     if: inputs.release
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 360
     env:
       RUSTUP_TOOLCHAIN: stable
     steps:

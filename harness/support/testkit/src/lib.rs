@@ -16,7 +16,7 @@ use std::path::Path;
 
 pub use ran::Ran;
 pub use scratch::Scratch;
-pub use skip::skip;
+pub use skip::{skip, skip_for_lack_of_history};
 
 /// The root of the checkout that is tested.
 pub fn root() -> &'static Path {

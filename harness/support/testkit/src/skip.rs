@@ -23,3 +23,9 @@ pub fn skip(needs: &str, remedy: &str) -> ! {
     }
     panic!("This test needs {needs}. To get that, {remedy}.")
 }
+
+/// [Skips](skip) a test because git does not have the released commits.
+#[track_caller]
+pub fn skip_for_lack_of_history() -> ! {
+    skip("the git history of the course", "run `git fetch --unshallow` in a clone")
+}

@@ -131,7 +131,7 @@ mod tests {
     fn a_program_that_several_releases_share_runs_once() {
         let context = Context::load().unwrap();
         if COMMITS.iter().any(|commit| find(&context.root, commit).is_err()) {
-            testkit::skip("the git history of the course", "run `git fetch --unshallow` in a clone");
+            testkit::skip_for_lack_of_history();
         }
         let (chapter, exercise) = context.course.exercise("gossip_broadcast").unwrap();
         let collections = [specimen::collect(&context, chapter, exercise).unwrap()];

@@ -42,7 +42,7 @@ pub(super) struct Release {
 /// The released commits. The test is skipped unless git has all of them.
 pub(super) fn commits() -> impl Iterator<Item = &'static str> {
     if released::COMMITS.iter().any(|commit| released::find(testkit::root(), commit).is_err()) {
-        testkit::skip("the git history of the course", "run `git fetch --unshallow` in a clone");
+        testkit::skip_for_lack_of_history();
     }
     released::COMMITS.into_iter()
 }

@@ -22,7 +22,7 @@ const STABLE_RUN_MS: u64 = 5_000;
 ///
 /// It looks for elections that start although the leader is healthy.
 pub fn no_faults(draw: &mut Draw) -> Schedule {
-    let scenario = draw.case(&[short_calm, short_calm, long_calm, short_calm]);
+    let scenario = draw.case(&[short_calm as fn(&mut Draw) -> Schedule, short_calm, long_calm, short_calm]);
     scenario(draw)
 }
 

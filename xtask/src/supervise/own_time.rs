@@ -149,6 +149,11 @@ impl OwnTime {
     }
 }
 
+/// The processor time that a program and its descendants have used so far; `None` if the system does not say.
+pub(crate) fn processor_time(pid: u32) -> Option<Duration> {
+    system::sample(pid).map(|sample| sample.processor)
+}
+
 /// The own time to charge for the interval between two samples.
 fn charge(last: Sample, sample: Sample, between: Duration) -> Duration {
     let computed = sample.processor.saturating_sub(last.processor);

@@ -4,12 +4,12 @@ use std::io::{self, BufRead, BufReader, Read};
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 use std::sync::Mutex;
-use std::time::Instant;
-use std::{fs, thread};
+use std::time::{Duration, Instant};
+use std::{env, fs, thread};
 
 use super::tally::{Skip, Tally};
 use crate::author::journal::{Journal, Passed};
-use crate::supervise::grade;
+use crate::supervise::{grade, own_time};
 use crate::system::stdout;
 
 /// How many more programs run at a time than there are cores. `cargo test` runs one after the other, and many wait more than they compute. But with
@@ -18,6 +18,9 @@ const SPARE_PROGRAMS: usize = 1;
 
 /// The variable that names the file in which `testkit::skip` records a skipped test.
 const SKIPS_ENV: &str = "FAULTLINES_SKIPS";
+
+/// With `1` in this variable, a test program runs one test at a time. Only then is the CPU time of a single test known.
+const THREADS_ENV: &str = "RUST_TEST_THREADS";
 
 /// A program that runs in parallel with others, and reports if it fails.
 pub(super) struct Program {
@@ -83,12 +86,30 @@ fn resume(program: &mut Program, skips: &Path, journal: &Journal) -> Tally {
     Tally { passed: tally.passed + done.len(), ..tally }
 }
 
-/// Runs a program to its end. Each slow test is recorded as soon as it passes, and named as soon as it fails.
-fn follow(program: &mut Program, skips: &Path, journal: &Journal) -> io::Result<Output> {
+/// The CPU time of a program and of all that it starts.
+struct CpuClock {
+    pid: u32,
+    total: Duration,
+}
+
+impl CpuClock {
+    /// The time since the last call. A descendant that outlives its parent takes its time with it.
+    fn lap(&mut self) -> Duration {
+        let lap = own_time::processor_time(self.pid).unwrap_or_default().saturating_sub(self.total);
+        self.total += lap;
+        lap
+    }
+}
+
+/// Runs a program to its end, and also returns its CPU time. Each slow test is recorded as soon as it passes, and named
+/// as soon as it fails.
+fn follow(program: &mut Program, skips: &Path, journal: &Journal) -> io::Result<(Output, Duration)> {
     program.command.env(SKIPS_ENV, skips).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = program.command.spawn()?;
     let lines = BufReader::new(child.stdout.take().expect("it is piped")).split(b'\n');
     let mut errors = child.stderr.take().expect("it is piped");
+    let mut clock = CpuClock { pid: child.id(), total: Duration::ZERO };
+    let times_each_test = env::var_os(THREADS_ENV).is_some_and(|threads| threads == "1");
     let mut printed = Vec::new();
     let mut stderr = Vec::new();
     thread::scope(|scope| {
@@ -104,6 +125,9 @@ fn follow(program: &mut Program, skips: &Path, journal: &Journal) -> io::Result<
             };
             let Some(index) = running.iter().position(|name| name == test.trim()) else { continue };
             let test = running.swap_remove(index);
+            if times_each_test {
+                stdout::print(&format!("        {:>5} s of CPU  {}: {test}\n", clock.lap().as_secs(), program.name));
+            }
             match result.trim() {
                 "ok" => journal.record(&program.entry(&test)),
                 "FAILED" if read_skips(skips).len() > skipped => skipped += 1,
@@ -115,7 +139,9 @@ fn follow(program: &mut Program, skips: &Path, journal: &Journal) -> io::Result<
             }
         }
     });
-    Ok(Output { status: child.wait()?, stdout: printed, stderr })
+    // The system forgets a process once it has been waited for.
+    clock.lap();
+    Ok((Output { status: child.wait()?, stdout: printed, stderr }, clock.total))
 }
 
 /// Runs a program, and prints a line with its result. If it fails, all of its output is shown.
@@ -124,25 +150,25 @@ fn run_program(program: &mut Program, skips: &Path, journal: &Journal) -> Tally 
     // An interrupted run may have had the same process id.
     let _ = fs::remove_file(skips);
     let begun = Instant::now();
-    let output = match follow(program, skips, journal) {
-        Ok(output) => output,
+    let (output, cpu_time) = match follow(program, skips, journal) {
+        Ok(ended) => ended,
         Err(error) => {
             stdout::print(&format!("{name} can't be started: {error}\n"));
             return Tally::failure(name);
         }
     };
-    let seconds = begun.elapsed().as_secs();
+    let times = format!("{:>5} s {:>5} s of CPU", begun.elapsed().as_secs(), cpu_time.as_secs());
     let text = String::from_utf8_lossy(&output.stdout);
     let tally = Tally::of_program(name, output.status.success(), &text, read_skips(skips));
     let _ = fs::remove_file(skips);
     if tally.failed > 0 {
         let errors = String::from_utf8_lossy(&output.stderr);
-        stdout::print(&format!("\n{text}{errors}{seconds:>5} s  {name} FAILS: {}\n\n", tally.counts()));
+        stdout::print(&format!("\n{text}{errors}{times}  {name} FAILS: {}\n\n", tally.counts()));
     } else if tally != Tally::default() {
-        stdout::print(&format!("{seconds:>5} s  {name}: {}\n", tally.counts()));
+        stdout::print(&format!("{times}  {name}: {}\n", tally.counts()));
     } else if let Some(last) = text.trim_end().lines().last().filter(|last| !last.starts_with("test result: ")) {
         // It is no test program, and ends with a summary of its own.
-        stdout::print(&format!("{seconds:>5} s  {name}: {last}\n"));
+        stdout::print(&format!("{times}  {name}: {last}\n"));
     }
     tally
 }
@@ -171,6 +197,17 @@ mod tests {
             run_all(vec![sh("failing", "exit 1"), passing(), missing, passing()], &scratch.0, &Journal::default());
         assert_eq!(tally.counts(), "4 passed, 2 failed, 0 skipped");
         assert_eq!(tally.failed_in, ["failing", "missing"]);
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn the_cpu_time_of_a_program_includes_that_of_its_children() {
+        let scratch = Scratch::new("cpu-time");
+        // The system ends the loop after one second of CPU time, however busy the machine is.
+        let script = "(ulimit -t 1; while :; do :; done); true";
+        let mut program = Program::built("sh", Path::new("sh"), &scratch.0, &["-c", script]);
+        let (_, cpu_time) = follow(&mut program, &scratch.path("skips"), &Journal::default()).unwrap();
+        assert!(cpu_time > Duration::from_millis(500), "{cpu_time:?}");
     }
 
     #[cfg(unix)]

@@ -46,3 +46,14 @@ fn the_quick_tests_and_the_other_tools_use_the_command_as_it_was_compiled() {
         assert!(differing.is_empty(), "`{user}` has other features for {differing:?}; add them to `unify` or `xtask`");
     }
 }
+
+#[test]
+fn run_links_the_chapter_that_check_has_compiled() {
+    let of = |package, features| {
+        libraries_in(&["--edges=normal,no-proc-macro", "--no-default-features", "-p", package, "--features", features])
+    };
+    let of_run = of("guest", "real,ch07,ch07/raft,ch07/replicated_kv");
+    let of_check = of("ch07-exercises", "replicated_kv");
+    let differing = Vec::from_iter(of_check.difference(&of_run).filter(|(name, _)| !name.starts_with("ch07-")));
+    assert!(differing.is_empty(), "`run` has other features for {differing:?}; add them to `harness` or `unify`");
+}

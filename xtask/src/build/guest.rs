@@ -19,7 +19,7 @@ use crate::{Context, Failure};
 /// The environment variable that names the list.
 const LIST_ENV: &str = "FAULTLINES_GUESTS";
 
-/// If this variable is set, guests get all worlds of their chapters. `test` and `ci` set it, because they have built every
+/// If this variable is set, code is compiled with all worlds of its chapter. `test` and `ci` set it, because they have built every
 /// chapter whole, and would otherwise optimise each selection of its worlds once more.
 pub const WHOLE_CHAPTERS_ENV: &str = "FAULTLINES_WHOLE_CHAPTERS";
 
@@ -145,10 +145,7 @@ fn build_program(
         let logs = layers.flat_map(|(chapter, layer)| world(&chapter.id, &layer.id));
         let worlds = included.iter().flat_map(|guest| world(&guest.chapter, &guest.exercise));
         let mut worlds: BTreeSet<String> = worlds.chain(logs).collect();
-        if program != Program::Cluster && std::env::var_os(WHOLE_CHAPTERS_ENV).is_some() {
-            let has_further = std::env::var_os(ONLY_REQUIRED_ENV).is_none();
-            worlds.extend(sibling_features(&context.course.chapters, &worlds, has_further));
-        }
+        worlds.extend(whole_chapters(context, &worlds));
         worlds.extend(default_features(&context.course.chapters, &worlds));
         worlds.extend((program == Program::Cluster).then(|| "real".to_owned()));
         let (name, what): (_, &[&str]) = match program {
@@ -181,6 +178,17 @@ fn write_list(list: &Path, guests: &[&Guest], program: Program) -> Result<BuildE
     write_if_changed(list, &lines).map_err(|error| cannot_write(list, &error))?;
     let files = guests.iter().flat_map(|guest| guest.units()).flat_map(|unit| [unit.file, unit.folder]);
     Ok([(LIST_ENV, list.into()), (fresh::TEXT_ENV, fresh::fingerprint(files, &lines).into())])
+}
+
+/// The features that [`WHOLE_CHAPTERS_ENV`] adds to the chapters which `wanted` names; none if it is not set.
+pub(crate) fn whole_chapters(context: &Context, wanted: &BTreeSet<String>) -> Vec<String> {
+    if std::env::var_os(WHOLE_CHAPTERS_ENV).is_none() {
+        return Vec::new();
+    }
+    let chapters = &context.course.chapters;
+    let siblings = sibling_features(chapters, wanted, std::env::var_os(ONLY_REQUIRED_ENV).is_none());
+    let defaults = default_features(chapters, &wanted.iter().chain(&siblings).cloned().collect());
+    [siblings, defaults].concat()
 }
 
 /// All worlds of the chapters that are wanted, or the [required](ONLY_REQUIRED_ENV) ones.

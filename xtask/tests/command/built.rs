@@ -10,6 +10,8 @@ use report::Summary;
 use testkit::Ran;
 
 use crate::checkout::{Checkout, FLAKY_RPC, SOLUTION, temporary};
+#[cfg(unix)]
+use crate::stand_ins::{self, script};
 
 /// Writes a file as `cp -p`, `mv` and an unpacked archive do: with a date of long ago.
 fn put_back(path: &Path, text: &str) {
@@ -87,16 +89,6 @@ fn the_flag_that_seeds_select_arrives_beside_flags_for_a_linker() {
     Ran::from(cargo.output().expect("cargo is there")).exits(0);
 }
 
-/// A program that stands for cargo or for what it has built, so that nobody waits for a compiler.
-#[cfg(unix)]
-pub fn script(name: &str, text: &str) -> std::path::PathBuf {
-    use std::os::unix::fs::PermissionsExt;
-    let path = temporary(name);
-    fs::write(&path, format!("#!/bin/sh\n{text}\n")).expect("the folder for tests is writable");
-    fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("our own file");
-    path
-}
-
 #[cfg(unix)]
 #[test]
 #[ignore = "full tier: compiles a copy of the course"]
@@ -134,12 +126,7 @@ fn what_was_not_built_as_it_must_be_gives_no_verdict() {
         "misbuilt.sh",
         r#"printf '\n\036%s %s\n' "$FAULTLINES_FRAMES" '{"hello":{"misbuilt":"made in haste"}}'"#,
     );
-    let target = r#"{"name":"grade","kind":["test"]}"#;
-    let made = format!(
-        r#"{{"reason":"compiler-artifact","package_id":"p","target":{target},"filenames":[],"executable":"{}"}}"#,
-        grader.display()
-    );
-    let cargo = script("careless-cargo.sh", &format!("echo '{made}'"));
+    let cargo = stand_ins::cargo_that_builds(&grader);
     let mut command = checkout.command(&["check", "flaky_rpc", "--json"]);
     let ran = Ran::from(command.env("CARGO", cargo).output().expect("the command is there")).exits(2);
     assert!(ran.stderr.contains("There is no verdict") && ran.stderr.contains("made in haste"), "{}", ran.stderr);
@@ -164,7 +151,8 @@ fn a_profile_of_ones_own_changes_no_verdict() {
 #[test]
 #[ignore = "full tier: compiles a copy of the course"]
 fn what_judges_is_not_compiled_anew_when_an_exercise_is_left_out() {
-    let checkout = Checkout::with("this is not Rust");
+    let checkout = Checkout::of_a_learner();
+    checkout.write(FLAKY_RPC, "this is not Rust");
     checkout.comment(&FLAKY_RPC.replace("flaky_rpc", "scale_out"));
     let asked = temporary("asked-of-cargo");
     fs::write(&asked, "").expect("the folder for tests is writable");

@@ -9,8 +9,11 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use report::{ExerciseResult, Summary};
 use testkit::Ran;
 use xtask::Course;
+use xtask::build::guest::WHOLE_CHAPTERS_ENV;
 use xtask::course::stub;
 use xtask::system::lock::Lock;
+
+mod shared;
 
 /// The exercise that the tests write.
 pub const FLAKY_RPC: &str = "exercises/ch01-what-is-a-distributed-system/src/flaky_rpc.rs";
@@ -23,20 +26,46 @@ const LEFT_OUT: [&str; 5] = [".git", "target", ".faultlines", "node_modules", "b
 
 static ALONE: Mutex<()> = Mutex::new(());
 
+/// Where the compiled harness of a copy comes from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Build {
+    /// The engine and the whole chapters are [those of the original](shared).
+    Shared,
+    /// The engine is that of the original, and a chapter has only the exercises that are checked.
+    Learners,
+    /// The copy compiles all of its own crates.
+    Apart,
+}
+
 /// The copy, as it was, and nobody else's while this lives.
 pub struct Checkout {
     /// Its root.
     pub root: PathBuf,
+    build: Build,
     _alone: (MutexGuard<'static, ()>, Lock),
 }
 
 impl Checkout {
-    /// As it is in the repository.
+    /// As it is in the repository. Only the code under test is compiled for it, so a test must not change the harness.
     pub fn fresh() -> Checkout {
+        Checkout::with_build(Build::Shared)
+    }
+
+    /// Like [`Checkout::fresh`], with the very build that a learner gets. Each set of exercises compiles its chapter anew.
+    pub fn of_a_learner() -> Checkout {
+        Checkout::with_build(Build::Learners)
+    }
+
+    /// A copy whose harness may be changed.
+    pub fn apart() -> Checkout {
+        Checkout::with_build(Build::Apart)
+    }
+
+    fn with_build(build: Build) -> Checkout {
         let alone = ALONE.lock().unwrap_or_else(PoisonError::into_inner);
         // Another `cargo test` may run at the same time.
         let alone = (alone, Lock::take(&temporary("checkout.lock"), || {}));
-        let root = temporary("checkout");
+        let root = temporary(if build == Build::Apart { "checkout-apart" } else { "checkout" });
         let original = testkit::root();
         mirror(original, &root);
         if root.starts_with(original) {
@@ -44,10 +73,13 @@ impl Checkout {
             // again.
             fs::remove_dir_all(root.join(".cargo")).expect("our own folder");
         }
-        let checkout = Checkout { root, _alone: alone };
+        let checkout = Checkout { root, build, _alone: alone };
         checkout.cut_stubs();
         checkout.be_another_version();
-        checkout.optimise_little();
+        match build {
+            Build::Shared | Build::Learners => shared::share_with_original(&checkout.root),
+            Build::Apart => checkout.optimise_little(),
+        }
         checkout
     }
 
@@ -67,11 +99,13 @@ impl Checkout {
         fs::remove_dir_all(self.root.join(".faultlines")).ok();
     }
 
-    /// What cargo builds for the copy lies beside what it built for the original, and must not be taken for it.
+    /// What cargo builds for a copy lies beside what it built for the original and the other copy, and must not be taken
+    /// for it.
     fn be_another_version(&self) {
         let manifest = self.read("Cargo.toml");
         let (before, after) = manifest.split_once("\nversion = \"").expect("the course has a version");
-        self.write("Cargo.toml", format!("{before}\nversion = \"1{after}"));
+        let major = if self.build == Build::Apart { 2 } else { 1 };
+        self.write("Cargo.toml", format!("{before}\nversion = \"{major}{after}"));
     }
 
     /// The tests compile the harness again and again, and run few of its checks. Only the simulator and the
@@ -112,7 +146,8 @@ impl Checkout {
     /// Any program that may compile, not started yet.
     pub fn program(&self, program: &str, args: &[&str]) -> Command {
         let mut command = Command::new(program);
-        command.args(args).current_dir(&self.root).env("CARGO_TARGET_DIR", temporary("target"));
+        let target = temporary(if self.build == Build::Apart { "target-apart" } else { "target" });
+        command.args(args).current_dir(&self.root).env("CARGO_TARGET_DIR", target);
         // What comes from elsewhere was compiled for the original already. (A cargo before 1.91 does it once more.)
         let built = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().expect("it is in the build folder");
         command.env("CARGO_BUILD_BUILD_DIR", built);
@@ -120,8 +155,13 @@ impl Checkout {
         for name in ["NO_COLOR", "CLICOLOR", "CLICOLOR_FORCE", "RUSTFLAGS", "CARGO_ENCODED_RUSTFLAGS"] {
             command.env_remove(name);
         }
-        // The copy has no chapter compiled yet.
-        command.env_remove(xtask::build::guest::WHOLE_CHAPTERS_ENV);
+        match self.build {
+            Build::Shared => command.env(WHOLE_CHAPTERS_ENV, "1"),
+            Build::Learners | Build::Apart => command.env_remove(WHOLE_CHAPTERS_ENV),
+        };
+        if self.build != Build::Apart {
+            shared::assert_unchanged(&self.root);
+        }
         command
     }
 

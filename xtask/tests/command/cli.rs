@@ -31,22 +31,25 @@ fn a_newcomer_is_told_where_to_begin() {
     assert!(ran.stdout.split_whitespace().count() <= 80, "{}", ran.stdout);
 }
 
+#[cfg(unix)]
 #[test]
-#[ignore = "push tier: compiles a copy of the course"]
+#[ignore = "push tier: copies the course"]
 fn what_passes_has_exit_status_zero() {
-    let ran = Checkout::fresh().run(&["check", "ch02", "--solutions"]).exits(0);
+    let ran = Checkout::fresh().run_with_correct_code(&["check", "ch02", "--solutions"]).exits(0);
     assert_eq!(last_line(&ran.stdout), "1 of 10 chapters passed");
 }
 
+#[cfg(unix)]
 #[test]
-#[ignore = "push tier: compiles a copy of the course"]
+#[ignore = "push tier: copies the course"]
 fn the_last_line_is_the_score_of_the_whole_course_whatever_was_named() {
     let checkout = Checkout::fresh();
     let file = |id: &str| format!("ch02-time-and-clocks/src/{id}.rs");
     for id in ["lamport_clock", "vector_clock", "hybrid_clock"] {
         checkout.write(&format!("exercises/{}", file(id)), checkout.read(&format!("solutions/{}", file(id))));
     }
-    let check = |args: &[&str], status| checkout.run(&[&["check"], args].concat()).exits(status).stdout;
+    let check =
+        |args: &[&str], status| checkout.run_with_correct_code(&[&["check"], args].concat()).exits(status).stdout;
     assert_eq!(last_line(&check(&["lamport_clock", "vector_clock"], 0)), "0 of 10 chapters passed");
     assert_eq!(last_line(&check(&["hybrid_clock"], 0)), "1 of 10 chapters passed");
     assert_eq!(last_line(&check(&["raft"], 1)), "1 of 10 chapters passed");
@@ -248,13 +251,14 @@ fn a_type_that_is_missing_altogether_is_the_exercises_fault() {
     assert!(result.compiler.contains("Client"), "{}", result.compiler);
 }
 
+#[cfg(unix)]
 #[test]
-#[ignore = "push tier: compiles a copy of the course"]
+#[ignore = "push tier: copies the course"]
 fn progress_that_can_not_be_kept_costs_no_verdict() {
     let checkout = Checkout::fresh();
     checkout.write(FLAKY_RPC, checkout.read(SOLUTION));
     checkout.write(".faultlines", "a file where the folder should be");
-    let ran = checkout.run(&["check", "flaky_rpc"]).exits(0);
+    let ran = checkout.run_with_correct_code(&["check", "flaky_rpc"]).exits(0);
     assert!(ran.stderr.contains(".faultlines"), "{}", ran.stderr);
 }
 
@@ -451,11 +455,8 @@ fn a_page_that_can_not_be_kept_costs_no_verdict() {
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
 fn ci_stops_at_the_first_step_that_fails_and_names_it() {
-    use std::os::unix::fs::PermissionsExt;
     let checkout = Checkout::fresh();
-    let cargo = temporary("failing-cargo.sh");
-    fs::write(&cargo, "#!/bin/sh\necho \"ran $1\"\n[ \"$1\" != clippy ]\n").expect("the folder for tests is writable");
-    fs::set_permissions(&cargo, fs::Permissions::from_mode(0o755)).expect("our own file");
+    let cargo = crate::stand_ins::script("failing-cargo.sh", "echo \"ran $1\"\n[ \"$1\" != clippy ]");
     let mut command = checkout.command(&["ci"]);
     let ran = Ran::from(command.env("CARGO", &cargo).output().expect("the command is there")).exits(1);
     assert!(ran.stdout.contains("ran fmt") && ran.stdout.contains("ran clippy") && !ran.stdout.contains("ran test"));

@@ -1,7 +1,7 @@
 //! The command as it is: the built binary, run in a copy of the checkout.
 //!
-//! All tests share one copy, because what cargo has compiled is bound to its path; each test gets it as it was, and has
-//! it alone.
+//! The tests take turns at a copy, and each gets it as it was. Most link the engine and the chapters that were compiled
+//! for the original; `checkout::Checkout` has the other builds.
 
 mod built;
 mod checkout;
@@ -16,6 +16,8 @@ mod prove;
 mod released;
 mod short_way;
 mod stages;
+#[cfg(unix)]
+mod stand_ins;
 mod together;
 mod update;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

@@ -131,7 +131,8 @@ fn a_debugger_finds_a_learners_variables_and_a_check_does_not_wait_for_them() {
     let heard = crate::checkout::temporary("heard-of-cargo");
     let tee = format!("'{}' \"$@\" | tee '{}'", env!("CARGO"), heard.display());
     let mut check = checkout.command(&["check", "lamport_clock"]);
-    Ran::from(check.env("CARGO", crate::built::script("heard-cargo.sh", &tee)).output().expect("it is there")).exits(1);
+    Ran::from(check.env("CARGO", crate::stand_ins::script("heard-cargo.sh", &tee)).output().expect("it is there"))
+        .exits(1);
     let [checked] = &programs(&fs::read_to_string(heard).expect("cargo was run"))[..] else { panic!("one program") };
     assert!(!has(Path::new(checked), "a_variable_of_mine"));
 }

@@ -46,7 +46,7 @@ fn luck_names_a_mutant_that_passes_and_the_command_that_repeats_it() {
 #[test]
 #[ignore = "full tier: compiles a copy of the course"]
 fn a_new_exercise_is_listed_everywhere_and_has_the_stages_of_its_original() {
-    let checkout = Checkout::fresh();
+    let checkout = Checkout::apart();
     let ran = checkout.run(&["new", "my_idea", "--chapter", "ch05", "--like", "unique_ids"]);
     assert_eq!(ran.status, Some(0), "{}", ran.stderr);
     assert!(ran.stdout.contains("ch05 has the dependencies of ch03 too"), "{}", ran.stdout);

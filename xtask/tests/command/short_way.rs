@@ -26,7 +26,7 @@ fn lessons(output: &str) -> Vec<&str> {
 #[test]
 #[ignore = "full tier: compiles a copy of the course"]
 fn each_stage_leads_to_the_next_and_the_last_to_a_store_that_survives_its_leader() {
-    let checkout = Checkout::fresh();
+    let checkout = Checkout::of_a_learner();
     let stages: Vec<_> = WAY.iter().flat_map(|(id, stages)| stages.iter().map(move |stage| (*id, *stage))).collect();
     checkout.run(&["check"]).exits(1).says("cargo xtask syllabus short");
     let mut said = checkout.run(&["syllabus", "short"]).exits(0).stdout;
@@ -41,7 +41,7 @@ fn each_stage_leads_to_the_next_and_the_last_to_a_store_that_survives_its_leader
         assert!(said.contains(&format!("; {passed} of 21 stages passed")), "{said}");
         checkout.run(&["hint"]).exits(0).says(&format!("{id}, stage"));
         checkout.run(&["solution", &format!("{id}/{stage}"), "--anyway", "--take"]).exits(0);
-        // A check without a target runs the earlier exercises again, which takes long without optimisation.
+        // A check without a target runs the earlier exercises again, which takes long.
         said = checkout.run(&["check", id][..if passed < 7 { 1 } else { 2 }]).stdout;
         assert!(said.ends_with("\n0 of 10 chapters passed\n") && said.contains("The short way: "), "{said}");
     }

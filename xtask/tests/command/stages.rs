@@ -23,7 +23,7 @@ fn told(checkout: &Checkout, program: &str, parts: &[&str]) -> String {
 #[test]
 #[ignore = "push tier: compiles a copy of the course"]
 fn each_right_step_is_paid_and_leads_to_the_next() {
-    let checkout = Checkout::fresh();
+    let checkout = Checkout::of_a_learner();
     let first = [
         "stage 2 of 6: Ask again  (2 of 21 points)",
         "✓ Stage 1 passes",

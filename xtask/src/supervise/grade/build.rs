@@ -93,8 +93,9 @@ fn package_of(
     // The grading code stays the same when an exercise that does not compile is left out. Otherwise it would be
     // recompiled, which takes half a minute.
     let related =
-        related_in_the_syllabus(context, chapter, &units).into_iter().map(|id| format!(",{}/{id}", chapter.id));
-    let worlds = features(&units, &format!("{}/", chapter.id)) + &related.collect::<String>();
+        related_in_the_syllabus(context, chapter, &units).into_iter().map(|id| format!("{}/{id}", chapter.id));
+    let further = related.chain(guest::whole_chapters(context, &[chapter.id.clone()].into()));
+    let worlds = further.fold(features(&units, &format!("{}/", chapter.id)), |worlds, it| format!("{worlds},{it}"));
     let gains = |unit: &Unit| chapter.exercises.iter().any(|it| it.id == unit.name && it.optimised);
     let optimised = compile::for_packages(units.iter().all(gains).then_some(package), &OPTIMISED);
     compile::build_what_compiles(&context.root, units, |units| {

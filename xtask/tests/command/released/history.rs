@@ -138,7 +138,7 @@ pub(super) fn assert_lineage_goes_on(listing: &Path, update: impl FnOnce()) {
 /// Today's course. However little has changed since a release, an update has to remove a file, to renew an untouched
 /// exercise, to leave an edited one alone, and to bring an instructor's choice of what is required.
 pub(super) fn next_version() -> Checkout {
-    let checkout = Checkout::fresh();
+    let checkout = Checkout::apart();
     fs::remove_file(checkout.root.join("CONTRIBUTING.md")).expect("the copy is ours");
     let choice = checkout.root.join(xtask::course::required::FILE);
     fs::write(choice, "required = [\"thin_pipe\"]\n").expect("the copy is ours");
@@ -219,7 +219,7 @@ fn add_copies(checkout: &Checkout, release: &Release, before: &Version, copies: 
 #[test]
 #[ignore = "full tier: builds earlier releases"]
 fn exercises_that_a_release_has_made_pass_on_todays_harness() {
-    let checkout = Checkout::fresh();
+    let checkout = Checkout::apart();
     let mut made = Vec::new();
     for (age, release) in releases(&checkout).into_iter().rev().enumerate() {
         // The instructor has the course as it was released, without the changes that the build of its command needed.
@@ -250,7 +250,7 @@ fn exercises_that_a_release_has_made_pass_on_todays_harness() {
 fn copies_of_the_last_releases_exercises_compile_in_todays_chapters() {
     // These have no file of their own, so `new` refuses to copy them.
     let never_copied = ["own_kv", "own_store"];
-    let checkout = Checkout::fresh();
+    let checkout = Checkout::apart();
     let release = Release::build(commits().last().expect("there is a release"), &checkout);
     let before = read(&release.root);
     let mut copies = 0;

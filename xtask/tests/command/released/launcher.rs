@@ -79,7 +79,7 @@ impl Drop for Desk {
 #[test]
 #[ignore = "push tier: builds the launcher"]
 fn the_launcher_keeps_its_commands_flags_and_exit_statuses() {
-    let checkout = Checkout::fresh();
+    let checkout = Checkout::apart();
     let launcher = todays_launcher(&checkout);
     for file in recorded::all("launcher.txt") {
         let desk = Desk::new("statuses");

@@ -52,7 +52,8 @@ impl Crate {
         let module = |(name, text)| format!("#[cfg(test)]\nmod {name} {{\n{text}}}\n");
         checkout.write(&lib, checkout.read(&lib) + &self.modules.iter().map(module).collect::<String>());
         let package = format!("{chapter_id}-exercises");
-        let features = Vec::from_iter(self.features.iter().cloned()).join(",");
+        // The whole chapter is compiled already.
+        let features = Vec::from_iter(self.features.iter().cloned()).join(",") + &format!(",{chapter_id}/default");
         let args = ["test", "-p", &package, "--lib", "--no-default-features", "--features", &features, "released_"];
         Ran::from(checkout.program(env!("CARGO"), &args).output().expect("cargo is there"))
     }

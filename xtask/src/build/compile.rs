@@ -135,8 +135,8 @@ pub fn for_packages<'a>(packages: impl IntoIterator<Item = &'a str>, settings: &
     packages.into_iter().flat_map(each).flat_map(|setting| ["--config".to_owned(), setting]).collect()
 }
 
-/// If this variable is set, neither the chapters nor the guests are optimised. `cargo xtask test` sets it for what it
-/// starts, because it runs each check too seldom to gain from that.
+/// If this variable is set, neither the chapters nor the guests are optimised. The quick tests set it for what they
+/// start, because they run each check too seldom to gain from that.
 pub const UNOPTIMISED_ENV: &str = "FAULTLINES_UNOPTIMISED";
 
 /// The arguments of cargo for [`UNOPTIMISED_ENV`]. They override earlier ones. A chapter with an `optimised` exercise keeps

@@ -1,4 +1,4 @@
-//! The two builds of all tests.
+//! The three builds of all tests.
 
 use super::selection::Selection;
 use crate::build::compile::{self, Artifact};
@@ -39,23 +39,47 @@ fn tools_and_libraries() -> Vec<&'static str> {
     TOOLS.into_iter().chain(LIBRARIES).collect()
 }
 
-/// Cargo's arguments for the two builds of tests: one for the grading crates, and one for the tools. The chapters are
-/// built as [`compile::unoptimised`] says, because optimising them takes several times as long as their tests.
-pub(super) fn builds(context: &Context, selection: &Selection) -> [Vec<String>; 2] {
-    let written = context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty());
+/// The chapters that have exercises.
+fn written(context: &Context) -> impl Iterator<Item = &Chapter> {
+    context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty())
+}
+
+/// Cargo's arguments for each build of tests.
+fn builds(context: &Context, selection: &Selection) -> Vec<Vec<String>> {
+    let chapters = Vec::from_iter(written(context).map(|chapter| chapter.id.as_str()));
+    let of_graders = graders(context, selection, &chapters);
+    [Some(of_graders), Some(tools(selection)), unit_tests(&chapters, selection)].into_iter().flatten().collect()
+}
+
+/// Cargo's arguments for the examples in the documentation, which link what [`builds`] have made.
+pub(super) fn examples(context: &Context, selection: &Selection) -> [Vec<String>; 2] {
+    [graders(context, selection, &[]), tools(selection)]
+}
+
+/// The build of the crates that grade, without the tests of some. It makes the chapters as all later steps link them.
+fn graders(context: &Context, selection: &Selection, without: &[&str]) -> Vec<String> {
     // What a learner has not solved yet fails by design.
-    let stubs = written.clone().map(|chapter| format!("{}-exercises", chapter.id));
-    let repeated = written.filter(|chapter| only_grades(context, chapter)).map(|it| format!("{}-solutions", it.id));
-    let others = stubs
-        .chain(repeated)
-        .chain(selection.left_out.clone())
-        .chain(tools_and_libraries().into_iter().map(str::to_owned));
+    let stubs = written(context).map(|chapter| format!("{}-exercises", chapter.id));
+    let repeated = written(context).filter(|it| only_grades(context, it)).map(|it| format!("{}-solutions", it.id));
+    let built_apart = tools_and_libraries().into_iter().chain(without.iter().copied()).map(str::to_owned);
+    let others = stubs.chain(repeated).chain(selection.left_out.clone()).chain(built_apart);
     let others: String = others.map(|name| format!(" --exclude {name}")).collect();
-    let judges = [words(&format!("test {}{others}", whole_course(context))), compile::unoptimised(context)].concat();
+    let profile = if selection.optimises_chapters() { Vec::new() } else { compile::unoptimised(context) };
+    [words(&format!("test {}{others}", whole_course(context))), profile].concat()
+}
+
+fn tools(selection: &Selection) -> Vec<String> {
     let profile = compile::for_packages(LIBRARIES.into_iter().chain(["tokio", "ch07"]), &["opt-level=0"]);
     let tools = Vec::from_iter(tools_and_libraries().into_iter().filter(|name| selection.has(name)));
-    let tools = [words(&format!("test -p {}", tools.join(" -p "))), profile].concat();
-    [judges, tools]
+    [words(&format!("test -p {}", tools.join(" -p "))), profile].concat()
+}
+
+/// The build of the chapters' own tests; `None` if none is selected. Optimising them would take several times as long as
+/// running them.
+fn unit_tests(chapters: &[&str], selection: &Selection) -> Option<Vec<String>> {
+    let selected = Vec::from_iter(chapters.iter().copied().filter(|name| selection.has(name)));
+    let profile = compile::for_packages(selected.iter().copied(), &["opt-level=0"]);
+    (!selected.is_empty()).then(|| [words(&format!("test --lib -p {}", selected.join(" -p "))), profile].concat())
 }
 
 /// Cargo's arguments for all packages but the learner's projects, which may be half-written.
@@ -104,7 +128,7 @@ mod tests {
         let mut cargo = compile::command(&context, &Meter::silent());
         let output = cargo.args(["metadata", "--no-deps", "--format-version", "1"]).output().unwrap();
         let workspace: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
-        let [all_but, only] = builds(&context, &Selection::default());
+        let [all_but, tools, chapters] = builds(&context, &Selection::default()).try_into().unwrap();
         for package in workspace["packages"].as_array().unwrap() {
             let name = package["name"].as_str().unwrap().to_owned();
             let mut targets = package["targets"].as_array().unwrap().iter();
@@ -112,7 +136,9 @@ mod tests {
                 && !name.ends_with("-exercises")
                 && Project::all(&context.root).iter().all(|project| project.name != name)
             {
-                assert_eq!(all_but.contains(&name), only.contains(&name), "{name}");
+                let names = |args: &[String]| args.contains(&name);
+                let is_built = [!names(&all_but), names(&tools), names(&chapters)];
+                assert_eq!(is_built.iter().filter(|it| **it).count(), 1, "{name}");
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::builds::{builds, is_repeated};
+use super::builds::{examples, is_repeated};
 use super::programs::Program;
 use super::scope::{FirstTier, Scope};
 use super::selection::{QUICK_CHAPTERS, QUICK_PACKAGES, Selection, WITH_FURTHER_EXERCISES};
@@ -50,7 +50,7 @@ impl<'a> Plan<'a> {
         Ok(Plan { context, built, tests: tests.into_iter().map(ask).collect::<Result<_, Failure>>()? })
     }
 
-    /// The programs of `cargo xtask test`. Whatever they compile has unoptimised chapters, like the tests themselves.
+    /// The programs of `cargo xtask test`. Whatever they compile links the chapters that were built with the tests.
     pub fn first_tier(&self, part: FirstTier, selection: &Selection) -> Result<Vec<Program>, Failure> {
         let mut programs = vec![self.solutions(selection)?];
         if selection.has("book") && self.context.root.join("lessons/builder/Cargo.toml").exists() {
@@ -60,7 +60,7 @@ impl<'a> Plan<'a> {
             let args = first_tier_arguments(folder(made), ignored, part, selection);
             programs.extend(args.map(|args| test_program(made, &args)));
         }
-        for args in builds(self.context, selection) {
+        for args in examples(self.context, selection) {
             let mut command = compile::command(self.context, &Meter::silent());
             command.args(args).args(["--quiet", "--doc", "--no-fail-fast"]);
             programs.push(Program {
@@ -70,7 +70,7 @@ impl<'a> Plan<'a> {
             });
         }
         for program in &mut programs {
-            program.command.env(compile::UNOPTIMISED_ENV, "1");
+            program.command.envs((!selection.optimises_chapters()).then_some((compile::UNOPTIMISED_ENV, "1")));
             program.command.envs(selection.only_quick_exercises.then_some((ONLY_REQUIRED_ENV, "1")));
         }
         Ok(programs)

@@ -53,6 +53,12 @@ impl Selection {
         *self == Selection::default()
     }
 
+    /// Whether the chapters are optimised as a learner's are. The whole tier shares that build with the later tiers. A
+    /// part of it runs too few checks to gain from it.
+    pub fn optimises_chapters(&self) -> bool {
+        self.is_whole()
+    }
+
     /// The lines that say what is left out, and how to run it.
     pub fn omissions(&self) -> String {
         let mut text = "Left out:\n".to_owned();

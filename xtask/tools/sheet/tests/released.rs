@@ -1,6 +1,6 @@
-//! A sheet that a release has printed can be printed again. See `xtask/tests/released/README.md`.
+//! A sheet that a release has printed can be printed again, and marked. See `xtask/tests/released/README.md`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::Command;
 
@@ -100,6 +100,62 @@ fn a_released_command_with_its_seed_gives_the_same_problems_and_answers() {
             let mut today = print(&folder, typed).1.into_iter();
             for line in problems {
                 assert!(today.any(|it| it.is_still(&Outline::parse(line))), "`{typed}` lacks the problem `{line}`");
+            }
+        }
+    }
+}
+
+/// The right number of each numeric field in a question of `moodle.xml`. Such a field begins like `{1:NUMERICAL:=35:0`.
+fn right_numbers(question: &str) -> String {
+    let fields = between(question, "{", "}");
+    let answers = fields.iter().filter_map(|it| it.split_once(":NUMERICAL:=").or(it.split_once(":SHORTANSWER:=")));
+    Vec::from_iter(answers.filter_map(|(_, answer)| answer.split([':', '~']).next())).join(" ")
+}
+
+#[test]
+fn the_command_of_a_released_bank_draws_variants_with_the_same_answers() {
+    for file in recorded::all("sheets/banks.txt") {
+        for bank in recorded::text(&file).split("=== ").skip(1) {
+            let (arguments, variants) = bank.split_once('\n').expect("a bank begins with its arguments");
+            let scratch = Scratch::new("sheet-released-bank");
+            let mut command = Command::new(env!("CARGO_BIN_EXE_sheet"));
+            Ran::of(command.args(arguments.split(' ')).arg("--out").arg(scratch.path("out"))).exits(0);
+            let moodle = scratch.read("out/moodle.xml");
+            let today = between(&moodle, "<question type=\"cloze\">", "</question>").into_iter().map(right_numbers);
+            assert_eq!(Vec::from_iter(today), Vec::from_iter(variants.lines()), "`{arguments}`");
+            assert!(scratch.path("out/canvas.zip").is_file(), "`{arguments}`");
+        }
+    }
+}
+
+/// The cells of a table, by their headings.
+fn columns(table: &Path) -> BTreeMap<String, Vec<String>> {
+    let text = recorded::text(table);
+    let mut rows = spreadsheet::rows(text.trim_start_matches('\u{feff}'));
+    let headings = rows.next().expect("a table has headings").cells;
+    let rows = Vec::from_iter(rows);
+    let column = |at: usize| rows.iter().map(|row| row.cells[at].to_owned()).collect();
+    (0..headings.len()).map(|at| (headings[at].to_owned(), column(at))).collect()
+}
+
+#[test]
+fn a_released_sheet_and_its_responses_get_the_same_marks() {
+    for folder in recorded::all("marking") {
+        for line in recorded::text(&folder.join("statuses.txt")).lines() {
+            let words: Vec<&str> = line.split(' ').collect();
+            let [status, "mark", name, ref options @ ..] = words[..] else { panic!("no marking: {line}") };
+            let scratch = Scratch::new("sheet-released-marking");
+            for input in ["sheet.json", "responses.csv"] {
+                recorded::copy(&folder.join(name).join(input), &scratch.path(input));
+            }
+            let mut command = Command::new(env!("CARGO_BIN_EXE_sheet"));
+            Ran::of(command.arg("mark").arg(&scratch.0).args(options)).exits(status.parse().expect("it is a number"));
+            for table in ["marked/marks.csv", "marked/gradebook.csv"] {
+                // A table may get further columns.
+                let today = columns(&scratch.path(table));
+                for (heading, cells) in columns(&folder.join(name).join(table)) {
+                    assert_eq!(today.get(&heading), Some(&cells), "`{heading}` in {name}/{table}");
+                }
             }
         }
     }

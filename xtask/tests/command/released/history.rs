@@ -7,7 +7,7 @@ use std::process::Command;
 use report::Summary;
 use testkit::{Ran, recorded};
 use xtask::author::prove::released;
-use xtask::course::lineage::Lineage;
+use xtask::course::lineage::{Lineage, Number};
 use xtask::course::version::{self, Listing, Version};
 use xtask::instructor::handout;
 use xtask::system::git::Git;
@@ -244,6 +244,13 @@ fn exercises_that_a_release_has_made_pass_on_todays_harness() {
     checkout.run(&["check", "--solutions"].into_iter().chain(ids).collect::<Vec<_>>()).exits(0);
 }
 
+/// Whether the tests run with this version of Rust, or a later one.
+fn has_rust(version: &str) -> bool {
+    let said = Ran::of(Command::new(env!("CARGO")).arg("--version")).exits(0).stdout;
+    let ours = said.split([' ', '-']).nth(1).and_then(Number::parse).expect("cargo names its version");
+    ours >= Number::parse(version).expect("it is a version")
+}
+
 /// A copy uses the private modules that its chapter shares, and sometimes those of another exercise.
 #[test]
 #[ignore = "full tier: builds earlier releases"]
@@ -258,7 +265,8 @@ fn copies_of_the_last_releases_exercises_compile_in_todays_chapters() {
         let ["harness", chapter, "src", like, "exercise.toml"] = path.split('/').collect::<Vec<_>>()[..] else {
             continue;
         };
-        if never_copied.contains(&like) {
+        // The scenarios of `raft` in 0.6.0 need Rust 1.95, and so does a copy of them.
+        if never_copied.contains(&like) || (release.name, like) == ("b262d063", "raft") && !has_rust("1.95.0") {
             continue;
         }
         let id = format!("copy_of_{like}");

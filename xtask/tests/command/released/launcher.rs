@@ -108,8 +108,10 @@ fn todays_launcher_updates_a_course_from_a_released_one_which_still_runs_its_com
         desk.run(&released, &release.program, ".", &["init", folder]).exits(0);
         release.do_work(&learner);
 
-        // The launcher has these courses updated by the command that it carries.
-        let update = || drop(desk.run(&today, TODAYS_XTASK, folder, &["update"]).exits(0));
+        // A course before 0.6.0 is updated by the command that the launcher carries, and a later one by its own.
+        let is_early = ["4fc2b0c8", "6746643e", "9f367629"].contains(&release.name);
+        let xtask = if is_early { Path::new(TODAYS_XTASK) } else { &release.program };
+        let update = || drop(desk.run(&today, xtask, folder, &["update"]).exits(0));
         assert_lineage_goes_on(&learner.join(".faultlines/version.json"), update);
         release.assert_updated(&learner, &new);
         let passed = desk.run(&today, TODAYS_XTASK, folder, &["list", "--state", "passed"]).exits(0).stdout;

@@ -6,6 +6,8 @@ mod history;
 mod launcher;
 mod names;
 mod own_tests;
+mod projects;
+mod store_on_raft;
 mod stored;
 mod tokens;
 

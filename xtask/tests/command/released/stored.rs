@@ -1,4 +1,4 @@
-//! What a learner has stored: progress, the choice of a syllabus, kept plays, and the files of real nodes.
+//! What a learner has stored: progress, taken stages, the choice of a syllabus, kept plays, and the files of real nodes.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -59,6 +59,22 @@ fn progress_knows_the_stage_at_hand_and_the_hints_that_each_stage_has_shown() {
         let heading = said.lines().next().unwrap_or_default();
         assert!(heading.contains(stage) && heading.contains(hint), "{target}: {said}");
     }
+}
+
+#[test]
+#[ignore = "push tier: copies the course"]
+fn stages_that_were_taken_are_listed_and_stay_when_another_is_taken() {
+    let file = recorded::path("b262d063/progress.json");
+    let checkout = Checkout::with_work(&file.with_file_name("work"));
+    recorded::copy(&file, &checkout.root.join(PROGRESS));
+    let taken = || {
+        let said = checkout.run(&["list"]).exits(0).stdout;
+        let (_, rest) = said.split_once("taken from our solution:").unwrap_or_else(|| panic!("none is taken: {said}"));
+        Vec::from_iter(rest.split([' ', ',', '\n']).filter(|word| word.starts_with("flaky_rpc/")).map(str::to_owned))
+    };
+    assert_eq!(taken(), ["flaky_rpc/ask_once", "flaky_rpc/ask_again"]);
+    checkout.run(&["solution", "flaky_rpc/stop", "--anyway", "--take"]).exits(0);
+    assert_eq!(taken(), ["flaky_rpc/ask_once", "flaky_rpc/ask_again", "flaky_rpc/stop"]);
 }
 
 #[test]

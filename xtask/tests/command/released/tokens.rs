@@ -39,7 +39,7 @@ struct Replay {
 
 /// The messages, crashes and restarts in a story's JSON lines, without any words. Notes are left out: they explain a
 /// run, and may be added or moved.
-fn events(lines: &str) -> Vec<String> {
+pub(super) fn events(lines: &str) -> Vec<String> {
     let events = lines.lines().map(recorded::parse).filter(|event| event["kind"] != "note" && event["kind"] != "world");
     let line = |event: serde_json::Value| {
         let fields = ["at_us", "lane", "kind", "message", "state"].into_iter().filter_map(|name| event.get(name));

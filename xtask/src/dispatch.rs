@@ -10,16 +10,27 @@ use crate::cli::{Cli, Command};
 use crate::course::checkout;
 use crate::instructor::handout;
 use crate::learner::{check, hint, lesson, list, project, real, replay, reset, solution, syllabus, update, watch};
+use crate::show::help;
 use crate::system::{interrupt, invocation};
-use crate::{Context, Exit, Failure};
+use crate::{Context, Exit, Failure, Paint};
 
 /// The whole of `cargo xtask`.
 pub fn main() -> ExitCode {
     interrupt::install();
+    if let Some(page) = stored_help() {
+        print!("{}", help::painted(page, Paint::detect()));
+        return Exit::Ok.into();
+    }
     run(invocation::parse()).unwrap_or_else(|failure| {
         eprintln!("{failure}");
         Exit::BadQuestion.into()
     })
+}
+
+/// The page of help that is asked for, if it is that of a program which would have to be compiled first.
+fn stored_help() -> Option<&'static str> {
+    let args: Vec<String> = env::args_os().skip(1).map(|arg| arg.to_string_lossy().into_owned()).collect();
+    help::page(&args.iter().map(String::as_str).collect::<Vec<_>>())
 }
 
 fn run(cli: Cli) -> Result<ExitCode, Failure> {

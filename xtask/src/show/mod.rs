@@ -6,7 +6,7 @@
 //! - `stage`: the stage at hand; `story`: one broken promise; `size`: whether it fits a screen; `next`: the way on.
 //! - [`deep`]: the deep check after a pass; [`syllabus`]: the way on for a learner who follows one.
 //! - `undecided`: what that verdict means.
-//! - [`typeset`]: the pages of the lessons.
+//! - [`typeset`]: the pages of the lessons; `help`: those of the commands that are programs of their own.
 
 use std::fmt::Write as _;
 
@@ -21,6 +21,7 @@ use crate::system::wrap;
 use crate::{Context, Paint};
 
 pub mod deep;
+pub(crate) mod help;
 mod next;
 mod size;
 mod stage;

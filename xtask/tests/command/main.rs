@@ -8,6 +8,7 @@ mod checkout;
 mod cli;
 #[cfg(unix)]
 mod ctrl_c;
+mod help;
 mod hostile;
 mod nodes;
 mod plain_cargo;

@@ -4,9 +4,11 @@
 //! - [`Ran`]: what a command has printed, and how it has ended.
 //! - [`skip`]: ends a test that can't run on this machine, so that it does not count as passed.
 //! - [`browser`]: Chromium, driven by WebDriver.
+//! - [`help`]: the pages of help that `cargo xtask` has stored.
 //! - [`recorded`]: the files that releases have written.
 
 pub mod browser;
+pub mod help;
 mod ran;
 pub mod recorded;
 mod scratch;

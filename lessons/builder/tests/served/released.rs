@@ -13,6 +13,11 @@ fn book_keeps_its_flags() {
 }
 
 #[test]
+fn the_stored_help_is_what_book_prints() {
+    testkit::help::assert_is_stored("book", env!("CARGO_BIN_EXE_book"));
+}
+
+#[test]
 fn every_released_page_is_served_with_its_anchors() {
     let book = Served::start(Command::new(env!("CARGO_BIN_EXE_book")));
     for file in ["pages.txt", "boxes.txt"].into_iter().flat_map(recorded::all) {

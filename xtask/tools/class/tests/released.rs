@@ -42,6 +42,11 @@ fn grade_keeps_its_flags() {
 }
 
 #[test]
+fn the_stored_help_is_what_grade_prints() {
+    testkit::help::assert_is_stored("grade", env!("CARGO_BIN_EXE_class"));
+}
+
+#[test]
 fn results_and_overrides_give_the_same_scores_and_the_json_keeps_its_fields() {
     for results in recorded::all("results") {
         let desk = desk(&results);

@@ -80,6 +80,11 @@ fn sheet_keeps_its_flags() {
 }
 
 #[test]
+fn the_stored_help_is_what_sheet_prints() {
+    testkit::help::assert_is_stored("sheet", env!("CARGO_BIN_EXE_sheet"));
+}
+
+#[test]
 fn a_released_command_with_its_seed_gives_the_same_problems_and_answers() {
     for folder in recorded::all("sheets") {
         for sheet in recorded::text(&folder.join("sheets.txt")).split("=== ").skip(1) {

@@ -39,6 +39,11 @@ fn play_keeps_its_flags() {
 }
 
 #[test]
+fn the_stored_help_is_what_play_prints() {
+    testkit::help::assert_is_stored("play", env!("CARGO_BIN_EXE_play"));
+}
+
+#[test]
 fn a_released_request_is_played_and_kept_and_answers_keep_their_fields() {
     for folder in recorded::all("play") {
         let work = Work::new("released");

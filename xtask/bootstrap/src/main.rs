@@ -18,8 +18,12 @@ use std::time::SystemTime;
 use record::Record;
 
 mod cargo;
+#[path = "../../launcher/src/old_rust.rs"]
+mod old_rust;
 mod out_of_memory;
 mod record;
+#[path = "../../launcher/src/shown_build.rs"]
+mod shown_build;
 
 /// The exit status of `cargo run` if the program can't be built or started.
 const CARGO_FAILED: i32 = 101;

@@ -52,7 +52,10 @@ impl Workspace {
         let course = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let of_bootstrap = ["Cargo.toml", "src/main.rs", "src/cargo.rs", "src/out_of_memory.rs", "src/record.rs"];
         let of_bootstrap = of_bootstrap.map(|file| format!("xtask/bootstrap/{file}"));
-        for path in of_bootstrap.iter().map(String::as_str).chain([".cargo/config.toml", "Cargo.lock"]) {
+        let of_launcher = ["old_rust.rs", "shown_build.rs"].map(|file| format!("xtask/launcher/src/{file}"));
+        for path in
+            of_bootstrap.iter().chain(&of_launcher).map(String::as_str).chain([".cargo/config.toml", "Cargo.lock"])
+        {
             workspace.write(path, &fs::read_to_string(course.join(path)).expect("the course has it"));
         }
         workspace.write("Cargo.toml", MANIFEST);
@@ -124,6 +127,21 @@ fn a_changed_source_manifest_or_profile_is_built_before_the_command_runs() {
         let ran = workspace.run(&["xtask", "0"]);
         assert!(ran.status == Some(101) && ran.stderr.contains("half a version"), "{ran:?}");
     }
+}
+
+#[test]
+fn a_compiler_error_names_the_version_of_rust_and_a_failed_linker_does_not() {
+    let workspace = Workspace::new("old rust");
+    workspace.write("xtask/src/main.rs", "fn main() { of_a_newer_rust() }");
+    for colour in ["never", "always"] {
+        let output = workspace.cargo(&["xtask"]).env("CARGO_TERM_COLOR", colour).output().unwrap();
+        let told = String::from_utf8_lossy(&output.stderr);
+        assert!(told.contains("You have rustc 1.") && told.contains("`rustup update`"), "{told}");
+        assert_eq!(output.status.code(), Some(101));
+    }
+    workspace.write("xtask/src/main.rs", "#[link(name = \"not_installed\")] unsafe extern \"C\" {} fn main() {}");
+    let ran = workspace.run(&["xtask"]);
+    assert!(ran.stderr.contains("linking with") && !ran.stderr.contains("rustup update"), "{ran:?}");
 }
 
 #[test]

@@ -2,9 +2,11 @@
 
 use std::env;
 use std::ffi::OsString;
-use std::io;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode, ExitStatus, Stdio};
+use std::process::{Command, ExitCode, ExitStatus};
+
+use crate::{old_rust, shown_build};
 
 /// The top of the course that `folder` is in. Other tools have a `course.toml` too, so that file is not enough.
 pub fn around(folder: &Path) -> Option<&Path> {
@@ -54,7 +56,7 @@ pub fn hand_over_to_version(root: &Path, version: &Path, args: &[OsString]) -> R
 /// Runs the program that `cargo` builds from the folder `package`, as `cargo run` would.
 fn build_and_become(mut cargo: Command, root: &Path, package: &Path, args: &[OsString]) -> Result<ExitCode, String> {
     // Not `cargo run`, which builds with the settings of the current folder. `benches/` has other flags, for example.
-    let built = cargo.current_dir(root).stderr(Stdio::inherit()).output().map_err(|error| {
+    let built = shown_build::run(cargo.current_dir(root)).map_err(|error| {
         format!(
             "cargo can't be started: {error}.\n\n\
              The course needs Rust, and `cargo` on the PATH. Install it from https://rustup.rs."
@@ -62,6 +64,9 @@ fn build_and_become(mut cargo: Command, root: &Path, package: &Path, args: &[OsS
     })?;
     if !built.status.success() {
         // Cargo has said why.
+        if shown_build::has_error_in_code(&String::from_utf8_lossy(&built.stderr)) {
+            let _ = writeln!(io::stderr(), "\n{}", old_rust::advice(root, old_rust::rustc_of_cargo()));
+        }
         return Ok(exit_code(built.status));
     }
     let program = executable(&String::from_utf8_lossy(&built.stdout))

@@ -7,6 +7,7 @@
 //! | [`carried`] | the course inside this program; `build.rs` and `gather.rs` put it there |
 //! | [`init`], [`git`], [`listing`] | a new course, its repository, and what it remembers of its version |
 //! | [`course`] | finds the course, and hands over to its `cargo xtask` |
+//! | [`shown_build`], [`old_rust`] | runs cargo, and says what to do if the course does not compile |
 //! | [`update`] | offers the carried course as a new version |
 
 use std::env;
@@ -20,6 +21,8 @@ mod course;
 mod git;
 mod init;
 mod listing;
+mod old_rust;
+mod shown_build;
 mod update;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");

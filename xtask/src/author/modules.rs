@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use super::prove::specimen;
-use crate::build::compile;
+use crate::build::{broken, compile};
 use crate::course::lessons::{self, Lesson};
 use crate::course::library;
 use crate::course::version::{File, Version};
@@ -113,7 +113,7 @@ fn remap_paths_argument(context: &Context) -> String {
     format!("--config=target.{TARGET}.rustflags={}", serde_json::Value::from(flags))
 }
 
-/// Returns the compiler's messages about the modules that don't compile.
+/// Returns the compiler's messages about the modules that don't compile, and what to do.
 fn build(
     context: &Context,
     lessons: &[Lesson],
@@ -143,7 +143,8 @@ fn build(
     args.extend(optimised.args(lessons));
     let output = compile::cargo(context, meter, "", &args, other_rustc().map(|path| ("RUSTC", path)).as_slice())?;
     meter.clear();
-    Ok((!output.success).then(|| output.error_text()))
+    let advice = || broken::advice(&context.root, &output.diagnostics, other_rustc());
+    Ok((!output.success).then(|| format!("{}\n\n{}", output.error_text(), advice())))
 }
 
 /// Compiles the modules of these lessons. Returns an error for those that don't compile; the others are [`built`].

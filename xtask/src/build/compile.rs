@@ -340,6 +340,12 @@ impl Output {
         let errors: String = self.errors().map(Diagnostic::rendered).collect();
         if errors.is_empty() { self.log.trim_end().to_owned() } else { errors.trim_end().to_owned() }
     }
+
+    /// The failure of a build of the course's own code in `root`: the sentence `what`, the errors, and what to do.
+    pub fn failure(&self, root: &Path, what: &str) -> Failure {
+        let advice = crate::build::broken::advice(root, &self.diagnostics, None);
+        Failure::new(format!("{what}.\n\n{}\n\n{advice}", self.error_text()))
+    }
 }
 
 /// Compiles `units` with `attempt`, again and again without those that do not compile, until the rest does.
@@ -356,12 +362,13 @@ pub fn build_what_compiles(
         let output = attempt(&units)?;
         build_result.warnings = warnings(root, &units, &output);
         if output.success {
-            build_result.program = Some(output.program.ok_or_else(|| broken("cargo named no program", &output.log))?);
+            build_result.program =
+                Some(output.program.clone().ok_or_else(|| output.failure(root, "cargo named no program"))?);
             return Ok(build_result);
         }
         let mut refused = blame(root, &units, &output);
         if refused.is_empty() {
-            refused = one_by_one(&units, &output, &mut attempt)?;
+            refused = one_by_one(root, &units, &output, &mut attempt)?;
         }
         units.retain(|unit| !refused.contains_key(&unit.name));
         build_result.refused.extend(refused);
@@ -395,6 +402,7 @@ fn blame(root: &Path, units: &[Unit], output: &Output) -> BTreeMap<String, Strin
 
 /// When no error names a unit, every unit is compiled alone. If that singles out none, the graded code is not at fault.
 fn one_by_one(
+    root: &Path,
     units: &[Unit],
     together: &Output,
     attempt: &mut impl FnMut(&[Unit]) -> Result<Output, Failure>,
@@ -402,10 +410,10 @@ fn one_by_one(
     const NOBODYS: &str = "The course does not compile, and none of the errors is in your files";
     let mut refused = BTreeMap::new();
     if together.errors().next().is_none() {
-        return Err(broken("cargo could not build the course", &together.error_text()));
+        return Err(together.failure(root, "cargo could not build the course"));
     }
     if let [_] = units {
-        return Err(broken(NOBODYS, &together.error_text()));
+        return Err(together.failure(root, NOBODYS));
     }
     for unit in units {
         let alone = attempt(std::slice::from_ref(unit))?;
@@ -414,17 +422,9 @@ fn one_by_one(
         }
     }
     if refused.is_empty() || refused.len() == units.len() {
-        return Err(broken(NOBODYS, &together.error_text()));
+        return Err(together.failure(root, NOBODYS));
     }
     Ok(refused)
-}
-
-fn broken(what: &str, details: &str) -> Failure {
-    Failure::new(format!(
-        "{what}.\n\n{details}\n\n\
-         `git status` shows whether a file of the course was changed. If only your own files were, the lines above \
-         name what is missing here: a tool, disk space, the network."
-    ))
 }
 
 #[cfg(test)]

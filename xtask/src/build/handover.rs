@@ -47,13 +47,7 @@ pub fn run(context: &Context, tool: Tool, args: &PassedOn) -> Result<ExitCode, F
     drop(build_lock);
     match output.program.as_deref().filter(|_| output.success) {
         Some(program) => exec(Command::new(program).args(&args.args)),
-        None => Err(Failure::new(format!(
-            "Compiling {} failed.\n\n{}\n\n\
-             `git status` shows what was changed in the course. If nothing was, the lines above name what is missing here: \
-             a tool, disk space, the network.",
-            tool.what,
-            output.error_text()
-        ))),
+        None => Err(output.failure(&context.root, &format!("Compiling {} failed", tool.what))),
     }
 }
 

@@ -1,12 +1,15 @@
 //! Cargo, and whose mistake a compiler error is.
 
 pub mod advice;
+pub mod broken;
 pub mod cluster;
 pub mod compile;
 pub mod diagnostic;
 pub mod fresh;
 pub mod guest;
 pub mod handover;
+#[path = "../../launcher/src/old_rust.rs"]
+mod old_rust;
 #[path = "../../bootstrap/src/out_of_memory.rs"]
 mod out_of_memory;
 pub mod programs;

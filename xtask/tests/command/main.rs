@@ -3,6 +3,8 @@
 //! All tests share one copy, because what cargo has compiled is bound to its path; each test gets it as it was, and has
 //! it alone.
 
+#[cfg(unix)]
+mod broken;
 mod built;
 mod checkout;
 mod cli;

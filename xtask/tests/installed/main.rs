@@ -163,6 +163,7 @@ fn a_command_keeps_its_folder_its_arguments_its_process_and_its_exit_status() {
     machine.write("a/xtask/src/main.rs", "compile_error!(\"half an edit\");");
     let told = exits(101, &mut machine.faultlines("a", "check"));
     assert!(told.contains("half an edit") && !told.contains("[\"check\"]"), "the earlier program must not run: {told}");
+    assert!(told.contains("You have rustc 1.") && told.contains("`rustup update`"), "{told}");
 }
 
 #[test]

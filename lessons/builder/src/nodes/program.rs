@@ -11,7 +11,7 @@ use report::play::{Answer, Request};
 use xtask::author::prove::specimen;
 use xtask::build::guest::{self, Guest};
 use xtask::build::programs::{self, BuildLock};
-use xtask::build::{compile, fresh};
+use xtask::build::{broken, compile, fresh};
 use xtask::course::lessons::Lesson;
 use xtask::supervise::play;
 use xtask::system::files;
@@ -100,8 +100,9 @@ fn compile(
     match (built.refused.first_key_value(), built.program) {
         (None, Some(program)) => Ok(program),
         (refused, _) => Err(Failure::new(format!(
-            "{}\n\n`git status` shows what was changed in the solutions and in the harness.",
-            refused.map_or("", |(_, errors)| errors.trim_end())
+            "{}\n\n{}",
+            refused.map_or("", |(_, errors)| errors.trim_end()),
+            broken::advice_for_refused_code(&context.root)
         ))),
     }
 }

@@ -159,7 +159,7 @@ impl Toolchain {
         meter.begin_step("building the judge and the libraries that submissions are compiled with");
         let output = compile::cargo(context, meter, "judge", &chapters.cargo_args(&context.course), &[])?;
         if !output.success {
-            return Err(Failure::new(format!("The grader does not compile:\n\n{}", output.error_text())));
+            return Err(output.failure(&context.root, "The grader does not compile"));
         }
         let program = |name: &str| {
             let programs = output.artifacts.iter().filter(|artifact| artifact.target.name == name);

@@ -3,11 +3,14 @@
 //! The tests take turns at a copy, and each gets it as it was. Most link the engine and the chapters that were compiled
 //! for the original; `checkout::Checkout` has the other builds.
 
+#[cfg(unix)]
+mod broken;
 mod built;
 mod checkout;
 mod cli;
 #[cfg(unix)]
 mod ctrl_c;
+mod help;
 mod hostile;
 mod nodes;
 mod plain_cargo;

@@ -3,7 +3,7 @@
 use serde_json::json;
 use testkit::Ran;
 
-use crate::built::script;
+use crate::stand_ins::script;
 use crate::checkout::{Checkout, FLAKY_RPC};
 
 /// What two commands say, if cargo runs this shell code and fails. One builds an exercise, and one a program of its own.

@@ -1,5 +1,7 @@
 //! One line of styled terminal text that can be written at any column, and helpers that truncate and wrap text.
 
+use std::borrow::Cow;
+
 use report::{Span, Style};
 
 /// One line under construction.
@@ -58,6 +60,25 @@ pub(crate) fn truncate(text: &str, room: usize) -> String {
         kept.push('…');
     }
     kept
+}
+
+/// Whether a text has only the characters of ASCII from the space to the tilde, as nearly all have. Then it needs no
+/// cleaning. The crate is not optimised, so this loop is many times as quick as an iterator.
+pub(crate) fn is_printable_ascii(text: &str) -> bool {
+    let mut rest = text.as_bytes();
+    while let [b' '..=b'~', later @ ..] = rest {
+        rest = later;
+    }
+    rest.is_empty()
+}
+
+/// `text` in about `max_bytes` bytes, cut as by [`truncate`]. The time that this takes does not grow with the text.
+pub(crate) fn clipped(text: &str, max_bytes: usize) -> Cow<'_, str> {
+    if text.len() <= max_bytes {
+        return Cow::Borrowed(text);
+    }
+    let end = (max_bytes..text.len()).find(|end| text.is_char_boundary(*end)).unwrap_or(text.len());
+    Cow::Owned(truncate(&text[..end], text[..end].chars().count() - 1))
 }
 
 /// `text` in at most `lines` lines of `room` columns, broken at spaces where possible; the last one ends in `…` if

@@ -5,6 +5,9 @@ use sim::inspect::Changed;
 
 use crate::explain::plural;
 
+/// A value is looked for among this many of the last writes that are not synced. Code that never syncs has very many.
+const MAX_SEARCHED_WRITES: usize = 200;
+
 /// A disk that holds the text of each value in place of its bytes, and the writes that the last crash lost.
 #[derive(Default)]
 pub(crate) struct DiskTracker {
@@ -34,13 +37,14 @@ impl DiskTracker {
         true
     }
 
-    /// The text of a value as the node would read it now.
+    /// The text of a value as the node would read it now, if it has one and that is [found](MAX_SEARCHED_WRITES).
     pub fn value(&self, name: &str) -> Option<&str> {
         let is_of_it =
             |write: &&Write| write.name() == name && matches!(write, Write::Put { .. } | Write::Remove { .. });
-        match self.disk.unsynced_writes().iter().rfind(is_of_it) {
+        match self.disk.unsynced_writes().iter().rev().take(MAX_SEARCHED_WRITES).find(is_of_it) {
             Some(Write::Put { bytes, .. }) => Some(value_text(bytes)),
             Some(_) => None,
+            None if self.disk.unsynced() > MAX_SEARCHED_WRITES => None,
             None => self.disk.durable().value(name).map(value_text),
         }
     }

@@ -1,9 +1,10 @@
 //! A trace with its references resolved: which message an event is about, and what happens in words.
 
-use std::collections::BTreeMap;
-
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, MessageId, Trace};
+
+/// No drawing shows more of one text than this many bytes. The simulator cuts the labels of nodes long before.
+pub(crate) const MAX_TEXT_BYTES: usize = 2_000;
 
 /// The sending of a message.
 #[derive(Clone, Copy)]
@@ -17,21 +18,23 @@ pub(crate) struct Sending<'a> {
 /// A trace and where its messages come from.
 pub(crate) struct IndexedTrace<'a> {
     pub trace: &'a Trace,
-    sendings: BTreeMap<MessageId, Sending<'a>>,
+    sendings: ByMessage<Sending<'a>>,
 }
 
 impl<'a> IndexedTrace<'a> {
     pub fn of(trace: &'a Trace) -> Self {
-        let sending = |(id, event): (EventId, &'a Event)| match &event.kind {
-            Kind::Send { message, to, label } => Some((*message, Sending { id, from: event.lane, to: *to, label })),
-            _ => None,
-        };
-        IndexedTrace { trace, sendings: numbered(trace).filter_map(sending).collect() }
+        let mut sendings = ByMessage::default();
+        for (id, event) in numbered(trace) {
+            if let Kind::Send { message, to, label } = &event.kind {
+                sendings.insert(*message, Sending { id, from: event.lane, to: *to, label });
+            }
+        }
+        IndexedTrace { trace, sendings }
     }
 
     /// How a message was sent; `None` if the trace has no sending.
     pub fn sending(&self, message: MessageId) -> Option<&Sending<'a>> {
-        self.sendings.get(&message)
+        self.sendings.get(message)
     }
 
     /// The name of a lane.
@@ -64,4 +67,56 @@ impl<'a> IndexedTrace<'a> {
 /// The events of a trace with their ids.
 pub(crate) fn numbered(trace: &Trace) -> impl Iterator<Item = (EventId, &Event)> {
     (0..).map(EventId).zip(&trace.events)
+}
+
+/// The label or the words of an event. An arrival has none of its own.
+pub(crate) fn text_of(kind: &Kind) -> &str {
+    match kind {
+        Kind::Send { label: text, .. }
+        | Kind::Lost { why: text, .. }
+        | Kind::Note { text, .. }
+        | Kind::Life { text, .. }
+        | Kind::World { text, .. } => text,
+        Kind::Receive { .. } => "",
+    }
+}
+
+/// A value for some of the messages of a run. Their ids count from zero, so a list is much quicker than a map.
+#[derive(Clone)]
+pub(crate) struct ByMessage<T>(Vec<Option<T>>);
+
+impl<T> Default for ByMessage<T> {
+    fn default() -> Self {
+        ByMessage(Vec::new())
+    }
+}
+
+impl<T> ByMessage<T> {
+    /// Returns the value that the message had before.
+    pub fn insert(&mut self, message: MessageId, value: T) -> Option<T> {
+        let index = message.0 as usize;
+        while self.0.len() <= index {
+            self.0.push(None);
+        }
+        self.0[index].replace(value)
+    }
+
+    pub fn get(&self, message: MessageId) -> Option<&T> {
+        let index = message.0 as usize;
+        if index < self.0.len() { self.0[index].as_ref() } else { None }
+    }
+
+    pub fn get_mut(&mut self, message: MessageId) -> Option<&mut T> {
+        let index = message.0 as usize;
+        if index < self.0.len() { self.0[index].as_mut() } else { None }
+    }
+
+    pub fn contains(&self, message: MessageId) -> bool {
+        self.get(message).is_some()
+    }
+
+    /// The values, in the order in which their messages were sent.
+    pub fn into_values(self) -> impl Iterator<Item = T> {
+        self.0.into_iter().flatten()
+    }
 }

@@ -22,6 +22,8 @@ pub(super) struct RowFolder {
     keys: Vec<RowKey>,
     /// The index and the score of each row that may be kept, the best first. Of two equal rows, the later is better.
     ranking: Vec<(usize, u32)>,
+    /// The summaries so far, by the start and the end of their gap. Most gaps are the same at the next height.
+    summaries: BTreeMap<(usize, usize), Row>,
 }
 
 impl RowFolder {
@@ -31,11 +33,11 @@ impl RowFolder {
         let mut ranking: Vec<(usize, u32)> = scores(&rows, &keys, chain, causes).into_iter().enumerate().collect();
         ranking.retain(|(_, score)| *score >= MIN_SCORE);
         ranking.sort_by_key(|(index, score)| Reverse((*score, *index)));
-        RowFolder { rows, keys, ranking }
+        RowFolder { rows, keys, ranking, summaries: BTreeMap::new() }
     }
 
     /// At most `max_rows` rows, unless more than that must be kept.
-    pub fn fold(&self, shown: &Selection, max_rows: usize) -> Vec<Row> {
+    pub fn fold(&mut self, shown: &Selection, max_rows: usize) -> Vec<Row> {
         if self.rows.len() <= max_rows {
             return self.rows.clone();
         }
@@ -69,7 +71,7 @@ impl RowFolder {
     }
 
     /// The row that stands for the rows `start..end`, if there are any.
-    fn row_for_gap(&self, shown: &Selection, start: usize, end: usize) -> Option<Row> {
+    fn row_for_gap(&mut self, shown: &Selection, start: usize, end: usize) -> Option<Row> {
         let is_silence = |row: &Row| matches!(row.kind, RowKind::Silence { .. });
         match &self.rows[start..end] {
             [] => None,
@@ -77,7 +79,10 @@ impl RowFolder {
             [only] => Some(only.clone()),
             [first, second] if is_silence(first) => Some(second.clone()),
             [first, second] if is_silence(second) => Some(first.clone()),
-            gap => Some(summary_row(shown, gap, &self.keys[start..end])),
+            gap => {
+                let summarise = || summary_row(shown, gap, &self.keys[start..end]);
+                Some(self.summaries.entry((start, end)).or_insert_with(summarise).clone())
+            }
         }
     }
 }

@@ -43,6 +43,8 @@
 //! 5. `page.rs` has long labels shortened (`labels.rs`, `values.rs`), columns assigned (`layout.rs`), and the rows
 //!    drawn (`draw.rs`).
 //!
+//! Of a huge run, only an excerpt goes through these steps (`excerpt.rs`).
+//!
 //! `steps` draws a run in which every step is needed, with the changes of each.
 //!
 //! `node_states.rs` lists the states of the nodes at a missed deadline.
@@ -58,6 +60,9 @@ mod claims;
 mod cluster_tests;
 mod dense;
 mod draw;
+pub(crate) mod excerpt;
+#[cfg(test)]
+mod excerpt_tests;
 mod fold;
 mod idle;
 mod labels;
@@ -95,15 +100,16 @@ use std::collections::BTreeSet;
 use report::Text;
 use sim::{EventId, Trace};
 
+use self::excerpt::Excerpt;
 use self::page::Page;
 use self::repeats::Repeats;
-use self::selection::Selection;
+use self::selection::{MergedFaults, Selection};
 
 pub use claims::Claim;
 pub use node_states::node_states;
 pub use page::Drawing;
-pub use sizes::{WHOLE_ROWS, drawings};
-pub use steps::{StepDiagram, step_diagram};
+pub use sizes::{MAX_WHOLE_EVENTS, WHOLE_ROWS, drawings};
+pub use steps::{StepDiagram, step_count, step_diagram};
 pub use view::{Focus, Needs, Outline, View};
 
 #[doc(hidden)]
@@ -138,12 +144,31 @@ pub fn diagrams_by_size(trace: &Trace, view: &View, focus: Focus, min_rows: usiz
     drawings(trace, &outline).into_iter().map(|drawing| drawing.text).collect()
 }
 
-/// The whole trace, however long, with a mark at the row of `marked`.
+/// The whole trace, with a mark at the row of `marked`. Of a run with more than 30,000 events, it has the beginning and
+/// the part around that event, and says how many events it leaves out.
 ///
 /// # Panics
 ///
 /// As [`diagram`] does.
 pub fn whole_diagram(trace: &Trace, width: usize, marked: Option<EventId>) -> Text {
+    replay_diagram(trace, width, marked, &[])
+}
+
+/// As [`whole_diagram`]. The `needed` events are not left out of a huge run; the most important come first.
+///
+/// # Panics
+///
+/// As [`diagram`] does.
+pub fn replay_diagram(trace: &Trace, width: usize, marked: Option<EventId>, needed: &[EventId]) -> Text {
+    match Excerpt::of(trace, marked, needed.iter().copied()) {
+        Some(excerpt) => {
+            unfolded(&excerpt.trace, &excerpt.merged_faults, width, marked.and_then(|event| excerpt.moved(event)))
+        }
+        None => unfolded(trace, &trace.merged_fault_events(), width, marked),
+    }
+}
+
+fn unfolded(trace: &Trace, faults: &MergedFaults, width: usize, marked: Option<EventId>) -> Text {
     if trace.events.is_empty() {
         return Text::default();
     }
@@ -152,7 +177,7 @@ pub fn whole_diagram(trace: &Trace, width: usize, marked: Option<EventId>) -> Te
     let moved = |event: EventId| annotated.as_ref().map_or(event, |copy| copy.moved(event));
     let marked = marked.map(moved);
     let drawn = annotated.as_ref().map_or(trace, |copy| &copy.trace);
-    let shown = Selection::of(drawn, None, &[]).with_faults_of(trace, moved);
+    let shown = Selection::of(drawn, None, &[]).with_faults(faults, moved);
     let mut rows = rows::rows(&shown, &view, &Repeats::default());
     rows.iter_mut().for_each(|row| row.focus = marked.is_some_and(|event| row.ids.contains(&event)));
     Page::of(drawn, &shown, &view, &rows, usize::MAX).size(drawn.events.len(), usize::MAX).text
@@ -160,6 +185,10 @@ pub fn whole_diagram(trace: &Trace, width: usize, marked: Option<EventId>) -> Te
 
 /// How many rows the whole trace has up to this event, as the replay draws it.
 pub fn rows_up_to(trace: &Trace, last: EventId) -> usize {
-    let shown = Selection::without(trace, last, &BTreeSet::new()).with_faults_of(trace, |event| event);
+    rows_with_faults_up_to(trace, &trace.merged_fault_events(), last)
+}
+
+fn rows_with_faults_up_to(trace: &Trace, faults: &MergedFaults, last: EventId) -> usize {
+    let shown = Selection::without(trace, last, &BTreeSet::new()).with_faults(faults, |event| event);
     rows::rows(&shown, &View::whole(), &Repeats::default()).iter().filter(|row| row.events > 0).count()
 }

@@ -27,6 +27,9 @@ const LINES: usize = 2;
 /// No field is cut to fewer characters than this.
 const MIN_FIELD_COLUMNS: usize = 24;
 
+/// The lines of a node have no room for more fields than this.
+const MAX_FIELDS: usize = 200;
+
 /// The state of each node at `focus`, in `width` columns. The node of the focus comes first, and nodes that hold the
 /// same share their lines. The text is empty unless the run was [inspected](sim::inspect).
 pub fn node_states(trace: &Trace, focus: EventId, width: usize) -> Text {
@@ -116,11 +119,12 @@ fn disk_values(changes: &[&Changed]) -> Vec<String> {
     let mut tracker = DiskTracker::default();
     changes.iter().for_each(|change| _ = tracker.apply(change));
     let value = |(name, bytes)| format!("on its disk, {name} = {}", without_inner_names(disks::value_text(bytes)));
-    tracker.disk.durable().named_values().map(value).collect()
+    tracker.disk.durable().named_values().take(MAX_FIELDS).map(value).collect()
 }
 
 /// The fields in about `room` characters. The longest ones are cut first.
 fn join_within(fields: &[String], room: usize) -> String {
+    let fields = &fields[..fields.len().min(MAX_FIELDS)];
     let length =
         |max_field_chars: usize| fields.iter().map(|field| text_width(field).min(max_field_chars) + 2).sum::<usize>();
     let max_field_chars = (MIN_FIELD_COLUMNS..=room)

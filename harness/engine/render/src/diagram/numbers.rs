@@ -19,12 +19,42 @@ const MAX_NODES: usize = 4;
 
 /// The beginning of a text's [`pattern`]. Texts that differ only in their numbers have the same shape.
 pub(super) fn shape(text: &str) -> String {
-    pattern(text).chars().take(COMPARED_CHARS).collect()
+    pattern_within(text, COMPARED_CHARS)
 }
 
 /// The text with an N for each number: "receipt N (N cents)".
 pub(super) fn pattern(text: &str) -> String {
-    split_at_numbers(text).map(|piece| if is_number(piece) { "N" } else { piece }).collect()
+    pattern_within(text, usize::MAX)
+}
+
+/// The first characters of a text's [`pattern`]. Every event of a run comes here, and the crate is not optimised. So
+/// this is a loop over bytes, which is ten times as quick as iterators.
+fn pattern_within(text: &str, max_chars: usize) -> String {
+    let mut pattern = String::with_capacity(text.len());
+    let mut chars = 0;
+    let mut uncopied = 0;
+    let mut at = 0;
+    let bytes = text.as_bytes();
+    while at < bytes.len() {
+        let is_digit = matches!(bytes[at], b'0'..=b'9');
+        let continues_a_number = is_digit && at > 0 && uncopied == at;
+        let continues_a_char = matches!(bytes[at], 0x80..=0xbf);
+        if !continues_a_number && !continues_a_char {
+            if chars == max_chars {
+                break;
+            }
+            chars += 1;
+            if is_digit {
+                pattern.push_str(&text[uncopied..at]);
+                pattern.push('N');
+            }
+        }
+        at += 1;
+        if is_digit {
+            uncopied = at;
+        }
+    }
+    pattern + &text[uncopied..at]
 }
 
 /// The first of these texts of one shape, with the least and the greatest value of each number that changes:
@@ -113,15 +143,20 @@ fn has_range(text: &str) -> bool {
 /// The numbers of a text, and what is between them.
 fn split_at_numbers(mut text: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
-        let is_digit = text.chars().next()?.is_ascii_digit();
-        let (piece, rest) = text.split_at(text.find(|c: char| c.is_ascii_digit() != is_digit).unwrap_or(text.len()));
+        let bytes = text.as_bytes();
+        let is_digit = bytes.first()?.is_ascii_digit();
+        let mut end = 1;
+        while end < bytes.len() && matches!(bytes[end], b'0'..=b'9') == is_digit {
+            end += 1;
+        }
+        let (piece, rest) = text.split_at(end);
         text = rest;
         Some(piece)
     })
 }
 
 fn is_number(piece: &str) -> bool {
-    piece.starts_with(|c: char| c.is_ascii_digit())
+    matches!(piece.as_bytes(), [b'0'..=b'9', ..])
 }
 
 #[cfg(test)]
@@ -134,6 +169,12 @@ mod tests {
         assert_eq!(merge_numbers(&["names n1 in 1", "names n5 in 3"]), "names n1/n5 in 1…3");
         assert_eq!(shape("Ask(9, n1)"), shape("Ask(10, n2)"));
         assert_ne!(shape("Ask(9)"), shape("Ask(None)"));
+    }
+
+    #[test]
+    fn a_pattern_has_an_n_for_each_number_and_is_cut_between_characters() {
+        assert_eq!(pattern("12 größer als n3, 456"), "N größer als nN, N");
+        assert_eq!([0, 1, 5, 6].map(|chars| pattern_within("12 größer", chars)), ["", "N", "N grö", "N größ"]);
     }
 
     #[test]

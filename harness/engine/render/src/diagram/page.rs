@@ -46,6 +46,8 @@ pub(super) struct Page {
     names: Vec<Line>,
     /// The lines of each row.
     blocks: Vec<Vec<Line>>,
+    /// As [`Selection::left_out`].
+    left_out: usize,
 }
 
 type Line = Vec<report::Span>;
@@ -60,7 +62,7 @@ impl Page {
         let mut rows: Vec<Row> = kept_rows.into_iter().map(|row| rows[row].clone()).collect();
         rows::move_repeats_to_their_ends(&mut rows);
         let mut shown = Cow::Borrowed(shown);
-        if shown.lanes.len() > MANY_LANES && !omission_notice(trace.events.len(), &rows).is_empty() {
+        if shown.lanes.len() > MANY_LANES && !omission_notice(trace.events.len(), shown.left_out, &rows).is_empty() {
             leave_idle_lanes_out(shown.to_mut(), &mut rows);
         }
         let room = layout::max_label_width(width, shown.lanes.len());
@@ -73,7 +75,7 @@ impl Page {
         labels::mark_copies(&mut rows);
         let layout = Layout::of(&shown, &rows, width);
         let blocks = rows.iter().map(|row| draw::row(&layout, row)).collect();
-        Page { lanes: shown.drawn_lanes(), names: draw::names(&layout), blocks, rows, width }
+        Page { lanes: shown.drawn_lanes(), names: draw::names(&layout), blocks, rows, width, left_out: shown.left_out }
     }
 
     pub fn lines(&self) -> usize {
@@ -86,7 +88,7 @@ impl Page {
         let kept_rows = kept_rows(&self.rows, &lines, max_rows);
         let rows: Vec<Row> = kept_rows.iter().map(|row| self.rows[*row].clone()).collect();
         let mut text = Text::default();
-        for line in wrap(&omission_notice(events, &rows), self.width, NOTE_LINES) {
+        for line in wrap(&omission_notice(events, self.left_out, &rows), self.width, NOTE_LINES) {
             text.line().push(Style::Dim, line);
         }
         text.lines.extend(self.names.iter().chain(kept_rows.iter().flat_map(|row| &self.blocks[*row])).cloned());
@@ -115,18 +117,19 @@ fn leave_idle_lanes_out(shown: &mut Selection, rows: &mut [Row]) {
     rows.iter_mut().for_each(|row| row.keep_columns(&kept_columns));
 }
 
-/// The notice that says how many events these rows omit, and how to see them; empty if nothing is missing.
-fn omission_notice(events: usize, rows: &[Row]) -> String {
+/// The notice that says how many events these rows omit, and how to see them; empty if nothing is missing. A huge
+/// run has `further_events` beside the `events` of its excerpt, and its replay is an excerpt too.
+fn omission_notice(events: usize, further_events: usize, rows: &[Row]) -> String {
     let drawn: usize = rows.iter().map(|row| row.events).sum();
     let summarised: usize = rows.iter().filter(|row| row.is_summary).map(|row| row.events).sum();
-    let left_out = events.saturating_sub(drawn);
+    let left_out = (events + further_events).saturating_sub(drawn);
     let omitted = match (left_out, summarised) {
         (0, 0) => return String::new(),
         (_, 0) => format!("{} not shown", plural(left_out as u64, "event")),
         (0, _) => format!("{} summarised", plural(summarised as u64, "event")),
         _ => format!("{} not shown and {} summarised", plural(left_out as u64, "event"), thousands(summarised as u64)),
     };
-    format!("… {omitted}; the replay shows them all")
+    format!("… {omitted}; the replay shows {}", if further_events == 0 { "them all" } else { "more" })
 }
 
 /// The indices of the rows to keep in `max_rows` lines: the last ones, and above them the rows that explain the focus.

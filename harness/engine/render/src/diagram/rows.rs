@@ -13,6 +13,7 @@ use super::repeats::{Repeat, Repeats};
 use super::selection::{Selection, Sent, message_of};
 use super::time_span::TimeSpan;
 use super::view::View;
+use crate::canvas::is_printable_ascii;
 use crate::explain::{ms_of_us, thousands};
 
 /// The content of a row. Lanes are indices among the drawn lanes.
@@ -390,7 +391,7 @@ fn single_event_row(shown: &Selection, event: &Event) -> (u64, RowKind) {
         Kind::Send { to, label, .. } => {
             (at_us, message(shown.column(event.lane), shown.column(*to), label, MessagePart::Departure))
         }
-        Kind::Receive { message } | Kind::Lost { message, .. } => match shown.sent.get(message) {
+        Kind::Receive { message } | Kind::Lost { message, .. } => match shown.sent.get(*message) {
             Some(sent) => (sent.at_us, message_end(shown, *message, event, false)),
             None => (at_us, mark("a message that nobody sent", Tone::Plain)),
         },
@@ -399,7 +400,7 @@ fn single_event_row(shown: &Selection, event: &Event) -> (u64, RowKind) {
 
 /// How a message that was sent ended; `whole` if the row shows its sending too.
 fn message_end(shown: &Selection, id: MessageId, event: &Event, whole: bool) -> RowKind {
-    let Sent { from, to, label, .. } = shown.sent[&id];
+    let Sent { from, to, label, .. } = *shown.sent.get(id).expect("the message was sent");
     let (to, part) = match &event.kind {
         Kind::Lost { why, .. } if whole => (to, MessagePart::WholeLost { why: without_control_chars(why) }),
         Kind::Lost { why, .. } => (to, MessagePart::Lost { why: without_control_chars(why) }),
@@ -424,9 +425,8 @@ fn message(from: usize, to: usize, label: &str, part: MessagePart) -> RowKind {
 
 /// The text without characters that would break a line.
 fn without_control_chars(text: &str) -> String {
-    let text = text.trim();
-    // A long run has hundreds of thousands of labels, and hardly any contains such a character. These characters begin
-    // with one of these bytes.
-    let may_have = text.bytes().any(|byte| byte < b' ' || byte == 0x7f || byte == 0xc2);
-    if may_have { text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect() } else { text.to_owned() }
+    if is_printable_ascii(text) {
+        return text.trim_ascii().to_owned();
+    }
+    text.trim().chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

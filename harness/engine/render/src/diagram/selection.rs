@@ -13,8 +13,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, Life, MessageId, Tone, Trace};
 
+use crate::run::ByMessage;
+
 /// A diagram with at most this many lanes also keeps the lanes in which nothing happens.
 const FEW_LANES: usize = 3;
+
+/// The events of faults that differ only in their links, each group with its sentence.
+pub(crate) type MergedFaults = Vec<(Vec<EventId>, String)>;
 
 /// The sending of a message.
 #[derive(Clone, Copy)]
@@ -31,7 +36,7 @@ pub(crate) struct Selection<'a> {
     /// The shown events, in the order of the trace, with their index in it.
     pub events: Vec<(EventId, &'a Event)>,
     /// All messages of the trace, shown or not.
-    pub sent: BTreeMap<MessageId, Sent<'a>>,
+    pub sent: ByMessage<Sent<'a>>,
     /// The messages of the trace that arrive.
     pub arrived: BTreeSet<MessageId>,
     /// The events at which a message that has already ended arrives or is lost, because the network has copied it.
@@ -46,10 +51,12 @@ pub(crate) struct Selection<'a> {
     pub down_at_first: BTreeSet<Lane>,
     /// The events of the trace at which a timer fires.
     pub timer_events: &'a BTreeSet<EventId>,
-    /// The events of faults that differ only in their links, each group with its sentence.
-    pub merged_faults: Vec<(Vec<EventId>, String)>,
+    /// The faults that share a row.
+    pub merged_faults: MergedFaults,
     /// The lanes that stay, even if nothing is shown in them.
     pub named_lanes: BTreeSet<Lane>,
+    /// How many events the run has beyond those of the trace, if that is an [excerpt](super::excerpt).
+    pub left_out: usize,
     columns: BTreeMap<Lane, usize>,
 }
 
@@ -61,20 +68,23 @@ impl<'a> Selection<'a> {
 
     /// All events up to the focus, on any lane, except these.
     pub fn without(trace: &'a Trace, focus: EventId, left_out: &BTreeSet<EventId>) -> Self {
-        let kept = (0..=focus.0).filter(|id| !left_out.contains(&EventId(*id)));
-        Selection::with(trace, Some(focus), Some(kept.map(|id| id as usize).collect()))
+        let mut is_kept = vec![false; trace.events.len()];
+        is_kept[..=focus.0 as usize].fill(true);
+        left_out.range(..=focus).for_each(|id| is_kept[id.0 as usize] = false);
+        Selection::with(trace, Some(focus), Some(is_kept))
     }
 
-    fn with(trace: &'a Trace, focus: Option<EventId>, causal_past: Option<BTreeSet<usize>>) -> Self {
-        let sent: BTreeMap<MessageId, Sent<'a>> = trace.events.iter().filter_map(sending).collect();
+    /// `causal_past` says for each event whether it is selected.
+    fn with(trace: &'a Trace, focus: Option<EventId>, causal_past: Option<Vec<bool>>) -> Self {
+        let mut sent = ByMessage::default();
+        trace.events.iter().filter_map(sending).for_each(|(message, sending)| _ = sent.insert(message, sending));
         let numbered = || (0..).map(EventId).zip(&trace.events);
-        let in_past =
-            |id: EventId| causal_past.as_ref().is_none_or(|causal_past| causal_past.contains(&(id.0 as usize)));
+        let in_past = |id: EventId| causal_past.as_ref().is_none_or(|causal_past| causal_past[id.0 as usize]);
 
         let mut used = BTreeSet::new();
         for (_, event) in numbered().filter(|(id, _)| in_past(*id)) {
             used.insert(event.lane);
-            if let Some(sent) = message_of(&event.kind).and_then(|message| sent.get(&message)) {
+            if let Some(sent) = message_of(&event.kind).and_then(|message| sent.get(message)) {
                 used.extend([sent.from, sent.to]);
             }
         }
@@ -104,6 +114,7 @@ impl<'a> Selection<'a> {
             timer_events,
             merged_faults: Vec::new(),
             named_lanes: BTreeSet::new(),
+            left_out: 0,
             columns,
         };
         selection.set_lanes(trace, &used);
@@ -116,11 +127,17 @@ impl<'a> Selection<'a> {
         Selection { named_lanes: named.clone(), ..self }
     }
 
-    /// The selection with one row for the faults of `run` that differ only in their links. The drawn trace may be a
-    /// copy with remarks and without faults, so `moved` says where an event of `run` is in it.
-    pub fn with_faults_of(self, run: &Trace, moved: impl Fn(EventId) -> EventId) -> Self {
-        let group = |(events, text): (Vec<EventId>, String)| (events.into_iter().map(&moved).collect(), text);
-        Selection { merged_faults: run.merged_fault_events().into_iter().map(group).collect(), ..self }
+    /// The selection with one row for each group of these faults. The drawn trace may be a copy with remarks, so
+    /// `moved` says where an event of a fault is in it.
+    pub fn with_faults(self, faults: &MergedFaults, moved: impl Fn(EventId) -> EventId) -> Self {
+        let group =
+            |(events, text): &(Vec<EventId>, String)| (events.iter().copied().map(&moved).collect(), text.clone());
+        Selection { merged_faults: faults.iter().map(group).collect(), ..self }
+    }
+
+    /// The selection from an excerpt of a run that has this many more events.
+    pub fn of_a_run_with_more(self, left_out: usize) -> Self {
+        Selection { left_out, ..self }
     }
 
     fn set_lanes(&mut self, trace: &'a Trace, used: &BTreeSet<Lane>) {
@@ -172,9 +189,8 @@ pub(super) fn arrived_messages(trace: &Trace) -> BTreeSet<MessageId> {
 }
 
 fn copies(trace: &Trace) -> BTreeSet<EventId> {
-    let mut ended = BTreeSet::new();
-    let mut is_a_copy =
-        |kind: &Kind| matches!(kind, Kind::Receive { message } | Kind::Lost { message, .. } if !ended.insert(*message));
+    let mut ended = ByMessage::default();
+    let mut is_a_copy = |kind: &Kind| matches!(kind, Kind::Receive { message } | Kind::Lost { message, .. } if ended.insert(*message, ()).is_some());
     (0..).map(EventId).zip(&trace.events).filter(|(_, event)| is_a_copy(&event.kind)).map(|(id, _)| id).collect()
 }
 
@@ -229,43 +245,43 @@ fn sending(event: &Event) -> Option<(MessageId, Sent<'_>)> {
     }
 }
 
-/// The indices of the events to draw: the focus, other violations at its instant, the events in `because`, the past of
+/// For each event, whether it is drawn: the focus, other violations at its instant, the events in `because`, the past of
 /// all these, and the ends of the messages in that past that were lost or came too late.
-fn causal_past(trace: &Trace, focus: usize, because: &[EventId]) -> BTreeSet<usize> {
+fn causal_past(trace: &Trace, focus: usize, because: &[EventId]) -> Vec<bool> {
     assert!(focus < trace.events.len(), "the focus is an event of the trace");
     // A violation of the run as a whole, such as a panic, may have its cause on any lane.
     if matches!(trace.events[focus].kind, Kind::World { tone: Tone::Bad, .. }) {
-        return (0..=focus).collect();
+        return (0..trace.events.len()).map(|index| index <= focus).collect();
     }
     let missed_messages = missed_messages(trace, focus);
-    let mut needed = missed_messages.clone();
+    let mut needed = ByMessage::default();
+    missed_messages.iter().for_each(|message| _ = needed.insert(*message, ()));
+    let mut shown_sends = ByMessage::default();
     let mut lanes_in_past = BTreeSet::new();
-    let mut keep = BTreeSet::new();
+    let mut keep = vec![false; trace.events.len()];
     let mut roots = violations_at_focus(trace, focus);
     roots.extend(because.iter().map(|event| event.0 as usize).chain([focus]));
     let last = *roots.last().expect("the focus is one of them");
     for (index, event) in trace.events.iter().enumerate().take(last + 1).rev() {
-        let sends_needed_message = matches!(&event.kind, Kind::Send { message, .. } if needed.contains(message));
-        if !roots.contains(&index) && !sends_needed_message && !lanes_in_past.contains(&event.lane) {
+        let sends_needed_message = matches!(&event.kind, Kind::Send { message, .. } if needed.contains(*message));
+        if !sends_needed_message && !lanes_in_past.contains(&event.lane) && !roots.contains(&index) {
             continue;
         }
-        keep.insert(index);
+        keep[index] = true;
         lanes_in_past.insert(event.lane);
-        if let Kind::Receive { message } = event.kind {
-            needed.insert(message);
+        match event.kind {
+            Kind::Receive { message } => _ = needed.insert(message, ()),
+            Kind::Send { message, .. } => _ = shown_sends.insert(message, ()),
+            _ => {}
         }
     }
-    let shown_sends: BTreeSet<MessageId> =
-        keep.iter().filter_map(|index| sending(&trace.events[*index])).map(|(message, _)| message).collect();
     for (index, event) in trace.events.iter().enumerate() {
         let ends_a_shown_message = match event.kind {
-            Kind::Lost { message, .. } => shown_sends.contains(&message),
+            Kind::Lost { message, .. } => shown_sends.contains(message),
             Kind::Receive { message } => index > focus && missed_messages.contains(&message),
             _ => false,
         };
-        if ends_a_shown_message {
-            keep.insert(index);
-        }
+        keep[index] |= ends_a_shown_message;
     }
     keep
 }

@@ -14,12 +14,13 @@ use std::collections::BTreeSet;
 use sim::{EventId, Trace};
 
 use super::causes::{Causes, StateChanges};
+use super::excerpt::Excerpt;
 use super::fold::{self, RowFolder};
 use super::novelty::Novelty;
 use super::page::{Drawing, Page};
 use super::repeats::Repeats;
 use super::rows::{self, Row};
-use super::selection::{self, Selection};
+use super::selection::{self, MergedFaults, Selection};
 use super::view::{Focus, Needs, Outline, View};
 use super::{dense, idle, log_upkeep, writes};
 
@@ -27,7 +28,7 @@ use super::{dense, idle, log_upkeep, writes};
 pub const WHOLE_ROWS: usize = 40;
 
 /// A run with more events than this is never shown whole.
-const MAX_WHOLE_EVENTS: u32 = 2_000;
+pub const MAX_WHOLE_EVENTS: u32 = 2_000;
 
 /// Each size is shorter than the one before by one line, plus its height divided by this.
 const SIZE_STEP_DIVISOR: usize = 12;
@@ -42,6 +43,28 @@ pub fn drawings(trace: &Trace, outline: &Outline) -> Vec<Drawing> {
     if trace.events.is_empty() {
         return vec![Drawing::default()];
     }
+    let pinned = outline.needs.iter().flat_map(|needs| &needs.events);
+    let needed = pinned.chain(outline.view.because.iter().rev()).copied();
+    let Some(excerpt) = Excerpt::of(trace, outline.view.focus, needed) else { return sizes_of(trace, outline, None) };
+    let moved = |event: &EventId| excerpt.moved(*event);
+    let view = View {
+        focus: outline.view.focus.as_ref().and_then(moved),
+        because: outline.view.because.iter().filter_map(moved).collect(),
+        ..outline.view.clone()
+    };
+    let needs = outline
+        .needs
+        .as_ref()
+        .map(|needs| Needs { events: needs.events.iter().filter_map(moved).collect(), lanes: needs.lanes.clone() });
+    let mut sizes = sizes_of(&excerpt.trace, &Outline { view, needs, ..*outline }, Some(&excerpt));
+    for size in &mut sizes {
+        size.events = size.events.iter().filter_map(|event| excerpt.original(*event)).collect();
+    }
+    sizes
+}
+
+/// The sizes of a whole run, or of the trace of an `excerpt`.
+fn sizes_of(trace: &Trace, outline: &Outline, excerpt: Option<&Excerpt>) -> Vec<Drawing> {
     let annotated = writes::with_disk_remarks(trace, &outline.view);
     let moved = |event: EventId| annotated.as_ref().map_or(event, |copy| copy.moved(event));
     let (drawn, view) = annotated.as_ref().map_or((trace, &outline.view), |copy| (&copy.trace, &copy.view));
@@ -50,10 +73,16 @@ pub fn drawings(trace: &Trace, outline: &Outline) -> Vec<Drawing> {
         lanes: needs.lanes.clone(),
     });
     needs.events.extend(annotated.iter().flat_map(|copy| &copy.of_lost_disks));
+    let notice = excerpt.and_then(|excerpt| excerpt.notice).map(moved);
+    needs.events.extend(notice);
+    let left_out = excerpt.map_or(0, |excerpt| excerpt.left_out - excerpt.later_notices());
     let hidden: BTreeSet<EventId> = hidden_events(trace, outline).into_iter().map(moved).collect();
-    let abridged = Abridgement { hidden: &hidden - &needs.events, run: trace, moved: &moved };
-    let is_short =
-        |rows: usize| rows <= WHOLE_ROWS || super::rows_up_to(trace, last_event(trace, &outline.view)) <= WHOLE_ROWS;
+    let faults = &excerpt.map_or_else(|| trace.merged_fault_events(), |excerpt| excerpt.merged_faults.clone());
+    let abridged = Abridgement { hidden: &hidden - &needs.events, faults, moved: &moved, notice, left_out };
+    let is_short = |rows: usize| {
+        rows <= WHOLE_ROWS
+            || super::rows_with_faults_up_to(trace, faults, last_event(trace, &outline.view)) <= WHOLE_ROWS
+    };
     let mut sizes =
         outline.needs.as_ref().and_then(|_| whole(drawn, view, &needs, &abridged, is_short)).unwrap_or_else(|| {
             let nodes = trace.inspection.nodes;
@@ -72,16 +101,26 @@ pub fn drawings(trace: &Trace, outline: &Outline) -> Vec<Drawing> {
 struct Abridgement<'a> {
     /// The events of the drawn trace that get no row.
     hidden: BTreeSet<EventId>,
-    /// The trace without remarks, which has the faults.
-    run: &'a Trace,
-    /// Where an event of `run` is in the drawn trace.
+    /// The faults that share a row, by their events in the trace without remarks.
+    faults: &'a MergedFaults,
+    /// Where such an event is in the drawn trace.
     moved: &'a dyn Fn(EventId) -> EventId,
+    /// The event of the drawn trace that says that earlier events of a huge run are left out.
+    notice: Option<EventId>,
+    /// How many events a huge run has beyond those of the drawn trace.
+    left_out: usize,
 }
 
 impl Abridgement<'_> {
     fn apply<'a>(&self, mut shown: Selection<'a>) -> Selection<'a> {
         shown.events.retain(|(id, _)| !self.hidden.contains(id));
-        shown.with_faults_of(self.run, self.moved)
+        shown.with_faults(self.faults, self.moved)
+    }
+
+    /// The events that are in no series of repetitions. Where some are left out, the rest would give a wrong period.
+    fn never_repeating(&self) -> BTreeSet<EventId> {
+        let before_the_notice = (0..self.notice.map_or(0, |notice| notice.0)).map(EventId);
+        self.hidden.iter().copied().chain(before_the_notice).collect()
     }
 }
 
@@ -148,14 +187,14 @@ fn folded(
             causes.iter().flat_map(|causes| causes.novel(min_novelty)).filter(|event| Some(*event) < view.focus);
         view.because.iter().chain(pinned).copied().chain(novel).collect()
     };
-    let repeats = missed_deadline
-        .map(|focus| Repeats::of(trace, focus, &needed_or_novel_events(Novelty::FirstOfAKind), &abridged.hidden))
-        .unwrap_or_default();
+    let repeats = missed_deadline.map_or_else(Repeats::default, |focus| {
+        Repeats::of(trace, focus, &needed_or_novel_events(Novelty::FirstOfAKind), &abridged.never_repeating())
+    });
     let shown = match missed_deadline {
         Some(focus) => Selection::without(trace, focus, &repeats.events),
         None => Selection::of(trace, view.focus, &needed_or_novel_events(Novelty::TurningPoint)),
     };
-    let shown = abridged.apply(shown.with_lanes(trace, lanes));
+    let shown = abridged.apply(shown.with_lanes(trace, lanes)).of_a_run_with_more(abridged.left_out);
     // The bug is most often in the handler of the message that led to either end of the story.
     let arrivals = roots.iter().filter_map(|event| selection::handled_arrival(trace, *event));
     let view = &View { because: arrivals.chain(view.because.iter().copied()).collect(), ..view.clone() };

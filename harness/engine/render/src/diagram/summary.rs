@@ -4,6 +4,7 @@
 //!
 //! The term *silence* is defined in `diagram/mod.rs`.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -88,12 +89,14 @@ pub(super) fn summary_row(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> R
     let first = &rows[0];
     let last = rows.last().expect("a run has rows");
     let at_us = TimeSpan { start: first.at_us.start, end: last.at_us.end };
-    let kinds: BTreeSet<&RowKey> = keys.iter().filter(|key| **key != RowKey::Silence).collect();
+    let mut kinds = keys.iter().filter(|key| !matches!(key, RowKey::Silence));
+    let first_kind = kinds.next();
+    let only_kind = first_kind.filter(|first| kinds.all(|kind| kind == *first));
     let times = || item_count(&rows.iter().collect::<Vec<_>>());
     let is_in_flight = |row: &Row| matches!(row.kind, RowKind::Message { part: MessagePart::Departure, .. });
     let mut claims = vec![Claim::Lost(lost_messages(shown, rows))];
-    let kind = match kinds.into_iter().collect::<Vec<_>>()[..] {
-        [RowKey::Message { from, to, word, lost: false }]
+    let kind = match only_kind {
+        Some(RowKey::Message { from, to, word, lost: false })
             if from.len() == 1 && to.len() == 1 && !rows.iter().any(is_in_flight) =>
         {
             claims.push(Claim::Arrived(rows.iter().flat_map(|row| row.messages.iter().copied()).collect()));
@@ -104,14 +107,14 @@ pub(super) fn summary_row(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> R
                 part: MessagePart::Whole,
             }
         }
-        [RowKey::Mark { lanes, text }] => {
+        Some(RowKey::Mark { lanes, text }) => {
             let drawn = rows.iter().find_map(|row| {
                 if let RowKind::Mark { mark, tone, .. } = row.kind { Some((mark, tone)) } else { None }
             });
             let (mark, tone) = drawn.expect("all rows that are no silence are marks");
             RowKind::Mark { lanes: lanes.clone(), mark, text: format!("{text} ×{}", times()), tone }
         }
-        [] => RowKind::Silence { duration_us: at_us.end - at_us.start },
+        None if first_kind.is_none() => RowKind::Silence { duration_us: at_us.end - at_us.start },
         _ => RowKind::Folded { text: summary_text(shown, rows, keys) },
     };
     Row {
@@ -142,9 +145,10 @@ fn lost_messages<'a>(shown: &Selection, rows: impl IntoIterator<Item = &'a Row>)
 
 /// The label of these messages, if it is short, and they differ at most in the nodes that they name: `add n4/n5`.
 fn common_label<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Option<String> {
-    let labels: BTreeSet<&str> = rows.into_iter().filter(|row| row.events > 0).map(row_text).collect();
+    let if_short = |row| Some(row_text(row)).filter(|label| label.len() <= MAX_TEXT_WIDTH);
+    let labels: BTreeSet<&str> = rows.into_iter().filter(|row| row.events > 0).map(if_short).collect::<Option<_>>()?;
     let first = pattern(labels.first()?);
-    let are_alike = labels.iter().all(|label| label.len() <= MAX_TEXT_WIDTH && pattern(label) == first);
+    let are_alike = labels.iter().all(|label| pattern(label) == first);
     are_alike.then(|| merge_numbers(&Vec::from_iter(labels))).filter(|merged| !merged.contains('…'))
 }
 
@@ -159,7 +163,7 @@ fn item_count(rows: &[&Row]) -> usize {
 /// "append ×48 from n1 (2 lost); ok ×46; 3 more of other kinds": the commonest kinds, each once, and timers last.
 /// Notes that differ only in their numbers are of one kind.
 fn summary_text(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> String {
-    let mut groups: BTreeMap<(bool, String), Group> = BTreeMap::new();
+    let mut groups: BTreeMap<(bool, Cow<str>), Group> = BTreeMap::new();
     for (first, (row, key)) in rows.iter().zip(keys).enumerate() {
         let (word, lanes) = match key {
             RowKey::Silence => continue,
@@ -170,7 +174,7 @@ fn summary_text(shown: &Selection, rows: &[Row], keys: &[RowKey]) -> String {
         // A message to oneself is drawn as a mark, but is of one kind with those to others.
         let is_message = !row.messages.is_empty();
         let new = || Group { word, is_message, first, lanes: BTreeSet::new(), rows: Vec::new() };
-        let kind = if is_message { word.clone() } else { pattern(word) };
+        let kind = if is_message { Cow::Borrowed(word.as_str()) } else { Cow::Owned(pattern(word)) };
         let group = groups.entry((is_message, kind)).or_insert_with(new);
         group.lanes.extend(lanes);
         group.rows.push(row);

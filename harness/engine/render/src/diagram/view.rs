@@ -34,7 +34,7 @@ impl View {
         View { focus: Some(focus), ..View::default() }
     }
 
-    /// The whole trace, however long.
+    /// The whole trace, with nothing folded.
     pub fn whole() -> Self {
         View { max_rows: usize::MAX, ..View::default() }
     }

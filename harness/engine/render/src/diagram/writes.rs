@@ -53,8 +53,8 @@ struct Node {
     disk: DiskTracker,
     /// The remarks since the last crash.
     remarks: Vec<usize>,
-    /// A remark's index for each write that is not synced.
-    unsynced: Vec<usize>,
+    /// For each write that is not synced, the index of its remark, if it has one.
+    unsynced: Vec<Option<usize>>,
 }
 
 /// A copy of a trace with remarks on disks.
@@ -93,21 +93,27 @@ pub(super) fn with_disk_remarks(trace: &Trace, view: &View) -> Option<Annotated>
     if !crashes || !trace.inspection.changes.iter().any(|change| matches!(change.what, Changed::Wrote(_))) {
         return None;
     }
-    let (remarks, mut crashes) = collect_remarks(changes());
+    // Putting a write into words takes long, and most remarks are not shown. So they are chosen first.
+    let (remarks, mut crashes) = collect_remarks(changes(), &BTreeSet::new());
     let explaining = view.focus.map(|focus| lost_disks::explaining_events(trace, focus)).unwrap_or_default();
     let mut chosen: BTreeSet<usize> = (0..remarks.len()).collect();
     if view.max_rows != usize::MAX {
-        let end = view.focus.map_or(trace.len(), |focus| focus.0);
+        let end = view.focus.map_or(trace.events.len() as u32, |focus| focus.0);
         crashes.drain(..crashes.len().saturating_sub(MAX_CRASHES));
         chosen.retain(|index| {
             remarks[*index].after.0 + BEFORE_THE_FOCUS >= end || explaining.contains(&remarks[*index].after)
         });
         chosen.extend(crashes.iter().flat_map(|crash| &crash.remarks));
     }
+    let (remarks, _) = collect_remarks(changes(), &chosen);
     Some(insert_remarks(trace, view, chosen.into_iter().map(|index| &remarks[index]), &crashes, &explaining))
 }
 
-fn collect_remarks<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark>, Vec<Crash>) {
+/// All remarks and crashes. Only the remarks with the `chosen` indices have their text.
+fn collect_remarks<'a>(
+    changes: impl Iterator<Item = &'a Change>,
+    chosen: &BTreeSet<usize>,
+) -> (Vec<Remark>, Vec<Crash>) {
     let is_of_a_disk = |change: &&Change| {
         matches!(change.what, Changed::Wrote(_) | Changed::Synced | Changed::Crashed { .. } | Changed::DiskLost)
     };
@@ -118,17 +124,20 @@ fn collect_remarks<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark
     for batch in changes.chunk_by(|one, other| (one.node, one.after) == (other.node, other.after)) {
         let node = nodes.entry(batch[0].node).or_default();
         let position = remarks.len();
+        let is_chosen = batch[0].after.is_some() && chosen.contains(&position);
         let mut operations = Vec::new();
         for change in batch {
-            let words = if let Changed::Wrote(write) = &change.what {
-                describe_change(write, &node.disk)
-            } else {
-                String::new()
+            let words = match &change.what {
+                Changed::Wrote(write) if is_chosen && (operations.len() < MAX_NAMED || write.name() == REPLACED) => {
+                    describe_change(write, &node.disk)
+                }
+                _ => String::new(),
             };
             node.disk.apply(&change.what);
             match (&change.what, change.after) {
-                // A first boot is not shown in a diagram.
-                (_, None) => {}
+                // A first boot is not shown in a diagram, nor is what an excerpt leaves out.
+                (Changed::Wrote(_), None) => node.unsynced.push(None),
+                (_, None) => node.unsynced.clear(),
                 (Changed::Crashed { lost, .. }, Some(event)) => crashes.push(node.crash(event, *lost, &mut remarks)),
                 (Changed::DiskLost, _) => {
                     let crash = crashes.last_mut().expect("a disk is lost in a crash");
@@ -136,15 +145,16 @@ fn collect_remarks<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark
                     crash.remarks.iter().for_each(|index| remarks[*index].is_lost = true);
                 }
                 (Changed::Wrote(write), _) => {
-                    node.unsynced.push(position);
+                    node.unsynced.push(Some(position));
                     operations.push(Some((write.name(), words)));
                 }
-                _ => operations.extend((!std::mem::take(&mut node.unsynced).is_empty()).then_some(None)),
+                _ => operations.extend(std::mem::take(&mut node.unsynced).iter().any(Option::is_some).then_some(None)),
             }
         }
         if let (Some(after), false) = (batch[0].after, operations.is_empty()) {
             node.remarks.push(position);
-            remarks.push(Remark { after, node: batch[0].node, text: describe_writes(&operations), is_lost: false });
+            let text = if is_chosen { describe_writes(&operations) } else { String::new() };
+            remarks.push(Remark { after, node: batch[0].node, text, is_lost: false });
         }
     }
     (remarks, crashes)
@@ -152,7 +162,7 @@ fn collect_remarks<'a>(changes: impl Iterator<Item = &'a Change>) -> (Vec<Remark
 
 impl Node {
     fn crash(&mut self, event: EventId, lost: usize, remarks: &mut [Remark]) -> Crash {
-        let lost = &self.unsynced[self.unsynced.len().saturating_sub(lost)..];
+        let lost = Vec::from_iter(self.unsynced.drain(self.unsynced.len().saturating_sub(lost)..).flatten());
         lost.iter().for_each(|index| remarks[*index].is_lost = true);
         let remarks = self.remarks.iter().rev().take(BEFORE_A_CRASH).chain(lost.last()).copied().collect();
         self.remarks.clear();
@@ -320,7 +330,8 @@ mod tests {
         let change =
             |(event, write)| Change { after: Some(EventId(event)), node: NodeId::new(0), what: Changed::Wrote(write) };
         let changes: Vec<Change> = (0..).zip(writes).map(change).collect();
-        collect_remarks(changes.iter()).0.into_iter().map(|remark| remark.text.replace("; no sync yet", "")).collect()
+        let (remarks, _) = collect_remarks(changes.iter(), &(0..changes.len()).collect());
+        remarks.into_iter().map(|remark| remark.text.replace("; no sync yet", "")).collect()
     }
 
     #[test]

@@ -21,6 +21,7 @@ use serde::Serialize;
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, Life, MessageId, Tone, Trace};
 
+use crate::canvas::is_printable_ascii;
 use crate::run::{IndexedTrace, numbered};
 
 #[derive(Serialize, Default)]
@@ -80,6 +81,9 @@ fn line<'a>(run: &IndexedTrace<'a>, id: EventId, event: &'a Event) -> Line<'a> {
 
 /// The text without any character that a reader may treat as a line break.
 pub(crate) fn one_line(text: &str) -> String {
+    if is_printable_ascii(text) {
+        return text.trim_ascii().to_owned();
+    }
     let breaks = |c: char| c.is_control() || matches!(c, '\u{2028}' | '\u{2029}');
     text.trim().chars().map(|c| if breaks(c) { ' ' } else { c }).collect()
 }

@@ -12,9 +12,23 @@ mod clocks;
 mod lines;
 mod shiviz;
 
+use sim::Trace;
+
+use crate::run::text_of;
+
 pub use chrome::chrome_trace;
 pub(crate) use chrome::{Outage, outages};
 pub use clocks::{Clock, clocks};
 pub use lines::json_lines;
 pub(crate) use lines::one_line;
 pub use shiviz::shiviz;
+
+/// The most events, and the most bytes in all their texts, of a run that is exported.
+const MAX_EVENTS: usize = 100_000;
+const MAX_BYTES: usize = 8_000_000;
+
+/// Whether the three formats of a run can be made in a few seconds, and within the memory of a check.
+pub fn is_small_enough(trace: &Trace) -> bool {
+    trace.events.len() <= MAX_EVENTS
+        && trace.events.iter().map(|event| text_of(&event.kind).len()).sum::<usize>() <= MAX_BYTES
+}

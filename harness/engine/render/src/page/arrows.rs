@@ -9,9 +9,13 @@ use sim::{EventId, Kind, MessageId};
 use super::labels::{Label, OccupiedAreas};
 use super::layout::{Layout, ShownEvent};
 use super::route::{End, Route};
+use crate::canvas::clipped;
 use crate::diagram::selection::{handled_arrival, message_of};
 use crate::export::one_line;
-use crate::run::{IndexedTrace, numbered};
+use crate::run::{ByMessage, IndexedTrace, MAX_TEXT_BYTES, numbered};
+
+/// The most messages that count as decisive. Finding one may take a search through the whole run.
+const MAX_DECISIVE: usize = 50;
 
 /// A message from its sending to one of its ends.
 pub(super) struct Arrow {
@@ -32,12 +36,20 @@ pub(super) fn arrows(
     key_events: &[EventId],
     occupied: &mut OccupiedAreas,
 ) -> BTreeMap<EventId, Vec<Arrow>> {
-    let ends = ends(run);
-    let decisive: BTreeSet<MessageId> = key_events.iter().filter_map(|event| decisive(run, *event)).collect();
+    let ends = ends(run, shown);
+    let decisive: BTreeSet<MessageId> =
+        key_events.iter().take(MAX_DECISIVE).filter_map(|event| decisive(run, *event)).collect();
     let mut arrows: BTreeMap<EventId, Vec<Arrow>> = BTreeMap::new();
     for one in shown {
         let Kind::Send { message, to, label } = &one.event.kind else { continue };
-        for (nth, end) in ends.get(message).map_or(&[End::Never][..], Vec::as_slice).iter().enumerate() {
+        let label = clipped(label, MAX_TEXT_BYTES);
+        for (nth, end) in ends
+            .get(*message)
+            .filter(|ends| !ends.is_empty())
+            .map_or(&[End::Never][..], Vec::as_slice)
+            .iter()
+            .enumerate()
+        {
             let ending = end.event().map(|id| &run.trace.events[id.0 as usize]);
             let again = if nth == 0 { "" } else { " again" };
             // A message does not always arrive at the lane that it was sent to.
@@ -73,14 +85,22 @@ fn decisive(run: &IndexedTrace, id: EventId) -> Option<MessageId> {
         .or_else(missed)
 }
 
-/// How each message ended; one that arrived more than once has as many ends.
-fn ends(run: &IndexedTrace) -> BTreeMap<MessageId, Vec<End>> {
-    let mut ends: BTreeMap<MessageId, Vec<End>> = BTreeMap::new();
+/// How each message ended whose sending is shown; one that arrived more than once has as many ends.
+fn ends(run: &IndexedTrace, shown: &[ShownEvent]) -> ByMessage<Vec<End>> {
+    let mut ends = ByMessage::default();
+    for one in shown {
+        if let Kind::Send { message, .. } = one.event.kind {
+            ends.insert(message, Vec::new());
+        }
+    }
     for (id, event) in numbered(run.trace) {
-        match &event.kind {
-            Kind::Receive { message } => ends.entry(*message).or_default().push(End::Arrived(id)),
-            Kind::Lost { message, .. } => ends.entry(*message).or_default().push(End::Lost(id)),
-            _ => {}
+        let (message, end) = match event.kind {
+            Kind::Receive { message } => (message, End::Arrived(id)),
+            Kind::Lost { message, .. } => (message, End::Lost(id)),
+            _ => continue,
+        };
+        if let Some(ends) = ends.get_mut(message) {
+            ends.push(end);
         }
     }
     ends

@@ -19,10 +19,10 @@ use super::labels::{OccupiedAreas, least_crossed_x};
 use super::layout::{GUTTER, LINE, Layout, ShownEvent, chars, px};
 use super::route::{End, Route};
 use super::strip::Strip;
-use crate::canvas::truncate;
+use crate::canvas::{clipped, truncate};
 use crate::explain::ms_of_us;
 use crate::export::{Outage, one_line, outages};
-use crate::run::IndexedTrace;
+use crate::run::{IndexedTrace, MAX_TEXT_BYTES};
 
 /// The maximum length of a text in a title.
 const MAX_TITLE_CHARS: usize = 240;
@@ -286,7 +286,7 @@ impl Drawing<'_> {
         self.open_group(one, &[], tone, &self.title(one));
         let left = GUTTER;
         let right = self.layout.width - 12;
-        let words = truncate(&one_line(text), chars(right - left - 40));
+        let words = truncate(&one_line(&clipped(text, MAX_TEXT_BYTES)), chars(right - left - 40));
         let x = least_crossed_x(&self.lines, (left + 36, right), y, px(&words));
         let before = x - 6;
         let after = x + px(&words) + 6;
@@ -355,7 +355,7 @@ impl Drawing<'_> {
         if matches!(one.event.kind, Kind::Receive { .. }) {
             let _ = write!(self.out, "<path class=\"u\" d=\"M{} {}L{x} {y}\"/>", x + 40, y - 10);
             arrow_head(&mut self.out, (x + 40, y - 10), (x, y));
-            let label = truncate(&one_line(label), chars(self.layout.pitch - 52).max(4));
+            let label = truncate(&one_line(&clipped(label, MAX_TEXT_BYTES)), chars(self.layout.pitch - 52).max(4));
             if self.occupied.take(Strip::text(x + 44, y - 10, px(&label))) {
                 let _ = write!(self.out, "<text x=\"{}\" y=\"{}\">{}</text>", x + 44, y - 6, escape(&label));
             }

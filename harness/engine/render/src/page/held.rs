@@ -4,6 +4,7 @@
 //! number, stored as a list of edits. A node's *lane* is its index in the trace. Its memory is recorded only if the run
 //! was *inspected*.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use serde::Serialize;
@@ -13,8 +14,18 @@ use sim::{EventId, Kind, Lane, Life, Trace};
 
 use super::track::Track;
 use crate::disks::{self, DiskTracker};
-use crate::explain::{thousands, type_name};
+use crate::explain::{plural, thousands, type_name};
 use crate::run::numbered;
+
+/// How many bytes the lists of a node's disk may have at all its changes together, and those of its timers. Each is
+/// written anew at every change. A list that takes more than its share is left out, and a line says so.
+const MAX_LISTED_BYTES: usize = 12_000_000;
+
+/// No share is larger than this, so that a page has room for all nodes.
+const MAX_BYTES_PER_LIST: usize = 150_000;
+
+/// A line counts as at least this many bytes, because short ones take time too.
+const MIN_LINE_BYTES: usize = 30;
 
 /// The tracks of a node. A list has a line for each item, and tabs between the fields of one.
 #[derive(Default, Serialize)]
@@ -65,7 +76,11 @@ impl NodeTracks {
         let changes: Vec<&Change> = trace.inspection.changes.iter().filter(is_own).collect();
         let mut disk = DiskTracker::default();
         let mut timers = BTreeMap::new();
-        for changes_at_event in changes.chunk_by(|one, other| window.event_of(one) == window.event_of(other)) {
+        let by_event: Vec<_> = changes.chunk_by(|one, other| window.event_of(one) == window.event_of(other)).collect();
+        let max_disk_bytes = share_of_bytes(&by_event, |it| matches!(it, Changed::Wrote(_) | Changed::Synced));
+        let max_timer_bytes =
+            share_of_bytes(&by_event, |it| matches!(it, Changed::TimerSet { .. } | Changed::TimerEnded(_)));
+        for changes_at_event in by_event {
             let event = window.event_of(changes_at_event[0]);
             let mut memory = None;
             let mut disk_changed = false;
@@ -84,10 +99,10 @@ impl NodeTracks {
                 tracks.remark.set(event, &remark);
             }
             if disk_changed {
-                tracks.disk.set(event, &disk_lines(&disk));
+                tracks.disk.set(event, &disk_lines(&disk, max_disk_bytes));
             }
             if timers_changed {
-                tracks.timers.set(event, &timer_lines(&timers));
+                tracks.timers.set(event, &timer_lines(&timers, max_timer_bytes));
             }
         }
         tracks
@@ -120,6 +135,12 @@ impl NodeTracks {
     }
 }
 
+/// How long a list may be that is written at each event with such a change.
+fn share_of_bytes(by_event: &[&[&Change]], is_of_the_list: fn(&Changed) -> bool) -> usize {
+    let events = by_event.iter().filter(|changes| changes.iter().any(|change| is_of_the_list(&change.what))).count();
+    (MAX_LISTED_BYTES / events.max(1)).min(MAX_BYTES_PER_LIST)
+}
+
 fn memory_and_remark(memory: &Memory) -> (&str, String) {
     match memory {
         Memory::Whole(text) => (text, String::new()),
@@ -144,29 +165,51 @@ fn apply_to_timers<'a>(timers: &mut Timers<'a>, change: &'a Changed) -> bool {
     true
 }
 
-fn timer_lines(timers: &Timers) -> String {
-    let mut out = String::new();
-    timers.iter().for_each(|(id, (due_us, words))| line(&mut out, [&id.to_string(), &due_us.to_string(), words]));
-    out
+fn timer_lines(timers: &Timers, max_bytes: usize) -> String {
+    let all =
+        timers.iter().map(|(id, (due_us, words))| [id.to_string().into(), due_us.to_string().into(), (*words).into()]);
+    lines_within(all, timers.len(), max_bytes).unwrap_or_else(|| {
+        let (id, (due_us, words)) = timers.last_key_value().expect("no timers take no room");
+        let words = format!("{}, too many to list; the newest is {words}", plural(timers.len() as u64, "timer"));
+        let mut out = String::new();
+        line(&mut out, [&id.to_string(), &due_us.to_string(), &words]);
+        out
+    })
 }
 
-fn disk_lines(DiskTracker { disk, lost, .. }: &DiskTracker) -> String {
-    let mut out = String::new();
-    for (name, bytes) in disk.durable().named_values() {
-        line(&mut out, ["value", name, disks::value_text(bytes)]);
+fn disk_lines(DiskTracker { disk, lost, .. }: &DiskTracker, max_bytes: usize) -> String {
+    let durable = disk.durable();
+    let values = durable.named_values().map(|(name, bytes)| ["value", name, disks::value_text(bytes)]);
+    let records = durable.log_names().flat_map(|log| {
+        let fields = move |bytes| ["record", log, disks::value_text(bytes)];
+        durable.records(log).iter().map(move |record| record.as_deref().map_or(["torn", log, ""], fields))
+    });
+    let writes = [("unsynced", disk.unsynced_writes()), ("lost", lost)].into_iter().flat_map(|(what, writes)| {
+        writes.iter().map(move |write| [what.into(), write.name().into(), disks::describe_write(write).into()])
+    });
+    let all = values.chain(records).map(|[what, name, text]| [what.into(), name.into(), text.into()]).chain(writes);
+    let logs = durable.log_names().take(max_bytes / MIN_LINE_BYTES);
+    let min_lines = logs.map(|log| durable.records(log).len()).sum::<usize>() + disk.unsynced() + lost.len();
+    lines_within(all, min_lines, max_bytes).unwrap_or_else(|| "value\t…\ttoo much to list, synced or not\n".to_owned())
+}
+
+/// A line for each of at least `min_lines` items; `None` if they take more than `max_bytes`.
+fn lines_within<'a>(
+    items: impl Iterator<Item = [Cow<'a, str>; 3]>,
+    min_lines: usize,
+    max_bytes: usize,
+) -> Option<String> {
+    if min_lines > max_bytes / MIN_LINE_BYTES {
+        return None;
     }
-    for log in disk.durable().log_names() {
-        for record in disk.durable().records(log) {
-            line(
-                &mut out,
-                record.as_ref().map_or(["torn", log, ""], |bytes| ["record", log, disks::value_text(bytes)]),
-            );
+    let mut out = String::new();
+    for (earlier, [first, second, third]) in items.enumerate() {
+        line(&mut out, [&first, &second, &third]);
+        if out.len().max(earlier * MIN_LINE_BYTES) > max_bytes {
+            return None;
         }
     }
-    for (what, writes) in [("unsynced", disk.unsynced_writes()), ("lost", lost)] {
-        writes.iter().for_each(|write| line(&mut out, [what, write.name(), &disks::describe_write(write)]));
-    }
-    out
+    Some(out)
 }
 
 fn line(out: &mut String, fields: [&str; 3]) {

@@ -2,8 +2,14 @@
 
 /// Text as it is written in HTML, in an element or between quotes. What a learner's code says stays text, whatever it says.
 pub(super) fn escape(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for c in text.chars() {
+    // Most texts need no escaping. The crate is not optimised, so this loop is much quicker than the one below.
+    let mut rest = text.as_bytes();
+    while let [b' ' | b'!' | b'#'..=b'%' | b'('..=b';' | b'=' | b'?'..=b'~', later @ ..] = rest {
+        rest = later;
+    }
+    let (plain, rest) = text.split_at(text.len() - rest.len());
+    let mut escaped = plain.to_owned();
+    for c in rest.chars() {
         match c {
             '&' => escaped.push_str("&amp;"),
             '<' => escaped.push_str("&lt;"),

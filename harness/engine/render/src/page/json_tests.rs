@@ -68,7 +68,7 @@ fn a_part_of_a_run_begins_with_the_states_and_the_messages_in_flight_at_that_tim
     let trace = inspect::during(voting);
     let whole = parsed(&run_json(&trace));
     let last = trace.len() - 1;
-    let part = parsed(&part_json(&trace, last..last + 1));
+    let part = parsed(&part_json(&trace, last..last + 1).json);
     for (event, track) in
         [last - 1, last].into_iter().flat_map(|event| ["life", "memory", "disk"].map(|track| (event, track)))
     {

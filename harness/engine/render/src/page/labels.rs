@@ -5,8 +5,6 @@
 //!
 //! The term *decisive* is defined in `page/mod.rs`.
 
-use std::collections::BTreeMap;
-
 use super::layout::{GUTTER, Layout, chars, px};
 use super::route::Route;
 use super::strip::{HALF_TEXT, Strip};
@@ -23,6 +21,10 @@ const GAP: i32 = 10;
 const MAX_LINES: usize = 3;
 /// The distance between these lines.
 const LINE_HEIGHT: f64 = 2.0 * HALF_TEXT + 2.0;
+
+/// How many pairs of areas are compared in one drawing. Entering an area in a band counts as several.
+const MAX_COMPARISONS: usize = 6_000_000;
+const COMPARISONS_PER_ENTRY: usize = 10;
 
 /// A label that has found its place.
 pub(super) struct Label {
@@ -45,16 +47,19 @@ impl Label {
     }
 }
 
-/// The areas that are occupied.
+/// The areas that are occupied. In a flood, thousands of arrows cross each other, and every place has to be compared with
+/// all of them. So once the drawing is [crowded](MAX_COMPARISONS), no place counts as free.
 #[derive(Default)]
 pub(super) struct OccupiedAreas {
-    bands: BTreeMap<i32, Vec<Strip>>,
+    /// For each band from the top, the strips that touch it.
+    bands: Vec<Vec<Strip>>,
+    comparisons: usize,
 }
 
 impl OccupiedAreas {
     /// Takes a place if it is free.
     pub fn take(&mut self, place: Strip) -> bool {
-        let is_free = self.overlapping(place).next().is_none();
+        let is_free = !self.is_crowded() && self.overlaps(place, 1) == 0;
         if is_free {
             self.mark(place);
         }
@@ -63,18 +68,42 @@ impl OccupiedAreas {
 
     /// Takes a place, free or not.
     pub fn mark(&mut self, place: Strip) {
-        for band in place.bands() {
-            self.bands.entry(band).or_default().push(place);
+        if self.is_crowded() {
+            return;
+        }
+        let bands = place.bands();
+        self.comparisons += bands.len() * COMPARISONS_PER_ENTRY;
+        self.bands.resize_with(self.bands.len().max(bands.end), Vec::new);
+        for band in &mut self.bands[bands] {
+            band.push(place);
         }
     }
 
-    fn overlapping(&self, place: Strip) -> impl Iterator<Item = &Strip> {
-        self.bands.range(place.bands()).flat_map(|(_, strips)| strips).filter(move |other| other.overlaps(&place))
+    fn is_crowded(&self) -> bool {
+        self.comparisons > MAX_COMPARISONS
+    }
+
+    /// How often the place overlaps an occupied one in its bands, counted up to `max_overlaps`.
+    fn overlaps(&mut self, place: Strip, max_overlaps: usize) -> usize {
+        let mut overlaps = 0;
+        for band in place.bands().take_while(|band| *band < self.bands.len()) {
+            for other in &self.bands[band] {
+                self.comparisons += 1;
+                overlaps += usize::from(other.overlaps(&place));
+                if overlaps == max_overlaps || self.is_crowded() {
+                    return overlaps;
+                }
+            }
+        }
+        overlaps
     }
 
     /// Finds a free place beside an arrow, for as much of `text` as fits. A label that `is_decisive` may be as wide
     /// as the drawing, and gets the place with the least overlap.
     pub fn label(&mut self, route: &Route, text: &str, is_decisive: bool, layout: &Layout) -> Option<Label> {
+        if self.is_crowded() && !is_decisive {
+            return None;
+        }
         // A message that goes far has room for more than the gap beside its sender.
         let room = (route.to.0 - route.from.0).abs().clamp(layout.pitch, layout.pitch * 5 / 2);
         let whole = truncate(text, chars(room - 20).max(6));
@@ -90,7 +119,7 @@ impl OccupiedAreas {
             let labels = strips.into_iter().map(|strip| Label { strip, words: words.clone() });
             let label = labels
                 .chain(beside_the_ends(route, text, layout))
-                .min_by_key(|Label { strip, .. }| (!is_within_drawing(strip), self.overlapping(*strip).count()))?;
+                .min_by_key(|Label { strip, .. }| (!is_within_drawing(strip), self.overlaps(*strip, usize::MAX)))?;
             self.mark(label.strip);
             return Some(label);
         }

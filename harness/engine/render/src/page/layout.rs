@@ -9,10 +9,10 @@ use std::collections::BTreeMap;
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane};
 
-use crate::canvas::wrap;
+use crate::canvas::{clipped, wrap};
 use crate::explain::{ms_of_us, plural};
 use crate::export::one_line;
-use crate::run::IndexedTrace;
+use crate::run::{IndexedTrace, MAX_TEXT_BYTES};
 
 /// The room for the times at the left.
 pub(super) const GUTTER: i32 = 84;
@@ -101,7 +101,7 @@ impl Layout {
 
     /// The lines of a text at a lane.
     pub fn lines(&self, text: &str) -> Vec<String> {
-        wrap(&one_line(text), chars(self.pitch - 18).max(8), MAX_TEXT_LINES)
+        wrap(&one_line(&clipped(text, MAX_TEXT_BYTES)), chars(self.pitch - 18).max(8), MAX_TEXT_LINES)
     }
 
     fn assign_heights(&mut self, run: &IndexedTrace, shown: &[ShownEvent]) {

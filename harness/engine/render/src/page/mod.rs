@@ -38,9 +38,10 @@ use sim::{EventId, Kind, Lane, Tone, Trace};
 
 use self::html::escape;
 use self::layout::{Layout, ShownEvent};
-use crate::diagram::selection;
+use crate::diagram::excerpt::{Excerpt, is_huge};
+use crate::diagram::selection::Selection;
 use crate::explain::{ms_of_us, plural, thousands};
-use crate::run::{IndexedTrace, numbered};
+use crate::run::IndexedTrace;
 
 pub use self::json::run_json;
 
@@ -110,9 +111,10 @@ pub fn page(story: &Story) -> String {
 
 /// As [`page`]. If there is a [diagram of steps](crate::diagram::step_diagram), it comes before the run.
 pub fn page_with_steps(story: &Story, steps: Option<&Text>) -> String {
+    let run = DrawnRun::of(story);
     let mut max_events = MAX_WHOLE_EVENTS;
     loop {
-        let page = page_with_event_limit(story, steps, max_events);
+        let page = page_with_event_limit(story, steps, &run, max_events);
         if page.len() <= MAX_BYTES || max_events < 50 {
             return page;
         }
@@ -120,7 +122,58 @@ pub fn page_with_steps(story: &Story, steps: Option<&Text>) -> String {
     }
 }
 
-fn page_with_event_limit(story: &Story, steps: Option<&Text>, max_events: usize) -> String {
+/// What is the same in a page with any number of events.
+struct DrawnRun<'a> {
+    indexed: IndexedTrace<'a>,
+    /// The events that led to the focus.
+    in_past: BTreeSet<EventId>,
+    /// The view of those events, unless it would be that of the whole run.
+    past_view: Option<String>,
+}
+
+impl<'a> DrawnRun<'a> {
+    fn of(story: &Story<'a>) -> Self {
+        let indexed = IndexedTrace::of(story.trace);
+        let in_past = story.focus.map(|focus| causal_past(story, focus)).unwrap_or_default();
+        let past_is_all =
+            story.focus.is_none() || in_past.len() == story.trace.events.len() && in_past.len() <= MAX_PAST_EVENTS;
+        let past_view = (!past_is_all).then(|| {
+            let mut shown = select_events(story, &Vec::from_iter(in_past.iter().copied()), &in_past, MAX_PAST_EVENTS);
+            if is_huge(story.trace) {
+                count_all_events_in_gaps(&mut shown);
+            }
+            let mut view = String::new();
+            write_view(&mut view, &indexed, &shown, story, "past", false);
+            view
+        });
+        DrawnRun { indexed, in_past, past_view }
+    }
+}
+
+/// Lets each gap count all events in it. How many of them led to the focus is not known in a huge run.
+fn count_all_events_in_gaps(shown: &mut [ShownEvent]) {
+    let mut next = 0;
+    for one in shown {
+        if one.skipped > 0 {
+            one.skipped = (one.id.0 - next) as usize;
+        }
+        next = one.id.0 + 1;
+    }
+}
+
+/// The events that led to the focus. In a huge run, they are looked for in its excerpt.
+fn causal_past(story: &Story, focus: EventId) -> BTreeSet<EventId> {
+    let past_in = |trace: &Trace, focus, because: &[EventId]| {
+        Vec::from_iter(Selection::of(trace, focus, because).events.iter().map(|(id, _)| *id))
+    };
+    let Some(excerpt) = Excerpt::of(story.trace, Some(focus), story.because.iter().rev().copied()) else {
+        return BTreeSet::from_iter(past_in(story.trace, Some(focus), story.because));
+    };
+    let because: Vec<EventId> = story.because.iter().filter_map(|event| excerpt.moved(*event)).collect();
+    past_in(&excerpt.trace, excerpt.moved(focus), &because).into_iter().filter_map(|it| excerpt.original(it)).collect()
+}
+
+fn page_with_event_limit(story: &Story, steps: Option<&Text>, run: &DrawnRun, max_events: usize) -> String {
     let mut out = String::new();
     let title = escape(story.promise);
     let _ = write!(
@@ -151,7 +204,7 @@ fn page_with_event_limit(story: &Story, steps: Option<&Text>, max_events: usize)
     if let Some(steps) = steps {
         let _ = writeln!(out, "<h2>Step by step</h2>\n<pre class=\"drawn\">{}</pre>", styled(steps));
     }
-    write_run(&mut out, story, max_events);
+    write_run(&mut out, story, run, max_events);
     write_links(&mut out, story);
     out.push_str("</main>\n");
     if !story.trace.events.is_empty() {
@@ -212,16 +265,10 @@ fn write_schedule(out: &mut String, story: &Story) {
     out.push_str("</div>\n");
 }
 
-fn write_run(out: &mut String, story: &Story, max_events: usize) {
+fn write_run(out: &mut String, story: &Story, run: &DrawnRun, max_events: usize) {
     if story.trace.events.is_empty() {
         return;
     }
-    let run = IndexedTrace::of(story.trace);
-    let past = story.focus.map(|focus| selection::Selection::of(story.trace, Some(focus), story.because));
-    let past_is_all = past
-        .as_ref()
-        .is_none_or(|past| past.events.len() == story.trace.events.len() && past.events.len() <= MAX_PAST_EVENTS);
-    let in_past: BTreeSet<EventId> = past.iter().flat_map(|past| past.events.iter().map(|(id, _)| *id)).collect();
     let violation = story.focus.map(|focus| format!(" data-violation=\"{}\"", focus.0)).unwrap_or_default();
     let because: Vec<String> = story.because.iter().map(|event| event.0.to_string()).collect();
     let because = if because.is_empty() { String::new() } else { format!(" data-because=\"{}\"", because.join(" ")) };
@@ -229,21 +276,20 @@ fn write_run(out: &mut String, story: &Story, max_events: usize) {
         out,
         "<div class=\"views\" id=\"views\"{violation}{because}>\n<h2>What happened, in milliseconds of virtual time</h2>"
     );
-    if !past_is_all {
+    if let Some(past_view) = &run.past_view {
         out.push_str(
             "<input type=\"radio\" name=\"view\" id=\"past\" checked><input type=\"radio\" name=\"view\" id=\"whole\">\
              <input type=\"checkbox\" id=\"plain\"><label for=\"past\">What led there</label>\
              <label for=\"whole\">The whole run</label><label for=\"plain\">nothing faded</label>\n",
         );
-        let shown = select_events(story, &in_past, &in_past, MAX_PAST_EVENTS);
-        write_view(out, &run, &shown, story, "past", false);
+        out.push_str(past_view);
     }
-    let all: BTreeSet<EventId> = numbered(story.trace).map(|(id, _)| id).collect();
-    let shown = select_events(story, &all, &in_past, max_events);
-    write_view(out, &run, &shown, story, "whole", past_is_all);
+    let all: Vec<EventId> = (0..story.trace.events.len() as u32).map(EventId).collect();
+    let shown = select_events(story, &all, &run.in_past, max_events);
+    write_view(out, &run.indexed, &shown, story, "whole", run.past_view.is_none());
     out.push_str("</div>\n");
     write_inspector(out, story, max_events);
-    out.push_str(&legend(&run, story));
+    out.push_str(&legend(&run.indexed, story));
 }
 
 /// The slider, the place for what nodes hold, and the scripts that drive both.
@@ -264,11 +310,16 @@ fn write_inspector(out: &mut String, story: &Story, max_events: usize) {
         let [from, to] = [events.start, events.end - 1].map(|event| ms_of_us(story.trace.events[event as usize].at_us));
         let _ = writeln!(out, "<p class=\"soft\">The run is long: the slider goes from {from} to {to} ms of it.</p>");
     }
+    let part = json::part_json(story.trace, events);
+    if part.unlisted_messages > 0 {
+        let unlisted = plural(part.unlisted_messages as u64, "earlier message");
+        let _ = writeln!(out, "<p class=\"soft\">Not listed, but in flight all that time: {unlisted}.</p>");
+    }
     let _ = writeln!(
         out,
         "</div>\n<noscript><p class=\"soft\">With JavaScript, a slider goes through the run.</p></noscript>\n\
          <script type=\"application/json\" id=\"run\">{}</script>",
-        json::part_json(story.trace, events)
+        part.json
     );
 }
 
@@ -307,20 +358,21 @@ fn legend(run: &IndexedTrace, story: &Story) -> String {
 /// events that explain the focus.
 fn select_events<'a>(
     story: &Story<'a>,
-    events: &BTreeSet<EventId>,
+    events: &[EventId],
     in_past: &BTreeSet<EventId>,
     max_events: usize,
 ) -> Vec<ShownEvent<'a>> {
     let Story { trace, focus, because, .. } = *story;
-    let chosen: Vec<(EventId, _)> = numbered(trace).filter(|(id, _)| events.contains(id)).collect();
+    let because: BTreeSet<&EventId> = because.iter().rev().take(max_events).collect();
     let until = focus
-        .map_or(chosen.len(), |focus| chosen.partition_point(|(id, _)| *id <= focus) + max_events / 4)
-        .min(chosen.len());
+        .map_or(events.len(), |focus| events.partition_point(|id| *id <= focus) + max_events / 4)
+        .min(events.len());
     let from = until.saturating_sub(max_events);
     let mut shown = Vec::new();
     let mut skipped = 0;
     let mut notable_count = 0;
-    for (index, (id, event)) in chosen[..until].iter().enumerate() {
+    for (index, id) in events[..until].iter().enumerate() {
+        let event = &trace.events[id.0 as usize];
         let is_notable = match &event.kind {
             Kind::Life { .. } | Kind::World { .. } => true,
             Kind::Note { tone, .. } => *tone != Tone::Plain,
@@ -361,7 +413,7 @@ fn write_view(out: &mut String, run: &IndexedTrace, shown: &[ShownEvent], story:
             "<p class=\"soft\">Not in this view: {} of {}.{}</p>",
             thousands(left as u64),
             plural(all, "event"),
-            if id == "whole" { " The files below have them all." } else { "" }
+            if id == "whole" && !story.exports.is_empty() { " The files below have them all." } else { "" }
         );
     }
     out.push_str("</div>\n");

@@ -36,20 +36,23 @@ impl Strip {
     }
 
     pub fn overlaps(&self, other: &Strip) -> bool {
-        let left = self.left.max(other.left);
-        let right = self.right.min(other.right);
+        // This is called a million times for a page, and the crate is not optimised. So it calls neither `min` nor `max`.
+        let left = if self.left > other.left { self.left } else { other.left };
+        let right = if self.right < other.right { self.right } else { other.right };
         if left >= right {
             return false;
         }
         let distance_at_left = self.y_at(left) - other.y_at(left);
         let distance_at_right = self.y_at(right) - other.y_at(right);
-        distance_at_left.min(distance_at_right) < self.half + other.half
-            && distance_at_left.max(distance_at_right) > -self.half - other.half
+        let reach = self.half + other.half;
+        (distance_at_left < reach || distance_at_right < reach)
+            && (distance_at_left > -reach || distance_at_right > -reach)
     }
 
-    pub fn bands(&self) -> std::ops::RangeInclusive<i32> {
+    /// The bands that it touches. What lies above the drawing counts as in the first.
+    pub fn bands(&self) -> std::ops::Range<usize> {
         let top = self.y.min(self.y_at(self.right));
         let bottom = self.y.max(self.y_at(self.right));
-        ((top - self.half) / BAND).floor() as i32..=((bottom + self.half) / BAND).floor() as i32
+        ((top - self.half) / BAND) as usize..((bottom + self.half) / BAND) as usize + 1
     }
 }

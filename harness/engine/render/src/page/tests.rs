@@ -10,6 +10,7 @@ use sim::Life;
 
 use super::strip::Strip;
 use super::*;
+use crate::run::numbered;
 use crate::specimens::{cluster, random};
 
 /// A story about a run, in words that are easily found again.
@@ -265,7 +266,7 @@ fn a_time_that_goes_back_is_drawn_and_exported_all_the_same() {
 fn layout(trace: &Trace) -> (IndexedTrace<'_>, Layout) {
     let run = IndexedTrace::of(trace);
     let all: BTreeSet<EventId> = numbered(trace).map(|(id, _)| id).collect();
-    let shown = select_events(&story(trace, None), &all, &all, usize::MAX / 4);
+    let shown = select_events(&story(trace, None), &Vec::from_iter(all.iter().copied()), &all, usize::MAX / 4);
     let layout = Layout::of(&run, &lanes(&run, &shown, true), &shown);
     (run, layout)
 }
@@ -339,7 +340,7 @@ fn two_thousand_events_of_twenty_five_nodes_are_all_there() {
 #[test]
 fn a_page_that_would_be_too_large_begins_later_and_says_so() {
     let (trace, focus) = long(20_000, &"words ".repeat(60));
-    let page = page(&story(&trace, Some(focus)));
+    let page = page(&Story { exports: &[("JSON lines", "x.jsonl".to_owned())], ..story(&trace, Some(focus)) });
     assert!(page.len() < MAX_BYTES, "{} bytes", page.len());
     assert_well_formed(&page);
     let whole = between(&page, "view of-whole", "legend");
@@ -350,7 +351,7 @@ fn a_page_that_would_be_too_large_begins_later_and_says_so() {
 fn arrows_of(trace: &Trace, key_events: &[EventId]) -> Vec<arrows::Arrow> {
     let (run, layout) = layout(trace);
     let all: BTreeSet<EventId> = numbered(trace).map(|(id, _)| id).collect();
-    let shown = select_events(&story(trace, None), &all, &all, usize::MAX / 4);
+    let shown = select_events(&story(trace, None), &Vec::from_iter(all.iter().copied()), &all, usize::MAX / 4);
     arrows::arrows(&run, &layout, &shown, key_events, &mut labels::OccupiedAreas::default())
         .into_values()
         .flatten()

@@ -71,6 +71,11 @@ pub fn step_diagram(trace: &Trace, starts: &[EventId], focus: Option<EventId>, w
     StepDiagram { text, steps: steps.len() }
 }
 
+/// How many steps the [diagram](step_diagram) of this run has. Counting them is much quicker than drawing them.
+pub fn step_count(trace: &Trace, starts: &[EventId], focus: Option<EventId>) -> usize {
+    rows::steps(trace, starts, focus).len()
+}
+
 fn add_state(text: &mut Text, trace: &Trace, steps: &[Step], node: Lane, width: usize) {
     let Some(held) = held::of(trace, steps, node) else { return };
     let name = short_name(&trace.lanes[usize::from(node.0)]);

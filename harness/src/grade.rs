@@ -37,7 +37,7 @@ use crate::exercise::{BoundPromise, CheckTask, Exercise};
 use crate::panics::{self, WorkerGone};
 use crate::remote;
 use crate::short_run::ShortRun;
-use crate::tell::{self, CheckReport, Medium};
+use crate::tell::{self, CheckReport, Interim, Medium};
 use crate::{audit, built, figure, memory, play, simulation};
 
 /// The stack size of the thread that runs the checks. It is fixed so that an endless recursion ends at the same depth
@@ -187,13 +187,9 @@ fn grade_check(
                 .for_each(|it| reporter.send(&Frame::Probed(it)));
             return CheckReport { result: CheckResult::new(check.name, CheckStatus::Holds, ""), note: None };
         }
-        let mut on_searched = |searched| {
-            if request.reports_coverage {
-                reporter.send_optional(&OptionalFrame::Searched(searched));
-            }
-        };
+        let mut on_interim = |interim| report_interim(reporter, request, interim);
         let mut run =
-            |task: &CheckTask| check.run_with_coverage(exercise, task, medium, &mut on_progress, &mut on_searched);
+            |task: &CheckTask| check.run_with_interims(exercise, task, medium, &mut on_progress, &mut on_interim);
         let reported = run(&request.task());
         request.kept.after(reported, exercise, &mut run, &mut |note| reporter.send(&Frame::Note(note)))
     });
@@ -242,6 +238,20 @@ fn grade_check(
     let millis = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
     reporter.send(&Frame::Finished(Box::new(CheckResult { millis, ..result.clone() })));
     (result, short)
+}
+
+/// Reports what is known before a check has its result, if the watcher has asked for it.
+fn report_interim(reporter: &Reporter, request: &Request, interim: Interim) {
+    match interim {
+        Interim::Searched(searched) if request.reports_coverage => {
+            reporter.send_optional(&OptionalFrame::Searched(searched));
+        }
+        Interim::Undrawn(result) if request.reports_verdict_first => {
+            reporter.forward_prints(&remote::take_prints());
+            reporter.send_optional(&OptionalFrame::Undrawn(result));
+        }
+        _ => {}
+    }
 }
 
 /// Runs `work` without the prints of the code under test.

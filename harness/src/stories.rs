@@ -16,7 +16,7 @@ use report::Text;
 const EXPORTS: [(&str, &str); 3] =
     [("jsonl", "JSON lines"), ("shiviz.log", "for ShiViz"), ("trace.json", "for Perfetto and chrome://tracing")];
 
-/// A run with more events gets only a page, without the states of its nodes. The rest could use up the check's memory.
+/// The page of a run with more events lacks the states of its nodes. Recording them could use up the check's memory.
 pub(crate) const MAX_EVENTS: usize = 100_000;
 
 /// The command that replays the token of an exercise.
@@ -59,7 +59,7 @@ impl Stories {
         let folder = self.folder.join(story.exercise);
         let path = |ending: &str| folder.join(format!("{check}.{ending}"));
         let page = path("html");
-        let is_exported = (1..=MAX_EVENTS).contains(&story.trace.events.len());
+        let is_exported = !story.trace.events.is_empty() && export::is_small_enough(story.trace);
         let exports: Vec<(&str, String)> =
             EXPORTS.iter().filter(|_| is_exported).map(|(ending, what)| (*what, format!("{check}.{ending}"))).collect();
         let mut files = vec![(page.clone(), page::page_with_steps(&Story { exports: &exports, ..*story }, steps))];

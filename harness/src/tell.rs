@@ -3,9 +3,11 @@
 //! The result follows the order in which a learner asks: what was promised, what happened instead, what it took, what
 //! it looked like, how to see it again, where it is explained.
 
+use std::collections::BTreeSet;
+
 use explore::{Failure, Finding, Token, Violation};
 use render::View;
-use render::diagram::{Drawing, Focus, Needs, Outline, WHOLE_ROWS, node_states, whole_diagram};
+use render::diagram::{Drawing, Focus, Needs, Outline, WHOLE_ROWS, node_states, replay_diagram};
 use render::explain::plural;
 use render::page::Story;
 use report::coverage::Searched;
@@ -93,43 +95,79 @@ pub struct CheckReport {
     pub note: Option<String>,
 }
 
+/// What is known of a check before it has its result.
+pub(crate) enum Interim {
+    /// A search has found no failure, and the check holds.
+    Searched(Searched),
+    /// The check has failed, and its story is drawn next.
+    Undrawn(Box<CheckResult>),
+}
+
 /// Turns a finding into a check's report.
 pub(crate) fn check_report(check: &str, context: &Context, check_run: CheckRun) -> CheckReport {
-    let plain = |status, message: String| CheckReport { result: CheckResult::new(check, status, message), note: None };
-    let CheckRun { finding, schedules, promise, also, .. } = check_run;
-    let check = promise.unwrap_or(check);
-    match finding {
-        Finding::Holds if also.is_empty() => plain(CheckStatus::Holds, String::new()),
-        Finding::Holds => plain(CheckStatus::Holds, format!("{}, and {also}", plural(schedules, "schedule"))),
-        Finding::NotImplemented(message) => plain(CheckStatus::NotImplemented, message),
-        Finding::NoEvidence(need) => plain(CheckStatus::Undecided, no_evidence(need)),
-        Finding::NotDeterministic(failure) => {
-            let message = NONDETERMINISM.to_owned();
-            with_story(plain(CheckStatus::Undecided, message).result, check, context, Violation::default(), failure)
-        }
+    let result = undrawn_result(check, context, &check_run);
+    match check_run.finding {
+        Finding::NotDeterministic(failure) => with_drawings(result, context, &Violation::default(), &failure),
         Finding::Panicked(message, mut failure) => {
-            let violation = Violation::new(
-                format!("your code panicked: {message}"),
-                "an answer or an error, never a panic",
-                format!("a panic: {message}"),
-            );
-            let violation = Violation { focus: panic_in(&mut failure.trace), ..violation };
-            with_story(
-                plain(CheckStatus::Panicked, violation.happened.clone()).result,
-                check,
-                context,
-                violation,
-                failure,
-            )
+            let violation = Violation { focus: panic_in(&mut failure.trace), ..panic_violation(&message) };
+            with_drawings(result, context, &violation, &failure)
         }
-        Finding::Broken(violation, failure) => with_story(
-            plain(CheckStatus::Violated, violation.happened.clone()).result,
-            check,
-            context,
-            violation,
-            failure,
-        ),
+        Finding::Broken(violation, failure) => with_drawings(result, context, &violation, &failure),
+        Finding::Holds | Finding::NotImplemented(_) | Finding::NoEvidence(_) => CheckReport { result, note: None },
     }
+}
+
+/// The result of a check with all that needs no drawing: its verdict, its words and its token.
+pub(crate) fn undrawn_result(check: &str, context: &Context, check_run: &CheckRun) -> CheckResult {
+    let CheckRun { finding, schedules, promise, also, .. } = check_run;
+    let plain = |status, message: &str| CheckResult::new(check, status, message);
+    let told = |result, violation: &Violation, failure: &Failure| {
+        let exercise = context.exercise.to_owned();
+        let token = Token { exercise, check: promise.unwrap_or(check).to_owned(), schedule: failure.schedule.clone() };
+        let example = Counterexample {
+            schedule: failure.entries.clone(),
+            entries_before: failure.entries_before,
+            ..in_words(context, violation)
+        };
+        CheckResult { replay: Some(token.to_string()), counterexample: Some(example), ..result }
+    };
+    match finding {
+        Finding::Holds if also.is_empty() => plain(CheckStatus::Holds, ""),
+        Finding::Holds => plain(CheckStatus::Holds, &format!("{}, and {also}", plural(*schedules, "schedule"))),
+        Finding::NotImplemented(message) => plain(CheckStatus::NotImplemented, message),
+        Finding::NoEvidence(need) => plain(CheckStatus::Undecided, &no_evidence(need)),
+        Finding::NotDeterministic(failure) => {
+            told(plain(CheckStatus::Undecided, NONDETERMINISM), &Violation::default(), failure)
+        }
+        Finding::Panicked(message, failure) => {
+            let violation = panic_violation(message);
+            told(plain(CheckStatus::Panicked, &violation.happened), &violation, failure)
+        }
+        Finding::Broken(violation, failure) => {
+            told(plain(CheckStatus::Violated, &violation.happened), violation, failure)
+        }
+    }
+}
+
+/// The parts of a story that a violation has in words.
+fn in_words(context: &Context, violation: &Violation) -> Counterexample {
+    let promise = context.medium.width.and(violation.promise).map(str::to_owned);
+    Counterexample {
+        happened: violation.happened.clone(),
+        expected: violation.expected.clone(),
+        actual: violation.actual.clone(),
+        lesson: format!("{}#{}", context.chapter, context.exercise),
+        screen: Screen { promise, ..Screen::default() },
+        ..Counterexample::default()
+    }
+}
+
+fn panic_violation(message: &str) -> Violation {
+    Violation::new(
+        format!("your code panicked: {message}"),
+        "an answer or an error, never a panic",
+        format!("a panic: {message}"),
+    )
 }
 
 /// The event that shows a panic. An async run records the panic, because other tasks go on after it. Any other run
@@ -159,18 +197,17 @@ pub(crate) fn is_missed_deadline(violation: &Violation) -> bool {
 /// The diagram of a violation. For a screen, shorter ones follow.
 fn diagrams(context: &Context, violation: &Violation, failure: &Failure, width: usize) -> Vec<Text> {
     if context.whole {
-        return vec![whole_diagram(&failure.trace, width, violation.focus)];
+        let mut needed = Vec::from_iter(needed_events(violation, failure));
+        needed.extend(earlier_events(violation, &failure.trace).into_iter().rev());
+        return vec![replay_diagram(&failure.trace, width, violation.focus, &needed)];
     }
     drawings(violation, failure, context.medium.width).into_iter().map(|drawing| drawing.text).collect()
 }
 
 /// The diagram of a violation, with what it shows. For a screen of this width, shorter ones follow.
 pub(crate) fn drawings(violation: &Violation, failure: &Failure, width: Option<usize>) -> Vec<Drawing> {
-    let Failure { entries: steps, trace, .. } = failure;
-    let last = violation.focus.unwrap_or(EventId(trace.len().saturating_sub(1)));
-    let mentioned = mentions::events_of_a_story(&violation.happened, steps, trace, last);
-    let mut events = fault_events::before(last, trace);
-    events.extend(mentioned.into_iter().filter_map(|(_, events)| events.first().copied()));
+    let trace = &failure.trace;
+    let events = needed_events(violation, failure);
     let is_brief = violation.remark.as_ref().is_some_and(|remark| remark.is_brief);
     let min_rows = MIN_ROWS + events.len();
     let max_rows = if is_brief { min_rows } else { WHOLE_ROWS };
@@ -190,6 +227,16 @@ pub(crate) fn drawings(violation: &Violation, failure: &Failure, width: Option<u
     render::diagram::drawings(trace, &outline)
 }
 
+/// The events that show the faults of a story, and those that its text mentions.
+fn needed_events(violation: &Violation, failure: &Failure) -> BTreeSet<EventId> {
+    let Failure { entries: steps, trace, .. } = failure;
+    let last = violation.focus.unwrap_or(EventId(trace.len().saturating_sub(1)));
+    let mentioned = mentions::events_of_a_story(&violation.happened, steps, trace, last);
+    let mut events = fault_events::before(last, trace);
+    events.extend(mentioned.into_iter().filter_map(|(_, events)| events.first().copied()));
+    events
+}
+
 /// The events that explain a violation. A request that waits for a paused node points at the event after it, and the
 /// run may end before that.
 fn earlier_events(violation: &Violation, trace: &Trace) -> Vec<EventId> {
@@ -207,34 +254,17 @@ fn screen(violation: &Violation, trace: &Trace, shorter_diagrams: Vec<Text>, wid
     }
 }
 
-fn with_story(
-    result: CheckResult,
-    check: &str,
-    context: &Context,
-    violation: Violation,
-    failure: Failure,
-) -> CheckReport {
+/// Adds the drawings and the page to an [undrawn result](undrawn_result).
+fn with_drawings(mut result: CheckResult, context: &Context, violation: &Violation, failure: &Failure) -> CheckReport {
+    let example = result.counterexample.as_mut().expect("a failure has a story");
     let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
-    let mut diagrams = diagrams(context, &violation, &failure, width);
-    let exercise = context.exercise.to_owned();
-    let check = check.to_owned();
-    let token = Token { exercise, check, schedule: failure.schedule };
-    let counterexample = Counterexample {
-        happened: violation.happened.clone(),
-        expected: violation.expected.clone(),
-        actual: violation.actual.clone(),
-        schedule: failure.entries,
-        entries_before: failure.entries_before,
-        diagram: diagrams.remove(0),
-        intervals: violation.intervals.as_ref().map(|intervals| intervals.drawn(width)),
-        lesson: format!("{}#{}", context.chapter, context.exercise),
-        screen: context
-            .medium
-            .width
-            .map_or_else(Screen::default, |width| screen(&violation, &failure.trace, diagrams, width)),
-    };
-    let result = CheckResult { replay: Some(token.to_string()), counterexample: Some(counterexample), ..result };
-    with_page(result, context, (&failure.trace, &violation), None)
+    let mut diagrams = diagrams(context, violation, failure, width);
+    example.diagram = diagrams.remove(0);
+    example.intervals = violation.intervals.as_ref().map(|intervals| intervals.drawn(width));
+    if context.medium.width.is_some() {
+        example.screen = screen(violation, &failure.trace, diagrams, width);
+    }
+    with_page(result, context, (&failure.trace, violation), None)
 }
 
 /// The result with the story of its short run in place of its own. Its verdict and its token stay.
@@ -242,15 +272,10 @@ pub(crate) fn with_short_story(result: CheckResult, context: &Context, short: &S
     let Breach { violation, trace, .. } = &short.breach;
     let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
     let counterexample = Counterexample {
-        happened: violation.happened.clone(),
-        expected: violation.expected.clone(),
-        actual: violation.actual.clone(),
-        schedule: Vec::new(),
-        entries_before: 0,
         diagram: short.diagram(width).text,
         intervals: violation.intervals.as_ref().map(|intervals| intervals.drawn(width)),
-        lesson: format!("{}#{}", context.chapter, context.exercise),
         screen: screen(violation, trace, Vec::new(), width),
+        ..in_words(context, violation)
     };
     let result = CheckResult { counterexample: Some(counterexample), page: None, ..result };
     with_page(result, context, (trace, violation), Some(&short.diagram(DRAWING_WIDTH).text))
@@ -378,6 +403,24 @@ mod tests {
         let drawn = diagram(&result_of(None, |failure| Finding::Panicked("oops".to_owned(), failure)));
         let last = drawn.lines().last().unwrap_or_default();
         assert!(last.contains("your code panics") && last.ends_with('◀'), "{drawn}");
+    }
+
+    #[test]
+    fn a_result_has_its_verdict_its_words_and_its_token_before_it_is_drawn() {
+        let violation = Violation::new("wrong", "this", "that").of_promise("another");
+        let mut trace = Trace::new(["n1"]);
+        trace.note(0, Lane(0), Tone::Bad, "answers");
+        let entries = vec!["n1 is asked".to_owned()];
+        let failure = Failure { schedule: RunId::Spelled(String::new()), entries, entries_before: 2, trace };
+        let medium = Medium { stories: None, width: Some(78) };
+        let context = Context { chapter: "ch01", exercise: "toy", whole: false, medium };
+        let check_run = CheckRun::of((Finding::Broken(violation, failure), 1));
+        let undrawn = undrawn_result("check", &context, &check_run);
+        let mut drawn = check_report("check", &context, check_run).result;
+        let example = drawn.counterexample.as_mut().expect("there is a story");
+        assert!(!std::mem::take(&mut example.diagram).is_empty());
+        example.screen = Screen { promise: example.screen.promise.take(), ..Screen::default() };
+        assert_eq!(undrawn, drawn);
     }
 
     #[test]

@@ -9,7 +9,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use report::CheckStatus::{self, Aborted, Holds, TimedOut, Undecided};
+use report::CheckStatus::{self, Aborted, Holds, TimedOut, Undecided, Violated};
 use xtask::course::Budget;
 use xtask::supervise::{self, Job, Outcome};
 
@@ -17,6 +17,12 @@ use xtask::supervise::{self, Job, Outcome};
 const SCRIPT: &str = r#"#!/bin/sh
 frame() { printf '\n\036%s %s\n' "$FAULTLINES_FRAMES" "$1"; }
 holds() { frame "{\"finished\":{\"name\":\"$1\",\"status\":\"holds\",\"schedules\":1,\"millis\":0,\"message\":\"$2\"}}"; }
+undrawn() {
+    story='{"happened":"wrong","expected":"this","actual":"that","schedule":[],"entries_before":0,"diagram":{"lines":[]},"lesson":""}'
+    echo 'in the run'
+    frame '"drawing"'
+    frame "{\"undrawn\":{\"name\":\"$1\",\"status\":\"violated\",\"schedules\":1,\"millis\":0,\"message\":\"wrong\",\"replay\":\"token\",\"counterexample\":$story}}"
+}
 run() {
     [ "$1" = unknown ] && return
     frame "{\"started\":{\"exercise\":\"e\",\"check\":\"$1\"}}"
@@ -44,6 +50,12 @@ run() {
         twice) holds "$1" first; holds "$1" second; holds somebody_else '' ;;
         dies_late) holds "$1"; echo 'last words'; exit 4 ;;
         fails_and_hangs) frame "{\"failed\":{\"name\":\"$1\",\"status\":\"violated\",\"schedules\":1,\"millis\":0,\"message\":\"wrong\"}}"; sleep 100 ;;
+        drawing_hangs*) undrawn "$1"; frame '"story"'; sleep 100 ;;
+        drawing_panics) undrawn "$1"; echo 'thread panicked' >&2; exit 1 ;;
+        drawing_grows) undrawn "$1"; echo 'memory allocation of 5 bytes failed' >&2; kill -ABRT $$ ;;
+        drawing_is_killed) undrawn "$1"; kill -KILL $$ ;;
+        drawing_floods) undrawn "$1"; while :; do echo 'again and again and again and again and again and again'; done ;;
+        drawing_ends) undrawn "$1"; sleep 2; frame "{\"finished\":{\"name\":\"$1\",\"status\":\"violated\",\"schedules\":1,\"millis\":0,\"message\":\"drawn\"}}" ;;
         mute) exec >/dev/null 2>&1; while :; do :; done ;;
         *) holds "$1" ;;
     esac
@@ -99,12 +111,42 @@ fn a_check_that_hangs_is_timed_out_and_the_others_get_their_verdicts() {
 
 #[test]
 fn a_hang_while_a_short_run_is_looked_for_changes_no_verdict() {
-    assert_eq!(statuses(&run(&["fails_and_hangs", "after"])), [CheckStatus::Violated, Holds]);
+    assert_eq!(statuses(&run(&["fails_and_hangs", "after"])), [Violated, Holds]);
 }
 
 #[test]
 fn the_time_that_a_story_takes_to_draw_is_no_hang() {
     assert_eq!(statuses(&run(&["draws", "sleeps"])), [Holds, TimedOut]);
+}
+
+/// The frame `story` ends the allowance for drawing, so that `drawing_hangs` does not have to be waited for.
+#[test]
+fn a_violation_stands_however_its_drawing_ends() {
+    for check in ["drawing_hangs", "drawing_panics", "drawing_grows", "drawing_is_killed", "drawing_floods"] {
+        for apart in [false, true] {
+            let outcome = supervise::run(&Job { apart, ..job(program(), &["before", check, "after"]) }, &|_, _, _| {});
+            assert_eq!((statuses(&outcome), &outcome.fault), (vec![Holds, Violated, Holds], &None), "{check}");
+            let result = &outcome.checks[1];
+            let story = result.counterexample.as_ref().expect("it was reported");
+            assert_eq!([&result.message, &story.expected, &story.actual], ["wrong", "this", "that"]);
+            assert_eq!((result.replay.as_deref(), result.printed.as_str()), (Some("token"), "in the run"));
+            assert_eq!(story.diagram.to_plain().trim(), supervise::cause::NOT_DRAWN);
+        }
+    }
+}
+
+#[test]
+fn drawings_that_hang_do_not_keep_later_checks_from_running() {
+    let outcome = run(&["drawing_hangs_1", "drawing_hangs_2", "drawing_hangs_3", "drawing_hangs_4", "after"]);
+    assert_eq!(statuses(&outcome), [Violated, Violated, Violated, Violated, Holds]);
+}
+
+#[test]
+fn the_time_for_drawing_is_not_taken_from_that_of_the_job() {
+    let job = Job { time: Some(Duration::from_secs(1)), ..job(program(), &["drawing_ends", "after"]) };
+    let outcome = supervise::run(&job, &|_, _, _| {});
+    assert_eq!(statuses(&outcome), [Violated, Holds]);
+    assert_eq!((outcome.checks[0].message.as_str(), outcome.flaws.len()), ("drawn", 0));
 }
 
 #[test]

@@ -6,21 +6,14 @@
 
 use std::collections::BTreeSet;
 
-use render::diagram::{Claim, WHOLE_ROWS, log_upkeep, rows_up_to};
+use render::diagram::{Claim, MAX_WHOLE_EVENTS, WHOLE_ROWS, log_upkeep, rows_up_to};
 use sim::{EventId, Kind, MessageId, Trace};
 
 use super::story::{AuditResult, Story};
 
 pub(super) fn check(story: &Story) -> AuditResult {
     let Some(last) = story.last_event() else { return Ok(()) };
-    let rows = rows_up_to(story.trace, last);
-    let upkeep = log_upkeep::events(story.trace);
-    let is_hidden = |event: &EventId| !upkeep.contains(event) && !story.always_shows_one_of(&[*event]);
-    if rows <= WHOLE_ROWS
-        && let Some(hidden) = (0..=last.0).map(EventId).find(is_hidden)
-    {
-        return Err(format!("the run has only {rows} rows, and this is not drawn: {}", story.describe(hidden)));
-    }
+    check_short_run(story, last)?;
     if story.drawings.iter().any(|drawing| drawing.prefers_idle_rows) {
         return Err("a row without an effect is drawn, while rows with one are folded".to_owned());
     }
@@ -31,6 +24,16 @@ pub(super) fn check(story: &Story) -> AuditResult {
     let arrived = arrived.collect();
     let mut claims = story.drawings.iter().flat_map(|drawing| &drawing.claims);
     claims.try_for_each(|claim| is_true(claim, story.trace, &arrived))
+}
+
+fn check_short_run(story: &Story, last: EventId) -> AuditResult {
+    // Counting the rows of a long run takes as long as drawing it.
+    let rows = (last.0 < MAX_WHOLE_EVENTS).then(|| rows_up_to(story.trace, last));
+    let Some(rows) = rows.filter(|rows| *rows <= WHOLE_ROWS) else { return Ok(()) };
+    let upkeep = log_upkeep::events(story.trace);
+    let is_hidden = |event: &EventId| !upkeep.contains(event) && !story.always_shows_one_of(&[*event]);
+    let Some(hidden) = (0..=last.0).map(EventId).find(is_hidden) else { return Ok(()) };
+    Err(format!("the run has only {rows} rows, and this is not drawn: {}", story.describe(hidden)))
 }
 
 fn is_true(claim: &Claim, trace: &Trace, arrived: &BTreeSet<MessageId>) -> AuditResult {

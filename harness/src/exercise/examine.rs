@@ -242,41 +242,46 @@ impl BoundPromise {
         medium: tell::Medium,
         on_progress: &mut dyn FnMut(RunProgress),
     ) -> CheckReport {
-        self.run_with_coverage(exercise, task, medium, on_progress, &mut drop)
+        self.run_with_interims(exercise, task, medium, on_progress, &mut drop)
     }
 
-    /// As [`run_and_report`](Self::run_and_report). If the check holds, `on_searched` gets each of its searches.
-    pub(crate) fn run_with_coverage(
+    /// As [`run_and_report`](Self::run_and_report). `on_interim` gets what is known before the result.
+    pub(crate) fn run_with_interims(
         &self,
         exercise: &Exercise,
         task: &CheckTask,
         medium: tell::Medium,
         on_progress: &mut dyn FnMut(RunProgress),
-        on_searched: &mut dyn FnMut(Searched),
+        on_interim: &mut dyn FnMut(tell::Interim),
     ) -> CheckReport {
-        match self.execute(exercise, task, on_progress) {
-            Ok(mut check_run) => {
-                check_run.searches.drain(..).for_each(on_searched);
-                on_progress(RunProgress::Drawing);
-                let is_missed_deadline =
-                    matches!(&check_run.finding, Finding::Broken(violation, _) if tell::is_missed_deadline(violation));
-                if medium.stories.is_some() || is_missed_deadline && medium.width.is_some() {
-                    let source = check_run.promise.and_then(|name| exercise.check(name)).unwrap_or(self);
-                    source.inspect(exercise, &mut check_run.finding, on_progress);
-                }
-                let whole = matches!(task, CheckTask::Replay(_));
-                let context = tell::Context { chapter: exercise.chapter, exercise: exercise.id, whole, medium };
-                let schedules = check_run.schedules;
-                let note = check_run.note.take();
-                let reported = memory::with_room_to_draw(|| tell::check_report(self.name, &context, check_run));
-                let note = note.into_iter().chain(reported.note).reduce(|one, next| format!("{one} {next}"));
-                CheckReport { result: CheckResult { schedules, ..reported.result }, note }
-            }
+        let mut check_run = match self.execute(exercise, task, on_progress) {
+            Ok(check_run) => check_run,
             Err(error) => {
                 let result = CheckResult::new(self.name, CheckStatus::Undecided, format!("token: {error}"));
-                CheckReport { result, note: None }
+                return CheckReport { result, note: None };
             }
-        }
+        };
+        check_run.searches.drain(..).map(tell::Interim::Searched).for_each(&mut *on_interim);
+        on_progress(RunProgress::Drawing);
+        let whole = matches!(task, CheckTask::Replay(_));
+        let context = tell::Context { chapter: exercise.chapter, exercise: exercise.id, whole, medium };
+        let schedules = check_run.schedules;
+        let note = check_run.note.take();
+        let reported = memory::with_room_to_draw(|| {
+            let undrawn = CheckResult { schedules, ..tell::undrawn_result(self.name, &context, &check_run) };
+            if undrawn.counterexample.is_some() {
+                on_interim(tell::Interim::Undrawn(Box::new(undrawn)));
+            }
+            let is_missed_deadline =
+                matches!(&check_run.finding, Finding::Broken(violation, _) if tell::is_missed_deadline(violation));
+            if medium.stories.is_some() || is_missed_deadline && medium.width.is_some() {
+                let source = check_run.promise.and_then(|name| exercise.check(name)).unwrap_or(self);
+                source.inspect(exercise, &mut check_run.finding, on_progress);
+            }
+            tell::check_report(self.name, &context, check_run)
+        });
+        let note = note.into_iter().chain(reported.note).reduce(|one, next| format!("{one} {next}"));
+        CheckReport { result: CheckResult { schedules, ..reported.result }, note }
     }
 
     /// Plays a failure once more, and records what the nodes hold. This never changes the verdict. If the

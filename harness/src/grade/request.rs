@@ -43,6 +43,8 @@ pub(super) struct Request {
     pub audits: bool,
     /// Whether to report what each search has left out.
     pub reports_coverage: bool,
+    /// Whether to report a failure once before its story is drawn.
+    pub reports_verdict_first: bool,
     /// The token of a failure whose run is to be compared with that of `origin`, instead of a check.
     pub compare: Option<Token>,
     /// The name of the correct solution from which the code under test, a mutant, was made by adding a bug.
@@ -64,6 +66,7 @@ impl Request {
                 "--audit" => request.audits = true,
                 "--coverage" => request.reports_coverage = true,
                 "--short" => request.wants_short_runs = true,
+                "--verdict-first" => request.reports_verdict_first = true,
                 "--draw" => request.draws = true,
                 "--drawn" => request.options.drawn = true,
                 _ => request.set_flag(&flag, args.next().unwrap_or_else(|| panic!("{flag} has a value"))),

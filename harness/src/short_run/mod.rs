@@ -20,8 +20,7 @@ mod stages;
 mod tests;
 
 use explore::{Detail, RunProgress, Violation};
-use render::diagram::{StepDiagram, step_diagram};
-use report::DRAWING_WIDTH;
+use render::diagram::{StepDiagram, step_count, step_diagram};
 use sim::{Trace, inspect};
 
 use self::script::{Breach, RunScript, Script};
@@ -81,7 +80,7 @@ impl ShortRun {
         };
         let script = shrink::shrink(whole, sizes, &mut attempt)?;
         let breach = inspect::during(|| attempt(&script, Detail::Story))?;
-        let short = Some(ShortRun { script, breach }).filter(|it| it.diagram(DRAWING_WIDTH).steps <= MAX_STEPS)?;
+        let short = Some(ShortRun { script, breach }).filter(|it| it.step_count() <= MAX_STEPS)?;
         on_progress(RunProgress::Story);
         inspect::during(|| run(&short.script, Detail::Story));
         on_progress(RunProgress::Drawing);
@@ -90,7 +89,16 @@ impl ShortRun {
 
     /// Its steps, drawn in this many columns.
     pub fn diagram(&self, width: usize) -> StepDiagram {
-        let Breach { trace, starts, violation, .. } = &self.breach;
-        step_diagram(trace, &starts[self.script.first_boots().min(starts.len())..], violation.focus, width)
+        step_diagram(&self.breach.trace, self.starts(), self.breach.violation.focus, width)
+    }
+
+    fn step_count(&self) -> usize {
+        step_count(&self.breach.trace, self.starts(), self.breach.violation.focus)
+    }
+
+    /// The first event of each call after the first boots.
+    fn starts(&self) -> &[sim::EventId] {
+        let starts = &self.breach.starts;
+        &starts[self.script.first_boots().min(starts.len())..]
     }
 }

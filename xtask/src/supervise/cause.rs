@@ -38,6 +38,9 @@ pub const NOT_RUN: &str = "Not run: other checks of this exercise hang and have 
 /// The message for checks that had no verdict when their job ran out of time.
 pub const OUT_OF_TIME: &str = "No verdict: the time for this exercise was used up.";
 
+/// What a story has in place of its diagram, if the process ended or was ended while it was drawing.
+pub const NOT_DRAWN: &str = "(No diagram and no page: this run could not be drawn. The verdict stands.)";
+
 /// The message for a check that does not end, although the code keeps giving control back.
 const SLOW: &str = "Your code gives control back, but so slowly that the check was stopped: it had taken many times as long as it \
      takes with correct code. The usual reasons: code that tries again or sends again without waiting, \

@@ -9,6 +9,9 @@
 //! No verdict depends on the wall clock. A hang is detected by the [own time](crate::supervise::own_time) that is used up. A
 //! failure that the machine may have caused (a program that can't be started, or that somebody else has killed) is
 //! retried, and if it persists there is no verdict.
+//!
+//! Nor does a verdict depend on its story. A program reports a failure before it draws it, and that report stands
+//! however the program ends.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -18,8 +21,8 @@ use std::time::Duration;
 
 use report::coverage::Searched;
 use report::play::Answer;
-use report::probe::{Flaw, Probe};
-use report::{CheckResult, CheckStatus, Text};
+use report::probe::{Flaw, Probe, StoryRule};
+use report::{CheckResult, CheckStatus, Style, Text};
 
 use crate::course::Budget;
 use crate::system::priority::Priority;
@@ -32,7 +35,7 @@ pub mod prepare;
 mod process;
 
 use cause::End;
-use process::{Run, millis};
+use process::{Current, Run, millis};
 
 #[doc(hidden)]
 pub use crate::compat::in_supervise::*;
@@ -89,7 +92,7 @@ pub struct Outcome {
     pub probes: Vec<Probe>,
     /// What each search has left out, if the job asked for that.
     pub searches: Vec<Searched>,
-    /// The rules that the stories break, if that was asked.
+    /// The rules that the stories break, if that was asked. A story that could not be drawn is always among them.
     pub flaws: Vec<Flaw>,
     /// The source of a test that makes the same run, if the job replayed a token and asked for that.
     pub test: Option<String>,
@@ -216,7 +219,14 @@ impl<'w> State<'w> {
         }
     }
 
-    fn ended(&mut self, job: &Job, left: &[String], end: End, run: Run) {
+    fn ended(&mut self, job: &Job, left: &[String], end: End, mut run: Run) {
+        if let Some(failure) = run.current.as_mut().and_then(|current| self.known_failure(current)) {
+            self.faults = 0;
+            self.record(failure);
+            if end != End::OutOfTime {
+                return;
+            }
+        }
         if matches!(end, End::Done | End::OutOfTime) {
             let why = if end == End::Done { cause::UNKNOWN_CHECK } else { self.waiter.out_of_time_message() };
             // Every process settles at least one check, or else the loop over processes would never end.
@@ -230,10 +240,6 @@ impl<'w> State<'w> {
         let between = running.is_none();
         let next = left.iter().find(|name| !self.results.contains_key(*name)).cloned();
         let Some(name) = running.or(next) else { return };
-        // What the code does while a short run is looked for changes no verdict.
-        if let Some(failure) = self.outcome.whole_failures.iter().find(|failure| failure.name == name) {
-            return self.record(failure.clone());
-        }
         if let Some(why) = cause::machine_failure(&end, &run.last_output, run.fault.as_deref(), job.apart) {
             if end == End::Starved {
                 self.faults = TRIES;
@@ -254,6 +260,24 @@ impl<'w> State<'w> {
             result.printed = current.printed.finish();
         }
         self.record(result);
+    }
+
+    /// The failure of a check that was ended while its story was being drawn, or while a short run was looked for.
+    /// Nothing that happens then changes a verdict.
+    fn known_failure(&mut self, current: &mut Current) -> Option<CheckResult> {
+        if !self.open().any(|name| *name == current.name) {
+            return None;
+        }
+        if let Some(failure) = self.outcome.whole_failures.iter().find(|failure| failure.name == current.name) {
+            return Some(failure.clone());
+        }
+        let mut failure = current.undrawn.take()?;
+        if let Some(example) = &mut failure.counterexample {
+            example.diagram.line().push(Style::Dim, cause::NOT_DRAWN);
+        }
+        let detail = "it could not be drawn".to_owned();
+        self.outcome.flaws.push(Flaw { check: failure.name.clone(), rule: StoryRule::Rows, detail });
+        Some(failure)
     }
 
     fn not_started(&mut self, left: &[String], error: &io::Error) {

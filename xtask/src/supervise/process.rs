@@ -19,8 +19,8 @@ use crate::system::printed::Printed;
 /// loading a fresh executable is slow where a virus scanner reads it first.
 const START_MS: u64 = 10_000;
 
-/// How much of its own time a program may take to draw a story, in milliseconds, on top of a schedule's. The longest take a second or two, and on
-/// a slow machine that must not turn a broken promise into a hang.
+/// How much of its own time a program may take to draw a story, in milliseconds, on top of a schedule's. The longest
+/// take a few seconds. A story that takes longer is told without its drawings.
 const DRAWING_MS: u64 = 20_000;
 
 /// A check that gives no sign of life and has printed more than this share (one in …) of its budget counts as printing
@@ -43,6 +43,8 @@ pub(super) struct Current {
     pub printed: Printed,
     /// Finished checks stay current until the next begins, so that what they print late is not taken for another's.
     pub finished: bool,
+    /// Its failure without drawings, from the moment that it is known until the check has finished.
+    pub undrawn: Option<CheckResult>,
 }
 
 /// One process.
@@ -87,6 +89,7 @@ impl Run {
             command.args(left.iter().flat_map(|name| ["--check", name]));
         }
         command.args(&job.options).args(["--memory-mib", &job.budget.memory_mib.to_string()]);
+        command.arg("--verdict-first");
         command.env(NONCE_ENV, &nonce).env("RUST_BACKTRACE", "0");
         // How deep a learner's own thread may recurse, and what an error costs, are the same for everybody.
         command.env_remove("RUST_MIN_STACK").env_remove("RUST_LIB_BACKTRACE");
@@ -158,8 +161,15 @@ impl Run {
 
     /// How to end the process, if it has used up its time.
     fn overdue(&mut self) -> Option<End> {
-        if self.in_all.as_mut().is_some_and(|(own_time, time)| own_time.sample_if_due() >= *time) {
-            return Some(End::OutOfTime);
+        if let Some((own_time, time)) = &mut self.in_all {
+            let before = own_time.spent();
+            let spent = own_time.sample_if_due();
+            // The time for drawing a story is not taken from the checks that follow.
+            if self.current.as_ref().is_some_and(|current| current.undrawn.is_some()) {
+                *time += spent.saturating_sub(before);
+            } else if spent >= *time {
+                return Some(End::OutOfTime);
+            }
         }
         if let Some((own_time, most)) = &mut self.sleep {
             own_time.sample_if_due();
@@ -253,6 +263,12 @@ impl Run {
                 let printed = self.current.as_ref().map(|current| current.printed.finish()).unwrap_or_default();
                 state.outcome.whole_failures.push(CheckResult { printed, ..*result });
             }
+            OptionalFrame::Undrawn(result) => {
+                if let Some(current) = self.current.as_mut().filter(|it| it.name == result.name && !it.finished) {
+                    let printed = current.printed.finish();
+                    current.undrawn = Some(CheckResult { printed, millis: millis(current.began), ..*result });
+                }
+            }
             _ => {}
         }
     }
@@ -283,7 +299,8 @@ impl Run {
                 self.printed_bytes = 0;
                 self.last_output.clear();
                 let began = Instant::now();
-                self.current = Some(Current { name: check, began, printed: Printed::default(), finished: false });
+                let printed = Printed::default();
+                self.current = Some(Current { name: check, began, printed, finished: false, undrawn: None });
             }
             Frame::Progress { schedules, situations } => {
                 let name = self.current.as_ref().map_or("", |current| &current.name);
@@ -304,6 +321,7 @@ impl Run {
             Frame::Finished(result) => {
                 if let Some(current) = self.current.as_mut().filter(|current| current.name == result.name) {
                     current.finished = true;
+                    current.undrawn = None;
                 }
                 state.faults = 0;
                 state.record(*result);

@@ -9,6 +9,7 @@ mod cli;
 #[cfg(unix)]
 mod ctrl_c;
 mod hostile;
+mod huge_run;
 mod nodes;
 mod plain_cargo;
 mod project;

@@ -94,6 +94,9 @@ pub enum OptionalFrame {
     Failed(Box<CheckResult>),
     /// The diagram of a replayed run that keeps its promise. The flag `--draw` asks for it.
     Drawn(Text),
+    /// The current check has failed, and its story is about to be drawn. This result has no drawings and no page. It
+    /// stands if the process ends before it has reported another. The flag `--verdict-first` asks for it.
+    Undrawn(Box<CheckResult>),
 }
 
 impl OptionalFrame {

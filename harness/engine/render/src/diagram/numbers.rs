@@ -28,7 +28,7 @@ pub(super) fn pattern(text: &str) -> String {
 }
 
 /// The first characters of a text's [`pattern`]. Every event of a run comes here, and the crate is not optimised. So
-/// this is a loop over bytes, which is ten times as quick as iterators.
+/// this is a loop over bytes, which is much quicker than iterators.
 fn pattern_within(text: &str, max_chars: usize) -> String {
     let mut pattern = String::with_capacity(text.len());
     let mut chars = 0;
@@ -36,7 +36,7 @@ fn pattern_within(text: &str, max_chars: usize) -> String {
     let mut at = 0;
     let bytes = text.as_bytes();
     while at < bytes.len() {
-        let is_digit = matches!(bytes[at], b'0'..=b'9');
+        let is_digit = bytes[at].is_ascii_digit();
         let continues_a_number = is_digit && at > 0 && uncopied == at;
         let continues_a_char = matches!(bytes[at], 0x80..=0xbf);
         if !continues_a_number && !continues_a_char {
@@ -146,7 +146,7 @@ fn split_at_numbers(mut text: &str) -> impl Iterator<Item = &str> {
         let bytes = text.as_bytes();
         let is_digit = bytes.first()?.is_ascii_digit();
         let mut end = 1;
-        while end < bytes.len() && matches!(bytes[end], b'0'..=b'9') == is_digit {
+        while end < bytes.len() && bytes[end].is_ascii_digit() == is_digit {
             end += 1;
         }
         let (piece, rest) = text.split_at(end);

@@ -12,6 +12,7 @@ mod cli;
 mod ctrl_c;
 mod help;
 mod hostile;
+mod huge_run;
 mod nodes;
 mod plain_cargo;
 mod project;

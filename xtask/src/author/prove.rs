@@ -36,7 +36,7 @@ pub mod specimen;
 mod stages;
 mod stories;
 mod table;
-mod together;
+pub mod together;
 
 use specimen::{Collection, Kind, Specimen};
 

@@ -6,10 +6,6 @@ use simulation::*;
 
 use crate::contract::{Answer, Config, Operation, Outcome, QuorumRegister, Request, RequestId};
 
-/// The crate must leave this choice to its user.
-#[global_allocator]
-static ALLOCATOR: std::alloc::System = std::alloc::System;
-
 fn request(number: u64, operation: Operation) -> Request {
     Request { id: RequestId { client: 1, number: number as u32 }, operation }
 }

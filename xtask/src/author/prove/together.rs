@@ -53,8 +53,9 @@ pub fn origin(specimen: &Specimen) -> Option<String> {
     Some(mutant.of.as_ref().map_or(format!("{exercise}__solution"), |of| format!("{exercise}__variant_{of}")))
 }
 
-/// One file for the mutants that differ from `code` only in the bodies of functions, and their names.
-fn merged(code: &str, mutants: &[(&str, &str)]) -> (String, Vec<String>) {
+/// One file for the mutants that differ from `code` only in the bodies of functions, and their names. Each mutant is a name
+/// and its code. A program that has none of these names among its arguments runs `code`.
+pub fn merged(code: &str, mutants: &[(&str, &str)]) -> (String, Vec<String>) {
     let (frame, bodies) = split(code);
     let mut others: Vec<Vec<(usize, &str)>> = vec![Vec::new(); bodies.len()];
     let mut names = Vec::new();

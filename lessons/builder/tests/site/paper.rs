@@ -170,8 +170,10 @@ fn an_example_on_paper_shows_all_nodes_at_first_and_then_those_that_change() {
 
 /// The PDF of `book --pdf` with these flags, as text. It has every diagram, an outline, and the right page numbers.
 fn printed(flags: &[&str]) -> String {
-    // This skips the test where there is no browser, and compiles the nodes.
-    drop(Site::visited());
+    // The command compiles its nodes for this machine, so it does not need the site's modules.
+    if book::pdf::Browser::find().is_err() {
+        testkit::skip("Chromium", "run `.ci/packages chromium`");
+    }
     let folder = Scratch::new("pdf");
     let file = folder.path("the book.pdf");
     let mut command = Command::new(env!("CARGO_BIN_EXE_book"));

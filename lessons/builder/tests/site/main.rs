@@ -1,7 +1,7 @@
 //! The built site of this checkout, on a plain server, in Chromium.
 //!
-//! The tests are ignored, because they need `chromedriver`, the WebAssembly target, or what `.ci/js-tools` installs. The
-//! first test to begin builds the site.
+//! The tests are ignored, because they need `chromedriver`, Node.js, the WebAssembly target, or what `.ci/js-tools`
+//! installs. The first test to begin builds the site.
 
 mod accessibility;
 mod figures;
@@ -11,6 +11,7 @@ mod js_tools;
 mod pages;
 mod paper;
 mod pictures;
+mod players;
 mod practice;
 mod puzzles;
 mod released;

@@ -1,13 +1,15 @@
 //! A module and the server of the book give the same run, and so does its token in a terminal. A `usize` has 32 bits in a
 //! module, and 64 here.
 
-use report::play::{Answer, Request};
-use serde_json::json;
+use std::collections::BTreeSet;
+
+use report::play::Request;
 use testkit::browser::Browser;
 use xtask::Context;
 use xtask::course::lesson_plays;
 use xtask::course::lessons::Lesson;
 
+use crate::players::{InBrowser, InNodeJs, OverHttp, Player};
 use crate::served::Served;
 use crate::site::Site;
 
@@ -33,58 +35,51 @@ fn requests<'a>(context: &Context, lesson: &'a Lesson) -> Vec<(Option<&'a str>, 
     let tokens = exercise.checks.iter().map(|check| format!("{}/{}@1.0.all.00000000", lesson.id, check.name));
     let tokens = tokens.filter(|_| lesson.id != HAS_EXTREME_USIZES);
     requests.extend(tokens.map(|token| (None, Request { token: Some(token), ..Request::default() })));
+    // Many plays of a lesson begin alike.
+    let mut seen = BTreeSet::new();
+    requests.retain(|(mutant, request)| seen.insert((*mutant, request.to_json())));
     requests
 }
 
-/// Has the page of the nodes below `root` load a lesson, in the way that its `ID.json` says.
-fn load(browser: &Browser, root: &str, id: &str) {
-    browser.open(&format!("{root}nodes/index.html"));
-    let loading = format!("Promise.all([import('./module.js'), fetch('{id}.json').then((it) => it.json())])");
-    let loaded = "(play) => (window.play = play), (error) => (window.play = () => Promise.reject(error))";
-    browser.value(&format!("void {loading}.then(([{{ load }}, lesson]) => load(lesson, () => {{}})).then({loaded})"));
-    browser.waits_for_a_build("typeof window.play === 'function'");
-}
-
-fn play(browser: &Browser, mutant: Option<&str>, request: &Request) -> Result<Answer, String> {
-    let call = format!("play({}, {})", json!(mutant), request.to_json());
-    let json = browser
-        .value(&format!("{call}.then((Ok) => ({{ Ok }}), (it) => ({{ Err: it.message }})).then(JSON.stringify)"));
-    serde_json::from_str(json.as_str().expect("it is text")).expect("it is an answer")
-}
-
-fn assert_same_runs(is_wanted: impl Fn(&Lesson) -> bool) {
-    let (site @ Site { context, lessons, .. }, of_module) = Site::visited();
-    let of_server = Browser::start();
-    let book = Served::start(&[], &[]);
-    for lesson in lessons.iter().filter(|lesson| is_wanted(lesson)) {
-        load(&of_module, &site.address(""), &lesson.id);
-        load(&of_server, &book.address, &lesson.id);
-        let mut same = 0;
-        for (mutant, request) in requests(context, lesson) {
-            let what = format!("{} {mutant:?} {}", lesson.id, request.to_json());
-            let answer = play(&of_module, mutant, &request);
-            // Not `assert_eq!`: a run has megabytes.
-            assert!(play(&of_server, mutant, &request) == answer, "the runs differ: {what}");
-            // A promise about values has no nodes.
-            let Ok(answer) = answer else { continue };
-            let token = request.token.filter(|_| request.moves.is_empty()).unwrap_or(answer.token.clone());
-            // The server has the program that `cargo xtask play` runs.
-            let of_token = play(&of_server, mutant, &Request { token: Some(token), ..Request::default() });
-            assert!(of_token == Ok(answer), "its token gives another run: {what}");
-            same += 1;
-        }
-        assert!(same > 0, "nothing of {} was played", lesson.id);
+fn assert_same_runs(context: &Context, lesson: &Lesson, mut module: impl Player, mut server: impl Player) {
+    let mut same = 0;
+    for (mutant, request) in requests(context, lesson) {
+        let what = format!("{} {mutant:?} {}", lesson.id, request.to_json());
+        let answer = module.play(mutant, &request);
+        // Not `assert_eq!`: a run has megabytes.
+        assert!(server.play(mutant, &request) == answer, "the runs differ: {what}");
+        // A promise about values has no nodes.
+        let Ok(answer) = answer else { continue };
+        let token = request.token.filter(|_| request.moves.is_empty()).unwrap_or(answer.token.clone());
+        // The server has the program that `cargo xtask play` runs.
+        let of_token = server.play(mutant, &Request { token: Some(token), ..Request::default() });
+        assert!(of_token == Ok(answer), "its token gives another run: {what}");
+        same += 1;
     }
+    assert!(same > 0, "nothing of {} was played", lesson.id);
 }
 
 #[test]
 #[ignore = "push tier: builds the site, and needs Chromium"]
 fn the_server_and_the_module_give_the_same_runs_of_the_first_puzzles() {
-    assert_same_runs(|lesson| lesson.id == FIRST);
+    let (site, browser) = Site::visited();
+    let lesson = site.lessons.iter().find(|lesson| lesson.id == FIRST).expect("the tour's lesson has nodes");
+    let book = Served::start(&[], &[]);
+    let module = InBrowser::load(browser, &site.address(""), FIRST);
+    let server = InBrowser::load(Browser::start(), &book.address, FIRST);
+    assert_same_runs(&site.context, lesson, module, server);
 }
 
+/// All lessons reach their nodes through the same scripts, so one lesson in a browser is enough.
 #[test]
-#[ignore = "full tier: builds the site, and needs Chromium"]
+#[ignore = "full tier: builds the site, and needs Node.js"]
 fn the_server_and_the_module_give_the_same_runs_of_every_other_lesson() {
-    assert_same_runs(|lesson| lesson.id != FIRST);
+    InNodeJs::skip_unless_installed();
+    let site = Site::built();
+    let book = Served::start(&[], &[]);
+    for lesson in site.lessons.iter().filter(|lesson| lesson.id != FIRST) {
+        let module = InNodeJs::load(&site.folder, &lesson.id);
+        let server = OverHttp::load(&book.address, &lesson.id);
+        assert_same_runs(&site.context, lesson, module, server);
+    }
 }

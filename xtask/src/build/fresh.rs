@@ -55,7 +55,7 @@ fn collect(folder: &Path, left_out: &[&str], found: &mut Vec<PathBuf>) {
     let is_left_out =
         |name: &OsStr| name == "target" || left_out.iter().any(|it| name == *it) || editors::is_their_file(name);
     let mut entries: Vec<_> = entries.filter(|entry| !is_left_out(&entry.file_name())).collect();
-    entries.sort_by_key(fs::DirEntry::file_name);
+    entries.sort_by_cached_key(fs::DirEntry::file_name);
     for entry in entries {
         // Links to folders are not followed: they may lead back up.
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {

@@ -21,7 +21,7 @@ pub fn build(
     let id = &guest.name.clone();
     let build_lock = BuildLock::take(context, meter);
     meter.begin_step(&format!("compiling {id} for a real cluster"));
-    meter.explain("for real processes, with sockets and files");
+    meter.explain("for real processes; the first time, this can take a minute");
     // The log below a store is compiled with the learner's types, and so is all that turns them into bytes. Below level 2 neither
     // is inlined, and generic code is borrowed from crates that are not optimised.
     let optimised = compile::for_packages(compile::GUESTS.into_iter().chain(["real"]), &["opt-level=2"]);

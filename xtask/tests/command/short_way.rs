@@ -46,6 +46,7 @@ fn each_stage_leads_to_the_next_and_the_last_to_a_store_that_survives_its_leader
         assert!(said.ends_with("\n0 of 10 chapters passed\n") && said.contains("The short way: "), "{said}");
     }
     assert!(said.contains("cargo xtask run replicated_kv --log raft") && said.contains("syllabus --drop"), "{said}");
+    assert!(said.split_whitespace().collect::<Vec<_>>().join(" ").contains("compile for a minute"), "{said}");
     checkout.run(&["check"]).exits(0).says("The short way: 21 of 21 stages passed");
     assert!(!checkout.run(&["check", "unique_ids"]).exits(0).stdout.contains("redis-cli"));
     checkout.run(&["list"]).exits(0).says("Stages taken from our solution: ");

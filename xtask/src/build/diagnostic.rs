@@ -79,10 +79,16 @@ impl Diagnostic {
         let (main, others): (Vec<&Span>, Vec<&Span>) = self.spans.iter().partition(|span| span.is_primary);
         let here = |span: &Span| units.iter().find(|unit| unit.holds(&root.join(&span.file_name)));
         let places = || main.iter().flat_map(|span| span.chain());
+        let by_name = || {
+            let mut lines = places().map(|span| span.text.iter().map(|line| line.text.as_str()));
+            let in_code = lines.find_map(|lines| only_named(units, lines));
+            in_code.or_else(|| only_named(units, std::iter::once(self.message.as_str())))
+        };
+        // The grading code names its exercise everywhere, and is compiled without it.
+        let is_the_courses = main.iter().any(|span| span.is_in_grading_code());
         places()
             .find_map(here)
-            .or_else(|| places().find_map(|span| only_named(units, span.text.iter().map(|line| line.text.as_str()))))
-            .or_else(|| only_named(units, std::iter::once(self.message.as_str())))
+            .or_else(|| by_name().filter(|_| !is_the_courses))
             .or_else(|| others.into_iter().flat_map(Span::chain).find_map(here))
     }
 
@@ -94,6 +100,12 @@ impl Diagnostic {
 }
 
 impl Span {
+    /// Whether the crate that was being compiled belongs to the harness, and is not one that includes the graded code.
+    fn is_in_grading_code(&self) -> bool {
+        let file = Path::new(&self.chain().last().unwrap_or(self).file_name);
+        file.starts_with("harness") && !file.starts_with("harness/runners/guest")
+    }
+
     /// The span and the places its macro was called from, from the inside out.
     fn chain(&self) -> impl Iterator<Item = &Span> {
         std::iter::successors(Some(self), |span| span.expansion.as_ref().map(|expansion| &expansion.span))
@@ -152,6 +164,12 @@ pub(crate) mod tests {
     fn an_error_belongs_to_the_exercise_whose_file_it_stands_in() {
         let line = recorded("error", "E", vec![span("exercises/ch01/src/thin_pipe.rs", "x", true)]);
         assert_eq!(about(line).as_deref(), Some("thin_pipe"));
+    }
+
+    #[test]
+    fn an_error_in_the_grading_code_belongs_to_no_exercise_even_if_it_names_one() {
+        let line = recorded("error", "E", vec![span("harness/ch01/src/lib.rs", "pub mod thin_pipe;", true)]);
+        assert_eq!(about(line), None);
     }
 
     #[test]

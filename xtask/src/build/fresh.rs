@@ -30,8 +30,14 @@ const COURSE: [&str; 3] = ["harness", "lessons/problems", "xtask"];
 const GRADED: [&str; 1] = ["specimens"];
 
 /// The sources of this command itself.
-const COMMAND: [&str; 4] =
-    ["xtask/src/", "harness/engine/report/src/", "harness/support/fsync/src/", "harness/support/intake/src/"];
+const COMMAND: [&str; 6] = [
+    "xtask/src/",
+    "xtask/bootstrap/src/out_of_memory.rs",
+    "xtask/launcher/src/old_rust.rs",
+    "harness/engine/report/src/",
+    "harness/support/fsync/src/",
+    "harness/support/intake/src/",
+];
 
 /// A file that arrived more than this long after it was written was not written here. Editors write, and then set
 /// permissions.

@@ -3,8 +3,8 @@
 use serde_json::json;
 use testkit::Ran;
 
-use crate::stand_ins::script;
 use crate::checkout::{Checkout, FLAKY_RPC};
+use crate::stand_ins::script;
 
 /// What two commands say, if cargo runs this shell code and fails. One builds an exercise, and one a program of its own.
 fn failures(name: &str, cargo: &str) -> [String; 2] {

@@ -105,7 +105,7 @@ pub(super) fn build_tests(context: &Context, selection: &Selection) -> Result<Op
     for args in builds(context, selection) {
         let output = compile::cargo(context, &Meter::new(), "", &[args, words("--no-run")].concat(), &[])?;
         if !output.success {
-            stdout::print(&format!("{}\n", output.error_text()));
+            stdout::print(&format!("{}\n", output.failure(&context.root, "The tests do not compile")));
             return Ok(None);
         }
         built.extend(output.artifacts);

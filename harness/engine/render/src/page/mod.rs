@@ -134,9 +134,11 @@ struct DrawnRun<'a> {
 impl<'a> DrawnRun<'a> {
     fn of(story: &Story<'a>) -> Self {
         let indexed = IndexedTrace::of(story.trace);
-        let in_past = story.focus.map(|focus| causal_past(story, focus)).unwrap_or_default();
+        // A promise can be broken before anything has happened.
+        let focus = story.focus.filter(|_| !story.trace.events.is_empty());
+        let in_past = focus.map(|focus| causal_past(story, focus)).unwrap_or_default();
         let past_is_all =
-            story.focus.is_none() || in_past.len() == story.trace.events.len() && in_past.len() <= MAX_PAST_EVENTS;
+            focus.is_none() || in_past.len() == story.trace.events.len() && in_past.len() <= MAX_PAST_EVENTS;
         let past_view = (!past_is_all).then(|| {
             let mut shown = select_events(story, &Vec::from_iter(in_past.iter().copied()), &in_past, MAX_PAST_EVENTS);
             if is_huge(story.trace) {

@@ -96,6 +96,8 @@ impl Session {
         let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
         command.args(args).current_dir(&root).env("TERM", "xterm").env_remove("NO_COLOR");
         command.env("CARGO", "sh").env("PAGER", "sh pager").env("CARGO_TARGET_DIR", root.join("target"));
+        // `cargo xtask test` sets it, and these tests look at what a learner's build asks for.
+        command.env_remove(xtask::build::guest::WHOLE_CHAPTERS_ENV);
         let child = command.stdin(side()).stdout(side()).stderr(side()).spawn().expect("the binary was built");
         let (sender, chunks) = channel();
         let mut reader = screen.try_clone().expect("a file can be cloned");

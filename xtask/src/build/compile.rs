@@ -98,7 +98,11 @@ pub struct Target {
 #[serde(tag = "reason")]
 enum Message {
     #[serde(rename = "compiler-message")]
-    Said { message: Diagnostic },
+    Said {
+        message: Diagnostic,
+        #[serde(default)]
+        manifest_path: PathBuf,
+    },
     #[serde(rename = "compiler-artifact")]
     Made(Artifact),
     #[serde(other)]
@@ -312,7 +316,10 @@ impl Output {
     /// Handles one line of cargo's messages; other lines (a build script's print) are skipped.
     fn message(&mut self, wanted: &str, line: &str) {
         match serde_json::from_str(line) {
-            Ok(Message::Said { message }) => self.diagnostics.push(message),
+            Ok(Message::Said { mut message, manifest_path }) => {
+                message.manifest = manifest_path;
+                self.diagnostics.push(message);
+            }
             Ok(Message::Made(artifact)) => {
                 if artifact.target.name == wanted && artifact.executable.is_some() {
                     self.program.clone_from(&artifact.executable);
@@ -465,6 +472,17 @@ mod tests {
         let error = recorded("error", "E0433: harness\n", vec![span("harness/src/lib.rs", "x", true)]);
         let failure = build_what_compiles(Path::new("/course"), units(), |_| Ok(failing(std::slice::from_ref(&error))));
         assert!(failure.expect_err("nobody is to blame").to_string().contains("E0433: harness"));
+    }
+
+    #[test]
+    fn an_error_in_the_grading_code_belongs_to_no_exercise_even_if_it_names_one() {
+        let blamed = |package: &str| {
+            let error = recorded("error", "E", vec![span("harness/ch01/src/lib.rs", "pub mod thin_pipe;", true)]);
+            let mut error: serde_json::Value = serde_json::from_str(&error).expect("it was just made");
+            error["manifest_path"] = format!("/course/{package}/Cargo.toml").into();
+            blame(Path::new("/course"), &units(), &failing(&[error.to_string()])).len()
+        };
+        assert_eq!(["harness/ch01", "harness/runners/guest/even", "exercises/ch01"].map(blamed), [0, 1, 1]);
     }
 
     #[test]

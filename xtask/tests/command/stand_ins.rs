@@ -11,14 +11,10 @@ use crate::checkout::{Checkout, temporary};
 
 /// A grading program in which every check that is asked for holds.
 const EVERY_CHECK_HOLDS: &str = r#"frame() { printf '\n\036%s %s\n' "$FAULTLINES_FRAMES" "$1"; }
-for word in "$@"; do
-    case $flag in
-        --exercise) exercise=$word ;;
-        --check)
-            frame "{\"started\":{\"exercise\":\"$exercise\",\"check\":\"$word\"}}"
-            frame "{\"finished\":{\"name\":\"$word\",\"status\":\"holds\",\"schedules\":5,\"millis\":0}}" ;;
-    esac
-    flag=$word
+exercise=$2
+for check in $(printf '%s\n' "$@" | sed -n '/^--check$/{n;p;}'); do
+    frame '{"started":{"exercise":"'"$exercise"'","check":"'"$check"'"}}'
+    frame '{"finished":{"name":"'"$check"'","status":"holds","schedules":5,"millis":0,"message":""}}'
 done
 frame '"done"'"#;
 

@@ -101,7 +101,7 @@ fn each_puzzle_of_the_tour_opens_in_its_frame_and_is_solved_by_clicks() {
 }
 
 #[test]
-#[ignore = "push tier: builds the site, and needs Chromium"]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_first_puzzle_of_every_lesson_is_solved_by_clicks_and_the_right_code_survives_them() {
     let (site, browser) = Site::visited();
     let firsts: Vec<_> = site.lessons.iter().filter_map(|it| Some((&it.id, it.plays.puzzles.first()?))).collect();

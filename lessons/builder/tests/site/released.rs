@@ -23,7 +23,7 @@ fn a_released_link_shows_its_moves_and_the_promise_that_they_break() {
 }
 
 #[test]
-#[ignore = "push tier: builds the site, and needs Chromium"]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn puzzles_that_were_solved_in_a_released_site_show_as_solved() {
     let (site, browser) = Site::visited();
     let open = |id: &str| {

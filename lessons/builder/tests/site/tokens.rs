@@ -60,7 +60,7 @@ fn assert_same_runs(context: &Context, lesson: &Lesson, mut module: impl Player,
 }
 
 #[test]
-#[ignore = "push tier: builds the site, and needs Chromium"]
+#[ignore = "full tier: builds the site, and needs Chromium"]
 fn the_server_and_the_module_give_the_same_runs_of_the_first_puzzles() {
     let (site, browser) = Site::visited();
     let lesson = site.lessons.iter().find(|lesson| lesson.id == FIRST).expect("the tour's lesson has nodes");

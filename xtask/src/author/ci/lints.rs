@@ -6,7 +6,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use super::builds::{whole_course, words};
-use crate::author::prove;
+use crate::author::{modules, prove};
 use crate::build::compile;
 use crate::build::programs::BuildLock;
 use crate::system::interrupt::Guarded;
@@ -33,12 +33,20 @@ pub(super) fn quick(context: &Context) -> Vec<String> {
 
 /// Commands that check whether platform-specific code compiles, for each platform whose standard library is installed.
 fn other_platforms(context: &Context) -> Vec<String> {
-    let is_installed = |target: &&str| compile::has_target(context, "rustc", target);
     // `book`, `judge` and chapter 1 need a C compiler for that platform as well.
-    let packages = ["xtask", "bootstrap", "class", "play", "sheet", "real", "jail", "worker"].join(" -p ");
-    let targets = ["x86_64-unknown-linux-gnu", "aarch64-apple-darwin", "x86_64-pc-windows-msvc"].into_iter();
-    let others = targets.filter(|target| !target.contains(std::env::consts::OS.replace("macos", "darwin").as_str()));
-    others.filter(is_installed).map(|target| format!("check --target {target} -p {packages}")).collect()
+    let tools = ["xtask", "bootstrap", "class", "play", "sheet", "real", "jail", "worker"].as_slice();
+    let platforms = [
+        ("x86_64-unknown-linux-gnu", tools),
+        ("aarch64-apple-darwin", tools),
+        ("x86_64-pc-windows-msvc", tools),
+        // Only the full tier runs programs for these two, under Wine and in a browser.
+        ("x86_64-pc-windows-gnu", &["xtask", "bootstrap", "harness"]),
+        (modules::TARGET, &["web"]),
+    ];
+    let own = std::env::consts::OS.replace("macos", "darwin");
+    let is_wanted = |target: &str| !target.contains(&own) && compile::has_target(context, "rustc", target);
+    let wanted = platforms.into_iter().filter(|(target, _)| is_wanted(target));
+    wanted.map(|(target, packages)| format!("check --target {target} -p {}", packages.join(" -p "))).collect()
 }
 
 /// Runs clippy, on the specimens too: of them it asks only that the oldest supported Rust has what they use.

@@ -112,7 +112,7 @@ fn first_token(ran: &Ran) -> String {
 }
 
 #[test]
-#[ignore = "push tier: builds the course for Windows"]
+#[ignore = "full tier: builds the course for Windows"]
 fn a_learner_on_windows_gets_the_verdicts_and_tokens_of_linux() {
     let learner = Learner::init(Machine::start());
     assert_eq!(git(&learner.course, &["rev-list", "--count", "HEAD"]), "1");

@@ -11,7 +11,7 @@ pub(super) const QUICK_PACKAGES: [&str; 9] =
     ["report", "sim", "check", "explore", "render", "search", "harness", COMMAND, "unify"];
 
 /// The chapters whose required solutions the quick tests check. The first has the async exercises, and the tests of the
-/// command compile the others anyway. `docs/benchmarks.md` says what the remaining chapters would cost.
+/// command compile the others anyway. The remaining chapters would make the quick tests much longer.
 pub(super) const QUICK_CHAPTERS: [&str; 4] = ["ch01", "ch02", "ch04", "ch07"];
 
 /// The tests of the command that compile exercises which are not required. They are not among the quick tests.

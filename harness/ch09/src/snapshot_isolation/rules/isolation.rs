@@ -107,7 +107,7 @@ impl Log {
         };
         let violation = Violation::of(
             title,
-            format!("{}: {}", anomaly.kind, anomaly.sentence(|id| starts[id.0].to_string())),
+            format!("{}: {}", anomaly.name(), anomaly.sentence(|id| starts[id.0].to_string())),
             "a transaction reads the state at its start, and no other transaction has since written the keys that it \
              writes",
             steps.join("; "),

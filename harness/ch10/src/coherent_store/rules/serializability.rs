@@ -120,14 +120,14 @@ impl ClientHistory {
         let kind = if anomaly.kind == Kind::WriteSkew && anomaly.is_strict {
             "stale read".to_owned()
         } else {
-            anomaly.kind.to_string()
+            anomaly.name()
         };
         let expected =
             "all transactions one after another, each as a whole, between its first request and its first answer";
         let title = match (anomaly.kind, anomaly.transactions.len()) {
             (Kind::ReadSkew, 2) if !anomaly.is_strict => ATOMIC,
-            (Kind::IntermediateRead, _) => ATOMIC,
-            (Kind::ReadSkew, 2) | (Kind::Garbage | Kind::Internal, _) => READS,
+            (Kind::IntermediateRead, _) | (Kind::Internal, 2) => ATOMIC,
+            (Kind::ReadSkew, 1 | 2) | (Kind::Garbage | Kind::Internal, _) => READS,
             _ => SERIALIZABLE,
         };
         let violation = match duplicate {

@@ -3,8 +3,11 @@
 //! Transactions read lists and append to them, and no element is appended to a list twice. So a read of a list reveals
 //! the order of all writes to its key. That shows which transaction must have come before which. If these dependencies
 //! form a cycle, some isolation level was broken, and the kind of cycle says which (Adya 1999; Kingsbury and Alvaro
-//! 2020, *Elle*). Nothing is guessed, and there is no search over all orders. Writes that nobody has read can't be
-//! judged, so a history should end with a read of all keys.
+//! 2020, *Elle*). Nothing is guessed, and there is no search over all orders. A transaction whose outcome is unknown
+//! counts as committed if any of its elements was read.
+//!
+//! A history should end with a read of all keys, because the order of appends that nobody has read is unknown. If two
+//! transactions have such appends to one key, a violation of snapshot isolation may look like mere write skew.
 //!
 //! ```
 //! use check::transactions::{Kind, Step, find};
@@ -53,7 +56,8 @@ pub enum Kind {
     Garbage,
     /// Two reads of a list disagree about the order: neither is a prefix of the other.
     TwoOrders,
-    /// A transaction does not see what it has itself read or written before.
+    /// A read contradicts the steps of one transaction. The transaction does not see exactly its own appends so far at
+    /// the end of a list, or a list has them in another order or with a gap.
     Internal,
     /// G0, a dirty write: two transactions have each overwritten the other.
     DirtyWrite,
@@ -65,7 +69,8 @@ pub enum Kind {
     CircularInformation,
     /// A transaction has written a list that it had read, and another one had written it in between.
     LostUpdate,
-    /// G-single: a transaction has seen one part of another one's effects, and not the other part.
+    /// G-single: a transaction has seen one part of another one's effects, and not the other part. A
+    /// [non-repeatable read](Anomaly::is_non_repeatable_read) is the case with a single key.
     ReadSkew,
     /// Two transactions see the effects of two others in different orders.
     LongFork,
@@ -126,7 +131,7 @@ impl fmt::Display for Kind {
         f.write_str(match self {
             Kind::Garbage => "garbage",
             Kind::TwoOrders => "two orders of one list",
-            Kind::Internal => "a transaction that does not see its own steps",
+            Kind::Internal => "internal inconsistency",
             Kind::DirtyWrite => "dirty write (G0)",
             Kind::AbortedRead => "aborted read (G1a)",
             Kind::IntermediateRead => "intermediate read (G1b)",
@@ -140,6 +145,17 @@ impl fmt::Display for Kind {
 }
 
 impl Anomaly {
+    /// Whether a transaction has read one key twice, and has seen different writes of others. That is
+    /// [read skew](Kind::ReadSkew) which the reader shows alone, so the anomaly has no other transaction.
+    pub fn is_non_repeatable_read(&self) -> bool {
+        self.kind == Kind::ReadSkew && self.transactions.len() == 1
+    }
+
+    /// The name of the anomaly: that of its kind, unless a more exact one is known.
+    pub fn name(&self) -> String {
+        if self.is_non_repeatable_read() { "non-repeatable read".to_owned() } else { self.kind.to_string() }
+    }
+
     /// The cycle as a drawing. It shows what each transaction has done, and why it must have come before the one below
     /// it. The last one must have come before the first.
     ///
@@ -152,7 +168,7 @@ impl Anomaly {
     /// ```
     pub fn drawn<K: fmt::Display, E: fmt::Display>(&self, history: &Transactions<K, E>) -> String {
         let strict = if self.is_strict { ", in real time" } else { "" };
-        let mut text = format!("{}{strict}", self.kind);
+        let mut text = format!("{}{strict}", self.name());
         let last = self.transactions.len() - 1;
         for (index, (id, because)) in self.transactions.iter().enumerate() {
             let next = self.transactions[(index + 1) % self.transactions.len()].0.0;
@@ -214,8 +230,12 @@ impl Anomaly {
             })
         };
         let reasons: Vec<String> = reasons.iter().enumerate().filter_map(why).collect();
+        if reasons.is_empty() { self.sentence_without_cycle(name) } else { reasons.join(", and ") }
+    }
+
+    /// The sentence for an anomaly that needs no cycle. `name` takes a position in `transactions`.
+    fn sentence_without_cycle(&self, name: impl Fn(usize) -> String) -> String {
         match self.kind {
-            _ if !reasons.is_empty() => reasons.join(", and "),
             Kind::AbortedRead => format!("{} has read a write of {}, which was aborted", name(1), name(0)),
             Kind::TwoOrders => {
                 format!(
@@ -224,7 +244,16 @@ impl Anomaly {
                     name(1)
                 )
             }
-            Kind::Internal => format!("{} has read two values at one key", name(0)),
+            Kind::IntermediateRead => {
+                format!("{} has read a list with only a part of what {} appended to it", name(1), name(0))
+            }
+            Kind::Internal if self.transactions.len() == 1 => {
+                format!("{} has read a list that does not fit its own appends to that key", name(0))
+            }
+            Kind::Internal => {
+                format!("{} has read a list in which the appends of {} have a gap or another order", name(1), name(0))
+            }
+            Kind::ReadSkew => format!("{} has read one key twice, and has seen different writes of others", name(0)),
             _ => format!("{} has read what nobody wrote", name(0)),
         }
     }

@@ -1,6 +1,4 @@
-//! Tests of the isolation checker: an example of each anomaly, and a comparison with brute force on random histories.
-
-use proptest::prelude::*;
+//! An example of each anomaly, and its words. `tests/isolation` compares the checker with brute force.
 
 use super::*;
 use crate::history::Client;
@@ -86,138 +84,51 @@ fn of_several_repeated_elements_the_first_in_the_history_is_named() {
     assert_eq!(find(&history, false), Err(Ambiguous(OperationId(1), OperationId(2))));
 }
 
-/// Random histories of two to four concurrent transactions on two keys, and a final read. Each list has one order of
-/// elements, and each read returns a random prefix of it.
-fn histories() -> impl Strategy<Value = PrintableHistory> {
-    let step = (prop::bool::ANY, prop::sample::select(vec!['x', 'y']));
-    let transaction = prop::collection::vec(step, 1..=3);
-    (prop::collection::vec(transaction, 2..=4), any::<u64>()).prop_map(|(shapes, mut random_bits)| {
-        let mut next = 0;
-        let mut draw = |below: usize| {
-            random_bits = random_bits.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            (random_bits >> 33) as usize % below.max(1)
-        };
-        let transactions: Vec<Vec<TestStep>> = shapes
-            .iter()
-            .map(|shape| {
-                let step = |(is_append, key): &(bool, char)| {
-                    next += 1;
-                    if *is_append { Step::Append(*key, next) } else { Step::Read(*key) }
-                };
-                shape.iter().map(step).collect()
-            })
-            .collect();
-        let lists = ['x', 'y'].map(|key| {
-            let mut list: Vec<u32> = Vec::new();
-            for step in transactions.iter().flatten() {
-                if let Step::Append(other, element) = step
-                    && *other == key
-                {
-                    list.insert(if draw(4) == 0 { draw(list.len() + 1) } else { list.len() }, *element);
-                }
-            }
-            list
-        });
-        let list = |key: char| &lists[usize::from(key == 'y')];
-        let mut history = History::new();
-        let ids: Vec<_> =
-            (1..).zip(&transactions).map(|(client, steps)| history.invoke(0, Client(client), steps.clone())).collect();
-        for (id, steps) in ids.into_iter().zip(&transactions) {
-            let read =
-                |key: char, draw: &mut dyn FnMut(usize) -> usize| list(key)[..draw(list(key).len() + 1)].to_vec();
-            let keys = steps.iter().filter_map(|step| if let Step::Read(key) = step { Some(*key) } else { None });
-            history.complete(1, id, keys.map(|key| read(key, &mut draw)).collect());
-        }
-        // In the end everything is known.
-        let last = history.invoke(2, Client(9), steps("x y"));
-        history.complete(3, last, lists.to_vec());
-        PrintableHistory(history)
-    })
+/// The name and the sentence of the worst anomaly.
+fn worst_in_words(history: &Transactions<char, u32>) -> String {
+    let worst = &find(history, true).expect("elements are unique")[0];
+    format!("{}: {}", worst.name(), worst.sentence(|id| format!("t{}", id.0)))
 }
 
-/// A history whose `Debug` text is short enough for the report of a failed test.
-#[derive(Clone)]
-struct PrintableHistory(Transactions<char, u32>);
-
-impl fmt::Debug for PrintableHistory {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for operation in self.0.operations() {
-            let mut reads = operation.output().into_iter().flatten();
-            for step in &operation.input {
-                match step {
-                    Step::Append(key, element) => write!(out, " {key}{element}")?,
-                    Step::Read(key) => write!(out, " {key}{:?}", reads.next())?,
-                }
-            }
-            out.write_str(" |")?;
-        }
-        Ok(())
-    }
+/// A transaction whose outcome is unknown, and then a read of x and y.
+fn unknown_then_read(text: &str, x: &[u32], y: &[u32]) -> Transactions<char, u32> {
+    let mut history = History::new();
+    history.invoke(0, Client(1), steps(text));
+    let read = history.invoke(1, Client(2), steps("x y"));
+    history.complete(2, read, vec![x.to_vec(), y.to_vec()]);
+    history
 }
 
-/// Whether committing the transactions in this order gives the recorded reads. For each position, `snapshot` says how
-/// many transactions had committed when that one began. Without it, they run serially.
-fn explains(history: &Transactions<char, u32>, order: &[usize], snapshot: Option<&[usize]>) -> bool {
-    let mut states = vec![[Vec::new(), Vec::new()]];
-    for (index, one) in order.iter().enumerate() {
-        let operation = &history.operations()[*one];
-        let begin = snapshot.map_or(index, |snapshot| snapshot[index]);
-        let mut visible = states[begin].clone();
-        let mut after = states[index].clone();
-        let mut reads = operation.output().expect("all have returned").iter();
-        for step in &operation.input {
-            match step {
-                Step::Read(key) if reads.next() != Some(&visible[usize::from(*key == 'y')]) => return false,
-                Step::Read(_) => {}
-                Step::Append(key, element) => {
-                    let list = usize::from(*key == 'y');
-                    // Snapshot isolation forbids concurrent writes to the same key.
-                    if states[begin][list] != states[index][list] {
-                        return false;
-                    }
-                    visible[list].push(*element);
-                    after[list].push(*element);
-                }
-            }
-        }
-        states.push(after);
-    }
-    true
+#[test]
+fn a_transaction_with_an_unknown_outcome_takes_effect_as_a_whole_or_not_at_all() {
+    assert_eq!(kinds(&unknown_then_read("x1 y1", &[], &[]), true), []);
+    assert_eq!(kinds(&unknown_then_read("x1 y1", &[1], &[1]), true), []);
+    assert_eq!(
+        worst_in_words(&unknown_then_read("x1 y1", &[1], &[])),
+        "read skew (G-single): t1 has read what t0 wrote at one key, but not at another"
+    );
+    assert_eq!(
+        worst_in_words(&unknown_then_read("x1 x2", &[1], &[])),
+        "intermediate read (G1b): t1 has read a list with only a part of what t0 appended to it"
+    );
+    assert_eq!(
+        worst_in_words(&unknown_then_read("x1 x2", &[2], &[])),
+        "internal inconsistency: t1 has read a list in which the appends of t0 have a gap or another order"
+    );
 }
 
-/// All permutations of `0..count`.
-fn orders(count: usize) -> Vec<Vec<usize>> {
-    if count == 0 {
-        return vec![Vec::new()];
-    }
-    let shorter = orders(count - 1);
-    let insert = |order: &Vec<usize>, index: usize| [&order[..index], &[count - 1], &order[index..]].concat();
-    shorter.iter().flat_map(|order| (0..count).map(|index| insert(order, index)).collect::<Vec<_>>()).collect()
-}
-
-/// All values of `snapshot` for [`explains`] with this many transactions.
-fn snapshots(count: usize) -> Vec<Vec<usize>> {
-    (0..count).fold(vec![Vec::new()], |all, index| {
-        all.iter().flat_map(|one| (0..=index).map(|begin| [&one[..], &[begin]].concat()).collect::<Vec<_>>()).collect()
-    })
-}
-
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 3_000, failure_persistence: None, ..ProptestConfig::default() })]
-
-    /// Without an anomaly there is an order, and with one there is none.
-    #[test]
-    fn what_is_found_agrees_with_trying_everything(PrintableHistory(history) in histories()) {
-        let found = kinds(&history, false);
-        let count = history.len();
-        let allowed = |isolation: Isolation| found.iter().all(|kind| !isolation.forbids(*kind));
-        let all = orders(count);
-        let is_serial = all.iter().any(|order| explains(&history, order, None));
-        prop_assert_eq!(allowed(Isolation::Serializable), is_serial, "{:?}", found);
-        let begins = snapshots(count);
-        let is_snapshot = all.iter().any(|order| begins.iter().any(|begins| explains(&history, order, Some(begins))));
-        prop_assert_eq!(allowed(Isolation::Snapshot), is_snapshot, "{:?}", found);
-    }
+#[test]
+fn a_second_read_that_differs_is_read_skew_unless_it_lacks_an_own_append() {
+    let non_repeatable = concurrent(&[("x x", &[&[], &[1]]), ("x1", &[])]);
+    assert_eq!(kinds(&non_repeatable, true), [Kind::ReadSkew]);
+    assert_eq!(
+        worst_in_words(&non_repeatable),
+        "non-repeatable read: t0 has read one key twice, and has seen different writes of others"
+    );
+    assert_eq!(
+        worst_in_words(&concurrent(&[("x1 x x", &[&[1], &[]])])),
+        "internal inconsistency: t0 has read a list that does not fit its own appends to that key"
+    );
 }
 
 #[test]

@@ -43,8 +43,8 @@ struct Read {
     length: u32,
     /// How many appends come before it in the history.
     appended: u32,
-    /// Whether it agrees with the earlier steps of its transaction.
-    is_consistent: bool,
+    /// What it shows about its transaction, compared with the earlier steps.
+    anomaly: Option<Kind>,
 }
 
 /// Everything that the history reveals about the list under one key.
@@ -71,6 +71,7 @@ impl Versions {
         let mut analysis = ListAnalysis::new(history);
         let elements = analysis.steps();
         analysis.order(elements)?;
+        analysis.check_order_of_own_appends();
         analysis.find_unseen_writes();
         analysis.find_readers();
         Ok(analysis.found)
@@ -137,10 +138,10 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> ListAnalysis<'a, K, E> {
                         let observed = reads.next().expect("a transaction has an output for each read");
                         let list = self.list(key);
                         self.longest(transaction, list, observed);
-                        let is_consistent = is_consistent(&operation.input[..index], outputs, key, observed);
+                        let anomaly = anomaly_of_read(&operation.input[..index], outputs, key, observed);
                         let length = observed.len() as u32;
                         let appended = self.appends.len() as u32;
-                        self.reads.push(Read { transaction, list, length, appended, is_consistent });
+                        self.reads.push(Read { transaction, list, length, appended, anomaly });
                     }
                     (Step::Read(_), None) => {}
                 }
@@ -227,19 +228,27 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> ListAnalysis<'a, K, E> {
         self.lists[list].writers = writers;
     }
 
-    /// Finds the transactions whose elements are missing from the lists.
+    /// Checks that what one transaction appends to a list stays in its order, and that nothing is left out.
+    fn check_order_of_own_appends(&mut self) {
+        let is_misplaced = |append: &&Append| {
+            let before = append.before.map(|before| &self.appends[before as usize]);
+            let own = before.filter(|before| before.transaction == append.transaction);
+            append.index > 0 && own.is_some_and(|own| own.index == 0 || own.index > append.index)
+        };
+        let Some(&Append { transaction, list, .. }) = self.appends.iter().find(is_misplaced) else { return };
+        let mut involved = vec![transaction, self.lists[list as usize].reader];
+        involved.dedup();
+        self.report_anomaly(Kind::Internal, &involved);
+    }
+
+    /// Finds the committed transactions whose elements are missing from the lists.
     fn find_unseen_writes(&mut self) {
-        for number in 0..self.appends.len() {
-            let Append { transaction, list, index, before, has_returned, .. } = self.appends[number];
-            if index == 0 && has_returned {
-                self.lists[list as usize].unseen.push(transaction);
-            }
-            // What one transaction appends stays in its order, and nothing is left out.
-            let before = before.map(|before| &self.appends[before as usize]);
-            let earlier = before.filter(|before| before.transaction == transaction).map(|before| before.index);
-            if index > 0 && earlier.is_some_and(|earlier| earlier == 0 || earlier > index) {
-                self.report_anomaly(Kind::Internal, &[transaction]);
-            }
+        // A transaction with an unknown outcome has committed too, if any of its elements was read.
+        let shows_commit = |append: &Append| append.has_returned || (append.index > 0 && !append.has_failed);
+        let by_transaction = self.appends.chunk_by(|one, next| one.transaction == next.transaction);
+        let committed = by_transaction.filter(|appends| appends.iter().any(shows_commit));
+        for append in committed.flatten().filter(|append| append.index == 0) {
+            self.lists[append.list as usize].unseen.push(append.transaction);
         }
         for list in &mut self.lists {
             list.unseen.dedup();
@@ -252,9 +261,9 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> ListAnalysis<'a, K, E> {
 
     /// Finds which transaction has read which writes.
     fn find_readers(&mut self) {
-        for Read { transaction, list, length, appended, is_consistent } in std::mem::take(&mut self.reads) {
-            if !is_consistent {
-                self.report_anomaly(Kind::Internal, &[transaction]);
+        for Read { transaction, list, length, appended, anomaly } in std::mem::take(&mut self.reads) {
+            if let Some(kind) = anomaly {
+                self.report_anomaly(kind, &[transaction]);
             }
             self.read(transaction, list, length as usize);
             self.update(transaction, list, appended as usize, length as usize);
@@ -321,24 +330,27 @@ impl<'a, K: Clone + Eq + Hash, E: Clone + Eq + Hash> ListAnalysis<'a, K, E> {
     }
 }
 
-/// Whether a transaction's read of a key shows what it read there before, followed by what it has appended since.
-fn is_consistent<K: Eq, E: Eq>(before: &[Step<K, E>], outputs: &[Vec<E>], key: &K, observed: &[E]) -> bool {
+/// Compares a transaction's read of a key with the steps `before` it. At every isolation level, the list must end with
+/// the transaction's own appends. If the rest has changed since its last read, the read is only non-repeatable, which
+/// read committed allows.
+fn anomaly_of_read<K: Eq, E: Eq>(before: &[Step<K, E>], outputs: &[Vec<E>], key: &K, observed: &[E]) -> Option<Kind> {
     let mut rest = observed;
     let mut reads = before.iter().filter(|step| matches!(step, Step::Read(_))).count();
+    let mut has_changed = None;
     for step in before.iter().rev() {
         match step {
             Step::Append(other, element) if other == key => match rest.split_last() {
                 Some((last, others)) if last == element => rest = others,
-                _ => return false,
+                _ => return Some(Kind::Internal),
             },
             Step::Append(..) => {}
             Step::Read(other) => {
                 reads -= 1;
                 if other == key {
-                    return outputs[reads] == rest;
+                    has_changed.get_or_insert_with(|| outputs[reads] != rest);
                 }
             }
         }
     }
-    true
+    (has_changed == Some(true)).then_some(Kind::ReadSkew)
 }

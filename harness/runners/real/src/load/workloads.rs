@@ -182,7 +182,7 @@ impl Workload for Lists {
     fn check_history(history: &History<Self::Input, Self::Output>) -> Option<Verdict> {
         let anomalies = transactions::find(history, true).expect("no number is appended twice");
         let worst = anomalies.first()?;
-        let words = format!("the history is not {}: {}", Self::PROMISE, worst.kind);
+        let words = format!("the history is not {}: {}", Self::PROMISE, worst.name());
         Some(Verdict::Violated(words, Text::plain(&worst.drawn(history))))
     }
 }

@@ -23,7 +23,7 @@ use std::time::{Duration, Instant};
 
 use explore::{RunProgress, Token};
 use render::diagram::whole_diagram;
-use report::frame::{Frame, NONCE_ENV, OptionalFrame};
+use report::frame::{Advance, Frame, NONCE_ENV, OptionalFrame};
 use report::play::{PLAY, RANDOM_PLAYS};
 use report::probe::FIRST_DIFFERENCE;
 use report::{CheckResult, CheckStatus};
@@ -89,11 +89,11 @@ struct Reporter {
 impl Reporter {
     fn send(&self, frame: &Frame) {
         HAS_REPORTED.store(true, Ordering::Relaxed);
-        write_frame(&frame.encode(&self.nonce));
+        write_frame(frame.encode(&self.nonce).as_bytes());
     }
 
     fn send_optional(&self, frame: &OptionalFrame) {
-        write_frame(&frame.encode(&self.nonce));
+        write_frame(frame.encode(&self.nonce).as_bytes());
     }
 
     /// Passes on what a worker has printed. A worker can't know the nonce, so its output is never mistaken for a frame.
@@ -102,18 +102,18 @@ impl Reporter {
     }
 }
 
-fn write_frame(encoded: &str) {
+fn write_frame(encoded: &[u8]) {
     let mut out = std::io::stdout().lock();
     // `end_with_watcher` notices if the watcher has gone away.
-    let _ = out.write_all(encoded.as_bytes()).and_then(|()| out.flush());
+    let _ = out.write_all(encoded).and_then(|()| out.flush());
 }
 
 /// Grades what these arguments ask for and reports frames with this nonce.
 pub fn with_frames(exercises: Vec<Named>, nonce: String, args: impl Iterator<Item = String>) -> ExitCode {
     panics::watch_all_threads();
     end_with_watcher();
-    send_heartbeats(Frame::Heartbeat.encode(&nonce));
     let request = Request::from_args(args);
+    send_heartbeats(nonce.clone(), request.reports_verdict_first);
     let reporter = Reporter { nonce };
     reporter.send(&Frame::Hello { misbuilt: built::problem().map(str::to_owned) });
     let grade = move || {
@@ -327,16 +327,25 @@ fn end_with_watcher() {
     });
 }
 
-/// Starts a thread that sends this frame during a long run, as long as the code under test keeps returning control.
+/// Starts a thread that sends heartbeats during a long run, as long as the code under test keeps returning control.
 /// Without heartbeats, slow code would be reported as hanging on a slow machine, and get its verdict on a fast one.
 #[expect(clippy::disallowed_methods, reason = "it waits for real time, in which no check takes part")]
-fn send_heartbeats(frame: String) {
+fn send_heartbeats(nonce: String, reports_advances: bool) {
+    let heartbeat = Frame::Heartbeat.encode(&nonce);
+    let mut advanced = Vec::with_capacity(nonce.len() + 128);
     in_the_background(move || {
         loop {
             std::thread::sleep(HEARTBEAT_EVERY);
             let has_reported = HAS_REPORTED.swap(false, Ordering::Relaxed);
-            if sim::heartbeat::take() && !has_reported {
-                write_frame(&frame);
+            let position = sim::heartbeat::take_advance().filter(|_| reports_advances);
+            if !sim::heartbeat::take() || has_reported {
+                continue;
+            }
+            write_frame(heartbeat.as_bytes());
+            if let Some(position) = position {
+                OptionalFrame::Advanced(Advance::new(position.now_ms, position.wake_ups))
+                    .encode_into(&nonce, &mut advanced);
+                write_frame(&advanced);
             }
         }
     });

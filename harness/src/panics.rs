@@ -154,6 +154,11 @@ pub fn watch<T>(work: impl FnOnce() -> T) -> (Option<T>, Vec<Panic>) {
     }
 }
 
+/// How many panics the current [`watch`] has seen so far.
+pub(crate) fn count() -> usize {
+    with_recorded(|recorded| recorded.len())
+}
+
 /// Asserts that `work` has a panic with this text.
 #[cfg(test)]
 #[track_caller]

@@ -33,6 +33,7 @@ run() {
         stops) (sleep 1; kill -CONT $$) & kill -STOP $$; holds "$1" ;;
         crawls) while :; do sleep 0.02; frame '{"progress":{"schedules":1,"situations":0}}'; done ;;
         is_slow) for _ in $(seq 30); do sleep 0.05; frame '"heartbeat"'; done; holds "$1" ;;
+        advances) for at in $(seq 40); do sleep 0.1; frame '"heartbeat"'; frame "{\"advanced\":{\"now_ms\":$at,\"wake_ups\":50000}}"; done; holds "$1" ;;
         is_endless) while :; do sleep 0.05; frame '"heartbeat"'; done ;;
         is_killed) kill -KILL $$ ;;
         is_killed_once) mkdir "$0.$PPID" 2>/dev/null && kill -KILL $$; rmdir "$0.$PPID"; holds "$1" ;;
@@ -182,7 +183,15 @@ fn a_long_run_with_heartbeats_is_no_hang_but_has_an_end_too() {
     let budget = Budget { schedule_ms: 600, exercise_ms: 6000, ..BUDGET };
     let outcome = supervise::run(&Job { budget, ..job(program(), &["is_slow", "is_endless", "after"]) }, &|_, _, _| {});
     assert_eq!(statuses(&outcome), [Holds, TimedOut, Holds]);
-    assert!(outcome.checks[1].message.contains("gives control back"), "{outcome:#?}");
+    assert!(outcome.checks[1].message.contains("did not advance"), "{outcome:#?}");
+    assert_eq!(outcome.slow_run, None);
+}
+
+#[test]
+fn a_run_that_advances_is_never_stopped_and_gets_a_note() {
+    let outcome = run(&["advances", "after"]);
+    assert_eq!(statuses(&outcome), [Holds, Holds]);
+    assert!(outcome.slow_run.is_some_and(|run| run.note().contains("wakes up very often")), "{outcome:#?}");
 }
 
 #[test]

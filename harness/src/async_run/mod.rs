@@ -9,6 +9,7 @@
 //! fire in the order in which they were set.
 
 pub(crate) mod play;
+mod pulse;
 pub(crate) mod reads;
 pub(crate) mod record;
 

@@ -10,8 +10,8 @@ use std::time::Duration;
 use explore::{Evidence, Outcome, Remark, Trial, Verdict, Violation};
 use sim::{Lane, Seed, Trace};
 
-use super::reads;
 use super::record::{AsyncRun, Wait, runtime, tokio_seed};
+use super::{pulse, reads};
 use crate::panics::{self, BEGAN, PANICKED_MS, Panic};
 use crate::remote;
 use crate::remote_runtime::bridge::{self, Bridge};
@@ -117,10 +117,12 @@ where
 {
     let mut kept_run = None;
     let mut closed = None;
+    let mut history = None;
     PANICKED_MS.set(None);
-    let (result, panics) = panics::watch(|| {
+    let (_, mut panics) = panics::watch(|| {
         let is_remote = remote::is_remote();
         let runtime = runtime(tokio_seed(seed), move || {
+            pulse::idle();
             if !reads::idle() && is_remote {
                 bridge::idle();
             }
@@ -131,6 +133,7 @@ where
                 let run = AsyncRun::new(trace);
                 kept_run = Some(run.clone());
                 BEGAN.set(Some(run.shared.origin));
+                pulse::begin(run.shared.origin);
                 if is_remote {
                     recording = Some(clock::DeadlineRecording::open(run.shared.origin));
                     Bridge::open(run.clone(), seed);
@@ -138,31 +141,35 @@ where
                 let stopped = run.clone();
                 // Not dropped before the run is closed, because the report includes what the script itself waits for.
                 let mut script = std::pin::pin!(script(run));
-                let history = tokio::select! {
+                history = tokio::select! {
                     biased;
                     () = stopped.shared.stopped.notified() => None,
                     history = &mut script => Some(history),
                     () = sleep(Duration::from_millis(limit_ms)) => None,
                 };
                 // What the tasks still do while the runtime takes them down is not part of the run.
-                closed = Some(stopped.close());
-                history
+                closed = Some((stopped.close(), panics::count()));
+                BEGAN.set(None);
             })
         }));
         BEGAN.set(None);
+        let within_runtime = runtime.enter();
+        kept_run.iter().for_each(AsyncRun::drop_kept);
+        drop(within_runtime);
         drop(runtime);
         bridge::close();
         work.unwrap_or_else(|panic| resume_unwind(panic))
     });
     let run = kept_run.expect("the run is made before anything of the learner's runs");
     // A panic of the script itself leaves the run open.
-    let mut record = closed.unwrap_or_else(|| run.close());
+    let (mut record, panics_in_the_run) = closed.unwrap_or_else(|| (run.close(), panics.len()));
+    panics.truncate(panics_in_the_run);
     if let Some(at_ms) = PANICKED_MS.take().filter(|_| !panics.is_empty()) {
         // The clock of a worker may be ahead of ours.
         let words = if remote::is_remote() { "then your code panics" } else { "your code panics" };
         record.trace.insert_missed_deadline(at_ms * 1_000, Lane::WORLD, words);
     }
-    let ending = match (panics.into_iter().next(), result.flatten()) {
+    let ending = match (panics.into_iter().next(), history) {
         (Some(panic), _) => Ending::Panicked(panic),
         (None, Some(history)) => Ending::Finished(history),
         (None, None) => Ending::Stopped(record.flood.unwrap_or_else(|| hang(limit_ms, &record.waiting))),
@@ -225,6 +232,52 @@ mod tests {
         });
         let events: Vec<_> = played.trace.events.iter().map(|event| (event.at_us, event.lane)).collect();
         assert_eq!(events, [(186_000, Lane::WORLD), (500_000, Lane(0))]);
+    }
+
+    struct PanicsWhenDropped;
+
+    impl Drop for PanicsWhenDropped {
+        fn drop(&mut self) {
+            panic!("dropped");
+        }
+    }
+
+    async fn hold_forever(_guard: PanicsWhenDropped) {
+        pending().await
+    }
+
+    #[test]
+    fn a_panic_after_the_end_of_the_run_does_not_count() {
+        let in_a_task = outcome(|_| async { drop(tokio::spawn(hold_forever(PanicsWhenDropped))) });
+        assert_eq!(in_a_task, Outcome::Kept);
+        let in_the_object = outcome(|run| async move {
+            let _objects = [(); 2].map(|()| run.keep(std::sync::Arc::new(PanicsWhenDropped)));
+        });
+        assert_eq!(in_the_object, Outcome::Kept);
+        let Outcome::Broken(violation) = outcome(|_| hold_forever(PanicsWhenDropped)) else { panic!("no hang") };
+        assert!(violation.happened.contains("never finished"), "{}", violation.happened);
+    }
+
+    #[test]
+    fn a_panic_of_a_drop_within_the_run_counts() {
+        let outcome = outcome(|_| async {
+            tokio::spawn(hold_forever(PanicsWhenDropped)).abort();
+            sleep(Duration::from_millis(1)).await;
+        });
+        assert!(matches!(&outcome, Outcome::Panicked(message) if message.contains("dropped")), "{outcome:?}");
+    }
+
+    #[test]
+    fn a_run_in_which_code_only_waits_for_its_own_timers_advances() {
+        crate::memory::tests::alone(|| {
+            outcome(|_| async {
+                for _ in 0..100 {
+                    tokio::time::sleep(Duration::from_millis(2)).await;
+                }
+            });
+            let position = sim::heartbeat::take_advance().expect("virtual time has passed");
+            assert_eq!((position.now_ms, position.wake_ups), (198, 99));
+        });
     }
 
     #[test]

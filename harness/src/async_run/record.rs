@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::future::pending;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -33,6 +34,8 @@ pub(super) struct Shared {
     pub origin: Instant,
     pub stopped: Notify,
     record: Mutex<Record>,
+    /// See [`AsyncRun::keep`].
+    kept: Mutex<Vec<Box<dyn Send>>>,
 }
 
 #[derive(Default)]
@@ -73,7 +76,21 @@ impl Drop for Waiting {
 impl AsyncRun {
     pub(super) fn new(trace: Trace) -> Self {
         let record = Mutex::new(Record { trace, ..Record::default() });
-        AsyncRun { shared: Arc::new(Shared { origin: Instant::now(), stopped: Notify::new(), record }) }
+        let shared = Shared { origin: Instant::now(), stopped: Notify::new(), record, kept: Mutex::default() };
+        AsyncRun { shared: Arc::new(shared) }
+    }
+
+    /// Keeps an object of the code under test until the run is over, and returns it. Otherwise the end of the script
+    /// would drop it, and a panic in its `Drop` would count here, but not in a jail.
+    pub fn keep<T: Send + Sync + ?Sized + 'static>(&self, object: Arc<T>) -> Arc<T> {
+        self.shared.kept.lock().unwrap_or_else(PoisonError::into_inner).push(Box::new(object.clone()));
+        object
+    }
+
+    /// Drops the kept objects one by one, because a second panic during the first would abort the process.
+    pub(super) fn drop_kept(&self) {
+        let kept = std::mem::take(&mut *self.shared.kept.lock().unwrap_or_else(PoisonError::into_inner));
+        kept.into_iter().for_each(|object| drop(catch_unwind(AssertUnwindSafe(|| drop(object)))));
     }
 
     pub(super) fn close(&self) -> Record {

@@ -233,12 +233,7 @@ impl Bridge {
         }
         let updates = std::mem::take(&mut state.updates);
         drop(state);
-        let Some(turn) = self.send::<TurnResult>(&Command::Turn { now_ms, until_ms, updates }) else { return };
-        // The worker is not trusted. An honest one stays within the turn, and stops early only to report effects.
-        if !(now_ms..=until_ms).contains(&turn.now_ms) || turn.effects.is_empty() && turn.now_ms < until_ms {
-            self.watch(|| refuse("the response has an invalid time"));
-            return;
-        }
+        let Some(turn) = self.run_worker(now_ms, until_ms, updates) else { return };
         let mut state = self.state();
         state.idle_until_ms = Some(turn.now_ms);
         if turn.effects.is_empty() {
@@ -246,6 +241,24 @@ impl Bridge {
         } else {
             state.pending_turn = Some(turn);
             self.has_effects.notify_one();
+        }
+    }
+
+    /// Lets the worker run until it has effects, or has reached `until_ms`. Code that wakes up often needs several turns.
+    fn run_worker(&self, mut now_ms: u64, until_ms: u64, mut updates: Vec<Update>) -> Option<TurnResult> {
+        loop {
+            let updates = std::mem::take(&mut updates);
+            let turn = self.send::<TurnResult>(&Command::Turn { now_ms, until_ms, updates })?;
+            let is_over = !turn.effects.is_empty() || turn.now_ms == until_ms;
+            // The worker is not trusted. An honest one stays within the turn, and does not stop early where it began.
+            if !(now_ms..=until_ms).contains(&turn.now_ms) || !is_over && turn.now_ms == now_ms {
+                return self.watch(|| refuse("the response has an invalid time"));
+            }
+            if is_over {
+                return Some(turn);
+            }
+            now_ms = turn.now_ms;
+            sim::heartbeat::beat_at_ms(now_ms);
         }
     }
 

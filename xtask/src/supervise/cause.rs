@@ -19,7 +19,7 @@ pub enum End {
     Died(ExitStatus),
     /// Killed: it has not given control back within the time limit.
     Hang,
-    /// Killed: the code kept giving control back, but one schedule took too long.
+    /// Killed: it gave signs of life, but its run did not advance.
     Slow,
     /// Killed: all checks together have used up the time that the job has.
     OutOfTime,
@@ -40,11 +40,6 @@ pub const OUT_OF_TIME: &str = "No verdict: the time for this exercise was used u
 
 /// What a story has in place of its diagram, if the process ended or was ended while it was drawing.
 pub const NOT_DRAWN: &str = "(No diagram and no page: this run could not be drawn. The verdict stands.)";
-
-/// The message for a check that does not end, although the code keeps giving control back.
-const SLOW: &str = "Your code gives control back, but so slowly that the check was stopped: it had taken many times as long as it \
-     takes with correct code. The usual reasons: code that tries again or sends again without waiting, \
-     std::thread::sleep, or work that grows with everything that has happened so far.";
 
 /// Why a loop that would end in the real world does not end here.
 const NO_WAIT: &str =
@@ -127,7 +122,7 @@ pub fn explain(end: &End, last_output: &str, budget: &Budget, between: bool) -> 
             unreachable!("there is nothing to explain, or nothing that the code has done")
         }
         End::Hang => (CheckStatus::TimedOut, hang(budget)),
-        End::Slow => (CheckStatus::TimedOut, SLOW.to_owned()),
+        End::Slow => (CheckStatus::TimedOut, standstill(budget)),
         End::Flood => (CheckStatus::Aborted, flood(budget)),
         End::Mute => (CheckStatus::Aborted, "The process closed its output and went on.".to_owned()),
         End::Died(status) => (CheckStatus::Aborted, died(*status, last_output, budget)),
@@ -147,6 +142,15 @@ fn hang(budget: &Budget) -> String {
          a loop that never awaits (or whose condition never changes), a blocking call such as std::thread::sleep or a \
          blocking channel's recv, or a std lock taken twice, where the second waits for the first. {NO_WAIT}",
         budget.schedule_ms
+    )
+}
+
+fn standstill(budget: &Budget) -> String {
+    format!(
+        "Your code was busy for {} ms at one point of a run, and the run did not advance. The usual reasons: a loop \
+         whose condition never changes, code that tries again or sends again without waiting, std::thread::sleep, or \
+         work that grows with everything that has happened so far.",
+        budget.schedule_ms * u64::from(super::SLOW_RUN_FACTOR)
     )
 }
 

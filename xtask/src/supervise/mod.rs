@@ -6,7 +6,8 @@
 //! or floods its output fails only its current check, and a new process goes on with the checks that are left. Standard
 //! output and standard error share one pipe, because only the order within a pipe says which check a print belongs to.
 //!
-//! No verdict depends on the wall clock. A hang is detected by the [own time](crate::supervise::own_time) that is used up. A
+//! No verdict depends on the wall clock. A hang is detected by the [own time](crate::supervise::own_time) that is used up,
+//! and a run that advances is never stopped, however [`slow`] it is. A
 //! failure that the machine may have caused (a program that can't be started, or that somebody else has killed) is
 //! retried, and if it persists there is no verdict.
 //!
@@ -33,9 +34,11 @@ pub mod own_time;
 pub mod play;
 pub mod prepare;
 mod process;
+pub mod slow;
 
 use cause::End;
 use process::{Current, Run, millis};
+use slow::SlowRun;
 
 #[doc(hidden)]
 pub use crate::compat::in_supervise::*;
@@ -43,7 +46,7 @@ pub use crate::compat::in_supervise::*;
 /// A very slow check counts as this many checks that hang.
 const HANGS_PER_SLOW_CHECK: u64 = 3;
 
-/// A run in which the code keeps giving control back may take as long as this many runs that hang.
+/// A run that gives signs of life, but does not advance, may take as long as this many runs that hang.
 pub const SLOW_RUN_FACTOR: u32 = 10;
 
 /// How often something is tried if it fails because of the machine.
@@ -82,6 +85,8 @@ pub struct Outcome {
     pub unlisted: BTreeSet<String>,
     /// Things worth saying that change no verdict.
     pub notes: BTreeSet<String>,
+    /// The last position of a run that was slow. Unlike all else, it depends on the speed of the machine.
+    pub slow_run: Option<SlowRun>,
     /// What the program said if it was not built correctly.
     pub misbuilt: Option<String>,
     /// What prevented a verdict, if it was not the learner's code. Such a check is undecided.
@@ -115,6 +120,9 @@ impl Outcome {
 pub trait Waiter {
     /// Takes note of a verdict as soon as it is known.
     fn sees(&self, _result: &CheckResult) {}
+
+    /// Takes note of how far a slow run of this check has come, several times a second.
+    fn sees_slow_run(&self, _check: &str, _run: SlowRun) {}
 
     /// Whether the verdict of this check is still wanted. Once it is not, nor are those that follow it in the job.
     fn wants(&self, _check: &str) -> bool {

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use report::CheckResult;
 use report::frame::{Decoder, Frame, Line, NONCE_ENV, OptionalFrame};
 
+use super::slow::SlowRun;
 use super::{Job, SLOW_RUN_FACTOR, State, Waiter};
 use crate::supervise::cause::{self, End};
 use crate::supervise::own_time::{OwnTime, SAMPLE_EVERY};
@@ -64,9 +65,10 @@ pub(super) struct Run {
     /// The process's own time since the last frame other than a heartbeat, and the limit until the next.
     own_time: OwnTime,
     allowed: Duration,
-    /// The own time spent at the last heartbeat. After a heartbeat the limit starts again, up to
-    /// [`SLOW_RUN_FACTOR`].
+    /// The own time spent at the last heartbeat. After a heartbeat the limit starts again, up to [`SLOW_RUN_FACTOR`]
+    /// times since the run has last advanced.
     heartbeat_at: Duration,
+    advanced_at: Duration,
     /// The process's own time since it was started, and the limit for it, if there is one.
     in_all: Option<(OwnTime, Duration)>,
     /// The same for the time in which it sleeps.
@@ -126,6 +128,7 @@ impl Run {
             own_time,
             allowed: schedule + Duration::from_millis(START_MS),
             heartbeat_at: Duration::ZERO,
+            advanced_at: Duration::ZERO,
             current: None,
             done: false,
             fault: None,
@@ -183,7 +186,7 @@ impl Run {
             // depend on how busy the machine is.
             return Some(if self.printed() > self.output_bytes / FLOOD_SHARE { End::Flood } else { End::Hang });
         }
-        if self.heartbeat_at >= self.schedule * SLOW_RUN_FACTOR {
+        if self.heartbeat_at >= self.advanced_at + self.schedule * SLOW_RUN_FACTOR {
             return Some(End::Slow);
         }
         (self.own_time.watched() >= STARVED).then_some(End::Starved)
@@ -269,7 +272,18 @@ impl Run {
                     current.undrawn = Some(CheckResult { printed, millis: millis(current.began), ..*result });
                 }
             }
+            OptionalFrame::Advanced(advance) => self.advanced(SlowRun(advance), state),
             _ => {}
+        }
+    }
+
+    fn advanced(&mut self, run: SlowRun, state: &mut State<'_>) {
+        // Somebody waits for each move of a play, and it has no verdict that could depend on the machine.
+        let Some(current) = self.current.as_ref().filter(|current| current.name != report::play::PLAY) else { return };
+        self.advanced_at = self.own_time.spent();
+        if self.advanced_at >= self.schedule / 2 {
+            state.outcome.slow_run = Some(run);
+            state.waiter.sees_slow_run(&current.name, run);
         }
     }
 
@@ -285,6 +299,7 @@ impl Run {
         if frame != Frame::Heartbeat {
             self.own_time.restart();
             self.allowed = self.schedule;
+            self.advanced_at = Duration::ZERO;
         }
         self.heartbeat_at = self.own_time.spent();
         match frame {

@@ -4,6 +4,7 @@
 //! while it lasts. Standard output never gets any of it. Work in the background shows nothing, but another thread can ask
 //! for its progress, and cancel it.
 
+use std::collections::BTreeSet;
 use std::io::{IsTerminal, stderr};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -23,6 +24,8 @@ pub struct Meter {
     terminal: bool,
     /// When the last line went to a log.
     said: Mutex<Instant>,
+    /// The texts of [`Meter::note_once`]. `None` in the background.
+    noted: Option<Mutex<BTreeSet<String>>>,
     priority: Priority,
     is_cancelled: AtomicBool,
 }
@@ -34,7 +37,9 @@ impl Meter {
         let bar = if terminal { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
         let style = ProgressStyle::with_template("{spinner} {msg}{prefix}").expect("the template is well-formed");
         bar.set_style(style);
-        Meter::with(bar, terminal, Priority::Normal)
+        let mut meter = Meter::with(bar, terminal, Priority::Normal);
+        meter.noted = Some(Mutex::default());
+        meter
     }
 
     /// A meter that shows nothing.
@@ -48,7 +53,14 @@ impl Meter {
     }
 
     fn with(bar: ProgressBar, terminal: bool, priority: Priority) -> Self {
-        Meter { bar, terminal, said: Mutex::new(Instant::now()), priority, is_cancelled: AtomicBool::new(false) }
+        Meter {
+            bar,
+            terminal,
+            said: Mutex::new(Instant::now()),
+            noted: None,
+            priority,
+            is_cancelled: AtomicBool::new(false),
+        }
     }
 
     /// The priority of the compiler.
@@ -105,6 +117,14 @@ impl Meter {
     /// Prints a permanent line on standard error.
     pub fn note(&self, text: &str) {
         self.bar.suspend(|| eprintln!("{text}"));
+    }
+
+    /// Prints a permanent line, unless it was printed before or the work is in the background.
+    pub fn note_once(&self, text: &str) {
+        let Some(noted) = &self.noted else { return };
+        if noted.lock().unwrap_or_else(PoisonError::into_inner).insert(text.to_owned()) {
+            self.note(text);
+        }
     }
 
     /// Takes the spinner away.

@@ -178,6 +178,7 @@ impl Steps {
             return Err(OutOfSteps);
         }
         self.taken += 1;
+        sim::heartbeat::advance();
         Ok(())
     }
 

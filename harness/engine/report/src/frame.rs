@@ -97,9 +97,35 @@ pub enum OptionalFrame {
     /// The current check has failed, and its story is about to be drawn. This result has no drawings and no page. It
     /// stands if the process ends before it has reported another. The flag `--verdict-first` asks for it.
     Undrawn(Box<CheckResult>),
+    /// A long run has advanced since the last frame. It follows a [`Frame::Heartbeat`]. The flag `--verdict-first` asks
+    /// for it.
+    Advanced(Advance),
+}
+
+/// How far a long run has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Advance {
+    /// Its virtual time; 0 in a world without time.
+    pub now_ms: u64,
+    /// At how many instants the tasks of async code have woken up.
+    pub wake_ups: u64,
+}
+
+impl Advance {
+    /// The position of a run.
+    pub fn new(now_ms: u64, wake_ups: u64) -> Self {
+        Advance { now_ms, wake_ups }
+    }
 }
 
 impl OptionalFrame {
+    /// Replaces the contents of `buffer` by the bytes to write. It allocates nothing if the buffer has room.
+    pub fn encode_into(&self, nonce: &str, buffer: &mut Vec<u8>) {
+        buffer.clear();
+        encode_into(self, nonce, buffer);
+    }
+
     /// The bytes to write.
     pub fn encode(&self, nonce: &str) -> String {
         encode(self, nonce)
@@ -107,8 +133,16 @@ impl OptionalFrame {
 }
 
 fn encode(frame: &impl Serialize, nonce: &str) -> String {
-    let json = serde_json::to_string(frame).expect("frames have only string keys");
-    format!("\n{MARK}{nonce} {json}\n")
+    let mut buffer = Vec::new();
+    encode_into(frame, nonce, &mut buffer);
+    String::from_utf8(buffer).expect("JSON is UTF-8")
+}
+
+fn encode_into(frame: &impl Serialize, nonce: &str, buffer: &mut Vec<u8>) {
+    use std::io::Write as _;
+    write!(buffer, "\n{MARK}{nonce} ").expect("a vector takes all bytes");
+    serde_json::to_writer(&mut *buffer, frame).expect("frames have only string keys");
+    buffer.push(b'\n');
 }
 
 /// One line read from a grading process.

@@ -1,18 +1,77 @@
-//! Tells a thread that watches a long run whether the code under test still returns control.
+//! Tells a thread that watches a long run whether the code under test still returns control, and whether its run gets on.
 //!
 //! This is the only thing that all worlds of a program share. No world reads it.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 
 static HAS_BEATEN: AtomicBool = AtomicBool::new(false);
+static HAS_ADVANCED: AtomicBool = AtomicBool::new(false);
+static IS_COMPUTING: AtomicBool = AtomicBool::new(false);
+static NOW_MS: AtomicU64 = AtomicU64::new(0);
+static WAKE_UPS: AtomicU64 = AtomicU64::new(0);
 
 /// Notes that the code under test has returned control to its world.
 #[inline]
 pub fn beat() {
-    HAS_BEATEN.store(true, Ordering::Relaxed);
+    HAS_BEATEN.store(true, Relaxed);
+}
+
+/// Notes a step of which a run has only a limited number. A run that advances is never stopped for being slow, because
+/// it is certain to end.
+#[inline]
+pub fn advance() {
+    beat();
+    HAS_ADVANCED.store(true, Relaxed);
+}
+
+/// A [`beat`] at this virtual time. If the time differs from the last one, the run has [advanced](advance).
+#[inline]
+pub fn beat_at_ms(now_ms: u64) {
+    if NOW_MS.load(Relaxed) == now_ms {
+        return beat();
+    }
+    NOW_MS.store(now_ms, Relaxed);
+    advance();
+}
+
+/// Notes at how many instants of the current run the tasks of async code have woken up.
+pub fn set_wake_ups(count: u64) {
+    WAKE_UPS.store(count, Relaxed);
+}
+
+/// Makes a call in which correct code may compute for long without returning control. It counts as beating throughout.
+pub fn computing<T>(call: impl FnOnce() -> T) -> T {
+    struct Computing;
+    impl Drop for Computing {
+        fn drop(&mut self) {
+            IS_COMPUTING.store(false, Relaxed);
+        }
+    }
+    advance();
+    IS_COMPUTING.store(true, Relaxed);
+    let _until_the_call_ends = Computing;
+    call()
 }
 
 /// Whether there was a [`beat`] since the last call.
 pub fn take() -> bool {
-    HAS_BEATEN.swap(false, Ordering::Relaxed)
+    HAS_BEATEN.swap(false, Relaxed) || IS_COMPUTING.load(Relaxed)
+}
+
+/// How far a run has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Position {
+    /// Its virtual time; 0 in a world without time.
+    pub now_ms: u64,
+    /// See [`set_wake_ups`].
+    pub wake_ups: u64,
+}
+
+/// The position of the run, if it has [advanced](advance) since the last call.
+pub fn take_advance() -> Option<Position> {
+    HAS_ADVANCED
+        .swap(false, Relaxed)
+        .then(|| Position { now_ms: NOW_MS.load(Relaxed), wake_ups: WAKE_UPS.load(Relaxed) })
 }

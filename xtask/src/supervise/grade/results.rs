@@ -90,6 +90,7 @@ pub fn result_with_checks(wanted: &Wanted<'_>, text: &str, begun: bool, mut outc
     result.stages = stages(wanted, &outcome.checks);
     result.checks = outcome.checks;
     result.notes.extend(outcome.notes);
+    result.notes.extend(outcome.slow_run.map(|run| run.note().to_owned()));
     result
 }
 

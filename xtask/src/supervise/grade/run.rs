@@ -1,12 +1,17 @@
 //! The third step: the checks of each program, in supervised processes.
 
+use std::time::Duration;
+
+use report::CheckResult;
+
 use super::jobs;
 use super::read::Entry;
 use super::request::Request;
 use super::stop::Stop;
 use crate::course::kept_plays;
 use crate::course::source::Source;
-use crate::supervise::{self, Job, Outcome};
+use crate::supervise::slow::SlowRun;
+use crate::supervise::{self, Job, Outcome, Waiter};
 use crate::system::meter::Meter;
 use crate::{Context, Failure};
 
@@ -24,13 +29,44 @@ pub(super) fn run(
     let jobs: Vec<(&Job, &Stop)> =
         shares.iter().zip(&stops).flat_map(|(shares, stop)| shares.iter().map(move |job| (job, stop))).collect();
     let parts = jobs::run_each(&jobs, |(job, stop)| {
-        Some(supervise::run_for(*stop, job, &jobs::progress_reporter(job, meter)))
+        Some(supervise::run_for(&Person { stop, job, meter }, job, &jobs::progress_reporter(job, meter)))
     })?;
     let mut parts = parts.into_iter().flatten();
     let whole = |((entry, shares), stop): ((&&Entry<'_>, &Vec<Job>), &Stop)| {
         merge_outcomes(entry, parts.by_ref().take(shares.len())).map(|outcome| stop.trimmed(outcome))
     };
     Ok(entries.iter().zip(&shares).zip(&stops).map(whole).collect())
+}
+
+/// Somebody who waits for a job in front of a meter.
+struct Person<'a> {
+    stop: &'a Stop,
+    job: &'a Job,
+    meter: &'a Meter,
+}
+
+impl Waiter for Person<'_> {
+    fn sees(&self, result: &CheckResult) {
+        self.stop.sees(result);
+    }
+
+    fn sees_slow_run(&self, check: &str, run: SlowRun) {
+        let exercise = &self.job.exercise;
+        self.meter.note_once(&format!("{exercise}: {}", run.note()));
+        self.meter.detail(format!("{exercise}: {} ({})", report::text::sentence(check), run.progress()));
+    }
+
+    fn wants(&self, check: &str) -> bool {
+        self.stop.wants(check)
+    }
+
+    fn most_sleep(&self) -> Option<Duration> {
+        self.stop.most_sleep()
+    }
+
+    fn out_of_time_message(&self) -> &'static str {
+        self.stop.out_of_time_message()
+    }
 }
 
 pub(super) fn job(context: &Context, request: &Request<'_>, entry: &Entry<'_>) -> Option<Job> {
@@ -55,6 +91,7 @@ fn merge_outcomes(entry: &Entry<'_>, shares: impl Iterator<Item = Outcome>) -> O
     let mut outcome = shares.reduce(|mut one, other| {
         one.checks.extend(other.checks);
         one.notes.extend(other.notes);
+        one.slow_run = one.slow_run.or(other.slow_run);
         one.fault = one.fault.or(other.fault);
         one
     })?;

@@ -350,7 +350,7 @@ mod tests {
         for limit in [
             format!("| {} s, {memory_gib} GiB of memory, {messages_kib} KiB of", compile::CPU_S),
             format!("the next | {handler_s} s |"),
-            format!("| one schedule | {} s;", handler_s * u64::from(supervise::SLOW_RUN_FACTOR)),
+            format!("| a run that does not advance | {} s |", handler_s * u64::from(supervise::SLOW_RUN_FACTOR)),
             format!("| {memory_mib} MiB of memory each |"),
             format!("| checks that hang | {} |", exercise_ms / schedule_ms - 1),
             format!("| **{grade_s} s for each seed**; up to {max_s} s for"),

@@ -148,7 +148,7 @@ async fn run_schedule(make: Constructor, schedule: Plan<Setup, Entry>, async_run
         format!("window {window_ms} ms, batches of {max_batch}, ttl {ttl_ms} ms, {capacity} answers kept");
     async_run.note(lane, Tone::Plain, policy_text);
     let remote = Arc::new(RemoteStore::new(async_run.clone(), schedule.clone()));
-    let reader = make(Arc::new(Link(remote.clone())), policy);
+    let reader = async_run.keep(make(Arc::new(Link(remote.clone())), policy));
     let mut tasks = Vec::new();
     let max_wait_ms = max_wait_ms(&schedule);
     for (at_ms, step) in steps(&schedule.entries) {

@@ -84,7 +84,7 @@ async fn run_schedule(make: Constructor, seed: Seed, schedule: Plan<Setup, Entry
     let (catalog, table) = catalog_and_table(&schedule);
     let uneven = schedule.entries.contains(&Entry::Uneven);
     let machines = Arc::new(Machines::new(async_run.clone(), seed, uneven, catalog.clone(), table.clone()));
-    let planner = make(machines.clone(), catalog.clone());
+    let planner = async_run.keep(make(machines.clone(), catalog.clone()));
     let quiet_period = Duration::from_millis(catalog.answers_within_ms.values().max().map_or(0, |ms| ms + 1));
     let mut faults = BTreeMap::new();
     let mut others = Vec::new();

@@ -126,7 +126,7 @@ async fn run_schedule(make: Constructor, seed: Seed, schedule: Plan<Setup, Entry
             }
             let lane = async_run.lane(&client_name(client, schedule.setup.clients));
             let random = seed.part("client", u64::from(client)).stream("random");
-            (client, make(Arc::new(Link::new(&bank, client, lane)), schedule.setup.policy, random))
+            (client, async_run.keep(make(Arc::new(Link::new(&bank, client, lane)), schedule.setup.policy, random)))
         })
         .collect();
     let mut tasks = Vec::new();

@@ -113,7 +113,7 @@ fn limit_ms(schedule: &Plan<Setup, Entry>) -> u64 {
 async fn run_schedule(make: Make, seed: Seed, schedule: Plan<Setup, Entry>, async_run: AsyncRun) -> History {
     let environment = Arc::new(Environment::new(async_run.clone(), &schedule));
     let random = seed.stream("random");
-    let balancer = make(environment.clone(), environment.clone(), schedule.setup.policy, random);
+    let balancer = async_run.keep(make(environment.clone(), environment.clone(), schedule.setup.policy, random));
     let mut tasks = Vec::new();
     for (id, PlannedCall { at_ms, give_up_after_ms }) in (1..).zip(workload(&schedule)) {
         async_run.until_ms(at_ms).await;

@@ -84,7 +84,7 @@ fn begins_ms(schedule: &Plan<Setup, Entry>) -> u64 {
 async fn run_schedule(make: Make, seed: Seed, schedule: Plan<Setup, Entry>, async_run: AsyncRun) -> History {
     let grid = Arc::new(Grid::new(async_run.clone(), schedule.clone(), seed));
     grid.announce_faults();
-    let coordinator = make(grid.clone(), grid.clone(), schedule.setup.policy);
+    let coordinator = async_run.keep(make(grid.clone(), grid.clone(), schedule.setup.policy));
     let dropped_ms = schedule.entries.iter().find_map(|entry| match entry {
         Entry::Dropped { at_ms } => Some(*at_ms),
         _ => None,

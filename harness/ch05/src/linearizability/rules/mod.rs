@@ -38,7 +38,9 @@ fn step_budget(history: &History) -> u64 {
 fn ask_checker(checker: &CallChecker, Case { history, before }: &Case, steps: u64) -> Response {
     let before =
         before.iter().map(|(before, step_limit)| (before.0.clone(), step_limit.unwrap_or_else(|| step_budget(before))));
-    checker(Question { before: before.collect(), history: history.0.clone(), max_steps: steps })
+    let question = Question { before: before.collect(), history: history.0.clone(), max_steps: steps };
+    // Before stage 4 a search need not take steps, so it gives no sign of life however long it is.
+    sim::heartbeat::computing(|| checker(question))
 }
 
 /// The verdict is right. Its order is not checked, because the contract asks for that only from stage 4 on.

@@ -39,25 +39,25 @@ pub trait Instance {
 // One case makes hundreds of calls. Without a heartbeat between them, slow code would seem to hang on a slow machine.
 impl<P: Placement> Instance for P {
     fn join(&mut self, member: Member, weight: u32) {
-        heartbeat::beat();
+        heartbeat::advance();
         Placement::join(self, member, weight);
     }
 
     fn leave(&mut self, member: Member) {
-        heartbeat::beat();
+        heartbeat::advance();
         Placement::leave(self, member);
     }
 
     fn replicas_chosen(&self, keys: Keys, chosen: &[usize], count: usize) -> Vec<Vec<Member>> {
         let ask = |nth: &usize| {
-            heartbeat::beat();
+            heartbeat::advance();
             Placement::replicas(self, &keys.name(keys.first + *nth as u32), count)
         };
         chosen.iter().map(ask).collect()
     }
 
     fn assign_chosen(&self, keys: Keys, chosen: &[usize], slack_percent: u32) -> Vec<Member> {
-        heartbeat::beat();
+        heartbeat::advance();
         let names: Vec<_> = chosen.iter().map(|nth| keys.name(keys.first + *nth as u32)).collect();
         Placement::assign(self, &names, slack_percent)
     }

@@ -35,7 +35,7 @@ impl Remote {
     }
 
     fn ask<A: serde::de::DeserializeOwned>(&self, request: &Request) -> A {
-        sim::heartbeat::beat();
+        sim::heartbeat::advance();
         self.0.borrow_mut().ask_for(request, MAX_BYTES)
     }
 }

@@ -186,7 +186,7 @@ impl Engine {
 
     /// Applies the effects of a handler one after another, up to a crash between two of them.
     fn apply_effects(&mut self, host: &mut dyn RawHost, node: NodeId, mut effects: Vec<Effect>) {
-        crate::heartbeat::beat();
+        crate::heartbeat::beat_at_ms(self.now_us / 1_000);
         self.trace.end_step(host);
         let slot = &mut self.nodes[node.index()];
         slot.written = slot.disk.unsynced();

@@ -30,7 +30,27 @@ impl<X: Workload> Check<Clients<X>> {
     ///
     /// When the exercise is made, if the promise has them twice.
     pub fn triggered(self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
-        self.with_triggered(allowed, schedules, move |generator| triggered::scenarios(generator, runs))
+        self.with_triggered(allowed, schedules, move |generator| {
+            triggered::scenarios(generator, runs, triggered::NAMES)
+        })
+    }
+
+    /// As [`triggered`](Check::triggered), under other names. So a promise can have such runs in its own stage, with the
+    /// faults of that stage, and again in the last one.
+    pub fn triggered_early(self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
+        let scenarios = move |generator| triggered::scenarios(generator, runs, triggered::EARLY_NAMES);
+        self.with_triggered(allowed, schedules, scenarios)
+    }
+
+    /// Adds runs in which a node restarts, and its wall clock jumps back to what it showed at the boot before. A machine
+    /// without a battery does that. Add them if the contract lets wall clocks jump. They are judged like those of
+    /// [`triggered`](Check::triggered).
+    ///
+    /// # Panics
+    ///
+    /// When the exercise is made, if no crash is allowed.
+    pub fn clock_resets(self, allowed: &Allowed<X>, runs: u64, schedules: Schedules<X>) -> Self {
+        self.with_triggered(allowed, schedules, move |generator| vec![triggered::clock_resets(generator, runs)])
     }
 
     /// Adds the shared scenarios in which nodes restart: one after another, and just after a late duplicate. Each has

@@ -97,7 +97,8 @@ fn table() -> Table<Timekeeping> {
         check("the_earlier_promises_hold_through_crashes", &[NARROW, RESTARTED])
             .testing(GETS_NARROW)
                 .random("restarts", runs(40), scenarios::restarts)
-                .random("reply_to_an_earlier_boot", runs(30), scenarios::reply_to_an_earlier_boot),
+                .random("reply_to_an_earlier_boot", runs(30), scenarios::reply_to_an_earlier_boot)
+                .extreme("clock_reset", 12, |draw, _| scenarios::clock_reset(draw)),
 
         promise(ORDER, rules::timestamps_are_in_order, &[IN_ORDER])
             .invariant()

@@ -199,13 +199,31 @@ pub fn slow_replies_after_a_restart(draw: &mut Draw) -> Schedule {
 /// Replies are so slow that a client has restarted when they arrive. Finds clients that take them for replies to their
 /// new requests.
 pub fn reply_to_an_earlier_boot(draw: &mut Draw) -> Schedule {
-    let mut cluster = new_cluster(draw, ONE_OR_MORE_CLIENTS, Clocks::Drifting);
+    let cluster = new_cluster(draw, ONE_OR_MORE_CLIENTS, Clocks::Drifting);
+    let crash_ms = cluster.random.random_range(EARLY_CRASH_MS);
+    restart_before_the_replies(cluster, crash_ms)
+}
+
+/// As [`reply_to_an_earlier_boot`], and the client's wall clock shows the same time at both boots, as it does on a
+/// machine without a battery. Finds clients that name a boot after the wall clock.
+pub fn clock_reset(draw: &mut Draw) -> Schedule {
+    let clients_boot_late = false;
+    let mut cluster = Cluster::new(&mut draw.random, 2, clients_boot_late);
+    cluster.nodes.retain(|node| *node != server());
+    let crash_ms = cluster.random.random_range(EARLY_CRASH_MS);
+    cluster.timeline.at_ms(crash_ms).jump_clock(cluster.nodes[0], -((crash_ms + BRIEF_DOWNTIME_MS) as i64));
+    restart_before_the_replies(cluster, crash_ms)
+}
+
+const EARLY_CRASH_MS: Range<u64> = 200..1_500;
+const BRIEF_DOWNTIME_MS: u64 = 1;
+
+fn restart_before_the_replies(mut cluster: Cluster, crash_ms: u64) -> Schedule {
     let client = cluster.nodes[0];
-    let crash_ms = cluster.random.random_range(200..1_500);
     // Even a reply from the very start of the run arrives after the restart.
     let delay_ms = crash_ms + cluster.random.random_range(5..600);
     cluster.timeline.at_ms(0).delay_link_for(server(), client, delay_ms, crash_ms);
-    cluster.timeline.at_ms(crash_ms).crash_for(client, 1);
+    cluster.timeline.at_ms(crash_ms).crash_for(client, BRIEF_DOWNTIME_MS);
     // The requests of the new boot are lost for a while, so that the old replies come first.
     if cluster.random.random_bool(0.5) {
         cluster.timeline.at_ms(crash_ms).block_for(&[client], &[server()], delay_ms);

@@ -164,6 +164,7 @@ fn hard_runs() -> Check<World> {
             .random("mixed", runs(5), |draw| mixed(draw, Crashes::Anywhere))
             .extremes(&world::allowed(), Counts::USUAL)
             .triggered(&world::allowed(), 20, Schedules::Own)
+            .clock_resets(&world::allowed(), 8, Schedules::Own)
             .restarts(&world::allowed(), 2, Schedules::Own)
 }
 

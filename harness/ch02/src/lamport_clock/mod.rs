@@ -174,6 +174,7 @@ fn hard_runs(nodes: Nodes<Lamport>) -> Check<World> {
             .random("mixed_with_crashes", runs(2), |draw| mixed(draw, Crashes::Anywhere))
             .extremes(&world::allowed(), Counts::USUAL)
             .triggered(&world::allowed(), 20, Schedules::Own)
+            .clock_resets(&world::allowed(), 8, Schedules::Own)
             .restarts(&world::allowed(), 2, Schedules::Own)
         .testing(ONE_ORDER)
             .random("long_lists_and_a_restart", runs(19), |draw| sorting::sort_lists(draw, Lists::Long))

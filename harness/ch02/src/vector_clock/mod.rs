@@ -228,5 +228,6 @@ fn hard_runs(nodes: Nodes<Vectors>, crashes: &Search) -> Check<World> {
             .random("mixed_with_crashes", runs(5), |draw| mixed(draw, Crashes::Anywhere))
             .extremes(&world::allowed(), Counts::USUAL)
             .triggered(&world::allowed(), 20, Schedules::Own)
+            .clock_resets(&world::allowed(), 8, Schedules::Own)
             .restarts(&world::allowed(), 2, Schedules::Own)
 }

@@ -230,6 +230,7 @@ fn node_table(nodes: Nodes<Counting>) -> Table<Counting> {
                 .random("any_size", runs(1), crashes::any_size)
                 .extremes(&allowed, Counts { any_lengths: 4, ..Counts::USUAL })
                 .triggered(&allowed, 12, Schedules::Own)
+                .clock_resets(&allowed, 8, Schedules::Own)
                 .restarts(&allowed, 3, Schedules::Own)
             .testing(SILENCE)
                 .scripted("long_outage", runs(1), idle::after_a_long_outage)

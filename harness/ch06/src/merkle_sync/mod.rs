@@ -125,6 +125,7 @@ fn table(nodes: Nodes<Syncing>) -> node_table::Table<Syncing> {
             .testing(NO_WRITE_LOST)
                 .extremes(&allowed, Counts::USUAL)
                 .triggered(&allowed, 100, Schedules::Own)
+                .clock_resets(&allowed, 8, Schedules::Own)
                 .restarts(&allowed, 4, Schedules::Own)
             .testing(rules::AGREE)
                 .scripted("recurring_faults", runs(6), of(convergence::recurring_faults))

@@ -34,16 +34,24 @@ pub(crate) type TriggeredScenario<X> =
 
 pub(super) type Generator<X> = fn(&ScheduleGenerator<X>, &mut Draw) -> TriggeredSchedule<X>;
 
+/// The names of the three scenarios, and those that they have if a promise has them a second time.
+pub(crate) const NAMES: [&str; 3] = ["near_timeouts", "recovery", "stale_messages"];
+pub(crate) const EARLY_NAMES: [&str; 3] = ["early_near_timeouts", "early_recovery", "early_stale_messages"];
+
 /// The scenarios that the allowed faults make possible. Together they have about this many runs.
-pub(crate) fn scenarios<X: Workload>(generator: ScheduleGenerator<X>, runs: u64) -> Vec<TriggeredScenario<X>> {
+pub(crate) fn scenarios<X: Workload>(
+    generator: ScheduleGenerator<X>,
+    runs: u64,
+    [near_timeouts, recovery, stale_messages]: [&'static str; 3],
+) -> Vec<TriggeredScenario<X>> {
     let has_other_promises = matches!(generator.schedules, Schedules::Any(_));
     let near_timeouts_share = 2;
     let recovery_share = if has_other_promises { 1 } else { 0 };
     let stale_messages_share = if generator.allowed.duplication { 2 } else { 0 };
     let all: [(_, _, Generator<X>); 3] = [
-        ("near_timeouts", near_timeouts_share, ScheduleGenerator::near_timeouts),
-        ("recovery", recovery_share, ScheduleGenerator::recovery),
-        ("stale_messages", stale_messages_share, ScheduleGenerator::stale_messages),
+        (near_timeouts, near_timeouts_share, ScheduleGenerator::near_timeouts),
+        (recovery, recovery_share, ScheduleGenerator::recovery),
+        (stale_messages, stale_messages_share, ScheduleGenerator::stale_messages),
     ];
     let generator = Arc::new(generator);
     let shares = all.iter().map(|(_, share, _)| share).sum::<u64>();

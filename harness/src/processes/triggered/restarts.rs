@@ -65,7 +65,7 @@ pub(crate) fn in_turn<X: Workload>(
 }
 
 /// When the requests begin that come before the end of the faults, in milliseconds. Without any, it is the start.
-fn busy_times_ms<X: Workload>(schedule: &Schedule<X>) -> Vec<u64> {
+pub(super) fn busy_times_ms<X: Workload>(schedule: &Schedule<X>) -> Vec<u64> {
     let times_ms = schedule.entries.iter().filter_map(request_times_ms).map(|(first_ms, _)| first_ms);
     let mut times_ms: Vec<u64> = times_ms.filter(|at_ms| *at_ms < schedule.setup.heal_ms).collect();
     times_ms.sort_unstable();
@@ -137,9 +137,13 @@ impl<X: Workload> ScheduleGenerator<X> {
     /// Late duplicates in a schedule with requests at many different times. Some variants are sent only for some
     /// requests, and of the messages that reach a node at once, only one fires a trigger.
     pub(super) fn late_duplicates(&self, draw: &mut Draw) -> TriggeredSchedule<X> {
+        self.late_duplicates_in(self.busiest(&mut draw.random), draw)
+    }
+
+    /// Of a few schedules, the one that has requests at the most different times.
+    pub(super) fn busiest(&self, random: &mut Random) -> Schedule<X> {
         let distinct_times = |schedule: &Schedule<X>| BTreeSet::from_iter(busy_times_ms::<X>(schedule)).len();
-        let busiest = self.candidates(&mut draw.random).into_iter().max_by_key(distinct_times);
-        self.late_duplicates_in(busiest.expect("there is at least one"), draw)
+        self.candidates(random).into_iter().max_by_key(distinct_times).expect("there is at least one")
     }
 
     /// Many messages of one variant arrive again, each followed by a crash. So their damage adds up, and the copy of a

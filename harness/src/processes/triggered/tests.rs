@@ -323,6 +323,30 @@ fn crashes_ms(seen: &History<Node>) -> Vec<u64> {
 }
 
 #[test]
+fn a_clock_that_is_reset_shows_the_same_time_at_every_boot_and_old_messages_reach_the_next() {
+    let limited = Allowed { from_ms: 150, delay_ms: 300, crashes: 2, ..Allowed::within(4_000) };
+    let mut late_runs = 0;
+    for seen in histories_of(limited, ScheduleGenerator::clock_resets) {
+        let crashes_ms = crashes_ms(&seen);
+        assert!((1..=2).contains(&crashes_ms.len()) && crashes_ms[0] >= 150, "{crashes_ms:?}");
+        for crash_ms in crashes_ms {
+            let jump_ms = |fault: &Fault| match *fault {
+                Fault::Jump { at_ms, by_ms, .. } if at_ms <= crash_ms => by_ms,
+                _ => 0,
+            };
+            assert_eq!(crash_ms as i64 + 1 + seen.faults.iter().map(jump_ms).sum::<i64>(), 0);
+        }
+        for fault in &seen.faults {
+            if let Fault::SlowLink { span, by_ms, .. } = *fault {
+                assert!(span.from_ms >= 150 && by_ms + 30 <= 300 && span.until_ms + by_ms + 30 <= seen.run.heal_ms);
+                late_runs += 1;
+            }
+        }
+    }
+    assert!(late_runs > 100, "{late_runs}");
+}
+
+#[test]
 fn no_restart_goes_beyond_what_is_allowed_and_each_that_is_listed_happens() {
     let limited = Allowed { from_ms: 150, delay_ms: 300, crashes: 3, loss: false, ..Allowed::within(4_000) };
     for generate in [

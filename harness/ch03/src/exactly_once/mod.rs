@@ -182,6 +182,7 @@ fn table(nodes: Nodes<Bank>) -> Table<Bank> {
                 .extremes(&allowed, Counts::USUAL)
                 // These add faults to the runs of any promise, and extend them to just past the deadline for an answer.
                 .triggered(&allowed, 200, Schedules::Any(|_| contract::PATIENCE_MS + 100))
+                .clock_resets(&allowed, 8, Schedules::Any(|_| contract::PATIENCE_MS + 100))
                 .restarts(&allowed, 4, Schedules::Any(|_| contract::PATIENCE_MS + 100))
                 .late_duplicates(&allowed, 8, Schedules::Any(|_| contract::PATIENCE_MS + 100))
             .testing(CLIENTS)

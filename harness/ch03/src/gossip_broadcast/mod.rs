@@ -123,7 +123,9 @@ fn table(nodes: Nodes<Gossiping>) -> Table<Gossiping> {
             .scripted("rolling_restarts", runs(6), |draw| crashes::rolling_restarts(draw, REPAIR_MS))
             .scripted("one_gone_one_back", runs(2), |draw| down_at_ms(draw, EARLY_MS, Restarts::OneNode, REPAIR_MS))
             .random("short_crashes", runs(8), random::short_crashes)
-            .search("two_nodes", everywhere(small::crashes)),
+            .search("two_nodes", everywhere(small::crashes))
+            .triggered(&allowed, 56, Schedules::Own)
+            .restarts(&allowed, 4, Schedules::Own),
 
         promise(SILENCE, falls_silent, &[REACHED])
             .scripted("alone", runs(1), |draw| crashes::alone(draw, MANY_VALUES, QUIET_MS))
@@ -139,7 +141,8 @@ fn table(nodes: Nodes<Gossiping>) -> Table<Gossiping> {
             .scripted("estranged", runs(3), idle::after_a_separation)
             .scripted("gone_late", runs(1), |draw| down_at_ms(draw, BEFORE_IDLE_MS, Restarts::Nobody, QUIET_MS))
             .scripted("gone_early", runs(4), permanent_crash::idle_after_an_early_crash)
-            .random("any_faults", runs(4), random::idle_after_any_faults),
+            .random("any_faults", runs(4), random::idle_after_any_faults)
+            .triggered(&allowed, 8, Schedules::Own),
 
         promise(FAST, keeps_bounds, &[REACHED])
             .random("flow", runs(1), |draw| fault_free::flow(draw, Aim::Fast)),
@@ -189,11 +192,9 @@ fn table(nodes: Nodes<Gossiping>) -> Table<Gossiping> {
                 .scripted("estranged_in_other_ways", runs(15), separation::separated_with_any_restart)
                 .random("any_faults", runs(9), random::any_faults)
                 .extremes(&allowed, Counts::USUAL)
-                .triggered(&allowed, 56, Schedules::Own)
-                .restarts(&allowed, 4, Schedules::Own)
+                .clock_resets(&allowed, 8, Schedules::Own)
                 .in_turn(&allowed, 6, ordinary::one_value)
             .testing(SILENCE)
-                .scripted("longest_fault", runs(3), idle::longest_fault)
-                .triggered(&allowed, 8, Schedules::Own),
+                .scripted("longest_fault", runs(3), idle::longest_fault),
     ]
 }

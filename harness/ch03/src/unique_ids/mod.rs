@@ -95,6 +95,8 @@ fn table(nodes: Nodes<Generating>) -> Table<Generating> {
             .scripted("small_blocks", runs(2 * EACH_SMALL_SIZE), restarts)
             .random("crashes", runs(152), |draw| mixed::CRASHES.schedule(draw))
             .search("three_crashes", exhaustive(nodes, small::three_crashes, Rising::default))
+            .restarts(&allowed_faults, 2, Schedules::Own)
+            .last_survivor(ordinary::CRASHES, 2)
             .testing(DISJOINT)
                 .search("five_nodes", exhaustive(nodes, small::five_nodes, Disjoint::default)),
 
@@ -122,8 +124,7 @@ fn table(nodes: Nodes<Generating>) -> Table<Generating> {
                 // These scenarios are shared by all exercises. The numbers count runs.
                 .extremes(&allowed_faults, Counts::USUAL)
                 .triggered(&allowed_faults, 8, Schedules::Own)
-                .restarts(&allowed_faults, 2, Schedules::Own)
-                .last_survivor(ordinary::CRASHES, 2)
+                .clock_resets(&allowed_faults, 8, Schedules::Own)
                 .steady_stream(ordinary::REQUESTS, 2),
     ]
 }

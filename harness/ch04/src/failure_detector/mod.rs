@@ -200,6 +200,7 @@ fn table() -> Table<Detection> {
                 .scripted("hidden_crash_loop", runs(1), combined::hidden_crash_loop)
                 .extremes(&scenarios::allowed(), Counts::USUAL)
                 .triggered(&scenarios::allowed(), 12, Schedules::Own)
+                .clock_resets(&scenarios::allowed(), 4, Schedules::Own)
                 .restarts(&scenarios::allowed(), 2, Schedules::Own)
                 .last_survivor(scenarios::ordinary::CRASHES, 2)
             .testing(FEW_MESSAGES)

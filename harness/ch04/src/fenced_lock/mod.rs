@@ -328,6 +328,7 @@ fn at_the_limits() -> Check<Clients<Locks>> {
             .scripted("most_boots", runs(1), restarts::many_boots)
             .scripted("death_after_70_s", runs(3), takeovers::death_after_70_s)
             .triggered(&extremes::among_clients(), 90, Schedules::Any(extremes::recovery_ms))
+            .clock_resets(&extremes::among_clients(), 8, Schedules::Any(extremes::recovery_ms))
             .restarts(&extremes::among_clients(), 3, Schedules::Any(extremes::recovery_ms))
             .late_duplicates(&extremes::among_clients(), 8, Schedules::Any(extremes::recovery_ms))
             .last_survivor(scenarios::ordinary::CRASHES, 2)

@@ -77,7 +77,12 @@ fn table() -> Table<Electing> {
         check("the_nodes_agree_after_restarts", &[AGREED, RESTARTED])
             .testing(SAME_LEADER)
                 .random("restarts", runs(60), scenarios::restarts)
-                .scripted("succession", runs(6), scenarios::succession),
+                .scripted("succession", runs(6), scenarios::succession)
+            .testing(EACH_SIDE)
+                .extreme("all_changes_among_few", 12, |draw, _| scenarios::all_changes_among_few(draw))
+            .testing(RECOVERY)
+                .triggered(&any_faults, 14, Schedules::Own)
+                .restarts(&any_faults, 4, Schedules::Own),
 
         promise(UNSTABLE, rules::unstable_node_does_not_lead, &[AGREED, LEADER_CRASHED, RESTARTED])
             .eventually(rules::AFTER_RESTARTS_OF_ONE_NODE, rules::unstable_node_does_not_lead)
@@ -98,8 +103,7 @@ fn table() -> Table<Electing> {
                 .random("all_changes", runs(24), scenarios::all_changes)
             .testing(RECOVERY)
                 .extremes(&any_faults, Counts { any_lengths: 4, ..Counts::USUAL })
-                .triggered(&any_faults, 14, Schedules::Own)
-                .restarts(&any_faults, 4, Schedules::Own)
+                .clock_resets(&any_faults, 4, Schedules::Own)
                 .in_turn(&any_faults, 1, scenarios::largest_cluster),
     ]
 }

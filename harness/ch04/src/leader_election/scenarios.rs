@@ -237,7 +237,15 @@ pub fn most_crashes(draw: &mut Draw) -> Schedule {
 /// Four partitions or restarts, which may overlap, in a cluster of any size. This finds mistakes that need both, such
 /// as a restarted node that waits for a leader which it can't reach.
 pub fn all_changes(draw: &mut Draw) -> Schedule {
-    let mut cluster = cluster_of_size(draw, 3..=MAX_NODES);
+    partitions_and_restarts(cluster_of_size(draw, 3..=MAX_NODES))
+}
+
+/// As [`all_changes`], in the clusters of the first stages.
+pub fn all_changes_among_few(draw: &mut Draw) -> Schedule {
+    partitions_and_restarts(cluster_of_size(draw, 3..=MAX_FEW_NODES))
+}
+
+fn partitions_and_restarts(mut cluster: ClusterBuilder<'_, Electing>) -> Schedule {
     let mut now_ms = 0;
     for _ in 0..4 {
         now_ms += gap_ms(cluster.random);

@@ -113,6 +113,11 @@ pub fn allowed() -> Allowed<Listing> {
     Allowed { delay_ms: LATE_MS, crashes: MAX_RESTARTS as u64, ..Allowed::within(RUN_MS) }
 }
 
+/// The limits for runs in which a wall clock jumps at each restart. The contract lets it jump only once.
+pub fn one_restart() -> Allowed<Listing> {
+    Allowed { crashes: 1, ..allowed() }
+}
+
 /// Four nodes that join through n1. A list may be wrong for a while, so only one promise holds at all times.
 pub fn playground() -> Playground<Listing> {
     Playground {

@@ -176,7 +176,8 @@ fn agreement(Searches { logs, directed_without_crashes: directed, .. }: &Searche
             .random("stray_logs", runs(3), replication::stray_logs)
             .scripted("slow_stray_logs", runs(1), replication::slow_stray_logs)
             .search("partitions", logs.about(|| of_three(&[Majority])))
-            .search(WITHOUT_CRASHES, directed.checking(&[Majority])),
+            .search(WITHOUT_CRASHES, directed.checking(&[Majority]))
+            .extreme("surviving_stale_entries", 6, |draw, _| early::surviving_stale_entries(draw)),
 
         promise(names::ONE_COMMAND, invariants!(OneCommand), DIVERGED)
             .partial_invariant(only!(OneCommand))
@@ -288,6 +289,7 @@ fn recovery(Searches { directed, .. }: &Searches) -> Table<Consensus> {
             .extremes(&any_faults(), Counts { bad_network: 0, ..Counts::USUAL })
             .extremes(&small_runs(), Counts { bad_network: 60, ..Counts::NONE })
             .triggered(&any_faults(), TRIGGERED_RUNS, Schedules::Own)
+            .clock_resets(&any_faults(), 4, Schedules::Own)
             .restarts(&any_faults(), RESTART_RUNS, Schedules::Own)
             .late_duplicates(&any_faults(), 8, Schedules::Own),
     ]
@@ -295,7 +297,8 @@ fn recovery(Searches { directed, .. }: &Searches) -> Table<Consensus> {
 
 /// The promises of earlier stages, in runs that have commands, restarts, or extreme values.
 #[rustfmt::skip]
-fn under_later_faults(Searches { directed, directed_without_crashes, .. }: &Searches) -> Table<Consensus> {
+fn under_later_faults(searches: &Searches) -> Table<Consensus> {
+    let Searches { directed, directed_without_crashes, directed_with_short_logs, .. } = searches;
     vec![
         check("elections_also_work_with_commands", DIVERGED)
             .testing(names::VOTES)
@@ -336,7 +339,11 @@ fn under_later_faults(Searches { directed, directed_without_crashes, .. }: &Sear
                 .search("directed", directed.checking(&[Complete]))
             .testing(names::KEPT)
                 .random("second_reign", runs(4), replication::second_reign)
-                .search("directed", directed.checking(&[Kept])),
+                .search("directed", directed.checking(&[Kept]))
+            .testing(names::NEW_LEADER)
+                .extreme("bare_majority", 16, |draw, _| early::bare_majority(draw))
+            .testing(SURVIVE)
+                .search("directed_with_short_logs", directed_with_short_logs.checking_progress()),
 
         check("the_earlier_promises_hold_at_the_limits", &[APPLIED])
             .testing(names::NEW_LEADER)

@@ -158,7 +158,8 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
             .random("unaware_leader", runs(30), leaders::unaware_leader)
             .search("late_commit", in_order(small::read_at_the_writer))
             .search("late_leader", in_order(|| small::read_at_the_old_leader(About::Late)))
-            .search("leader_cut_off", in_order(|| small::read_at_the_old_leader(About::Partitions))),
+            .search("leader_cut_off", in_order(|| small::read_at_the_old_leader(About::Partitions)))
+            .extreme("late_news", DELAYED_LEADER_RUNS, |draw, _| leaders::delayed_leader(draw)),
 
         promise(ANY_FAULTS, linearizable, &[READ, REPEATED, NEW_LEADER, RESTARTED])
             .partial_invariant(|history, _| history.is_linearizable())
@@ -168,7 +169,6 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
             .alternating_keys(scenarios::ordinary::REQUESTS, 2)
             .testing(FRESH_READS)
                 .extremes(&scenarios::any_faults(), Counts::USUAL)
-                .extreme("late_news", DELAYED_LEADER_RUNS, |draw, _| leaders::delayed_leader(draw))
             .testing(ANSWERED)
                 .triggered(&scenarios::few_requests(), TRIGGERED_RUNS, Schedules::Any(scenarios::recovery_ms))
                 .restarts(&scenarios::few_requests(), RESTART_RUNS, Schedules::Any(scenarios::recovery_ms))
@@ -207,7 +207,8 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
         promise(ANSWERED, answered, &[READ, NEW_LEADER])
             .random("lost_leaders", runs(15), |draw| lost_leaders(draw, Played, USUAL_READ_PERCENT))
             .random("faults", runs(15), |draw| random_faults(draw, Played, OUTAGES))
-            .search("partitions", exhaustive(nodes, small::recovery, Answered::default)),
+            .search("partitions", exhaustive(nodes, small::recovery, Answered::default))
+            .triggered_early(&scenarios::before_snapshots(), 40, Schedules::Any(scenarios::recovery_ms)),
 
         check("the_earlier_promises_hold_with_late_copies", &[READ, REPEATED])
             .testing(READS)

@@ -90,6 +90,16 @@ pub fn faults_among_few_writes() -> Allowed<Registering> {
     Allowed { fits, ..extreme_faults() }
 }
 
+/// The same for the stage before restarts. Its runs are short, because the limits belong to the last stage.
+pub fn faults_without_restarts() -> Allowed<Registering> {
+    const MAX_MS: u64 = 10_000;
+    let fits = |schedule: &Schedule| {
+        let is_crash = |entry: &Entry<Request>| matches!(entry, Entry::Fault(sim::Fault::Crash { .. }));
+        (faults_among_few_writes().fits)(schedule) && !schedule.entries.iter().any(is_crash)
+    };
+    Allowed { crashes: 0, run_ms: MAX_MS, fits, ..faults_among_few_writes() }
+}
+
 /// Whether linearizability can be checked even if all writes are pending at once, as they are in a long fault.
 pub fn has_few_writes(schedule: &Schedule) -> bool {
     let is_write =

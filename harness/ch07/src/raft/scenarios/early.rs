@@ -1,4 +1,4 @@
-//! Raft scenarios for the first stages of the exercise. They have no restarts, and those for elections have no commands either.
+//! Raft scenarios for the first stages of the exercise. Their logs are short, and only the last one has restarts.
 //!
 //! Times are in milliseconds: `clients_at(700).submit(3)` sends three commands to the node that leads at 700 ms.
 
@@ -7,7 +7,7 @@ use harness::processes::{Act, Aimed, Entry, Schedule, Who};
 use harness::simulation::at;
 
 use super::schedules::replication::{Network, slow_stray_logs, stray_logs_on};
-use super::schedules::{PERMANENT_MS, between, clients_at, cluster_of, n, shuffled};
+use super::schedules::{PERMANENT_MS, between, clients_at, cluster_of, n, shuffled, three_or_five};
 use crate::raft::contract::{APPLY_MS, ELECTION_MS};
 use crate::raft::world::Consensus;
 
@@ -90,4 +90,51 @@ pub fn leader_wins_again(draw: &mut Draw) -> Schedule<Consensus> {
         ]);
     }
     cluster_of(3).run_until(4_500, entries)
+}
+
+/// A leader is cut off with some commands, and returns to a successor that has had none. So its stale entries are still
+/// there, behind all that the heartbeats compare. Then commands come while every message is slow.
+///
+/// It looks for a follower that acknowledges or commits more of its log than a message has confirmed.
+pub fn surviving_stale_entries(draw: &mut Draw) -> Schedule<Consensus> {
+    let nodes = three_or_five(draw);
+    let back_ms = between(draw, 1_800, 2_000);
+    // The return may cause an election, which is over by then.
+    let slow_from_ms = back_ms + 800;
+    // More than the interval between heartbeats, so that an answer is always in flight.
+    let delay_ms = between(draw, 55, 80);
+    let mut entries = vec![
+        clients_at(700).submit(1),
+        at(800).isolate_with_others_for(Who::Leader, nodes / 2 - 1, back_ms - 800),
+        clients_at(820).submit(between(draw, 2, 6)),
+        clients_at(slow_from_ms + 200).every_ms(30).submit(2),
+    ];
+    entries.extend((1..=nodes).map(|node| at(slow_from_ms).delay_incoming_for(Who::Node(n(node)), delay_ms, 400)));
+    cluster_of(nodes).run_until(slow_from_ms + 700, entries)
+}
+
+/// A node is away while the logs diverge, and returns when another is lost permanently. What is left is a bare majority,
+/// in which only some nodes can win.
+///
+/// It looks for two nodes that refuse each other their votes, and for a node that never runs for election again.
+pub fn bare_majority(draw: &mut Draw) -> Schedule<Consensus> {
+    let mut cases = draw.cases();
+    let away = cases.next(&[Who::Leader, Who::Follower]);
+    let lost = cases.next(&[Who::Leader, Who::Follower]);
+    let restarts = cases.next(&[false, true]);
+    let nodes = cases.next(&[3, 5]);
+    let back_ms = between(draw, 1_700, 2_000);
+    // The last node, so that the role of the follower that is lost later does not fall on it.
+    let away = if matches!(away, Who::Follower) { Who::Node(n(nodes)) } else { away };
+    let mut entries = vec![
+        clients_at(700).submit(1),
+        at(800).isolate_for(away, back_ms - 800),
+        // They reach nobody if it is the leader that is away.
+        clients_at(810).submit(between(draw, 4, 8)),
+        clients_at(1_500).submit(1),
+        at(back_ms).crash_for(lost, PERMANENT_MS),
+    ];
+    entries.extend(restarts.then(|| at(830).crash_for(away, back_ms - 830)));
+    entries.extend((nodes == 5).then(|| at(0).crash(n(1))));
+    cluster_of(nodes).run_until(back_ms + ELECTION_MS + 100, entries)
 }

@@ -58,6 +58,8 @@ pub struct Searches {
     pub directed: DirectedRuns,
     /// The same runs for the stages in which no node restarts.
     pub directed_without_crashes: DirectedRuns,
+    /// The same runs for the stage in which nodes restart, but may still repair a log slowly.
+    pub directed_with_short_logs: DirectedRuns,
 }
 
 impl Searches {
@@ -81,6 +83,7 @@ impl Searches {
             ),
             directed: DirectedRuns::of(nodes, Faults::NetworkAndCrashes),
             directed_without_crashes: DirectedRuns::of(nodes, Faults::Network),
+            directed_with_short_logs: DirectedRuns::of(nodes, Faults::WithShortLogs),
         }
     }
 }

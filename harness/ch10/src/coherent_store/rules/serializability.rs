@@ -117,11 +117,8 @@ impl ClientHistory {
         let steps: Vec<String> = anomaly.transactions.iter().map(describe).collect();
         // A strict anomaly is one only because of the order in real time: a transaction has missed one that was
         // answered before it began.
-        let kind = if anomaly.kind == Kind::WriteSkew && anomaly.is_strict {
-            "stale read".to_owned()
-        } else {
-            anomaly.name()
-        };
+        let kind =
+            if anomaly.kind == Kind::WriteSkew && anomaly.is_strict { "stale read".to_owned() } else { anomaly.name() };
         let expected =
             "all transactions one after another, each as a whole, between its first request and its first answer";
         let title = match (anomaly.kind, anomaly.transactions.len()) {

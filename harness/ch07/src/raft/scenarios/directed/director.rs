@@ -187,7 +187,7 @@ impl Director<'_> {
         let has_reached_goal = |it: &Self| goal(it.view(node)) && it.view(node).term >= it.latest_term(voters);
         match self.faults {
             Faults::Network => self.lose_messages_of_rivals(node, voters, has_reached_goal),
-            Faults::NetworkAndCrashes => self.crash_rivals(node, voters, has_reached_goal),
+            Faults::NetworkAndCrashes | Faults::WithShortLogs => self.crash_rivals(node, voters, has_reached_goal),
         }
         has_reached_goal(self)
     }

@@ -52,6 +52,7 @@ impl DirectedRuns {
                 progress: false,
             },
             Faults::NetworkAndCrashes => Requirements { invariants: Invariant::all(false), progress: true },
+            Faults::WithShortLogs => Requirements { invariants: &[], progress: true },
         };
         let shared = Shared { checks: Vec::new(), played: 0, broken: Vec::new(), remaining };
         DirectedRuns { nodes, faults, shared: Arc::new(Mutex::new(shared)) }
@@ -253,7 +254,7 @@ mod tests {
     fn every_invariant_that_ends_the_runs_is_reported_by_a_check() {
         let searches = Searches::of(harness::processes::remote);
         crate::raft::table(&searches);
-        for runs in [&searches.directed, &searches.directed_without_crashes] {
+        for runs in [&searches.directed, &searches.directed_without_crashes, &searches.directed_with_short_logs] {
             let Shared { checks, remaining, .. } = &*runs.shared.lock().unwrap();
             let is_reported = |invariant| checks.iter().any(|check| check.invariants.contains(invariant));
             assert!(remaining.invariants.iter().all(is_reported));

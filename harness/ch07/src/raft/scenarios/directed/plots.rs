@@ -61,6 +61,8 @@ pub enum Faults {
     Network,
     /// Nodes crash and restart, too. If a voter runs for election, all voters do.
     NetworkAndCrashes,
+    /// The same, with so few commands that even the slow repairs of stage 4 take little time.
+    WithShortLogs,
 }
 
 impl Faults {
@@ -69,6 +71,14 @@ impl Faults {
         let mut plot = plot(number);
         if self == Faults::Network {
             plot.entries.retain(|cue| !matches!(cue, Cue::Crash(_) | Cue::Restart(_) | Cue::CrashOnSync(..)));
+        }
+        if self == Faults::WithShortLogs {
+            for cue in &mut plot.entries {
+                if let Cue::Ask(_, commands) = cue {
+                    // The longer of two logs stays the longer one in most plots.
+                    *commands = commands.isqrt();
+                }
+            }
         }
         plot
     }

@@ -1,6 +1,7 @@
 //! The command `sheet mark`: from a table of answers to each student's marks and a grade book.
 //!
 //! - [`columns`]: which column of the table belongs to which part.
+//! - [`doubt`]: cells that may be right under another reading.
 //! - [`answer`]: the marks for one answer.
 //! - [`rows`]: which row belongs to which student, and what it earns.
 //! - [`book`]: the grade book.
@@ -9,6 +10,7 @@
 mod answer;
 mod book;
 mod columns;
+mod doubt;
 mod reports;
 mod rows;
 

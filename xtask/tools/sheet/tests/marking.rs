@@ -161,6 +161,34 @@ fn without_a_list_everybody_is_marked_and_a_blank_is_in_doubt_only_in_edition_1(
 }
 
 #[test]
+fn a_point_between_thousands_earns_the_marks_with_a_note_and_brackets_for_a_minus_are_listed() {
+    let desk = Desk::new("marking-thousands", "Name,ID number\nTomás Wang,0412000\nXimena Rossi,0412037\n");
+    desk.run("ntp leases quorums --students @class.csv --seed 2:7863-da34-e948-965b-ebf8 --out @out").exits(0);
+    let table = "Name;1a;1b;1c;2a;2b;3a;3b;3c\n\
+                 Tomás Wang;36;-11;-5, 7;19.985;B, C, E, H;C, E;B;3, 2, 2, 2, 1\n\
+                 Ximena Rossi;56;-2;-14, 26;18.201;C, D, E, H;A, E;E;2, 3, 3, 3, 3\n";
+    desk.0.write("out/responses.csv", table);
+    desk.run("mark @out").exits(0).says("`19.985`: It is right, with a point between the thousands.");
+    assert_eq!(desk.totals(), ["13", "13"]);
+    desk.0.write("out/responses.csv", table.replace("-11", "(11)"));
+    desk.run("mark @out").exits(1).says("`(11)`: Brackets may stand for a minus sign.");
+    assert_eq!(desk.totals(), ["", "13"]);
+    desk.0.write("out/responses.csv", table.replace(";36;", ";(36);"));
+    desk.run("mark @out").exits(0).says("`(36)`: It is right, with brackets that are not read as a minus sign.");
+}
+
+#[test]
+fn a_dash_where_no_option_applies_is_listed_even_if_the_row_has_nothing_else() {
+    for list in ["", "--students @class.csv"] {
+        let desk = Desk::new("marking-dash", CLASS);
+        desk.0.write("scheme.toml", SCHEME.replace(r#"["the term", "the vote"]"#, "[]"));
+        desk.run(&format!("amdahl --seed 2:a --scheme @scheme.toml {list} --out @out")).exits(0);
+        let ran = desk.mark("Ann Roe,1,2.5,-,1\nBo Li,2,,–,\n=Cy,3,-,,-", "").exits(1);
+        ran.says("part 3, `-`: A dash may mean").says("part 3, `–`: A dash may mean").says("0 marked, 2 to review");
+    }
+}
+
+#[test]
 fn a_table_or_a_record_that_cannot_be_used_is_refused() {
     let desk = Desk::with_sheet("marking-refused", CLASS);
     desk.run("mark @out").exits(2).warns("has no answers");

@@ -1,16 +1,12 @@
 //! The marks for one answer.
 
-use std::ops::RangeInclusive;
-
 use problems::reading::{self, Verdict};
 use problems::{Answer, Edition};
 
 use super::columns::Cells;
+use super::doubt::{Typed, is_dash};
 use crate::marks::Marks;
 use crate::paper::{Label, Part};
-
-/// The numbers that spreadsheets show for the days of the years 2000 to 2049.
-const DAY_NUMBERS: RangeInclusive<i64> = 36_526..=54_788;
 
 /// What a marker types in place of an answer that earns nothing.
 pub const WRONG: &str = "wrong";
@@ -20,6 +16,8 @@ pub const WRONG: &str = "wrong";
 pub enum Outcome {
     /// The marks, and a sentence for the student.
     Marked(Marks, String),
+    /// Marks for a reading that the lecturer may want to check, and a sentence for both.
+    Noted(Marks, String),
     /// A sentence for the person who has to decide.
     Open(String),
 }
@@ -27,7 +25,7 @@ pub enum Outcome {
 impl Outcome {
     pub fn marks(&self) -> Option<Marks> {
         match self {
-            Outcome::Marked(marks, _) => Some(*marks),
+            Outcome::Marked(marks, _) | Outcome::Noted(marks, _) => Some(*marks),
             Outcome::Open(_) => None,
         }
     }
@@ -47,65 +45,39 @@ pub fn mark(label: Label, part: &Part, cells: Cells<'_>, has_answers: bool, edit
     let Some(right) = part.answer.as_ref().filter(|_| has_answers) else { return needs_marks() };
     // People type an apostrophe to keep a cell as text.
     let text = cells.answer.trim_start_matches('\'');
+    let typed = Typed { text, right, notation: &part.notation };
     match reading::judge(text, right, &part.notation) {
         // Earlier releases printed this edition without a box for "none of them".
         _ if text.is_empty() && edition == Edition::First && has_no_right_option(right) => Outcome::Open(format!(
             "No option applies. Type `none` if the printed sheet had no box for that, and otherwise `{WRONG}`."
         )),
-        _ if text.is_empty() => nothing("There is no answer."),
+        _ if is_dash_in_doubt(part, text) => Outcome::Open(format!(
+            "A dash may mean the right answer, or no answer. Type `{}` or `{WRONG}`.",
+            reading::spell(right)
+        )),
+        _ if text.is_empty() || is_dash(text) => nothing("There is no answer."),
         Verdict::Unreadable(_) if text.eq_ignore_ascii_case(WRONG) => nothing("It was marked by hand."),
-        verdict => match doubt(text, right, &verdict) {
+        Verdict::Wrong | Verdict::Unreadable(_) if typed.is_right_with_points_between_thousands() => {
+            Outcome::Noted(part.marks, "It is right, with a point between the thousands.".to_owned())
+        }
+        Verdict::Right if typed.looks_negative() => {
+            Outcome::Noted(part.marks, "It is right, with brackets that are not read as a minus sign.".to_owned())
+        }
+        verdict => match typed.doubt(&verdict) {
             Some(why) => Outcome::Open(why),
             None => Outcome::Marked(part.marks.earned(&verdict), explanation(&verdict)),
         },
     }
 }
 
+/// Whether the text is a dash, and stands where "none" or 0 is right.
+pub fn is_dash_in_doubt(part: &Part, text: &str) -> bool {
+    let is_right = |right| Typed { text, right, notation: &part.notation }.is_a_dash_right();
+    is_dash(text) && part.answer.as_ref().is_some_and(is_right)
+}
+
 fn has_no_right_option(right: &Answer) -> bool {
     matches!(right, Answer::SomeOf(options) if options.iter().all(|(_, applies)| !applies))
-}
-
-/// Why the text may not be what the student meant.
-fn doubt(text: &str, right: &Answer, verdict: &Verdict) -> Option<String> {
-    let why = match verdict {
-        Verdict::Right => return None,
-        _ if is_date(text) || is_day_number(text, right) => "A spreadsheet may have turned the answer into a date.",
-        Verdict::Unreadable(expected) => return Some(format!("It can't be read as {expected}.")),
-        Verdict::FractionOfOne => "A spreadsheet may have turned a percentage into a fraction of 1.",
-        _ if *verdict == Verdict::WrongLength(1) || is_list_as_number(text, right) => {
-            "A spreadsheet may have turned a list into one number, or its commas are missing."
-        }
-        _ => return None,
-    };
-    Some(why.to_owned())
-}
-
-/// `2001-03-02`, `3/2/01`, `2-Mar` or `03. Mai`. Other forms can't be read as an answer, so they are listed too.
-fn is_date(text: &str) -> bool {
-    let is_number = |field: &&str| field.parse::<u16>().is_ok();
-    let is_month = |field: &str| field.len() == 3 && field.chars().all(char::is_alphabetic);
-    match Vec::from_iter(text.split(['-', '/', '.']).map(str::trim))[..] {
-        [one, other] => (is_number(&one) && is_month(other)) || (is_month(one) && is_number(&other)),
-        ref fields => fields.len() == 3 && fields.iter().all(is_number),
-    }
-}
-
-/// Only an answer that looks like a day and a month can become one.
-fn is_day_number(text: &str, right: &Answer) -> bool {
-    matches!(right, Answer::Number { places: 1.., .. }) && text.parse().is_ok_and(|day| DAY_NUMBERS.contains(&day))
-}
-
-/// With decimal commas, `7,10` is saved as `7,1`. With commas between thousands, `10,20,30` may become `102,030`.
-fn is_list_as_number(text: &str, right: &Answer) -> bool {
-    let Answer::Numbers(right) = right else { return false };
-    let fields: Vec<&str> = text.split(',').collect();
-    if fields.iter().any(|field| field.parse::<i64>().is_err()) {
-        return false;
-    }
-    match (&fields[..], &right[..]) {
-        ([_, typed], [_, second]) => second % 10 == 0 && second.to_string().trim_end_matches('0') == *typed,
-        _ => fields.len() < right.len() && fields[1..].iter().all(|group| group.len() == 3),
-    }
 }
 
 fn explanation(verdict: &Verdict) -> String {
@@ -149,6 +121,67 @@ mod tests {
         for (right, texts) in changed {
             texts.iter().for_each(|text| assert_eq!(earned(text, "", &right), None, "{text}"));
         }
+    }
+
+    fn assert_all(cases: &[(Answer, &[&str])], expected: Option<f64>) {
+        for (right, texts) in cases {
+            texts.iter().for_each(|text| assert_eq!(earned(text, "", right), expected, "`{text}` for {right}"));
+        }
+    }
+
+    /// Fifteen options with letters, of which only this one applies.
+    fn boxes(right: Option<usize>) -> Answer {
+        Answer::SomeOf((0..15).map(|at| (format!("option {at}"), Some(at) == right)).collect())
+    }
+
+    #[test]
+    fn any_usual_separator_of_thousands_and_any_minus_sign_is_accepted() {
+        let grouped = ["19.985", "19,985", "19 985", "19\u{202f}985", "19\u{2009}985", "19'985", "19.985,00 ms"];
+        let cases: [(Answer, &[&str]); 4] = [
+            (Answer::integer(19_985, "ms"), &grouped),
+            (Answer::integer(-1_234_567, ""), &["-1.234.567", "−1’234’567", "– 1,234,567"]),
+            (Answer::rounded(1234.5, 1, ""), &["1.234,5", "1,234.5"]),
+            (boxes(None), &["none", "∅"]),
+        ];
+        assert_all(&cases, Some(2.0));
+    }
+
+    #[test]
+    fn what_is_right_under_another_ordinary_reading_is_left_to_a_person() {
+        let cases: [(Answer, &[&str]); 16] = [
+            (Answer::integer(-11, "ms"), &["(11)", "(11 ms)", "(11,0) ms", "<11>", "11-", "11−", "-0.011", "-1.1E+01"]),
+            (Answer::integer(-1234, ""), &["(1,234)", "(1.234)", "(1 234)", "1.234-"]),
+            (Answer::integer(19_950, ""), &["19.95", "19,95", "2E+04", "1,995E+04"]),
+            (Answer::integer(1000, ""), &["1", "10³", "1k"]),
+            (Answer::integer(123_456, ""), &["1,23,456"]),
+            (Answer::integer(0, ""), &["-", "–"]),
+            (Answer::integer(150, "%"), &["1.5"]),
+            (Answer::rounded(0.25, 2, ""), &["25%", "1/4", "¼"]),
+            (Answer::rounded(4.3, 1, ""), &["4286", "04.03.", "04.03"]),
+            (Answer::rounded(-2.5, 1, ""), &["-2.45", "(2,5)"]),
+            (Answer::Numbers(vec![-5, 7]), &["(5), 7", "[(5); 7]", "5-, 7", "-5 -7", "7, -5", "-5,0; 7,0"]),
+            (Answer::Numbers(vec![-30, -10]), &["(30) (10)", "30- 10-", "-30-10"]),
+            (Answer::Numbers(vec![1200, 300, 5]), &["1,200, 300, 5", "1 200 300 5", "1.200; 300; 5", "1'200 300 5"]),
+            (Answer::Numbers(vec![4, 0, 2]), &["1) 4 2) 0 3) 2", "4 02", "4,0 0,0 2,0", "4, -, 2"]),
+            (boxes(None), &["-", "–", "—", "−", "'-", "--", "n/a", "{}", "[]", "Ø", "no", "0", "nothing"]),
+            (Answer::OneOf { options: vec!["all".into(), "none".into()], correct: 1 }, &["-"]),
+        ];
+        assert_all(&cases, None);
+    }
+
+    #[test]
+    fn what_is_wrong_under_every_reading_earns_nothing_and_is_not_listed() {
+        let cases: [(Answer, &[&str]); 6] = [
+            (Answer::integer(19_985, "ms"), &["19.986", "199.85", "1998.5", "1.9985", "19985.4", "-19.985", "-"]),
+            (Answer::integer(985, ""), &[".985", "0.985", "9.85"]),
+            (Answer::integer(-11, "ms"), &["11", "(12)", "+11", "–"]),
+            (Answer::rounded(4.3, 1, ""), &["4.03", "43", "4.24", "4"]),
+            (Answer::Numbers(vec![-5, 7]), &["(6), 8", "5, -7", "1, 2, 3", "-"]),
+            (boxes(Some(0)), &["-", "−", "none", "no"]),
+        ];
+        assert_all(&cases, Some(0.0));
+        assert_eq!(earned("(5, 7)", "", &Answer::Numbers(vec![-5, 7])), Some(1.0));
+        assert_eq!(earned("10²", "", &Answer::integer(102, "")), None);
     }
 
     #[test]

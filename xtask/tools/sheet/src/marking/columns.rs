@@ -9,6 +9,7 @@ use spreadsheet::Row;
 use spreadsheet::headings::{NamedColumns, folded};
 use xtask::Failure;
 
+use super::doubt::is_dash;
 use crate::paper::{Label, Paper};
 use crate::students::table::Table;
 use crate::tables;
@@ -47,6 +48,13 @@ pub struct Cells<'a> {
     pub answer: &'a str,
     /// The marks that a person has given.
     pub marks: &'a str,
+}
+
+impl Cells<'_> {
+    /// Moodle writes a dash where there is no response.
+    pub fn is_blank(&self) -> bool {
+        (self.answer.is_empty() || is_dash(self.answer)) && self.marks.is_empty()
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,11 +102,14 @@ impl Responses {
         Ok(Responses { table, parts, code })
     }
 
-    /// The cells of each part. Moodle writes a dash where there is no response.
+    /// The cells of each part. A dash in place of marks is an empty cell.
     pub fn cells<'a>(&self, row: &'a Row) -> Vec<Cells<'a>> {
-        let cell = |at: Option<usize>| row.cells.get(at?).filter(|text| !["-", "–", "—"].contains(text));
-        let text = |at| cell(at).unwrap_or_default();
-        self.parts.iter().map(|part| Cells { answer: text(part.answer), marks: text(part.marks) }).collect()
+        let cell = |at: Option<usize>| row.cells.get(at?);
+        let of_part = |part: &Columns| Cells {
+            answer: cell(part.answer).unwrap_or_default(),
+            marks: cell(part.marks).filter(|text| !is_dash(text)).unwrap_or_default(),
+        };
+        self.parts.iter().map(of_part).collect()
     }
 
     /// Whether the table has the answers to the part in this place, and not only its marks.

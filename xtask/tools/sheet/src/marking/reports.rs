@@ -39,7 +39,7 @@ fn page(sheet: &Sheet, paper: &Paper, parts: &[Answered], total: Option<Marks>) 
         html! {
             @if !part.typed.is_empty() { "Your answer: " bdi { code { (plain::lines(&part.typed)) } } br; }
             @match &part.outcome {
-                Outcome::Marked(marks, why) => { strong { (marks.with_unit()) ". " } (why) },
+                Outcome::Marked(marks, why) | Outcome::Noted(marks, why) => { strong { (marks.with_unit()) ". " } (why) },
                 Outcome::Open(_) => strong { "This part is not marked yet." },
             }
         }

@@ -63,7 +63,7 @@ impl Attempt {
 }
 
 pub fn mark(sheet: &Sheet, mut papers: Vec<Paper>, responses: &Responses, repeated: Option<Repeated>) -> Marking {
-    let (named, to_review) = named_rows(responses);
+    let (named, to_review) = named_rows(responses, &papers);
     if papers[0].student.is_none() {
         papers = copies(&papers[0], &named);
     }
@@ -82,21 +82,36 @@ pub fn mark(sheet: &Sheet, mut papers: Vec<Paper>, responses: &Responses, repeat
 }
 
 /// The rows with answers and whom they name, and remarks on those that name nobody.
-fn named_rows(responses: &Responses) -> (Vec<(&Row, Student)>, Vec<Remark>) {
+fn named_rows<'a>(responses: &'a Responses, papers: &[Paper]) -> (Vec<(&'a Row, Student)>, Vec<Remark>) {
     let table = &responses.table;
-    let has_answers = |row: &Row| responses.cells(row).iter().any(|cells| *cells != Cells::default());
+    let lookup = lookup(papers);
+    let has_answers = |row: &Row, student: &Student| {
+        let cells = responses.cells(row);
+        let has_dash_in_doubt = |paper: &Paper| {
+            paper.parts().zip(&cells).any(|((_, part), cells)| answer::is_dash_in_doubt(part, cells.answer))
+        };
+        !cells.iter().all(Cells::is_blank)
+            || match lookup.find(student) {
+                Found::One(at) | Found::OnlyByName(at) => has_dash_in_doubt(&papers[at]),
+                _ => papers[0].student.is_none() && has_dash_in_doubt(&papers[0]),
+            }
+    };
     let mut named = Vec::new();
     let mut faulty = Vec::new();
     for row in table.rows.iter().filter(|row| !table.repeats_headings(row)) {
         let mut refuse = |why: &str| faulty.push(Remark::on(row, String::new(), why));
         match table.student(row) {
             Err(_) => refuse("The cells don't fit the headings, or the name spans lines. A quote may be missing."),
-            Ok(_) if !has_answers(row) => {}
+            Ok(student) if !has_answers(row, &student) => {}
             Ok(student) if student.to_string().is_empty() => refuse("The row has answers, but no name and no id."),
             Ok(student) => named.push((row, student)),
         }
     }
     (named, faulty)
+}
+
+fn lookup(papers: &[Paper]) -> Lookup {
+    Lookup::new(&Vec::from_iter(papers.iter().filter_map(|paper| paper.student.clone())))
 }
 
 /// Without a list of students, everybody in the table has had the same paper.
@@ -122,7 +137,7 @@ impl Marking {
 
     /// Finds the positions of papers by their students.
     pub fn lookup(&self) -> Lookup {
-        Lookup::new(&Vec::from_iter(self.papers.iter().filter_map(|paper| paper.student.clone())))
+        lookup(&self.papers)
     }
 
     fn claims<'a>(&mut self, sheet: &Sheet, responses: &Responses, named: &[(&'a Row, Student)]) -> Vec<Claims<'a>> {
@@ -188,10 +203,12 @@ impl Marking {
         let mut parts = Vec::new();
         for (place, ((label, part), cells)) in paper.parts().zip(responses.cells(row)).enumerate() {
             let outcome = answer::mark(label, part, cells, responses.has_answers_to(place), edition);
-            if let Outcome::Open(why) = &outcome {
-                let text = if cells.marks.is_empty() { cells.answer } else { cells.marks };
-                let cell = Some((label, text.to_owned()));
-                self.to_review.push(Remark { cell, ..Remark::on(row, paper.owner(), why) });
+            let text = if cells.marks.is_empty() { cells.answer } else { cells.marks };
+            let remark = |why| Remark { cell: Some((label, text.to_owned())), ..Remark::on(row, paper.owner(), why) };
+            match &outcome {
+                Outcome::Open(why) => self.to_review.push(remark(why)),
+                Outcome::Noted(_, why) => self.notes.push(remark(why)),
+                Outcome::Marked(..) => {}
             }
             parts.push(Answered { label, typed: cells.answer.to_owned(), outcome });
         }

@@ -48,5 +48,5 @@ pub fn write(sheet: &Sheet, variants: usize, out: Option<PathBuf>, sheets: &Path
     text += "In Moodle, add one random question from each category to a quiz, and give it the marks above.\n\
              In Canvas, the import makes the quiz. There, the parts of a problem count equally.\n\
              Both files contain the answers. The guide is docs/question-banks.md.\n";
-    Ok(text + sheet.seed.warning())
+    Ok(text + &sheet.seed.warnings())
 }

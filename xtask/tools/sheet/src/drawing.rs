@@ -13,7 +13,7 @@ use crate::scheme::Scheme;
 use crate::seed::Seed;
 use crate::sheet::Sheet;
 use crate::students::Class;
-use crate::{bank, pages, record, selection, tables};
+use crate::{answer_pages, bank, pages, record, selection, tables};
 
 /// Returns the text for the terminal.
 pub fn run(args: DrawArgs) -> Result<String, Failure> {
@@ -38,7 +38,7 @@ pub fn run(args: DrawArgs) -> Result<String, Failure> {
     let folder = args.out.unwrap_or_else(|| sheets.join(folder_name(&sheet, &files)));
     folder::write(&folder, &files)?;
     let summary = class.as_ref().map(Class::summary).unwrap_or_default();
-    Ok(summary + &selection.note + &report(&sheet, &folder, class.is_some()))
+    Ok(summary + &selection.note + &report(&sheet, &folder, &papers[0]))
 }
 
 /// The problems come last, so that a full disk leaves no problems without their answers.
@@ -54,6 +54,7 @@ fn files(sheet: &Sheet, papers: &[Paper]) -> Vec<File> {
         let own = papers.chunks(1).map(|alone| pages::problems(sheet, alone));
         files.extend(pages::own_files(papers).into_iter().zip(own).map(|(name, page)| File::public(name, page)));
     }
+    files.push(File::public(answer_pages::FILE, answer_pages::html(sheet, papers)));
     files.push(File::public(pages::PROBLEMS, pages::problems(sheet, papers)));
     files
 }
@@ -64,15 +65,18 @@ fn folder_name(sheet: &Sheet, files: &[File]) -> String {
     format!("{}-{:06x}", sheet.code(), sheet.seed.derive(&contents) >> 40)
 }
 
-fn report(sheet: &Sheet, folder: &Path, is_for_a_class: bool) -> String {
+fn report(sheet: &Sheet, folder: &Path, paper: &Paper) -> String {
+    let is_for_a_class = paper.student.is_some();
     let mut text = folder::listing(folder, &[("problems", pages::PROBLEMS), ("answers", pages::ANSWERS)]);
     if is_for_a_class {
         let further = [("key", pages::KEY), ("students", pages::STUDENTS), ("responses", tables::RESPONSES)];
         text += &folder::listing(folder, &further);
     }
+    text += &folder::listing(folder, &[("hand-in", answer_pages::FILE)]);
     text += &format!("{:<9} {}\n\nOpen the pages in a browser to print them.\n", "seed", sheet.seed);
+    text += &answer_pages::note(paper);
     if is_for_a_class {
         text += &format!("To mark, fill in the responses and run: cargo xtask sheet mark \"{}\"\n", folder.display());
     }
-    text + sheet.seed.warning()
+    text + &sheet.seed.warnings()
 }

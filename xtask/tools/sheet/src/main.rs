@@ -12,11 +12,13 @@
 //! - [`sheet`]: draws the papers.
 //! - [`folder`]: writes files, and replaces none.
 //! - [`pages`], [`tables`]: the papers as HTML and as CSV.
+//! - [`answer_pages`]: a page for each student's final answers.
 //! - [`record`]: what a sheet's folder keeps for marking.
 //! - [`bank`]: many variants of the problems, for Moodle and Canvas.
 //! - [`drawing`]: the command that writes a sheet.
 //! - [`marking`]: the command `sheet mark`.
 
+mod answer_pages;
 mod bank;
 mod cli;
 mod drawing;

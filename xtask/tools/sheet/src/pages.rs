@@ -152,11 +152,11 @@ fn rules(paper: &Paper) -> Markup {
     }
 }
 
-fn header(title: &str, code: &str) -> Markup {
+pub fn header(title: &str, code: &str) -> Markup {
     html! { header { h1 { (title) } small { "Sheet " (code) } } }
 }
 
-fn name(paper: &Paper) -> Markup {
+pub fn name(paper: &Paper) -> Markup {
     html! { p.student { "Name: " @if let Some(student) = &paper.student { bdi { (student) } } @else { span.line {} } } }
 }
 
@@ -188,6 +188,11 @@ fn page_numbers(papers: &[Paper]) -> String {
 }
 
 fn page(class: &str, title: &str, papers: &[Paper], body: &Markup) -> String {
+    styled(class, title, &page_numbers(papers), body)
+}
+
+/// A page with the common style, and these further rules of CSS.
+pub fn styled(class: &str, title: &str, rules: &str, body: &Markup) -> String {
     let document = html! {
         (DOCTYPE)
         html lang="en" {
@@ -195,7 +200,7 @@ fn page(class: &str, title: &str, papers: &[Paper], body: &Markup) -> String {
                 meta charset="utf-8";
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 title { (title) }
-                style { (PreEscaped(include_str!("pages.css"))) (PreEscaped(page_numbers(papers))) }
+                style { (PreEscaped(include_str!("pages.css"))) (PreEscaped(rules)) }
             }
             body class=(class) { (body) }
         }

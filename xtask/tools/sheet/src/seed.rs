@@ -46,8 +46,22 @@ impl Seed {
         self.edition.unwrap_or(Edition::First)
     }
 
+    /// The last lines for the terminal. Whoever has asked for edition 1 is not told about it.
+    pub fn warnings(&self) -> String {
+        let mut text = self.secrecy().to_owned();
+        if self.edition.is_none() {
+            let latest = Seed { edition: Some(Edition::LATEST), ..self.clone() };
+            text += &format!(
+                "\nThis seed names no edition, so it draws edition 1, which has weaker problems and fewer kinds.\n\
+                 Keep it for problems that are already handed out. For new ones, use edition {}: --seed {latest}\n",
+                Edition::LATEST
+            );
+        }
+        text
+    }
+
     /// Lines about who can compute the answers. Length alone does not make a seed hard to guess.
-    pub fn warning(&self) -> &'static str {
+    fn secrecy(&self) -> &'static str {
         let groups: Vec<&str> = self.secret.split('-').collect();
         let is_group = |group: &&str| group.len() == 4 && group.chars().all(|c| c.is_ascii_hexdigit());
         if self.secret.chars().count() < MIN_SECRET_CHARS {

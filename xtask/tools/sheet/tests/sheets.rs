@@ -65,6 +65,54 @@ fn a_seed_of_ones_own_gets_a_warning_and_the_edition_that_is_asked_for() {
 }
 
 #[test]
+fn a_seed_without_an_edition_is_told_the_seed_for_edition_2() {
+    for form in ["", "--bank 1"] {
+        let scratch = Scratch::new("sheet-notice");
+        let ran = write(&scratch, "out", &format!("ntp --seed week-3 {form}")).exits(0);
+        ran.says("\nseed      week-3\n").says("draws edition 1").says("--seed 2:week-3\n");
+        for (at, seed) in ["", "--edition 1", "--seed a --edition 1", "--seed 1:a", "--seed 2:a"].iter().enumerate() {
+            let ran = write(&scratch, &at.to_string(), &format!("ntp {seed} {form}")).exits(0);
+            assert!(!ran.stdout.contains("draws edition 1"), "{seed}");
+        }
+    }
+}
+
+#[test]
+fn each_student_has_an_answer_page_with_their_code_and_the_columns_of_the_responses() {
+    let scratch = Scratch::new("sheet-answer-page");
+    scratch.write("class.txt", "Ann\nBo\n");
+    scratch.write("scheme.toml", "question = [{ text = 'Why?', marks = 4 }]");
+    let line = "ntp quorums --seed 2:our-secret --students class.txt --scheme scheme.toml --out out";
+    Ran::of(command(line).current_dir(&scratch.0)).exits(0).says("answer-pages.html");
+    let page = scratch.read("out/answer-pages.html");
+    let sides = between(&page, "<article>", "</article>");
+    let rows = Vec::from_iter(spreadsheet::rows(&scratch.read("out/responses.csv")).map(|row| row.cells));
+    let labels = Vec::from_iter(rows[0].iter().skip(3).map(|heading| heading.trim_end_matches(" marks")));
+    assert_eq!(sides.len(), 2);
+    for (side, row) in sides.iter().zip(&rows[1..]) {
+        assert_eq!(between(side, "<bdi>", "<"), [&row[0]]);
+        assert_eq!(between(side, "<small>", "<")[0], row[2]);
+        assert_eq!(between(side, "<b>", "<"), labels);
+    }
+    // The students' answers differ, so equal boxes give none of them away.
+    let boxes = |side: &str| side.split_once("class=\"boxes").unwrap().1.to_owned();
+    assert_eq!(boxes(&sides[0]), boxes(&sides[1]));
+    assert!(!page.contains("our-secret"));
+}
+
+#[test]
+fn more_parts_than_fit_go_on_a_further_side_with_the_same_heading() {
+    let scratch = Scratch::new("sheet-answer-sides");
+    let ran = write(&scratch, "full", "amdahl ntp --count 11 --seed 1").exits(0);
+    assert!(!ran.stdout.contains("answer page has"));
+    write(&scratch, "more", "amdahl ntp --count 12 --seed 1").exits(0).says("has 2 sides");
+    let sides = |folder| between(&scratch.read(format!("{folder}/answer-pages.html")), "<article>", "</article>");
+    let boxes = |folder| Vec::from_iter(sides(folder).iter().map(|side| side.matches("<b>").count()));
+    assert_eq!([boxes("full"), boxes("more")], [vec![66], vec![66, 6]]);
+    assert!(["Name: ", "<small>Sheet ", "Side 2 of 2"].iter().all(|text| sides("more")[1].contains(text)));
+}
+
+#[test]
 fn a_chapter_has_its_optional_kinds_only_if_they_are_named() {
     let scratch = Scratch::new("sheet-optional");
     write(&scratch, "chapter", "ch09").exits(0).says("unless you name them: deadlock.");

@@ -12,6 +12,7 @@ mod tokens;
 use crate::notation::Notation;
 use crate::problem::Answer;
 
+pub use number::other_spellings;
 pub use options::{labelled, labels};
 
 /// So many of a total.

@@ -68,7 +68,8 @@ fn round(value: f64) -> f64 {
     (value + 0.5).floor()
 }
 
-fn other_spellings(unit: &str) -> &[&str] {
+/// The words that may be typed in place of a unit.
+pub fn other_spellings(unit: &str) -> &[&str] {
     match unit {
         "%" => &["percent", "per cent"],
         "ms" => &["msec", "millisecond", "milliseconds"],

@@ -3,12 +3,14 @@
 //! - [`pools`]: the variants.
 //! - [`markup`]: their text and figures, as both platforms take them.
 //! - [`spellings`]: the ways to type an answer, for a field that compares text.
+//! - [`emoticons`]: keeps Moodle from turning text into pictures.
 //! - [`cloze`], [`moodle`]: Moodle's fields, and its XML.
 //! - [`blanks`], [`canvas`]: the blanks of Canvas, and its package of QTI 1.2.
 
 mod blanks;
 mod canvas;
 mod cloze;
+mod emoticons;
 mod markup;
 mod moodle;
 mod pools;

@@ -7,13 +7,13 @@
 use std::collections::BTreeSet;
 
 use maud::{Markup, html};
-use problems::Answer;
+use problems::{Answer, Notation};
 
 use super::markup::Dialect;
 use super::spellings;
 
 /// An invisible word joiner keeps `[x]` from looking like a blank. Canvas would decode an entity.
-pub const DIALECT: Dialect = Dialect { folder: "figures", field_start: '[', escaped_field_start: "[\u{2060}" };
+pub const DIALECT: Dialect = Dialect { folder: "figures", protect: |html| html.replace('[', "[\u{2060}") };
 
 /// A longer option is typed by its number. So no option is typed as `none`.
 const MAX_LABEL_CHARS: usize = 3;
@@ -26,14 +26,14 @@ pub struct Blank {
 }
 
 impl Blank {
-    pub fn new(letter: char, answer: &Answer) -> Blank {
+    pub fn new(letter: char, answer: &Answer, notation: &Notation) -> Blank {
         let (prompt, accepted) = match answer {
             Answer::YesNo(_) => (html! { "Type yes or no:" }, vec![answer.to_string()]),
             Answer::Number { scaled, places, unit } => {
-                (html! { (spellings::number_prompt(*places)) }, spellings::number(*scaled, *places, unit))
+                (html! { (spellings::number_prompt(*places)) }, spellings::number(*scaled, *places, unit, notation))
             }
             Answer::Numbers(numbers) => {
-                (html! { "Type only the numbers, with commas between them:" }, spellings::numbers(numbers))
+                (html! { "Type only the numbers, with commas between them:" }, spellings::numbers(numbers, notation))
             }
             Answer::OneOf { options, correct } => {
                 let Options { labels, list, noun } = Options::new(options.iter().collect());
@@ -53,8 +53,7 @@ fn some_of(options: &[(String, bool)]) -> (Markup, Vec<String>) {
     let may_touch = labels.iter().all(|label| label.len() == 1);
     let right: Vec<String> =
         labels.into_iter().zip(options).filter_map(|(label, (_, applies))| applies.then_some(label)).collect();
-    let accepted =
-        if right.is_empty() { vec!["none".into(), "none of them".into()] } else { spellings::set(&right, may_touch) };
+    let accepted = spellings::set(&right, may_touch);
     let prompt = html! {
         (list) "Type each " (noun) " that applies, in this order and with commas between them, or type " em { "none" } ":"
     };

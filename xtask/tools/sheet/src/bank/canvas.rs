@@ -104,7 +104,8 @@ fn group(id: &str, pool: &Pool, writer: &mut Writer) -> Markup {
 
 fn item(problem: &Section, marks: Marks, writer: &mut Writer) -> Markup {
     let parts = answered_parts(problem).unwrap_or_default();
-    let blanks: Vec<Blank> = parts.iter().zip('a'..).map(|((_, answer), letter)| Blank::new(letter, answer)).collect();
+    let blanks: Vec<Blank> =
+        parts.iter().zip('a'..).map(|((part, answer), letter)| Blank::new(letter, answer, &part.notation)).collect();
     let fields: Vec<Markup> = blanks.iter().map(|blank| blank.markup.clone()).collect();
     let text = html! {
         (writer.question(problem, &fields))
@@ -164,7 +165,7 @@ fn scoring(blanks: &[Blank]) -> Markup {
     }
 }
 
-/// The answers of a question need different numbers, and a blank has far fewer than a thousand.
+/// The answers of a question need different numbers, and a blank has far fewer than ten thousand.
 fn first_answer_id(blank: usize) -> usize {
-    1000 * (blank + 1)
+    10_000 * (blank + 1)
 }

@@ -3,13 +3,14 @@
 //! Their grammar is in Moodle's `question/type/multianswer/questiontype.php`.
 
 use maud::{Markup, PreEscaped, html};
-use problems::Answer;
+use problems::{Answer, Notation};
 
 use super::markup::Dialect;
-use super::spellings;
+use super::{emoticons, spellings};
 use crate::paper::Part;
 
-pub const DIALECT: Dialect = Dialect { folder: "@@PLUGINFILE@@", field_start: '{', escaped_field_start: "&#123;" };
+pub const DIALECT: Dialect =
+    Dialect { folder: "@@PLUGINFILE@@", protect: |html| emoticons::broken_up(&html.replace('{', "&#123;")) };
 
 /// Options with more characters than this stand below each other.
 const MAX_ROW_CHARS: usize = 40;
@@ -49,31 +50,35 @@ fn inputs(part: &Part, answer: &Answer, weight: u64) -> Markup {
         Answer::SomeOf(options) => html! { "Tick all that apply: " (some_of(weight, options)) },
         Answer::Number { scaled, places, unit } => html! {
             (spellings::number_prompt(*places)) " "
-            @if *places == 0 { (integer(weight, *scaled)) } @else { (decimal(weight, *scaled, *places, unit)) }
+            (number(weight, *scaled, *places, unit, &part.notation))
             " " (DIALECT.prose(html! { (unit) }))
         },
         Answer::Numbers(numbers) => html! {
             "Type a number in each field:" br;
-            @for (at, number) in numbers.iter().enumerate() {
+            @for (at, value) in numbers.iter().enumerate() {
                 span style="display: inline-block; margin-right: 1em" {
-                    @if let Some(label) = part.notation.labels.get(at).and_then(|all| all.first()) { (label) ": " }
-                    (integer(weight, *number))
+                    @if let Some(label) = part.notation.labels.get(at).and_then(|all| all.first()) {
+                        (DIALECT.prose(html! { (label) ": " }))
+                    }
+                    (number(weight, *value, 0, "", &part.notation))
                 }
             }
         },
     }
 }
 
-/// A field is as wide as its longest alternative. A long wrong one keeps the width from telling the sign or the size.
-fn integer(weight: u64, value: i64) -> Markup {
-    field(weight, "NUMERICAL", [format!("={value}:0"), "-99999:0".to_owned()])
-}
-
-/// A numerical field may read `3,5` as 35, depending on the student's language. So decimals are compared as text.
-fn decimal(weight: u64, scaled: i64, places: u8, unit: &str) -> Markup {
+/// A numerical field takes any words after a number. But it knows only `-` as a minus sign, takes no name, and reads
+/// `3,5` or `19.985` in one way, which may depend on the student's language. So such numbers are compared as text.
+fn number(weight: u64, scaled: i64, places: u8, unit: &str, notation: &Notation) -> Markup {
     // A star would match any text.
     let unit = if unit.contains(|c| "*~#{}\\&<>".contains(c)) { "" } else { unit };
-    field(weight, "SHORTANSWER", spellings::number(scaled, places, unit).iter().map(|text| format!("={text}")))
+    // A field is as wide as its longest alternative. A long wrong one keeps the width from telling the sign or the size.
+    let wrong = format!("-{}", "9".repeat(spellings::usual_width(places, unit) - 1));
+    if places == 0 && (0..1000).contains(&scaled) && spellings::name(scaled, notation).is_none() {
+        return field(weight, "NUMERICAL", [format!("={scaled}:0"), format!("{wrong}:0")]);
+    }
+    let right = spellings::number(scaled, places, unit, notation).into_iter().map(|text| format!("={text}"));
+    field(weight, "SHORTANSWER", right.chain([wrong]))
 }
 
 fn one_of(weight: u64, options: &[String], correct: usize) -> Markup {
@@ -108,5 +113,6 @@ fn field(weight: u64, keyword: &str, alternatives: impl IntoIterator<Item = Stri
 /// Moodle decodes entities and `\#` in an option, and shows the result as HTML. So a character is escaped twice.
 fn escaped(option: &str) -> String {
     let escape = |c: char| if "~#{}\\%=&<>".contains(c) { format!("&amp;\\#{};", u32::from(c)) } else { c.to_string() };
-    option.chars().map(escape).collect()
+    // Escaping hides the emoticon `}-]` only until the HTML is cleaned, and makes `;-)` of `=-)`.
+    emoticons::broken_up(&String::from_iter(emoticons::broken_up(option).chars().map(escape)))
 }

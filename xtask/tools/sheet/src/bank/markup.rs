@@ -15,10 +15,8 @@ use crate::seed::Seed;
 pub struct Dialect {
     /// Where an `<img>` finds its file.
     pub folder: &'static str,
-    /// The character that begins a field.
-    pub field_start: char,
-    /// HTML that looks like that character, and begins no field.
-    pub escaped_field_start: &'static str,
+    /// Makes HTML that looks the same, and in which the platform replaces nothing by a field or a picture.
+    pub protect: fn(&str) -> String,
 }
 
 /// Writes HTML, and collects the figures to which it refers.
@@ -41,7 +39,7 @@ impl Writer<'_> {
             p { strong { (self.dialect.prose(html! { (problem.title) })) } }
             (self.blocks(&problem.statement))
             @for (at, (label, part)) in problem.labelled_parts(1).enumerate() {
-                @if !part.text.is_empty() { p { (letter(label.letter)) (self.dialect.prose(html! { (part.text) })) } }
+                @if !part.text.is_empty() { p { (self.dialect.prose(html! { (letter(label.letter)) (part.text) })) } }
                 @if let Some(field) = fields.get(at) { div style="margin: 0 0 1em 1.5em" { (field) } }
             }
         }
@@ -52,7 +50,9 @@ impl Writer<'_> {
         html! {
             (self.blocks(&problem.working))
             @for (label, part) in problem.labelled_parts(1) {
-                @if let Some(answer) = &part.answer { p { (letter(label.letter)) strong { "Answer: " (answer) } } }
+                @if let Some(answer) = &part.answer {
+                    p { (self.dialect.prose(html! { (letter(label.letter)) strong { "Answer: " (answer) } })) }
+                }
                 (self.blocks(&part.working))
             }
         }
@@ -95,9 +95,9 @@ impl Writer<'_> {
 }
 
 impl Dialect {
-    /// HTML in which the platform finds no field.
+    /// HTML that the platform shows as it is.
     pub fn prose(&self, markup: Markup) -> Markup {
-        PreEscaped(markup.0.replace(self.field_start, self.escaped_field_start))
+        PreEscaped((self.protect)(&markup.0))
     }
 }
 
@@ -105,8 +105,12 @@ fn letter(letter: Option<char>) -> Markup {
     html! { @if let Some(letter) = letter { strong { "(" (letter) ")" } " " } }
 }
 
-/// An XML file. XML has no way to write most control characters, which a pasted title may have.
+/// An XML file.
 pub fn document(root: Markup) -> String {
-    let is_forbidden = |c: char| (c.is_control() && c != '\n') || matches!(c, '\u{fffe}' | '\u{ffff}');
-    format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n{}\n", root.0.replace(is_forbidden, " "))
+    format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n{}\n", writable(&root.0))
+}
+
+/// XML has no way to write most control characters, which a pasted title may have.
+pub fn writable(text: &str) -> String {
+    text.replace(|c: char| (c.is_control() && c != '\n') || matches!(c, '\u{fffe}' | '\u{ffff}'), " ")
 }

@@ -5,7 +5,7 @@ use std::io::{self, Cursor};
 
 use zip::ZipArchive;
 
-use crate::xml::{Node, count_figures, decoded, enclosed};
+use crate::xml::{Node, count_figures, enclosed, shown};
 use crate::{ALL_KINDS, Bank, OWN_QUESTIONS, VARIANTS};
 
 const GROUPS: &str = "questestinterop/assessment/section/section";
@@ -54,7 +54,7 @@ impl Blank {
         let short = enclosed(&self.prompt, "Options: ", "<br>").into_iter().flat_map(|list| list.split(", "));
         let long = enclosed(&self.prompt, "Option ", "<br>").into_iter().map(|line| line.split_once(": ").unwrap());
         let all = short.map(|label| (label, label)).chain(long);
-        all.map(|(label, text)| (decoded(text).replace('\u{2060}', ""), label)).collect()
+        all.map(|(label, text)| (shown(text), label)).collect()
     }
 
     /// What a student types who has this answer, and follows the prompt.
@@ -105,7 +105,7 @@ fn the_printed_answer_is_right_and_a_blank_a_longer_list_or_all_options_are_wron
             assert!(!blank.accepts("") && !blank.accepts(&format!("{right}, 1")), "{right}");
             let all = Vec::from_iter(blank.options().iter().map(|option| option.1)).join(", ");
             assert_eq!(blank.accepts(&all), all == right);
-            assert!(decoded(&item.one(FEEDBACK).text).contains(&format!("Answer: {}<", part.answer)));
+            assert!(shown(&item.one(FEEDBACK).text).contains(&format!("Answer: {}<", part.answer)));
         }
     }
 }
@@ -152,4 +152,19 @@ fn a_scheme_keeps_its_marks_signs_and_special_characters() {
         assert_eq!(wrong.map(|text| blank.accepts(text)), [false; 3], "{wrong:?}");
     }
     assert_eq!(blanks[2].typed("{p} #q\\; %50%<i>&"), "2, 3");
+}
+
+#[test]
+fn a_blank_takes_the_usual_spellings_of_its_answer_and_of_no_other() {
+    let quiz = quiz(&crate::SPELLINGS);
+    let blanks = Vec::from_iter(items(&quiz).into_iter().skip(VARIANTS).flat_map(blanks));
+    let others: [(&[&str], &[&str]); 2] = [
+        (&["-5, 1200", "–5; 1.200", "(5), 1200", "[−5, 1,200]"], &["5, 1200", "(5, 1200)", "-5, 1.2"]),
+        (&["none", "-", "–", "n/a", "{}", "∅"], &["", "n1"]),
+    ];
+    assert_eq!(blanks.len(), crate::NUMBERS.len() + others.len());
+    for (blank, (right, wrong)) in blanks.iter().zip(crate::NUMBERS.into_iter().chain(others)) {
+        right.iter().for_each(|text| assert!(blank.accepts(text), "{text}"));
+        wrong.iter().for_each(|text| assert!(!blank.accepts(text), "{text}"));
+    }
 }

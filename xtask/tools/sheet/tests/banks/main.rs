@@ -1,6 +1,7 @@
 //! Question banks are read back, and answers are marked by the rules in the source of each platform.
 
 mod canvas;
+mod emoticons;
 mod moodle;
 mod xml;
 
@@ -17,6 +18,22 @@ static OWN_QUESTIONS: LazyLock<Bank> = LazyLock::new(|| {
     let scheme = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/banks/scheme.toml");
     Bank::write("bank-own", &["ntp", "--seed", "2:bank", "--title", "Q&A\u{b}26/27", "--scheme", scheme])
 });
+
+static SPELLINGS: LazyLock<Bank> = LazyLock::new(|| {
+    let scheme = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/banks/spellings.toml");
+    Bank::write("bank-spellings", &["deadlock", "--seed", "2:bank", "--scheme", scheme])
+});
+
+/// Right and wrong answers to the first questions of [`SPELLINGS`].
+const NUMBERS: [(&[&str], &[&str]); 4] = [
+    (
+        &["19950", "19.950", "19,950 ms", "19 950", "19\u{202f}950", "19'950", "19950.0", "19950 milliseconds"],
+        &["19.95", "199.50", "(19950)", "-19.950"],
+    ),
+    (&["-11", "−11", "–11 ms", "(11)", "11-", "- 11", "-11,00"], &["11", "+11", "-1.1", "-11.000"]),
+    (&["123456.5", "123.456,5", "1,23,456.5", "123456.50"], &["123456", "123.456.5", "1234565"]),
+    (&["0.25", ".25", "0,25 %", "0.25 percent"], &["25", "0.2"]),
+];
 
 struct Bank {
     moodle: String,
@@ -56,7 +73,7 @@ fn printed() -> impl Iterator<Item = Vec<PrintedPart>> {
         let answers = xml::enclosed(&question.one("generalfeedback/text").text, "Answer: ", "<");
         let marks = xml::enclosed(&question.one("questiontext/text").text, "<small>(", " mark");
         let part =
-            |(answer, marks): (&str, &str)| PrintedPart { answer: xml::decoded(answer), marks: marks.parse().unwrap() };
+            |(answer, marks): (&str, &str)| PrintedPart { answer: xml::shown(answer), marks: marks.parse().unwrap() };
         answers.into_iter().zip(marks).map(part).collect()
     };
     let questions =

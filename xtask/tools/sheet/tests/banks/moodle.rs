@@ -1,8 +1,10 @@
 //! Reads Moodle XML, and marks answers by the rules of Moodle's types multianswer, multichoice and shortanswer.
 
+use std::collections::BTreeSet;
+
 use base64::prelude::{BASE64_STANDARD, Engine};
 
-use crate::xml::{Node, count_figures, decoded, enclosed};
+use crate::xml::{Node, count_figures, decoded, enclosed, shown};
 use crate::{ALL_KINDS, OWN_QUESTIONS, VARIANTS};
 
 struct Field {
@@ -21,7 +23,7 @@ impl Field {
                 Some((percent, text)) => (text, f64::from(percent.parse::<i32>().unwrap()) / 100.0),
                 None => text.strip_prefix('=').map_or((text, 0.0), |text| (text, 1.0)),
             };
-            (decoded(&decoded(text).replace("\\#", "#")), share)
+            (shown(&decoded(text).replace("\\#", "#")), share)
         };
         let alternatives = rest.split('~').map(alternative).collect();
         Field { weight: weight.parse::<u32>().unwrap().into(), keyword: keyword.to_owned(), alternatives }
@@ -31,7 +33,7 @@ impl Field {
     fn mark(&self, response: &str) -> f64 {
         let share = |text: &str| self.alternatives.iter().find(|it| it.0 == text).map_or(0.0, |it| it.1);
         match self.keyword.as_str() {
-            "NUMERICAL" => share(&format!("{}:0", response.split(' ').next().unwrap().replace('−', "-"))),
+            "NUMERICAL" => share(&format!("{}:0", response.split(' ').next().unwrap())),
             "SHORTANSWER" | "MULTICHOICE_H" | "MULTICHOICE_V" => share(response),
             "MULTIRESPONSE" | "MULTIRESPONSE_H" => {
                 let right: f64 = self.alternatives.iter().map(|it| it.1.max(0.0)).sum();
@@ -127,4 +129,27 @@ fn a_scheme_keeps_its_marks_signs_and_special_characters() {
     assert_eq!(ticks.map(|text| boxes.mark(text)), [1.0, 0.5, 0.16, 0.0]);
     assert_eq!(["none of them", "", "n1; none of them"].map(|text| none.mark(text)), [1.0, 0.0, 0.0]);
     assert_eq!(["=first", "second"].map(|text| choice.mark(text)), [0.0, 1.0]);
+}
+
+#[test]
+fn a_field_takes_the_usual_spellings_of_its_number_and_of_no_other() {
+    let questions = Vec::from_iter(of_type(&Node::parse(&crate::SPELLINGS.moodle), "cloze").into_iter().map(parts));
+    for (question, (right, wrong)) in questions[VARIANTS..].iter().zip(crate::NUMBERS) {
+        right.iter().for_each(|text| assert_eq!(question[0][0].mark(text), 1.0, "{text}"));
+        wrong.iter().for_each(|text| assert_eq!(question[0][0].mark(text), 0.0, "{text}"));
+    }
+    let victim = &questions[0][2][0];
+    assert_eq!(victim.mark(&format!("T{}", victim.options()[0])), 1.0);
+}
+
+#[test]
+fn the_width_of_a_field_tells_nothing_about_its_number() {
+    let width = |field: &Field| field.options().iter().map(|it| it.trim_end_matches(":0").chars().count()).max();
+    let widths = |question: &&Node| {
+        let typed = parts(question).into_iter().flatten().filter(|field| !field.keyword.starts_with("MULTI"));
+        BTreeSet::from_iter(typed.map(|field| width(&field)))
+    };
+    for pool in of_type(&Node::parse(&ALL_KINDS.moodle), "cloze").chunks(VARIANTS) {
+        assert_eq!(BTreeSet::from_iter(pool.iter().map(widths)).len(), 1, "{}", pool[0].one("name/text").text);
+    }
 }

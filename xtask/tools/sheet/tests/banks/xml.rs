@@ -57,6 +57,11 @@ pub fn decoded(text: &str) -> String {
     unescape(text).unwrap().into_owned()
 }
 
+/// What a reader sees of this HTML's text. A word joiner is invisible.
+pub fn shown(html: &str) -> String {
+    decoded(html).replace('\u{2060}', "")
+}
+
 /// Each piece of a text that stands between these two marks.
 pub fn enclosed<'t>(text: &'t str, start: &str, end: &str) -> Vec<&'t str> {
     text.split(start).skip(1).filter_map(|rest| Some(rest.split_once(end)?.0)).collect()

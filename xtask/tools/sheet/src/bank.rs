@@ -3,12 +3,14 @@
 //! - [`pools`]: the variants.
 //! - [`markup`]: their text and figures, as both platforms take them.
 //! - [`spellings`]: the ways to type an answer, for a field that compares text.
+//! - [`emoticons`]: keeps Moodle from turning text into pictures.
 //! - [`cloze`], [`moodle`]: Moodle's fields, and its XML.
 //! - [`blanks`], [`canvas`]: the blanks of Canvas, and its package of QTI 1.2.
 
 mod blanks;
 mod canvas;
 mod cloze;
+mod emoticons;
 mod markup;
 mod moodle;
 mod pools;
@@ -48,5 +50,5 @@ pub fn write(sheet: &Sheet, variants: usize, out: Option<PathBuf>, sheets: &Path
     text += "In Moodle, add one random question from each category to a quiz, and give it the marks above.\n\
              In Canvas, the import makes the quiz. There, the parts of a problem count equally.\n\
              Both files contain the answers. The guide is docs/question-banks.md.\n";
-    Ok(text + sheet.seed.warning())
+    Ok(text + &sheet.seed.warnings())
 }

@@ -189,7 +189,10 @@ impl Workload for Lists {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
     use check::Client;
+    use sim::Seed;
 
     use super::*;
     use crate::redis::resp::bulk;
@@ -212,5 +215,48 @@ mod tests {
     fn an_append_without_an_answer_may_have_happened_or_not_and_one_with_an_answer_has_once() {
         assert!(lists(false, "").is_none() && lists(false, "1").is_none() && lists(true, "1").is_none());
         assert!(lists(true, "").is_some() && lists(true, "1 1").is_some());
+    }
+
+    /// Runs a transaction's commands on a store of lists, and returns the reply to `EXEC`.
+    fn execute(store: &mut BTreeMap<String, String>, commands: &[Vec<String>]) -> Frame {
+        let reply = |command: &Vec<String>| match &command[..] {
+            [_get, key] => Some(bulk(store.entry(key.clone()).or_default())),
+            [_append, key, number] => {
+                *store.entry(key.clone()).or_default() += &format!(" {number}");
+                Some(Frame::Integer(1))
+            }
+            _ => None,
+        };
+        Frame::Array(commands.iter().filter_map(reply).collect())
+    }
+
+    /// The verdict on a load whose store is killed in the first transaction of two appends, and loses its reply. The
+    /// first `kept` of these appends take effect.
+    fn load_with_a_kill(seed: u64, kept: usize) -> Option<Verdict> {
+        let mut random = Seed::new(seed).stream("load");
+        let mut workload = Lists::default();
+        let mut inputs: Vec<_> = (0..300).map(|_| workload.next(&mut random)).collect();
+        inputs.extend(workload.last_reads());
+        let killed = inputs.iter().position(|steps| matches!(steps[..], [Step::Append(..), Step::Append(..)]));
+        let mut store = BTreeMap::new();
+        let mut history = History::new();
+        for (index, steps) in inputs.iter().enumerate() {
+            let id = history.invoke(0, Client(1), steps.clone());
+            if Some(index) == killed {
+                execute(&mut store, &Lists::commands(&steps[..kept].to_vec()));
+            } else {
+                history.complete(0, id, Lists::output(steps, execute(&mut store, &Lists::commands(steps))));
+            }
+        }
+        Lists::check_history(&history)
+    }
+
+    #[test]
+    fn a_transaction_without_an_answer_may_take_effect_as_a_whole_or_not_at_all_but_not_by_half() {
+        for seed in 0..20 {
+            assert!(load_with_a_kill(seed, 0).is_none(), "seed {seed}");
+            assert!(load_with_a_kill(seed, 2).is_none(), "seed {seed}");
+            assert!(matches!(load_with_a_kill(seed, 1), Some(Verdict::Violated(..))), "seed {seed}");
+        }
     }
 }

@@ -6,9 +6,13 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use diff::Result as Line;
-
 use crate::course::lists;
+
+#[cfg(test)]
+mod against_git;
+mod changes;
+
+use changes::Change;
 
 /// The file in which cargo records the versions of all crates.
 pub(super) const LOCK: &str = "Cargo.lock";
@@ -27,13 +31,6 @@ pub(super) struct Merged {
     pub text: String,
     /// The number of the line of `mine` at which the first conflict begins.
     pub conflict_line: Option<usize>,
-}
-
-/// Lines of the base, and those that one side has in their place.
-#[derive(PartialEq, Eq)]
-struct Change<'a> {
-    range: Range<usize>,
-    lines: Vec<&'a str>,
 }
 
 /// Whether a file lists exercises, crates or modules. These are the files that `new` changes.
@@ -72,59 +69,59 @@ fn packages(lock: &str) -> impl Iterator<Item = &str> {
     lock.split("\n\n").filter(|table| table.starts_with("[[package]]\n"))
 }
 
+/// How many lines have to be removed and added to make one text of the other.
+pub(super) fn distance(one: &str, other: &str) -> usize {
+    diff::lines(one, other).iter().filter(|line| !matches!(line, diff::Result::Both(..))).count()
+}
+
 fn by_lines(texts: Texts<'_>, has_lists: bool) -> Merged {
     let [base, mine, new] = [texts.base, texts.mine, texts.new].map(|it| it.split_inclusive('\n').collect::<Vec<_>>());
-    let theirs = changes(&base, &new);
+    let [ours, theirs] = [&mine, &new].map(|side| changes::between(&base, side));
     let mut taken = Vec::new();
     let mut conflict_line = None;
     let mut added = 0;
     let mut removed = 0;
-    for change in changes(&base, &mine) {
+    for change in &ours {
         let line = change.range.start + added - removed + 1;
         added += change.lines.len();
         removed += change.range.len();
-        if theirs.contains(&change) {
+        if is_shared(&base, change, [&ours, &theirs]) {
             continue;
         }
-        match theirs.iter().any(|other| conflict(&change, other, has_lists)) {
+        match theirs.iter().any(|other| conflict(change, other, has_lists)) {
             true => conflict_line = conflict_line.or(Some(line)),
             false => taken.push(change),
         }
     }
     // The sort is stable, so in a list the course's entries come first.
-    let mut all: Vec<&Change<'_>> = theirs.iter().chain(&taken).collect();
+    let mut all: Vec<&Change<'_>> = theirs.iter().chain(taken).collect();
     all.sort_by_key(|change| (change.range.start, change.range.end));
     Merged { text: applied(&base, &all), conflict_line }
 }
 
+/// Whether both sides have the same text around a change. Their diffs may have cut it into different pieces.
+fn is_shared(base: &[&str], change: &Change<'_>, sides: [&[Change<'_>]; 2]) -> bool {
+    let mut around = change.range.clone();
+    loop {
+        let [ours, theirs] = sides.map(|side| Vec::from_iter(side.iter().filter(|it| touch(&it.range, &around))));
+        let ranges = ours.iter().chain(&theirs).map(|it| &it.range);
+        let wider = ranges.fold(around.clone(), |all, it| all.start.min(it.start)..all.end.max(it.end));
+        if wider == around {
+            return !theirs.is_empty() && applied(base, &ours) == applied(base, &theirs);
+        }
+        around = wider;
+    }
+}
+
+fn touch(one: &Range<usize>, other: &Range<usize>) -> bool {
+    one.start <= other.end && other.start <= one.end
+}
+
 fn conflict(one: &Change<'_>, other: &Change<'_>, has_lists: bool) -> bool {
-    let touch = one.range.start <= other.range.end && other.range.start <= one.range.end;
     let overlap = one.range.start < other.range.end && other.range.start < one.range.end;
     // Taking both would repeat that line.
     let repeat = || one.lines.iter().any(|line| line.contains(char::is_alphanumeric) && other.lines.contains(line));
-    overlap || touch && (!has_lists || repeat())
-}
-
-fn changes<'a>(base: &[&'a str], side: &[&'a str]) -> Vec<Change<'a>> {
-    let mut changes = Vec::new();
-    let mut open: Option<Change<'a>> = None;
-    let mut at = 0;
-    for line in diff::slice(base, side) {
-        let begin = || Change { range: at..at, lines: Vec::new() };
-        match line {
-            Line::Right(line) => open.get_or_insert_with(begin).lines.push(line),
-            Line::Left(_) => {
-                open.get_or_insert_with(begin).range.end += 1;
-                at += 1;
-            }
-            Line::Both(..) => {
-                changes.extend(open.take());
-                at += 1;
-            }
-        }
-    }
-    changes.extend(open);
-    changes
+    overlap || touch(&one.range, &other.range) && (!has_lists || repeat())
 }
 
 /// `changes` are in order, and don't overlap.
@@ -133,7 +130,7 @@ fn applied(base: &[&str], changes: &[&Change<'_>]) -> String {
     let mut at = 0;
     for change in changes {
         lines.extend(&base[at..change.range.start]);
-        lines.extend(&change.lines);
+        lines.extend(change.lines);
         at = change.range.end;
     }
     lines.extend(&base[at..]);
@@ -159,6 +156,8 @@ mod tests {
             (["abcde", "Xbcde", "abcdY"], "XbcdY", None),
             (["abcde", "acde", "abcdeY"], "acdeY", None),
             (["abcde", "aXcdeM", "aXcde"], "aXcdeM", None),
+            (["abTcTde", "abTcTXTde", "NbTcTXTde"], "NbTcTXTde", None),
+            (["abTcTdTe", "abTcTe", "NbTcTe"], "NbTcTe", None),
             (["abcde", "MMabXde", "abYde"], "MMabYde", Some(5)),
             (["abcde", "aXcde", "abYde"], "abYde", Some(2)),
             (["abcde", "abde", "abYde"], "abYde", Some(3)),

@@ -96,3 +96,6 @@ fn from_template(root: &Path, file: &str, name: &str) -> Result<String, Failure>
     let lines = text.split_inclusive('\n').filter(|line| !line.starts_with("// ANCHOR"));
     Ok(String::from_iter(lines).replace(TEMPLATE, name))
 }
+
+#[cfg(test)]
+mod tests;

@@ -15,7 +15,7 @@ use crate::system::git::Git;
 const ID_DIGITS: usize = 12;
 
 /// A version number, such as 0.4.0.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Number([u64; 3]);
 
 impl Number {

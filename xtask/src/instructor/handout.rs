@@ -316,7 +316,7 @@ pub fn is_given(path: &str) -> bool {
 }
 
 /// Whether a file is an answer, or a test of the course: those have right and wrong solutions in them, and snapshots of their failures.
-fn is_for_authors(path: &str) -> bool {
+pub(crate) fn is_for_authors(path: &str) -> bool {
     let package = path.split("/src/").next().unwrap_or(path);
     let is_test = package.contains("/tests/") || (path.starts_with("xtask/") && package.contains("/examples/"));
     FOR_AUTHORS.iter().any(|folder| path.starts_with(folder))

@@ -6,6 +6,8 @@
 //! A file that both the user and the course have changed is [`merge`]d from its [`base`]. Where that fails, an
 //! [`obstacle`] stops the update before it writes. If cargo can't read the resulting [`workspace`], the update is undone.
 //!
+//! The listing that names the base is checked against the files, which git may have taken back to an [`earlier`] version.
+//!
 //! Three rules make it safe to stop at any moment: a file is kept before it is replaced;
 //! exercises are renewed before the stubs by which they are known to be untouched; and the listing of the version is
 //! written last. So a second run finds what is left to do.
@@ -15,8 +17,6 @@ use std::env;
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-
-use serde::{Deserialize, Serialize};
 
 use crate::cli::UpdateArgs;
 use crate::course::checkout::relative;
@@ -31,6 +31,9 @@ use crate::{Exit, Failure};
 
 mod base;
 mod class;
+mod deleted;
+mod earlier;
+mod effects;
 mod guard;
 mod merge;
 mod message;
@@ -38,12 +41,14 @@ mod news;
 mod obstacle;
 mod origin;
 mod plan;
+mod unfinished;
 mod workspace;
 
-use base::Base;
+use base::{Base, Earlier};
 use message::Message;
 use origin::{Bases, Origin, Source};
 use plan::{OnConflict, Plan, Request, Step};
+use unfinished::{UNFINISHED, Unfinished};
 
 /// What an update needs while it runs. It is there until the update is finished.
 const WORK: &str = ".faultlines/update";
@@ -53,29 +58,6 @@ const LISTING: &str = ".faultlines/version.json";
 
 /// It has the version number.
 const MANIFEST: &str = "Cargo.toml";
-
-/// See [`Unfinished`].
-const UNFINISHED: &str = ".faultlines/update/unfinished.json";
-
-/// What a second run has to know of one that was stopped.
-#[derive(Debug, Default, Serialize, Deserialize)]
-struct Unfinished {
-    /// Where the version came from.
-    from: Option<PathBuf>,
-    /// A fingerprint of the version.
-    version: String,
-    /// See [`Plan::notes`]. They can't be made again once the old contracts are gone.
-    notes: BTreeMap<String, String>,
-    /// Whether the version is older than the one that it replaces.
-    #[serde(default)]
-    goes_back: bool,
-    /// See [`Plan::merged`].
-    #[serde(default)]
-    merged: BTreeMap<String, String>,
-    /// See [`Plan::class`].
-    #[serde(default)]
-    class: Option<String>,
-}
 
 /// The `update` command. It does not read `course.toml`, which may be half way between two versions.
 ///
@@ -138,23 +120,9 @@ struct Update<'a> {
     kept: String,
     plan: Plan,
     bases: Bases,
+    /// The versions that the copy has had.
+    known: Vec<Earlier>,
     unfinished: Unfinished,
-}
-
-impl Unfinished {
-    /// The update that was interrupted here, if there is one.
-    fn load(root: &Path) -> Option<Self> {
-        serde_json::from_slice(&fs::read(root.join(UNFINISHED)).ok()?).ok()
-    }
-
-    /// The record of a run that goes on with `plan`. What this run had to say is added to the plan.
-    fn go_on(self, plan: &mut Plan, origin: &Origin, version: String, goes_back: bool) -> Self {
-        plan.notes.extend(self.notes);
-        plan.class = plan.class.take().or(self.class);
-        let Plan { notes, merged, class, .. } = plan;
-        let from = Some(origin.name());
-        Unfinished { from, version, notes: notes.clone(), goes_back, merged: merged.clone(), class: class.clone() }
-    }
 }
 
 impl<'a> Update<'a> {
@@ -175,7 +143,10 @@ impl<'a> Update<'a> {
         let version = listing.to_file().fingerprint();
         let mut lineage = lineage.unwrap_or_else(|| listing.lineage_or_fingerprint());
         let theirs = identity(new.get(MANIFEST).map(File::text), Some(lineage.clone()));
-        let mine = identity(fs::read_to_string(root.join(MANIFEST)).ok(), origin::lineage_in(root));
+        let was_taken_back = stopped.as_ref().is_some_and(|stopped| !stopped.effects.taken_back.is_empty());
+        let listed = earlier::checked_base(root, &origin, &new, &lineage, was_taken_back);
+        let my_lineage = listed.as_ref().map(|base| base.lineage.clone()).or_else(|| origin::lineage_in(root));
+        let mine = identity(fs::read_to_string(root.join(MANIFEST)).ok(), my_lineage);
         let order = theirs.compared_to(&mine);
         if stopped.is_none() && order != Order::Newer && !args.downgrade && origin.is_merged(root) {
             return Ok(None);
@@ -187,7 +158,7 @@ impl<'a> Update<'a> {
         let is_mixed = stopped.is_some() && resumed.is_none();
         // Measured from an earlier commit, all that the course has changed since would look like the learner's work.
         let in_history = || Base::in_history(root, &origin, &new, &lineage).filter(|_| !goes_back);
-        let base = Base::listed(root, &origin).or_else(in_history).filter(|_| !is_mixed);
+        let base = listed.or_else(in_history).filter(|_| !is_mixed);
         let base = base.as_ref();
         let kept = unused_folder(root);
         let may_lack_exercises =
@@ -210,8 +181,22 @@ impl<'a> Update<'a> {
         let listing =
             tracked_listing(root, &origin, &new).unwrap_or_else(|| listing_of(&new, is_handout, lineage, texts));
         let bases = plan.merged.keys().map(|path| (path.clone(), base.and_then(|base| base.text(path)))).collect();
+        let known = base.map(|base| base.known.clone()).unwrap_or_default();
         let args = args.clone();
-        Ok(Some(Update { root, args, on_conflict, origin, new, listing, is_whole, kept, plan, bases, unfinished }))
+        Ok(Some(Update {
+            root,
+            args,
+            on_conflict,
+            origin,
+            new,
+            listing,
+            is_whole,
+            kept,
+            plan,
+            bases,
+            known,
+            unfinished,
+        }))
     }
 
     /// Carries out the update, unless that leaves a workspace which cargo can't read. Returns the message for the learner.
@@ -246,6 +231,7 @@ impl<'a> Update<'a> {
         if Listing::load(&self.root.join(path)).is_none_or(|there| Some(there) != Listing::parse(&listing.text())) {
             listing.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
         }
+        earlier::record(self.root, &self.known).map_err(|error| stopped(earlier::RECORD, &error))?;
         let merged = match self.origin {
             Origin::Commit(_) if self.unfinished.goes_back => Err("git can't merge an older version.".to_owned()),
             _ => self.origin.merge(self.root, &self.new, &self.bases, self.is_whole),
@@ -254,7 +240,8 @@ impl<'a> Update<'a> {
             // Git knows the version now, and still does after a `git pull`.
             let _ = fs::remove_file(self.root.join(LISTING));
         }
-        let message = Message { plan: &self.plan, kept: &self.kept, goes_back: self.unfinished.goes_back };
+        let message =
+            Message { plan: &self.plan, new: &self.new, kept: &self.kept, goes_back: self.unfinished.goes_back };
         if let Some((path, report)) = message.report() {
             File::new(report).write(&self.root.join(&path)).map_err(|error| stopped(&path, &error))?;
         }
@@ -275,9 +262,7 @@ impl<'a> Update<'a> {
         for (path, file) in &self.plan.attachments {
             file.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
         }
-        let unfinished = serde_json::to_vec(&self.unfinished).map_err(io::Error::other);
-        let written = unfinished.and_then(|json| File::new(json).write(&self.root.join(UNFINISHED)));
-        written.map_err(|error| stopped(WORK, &error))?;
+        self.unfinished.save(self.root).map_err(|error| stopped(WORK, &error))?;
         let take = |Step { path, file }: &Step| {
             let done = self.keep(path).and_then(|replaced| self.put(path, file.as_ref()).map(|()| replaced));
             done.map_err(|error| stopped(path, &error))

@@ -1,7 +1,11 @@
 //! What an update says when it is done: a summary that fits a screen, and a report with everything.
 
+use std::collections::BTreeSet;
+
+use super::deleted;
 use super::news::{CHANGELOG, News};
 use super::plan::Plan;
+use crate::course::version::Version;
 use crate::system::wrap;
 
 /// With the three lines that an update prints when it begins, that is a screen of 24.
@@ -16,11 +20,18 @@ const FRAME_LINES: usize = 6;
 /// A list of exercises is cut so that it takes two lines at most.
 const MAX_LIST_COLUMNS: usize = 100;
 
+/// With more lists than this, each is cut to one line, except for those of deleted files.
+const MAX_LONG_LISTS: usize = 4;
+
+const RESTORED: &str = "Deleted, but back (needed or changed)";
+const LEFT_OUT: &str = "Stays deleted";
+
 const COLUMNS: usize = 80;
 
 /// The message about a plan that has been carried out.
 pub(super) struct Message<'a> {
     pub plan: &'a Plan,
+    pub new: &'a Version,
     /// The folder with everything that was replaced.
     pub kept: &'a str,
     /// Whether the new version is the older one.
@@ -33,26 +44,29 @@ impl Message<'_> {
         if self.is_empty() {
             return "You have this version of the course already.\n".to_owned();
         }
-        let parts = [self.about_the_course(), self.lists(MAX_LIST_COLUMNS), self.about_contracts(), self.to_look_at()];
+        let parts = [self.about_the_course(), self.short_lists(), self.about_contracts(), self.to_look_at()];
         let mut rest = format!("\n{}\n", parts.concat());
         rest += &format!("All details: {}\n", self.report_path());
         rest += &format!("Everything that was replaced is kept in {}\n", self.kept);
         let room = MAX_LINES.saturating_sub(rest.lines().count() + 1);
-        let pointer =
-            if self.plan.has_new_changelog { format!(" {CHANGELOG} has all that is new.") } else { String::new() };
-        format!("The course is updated.{pointer}\n{}{rest}", headlines(&self.plan.news, room))
+        let pointer = if self.plan.effects.has_new_changelog {
+            format!(" {CHANGELOG} has all that is new.")
+        } else {
+            String::new()
+        };
+        format!("The course is updated.{pointer}\n{}{rest}", headlines(&self.plan.effects.news, room))
     }
 
     /// The path and the text of the report, unless nothing has happened.
     pub(super) fn report(&self) -> Option<(String, String)> {
         let [contracts, files] = [true, false].map(|of_contracts| self.notes(of_contracts).join("\n"));
-        let parts = [self.about_the_course(), self.lists(usize::MAX), files, self.about_contracts(), contracts];
+        let parts = [self.about_the_course(), self.whole_lists(), files, self.about_contracts(), contracts];
         let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
         (!self.is_empty()).then(|| (self.report_path(), format!("The course is updated.\n\n{}", parts.join("\n"))))
     }
 
     fn is_empty(&self) -> bool {
-        self.plan.steps.is_empty() && self.plan.notes.is_empty()
+        !self.plan.effects.has_steps && self.plan.notes.is_empty()
     }
 
     fn report_path(&self) -> String {
@@ -72,22 +86,33 @@ impl Message<'_> {
         parts.map(|text| wrap::paragraphs(text, "", COLUMNS)).collect()
     }
 
-    /// What has become of the exercises and of the merged files. The names in each list take at most `max_columns`.
-    fn lists(&self, max_columns: usize) -> String {
-        let Plan { added, renewed, stayed, .. } = self.plan;
-        let merged = &self.plan.merged.keys().filter(|path| !self.plan.notes.contains_key(*path)).cloned().collect();
+    /// What has become of the exercises and the files. `names` says how files of the course are named.
+    fn lists(&self, names: impl Fn(&BTreeSet<String>) -> Vec<String>) -> Vec<(&'static str, Vec<String>)> {
+        let Plan { effects, stayed, merged, notes, left_out, .. } = self.plan;
         let lists = [
-            ("New", added),
-            ("Not begun, renewed", renewed),
-            ("Your work stays", stayed),
-            ("Merged with your changes", merged),
+            ("New", effects.added.iter().cloned().collect()),
+            ("Not begun, renewed", effects.renewed.iter().cloned().collect()),
+            ("Your work stays", stayed.clone()),
+            ("Merged with your changes", merged.keys().filter(|path| !notes.contains_key(*path)).cloned().collect()),
+            ("Taken back, updated again", names(&effects.taken_back)),
+            (RESTORED, names(&effects.restored)),
+            (LEFT_OUT, names(left_out)),
         ];
-        let list = |(what, ids): (&str, &Vec<String>)| {
-            let shown = (1..=ids.len()).take_while(|count| ids[..*count].join(", ").len() <= max_columns).count();
-            let more = if shown < ids.len() { format!(" and {} more", ids.len() - shown) } else { String::new() };
-            wrap::hanging(&format!("{what}: {}{more}", ids[..shown].join(", ")), "", "  ", Some(COLUMNS))
+        lists.into_iter().filter(|(_, names)| !names.is_empty()).collect()
+    }
+
+    fn whole_lists(&self) -> String {
+        let lists = self.lists(|paths| paths.iter().cloned().collect());
+        lists.iter().map(|(what, names)| list(what, names, usize::MAX)).collect()
+    }
+
+    fn short_lists(&self) -> String {
+        let lists = self.lists(|paths| deleted::by_folder(paths, self.new));
+        let max_columns = |what: &str| match lists.len() <= MAX_LONG_LISTS || [RESTORED, LEFT_OUT].contains(&what) {
+            true => MAX_LIST_COLUMNS,
+            false => COLUMNS - format!("{what}:  and 1000 more").len(),
         };
-        lists.into_iter().filter(|(_, ids)| !ids.is_empty()).map(list).collect()
+        lists.iter().map(|(what, names)| list(what, names, max_columns(what))).collect()
     }
 
     fn about_contracts(&self) -> String {
@@ -108,7 +133,7 @@ impl Message<'_> {
         if notes.is_empty() {
             return String::new();
         }
-        let above = self.about_the_course() + &self.lists(MAX_LIST_COLUMNS) + &self.about_contracts();
+        let above = self.about_the_course() + &self.short_lists() + &self.about_contracts();
         let room = MAX_NOTE_LINES.min(MAX_LINES.saturating_sub(above.lines().count() + FRAME_LINES));
         let fits = |count: &usize| notes[..*count].concat().lines().count() <= room;
         let shown = (1..=notes.len()).take_while(fits).count();
@@ -119,6 +144,13 @@ impl Message<'_> {
         };
         format!("{heading}\n{}", notes[..shown].concat())
     }
+}
+
+/// A list with its first name, and as many more as fit into `max_columns`.
+fn list(what: &str, names: &[String], max_columns: usize) -> String {
+    let shown = 1 + (2..=names.len()).take_while(|count| names[..*count].join(", ").len() <= max_columns).count();
+    let more = if shown < names.len() { format!(" and {} more", names.len() - shown) } else { String::new() };
+    wrap::hanging(&format!("{what}: {}{more}", names[..shown].join(", ")), "", "  ", Some(COLUMNS))
 }
 
 /// The first items of each version, as many as fit into `max_lines`.
@@ -145,11 +177,13 @@ mod tests {
     /// An update of a learner who has solved forty exercises, and has changed `files` files of the course.
     fn large(files: usize) -> Plan {
         let ids = |name: &str| (0..40).map(|number| format!("{name}_exercise_{number}")).collect::<Vec<_>>();
-        let mut plan = Plan { stayed: ids("solved"), renewed: ids("later"), added: ids("new"), ..Plan::default() };
+        let mut plan = Plan { stayed: ids("solved"), ..Plan::default() };
+        plan.effects.renewed.extend(ids("later"));
+        plan.effects.added.extend(ids("new"));
         plan.notes.extend(ids("solved").into_iter().map(|id| (id.clone(), format!("{id}\n  Its contract.\n"))));
         plan.notes.extend((0..files).map(|it| (format!("file{it}"), format!("file{it}\n  was replaced\n  kept\n"))));
         for version in ["0.5.0", "0.4.0"].map(|number| Number::parse(number).unwrap()) {
-            plan.news.extend((0..30).map(|rank| News { version, rank, headline: format!("Item {rank}.") }));
+            plan.effects.news.extend((0..30).map(|rank| News { version, rank, headline: format!("Item {rank}.") }));
         }
         plan
     }
@@ -158,7 +192,7 @@ mod tests {
     fn a_large_update_fits_a_screen_and_its_report_has_the_rest() {
         for files in [0, 1, 20] {
             let plan = large(files);
-            let message = Message { plan: &plan, kept: "kept", goes_back: false };
+            let message = Message { plan: &plan, new: &Version::new(), kept: "kept", goes_back: false };
             let told = message.summary();
             assert!(told.lines().count() <= MAX_LINES && told.lines().all(|line| line.len() <= COLUMNS), "{told}");
             assert!(told.contains("40 of them has changed. That needs no action"), "{told}");
@@ -172,8 +206,20 @@ mod tests {
     }
 
     #[test]
+    fn an_update_with_every_list_fits_a_screen() {
+        let mut plan = large(20);
+        let paths = |folder: &'static str| (0..600).map(move |number| format!("{folder}/src/file_{number}.rs"));
+        plan.merged.extend(paths("merged").map(|path| (path, String::new())));
+        plan.effects.taken_back.extend(paths("old"));
+        plan.effects.restored.extend(paths("needed"));
+        plan.left_out.extend(paths("deleted"));
+        let told = Message { plan: &plan, new: &Version::new(), kept: "kept", goes_back: false }.summary();
+        assert!(told.lines().count() <= MAX_LINES && told.contains("Stays deleted: deleted/src/"), "{told}");
+    }
+
+    #[test]
     fn a_step_back_is_not_said_to_need_no_action() {
-        let told = Message { plan: &large(0), kept: "kept", goes_back: true }.summary();
+        let told = Message { plan: &large(0), new: &Version::new(), kept: "kept", goes_back: true }.summary();
         assert!(told.contains("An older contract") && !told.contains("no action"), "{told}");
     }
 }

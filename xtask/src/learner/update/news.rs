@@ -4,6 +4,7 @@
 //! [`FOR_LEARNERS`] begins with what matters most, and the first sentence of each item can stand alone.
 
 use pulldown_cmark::{Event, HeadingLevel, Parser, Tag, TagEnd};
+use serde::{Deserialize, Serialize};
 
 use crate::course::lineage::Number;
 
@@ -13,7 +14,7 @@ pub(super) const CHANGELOG: &str = "CHANGELOG.md";
 const FOR_LEARNERS: &str = "If you are a learner";
 
 /// One item of a changelog.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct News {
     pub version: Number,
     /// Its place among the new items of its version, from 0.

@@ -201,8 +201,7 @@ fn course_in(folder: &Path, follows_links: bool) -> Result<Source, String> {
 
 /// The course in a commit. If the commit has a listing, its history is a learner's, and not that of the course.
 fn course_at(git: Git<'_>, id: &str) -> Result<Source, String> {
-    let listing = |path| Listing::parse(&file_at(git, id, path)?.text());
-    let listed = LISTINGS.into_iter().find_map(listing).map(|listing| listing.lineage_or_fingerprint());
+    let listed = listing_at(git, id).map(|listing| listing.lineage_or_fingerprint());
     Ok(Source { files: version::of_commit(git, id)?, lineage: listed.or_else(|| Lineage::of_commit(git, id)) })
 }
 
@@ -213,6 +212,11 @@ pub(super) fn file_at(git: Git<'_>, id: &str, path: &str) -> Option<File> {
 /// The listing of the course in a folder.
 pub(super) fn listing_in(top: &Path) -> Option<Listing> {
     LISTINGS.into_iter().find_map(|path| Listing::load(&top.join(path)))
+}
+
+/// The listing in a commit.
+pub(super) fn listing_at(git: Git<'_>, id: &str) -> Option<Listing> {
+    LISTINGS.into_iter().find_map(|path| Listing::parse(&file_at(git, id, path)?.text()))
 }
 
 /// The lineage of the course in a folder: from its listing, or else from its git history.

@@ -8,6 +8,8 @@
 //! | of the course, gone in the new version | removed | an [`Obstacle`] |
 //! | any other | | stays |
 //!
+//! A file of the course that the user has [`deleted`] comes back only if it has changed, or is needed.
+//!
 //! A file behind a symbolic link counts like any other. But what the user may have written is never changed there.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,10 +18,10 @@ use std::path::Path;
 use diff::Result as Line;
 
 use super::base::Base;
-use super::class;
+use super::effects::Effects;
 use super::merge::{self, Texts};
-use super::news::{self, News};
 use super::obstacle::Obstacle;
+use super::{class, deleted, news};
 use crate::Failure;
 use crate::course::required;
 use crate::course::syllabus::choice;
@@ -46,16 +48,11 @@ pub(super) struct Plan {
     pub attachments: Version,
     /// The exercises that the learner has edited.
     pub stayed: Vec<String>,
-    /// The exercises that get a new stub.
-    pub renewed: Vec<String>,
-    /// The exercises that are new.
-    pub added: Vec<String>,
-    /// What the new changelog says, and the old one does not.
-    pub news: Vec<News>,
+    /// The files that the user has deleted, and that stay deleted.
+    pub left_out: BTreeSet<String>,
+    pub effects: Effects,
     /// Whether files were replaced without knowing if the user had changed them.
     pub is_blind: bool,
-    /// Whether the changelog has changed at all.
-    pub has_new_changelog: bool,
     /// What to say if the class moves to another week or syllabus.
     pub class: Option<String>,
     /// The files that get the changes of both sides, each with the fingerprint of the result.
@@ -116,12 +113,11 @@ pub(super) fn plan(request: Request<'_>) -> Result<Plan, Failure> {
     }
     planner.guard_links(&before);
     let [old_log, new_log] = [&disk, new].map(|it| it.get(news::CHANGELOG).map(File::text).unwrap_or_default());
-    Ok(Plan {
-        news: news::since(&old_log, &new_log),
-        has_new_changelog: old_log != new_log,
-        class: class::moved(root, &disk, new),
-        ..planner.plan
-    })
+    let mut plan = Plan { class: class::moved(root, &disk, new), ..planner.plan };
+    plan.effects.has_steps = !plan.steps.is_empty();
+    plan.effects.has_new_changelog = old_log != new_log;
+    plan.effects.news = news::since(&old_log, &new_log);
+    Ok(plan)
 }
 
 /// The files of the copy, as the compiler sees them. A link is followed if the course has its name, or if it is among the
@@ -143,6 +139,8 @@ fn way_to(path: &str) -> impl Iterator<Item = &str> {
 /// What becomes of a file that the new version has.
 enum Outcome {
     Stays,
+    /// The user has deleted it, and the course can do without it.
+    LeftOut,
     /// The user has not changed it, or nothing says so.
     Renewed,
     Merged(File),
@@ -164,6 +162,9 @@ impl Planner<'_> {
     fn step(&mut self, path: &str, file: Option<&File>) {
         self.settled.insert(path.to_owned());
         self.plan.steps.push(Step { path: path.to_owned(), file: file.cloned() });
+        if self.request.base.is_some_and(|base| base.taken_back.contains(path)) {
+            self.plan.effects.taken_back.insert(path.to_owned());
+        }
     }
 
     fn is_as_it_came(&self, path: &str, file: &File) -> bool {
@@ -171,7 +172,9 @@ impl Planner<'_> {
     }
 
     fn is_stub(&self, file: &File, places: &ExercisePaths) -> bool {
-        self.disk.get(&places.stub).is_some_and(|stub| stub.is(file))
+        // Git may have taken back the update of only one of the two.
+        let was_stub = self.request.base.is_some_and(|base| base.has_had(&places.stub, file));
+        was_stub || self.disk.get(&places.stub).is_some_and(|stub| stub.is(file))
     }
 
     fn exercise(&mut self, id: &str, before: Option<&ExercisePaths>, after: &ExercisePaths) {
@@ -191,7 +194,8 @@ impl Planner<'_> {
             }
         } else if !disk.get(&after.work).is_some_and(|file| file.is(stub)) {
             self.step(&after.work, Some(stub));
-            if before.is_some() { &mut self.plan.renewed } else { &mut self.plan.added }.push(id.to_owned());
+            let Effects { renewed, added, .. } = &mut self.plan.effects;
+            if before.is_some() { renewed } else { added }.insert(id.to_owned());
         }
     }
 
@@ -303,8 +307,14 @@ impl Planner<'_> {
         let replaced = format!("was replaced by the new version. If you miss a change of yours, it is in\n  {kept}");
         match self.outcome(path) {
             Outcome::Stays => {}
+            Outcome::LeftOut => {
+                self.plan.left_out.insert(path.to_owned());
+            }
             Outcome::Renewed => {
                 self.step(path, self.new.get(path));
+                if !self.disk.contains_key(path) && self.old.is_some_and(|old| old.files.contains_key(path)) {
+                    self.plan.effects.restored.insert(path.to_owned());
+                }
                 if self.plan.is_blind && version::is_of_a_package(path) && self.disk.contains_key(path) {
                     self.note(path, replaced);
                 }
@@ -331,6 +341,7 @@ impl Planner<'_> {
         let new = self.new.get(path)?;
         Some(match self.outcome(path) {
             Outcome::Stays => self.disk[path].clone(),
+            Outcome::LeftOut => return None,
             Outcome::Renewed => new.clone(),
             Outcome::Merged(file) | Outcome::Conflict(_, file) => file,
         })
@@ -338,7 +349,10 @@ impl Planner<'_> {
 
     fn outcome(&self, path: &str) -> Outcome {
         let new = &self.new[path];
-        let Some(mine) = self.disk.get(path) else { return Outcome::Renewed };
+        let Some(mine) = self.disk.get(path) else {
+            let is_left_out = self.is_as_it_came(path, new) && !deleted::is_needed(path, self.disk);
+            return if is_left_out { Outcome::LeftOut } else { Outcome::Renewed };
+        };
         if mine.is(new) {
             return Outcome::Stays;
         }

@@ -8,9 +8,11 @@ use super::*;
 use crate::instructor::handout::tests::{commit, git, read};
 
 mod changes;
+mod deleted;
 #[cfg(unix)]
 mod links;
 mod order;
+mod taken_back;
 
 const MANIFEST: &str = "exercises/ch01-one/Cargo.toml";
 
@@ -54,6 +56,15 @@ fn lay(folder: &Path, version: &Version) {
     fs::create_dir_all(folder).unwrap();
     read(folder).keys().for_each(|path| version::remove(folder, path).unwrap());
     version.iter().for_each(|(path, file)| file.write(&folder.join(path)).unwrap());
+}
+
+fn with(mut version: Version, files: &[(&str, &str)]) -> Version {
+    version.extend(files.iter().map(|(path, text)| ((*path).to_owned(), File::new(*text))));
+    version
+}
+
+fn write(root: &Path, files: &[(&str, &str)]) {
+    files.iter().for_each(|(path, text)| File::new(*text).write(&root.join(path)).unwrap());
 }
 
 /// Ten exercises, one of which is no text; a module, notes, a course file, and a crate in the manifest.
@@ -221,6 +232,27 @@ fn an_update_that_is_stopped_after_any_step_is_finished_by_the_next() {
             if count == first.plan.steps.len() {
                 break;
             }
+        }
+    }
+}
+
+#[test]
+fn the_run_that_finishes_a_stopped_update_says_what_one_run_would_have_said() {
+    let changelog = "## 9.0.0\n\n### If you are a learner\n\n- Check your otters.\n";
+    let mut in_one_go = None;
+    for count in 0.. {
+        let scratch = Scratch::new("update-news");
+        let (theirs, mine) = handed_out(&scratch);
+        lay(&theirs, &handout::cut(&with(course(2), &[(news::CHANGELOG, changelog)])));
+        version::remove(&mine, "lessons/one.md").unwrap();
+        let first = Update::prepare(&mine, &args(Some(&theirs))).unwrap().unwrap();
+        first.take_steps(count).unwrap();
+        let told = update(&mine, None);
+        assert!(told.contains("9.0.0: Check your otters.") && told.contains("New: e12\n"), "{told}");
+        let (said, _folders) = told.split_once("All details").unwrap();
+        assert_eq!(said, in_one_go.get_or_insert_with(|| said.to_owned()), "after {count} steps");
+        if count == first.plan.steps.len() {
+            break;
         }
     }
 }

@@ -6,15 +6,6 @@ const LESSON: &str = "lessons/long.md";
 const OWN_STUB: &str = "harness/ch01/src/own/stub.rs";
 const OWN_WORK: &str = "exercises/ch01-one/src/own.rs";
 
-fn with(mut version: Version, files: &[(&str, &str)]) -> Version {
-    version.extend(files.iter().map(|(path, text)| ((*path).to_owned(), File::new(*text))));
-    version
-}
-
-fn write(root: &Path, files: &[(&str, &str)]) {
-    files.iter().for_each(|(path, text)| File::new(*text).write(&root.join(path)).unwrap());
-}
-
 /// A course in which each version changes the first line of a lesson, and appends to the list in `course.toml`.
 fn growing(version: usize) -> Version {
     let list: String = (1..=version).map(|number| format!("  \"v{number}\",\n")).collect();

@@ -112,17 +112,29 @@ struct Update<'a> {
     on_conflict: OnConflict,
     origin: Origin,
     new: Version,
-    /// The listing of the new version, and its path.
-    listing: (&'static str, File),
     /// Whether the new version is taken as it came, so that git may call it merged.
     is_whole: bool,
     /// The folder for everything that is replaced, relative to the root.
     kept: String,
     plan: Plan,
+    records: Records,
+    unfinished: Unfinished,
+}
+
+/// What is recorded once all steps are taken, for git and for the next update.
+struct Records {
+    /// The listing of the new version, and its path.
+    listing: (&'static str, File),
     bases: Bases,
     /// The versions that the copy has had.
     known: Vec<Earlier>,
-    unfinished: Unfinished,
+}
+
+impl Records {
+    fn new(listing: (&'static str, File), base: Option<&Base<'_>>, plan: &Plan) -> Self {
+        let bases = plan.merged.keys().map(|path| (path.clone(), base.and_then(|base| base.text(path)))).collect();
+        Records { listing, bases, known: base.map(|base| base.known.clone()).unwrap_or_default() }
+    }
 }
 
 impl<'a> Update<'a> {
@@ -180,23 +192,9 @@ impl<'a> Update<'a> {
         let texts = texts_to_remember(&new, base, &plan);
         let listing =
             tracked_listing(root, &origin, &new).unwrap_or_else(|| listing_of(&new, is_handout, lineage, texts));
-        let bases = plan.merged.keys().map(|path| (path.clone(), base.and_then(|base| base.text(path)))).collect();
-        let known = base.map(|base| base.known.clone()).unwrap_or_default();
+        let records = Records::new(listing, base, &plan);
         let args = args.clone();
-        Ok(Some(Update {
-            root,
-            args,
-            on_conflict,
-            origin,
-            new,
-            listing,
-            is_whole,
-            kept,
-            plan,
-            bases,
-            known,
-            unfinished,
-        }))
+        Ok(Some(Update { root, args, on_conflict, origin, new, is_whole, kept, plan, records, unfinished }))
     }
 
     /// Carries out the update, unless that leaves a workspace which cargo can't read. Returns the message for the learner.
@@ -226,15 +224,15 @@ impl<'a> Update<'a> {
 
     /// Records the new version, once all steps are taken. Returns the message for the learner.
     fn finish(&self) -> Result<String, Failure> {
-        let (path, listing) = &self.listing;
+        let Records { listing: (path, listing), bases, known } = &self.records;
         // A launcher lays out the same listing differently, and git would show a change.
         if Listing::load(&self.root.join(path)).is_none_or(|there| Some(there) != Listing::parse(&listing.text())) {
             listing.write(&self.root.join(path)).map_err(|error| stopped(path, &error))?;
         }
-        earlier::record(self.root, &self.known).map_err(|error| stopped(earlier::RECORD, &error))?;
+        earlier::record(self.root, known).map_err(|error| stopped(earlier::RECORD, &error))?;
         let merged = match self.origin {
             Origin::Commit(_) if self.unfinished.goes_back => Err("git can't merge an older version.".to_owned()),
-            _ => self.origin.merge(self.root, &self.new, &self.bases, self.is_whole),
+            _ => self.origin.merge(self.root, &self.new, bases, self.is_whole),
         };
         if merged == Ok(true) && self.origin.tracked_listing(self.root).is_none() {
             // Git knows the version now, and still does after a `git pull`.

@@ -208,7 +208,8 @@ fn table(nodes: Nodes<Serving>) -> Table<Serving> {
             .random("lost_leaders", runs(15), |draw| lost_leaders(draw, Played, USUAL_READ_PERCENT))
             .random("faults", runs(15), |draw| random_faults(draw, Played, OUTAGES))
             .search("partitions", exhaustive(nodes, small::recovery, Answered::default))
-            .triggered_early(&scenarios::before_snapshots(), 40, Schedules::Any(scenarios::recovery_ms)),
+            // Triggered faults would be judged by the invariant about snapshots too, so they wait for the last stage.
+            .extremes(&scenarios::any_faults(), Counts::USUAL),
 
         check("the_earlier_promises_hold_with_late_copies", &[READ, REPEATED])
             .testing(READS)

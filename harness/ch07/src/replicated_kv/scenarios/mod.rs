@@ -59,16 +59,6 @@ pub fn few_requests() -> Allowed<Serving> {
     Allowed { fits, run_ms: 16_000, ..any_faults() }
 }
 
-/// The same for the stages before snapshots: the log is played, and has too few entries to need one.
-pub fn before_snapshots() -> Allowed<Serving> {
-    const MAX_ENTRIES: usize = 40;
-    let fits = |schedule: &Schedule| {
-        let is_played = matches!(schedule.setup.extra, Log::Played);
-        is_played && schedule.entries.len() <= MAX_ENTRIES && (few_requests().fits)(schedule)
-    };
-    Allowed { fits, ..few_requests() }
-}
-
 /// A client makes one request at a time, so those that waited behind the first need more time than [`PATIENCE_MS`].
 /// Up to three requests wait behind the open one (see `store::retrying`), which makes four.
 pub fn recovery_ms<E>(_: &Run<E>) -> u64 {

@@ -47,6 +47,7 @@ pub const BOTH: &[Specimen] = &[
     specimen!("a client that is not there yet", flaky_rpc, 2, Odd<NOT_YET>),
     specimen!("a client that panics where nobody looks", flaky_rpc, 2, Odd<PANICS>),
     specimen!("a client that never returns", flaky_rpc, 2, Odd<WAITS>),
+    specimen!("a client that ticks for seconds, and then gives up", flaky_rpc, 1, Odd<TICKS>),
     specimen!("a client that sends without end", flaky_rpc, 2, Odd<FLOODS>),
 ];
 
@@ -112,6 +113,7 @@ const PANICS: u8 = 1;
 const WAITS: u8 = 2;
 const FLOODS: u8 = 3;
 const LEAVES: u8 = 4;
+const TICKS: u8 = 5;
 
 /// A client with a habit.
 pub struct Odd<const HABIT: u8>(Arc<dyn Transport>);
@@ -130,6 +132,12 @@ impl<const HABIT: u8> RpcClient for Odd<HABIT> {
                 let attempt = Attempt { key: IdempotencyKey(String::new()), charge };
                 let _ = tokio::time::timeout(Duration::ZERO, self.0.send(attempt)).await;
             },
+            TICKS => {
+                for _ in 0..2_500 {
+                    tokio::time::sleep(Duration::from_millis(1)).await;
+                }
+                return Err(CallError::DeadlineExceeded { last: None });
+            }
             LEAVES => std::process::exit(0),
             _ => {}
         }

@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 // ANCHOR: boil
@@ -102,6 +103,50 @@ async fn two_calls_of_one_object_overlap() {
     assert_eq!(start.elapsed(), Duration::from_millis(300));
 }
 
+// ANCHOR: shared
+#[derive(Default)]
+struct Buffet {
+    food: Mutex<Vec<&'static str>>,
+}
+
+impl Buffet {
+    /// Returns at once. The task goes on without its caller.
+    fn order(self: &Arc<Self>) {
+        tokio::spawn(self.clone().refill());
+    }
+
+    async fn refill(self: Arc<Self>) {
+        let food = boil(300).await; // Wait first, and lock afterwards.
+        self.food.lock().unwrap().push(food);
+    }
+}
+// ANCHOR_END: shared
+
+#[tokio::test(start_paused = true)]
+async fn a_task_changes_shared_state_after_its_caller_has_returned() {
+    let buffet = Arc::new(Buffet::default());
+    buffet.order();
+    assert!(buffet.food.lock().unwrap().is_empty());
+    sleep(Duration::from_millis(301)).await;
+    assert_eq!(*buffet.food.lock().unwrap(), ["egg"]);
+}
+
+#[tokio::test(start_paused = true)]
+// ANCHOR: watch
+async fn two_receivers_get_one_result() {
+    let sender = watch::Sender::new(None);
+    let receivers = [sender.subscribe(), sender.subscribe()];
+    tokio::spawn(async move {
+        let food = boil(300).await;
+        sender.send_replace(Some(food)); // This works even if nobody listens.
+    });
+    for mut receiver in receivers {
+        let result = receiver.wait_for(Option::is_some).await.unwrap();
+        assert_eq!(*result, Some("egg"));
+    }
+}
+// ANCHOR_END: watch
+
 #[tokio::test(start_paused = true)]
 // ANCHOR: drop
 async fn a_dropped_future_stops_and_a_task_goes_on() {
@@ -120,3 +165,41 @@ async fn a_dropped_future_stops_and_a_task_goes_on() {
     assert_eq!(*kitchen.served.lock().unwrap(), [2]);
 }
 // ANCHOR_END: drop
+
+// ANCHOR: guard
+struct Pot {
+    in_use: Arc<Mutex<u32>>,
+}
+
+impl Drop for Pot {
+    fn drop(&mut self) {
+        *self.in_use.lock().unwrap() -= 1;
+    }
+}
+
+async fn boil_in_a_pot(in_use: Arc<Mutex<u32>>) {
+    *in_use.lock().unwrap() += 1;
+    let _pot = Pot { in_use };
+    boil(300).await;
+} // `_pot` is dropped here, or earlier if the caller gives up.
+// ANCHOR_END: guard
+
+#[tokio::test(start_paused = true)]
+async fn a_guard_cleans_up_when_its_future_is_dropped() {
+    let in_use = Arc::new(Mutex::new(0));
+    let mut future = Box::pin(boil_in_a_pot(in_use.clone()));
+    assert!(timeout(Duration::from_millis(100), &mut future).await.is_err());
+    assert_eq!(*in_use.lock().unwrap(), 1);
+    drop(future);
+    assert_eq!(*in_use.lock().unwrap(), 0);
+}
+
+#[test]
+// ANCHOR: saturating
+fn a_wait_stops_growing_at_the_largest_number() {
+    let wait_ms: u64 = 100;
+    assert_eq!(wait_ms.saturating_add(u64::MAX), u64::MAX);
+    assert_eq!(wait_ms.saturating_mul(2_u64.saturating_pow(3)), 800);
+    assert_eq!(wait_ms.saturating_mul(2_u64.saturating_pow(999)), u64::MAX);
+}
+// ANCHOR_END: saturating

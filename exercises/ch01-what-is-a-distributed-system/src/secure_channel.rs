@@ -1,4 +1,4 @@
-//! The network is secure.
+//! Fallacy 4: "The network is secure." That is false: others can read and change what you send.
 //!
 //! Contract: `harness/ch01/src/secure_channel/contract.rs`. Lesson: `cargo xtask lesson secure_channel`.
 

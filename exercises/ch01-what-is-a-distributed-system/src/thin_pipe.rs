@@ -1,4 +1,4 @@
-//! Bandwidth is infinite.
+//! Fallacy 3: "Bandwidth is infinite." That is false: a link carries only so many bytes per second.
 //!
 //! Contract: `harness/ch01/src/thin_pipe/contract.rs`. Lesson: `cargo xtask lesson thin_pipe`.
 

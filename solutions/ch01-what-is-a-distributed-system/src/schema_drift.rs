@@ -1,4 +1,4 @@
-//! There is one administrator.
+//! Fallacy 6: "There is one administrator." That is false: different teams run different versions.
 //!
 //! Contract: `harness/ch01/src/schema_drift/contract.rs`. Lesson: `cargo xtask lesson schema_drift`.
 

@@ -1,4 +1,4 @@
-//! The network is homogeneous.
+//! Fallacy 8: "The network is homogeneous." That is false: machines represent data in different ways.
 //!
 //! Contract: `harness/ch01/src/wire_format/contract.rs`. Lesson: `cargo xtask lesson wire_format`.
 

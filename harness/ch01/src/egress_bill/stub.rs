@@ -1,4 +1,4 @@
-//! Transport cost is zero.
+//! Fallacy 7: "Transport cost is zero." That is false: moving data costs money.
 //!
 //! Contract: `harness/ch01/src/egress_bill/contract.rs`. Lesson: `cargo xtask lesson egress_bill`.
 

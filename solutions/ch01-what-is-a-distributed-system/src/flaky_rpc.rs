@@ -1,26 +1,23 @@
-//! The network is reliable.
+//! Fallacy 1: "The network is reliable." That is false: requests and replies get lost.
 //!
 //! Contract: `harness/ch01/src/flaky_rpc/contract.rs`. Lesson: `cargo xtask lesson flaky_rpc`.
 
-use std::sync::Arc;
-use std::sync::Mutex;
 // learner: begin
-use std::time::Duration;
+// learner: | // Some of this file is used only in later stages.
+// learner: | #![allow(dead_code, unused_imports)]
+// learner: |
 // learner: end
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use async_trait::async_trait;
+use ch01::flaky_rpc::{Attempt, IdempotencyKey, TransportError};
 use ch01::flaky_rpc::{CallError, Charge, Policy, Receipt, RpcClient, Transport};
 use harness::Random;
-// learner: begin
-use ch01::flaky_rpc::{Attempt, IdempotencyKey, TransportError};
 use rand::RngExt;
+// learner: begin
+// learner: | use tokio::time::{Instant, sleep, timeout, timeout_at};
 use tokio::time::{Instant, sleep, timeout_at};
-// learner: |
-// learner: | // You will probably need these too.
-// learner: | #[allow(unused_imports)]
-// learner: | use ch01::flaky_rpc::{Attempt, IdempotencyKey, TransportError};
-// learner: | #[allow(unused_imports)]
-// learner: | use rand::RngExt as _;
 // learner: end
 
 /// A client that stays calm when the network doesn't.
@@ -28,23 +25,19 @@ pub struct Client {
     transport: Arc<dyn Transport>,
     policy: Policy,
     random: Mutex<Random>,
-    // learner: begin
+    /// Stage 6: limits the retries of all calls together.
     budget: Mutex<Budget>,
-    // learner: end
 }
 
 #[async_trait]
 impl RpcClient for Client {
     fn new(transport: Arc<dyn Transport>, policy: Policy, random: Random) -> Self {
-        // learner: begin
-        // learner: | Client { transport, policy, random: Mutex::new(random) }
         Client { transport, policy, random: Mutex::new(random), budget: Mutex::new(Budget::full(&policy)) }
-        // learner: end
     }
 
     async fn call(&self, charge: Charge) -> Result<Receipt, CallError> {
         // learner: begin
-        // learner: | let _ = (&self.transport, &self.policy, &self.random, charge);
+        // learner: | let _ = charge;
         // learner: | todo!("stage 1: send one attempt with a new key, and return its receipt")
         let deadline = Instant::now() + Duration::from_millis(self.policy.deadline_ms);
         let attempt = Attempt { key: self.new_key(), charge };
@@ -79,7 +72,11 @@ impl RpcClient for Client {
 }
 
 // learner: begin
+// learner: | // Stages 1 to 4 need nothing below this line.
+// learner: |
+// learner: end
 impl Client {
+    // learner: begin
     /// A key of 128 random bits. The risk that two calls get the same key is negligible.
     fn new_key(&self) -> IdempotencyKey {
         let bits: u128 = self.random.lock().unwrap().random();
@@ -98,17 +95,25 @@ impl Client {
         }
     }
 
-    /// Full jitter: a random time from zero to the longest backoff for this retry.
+    // learner: end
+    /// Stage 5: the backoff before a retry. The first retry of a call is number 1.
     fn backoff_ms(&self, retry: u32) -> u64 {
+        // This is `backoff_base_ms * 2^(retry - 1)`, without overflow. After 30 doublings it is above every cap.
         let doubled = self.policy.backoff_base_ms.saturating_mul(1 << (retry - 1).min(30));
+        // learner: begin
+        // learner: | let _ = doubled;
+        // learner: | todo!("stage 5: apply the cap, and pick a random time up to the result")
+        // Full jitter: a random time from zero to the longest backoff for this retry.
         let longest_ms = doubled.min(self.policy.backoff_cap_ms);
         self.random.lock().unwrap().random_range(0..=longest_ms)
+        // learner: end
     }
 }
 
-/// A token bucket. Each retry takes a token, and tokens refill over time.
+/// Stage 6: a token bucket. Each retry takes a token, and tokens refill over time.
 struct Budget {
     tokens: f64,
+    /// When `tokens` was last brought up to date.
     counted: Instant,
 }
 
@@ -117,7 +122,11 @@ impl Budget {
         Budget { tokens: f64::from(policy.retry_burst), counted: Instant::now() }
     }
 
+    /// Takes a token for one retry. Returns false if there is none.
     fn take(&mut self, policy: &Policy) -> bool {
+        // learner: begin
+        // learner: | let _ = policy;
+        // learner: | todo!("stage 6: add the tokens that were earned meanwhile, and take one if you can")
         let now = Instant::now();
         let earned = (now - self.counted).as_secs_f64() * f64::from(policy.retries_per_s);
         self.tokens = (self.tokens + earned).min(f64::from(policy.retry_burst));
@@ -127,6 +136,6 @@ impl Budget {
         }
         self.tokens -= 1.0;
         true
+        // learner: end
     }
 }
-// learner: end

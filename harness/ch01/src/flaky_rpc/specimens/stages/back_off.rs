@@ -1,44 +1,50 @@
-//! The network is reliable.
+//! Fallacy 1: "The network is reliable." That is false: requests and replies get lost.
 //!
 //! Contract: `harness/ch01/src/flaky_rpc/contract.rs`. Lesson: `cargo xtask lesson flaky_rpc`.
 //!
 //! Up to stage 5: a call waits for a random backoff before each retry. Nothing limits the retries of the whole client.
 
-use std::sync::Arc;
-use std::sync::Mutex;
+// Some of this file is used only in later stages.
+#![allow(dead_code, unused_imports)]
+
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
 use ch01::flaky_rpc::{Attempt, IdempotencyKey, TransportError};
 use ch01::flaky_rpc::{CallError, Charge, Policy, Receipt, RpcClient, Transport};
 use harness::Random;
-use rand::RngExt as _;
-use tokio::time::{Instant, sleep_until, timeout_at};
+use rand::RngExt;
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 /// A client that stays calm when the network doesn't.
 pub struct Client {
     transport: Arc<dyn Transport>,
     policy: Policy,
     random: Mutex<Random>,
+    /// Stage 6: limits the retries of all calls together.
+    budget: Mutex<Budget>,
 }
 
 #[async_trait]
 impl RpcClient for Client {
     fn new(transport: Arc<dyn Transport>, policy: Policy, random: Random) -> Self {
-        Client { transport, policy, random: Mutex::new(random) }
+        Client { transport, policy, random: Mutex::new(random), budget: Mutex::new(Budget::full(&policy)) }
     }
 
     async fn call(&self, charge: Charge) -> Result<Receipt, CallError> {
         // The key is random, because neither the charge nor a counter is unique among all clients.
-        let bits: u64 = self.random.lock().unwrap().random();
+        let bits: u128 = self.random.lock().unwrap().random();
         let key = IdempotencyKey(bits.to_string());
         let deadline = Instant::now() + Duration::from_millis(self.policy.deadline_ms);
         let mut last = None;
-        for retry in 0.. {
+        let mut retry = 0;
+        while Instant::now() < deadline {
             // How long an overloaded server has asked us to wait. That holds for the next retry only.
             let mut told_ms = 0;
+            let limit = Duration::from_millis(self.policy.attempt_timeout_ms);
             // The wait for a reply must not go past the deadline either.
-            let until = deadline.min(Instant::now() + Duration::from_millis(self.policy.attempt_timeout_ms));
+            let until = deadline.min(Instant::now() + limit);
             // Every attempt has the same key, so the bank charges only once if a reply was lost.
             match timeout_at(until, self.transport.send(Attempt { key: key.clone(), charge })).await {
                 Ok(Ok(reply)) if reply.answers == key => return Ok(reply.receipt),
@@ -54,17 +60,46 @@ impl RpcClient for Client {
                 // A timeout does not say what went wrong, so it leaves the last error as it is.
                 Err(_) => {}
             }
-            // Stage 6: which of these numbers can overflow?
-            let ceiling_ms = self.policy.backoff_cap_ms.min(self.policy.backoff_base_ms * 2u64.pow(retry));
-            // The backoff is random, so that clients that failed together do not retry together.
-            let backoff_ms = self.random.lock().unwrap().random_range(0..=ceiling_ms);
-            let next = Instant::now() + Duration::from_millis(told_ms + backoff_ms);
+            retry += 1;
+            let wait = Duration::from_millis(told_ms.saturating_add(self.backoff_ms(retry)));
             // The backoff counts towards the deadline too.
-            if next >= deadline {
+            if Instant::now() + wait >= deadline {
                 break;
             }
-            sleep_until(next).await;
+            sleep(wait).await;
         }
         Err(CallError::DeadlineExceeded { last })
+    }
+}
+
+// Stages 1 to 4 need nothing below this line.
+
+impl Client {
+    /// Stage 5: the backoff before a retry. The first retry of a call is number 1.
+    fn backoff_ms(&self, retry: u32) -> u64 {
+        // This is `backoff_base_ms * 2^(retry - 1)`, without overflow. After 30 doublings it is above every cap.
+        let doubled = self.policy.backoff_base_ms.saturating_mul(1 << (retry - 1).min(30));
+        let longest_ms = doubled.min(self.policy.backoff_cap_ms);
+        // The backoff is random, so that clients that failed together do not retry together.
+        self.random.lock().unwrap().random_range(0..=longest_ms)
+    }
+}
+
+/// Stage 6: a token bucket. Each retry takes a token, and tokens refill over time.
+struct Budget {
+    tokens: f64,
+    /// When `tokens` was last brought up to date.
+    counted: Instant,
+}
+
+impl Budget {
+    fn full(policy: &Policy) -> Self {
+        Budget { tokens: f64::from(policy.retry_burst), counted: Instant::now() }
+    }
+
+    /// Takes a token for one retry. Returns false if there is none.
+    fn take(&mut self, policy: &Policy) -> bool {
+        let _ = policy;
+        todo!("stage 6: add the tokens that were earned meanwhile, and take one if you can")
     }
 }

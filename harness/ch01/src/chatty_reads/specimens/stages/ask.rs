@@ -1,32 +1,151 @@
-//! Latency is zero.
+//! Fallacy 2: "Latency is zero." That is false: every round trip takes time.
 //!
 //! Contract: `harness/ch01/src/chatty_reads/contract.rs`. Lesson: `cargo xtask lesson chatty_reads`.
 //!
 //! Up to stage 1: every read asks the store.
 
-use std::sync::Arc;
+// Some of this file is used only in later stages.
+#![allow(dead_code, unused_imports)]
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use async_trait::async_trait;
 use ch01::chatty_reads::{Key, Policy, Reader, Store, StoreError, Value};
+use tokio::sync::watch;
+use tokio::time::{Instant, sleep};
 
 /// A reader that saves round trips.
 pub struct CachingReader {
-    store: Arc<dyn Store>,
-    // Stage 2: keep the policy, which says how long an answer may be cached.
+    shared: Arc<Shared>,
 }
 
 #[async_trait]
 impl Reader for CachingReader {
-    fn new(store: Arc<dyn Store>, _policy: Policy) -> Self {
-        CachingReader { store }
+    fn new(store: Arc<dyn Store>, policy: Policy) -> Self {
+        CachingReader { shared: Arc::new(Shared { store, policy, state: Mutex::default() }) }
     }
 
     async fn read(&self, key: Key) -> Result<Option<Value>, StoreError> {
-        self.store.get(key).await
+        self.shared.store.get(key).await
     }
 
     async fn write(&self, key: Key, value: Value) -> Result<(), StoreError> {
         let _ = (key, value);
         todo!("stage 6: put the value, and think of every older value that could still be served")
+    }
+}
+
+// Stage 1 needs nothing below this line. `cargo xtask lesson async` explains the Rust that is used here.
+
+type Answer = Result<Option<Value>, StoreError>;
+
+impl CachingReader {
+    /// From stage 2 on, `read` calls this. It returns the cached answer, or waits for the answer of a fetch.
+    async fn look_up_and_wait(&self, key: Key) -> Answer {
+        let mut answer = match self.shared.look_up(key) {
+            Known::Cached(value) => return Ok(value),
+            Known::Soon(answer) => answer,
+        };
+        let answer = answer.wait_for(Option::is_some).await.expect("a fetch answers before it goes away");
+        answer.clone().expect("that is what was waited for")
+    }
+}
+
+/// What reads, writes and tasks share. A task can't borrow the reader, so this is in an `Arc`.
+struct Shared {
+    store: Arc<dyn Store>,
+    policy: Policy,
+    state: Mutex<State>,
+}
+
+#[derive(Default)]
+struct State {
+    cache: Cache,
+    /// Stage 4: for each key, the fetch that a read may join.
+    fetches: BTreeMap<Key, Fetch>,
+    /// Stage 5: the fetches that will be sent together next.
+    batch: Vec<Fetch>,
+}
+
+/// The fetch of one key. Each waiting caller holds only a receiver, so the fetch goes on if a caller gives up.
+#[derive(Clone)]
+struct Fetch {
+    key: Key,
+    answer: watch::Sender<Option<Answer>>,
+}
+
+enum Known {
+    Cached(Option<Value>),
+    Soon(watch::Receiver<Option<Answer>>),
+}
+
+impl Shared {
+    /// Locks the state. A second call while you still hold the lock would wait forever.
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap()
+    }
+
+    /// The cached answer for a key, or the fetch that will bring it.
+    fn look_up(self: &Arc<Self>, key: Key) -> Known {
+        let mut state = self.state();
+        if let Some(value) = state.cache.get(key, &self.policy) {
+            return Known::Cached(value);
+        }
+        // Stage 4: if the key is being fetched already, join that fetch.
+        let fetch = Fetch { key, answer: watch::Sender::new(None) };
+        let answer = fetch.answer.subscribe();
+        // Stage 4: let later reads find this fetch.
+        // Stage 5: add the fetch to the batch, instead of sending it alone.
+        tokio::spawn(self.clone().fetch(vec![fetch]));
+        Known::Soon(answer)
+    }
+
+    /// Stage 5: the timer of a batch. Start it with `tokio::spawn(self.clone().leave_after_window())`.
+    async fn leave_after_window(self: Arc<Self>) {
+        todo!("stage 5: wait until the window is over, and send the batch")
+    }
+
+    /// Stage 5: sends the open batch, and leaves an empty one in its place.
+    fn leave(self: &Arc<Self>, state: &mut State) {
+        let batch = std::mem::take(&mut state.batch);
+        tokio::spawn(self.clone().fetch(batch));
+    }
+
+    /// Asks the store, and hands out the answers. It runs in its own task, so that no caller owns it.
+    async fn fetch(self: Arc<Self>, batch: Vec<Fetch>) {
+        // Stage 5: ask for all keys in one call, before the loop.
+        for fetch in batch {
+            let answer = self.store.get(fetch.key).await;
+            // Stage 2: put the answer into `self.state().cache`, if it may be cached.
+            // Stage 4: this fetch is over, so no read may join it any more.
+            fetch.answer.send_replace(Some(answer));
+        }
+    }
+}
+
+/// The cached answers.
+#[derive(Default)]
+struct Cache {
+    entries: BTreeMap<Key, Entry>,
+    // Stage 3: add what you need to choose an answer to evict, here and in `Entry`.
+}
+
+struct Entry {
+    value: Option<Value>,
+    // Stage 2: add what tells you whether this answer has expired.
+}
+
+impl Cache {
+    /// The cached answer, if there is one to use. `Some(None)` is the answer that the store has no such key.
+    fn get(&mut self, key: Key, policy: &Policy) -> Option<Option<Value>> {
+        let _ = (key, policy);
+        todo!("stage 2: return the answer for this key, unless it has expired")
+    }
+
+    fn insert(&mut self, key: Key, value: Option<Value>, policy: &Policy) {
+        let _ = (key, value, policy);
+        todo!("stage 2: remember the answer; stage 3: evict one if there are too many")
     }
 }

@@ -1,12 +1,14 @@
-//! Latency is zero.
+//! Fallacy 2: "Latency is zero." That is false: every round trip takes time.
 //!
 //! Contract: `harness/ch01/src/chatty_reads/contract.rs`. Lesson: `cargo xtask lesson chatty_reads`.
 //!
 //! Up to stage 5: reads that miss the cache share one fetch for each key, and the fetches are sent in batches.
 
+// Some of this file is used only in later stages.
+#![allow(dead_code, unused_imports)]
+
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -26,20 +28,7 @@ impl Reader for CachingReader {
     }
 
     async fn read(&self, key: Key) -> Result<Option<Value>, StoreError> {
-        // The block releases the lock before the `.await`.
-        let mut receiver = {
-            let mut state = self.shared.state.lock().unwrap();
-            if let Some(value) = state.cache.get(key, &self.shared.policy) {
-                return Ok(value);
-            }
-            if !state.fetches.contains_key(&key) {
-                state.fetches.insert(key, watch::Sender::new(None));
-                self.shared.add_to_batch(&mut state, key);
-            }
-            state.fetches[&key].subscribe()
-        };
-        let answer = receiver.wait_for(Option::is_some).await.expect("a fetch answers before it goes away");
-        answer.clone().expect("that is what was waited for")
+        self.look_up_and_wait(key).await
     }
 
     async fn write(&self, key: Key, value: Value) -> Result<(), StoreError> {
@@ -48,105 +37,156 @@ impl Reader for CachingReader {
     }
 }
 
+// Stage 1 needs nothing below this line. `cargo xtask lesson async` explains the Rust that is used here.
+
 type Answer = Result<Option<Value>, StoreError>;
 
-/// What the reads share with the tasks that fetch. A task can't borrow the reader, so this is in an `Arc`.
+impl CachingReader {
+    /// From stage 2 on, `read` calls this. It returns the cached answer, or waits for the answer of a fetch.
+    async fn look_up_and_wait(&self, key: Key) -> Answer {
+        let mut answer = match self.shared.look_up(key) {
+            Known::Cached(value) => return Ok(value),
+            Known::Soon(answer) => answer,
+        };
+        let answer = answer.wait_for(Option::is_some).await.expect("a fetch answers before it goes away");
+        answer.clone().expect("that is what was waited for")
+    }
+}
+
+/// What reads, writes and tasks share. A task can't borrow the reader, so this is in an `Arc`.
 struct Shared {
     store: Arc<dyn Store>,
     policy: Policy,
     state: Mutex<State>,
 }
 
-/// One lock guards all of this, so that a key moves from `fetches` to the cache in one step.
 #[derive(Default)]
 struct State {
     cache: Cache,
-    /// For each key that is being fetched, the channel on which reads wait for its answer.
-    fetches: BTreeMap<Key, watch::Sender<Option<Answer>>>,
-    /// The keys that will be sent together next.
-    batch: Vec<Key>,
-    /// A timer uses this count to see whether its own batch is still open.
-    batches_sent: u64,
+    /// Stage 4: for each key, the fetch that a read may join.
+    fetches: BTreeMap<Key, Fetch>,
+    /// Stage 5: the fetches that will be sent together next.
+    batch: Vec<Fetch>,
+    /// How many batches have been sent. A timer uses this to see whether its own batch is still open.
+    batches_left: u64,
+}
+
+/// The fetch of one key. Each waiting caller holds only a receiver, so the fetch goes on if a caller gives up.
+#[derive(Clone)]
+struct Fetch {
+    key: Key,
+    answer: watch::Sender<Option<Answer>>,
+}
+
+enum Known {
+    Cached(Option<Value>),
+    Soon(watch::Receiver<Option<Answer>>),
 }
 
 impl Shared {
-    /// The window starts at the first key of a batch, and later keys do not restart it.
-    fn add_to_batch(self: &Arc<Self>, state: &mut State, key: Key) {
-        state.batch.push(key);
+    /// Locks the state. A second call while you still hold the lock would wait forever.
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap()
+    }
+
+    /// The cached answer for a key, or the fetch that will bring it.
+    fn look_up(self: &Arc<Self>, key: Key) -> Known {
+        let mut state = self.state();
+        if let Some(value) = state.cache.get(key, &self.policy) {
+            return Known::Cached(value);
+        }
+        if let Some(fetch) = state.fetches.get(&key) {
+            return Known::Soon(fetch.answer.subscribe());
+        }
+        let fetch = Fetch { key, answer: watch::Sender::new(None) };
+        let answer = fetch.answer.subscribe();
+        state.fetches.insert(key, fetch.clone());
+        state.batch.push(fetch);
         // This test comes first, because `max_batch` may be 1.
         if state.batch.len() == self.policy.max_batch {
-            self.send_batch(state);
+            self.leave(&mut state);
         } else if state.batch.len() == 1 {
-            tokio::spawn(self.clone().send_after_window(state.batches_sent));
+            tokio::spawn(self.clone().leave_after_window(state.batches_left));
         }
+        Known::Soon(answer)
     }
 
-    async fn send_after_window(self: Arc<Self>, batches_sent: u64) {
+    /// The timer of a batch. The window starts at the first key of a batch, and later keys do not restart it.
+    async fn leave_after_window(self: Arc<Self>, batches_left: u64) {
         sleep(Duration::from_millis(self.policy.window_ms)).await;
-        let mut state = self.state.lock().unwrap();
+        let mut state = self.state();
         // If the count has changed, this timer's batch was full and has been sent. The open batch has its own timer.
-        if state.batches_sent == batches_sent {
-            self.send_batch(&mut state);
+        if state.batches_left == batches_left {
+            self.leave(&mut state);
         }
     }
 
-    fn send_batch(self: &Arc<Self>, state: &mut State) {
-        state.batches_sent += 1;
-        tokio::spawn(self.clone().fetch(std::mem::take(&mut state.batch)));
+    /// Stage 5: sends the open batch, and leaves an empty one in its place.
+    fn leave(self: &Arc<Self>, state: &mut State) {
+        let batch = std::mem::take(&mut state.batch);
+        state.batches_left += 1;
+        tokio::spawn(self.clone().fetch(batch));
     }
 
-    /// Makes one round trip. It runs in its own task, so it goes on if the caller that started it gives up.
-    async fn fetch(self: Arc<Self>, keys: Vec<Key>) {
-        match self.store.multi_get(keys.clone()).await {
-            // Each key has its own answer, which may be an error.
-            Ok(answers) => answers.into_iter().for_each(|(key, answer)| self.hand_out(key, answer)),
-            Err(error) => keys.into_iter().for_each(|key| self.hand_out(key, Err(error.clone()))),
+    /// Asks the store, and hands out the answers. It runs in its own task, so that no caller owns it.
+    async fn fetch(self: Arc<Self>, batch: Vec<Fetch>) {
+        let keys = batch.iter().map(|fetch| fetch.key).collect();
+        let answers = self.store.multi_get(keys).await;
+        for fetch in batch {
+            let answer = match &answers {
+                // Each key has its own answer, which may be an error.
+                Ok(answers) => answers[&fetch.key].clone(),
+                Err(error) => Err(error.clone()),
+            };
+            // An error is never cached.
+            if let Ok(value) = &answer {
+                self.state().cache.insert(fetch.key, value.clone(), &self.policy);
+            }
+            // The fetch is over after an error too, so that the next read asks the store again.
+            self.state().fetches.remove(&fetch.key);
+            fetch.answer.send_replace(Some(answer));
         }
-    }
-
-    /// Ends the fetch of a key, and gives its answer to all reads that wait. An error is never cached.
-    fn hand_out(&self, key: Key, answer: Answer) {
-        let mut state = self.state.lock().unwrap();
-        if let Ok(value) = &answer {
-            state.cache.insert(key, value.clone(), &self.policy);
-        }
-        state.fetches.remove(&key).expect("a fetch ends only once").send_replace(Some(answer));
     }
 }
 
-/// The answers that were read most recently.
+/// The cached answers.
 #[derive(Default)]
 struct Cache {
     entries: BTreeMap<Key, Entry>,
     /// Counts the uses of entries. A clock could not order them, because many may come in one millisecond.
-    uses: u64,
+    reads: u64,
 }
 
 struct Entry {
     value: Option<Value>,
     arrived: Instant,
-    /// The value of `Cache::uses` when this entry was last inserted or read.
+    /// The value of `Cache::reads` when this entry was last inserted or read.
     used: u64,
 }
 
+impl Entry {
+    /// The time to live counts from the arrival. If a read restarted it, a popular key would never be refreshed.
+    fn is_fresh(&self, policy: &Policy) -> bool {
+        self.arrived.elapsed() <= Duration::from_millis(policy.ttl_ms)
+    }
+}
+
 impl Cache {
-    /// The cached answer, unless it has expired. `Some(None)` is the answer that the store has no such key.
+    /// The cached answer, if there is one to use. `Some(None)` is the answer that the store has no such key.
     fn get(&mut self, key: Key, policy: &Policy) -> Option<Option<Value>> {
-        let ttl = Duration::from_millis(policy.ttl_ms);
-        // The time to live counts from the arrival. If a read restarted it, a popular key would never be refreshed.
-        let entry = self.entries.get_mut(&key).filter(|entry| entry.arrived.elapsed() < ttl)?;
-        self.uses += 1;
-        entry.used = self.uses;
+        let entry = self.entries.get_mut(&key).filter(|entry| entry.is_fresh(policy))?;
+        self.reads += 1;
+        entry.used = self.reads;
         Some(entry.value.clone())
     }
 
     fn insert(&mut self, key: Key, value: Option<Value>, policy: &Policy) {
-        self.uses += 1;
+        self.reads += 1;
         // Insert before evicting: an answer that replaces an expired one needs no new room.
-        self.entries.insert(key, Entry { value, arrived: Instant::now(), used: self.uses });
+        self.entries.insert(key, Entry { value, arrived: Instant::now(), used: self.reads });
         if self.entries.len() > policy.capacity {
-            let (&oldest, _) = self.entries.iter().min_by_key(|(_, entry)| entry.used).expect("the cache is not empty");
-            self.entries.remove(&oldest);
+            let oldest = self.entries.iter().min_by_key(|(_, entry)| entry.used).map(|(key, _)| *key);
+            self.entries.remove(&oldest.expect("the cache is not empty"));
         }
     }
 }

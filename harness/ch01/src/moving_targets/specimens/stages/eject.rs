@@ -1,12 +1,14 @@
-//! Topology doesn't change.
+//! Fallacy 5: "Topology doesn't change." That is false: servers are added, moved and removed.
 //!
 //! Contract: `harness/ch01/src/moving_targets/contract.rs`. Lesson: `cargo xtask lesson moving_targets`.
 //!
 //! Up to stage 5: an instance that keeps failing is ejected for a while. After that it gets calls as before.
 
+// Some of this file is used only in later stages.
+#![allow(dead_code, unused_imports)]
+
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -45,6 +47,8 @@ impl LoadBalancer for Balancer {
     }
 }
 
+// Below, stage 1 needs only `hear` and `choose`. `cargo xtask lesson async` explains the Rust that is used here.
+
 impl Balancer {
     /// Chooses an instance for one attempt, if there is one other than `tried`.
     fn lease(&self, tried: Option<InstanceId>) -> Option<Lease> {
@@ -52,7 +56,7 @@ impl Balancer {
         Some(Lease { instance, fleet: self.fleet.clone() })
     }
 
-    /// Makes one attempt. It owns the lease, so the attempt is counted until it ends or its caller gives up.
+    /// Makes one attempt. It owns the `Lease`, and drops it when the attempt ends or its caller gives up.
     async fn attempt(&self, lease: Lease, request: Request) -> Result<Reply, NetworkError> {
         let result = self.network.send(lease.instance, request).await;
         self.fleet.lock().unwrap().learn(lease.instance, result.is_ok());
@@ -64,14 +68,14 @@ impl Balancer {
 async fn follow(registry: Arc<dyn Registry>, fleet: Arc<Mutex<Fleet>>, retry: Duration) {
     loop {
         match registry.next_event().await {
-            Ok(event) => fleet.lock().unwrap().hear(event),
+            Ok(news) => fleet.lock().unwrap().hear(news),
             // The instances may be up while the registry is down, so the fleet stays as it is.
             Err(_) => sleep(retry).await,
         }
     }
 }
 
-/// An attempt in flight. It is counted until it is dropped, so that a caller who gives up is not counted forever.
+/// A guard for one attempt in flight. Its `drop` runs however the attempt ends, even if the caller gives up.
 struct Lease {
     instance: InstanceId,
     fleet: Arc<Mutex<Fleet>>,
@@ -92,11 +96,12 @@ struct Fleet {
     random: Random,
 }
 
+/// What is known about one instance.
 struct Member {
-    version: u64,
     status: Status,
     /// The number of attempts in flight.
     under_way: u32,
+    version: u64,
     /// The failures in a row since the last success or ejection.
     failures: u32,
     ejected_until: Option<Instant>,
@@ -104,7 +109,7 @@ struct Member {
 
 impl Member {
     fn new(event: Event) -> Self {
-        Member { version: event.version, status: event.status, under_way: 0, failures: 0, ejected_until: None }
+        Member { status: event.status, under_way: 0, version: event.version, failures: 0, ejected_until: None }
     }
 
     fn is_up(&self) -> bool {
@@ -121,6 +126,7 @@ impl Fleet {
         self.members.get_mut(&instance).expect("members are never forgotten")
     }
 
+    /// Takes in one piece of news.
     fn hear(&mut self, event: Event) {
         // The first event about an instance always counts, even if it is a departure or has version 0.
         let member = self.members.entry(event.instance).or_insert_with(|| Member::new(event));
@@ -130,8 +136,7 @@ impl Fleet {
         }
     }
 
-    /// Chooses the instance with the fewest attempts in flight, and counts one more. Ties are broken at random: if the
-    /// first instance always won, it would get everything while calls come one at a time.
+    /// Chooses the instance for an attempt. It is never `tried`.
     fn choose(&mut self, tried: Option<InstanceId>) -> Option<InstanceId> {
         // Ejected instances get calls only when no healthy one is left. `tried` counts here, if it is still healthy.
         let desperate = !self.members.values().any(Member::may_get_calls);
@@ -139,6 +144,7 @@ impl Fleet {
         let candidates = self.members.iter().filter(|(instance, member)| Some(**instance) != tried && usable(member));
         let least = candidates.clone().map(|(_, member)| member.under_way).min()?;
         let idlest = candidates.filter(|(_, member)| member.under_way == least).map(|(instance, _)| *instance);
+        // If the first instance won every tie, it would get everything while calls come one at a time.
         let chosen = idlest.choose(&mut self.random)?;
         self.member(chosen).under_way += 1;
         Some(chosen)

@@ -1,22 +1,22 @@
-//! Topology doesn't change.
+//! Fallacy 5: "Topology doesn't change." That is false: servers are added, moved and removed.
 //!
 //! Contract: `harness/ch01/src/moving_targets/contract.rs`. Lesson: `cargo xtask lesson moving_targets`.
 //!
 //! Up to stage 2: a call goes to the instance with the fewest attempts in flight. Every event counts, however old.
 
+// Some of this file is used only in later stages.
+#![allow(dead_code, unused_imports)]
+
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use async_trait::async_trait;
 use ch01::moving_targets::{CallError, LoadBalancer, Network, Policy, Registry, Reply, Request};
-use ch01::moving_targets::{Event, InstanceId, Status};
+use ch01::moving_targets::{Event, InstanceId, NetworkError, Status};
 use harness::Random;
 use rand::seq::IteratorRandom;
-
-// You will probably need this too.
-#[allow(unused_imports)]
-use ch01::moving_targets::NetworkError;
+use tokio::time::{Instant, sleep};
 
 /// Sends each call to an instance that is likely to answer it soon.
 pub struct Balancer {
@@ -26,32 +26,45 @@ pub struct Balancer {
 
 #[async_trait]
 impl LoadBalancer for Balancer {
-    fn new(registry: Arc<dyn Registry>, network: Arc<dyn Network>, _policy: Policy, random: Random) -> Self {
-        let fleet = Arc::new(Mutex::new(Fleet { members: BTreeMap::new(), random }));
-        tokio::spawn(follow(registry, fleet.clone()));
+    fn new(registry: Arc<dyn Registry>, network: Arc<dyn Network>, policy: Policy, random: Random) -> Self {
+        let fleet = Arc::new(Mutex::new(Fleet { members: BTreeMap::new(), policy, random }));
+        tokio::spawn(follow(registry, fleet.clone(), Duration::from_millis(policy.registry_retry_ms)));
         Balancer { network, fleet }
     }
 
     async fn call(&self, request: Request) -> Result<Reply, CallError> {
-        // The lock is released at the end of this statement, before the `.await`.
-        let instance = self.fleet.lock().unwrap().choose().ok_or(CallError::NoInstances)?;
-        // The guard needs a name to live until the attempt has ended. `let _ = ...` would drop it at once.
-        let _lease = Lease { instance, fleet: self.fleet.clone() };
-        self.network.send(instance, request).await.map_err(|last| CallError::Failed { last })
+        let first = self.lease(None).ok_or(CallError::NoInstances)?;
+        self.attempt(first, request).await.map_err(|last| CallError::Failed { last })
+    }
+}
+
+// Below, stage 1 needs only `hear` and `choose`. `cargo xtask lesson async` explains the Rust that is used here.
+
+impl Balancer {
+    /// Chooses an instance for one attempt, if there is one other than `tried`.
+    fn lease(&self, tried: Option<InstanceId>) -> Option<Lease> {
+        let instance = self.fleet.lock().unwrap().choose(tried)?;
+        Some(Lease { instance, fleet: self.fleet.clone() })
+    }
+
+    /// Makes one attempt. It owns the `Lease`, and drops it when the attempt ends or its caller gives up.
+    async fn attempt(&self, lease: Lease, request: Request) -> Result<Reply, NetworkError> {
+        // Stage 5: tell the fleet how the attempt has ended.
+        self.network.send(lease.instance, request).await
     }
 }
 
 /// Reads the news for as long as the runtime exists.
-async fn follow(registry: Arc<dyn Registry>, fleet: Arc<Mutex<Fleet>>) {
+async fn follow(registry: Arc<dyn Registry>, fleet: Arc<Mutex<Fleet>>, retry: Duration) {
     loop {
         match registry.next_event().await {
-            Ok(event) => fleet.lock().unwrap().hear(event),
-            Err(_) => todo!("stage 3: the registry is down"),
+            Ok(news) => fleet.lock().unwrap().hear(news),
+            Err(_) => todo!("stage 3: the registry is down, and the policy says to wait {retry:?}"),
         }
     }
 }
 
-/// An attempt in flight. It is counted until it is dropped, so that a caller who gives up is not counted forever.
+/// A guard for one attempt in flight. Its `drop` runs however the attempt ends, even if the caller gives up.
 struct Lease {
     instance: InstanceId,
     fleet: Arc<Mutex<Fleet>>,
@@ -67,13 +80,16 @@ impl Drop for Lease {
 struct Fleet {
     /// All instances, including departed ones: their attempts may still be in flight.
     members: BTreeMap<InstanceId, Member>,
+    policy: Policy,
     random: Random,
 }
 
+/// What is known about one instance.
 struct Member {
     status: Status,
     /// The number of attempts in flight.
     under_way: u32,
+    // Stages 3 and 5 add fields here.
 }
 
 impl Member {
@@ -91,17 +107,19 @@ impl Fleet {
         self.members.get_mut(&instance).expect("members are never forgotten")
     }
 
+    /// Takes in one piece of news.
     fn hear(&mut self, event: Event) {
         let member = self.members.entry(event.instance).or_insert_with(|| Member::new(event));
         member.status = event.status;
     }
 
-    /// Chooses the instance with the fewest attempts in flight, and counts one more. Ties are broken at random: if the
-    /// first instance always won, it would get everything while calls come one at a time.
-    fn choose(&mut self) -> Option<InstanceId> {
+    /// Chooses the instance for an attempt. `tried` is `None` until stage 4.
+    fn choose(&mut self, tried: Option<InstanceId>) -> Option<InstanceId> {
+        let _ = tried;
         let candidates = self.members.iter().filter(|(_, member)| member.is_up());
         let least = candidates.clone().map(|(_, member)| member.under_way).min()?;
         let idlest = candidates.filter(|(_, member)| member.under_way == least).map(|(instance, _)| *instance);
+        // If the first instance won every tie, it would get everything while calls come one at a time.
         let chosen = idlest.choose(&mut self.random)?;
         self.member(chosen).under_way += 1;
         Some(chosen)

@@ -11,6 +11,18 @@ pub(super) struct Message<'t> {
     pub locations: Vec<Location<'t>>,
     /// All its lines but those that quote code, so that a learner's comment is never taken for rustc's words.
     words: Vec<&'t str>,
+    /// The lines of code that it quotes.
+    pub quotes: Vec<Quote<'t>>,
+}
+
+/// A line of code in a message.
+#[derive(Debug)]
+pub(super) struct Quote<'t> {
+    pub location: Location<'t>,
+    /// The line as it is printed, with its number.
+    printed: &'t str,
+    /// The lines that are printed below it: its underlines and their labels.
+    below: Vec<&'t str>,
 }
 
 /// A line that a message points at.
@@ -19,6 +31,8 @@ pub(super) struct Location<'t> {
     path: &'t str,
     /// Counted from 1.
     pub line: usize,
+    /// In characters, counted from 1.
+    pub column: usize,
     /// The code there, as it is quoted.
     quoted: Option<&'t str>,
 }
@@ -28,9 +42,9 @@ pub(super) fn all(text: &str) -> Vec<Message<'_>> {
     let mut messages: Vec<Message<'_>> = Vec::new();
     for line in text.lines() {
         if let Some((code, title)) = heading(line) {
-            messages.push(Message { code, title, locations: Vec::new(), words: vec![title] });
+            messages.push(Message { code, title, words: vec![title], ..Message::default() });
         } else if let Some(message) = messages.last_mut() {
-            message.add(line.trim());
+            message.add(line);
         }
     }
     messages
@@ -44,18 +58,31 @@ fn heading(line: &str) -> Option<(&str, &str)> {
 }
 
 impl<'t> Message<'t> {
-    fn add(&mut self, line: &'t str) {
+    fn add(&mut self, printed: &'t str) {
+        let line = printed.trim();
         let (number, rest) = line.split_once(' ').unwrap_or((line, ""));
         if let Some(place) = line.strip_prefix("--> ") {
             self.locations.extend(Location::of(place));
         } else if let Ok(number) = number.parse::<usize>() {
-            if let Some(location) = self.locations.last_mut().filter(|location| location.line == number) {
-                // A span of several lines is drawn in front of the code.
-                location.quoted.get_or_insert(rest.trim_start_matches(['|', '/', ' ']));
+            let Some(location) = self.locations.last_mut() else { return };
+            // A span of several lines is drawn in front of the code.
+            let code = rest.trim_start_matches(['|', '/', ' ']);
+            if location.line == number {
+                location.quoted.get_or_insert(code);
             }
+            let location = Location { line: number, column: 1, quoted: Some(code), ..*location };
+            self.quotes.push(Quote { location, printed, below: Vec::new() });
         } else {
             self.words.push(line);
+            if let Some(quote) = self.quotes.last_mut().filter(|_| line.starts_with('|')) {
+                quote.below.push(printed);
+            }
         }
+    }
+
+    /// The line of code that has a label with these words.
+    pub fn labelled(&self, words: &str) -> Option<&Quote<'t>> {
+        self.quotes.iter().find(|quote| quote.below.iter().any(|line| line.contains(words)))
     }
 
     /// Whether rustc uses these words.
@@ -77,11 +104,30 @@ impl<'t> Message<'t> {
     }
 }
 
+impl Quote<'_> {
+    /// The code from the first secondary underline on, which rustc draws with `-`.
+    pub fn underlined(&self) -> String {
+        let column = self.below.first().and_then(|marks| marks.find('-'));
+        column.map(|column| self.printed.chars().skip(column).collect()).unwrap_or_default()
+    }
+}
+
 impl<'t> Location<'t> {
     /// Reads `path:line:column`.
     fn of(place: &'t str) -> Option<Self> {
-        let mut parts = place.rsplitn(3, ':').skip(1);
-        Some(Location { line: parts.next()?.parse().ok()?, path: parts.next()?, quoted: None })
+        let mut parts = place.rsplitn(3, ':');
+        let column = parts.next()?.parse().ok()?;
+        Some(Location { column, line: parts.next()?.parse().ok()?, path: parts.next()?, quoted: None })
+    }
+
+    /// The line of code; empty if rustc does not quote it.
+    pub fn code(&self) -> &'t str {
+        self.quoted.unwrap_or_default()
+    }
+
+    /// Whether it is in the source of tokio, whose folder has a version unless it is vendored.
+    pub fn is_in_tokio(&self) -> bool {
+        self.path.split(['/', '\\']).any(|folder| folder == "tokio" || folder.starts_with("tokio-1."))
     }
 
     /// The last part of the path.

@@ -4,16 +4,24 @@ use testkit::Scratch;
 
 use super::*;
 
-const ALL: [Mistake; 12] = [
+const ALL: [Mistake; 20] = [
+    Mistake::AwaitInTimeout,
+    Mistake::AwaitInSpawn,
+    Mistake::AwaitInClosure,
+    Mistake::AwaitInPlainFunction,
     Mistake::FutureAsResult,
     Mistake::FutureUnused,
     Mistake::AsyncLockUnwrapped,
-    Mistake::AwaitInTimeout,
     Mistake::SharedRandom,
     Mistake::SharedField,
     Mistake::MutableSelf,
     Mistake::Cell,
     Mistake::LockAcrossAwait,
+    Mistake::GuardDropped,
+    Mistake::TaskBorrowsSelf,
+    Mistake::TaskBorrows,
+    Mistake::FutureMovedInLoop,
+    Mistake::ValueMovedInLoop,
     Mistake::HashSet,
     Mistake::HashMap,
     Mistake::StateWithoutHash,
@@ -45,12 +53,30 @@ fn compiled(name: &str, program: &str) -> (String, String) {
 /// Fails unless exactly the lines that end in the name of a mistake get its note.
 #[track_caller]
 fn has_the_notes_that_it_names(source: &str, compiler: &str) {
-    let note = |mistake: &Mistake| {
+    let marked = |mistake: Mistake| {
         let marked = (1..).zip(source.lines()).filter(|(_, line)| line.ends_with(&format!("// {mistake:?}")));
         let lines: BTreeSet<usize> = marked.map(|(number, _)| number).collect();
-        (!lines.is_empty()).then(|| format!("{}: {}", scan::line_list(&lines), mistake.note()))
+        (!lines.is_empty()).then_some((mistake, lines))
     };
-    assert_eq!(notes(compiler, source), Vec::from_iter(ALL.iter().filter_map(note)), "{compiler}");
+    let expected = Vec::from_iter(ALL.into_iter().filter_map(marked));
+    // A note names only its first lines.
+    let plain = without_ansi(compiler);
+    let found = mistakes(&plain, &Source::new(source)).into_iter();
+    let found = found.map(|(mistake, places)| (mistake, BTreeSet::from_iter(places.iter().map(|it| it.line))));
+    assert_eq!(Vec::from_iter(found), expected, "{compiler}");
+    let told = expected.iter().map(|(mistake, lines)| format!("{}: {}", scan::line_list(lines), mistake.note()));
+    assert_eq!(notes(compiler, source), Vec::from_iter(told));
+}
+
+/// As [`has_the_notes_that_it_names`]. Each line that ends in `// alike` must have an error too, and so it tests
+/// that this error gets no note.
+#[track_caller]
+fn tells_mistakes_from_errors_that_look_alike(source: &str, compiler: &str) {
+    has_the_notes_that_it_names(source, compiler);
+    let messages = message::all(compiler);
+    for (number, line) in (1..).zip(source.lines()).filter(|(_, line)| line.ends_with("// alike")) {
+        assert!(messages.iter().any(|it| it.locations.first().is_some_and(|it| it.line == number)), "{line}");
+    }
 }
 
 #[test]
@@ -108,6 +134,45 @@ fn a_hashed_collection_in_a_state_is_named_with_its_replacement() {
 #[test]
 fn mistakes_with_tokio_and_the_traits_of_the_course_are_recognised() {
     has_the_notes_that_it_names(include_str!("recorded.rs.txt"), include_str!("recorded.txt"));
+}
+
+#[test]
+fn an_await_that_is_missing_or_misplaced_is_named_where_it_must_be_mended() {
+    tells_mistakes_from_errors_that_look_alike(include_str!("awaits.rs.txt"), include_str!("awaits.txt"));
+}
+
+#[test]
+fn tasks_that_borrow_values_that_a_loop_moves_and_dropped_guards_are_recognised() {
+    tells_mistakes_from_errors_that_look_alike(include_str!("ownership.rs.txt"), include_str!("ownership.txt"));
+}
+
+#[test]
+fn the_installed_compiler_words_these_mistakes_as_the_recorded_one_does() {
+    let programs = [
+        "fn a() { send().await; } // AwaitInPlainFunction
+         async fn b() { [1].map(|_| send().await); } // AwaitInClosure",
+        "async fn c() { let call = send(); loop { call.await.ok(); } } // FutureMovedInLoop
+         fn keep(_: String) {} fn d(key: String) { loop { keep(key); } } // ValueMovedInLoop
+         fn e(lock: Arc<Mutex<u8>>) {
+             spawn(async move {
+                 let mut guard = lock.lock().unwrap();
+                 *guard += 1;
+                 drop(guard);
+                 send().await.ok(); // GuardDropped
+             });
+         }",
+    ];
+    for program in programs {
+        let (source, compiler) = compiled("advice-installed", program);
+        has_the_notes_that_it_names(&source, &compiler);
+    }
+}
+
+#[test]
+fn a_node_that_awaits_is_not_told_to_spawn_a_task() {
+    let (source, compiler) = compiled("advice-node", "fn on_timer() { send().await; }");
+    assert_eq!(notes(&compiler, &source).len(), 1);
+    assert_eq!(notes(&compiler, &source.replace("async ", "")), [""; 0]);
 }
 
 #[test]

@@ -16,8 +16,8 @@ use crate::supervise::{Outcome, Waiter};
 /// sleep achieves nothing, and thousands of runs would take minutes.
 const MAX_SLEEP: Duration = Duration::from_secs(1);
 
-const SLEEPS: &str = "Stopped without a verdict: your code waits in real time, as the note above says. Mend that first. \
-                      `cargo xtask check --all` waits for it.";
+const SLEEPS: &str = "Stopped without a verdict: your code waits in real time. Mend the line that the note names \
+                      first. `cargo xtask check --all` waits for it.";
 
 /// Follows the verdicts of one exercise.
 pub(super) struct Stop {

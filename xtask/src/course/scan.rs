@@ -4,11 +4,19 @@
 //! pass today and fail tomorrow. A scan of the text finds the usual ones and says what to use. It changes no verdict:
 //! the checks notice a nondeterministic run anyway, and this note then names the likely cause.
 //!
-//! `hashers` finds what is a mistake in one exercise only.
+//! `order` and `statics` find what may make one run differ from the next without any such call. `hashers` finds what is
+//! a mistake in one exercise only. `lexer` makes the tokens that all of them read, and `trees` groups those.
 
 use std::collections::BTreeSet;
 
 mod hashers;
+mod lexer;
+mod order;
+mod statics;
+mod trees;
+
+pub(crate) use lexer::{Token, code, is_word, tokens};
+use order::Table;
 
 /// How many lines a note names.
 const NAMED_LINES: usize = 4;
@@ -110,7 +118,38 @@ pub fn notes(source: &str) -> Vec<String> {
     let note = |Found { path, hazard, lines }| {
         format!("{}: `{}` {} {}", line_list(&lines), path.join("::"), hazard.what(), hazard.instead(style))
     };
-    find(&code).into_iter().map(note).collect()
+    let of_table = |(table, lines): (Table, BTreeSet<usize>)| {
+        let (hashed, sorted, elements) = table.names();
+        format!(
+            "{}: iterating over a `{hashed}` gives a different order in each run, and your code may depend on that \
+             order. Use a `{sorted}`, which keeps its {elements} sorted. They must be `Ord`.",
+            line_list(&lines)
+        )
+    };
+    let of_statics = |lines: BTreeSet<usize>| {
+        format!(
+            "{}: a `static` that changes keeps its value from one run to the next, so your code may depend on the \
+             order of the runs. Keep the value in a field of your own type, or pass it as an argument.",
+            line_list(&lines)
+        )
+    };
+    let statics = Some(statics::lines(&code)).filter(|lines| !lines.is_empty());
+    let calls = find(&code).into_iter().map(note);
+    calls.chain(order::lines(&code).into_iter().map(of_table)).chain(statics.map(of_statics)).collect()
+}
+
+/// The places in `source` that can make two runs of one schedule differ, such as ``line 3 (`rand::rng`)``.
+pub(crate) fn causes_of_nondeterminism(source: &str) -> Vec<String> {
+    let code = without_tests(&tokens(source));
+    let calls = find(&code).into_iter().filter(|found| !matches!(found.hazard, Hazard::Waits | Hazard::Exit));
+    let calls = calls.map(|found| (found.lines, format!("`{}`", found.path.join("::"))));
+    let tables = order::lines(&code).into_iter().map(|(table, lines)| {
+        let (hashed, sorted, _) = table.names();
+        (lines, format!("iteration over a `{hashed}`; use a `{sorted}`"))
+    });
+    let statics = (statics::lines(&code), "a `static` that changes".to_owned());
+    let causes = calls.chain(tables).chain([statics]).filter(|(lines, _)| !lines.is_empty());
+    causes.map(|(lines, what)| format!("{} ({what})", line_list(&lines))).collect()
 }
 
 /// The [`notes`] on the source of this exercise, and those that only this exercise needs.
@@ -215,13 +254,6 @@ fn resolve<'s>(path: &[&'s str], uses: &[Use<'s>]) -> Vec<Vec<&'s str>> {
     named.into_iter().map(|import| [&import.path, &path[1..]].concat()).collect()
 }
 
-/// A word or a punctuation mark.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Token<'s> {
-    pub(crate) text: &'s str,
-    pub(crate) line: usize,
-}
-
 /// All paths of at least one word; not fields and methods, which belong to the expression before the dot.
 fn paths<'s>(tokens: &[Token<'s>]) -> Vec<Path<'s>> {
     let mut paths: Vec<Path<'s>> = Vec::new();
@@ -292,126 +324,6 @@ fn use_tree<'s>(tokens: &[Token<'s>], mut at: usize, prefix: &[&'s str], uses: &
         uses.push(Use { name: Some(name.unwrap_or(last)), path });
     }
     at
-}
-
-pub(crate) fn is_word(text: &str) -> bool {
-    text.starts_with(|c: char| c.is_alphabetic() || c == '_')
-}
-
-/// The words and marks of Rust source, without comments, strings, characters and lifetimes.
-pub(crate) fn tokens(source: &str) -> Vec<Token<'_>> {
-    let mut tokens = Vec::new();
-    let mut rest = source;
-    let mut line = 1;
-    while let Some(first) = rest.chars().next() {
-        let length = skipped(rest).unwrap_or_else(|| {
-            let length = token_length(rest);
-            if !first.is_whitespace() {
-                tokens.push(Token { text: &rest[..length], line });
-            }
-            length
-        });
-        line += rest[..length].matches('\n').count();
-        rest = &rest[length..];
-    }
-    tokens
-}
-
-/// The tokens and the literals of a source, without comments and white space.
-pub(crate) fn code(source: &str) -> Vec<&str> {
-    let mut pieces = Vec::new();
-    let mut rest = source.trim_start();
-    while !rest.is_empty() {
-        let (piece, after) = rest.split_at(skipped(rest).unwrap_or_else(|| token_length(rest)));
-        if !piece.starts_with("//") && !piece.starts_with("/*") {
-            pieces.push(piece);
-        }
-        rest = after.trim_start();
-    }
-    pieces
-}
-
-fn token_length(rest: &str) -> usize {
-    if rest.starts_with("::") {
-        return 2;
-    }
-    if rest.starts_with(|c: char| c.is_alphanumeric() || c == '_') {
-        return rest.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(rest.len());
-    }
-    rest.chars().next().map_or(0, char::len_utf8)
-}
-
-/// The length of the comment, string, character or lifetime that `rest` begins with, if it does.
-fn skipped(rest: &str) -> Option<usize> {
-    if rest.starts_with("//") {
-        return Some(rest.find('\n').unwrap_or(rest.len()));
-    }
-    if rest.starts_with("/*") {
-        return Some(block_comment(rest));
-    }
-    let prefix = ["br", "cr", "b", "c", "r", ""].into_iter().find(|prefix| {
-        rest.strip_prefix(prefix).is_some_and(|rest| {
-            rest.starts_with('"') || (prefix.ends_with('r') && rest.trim_start_matches('#').starts_with('"'))
-        })
-    });
-    if let Some(prefix) = prefix {
-        let body = &rest[prefix.len()..];
-        return Some(prefix.len() + if prefix.ends_with('r') { raw_string(body) } else { quoted(body, '"') });
-    }
-    let body = rest.strip_prefix('b').unwrap_or(rest);
-    body.starts_with('\'').then(|| rest.len() - body.len() + character_or_lifetime(body))
-}
-
-/// Block comments nest.
-fn block_comment(rest: &str) -> usize {
-    let mut depth = 0_usize;
-    let mut at = 0;
-    while at < rest.len() {
-        if rest[at..].starts_with("/*") {
-            depth += 1;
-            at += 2;
-        } else if rest[at..].starts_with("*/") {
-            depth -= 1;
-            at += 2;
-            if depth == 0 {
-                return at;
-            }
-        } else {
-            at += rest[at..].chars().next().map_or(1, char::len_utf8);
-        }
-    }
-    rest.len()
-}
-
-/// `#"…"#`, with any number of `#`.
-fn raw_string(rest: &str) -> usize {
-    let hashes = rest.bytes().take_while(|byte| *byte == b'#').count();
-    let end = format!("\"{}", "#".repeat(hashes));
-    let begin = hashes + 1;
-    rest.get(begin..).and_then(|body| body.find(&end)).map_or(rest.len(), |at| begin + at + end.len())
-}
-
-/// From one `quote` to the next that is not escaped by a backslash.
-fn quoted(rest: &str, quote: char) -> usize {
-    let mut escaped = false;
-    for (at, c) in rest.char_indices().skip(1) {
-        match c {
-            _ if escaped => escaped = false,
-            '\\' => escaped = true,
-            c if c == quote => return at + c.len_utf8(),
-            _ => {}
-        }
-    }
-    rest.len()
-}
-
-/// `'x'` and `'\n'` are characters, `'a` is a lifetime.
-fn character_or_lifetime(rest: &str) -> usize {
-    let mut chars = rest.chars().skip(1);
-    match (chars.next(), chars.next()) {
-        (Some('\\'), _) | (Some(_), Some('\'')) => quoted(rest, '\''),
-        _ => 1 + rest[1..].find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(rest.len() - 1),
-    }
 }
 
 /// Whether a name is in snake_case. It can then be a part of a module's name, or of an address.
@@ -513,8 +425,9 @@ mod tests {
     fn every_note_fits_in_three_lines() {
         for header in ["async fn f()", "fn f(c: Context)", "fn f()"] {
             let calls: String = RULES.iter().map(|(path, _)| format!("{}();\n", path.join("::")).repeat(99)).collect();
-            let notes = notes(&format!("{header} {{ {calls} }}"));
-            assert_eq!(notes.len(), RULES.len());
+            let others = "HashMap::new().iter(); HashSet::new().iter(); static mut A: u8 = 0;\n".repeat(9);
+            let notes = notes(&format!("{header} {{ {calls} {others} }}"));
+            assert_eq!(notes.len(), RULES.len() + 3);
             for note in notes {
                 assert!(
                     crate::system::wrap::paragraphs(&format!("note: {note}"), "  ", 80).lines().count() <= 3,

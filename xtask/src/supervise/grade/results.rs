@@ -2,8 +2,8 @@
 
 use report::{ChapterResult, CheckResult, CheckStatus, ExerciseResult, ExerciseStatus, Points, StageResult, Summary};
 
-use super::blame;
 use super::read::{Chapters, Entry};
+use super::{blame, notes};
 use crate::Context;
 use crate::build::advice;
 use crate::course::source::Source;
@@ -80,6 +80,7 @@ pub fn result_with_checks(wanted: &Wanted<'_>, text: &str, begun: bool, mut outc
             |check: &&mut CheckResult| outcome.fault.is_none() || check.status != CheckStatus::Undecided;
         outcome.checks.iter_mut().filter(is_about_the_code).for_each(|check| blame::name_both_layers(layers, check));
     }
+    notes::name_causes_of_nondeterminism(text, &mut outcome.checks);
     let mut result = result_without_checks(wanted, text, "");
     result.status = if begun { ExerciseStatus::of(&outcome.checks) } else { ExerciseStatus::NotStarted };
     if result.status == ExerciseStatus::Failed {
@@ -125,5 +126,27 @@ fn chapter_result(part: &Part<'_>, exercises: Vec<ExerciseResult>) -> ChapterRes
         title: part.chapter.title.clone(),
         passed: part.chapter.passes(|id| is_whole(id) && has_passed(id)),
         exercises,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::course::stage::tests::staged;
+
+    #[test]
+    fn a_note_on_the_order_of_a_map_is_there_whatever_the_verdict_and_changes_none() {
+        let exercise = staged();
+        let wanted =
+            Wanted { exercise: &exercise, checks: exercise.checks.iter().map(|it| it.name.as_str()).collect() };
+        for status in [CheckStatus::Holds, CheckStatus::Violated, CheckStatus::Undecided] {
+            let result = |text| {
+                let checks = wanted.checks.iter().map(|name| CheckResult::new(*name, status, "")).collect();
+                result_with_checks(&wanted, text, true, Outcome { checks, ..Outcome::default() })
+            };
+            let mut noted = result("fn f(map: HashMap<u8, u8>) {\nmap.keys(); }");
+            assert!(noted.notes.remove(0).starts_with("line 2: iterating over a `HashMap`"));
+            assert_eq!(noted, result("fn f(map: HashMap<u8, u8>) {\nmap.get(&1); }"));
+        }
     }
 }

@@ -1,5 +1,5 @@
 //! Chapter 1: what is a distributed system? One exercise for each of the eight fallacies, and one about why we build
-//! such systems. Before them comes a [`warm_up`].
+//! such systems. Before them come a [`warm_up`], and [`fallacies`], which has a few lines for each of the eight.
 //!
 //! | module | the false belief |
 //! |---|---|
@@ -30,6 +30,8 @@ mod story;
 pub mod chatty_reads;
 #[cfg(feature = "egress_bill")]
 pub mod egress_bill;
+#[cfg(feature = "fallacies")]
+pub mod fallacies;
 #[cfg(feature = "flaky_rpc")]
 pub mod flaky_rpc;
 #[cfg(feature = "moving_targets")]
@@ -49,6 +51,7 @@ pub mod wire_format;
 
 harness::chapter! { $crate;
     "warm_up": warm_up::<Client>;
+    "fallacies": fallacies::<Client>;
     "flaky_rpc": flaky_rpc::<Client>;
     "chatty_reads": chatty_reads::<CachingReader>;
     "thin_pipe": thin_pipe::<Sender, Receiver>;

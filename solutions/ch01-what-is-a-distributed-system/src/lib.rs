@@ -10,6 +10,8 @@ extern crate prints;
 pub mod chatty_reads;
 #[cfg(feature = "egress_bill")]
 pub mod egress_bill;
+#[cfg(feature = "fallacies")]
+pub mod fallacies;
 #[cfg(feature = "flaky_rpc")]
 pub mod flaky_rpc;
 #[cfg(feature = "moving_targets")]

@@ -2,7 +2,7 @@
 //!
 //! After a change that alters a run: `FAULTLINES_RECORD=1 cargo test -p ch01-solutions --test examples`.
 
-#![cfg(all(feature = "flaky_rpc", feature = "chatty_reads", feature = "moving_targets"))]
+#![cfg(all(feature = "fallacies", feature = "flaky_rpc", feature = "chatty_reads", feature = "moving_targets"))]
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -11,8 +11,9 @@ use std::sync::{Arc, Mutex};
 use async_trait::async_trait;
 use ch01::flaky_rpc::{Attempt, CallError, Charge, IdempotencyKey, Policy, Receipt, Reply};
 use ch01::flaky_rpc::{RpcClient, Transport, TransportError};
-use ch01::{chatty_reads, flaky_rpc, moving_targets};
+use ch01::{chatty_reads, fallacies, flaky_rpc, moving_targets};
 use ch01_solutions::chatty_reads::CachingReader;
+use ch01_solutions::fallacies::Client as SpamFilter;
 use ch01_solutions::flaky_rpc::Client;
 use ch01_solutions::moving_targets::Balancer;
 use harness::Random;
@@ -22,7 +23,10 @@ use rand::RngExt;
 type Record = fn(&str) -> Option<String>;
 
 /// Each example: its exercise, its name, and the code that runs in it.
-const EXAMPLES: [(&str, &str, Record); 9] = [
+const EXAMPLES: [(&str, &str, Record); 12] = [
+    ("fallacies", "a_batch_and_a_cache", fallacies::example::<SpamFilter>),
+    ("fallacies", "an_impostor", fallacies::example::<SpamFilter>),
+    ("fallacies", "a_dead_server", fallacies::example::<SpamFilter>),
     ("flaky_rpc", "a_lost_request", flaky_rpc::example::<Client>),
     ("flaky_rpc", "a_lost_reply_and_a_new_key", flaky_rpc::example::<NewKeyPerAttempt>),
     ("flaky_rpc", "a_lost_reply_and_the_same_key", flaky_rpc::example::<Client>),

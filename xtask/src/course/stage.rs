@@ -7,7 +7,7 @@ use serde::Deserialize;
 use super::{Check, Exercise, exercise_dir};
 
 /// How many stages an exercise has, if it has any.
-const STAGES: std::ops::RangeInclusive<usize> = 2..=6;
+const STAGES: std::ops::RangeInclusive<usize> = 2..=8;
 
 /// How many hints a stage has.
 const HINTS: std::ops::RangeInclusive<usize> = 1..=3;
@@ -124,7 +124,7 @@ impl Exercise {
             (0, 3) => Ok(()),
             (0, hints) => Err(format!("`{id}` has {hints} hints instead of three")),
             (stages, _) if !STAGES.contains(&stages) => {
-                Err(format!("`{id}` has {stages} stages instead of two to six"))
+                Err(format!("`{id}` has {stages} stages instead of two to eight"))
             }
             (_, 1..) => Err(format!("`{id}` has stages, so its hints belong into them")),
             _ => self.staged().try_for_each(Staged::is_consistent),

@@ -37,6 +37,7 @@ macro_rules! specimen {
 /// What may run in this process, too.
 pub const BOTH: &[Specimen] = &[
     specimen!("warm_up", warm_up, 3, solutions::warm_up::Client),
+    specimen!("fallacies", fallacies, 11, solutions::fallacies::Client),
     specimen!("flaky_rpc", flaky_rpc, 3, solutions::flaky_rpc::Client),
     specimen!("chatty_reads", chatty_reads, 3, solutions::chatty_reads::CachingReader),
     specimen!("thin_pipe", thin_pipe, 2, solutions::thin_pipe::Sender, solutions::thin_pipe::Receiver),

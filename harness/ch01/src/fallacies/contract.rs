@@ -1,0 +1,207 @@
+//! The contract of `fallacies`: what you implement, and what you are given.
+
+use std::io::Write;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use serde::{Deserialize, Serialize};
+
+/// Where the spam service was when the program was written.
+pub const ADDRESS: &str = "10.0.0.1";
+
+/// The name of the spam service.
+pub const SERVICE: &str = "spam.example";
+
+/// How long to wait for one reply.
+pub const TIMEOUT: Duration = Duration::from_millis(500);
+
+/// So many tries are enough, unless the service can't be used at all.
+pub const TRIES: usize = 4;
+
+/// For how long a score may be used.
+pub const FRESH: Duration = Duration::from_secs(FRESH_SECONDS);
+
+/// [`FRESH`], in seconds.
+pub const FRESH_SECONDS: u64 = 60;
+
+/// For how long a score has to be remembered, in seconds.
+pub const KNOWN_SECONDS: u64 = 30;
+
+/// The longest that any call may take.
+pub const MAX_CALL_MS: u64 = 5_000;
+
+/// The longest that a call may take if the network is only slow.
+pub const PROMPT_MS: u64 = 1_000;
+
+/// The time of a round trip to a service that is far away.
+pub const FAR_MS: u64 = 200;
+
+/// How many bytes a narrow link carries in a millisecond.
+pub const NARROW_BYTES_PER_MS: u64 = 10;
+
+/// The most mails in one call.
+pub const MAX_MAILS: u16 = 200;
+
+/// The spam filter of a mail program. It gets its scores from a service on another machine.
+///
+/// # Stage 1: The network is not reliable
+///
+/// Post mails to the path `/score`, one on each line. The reply has a line with each score, from 0 (harmless) to 1 (spam).
+///
+/// - Return the right scores, even if two messages are lost.
+/// - Return `None` only if the service can't be used.
+/// - Every call returns within [`MAX_CALL_MS`] ms.
+///
+/// # Stage 2: Latency is not zero
+///
+/// A round trip may take [`FAR_MS`] ms.
+///
+/// - A call with many mails is *prompt*: it returns within [`PROMPT_MS`] ms.
+/// - If the service has scored all of a call's mails in the last [`KNOWN_SECONDS`] seconds, the call returns at once.
+/// - Scores change, so use no score that is older than [`FRESH_SECONDS`] seconds.
+///
+/// # Stage 3: Bandwidth is not infinite
+///
+/// Your link may carry only [`NARROW_BYTES_PER_MS`] bytes in a millisecond. The service can read what [`compress`] returns.
+///
+/// - A call with [`MAX_MAILS`] mails is still prompt.
+///
+/// # Stage 4: The network is not secure
+///
+/// Others may read what you send, and may answer a handshake in the server's place.
+///
+/// - Nobody but [`SERVICE`] is able to read a mail.
+///
+/// # Stage 5: Topology does change
+///
+/// Servers come, move and die, also between two calls. The directory may still list dead ones.
+///
+/// - Return the right scores as long as one server works.
+///
+/// # Stage 6: There is more than one administrator
+///
+/// The path `/score` means whatever a server's newest version means. `/v1/score` keeps today's meaning. A server that
+/// has dropped version 1 replies with a status other than 200.
+///
+/// - Return the right scores as long as one server has version 1.
+///
+/// # Stage 7: Transport cost is not zero
+///
+/// You pay for each byte that you post to a server in another zone.
+///
+/// - Pay only if no server in your own zone works.
+///
+/// # Stage 8: The network is not homogeneous
+///
+/// Each server writes its lines in the style of its own system. At the path `/v1/score.json`, all reply with JSON.
+///
+/// - Return the right scores, whatever kind of machine the server is.
+/// - All promises also hold if two things go wrong in one call.
+///
+/// # Fine print
+///
+/// 1. **Two faults.** If the service can be used, at most two things go wrong in a call. Each lost message, false
+///    handshake, dead server and server without version 1 counts as one. So [`TRIES`] tries are enough, if they go to the
+///    listed servers in turn.
+/// 2. **The directory.** It lists one to three servers. Their order changes only when the servers do, which is never
+///    during a call.
+/// 3. **Prompt calls.** A call has to be prompt only in runs in which nothing is lost, nobody answers in the server's
+///    place, and the servers don't change.
+/// 4. **Old scores.** A score may be [`MAX_CALL_MS`] ms older than allowed, so you may count its age from the end of the
+///    call that got it.
+/// 5. **The bill.** After a lost message or a false handshake, you may go on in another zone. Lookups and handshakes are
+///    free.
+/// 6. **Mails.** A mail is one line of text. A call may have none, or the same mail twice. One call ends before the next begins.
+#[async_trait]
+pub trait Filter: Send + 'static {
+    /// Creates a filter.
+    fn new() -> Self
+    where
+        Self: Sized;
+
+    /// The score of each mail, in the order of `mails`.
+    async fn scores(&mut self, net: &dyn Net, mails: &[String]) -> Option<Vec<f64>>;
+}
+
+/// The network. Each `async fn` is one round trip, and waits forever if no reply comes.
+#[async_trait]
+pub trait Net: Send + Sync {
+    /// Sends a request to the server at `address`, and waits for the reply.
+    async fn post(&self, address: &str, path: &str, body: Vec<u8>) -> Reply;
+
+    /// Agrees on a secret key with whoever answers at `address`.
+    async fn handshake(&self, address: &str) -> Tunnel;
+
+    /// Asks the directory for the servers of a service.
+    async fn lookup(&self, service: &str) -> Vec<Server>;
+
+    /// The zone in which your program runs.
+    fn zone(&self) -> String;
+}
+
+// ANCHOR: reply
+/// A server's reply.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Reply {
+    /// 200 if the server has understood the request.
+    pub status: u16,
+    /// The scores, or an error code.
+    pub body: Vec<u8>,
+}
+// ANCHOR_END: reply
+
+// ANCHOR: server
+/// An entry of the directory.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Server {
+    /// Where the server is.
+    pub address: String,
+    /// The data centre in which it stands.
+    pub zone: String,
+}
+// ANCHOR_END: server
+
+/// An encrypted connection to one server. It stands in for TLS, and is no real cipher.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Tunnel {
+    /// The name that the other end has proved to have.
+    pub peer: String,
+    pub(super) key: u64,
+}
+
+impl Tunnel {
+    /// Encrypts a request, so that only the peer can read it. The peer seals its reply.
+    pub fn seal(&self, bytes: &[u8]) -> Vec<u8> {
+        [self.header(), self.scramble(bytes)].concat()
+    }
+
+    /// Decrypts a reply; `None` if the peer has not sealed it.
+    pub fn open(&self, bytes: &[u8]) -> Option<Vec<u8>> {
+        Some(self.scramble(bytes.strip_prefix(self.header().as_slice())?))
+    }
+
+    fn header(&self) -> Vec<u8> {
+        [&b"SEAL"[..], &self.key.to_be_bytes()].concat()
+    }
+
+    fn scramble(&self, bytes: &[u8]) -> Vec<u8> {
+        use rand::RngExt;
+        let mut stream = sim::Seed::new(self.key).stream("tunnel");
+        bytes.iter().map(|byte| byte ^ stream.random::<u8>()).collect()
+    }
+}
+
+/// The bytes in the format gzip.
+pub fn compress(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+    encoder.write_all(bytes).and_then(|()| encoder.finish()).expect("a vector takes all bytes")
+}
+
+/// The numbers of a JSON array; `None` if the bytes are anything else.
+pub fn from_json(bytes: &[u8]) -> Option<Vec<f64>> {
+    serde_json::from_slice(bytes).ok()
+}

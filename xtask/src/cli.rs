@@ -9,11 +9,14 @@ use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 
 use crate::system::web_address::{SiteAddress, WebAddress};
 
+mod overview;
+
 /// A course in distributed systems that grades itself.
 #[derive(Debug, Parser)]
 #[command(
     name = "cargo xtask",
     bin_name = "cargo xtask",
+    help_template = overview::template::<Command>(),
     after_help = "Start with `cargo xtask check`: it tells you what to do first."
 )]
 pub struct Cli {
@@ -58,20 +61,20 @@ pub enum Command {
     Sheet(PassedOn),
     /// Get a new version of the course; your work stays
     Update(UpdateArgs),
-    /// Instructors: make the copy that students get, without solutions
+    /// Make the copy that students get, without solutions
     Handout(HandoutArgs),
-    /// Instructors: grade a class; `grade --help` shows how
+    /// Grade a class; `grade --help` shows how
     #[command(disable_help_flag = true)]
     Grade(PassedOn),
-    /// Authors: begin a new exercise as a copy of one that is proven
+    /// Begin a new exercise as a copy of one that is proven
     New(NewArgs),
-    /// Authors: cut the stubs out of the reference solutions, and bring every list of exercises up to date
+    /// Cut the stubs out of the reference solutions, and bring every list of exercises up to date
     Stubs(StubsArgs),
-    /// Authors: test the checks with solutions, stubs, mutants, variants and null implementations
+    /// Test the checks with solutions, stubs, mutants, variants and null implementations
     Prove(ProveArgs),
-    /// Authors: the quick tests of the course itself, and those that your changes can reach
+    /// The quick tests of the course itself, and those that your changes can reach
     Test(TestArgs),
-    /// Authors: all tests of the course, and the proof of its checks
+    /// All tests of the course, and the proof of its checks
     Ci(CiArgs),
 }
 
@@ -182,9 +185,9 @@ pub struct HintArgs {
 /// `lesson`.
 #[derive(Clone, Debug, Args)]
 pub struct LessonArgs {
-    /// ch01 for a chapter; flaky_rpc for an exercise; flaky_rpc/2 for a stage, by number or name;
-    /// flaky_rpc/fine_print; short-way; tour; introduction; get-the-course; async; processes; play; testing;
-    /// own-system; glossary; a case study: gfs, zookeeper, dynamo, spanner
+    /// ch01 for a chapter; ch01/in_brief for a section of it; flaky_rpc for an exercise; flaky_rpc/2 for a stage, by
+    /// number or name; flaky_rpc/fine_print; short-way; tour; introduction; get-the-course; async; processes;
+    /// play; testing; own-system; glossary; a case study: gfs, zookeeper, dynamo, spanner
     #[arg(value_name = "PAGE")]
     pub chapter: String,
 }

@@ -66,6 +66,16 @@ fn the_first_build_has_only_commands_that_succeed_in_a_new_handout() {
 }
 
 #[test]
+fn both_files_of_settings_give_rust_analyzer_its_own_build_folder_and_one_crate_to_check() {
+    let of_code: serde_json::Value = serde_json::from_str(&read(".vscode/settings.json")).unwrap();
+    let of_others: toml::Table = read("rust-analyzer.toml").parse().unwrap();
+    for (table, key, value) in [("cargo", "targetDir", true), ("check", "workspace", false)] {
+        assert_eq!(of_code[format!("rust-analyzer.{table}.{key}")], value);
+        assert_eq!(of_others[table][key].as_bool(), Some(value));
+    }
+}
+
+#[test]
 fn each_forwarded_port_has_a_command_that_serves_there_and_the_guide_names_it() {
     let container = container();
     let guide = read("docs/dev-container.md");

@@ -17,12 +17,13 @@ pub const PACK: &str = "course.pack";
 /// What a learner gets. A list of what is given: a checkout may also hold an instructor's submissions.
 ///
 /// `.ci` and `.github` are not in it. They would test the whole course whenever a learner pushes an exercise.
-const CARRIED: [&str; 26] = [
+const CARRIED: [&str; 28] = [
     ".cargo",
     ".config",
     ".devcontainer",
     ".gitattributes",
     ".gitignore",
+    ".vscode",
     "ARCHITECTURE.md",
     "CHANGELOG.md",
     "CONTRIBUTING.md",
@@ -40,6 +41,7 @@ const CARRIED: [&str; 26] = [
     "harness",
     "lessons",
     "published",
+    "rust-analyzer.toml",
     "rust-toolchain.toml",
     "rustfmt.toml",
     "solutions",

@@ -28,11 +28,12 @@ pub const LISTING: &str = "handout.json";
 ///
 /// A release cuts the whole course by its own list. So a new entry reaches its handouts only with a second `update`,
 /// and the course must work without it.
-const GIVEN: [&str; 20] = [
+const GIVEN: [&str; 22] = [
     ".cargo",
     ".devcontainer",
     ".gitattributes",
     ".gitignore",
+    ".vscode",
     "ARCHITECTURE.md",
     "CHANGELOG.md",
     "CONTRIBUTING.md",
@@ -46,6 +47,7 @@ const GIVEN: [&str; 20] = [
     "docs",
     "harness",
     "lessons",
+    "rust-analyzer.toml",
     "rust-toolchain.toml",
     "rustfmt.toml",
     "xtask",

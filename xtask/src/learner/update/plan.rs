@@ -6,6 +6,7 @@
 //! | of the course, the same in the new version | stays | stays |
 //! | of the course, changed in the new version | replaced | merged, or else an [`Obstacle`] |
 //! | of the course, gone in the new version | removed | an [`Obstacle`] |
+//! | the settings for editors | replaced | stays |
 //! | any other | | stays |
 //!
 //! A file of the course that the user has [`deleted`] comes back only if it has changed, or is needed.
@@ -30,6 +31,9 @@ use crate::instructor::handout;
 
 /// Where a file that the new version does not have may break the build.
 const COMPILED: [&str; 5] = ["harness/", "lessons/builder/", "lessons/problems/", "solutions/", "xtask/"];
+
+/// The course works with any settings for editors. So a user's own are never replaced, and never stop an update.
+const EDITOR_SETTINGS: [&str; 2] = [".vscode/settings.json", "rust-analyzer.toml"];
 
 /// One file that is written, or removed. What was there is kept first.
 pub(super) struct Step {
@@ -353,7 +357,7 @@ impl Planner<'_> {
             let is_left_out = self.is_as_it_came(path, new) && !deleted::is_needed(path, self.disk);
             return if is_left_out { Outcome::LeftOut } else { Outcome::Renewed };
         };
-        if mine.is(new) {
+        if mine.is(new) || (EDITOR_SETTINGS.contains(&path) && !self.is_as_it_came(path, mine)) {
             return Outcome::Stays;
         }
         let Some(base) = self.request.base.filter(|_| !self.is_as_it_came(path, mine)) else { return Outcome::Renewed };

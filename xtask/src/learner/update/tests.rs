@@ -9,6 +9,7 @@ use crate::instructor::handout::tests::{commit, git, read};
 
 mod changes;
 mod deleted;
+mod editors;
 #[cfg(unix)]
 mod links;
 mod order;

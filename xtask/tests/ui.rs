@@ -329,6 +329,20 @@ fn a_chapter_and_each_exercise_have_a_lesson_of_their_own() {
 }
 
 #[test]
+fn a_section_of_a_chapter_is_shown_below_its_title_and_before_the_next_step() {
+    let checkout = SmallCourse::new();
+    let page = "# One\n\nIntro.\n\n## In brief {#in_brief}\n\nShort.\n\n## What's next?\n\nRest.\n";
+    checkout.write("lessons/src/ch01.md", page);
+    let expected = "One\n═══\n\nIn brief\n────────\n\nShort.\n\n\
+                    The whole chapter: cargo xtask lesson ch01\nNext:              cargo xtask lesson first\n";
+    assert_eq!(checkout.run(&["lesson", "ch01/in_brief"]).exits(0).stdout, expected);
+    checkout.passed();
+    checkout.run(&["lesson", "ch01/whats-next"]).exits(0).says("Rest.").says("cargo xtask lesson second");
+    let refused = checkout.run(&["lesson", "ch01/brief"]).exits(2);
+    refused.warns("`ch01` has no section `brief`").warns("\n  ch01/in_brief\n  ch01/whats-next");
+}
+
+#[test]
 fn what_follows_from_solutions_and_entries_is_written_and_what_a_learner_wrote_stays() {
     let checkout = SmallCourse::new();
     checkout

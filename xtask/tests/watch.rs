@@ -268,6 +268,58 @@ fn the_last_exercise_of_a_syllabus_has_its_ending_although_an_earlier_one_was_le
 }
 
 #[test]
+fn one_key_shows_the_opening_of_a_chapter_and_then_the_lesson() {
+    let long = format!("# The first\n\n{}The end.\n", "A paragraph.\n\n".repeat(25));
+    let files = [
+        ("lessons/src/ch01.md", "# One\n\n## In brief {#in_brief}\n\nShort.\n"),
+        ("lessons/src/ch01/first.md", long.as_str()),
+    ];
+    let mut session = Session::with_files("reads", &["watch"], STUB, &files);
+    session.sees("To read its opening first");
+    for (key, text) in [('e', "Short."), ('e', "more lines"), (' ', "The end."), ('e', "not started yet")] {
+        session.press(key);
+        session.sees(text);
+    }
+    session.sees("quit");
+    assert!(!session.drawn.contains("its opening") && !session.drawn.contains("xtask lesson"), "{}", session.drawn);
+}
+
+#[test]
+fn it_leads_through_two_warm_ups_and_tells_what_a_chapter_has_taught() {
+    let entry = |id: &str| {
+        format!(
+            "[[chapter.exercise]]\nid = '{id}'\ntitle = 'T'\nhints = ['a', 'b', 'c']\nchecks = [{{ name = 'p', points = 1 }}]\n"
+        )
+    };
+    let course = COURSE.replace("title = \"The first\"", "title = 'T'\nwarm_up = true\nfurther = true").replace(
+        "title = \"The second\"",
+        "title = 'T'\nwarm_up = true\nfurther = true\nsolved = 'Two may come first.'",
+    );
+    let course = format!(
+        "{course}{}[[chapter]]\nid = 'ch02'\ntitle = 'Two'\ndir = 'ch02-two'\n{}",
+        entry("third"),
+        entry("fourth")
+    );
+    let files = [
+        ("course.toml", course.as_str()),
+        ("exercises/ch01-one/src/third.rs", "// passes\n"),
+        ("exercises/ch02-two/src/fourth.rs", STUB),
+        ("harness/ch02/src/fourth/stub.rs", STUB),
+        ("lessons/src/ch01.md", "# One\n\nThe whole text.\n"),
+        ("lessons/src/ch02.md", "# Two\n"),
+        ("docs/syllabuses/guide.toml", "after.ch01 = 'You can retry.'"),
+    ];
+    let mut session = Session::with_files("route", &["watch", "first", "--no-deep"], "// passes\n", &files);
+    session.sees("first passes");
+    for (key, text) in
+        [('n', "Two may come first."), ('n', "You can retry."), ('e', "The whole text."), ('n', "A new chapter begins")]
+    {
+        session.press(key);
+        session.sees(text);
+    }
+}
+
+#[test]
 fn a_save_starts_another_run() {
     let mut session = Session::start("save");
     session.sees("could not be run");

@@ -7,13 +7,13 @@ use std::process::Command;
 use report::Summary;
 use xtask::author::prove::specimen;
 use xtask::course::progress::Progress;
-use xtask::course::syllabus::Followed;
 use xtask::course::syllabus::choice::Choice;
-use xtask::course::{checkout, stub};
+use xtask::course::syllabus::{Followed, Guide};
+use xtask::course::{chapter_page, checkout, stub};
 use xtask::system::lock::Lock;
 use xtask::{Context, Course, Paint, show};
 
-/// With the 80 words of the first `check`, that makes 700.
+/// With the 80 words of the first `check`, that makes 700. The opening of the chapter has a limit of its own.
 const MAX_WORDS: usize = 620;
 
 fn context() -> Context {
@@ -49,6 +49,25 @@ fn few_words_lead_from_the_readme_to_the_first_point() {
     let counts = [readme, &lesson, &read(&stub::path(&root, "ch01", "warm_up"))].map(words);
     println!("words in the README, the lesson and the stub: {counts:?}");
     assert!(counts.iter().sum::<usize>() <= MAX_WORDS, "the README, the lesson and the stub have {counts:?} words");
+}
+
+#[test]
+fn each_of_our_chapters_has_an_opening_its_practice_and_a_text_for_who_has_passed_it() {
+    let context = context();
+    let guide = Guide::of_course(&context);
+    // An instructor's own chapters come after ours.
+    for chapter in context.course.chapters.iter().take(10) {
+        let id = &chapter.id;
+        assert!(guide.after.get(id).is_some_and(|text| words(text) <= 60), "{id} needs a short text in the guide");
+        assert_eq!(chapter_page::opening(&context.root, chapter), Some(format!("{id}/in_brief")));
+        assert_eq!(chapter_page::practice(&context.root, chapter), Some(format!("{id}/practice")));
+        let shown = xtask().args(["lesson", &format!("{id}/in_brief")]).output().expect("xtask starts").stdout;
+        let shown = String::from_utf8(shown).expect("a lesson is text");
+        assert!(
+            shown.starts_with(&chapter.title) && shown.contains("\nIn brief\n") && shown.contains("\nNext: "),
+            "{shown}"
+        );
+    }
 }
 
 /// From the README's first line, with what the commands print.

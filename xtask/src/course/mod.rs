@@ -18,6 +18,7 @@ use crate::Failure;
 use crate::system::settings;
 use crate::system::web_address::{SiteAddress, WebAddress};
 
+pub mod chapter_page;
 pub mod checkout;
 pub(crate) mod context;
 pub mod contract;
@@ -124,8 +125,8 @@ pub struct Exercise {
     /// Whether the exercise goes further, so that its chapter passes without it. An instructor can [choose](required).
     #[serde(default)]
     pub further: bool,
-    /// Whether the exercise only eases the way into the course. It comes first for somebody who has begun nothing else,
-    /// and counts nowhere unless it is named. It also has [`further`](Exercise::further).
+    /// Whether the exercise only eases the way into the course. Warm-ups come first for somebody who has begun nothing
+    /// else, and count nowhere unless they are named. It also has [`further`](Exercise::further).
     #[serde(default)]
     pub warm_up: bool,
     /// Whether it was added to a released course. `course.toml` says so. See [`Exercise::counts_only_if_named`].
@@ -313,8 +314,13 @@ impl Chapter {
     /// Whether the chapter passes, given which exercises pass, by their ids. All must pass, except those that go
     /// [further](Exercise::further).
     pub fn passes(&self, passed: impl Fn(&str) -> bool) -> bool {
-        let mut needed = self.exercises.iter().filter(|exercise| !exercise.further).peekable();
+        let mut needed = self.required().peekable();
         needed.peek().is_some() && needed.all(|exercise| passed(&exercise.id))
+    }
+
+    /// The exercises that it needs in order to pass.
+    pub fn required(&self) -> impl Iterator<Item = &Exercise> {
+        self.exercises.iter().filter(|exercise| !exercise.further)
     }
 }
 

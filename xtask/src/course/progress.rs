@@ -18,6 +18,7 @@ use crate::system::lock::Lock;
 use crate::system::{editors, files};
 
 mod released;
+mod route;
 mod score;
 
 pub use score::Score;
@@ -33,6 +34,9 @@ pub const FOLDER: &str = ".faultlines";
 pub struct Progress {
     schema: String,
     exercises: BTreeMap<String, Entry>,
+    /// The exercise in which a check has last found an edit. It says where the learner is, if they don't go in order.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    last_edited: Option<String>,
 }
 
 /// What is kept about one exercise.
@@ -97,7 +101,7 @@ pub struct Last {
 
 impl Default for Progress {
     fn default() -> Self {
-        Progress { schema: SCHEMA.to_owned(), exercises: BTreeMap::new() }
+        Progress { schema: SCHEMA.to_owned(), exercises: BTreeMap::new(), last_edited: None }
     }
 }
 
@@ -222,6 +226,7 @@ impl Progress {
     /// An exercise keeps its status if only some of its checks were asked for: passing one promise is not a pass. It
     /// also stays as it is if another run has judged its current source meanwhile.
     pub fn take(&mut self, course: &Course, before: &Sources, now: &Sources, summary: &Summary, now_s: u64) {
+        self.note_edits(course, before, summary);
         for result in summary.exercises() {
             let Some((_, exercise)) = course.exercise(&result.id) else { continue };
             let source = before.0.get(&result.id).cloned().unwrap_or_default();
@@ -244,15 +249,6 @@ impl Progress {
             let checks = result.checks.iter().filter(|_| result.status != ExerciseStatus::NotStarted);
             entry.promises.extend(checks.map(|check| (check.name.clone(), Verdict::of(check, &source))));
         }
-    }
-
-    /// The current exercise: the first of the course that has not passed. Those that go further come last. A warm-up
-    /// is only for somebody who has begun nothing else.
-    pub fn current_exercise<'a>(&self, course: &'a Course) -> Option<(&'a Chapter, &'a Exercise)> {
-        let pairs = course.chapters.iter().flat_map(|chapter| chapter.exercises.iter().map(move |e| (chapter, e)));
-        let is_new = pairs.clone().all(|(_, it)| it.warm_up || self.status(&it.id) == ExerciseStatus::NotStarted);
-        let open = pairs.filter(|(_, it)| !self.passed(&it.id) && (is_new || !it.is_optional_warm_up()));
-        open.min_by_key(|(_, it)| it.further && !it.warm_up)
     }
 }
 

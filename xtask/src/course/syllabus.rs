@@ -3,31 +3,28 @@
 //! - `weeks`: which stages are new in each assignment file.
 //! - [`choice`]: which syllabus a learner has chosen, or an instructor has preset.
 //! - [`Followed`]: where the learner is in that one.
+//! - [`Guide`]: what the commands say between the exercises. The whole course has one too.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use serde::Deserialize;
-
 use crate::course::checkout::relative;
-use crate::course::{LESSONS, LIMIT, SYLLABUSES};
+use crate::course::{LIMIT, SYLLABUSES};
 use crate::system::printed::sanitize;
-use crate::system::settings;
 use crate::{Context, Failure};
 
 pub mod choice;
 mod followed;
+mod guide;
 mod weeks;
 
 pub use followed::{Followed, Position};
+pub use guide::{Guide, Reading};
 pub use weeks::{Task, Unit, Week};
 
 /// The name of the syllabus that the first `check` offers to a newcomer.
 pub const SHORT: &str = "short";
-
-/// The file in a syllabus's folder that has its [`Guide`].
-const GUIDE: &str = "guide.toml";
 
 /// A syllabus, as it is in `docs/syllabuses`.
 pub struct Syllabus<'c> {
@@ -39,23 +36,6 @@ pub struct Syllabus<'c> {
     pub weeks: Vec<Week<'c>>,
     /// What it says besides its assignments.
     pub guide: Guide,
-}
-
-/// What a syllabus tells a learner between the exercises. All of it is optional.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Guide {
-    /// What a learner reads who has not begun.
-    pub opening: String,
-    /// For the id of an exercise: why the next exercise follows from it.
-    pub after: BTreeMap<String, String>,
-    /// For the id of an exercise: the pages to read before its lesson, such as `processes`. A syllabus with this table
-    /// does not need the introduction and the chapters' pages.
-    pub reading: Option<BTreeMap<String, Vec<String>>>,
-    /// What a learner reads who has passed everything.
-    pub end: String,
-    /// What a learner reads who has passed the last exercise, and has left earlier ones for later.
-    pub early_end: String,
 }
 
 /// The names of the syllabuses in a checkout.
@@ -89,7 +69,7 @@ impl<'c> Syllabus<'c> {
         let page = intake::read(&context.root.join(SYLLABUSES).join(format!("{name}.md")), LIMIT).unwrap_or_default();
         let title = page.lines().find_map(|line| line.strip_prefix("# ")).unwrap_or(name).trim().to_owned();
         let weeks = weeks::read(context, &folder)?;
-        let guide = Guide::read(context, &folder.join(GUIDE))?;
+        let guide = Guide::of_syllabus(context, &folder)?;
         Ok(Syllabus { name: name.to_owned(), title, weeks, guide })
     }
 
@@ -102,33 +82,6 @@ impl<'c> Syllabus<'c> {
     pub fn exercise_count(&self) -> usize {
         let tasks = self.weeks.iter().flat_map(|week| &week.tasks);
         tasks.map(|task| &task.exercise.id).collect::<BTreeSet<_>>().len()
-    }
-}
-
-impl Guide {
-    fn read(context: &Context, path: &Path) -> Result<Guide, Failure> {
-        let guide: Guide = match settings::read(path, LIMIT) {
-            Ok(file) => file.value,
-            Err(error) if error.is_missing() => return Ok(Guide::default()),
-            Err(error) => return Err(weeks::unusable(context, path, &error.reason())),
-        };
-        let reading = || guide.reading.iter().flatten();
-        for id in guide.after.keys().chain(reading().map(|(id, _)| id)) {
-            let exercise = context.course.exercise_or_advice(&intake::excerpt(id));
-            exercise.map_err(|error| weeks::unusable(context, path, &error.to_string()))?;
-        }
-        let lessons = context.root.join(LESSONS);
-        let is_missing = |page: &&String| lessons.exists() && !lessons.join(format!("{page}.md")).is_file();
-        if let Some(page) = reading().flat_map(|(_, pages)| pages).find(is_missing) {
-            let why = format!("{LESSONS} has no page `{}`.", intake::excerpt(page));
-            return Err(weeks::unusable(context, path, &why));
-        }
-        Ok(guide)
-    }
-
-    /// The pages to read before the lesson of an exercise.
-    pub fn pages_before(&self, id: &str) -> &[String] {
-        self.reading.as_ref().and_then(|reading| reading.get(id)).map_or(&[], Vec::as_slice)
     }
 }
 

@@ -15,6 +15,8 @@ use crate::supervise::prepare::Preparer;
 use crate::system::{pager, wrap};
 use crate::{Context, Exit, Failure};
 
+mod section;
+
 /// Long lines of prose are hard to follow however wide the terminal is.
 const MAX_COLUMNS: usize = 100;
 
@@ -41,34 +43,65 @@ const GUIDES: [&str; 15] = [
 ///
 /// # Errors
 ///
-/// When there is no such chapter, exercise or stage, or its page can't be read.
+/// When there is no such chapter, section, exercise or stage, or its page can't be read.
 pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
     if GUIDES.contains(&args.chapter.as_str()) {
         return guide(context, &args.chapter);
     }
-    let Wanted { chapter, exercise, part } = wanted(&context.course, &args.chapter)?;
+    let wanted = wanted(&context.course, &args.chapter)?;
+    let Wanted { chapter, exercise, part } = wanted;
     let name = page(chapter, exercise);
     if chapter.exercises.is_empty() && !context.root.join(LESSONS).join(&name).exists() {
         println!("{}, {}, has no lesson yet.", chapter.id, chapter.title);
         return Ok(Exit::Ok);
     }
-    let page = rendered(context, &name)?;
-    let range = part.section().and_then(|section| page.range(section));
-    if let (Some(section), None) = (part.section(), &range) {
+    let followed = Followed::load(context).ok().flatten();
+    let Excerpt { text, missing } = excerpt(context, followed.as_ref(), wanted)?;
+    if let Some(section) = missing {
         eprintln!("{LESSONS}/{name} has no section on {section}; this is the whole page.");
     }
-    let first = chapter.exercises.first().filter(|_| exercise.is_none() && range.is_none());
-    let followed = Followed::load(context).ok().flatten();
-    let tasks = followed.as_ref().zip(exercise).map(|(followed, it)| followed.tasks_of(&it.id)).unwrap_or_default();
-    let mut last_stages = tasks.iter().filter_map(|task| task.last_stage());
-    let further = match (part, first) {
-        (Part::Stage(stage), _) => after_stage(context, stage, last_stages.any(|last| last.number == stage.number)),
-        _ if !tasks.is_empty() => context.paint.dim("`cargo xtask check` names the next step of your syllabus."),
-        (_, Some(first)) => {
-            context.paint.dim(&format!("Each exercise has a page of its own: cargo xtask lesson {}", first.id))
-        }
-        _ => context.paint.dim(&format!("The chapter, with the sources: cargo xtask lesson {}", chapter.id)),
+    let progress = Progress::load(&context.root).0;
+    let next = section::next_in(context, followed.as_ref(), chapter, &progress);
+    let further = match part {
+        Part::OfChapter(_) => section::way_on(context, chapter, next, &progress),
+        _ if missing.is_some() && exercise.is_none() => way_on(context, None, Wanted { part: Part::Whole, ..wanted }),
+        _ => way_on(context, followed.as_ref(), wanted),
     };
+    let mut preparer = Preparer::default();
+    if let Some(next) = exercise.or(next).or_else(|| chapter.exercises.iter().find(|it| !progress.passed(&it.id))) {
+        preparer.start(context, &next.id);
+    }
+    pager::show(&format!("{}\n\n{further}\n", text.trim_end()));
+    Ok(Exit::Ok)
+}
+
+/// The text that the command shows for `asked`, without the commands that it names at its end. For `watch`.
+///
+/// # Errors
+///
+/// As [`run`], and for any page that a guide names and that can't be read.
+pub fn text(context: &Context, followed: Option<&Followed<'_>>, asked: &str) -> Result<String, Failure> {
+    match wanted(&context.course, asked) {
+        Ok(wanted) if !GUIDES.contains(&asked) => Ok(excerpt(context, followed, wanted)?.text),
+        _ => Ok(render::ansi(&rendered(context, &format!("{asked}.md"))?.lines, context.paint.is_colour())),
+    }
+}
+
+/// What is shown of a page.
+struct Excerpt<'a> {
+    text: String,
+    /// The section that was asked for, if the page lacks it and is shown whole.
+    missing: Option<&'a str>,
+}
+
+fn excerpt<'a>(context: &Context, followed: Option<&Followed<'_>>, wanted: Wanted<'a>) -> Result<Excerpt<'a>, Failure> {
+    let Wanted { chapter, exercise, part } = wanted;
+    let page = rendered(context, &page(chapter, exercise))?;
+    if let Part::OfChapter(id) = part {
+        return Ok(Excerpt { text: section::with_title(context, chapter, &page, id)?, missing: None });
+    }
+    let range = part.section().and_then(|section| page.range(section));
+    let missing = part.section().filter(|_| range.is_none());
     let lines = match (range, part) {
         // The opening of the page belongs to its first stage.
         (Some(range), Part::Stage(Staged { number: 1, .. })) => &page.lines[..range.end],
@@ -76,7 +109,7 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
         (None, _) => &page.lines[..],
     };
     let text = render::ansi(lines, context.paint.is_colour());
-    let stop = followed.as_ref().zip(exercise).and_then(|(followed, it)| followed.stop(&it.id));
+    let stop = followed.zip(exercise).and_then(|(followed, it)| followed.stop(&it.id));
     let text = match stop.filter(|_| matches!(part, Part::Whole | Part::Stage(Staged { number: 1, .. }))) {
         Some(last) => format!(
             "Your syllabus has this exercise up to stage {}. Leave later stages as they are.\n\n{text}",
@@ -84,13 +117,22 @@ pub fn run(context: &Context, args: &LessonArgs) -> Result<Exit, Failure> {
         ),
         None => text,
     };
-    let progress = Progress::load(&context.root).0;
-    let mut preparer = Preparer::default();
-    if let Some(next) = exercise.or_else(|| chapter.exercises.iter().find(|exercise| !progress.passed(&exercise.id))) {
-        preparer.start(context, &next.id);
+    Ok(Excerpt { text, missing })
+}
+
+/// What to do after reading.
+fn way_on(context: &Context, followed: Option<&Followed<'_>>, wanted: Wanted<'_>) -> String {
+    let Wanted { chapter, exercise, part } = wanted;
+    let tasks = followed.zip(exercise).map(|(followed, it)| followed.tasks_of(&it.id)).unwrap_or_default();
+    let mut last_stages = tasks.iter().filter_map(|task| task.last_stage());
+    match (part, chapter.exercises.first().filter(|_| exercise.is_none())) {
+        (Part::Stage(stage), _) => after_stage(context, stage, last_stages.any(|last| last.number == stage.number)),
+        _ if !tasks.is_empty() => context.paint.dim("`cargo xtask check` names the next step of your syllabus."),
+        (Part::Whole, Some(first)) => {
+            context.paint.dim(&format!("Each exercise has a page of its own: cargo xtask lesson {}", first.id))
+        }
+        _ => context.paint.dim(&format!("The chapter, with the sources: cargo xtask lesson {}", chapter.id)),
     }
-    pager::show(&format!("{}\n\n{further}\n", text.trim_end()));
-    Ok(Exit::Ok)
 }
 
 /// What to do after reading a stage. If it `ends_a_task` of the syllabus, `check` knows what follows.
@@ -130,6 +172,7 @@ fn rendered(context: &Context, name: &str) -> Result<render::Page, Failure> {
 }
 
 /// A page, or a section of it.
+#[derive(Clone, Copy)]
 struct Wanted<'a> {
     chapter: &'a Chapter,
     exercise: Option<&'a Exercise>,
@@ -141,6 +184,8 @@ struct Wanted<'a> {
 enum Part<'a> {
     Whole,
     Section(&'a str),
+    /// A section of a chapter's page, which must exist, below the chapter's title.
+    OfChapter(&'a str),
     Stage(Staged<'a>),
 }
 
@@ -149,15 +194,19 @@ impl<'a> Part<'a> {
     fn section(self) -> Option<&'a str> {
         match self {
             Part::Whole => None,
-            Part::Section(name) => Some(name),
+            Part::Section(name) | Part::OfChapter(name) => Some(name),
             Part::Stage(stage) => Some(&stage.stage.name),
         }
     }
 }
 
-/// What is meant by `ch01`, `ch01#simulated-world`, `flaky_rpc`, `flaky_rpc/2` or, as reports write it, `ch01#flaky_rpc`.
+/// What is meant by `ch01`, `ch01/in_brief`, `ch01#simulated-world`, `flaky_rpc`, `flaky_rpc/2` or, as reports write it,
+/// `ch01#flaky_rpc`.
 fn wanted<'a>(course: &'a Course, asked: &'a str) -> Result<Wanted<'a>, Failure> {
     if let Some((page, name)) = asked.split_once('/') {
+        if let Some(chapter) = course.chapter(page) {
+            return Ok(Wanted { chapter, exercise: None, part: Part::OfChapter(name) });
+        }
         let (chapter, exercise) = lookup::exercise(course, page.split_once('#').map_or(page, |(_, id)| id))?;
         return Ok(Wanted { chapter, exercise: Some(exercise), part: stage(exercise, name)? });
     }

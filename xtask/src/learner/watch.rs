@@ -5,7 +5,8 @@
 //!
 //! - [`model`]: what happens next, without any terminal; [`screen`]: the page as text.
 //! - [`saves`]: files that change; [`terminal`]: the terminal, and restoring it; `keys`: what the last line offers.
-//! - `syllabus`: what is checked, and what comes next, for a learner who follows one.
+//! - `result`: the last result as text; `reader`: the lessons.
+//! - `syllabus`: what is checked, and what comes next, with or without one.
 //! - `background`: the deep check after a pass. It decides nothing, so the model does not know of it.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -19,11 +20,12 @@ use report::{ExerciseResult, ExerciseStatus, Summary};
 use crate::cli::WatchArgs;
 use crate::course::progress::{self, Progress, Score, Sources, Standing};
 use crate::course::source::Source;
-use crate::course::syllabus::Followed;
+use crate::course::syllabus::{Followed, Guide};
 use crate::course::{Chapter, Exercise, lookup, stories, target};
 use crate::instructor::handout;
 use crate::learner::{hint, list, reset, solution};
-use crate::show::{self, StageView};
+use crate::show;
+use crate::show::guide::Pointer;
 use crate::supervise::grade::deep::DeepCheck;
 use crate::supervise::grade::{self, Request};
 use crate::supervise::prepare::Preparer;
@@ -33,12 +35,16 @@ use crate::{Context, Exit, Failure};
 
 use background::{Background, News};
 use model::{Action, Event, Model, Scope, Scroll, View};
+use reader::Reader;
+use result::Shown;
 use saves::Saves;
 use screen::{Screen, Size};
 
 mod background;
 mod keys;
 pub mod model;
+mod reader;
+mod result;
 pub mod saves;
 pub mod screen;
 mod syllabus;
@@ -94,6 +100,8 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
     let mut watch = Watch {
         context: Arc::new(context.clone()),
         followed,
+        course_guide: Guide::of_course(context),
+        reader: Reader::default(),
         named_stage: named.filter(|target| target.contains('/')).map(str::to_owned),
         model,
         chapters_passed: Score::of(&context.course, &progress, &sources).chapters_passed,
@@ -116,7 +124,6 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         scroll: 0,
         window: 1,
     };
-    watch.lead();
     let last = watch.until_quit(&messages);
     watch.background.stop();
     interrupt::end_children();
@@ -146,24 +153,12 @@ fn saves(context: &Context) -> Saves {
     Saves::of_units(exercises.map(|exercise| Source::Exercises.units(&context.root, &context.course, &exercise.id)))
 }
 
-/// The last result, ready to show.
-#[derive(Debug, Default)]
-struct Shown {
-    status: String,
-    body: String,
-    /// The next step in a few words, for when the end of the body is out of sight; empty if there is none.
-    next: String,
-}
-
-impl Shown {
-    fn new(status: String, body: String) -> Self {
-        Shown { status, body, next: String::new() }
-    }
-}
-
 struct Watch<'c> {
     context: Arc<Context>,
     followed: Option<Followed<'c>>,
+    /// The guide for a learner who follows no syllabus.
+    course_guide: Guide,
+    reader: Reader,
     /// The target on the command line, if it names a stage. That stage is checked even if the syllabus stops before it.
     named_stage: Option<String>,
     model: Model,
@@ -247,7 +242,8 @@ impl Watch<'_> {
                 Action::Cancel => interrupt::stop_graders(),
                 Action::Accept => self.accept(),
                 Action::Pass => self.pass(),
-                Action::Follow => (self.result, self.hint) = Default::default(),
+                Action::Follow => self.follow(),
+                Action::Turn => self.turn(),
                 Action::Hint => self.next_hint(),
                 Action::Reset => self.reset(),
                 Action::Scroll(scroll) => self.scroll(scroll),
@@ -256,6 +252,13 @@ impl Watch<'_> {
             }
         }
         Ok(false)
+    }
+
+    fn follow(&mut self) {
+        self.result = Shown::default();
+        self.hint.clear();
+        self.enter();
+        self.lead();
     }
 
     fn follow_background(&mut self, now_ms: u64) -> Result<(), Failure> {
@@ -276,7 +279,7 @@ impl Watch<'_> {
         self.scope = scope;
         self.sources = Sources::now(&self.context.root, &self.context.course);
         self.ended = None;
-        self.scroll = 0;
+        self.scroll_to_result();
         let context = Arc::clone(&self.context);
         let sender = self.sender.clone();
         let targets = self.targets(scope);
@@ -322,14 +325,18 @@ impl Watch<'_> {
         // The notes are shown with this result, and disappear with it.
         self.result.body.insert_str(0, &self.notes_text());
         self.notes.clear();
-        self.scroll = 0;
+        self.scroll_to_result();
     }
 
     fn pass(&mut self) {
         let Some(Ok((summary, _))) = self.ended.take() else { return };
         self.record(&summary);
-        let paint = self.context.paint;
-        self.notes.extend(summary.exercises().map(|one| paint.good(&format!("✓ {} passes. Well done!", one.id))));
+        for pair in summary.exercises().filter_map(|result| self.context.course.exercise(&result.id)) {
+            let passes = self.context.paint.good(&format!("✓ {} passes. Well done!", pair.1.id));
+            // It is read beside the next exercise, whose lesson the key shows.
+            let note = format!("{passes}\n\n{}", self.achieved(pair, Pointer::Command));
+            self.notes.push(note.trim_end().to_owned());
+        }
     }
 
     fn record(&mut self, summary: &Summary) -> Standing {
@@ -349,51 +356,6 @@ impl Watch<'_> {
 
     fn notes_text(&self) -> String {
         self.notes.iter().map(|note| format!("{note}\n\n")).collect()
-    }
-
-    fn shown(&self, summary: &Summary, standing: &Standing, took: &str) -> Shown {
-        let paint = self.context.paint;
-        if let (Scope::One, Some(only)) = (self.scope, summary.exercises().next()) {
-            let (_, exercise) = self.pair();
-            if let Some(followed) = self.followed.as_ref().filter(|followed| followed.completes_a_task(only)) {
-                let (status, body) = show::syllabus::in_watch(&self.context, followed, &standing.now, only);
-                return Shown::new(format!("{status} {}", paint.dim(&format!("({took})"))), body);
-            }
-            if let Some(view) = StageView::of(&self.context, only, Some(standing)) {
-                let body = view.body_in_watch(STAGE_LINES) + &view.next_in_watch();
-                return Shown { status: view.status_in_watch(took), body, next: view.next_in_short() };
-            }
-            return Shown::new(show::status(paint, exercise, only, took), self.body(only));
-        }
-        let request = request(&self.context, &[]).expect("no target is wrong when there is none");
-        let status = format!("The whole course, checked in {took}.");
-        let body = match &self.followed {
-            Some(followed) => show::syllabus::summary(&self.context, &request, summary, standing, followed),
-            None => show::summary(&self.context, &request, summary, Some(standing)),
-        };
-        Shown::new(status, body)
-    }
-
-    fn body(&self, result: &ExerciseResult) -> String {
-        let paint = self.context.paint;
-        let id = &result.id;
-        let details = show::story_and_verdicts(&self.context, result);
-        let solved = show::milestone(&self.context, self.pair().1);
-        match result.status {
-            ExerciseStatus::Passed if !self.has_solutions => {
-                format!("{solved}{} next exercise\n\n{details}", paint.strong("n"))
-            }
-            ExerciseStatus::Passed => format!(
-                "{solved}{} next exercise   {} the reference solution beside yours\n\n{details}",
-                paint.strong("n"),
-                paint.strong("s")
-            ),
-            ExerciseStatus::NotStarted => format!(
-                "Open the file named above in your editor; every save is checked here.\nThe lesson on it: {}\n\n{details}",
-                paint.strong(&format!("cargo xtask lesson {id}"))
-            ),
-            _ => details,
-        }
     }
 
     fn pair(&self) -> (&Chapter, &Exercise) {
@@ -428,15 +390,14 @@ impl Watch<'_> {
     fn draw(&mut self) -> Result<(), Failure> {
         let (columns, rows) = crossterm::terminal::size().unwrap_or((80, 24));
         let size = Size { columns: usize::from(columns.max(10)), rows: usize::from(rows.max(4)) };
+        let Shown { status, body, next, .. } = self.open_page(size.columns).unwrap_or_else(|| self.content());
         let course = &self.context.course;
         let (_, exercise) = self.pair();
-        let Shown { status, body, next } = self.content();
         let bar = match &self.followed {
             Some(followed) => show::syllabus::bar(followed, &self.progress),
             None => progress::bar(self.chapters_passed, course.chapters.len()),
         };
-        let mut keys = keys::offered(self.model.view(), self.model.passes(), self.has_solutions).to_vec();
-        keys.retain(|(key, _)| *key != 'n' || self.model.has_next() || self.model.view() == View::Question);
+        let keys = self.keys();
         let screen = Screen {
             exercise: &exercise.id,
             title: &exercise.title,
@@ -456,13 +417,13 @@ impl Watch<'_> {
     fn content(&self) -> Shown {
         let paint = self.context.paint;
         let (_, exercise) = self.pair();
-        let Shown { mut status, body: result, next } = match self.model.running() {
+        let Shown { mut status, body: result, next, .. } = match self.model.running() {
             Some(scope) => Shown::new(self.waiting(scope), self.known.clone()),
             None => self.background.beside(&self.context, &exercise.id, &self.result),
         };
         let notes = self.notes_text();
         let body = match self.model.view() {
-            View::Result => format!("{notes}{result}"),
+            View::Result | View::Lesson(_) | View::FinePrint => format!("{notes}{}{result}", self.invitation()),
             View::Hint => format!("{notes}{}\n{result}", self.hint),
             View::List => {
                 status = paint.dim("as of the last check of each");
@@ -482,7 +443,7 @@ impl Watch<'_> {
             }
         };
         let shows_result = matches!(self.model.view(), View::Result | View::Hint);
-        Shown { status, body, next: if shows_result { next } else { String::new() } }
+        Shown { next: if shows_result { next } else { String::new() }, ..Shown::new(status, body) }
     }
 
     fn waiting(&self, scope: Scope) -> String {

@@ -5,6 +5,7 @@
 //!
 //! - `stage`: the stage at hand; `story`: one broken promise; `size`: whether it fits a screen; `next`: the way on.
 //! - [`deep`]: the deep check after a pass; [`syllabus`]: the way on for a learner who follows one.
+//! - [`guide`]: what to read before an exercise, and what is said after a chapter.
 //! - `undecided`: what that verdict means.
 //! - [`typeset`]: the pages of the lessons; `help`: those of the commands that are programs of their own.
 
@@ -21,6 +22,7 @@ use crate::system::wrap;
 use crate::{Context, Paint};
 
 pub mod deep;
+pub mod guide;
 pub(crate) mod help;
 mod next;
 mod size;
@@ -30,6 +32,7 @@ pub mod syllabus;
 pub mod typeset;
 mod undecided;
 
+use guide::Pointer;
 pub use size::{MAX_STEPS, Measured};
 pub use stage::StageView;
 use typeset::render;
@@ -208,7 +211,12 @@ pub fn story(context: &Context, exercise: &ExerciseResult, check: &CheckResult) 
 
 /// The story of a check of the exercise `id`, in this many lines if it can be.
 fn story_within(context: &Context, id: &str, check: &CheckResult, room: usize) -> String {
-    story::within(context, id, &undecided::explained(check), room)
+    story::within(context, id, &undecided::explained(check), room, Pointer::Command)
+}
+
+/// The same for `watch`, where a key shows the lesson.
+fn story_in_watch(context: &Context, id: &str, check: &CheckResult, room: usize) -> String {
+    story::within(context, id, &undecided::explained(check), room, Pointer::Key)
 }
 
 /// A story with `notes` after its first two paragraphs, the title and the sentence. In `watch` nothing may push those off
@@ -276,7 +284,10 @@ pub fn milestone(context: &Context, exercise: &Exercise) -> String {
 pub fn story_and_verdicts(context: &Context, exercise: &ExerciseResult) -> String {
     let [causes, list, asides] = [causes, opening, asides].map(|part| part(context.paint, exercise));
     match check_to_explain(exercise) {
-        Some(check) => format!("{}{asides}\n{list}", with_notes_below_title(&story(context, exercise, check), &causes)),
+        Some(check) => {
+            let story = story_in_watch(context, &exercise.id, check, usize::MAX);
+            format!("{}{asides}\n{list}", with_notes_below_title(&story, &causes))
+        }
         None => causes + &list + &asides,
     }
 }

@@ -2,17 +2,18 @@
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
-use super::{StageView, deep, milestone};
+use super::guide::{self, Pointer};
+use super::{StageView, deep};
 use crate::Context;
-use crate::course::progress::Standing;
+use crate::course::progress::{Progress, Standing};
 use crate::course::project::LESSON_COMMAND;
 use crate::course::source::Source;
-use crate::course::syllabus;
+use crate::course::syllabus::{self, Guide, Reading};
 use crate::course::{Chapter, Exercise, Staged};
 use crate::supervise::grade::Request;
 
 /// The exercise of a run that a person should look at: the first that is begun and doesn't pass, or else the one to
-/// begin. A warm-up that was left for other work is not it.
+/// begin. The learner's chapter at hand comes before the others. A warm-up that was left for other work is not it.
 pub(super) fn focus<'s>(
     context: &Context,
     request: &Request<'_>,
@@ -22,13 +23,21 @@ pub(super) fn focus<'s>(
     if summary.exercises().count() == 1 {
         return summary.exercises().next();
     }
-    let known = |result: &ExerciseResult| context.course.exercise(&result.id).map(|(_, exercise)| exercise);
-    let is_warm_up = |result: &ExerciseResult| known(result).is_some_and(Exercise::is_optional_warm_up);
-    let is_new = summary.exercises().all(|it| is_warm_up(it) || it.status == ExerciseStatus::NotStarted);
-    let open = summary.exercises().filter(|it| it.status != ExerciseStatus::Passed && (is_new || !is_warm_up(it)));
-    let is_further = |it: &ExerciseResult| known(it).is_some_and(|exercise| exercise.further && !exercise.warm_up);
-    let first = open.min_by_key(|it| (it.status == ExerciseStatus::NotStarted, is_further(it)));
-    first.filter(|it| it.status != ExerciseStatus::NotStarted || standing.is_some() || request.selection.explicit)
+    let course = &context.course;
+    let all = || summary.exercises().filter_map(|result| Some((result, course.exercise(&result.id)?)));
+    let current = standing.and_then(|standing| standing.now.current_exercise(course)).map(|(_, it)| &it.id);
+    let at_hand = standing.and_then(|standing| standing.now.chapter_at_hand(course)).map(|chapter| &chapter.id);
+    let are_warm_ups_due = all().all(|(result, (_, it))| {
+        it.is_optional_warm_up() || (standing.is_none() && result.status == ExerciseStatus::NotStarted)
+    });
+    let is_due = |it: &Exercise| !it.is_optional_warm_up() || are_warm_ups_due || current == Some(&it.id);
+    let open = all().filter(|(result, (_, it))| result.status != ExerciseStatus::Passed && is_due(it));
+    let (first, _) = open.min_by_key(|(result, (chapter, it))| {
+        let is_current_warm_up = it.warm_up && current == Some(&it.id);
+        let is_stub = result.status == ExerciseStatus::NotStarted;
+        (!is_current_warm_up, at_hand != Some(&chapter.id), is_stub, it.further && !it.warm_up)
+    })?;
+    (first.status != ExerciseStatus::NotStarted || standing.is_some() || request.selection.explicit).then_some(first)
 }
 
 /// What stands above the score.
@@ -40,25 +49,63 @@ pub(super) fn lines(
     standing: Option<&Standing>,
 ) -> String {
     let Some(standing) = standing else { return String::new() };
+    let guide = Guide::of_course(context);
     let view = focus.and_then(|result| StageView::of(context, result, Some(standing)));
     let open = focus.filter(|result| result.status != ExerciseStatus::Passed || view.is_some());
-    let at_hand = standing.now.current_exercise(&context.course);
+    let passed = passed_chapter(context, request, summary, open, standing).filter(|_| guide.has_chapters());
+    let mut told = solved(context, &guide, summary, |id| open.is_none() || !standing.earlier.passed(id));
+    told.extend(passed.map(|it| guide::after_chapter(context, &guide, it, &standing.now, Pointer::Command)));
+    let open = open.and_then(|result| Some((result, context.course.exercise(&result.id)?)));
+    // What goes further has just been listed, so the route goes on.
+    let open =
+        open.filter(|(result, (_, it))| passed.is_none() || !it.further || result.status != ExerciseStatus::NotStarted);
     let is_new = summary.exercises().all(|it| it.status == ExerciseStatus::NotStarted) && !request.selection.explicit;
-    let step = match open.and_then(|result| Some((result, context.course.exercise(&result.id)?))) {
-        Some((_, (chapter, exercise))) if is_new => welcome(context, chapter, exercise),
-        Some((result, _)) => advice(context, result, view),
-        None => {
-            let next = at_hand.map(|(chapter, it)| lesson_advice(context, chapter, it, standing.now.current_stage(it)));
-            let text = solved(context, summary) + &next.unwrap_or_default();
-            let is_at_the_end = at_hand.is_none_or(|(_, it)| it.further && !it.warm_up);
-            // What is said of a solved exercise may have named the lesson.
-            if is_at_the_end && !text.contains(LESSON_COMMAND) { text + &last_lesson() } else { text }
+    let step = match open {
+        Some((_, (chapter, exercise))) if is_new => welcome(context, &guide, chapter, exercise),
+        // The learner may have entered the chapter with this very check.
+        Some((result, (chapter, it))) => {
+            told + &advice(context, result, view, &guide.before(&context.root, chapter, it, &standing.earlier))
         }
+        None => way_on(context, &guide, standing, told),
     };
+    let at_hand = standing.now.current_exercise(&context.course);
     let chapter = focus.and_then(|it| context.course.exercise(&it.id)).or(at_hand).map(|(chapter, _)| chapter);
     let chapter = if let [only] = &summary.chapters[..] { context.course.chapter(&only.id) } else { chapter };
     let how_far = chapter.map(|chapter| chapter_progress(context, chapter, standing)).unwrap_or_default();
     format!("{}{step}\n{how_far}", deep_check_suggestion(request, summary, standing))
+}
+
+/// The last chapter that passes with this check; or else the one that was asked for, if it passes and nothing fails.
+fn passed_chapter<'c>(
+    context: &'c Context,
+    request: &Request<'_>,
+    summary: &Summary,
+    open: Option<&ExerciseResult>,
+    standing: &Standing,
+) -> Option<&'c Chapter> {
+    let is_asked_for = |chapter: &Chapter| {
+        let is_whole =
+            matches!(&request.selection.chapters[..], [only] if only.exercises.len() == chapter.exercises.len());
+        is_whole && open.is_none_or(|result| result.status == ExerciseStatus::NotStarted)
+    };
+    let is_news = |chapter: &Chapter| !chapter.passes(|id| standing.earlier.passed(id));
+    let mut checked = summary.chapters.iter().filter_map(|result| context.course.chapter(&result.id));
+    checked.rfind(|chapter| standing.score.chapter_passes(chapter) && (is_news(chapter) || is_asked_for(chapter)))
+}
+
+/// What was `told` of the passes, and then the current exercise of the course.
+fn way_on(context: &Context, guide: &Guide, standing: &Standing, mut told: String) -> String {
+    let current = standing.now.current_exercise(&context.course);
+    let is_at_the_end = current.is_none_or(|(_, it)| it.further && !it.warm_up);
+    if is_at_the_end {
+        told += &guide::ending(context, guide);
+    }
+    if let Some((chapter, exercise)) = current {
+        let before = guide.before(&context.root, chapter, exercise, &standing.earlier);
+        told += &lesson_advice(context, chapter, exercise, standing.now.current_stage(exercise), &before);
+    }
+    // What is said of a solved exercise may have named the lesson.
+    if is_at_the_end && !told.contains(LESSON_COMMAND) { told + &last_lesson() } else { told }
 }
 
 /// The line for somebody who has finished the course or a syllabus.
@@ -79,7 +126,7 @@ fn deep_check_suggestion(request: &Request<'_>, summary: &Summary, standing: &St
 
 /// `ch01: 1 of 3 required exercises passed; to do: chatty_reads, moving_targets`.
 fn chapter_progress(context: &Context, chapter: &Chapter, standing: &Standing) -> String {
-    let required: Vec<&str> = chapter.exercises.iter().filter(|it| !it.further).map(|it| it.id.as_str()).collect();
+    let required: Vec<&str> = chapter.required().map(|it| it.id.as_str()).collect();
     let open: Vec<&str> = required.iter().copied().filter(|id| !standing.score.exercise_passes(id)).collect();
     let passed = required.len() - open.len();
     let all = required.len();
@@ -93,10 +140,11 @@ fn chapter_progress(context: &Context, chapter: &Chapter, standing: &Standing) -
     }
 }
 
-/// What there is to say to somebody who has solved everything that was asked for.
-pub(super) fn solved(context: &Context, summary: &Summary) -> String {
-    let passed = summary.exercises().filter(|exercise| exercise.status == ExerciseStatus::Passed);
-    passed.filter_map(|result| Some(milestone(context, context.course.exercise(&result.id)?.1))).collect()
+/// What there is to say about those exercises of a run that pass, and for whose id `is_told` holds.
+pub(super) fn solved(context: &Context, guide: &Guide, summary: &Summary, is_told: impl Fn(&str) -> bool) -> String {
+    let passed = summary.exercises().filter(|result| result.status == ExerciseStatus::Passed && is_told(&result.id));
+    let exercises = passed.filter_map(|result| context.course.exercise(&result.id));
+    exercises.map(|(_, exercise)| guide::after_exercise(context, guide, exercise)).collect()
 }
 
 /// The file to edit. An exercise with layers has two, on a line each.
@@ -108,32 +156,42 @@ pub(super) fn lesson(chapter: &Chapter, exercise: &Exercise, stage: Option<Stage
     format!("cargo xtask lesson {}", stage.map_or_else(|| format!("{}#{}", chapter.id, exercise.id), Staged::target))
 }
 
-/// What to do about a result that does not pass, or has a stage after it.
-pub(super) fn advice(context: &Context, result: &ExerciseResult, view: Option<StageView<'_>>) -> String {
+/// What to do about a result that does not pass, or has a stage after it. The learner reads `before` first.
+pub(super) fn advice(
+    context: &Context,
+    result: &ExerciseResult,
+    view: Option<StageView<'_>>,
+    before: &[Reading],
+) -> String {
     let Some((chapter, exercise)) = context.course.exercise(&result.id) else { return String::new() };
     let stage = view.map(|view| view.stage());
-    match result.status {
-        ExerciseStatus::NotStarted => lesson_advice(context, chapter, exercise, stage),
-        _ => work_advice(context, chapter, exercise, stage),
+    if result.status == ExerciseStatus::NotStarted {
+        return lesson_advice(context, chapter, exercise, stage, before);
     }
-}
-
-fn lesson_advice(context: &Context, chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
-    format!("next: {}\n      `{}` teaches it\n", file(context, exercise), lesson(chapter, exercise, stage))
-}
-
-fn work_advice(context: &Context, chapter: &Chapter, exercise: &Exercise, stage: Option<Staged<'_>>) -> String {
-    let file = file(context, exercise);
     let id = &exercise.id;
     let step = match stage {
         Some(_) => format!("`{}` teaches this stage", lesson(chapter, exercise, stage)),
         None => format!("then `cargo xtask check {id}`"),
     };
-    format!("next: {file}\n      {step}\n      stuck? `cargo xtask hint {id}`\n")
+    let first = guide::read_first(before);
+    format!("next: {}\n{first}      {step}\n      stuck? `cargo xtask hint {id}`\n", file(context, exercise))
 }
 
-fn welcome(context: &Context, chapter: &Chapter, exercise: &Exercise) -> String {
-    let steps = first_steps(context, exercise, &[lesson(chapter, exercise, exercise.staged().next())]);
+fn lesson_advice(
+    context: &Context,
+    chapter: &Chapter,
+    exercise: &Exercise,
+    stage: Option<Staged<'_>>,
+    before: &[Reading],
+) -> String {
+    let first = guide::read_first(before);
+    format!("next: {}\n{first}      `{}` teaches it\n", file(context, exercise), lesson(chapter, exercise, stage))
+}
+
+fn welcome(context: &Context, guide: &Guide, chapter: &Chapter, exercise: &Exercise) -> String {
+    let before = guide.before(&context.root, chapter, exercise, &Progress::default());
+    let steps = first_steps(context, exercise, &before, lesson(chapter, exercise, exercise.staged().next()));
+    let opening = guide::paragraph(context, &guide.opening);
     let list = context.paint.strong("cargo xtask list");
     let ways = match syllabus::names(&context.root).contains(syllabus::SHORT) {
         true => {
@@ -144,13 +202,13 @@ fn welcome(context: &Context, chapter: &Chapter, exercise: &Exercise) -> String 
         }
         false => format!("All exercises: {list}"),
     };
-    format!("Nothing is solved yet, so begin here:\n\n{steps}\n{ways}\n")
+    format!("{opening}Nothing is solved yet, so begin here:\n\n{steps}\n{ways}\n")
 }
 
-/// The three steps of a newcomer. `lessons` are the commands that show what to read.
-pub(super) fn first_steps(context: &Context, exercise: &Exercise, lessons: &[String]) -> String {
+/// The three steps of a newcomer. `lesson` is the command that shows the exercise's own lesson.
+pub(super) fn first_steps(context: &Context, exercise: &Exercise, before: &[Reading], lesson: String) -> String {
     let paint = context.paint;
-    let lessons: Vec<String> = lessons.iter().map(|command| paint.strong(command)).collect();
+    let lessons: Vec<String> = before.iter().map(guide::command).chain([lesson]).map(|it| paint.strong(&it)).collect();
     let lessons = lessons.join("\n            ");
     let file = paint.strong(&file(context, exercise));
     format!("  1. read   {lessons}\n  2. edit   {file}\n  3. check  {}\n", paint.strong("cargo xtask watch"))

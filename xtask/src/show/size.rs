@@ -3,6 +3,7 @@
 use report::CheckResult;
 use serde::Serialize;
 
+use super::guide::Pointer;
 use super::{MAX_LINES, story};
 use crate::Context;
 use crate::supervise::grade::PIPE_COLUMNS;
@@ -30,7 +31,7 @@ pub struct Measured {
 impl Measured {
     /// The story of a check of the exercise `id`. `context` must be [plain](Context::plain).
     pub fn of(context: &Context, id: &str, check: &CheckResult) -> Self {
-        let text = story::within(context, id, check, MAX_LINES);
+        let text = story::within(context, id, check, MAX_LINES, Pointer::Command);
         let mut least = CheckResult { printed: String::new(), ..check.clone() };
         if let Some(example) = &mut least.counterexample {
             let useful = std::mem::take(&mut example.screen.shorter_diagrams)
@@ -43,7 +44,9 @@ impl Measured {
             least.counterexample.iter_mut().flat_map(|it| [Some(std::mem::take(&mut it.diagram)), it.intervals.take()]);
         let drawn: usize =
             drawings.flatten().filter(|it| !it.is_empty()).map(|it| it.lines.len() + 1).max().unwrap_or(0);
-        let lines = story::within(context, id, &least, MAX_LINES.saturating_sub(drawn)).lines().count() + drawn;
+        let lines =
+            story::within(context, id, &least, MAX_LINES.saturating_sub(drawn), Pointer::Command).lines().count()
+                + drawn;
         let columns = text.lines().filter(|line| !line.contains(" cargo xtask ")).map(wrap::columns).max().unwrap_or(0);
         let steps = check.counterexample.as_ref().map_or(0, |example| example.schedule.len());
         Measured { text, lines, columns, steps }

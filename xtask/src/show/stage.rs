@@ -6,8 +6,8 @@ use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
 use super::{
-    MAX_LINES, causes, check_to_explain, note, promise_line, prose, story_within, undecided, with_notes_below_title,
-    wrapped,
+    MAX_LINES, causes, check_to_explain, guide, note, promise_line, prose, story_in_watch, story_within, undecided,
+    with_notes_below_title, wrapped,
 };
 use crate::Context;
 use crate::course::Staged;
@@ -99,29 +99,34 @@ impl<'a> StageView<'a> {
     /// with its lesson. After that, a failure comes first, however long its story is. `room` matters only if there is no story.
     pub fn body_in_watch(&self, room: usize) -> String {
         let Some(check) = self.failure() else { return self.body(room) };
-        let story = story_within(self.context, &self.result.id, check, MAX_LINES);
+        let story = story_in_watch(self.context, &self.result.id, check, MAX_LINES);
         let story = with_notes_below_title(&story, &causes(self.context.paint, self.result));
         let rest = self.promises(None) + &self.warnings().unwrap_or_default();
         if !self.is_new {
             return format!("{story}\n{}{rest}", self.sentences());
         }
-        let lesson = self.context.paint.strong(&format!("cargo xtask lesson {}", self.stage.target()));
+        let lesson = guide::press(self.context);
         let why = self.context.paint.dim("Your code does not do that yet:");
-        format!("{}{}  Read its lesson: {lesson}\n\n  {why}\n\n{story}\n{rest}", self.gains(), self.sentences())
+        format!("{}{}  To read its lesson, {lesson}.\n\n  {why}\n\n{story}\n{rest}", self.gains(), self.sentences())
     }
 
     /// The next step in a few words, for a screen that is too short for [`next_in_watch`](Self::next_in_watch).
     pub fn next_in_short(&self) -> String {
         match self.failure() {
-            Some(_) if self.is_new => "Next: read its lesson, edit, and save.".to_owned(),
+            Some(_) if self.is_new => format!("Next: press {}, read, edit, and save.", guide::LESSON_KEY),
             _ => "Next: edit the file above, and save it.".to_owned(),
         }
     }
 
     /// The next step, for somebody whose saves are checked.
     pub fn next_in_watch(&self) -> String {
-        let lesson = self.context.paint.strong(&format!("cargo xtask lesson {}", self.stage.target()));
-        format!("\nnext: edit the file above, and save it\n      {lesson}\n")
+        format!("\nnext: edit the file above, and save it\n      {} for the lesson\n", guide::press(self.context))
+    }
+
+    /// The stage that teaches the promise whose story is told, if that is an earlier one.
+    pub fn earlier_stage(&self) -> Option<Staged<'a>> {
+        let check = self.failure()?;
+        self.stage.exercise.stage_that_teaches(&check.name, check.promise()).filter(|it| it.number < self.stage.number)
     }
 
     /// The check of this stage whose story is told.

@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use report::text::sentence;
 use report::{CheckResult, Counterexample, ExerciseResult, Span, Style, Text, fine_print};
 
+use super::guide::{self, Pointer};
 use super::{PIPE_COLUMNS, check_state, prose, styled, wrapped};
 use crate::course::contract::Contract;
 use crate::course::{Staged, playable};
@@ -35,12 +36,12 @@ const BELOW: &str = "            ";
 
 /// What there is to tell about a promise that is not kept.
 pub fn story(context: &Context, exercise: &ExerciseResult, check: &CheckResult) -> String {
-    within(context, &exercise.id, check, usize::MAX)
+    within(context, &exercise.id, check, usize::MAX, Pointer::Command)
 }
 
 /// The story, in this many lines if it can be: its values, drawings and prints become shorter, but none is left out.
 /// The replay shows them whole. A run of few rows, and a short run, have only sizes that show all of it.
-pub(super) fn within(context: &Context, id: &str, check: &CheckResult, room: usize) -> String {
+pub(super) fn within(context: &Context, id: &str, check: &CheckResult, room: usize, lesson: Pointer) -> String {
     let paint = context.paint;
     let what = check_state(paint, check);
     let mut out = format!("{} {}{what}\n", paint.strong(&format!("{id}:")), sentence(check.promise()));
@@ -55,7 +56,7 @@ pub(super) fn within(context: &Context, id: &str, check: &CheckResult, room: usi
     if let Some(paragraph) = [happened, &check.message].into_iter().find(|text| !text.is_empty()) {
         let _ = write!(out, "\n{}", wrapped(paint, paragraph, "  "));
     }
-    let pointers = pointers(context, id, check);
+    let pointers = pointers(context, id, check, lesson);
     if let Some(example) = &check.counterexample {
         let intervals = example.intervals.as_ref().map_or(0, |it| (it.lines.len() + 1).min(INTERVAL_LINES));
         let prints = printed(paint, &check.printed, 1).lines().count();
@@ -210,7 +211,7 @@ fn printed(paint: Paint, printed: &str, most: usize) -> String {
     out
 }
 
-fn pointers(context: &Context, id: &str, check: &CheckResult) -> String {
+fn pointers(context: &Context, id: &str, check: &CheckResult, lesson: Pointer) -> String {
     let paint = context.paint;
     let mut out = String::from("\n");
     if let Some(token) = &check.replay {
@@ -234,7 +235,11 @@ fn pointers(context: &Context, id: &str, check: &CheckResult) -> String {
             .map_or_else(|| format!("{}#{}", chapter.id, known.id), Staged::target)
     });
     if let Some(place) = place {
-        let _ = writeln!(out, "  {} cargo xtask lesson {place}", paint.dim("lesson:"));
+        let how = match lesson {
+            Pointer::Command => format!("cargo xtask lesson {place}"),
+            Pointer::Key => guide::press(context),
+        };
+        let _ = writeln!(out, "  {} {how}", paint.dim("lesson:"));
     }
     out
 }

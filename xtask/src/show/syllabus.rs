@@ -2,10 +2,11 @@
 
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
-use super::{StageView, deep, milestone, next, prose, wrapped};
+use super::guide::{self, Pointer, paragraph};
+use super::{StageView, deep, milestone, next};
 use crate::Context;
 use crate::course::progress::{Progress, Standing};
-use crate::course::syllabus::{Followed, Position, Task};
+use crate::course::syllabus::{Followed, Position, Reading, Task};
 use crate::supervise::grade::Request;
 
 /// The whole of what `check` prints; the last line is the score of the course.
@@ -26,7 +27,7 @@ pub fn summary(
     };
     let focus = summary.exercises().filter(is_open).min_by_key(|result| next_id != Some(&result.id));
     let step = match focus.filter(|result| result.status != ExerciseStatus::NotStarted || next_id != Some(&result.id)) {
-        Some(result) => next::advice(context, result, StageView::of(context, result, Some(standing))),
+        Some(result) => advice(context, followed, result, standing),
         None if is_new(followed, &standing.now) => beginning(context, followed, &standing.now),
         // Whoever checks an earlier exercise again has seen the ending.
         None if next_id.is_none() && request.selection.explicit && !is_ending(followed, summary, standing) => {
@@ -47,6 +48,14 @@ pub fn summary(
         format!("{step}\n{}\n{}", how_far(followed, &standing.now), super::score(context, summary, Some(standing)));
     let ends_here = |result: &ExerciseResult| followed.completes_a_task(result);
     super::results(context, request, summary, Some(standing), focus, &ends_here, &foot) + &foot
+}
+
+/// What to do about a result that is open. If the check has entered a chapter, its opening comes first.
+fn advice(context: &Context, followed: &Followed<'_>, result: &ExerciseResult, standing: &Standing) -> String {
+    let guide = &followed.syllabus.guide;
+    let pair = context.course.exercise(&result.id).filter(|_| guide.has_chapters());
+    let before = pair.map(|(chapter, it)| guide.before(&context.root, chapter, it, &standing.earlier));
+    next::advice(context, result, StageView::of(context, result, Some(standing)), &before.unwrap_or_default())
 }
 
 /// Whether a check has finished the syllabus, or is about its last exercise.
@@ -75,16 +84,18 @@ pub fn in_watch(
     let tasks = followed.tasks_of(&result.id);
     let done = tasks.into_iter().rfind(|task| task.is_done(progress));
     let status = paint.good(&format!("{} Well done!", done.map(success).unwrap_or_default()));
+    // The key shows the chapter of the exercise on the screen, which need not be the one that was finished last.
+    let is_on_screen = just_finished(followed, progress).is_some_and(|task| task.exercise.id == result.id);
+    let pointer = if is_on_screen { Pointer::Key } else { Pointer::Command };
     let text = match followed.next(progress) {
         Some(next) => format!(
-            "{}{}{} goes on to {}: {}{}\n{}",
+            "{}{}{} goes on to {}: {}{}\n",
             early_end(context, followed, progress, |task| task.exercise.id == result.id),
-            bridge(context, followed, progress),
+            bridge(context, followed, progress, pointer),
             paint.strong("n"),
             next.week.label(),
             next.task.exercise.id,
             next.task.part(),
-            lessons(followed, next, progress, "  "),
         ),
         None => end(context, followed),
     };
@@ -120,7 +131,8 @@ fn is_new(followed: &Followed<'_>, progress: &Progress) -> bool {
 fn beginning(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
     let Some(first) = followed.next(progress) else { return String::new() };
     let opening = paragraph(context, &followed.syllabus.guide.opening);
-    let steps = next::first_steps(context, first.task.exercise, &lesson_commands(followed, first, progress));
+    let before = before(context, followed, first, progress);
+    let steps = next::first_steps(context, first.task.exercise, &before, lesson(followed, first, progress));
     format!("{opening}Begin with {}{}:\n\n{steps}", first.task.exercise.id, first.task.part())
 }
 
@@ -141,17 +153,23 @@ fn just_finished<'s, 'c>(followed: &'s Followed<'c>, progress: &Progress) -> Opt
 
 fn last_success(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
     let line = |task| format!("{}\n\n", context.paint.good(&success(task)));
-    just_finished(followed, progress).map(line).unwrap_or_default() + &bridge(context, followed, progress)
+    just_finished(followed, progress).map(line).unwrap_or_default()
+        + &bridge(context, followed, progress, Pointer::Command)
 }
 
-/// Why the next exercise follows from the one that has been finished.
-fn bridge(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
-    let Some(Task { exercise, .. }) = just_finished(followed, progress) else { return String::new() };
-    match followed.syllabus.guide.after.get(&exercise.id) {
+/// Why the next exercise follows from the one that has been finished, and what has been achieved if that ends a chapter.
+fn bridge(context: &Context, followed: &Followed<'_>, progress: &Progress, pointer: Pointer) -> String {
+    let Some(Task { chapter, exercise, .. }) = just_finished(followed, progress) else { return String::new() };
+    let guide = &followed.syllabus.guide;
+    let mut told = match guide.after.get(&exercise.id) {
         Some(sentence) => paragraph(context, sentence),
         None if progress.passed(&exercise.id) && followed.next(progress).is_some() => milestone(context, exercise),
         None => String::new(),
+    };
+    if guide::ends_chapter(guide, chapter, exercise, progress) {
+        told += &guide::after_chapter(context, guide, chapter, progress, pointer);
     }
+    told
 }
 
 fn deep_check_suggestion(request: &Request<'_>, followed: &Followed<'_>, standing: &Standing) -> String {
@@ -162,32 +180,24 @@ fn deep_check_suggestion(request: &Request<'_>, followed: &Followed<'_>, standin
 fn next_step(context: &Context, followed: &Followed<'_>, progress: &Progress) -> String {
     let Some(next) = followed.next(progress) else { return end(context, followed) };
     let file = next::file(context, next.task.exercise);
-    format!("next: {file}{}\n{}", next.task.part(), lessons(followed, next, progress, "      "))
+    let first = guide::read_first(&before(context, followed, next, progress));
+    format!("next: {file}{}\n{first}      `{}` teaches it\n", next.task.part(), lesson(followed, next, progress))
 }
 
-fn lessons(followed: &Followed<'_>, position: Position<'_, '_>, progress: &Progress, indent: &str) -> String {
-    let mut commands = lesson_commands(followed, position, progress);
-    let lesson = commands.pop().unwrap_or_default();
-    let before: String = commands.iter().map(|command| format!("{indent}read `{command}` first\n")).collect();
-    format!("{before}{indent}`{lesson}` teaches it\n")
+/// What to read before the lesson of a task.
+fn before(context: &Context, followed: &Followed<'_>, position: Position<'_, '_>, progress: &Progress) -> Vec<Reading> {
+    followed.syllabus.guide.before(&context.root, position.task.chapter, position.task.exercise, progress)
 }
 
-/// The commands that show what to read for a task. The last one is for the lesson of its next stage.
-fn lesson_commands(followed: &Followed<'_>, position: Position<'_, '_>, progress: &Progress) -> Vec<String> {
-    let task = position.task;
-    let stage = followed.current_stage(task.exercise, progress);
-    let before = followed.syllabus.guide.pages_before(&task.exercise.id).iter();
-    let before = before.filter(|_| stage.is_none_or(|stage| stage.number == 1));
-    before
-        .map(|page| format!("cargo xtask lesson {page}"))
-        .chain([next::lesson(task.chapter, task.exercise, stage)])
-        .collect()
+/// The command that shows the lesson of a task's next stage.
+fn lesson(followed: &Followed<'_>, position: Position<'_, '_>, progress: &Progress) -> String {
+    let Task { chapter, exercise, .. } = position.task;
+    next::lesson(chapter, exercise, followed.current_stage(exercise, progress))
 }
 
 fn end(context: &Context, followed: &Followed<'_>) -> String {
     let done = context.paint.good(&format!("You have finished the syllabus “{}”.", followed.syllabus.title));
-    let own = &followed.syllabus.guide.end;
-    let own = if own.trim().is_empty() { String::new() } else { prose(context.paint, own) + "\n" };
+    let own = guide::ending(context, &followed.syllabus.guide);
     format!("{own}{done}\n{}To go on with the whole course: cargo xtask syllabus --drop\n", next::last_lesson())
 }
 
@@ -201,9 +211,4 @@ fn early_end(
     let last = followed.syllabus.weeks.last().and_then(|week| week.tasks.last());
     let is_due = followed.next(progress).is_some() && last.is_some_and(|task| task.is_done(progress) && is_news(task));
     if is_due { paragraph(context, &followed.syllabus.guide.early_end) } else { String::new() }
-}
-
-/// The text and an empty line, or nothing.
-fn paragraph(context: &Context, text: &str) -> String {
-    if text.trim().is_empty() { String::new() } else { wrapped(context.paint, text.trim(), "") + "\n" }
 }

@@ -149,8 +149,9 @@ fn who_has_solved_the_last_exercise_is_told_what_that_is() {
         };
         Summary::new(vec![chapter], 10)
     };
-    assert!(next::solved(&context(), &summary("coherent_store")).starts_with("You have built a store"));
-    assert!(!next::solved(&context(), &summary("byzantine_broadcast")).contains("You have built"));
+    let solved = |id| next::solved(&context(), &Default::default(), &summary(id), |_| true);
+    assert!(solved("coherent_store").starts_with("You have built a store"));
+    assert!(!solved("byzantine_broadcast").contains("You have built"));
 }
 
 #[test]
@@ -285,10 +286,10 @@ mod stages {
         assert!(new.starts_with("  ✓ Stage 1 passes: Ask once (1 point).\n\n  Stage 2 asks:"), "{new}");
         has_in_order(
             &new,
-            &["Read its lesson: cargo xtask lesson first/again", "It is retried  broken", "? It is paid once"],
+            &["To read its lesson, press e.", "It is retried  broken", "lesson: press e", "? It is paid once"],
         );
         assert!(view.status_in_watch("1 s").ends_with("(1 s)"));
-        assert_eq!(view.next_in_short(), "Next: read its lesson, edit, and save.");
+        assert_eq!(view.next_in_short(), "Next: press e, read, edit, and save.");
         let standing = Standing { earlier: stopped_at_the_second_stage(Progress::default()), ..standing };
         let body = StageView::of(&context, &exercise, Some(&standing)).unwrap().body_in_watch(40);
         let top = "first: It is retried  broken\n\n  no reply came\n\n  note: line 3: a sleep\n\n  expected";

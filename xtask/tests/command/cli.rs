@@ -25,7 +25,8 @@ fn impatient(checkout: &Checkout) -> String {
 fn a_newcomer_is_told_where_to_begin() {
     let ran = Checkout::fresh().run(&["check"]).exits(1);
     assert_eq!(last_line(&ran.stdout), "0 of 10 chapters passed");
-    for told in ["cargo xtask lesson warm_up/call", "src/warm_up.rs", "cargo xtask watch", "cargo xtask list"] {
+    let lessons = ["cargo xtask lesson ch01/in_brief", "cargo xtask lesson warm_up/call"];
+    for told in lessons.into_iter().chain(["src/warm_up.rs", "cargo xtask watch", "cargo xtask list"]) {
         assert!(ran.stdout.contains(told), "{told} is missing:\n{}", ran.stdout);
     }
     assert!(ran.stdout.split_whitespace().count() <= 80, "{}", ran.stdout);

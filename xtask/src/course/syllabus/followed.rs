@@ -3,7 +3,7 @@
 use report::{ExerciseResult, ExerciseStatus, Summary};
 
 use super::choice::{self, Choice};
-use super::{Syllabus, Task, Week};
+use super::{Guide, Syllabus, Task, Week};
 use crate::course::progress::Progress;
 use crate::course::target::{Selection, Wanted};
 use crate::course::{Exercise, Staged};
@@ -48,7 +48,7 @@ impl<'c> Followed<'c> {
         const ADVICE: &str = "So the whole course is followed. `cargo xtask syllabus NAME` chooses a syllabus, and\n\
                               `cargo xtask syllabus --drop` ends this message.";
         match Followed::load(context) {
-            Ok(followed) => (followed, None),
+            Ok(followed) => (followed, Guide::complaint(context)),
             Err(why) => (None, Some(format!("The chosen syllabus can't be followed. {why}\n\n{ADVICE}"))),
         }
     }

@@ -105,11 +105,12 @@ impl Background {
                     status: deep::bug_status(paint, id),
                     body: deep::bug(context, id, bug, STAGE_LINES),
                     next: "Next: fix it and save, or press n.".to_owned(),
+                    earlier_lesson: None,
                 };
             }
             (None, None) => String::new(),
         };
-        Shown { status: result.status.clone(), body: above + &result.body, next: result.next.clone() }
+        Shown { body: above + &result.body, ..result.clone() }
     }
 }
 

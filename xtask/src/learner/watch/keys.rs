@@ -1,34 +1,30 @@
 //! The keys at the bottom of the screen.
 
+use super::Watch;
 use super::model::View;
+use crate::show::guide::LESSON_KEY;
 
-/// The keys that mean something in this view, each with its meaning.
-pub fn offered(view: View, passes: bool, has_solutions: bool) -> &'static [(char, &'static str)] {
-    match (view, passes) {
-        (View::Question, _) => &[('y', "yes, put the stub back"), ('n', "no")],
-        (View::List, _) => &[('l', "back"), ('n', "next"), ('a', "run all"), ('q', "quit")],
-        (View::Solution, _) => &[('s', "back"), ('n', "next"), ('q', "quit")],
-        (_, true) if !has_solutions => {
-            &[('n', "next"), ('c', "check"), ('l', "list"), ('a', "run all"), ('r', "reset"), ('q', "quit")]
-        }
-        (_, true) => &[
-            ('n', "next"),
-            ('s', "solution"),
-            ('c', "check"),
-            ('l', "list"),
-            ('a', "run all"),
-            ('r', "reset"),
-            ('h', "hint"),
-            ('q', "quit"),
-        ],
-        (_, false) => &[
-            ('n', "next"),
-            ('h', "hint"),
-            ('c', "check"),
-            ('l', "list"),
-            ('a', "run all"),
-            ('r', "reset"),
-            ('q', "quit"),
-        ],
+impl Watch<'_> {
+    /// The keys that mean something in the view, each with its meaning. A narrow terminal leaves out those before `q`.
+    pub(super) fn keys(&self) -> Vec<(char, &'static str)> {
+        let next = self.model.has_next().then_some(('n', "next"));
+        let lesson = Some((LESSON_KEY, "lesson"));
+        let hint = Some(('h', "hint"));
+        let always = [('c', "check"), ('l', "list"), ('a', "run all"), ('r', "reset")].map(Some);
+        let keys = match self.model.view() {
+            View::Question => return vec![('y', "yes, put the stub back"), ('n', "no")],
+            View::List => vec![Some(('l', "back")), next, Some(('a', "run all"))],
+            View::Solution => vec![Some(('s', "back")), next],
+            View::FinePrint => vec![Some(('f', "back")), lesson],
+            View::Lesson(page) => {
+                let turn = if self.reader.has_page_after(page) { "next page" } else { "back" };
+                let fine_print = (!self.pair().1.stages.is_empty()).then_some(('f', "fine print and types"));
+                vec![Some((LESSON_KEY, turn)), fine_print]
+            }
+            _ if !self.model.passes() => [&[next, lesson, hint][..], &always].concat(),
+            _ if self.has_solutions => [&[next, Some(('s', "solution")), lesson][..], &always, &[hint]].concat(),
+            _ => [&[next, lesson][..], &always].concat(),
+        };
+        keys.into_iter().flatten().chain([('q', "quit")]).collect()
     }
 }

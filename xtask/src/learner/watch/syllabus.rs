@@ -1,11 +1,11 @@
-//! What `watch` checks, and where it goes on, for a learner who follows a syllabus.
+//! What `watch` checks, and where it goes on: along a syllabus, or else through the whole course.
 
 use report::Summary;
 
 use super::Watch;
 use super::model::Scope;
 use crate::course::progress::Progress;
-use crate::course::syllabus::Followed;
+use crate::course::syllabus::{Followed, Guide};
 use crate::course::{Staged, lookup, target};
 
 /// The exercise to open with: the next one of the syllabus, or its last if all are done.
@@ -14,9 +14,17 @@ pub(super) fn first_exercise<'c>(followed: &Followed<'c>, progress: &Progress) -
 }
 
 impl Watch<'_> {
-    /// Tells the model which exercises the syllabus still asks for.
+    /// The guide of the way that the learner is on.
+    pub(super) fn guide(&self) -> &Guide {
+        self.followed.as_ref().map_or(&self.course_guide, |followed| &followed.syllabus.guide)
+    }
+
+    /// Tells the model which exercises the syllabus still asks for, or else where the route of the course makes a detour.
     pub(super) fn lead(&mut self) {
-        let Some(followed) = &self.followed else { return };
+        let Some(followed) = &self.followed else {
+            let detour = self.progress.detour_after(&self.context.course, self.model.exercise());
+            return self.model.detour_to(detour.map(|exercise| exercise.id.as_str()));
+        };
         let open = followed.positions().into_iter().filter(|position| !position.task.is_done(&self.progress));
         self.model.lead_along(open.map(|position| position.task.exercise.id.as_str()));
     }

@@ -13,6 +13,7 @@ use crossterm::terminal::{Clear, ClearType, disable_raw_mode, enable_raw_mode};
 use crossterm::{cursor, queue};
 
 use super::model::{Event, Key, Scroll};
+use crate::show::guide::LESSON_KEY;
 
 static IS_RAW: AtomicBool = AtomicBool::new(false);
 
@@ -112,6 +113,8 @@ fn meaning(code: KeyCode, modifiers: KeyModifiers) -> Key {
             'n' => Key::Next,
             'c' => Key::Check,
             'h' => Key::Hint,
+            LESSON_KEY => Key::Lesson,
+            'f' => Key::FinePrint,
             'l' => Key::List,
             'a' => Key::All,
             'r' => Key::Reset,

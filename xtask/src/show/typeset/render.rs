@@ -31,6 +31,8 @@ pub struct Section {
     pub line: usize,
     /// The names that select the section: its `{#id}`, and the identifiers in its text.
     pub names: Vec<String>,
+    /// The id that it has in the book: its `{#id}`, or else one that is made of its text.
+    pub id: String,
 }
 
 impl Page {
@@ -273,8 +275,9 @@ impl Renderer {
         self.gap = !self.page.lines.is_empty();
         self.open_block();
         self.gap = false;
+        let id = self.heading_id.clone().unwrap_or_else(|| id_of(&text));
         let names = self.anchors.drain(..).chain(self.heading_id.take()).chain(identifiers(&text)).collect();
-        self.page.sections.push(Section { level: level as u8, line: self.page.lines.len(), names });
+        self.page.sections.push(Section { level: level as u8, line: self.page.lines.len(), names, id });
         self.flush();
         let underline = match level {
             HeadingLevel::H1 => "═",
@@ -382,6 +385,12 @@ fn identifiers(text: &str) -> impl Iterator<Item = String> {
     let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
     let words = text.split(move |c: char| !is_part(c)).filter(|word| word.contains('_'));
     words.map(str::to_owned).collect::<Vec<_>>().into_iter()
+}
+
+/// The id that mdBook gives a heading: `what-to-read-next`.
+fn id_of(heading: &str) -> String {
+    let kept = heading.trim().chars().filter(|c| c.is_alphanumeric() || matches!(c, '_' | '-' | ' '));
+    kept.collect::<String>().replace(' ', "-").to_lowercase()
 }
 
 /// The lines as text for a terminal, with escapes if `colour`, without blanks at their ends.

@@ -1,0 +1,107 @@
+//! The lessons in `watch`: which pages its key shows, and the line that leads a learner to a chapter's opening.
+
+use super::model::View;
+use super::{Shown, Watch};
+use crate::course::syllabus::Reading;
+use crate::course::{Staged, chapter_page};
+use crate::learner::lesson;
+use crate::show::guide;
+use crate::show::typeset::stages::FINE_PRINT;
+
+/// What there is to read about the current exercise. A page is named as `lesson` takes it.
+#[derive(Debug, Default)]
+pub(super) struct Reader {
+    /// What was to be read first when the learner came to the exercise, until they have opened it.
+    unread: Vec<Reading>,
+    /// The pages that the key turns. A run that ends while they are open does not change them.
+    pages: Vec<String>,
+    /// The open page and the width of the terminal. Laying it out again for each step of scrolling would be slow.
+    laid_out: Option<(usize, String)>,
+}
+
+impl Reader {
+    pub(super) fn has_page_after(&self, index: usize) -> bool {
+        index + 1 < self.pages.len()
+    }
+}
+
+impl Watch<'_> {
+    /// Notes what to read first, before a check makes the chapter one that is begun.
+    pub(super) fn enter(&mut self) {
+        self.reader = Reader { unread: self.before(), ..Reader::default() };
+    }
+
+    fn before(&self) -> Vec<Reading> {
+        let (chapter, exercise) = self.pair();
+        self.guide().before(&self.context.root, chapter, exercise, &self.progress)
+    }
+
+    /// The line above the result that says what to read first, and an empty line; or else nothing.
+    pub(super) fn invitation(&self) -> String {
+        let press = guide::press(&self.context);
+        match self.reader.unread.first().filter(|_| !self.model.passes()) {
+            None => String::new(),
+            Some(Reading::Opening(_)) => {
+                let title = self.context.paint.strong(&self.pair().0.title);
+                format!("A new chapter begins: {title}\nTo read its opening first, {press}.\n\n")
+            }
+            Some(Reading::Page(page)) => format!("To read the page `{page}` first, {press}.\n\n"),
+        }
+    }
+
+    /// Goes to the top of the page that the model shows.
+    pub(super) fn turn(&mut self) {
+        self.scroll = 0;
+        self.reader.laid_out = None;
+        if self.model.view() == View::Lesson(0) {
+            self.reader.pages = self.pages();
+            self.reader.unread.clear();
+            self.model.offer_pages(self.reader.pages.len());
+        }
+    }
+
+    /// After a chapter, its text and its practice. Otherwise what comes first, the lesson of the stage at hand, and that of
+    /// an earlier stage whose promise is broken.
+    fn pages(&self) -> Vec<String> {
+        let root = &self.context.root;
+        let (chapter, exercise) = self.pair();
+        let ends_chapter = guide::ends_chapter(self.guide(), chapter, exercise, &self.progress);
+        if let Some(text) = chapter_page::text(root, chapter).filter(|_| ends_chapter) {
+            return [text].into_iter().chain(chapter_page::practice(root, chapter)).collect();
+        }
+        let before = if self.reader.unread.is_empty() { self.before() } else { self.reader.unread.clone() };
+        let stages = [self.progress.current_stage(exercise), self.last_stage()];
+        let stage = stages.into_iter().flatten().min_by_key(|stage| stage.number);
+        let own = stage.map_or_else(|| exercise.id.clone(), Staged::target);
+        before.iter().map(|it| it.target().to_owned()).chain([own]).chain(self.result.earlier_lesson.clone()).collect()
+    }
+
+    /// The page that is open, if one is, for a terminal of this width.
+    pub(super) fn open_page(&mut self, columns: usize) -> Option<Shown> {
+        let (_, exercise) = self.pair();
+        let (target, status) = match self.model.view() {
+            View::Lesson(index) => {
+                let all = self.reader.pages.len();
+                let place = if all > 1 { format!(" (page {} of {all})", index + 1) } else { String::new() };
+                (self.reader.pages[index].clone(), place)
+            }
+            // Without stages the lesson is one piece, which has the whole contract.
+            View::FinePrint if exercise.stages.is_empty() => (exercise.id.clone(), String::new()),
+            View::FinePrint => (format!("{}/{FINE_PRINT}", exercise.id), String::new()),
+            _ => return None,
+        };
+        let kept = self.reader.laid_out.take().filter(|(width, _)| *width == columns).map(|(_, text)| text);
+        let text = kept.unwrap_or_else(|| {
+            lesson::text(&self.context, self.followed.as_ref(), &target).unwrap_or_else(|failure| failure.to_string())
+        });
+        self.reader.laid_out = Some((columns, text.clone()));
+        Some(Shown::new(self.context.paint.dim(&format!("lesson {target}{status}")), text))
+    }
+
+    /// Shows the top of a result that has changed, unless the learner is in the middle of a lesson.
+    pub(super) fn scroll_to_result(&mut self) {
+        if !matches!(self.model.view(), View::Lesson(_) | View::FinePrint) {
+            self.scroll = 0;
+        }
+    }
+}

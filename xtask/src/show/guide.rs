@@ -1,0 +1,89 @@
+//! What a [`Guide`] has a learner told: what to read before an exercise, and what they have achieved after one.
+
+use super::{milestone, wrapped};
+use crate::Context;
+use crate::course::progress::Progress;
+use crate::course::syllabus::{Guide, Reading};
+use crate::course::{Chapter, Exercise, chapter_page};
+use crate::system::wrap;
+
+/// The key of `watch` that shows what there is to read.
+pub const LESSON_KEY: char = 'e';
+
+/// How a text tells its reader to open a lesson.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Pointer {
+    /// With `cargo xtask lesson`.
+    Command,
+    /// With [`LESSON_KEY`].
+    Key,
+}
+
+/// `press e`.
+pub fn press(context: &Context) -> String {
+    format!("press {}", context.paint.strong(&LESSON_KEY.to_string()))
+}
+
+/// The command that shows something to read.
+pub(super) fn command(reading: &Reading) -> String {
+    format!("cargo xtask lesson {}", reading.target())
+}
+
+/// A line for each thing to read, to stand below `next:`.
+pub(super) fn read_first(before: &[Reading]) -> String {
+    let line = |reading: &Reading| match reading {
+        Reading::Opening(_) => format!("      read `{}` first: it opens the chapter\n", command(reading)),
+        Reading::Page(_) => format!("      read `{}` first\n", command(reading)),
+    };
+    before.iter().map(line).collect()
+}
+
+/// What there is to say after an exercise has passed, and an empty line; or else nothing.
+pub fn after_exercise(context: &Context, guide: &Guide, exercise: &Exercise) -> String {
+    guide.after.get(&exercise.id).map_or_else(|| milestone(context, exercise), |text| paragraph(context, text))
+}
+
+/// Whether a pass of this exercise is the occasion for [`after_chapter`].
+pub fn ends_chapter(guide: &Guide, chapter: &Chapter, exercise: &Exercise, progress: &Progress) -> bool {
+    guide.has_chapters() && !exercise.further && chapter.passes(|id| progress.passed(id))
+}
+
+/// What a learner who has passed a chapter can do, where its text and its practice are, and what goes further.
+pub fn after_chapter(
+    context: &Context,
+    guide: &Guide,
+    chapter: &Chapter,
+    progress: &Progress,
+    pointer: Pointer,
+) -> String {
+    let paint = context.paint;
+    let passed = paint.good(&format!("✓ You have passed {}: {}", chapter.id, chapter.title));
+    let can_do = guide.after.get(&chapter.id).cloned().or_else(|| Guide::of_course(context).after.remove(&chapter.id));
+    let place = |target: String, again: &str| match pointer {
+        Pointer::Command => format!("cargo xtask lesson {target}"),
+        Pointer::Key => press(context) + again,
+    };
+    let text = chapter_page::text(&context.root, chapter).map(|it| format!("  its text:      {}\n", place(it, "")));
+    let practice = chapter_page::practice(&context.root, chapter);
+    let practice = practice.map(|it| format!("  its practice:  {}\n", place(it, " twice")));
+    let open = chapter.exercises.iter().filter(|it| it.further && !it.warm_up && !progress.passed(&it.id));
+    let ids = open.map(|exercise| exercise.id.as_str()).collect::<Vec<_>>().join(", ");
+    let further = (!ids.is_empty())
+        .then(|| wrap::hanging(&ids, "  to go further: ", &" ".repeat(17), paint.columns().or(Some(80))));
+    let places: String = [text, practice, further].into_iter().flatten().collect();
+    let gap = if places.is_empty() { "" } else { "\n" };
+    format!("{passed}\n\n{}{places}{gap}", paragraph(context, &can_do.unwrap_or_default()))
+}
+
+/// The text and an empty line, or nothing.
+pub(super) fn paragraph(context: &Context, text: &str) -> String {
+    if text.trim().is_empty() { String::new() } else { wrapped(context.paint, text.trim(), "") + "\n" }
+}
+
+/// The guide's [`end`](Guide::end) and an empty line, or nothing.
+pub(super) fn ending(context: &Context, guide: &Guide) -> String {
+    if guide.end.trim().is_empty() { String::new() } else { super::prose(context.paint, &guide.end) + "\n" }
+}
+
+#[cfg(test)]
+mod tests;

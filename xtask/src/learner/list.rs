@@ -186,14 +186,15 @@ fn rows(root: &Path, course: &Course, progress: &Progress, score: &Score, only: 
     rows
 }
 
+/// The row of a chapter. It counts what `check` counts: the required exercises.
 fn heading(chapter: &Chapter, score: &Score) -> Row {
-    let passed = chapter.exercises.iter().filter(|e| score.exercise_passes(&e.id)).count();
-    let total = chapter.exercises.len();
-    let (state, look) = match (passed, total) {
-        (_, 0) => (spoken(State::NotWritten), Look::State(State::NotWritten)),
-        _ if passed == total => ("passed".to_owned(), Look::Heading),
-        _ if score.chapter_passes(chapter) => (format!("passed, {passed} of {total}"), Look::Heading),
-        _ => (format!("{passed} of {total} passed"), Look::Heading),
+    let passed = chapter.required().filter(|exercise| score.exercise_passes(&exercise.id)).count();
+    let required = chapter.required().count();
+    let (state, look) = match chapter.exercises.len() {
+        0 => (spoken(State::NotWritten), Look::State(State::NotWritten)),
+        _ if score.chapter_passes(chapter) => ("passed".to_owned(), Look::Heading),
+        all if all == required => (format!("{passed} of {required} passed"), Look::Heading),
+        _ => (format!("{passed} of {required} required passed"), Look::Heading),
     };
     Row::heading(chapter.id.clone(), chapter.title.clone(), state, look)
 }
@@ -339,6 +340,18 @@ mod tests {
         let squeeze = |line: &str| line.split_whitespace().collect::<Vec<_>>().join(" ");
         let listed = listed(&solved("list"), None);
         assert_eq!(listed.lines().map(squeeze).collect::<Vec<_>>(), expected.map(squeeze), "{listed}");
+    }
+
+    #[test]
+    fn a_chapter_counts_only_its_required_exercises_as_check_does() {
+        let scratch = solved("list-required");
+        let state = |further: usize| {
+            let mut course = course();
+            course.chapters[0].exercises[further].further = true;
+            let score = Score::of(&course, &Progress::load(&scratch.0).0, &Sources::now(&scratch.0, &course));
+            heading(&course.chapters[0], &score).state
+        };
+        assert_eq!([state(0), state(1)], ["0 of 1 required passed", "passed"]);
     }
 
     #[test]

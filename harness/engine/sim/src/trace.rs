@@ -101,8 +101,11 @@ impl Trace {
         self.push(at_us, from, Kind::Lost { message, why: why.into() })
     }
 
-    /// Something else happens.
+    /// Something else happens. On [`Lane::WORLD`] it is about all lanes.
     pub fn note(&mut self, at_us: u64, lane: Lane, tone: Tone, text: impl Into<String>) -> EventId {
+        if lane == Lane::WORLD {
+            return self.world(at_us, tone, text);
+        }
         self.push(at_us, lane, Kind::Note { text: text.into(), tone })
     }
 
@@ -207,6 +210,13 @@ impl Kind {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_note_about_all_lanes_is_an_event_of_the_world() {
+        let mut trace = Trace::new(["n1"]);
+        trace.note(0, Lane::WORLD, Tone::Fault, "it rains");
+        assert!(matches!(trace.events[0].kind, Kind::World { .. }));
+    }
 
     #[test]
     fn a_missed_deadline_is_inserted_in_time_order() {

@@ -150,6 +150,42 @@ fn the_lessons_show_the_failure_that_follows_the_first_stage() {
     assert!(read(&context.root.join(file)) == story, "{file} should be:\n{story}");
 }
 
+#[test]
+fn the_lesson_on_the_fallacies_shows_the_given_program_at_work() {
+    let context = context();
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("given_program");
+    let _alone = Lock::take(&folder.with_extension("lock"), || {});
+    fs::create_dir_all(&folder).expect("the target folder is writable");
+    let stub = read(&stub::path(&context.root, "ch01", "fallacies"));
+    let todo = stub.lines().find(|line| line.contains("todo!")).expect("the stub has one");
+    fs::write(folder.join("fallacies.rs"), stub.replace(todo, "Client::default()")).expect("it is writable");
+
+    let token = "fallacies/it_works_on_a_perfect_network@1.716300000.all.edb0821d";
+    let output = xtask().args(["replay", token, "--root"]).arg(&folder).output().expect("xtask starts");
+    let told = String::from_utf8(output.stdout).expect("a replay is text");
+    assert!(output.status.success(), "{told}");
+    let diagram = told.split("\n\n").nth(1).unwrap_or_default();
+
+    let file = "lessons/src/ch01/fallacies_run.txt";
+    assert!(read(&context.root.join(file)).trim_end() == diagram, "{file} should be:\n{diagram}");
+}
+
+#[test]
+fn each_stage_of_the_fallacies_names_its_fallacy_and_its_exercise_in_few_words() {
+    const MAX_WORDS: usize = 135;
+    let context = context();
+    let (chapter, exercise) = context.course.exercise("fallacies").expect("the course begins with it");
+    let page = read(&context.root.join("lessons/src/ch01/fallacies.md"));
+    for stage in exercise.staged() {
+        let (_, section) = page.split_once(&format!("{{#{}}}\n", stage.stage.name)).expect("it has a section");
+        let (section, _) = section.split_once("{{#stage").expect("the contract ends it");
+        let fallacy = format!("Fallacy {}: ", stage.number);
+        let deep = chapter.exercises.iter().find(|it| it.title.starts_with(&fallacy)).expect("each has an exercise");
+        assert!(section.contains(&fallacy) && section.contains(&format!("[`{}`]", deep.id)), "{section}");
+        assert!(words(section) <= MAX_WORDS, "{} words in:\n{section}", words(section));
+    }
+}
+
 /// An exercise that differs from its stub counts as begun, and leads a newcomer past the warm-up. An author may have
 /// work in `exercises/`, so this looks at the last commit.
 #[test]

@@ -13,20 +13,27 @@ use ch01::flaky_rpc::{Attempt, CallError, Charge, IdempotencyKey, Policy, Receip
 use ch01::flaky_rpc::{RpcClient, Transport, TransportError};
 use ch01::{chatty_reads, fallacies, flaky_rpc, moving_targets};
 use ch01_solutions::chatty_reads::CachingReader;
-use ch01_solutions::fallacies::Client as SpamFilter;
 use ch01_solutions::flaky_rpc::Client;
 use ch01_solutions::moving_targets::Balancer;
 use harness::Random;
 use rand::RngExt;
+
+// An example of `fallacies` shows the program as it is at the end of its stage.
+#[path = "../../../harness/ch01/src/fallacies/specimens/stages/latency.rs"]
+mod latency;
+#[path = "../../../harness/ch01/src/fallacies/specimens/stages/secure.rs"]
+mod secure;
+#[path = "../../../harness/ch01/src/fallacies/specimens/stages/topology.rs"]
+mod topology;
 
 /// Makes the run of the example with this name.
 type Record = fn(&str) -> Option<String>;
 
 /// Each example: its exercise, its name, and the code that runs in it.
 const EXAMPLES: [(&str, &str, Record); 12] = [
-    ("fallacies", "a_batch_and_a_cache", fallacies::example::<SpamFilter>),
-    ("fallacies", "an_impostor", fallacies::example::<SpamFilter>),
-    ("fallacies", "a_dead_server", fallacies::example::<SpamFilter>),
+    ("fallacies", "a_batch_and_a_cache", fallacies::example::<latency::Client>),
+    ("fallacies", "an_impostor", fallacies::example::<secure::Client>),
+    ("fallacies", "a_dead_server", fallacies::example::<topology::Client>),
     ("flaky_rpc", "a_lost_request", flaky_rpc::example::<Client>),
     ("flaky_rpc", "a_lost_reply_and_a_new_key", flaky_rpc::example::<NewKeyPerAttempt>),
     ("flaky_rpc", "a_lost_reply_and_the_same_key", flaky_rpc::example::<Client>),

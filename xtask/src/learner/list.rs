@@ -137,6 +137,8 @@ fn spoken(state: State) -> String {
 struct Row {
     id: String,
     title: String,
+    /// Whether the title gets a line of its own if there is no room for its column.
+    keeps_title: bool,
     state: String,
     /// What follows the state where there is room.
     remark: &'static str,
@@ -149,7 +151,8 @@ struct Row {
 
 impl Row {
     fn heading(id: String, title: String, state: String, look: Look) -> Row {
-        Row { id, title, state, remark: "", points: String::new(), checked: String::new(), has_changed: false, look }
+        let [points, checked] = [String::new(), String::new()];
+        Row { id, title, keeps_title: false, state, remark: "", points, checked, has_changed: false, look }
     }
 }
 
@@ -237,6 +240,7 @@ fn row(
     Row {
         id: format!("  {}", exercise.id),
         title: exercise.title.clone(),
+        keeps_title: progress.current_exercise(course).is_some_and(|(at_hand, _)| at_hand.id == chapter.id),
         state: state_in_words,
         remark,
         points: format!("{}/{}", last.map_or(0, |last| last.points.earned), exercise.points()),
@@ -260,6 +264,7 @@ fn stage_row(stage: Staged<'_>, progress: &Progress) -> Row {
     Row {
         id: format!("    {} {}", stage.number, stage.stage.name),
         title: stage.stage.title.clone(),
+        keeps_title: false,
         state: state.to_owned(),
         remark: if taken.contains(&stage.stage.name) { ", taken" } else { "" },
         points: format!("{earned}/{}", stage.points()),
@@ -404,6 +409,7 @@ mod tests {
         let long = Row {
             id: "  a_rather_long_exercise_id".to_owned(),
             title: "A title that has a good deal more words than any of the others".to_owned(),
+            keeps_title: true,
             state: "does not compile".to_owned(),
             remark: "",
             has_changed: false,

@@ -37,7 +37,23 @@ const LAYOUTS: [&[Column]; 7] = [
 /// The rows, with as many columns as fit into `width`.
 pub(super) fn table(rows: &[Row], colour: bool, width: usize) -> String {
     let fits = |columns: &&[Column]| drawn(rows, columns, false).lines().all(|line| wrap::columns(line) <= width);
-    drawn(rows, LAYOUTS.into_iter().find(fits).unwrap_or(&[Column::Id]), colour)
+    let columns = LAYOUTS.into_iter().find(fits).unwrap_or(&[Column::Id]);
+    let table = drawn(rows, columns, colour);
+    let has_a_line_for_each_row = !columns.contains(&NARROW_STATE);
+    if columns.contains(&Column::Title) || !has_a_line_for_each_row { table } else { with_titles(&table, rows, width) }
+}
+
+/// Puts the titles that are kept below their rows.
+fn with_titles(table: &str, rows: &[Row], width: usize) -> String {
+    const INDENT: &str = "      ";
+    let mut lines = table.lines().map(str::to_owned);
+    let mut all = Vec::from_iter(lines.next());
+    for (line, row) in lines.zip(rows) {
+        all.push(line);
+        let title = format!("{INDENT}{}", row.title);
+        all.extend(Some(title).filter(|title| row.keeps_title && wrap::columns(title) <= width));
+    }
+    all.join("\n")
 }
 
 fn drawn(rows: &[Row], columns: &[Column], colour: bool) -> String {
@@ -112,6 +128,7 @@ mod tests {
         let rows = [Row {
             id: "  consistent_hashing".to_owned(),
             title: "A ring".to_owned(),
+            keeps_title: true,
             state: "does not compile".to_owned(),
             remark: ", goes further",
             points: "21/21".to_owned(),
@@ -126,6 +143,7 @@ mod tests {
             assert!(shown.lines().all(|line| wrap::columns(line) <= width), "{width}:\n{shown}");
             assert!(words(&shown).iter().all(|word| whole.contains(word)), "{width}:\n{shown}");
             assert!(width < 40 || ["compile", "changed", "21/21"].iter().all(|it| shown.contains(it)), "{shown}");
+            assert!(width < 60 || shown.contains("A ring"), "{shown}");
         }
     }
 }

@@ -47,6 +47,16 @@ async fn two_waits_share_a_deadline() {
 // ANCHOR_END: deadline
 
 #[tokio::test(start_paused = true)]
+// ANCHOR: pin
+async fn a_pinned_future_goes_on_where_it_was() {
+    let egg = boil(300);
+    tokio::pin!(egg);
+    assert!(timeout(Duration::from_millis(200), &mut egg).await.is_err());
+    assert!(timeout(Duration::from_millis(200), &mut egg).await.is_ok());
+}
+// ANCHOR_END: pin
+
+#[tokio::test(start_paused = true)]
 // ANCHOR: select
 async fn the_first_to_finish_wins() {
     let winner = tokio::select! {

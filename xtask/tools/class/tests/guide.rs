@@ -65,7 +65,7 @@ fn every_page_that_says_what_a_default_grade_leaves_out_names_all_of_it() {
     for page in ["grading/README.md", "grading/submissions.md", "grading/handout.md", "commands.md"] {
         let text = fs::read_to_string(root().join("docs").join(page)).expect("it is there").replace(['\r', '\n'], " ");
         let sentence = text.split(". ").find(|sentence| sentence.contains("count only if")).expect(page);
-        let is_named = |id: &&String| sentence.replace("The warm-up", "`warm_up`").contains(&format!("`{id}`"));
+        let is_named = |id: &&String| sentence.contains(&format!("`{id}`"));
         assert_eq!(Vec::from_iter(ids().filter(is_named)), left_out, "{page}");
     }
 }

@@ -108,7 +108,7 @@ impl Network {
         };
         let Some((reader, mail)) = found.filter(|_| state.traffic.leak.is_none()) else { return };
         let beginning = shortened(&super::service::mail(self.seed, mail));
-        let event = self.run.note(Lane::WORLD, Tone::Bad, format!("{reader} reads \"{beginning}\""));
+        let event = self.run.note(Lane::WORLD, Tone::Fault, format!("{reader} reads \"{beginning}\""));
         state.traffic.leak =
             Some(Leak { reader: reader.to_owned(), mail, was_sealed: reader == peer.unwrap_or(""), event });
     }

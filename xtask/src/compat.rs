@@ -209,6 +209,10 @@ impl Progress {
     pub fn at_hand<'c>(&self, course: &'c Course) -> Option<(&'c Chapter, &'c Exercise)> {
         self.current_exercise(course)
     }
+
+    pub fn stage_to_read<'c>(&self, stage: Staged<'c>) -> Staged<'c> {
+        self.broken_before(stage).first().copied().unwrap_or(stage)
+    }
 }
 
 #[doc(hidden)]

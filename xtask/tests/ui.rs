@@ -299,7 +299,7 @@ fn the_last_hint_offers_a_way_on_unless_there_are_no_solutions() {
 }
 
 #[test]
-fn a_hint_is_about_the_stage_whose_promise_is_broken() {
+fn the_hints_of_a_stage_whose_promise_is_broken_follow_those_of_the_stage_at_hand() {
     let checkout = with_stages();
     let verdicts = r#"{"it_is_six":{"status":"holds","source":""},"it_works":{"status":"violated","promise":"it_is_six","source":""}}"#;
     let schema = xtask::course::progress::SCHEMA;
@@ -307,8 +307,11 @@ fn a_hint_is_about_the_stage_whose_promise_is_broken() {
         ".faultlines/progress.json",
         format!(r#"{{"schema":"{schema}","exercises":{{"first":{{"promises":{verdicts}}}}}}}"#),
     );
-    checkout.run(&["hint", "first"]).exits(0).says("take six").says("hint first/seven").says("solution first/seven");
-    checkout.run(&["hint", "first/seven"]).exits(0).says("multiply");
+    checkout.run(&["hint", "first"]).exits(0).says("multiply").says("the hints of stage 1");
+    checkout.run(&["hint", "first"]).exits(0).says("take six").says("solution first/seven");
+    checkout.run(&["hint", "first"]).exits(0).says("multiply").says("take six").says("no more hints");
+    let named = checkout.run(&["hint", "first/seven"]).exits(0).stdout;
+    assert!(named.contains("multiply") && !named.contains("take six"), "{named}");
 }
 
 #[test]

@@ -192,16 +192,15 @@ impl Progress {
         self.exercises.entry(exercise.to_owned()).or_default().taken = stages;
     }
 
-    /// The stage whose rules the code broke when this stage was last checked. That is an earlier one only if all checks
-    /// that failed have found a broken promise of an earlier stage.
-    pub fn stage_to_read<'c>(&self, stage: Staged<'c>) -> Staged<'c> {
-        let promises = self.entry(&stage.exercise.id).promises;
-        let failed = stage.checks().filter_map(|check| promises.get_key_value(&check.name));
-        let failed = failed.filter(|(_, it)| !matches!(it.status, CheckStatus::Holds | CheckStatus::Undecided));
-        let teaches = |(name, verdict): (&String, &Verdict)| {
-            stage.exercise.stage_that_teaches(name, verdict.promise.as_ref().unwrap_or(name))
-        };
-        failed.filter_map(teaches).max_by_key(|stage| stage.number).unwrap_or(stage)
+    /// The earlier stages whose promises the checks of this stage found broken when they last ran, the latest first.
+    pub fn broken_before<'c>(&self, stage: Staged<'c>) -> Vec<Staged<'c>> {
+        let verdicts = self.entry(&stage.exercise.id).promises;
+        let broken: Vec<&String> =
+            stage.checks().filter_map(|check| verdicts.get(&check.name)?.promise.as_ref()).collect();
+        let is_broken = |earlier: &Staged<'_>| earlier.checks().any(|check| broken.contains(&&check.name));
+        let mut stages: Vec<_> = stage.exercise.staged().take(stage.number - 1).filter(is_broken).collect();
+        stages.reverse();
+        stages
     }
 
     /// The first stage that did not pass when it was last checked; none if the exercise has passed, or has no stages.

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use report::{CheckResult, CheckStatus};
 use serde::Deserialize;
 
 use super::{Check, Exercise, exercise_dir};
@@ -11,6 +12,19 @@ const STAGES: std::ops::RangeInclusive<usize> = 2..=8;
 
 /// How many hints a stage has.
 const HINTS: std::ops::RangeInclusive<usize> = 1..=3;
+
+/// Phrases in the name of a promise that sums up an exercise. A bug of any stage can break such a promise, so its own stage
+/// says nothing about a failure. Released checks keep their names.
+const SUMMING_UP: [&str; 8] = [
+    "promise",
+    "every_history_is_",
+    "it_works_on_",
+    "the_layers_survive_",
+    "whatever_fails",
+    "after_the_last_fault",
+    "after_faults",
+    "when_all_trouble_is_over",
+];
 
 /// One step of an exercise. Its sentences are in the [contract](crate::course::contract), and each [`Check`] names its stage.
 #[derive(Clone, Debug, Deserialize)]
@@ -36,6 +50,17 @@ pub struct Staged<'c> {
     pub stage: &'c Stage,
     /// The stage's number, from 1.
     pub number: usize,
+}
+
+/// What is known about the stage that a failure is about.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Subject<'c> {
+    /// The stage of the check.
+    Own(Staged<'c>),
+    /// An earlier stage, whose promise is broken. The bug may be in the code for a later one.
+    Earlier(Staged<'c>),
+    /// Any stage up to this one, which has the check.
+    AnyUpTo(Staged<'c>),
 }
 
 impl<'c> Staged<'c> {
@@ -94,10 +119,30 @@ impl Exercise {
         self.stage(self.checks.iter().find(|it| it.name == check)?.stage.as_ref()?)
     }
 
-    /// The stage to read when a check has found that a promise is broken: that of the promise, unless it comes later.
+    /// The stage that teaches a promise which this check has found broken: that of the promise, unless it comes later. A
+    /// promise that sums up the exercise has none.
     pub fn stage_that_teaches(&self, check: &str, promise: &str) -> Option<Staged<'_>> {
         let found = self.stage_of(check)?;
-        Some(self.stage_of(promise).filter(|promised| promised.number < found.number).unwrap_or(found))
+        let promised = self.stage_of(promise).filter(|promised| promised.number <= found.number);
+        let (name, stage) = promised.map_or((check, found), |promised| (promise, promised));
+        (!SUMMING_UP.iter().any(|phrase| name.contains(phrase))).then_some(stage)
+    }
+
+    /// What the failure of a check is about; none if the check has no stage.
+    pub(crate) fn subject_of(&self, check: &CheckResult) -> Option<Subject<'_>> {
+        let found = self.stage_of(&check.name)?;
+        let teaches = match check.status {
+            _ if found.number == 1 => Some(found),
+            CheckStatus::Violated => self.stage_that_teaches(&check.name, check.promise()),
+            // These break no promise in particular, and any code that the check runs may be the cause.
+            CheckStatus::Panicked | CheckStatus::TimedOut | CheckStatus::Aborted => None,
+            CheckStatus::Holds | CheckStatus::Undecided | CheckStatus::NotImplemented => Some(found),
+        };
+        Some(match teaches {
+            Some(stage) if stage.number < found.number => Subject::Earlier(stage),
+            Some(stage) => Subject::Own(stage),
+            None => Subject::AnyUpTo(found),
+        })
     }
 
     /// The first stage with a check that does not hold, given which do, by their names.
@@ -196,6 +241,16 @@ pub(crate) mod tests {
         let exercise = staged();
         let number = |promise| exercise.stage_that_teaches("it_is_retried", promise).unwrap().number;
         assert_eq!(["it_is_sent", "it_is_retried", "it_ends", "A sentence"].map(number), [1, 2, 2, 2]);
+    }
+
+    #[test]
+    fn each_phrase_that_sums_up_is_in_the_name_of_a_check() {
+        let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+        let course = crate::Course::load(root).unwrap();
+        let checks = || course.chapters.iter().flat_map(|it| &it.exercises).flat_map(|it| &it.checks);
+        for phrase in SUMMING_UP {
+            assert!(checks().any(|check| check.name.contains(phrase)), "{phrase}");
+        }
     }
 
     #[test]

@@ -10,10 +10,27 @@ use super::{
     with_notes_below_title, wrapped,
 };
 use crate::Context;
-use crate::course::Staged;
 use crate::course::contract::Contract;
 use crate::course::progress::Standing;
+use crate::course::stage::Subject;
+use crate::course::{Exercise, Staged};
 use crate::supervise::grade::notes::NoteKind;
+
+/// The stage whose lesson a story names, or none for the whole lesson. If the bug may belong to another stage, also a
+/// sentence that says so.
+pub(super) fn lesson_of<'c>(exercise: &'c Exercise, check: &CheckResult) -> (Option<Staged<'c>>, Option<String>) {
+    match exercise.subject_of(check) {
+        None => (None, None),
+        Some(Subject::Own(stage)) => (Some(stage), None),
+        Some(Subject::Earlier(stage)) => (
+            Some(stage),
+            Some(format!("The promise is from stage {}, but newer code may have broken it.", stage.number)),
+        ),
+        Some(Subject::AnyUpTo(stage)) => {
+            (None, Some(format!("The cause may be in any stage up to stage {}.", stage.number)))
+        }
+    }
+}
 
 /// The result of an exercise with stages, for a person.
 pub struct StageView<'a> {
@@ -125,8 +142,7 @@ impl<'a> StageView<'a> {
 
     /// The stage that teaches the promise whose story is told, if that is an earlier one.
     pub fn earlier_stage(&self) -> Option<Staged<'a>> {
-        let check = self.failure()?;
-        self.stage.exercise.stage_that_teaches(&check.name, check.promise()).filter(|it| it.number < self.stage.number)
+        lesson_of(self.stage.exercise, self.failure()?).0.filter(|it| it.number < self.stage.number)
     }
 
     /// The check of this stage whose story is told.

@@ -9,7 +9,7 @@ use report::{CheckResult, Counterexample, ExerciseResult, Span, Style, Text, fin
 use super::guide::{self, Pointer};
 use super::{PIPE_COLUMNS, check_state, prose, styled, wrapped};
 use crate::course::contract::Contract;
-use crate::course::{Staged, playable};
+use crate::course::playable;
 use crate::system::printed::without_ansi;
 use crate::system::wrap;
 use crate::{Context, Paint};
@@ -229,17 +229,14 @@ fn pointers(context: &Context, id: &str, check: &CheckResult, lesson: Pointer) -
             let _ = writeln!(out, "  {} cargo xtask play {token}", paint.dim("play:  "));
         }
     }
-    let place = context.course.exercise(id).map(|(chapter, known)| {
-        known
-            .stage_that_teaches(&check.name, check.promise())
-            .map_or_else(|| format!("{}#{}", chapter.id, known.id), Staged::target)
-    });
-    if let Some(place) = place {
+    if let Some((chapter, exercise)) = context.course.exercise(id) {
+        let (stage, caveat) = super::stage::lesson_of(exercise, check);
         let how = match lesson {
-            Pointer::Command => format!("cargo xtask lesson {place}"),
+            Pointer::Command => super::next::lesson(chapter, exercise, stage),
             Pointer::Key => guide::press(context),
         };
         let _ = writeln!(out, "  {} {how}", paint.dim("lesson:"));
+        out.extend(caveat.map(|caveat| format!("          {}\n", paint.dim(&caveat))));
     }
     out
 }

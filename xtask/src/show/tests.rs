@@ -68,6 +68,50 @@ flaky_rpc: A reply comes  broken
     assert_eq!(told, expected);
 }
 
+/// What follows `cargo xtask lesson` in the story of a check that has ended like this on a run of this promise.
+fn lesson_named(id: &str, check: &str, status: CheckStatus, promise: &str) -> String {
+    let mut exercise = ExerciseResult { id: id.to_owned(), ..broken() };
+    let failed = &mut exercise.checks[0];
+    (failed.name, failed.status) = (check.to_owned(), status);
+    failed.replay = Some(format!("{id}/{promise}@1.0.all.00"));
+    let told = story(&context(), &exercise, &exercise.checks[0]);
+    told.split_once("  lesson: cargo xtask lesson ").expect("a story names its lesson").1.to_owned()
+}
+
+#[test]
+fn a_story_names_the_stage_of_its_promise_and_says_if_that_is_an_earlier_one() {
+    let named = |check, promise| lesson_named("flaky_rpc", check, CheckStatus::Violated, promise);
+    let (general, own) = ("the_budget_breaks_no_earlier_promise", "calls_succeed_again_after_an_outage");
+    assert_eq!([named(own, own), named(general, own)], ["flaky_rpc/budget\n"; 2]);
+    assert_eq!(
+        named(general, "a_call_tries_until_its_deadline"),
+        "flaky_rpc/stop\n          The promise is from stage 3, but newer code may have broken it.\n"
+    );
+}
+
+#[test]
+fn a_story_names_no_stage_for_a_promise_that_sums_up_the_exercise() {
+    for (id, check, stage) in [
+        ("replicated_kv", "it_works_on_a_real_log", 5),
+        ("replicated_kv", "every_history_is_linearizable", 5),
+        ("raft", "the_earlier_promises_hold_through_crashes", 4),
+        ("raft", "commands_are_applied_again_after_the_last_fault", 5),
+    ] {
+        let expected = format!("ch07#{id}\n          The cause may be in any stage up to stage {stage}.\n");
+        assert_eq!(lesson_named(id, check, CheckStatus::Violated, check), expected);
+    }
+}
+
+#[test]
+fn a_story_names_no_stage_for_a_panic_after_the_first_stage() {
+    let named = |check, status| lesson_named("raft", check, status, check);
+    for status in [CheckStatus::Panicked, CheckStatus::TimedOut, CheckStatus::Aborted] {
+        assert!(named("commands_survive_a_crash_of_every_node", status).starts_with("ch07#raft\n"));
+        assert_eq!(named("a_term_has_one_leader", status), "raft/elect\n");
+    }
+    assert_eq!(named("the_earlier_promises_hold_through_crashes", CheckStatus::Undecided), "raft/crashes\n");
+}
+
 #[test]
 fn what_several_promises_have_to_say_is_said_once() {
     let mut exercise = broken();

@@ -3,6 +3,7 @@
 
 pub(crate) mod names;
 pub(crate) mod promise;
+mod short_run;
 pub mod stage;
 pub(crate) mod table;
 

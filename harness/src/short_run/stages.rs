@@ -1,58 +1,95 @@
 //! The stage of each check, which decides what its short runs may do and what judges them.
 
+/// How many promises can hold before the stage of their check. A constant can't allocate.
+const MAX_EARLY: usize = 8;
+
 /// The stages of an exercise, as its `exercise.toml` has them.
+///
+/// Write `crate::stages_of::ID()`, with the id of the exercise. `cargo xtask stubs` then adds that function to the
+/// chapter's `lib.rs`.
 #[derive(Clone, Copy, Debug)]
 pub struct Stages {
-    exercise_toml: &'static str,
-    /// An invariant that holds before the stage of its check, and the first stage in which it does.
-    early: Option<(&'static str, usize)>,
+    checks: Checks,
+    /// The invariants that hold before the stage of their check, each with the first stage in which it does.
+    early: [Option<(&'static str, usize)>; MAX_EARLY],
+}
+
+/// Finds the number of a check's stage in a text.
+type Reader = fn(text: &str, check: &str) -> Option<usize>;
+
+/// Where the stage of a check is looked up.
+#[derive(Clone, Copy, Debug)]
+enum Checks {
+    Table(&'static [(&'static str, usize)]),
+    Text(&'static str, Reader),
 }
 
 impl Stages {
-    /// Write `Stages::of(include_str!("exercise.toml"))`. Each check has to stand on one line, with its `stage`.
-    pub const fn of(exercise_toml: &'static str) -> Self {
-        Stages { exercise_toml, early: None }
+    /// Takes the name of each check with the number of its stage, from 1.
+    pub const fn new(checks: &'static [(&'static str, usize)]) -> Self {
+        Stages { checks: Checks::Table(checks), early: [None; MAX_EARLY] }
     }
 
-    /// Says that the contract makes this promise from an earlier stage on than that of its check.
+    /// Stages that are read from a text when they are needed. Only `compat` uses this.
+    pub(crate) const fn from_text(text: &'static str, reader: Reader) -> Self {
+        Stages { checks: Checks::Text(text, reader), early: [None; MAX_EARLY] }
+    }
+
+    /// Says that the contract makes this promise from an earlier stage on than that of its check. Call it once for each
+    /// such promise.
+    ///
+    /// # Panics
+    /// At the ninth call. In a constant, that is an error of the compiler.
     #[must_use]
-    pub const fn with_promise_from(self, promise: &'static str, stage: usize) -> Self {
-        Stages { early: Some((promise, stage)), ..self }
+    pub const fn with_promise_from(mut self, promise: &'static str, stage: usize) -> Self {
+        let mut free = 0;
+        while self.early[free].is_some() {
+            free += 1;
+            assert!(free < MAX_EARLY, "at most eight promises can hold before the stage of their check");
+        }
+        self.early[free] = Some((promise, stage));
+        self
     }
 
     /// Whether code for the stage with this number has to keep a promise.
     pub(crate) fn asks_for(self, promise: &str, stage: usize) -> bool {
-        self.number_of(promise) <= stage || self.early.is_some_and(|(name, first)| name == promise && first <= stage)
+        self.number_of(promise) <= stage
+            || self.early.iter().flatten().any(|&(name, first)| name == promise && first <= stage)
     }
 
     /// The number of a check's stage, from 1. A check without one comes after all stages.
     pub(crate) fn number_of(self, check: &str) -> usize {
-        let is_the_check = |line: &&str| value("name", line) == Some(check);
-        let stage = self.exercise_toml.lines().filter(is_the_check).find_map(|line| value("stage", line));
-        let mut names =
-            self.exercise_toml.split("[[stage]]").skip(1).map(|table| table.lines().find_map(|it| value("name", it)));
-        names.position(|name| name.is_some() && name == stage).map_or(usize::MAX, |position| position + 1)
+        let number = match self.checks {
+            Checks::Table(checks) => checks.iter().find(|(name, _)| *name == check).map(|&(_, number)| number),
+            Checks::Text(text, reader) => reader(text, check),
+        };
+        number.unwrap_or(usize::MAX)
     }
-}
-
-/// The text after a key on a line such as `{ name = "a", stage = "b" }`. A TOML parser would add more to each build than
-/// these two keys are worth.
-fn value<'a>(key: &str, line: &'a str) -> Option<&'a str> {
-    let mut pairs = line.split([',', '{', '}']).filter_map(|pair| pair.split_once('='));
-    pairs.find(|(name, _)| name.trim() == key)?.1.split(['"', '\'']).nth(1)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    const STAGES: Stages = Stages::new(&[("last", 3), ("first", 1), ("late", 3)]);
+
     #[test]
-    fn a_check_has_the_number_of_its_stage_wherever_it_stands() {
-        let stages = Stages::of(
-            "checks = [\r\n  { name = \"late\", points = 2, stage = \"two\" },\r\n  {stage='one',name='two'},\r\n]\r\n\
-             [[stage]]\r\nname = \"one\" # first\r\n[[stage]]\r\ntitle = \"T\"\r\nname = \"two\"\r\n",
-        );
-        assert_eq!(["late", "two", "other"].map(|check| stages.number_of(check)), [2, 1, usize::MAX]);
-        assert!(!stages.asks_for("late", 1) && stages.with_promise_from("late", 1).asks_for("late", 1));
+    fn a_check_without_a_stage_comes_after_all_stages() {
+        assert_eq!(["last", "first", "other"].map(|check| STAGES.number_of(check)), [3, 1, usize::MAX]);
+    }
+
+    #[test]
+    fn each_early_promise_holds_from_its_own_stage() {
+        const EARLY: Stages = STAGES.with_promise_from("last", 2).with_promise_from("late", 1);
+        let asked = |stages: Stages, promise| [1, 2, 3].map(|stage| stages.asks_for(promise, stage));
+        assert_eq!(asked(STAGES, "last"), [false, false, true]);
+        assert_eq!(asked(EARLY, "last"), [false, true, true]);
+        assert_eq!(asked(EARLY, "late"), [true, true, true]);
+    }
+
+    #[test]
+    #[should_panic(expected = "at most eight promises")]
+    fn an_early_promise_for_which_there_is_no_room_is_refused() {
+        let _ = (0..=MAX_EARLY).fold(STAGES, |stages, _| stages.with_promise_from("late", 1));
     }
 }

@@ -121,7 +121,7 @@ impl Workload for Own {
     const FEWER_REPETITIONS: bool = true;
     const FAULTS_MAY_END_SOONER: bool = true;
     // A project has no stages.
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(""));
+    const SHORT_RUNS: Option<Stages> = Some(Stages::new(&[]));
 
     fn step(ask: &Ask, node: NodeId, history: &History<Own>) -> Step<Own> {
         let system = current();

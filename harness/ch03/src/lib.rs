@@ -25,6 +25,76 @@ harness::chapter! { $crate;
     "causal_broadcast": causal_broadcast::<Node>;
     "total_order": total_order::<Node>;
 }
+
+/// The stage of each check, from `exercise.toml`.
+#[rustfmt::skip]
+mod stages_of {
+    #[cfg(feature = "causal_broadcast")]
+    pub const fn causal_broadcast() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("the_origin_delivers_at_once", 1),
+            ("a_message_is_delivered_once", 1),
+            ("messages_of_one_origin_keep_their_order", 2),
+            ("no_answer_comes_before_its_question", 3),
+            ("a_message_waits_only_for_its_causes", 3),
+            ("what_was_lost_is_repaired", 4),
+            ("packets_stay_within_the_budget", 4),
+            ("all_survivors_deliver_or_none", 5),
+            ("the_earlier_promises_hold_through_crashes", 5),
+            ("every_promise_holds_at_the_limits", 5),
+        ])
+    }
+    #[cfg(feature = "exactly_once")]
+    pub const fn exactly_once() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("a_deposit_gets_a_receipt", 1),
+            ("every_request_is_answered", 2),
+            ("calm_weather_costs_few_messages", 2),
+            ("a_repeated_message_takes_effect_once", 3),
+            ("equal_requests_are_two_deposits", 3),
+            ("clients_do_not_disturb_each_other", 3),
+            ("a_request_gets_its_own_receipt", 3),
+            ("a_request_is_answered_once", 3),
+            ("a_crash_of_the_server_repeats_nothing", 4),
+            ("what_was_answered_survives_every_crash", 4),
+            ("a_restarted_client_asks_for_something_new", 5),
+            ("the_earlier_promises_hold_through_crashes", 5),
+            ("a_very_late_message_changes_nothing", 6),
+            ("what_is_kept_stays_small", 6),
+            ("every_promise_holds_at_the_limits", 6),
+        ])
+    }
+    #[cfg(feature = "gossip_broadcast")]
+    pub const fn gossip_broadcast() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("every_value_reaches_every_node", 1),
+            ("a_value_is_delivered_once", 1),
+            ("what_was_lost_is_repaired", 2),
+            ("no_single_node_is_needed", 2),
+            ("a_crash_takes_no_value_back", 3),
+            ("the_earlier_promises_hold_through_crashes", 3),
+            ("there_is_silence_when_all_is_said", 4),
+            ("fast_and_not_too_many_messages", 5),
+            ("few_messages_and_not_too_slow", 5),
+            ("every_promise_holds_at_the_limits", 5),
+        ])
+    }
+    #[cfg(feature = "total_order")]
+    pub const fn total_order() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("every_addressee_delivers_in_time", 1),
+            ("only_participants_exchange_messages", 1),
+            ("two_nodes_agree_on_the_order", 2),
+            ("the_orders_form_no_cycle", 2),
+            ("the_order_of_a_sender_is_kept", 3),
+            ("a_multicast_is_delivered_once", 4),
+            ("nothing_is_stuck_after_faults", 4),
+            ("a_pause_holds_up_no_other_group", 4),
+            ("the_earlier_promises_hold_through_faults", 4),
+            ("every_promise_holds_at_the_limits", 4),
+        ])
+    }
+}
 // exercises: end
 
 /// The first few items in words, and how many more there are. The report of a failure has no room for a long list.

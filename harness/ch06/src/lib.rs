@@ -28,4 +28,54 @@ harness::chapter! { $crate;
     "merkle_sync": merkle_sync::<Node>;
     "sequence_crdt": sequence_crdt::<Node>;
 }
+
+/// The stage of each check, from `exercise.toml`.
+#[rustfmt::skip]
+mod stages_of {
+    #[cfg(feature = "counters")]
+    pub const fn counters() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("a_growing_counter_counts_what_it_knows", 1),
+            ("a_counter_counts_what_it_knows_up_and_down", 2),
+            ("joining_keeps_its_three_laws", 2),
+            ("a_node_answers_alone", 3),
+            ("a_value_is_possible", 4),
+            ("all_nodes_agree_in_the_end", 4),
+            ("a_crash_loses_nothing", 5),
+            ("there_is_silence_when_there_is_nothing_to_say", 6),
+            ("every_promise_holds_at_the_limits", 6),
+        ])
+    }
+    #[cfg(feature = "or_set")]
+    pub const fn or_set() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("an_addition_wins_over_a_removal_that_did_not_know_it", 1),
+            ("what_was_removed_can_be_added_again", 1),
+            ("what_is_removed_is_gone_from_every_copy_that_hears_of_it", 2),
+            ("joining_keeps_its_three_laws", 2),
+            ("a_node_answers_alone", 3),
+            ("all_nodes_agree_in_the_end", 3),
+            ("an_old_message_brings_nothing_back", 3),
+            ("a_crash_loses_nothing", 4),
+            ("what_is_gone_leaves_nothing_behind", 5),
+            ("there_is_silence_when_there_is_nothing_to_say", 6),
+            ("every_promise_holds_at_the_limits", 6),
+        ])
+    }
+    #[cfg(feature = "sequence_crdt")]
+    pub const fn sequence_crdt() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("an_edit_shows_at_once", 1),
+            ("no_character_is_lost_or_comes_back", 2),
+            ("characters_keep_their_order", 3),
+            ("words_are_not_mixed", 3),
+            ("all_texts_grow_together", 4),
+            ("the_earlier_promises_hold_on_a_bad_network", 4),
+            ("a_crash_loses_nothing", 5),
+            ("all_texts_grow_together_after_crashes", 5),
+            ("an_edit_costs_little", 6),
+            ("every_promise_holds_at_the_limits", 6),
+        ])
+    }
+}
 // exercises: end

@@ -33,4 +33,138 @@ harness::chapter! { $crate;
     "membership_change": membership_change::<Node>;
     "change_feed": change_feed::<Store, Watcher>;
 }
+
+/// The stage of each check, from `exercise.toml`.
+#[rustfmt::skip]
+mod stages_of {
+    #[cfg(feature = "change_feed")]
+    pub const fn change_feed() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("every_change_arrives_once_and_in_order", 1),
+            ("every_change_arrives_in_time", 1),
+            ("the_earlier_promises_hold_through_faults", 2),
+            ("one_replica_holds_nobody_up", 2),
+            ("a_progress_notice_is_true", 3),
+            ("progress_is_reported_in_time", 3),
+            ("a_gap_is_reported_and_never_skipped", 4),
+            ("compaction_frees_memory", 4),
+            ("a_watch_stays_within_its_credit", 5),
+            ("a_slow_watcher_needs_bounded_memory", 5),
+            ("a_slow_watcher_holds_nobody_up", 5),
+            ("every_promise_holds_at_the_limits", 5),
+        ])
+    }
+    #[cfg(feature = "membership_change")]
+    pub const fn membership_change() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("a_leader_is_elected_and_stays", 1),
+            ("a_new_leader_follows_a_lost_one", 1),
+            ("a_command_is_applied_by_every_member", 1),
+            ("the_log_says_who_the_members_are", 2),
+            ("one_change_follows_another", 2),
+            ("a_leader_has_the_votes_of_a_majority_of_the_members", 2),
+            ("nothing_is_applied_before_a_majority_of_the_members_holds_it", 2),
+            ("a_crash_changes_neither_log_nor_members", 2),
+            ("nobody_hears_of_anything_before_it_is_on_the_disk", 2),
+            ("an_index_has_one_command", 2),
+            ("who_is_added_holds_up_nobody", 3),
+            ("a_newcomer_becomes_a_member", 3),
+            ("a_leader_that_is_removed_makes_way", 4),
+            ("a_change_holds_in_time", 5),
+            ("who_was_removed_disturbs_nobody", 5),
+            ("who_was_removed_can_come_back", 5),
+            ("commands_are_applied_again_after_the_last_fault", 5),
+            ("the_earlier_promises_hold_in_hard_runs", 5),
+        ])
+    }
+    #[cfg(feature = "paxos")]
+    pub const fn paxos() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("a_minority_decides_nothing", 1),
+            ("only_a_proposed_value_is_decided", 1),
+            ("a_single_request_is_answered", 1),
+            ("rivals_decide_the_same", 2),
+            ("late_and_repeated_messages_change_nothing", 3),
+            ("a_request_is_answered_once_messages_get_through", 3),
+            ("a_majority_is_enough", 3),
+            ("rivals_come_to_an_end", 3),
+            ("a_decision_outlives_every_crash", 4),
+            ("the_earlier_promises_hold_through_crashes", 4),
+            ("everybody_learns_the_decision", 5),
+            ("every_promise_holds_at_the_limits", 5),
+        ])
+    }
+    #[cfg(feature = "raft")]
+    pub const fn raft() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("a_leader_is_elected_and_stays", 1),
+            ("a_leader_has_the_votes_of_a_majority", 1),
+            ("a_term_has_one_leader", 1),
+            ("a_new_leader_follows_a_lost_one", 1),
+            ("an_old_leader_steps_down", 1),
+            ("a_command_is_applied_by_every_node", 2),
+            ("only_the_leader_takes_commands", 2),
+            ("commands_are_applied_in_order_and_once", 2),
+            ("logs_that_agree_in_an_entry_agree_before_it", 2),
+            ("elections_also_work_with_commands", 2),
+            ("nothing_is_applied_before_a_majority_holds_it", 3),
+            ("an_index_has_one_command", 3),
+            ("an_entry_of_an_old_term_is_not_committed_by_counting", 3),
+            ("a_leader_holds_everything_that_was_applied", 3),
+            ("what_comes_late_takes_nothing_back", 3),
+            ("a_crash_changes_neither_term_nor_vote_nor_log", 4),
+            ("nobody_hears_of_anything_before_it_is_on_the_disk", 4),
+            ("after_a_crash_the_log_is_applied_from_the_beginning", 4),
+            ("commands_survive_a_crash_of_every_node", 4),
+            ("the_earlier_promises_hold_through_crashes", 4),
+            ("a_node_that_cannot_win_keeps_nobody_from_winning", 5),
+            ("a_long_conflict_is_mended_in_time", 5),
+            ("what_has_arrived_is_not_sent_again", 5),
+            ("commands_are_applied_again_after_the_last_fault", 5),
+            ("the_earlier_promises_hold_at_the_limits", 5),
+        ])
+    }
+    #[cfg(feature = "raft_snapshot")]
+    pub const fn raft_snapshot() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("a_leader_is_elected_and_stays", 1),
+            ("a_new_leader_follows_a_lost_one", 1),
+            ("a_command_is_applied_by_every_node", 1),
+            ("the_service_is_told_each_entry_once_and_in_order", 1),
+            ("the_service_is_told_the_truth", 1),
+            ("logs_are_compared_beyond_what_was_cut", 2),
+            ("what_was_cut_counts_in_elections", 2),
+            ("a_crash_changes_neither_state_nor_log", 3),
+            ("nobody_hears_of_anything_before_it_is_on_the_disk", 3),
+            ("what_comes_late_takes_nothing_back", 4),
+            ("an_index_has_one_command", 4),
+            ("who_is_far_behind_catches_up", 4),
+            ("the_earlier_promises_hold_with_snapshots", 4),
+            ("nobody_else_is_elected_during_a_lease", 5),
+            ("the_log_is_cut", 6),
+            ("a_state_is_not_sent_over_and_over", 6),
+            ("commands_are_applied_again_after_the_last_fault", 6),
+            ("the_earlier_promises_hold_in_long_runs", 6),
+        ])
+    }
+    #[cfg(feature = "replicated_kv")]
+    pub const fn replicated_kv() -> harness::short_run::Stages {
+        harness::short_run::Stages::new(&[
+            ("a_read_returns_what_was_written", 1),
+            ("who_does_not_lead_says_so", 1),
+            ("all_replicas_are_alike", 2),
+            ("a_request_takes_effect_once", 2),
+            ("the_earlier_promises_hold_with_late_copies", 2),
+            ("nothing_is_answered_before_it_is_committed", 3),
+            ("no_read_is_out_of_date", 3),
+            ("everybody_is_answered_after_the_last_fault", 3),
+            ("a_leader_answers_soon", 4),
+            ("reads_add_nothing_to_the_log", 4),
+            ("every_history_is_linearizable", 5),
+            ("it_works_on_a_real_log", 5),
+            ("the_log_does_not_grow_for_ever", 5),
+            ("a_replica_lives_on_from_a_state", 5),
+        ])
+    }
+}
 // exercises: end

@@ -6,7 +6,7 @@
 //! | file | lines |
 //! |---|---|
 //! | `harness/chNN/Cargo.toml` | a feature for each exercise, so that asking for one compiles only its world |
-//! | `harness/chNN/src/lib.rs` | its module, and its line in the chapter's table |
+//! | `harness/chNN/src/lib.rs` | its module, its line in the chapter's table, and the stages of its checks if its short runs ask for them |
 //! | `Cargo.toml` in `exercises/` and `solutions/` | a feature for each, so that one that does not compile leaves the others graded |
 //! | `src/lib.rs` beside it | its module |
 //! | `lessons/src/SUMMARY.md` | its page, below that of its chapter |
@@ -14,7 +14,7 @@
 
 use std::fmt::Write as _;
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use crate::course::checkout::relative;
 use crate::course::{self, Chapter, Course, Exercise, LESSONS};
@@ -56,7 +56,8 @@ pub fn all(context: &Context) -> Result<Vec<Listed>, Failure> {
     for chapter in context.course.chapters.iter().filter(|chapter| !chapter.exercises.is_empty()) {
         let harness = context.root.join("harness").join(&chapter.id);
         all.push(listed(context, harness.join("Cargo.toml"), |manifest| features(chapter, manifest, false))?);
-        all.push(listed(context, harness.join("src/lib.rs"), |_| modules(chapter, false) + "\n" + &table(chapter))?);
+        let library = modules(chapter, false) + "\n" + &table(chapter) + &stages(&context.root, chapter);
+        all.push(listed(context, harness.join("src/lib.rs"), |_| library.clone())?);
         for folder in ["exercises", "solutions"] {
             let package = context.root.join(folder).join(&chapter.dir);
             // A learner's copy may be without solutions.
@@ -187,9 +188,62 @@ fn table(chapter: &Chapter) -> String {
     format!("harness::chapter! {{ $crate;\n{lines}}}\n")
 }
 
+/// The module `stages_of`, with a function for each exercise whose code calls one. Other exercises add nothing, so an
+/// update leaves the list of a chapter with an instructor's exercise up to date.
+fn stages(root: &Path, chapter: &Chapter) -> String {
+    let asks = |Exercise { id, .. }: &Exercise| {
+        is_in_code(&root.join(course::exercise_dir(&chapter.id, id)), &format!("stages_of::{id}"))
+    };
+    let mut exercises: Vec<&Exercise> = chapter.exercises.iter().filter(|exercise| asks(exercise)).collect();
+    if exercises.is_empty() {
+        return String::new();
+    }
+    exercises.sort_unstable_by_key(|exercise| &exercise.id);
+    let functions: String = exercises.into_iter().map(stages_function).collect();
+    format!("\n/// The stage of each check, from `exercise.toml`.\n#[rustfmt::skip]\nmod stages_of {{\n{functions}}}\n")
+}
+
+/// The function has the exercise's id as its name, so that `new` renames its call in a copy.
+fn stages_function(exercise: &Exercise) -> String {
+    let id = &exercise.id;
+    let mut text = format!("    #[cfg(feature = \"{id}\")]\n");
+    let _ = writeln!(text, "    pub const fn {id}() -> harness::short_run::Stages {{");
+    text += "        harness::short_run::Stages::new(&[\n";
+    for stage in exercise.staged() {
+        for check in stage.checks() {
+            let _ = writeln!(text, "            ({:?}, {}),", check.name, stage.number);
+        }
+    }
+    text + "        ])\n    }\n"
+}
+
+/// Whether a Rust file at or below `path` has this text.
+fn is_in_code(path: &Path, text: &str) -> bool {
+    match fs::read_dir(path) {
+        Ok(entries) => entries.flatten().any(|entry| is_in_code(&entry.path(), text)),
+        Err(_) => {
+            path.extension().is_some_and(|it| it == "rs") && fs::read_to_string(path).is_ok_and(|it| it.contains(text))
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_an_exercise_that_asks_for_its_stages_gets_them() {
+        let scratch = testkit::Scratch::new("lists-stages");
+        let exercises = vec![course::stage::tests::staged()];
+        let chapter = Chapter { id: "ch01".into(), title: String::new(), dir: String::new(), exercises };
+        let world = "harness/ch01/src/first/world/mod.rs";
+        scratch.write(world, "Some(Stages::of(include_str!(\"../exercise.toml\")))");
+        assert_eq!(stages(&scratch.0, &chapter), "");
+        scratch.write(world, "Some(crate::stages_of::first())");
+        let text = stages(&scratch.0, &chapter);
+        let checks: String = text.lines().map(str::trim).filter(|line| line.starts_with('(')).collect();
+        assert_eq!(checks, r#"("it_is_sent", 1),("it_is_retried", 2),("it_is_paid_once", 2),("it_ends", 3),"#);
+    }
 
     #[test]
     fn what_stands_between_the_markers_is_replaced() {

@@ -74,7 +74,7 @@ impl Workload for Lamport {
         traffic::step(request, history)
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::lamport_clock());
 
     fn renumber(requests: &mut [Request]) {
         short_run::lower(requests.iter_mut().filter_map(|request| match request {

@@ -178,7 +178,7 @@ impl Workload for Locking {
         }
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::mutual_exclusion());
 
     /// In stage 2, nodes may rely on the time that a message takes, which a short run does not keep. In every stage,
     /// all nodes have started before the first request.

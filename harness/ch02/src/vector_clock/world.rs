@@ -108,7 +108,7 @@ impl Workload for Vectors {
         traffic::step(request, history)
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::vector_clock());
 
     /// Stage 2 promises nothing about the vectors of events, and only those are judged.
     fn allows_short_run(_: &History<Self>, stage: usize) -> bool {

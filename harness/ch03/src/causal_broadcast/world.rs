@@ -62,7 +62,7 @@ impl Workload for Broadcasting {
         }))
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::causal_broadcast());
 
     fn renumber(requests: &mut [Broadcast]) {
         short_run::lower(requests.iter_mut().map(|Broadcast(value)| value));

@@ -125,7 +125,7 @@ impl Workload for Bank {
         if node == server() { "server" } else { "client" }
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::exactly_once());
 
     /// A node may rely on the longest delay of a message. No message exceeds it in a run that is no longer than that.
     fn allows_short_run(history: &History<Bank>, stage: usize) -> bool {

@@ -84,7 +84,7 @@ impl Workload for Gossiping {
         })
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::gossip_broadcast());
 
     fn renumber(requests: &mut [Request]) {
         short_run::lower(requests.iter_mut().filter_map(|request| match request {

@@ -71,7 +71,7 @@ impl Workload for Multicasting {
         })
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::total_order());
 
     fn renumber(requests: &mut [Multicast]) {
         short_run::lower(requests.iter_mut().map(|multicast| &mut multicast.value));

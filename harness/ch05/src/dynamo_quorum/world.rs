@@ -81,7 +81,7 @@ impl Workload for Storing {
     const FAULTS_MAY_END_SOONER: bool = true;
     const FEWER_REPETITIONS: bool = true;
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::dynamo_quorum());
 
     /// Stages 1 and 2 have no faults. A put carries only a context that its get has returned in this run.
     fn allows_short_run(history: &History<Storing>, stage: usize) -> bool {

@@ -65,7 +65,7 @@ impl Workload for Registering {
     const DURABLE: &[&str] = &["what_was_acknowledged_survives_crashes"];
 
     /// A failing run may be shrunk to the calls of handlers that it needs.
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::quorum_register());
 
     /// No message is late in stage 1.
     fn allows_short_run(_: &History<Self>, stage: usize) -> bool {

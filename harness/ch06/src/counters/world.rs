@@ -108,7 +108,7 @@ impl Workload for Counting {
         replicas::step_with_number(number, request, node, history)
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::counters());
     const FEWER_NODES: &[usize] = &[2, 3, 4];
 
     fn renumber(requests: &mut [Request]) {

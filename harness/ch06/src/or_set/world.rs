@@ -177,7 +177,7 @@ impl Workload for Listing {
         replicas::step(&Ask::Change(next(node, changes.count())), node, history)
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::or_set());
     const FEWER_NODES: &[usize] = &[2, 3, 4];
 
     /// The rules read the order of the requests from their numbers, so these follow the positions in the run.

@@ -242,7 +242,7 @@ impl Workload for Editing {
         Step::Ask(Request { number: number as u32, edit })
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::sequence_crdt());
 
     /// In stages 2 and 3, nodes may rely on the time that a message takes, which a short run does not keep.
     fn allows_short_run(_: &History<Self>, stage: usize) -> bool {

@@ -31,7 +31,7 @@ impl Workload for Deciding {
     const DURABLE: &[&str] = &[super::DURABLE];
 
     // By the fine print "Always", agreement and validity hold on any network, in every stage.
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::paxos());
     const FEWER_NODES: &[usize] = &[3, 4];
 
     fn renumber(requests: &mut [Propose]) {

@@ -241,7 +241,7 @@ impl Workload for Consensus {
     const CLIENTS: &[&str] = &["clients"];
     const DURABLE: &[&str] = &["commands_survive_a_crash_of_every_node"];
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::raft());
     const FEWER_NODES: &[usize] = &[3];
 
     fn renumber(commands: &mut [Command]) {

@@ -228,7 +228,7 @@ impl Workload for Moving {
     const FEWER_REPETITIONS: bool = true;
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9"];
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::shard_migration());
 
     /// No message is lost or late before stage 4.
     fn allows_short_run(history: &History<Self>, stage: usize) -> bool {

@@ -128,7 +128,7 @@ impl Workload for Banking {
 
     const DURABLE: &[&str] = &["a_torn_record_costs_no_other"];
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::two_phase_commit());
 
     /// Stage 1 has no faults, and no stage has any after [`LAST_HEAL_MS`].
     fn allows_short_run(history: &History<Self>, stage: usize) -> bool {

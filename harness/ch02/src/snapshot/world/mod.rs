@@ -51,7 +51,7 @@ impl Workload for Banking {
         Step::Ask(*request)
     }
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::snapshot());
 
     fn renumber(requests: &mut [Request]) {
         short_run::lower(requests.iter_mut().flat_map(Self::values));

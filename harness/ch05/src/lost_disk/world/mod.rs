@@ -56,7 +56,7 @@ impl Workload for Recovering {
     const CLIENTS: &[&str] = Registering::CLIENTS;
     const DURABLE: &[&str] = &[super::DURABLE];
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::lost_disk());
 
     fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
         short_runs::allows(history, stage)

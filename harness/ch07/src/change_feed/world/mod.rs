@@ -219,7 +219,7 @@ impl Workload for Watching {
     const FEWER_REPETITIONS: bool = true;
     const WEIGHS_MESSAGES: bool = true;
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::change_feed());
 
     fn allows_short_run(history: &History<Self>, stage: usize) -> bool {
         short_runs::allows(history, stage)

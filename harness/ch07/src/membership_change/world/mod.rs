@@ -163,7 +163,7 @@ impl Workload for Changing {
     const FAULTS_MAY_END_SOONER: bool = true;
     const CLIENTS: &[&str] = &["clients"];
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::membership_change());
 
     fn allows_short_run(history: &History<Changing>, _stage: usize) -> bool {
         super::short_runs::allows(history)

@@ -255,7 +255,7 @@ impl Workload for OnTop {
     const FAULTS_MAY_END_SOONER: bool = true;
     const CLIENTS: &[&str] = &["clients"];
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::raft_snapshot());
 
     fn most_messages(run: &Run<Habits>) -> u64 {
         crate::raft::world::most_messages(run.end_ms)

@@ -261,7 +261,7 @@ impl Workload for Serving {
     const CLIENTS: &[&str] = &["c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8", "c9", "others"];
 
     const SHORT_RUNS: Option<Stages> =
-        Some(Stages::of(include_str!("../exercise.toml")).with_promise_from("every_history_is_linearizable", 3));
+        Some(crate::stages_of::replicated_kv().with_promise_from("every_history_is_linearizable", 3));
 
     /// Before stage 3, code need not be linearizable if messages are lost or late.
     fn allows_short_run(history: &History<Self>, stage: usize) -> bool {

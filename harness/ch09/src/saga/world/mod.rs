@@ -89,7 +89,7 @@ impl Workload for Agency {
     // When a failing run is minimised, repeated requests and faults may be cut short.
     const FEWER_REPETITIONS: bool = true;
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::saga());
 
     /// Stages 1 and 2 have no faults, and no stage has any after [`FAULTS_END_MS`].
     fn allows_short_run(history: &History<Self>, stage: usize) -> bool {

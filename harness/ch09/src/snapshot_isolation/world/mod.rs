@@ -53,7 +53,7 @@ impl Workload for Store {
     const FEWER_REPETITIONS: bool = true;
     const LATE_COPY_PREFIX: Option<&str> = Some(messages::LATE_COPY_PREFIX);
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::snapshot_isolation());
 
     /// Only in stages 5 and 6 may a request arrive after all that was sent later.
     fn allows_short_run(_: &History<Self>, stage: usize) -> bool {

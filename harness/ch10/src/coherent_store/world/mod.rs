@@ -226,7 +226,7 @@ impl Workload for Serving {
         "c91", "c92", "c93", "c94", "c95", "c96", "c97", "c98", "c99", "c100",
     ];
 
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(include_str!("../exercise.toml")));
+    const SHORT_RUNS: Option<Stages> = Some(crate::stages_of::coherent_store());
 
     /// Stages 1 and 3 have no faults.
     fn allows_short_run(history: &History<Self>, stage: usize) -> bool {

@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use explore::Violation;
+use explore::{Resolved, Violation};
 use sim::EventId;
 
 /// Numbers from here on are the extreme values of a scenario. Their digits tell a reader nothing. The exact limit does
@@ -48,6 +48,33 @@ pub(crate) fn number_for(out: &fmt::Formatter<'_>, value: u64) -> String {
     if out.alternate() { number(value) } else { value.to_string() }
 }
 
+/// How soon one event follows another: "5 ms later", or "at once".
+pub(crate) fn later(after_ms: u64) -> String {
+    if after_ms == 0 { "at once".to_owned() } else { format!("{after_ms} ms later") }
+}
+
+/// [`later`] in the text of an entry. As with [`number_for`], the plain form always has the number.
+pub(crate) fn later_for(out: &fmt::Formatter<'_>, after_ms: u64) -> String {
+    if out.alternate() { later(after_ms) } else { format!("{after_ms} ms later") }
+}
+
+/// Gives a story the alternate text of an entry that begins at `at_ms`. If that is the entry's `start_ms`, shrinking
+/// and the order of the steps are the same as without it. Shrinking treats an entry without a `start_ms` like one that
+/// begins at 0 ms.
+pub(crate) fn step(entry: &impl fmt::Display, at_ms: u64) -> Resolved {
+    Resolved::Fired { at_ms, text: format!("{entry:#}"), is_ignored: false }
+}
+
+/// When several events happened, given the first and the last: "from 3 ms to 8 ms", or "at 3 ms".
+pub(crate) fn during(first_ms: u64, last_ms: u64) -> String {
+    if first_ms == last_ms { format!("at {first_ms} ms") } else { format!("from {first_ms} ms to {last_ms} ms") }
+}
+
+/// How close together several events were: "within 5 ms", or "in the same millisecond".
+pub(crate) fn within(span_ms: u64) -> String {
+    if span_ms == 0 { "in the same millisecond".to_owned() } else { format!("within {span_ms} ms") }
+}
+
 #[cfg(test)]
 mod tests {
     use sim::Lane;
@@ -58,6 +85,13 @@ mod tests {
     fn only_an_extreme_number_loses_its_digits() {
         let words = [0, 1 << 32, 1 << 63, (1 << 63) + 1, u64::MAX - 1, u64::MAX].map(number);
         assert_eq!(words, ["0", "4294967296", "2^63", "2^63 + 1", "u64::MAX - 1", "u64::MAX"]);
+    }
+
+    #[test]
+    fn no_time_at_all_is_said_in_words() {
+        assert_eq!([0, 5].map(later), ["at once", "5 ms later"]);
+        assert_eq!([3, 8].map(|last_ms| during(3, last_ms)), ["at 3 ms", "from 3 ms to 8 ms"]);
+        assert_eq!([0, 5].map(within), ["in the same millisecond", "within 5 ms"]);
     }
 
     #[test]

@@ -22,6 +22,11 @@ pub fn bursts(sent_at: impl Iterator<Item = u64>) -> String {
     format!("at {}, up to {max_at_once} at once", plural(moments.len() as u64, "moment"))
 }
 
+/// How close together messages were sent: "within 5 ms", or "in the same millisecond".
+pub fn within(span_ms: u64) -> String {
+    if span_ms == 0 { "in the same millisecond".to_owned() } else { format!("within {span_ms} ms") }
+}
+
 /// The two periods around a time, and how many others there are. A period without an end lasts to the end of the run.
 pub fn around(periods_ms: &[(u64, Option<u64>)], at_ms: u64) -> String {
     let begun = periods_ms.partition_point(|(from_ms, _)| *from_ms < at_ms);

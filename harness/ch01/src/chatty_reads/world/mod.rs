@@ -14,7 +14,7 @@ use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::time::Duration;
 
-use explore::{Lowered, Plan, Quantity};
+use explore::{Lowered, Plan, Quantity, Resolved};
 use harness::async_run::{AsyncRun, Played, after_next, play, sleep, timeout};
 use harness::exercise::World;
 use sim::{Lane, Seed, Tone, Trace};
@@ -85,6 +85,11 @@ impl World for Callers {
             Entry::Missing { .. } | Entry::Blank { .. } => Some(0),
             _ => steps(std::slice::from_ref(entry)).first().map(|(at_ms, _)| *at_ms),
         }
+    }
+
+    /// Gives a failure report the more readable text of an entry.
+    fn resolved(&self, entry: &Entry, _: &Trace) -> Option<Resolved> {
+        self.start_ms(entry).map(|at_ms| story::step(entry, at_ms))
     }
 
     fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {

@@ -6,6 +6,7 @@
 use std::fmt;
 
 use super::super::contract::Policy;
+use crate::story;
 
 /// The fixed settings of a schedule.
 #[derive(Clone, Debug)]
@@ -70,6 +71,7 @@ impl fmt::Display for Op {
     }
 }
 
+/// Failure reports use the alternate form, `{:#}`. The plain form must not change: replay tokens hold a digest of it.
 impl fmt::Display for Entry {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
@@ -83,11 +85,15 @@ impl fmt::Display for Entry {
                 let last = first + count - 1;
                 write!(out, "keys {first} to {last} are read from {from_ms} ms on, one every {every_ms} ms")
             }
+            Entry::Repeat { from_ms, key, count, every_ms: 0 } if out.alternate() => {
+                write!(out, "{count} callers read key {key} together at {from_ms} ms")
+            }
             Entry::Repeat { from_ms, key, count, every_ms } => {
                 write!(out, "key {key} is read {count} times from {from_ms} ms on, every {every_ms} ms")
             }
             Entry::GivenUp { at_ms, key, after_ms } => {
-                write!(out, "key {key} is read at {at_ms} ms, and this caller gives up {after_ms} ms later")
+                let later = story::later_for(out, after_ms);
+                write!(out, "key {key} is read at {at_ms} ms, and this caller gives up {later}")
             }
             Entry::Write { at_ms, key } => write!(out, "key {key} is written at {at_ms} ms"),
             Entry::ReadBack { at_ms, key } => write!(out, "key {key} is written at {at_ms} ms, and then read at once"),
@@ -99,7 +105,8 @@ impl fmt::Display for Entry {
                 write!(out, "key {key} is written at {at_ms} ms, with its initial value")
             }
             Entry::WriteGivenUp { at_ms, key, after_ms } => {
-                write!(out, "key {key} is written at {at_ms} ms, and this caller gives up {after_ms} ms later")
+                let later = story::later_for(out, after_ms);
+                write!(out, "key {key} is written at {at_ms} ms, and this caller gives up {later}")
             }
             Entry::Elsewhere { at_ms, key } => {
                 write!(out, "another client writes key {key} in the store at {at_ms} ms")
@@ -131,4 +138,16 @@ pub mod evidence {
     pub const ANSWERED: &str = "an answer of the store comes back to the reader";
     pub const BATCHED: &str = "one call to the store asks for several keys";
     pub const GAVE_UP: &str = "a caller gives up while its read is in progress";
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reads_at_one_moment_have_no_interval_in_a_story() {
+        let entry = Entry::Repeat { from_ms: 5, key: 1, count: 3, every_ms: 0 };
+        assert_eq!(format!("{entry:#}"), "3 callers read key 1 together at 5 ms");
+        assert_eq!(entry.to_string(), "key 1 is read 3 times from 5 ms on, every 0 ms");
+    }
 }

@@ -70,8 +70,13 @@ impl World for Cloud {
     /// Gives a failure report the more readable text of an entry, if it has one.
     fn resolved(&self, entry: &Entry, _: &Trace) -> Option<Resolved> {
         let text = format!("{entry:#}");
-        // No entry says when it begins, so this one keeps its place among the steps.
-        (text != entry.to_string()).then_some(Resolved::Fired { at_ms: u64::MAX, text, is_ignored: false })
+        let at_ms = match entry {
+            // Shrinking treats an entry at 0 ms like one without a time, so these words have no effect on a token.
+            Entry::Ask { query, .. } | Entry::Earlier { query, .. } if query.deadline_ms == 0 => 0,
+            // No entry says when it begins, so this one keeps its place among the steps.
+            _ => u64::MAX,
+        };
+        (text != entry.to_string()).then_some(Resolved::Fired { at_ms, text, is_ignored: false })
     }
 
     fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {

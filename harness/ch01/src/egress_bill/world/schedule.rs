@@ -168,6 +168,8 @@ impl fmt::Display for Entry {
 fn within(out: &fmt::Formatter<'_>, deadline_ms: u64) -> String {
     if deadline_ms == u64::MAX {
         "however long it takes".to_owned()
+    } else if deadline_ms == 0 && out.alternate() {
+        "with no time to wait (`deadline_ms` is 0)".to_owned()
     } else {
         format!("within {} ms", story::number_for(out, deadline_ms))
     }

@@ -101,6 +101,7 @@ pub fn attempts_time_out(history: &History, _: &mut Evidence) -> Verdict {
                     format!("it is given up after {timeout_ms} ms"),
                     format!("it began at {} ms and lasted {lasted}", attempt.at_ms),
                 );
+                let violation = if ended_early { violation.by_fine_print("Attempts") } else { violation };
                 return Err(caused_by_attempt(attempt, violation.with_remark_at_ms(at_ms, lane(call.client), remark)));
             }
         }
@@ -135,13 +136,24 @@ pub(super) fn overdue(history: &History, call: &CallRecord) -> Violation {
     let violation = Violation::of(
         titles::DEADLINE,
         format!("{} was not over at its deadline", describe_call(call)),
-        format!("a result after at most {deadline_ms} ms, at {due_ms} ms"),
+        describe_deadline(call.began_ms, deadline_ms),
         actual + &last.map_or(String::new(), |last| format!("; {}", describe_end(last))),
     );
     // The contract's tolerance does not apply to the deadline. Quote it if that may be the misunderstanding.
     let violation =
         if took_ms == deadline_ms + TOLERANCE_MS { violation.by_fine_print("Tolerance") } else { violation };
     violation.at(call.overdue.unwrap_or(call.ended))
+}
+
+/// What the deadline asks of a call. Its length and its time of the run are the same number if the call began at 0 ms.
+fn describe_deadline(began_ms: u64, deadline_ms: u64) -> String {
+    match began_ms {
+        0 => format!("a result within {deadline_ms} ms"),
+        _ => format!(
+            "a result within {deadline_ms} ms of its start at {began_ms} ms, so by {} ms",
+            began_ms + deadline_ms
+        ),
+    }
 }
 
 /// A call whose own reply comes in time returns the receipt, without another attempt.
@@ -286,4 +298,15 @@ pub fn leaves_no_work(history: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_deadline_has_a_second_number_only_if_that_differs() {
+        assert_eq!(describe_deadline(0, 74), "a result within 74 ms");
+        assert_eq!(describe_deadline(10, 74), "a result within 74 ms of its start at 10 ms, so by 84 ms");
+    }
 }

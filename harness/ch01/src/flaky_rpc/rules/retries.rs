@@ -268,12 +268,12 @@ fn overspent(history: &History, stretch: RangeInclusive<usize>, earned: u64) -> 
     let failed_ms =
         || pairs.iter().filter_map(|(failed, retry)| Some(failed.ended.as_ref()?.0).filter(|ms| *ms <= retry.at_ms));
     let failures = failed_ms().min().zip(failed_ms().max()).map_or(String::new(), |(first_ms, last_ms)| {
-        format!("; the attempts that they repeat had ended from {first_ms} ms to {last_ms} ms")
+        format!("; the attempts that they repeat had ended {}", story::during(first_ms, last_ms))
     });
     let allowed = u64::from(retry_burst) + earned;
     let violation = Violation::of(
         if last_in_an_outage(history, last.at_ms).is_some() { titles::RETRY_BUDGET } else { titles::WITHIN_BUDGET },
-        format!("{made} retries were sent within {} ms, from {from_ms} ms on{failures}", last.at_ms - from_ms),
+        format!("{made} retries were sent {}{failures}", story::during(from_ms, last.at_ms)),
         format!(
             "at most {allowed}: the budget has a burst of {retry_burst} retries, and at {retries_per_s} a second it \
              earns {earned} more in that time"

@@ -71,13 +71,13 @@ impl World for Bank {
         }
     }
 
-    /// Tells a failure report which outages met no attempt, and gives it a shorter text for extreme numbers.
+    /// Tells a failure report which outages met no attempt, and gives it the more readable text of an entry.
     fn resolved(&self, entry: &Entry, trace: &Trace) -> Option<Resolved> {
         let at_ms = match *entry {
             Entry::Outage { from_ms, to_ms, .. } if !has_attempt(trace, from_ms..to_ms) => {
                 return Some(Resolved::NeverFired);
             }
-            Entry::Outage { from_ms, .. } => from_ms,
+            Entry::Calls { from_ms, .. } | Entry::Dropped { from_ms, .. } | Entry::Outage { from_ms, .. } => from_ms,
             Entry::Fate { fate: Fate::Overloaded { retry_after_ms: u64::MAX }, .. }
             | Entry::First { fate: Fate::Overloaded { retry_after_ms: u64::MAX }, .. } => 0,
             _ => return None,

@@ -62,6 +62,11 @@ impl fmt::Display for Entry {
             Entry::Calls { client, from_ms, count: 1, cents, .. } => {
                 write!(out, "client {client} charges {cents} cents at {from_ms} ms")
             }
+            Entry::Calls { client, from_ms, count, every_ms, cents, same } if out.alternate() => {
+                let calls = describe_calls(*count, *from_ms, *every_ms);
+                let amounts = if *same { format!("{cents} cents each") } else { describe_amounts(*cents, *count) };
+                write!(out, "client {client} makes {calls}, which charge {amounts}")
+            }
             Entry::Calls { client, from_ms, count, every_ms, cents, same } => {
                 let amounts = if *same { "each time" } else { "and one more each time" };
                 write!(out, "client {client} makes {count} calls from {from_ms} ms on, one every {every_ms} ms, ")?;
@@ -69,7 +74,13 @@ impl fmt::Display for Entry {
             }
             Entry::Dropped { client, from_ms, count: 1, after_ms, cents, .. } => {
                 write!(out, "client {client} charges {cents} cents at {from_ms} ms; ")?;
-                write!(out, "its caller goes away {after_ms} ms later")
+                let later = story::later_for(out, *after_ms);
+                write!(out, "its caller goes away {later}")
+            }
+            Entry::Dropped { client, from_ms, count, every_ms, after_ms, cents } if out.alternate() => {
+                let calls = describe_calls(*count, *from_ms, *every_ms);
+                write!(out, "client {client} makes {calls}, which charge {}; ", describe_amounts(*cents, *count))?;
+                write!(out, "every caller goes away {}", story::later(*after_ms))
             }
             Entry::Dropped { client, from_ms, count, every_ms, after_ms, cents } => {
                 write!(out, "client {client} makes {count} calls from {from_ms} ms on, one every {every_ms} ms, ")?;
@@ -92,6 +103,20 @@ impl fmt::Display for Entry {
     }
 }
 
+/// Several calls, and when they begin.
+fn describe_calls(count: u32, from_ms: u64, every_ms: u64) -> String {
+    match every_ms {
+        0 => format!("{count} calls together at {from_ms} ms"),
+        _ => format!("{count} calls, one every {every_ms} ms from {from_ms} ms on"),
+    }
+}
+
+/// The amounts of several calls, each of which charges one cent more than the one before it.
+fn describe_amounts(first: u32, count: u32) -> String {
+    let last = first + count.saturating_sub(1);
+    format!("{first} {} {last} cents", if count == 2 { "and" } else { "to" })
+}
+
 impl Fate {
     fn describe(&self, out: &mut fmt::Formatter<'_>, which: &str) -> fmt::Result {
         match self {
@@ -105,5 +130,33 @@ impl Fate {
             }
             Fate::Rejected => write!(out, "{which} is refused permanently"),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn calls(every_ms: u64, same: bool) -> Entry {
+        Entry::Calls { client: 1, from_ms: 0, count: 3, every_ms, cents: 100, same }
+    }
+
+    #[test]
+    fn a_story_says_when_calls_begin_and_what_they_charge() {
+        assert_eq!(
+            [calls(0, false), calls(20, true)].map(|entry| format!("{entry:#}")),
+            [
+                "client 1 makes 3 calls together at 0 ms, which charge 100 to 102 cents",
+                "client 1 makes 3 calls, one every 20 ms from 0 ms on, which charge 100 cents each",
+            ]
+        );
+    }
+
+    #[test]
+    fn the_plain_text_is_that_of_released_tokens() {
+        assert_eq!(
+            calls(0, false).to_string(),
+            "client 1 makes 3 calls from 0 ms on, one every 0 ms, for 100 cents and one more each time"
+        );
     }
 }

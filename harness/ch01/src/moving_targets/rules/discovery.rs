@@ -12,6 +12,7 @@ use crate::moving_targets::world::history::{
     Attempt, AttemptEnd, BALANCER, CallOutcome, History, Update, count_with_noun, list_instances, mark_missing_attempt,
 };
 use crate::moving_targets::world::schedule::describe_update;
+use crate::story;
 
 // Evidence: situations that must occur in some run for a pass to count.
 pub const GONE: &str = "a call is sent after an instance has departed";
@@ -340,7 +341,7 @@ pub fn not_hammered(history: &History, evidence: &mut Evidence) -> Verdict {
                 let errors = history.registry_calls.iter().filter(|call| call.failed_ms.is_some()).count();
                 return Err(Violation::of(
                     titles::NOT_HAMMERED,
-                    format!("{happened}, and the registry was asked again {} ms later", next.at_ms - failed_ms),
+                    format!("{happened}, and the registry was asked again {}", story::later(next.at_ms - failed_ms)),
                     expected,
                     format!("asked at {} ms; {}", next.at_ms, count_with_noun(errors, "error")),
                 )

@@ -23,6 +23,7 @@ use self::fleet::Environment;
 use self::history::{Call, CallOutcome, History};
 use self::schedule::{Entry, Setup};
 use super::contract::*;
+use crate::story;
 
 /// Creates the balancer under test.
 pub type Make = fn(Arc<dyn Registry>, Arc<dyn Network>, Policy, Random) -> Arc<dyn LoadBalancer>;
@@ -83,8 +84,12 @@ impl World for Fleet {
             Entry::Fails { instance, from_ms, to_ms, .. } | Entry::Slow { instance, from_ms, to_ms, .. } => {
                 (!has_attempt(trace, instance, from_ms..to_ms)).then_some(Resolved::NeverFired)
             }
-            Entry::News { at_ms, .. } => Some(Resolved::Fired { at_ms, text: format!("{entry:#}"), is_ignored: false }),
-            _ => None,
+            Entry::News { at_ms, .. } | Entry::Calls { from_ms: at_ms, .. } => Some(story::step(entry, at_ms)),
+            // It has no `start_ms`, and 0 ms means the same to shrinking.
+            Entry::FailsAttempts { instance, first, last } => {
+                describe_refusals(trace, instance, first, last).map(|text| story::step(&text, 0))
+            }
+            Entry::RegistryDown { .. } => None,
         }
     }
 
@@ -98,6 +103,21 @@ fn has_attempt(trace: &Trace, instance: InstanceId, during_ms: Range<u64>) -> bo
     let name = instance.to_string();
     let mut events = trace.events.iter().filter(|event| during_ms.contains(&(event.at_us / 1_000)));
     events.any(|event| matches!(event.kind, Kind::Send { to, .. } if trace.lanes[usize::from(to.0)] == name))
+}
+
+/// Names the attempts that an instance refuses by the call of the first. A schedule counts the attempts at each
+/// instance, but a diagram has only the numbers of calls. `None` if the instance did not get that many attempts.
+fn describe_refusals(trace: &Trace, instance: InstanceId, first: u64, last: u64) -> Option<String> {
+    let name = instance.to_string();
+    let calls = trace.events.iter().filter_map(|event| match &event.kind {
+        Kind::Send { to, label, .. } if trace.lanes[usize::from(to.0)] == name => Some(label),
+        _ => None,
+    });
+    let (_, call) = (1..).zip(calls).find(|(nth, _)| *nth == first)?;
+    Some(match last.checked_sub(first)? {
+        0 => format!("{instance} refuses {call}"),
+        more => format!("{instance} refuses {} attempts in a row, beginning with {call}", more + 1),
+    })
 }
 
 /// The time after which a run is aborted: the longest wait for the last call, and an arbitrary margin.
@@ -173,5 +193,31 @@ impl Caller {
             async_run.note(async_run.lane("balancer"), tone, text);
         }
         Call { id: request.id, began_ms, ended_ms: async_run.now_ms(), outcome }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::Lane;
+
+    use super::*;
+
+    #[test]
+    fn a_refused_attempt_is_named_by_its_call() {
+        let mut trace = Trace::new(["balancer", "i1", "i2"]);
+        for (call, lane) in [(1, 2), (2, 1), (3, 1)] {
+            trace.send(0, Lane(0), Lane(lane), format!("call {call}"));
+        }
+        let words = |first, last| describe_refusals(&trace, InstanceId(1), first, last);
+        assert_eq!(words(2, 2).as_deref(), Some("i1 refuses call 3"));
+        assert_eq!(words(1, 2).as_deref(), Some("i1 refuses 2 attempts in a row, beginning with call 2"));
+        assert_eq!(words(3, 3), None);
+    }
+
+    #[test]
+    fn calls_at_one_moment_have_no_interval_in_a_story() {
+        let calls = |count| Entry::Calls { from_ms: 5, count, every_ms: 0, give_up_after_ms: None };
+        assert_eq!([1, 4].map(|count| format!("{:#}", calls(count))), ["a call at 5 ms", "4 calls together at 5 ms"]);
+        assert_eq!(calls(1).to_string(), "1 calls from 5 ms on, one every 0 ms");
     }
 }

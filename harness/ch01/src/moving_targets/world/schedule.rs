@@ -52,8 +52,15 @@ pub enum Entry {
 impl fmt::Display for Entry {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Entry::Calls { from_ms, count: 1, give_up_after_ms, .. } if out.alternate() => {
+                write!(out, "a call at {from_ms} ms")?;
+                give_up_after_ms.map_or(Ok(()), |after_ms| write!(out, ", whose caller gives up after {after_ms} ms"))
+            }
             Entry::Calls { from_ms, count, every_ms, give_up_after_ms } => {
-                write!(out, "{count} calls from {from_ms} ms on, one every {every_ms} ms")?;
+                match every_ms {
+                    0 if out.alternate() => write!(out, "{count} calls together at {from_ms} ms")?,
+                    _ => write!(out, "{count} calls from {from_ms} ms on, one every {every_ms} ms")?,
+                }
                 match give_up_after_ms {
                     Some(after_ms) => write!(out, ", whose callers give up after {after_ms} ms"),
                     None => Ok(()),

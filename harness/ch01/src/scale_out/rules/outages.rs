@@ -9,6 +9,7 @@ use crate::scale_out::contract::Policy;
 use crate::scale_out::world::history::History;
 use crate::scale_out::world::records::{Execution, Fault};
 use crate::scale_out::world::schedule::Entry;
+use crate::story;
 
 /// Evidence: a situation that must occur in some run for a pass to count.
 pub const USED_AGAIN: &str = "a worker is back long before the job is over";
@@ -27,7 +28,7 @@ pub fn dead_workers_get_few_tasks(history: &History, _: &mut Evidence) -> Verdic
     let Some(excess) = history.records.too_many_tasks else { return Ok(()) };
     let worker = excess.worker;
     let given = excess.given;
-    let took_ms = excess.to_ms - excess.from_ms;
+    let within = story::within(excess.to_ms - excess.from_ms);
     let window = excess.from_ms..=excess.to_ms;
     let executions = history.records.executions.iter().filter(|execution| execution.worker == worker);
     let executions = executions.filter(|execution| execution.outage_ms.is_some());
@@ -37,7 +38,7 @@ pub fn dead_workers_get_few_tasks(history: &History, _: &mut Evidence) -> Verdic
     let is_dead = executions.clone().all(|execution| matches!(execution.fault, Some((Fault::Death, _))));
     let violation = Violation::of(
         if is_dead { NOT_FED } else { FAILING_NOT_FED },
-        format!("the coordinator gave worker {worker}, which returns no results, {given} tasks within {took_ms} ms"),
+        format!("the coordinator gave worker {worker}, which returns no results, {given} tasks {within}"),
         format!("at most {} tasks: 3, and one more every {} ms (`rest_ms`)", excess.allowed, history.policy.rest_ms),
         format!("{given} tasks, at {}{} ms", times.join(", "), if given > MAX_TIMES_SHOWN as u64 { ", …" } else { "" }),
     );

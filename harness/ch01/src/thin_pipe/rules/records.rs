@@ -89,11 +89,21 @@ pub fn all_written(history: &History) -> Verdict {
     same_records(EXACT_RECORDS, &sent, &wire, "on the wire").map_err(|violation| {
         let nth = sent.iter().zip(&wire).take_while(|(sent, written)| sent == written).count();
         let byte = history.wire.records().nth(nth).map_or(usize::MAX, |(frame, _)| frame.to - 1);
-        let sent = taken(history).nth(nth).map(|(_, sent)| sent);
+        let (number, sent) = taken(history).nth(nth).unzip();
+        let violation = Violation { happened: violation.happened + &describe_shift(nth, number), ..violation };
         // The last write may be over before a missing record is taken.
         let at_ms = written_ms(history, byte).max(sent.map_or(0, |sent| sent.ended.at_ms));
         let violation = sent.and_then(|sent| sent.event).into_iter().fold(violation, Violation::because);
         violation.with_remark_at_ms(at_ms, SENDER, format!("record {nth} on the wire is wrong or missing"))
+    })
+}
+
+/// Explains why the record at a position on the wire has another number in the diagram, which counts every `send`. It
+/// is empty if the two numbers agree.
+fn describe_shift(position: usize, number: Option<usize>) -> String {
+    number.filter(|number| *number != position).map_or(String::new(), |number| {
+        let left_out = plural((number - position) as u64, "earlier record");
+        format!("; that is the place of the caller's record {number}, because `send` did not take {left_out}")
     })
 }
 
@@ -126,4 +136,18 @@ pub fn all_returned(history: &History) -> Verdict {
         return Err(Violation::of(NONE_AT_THE_END, happened, expected, describe_call(wrong)).at(wrong.event));
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_record_whose_place_on_the_wire_is_not_its_number_gets_both() {
+        assert_eq!([describe_shift(2, Some(2)), describe_shift(2, None)], ["", ""]);
+        assert_eq!(
+            describe_shift(2, Some(3)),
+            "; that is the place of the caller's record 3, because `send` did not take 1 earlier record"
+        );
+    }
 }

@@ -15,6 +15,7 @@ use super::super::world::history::{
 };
 use super::super::world::peer;
 use super::titles;
+use crate::story;
 
 /// tokio rounds every wait up to whole milliseconds.
 const TIMER_RESOLUTION_MS: u64 = 1;
@@ -134,7 +135,11 @@ pub fn share_frames(history: &History, evidence: &mut Evidence) -> Verdict {
         let (bytes, records) = fullest.unwrap_or_default();
         return Err(Violation::of(
             titles::BATCHING,
-            format!("{} records in {duration_ms} ms went out in {frames} frames", taken(history).count()),
+            format!(
+                "{} records that were sent {} went out in {frames} frames",
+                taken(history).count(),
+                story::within(duration_ms)
+            ),
             format!(
                 "at most {allowed} frames: 2 + {duration_ms} ms / {linger_ms} ms of linger + 2 * {content} bytes / \
                  {frame_bytes} bytes a frame"

@@ -20,7 +20,7 @@ use super::contract::{DETECT_MS, LEARN_MS, MESSAGES_A_WINDOW, SETTLE_MS, SLIP_MS
 use super::world::{MAX_NODES, MAX_SMALL_CLUSTER};
 use super::{AFTER_A_CRASH, AFTER_A_PARTITION, AFTER_A_PAUSE, ALL_IS_KNOWN, CRASH_IS_NOTICED, FEW_MESSAGES};
 use super::{NOT_ITSELF, OWN_PAUSE, PATIENCE, SLOW_IS_NOT_DEAD, STUTTER};
-use crate::traffic::bursts;
+use crate::traffic::{bursts, within};
 use timeline::{FaultKind, FaultPeriod, History, PAUSE_AFTER_RESTART_MS, Suspicion, Timeline};
 
 // The evidence: events that must occur in some run, or a check has tested nothing.
@@ -245,7 +245,7 @@ fn messages_are_few(timeline: &Timeline<'_>) -> Verdict {
                 format!(
                     "at most {MESSAGES_A_WINDOW} from each node within {WINDOW_MS} ms, however many nodes there are"
                 ),
-                format!("{messages} within {} ms, sent {}", at_ms - from_ms, bursts(counted)),
+                format!("{messages} {}, sent {}", within(at_ms - from_ms), bursts(counted)),
             );
             let violation = violation.by_fine_print("Messages");
             return Err(violation.with_remark_at_us(*at_us, Lane::from(*node), "has sent too many messages"));

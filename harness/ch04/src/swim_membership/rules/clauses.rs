@@ -22,7 +22,7 @@ use super::super::world::{BOOTED_MS, FORMED_MS, Listing, NEVER, SEARCH_NODES};
 use super::super::{COMES_BACK, CRASH_IS_REMOVED, FEW_MESSAGES, LISTS_SETTLE, NEWCOMER_IS_LISTED, NO_STRANGER};
 use super::super::{NOTHING_MADE_UP, SLOW_IS_NOT_REMOVED};
 use super::timeline::{Absence, History, OPEN, Timeline};
-use crate::traffic::{bursts, silence};
+use crate::traffic::{bursts, silence, within};
 
 // The titles of sentences of the contract that have no check of their own.
 const STAYS_LISTED: &str = "A member stays listed";
@@ -363,7 +363,7 @@ pub fn messages_are_few(timeline: &Timeline<'_>, grace: Grace) -> Verdict {
                 FEW_MESSAGES,
                 format!("{node} sent {sent} messages from {from_ms} ms to {at_ms} ms, in a run with {nodes} nodes"),
                 format!("at most {MESSAGES_A_WINDOW} messages from each node within {WINDOW_MS} ms, answers included"),
-                format!("{sent} messages within {} ms, sent {}", at_ms - from_ms, bursts(window.iter().copied())),
+                format!("{sent} messages {}, sent {}", within(at_ms - from_ms), bursts(window.iter().copied())),
             );
             return Err(end_at_deadline(violation, at_ms, node, "has sent too many messages".to_owned()));
         }

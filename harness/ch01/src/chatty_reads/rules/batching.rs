@@ -30,6 +30,21 @@ fn describe_times(at_ms: &[u64]) -> String {
     same.collect::<Vec<_>>().join(", ")
 }
 
+/// The keys that a call has more than once, in words: `key 101 twice`. `None` if all its keys differ.
+fn describe_repeated(keys: &[Key]) -> Option<String> {
+    let mut sorted = keys.to_vec();
+    sorted.sort_unstable();
+    let mut repeated = sorted.chunk_by(|one, other| one == other).filter(|same| same.len() > 1);
+    let first = match repeated.next()? {
+        [key, _] => format!("key {key} twice"),
+        same => format!("{} copies of key {}", same.len(), same[0]),
+    };
+    Some(match repeated.count() {
+        0 => first,
+        others => format!("{first}, and {} more than once", plural(others as u64, "other key")),
+    })
+}
+
 /// Every fetch is a batch that is full, or that was open for a whole window.
 pub fn share_round_trips(history: &History, evidence: &mut Evidence) -> Verdict {
     if !history.has_hanging_read() && history.reads.iter().all(|read| history.has_answered(read)) {
@@ -41,7 +56,7 @@ pub fn share_round_trips(history: &History, evidence: &mut Evidence) -> Verdict 
     for call in &history.calls {
         let Request::Fetch(requested) = &call.request else { continue };
         let sent_ms = call.sent_ms;
-        let batch = Batch { keys: requested.iter().copied().collect(), size: requested.len(), sent_ms };
+        let batch = Batch { keys: requested.iter().copied().collect(), requested, sent_ms };
         // The keys of callers that gave up may have opened or filled the batch, and may have been taken out of it.
         let abandoned: Vec<&ReadRecord> = history.given_up(sent_ms, sent_ms).collect();
         let is_full = batch.keys.len() + abandoned.len() >= max_batch;
@@ -53,7 +68,7 @@ pub fn share_round_trips(history: &History, evidence: &mut Evidence) -> Verdict 
         let previous_ms = last_full_ms.filter(|ms| *ms < sent_ms).max(last_partial_ms).filter(|_| abandoned.is_empty());
         let is_due = is_full || (has_an_old_read() && previous_ms.is_none_or(is_a_window_ago));
         // A fetch that replaces a dropped one need not wait for a window again.
-        if batch.size > max_batch || !(is_due || requested.iter().any(|key| history.is_resent(*key, sent_ms))) {
+        if requested.len() > max_batch || !(is_due || requested.iter().any(|key| history.is_resent(*key, sent_ms))) {
             return Err(batch.too_early_or_too_large(history, last_full_ms.max(last_partial_ms)));
         }
         if is_full {
@@ -66,14 +81,14 @@ pub fn share_round_trips(history: &History, evidence: &mut Evidence) -> Verdict 
 }
 
 /// A batch that the reader has sent.
-struct Batch {
+struct Batch<'a> {
     keys: BTreeSet<Key>,
-    /// The number of keys in the call, including duplicates.
-    size: usize,
+    /// The keys as the call has them, including duplicates.
+    requested: &'a [Key],
     sent_ms: u64,
 }
 
-impl Batch {
+impl Batch<'_> {
     /// The reads of the batch's keys that missed the cache, and may have put their keys into it: they were still
     /// waiting when it was sent, or had begun at most a window earlier.
     fn waiting_reads<'a>(&self, history: &'a History) -> impl Iterator<Item = &'a ReadRecord> {
@@ -93,7 +108,7 @@ impl Batch {
                 && self.waiting_reads(history).any(|read| read.began_ms == other.began_ms)
         };
         let early = "before its batch was full or its window over";
-        let (title, why) = if self.size > history.policy.max_batch {
+        let (title, why) = if self.requested.len() > history.policy.max_batch {
             (titles::BATCH_SIZE, "more than the store accepts")
         } else if history.reads.iter().any(is_left_out) {
             (titles::SHARED_TRIPS, early)
@@ -101,18 +116,27 @@ impl Batch {
             (titles::NOT_EARLY, early)
         };
         let oldest_ms = self.waiting_reads(history).map(|read| read.began_ms).find(|ms| *ms <= sent_ms);
-        let since = oldest_ms.map_or("no read waited for them".to_owned(), |began_ms| {
-            format!("the oldest read that waited began {} ms earlier", sent_ms - began_ms)
+        let since = oldest_ms.map_or("no read waited for them".to_owned(), |began_ms| match sent_ms - began_ms {
+            0 => "the oldest read that waited had only just begun".to_owned(),
+            age_ms => format!("the oldest read that waited began {age_ms} ms earlier"),
         });
         let before = previous_ms.map_or(String::new(), |ms| format!("; a batch had left at {ms} ms"));
-        let size = plural(self.size as u64, "key");
+        let size = plural(self.requested.len() as u64, "key");
+        let (happened, counted, wanted) = match describe_repeated(self.requested) {
+            None => (format!("asked for {size}, {why}"), size.clone(), "keys"),
+            Some(repeated) => (
+                format!("asked for {size}, {why}: it has {repeated}"),
+                format!("{size}, but only {}", plural(self.keys.len() as u64, "different key")),
+                "different keys",
+            ),
+        };
         let max_batch = story::number(history.policy.max_batch as u64);
         let window_ms = story::number(history.policy.window_ms);
         Violation::of(
             title,
-            format!("the call at {sent_ms} ms asked for {size}, {why}"),
-            format!("one call for each batch: with {max_batch} keys, or {window_ms} ms after its first read"),
-            format!("{size}; {since}{before}"),
+            format!("the call at {sent_ms} ms {happened}"),
+            format!("one call for each batch: with {max_batch} {wanted}, or {window_ms} ms after its first read"),
+            format!("{counted}; {since}{before}"),
         )
         .with_remark_at_ms(sent_ms, READER, format!("sends a batch of {size}"))
     }
@@ -233,9 +257,16 @@ pub fn reads_share_a_fetch(history: &History, evidence: &mut Evidence) -> Verdic
             } else {
                 format!("read at {}", describe_times(&began_ms))
             };
+            let when = if std::ptr::eq(pair[0], pair[1]) {
+                format!("occurs more than once in the call at {first_ms} ms")
+            } else if first_ms == again_ms {
+                format!("was fetched by two calls at {first_ms} ms")
+            } else {
+                format!("was fetched at {first_ms} ms and again at {again_ms} ms")
+            };
             return Err(Violation::of(
                 title,
-                format!("key {key} was fetched at {first_ms} ms and again at {again_ms} ms, {why}"),
+                format!("key {key} {when}, {why}"),
                 "once: a read joins an earlier read that is waiting or in flight, unless a write returned in between",
                 format!("{read}; the first fetch {answered}"),
             )
@@ -307,4 +338,71 @@ pub fn fails_alone(history: &History, evidence: &mut Evidence) -> Verdict {
         }
     }
     results_match_the_store(history)
+}
+
+#[cfg(test)]
+mod tests {
+    use sim::EventId;
+
+    use super::super::super::world::history::StoreVersions;
+    use super::*;
+
+    /// A run with batches of 4, in which these keys are fetched at 10 ms without any read.
+    fn fetching(calls: &[&[u32]]) -> History {
+        let call = |keys: &&[u32]| CallRecord {
+            request: Request::Fetch(keys.iter().copied().map(Key).collect()),
+            sent_ms: 10,
+            slow_ms: 0,
+            served_ms: Some(50),
+            answered: Some((90, Ok(keys.iter().map(|key| (Key(*key), Ok(None))).collect()))),
+            arrival: None,
+        };
+        History {
+            policy: Policy { window_ms: 14, max_batch: 4, ttl_ms: 1_000, capacity: 8 },
+            reads: Vec::new(),
+            writes: Vec::new(),
+            calls: calls.iter().map(call).collect(),
+            store: StoreVersions::default(),
+        }
+    }
+
+    fn bad_batch(keys: &[u32]) -> Violation {
+        share_round_trips(&fetching(&[keys]), &mut Evidence::default()).expect_err("the batch is not due")
+    }
+
+    #[test]
+    fn a_batch_that_only_seems_full_names_the_key_that_it_has_twice() {
+        let violation = bad_batch(&[101, 7, 101, 8]);
+        assert_eq!(
+            violation.happened,
+            "the call at 10 ms asked for 4 keys, before its batch was full or its window over: it has key 101 twice"
+        );
+        assert!(violation.expected.contains("with 4 different keys"), "{}", violation.expected);
+        assert!(violation.actual.starts_with("4 keys, but only 3 different keys;"), "{}", violation.actual);
+    }
+
+    #[test]
+    fn a_batch_of_different_keys_is_only_counted() {
+        let violation = bad_batch(&[1, 2, 3, 4, 5]);
+        assert_eq!(violation.happened, "the call at 10 ms asked for 5 keys, more than the store accepts");
+        assert!(violation.actual.starts_with("5 keys;"), "{}", violation.actual);
+    }
+
+    #[test]
+    fn of_several_repeated_keys_the_first_is_named() {
+        let words = describe_repeated(&[2, 1, 2, 1, 1].map(Key));
+        assert_eq!(words.as_deref(), Some("3 copies of key 1, and 1 other key more than once"));
+    }
+
+    #[test]
+    fn a_key_twice_in_one_call_is_told_from_two_calls() {
+        let happened = |calls: &[&[u32]]| {
+            let outcome = ReadOutcome::Returned(Ok(None));
+            let read = ReadRecord { key: Key(1), began_ms: 0, ended_ms: 90, outcome, after: None, event: EventId(0) };
+            let history = History { reads: vec![read], ..fetching(calls) };
+            reads_share_a_fetch(&history, &mut Evidence::default()).expect_err("it travels twice").happened
+        };
+        assert!(happened(&[&[1, 1]]).starts_with("key 1 occurs more than once in the call at 10 ms"));
+        assert!(happened(&[&[1], &[1]]).starts_with("key 1 was fetched by two calls at 10 ms"));
+    }
 }

@@ -10,8 +10,11 @@ use render::explain::plural;
 
 use super::super::contract::*;
 use super::super::world::history::{History, Outcome, QueryRecord};
-use super::super::world::table;
+use super::super::world::table::{self, QueryText};
 use super::{ANSWERED, REFUSED, TOLERANCE_MS, arrival, describe_query, failed_ms, is_fast_enough, main_query, titles};
+
+/// The fine print that allows a table without partitions or rows, and a query that selects nothing.
+const LIMITS_OF_THE_DATA: &str = "Limits of the data";
 
 /// The correct answer to a query.
 fn expected(history: &History, query: &QueryRecord) -> Vec<Row> {
@@ -36,19 +39,38 @@ pub fn answered(title: &'static str, history: &History, query: &QueryRecord) -> 
     if matches!(got, Outcome::Returned(Ok(rows)) if table::same(rows, &expected)) {
         return Ok(());
     }
-    let happened = match got {
-        Outcome::Returned(Ok(rows)) => {
-            let (wanted, actual) = describe_difference(&expected, rows);
-            let violation =
-                Violation::of(title, format!("{} got a wrong answer", describe_query(&query.query)), wanted, actual);
-            return Err(violation.at(query.ended));
-        }
-        Outcome::Returned(Err(error)) => {
-            format!("{} failed with {error:?}, although it could have been answered", describe_query(&query.query))
-        }
-        Outcome::Never => format!("{} got no answer", describe_query(&query.query)),
+    let (wanted, actual) = match got {
+        Outcome::Returned(Ok(rows)) => describe_difference(&expected, rows),
+        _ => (table::brief(&expected), got.to_string()),
     };
-    Err(Violation::of(title, happened, table::brief(&expected), got.to_string()).at(query.ended))
+    let what = match got {
+        Outcome::Returned(Ok(_)) => "got a wrong answer".to_owned(),
+        Outcome::Returned(Err(error)) => format!("failed with {error:?}, although it could have been answered"),
+        Outcome::Never => "got no answer".to_owned(),
+    };
+    let select = &query.query.select;
+    let violation = if history.table.values().all(Vec::is_empty) {
+        let lacking = if history.table.is_empty() { "partitions" } else { "rows" };
+        // Without rows the answer does not depend on the filter, so the sentence leaves it out.
+        let happened = format!("the table has no {lacking}, and the query for {} {what}", QueryText(select, &[]));
+        let why = match select {
+            Select::Groups { by: None, .. } => ": without `by` there is one group, even of no rows",
+            _ => "",
+        };
+        Violation::of(title, happened, wanted + why, actual).by_fine_print(LIMITS_OF_THE_DATA)
+    } else {
+        let violation = Violation::of(title, format!("{} {what}", describe_query(&query.query)), wanted, actual);
+        if selects_nothing(select) { violation.by_fine_print(LIMITS_OF_THE_DATA) } else { violation }
+    };
+    Err(violation.at(query.ended))
+}
+
+/// Whether a query has no columns, or no aggregates.
+fn selects_nothing(select: &Select) -> bool {
+    match select {
+        Select::Rows(columns) => columns.is_empty(),
+        Select::Groups { of, .. } => of.is_empty(),
+    }
 }
 
 /// Two answers in words. Of long ones, only the rows at which they begin to differ are shown.
@@ -219,5 +241,65 @@ fn describe_region(history: &History, query: &QueryRecord, region: Region) -> St
     match failed_ms(history, region).filter(|ms| *ms <= query.took_ms) {
         Some(ms) => format!("{region} had failed at {} ms", query.run_ms(ms)),
         None => format!("{region} had not failed and answers within {within_ms} ms"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use report::fine_print::referenced_title;
+    use sim::EventId;
+
+    use super::super::super::world::table::StoredRow;
+    use super::*;
+
+    /// The violation of a planner that answers a count with no row, over a table with these partitions.
+    fn no_row_for_a_count(partitions: Vec<Vec<StoredRow>>) -> Violation {
+        let filter = vec![Condition { column: Column::Items, is: Comparison::AtMost, value: 1 }];
+        let select = Select::Groups { by: None, of: vec![Aggregate::Count] };
+        let query = QueryRecord {
+            query: Query { filter, select, deadline_ms: 0 },
+            began_ms: 0,
+            took_ms: 0,
+            has_met_a_failure: false,
+            ended: EventId(0),
+            overdue: None,
+            outcome: Outcome::Returned(Ok(Vec::new())),
+        };
+        let history = History {
+            catalog: Catalog {
+                home: Region::ALL[0],
+                replicas: BTreeMap::new(),
+                answers_within_ms: BTreeMap::new(),
+                prices: Vec::new(),
+            },
+            table: (0..).map(PartitionId).zip(partitions).collect(),
+            dead: BTreeSet::new(),
+            query: Some(query),
+            callers: 1,
+            others: Vec::new(),
+            starts_ms: vec![0],
+            subqueries: Vec::new(),
+            earlier: Vec::new(),
+        };
+        answer(&history, &mut Evidence::default()).expect_err("a count has a row")
+    }
+
+    #[test]
+    fn an_empty_table_is_named_with_the_fine_print_that_allows_it() {
+        for (partitions, lacking) in [(Vec::new(), "partitions"), (vec![Vec::new()], "rows")] {
+            let violation = no_row_for_a_count(partitions);
+            let happened = format!("the table has no {lacking}, and the query for count got a wrong answer");
+            assert_eq!(violation.happened, happened);
+            assert_eq!(referenced_title(&violation.expected), Some("Limits of the data"));
+        }
+    }
+
+    #[test]
+    fn over_a_table_with_rows_the_filter_is_named_and_no_fine_print() {
+        let violation = no_row_for_a_count(vec![vec![StoredRow::default()]]);
+        assert_eq!(violation.happened, "the query for count where items <= 1 got a wrong answer");
+        assert_eq!(referenced_title(&violation.expected), None);
     }
 }

@@ -72,6 +72,7 @@ pub fn memory_bounded(history: &History, evidence: &mut Evidence) -> Verdict {
         format!("at most {GROWTH_BYTES} bytes, however many tasks there are: keep nothing about a task that is done"),
         format!("{growth} bytes"),
     )
+    .by_fine_print("Memory")
     .with_remark_at_ms(history.ended_ms, COORDINATOR, "its memory has grown with the job")
     .with_brief_diagram())
 }

@@ -113,6 +113,7 @@ fn little_memory(history: &History) -> Verdict {
                 history.left_bytes >> 10
             ),
         )
+        .by_fine_print("Memory")
         .with_remark_at_ms(history.next_calls.last().map_or(0, |last| last.at_ms), RECEIVER, "has held too much memory")
         .with_brief_diagram());
     }

@@ -131,12 +131,14 @@ fn compare(
         (None, Some((_, due))) => format!("; the error of frame {} is due after {due} bytes", nth + 1),
         (None, None) => String::new(),
     };
-    Err(Violation::of(
+    let violation = Violation::of(
         title_of_result(actual, expected, nth, stream),
         format!("after {arrived} of the bytes had arrived, {} came out as result number {}", describe(actual), nth + 1),
         describe(expected) + &why,
         describe(actual),
-    ))
+    );
+    let waits_after_a_bad_length = actual.is_none() && matches!(expected, Some(Err(FrameError::BadLength)));
+    Err(if waits_after_a_bad_length { violation.by_fine_print("At once") } else { violation })
 }
 
 /// The headline of the report if result number `nth`, counted from 0, is not the expected one.

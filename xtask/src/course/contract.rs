@@ -136,7 +136,9 @@ fn missing_unit(name: &str, after: &str) -> &'static str {
     // The next word may be on the comment's next line.
     let next: Vec<&str> = after.split_whitespace().filter(|word| *word != "///").take(2).collect();
     let is_said = |ways: &[&str]| next.iter().any(|word| ways.iter().any(|way| word.starts_with(way)));
-    UNITS.iter().find(|(end, _, ways)| name.ends_with(end) && !is_said(ways)).map_or("", |(_, unit, _)| unit)
+    // `BYTES_PER_MS` is a rate, which is not counted in the unit that its name ends in.
+    let is_unit = |end: &str| name.strip_suffix(end).is_some_and(|rest| !rest.ends_with("_PER"));
+    UNITS.iter().find(|(end, _, ways)| is_unit(end) && !is_said(ways)).map_or("", |(_, unit, _)| unit)
 }
 
 /// The label and the target of a line such as `[paper]: https://example.org`.
@@ -236,6 +238,13 @@ pub struct Policy;
         assert_eq!(told("[`WAIT_MS`] (1,000 ms), [`WAIT_MS`]\n  (1,000)."), "1,000 ms, 1,000 ms.");
         assert_eq!(told("[`WAIT_MS`] (1 s)"), "1,000 ms (1 s)");
         assert_eq!(told("[`WAIT_MS`](other::WAIT_MS)"), "[`WAIT_MS`](other::WAIT_MS)");
+    }
+
+    #[test]
+    fn a_rate_does_not_get_the_unit_that_it_is_divided_by() {
+        let source = "pub const BYTES_PER_MS: u64 = 10;\npub const DISK_PER_NODE_BYTES: u64 = 100;";
+        assert_eq!(with_numbers("[`BYTES_PER_MS`] bytes in a millisecond", source), "10 bytes in a millisecond");
+        assert_eq!(with_numbers("[`DISK_PER_NODE_BYTES`] each", source), "100 bytes each");
     }
 
     #[test]

@@ -317,7 +317,7 @@ fn opening(paint: Paint, exercise: &ExerciseResult) -> String {
 
 /// A promise with its verdict. It gets no tick if its own check holds, but another check has seen it break.
 fn promise_line(paint: Paint, exercise: &ExerciseResult, check: &CheckResult) -> String {
-    if check.holds() && exercise.checks.iter().any(|other| !other.holds() && other.promise() == check.name) {
+    if check.holds() && is_broken_elsewhere(exercise, check) {
         return format!(
             "  {} {}{}\n",
             paint.fault("!"),
@@ -326,6 +326,11 @@ fn promise_line(paint: Paint, exercise: &ExerciseResult, check: &CheckResult) ->
         );
     }
     format!("  {} {}{}\n", check_mark(paint, check), sentence(&check.name), check_state(paint, check))
+}
+
+/// Whether some check that does not hold has seen the promise of this one break.
+fn is_broken_elsewhere(exercise: &ExerciseResult, check: &CheckResult) -> bool {
+    exercise.checks.iter().any(|other| !other.holds() && other.promise() == check.name)
 }
 
 /// The one story that is told where nobody asked for the exercise.

@@ -6,8 +6,8 @@ use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
 use super::{
-    MAX_LINES, causes, check_to_explain, guide, note, promise_line, prose, story_in_watch, story_within, undecided,
-    with_notes_below_title, wrapped,
+    MAX_LINES, causes, check_to_explain, guide, is_broken_elsewhere, note, promise_line, prose, story_in_watch,
+    story_within, undecided, with_notes_below_title, wrapped,
 };
 use crate::Context;
 use crate::course::contract::Contract;
@@ -42,6 +42,8 @@ pub struct StageView<'a> {
     gained: Vec<Staged<'a>>,
     /// Whether this check is known to be the first that reaches the stage.
     is_new: bool,
+    /// The stage that was at hand before this check, if that is a later one.
+    reached: Option<Staged<'a>>,
 }
 
 impl<'a> StageView<'a> {
@@ -60,7 +62,8 @@ impl<'a> StageView<'a> {
         let gained: Vec<Staged<'a>> = passed
             .filter(|it| it.number < stage.number && (was_open(it) || result.status == ExerciseStatus::Passed))
             .collect();
-        Some(StageView { context, result, stage, is_new: standing.is_some() && !gained.is_empty(), gained })
+        let reached = earlier.flatten().filter(|it| it.number > stage.number);
+        Some(StageView { context, result, stage, is_new: standing.is_some() && !gained.is_empty(), reached, gained })
     }
 
     /// The stage at hand.
@@ -113,14 +116,15 @@ impl<'a> StageView<'a> {
     }
 
     /// The [`body`](Self::body) for `watch`, which shows the top of it and scrolls. A new stage opens with what it asks, and
-    /// with its lesson. After that, a failure comes first, however long its story is. `room` matters only if there is no story.
+    /// with its lesson. After that, a failure comes first, however long its story is: only its [`preface`](Self::preface) is
+    /// above it. `room` matters only if there is no story.
     pub fn body_in_watch(&self, room: usize) -> String {
         let Some(check) = self.failure() else { return self.body(room) };
         let story = story_in_watch(self.context, &self.result.id, check, MAX_LINES);
         let story = with_notes_below_title(&story, &causes(self.context.paint, self.result));
         let rest = self.promises(None) + &self.warnings().unwrap_or_default();
         if !self.is_new {
-            return format!("{story}\n{}{rest}", self.sentences());
+            return format!("{}{story}\n{}{rest}", self.preface().unwrap_or_default(), self.sentences());
         }
         let lesson = guide::press(self.context);
         let why = self.context.paint.dim("Your code does not do that yet:");
@@ -148,6 +152,26 @@ impl<'a> StageView<'a> {
     /// The check of this stage whose story is told.
     fn failure(&self) -> Option<&'a CheckResult> {
         check_to_explain(self.result).filter(|check| self.has(check))
+    }
+
+    /// What to know before the story: that the learner has fallen back, or else what works already in a first stage. A later
+    /// stage has the stages before it to show that.
+    fn preface(&self) -> Option<String> {
+        let paint = self.context.paint;
+        let number = self.stage.number;
+        if let Some(Staged { number: reached, .. }) = self.reached {
+            let said =
+                format!("You had reached stage {reached}, so your latest change has probably broken stage {number}.");
+            return Some(wrapped(paint, &said, "  ") + "\n");
+        }
+        let checks = self.result.checks.iter().filter(|check| number == 1 && self.has(check));
+        let mut kept = checks.filter(|check| check.holds() && !is_broken_elsewhere(self.result, check));
+        let first = sentence(&kept.next()?.name);
+        let others = match kept.count() {
+            0 => String::new(),
+            count => paint.dim(&format!(" (and {count} more)")),
+        };
+        Some(format!("  {} {first}{others}\n\n", paint.good("✓")))
     }
 
     fn warnings(&self) -> Option<String> {

@@ -341,6 +341,44 @@ mod stages {
         has_in_order(&body, &["lesson:", "Stage 2 asks:", "? It is paid once", "Undecided means", "Nothing was paid."]);
     }
 
+    /// The body that `watch` shows for the staged course, if only this check fails.
+    fn watched(course: crate::course::Course, failed: &str, earlier: Progress) -> String {
+        let context = Context { root: "nowhere".into(), course, paint: Paint::plain() };
+        let selection = target::select(&context.course, &["first".to_owned()]).unwrap();
+        let wanted = &selection.chapters[0].exercises[0];
+        let result = |name: &&str| {
+            let story = CheckResult { name: name.to_string(), replay: None, ..broken().checks.remove(0) };
+            if *name == failed { story } else { CheckResult::new(*name, CheckStatus::Holds, "") }
+        };
+        let outcome = Outcome { checks: wanted.checks.iter().map(result).collect(), ..Outcome::default() };
+        let exercise = grade::result_with_checks(wanted, "", true, outcome);
+        let score = Score::of(&context.course, &earlier, &empty_sources());
+        let standing = Standing { earlier, now: Progress::default(), score };
+        StageView::of(&context, &exercise, Some(&standing)).unwrap().body_in_watch(40)
+    }
+
+    #[test]
+    fn in_watch_a_first_stage_says_above_the_story_what_holds() {
+        let with_two_stages = || {
+            let mut course = staged_course();
+            let exercise = &mut course.chapters[0].exercises[0];
+            exercise.stages.remove(0);
+            exercise.checks.retain(|check| check.name != "it_is_sent");
+            course
+        };
+        let body = watched(with_two_stages(), "it_is_retried", Progress::default());
+        assert!(body.starts_with("  ✓ It is paid once\n\nfirst: It is retried  broken\n"), "{body}");
+        let body = watched(staged_course(), "it_is_sent", Progress::default());
+        assert!(body.starts_with("first: It is sent  broken\n"), "{body}");
+    }
+
+    #[test]
+    fn in_watch_who_falls_back_to_an_earlier_stage_is_told_so() {
+        let body = watched(staged_course(), "it_is_sent", stopped_at_the_second_stage(Progress::default()));
+        let said = "  You had reached stage 2, so your latest change has probably broken stage 1.\n\nfirst: It is sent";
+        assert!(body.starts_with(said), "{body}");
+    }
+
     #[test]
     fn a_long_story_keeps_its_cause_first_its_fine_print_and_its_end() {
         let text = printed(

@@ -23,6 +23,10 @@ const OF_A_RESULT: [&str; 14] = [
     "unwrap_or_default",
 ];
 
+/// Methods that one may look for on a future itself, or on the handle of a task. An `.await` would not bring them.
+const OF_A_FUTURE: [&str; 12] =
+    ["clone", "cloned", "poll", "abort", "cancel", "is_finished", "join", "then", "timeout", "boxed", "fuse", "shared"];
+
 /// The mistake of this kind that a message shows.
 pub(super) fn mistake(message: &Message<'_>, source: &Source<'_>) -> Option<Mistake> {
     if message.says("futures do nothing unless you `.await` or poll them") {
@@ -34,7 +38,7 @@ pub(super) fn mistake(message: &Message<'_>, source: &Source<'_>) -> Option<Mist
     match wants_a_future(message) {
         Some("timeout" | "timeout_at") => is_awaited(message, source).then_some(Mistake::AwaitInTimeout),
         Some("spawn") => is_awaited(message, source).then_some(Mistake::AwaitInSpawn),
-        _ => missing_await(message),
+        _ => missing_await(message, source),
     }
 }
 
@@ -82,7 +86,7 @@ fn outside_async_code(message: &Message<'_>, source: &Source<'_>) -> Option<Mist
     source.has(&["async"]).then_some(if is_closure { Mistake::AwaitInClosure } else { Mistake::AwaitInPlainFunction })
 }
 
-fn missing_await(message: &Message<'_>) -> Option<Mistake> {
+fn missing_await(message: &Message<'_>, source: &Source<'_>) -> Option<Mistake> {
     let Message { title, .. } = message;
     let on_a_future = |words| message.quoted_after(words).is_some_and(is_future);
     let is_future_as_result = match message.code {
@@ -93,11 +97,16 @@ fn missing_await(message: &Message<'_>) -> Option<Mistake> {
             if is_guard && title.contains("`impl Future<") && ["unwrap", "expect"].contains(&method) {
                 return Some(Mistake::AsyncLockUnwrapped);
             }
-            OF_A_RESULT.contains(&method)
+            // rustc looks for the method in the output of an `async fn`, but not in that of a trait's boxed future.
+            let is_of_the_output = title.contains("dyn Future<")
+                && !OF_A_FUTURE.contains(&method)
+                && !message.says("is implemented but not in scope");
+            OF_A_RESULT.contains(&method) || is_of_the_output
         }
         "E0609" => on_a_future(" on type"),
         "E0614" => on_a_future("type"),
         "E0277" => on_a_future("the `?` operator cannot be applied to type"),
+        "E0308" if message.quoted_after("expected `()`, found").is_some_and(|name| is_sleep(name, source)) => true,
         "E0308" => is_mismatch_with_a_future(message),
         _ => false,
     };
@@ -114,6 +123,11 @@ fn is_mismatch_with_a_future(message: &Message<'_>) -> bool {
     // The future stands in the place of the limit.
     let is_swapped = message.locations.iter().any(|it| it.is_in_tokio() && it.file_name() == "timeout.rs");
     (is_pattern && is_plain(found)) || (is_future(found) && is_plain(expected) && !is_generic && !is_swapped)
+}
+
+/// Whether rustc's name of a type is that of the future which tokio's `sleep` returns.
+pub(super) fn is_sleep(name: &str, source: &Source<'_>) -> bool {
+    name == "tokio::time::Sleep" || (name == "Sleep" && !source.has(&["struct", "Sleep"]))
 }
 
 /// Whether rustc's name of a type is that of a future, and not just of something that holds one.

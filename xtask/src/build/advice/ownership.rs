@@ -1,6 +1,6 @@
 //! A task that borrows, a value that a loop moves, and a guard that lives across an `.await`.
 
-use super::awaits::is_future;
+use super::awaits::{is_future, is_sleep};
 use super::message::Message;
 use super::source::Source;
 use super::{Mistake, contains};
@@ -8,6 +8,9 @@ use crate::course::scan::{self, Token, begins_with};
 
 /// For each `drop` of a guard the code after it is read, and `grade` reads what anybody hands in.
 const MAX_DROPS: usize = 16;
+
+/// Types of the contracts that a loop sends again and again. All are `Clone`.
+const SENT_AGAIN: [&str; 2] = ["IdempotencyKey", "Attempt"];
 
 /// The mistake of this kind that a message shows.
 pub(super) fn mistake(message: &Message<'_>, source: &Source<'_>) -> Option<Mistake> {
@@ -22,14 +25,17 @@ pub(super) fn mistake(message: &Message<'_>, source: &Source<'_>) -> Option<Mist
 
 fn moved_in_a_loop(message: &Message<'_>, source: &Source<'_>) -> Option<Mistake> {
     let name = message.quoted_after("has type")?;
-    let is_sleep = name == "tokio::time::Sleep" || (name == "Sleep" && !source.has(&["struct", "Sleep"]));
-    if is_future(name) || is_sleep {
+    if is_future(name) || is_sleep(name, source) {
         return Some(Mistake::FutureMovedInLoop);
     }
-    // For a field, rustc does not say whether it can be cloned.
+    // For a field, and under `#[async_trait]`, rustc does not say whether it can be cloned.
     let is_data = name == "String" || (name.starts_with("Vec<") && !name.contains("Future") && !name.contains("async"));
-    let can_be_cloned =
-        is_data || message.says("consider cloning the value") || message.says("you could clone the value");
+    let is_sent_again =
+        name.rsplit("::").next().is_some_and(|name| SENT_AGAIN.contains(&name) && !source.has(&["struct", name]));
+    let can_be_cloned = is_data
+        || is_sent_again
+        || message.says("consider cloning the value")
+        || message.says("you could clone the value");
     // For `for key in keys`, rustc's own advice is the better one: `&keys`.
     (can_be_cloned && message.says("value moved here, in previous iteration")).then_some(Mistake::ValueMovedInLoop)
 }

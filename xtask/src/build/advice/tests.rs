@@ -169,6 +169,11 @@ fn the_installed_compiler_words_these_mistakes_as_the_recorded_one_does() {
 }
 
 #[test]
+fn a_method_of_the_output_a_sleep_in_an_arm_and_a_moved_key_are_recognised() {
+    tells_mistakes_from_errors_that_look_alike(include_str!("slips.rs.txt"), include_str!("slips.txt"));
+}
+
+#[test]
 fn a_node_that_awaits_is_not_told_to_spawn_a_task() {
     let (source, compiler) = compiled("advice-node", "fn on_timer() { send().await; }");
     assert_eq!(notes(&compiler, &source).len(), 1);
@@ -186,6 +191,7 @@ fn errors_that_only_look_alike_get_no_note() {
         fn g() -> u8 { true } // futures do nothing unless you `.await` or poll them
         struct Timeout<T>(T); fn h(own: Timeout<u8>) { own.unwrap(); }
         struct Budget { left: u8 } impl Budget { fn take(&self) { self.left -= 1 } }
+        struct Sleep; fn l(own: Sleep) { loop { own } }
         fn i(random: &Random) { random.random() }
         fn j() { spawn(async { let count = Rc::new(1); send().await.ok(); }) }
         #[derive(Hash)] struct Load { share: f64 }

@@ -82,8 +82,8 @@ impl Mistake {
                  `tokio::pin!(call);` before the loop, and `&mut call` in it. See `cargo xtask lesson async`."
             }
             Mistake::ValueMovedInLoop => {
-                "the loop's first iteration moves this value away, so the next one has none. Make the value inside \
-                 the loop, or clone it there and hand over the clone. Leave the call in the loop, even if rustc \
+                "the loop's first iteration moves this value away, so the next one has none. Keep the value before \
+                 the loop, and hand over a `.clone()` of it each time. Leave the call in the loop, even if rustc \
                  suggests moving it out: it would be made only once."
             }
             Mistake::HashSet => {

@@ -276,7 +276,10 @@ fn one_key_shows_the_opening_of_a_chapter_and_then_the_lesson() {
     ];
     let mut session = Session::with_files("reads", &["watch"], STUB, &files);
     session.sees("To read its opening first");
-    for (key, text) in [('e', "Short."), ('e', "more lines"), (' ', "The end."), ('e', "not started yet")] {
+    session.press('e');
+    session.sees("Short.");
+    session.sees("back to the check");
+    for (key, text) in [('e', "more lines"), (' ', "The end."), ('e', "not started yet")] {
         session.press(key);
         session.sees(text);
     }

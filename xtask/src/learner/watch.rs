@@ -343,6 +343,7 @@ impl Watch<'_> {
         let summary = self.for_record(summary);
         let (standing, notes) = progress::record(&self.context.root, &self.context.course, &self.sources, &summary);
         self.progress = standing.now.clone();
+        self.leave_first_stage();
         self.lead();
         self.chapters_passed = standing.score.chapters_passed;
         self.warn(notes);

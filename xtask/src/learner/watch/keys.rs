@@ -17,9 +17,11 @@ impl Watch<'_> {
             View::Solution => vec![Some(('s', "back")), next],
             View::FinePrint => vec![Some(('f', "back")), lesson],
             View::Lesson(page) => {
-                let turn = if self.reader.has_page_after(page) { "next page" } else { "back" };
+                let goes_on = self.reader.has_page_after(page);
+                let turn = if goes_on { "next page" } else { "back" };
+                let back = goes_on.then_some(('c', "back to the check"));
                 let fine_print = (!self.pair().1.stages.is_empty()).then_some(('f', "fine print and types"));
-                vec![Some((LESSON_KEY, turn)), fine_print]
+                vec![Some((LESSON_KEY, turn)), back, fine_print]
             }
             _ if !self.model.passes() => [&[next, lesson, hint][..], &always].concat(),
             _ if self.has_solutions => [&[next, Some(('s', "solution")), lesson][..], &always, &[hint]].concat(),

@@ -11,7 +11,7 @@ use crate::show::typeset::stages::FINE_PRINT;
 /// What there is to read about the current exercise. A page is named as `lesson` takes it.
 #[derive(Debug, Default)]
 pub(super) struct Reader {
-    /// What was to be read first when the learner came to the exercise, until they have opened it.
+    /// What was to be read first when the learner came to the exercise, until they have opened it or passed a stage.
     unread: Vec<Reading>,
     /// The pages that the key turns. A run that ends while they are open does not change them.
     pages: Vec<String>,
@@ -29,6 +29,13 @@ impl Watch<'_> {
     /// Notes what to read first, before a check makes the chapter one that is begun.
     pub(super) fn enter(&mut self) {
         self.reader = Reader { unread: self.before(), ..Reader::default() };
+    }
+
+    /// Drops what was to be read first once the first stage passes, so that the key opens the lesson of the stage at hand.
+    pub(super) fn leave_first_stage(&mut self) {
+        if self.pair().1.staged().next().is_some_and(|first| self.progress.passed_up_to(first)) {
+            self.reader.unread.clear();
+        }
     }
 
     fn before(&self) -> Vec<Reading> {

@@ -411,8 +411,7 @@ pub fn status(paint: Paint, exercise: &Exercise, result: &ExerciseResult, took: 
     match result.status {
         _ if result.is_unfinished() => format!("{} {took}", paint.fault(UNFINISHED)),
         ExerciseStatus::Passed => {
-            let promises =
-                if total == 1 { "its promise holds".to_owned() } else { format!("all {total} promises hold") };
+            let promises = if total == 1 { "its promise holds" } else { "all its promises hold" };
             format!("{} {took}", paint.good(&format!("✓ {} passes: {promises}. Well done!", exercise.id)))
         }
         ExerciseStatus::Failed => format!("{} {took}", paint.bad(&format!("{kept} of {total} promises kept"))),

@@ -21,3 +21,19 @@ pub fn sizes_that_show(trace: &Trace, view: &View, focus: Focus, min_rows: usize
 fn by_cause(trace: &Trace, view: &View, focus: Focus, min_rows: usize) -> Vec<Drawing> {
     drawings(trace, &Outline { view: view.clone(), focus, min_rows, by_cause: true, needs: None })
 }
+
+/// The labels of the messages of the course's own log.
+pub(crate) mod log_labels {
+    /// The label of the message with which a member reports its boot.
+    pub const HELLO: &str = "hello";
+    /// The label of a leader's question whether it still leads, and the name of the timer that repeats it.
+    pub const HEARTBEAT: &str = "heartbeat";
+    /// How the label of a leader's message without entries begins.
+    pub const NOTHING_NEW: &str = "heartbeat; nothing after";
+    /// How the label of the answer to a [`HEARTBEAT`] begins.
+    pub const CONFIRMED: &str = "confirmed; committed up to";
+    /// How the label of an acknowledgement begins.
+    pub const ACKNOWLEDGED: &str = "acknowledged up to";
+    /// How the label of a message with the leader and the committed entries begins. Such a message is no upkeep.
+    pub const ENTRIES: &str = "log:";
+}

@@ -159,10 +159,11 @@ impl Replayer<'_> {
                     let mut last = None;
                     let effects = wait(local, host, me, long, &mut |host, timer, at_us| {
                         trace.begin_step(at_us, me);
-                        last = Some((at_us, host.describe_timer(me, timer)));
+                        last = Some((at_us, host.describe_timer(me, timer), host.is_log_upkeep(me, timer)));
                     });
-                    if let Some((at_us, text)) = last {
-                        trace.timer_fired(at_us, lane(node), &text);
+                    if let Some((at_us, text, is_upkeep)) = last {
+                        let event = trace.timer_fired(at_us, lane(node), &text);
+                        trace.mark_timer(event, || is_upkeep);
                     }
                     effects
                 })

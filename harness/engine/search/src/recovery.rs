@@ -220,7 +220,8 @@ impl Replayer<'_> {
         let me = NodeId::new(node.into());
         let (_, timer) = self.nodes[usize::from(node)].timers[0];
         let text = self.describe(|host| host.describe_timer(me, timer));
-        self.record.trace.timer_fired(self.now_us, lane(node), &text);
+        let event = self.record.trace.timer_fired(self.now_us, lane(node), &text);
+        self.record.trace.mark_timer(event, || self.model.host().is_log_upkeep(me, timer));
         self.step(node, None, |local, host, _| local.step(host, me, Event::Timer))
     }
 }

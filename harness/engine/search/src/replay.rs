@@ -276,12 +276,13 @@ impl<'a> Replayer<'a> {
             let mut timers = Vec::new();
             let effects = local.fire_timers_up_to(host, me, timer.into(), until_noticed, &mut |host, timer, at_us| {
                 trace.begin_step(at_us, me);
-                timers.push((at_us, host.describe_timer(me, timer)));
+                timers.push((at_us, host.describe_timer(me, timer), host.is_log_upkeep(me, timer)));
             });
             // Ticks are not worth showing.
             let skipped = if until_noticed { timers.len().saturating_sub(1) } else { 0 };
-            for (at_us, text) in timers.into_iter().skip(skipped) {
-                trace.timer_fired(at_us, lane(node), &text);
+            for (at_us, text, is_upkeep) in timers.into_iter().skip(skipped) {
+                let event = trace.timer_fired(at_us, lane(node), &text);
+                trace.mark_timer(event, || is_upkeep);
             }
             effects
         })
@@ -448,6 +449,7 @@ impl<'a> Replayer<'a> {
                     let to = to.index() as u8;
                     let sent_us = self.now_us;
                     let id = self.record.trace.send(sent_us, lane(node), lane(to), text);
+                    self.record.trace.mark_message(id, || self.model.host().as_log_message(message));
                     self.sent.push(Message { from: node, to, handle: message, id, sent_us, arrived: false });
                 }
                 Effect::Output { output } => {

@@ -16,6 +16,7 @@ use crate::disk::{Image, Write};
 use crate::event::Tone;
 use crate::inspect::Memory;
 use crate::node_id::NodeId;
+use crate::upkeep::LogMessage;
 
 #[doc(hidden)]
 pub use crate::compat::Moment;
@@ -107,6 +108,16 @@ pub trait RawHost {
 
     /// Describes a running timer.
     fn describe_timer(&self, node: NodeId, timer: TimerId) -> String;
+
+    /// What a message is for, if it belongs to the course's own log.
+    fn as_log_message(&self, _message: Handle) -> Option<LogMessage> {
+        None
+    }
+
+    /// Whether a running timer only repeats messages of the course's own log.
+    fn is_log_upkeep(&self, _node: NodeId, _timer: TimerId) -> bool {
+        false
+    }
 
     /// Describes the state of a node that is up, if a description is available.
     fn describe_memory(&self, _node: NodeId) -> Memory {

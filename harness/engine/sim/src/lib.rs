@@ -11,7 +11,8 @@
 //! - [`choice`]: the only source of randomness.
 //! - [`digest`]: hashes that tell values apart.
 //! - [`trace`]: what happened, event by event, for diagrams and for telling two runs apart.
-//! - [`inspect`]: what nodes held meanwhile: state, disk, timers, prints.
+//! - [`inspect`]: what nodes held meanwhile: state, disk, timers, prints; [`upkeep`]: which events only keep a given
+//!   log going.
 //! - [`fault`]: what can go wrong; [`swarm`] generates random faults; a [`trigger`] waits for a message.
 //! - [`fault_log`]: what each fault of a run has done.
 //! - [`disk`]: what survives a crash; [`crash_point`]: where a crash is worth trying.
@@ -60,6 +61,7 @@ pub mod testing;
 mod tests;
 pub mod trace;
 pub mod trigger;
+pub mod upkeep;
 pub mod world;
 
 pub use choice::{Pick, Random, Seed};

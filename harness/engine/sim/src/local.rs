@@ -15,6 +15,7 @@ use crate::inspect::{self, truncate_label};
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
 use crate::slab::{Slab, Timers};
+use crate::upkeep::LogMessage;
 
 struct Node<P: Process> {
     config: P::Config,
@@ -134,9 +135,11 @@ where
             timers,
             effects,
         };
+        // The call is recorded first, because the handler may panic.
+        let is_recorded = reason.map(inspect::record_call).is_some();
         handler(process, &mut context);
-        if let Some(reason) = reason {
-            inspect::record_handled(reason, &effects[earlier_effects..]);
+        if is_recorded {
+            inspect::record_effects(&effects[earlier_effects..]);
         }
     }
 }
@@ -219,6 +222,15 @@ where
     fn describe_timer(&self, node: NodeId, timer: TimerId) -> String {
         let running = &self.nodes[node.index()].memory.timers.running;
         running.iter().find(|(id, _)| *id == timer).map_or_else(String::new, |(_, timer)| format!("{timer:?}"))
+    }
+
+    fn as_log_message(&self, message: Handle) -> Option<LogMessage> {
+        P::as_log_message(self.messages.get(message))
+    }
+
+    fn is_log_upkeep(&self, node: NodeId, timer: TimerId) -> bool {
+        let running = &self.nodes[node.index()].memory.timers.running;
+        running.iter().any(|(id, value)| *id == timer && P::is_log_upkeep(value))
     }
 
     fn describe_memory(&self, node: NodeId) -> inspect::Memory {

@@ -12,6 +12,7 @@ use crate::either::Either;
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
 use crate::slab::Wrapping;
+use crate::upkeep::LogMessage;
 
 /// A process that is either an `A` or a `B`.
 #[derive(Clone, Hash)]
@@ -76,6 +77,17 @@ where
         match self {
             Pair::First(one) => one.show_state_parts(show),
             Pair::Second(other) => other.show_state_parts(show),
+        }
+    }
+
+    fn as_log_message(message: &Self::Message) -> Option<LogMessage> {
+        A::as_log_message(message).or_else(|| B::as_log_message(message))
+    }
+
+    fn is_log_upkeep(timer: &Self::Timer) -> bool {
+        match timer {
+            Either::First(timer) => A::is_log_upkeep(timer),
+            Either::Second(timer) => B::is_log_upkeep(timer),
         }
     }
 }

@@ -23,6 +23,7 @@ use crate::host::{ClockReading, Effect, Fingerprints, Handle, Host, Protocol, Ra
 use crate::inspect::truncate_label;
 use crate::node_id::NodeId;
 use crate::slab::Slab;
+use crate::upkeep::LogMessage;
 
 pub use server::NodeServer;
 
@@ -73,8 +74,8 @@ struct BatchResult {
 /// An effect, with all its data instead of handles.
 #[derive(Debug, Serialize, Deserialize)]
 enum RemoteEffect {
-    Send { to: NodeId, message: Blob, text: String },
-    SetTimer { timer: TimerId, after_us: u64, text: String },
+    Send { to: NodeId, message: Blob, text: String, purpose: Option<LogMessage> },
+    SetTimer { timer: TimerId, after_us: u64, text: String, is_upkeep: bool },
     CancelTimer { timer: TimerId },
     Write(Write),
     Sync,
@@ -84,13 +85,20 @@ enum RemoteEffect {
 struct Message {
     bytes: Vec<u8>,
     text: String,
+    purpose: Option<LogMessage>,
+}
+
+struct RunningTimer {
+    id: TimerId,
+    text: String,
+    is_upkeep: bool,
 }
 
 #[derive(Default)]
 struct Node {
     config: Vec<u8>,
     connection: Option<Box<dyn Connection>>,
-    timers: Vec<(TimerId, String)>,
+    timers: Vec<RunningTimer>,
     view: Option<Vec<u8>>,
     fingerprints: Option<Fingerprints>,
     /// Whether the node was viewed or compared since its last step. If so, that is likely to happen after the next step
@@ -167,16 +175,16 @@ impl<X: Protocol> Remote<X> {
                 RemoteEffect::Send { to, .. } if to.index() >= nodes => {
                     (spawner.refuse)("a message was sent to a node that does not exist")
                 }
-                RemoteEffect::Send { to, message, text } => {
-                    let message = self.messages.put(Message { bytes: message.0, text: truncate_label(text) });
+                RemoteEffect::Send { to, message, text, purpose } => {
+                    let message = self.messages.put(Message { bytes: message.0, text: truncate_label(text), purpose });
                     Effect::Send { to, message }
                 }
-                RemoteEffect::SetTimer { timer, after_us, text } => {
-                    node.timers.push((timer, truncate_label(text)));
+                RemoteEffect::SetTimer { timer, after_us, text, is_upkeep } => {
+                    node.timers.push(RunningTimer { id: timer, text: truncate_label(text), is_upkeep });
                     Effect::SetTimer { timer, after_us }
                 }
                 RemoteEffect::CancelTimer { timer } => {
-                    node.timers.retain(|(running, _)| *running != timer);
+                    node.timers.retain(|running| running.id != timer);
                     Effect::CancelTimer { timer }
                 }
                 RemoteEffect::Write(write) => Effect::Write(Box::new(write)),
@@ -224,7 +232,7 @@ impl<X: Protocol> RawHost for Remote<X> {
     }
 
     fn timer(&mut self, node: NodeId, timer: TimerId, moment: ClockReading, effects: &mut Vec<Effect>) {
-        self.nodes[node.index()].get_mut().timers.retain(|(running, _)| *running != timer);
+        self.nodes[node.index()].get_mut().timers.retain(|running| running.id != timer);
         self.step(node, Command::Timer { timer, moment }, effects);
     }
 
@@ -260,7 +268,15 @@ impl<X: Protocol> RawHost for Remote<X> {
 
     fn describe_timer(&self, node: NodeId, timer: TimerId) -> String {
         let node = self.nodes[node.index()].borrow();
-        node.timers.iter().find(|(running, _)| *running == timer).map_or_else(String::new, |(_, text)| text.clone())
+        node.timers.iter().find(|running| running.id == timer).map_or_else(String::new, |running| running.text.clone())
+    }
+
+    fn as_log_message(&self, message: Handle) -> Option<LogMessage> {
+        self.messages.get(message).purpose
+    }
+
+    fn is_log_upkeep(&self, node: NodeId, timer: TimerId) -> bool {
+        self.nodes[node.index()].borrow().timers.iter().any(|running| running.id == timer && running.is_upkeep)
     }
 
     fn describe_input(&self, input: Handle) -> String {
@@ -334,7 +350,7 @@ impl<X: Protocol> Host<X> for Remote<X> {
 
     fn forge(&mut self, message: X::Wire) -> Handle {
         let text = if self.wants_text { truncate_label(format!("{message:?}")) } else { String::new() };
-        self.messages.put(Message { bytes: message.to_bytes(), text })
+        self.messages.put(Message { bytes: message.to_bytes(), text, purpose: None })
     }
 
     fn intercept(&mut self, message: Handle) -> X::Wire {

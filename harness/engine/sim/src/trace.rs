@@ -11,6 +11,7 @@ use crate::crash_point::CrashCandidate;
 use crate::fault_log::FaultLog;
 use crate::inspect::Inspection;
 use crate::trigger::Fired;
+use crate::upkeep::{LogMarks, LogMessage};
 
 pub use crate::event::{Event, EventId, Kind, Lane, Life, MessageId, Tone};
 
@@ -31,6 +32,8 @@ pub struct Trace {
     pub fired: Vec<Fired>,
     /// The faults that the world was given. It is not part of the fingerprint.
     pub faults: FaultLog,
+    /// The messages and timers of the course's own log. It is not part of the fingerprint.
+    pub log_marks: LogMarks,
     messages: u32,
     /// How many events there were. A quiet trace counts more events than it keeps.
     count: u32,
@@ -90,6 +93,22 @@ impl Trace {
         message
     }
 
+    /// Notes what a message is for, if it belongs to the course's own log. A quiet trace does not ask.
+    #[inline]
+    pub fn mark_message(&mut self, message: MessageId, purpose: impl FnOnce() -> Option<LogMessage>) {
+        if !self.quiet {
+            self.log_marks.messages.extend(purpose().map(|purpose| (message, purpose)));
+        }
+    }
+
+    /// Notes whether the timer of this event is upkeep of the course's own log. A quiet trace does not ask.
+    #[inline]
+    pub fn mark_timer(&mut self, event: EventId, is_upkeep: impl FnOnce() -> bool) {
+        if !self.quiet && is_upkeep() {
+            self.log_marks.timers.insert(event);
+        }
+    }
+
     /// A message arrives at `lane`.
     #[inline]
     pub fn receive(&mut self, at_us: u64, lane: Lane, message: MessageId) -> EventId {
@@ -133,8 +152,10 @@ impl Trace {
         self.events[index..].rotate_right(usize::from(!self.quiet));
         self.inspection.shift_events_from(EventId(index as u32));
         self.faults.shift_events_from(EventId(index as u32));
-        let later_timers = self.timer_events.split_off(&EventId(index as u32));
-        self.timer_events.extend(later_timers.into_iter().map(|timer| EventId(timer.0 + 1)));
+        for timers in [&mut self.timer_events, &mut self.log_marks.timers] {
+            let later = timers.split_off(&EventId(index as u32));
+            timers.extend(later.into_iter().map(|timer| EventId(timer.0 + 1)));
+        }
         if self.quiet { id } else { EventId(index as u32) }
     }
 

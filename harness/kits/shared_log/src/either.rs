@@ -6,6 +6,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use sim::upkeep::LogMessage;
 use sim::{Context, NodeId, Process};
 
 use crate::node::{Ask, Group, Told};
@@ -111,5 +112,16 @@ impl<E: LogValue, S: LogValue> Process for Either<E, S> {
             Either::Played(log) => played(context, |context| log.on_input(request, context)),
             Either::Real(log) => real(context, |context| log.on_input(request, context)),
         }
+    }
+
+    fn as_log_message(message: &Message<E, S>) -> Option<LogMessage> {
+        match message {
+            Message::Played(message) => Played::as_log_message(message),
+            Message::Real(message) => Real::as_log_message(message),
+        }
+    }
+
+    fn is_log_upkeep(timer: &Timer) -> bool {
+        matches!(timer, Timer::Played(timer) if Played::<E, S>::is_log_upkeep(timer))
     }
 }

@@ -10,6 +10,7 @@ use std::fmt;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim::codec::{self, Codec};
+use sim::upkeep::LogMessage;
 use sim::{NodeId, Process, Random};
 
 use crate::replica::{Context, Host};
@@ -364,5 +365,13 @@ impl<L: Log<R>, R: Replica> Process for Node<L, R> {
     fn show_state_parts(&self, show: &mut dyn FnMut(&dyn Any)) {
         self.replica.iter().for_each(|replica| show(replica));
         self.log.show_state_parts(show);
+    }
+
+    fn as_log_message(message: &Self::Message) -> Option<LogMessage> {
+        if let Message::Log(message) = message { L::as_log_message(message) } else { None }
+    }
+
+    fn is_log_upkeep(timer: &Self::Timer) -> bool {
+        matches!(timer, Timer::Log(timer) if L::is_log_upkeep(timer))
     }
 }

@@ -15,9 +15,9 @@ use std::fmt;
 use std::hash::Hash;
 
 use rand::RngExt;
-use render::diagram::log_upkeep::{ACKNOWLEDGED, CONFIRMED, ENTRIES, HEARTBEAT, HELLO};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use sim::upkeep::LogMessage;
 use sim::{Context, NodeId, Process};
 
 use crate::node::{Ask, Group, Told};
@@ -192,6 +192,19 @@ impl<E: LogValue, S: LogValue> Process for Played<E, S> {
             Ask::Propose(entry) => member.propose(entry, context),
             Ask::Keep(index, state) => context.send(member.keeper, Message::Keep(index, state)),
         }
+    }
+
+    fn as_log_message(message: &Message<E, S>) -> Option<LogMessage> {
+        match message {
+            Message::Hello(_) | Message::Beat(..) | Message::Has(..) => Some(LogMessage::Upkeep),
+            Message::Confirmed(..) => Some(LogMessage::Confirmation),
+            Message::Entries(..) => Some(LogMessage::Entries),
+            Message::Propose(..) | Message::State(..) | Message::Keep(..) => None,
+        }
+    }
+
+    fn is_log_upkeep(timer: &Timer) -> bool {
+        *timer == Timer::Again
     }
 }
 
@@ -445,7 +458,7 @@ impl<E: LogValue, S: LogValue> Keeper<E, S> {
 impl fmt::Debug for Timer {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str(match self {
-            Timer::Again => HEARTBEAT,
+            Timer::Again => "heartbeat",
             Timer::Silence => "no heartbeat",
             Timer::HandOver => "hand over entries",
         })
@@ -455,21 +468,21 @@ impl fmt::Debug for Timer {
 impl<E: fmt::Debug, S: fmt::Debug> fmt::Debug for Message<E, S> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Message::Hello(_) => out.write_str(HELLO),
-            Message::Beat(..) => out.write_str(HEARTBEAT),
-            Message::Confirmed(.., committed) => write!(out, "{CONFIRMED} {committed}"),
+            Message::Hello(_) => out.write_str("hello"),
+            Message::Beat(..) => out.write_str("heartbeat"),
+            Message::Confirmed(.., committed) => write!(out, "confirmed; committed up to {committed}"),
             Message::Propose(_, after_index, entries) => {
                 out.write_str("proposal")?;
                 (after_index + 1..).zip(entries).try_for_each(|(index, entry)| write!(out, " {index}: {entry:?}"))
             }
             Message::Entries(_, Term { leader, since, .. }, after_index, entries) => {
-                write!(out, "{ENTRIES} {leader} leads from index {since}")?;
+                write!(out, "log: {leader} leads from index {since}")?;
                 (after_index + 1..).zip(entries).try_for_each(|(index, entry)| match entry {
                     Some(entry) => write!(out, "; {index}: {entry:?}"),
                     None => write!(out, "; {index}: blank"),
                 })
             }
-            Message::Has(_, index) => write!(out, "{ACKNOWLEDGED} {index}"),
+            Message::Has(_, index) => write!(out, "acknowledged up to {index}"),
             Message::State(_, Term { leader, since, .. }, index, state) => {
                 write!(out, "state: {leader} leads from index {since}; up to {index} {state:?}")
             }

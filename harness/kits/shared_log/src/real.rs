@@ -12,8 +12,8 @@
 
 use std::fmt;
 
-use render::diagram::log_upkeep::{ACKNOWLEDGED, NOTHING_NEW};
 use serde::{Deserialize, Serialize};
+use sim::upkeep::LogMessage;
 use sim::{Context, NodeId, Process};
 
 use crate::node::{Ask, Group, Told};
@@ -193,6 +193,14 @@ impl<E: LogValue, S: LogValue> Process for Real<E, S> {
                 self.advance_commit(context);
             }
             _ => {}
+        }
+    }
+
+    fn as_log_message(message: &Message<E, S>) -> Option<LogMessage> {
+        match message {
+            Message::Append(_, _, entries, _) if entries.is_empty() => Some(LogMessage::Upkeep),
+            Message::Has(..) => Some(LogMessage::Upkeep),
+            _ => None,
         }
     }
 
@@ -386,10 +394,10 @@ impl<E: fmt::Debug, S: fmt::Debug> fmt::Debug for Message<E, S> {
             Message::Join(Held { view, log, .. }, _) => write!(out, "joins view {view} with {:?}", log.entries),
             Message::Begin(Held { view, log, .. }, _) => write!(out, "view {view} begins with {:?}", log.entries),
             Message::Append(_, after_index, entries, _) if entries.is_empty() => {
-                write!(out, "{NOTHING_NEW} {after_index}")
+                write!(out, "heartbeat; nothing after {after_index}")
             }
             Message::Append(_, after_index, entries, _) => write!(out, "log behind {after_index}: {entries:?}"),
-            Message::Has(_, index, _) => write!(out, "{ACKNOWLEDGED} {index}"),
+            Message::Has(_, index, _) => write!(out, "acknowledged up to {index}"),
         }
     }
 }

@@ -9,6 +9,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use shared_log::played::{self, Played};
 use shared_log::{Message, Node, Replica, Timer};
+use sim::upkeep::LogMessage;
 use sim::{Either, codec};
 
 use super::super::contract::{Command, Event, FeedStore, FeedWatcher, Revision};
@@ -161,5 +162,13 @@ impl<S: FeedStore, W: FeedWatcher<Message = S::Message>> Process for Machine<S, 
             Machine::Watcher(watcher, _) => watcher.show_state_parts(show),
             Machine::Log(log) => log.show_state_parts(show),
         }
+    }
+
+    fn as_log_message(message: &Self::Message) -> Option<LogMessage> {
+        Node::<Log<S>, S>::as_log_message(message)
+    }
+
+    fn is_log_upkeep(timer: &Self::Timer) -> bool {
+        matches!(timer, Either::First(timer) if Node::<Log<S>, S>::is_log_upkeep(timer))
     }
 }

@@ -78,6 +78,7 @@ impl Excerpt {
         excerpt.add_notice(&run.events[near.end - 1], run.events.len() - near.end - later.len(), "later event");
         excerpt.copy_events(run, later);
         excerpt.copy_changes(run);
+        excerpt.trace.log_marks.messages.clone_from(&run.log_marks.messages);
         excerpt.copy_merged_faults(run);
         Some(excerpt)
     }
@@ -109,6 +110,7 @@ impl Excerpt {
             self.ids.push((original, moved));
             if run.timer_events.contains(&original) {
                 self.trace.timer_events.insert(moved);
+                self.trace.mark_timer(moved, || run.log_marks.timers.contains(&original));
             }
         }
     }

@@ -1,6 +1,7 @@
 //! Tests that a row says no more than has happened, and keeps what a reader needs. Each builds a trace by hand.
 
-use sim::{EventId, Fault, Lane, Life, NodeId, Span, Tone};
+use sim::upkeep::LogMessage;
+use sim::{EventId, Fault, Lane, Life, MessageId, NodeId, Span, Tone};
 
 use super::*;
 
@@ -154,6 +155,16 @@ fn story_on_the_log(heartbeats: u64, focus: Focus) -> String {
         }
     }
     lose(&mut trace, heartbeats * 50 + 5, (0, 1), "acknowledged up to 9");
+    trace.log_marks.timers = trace.timer_events.clone();
+    // The second message has the entries, and from the fifth on every other one is a confirmation.
+    for nth in 0..4 + 2 * heartbeats as u32 {
+        let purpose = match nth {
+            1 => LogMessage::Entries,
+            4.. if nth % 2 == 0 => LogMessage::Confirmation,
+            _ => LogMessage::Upkeep,
+        };
+        trace.mark_message(MessageId(nth), || Some(purpose));
+    }
     trace.note((heartbeats * 50 + 9) * MS, Lane(0), Tone::Bad, "is wrong");
     let view = View::of(EventId(trace.len() - 1));
     let outline = Outline { view, focus, min_rows: 40, by_cause: true, needs: Some(Needs::default()) };
@@ -176,5 +187,6 @@ fn a_heartbeat_in_a_run_without_the_given_log_is_no_upkeep() {
     let mut trace = nodes(2);
     trace.inspection.nodes = 2;
     deliver(&mut trace, 1, (0, 1), "heartbeat");
+    deliver(&mut trace, 2, (1, 0), "acknowledged up to 1");
     assert!(log_upkeep::events(&trace).is_empty());
 }

@@ -104,6 +104,7 @@ impl Engine {
         self.counts.timers += 1;
         let text = self.text_unless_quiet(|| host.describe_timer(node, timer));
         let event_id = self.trace.timer_fired(self.now_us, lane(node), &text);
+        self.trace.mark_timer(event_id, || host.is_log_upkeep(node, timer));
         let mut effects = std::mem::take(&mut self.effects);
         self.trace.timer_ended(node, timer);
         self.trace.begin_step(self.now_us, node);
@@ -309,6 +310,7 @@ impl Engine {
         let (nth, delivery) = self.network.send(self.now_us, from, to, size_bytes);
         let text = self.text_unless_quiet(|| host.describe_message(message));
         let id = self.trace.send(self.now_us, lane(from), lane(to), text);
+        self.trace.mark_message(id, || host.as_log_message(message));
         self.counts.sent += u64::from(from != to);
         if let Some(script) = self.script.as_mut().filter(|_| from != to) {
             let arrival = Arrival { from, to, nth, message, id, is_duplicate: false };

@@ -29,7 +29,7 @@ pub(super) struct Handler {
     pub printed: Vec<(u64, String)>,
     /// The values that the handler wrote, as text, by the digests of their writes.
     pub written: BTreeMap<u64, String>,
-    /// The handlers of this step that have returned.
+    /// The handlers of this step. One that has panicked has no effects.
     pub handled: Vec<Handled>,
 }
 
@@ -74,17 +74,26 @@ pub(super) fn end() -> Option<(NodeId, Handler)> {
     Some((handler.node, handler))
 }
 
-/// Whether a host has to [record](record_handled) the handler that it is about to call.
+/// Whether a host has to [record](record_call) the handler that it is about to call.
 #[inline]
 pub(crate) fn is_recording_calls() -> bool {
     IS_INSPECTED.get()
 }
 
-/// A handler has returned with these effects.
-pub(crate) fn record_handled(reason: Reason, effects: &[Effect]) {
+/// A handler is called for this reason.
+pub(crate) fn record_call(reason: Reason) {
     HANDLER.with_borrow_mut(|handler| {
         if let Some(handler) = handler {
-            handler.handled.push(Handled { at_us: handler.at_us, reason, effects: effects.to_vec() });
+            handler.handled.push(Handled { at_us: handler.at_us, reason, effects: Vec::new() });
+        }
+    });
+}
+
+/// The handler that was [called](record_call) last has returned with these effects.
+pub(crate) fn record_effects(effects: &[Effect]) {
+    HANDLER.with_borrow_mut(|handler| {
+        if let Some(handled) = handler.as_mut().and_then(|handler| handler.handled.last_mut()) {
+            handled.effects = effects.to_vec();
         }
     });
 }

@@ -25,7 +25,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 pub(crate) use bounded_text::{BoundedText, truncate_label};
 pub use handler::{Stream, print, redirected};
-pub(crate) use handler::{describe_write, is_recording_calls, record_handled};
+pub(crate) use handler::{describe_write, is_recording_calls, record_call, record_effects};
 pub use inspection::{Change, Changed, Inspection, Picture};
 pub(crate) use memory::describe_memory;
 pub use memory::{Memory, Probe, WithoutDebug};
@@ -42,6 +42,9 @@ pub const MAX_TEXT_BYTES: usize = 32_000;
 const EVENTS_BEFORE: u32 = 1_500;
 const EVENTS_AFTER: u32 = 300;
 
+/// How many events [`long_before`] records before the given event.
+const EVENTS_LONG_BEFORE: u32 = 6_000;
+
 thread_local! {
     /// The range of events at which everything is recorded.
     static RECORDED_EVENTS: Cell<Option<(u32, u32)>> = const { Cell::new(None) };
@@ -57,6 +60,12 @@ pub fn during<T>(work: impl FnOnce() -> T) -> T {
 /// thousand events.
 pub fn near<T>(event: EventId, work: impl FnOnce() -> T) -> T {
     within(event.0.saturating_sub(EVENTS_BEFORE)..event.0.saturating_add(EVENTS_AFTER), work)
+}
+
+/// Runs `work` like [`near`], but records from further back, because the cause of a missed deadline lies long before it.
+/// Large states may [exhaust](crate::Trace::has_run_out_of_room) the record before the event.
+pub fn long_before<T>(event: EventId, work: impl FnOnce() -> T) -> T {
+    within(event.0.saturating_sub(EVENTS_LONG_BEFORE)..event.0.saturating_add(EVENTS_AFTER), work)
 }
 
 fn within<T>(events: Range<u32>, work: impl FnOnce() -> T) -> T {

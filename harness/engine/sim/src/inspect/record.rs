@@ -39,6 +39,11 @@ impl Trace {
         self.inspection.events.is_some()
     }
 
+    /// Whether so much text was recorded that later states are missing.
+    pub fn has_run_out_of_room(&self) -> bool {
+        self.inspection.spent_bytes >= MAX_RUN_BYTES
+    }
+
     /// A handler is about to run. Several handlers that begin before one [`end_step`](Trace::end_step) are one step.
     #[inline]
     pub fn begin_step(&mut self, at_us: u64, node: NodeId) {
@@ -157,8 +162,8 @@ impl Trace {
     }
 
     fn records_states(&self) -> bool {
-        let Inspection { events, spent_bytes, .. } = &self.inspection;
-        events.as_ref().is_some_and(|events| events.contains(&self.len())) && *spent_bytes < MAX_RUN_BYTES
+        self.inspection.events.as_ref().is_some_and(|events| events.contains(&self.len()))
+            && !self.has_run_out_of_room()
     }
 
     /// Returns the node of the handler, if there was a handler and the run is inspected.

@@ -11,6 +11,7 @@ use crate::host::{ClockReading, Effect, Handle, Host, Protocol, RawHost, TimerId
 use crate::local::Local;
 use crate::node_id::NodeId;
 use crate::process::Process;
+use crate::upkeep::LogMessage;
 
 /// A node that serves commands.
 pub struct NodeServer {
@@ -87,11 +88,12 @@ impl Running {
         match effect {
             Effect::Send { to, message } => {
                 let text = if *wants_text { code.describe_message(message) } else { String::new() };
-                RemoteEffect::Send { to, message: Blob(code.take_message(message)), text }
+                let purpose = code.as_log_message(message);
+                RemoteEffect::Send { to, message: Blob(code.take_message(message)), text, purpose }
             }
             Effect::SetTimer { timer, after_us } => {
                 let text = if *wants_text { code.describe_timer(*node, timer) } else { String::new() };
-                RemoteEffect::SetTimer { timer, after_us, text }
+                RemoteEffect::SetTimer { timer, after_us, text, is_upkeep: code.is_log_upkeep(*node, timer) }
             }
             Effect::CancelTimer { timer } => RemoteEffect::CancelTimer { timer },
             Effect::Write(write) => RemoteEffect::Write(*write),
@@ -114,6 +116,8 @@ trait Code {
     fn take_output(&mut self, output: Handle) -> Vec<u8>;
     fn describe_message(&self, message: Handle) -> String;
     fn describe_timer(&self, node: NodeId, timer: TimerId) -> String;
+    fn as_log_message(&self, message: Handle) -> Option<LogMessage>;
+    fn is_log_upkeep(&self, node: NodeId, timer: TimerId) -> bool;
     fn view(&self, node: NodeId) -> Option<Vec<u8>>;
     fn fingerprints(&self, node: NodeId) -> Fingerprints;
 }
@@ -163,6 +167,14 @@ where
 
     fn describe_timer(&self, node: NodeId, timer: TimerId) -> String {
         RawHost::describe_timer(self, node, timer)
+    }
+
+    fn as_log_message(&self, message: Handle) -> Option<LogMessage> {
+        RawHost::as_log_message(self, message)
+    }
+
+    fn is_log_upkeep(&self, node: NodeId, timer: TimerId) -> bool {
+        RawHost::is_log_upkeep(self, node, timer)
     }
 
     fn view(&self, node: NodeId) -> Option<Vec<u8>> {

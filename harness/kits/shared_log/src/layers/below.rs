@@ -8,6 +8,7 @@ use std::any::Any;
 use std::marker::PhantomData;
 
 use serde::{Deserialize, Serialize};
+use sim::upkeep::LogMessage;
 use sim::{Context, NodeId, Process, codec};
 
 use crate::played::LogValue;
@@ -236,6 +237,14 @@ impl<L: ByteLog, E: LogValue, S: LogValue> Process for Below<L, E, S> {
 
     fn show_state_parts(&self, show: &mut dyn FnMut(&dyn Any)) {
         self.log.show_state_parts(show);
+    }
+
+    fn as_log_message(message: &L::Message) -> Option<LogMessage> {
+        L::as_log_message(message)
+    }
+
+    fn is_log_upkeep(timer: &L::Timer) -> bool {
+        L::is_log_upkeep(timer)
     }
 }
 

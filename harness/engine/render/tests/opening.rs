@@ -1,4 +1,4 @@
-//! Tests in a real browser that the page of a failure opens with the violation in sight.
+//! Tests in a real browser that the page of a failure opens at its verdict, and its diagram at the violation.
 //!
 //! In the page's diagram, `.band` highlights the row of the violation, and `.earlier` the row of an event that explains
 //! it.
@@ -65,12 +65,16 @@ fn is_in_sight(browser: &Browser, css: &str) -> bool {
 
 #[test]
 #[ignore = "push tier: needs Chromium"]
-fn a_page_opens_on_the_events_before_the_violation_in_a_diagram_that_fills_the_window() {
+fn a_page_opens_at_its_verdict_above_a_diagram_that_fills_the_window_with_the_events_before_the_violation() {
     let browser = Browser::start();
     let scratch = Scratch::new("page-opening");
     for happened in ["n1 decides twice".to_owned(), "many words ".repeat(300)] {
         for window in WINDOWS {
             open(&browser, &scratch, &failure(400, 394, &happened), window);
+            assert!(browser.value("scrollY") == 0 && browser.is_in_sight("h1"), "{window:?}");
+            if !browser.is_in_sight("#slider") {
+                browser.value("document.getElementById('views').scrollIntoView()");
+            }
             assert!(is_in_sight(&browser, ".band") && is_in_sight(&browser, ".earlier"), "{window:?}");
             assert!(measure(&browser, ".band", "box.bottom - row.bottom") < 70.0, "{window:?}");
             assert!(measure(&browser, ".band", "box.height / innerHeight") > 0.4, "{window:?}");

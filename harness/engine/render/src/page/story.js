@@ -58,8 +58,8 @@
     if (always || x < box.scrollLeft + 20 || x > box.scrollLeft + width - 120) box.scrollLeft = x - width * 0.3;
   }
 
-  // Gives the diagram all of the window that the words above it and the slider below it leave. Returns whether the words
-  // leave too little, so that the diagram has been given their room as well.
+  // Gives the diagram all of the window that the words above it and the slider below it leave. If the words leave too
+  // little, it gets their room as well. The page still opens at them, because they have the verdict.
   function fitWindow() {
     const [box, all] = [svg.parentElement.getBoundingClientRect(), document.documentElement.clientHeight];
     const free = all - (held.getBoundingClientRect().top - box.bottom) - NODE_HEADINGS;
@@ -68,7 +68,6 @@
     const height = isCrowded ? free - (box.top - views.getBoundingClientRect().top) : belowWords;
     views.style.setProperty("--diagram-height", `${Math.floor(Math.max(height, all * MIN_SHARE))}px`);
     reveal(stops[slider.valueAsNumber], true);
-    return isCrowded;
   }
 
   // Somebody who steps through the run needs the diagram and the nodes more than the words above them.
@@ -106,6 +105,6 @@
   document.addEventListener("keydown", onKey);
   views.addEventListener("click", onClick);
   useView(violation ?? Infinity);
-  if (fitWindow()) views.scrollIntoView();
+  fitWindow();
   addEventListener("resize", fitWindow);
 })();

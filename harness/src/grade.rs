@@ -198,7 +198,8 @@ fn grade_check(
         std::process::exit(1)
     });
     let failure = reported.result.replay.as_ref().map(|token| Token::from_str(token).expect("the token was made here"));
-    let may_be_short = request.wants_short_runs && reported.result.status == CheckStatus::Violated;
+    let may_be_short =
+        request.wants_short_runs && matches!(reported.result.status, CheckStatus::Violated | CheckStatus::Panicked);
     let short = failure.as_ref().filter(|_| may_be_short && exercise.has_short_runs()).and_then(|token| {
         // The code under test may hang in a run that the check has not made.
         reporter.send_optional(&OptionalFrame::Failed(Box::new(reported.result.clone())));
@@ -224,7 +225,8 @@ fn grade_check(
     if let Some(token) = failure.filter(|_| request.audits) {
         reporter.send(&Frame::Drawing);
         let width = request.width.unwrap_or(report::DRAWING_WIDTH);
-        let of_short_run = short.iter().flat_map(|short| audit::flaws_of_short_run(check.name, short));
+        let of_short_run =
+            short.iter().flat_map(|short| audit::flaws_of_short_run(exercise, check.name, &token, short));
         let flaws = || audit::flaws(exercise, check.name, &token, width).into_iter().chain(of_short_run);
         memory::with_room_to_draw(flaws).for_each(|flaw| reporter.send(&Frame::Flawed(flaw)));
     }

@@ -76,6 +76,16 @@ impl Panic {
         }
     }
 
+    /// Whether the panic with this [description](Panic::describe) has the same location.
+    pub(crate) fn is_at_the_place_of(&self, description: &str) -> bool {
+        Panic::place_in(description) == sanitize(&self.place)
+    }
+
+    /// The location in a [description](Panic::describe).
+    pub(crate) fn place_in(description: &str) -> &str {
+        description.rsplit_once("` at ").map_or("", |(_, place)| place)
+    }
+
     /// The message and the location, for people. The text is safe to print on a terminal.
     pub fn describe(&self) -> String {
         format!("`{}` at {}", sanitize(&self.message), sanitize(&self.place))

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use explore::{Failure, Finding, Token, Violation};
 use render::View;
-use render::diagram::{Drawing, Focus, Needs, Outline, WHOLE_ROWS, node_states, replay_diagram};
+use render::diagram::{Drawing, Focus, Needs, Outline, WHOLE_ROWS, loops, node_states, replay_diagram};
 use render::explain::plural;
 use render::page::Story;
 use report::coverage::Searched;
@@ -23,6 +23,7 @@ use crate::stories::{REPLAY_COMMAND, Stories};
 pub(crate) mod fault_events;
 pub(crate) mod late_copies;
 pub(crate) mod mentions;
+mod source_line;
 
 pub use mentions::first_node_named_in;
 
@@ -107,12 +108,12 @@ pub(crate) enum Interim {
 pub(crate) fn check_report(check: &str, context: &Context, check_run: CheckRun) -> CheckReport {
     let result = undrawn_result(check, context, &check_run);
     match check_run.finding {
-        Finding::NotDeterministic(failure) => with_drawings(result, context, &Violation::default(), &failure),
+        Finding::NotDeterministic(failure) => with_drawings(result, context, &Violation::default(), &failure, None),
         Finding::Panicked(message, mut failure) => {
             let violation = Violation { focus: panic_in(&mut failure.trace), ..panic_violation(&message) };
-            with_drawings(result, context, &violation, &failure)
+            with_drawings(result, context, &violation, &failure, Some(&message))
         }
-        Finding::Broken(violation, failure) => with_drawings(result, context, &violation, &failure),
+        Finding::Broken(violation, failure) => with_drawings(result, context, &violation, &failure, None),
         Finding::Holds | Finding::NotImplemented(_) | Finding::NoEvidence(_) => CheckReport { result, note: None },
     }
 }
@@ -162,12 +163,9 @@ fn in_words(context: &Context, violation: &Violation) -> Counterexample {
     }
 }
 
-fn panic_violation(message: &str) -> Violation {
-    Violation::new(
-        format!("your code panicked: {message}"),
-        "an answer or an error, never a panic",
-        format!("a panic: {message}"),
-    )
+/// The words for the panic with this [description](crate::panics::Panic::describe).
+pub(crate) fn panic_violation(message: &str) -> Violation {
+    Violation::new(format!("your code panicked: {message}"), "an answer or an error, never a panic", "a panic")
 }
 
 /// The event that shows a panic. An async run records the panic, because other tasks go on after it. Any other run
@@ -243,42 +241,69 @@ fn earlier_events(violation: &Violation, trace: &Trace) -> Vec<EventId> {
     violation.because.iter().copied().filter(|event| event.0 < trace.len()).collect()
 }
 
-fn screen(violation: &Violation, trace: &Trace, shorter_diagrams: Vec<Text>, width: usize) -> Screen {
+fn screen(violation: &Violation, trace: &Trace) -> Screen {
+    let events = violation.focus.map_or(trace.len(), |focus| focus.0);
+    Screen { promise: violation.promise.map(str::to_owned), events, ..Screen::default() }
+}
+
+/// What a screen shows after the diagram of a whole run: the lines that continue each size of it, and the states of the
+/// nodes. Only a missed deadline and a panic have such an ending.
+fn ending(violation: &Violation, trace: &Trace, panic: Option<&str>, width: usize) -> (Text, Text) {
     const INDENT: usize = 2;
-    let deadline = violation.focus.filter(|_| is_missed_deadline(violation));
-    Screen {
-        promise: violation.promise.map(str::to_owned),
-        events: violation.focus.map_or(trace.len(), |focus| focus.0),
-        shorter_diagrams,
-        held: deadline.map_or_else(Text::default, |focus| node_states(trace, focus, width.saturating_sub(INDENT))),
+    let states_at = |event| node_states(trace, event, width.saturating_sub(INDENT));
+    match (violation.focus, panic) {
+        (focus, Some(panic)) => {
+            // The event before a panic is the one that its node was handling.
+            let handled = focus.and_then(|focus| focus.0.checked_sub(1)).map(EventId);
+            (source_line::of(panic, width), handled.map_or_else(Text::default, states_at))
+        }
+        (Some(focus), None) if is_missed_deadline(violation) => (loops(trace, focus, width), states_at(focus)),
+        _ => (Text::default(), Text::default()),
     }
 }
 
-/// Adds the drawings and the page to an [undrawn result](undrawn_result).
-fn with_drawings(mut result: CheckResult, context: &Context, violation: &Violation, failure: &Failure) -> CheckReport {
+/// Adds the drawings and the page to an [undrawn result](undrawn_result). `panic` describes the run's panic.
+fn with_drawings(
+    mut result: CheckResult,
+    context: &Context,
+    violation: &Violation,
+    failure: &Failure,
+    panic: Option<&str>,
+) -> CheckReport {
     let example = result.counterexample.as_mut().expect("a failure has a story");
     let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
     let mut diagrams = diagrams(context, violation, failure, width);
+    if context.medium.width.is_some() {
+        let (below, held) = ending(violation, &failure.trace, panic, width);
+        // The command puts a blank line before a diagram.
+        let after =
+            |diagram: &Text| below.lines.iter().skip(usize::from(diagram.is_empty())).cloned().collect::<Vec<_>>();
+        diagrams.iter_mut().for_each(|diagram| diagram.lines.extend(after(diagram)));
+        example.screen = Screen { shorter_diagrams: diagrams.split_off(1), held, ..screen(violation, &failure.trace) };
+    }
     example.diagram = diagrams.remove(0);
     example.intervals = violation.intervals.as_ref().map(|intervals| intervals.drawn(width));
-    if context.medium.width.is_some() {
-        example.screen = screen(violation, &failure.trace, diagrams, width);
-    }
     with_page(result, context, (&failure.trace, violation), None)
 }
 
 /// The result with the story of its short run in place of its own. Its verdict and its token stay.
 pub(crate) fn with_short_story(result: CheckResult, context: &Context, short: &ShortRun) -> CheckReport {
-    let Breach { violation, trace, .. } = &short.breach;
+    let Breach { violation, trace, panic, .. } = &short.breach;
     let width = context.medium.width.unwrap_or(DRAWING_WIDTH);
+    let steps = |width| {
+        let mut steps = short.diagram(width).text;
+        steps.lines.extend(panic.iter().flat_map(|panic| source_line::of(&panic.describe(), width).lines));
+        steps
+    };
     let counterexample = Counterexample {
-        diagram: short.diagram(width).text,
+        schedule: short.hidden_faults(),
+        diagram: steps(width),
         intervals: violation.intervals.as_ref().map(|intervals| intervals.drawn(width)),
-        screen: screen(violation, trace, Vec::new(), width),
+        screen: screen(violation, trace),
         ..in_words(context, violation)
     };
     let result = CheckResult { counterexample: Some(counterexample), page: None, ..result };
-    with_page(result, context, (trace, violation), Some(&short.diagram(DRAWING_WIDTH).text))
+    with_page(result, context, (trace, violation), Some(&steps(DRAWING_WIDTH)))
 }
 
 /// Keeps the page of a result, if pages are kept. `steps` is the diagram of a short run.

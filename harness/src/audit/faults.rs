@@ -3,10 +3,12 @@
 //!
 //! This is one of the rules for a story.
 
+use sim::calls::{Call, Cause};
 use sim::fault_log::{END_SLACK_US, FaultEffect, Source};
 use sim::{EventId, Fault, Kind};
 
 use super::story::{AuditResult, Story};
+use crate::short_run::ShortRun;
 use crate::tell::{fault_events, late_copies};
 
 /// Phrases that say that there was a fault.
@@ -43,6 +45,22 @@ pub(super) fn check(story: &Story) -> AuditResult {
         return Err(format!("the text says \"{phrase}\", and the run has no fault"));
     }
     ends_with_the_last_fault(story, last)
+}
+
+/// The same rule for a short run. Its steps have the crashes and the duplicates, and its list has the pauses.
+pub(super) fn check_short_run(short: &ShortRun, diagram: &str, names_its_pauses: bool) -> AuditResult {
+    let calls = &short.breach.calls;
+    let is_a_duplicate = |call: &Call| matches!(&call.cause, Cause::Message(arrival) if arrival.is_duplicate);
+    let crashes = calls.iter().filter(|call| matches!(call.cause, Cause::Crash(_))).count();
+    if diagram.matches('╳').count() < crashes {
+        Err("a crash is not drawn".to_owned())
+    } else if calls.iter().any(is_a_duplicate) && !diagram.contains("duplicate") {
+        Err("a duplicate is not called one".to_owned())
+    } else if !names_its_pauses {
+        Err("it needs a pause that it does not name".to_owned())
+    } else {
+        Ok(())
+    }
 }
 
 fn is_listed_as_it_happened(story: &Story, effect: &FaultEffect, last: EventId) -> AuditResult {

@@ -52,8 +52,8 @@ pub(crate) fn flaws(exercise: &Exercise, check: &str, token: &Token, width: usiz
     flaws.into_iter().map(|(rule, detail)| Flaw { check: check.to_owned(), rule, detail }).collect()
 }
 
-/// How the story of a short run breaks the rules. It lists no faults and folds nothing, so not all of them apply.
-pub(crate) fn flaws_of_short_run(check: &str, short: &ShortRun) -> Vec<Flaw> {
+/// How the story of a short run breaks the rules. It folds nothing, so the rule for rows does not apply.
+pub(crate) fn flaws_of_short_run(exercise: &Exercise, check: &str, token: &Token, short: &ShortRun) -> Vec<Flaw> {
     let Breach { violation, trace, .. } = &short.breach;
     let title = violation.promise.map(report::text::sentence);
     let story = Story { violation, title, steps: &[], trace, drawings: Vec::new(), test: String::new() };
@@ -63,6 +63,7 @@ pub(crate) fn flaws_of_short_run(check: &str, short: &ShortRun) -> Vec<Flaw> {
     let results = [
         (StoryRule::Title, title::check(&story)),
         (StoryRule::Blame, marked),
+        (StoryRule::Faults, faults::check_short_run(short, &diagram, exercise.names_its_pauses(token, short))),
         (StoryRule::Values, values::check(&story)),
     ];
     let flaw = |(rule, result): (_, Result<(), String>)| {

@@ -8,7 +8,7 @@ use explore::{Evidence, Finding, Options, RunId, RunProgress, SearchResult, Toke
 use report::coverage::Searched;
 use report::probe::Probe;
 use report::{CheckResult, CheckStatus, OLD_TOKEN};
-use sim::{EventId, Trace, inspect};
+use sim::{EventId, inspect};
 
 use super::bound_promise::{BoundPromise, search_prefix};
 use super::definition::Exercise;
@@ -272,9 +272,11 @@ impl BoundPromise {
             if undrawn.counterexample.is_some() {
                 on_interim(tell::Interim::Undrawn(Box::new(undrawn)));
             }
-            let is_missed_deadline =
-                matches!(&check_run.finding, Finding::Broken(violation, _) if tell::is_missed_deadline(violation));
-            if medium.stories.is_some() || is_missed_deadline && medium.width.is_some() {
+            let ends_with_states = match &check_run.finding {
+                Finding::Broken(violation, _) => tell::is_missed_deadline(violation),
+                finding => matches!(finding, Finding::Panicked(..)),
+            };
+            if medium.stories.is_some() || ends_with_states && medium.width.is_some() {
                 let source = check_run.promise.and_then(|name| exercise.check(name)).unwrap_or(self);
                 source.inspect(exercise, &mut check_run.finding, on_progress);
             }
@@ -287,9 +289,9 @@ impl BoundPromise {
     /// Plays a failure once more, and records what the nodes hold. This never changes the verdict. If the
     /// run goes differently, for example because a `Debug` changes something, the story is told without the record.
     fn inspect(&self, exercise: &Exercise, finding: &mut Finding, on_progress: &mut dyn FnMut(RunProgress)) {
-        let (focus, failure) = match finding {
-            Finding::Broken(violation, failure) => (violation.focus, failure),
-            Finding::Panicked(_, failure) => (None, failure),
+        let (focus, is_missed_deadline, failure) = match finding {
+            Finding::Broken(violation, failure) => (violation.focus, tell::is_missed_deadline(violation), failure),
+            Finding::Panicked(_, failure) => (None, false, failure),
             _ => return,
         };
         if failure.trace.events.len() > stories::MAX_EVENTS {
@@ -304,14 +306,15 @@ impl BoundPromise {
         let token = Token { exercise: exercise.id.to_owned(), check, schedule };
         // Each step is reported as drawing, so the time of this replay does not count against the learner.
         let mut drawing = |step| [step, RunProgress::Drawing].into_iter().for_each(&mut *on_progress);
-        let again = inspect::near(focus.unwrap_or(EventId(failure.trace.len())), || {
-            self.replay(exercise, &token, &mut drawing)
-        });
-        let is_the_same = |trace: &Trace| trace.fingerprint() == failure.trace.fingerprint();
-        if let Ok(Finding::Broken(_, again) | Finding::Panicked(_, again)) = again
-            && is_the_same(&again.trace)
-        {
-            failure.trace = again.trace;
+        let mut replay = || match self.replay(exercise, &token, &mut drawing) {
+            Ok(Finding::Broken(_, again) | Finding::Panicked(_, again)) => Some(again.trace),
+            _ => None,
+        };
+        let event = focus.unwrap_or(EventId(failure.trace.len()));
+        let from_far_back = is_missed_deadline.then(|| inspect::long_before(event, &mut replay)).flatten();
+        let again = from_far_back.filter(|trace| !trace.has_run_out_of_room()).or_else(|| inspect::near(event, replay));
+        if let Some(trace) = again.filter(|trace| trace.fingerprint() == failure.trace.fingerprint()) {
+            failure.trace = trace;
         }
         on_progress(RunProgress::Drawing);
     }

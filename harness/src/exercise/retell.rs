@@ -6,12 +6,12 @@ use sim::{EventId, Trace, inspect};
 
 use super::definition::Exercise;
 use crate::short_run::script::Breach;
-use crate::short_run::{Failed, ShortRun};
+use crate::short_run::{Ending, Failed, ShortRun, pauses};
 use crate::tell::{self, Medium};
 use crate::{play, remote};
 
 impl Exercise {
-    /// Whether a broken invariant may be told by a short run. Nodes in other processes would make that too slow.
+    /// Whether a broken invariant or a panic may be told by a short run. Nodes in other processes would make that too slow.
     pub(crate) fn has_short_runs(&self) -> bool {
         !remote::is_remote() && self.playable.as_ref().is_some_and(|playable| playable.short_runs().is_some())
     }
@@ -24,10 +24,15 @@ impl Exercise {
         // The calls of the whole run are recorded, whatever the event is.
         let replay =
             || inspect::near(EventId(0), || promise.replay(self, token, &mut |_| on_progress(RunProgress::Aside)));
-        let Finding::Broken(violation, failure) = inspect::redirected(|_| {}, replay).ok()? else { return None };
+        let finding = inspect::redirected(|_| {}, replay).ok()?;
+        let (ending, failure) = match &finding {
+            Finding::Broken(violation, failure) => (Ending::Broken(violation), failure),
+            Finding::Panicked(panic, failure) => (Ending::Panicked(panic), failure),
+            _ => return None,
+        };
         let start = play::start_of(self, token)?;
         let failed = Failed {
-            violation: &violation,
+            ending,
             trace: &failure.trace,
             stages,
             invariants: playable.judged(),
@@ -49,12 +54,18 @@ impl Exercise {
         Some(tell::with_short_story(result.clone(), &context, &short).result)
     }
 
-    /// The invariant that this code breaks in the steps of another's short run, if it breaks one.
+    /// How this code fails in the steps of another's short run, if it does.
     pub(crate) fn breach_in(&self, token: &Token, short: &ShortRun) -> Option<Breach> {
         let start = play::start_of(self, token)?;
-        [short.script.clone(), short.script.with_any_timers()]
-            .iter()
-            .find_map(|it| start.run_script(it, Detail::Verdict))
+        let script = short.script.with_any_line();
+        [&script, &script.with_any_timers()].into_iter().find_map(|it| start.run_script(it, Detail::Verdict))
+    }
+
+    /// Whether a short run still fails if no node is paused but those that its story names.
+    pub(crate) fn names_its_pauses(&self, token: &Token, short: &ShortRun) -> bool {
+        let script = pauses::only(&short.pauses, &short.script);
+        let fails = || play::start_of(self, token)?.run_script(&script, Detail::Verdict);
+        inspect::redirected(|_| {}, fails).is_some()
     }
 
     /// The token of a play that makes the short run of a failure, or else the token itself.

@@ -8,10 +8,11 @@ use super::token;
 use crate::exercise::Exercise;
 use crate::short_run::{ShortRun, moves};
 
-/// The token of a play that breaks the same promise by the same steps; `None` if moves can't express them. `failure` is
+/// The token of a play that breaks the same promise by the same steps; `None` if moves can't express them, or for
+/// a panic. `failure` is
 /// the token of the whole run.
 pub(crate) fn token_of_short_run(exercise: &Exercise, failure: &Token, short: &ShortRun) -> Option<Token> {
-    let playable = exercise.playable.as_deref()?;
+    let playable = exercise.playable.as_deref().filter(|_| short.breach.panic.is_none())?;
     let has_its_nodes = |start: &Option<Token>| {
         playable.start(start.as_ref()).is_ok_and(|start| start.nodes().len() == short.script.nodes.len())
     };

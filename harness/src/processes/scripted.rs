@@ -1,17 +1,17 @@
-//! Makes the calls of a [short run](crate::short_run) on the nodes of an exercise, and judges them by its invariants.
+//! Makes the calls of a [short run](crate::short_run) on the nodes of an exercise, and says whether they fail.
 
 use explore::{Detail, Violation};
 use sim::calls::{Call, CallId, Cause, Delays};
 use sim::codec::Codec;
-use sim::{EventId, NodeId, Seed, World};
+use sim::{EventId, NodeId, Seed, Tone, World};
 
 use super::clients::{Clients, Recorder};
 use super::playground::{Allow, Playground, verdict_of};
 use super::schedule::{NEVER_MS, Run};
 use super::workload::{History, Schedule, Workload};
-use crate::panics;
 use crate::play::PlayBounds;
-use crate::short_run::script::{Breach, Script};
+use crate::short_run::script::{Breach, Goal, Script, Terms};
+use crate::{panics, tell};
 
 /// The most timers that a run may add to its script, because they would be too late otherwise.
 const MAX_ADDED_TIMERS: u32 = 500;
@@ -31,25 +31,53 @@ struct Made {
 }
 
 impl<X: Workload> Scripted<'_, X> {
-    /// The first invariant that a script breaks. `None` also if a node panics, or the contract rules the run out.
+    /// The failure of a script, if it is the one that the script is about. `None` also if the contract rules the run out.
     pub fn run(&self, script: &Script, detail: Detail) -> Option<Breach> {
         let setup = Run { nodes: script.nodes.len(), heal_ms: NEVER_MS, ..self.schedule.setup.clone() };
         let schedule = Schedule::<X> { setup, entries: Vec::new() };
-        let allowed = |node| (self.playground.allows)(&schedule, NodeId::new(node));
-        let may_lose = (0..script.nodes.len()).all(|node| allowed(node).contains(&Allow::Loss));
-        let delays_at = |node| delays(X::PLAY_BOUNDS, allowed(node), schedule.setup.latency_us.1);
-        let mut world = self.world(script, (0..script.nodes.len()).map(delays_at).collect(), detail)?;
+        let nodes = || (0..script.nodes.len()).map(NodeId::new);
+        let allowed = |node| (self.playground.allows)(&schedule, node);
+        let terms = Terms {
+            max_latency_us: schedule.setup.latency_us.1,
+            has_free_timers: nodes().all(|node| allowed(node).contains(&Allow::EarlyTimer)),
+            weighs_disks: X::WEIGHS_DISKS,
+        };
+        let delays_at = |node| match delays(X::PLAY_BOUNDS, allowed(node), terms.max_latency_us) {
+            delays if script.punctual.contains(&node) => Delays::new(delays.max_message_us, Some(0)),
+            delays => delays,
+        };
+        let mut world = self.world(script, nodes().map(delays_at).collect(), detail)?;
         let mut made = Made::default();
-        let (history, panics) = panics::watch(|| record(script, &schedule, &mut world, &mut made));
-        let history = history.flatten().filter(|_| panics.is_empty() && world.stopped().is_none())?;
+        let mut recorder = None;
+        let (ended, panics) = panics::watch(|| {
+            let recorder = recorder.insert(Recorder::begin(&schedule, 0..0, &mut world));
+            record(script, &schedule, recorder, &mut world, &mut made)
+        });
+        let panic = panics.into_iter().next();
+        let is_as_wanted = match (&script.goal, &panic) {
+            (Goal::Breach(_), None) => ended.flatten().is_some(),
+            (Goal::PanicLike(wanted), Some(panic)) => panic.is_at_the_place_of(wanted),
+            (Goal::AnyPanic, Some(panic)) => !panic.is_todo(),
+            (Goal::Breach(_), Some(_)) | (Goal::PanicLike(_) | Goal::AnyPanic, None) => false,
+        };
+        let history = finish(recorder.filter(|_| is_as_wanted && world.stopped().is_none())?, &world);
+        let may_lose = nodes().all(|node| allowed(node).contains(&Allow::Loss));
         if !may_lose && world.has_lost_a_message() || !X::allows_short_run(&history, script.stage) {
             return None;
         }
-        let violation = self.first_violation(script, &history)?;
+        let now_us = world.now_us();
+        let mut trace = world.take_trace_without_states();
+        let violation = match (&script.goal, &panic) {
+            (Goal::Breach(promises), _) => self.first_violation(promises, &history)?,
+            (_, panic) => {
+                let event = trace.note(now_us, made.calls.last()?.node.into(), Tone::Bad, "your code panics");
+                tell::panic_violation(&panic.as_ref()?.describe()).at(event)
+            }
+        };
         let needed = made.starts.partition_point(|start| Some(*start) <= violation.focus);
         made.calls.truncate(needed);
         made.starts.truncate(needed);
-        Some(Breach { calls: made.calls, starts: made.starts, violation, trace: world.take_trace_without_states() })
+        Some(Breach { calls: made.calls, starts: made.starts, violation, trace, panic, terms })
     }
 
     fn world(&self, script: &Script, delays: Vec<Delays>, detail: Detail) -> Option<World<X>> {
@@ -62,8 +90,8 @@ impl<X: Workload> Scripted<'_, X> {
     }
 
     /// A violation without an event of its own says that something is missing, as it is in any run that is cut short.
-    fn first_violation(&self, script: &Script, history: &History<X>) -> Option<Violation> {
-        let rules = self.playground.promises.iter().filter(|(name, _)| script.promises.contains(name));
+    fn first_violation(&self, promises: &[&str], history: &History<X>) -> Option<Violation> {
+        let rules = self.playground.promises.iter().filter(|(name, _)| promises.contains(name));
         let violations = rules.filter_map(|(name, rule)| {
             let violation = panics::unless_rule_panics(|| verdict_of(*rule, history))??.err()?;
             (violation.focus.is_some() && violation.remark.is_none()).then(|| violation.of_promise(name))
@@ -98,22 +126,29 @@ fn requests<X: Workload>(script: &Script) -> Option<Vec<X::Input>> {
 fn record<X: Workload>(
     script: &Script,
     schedule: &Schedule<X>,
+    recorder: &mut Recorder<X>,
     world: &mut World<X>,
     made: &mut Made,
-) -> Option<History<X>> {
-    let mut recorder = Recorder::begin(schedule, 0..0, world);
+) -> Option<()> {
     let mut requests = requests::<X>(script)?.into_iter();
     let last_id = script.calls.iter().map(|call| call.id.0).max()?;
     let mut ids = last_id + 1..=last_id + MAX_ADDED_TIMERS;
     let mut make = |call: &Call, request: Option<X::Input>, world: &mut World<X>| {
         let start = EventId(world.events());
-        let Some(call) = world.call(call) else { return };
+        // It is noted first, because its handler may panic. That of a boot runs at once.
+        made.calls.push(call.clone());
+        made.starts.push(start);
+        let as_made = world.call(call);
+        made.calls.pop();
+        let Some(as_made) = as_made else {
+            made.starts.pop();
+            return;
+        };
+        made.calls.push(as_made);
         if let Some(request) = request {
             recorder.input(call.node, request, start, world);
         }
         recorder.run_until_us(schedule, world.now_us(), false, world);
-        made.calls.push(call);
-        made.starts.push(start);
     };
     for call in &script.calls {
         while let Some(timer) = world.timer_before(call, CallId(*ids.start())) {
@@ -125,9 +160,13 @@ fn record<X: Workload>(
             return None;
         }
     }
+    Some(())
+}
+
+fn finish<X: Workload>(recorder: Recorder<X>, world: &World<X>) -> History<X> {
     let mut history = recorder.finish(world);
     // As in a play with a fault that still lasts, no deadline has begun to run.
     (history.run.end_ms, history.run.heal_ms) = (world.now_ms(), world.now_ms() + 1);
     history.is_steered = true;
-    Some(history)
+    history
 }

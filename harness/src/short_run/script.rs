@@ -4,6 +4,8 @@ use explore::{Detail, Violation};
 use sim::calls::{Call, Cause};
 use sim::{EventId, NodeId, Trace};
 
+use crate::panics::Panic;
+
 /// The nodes of a run, the calls that are made, and what judges them.
 #[derive(Clone, Debug)]
 pub struct Script {
@@ -11,10 +13,22 @@ pub struct Script {
     pub(crate) calls: Vec<Call>,
     /// The number of the stage whose contract has to allow the run.
     pub(crate) stage: usize,
-    /// The invariants that judge it.
-    pub(crate) promises: Vec<&'static str>,
+    pub(crate) goal: Goal,
     /// Whether the requests get smaller numbers.
     pub(crate) is_renumbered: bool,
+    /// The nodes whose timers fire on time, whatever the contract allows.
+    pub(crate) punctual: Vec<NodeId>,
+}
+
+/// The failure with which a [`Script`] has to end.
+#[derive(Clone, Debug)]
+pub(crate) enum Goal {
+    /// It breaks one of these invariants.
+    Breach(Vec<&'static str>),
+    /// It panics at the place of the panic with this [description](crate::panics::Panic::describe).
+    PanicLike(String),
+    /// It panics anywhere.
+    AnyPanic,
 }
 
 /// A node of a [`Script`].
@@ -26,16 +40,29 @@ pub(crate) struct ScriptNode {
     pub config: Vec<u8>,
 }
 
-/// A run of a [`Script`] that breaks an invariant.
+/// A run of a [`Script`] that breaks an invariant, or panics.
 #[derive(Debug)]
 pub struct Breach {
     /// The calls as they were made, up to the one that breaks it.
     pub(crate) calls: Vec<Call>,
     /// The first event of each of these calls.
     pub(crate) starts: Vec<EventId>,
-    /// It names its promise.
+    /// It names its promise, unless it is a panic.
     pub(crate) violation: Violation,
     pub(crate) trace: Trace,
+    pub(crate) panic: Option<Panic>,
+    pub(crate) terms: Terms,
+}
+
+/// What the contract says about a run, as far as its story depends on that.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Terms {
+    /// For how long a message is in flight without a fault, in microseconds.
+    pub max_latency_us: u64,
+    /// Whether a timer may fire at any time. If not, a late one means that its node was paused.
+    pub has_free_timers: bool,
+    /// Whether a promise is about the size of the disks.
+    pub weighs_disks: bool,
 }
 
 /// Runs a script on the code under test.
@@ -48,7 +75,7 @@ pub(crate) fn is_first_boot(call: &Call) -> bool {
 
 impl Script {
     /// The script of an [inspected](sim::inspect) run, up to the instant of an event; `None` if calls can't express it.
-    pub(crate) fn of(trace: &Trace, last: EventId, stage: usize, promises: Vec<&'static str>) -> Option<Self> {
+    pub(crate) fn of(trace: &Trace, last: EventId, stage: usize, goal: Goal) -> Option<Self> {
         let recorded = &trace.inspection.calls;
         let until_us = trace.events.get(last.0 as usize)?.at_us;
         let mut calls: Vec<Call> = recorded.all()?.iter().filter(|call| call.at_us <= until_us).cloned().collect();
@@ -66,17 +93,23 @@ impl Script {
             seen.extend(is_first_of_its_node.then_some(call.node));
         }
         calls.sort_by_key(|call| !is_first_boot(call));
-        Some(Script { nodes, calls, stage, promises, is_renumbered: false })
+        Some(Script { nodes, calls, stage, goal, is_renumbered: false, punctual: Vec::new() })
     }
 
     pub(crate) fn with_calls(&self, calls: Vec<Call>) -> Self {
-        let Script { nodes, stage, promises, is_renumbered, .. } = self;
-        Script { nodes: nodes.clone(), calls, stage: *stage, promises: promises.clone(), is_renumbered: *is_renumbered }
+        let (nodes, goal, punctual) = (self.nodes.clone(), self.goal.clone(), self.punctual.clone());
+        Script { nodes, calls, goal, punctual, ..*self }
     }
 
     /// How many of the calls are [first boots](is_first_boot). They come first.
     pub(crate) fn first_boots(&self) -> usize {
         self.calls.iter().take_while(|call| is_first_boot(call)).count()
+    }
+
+    /// The script for other code, whose lines are not the same.
+    pub(crate) fn with_any_line(&self) -> Self {
+        let goal = if matches!(self.goal, Goal::PanicLike(_)) { Goal::AnyPanic } else { self.goal.clone() };
+        Script { goal, ..self.clone() }
     }
 
     /// The script for other code, which has other names for its timers.

@@ -1,4 +1,4 @@
-//! Leaves calls out of a script for as long as it breaks an invariant, and tidies what is left.
+//! Leaves calls out of a script for as long as it fails, and tidies what is left.
 //!
 //! This is delta debugging on the calls of handlers, as in Scott et al., *Minimizing Faulty Executions of Distributed
 //! Systems* (NSDI 2016). A call that has become impossible, such as the arrival of a message that nobody has sent, goes
@@ -25,7 +25,7 @@ const MAX_PARTS: usize = 20;
 /// How often routine calls are looked for. Leaving out some makes others needless.
 const ROUTINE_ROUNDS: usize = 2;
 
-/// A script that breaks an invariant, and is made shorter.
+/// A script that fails, and is made shorter.
 struct Shrinker<'a> {
     script: Script,
     run: RunScript<'a>,
@@ -33,7 +33,7 @@ struct Shrinker<'a> {
 }
 
 /// The script without any call that can be left out, in the smallest of these sizes of a cluster in which it fails.
-/// `None` if it breaks no invariant, or if shrinking takes too long.
+/// `None` if it does not fail, or if shrinking takes too long.
 pub(super) fn shrink(script: Script, sizes: &[usize], run: RunScript<'_>) -> Option<Script> {
     let calls = run(&script, Detail::Verdict)?.calls;
     let mut shrinker = Shrinker { script: script.with_calls(calls), run, calls_left: MAX_CALLS };
@@ -56,7 +56,7 @@ pub(super) fn shrink(script: Script, sizes: &[usize], run: RunScript<'_>) -> Opt
 }
 
 impl Shrinker<'_> {
-    /// Goes on with this script if it breaks an invariant, and takes at least `saved` calls fewer for that.
+    /// Goes on with this script if it fails, and takes at least `saved` calls fewer for that.
     fn attempt(&mut self, script: Script, saved: usize) -> bool {
         self.calls_left = self.calls_left.saturating_sub(script.calls.len());
         let breach = (self.calls_left > 0).then(|| (self.run)(&script, Detail::Verdict)).flatten();

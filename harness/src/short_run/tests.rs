@@ -119,7 +119,7 @@ impl<const MIN_REQUESTS: usize> Workload for Electing<MIN_REQUESTS> {
     type Extra = ();
 
     const SOURCE: Option<Source<Stand, ()>> = Source::BY_SERDE;
-    const SHORT_RUNS: Option<Stages> = Some(Stages::of(""));
+    const SHORT_RUNS: Option<Stages> = Some(Stages::new(&[]));
     const FEWER_NODES: &[usize] = &[3];
 
     fn configs(schedule: &Schedule<Self>) -> Vec<()> {
@@ -197,7 +197,6 @@ each of these steps is needed, and no other message arrives
 step  n1 n2 n3
    1  ●  │  │  n1: stands with number 1
       │  │  │    vote: None → Some(n1); votes: {} → {n1}
-      │  │  │    disk: vote = n1 (not synced)
    2  ├─▶│  │  n2 gets Ask from n1
       │  │  │    vote: None → Some(n1)
       │  │  │    disk: vote = n1 (not synced)
@@ -209,16 +208,14 @@ step  n1 n2 n3
       │  │  │    vote: Some(n1) → None
    6  │  │  ●  n3: stands with number 2
       │  │  │    vote: None → Some(n3); votes: {} → {n3}
-      │  │  │    disk: vote = n3 (not synced)
    7  │  │◀─┤  n2 gets Ask from n3
       │  │  │    vote: None → Some(n3)
-      │  │  │    disk: vote = n3 (not synced)
    8  │  ├─▶│  n3 gets Vote from n2
       │  │  │    votes: {n3} → {n2, n3}
       │  │  ●    wins, at 5 ms ◀
 
-what n3 holds then; in brackets is the step that set each value
-  vote: Some(n3) (6); votes: {n2 (8), n3 (6)}";
+what n3 holds then
+  vote: Some(n3); votes: {n2, n3}";
     assert_eq!(short_run(&exercise::<false>()).unwrap().diagram(78).text.to_plain().trim_end(), expected);
 }
 

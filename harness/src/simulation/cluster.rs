@@ -21,7 +21,7 @@ use crate::exercise::Exercise;
 use crate::panics::Panic;
 use crate::play::Excess;
 use crate::processes::{self, NEVER_MS, Scripted, Steerable, Workload};
-use crate::short_run::{Failed, ShortRun};
+use crate::short_run::{Ending, Failed, ShortRun};
 use crate::tell::{self, CheckRun, Medium};
 
 const BY_HAND: &str =
@@ -341,12 +341,16 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         X::PLAY_BOUNDS.first_excess(&made, &max_crashes, self.script.until_us)
     }
 
-    /// The short run of a trial that breaks a promise of the contract. An invariant of the test has none, because it may
+    /// The short run of a trial that panics, or breaks a promise of the contract. An invariant of the test has none, because it may
     /// rely on the faults that the test leaves out.
     fn short_run(&self, promise: &str, trial: &Trial) -> Option<ShortRun> {
         let Steerable { clients, playground, tests, .. } = &*self.exercise;
-        let Outcome::Broken(violation) = &trial.outcome else { return None };
-        let is_own = self.script.invariants.iter().any(|(name, _)| Some(*name) == violation.promise);
+        let (ending, broken) = match &trial.outcome {
+            Outcome::Broken(violation) => (Ending::Broken(violation), violation.promise),
+            Outcome::Panicked(panic) => (Ending::Panicked(panic), None),
+            _ => return None,
+        };
+        let is_own = self.script.invariants.iter().any(|(name, _)| Some(*name) == broken);
         if const { X::SHORT_RUNS.is_none() } || self.has_whole_story || is_own {
             return None;
         }
@@ -354,7 +358,7 @@ impl<X: Workload, N: Any + Clone> Sim<X, N> {
         let promise = Some(promise).filter(|name| tests.iter().any(|test| test.name == *name));
         let invariants = playground.promises.iter().map(|(name, _)| *name).collect();
         let failed =
-            Failed { violation, trace: &trial.trace, stages: X::SHORT_RUNS?, invariants, check: promise, promise };
+            Failed { ending, trace: &trial.trace, stages: X::SHORT_RUNS?, invariants, check: promise, promise };
         let scripted = Scripted { clients, playground, schedule: &self.script.schedule };
         let shrink = || ShortRun::of(failed, &[], &mut |script, detail| scripted.run(script, detail), &mut |_| {});
         sim::inspect::redirected(|_| {}, shrink)

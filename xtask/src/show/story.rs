@@ -28,6 +28,9 @@ const VALUE_LINES: [usize; 3] = [14, 7, 4];
 /// How many lines of a diagram matter more than long values. It gets them even if the story becomes too long.
 const DIAGRAM_LINES: usize = 20;
 
+/// How many lines the states of the nodes get in any case, if they need them. That is enough for five nodes.
+const HELD_LINES: usize = 27;
+
 /// How many lines the clients' operations get in any case.
 const INTERVAL_LINES: usize = 12;
 
@@ -81,16 +84,14 @@ fn drawings(paint: Paint, example: &Counterexample, room: usize) -> String {
     let intervals = intervals.unwrap_or_default();
     let left = room.saturating_sub(intervals.lines().count());
     let room = left.max(DIAGRAM_LINES + 1);
-    let held_in = |lines: usize| held(paint, &example.screen.held, lines);
-    let usual = held_in((room / 3).max(room.saturating_sub(example.diagram.lines.len() + 1)));
-    let room = room.saturating_sub(usual.lines().count()).max(DIAGRAM_LINES + 1);
+    // The node that is left out may be the one that has gone silent, so the diagram gives way first.
+    let held = held(paint, &example.screen.held, HELD_LINES.max(room.saturating_sub(example.diagram.lines.len() + 1)));
+    let room = room.saturating_sub(held.lines().count()).max(DIAGRAM_LINES + 1);
     let shorter = &example.screen.shorter_diagrams;
     let fitting = [&example.diagram].into_iter().chain(shorter).find(|it| it.lines.len() < room);
     // Each size has the rows that the text speaks of, so none is cut.
     let diagram = drawn(fitting.or(shorter.last()).unwrap_or(&example.diagram));
-    // If fewer nodes make the story fit, it has fewer. If it is too long anyway, that would gain nothing.
-    let fewer = held_in(left.saturating_sub(diagram.lines().count()).min(usual.lines().count()));
-    intervals + &diagram + if fewer.is_empty() { &usual } else { &fewer }
+    intervals + &diagram + &held
 }
 
 /// What the nodes hold, as far as whole nodes fit into this many lines. The page has them all.
@@ -280,9 +281,9 @@ mod tests {
     }
 
     #[test]
-    fn nodes_are_left_out_only_if_that_makes_the_story_fit() {
+    fn no_node_of_a_small_cluster_is_left_out_for_lack_of_room() {
         let nodes = |room| drawings(Paint::plain(), &example(&[20]), room).matches("    n").count();
-        assert_eq!([27, 25, 22].map(nodes), [2, 1, 2]);
+        assert_eq!([27, 25, 0].map(nodes), [2, 2, 2]);
     }
 
     #[test]

@@ -47,7 +47,7 @@
 //!
 //! `steps` draws a run in which every step is needed, with the changes of each.
 //!
-//! `node_states.rs` lists the states of the nodes at a missed deadline.
+//! `ending` has what follows the diagram of a missed deadline. Both compare states with `changes.rs`.
 //!
 //! Every character counts as one column wide. Labels and notes are written by the worlds of this course, in characters
 //! for which that holds; an East Asian or an emoji character would shift the rest of its row.
@@ -55,11 +55,13 @@
 #[cfg(test)]
 mod cause_tests;
 mod causes;
+mod changes;
 mod claims;
 #[cfg(test)]
 mod cluster_tests;
 mod dense;
 mod draw;
+mod ending;
 pub(crate) mod excerpt;
 #[cfg(test)]
 mod excerpt_tests;
@@ -73,7 +75,6 @@ pub mod log_upkeep;
 mod lost_disks;
 #[cfg(test)]
 mod miss_tests;
-mod node_states;
 mod novelty;
 mod numbers;
 mod page;
@@ -106,10 +107,10 @@ use self::repeats::Repeats;
 use self::selection::{MergedFaults, Selection};
 
 pub use claims::Claim;
-pub use node_states::node_states;
+pub use ending::{loops, node_states};
 pub use page::Drawing;
 pub use sizes::{MAX_WHOLE_EVENTS, WHOLE_ROWS, drawings};
-pub use steps::{StepDiagram, step_count, step_diagram};
+pub use steps::{StepDiagram, Steps, step_count, step_diagram};
 pub use view::{Focus, Needs, Outline, View};
 
 #[doc(hidden)]

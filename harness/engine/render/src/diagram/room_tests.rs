@@ -80,7 +80,11 @@ fn a_long_message_shows_the_fields_that_have_changed_since_the_one_above() {
 fn what_a_node_holds_is_what_has_changed_since_its_first_boot() {
     let trace = sim::inspect::during(voting);
     let at_the_end = node_states(&trace, EventId(trace.len() - 1), 76).to_plain();
-    assert_eq!(at_the_end, "n1: vote: Some(1)\nn2: the same as at its first boot");
+    assert_eq!(
+        at_the_end,
+        "n1: vote: Some(1)\n  no timer runs; last changed at 39 ms (restarts): vote: Some(2) → Some(1)\n\
+ n2: the same as at its first boot\n  no timer runs"
+    );
     assert!(node_states(&voting(), EventId(0), 76).is_empty());
 }
 

@@ -2,7 +2,7 @@
 
 use sim::disk::Write;
 
-use super::changes::{changes, listed, shown};
+use crate::diagram::changes::{changes, listed, shown};
 use crate::disks::{self, DiskTracker};
 
 /// A value of at most this many characters is shown whole when it is written, and a longer one by what differs.

@@ -8,12 +8,13 @@
 //!       │   │   │     vote: None → Some(n3)
 //! ```
 //!
-//! `rows.rs` finds the steps, `changes.rs` compares states, `disk.rs` sums up writes, and `held.rs` lists the state at the end.
+//! `rows.rs` finds the steps, `disk.rs` sums up writes, and `held.rs` lists the state at the end.
 
-mod changes;
 mod disk;
 mod held;
 mod rows;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeSet;
 
@@ -21,14 +22,17 @@ use report::{Style, Text};
 use sim::inspect::{Changed, Memory};
 use sim::{EventId, Kind, Lane, Life, Tone, Trace};
 
-use self::changes::{changes, with_short_numbers};
-use self::rows::{Item, Step};
+use self::rows::{Item, Mishap, Rows, Step};
+use super::changes::{changes, with_short_numbers};
 use super::lane_names::short_name;
 use super::layout::text_width;
 use crate::canvas::{Canvas, wrap};
-use crate::explain::{list_in_words, thousands, type_name};
+use crate::explain::{list_in_words, plural, thousands, type_name};
 
 const TITLE: &str = "each of these steps is needed, and no other message arrives";
+
+/// How the title begins if steps are left out.
+const NEEDED: &str = "each of these steps is needed";
 
 const NUMBER_TITLE: &str = "step";
 
@@ -55,32 +59,73 @@ pub struct StepDiagram {
     pub steps: usize,
 }
 
-/// Draws an [inspected](sim::inspect) run in `width` columns. `starts` has the first event of each
-/// [call](sim::calls) after the first boots, and `focus` is marked.
+/// An [inspected](sim::inspect) run of [calls](sim::calls), and how to tell it.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Steps<'a> {
+    /// The run.
+    pub trace: &'a Trace,
+    /// The first event of each call after the first boots.
+    pub starts: &'a [EventId],
+    /// The event that is marked.
+    pub focus: Option<EventId>,
+    /// A message that is in flight for more microseconds than this is said to be delayed.
+    pub max_latency_us: u64,
+    /// Whether a promise is about the disks. If not, a write is shown only if its node crashes later, or if nothing else
+    /// shows what the step has done.
+    pub shows_all_writes: bool,
+    /// Whether the last handler has panicked.
+    pub ends_with_panic: bool,
+}
+
+impl<'a> Steps<'a> {
+    /// A run that breaks a promise at `focus`, with all its writes.
+    pub fn of(trace: &'a Trace, starts: &'a [EventId], focus: Option<EventId>) -> Self {
+        Steps { trace, starts, focus, max_latency_us: u64::MAX, shows_all_writes: true, ends_with_panic: false }
+    }
+
+    /// Draws the steps in `width` columns.
+    pub fn diagram(&self, width: usize) -> StepDiagram {
+        let Rows { steps, upkeep } = rows::of(self);
+        let mut drawing = Drawing::new(self.trace, &steps, upkeep, width);
+        for (number, step) in (1..).zip(&steps) {
+            drawing.step(number, step);
+        }
+        let mut text = drawing.text;
+        if let Some(last) = self.focus.and_then(|focus| steps.iter().find(|step| step.events.contains(&focus))) {
+            add_state(&mut text, self, last, width);
+        }
+        add_advice_on_debug(&mut text, self.trace, width);
+        StepDiagram { text, steps: steps.len() }
+    }
+
+    /// How many steps the [diagram](Steps::diagram) has. Counting them is much quicker than drawing them.
+    pub fn count(&self) -> usize {
+        rows::of(self).steps.len()
+    }
+}
+
+/// The [diagram](Steps::diagram) of [these steps](Steps::of).
 pub fn step_diagram(trace: &Trace, starts: &[EventId], focus: Option<EventId>, width: usize) -> StepDiagram {
-    let steps = rows::steps(trace, starts, focus);
-    let mut drawing = Drawing::new(trace, &steps, width);
-    for (number, step) in (1..).zip(&steps) {
-        drawing.step(number, step);
-    }
-    let mut text = drawing.text;
-    if let Some(node) = focus.and_then(|focus| steps.iter().find(|step| step.events.contains(&focus))?.nodes.last()) {
-        add_state(&mut text, trace, &steps, *node, width);
-    }
-    add_advice_on_debug(&mut text, trace, width);
-    StepDiagram { text, steps: steps.len() }
+    Steps::of(trace, starts, focus).diagram(width)
 }
 
-/// How many steps the [diagram](step_diagram) of this run has. Counting them is much quicker than drawing them.
+/// The [number](Steps::count) of [these steps](Steps::of).
 pub fn step_count(trace: &Trace, starts: &[EventId], focus: Option<EventId>) -> usize {
-    rows::steps(trace, starts, focus).len()
+    Steps::of(trace, starts, focus).count()
 }
 
-fn add_state(text: &mut Text, trace: &Trace, steps: &[Step], node: Lane, width: usize) {
-    let Some(held) = held::of(trace, steps, node) else { return };
-    let name = short_name(&trace.lanes[usize::from(node.0)]);
+fn add_state(text: &mut Text, run: &Steps, last: &Step, width: usize) {
+    let Some((node, held)) = last.nodes.last().and_then(|node| Some((*node, held::of(run.trace, *node)?))) else {
+        return;
+    };
+    let name = short_name(&run.trace.lanes[usize::from(node.0)]);
+    // A handler that has panicked leaves no state. If there is one, the panic came after it.
+    let is_earlier = run.ends_with_panic && !last.items.iter().any(|item| matches!(item, Item::State(..)));
     text.line();
-    text.line().push(Style::Dim, format!("what {name} holds then; in brackets is the step that set each value"));
+    let head =
+        if is_earlier { format!("what {name} held before that handler") } else { format!("what {name} holds then") };
+    text.line().push(Style::Dim, head);
     let fields = in_lines(&held.fields, width.saturating_sub(2));
     fields.into_iter().for_each(|line| _ = text.line().push(Style::Plain, format!("  {line}")));
     if !held.unchanged.is_empty() {
@@ -88,7 +133,6 @@ fn add_state(text: &mut Text, trace: &Trace, steps: &[Step], node: Lane, width: 
         let lines = wrap(&unchanged, width.saturating_sub(2), MAX_UNCHANGED_LINES);
         lines.into_iter().for_each(|line| _ = text.line().push(Style::Dim, format!("  {line}")));
     }
-    held.footnote.into_iter().for_each(|line| _ = text.line().push(Style::Dim, format!("  {line}")));
 }
 
 fn add_advice_on_debug(text: &mut Text, trace: &Trace, width: usize) {
@@ -117,10 +161,10 @@ struct Drawing<'a> {
 }
 
 impl<'a> Drawing<'a> {
-    fn new(trace: &'a Trace, steps: &[Step], width: usize) -> Self {
+    fn new(trace: &'a Trace, steps: &[Step], upkeep: usize, width: usize) -> Self {
         let others = |item: &Item| match item {
             Item::Arrival { from, .. } => from.clone(),
-            Item::Answer { to, .. } => vec![*to],
+            Item::Request { from: client, .. } | Item::Answer { to: client, .. } => vec![*client],
             _ => Vec::new(),
         };
         let of_step = |step: &Step| step.items.iter().flat_map(others).chain(step.nodes.clone()).collect::<Vec<_>>();
@@ -138,7 +182,11 @@ impl<'a> Drawing<'a> {
         let mut head = Canvas::new(drawing.width);
         head.write(0, NUMBER_TITLE, Style::Dim);
         drawing.lanes.iter().for_each(|lane| head.write(drawing.x(*lane), drawing.name(*lane), Style::Strong));
-        drawing.text.line().push(Style::Dim, TITLE);
+        let title = match upkeep as u64 {
+            0 => TITLE.to_owned(),
+            more => format!("{NEEDED}; the log's upkeep takes {}", plural(more, "more step")),
+        };
+        drawing.text.line().push(Style::Dim, title);
         drawing.text.lines.push(head.finish());
         drawing
     }
@@ -197,6 +245,7 @@ impl<'a> Drawing<'a> {
         let mut mark = |symbol| step.nodes.iter().for_each(|lane| canvas.put(self.x(*lane), symbol, style));
         match item {
             Item::Arrival { from, .. } => self.arrows(&mut canvas, &pairs(from, &step.nodes), style),
+            Item::Request { from, .. } => self.arrows(&mut canvas, &pairs(&[*from], &step.nodes), style),
             Item::Answer { to, .. } => self.arrows(&mut canvas, &pairs(&step.nodes, &[*to]), style),
             Item::OwnMessage(_) => mark('↻'),
             Item::Timers(_) | Item::Note(..) => mark('●'),
@@ -230,11 +279,15 @@ impl<'a> Drawing<'a> {
         let nodes = self.names(&step.nodes);
         let who = if is_first { format!("{nodes}: ") } else { String::new() };
         let words = match item {
-            Item::Arrival { label, sent_in, .. } if sent_in.is_empty() => format!("{who}{label}"),
-            Item::Arrival { from, label, sent_in, is_duplicate } => {
+            Item::Request { label, .. } => format!("{who}{label}"),
+            Item::Arrival { from, label, sent_in, mishap } => {
                 let gets = if step.nodes.len() > 1 { "get" } else { "gets" };
-                let again = if *is_duplicate { " again" } else { "" };
-                format!("{nodes} {gets} {label}{again} from {}{}", self.names(from), origin(sent_in, number))
+                let words = format!("{nodes} {gets} {label} from {}{}", self.names(from), origin(sent_in, number));
+                let mishap = mishap.map(|mishap| match mishap {
+                    Mishap::Duplicate => "a duplicate".to_owned(),
+                    Mishap::Delay { in_flight_ms } => format!("delayed by {} ms", thousands(in_flight_ms)),
+                });
+                return [with_short_numbers(&words)].into_iter().chain(mishap).collect();
             }
             Item::OwnMessage(label) => format!("gets its own {label}"),
             Item::Timers(labels) => format!("{who}{}, at {} ms", counted(labels), thousands(step.at_us / 1_000)),
@@ -293,6 +346,7 @@ fn counted(labels: &[String]) -> String {
 fn origin(sent_in: &[usize], number: usize) -> String {
     let numbers: Vec<String> = sent_in.iter().filter(|step| **step > 0).map(usize::to_string).collect();
     match (sent_in, &numbers[..]) {
+        ([], _) => String::new(),
         (_, []) => ", sent at the start".to_owned(),
         ([step], _) if step + 1 == number => String::new(),
         (_, [step]) => format!(", sent in step {step}"),

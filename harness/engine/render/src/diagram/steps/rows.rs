@@ -2,25 +2,32 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use report::picture::Shape;
-use sim::inspect::{Change, Changed, Memory, Picture};
+use sim::inspect::{Change, Changed, Memory};
 use sim::trace::Event;
 use sim::{EventId, Kind, Lane, Life, MessageId, Tone, Trace};
 
-use super::changes::changes;
+use super::Steps;
 use super::disk::Writes;
+use crate::diagram::changes::changes;
+use crate::diagram::log_upkeep;
 use crate::diagram::values::without_inner_names;
 use crate::disks::DiskTracker;
 
 /// One thing that a step shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Item {
+    /// A client asks.
+    Request {
+        from: Lane,
+        label: String,
+    },
     /// A message arrives from each of these lanes.
     Arrival {
         from: Vec<Lane>,
         label: String,
+        /// The numbers of the steps that have sent it, as far as they are shown; 0 for a first boot.
         sent_in: Vec<usize>,
-        is_duplicate: bool,
+        mishap: Option<Mishap>,
     },
     /// The node answers a client.
     Answer {
@@ -40,8 +47,22 @@ pub(super) enum Item {
     Sends(String),
 }
 
+/// What the network has done to a message that arrives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Mishap {
+    Duplicate,
+    Delay { in_flight_ms: u64 },
+}
+
+/// The steps of a run.
+pub(super) struct Rows {
+    pub steps: Vec<Step>,
+    /// How many more calls it has, which only keep the course's own log going.
+    pub upkeep: usize,
+}
+
 /// What happens at one node, or alike at several.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Step {
     pub nodes: Vec<Lane>,
     pub at_us: u64,
@@ -52,6 +73,8 @@ pub(super) struct Step {
     pub events: Vec<EventId>,
     /// Whether a later step gets one of its messages.
     is_heard: bool,
+    /// The labels of the messages that it sends to other nodes.
+    sends: Vec<String>,
 }
 
 /// What is known of a node after the steps so far.
@@ -64,7 +87,7 @@ struct Node {
 /// Reads the calls of a run one after another.
 struct Reader<'a> {
     trace: &'a Trace,
-    focus: Option<EventId>,
+    run: &'a Steps<'a>,
     steps: Vec<Step>,
     nodes: BTreeMap<Lane, Node>,
     /// For each message: its sender, its label, and the event that sent it.
@@ -74,13 +97,14 @@ struct Reader<'a> {
     needed: BTreeSet<MessageId>,
 }
 
-/// The steps of a run whose calls begin at these events. What comes before the first is the first boots.
-pub(super) fn steps(trace: &Trace, starts: &[EventId], focus: Option<EventId>) -> Vec<Step> {
+/// The steps of a run. What comes before its first call is the first boots.
+pub(super) fn of(run: &Steps) -> Rows {
+    let Steps { trace, starts, focus, .. } = *run;
     let arrival = |event: &Event| if let Kind::Receive { message } = event.kind { Some(message) } else { None };
     let needed = trace.events.iter().filter_map(arrival).collect();
     let mut reader = Reader {
         trace,
-        focus,
+        run,
         steps: Vec::new(),
         nodes: BTreeMap::new(),
         sent: BTreeMap::new(),
@@ -91,28 +115,17 @@ pub(super) fn steps(trace: &Trace, starts: &[EventId], focus: Option<EventId>) -
     reader.read_changes(None, &mut Vec::new());
     reader.read(0..first);
     let ends = starts.iter().skip(1).map(|start| start.0).chain([trace.len()]);
+    let left_out = focus.map_or_else(BTreeSet::new, |focus| log_upkeep::left_out(trace, focus, &[focus].into()));
+    let mut upkeep = 0;
     for (start, end) in starts.iter().zip(ends) {
         let step = reader.read(start.0..end);
-        reader.add(step);
+        let shows_nothing_else = matches!(step.items[..], [Item::Timers(_) | Item::Arrival { mishap: None, .. }]);
+        match (left_out.contains(start) || trace.log_marks.timers.contains(start)) && shows_nothing_else {
+            true => upkeep += 1,
+            false => reader.add(step),
+        }
     }
-    reader.steps
-}
-
-/// The number of the step that has this event, from 1; 0 for a first boot.
-pub(super) fn number_of(steps: &[Step], event: Option<EventId>) -> usize {
-    steps.iter().position(|step| event.is_some_and(|event| step.events.contains(&event))).map_or(0, |index| index + 1)
-}
-
-/// The roles that a node has shown, each with the event from which on it did.
-pub(super) fn roles(trace: &Trace, node: Lane) -> Vec<(Option<EventId>, &str)> {
-    let pictures = trace.inspection.pictures.iter().filter(|picture| Lane::from(picture.node) == node);
-    let mut roles: Vec<_> = pictures.filter_map(|picture| Some((picture.after, role_in(picture)?))).collect();
-    roles.dedup_by_key(|(_, role)| *role);
-    roles
-}
-
-fn role_in(picture: &Picture) -> Option<&str> {
-    picture.parts.iter().find_map(|part| if let Shape::Role { text, .. } = &part.shape { Some(&**text) } else { None })
+    Rows { steps: reader.steps, upkeep }
 }
 
 impl Reader<'_> {
@@ -121,10 +134,10 @@ impl Reader<'_> {
     }
 
     fn read(&mut self, events: std::ops::Range<u32>) -> Step {
-        let mut step =
-            Step { nodes: Vec::new(), at_us: 0, items: Vec::new(), marked: None, events: Vec::new(), is_heard: false };
+        let mut step = Step::default();
         let is_crash = |event: &Event| matches!(event.kind, Kind::Life { state: Life::Down, .. });
-        let is_interrupted = self.trace.events[events.start as usize..events.end as usize].iter().skip(1).any(is_crash);
+        let first = events.start as usize;
+        let is_interrupted = self.trace.events[first..events.end as usize].iter().skip(1).any(is_crash);
         for id in events.map(EventId) {
             let event = &self.trace.events[id.0 as usize];
             if step.nodes.is_empty() && self.is_node(event.lane) {
@@ -134,7 +147,9 @@ impl Reader<'_> {
             step.events.push(id);
             if let Kind::Send { message, to, label } = &event.kind {
                 self.sent.insert(*message, (event.lane, label, id));
-                let is_heard = *to != event.lane && self.is_node(*to) && self.needed.contains(message);
+                let is_between_nodes = *to != event.lane && self.is_node(*to) && self.is_node(event.lane);
+                step.sends.extend(is_between_nodes.then(|| label.clone()));
+                let is_heard = is_between_nodes && self.needed.contains(message);
                 step.is_heard |= is_heard;
                 // Whether it leaves before a write or after it matters only to a crash between the two.
                 step.items.extend((is_heard && is_interrupted).then(|| Item::Sends(without_inner_names(label))));
@@ -145,12 +160,26 @@ impl Reader<'_> {
                 }
                 item => item,
             }));
-            if self.focus == Some(id) {
+            if self.run.focus == Some(id) {
                 step.marked = step.items.iter().rposition(|item| !matches!(item, Item::State(..) | Item::Disk(_)));
             }
             self.read_changes(Some(id), &mut step.items);
         }
+        let crashes =
+            self.trace.events[first..].iter().any(|event| is_crash(event) && step.nodes.contains(&event.lane));
+        if !self.run.shows_all_writes && !crashes && step.items.iter().any(|item| matches!(item, Item::State(..))) {
+            let is_shown = |item: &Item| !matches!(item, Item::Disk(_));
+            step.marked = step.marked.map(|index| step.items[..index].iter().filter(|item| is_shown(item)).count());
+            step.items.retain(is_shown);
+        }
         step
+    }
+
+    /// The number of the step that has this event, from 1; 0 for a first boot, and `None` if the step is left out.
+    fn number_of(&self, event: EventId) -> Option<usize> {
+        let is_of_a_first_boot = self.run.starts.first().is_none_or(|first| event < *first);
+        let position = self.steps.iter().position(|step| step.events.contains(&event));
+        position.map(|index| index + 1).or(is_of_a_first_boot.then_some(0))
     }
 
     fn item(&mut self, id: EventId, event: &Event) -> Option<Item> {
@@ -161,9 +190,17 @@ impl Reader<'_> {
                 if from == event.lane {
                     return Some(Item::OwnMessage(without_inner_names(label)));
                 }
-                let sent_in = Vec::from_iter(self.is_node(from).then(|| number_of(&self.steps, Some(sending))));
-                let is_duplicate = !self.arrived.insert(*message);
-                Item::Arrival { from: vec![from], label: without_inner_names(label), sent_in, is_duplicate }
+                let label = without_inner_names(label);
+                if !self.is_node(from) {
+                    return Some(Item::Request { from, label });
+                }
+                let in_flight_us = event.at_us - self.trace.events[sending.0 as usize].at_us;
+                let delay = Mishap::Delay { in_flight_ms: in_flight_us / 1_000 };
+                let mishap = match self.arrived.insert(*message) {
+                    true => Some(delay).filter(|_| in_flight_us > self.run.max_latency_us),
+                    false => Some(Mishap::Duplicate),
+                };
+                Item::Arrival { from: vec![from], label, sent_in: Vec::from_iter(self.number_of(sending)), mishap }
             }
             Kind::Note { text, .. } if self.trace.timer_events.contains(&id) => Item::Timers(vec![text.clone()]),
             Kind::Note { text, tone } => Item::Note(*tone, text.clone()),
@@ -221,14 +258,16 @@ fn is_alike(one: &Item, other: &Item) -> bool {
 
 fn joined(first: &Step, next: &Step, nodes: Vec<Lane>, items: Vec<Item>, marked: Option<usize>) -> Step {
     let events = [&first.events[..], &next.events].concat();
-    Step { nodes, at_us: next.at_us, items, marked, events, is_heard: first.is_heard || next.is_heard }
+    let (is_heard, sends) = (first.is_heard || next.is_heard, next.sends.clone());
+    Step { nodes, at_us: next.at_us, items, marked, events, is_heard, sends }
 }
 
-/// One step for the same message at several nodes, if it does the same there.
+/// One step for the same message at several nodes, if it does the same there and gets the same answer.
 fn at_several_nodes(first: &Step, next: &Step) -> Option<Step> {
-    let is_a_message = matches!(first.items.first()?, Item::Arrival { sent_in, .. } if sent_in.len() == 1);
-    let is_the_same =
-        first.items.len() == next.items.len() && first.items.iter().zip(&next.items).all(|(a, b)| is_alike(a, b));
+    let is_a_message = matches!(first.items.first()?, Item::Arrival { sent_in, .. } if sent_in.len() <= 1);
+    let is_the_same = first.sends == next.sends
+        && first.items.len() == next.items.len()
+        && first.items.iter().zip(&next.items).all(|(a, b)| is_alike(a, b));
     let nodes = [&first.nodes[..], &next.nodes].concat();
     (is_a_message && is_the_same && next.marked.is_none() && !first.nodes.contains(next.nodes.first()?))
         .then(|| joined(first, next, nodes, first.items.clone(), None))
@@ -250,11 +289,11 @@ fn again(first: &Step, next: &Step) -> Option<Step> {
             Item::Timers([&labels[..], more].concat())
         }
         (
-            Item::Arrival { from, label, sent_in, is_duplicate: false },
-            Item::Arrival { from: other, label: same, sent_in: also, is_duplicate: false },
-        ) if label == same && !from.contains(&other[0]) && !also.is_empty() => {
+            Item::Arrival { from, label, sent_in, mishap: None },
+            Item::Arrival { from: other, label: same, sent_in: also, mishap: None },
+        ) if label == same && !from.contains(&other[0]) => {
             let sent_in = BTreeSet::from_iter(sent_in.iter().chain(also).copied()).into_iter().collect();
-            Item::Arrival { from: [&from[..], other].concat(), label: label.clone(), sent_in, is_duplicate: false }
+            Item::Arrival { from: [&from[..], other].concat(), label: label.clone(), sent_in, mishap: None }
         }
         _ => return None,
     };

@@ -2,8 +2,8 @@
 
 use report::debug_text::{DebugStruct, collection, is_name_char, key_and_value, name_and_value};
 
+use super::values::compact;
 use crate::canvas::truncate;
-use crate::diagram::values::compact;
 
 /// A value is cut to this many characters.
 const MAX_VALUE_CHARS: usize = 120;
@@ -53,14 +53,22 @@ pub(super) fn listed(items: impl IntoIterator<Item = String>) -> String {
 }
 
 /// The path of a part of the value at `path`.
-pub(super) fn below(path: &str, name: &str) -> String {
+fn below(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }
 
 /// The name of a struct, and its fields.
-pub(super) fn fields_of(text: &str) -> Option<(&str, Vec<(&str, &str)>)> {
+fn fields_of(text: &str) -> Option<(&str, Vec<(&str, &str)>)> {
     let parsed = DebugStruct::parse(text)?;
     Some((parsed.name, parsed.fields.iter().filter_map(|field| name_and_value(field)).collect()))
+}
+
+/// The innermost fields of a state, each with its path.
+pub(super) fn leaves<'a>(path: &str, text: &'a str) -> Vec<(String, &'a str)> {
+    match fields_of(text).filter(|(_, fields)| !fields.is_empty()) {
+        Some((_, fields)) => fields.into_iter().flat_map(|(name, value)| leaves(&below(path, name), value)).collect(),
+        None => vec![(path.to_owned(), text)],
+    }
 }
 
 /// Each change within the value at `path`, such as `term: 1 → 2`.

@@ -1,0 +1,124 @@
+//! An inspected run as a list of the handlers that have run, each with its cause, its changes and its messages.
+
+use std::collections::BTreeMap;
+
+use sim::inspect::{Changed, Memory};
+use sim::{EventId, Kind, Lane, MessageId, Trace};
+
+use crate::diagram::changes::{changes, with_short_numbers};
+use crate::diagram::lane_names::short_name;
+use crate::diagram::values::without_inner_names;
+
+/// What has called a handler.
+#[derive(Clone, Copy)]
+pub(super) enum Trigger<'a> {
+    Message {
+        from: Lane,
+        label: &'a str,
+    },
+    /// A timer, a request without a client, or a restart, as its event has it.
+    Own(&'a str),
+}
+
+/// A message that a handler has sent.
+pub(super) struct Sent<'a> {
+    pub to: Lane,
+    pub label: &'a str,
+    pub why_lost: Option<&'a str>,
+    /// The index of the handler that it has called first.
+    pub handled_by: Option<usize>,
+}
+
+/// A handler that has run.
+pub(super) struct Handled<'a> {
+    pub node: Lane,
+    pub event: EventId,
+    pub at_us: u64,
+    pub trigger: Trigger<'a>,
+    /// The `Debug` texts of the state before and after, if they are recorded and differ.
+    pub change: Option<(&'a str, &'a str)>,
+    pub sent: Vec<Sent<'a>>,
+    /// What it has output, if the exercise has no lanes for clients.
+    pub outputs: Vec<&'a str>,
+}
+
+impl Handled<'_> {
+    /// Each change of the state, such as `term: 1 → 2`.
+    pub fn changes(&self) -> Vec<String> {
+        self.change.map_or_else(Vec::new, |(before, after)| changes("", before, after))
+    }
+}
+
+/// The name of a lane in a sentence.
+pub(super) fn name(trace: &Trace, lane: Lane) -> &str {
+    short_name(&trace.lanes[usize::from(lane.0)])
+}
+
+/// A message or a timer in a sentence.
+pub(super) fn label(text: &str) -> String {
+    with_short_numbers(&without_inner_names(text))
+}
+
+/// The handlers before `end`, in their order. First boots are not among them.
+pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
+    let changes_by_cause = causes(trace);
+    let mut all: Vec<Handled> = Vec::new();
+    let mut running: BTreeMap<Lane, usize> = BTreeMap::new();
+    // For each message: its sender, its label, and its place among the messages of a handler.
+    let mut messages: BTreeMap<MessageId, (Lane, &str, Option<(usize, usize)>)> = BTreeMap::new();
+    for (id, event) in (0..end.0).map(EventId).zip(&trace.events) {
+        let current = running.get(&event.lane).copied().filter(|index| all[*index].at_us == event.at_us);
+        let change = changes_by_cause.get(&id).copied();
+        let trigger = match (&event.kind, change) {
+            (Kind::Send { message, to, label }, _) => {
+                let place = current.map(|index| (index, all[index].sent.len()));
+                messages.insert(*message, (event.lane, label, place));
+                let sent = Sent { to: *to, label, why_lost: None, handled_by: None };
+                current.into_iter().zip([sent]).for_each(|(index, sent)| all[index].sent.push(sent));
+                continue;
+            }
+            (Kind::Lost { message, why }, _) => {
+                if let Some((_, _, Some((index, nth)))) = messages.get(message) {
+                    all[*index].sent[*nth].why_lost = Some(why);
+                }
+                continue;
+            }
+            (Kind::Receive { message }, Some(_)) => {
+                let Some((from, label, place)) = messages.get(message).copied() else { continue };
+                if let Some((index, nth)) = place {
+                    let next = all.len();
+                    all[index].sent[nth].handled_by.get_or_insert(next);
+                }
+                Trigger::Message { from, label }
+            }
+            (Kind::Note { text, .. } | Kind::Life { text, .. }, Some(_)) => Trigger::Own(text),
+            (Kind::Note { text, .. }, None) if !trace.timer_events.contains(&id) => {
+                current.into_iter().for_each(|index| all[index].outputs.push(text));
+                continue;
+            }
+            _ => continue,
+        };
+        running.insert(event.lane, all.len());
+        let (node, at_us, change) = (event.lane, event.at_us, change.flatten());
+        all.push(Handled { node, event: id, at_us, trigger, change, sent: Vec::new(), outputs: Vec::new() });
+    }
+    all
+}
+
+/// The events that have called a handler, each with the [change](Handled::change) that followed.
+fn causes(trace: &Trace) -> BTreeMap<EventId, Option<(&str, &str)>> {
+    let mut causes = BTreeMap::new();
+    let mut states: Vec<Option<&str>> = vec![None; trace.inspection.nodes];
+    for change in &trace.inspection.changes {
+        match &change.what {
+            Changed::Stepped => causes.extend(change.after.map(|event| (event, None))),
+            Changed::Memory(memory) => {
+                let now = if let Memory::Whole(text) | Memory::Cut(text) = memory { Some(&**text) } else { None };
+                let before = std::mem::replace(&mut states[change.node.index()], now);
+                causes.extend(change.after.map(|event| (event, before.zip(now).filter(|(old, new)| old != new))));
+            }
+            _ => {}
+        }
+    }
+    causes
+}

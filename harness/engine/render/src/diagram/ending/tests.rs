@@ -1,0 +1,115 @@
+//! Tests of the ending of a missed deadline, with a toy election that never ends.
+
+use serde::{Deserialize, Serialize};
+use sim::{Context, EventId, Lane, Local, NodeId, Process, Protocol, Seed, Setup, Trace, World};
+
+use super::*;
+
+/// n1 asks for votes every 100 ms, and all others refuse. If it is told to, it stops.
+#[derive(Clone, Debug, Hash)]
+struct Candidate {
+    term: u64,
+    has_given_up: bool,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+enum Message {
+    Ask { term: u64 },
+    Vote { granted: bool },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Election;
+
+impl Protocol for Candidate {
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+    type View = ();
+    type Wire = ();
+}
+
+impl Process for Candidate {
+    type Message = Message;
+    type Timer = Election;
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+
+    fn boot(context: &mut Context<'_, Self>) -> Self {
+        if context.me() == NodeId::new(0) {
+            context.set_timer(Election, 100);
+        }
+        Candidate { term: 0, has_given_up: false }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: Message, context: &mut Context<'_, Self>) {
+        if let Message::Ask { term } = message {
+            self.term = term;
+            context.send(from, Message::Vote { granted: false });
+        }
+    }
+
+    fn on_timer(&mut self, _: Election, context: &mut Context<'_, Self>) {
+        self.term += 1;
+        context.broadcast(Message::Ask { term: self.term });
+        context.set_timer(Election, 100);
+    }
+
+    fn on_input(&mut self, _: u64, context: &mut Context<'_, Self>) {
+        self.has_given_up = true;
+        context.cancel_timer(&Election);
+    }
+}
+
+/// Three nodes for 2,050 ms. This node is told to stop at 650 ms.
+fn run(stopped: usize) -> (Trace, EventId) {
+    sim::show_memory_of!(Candidate);
+    let mut trace = sim::inspect::during(|| {
+        let setup = Setup { latency_us: (5_000, 5_000), ..Setup::of(Seed::new(1), 3) };
+        let mut world = World::new(setup, Box::new(Local::<Candidate, Candidate>::new(vec![(); 3], |_| ())));
+        world.input_at_ms(650, NodeId::new(stopped), 7, None);
+        world.run_until_ms(2_050);
+        world.take_trace()
+    });
+    let deadline = trace.insert_missed_deadline(2_050_000, Lane(0), "has no leader");
+    (trace, deadline)
+}
+
+#[test]
+fn a_loop_is_one_turn_with_its_changes_and_a_count() {
+    let (trace, deadline) = run(2);
+    let expected = "\
+this happens 20 times from 100 ms on; the last time
+  n1: timer Election; term: 19 → 20
+  n2, n3 get Ask { term: 20 } from n1; term: 19 → 20
+  n1 gets Vote { granted: false } from n2, n3; no change, and sends nothing";
+    assert_eq!(loops(&trace, deadline, 78).to_plain().trim(), expected);
+}
+
+#[test]
+fn a_silent_node_has_no_timer_and_the_step_that_made_it_so() {
+    let (trace, deadline) = run(0);
+    let expected = "\
+n1: term: 6, has_given_up: true
+  no timer runs; last changed at 650 ms (7): has_given_up: false → true
+n2, n3: term: 6
+  no timer runs; last changed at 605 ms (Ask from n1): term: 5 → 6";
+    assert_eq!(node_states(&trace, deadline, 78).to_plain().trim(), expected);
+    assert!(loops(&trace, deadline, 78).is_empty());
+}
+
+#[test]
+fn a_field_that_keeps_changing_does_not_hide_the_last_other_change() {
+    let (trace, deadline) = run(2);
+    let states = node_states(&trace, deadline, 200).to_plain();
+    assert!(states.contains("timer Election in 50 ms; last changed at 2,000 ms (timer Election)"), "{states}");
+    assert!(states.contains("apart from term, last changed at 650 ms (7): has_given_up"), "{states}");
+}
+
+#[test]
+fn a_series_lasts_until_the_end_and_begins_after_a_long_pause() {
+    let times_us = [0, 1_000, 1_100, 1_200, 1_300, 1_400];
+    assert_eq!([1_500, 9_000].map(|end_us| length_of_series(&times_us, end_us)), [5, 0]);
+    assert_eq!(length_of_series(&times_us[..3], 1_100), 0);
+}

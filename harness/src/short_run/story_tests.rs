@@ -1,0 +1,154 @@
+//! Tests of what the story of a short run says: about a panic, a pause, and steps that only look alike.
+
+use explore::{Evidence, Options, Verdict, Violation};
+use report::{CheckStatus, Counterexample};
+use serde::{Deserialize, Serialize};
+use sim::{Context, Local, NodeId, Process, Protocol};
+
+use super::Stages;
+use crate::exercise::node_table::{promise, runs};
+use crate::exercise::{CheckTask, Exercise};
+use crate::processes::{Allow, Fact, History, Playground, Run, Schedule, Step, Workload};
+use crate::simulation::{Source, Timeline, n};
+use crate::tell::Medium;
+
+/// A node that is asked to work holds a lease for 100 ms, and tells the others. One that is asked to rest gives it up.
+#[derive(Clone, Debug, Hash)]
+struct Worker {
+    lease: Option<u64>,
+    heard: u32,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct Noise;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Finish;
+
+const WORK: u64 = 1;
+const REST: u64 = 2;
+
+/// The output of a node that finishes after its lease has ended.
+const TOO_LATE: u64 = 9;
+
+impl Process for Worker {
+    type Message = Noise;
+    type Timer = Finish;
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+
+    fn boot(_: &mut Context<'_, Self>) -> Self {
+        Worker { lease: None, heard: 0 }
+    }
+
+    fn on_input(&mut self, request: u64, context: &mut Context<'_, Self>) {
+        self.lease = (request == WORK).then(|| context.elapsed_ms() + 100);
+        if request == WORK {
+            context.set_timer(Finish, 50);
+            context.broadcast(Noise);
+        }
+    }
+
+    fn on_message(&mut self, _: NodeId, _: Noise, _: &mut Context<'_, Self>) {
+        self.heard += 1;
+    }
+
+    fn on_timer(&mut self, _: Finish, context: &mut Context<'_, Self>) {
+        if context.elapsed_ms() > self.lease.unwrap() {
+            context.output(TOO_LATE);
+        }
+    }
+}
+
+struct Working;
+
+impl Protocol for Working {
+    type Config = ();
+    type Input = u64;
+    type Output = u64;
+    type View = ();
+    type Wire = ();
+}
+
+impl Workload for Working {
+    type Ask = u64;
+    type Extra = ();
+
+    const SOURCE: Option<Source<u64, ()>> = Source::BY_SERDE;
+    const SHORT_RUNS: Option<Stages> = Some(Stages::new(&[]));
+
+    fn configs(schedule: &Schedule<Self>) -> Vec<()> {
+        vec![(); schedule.setup.nodes]
+    }
+
+    fn step(request: &u64, _: NodeId, _: &History<Self>) -> Step<Self> {
+        Step::Ask(*request)
+    }
+}
+
+const PROMISE: &str = "work_ends_in_time";
+
+fn work_ends_in_time(history: &History<Working>, _: &mut Evidence) -> Verdict {
+    let late = history.facts.iter().find(|it| matches!(it.fact, Fact::Told(TOO_LATE)));
+    late.map_or(Ok(()), |it| Err(Violation::of(PROMISE, "it is too late", "", "").at(it.event)))
+}
+
+fn schedule<const IS_PAUSED: bool>() -> Schedule<Working> {
+    let mut timeline = Timeline::<Working>::new(3, ());
+    timeline.at_ms(10).ask(n(2), WORK);
+    timeline.at_ms(300).ask(n(1), WORK);
+    match IS_PAUSED {
+        true => _ = timeline.at_ms(320).pause_for(n(1), 200),
+        false => _ = timeline.at_ms(320).ask(n(1), REST),
+    }
+    timeline.at_ms(600).end_faults();
+    timeline.end_at_ms(900)
+}
+
+/// The status of the check, and the story of its short run.
+fn story<const IS_PAUSED: bool>() -> (CheckStatus, Counterexample) {
+    crate::show_memory_of!(Worker);
+    let nodes = |configs| Box::new(Local::<Working, Worker>::new(configs, |_| ())) as _;
+    let check = promise::<Working>(PROMISE, work_ends_in_time, &[]).partial_invariant(work_ends_in_time);
+    let table = vec![check.scripted("two_workers", runs(1), |_| schedule::<IS_PAUSED>())];
+    let start = || Schedule::<Working> { setup: Run::of(3, 0, 0), entries: Vec::new() };
+    let playground = Playground { allows: |_, _| Allow::ALL_BUT_TIMERS, ..Playground::new(start) };
+    let exercise = Exercise::from_node_table("ch04", "work", nodes, table, playground);
+    let whole = exercise.checks[0].run(&exercise, &CheckTask::Examine(Options::default()), &mut |_| {});
+    let token = whole.replay.as_ref().unwrap().parse().unwrap();
+    let mut short = exercise.short_run(&token, &mut |_| {}).unwrap();
+    assert!(exercise.names_its_pauses(&token, &short));
+    short.pauses.clear();
+    assert_eq!(exercise.names_its_pauses(&token, &short), !IS_PAUSED);
+    let told = exercise.with_short_story(&whole, Medium::default(), &mut |_| {}).unwrap();
+    assert_eq!((told.status, &told.replay), (whole.status, &whole.replay));
+    (told.status, told.counterexample.unwrap())
+}
+
+#[test]
+fn a_panic_has_a_short_run_that_ends_with_the_state_before_its_handler() {
+    let (status, story) = story::<false>();
+    let expected = "\
+each of these steps is needed, and no other message arrives
+step  n1
+   1  ●  n1: 1
+      │    lease: None → Some(100)
+   2  ●  n1: 2
+      │    lease: Some(100) → None
+   3  ●  n1: timer Finish, at 50 ms
+      ●    your code panics, at 50 ms ◀
+
+what n1 held before that handler
+  lease: None
+  as at its start: heard: 0";
+    assert_eq!((status, story.diagram.to_plain().trim_end()), (CheckStatus::Panicked, expected));
+    assert!(story.schedule.is_empty() && story.happened.contains("unwrap") && !story.actual.contains("unwrap"));
+}
+
+#[test]
+fn a_pause_is_named_if_the_run_needs_it() {
+    let (status, story) = story::<true>();
+    assert_eq!(status, CheckStatus::Violated);
+    assert_eq!(story.schedule, ["n1 is paused from 350 ms to 520 ms, so its timer Finish is late"]);
+}

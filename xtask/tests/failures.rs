@@ -104,7 +104,11 @@ fn a_cause_that_lies_far_back_is_shown_on_one_screen_or_step_by_step() {
         let story = &said[from..from + said[from..].find("  lesson: ").expect("a story names its lesson")];
         let is_narrow = |line: &str| line.chars().count() <= 80 || line.contains(" cargo xtask ");
         let below_the_promises = story.lines().skip(1).skip_while(|line| !line.starts_with(&format!("{id}:")));
-        let fits = story.contains(SHORT_RUN) || below_the_promises.count() < show::MAX_LINES;
+        // The loops and the states at a missed deadline have a screen of their own.
+        let begins_the_ending = |line: &&str| line.starts_with("  this happens ") || line.contains(" nodes hold then ");
+        let ending = story.lines().skip_while(|line| !begins_the_ending(line)).count();
+        let heights = [below_the_promises.count() - ending, ending];
+        let fits = story.contains(SHORT_RUN) || heights.iter().all(|lines| *lines < show::MAX_LINES);
         assert!(fits && story.lines().all(is_narrow), "{story}");
         insta::assert_snapshot!(format!("hard_{id}"), story);
     }

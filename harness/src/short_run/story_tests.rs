@@ -99,8 +99,8 @@ fn schedule<const IS_PAUSED: bool>() -> Schedule<Working> {
     timeline.at_ms(10).ask(n(2), WORK);
     timeline.at_ms(300).ask(n(1), WORK);
     match IS_PAUSED {
-        true => _ = timeline.at_ms(320).pause_for(n(1), 200),
-        false => _ = timeline.at_ms(320).ask(n(1), REST),
+        true => timeline.at_ms(320).pause_for(n(1), 200),
+        false => timeline.at_ms(320).ask(n(1), REST),
     }
     timeline.at_ms(600).end_faults();
     timeline.end_at_ms(900)

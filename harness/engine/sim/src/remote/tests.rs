@@ -146,7 +146,8 @@ fn what_no_honest_process_sends_ends_the_run() {
     assert_eq!(refused(|| Box::new(FixedResponse(vec![0xff; 99]))), "the response could not be decoded");
     assert_eq!(
         refused(|| {
-            let effect = RemoteEffect::Send { to: NodeId::new(3), message: Blob::default(), text: String::new() };
+            let effect =
+                RemoteEffect::Send { to: NodeId::new(3), message: Blob::default(), text: String::new(), purpose: None };
             Box::new(FixedResponse(codec::save(&BatchResult { effects: vec![effect], ..BatchResult::default() })))
         }),
         "a message was sent to a node that does not exist"

@@ -16,7 +16,7 @@ pub(super) enum Trigger<'a> {
         from: Lane,
         label: &'a str,
     },
-    /// A timer, a request without a client, or a restart, as its event has it.
+    /// A timer, a request or a restart, as its event has it.
     Own(&'a str),
 }
 
@@ -29,6 +29,9 @@ pub(super) struct Sent<'a> {
     pub handled_by: Option<usize>,
 }
 
+/// The index of a handler, and that of a message among those that it has sent.
+type Place = (usize, usize);
+
 /// A handler that has run.
 pub(super) struct Handled<'a> {
     pub node: Lane,
@@ -37,8 +40,11 @@ pub(super) struct Handled<'a> {
     pub trigger: Trigger<'a>,
     /// The `Debug` texts of the state before and after, if they are recorded and differ.
     pub change: Option<(&'a str, &'a str)>,
+    /// Whether its node's state is recorded, so that a step without a change has changed nothing.
+    pub has_state: bool,
+    /// Its messages to nodes.
     pub sent: Vec<Sent<'a>>,
-    /// What it has output, if the exercise has no lanes for clients.
+    /// What it has output, or sent to clients.
     pub outputs: Vec<&'a str>,
 }
 
@@ -61,15 +67,20 @@ pub(super) fn label(text: &str) -> String {
 
 /// The handlers before `end`, in their order. First boots are not among them.
 pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
-    let changes_by_cause = causes(trace);
+    let states_by_cause = causes(trace);
+    let is_node = |lane: Lane| usize::from(lane.0) < trace.inspection.nodes;
     let mut all: Vec<Handled> = Vec::new();
     let mut running: BTreeMap<Lane, usize> = BTreeMap::new();
     // For each message: its sender, its label, and its place among the messages of a handler.
-    let mut messages: BTreeMap<MessageId, (Lane, &str, Option<(usize, usize)>)> = BTreeMap::new();
+    let mut messages: BTreeMap<MessageId, (Lane, &str, Option<Place>)> = BTreeMap::new();
     for (id, event) in (0..end.0).map(EventId).zip(&trace.events) {
         let current = running.get(&event.lane).copied().filter(|index| all[*index].at_us == event.at_us);
-        let change = changes_by_cause.get(&id).copied();
-        let trigger = match (&event.kind, change) {
+        let states = states_by_cause.get(&id).copied();
+        let trigger = match (&event.kind, states) {
+            (Kind::Send { to, label, .. }, _) if !is_node(*to) => {
+                current.into_iter().for_each(|index| all[index].outputs.push(label));
+                continue;
+            }
             (Kind::Send { message, to, label }, _) => {
                 let place = current.map(|index| (index, all[index].sent.len()));
                 messages.insert(*message, (event.lane, label, place));
@@ -89,7 +100,7 @@ pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
                     let next = all.len();
                     all[index].sent[nth].handled_by.get_or_insert(next);
                 }
-                Trigger::Message { from, label }
+                if is_node(from) { Trigger::Message { from, label } } else { Trigger::Own(label) }
             }
             (Kind::Note { text, .. } | Kind::Life { text, .. }, Some(_)) => Trigger::Own(text),
             (Kind::Note { text, .. }, None) if !trace.timer_events.contains(&id) => {
@@ -99,23 +110,27 @@ pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
             _ => continue,
         };
         running.insert(event.lane, all.len());
-        let (node, at_us, change) = (event.lane, event.at_us, change.flatten());
-        all.push(Handled { node, event: id, at_us, trigger, change, sent: Vec::new(), outputs: Vec::new() });
+        let (node, at_us, states) = (event.lane, event.at_us, states.flatten());
+        let (change, has_state) = (states.filter(|(before, after)| before != after), states.is_some());
+        all.push(Handled { node, event: id, at_us, trigger, change, has_state, sent: Vec::new(), outputs: Vec::new() });
     }
     all
 }
 
-/// The events that have called a handler, each with the [change](Handled::change) that followed.
+/// The events that have called a handler, each with the states before and after it, if both are recorded.
 fn causes(trace: &Trace) -> BTreeMap<EventId, Option<(&str, &str)>> {
     let mut causes = BTreeMap::new();
     let mut states: Vec<Option<&str>> = vec![None; trace.inspection.nodes];
     for change in &trace.inspection.changes {
         match &change.what {
-            Changed::Stepped => causes.extend(change.after.map(|event| (event, None))),
+            Changed::Stepped => {
+                let state = states[change.node.index()];
+                causes.extend(change.after.map(|event| (event, state.zip(state))));
+            }
             Changed::Memory(memory) => {
                 let now = if let Memory::Whole(text) | Memory::Cut(text) = memory { Some(&**text) } else { None };
                 let before = std::mem::replace(&mut states[change.node.index()], now);
-                causes.extend(change.after.map(|event| (event, before.zip(now).filter(|(old, new)| old != new))));
+                causes.extend(change.after.map(|event| (event, before.zip(now))));
             }
             _ => {}
         }

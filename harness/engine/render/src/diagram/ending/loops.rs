@@ -20,6 +20,9 @@ const MAX_LOOPS: usize = 2;
 const MAX_ROWS: usize = 6;
 const MAX_ROW_LINES: usize = 4;
 
+/// More nodes than this are only counted.
+const MAX_NAMED_NODES: usize = 5;
+
 /// A form of a loop is rare if another has more than this many times as many turns.
 const RARE_FACTOR: usize = 4;
 
@@ -47,8 +50,9 @@ pub fn loops(trace: &Trace, focus: EventId, width: usize) -> Text {
     let all = handled::before(trace, focus);
     let mut found = find(&all, &log_upkeep::events(trace), end.at_us);
     // A node that nobody hears repeats itself because of a fault, so any other loop says more.
+    let is_unheard = |step: &Handled| step.outputs.is_empty() && step.sent.iter().all(|it| it.why_lost.is_some());
     if found.iter().any(|it| it.last_turn.len() > 1) {
-        found.retain(|it| it.last_turn.len() > 1 || all[it.last_turn[0]].sent.iter().any(|it| it.why_lost.is_none()));
+        found.retain(|it| !is_unheard(&all[it.last_turn[0]]));
     }
     found.sort_by_key(|it| std::cmp::Reverse((it.has_changes, it.turns)));
     for _ in 0..MAX_LOOPS {
@@ -60,8 +64,11 @@ pub fn loops(trace: &Trace, focus: EventId, width: usize) -> Text {
         let is_related = |it: &Loop| it.shapes.is_subset(&shown.shapes) || it.shapes.is_superset(&shown.shapes);
         found.retain(|it| !is_related(it) || it.turns * RARE_FACTOR >= shown.turns);
         let starters = Vec::from_iter(shown.starters.iter().map(|node| name(trace, *node)));
-        let from =
-            if starters.len() > 1 { format!(", begun by {}", alternatives_in_words(&starters)) } else { String::new() };
+        let from = match starters.len() {
+            ..=1 => String::new(),
+            2..=MAX_NAMED_NODES => format!(", begun by {}", alternatives_in_words(&starters)),
+            count => format!(", begun by any of {count} nodes"),
+        };
         let (turns, since_ms) = (thousands(shown.turns as u64), thousands(shown.since_us / 1_000));
         let head = format!("this happens {turns} times from {since_ms} ms on{from}; the last time");
         text.line();
@@ -78,14 +85,14 @@ fn kind_of(step: &Handled) -> Kind {
     }
 }
 
-/// The loops in which a message is sent. The upkeep of a given log is no part of any.
+/// The loops in which something is sent or output. The upkeep of a given log is no part of any.
 fn find(all: &[Handled], upkeep: &BTreeSet<EventId>, end_us: u64) -> Vec<Loop> {
     let kinds: Vec<Kind> = all.iter().map(kind_of).collect();
     let mut is_taken: Vec<bool> =
         all.iter().map(|step| upkeep.contains(&step.event) && step.change.is_none()).collect();
     let mut alike: BTreeMap<BTreeSet<&str>, Vec<Vec<usize>>> = BTreeMap::new();
     for first in 0..all.len() {
-        if is_taken[first] || all[first].sent.is_empty() {
+        if is_taken[first] || all[first].sent.is_empty() && all[first].outputs.is_empty() {
             continue;
         }
         let mut turn = vec![first];
@@ -149,11 +156,12 @@ fn add_turn(text: &mut Text, trace: &Trace, all: &[Handled], turn: &[usize], wid
         }
     };
     for Row { nodes, senders, cause, effects } in rows.iter().take(MAX_ROWS) {
-        let (who, effects) = (nodes.join(", "), effects.join("; "));
+        let who = nodes.join(", ");
+        let effects: String = effects.iter().map(|effect| format!("; {effect}")).collect();
         let gets = if nodes.len() > 1 { "get" } else { "gets" };
         match senders.is_empty() {
-            true => add(&format!("{who}: {cause}; {effects}"), Style::Plain),
-            false => add(&format!("{who} {gets} {cause} from {}; {effects}", senders.join(", ")), Style::Plain),
+            true => add(&format!("{who}: {cause}{effects}"), Style::Plain),
+            false => add(&format!("{who} {gets} {cause} from {}{effects}", senders.join(", ")), Style::Plain),
         }
     }
     if rows.len() > MAX_ROWS {
@@ -174,7 +182,8 @@ fn effects(trace: &Trace, step: &Handled, turn: &[usize]) -> Vec<String> {
         effects.push(format!("sends {} to {receivers}{fate}", label(same[0].label)));
     }
     if effects.is_empty() {
-        effects.push(if step.sent.is_empty() { "no change, and sends nothing" } else { "no change" }.to_owned());
+        effects.extend(step.has_state.then(|| "no change".to_owned()));
+        effects.extend(step.sent.is_empty().then(|| "sends nothing".to_owned()));
     }
     effects
 }

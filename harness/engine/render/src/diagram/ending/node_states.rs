@@ -92,7 +92,7 @@ pub fn node_states(trace: &Trace, focus: EventId, width: usize) -> Text {
         let own = |it: &&Change| Lane::from(it.node) == node && it.after <= Some(focus);
         let changes: Vec<&Changed> = trace.inspection.changes.iter().filter(own).map(|it| &it.what).collect();
         // The course's own nodes have no state to show.
-        let is_the_learners = |it: &&Changed| matches!(it, Changed::Memory(memory) if *memory != Memory::Unrecorded);
+        let is_the_learners = |it: &&Changed| matches!(it, Changed::Memory(memory) if !matches!(memory, Memory::Given | Memory::Unrecorded));
         if !changes.iter().any(is_the_learners) {
             continue;
         }
@@ -105,7 +105,7 @@ pub fn node_states(trace: &Trace, focus: EventId, width: usize) -> Text {
                 without_debug.insert(type_name(path));
                 disk_values(&changes)
             }
-            Some(_) => vec!["has done nothing for long".to_owned()],
+            Some(_) => Vec::new(),
             None => vec!["down".to_owned()],
         };
         let last_change = states.and_then(|_| last_change::of(trace, &handlers, node, end.at_us));

@@ -83,7 +83,7 @@ fn a_loop_is_one_turn_with_its_changes_and_a_count() {
 this happens 20 times from 100 ms on; the last time
   n1: timer Election; term: 19 → 20
   n2, n3 get Ask { term: 20 } from n1; term: 19 → 20
-  n1 gets Vote { granted: false } from n2, n3; no change, and sends nothing";
+  n1 gets Vote { granted: false } from n2, n3; no change; sends nothing";
     assert_eq!(loops(&trace, deadline, 78).to_plain().trim(), expected);
 }
 
@@ -97,6 +97,14 @@ n2, n3: term: 6
   no timer runs; last changed at 605 ms (Ask from n1): term: 5 → 6";
     assert_eq!(node_states(&trace, deadline, 78).to_plain().trim(), expected);
     assert!(loops(&trace, deadline, 78).is_empty());
+}
+
+#[test]
+fn a_node_whose_state_is_unknown_is_not_said_to_keep_it() {
+    let (mut trace, deadline) = run(2);
+    trace.inspection.changes.retain(|change| !matches!(change.what, sim::inspect::Changed::Memory(_)));
+    let turn = loops(&trace, deadline, 78).to_plain();
+    assert!(turn.contains("from n2, n3; sends nothing") && !turn.contains("no change"), "{turn}");
 }
 
 #[test]

@@ -99,7 +99,9 @@ const MARKED_CHAPTERS: [&str; 1] = ["ch01"];
 fn ends_unmarked(check: &CheckResult) -> bool {
     let diagram = check.counterexample.as_ref().map(|example| example.diagram.to_plain()).unwrap_or_default();
     // The head of an arrow touches its line, and the mark stands alone.
-    let is_unmarked = diagram.lines().last().is_some_and(|last| last.split_whitespace().all(|word| word != "◀"));
+    // The line of a panic, or the loops of a missed deadline, follow the rows after a blank line.
+    let rows = diagram.lines().take_while(|line| !line.is_empty());
+    let is_unmarked = rows.last().is_some_and(|last| last.split_whitespace().all(|word| word != "◀"));
     is_unmarked && check.status != CheckStatus::Undecided
 }
 

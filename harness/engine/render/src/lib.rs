@@ -25,6 +25,7 @@ pub mod page;
 mod run;
 #[cfg(test)]
 mod specimens;
+mod timers;
 
 pub use diagram::{View, diagram};
 pub use page::page;

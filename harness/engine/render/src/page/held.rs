@@ -8,7 +8,6 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use sim::host::TimerId;
 use sim::inspect::{Change, Changed, MAX_TEXT_BYTES, Memory, Picture};
 use sim::{EventId, Kind, Lane, Life, Trace};
 
@@ -16,6 +15,7 @@ use super::track::Track;
 use crate::disks::{self, DiskTracker};
 use crate::explain::{plural, thousands, type_name};
 use crate::run::numbered;
+use crate::timers::{Timers, apply_to_timers};
 
 /// How many bytes the lists of a node's disk may have at all its changes together, and those of its timers. Each is
 /// written anew at every change. A list that takes more than its share is left out, and a line says so.
@@ -150,19 +150,6 @@ fn memory_and_remark(memory: &Memory) -> (&str, String) {
         Memory::Given => ("", "This node runs the course's code, not yours.".to_owned()),
         Memory::Unrecorded => ("", "Not recorded at its last step: the run is too long for all of them.".to_owned()),
     }
-}
-
-type Timers<'a> = BTreeMap<u32, (u64, &'a str)>;
-
-/// Applies a change. Returns whether it concerns timers.
-fn apply_to_timers<'a>(timers: &mut Timers<'a>, change: &'a Changed) -> bool {
-    match change {
-        Changed::TimerSet { timer: TimerId(id), words, due_us } => drop(timers.insert(*id, (*due_us, words))),
-        Changed::TimerEnded(TimerId(id)) => drop(timers.remove(id)),
-        Changed::Crashed { .. } => timers.clear(),
-        _ => return false,
-    }
-    true
 }
 
 fn timer_lines(timers: &Timers, max_bytes: usize) -> String {

@@ -84,8 +84,9 @@ pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
             (Kind::Send { message, to, label }, _) => {
                 let place = current.map(|index| (index, all[index].sent.len()));
                 messages.insert(*message, (event.lane, label, place));
-                let sent = Sent { to: *to, label, why_lost: None, handled_by: None };
-                current.into_iter().zip([sent]).for_each(|(index, sent)| all[index].sent.push(sent));
+                if let Some(index) = current {
+                    all[index].sent.push(Sent { to: *to, label, why_lost: None, handled_by: None });
+                }
                 continue;
             }
             (Kind::Lost { message, why }, _) => {
@@ -110,9 +111,17 @@ pub(super) fn before(trace: &Trace, end: EventId) -> Vec<Handled<'_>> {
             _ => continue,
         };
         running.insert(event.lane, all.len());
-        let (node, at_us, states) = (event.lane, event.at_us, states.flatten());
-        let (change, has_state) = (states.filter(|(before, after)| before != after), states.is_some());
-        all.push(Handled { node, event: id, at_us, trigger, change, has_state, sent: Vec::new(), outputs: Vec::new() });
+        let states = states.flatten();
+        all.push(Handled {
+            node: event.lane,
+            event: id,
+            at_us: event.at_us,
+            trigger,
+            change: states.filter(|(before, after)| before != after),
+            has_state: states.is_some(),
+            sent: Vec::new(),
+            outputs: Vec::new(),
+        });
     }
     all
 }

@@ -69,7 +69,8 @@ pub fn loops(trace: &Trace, focus: EventId, width: usize) -> Text {
             2..=MAX_NAMED_NODES => format!(", begun by {}", alternatives_in_words(&starters)),
             count => format!(", begun by any of {count} nodes"),
         };
-        let (turns, since_ms) = (thousands(shown.turns as u64), thousands(shown.since_us / 1_000));
+        let turns = thousands(shown.turns as u64);
+        let since_ms = thousands(shown.since_us / 1_000);
         let head = format!("this happens {turns} times from {since_ms} ms on{from}; the last time");
         text.line();
         wrap(&head, width, usize::MAX).into_iter().for_each(|line| _ = text.line().push(Style::Dim, line));

@@ -7,7 +7,7 @@
 //! A field that has not changed since the first boot is most often the configuration, so it is left out. Of a state without
 //! `Debug`, only the values on the disk are known.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use report::debug_text::{DebugStruct, name_and_value};
 use report::{Style, Text};
@@ -21,6 +21,7 @@ use crate::diagram::layout::text_width;
 use crate::diagram::values::{compact, without_inner_names};
 use crate::disks::{self, DiskTracker};
 use crate::explain::{list_in_words, thousands, type_name};
+use crate::timers::{Timers, apply_to_timers};
 
 /// How many lines the node of the focus has, and each other one.
 const LINES_OF_THE_FIRST: usize = 3;
@@ -143,14 +144,9 @@ pub fn node_states(trace: &Trace, focus: EventId, width: usize) -> Text {
 
 /// The timers that run after these changes, the next one first, each with the time that it has left.
 fn running_timers(changes: &[&Changed], now_us: u64) -> Vec<(String, Vec<u64>)> {
-    let mut running = BTreeMap::new();
+    let mut running = Timers::new();
     for change in changes {
-        match change {
-            Changed::TimerSet { timer, words, due_us } => _ = running.insert(timer.0, (*due_us, words)),
-            Changed::TimerEnded(timer) => _ = running.remove(&timer.0),
-            Changed::Crashed { .. } => running.clear(),
-            _ => {}
-        }
+        apply_to_timers(&mut running, change);
     }
     let by_time: BTreeSet<_> = running.into_values().collect();
     by_time.into_iter().map(|(due_us, words)| (handled::label(words), vec![due_us.saturating_sub(now_us)])).collect()

@@ -258,8 +258,8 @@ fn is_alike(one: &Item, other: &Item) -> bool {
 
 fn joined(first: &Step, next: &Step, nodes: Vec<Lane>, items: Vec<Item>, marked: Option<usize>) -> Step {
     let events = [&first.events[..], &next.events].concat();
-    let (is_heard, sends) = (first.is_heard || next.is_heard, next.sends.clone());
-    Step { nodes, at_us: next.at_us, items, marked, events, is_heard, sends }
+    let is_heard = first.is_heard || next.is_heard;
+    Step { nodes, at_us: next.at_us, items, marked, events, is_heard, sends: next.sends.clone() }
 }
 
 /// One step for the same message at several nodes, if it does the same there and gets the same answer.

@@ -7,26 +7,13 @@ use similarity::{Exercise, Options, compare};
 /// Variants that were made by changing the solution or another variant, as their first lines say: they are like it, and are to be
 /// found.
 const TAKEN_FROM_ANOTHER: &[(&str, &str)] = &[
-    ("secure_channel", "solution and record_by_record"),
-    ("gossip_broadcast", "in_bursts and version_vectors"),
-    ("failure_detector", "solution and beating"),
-    ("raft", "solution and textbook"),
     ("vector_clock", "solution and confirmed"),
-    ("quorum_register", "solution and picks_up_again"),
     ("counters", "acknowledged and greeting"),
     ("counters", "greeting and lazy"),
     ("counters", "greeting and lives"),
     ("counters", "acknowledged and lazy"),
     ("counters", "acknowledged and lives"),
     ("counters", "lazy and lives"),
-    ("replicated_kv", "solution and silent"),
-    ("membership_change", "solution and asks_first"),
-    ("membership_change", "solution and jointly"),
-    ("membership_change", "asks_first and jointly"),
-    ("membership_change", "solution and hands_over"),
-    ("membership_change", "asks_first and hands_over"),
-    ("membership_change", "hands_over and jointly"),
-    ("coherent_store", "solution and drafts"),
     ("coherent_store", "offered_times and two_phases"),
 ];
 

@@ -2,6 +2,8 @@
 //!
 //! Both marks are values of the disk's image, so they are synced together with the data, and an older copy of a journal
 //! has the marks that belong to its data. The node's code is given the image without them.
+//!
+//! A journal of version 0.5.0 or earlier names its node and its cluster only from its next start on.
 
 use std::collections::BTreeMap;
 

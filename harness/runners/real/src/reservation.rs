@@ -5,6 +5,9 @@
 //! block is in a file outside the node's folder, and among the [`Ceilings`](crate::marks::Ceilings) of every journal that
 //! one of its requests has affected. Whichever of these files are lost or replaced by older copies, those that remember
 //! a request also remember its block.
+//!
+//! A journal that is missing at the start can't be taken into account. If it is put back during the run and knows of
+//! greater numbers, the nodes go on beyond those, and the commands that were open get no answer.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};

@@ -3,7 +3,10 @@
 //! The nodes remember request ids in their files. A client that began anew in each run would use the same ids again, and
 //! a node would take a new write for a duplicate. Each exercise makes ids in its own way, from the earlier choices and
 //! the history. So all inputs of the client are recorded, and the next run replays them. To the client, the time between
-//! two runs is a crash of all nodes.
+//! two runs is a crash of all nodes. If no node has stored anything since the first request, the client begins anew.
+//!
+//! The files of version 0.5.0 and earlier have no transcript. With them, the menus skip their first 10,000 ids and
+//! values. Numbers that a client takes from the history, such as those of the events of a clock, begin at 1 again.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};

@@ -156,6 +156,10 @@ impl<N: Simulated> Simulation<N> {
     /// A message is lost only by [`partitions`](Simulation::partitions), or because its receiver is down when it arrives.
     /// **Both leave a gap:** later messages of the link arrive, and neither node is told. That is like a connection that
     /// breaks and is made again. A restart does not empty a link, so a message from before it may still arrive, in its turn.
+    /// Over TCP, the new connection would not get it. A client's request travels on no link.
+    ///
+    /// A script or a play can't duplicate or reorder messages. Releasing a message has no effect while an earlier one
+    /// is held. Without `partitions`, the search has no late messages. The proxy of `run --delay` keeps no order.
     pub fn ordered_links(mut self) -> Self {
         self.system.has_ordered_links = true;
         self
@@ -306,6 +310,8 @@ impl<N: Simulated> Simulation<N> {
     }
 
     /// How many requests the search makes, one after another. The kinds share them. The default is 4.
+    /// Their order and values are the same in all runs. With fewer than four requests, a token of the default search
+    /// may name another run.
     #[track_caller]
     pub fn search_requests(mut self, requests: usize) -> Self {
         const MAX_REQUESTS: usize = 20;
@@ -328,7 +334,8 @@ impl<N: Simulated> Simulation<N> {
     }
 
     /// The search stops after about this many global states, which a pass calls situations, and then says so. It keeps
-    /// them all in memory. The default is 10,000.
+    /// them all in memory. The default is 10,000. It also stops after four times as many calls of handlers, but not
+    /// before 40,000.
     #[track_caller]
     pub fn search_states(mut self, max_states: usize) -> Self {
         const MAX_STATES: usize = 10_000_000;
@@ -341,6 +348,19 @@ impl<N: Simulated> Simulation<N> {
     }
 
     /// Tests the promises in random runs and in a small search, and prints what those have covered.
+    ///
+    /// The random runs include requests that reach only a bare majority, minorities that are cut off during their
+    /// requests, old replies that arrive in place of new ones, long partitions, steady streams of requests, and faults
+    /// that wait for a message. For consensus and elections, some runs cut off other nodes six times in turn, some hold
+    /// up a node's messages until it has restarted, and some disturb the very first messages.
+    ///
+    /// To learn the timeouts, the nodes first run once without faults. That run is not judged. It only shares out the
+    /// runs among ten fixed scales from 20 ms to 10 s, so a token still replays after you change a timeout. Most runs
+    /// go to timers that are usually stopped before they fire. The others go to the longest timer, and to an eighth of
+    /// [`run_length_ms`](Simulation::run_length_ms).
+    ///
+    /// A pass has a warning if no promise could break, if a request got two different answers, if messages went on
+    /// without end, or if a handler changed a node's `Debug` text but not its `Hash`.
     ///
     /// # Panics
     ///

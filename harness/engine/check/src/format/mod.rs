@@ -9,7 +9,8 @@
 //! anywhere, and a byte order mark is skipped.
 //!
 //! The events of the nemesis, Jepsen's own process that injects the faults, are skipped whatever their value. Anything
-//! else that looks like an operation is either understood or refused.
+//! else that looks like an operation is either understood or refused. Only the operations that Jepsen's analysis
+//! quotes after the run are skipped.
 
 mod edn;
 mod events;

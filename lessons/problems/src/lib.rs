@@ -12,7 +12,7 @@
 //! - `rules`: the rules that the answers of a kind need, and draws that need all of them.
 //! - [`kinds`]: the kinds, a module each, and the list [`KINDS`].
 //!
-//! Start at `kinds/amdahl.rs`, which is the smallest kind.
+//! Start at `kinds/amdahl.rs`, which is the smallest kind. `README.md` says how to add one.
 
 pub mod edition;
 pub mod figure;

@@ -49,6 +49,6 @@ pub fn write(sheet: &Sheet, variants: usize, out: Option<PathBuf>, sheets: &Path
     text += &format!("{:<9} {}\n\n", "seed", sheet.seed);
     text += "In Moodle, add one random question from each category to a quiz, and give it the marks above.\n\
              In Canvas, the import makes the quiz. There, the parts of a problem count equally.\n\
-             Both files contain the answers. The guide is docs/question-banks.md.\n";
+             Both files contain the answers. The guide is docs/marking.md.\n";
     Ok(text + &sheet.seed.warnings())
 }

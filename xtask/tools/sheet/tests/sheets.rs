@@ -230,13 +230,13 @@ fn each_of_the_thirteen_weeks_has_a_sheet_about_chapters_that_were_read_by_then(
 
 #[test]
 fn the_guide_and_the_list_name_every_kind() {
-    let guide = recorded::text(&testkit::root().join("docs/problem-kinds.md"));
+    let guide = recorded::text(&testkit::root().join("lessons/problems/README.md"));
     let list = Ran::of(&mut command("--list")).exits(0);
     for kind in KINDS {
         list.says(&format!("ch{:02}  {} ", kind.chapter, kind.id));
         assert!(
             guide.contains(&format!("| `ch{:02}` | `{}` |", kind.chapter, kind.id)),
-            "docs/problem-kinds.md lacks {}",
+            "lessons/problems/README.md lacks {}",
             kind.id
         );
     }

@@ -77,9 +77,9 @@ pub fn run(classroom: &Classroom, line: &str) -> Ran {
     ran
 }
 
-/// Types the first command of a platform's page. Gives what is said, and the lines of the grade book.
-fn follow(classroom: &Classroom, page: &str) -> (String, Vec<String>) {
-    let text = fs::read_to_string(testkit::root().join("docs/grading").join(page)).expect("the guide has it");
+/// Types the first command of a platform's section. Gives what is said, and the lines of the grade book.
+fn follow(classroom: &Classroom, platform: &str) -> (String, Vec<String>) {
+    let text = GUIDE.split("\n## ").find(|section| section.lines().next() == Some(platform)).expect("the guide has it");
     let line = text.lines().find_map(|line| line.strip_prefix("cargo xtask grade ")).expect("it has a command");
     let said = run(classroom, line).stderr;
     let book = read(classroom, "grades.csv");
@@ -104,7 +104,7 @@ fn canvas() {
         ("ngben_125_462_report.pdf", b"%PDF"),
         ("oyelaradayo_126_link.html", b"<a>"),
     ]);
-    let (said, book) = follow(&classroom(&[("submissions.zip", &export)]), "canvas.md");
+    let (said, book) = follow(&classroom(&[("submissions.zip", &export)]), "Canvas");
     let header = "Student,ID,SIS User ID,SIS Login ID,Section,Homework 3";
     assert_eq!(book, [header, "leeann,123,,,,40", "müllerzoë,124,,,,40", "ngben,125,,,,0"]);
     // The guide shows what is said.
@@ -118,7 +118,7 @@ fn adjusted() {
     classroom.write("homework-3.toml", format!("{HOMEWORK}[late]\npercent_per_day = 10\n"));
     let entry = "[[override]]\nstudent = \"oyelaradayo\"\nexercise = \"raft\"\npoints = 30\nreason = \"Read online.\"";
     classroom.write("results/overrides.toml", entry);
-    let (said, book) = follow(&classroom, "canvas.md");
+    let (said, book) = follow(&classroom, "Canvas");
     assert_eq!(book[1..], ["leeann,123,,,,36", "oyelaradayo,126,,,,30"], "{said}");
 }
 
@@ -139,7 +139,7 @@ fn moodle() {
     };
     let worksheet = format!("\u{feff}{}\n", rows("", "").join("\n"));
     let classroom = classroom(&[("submissions.zip", &export), ("worksheet.csv", worksheet.as_bytes())]);
-    let (said, book) = follow(&classroom, "moodle.md");
+    let (said, book) = follow(&classroom, "Moodle");
     let undated = |row: &String| row.rsplit_once(',').expect("it has cells").0.to_owned();
     assert_eq!(book.iter().map(undated).collect::<Vec<_>>(), rows("40", "0").each_ref().map(undated));
     says(&said, &["an export of Moodle", "Zo\u{eb} Ng, id 1234568: work.zip/raft.rs"]);
@@ -174,7 +174,7 @@ submission_301:
         ("assignment_77_export/submission_metadata.yml", metadata.as_bytes()),
         ("assignment_77_export/submission_301/raft.rs", RIGHT),
     ]);
-    let (said, book) = follow(&classroom(&[("submissions.zip", &export)]), "gradescope.md");
+    let (said, book) = follow(&classroom(&[("submissions.zip", &export)]), "Gradescope");
     let header = "Name,SID,Email,Total Score,Max Points";
     assert_eq!(book, [header, "Ann Lee,0042,ann@example.org,40,40", "Ben Ng,,ben@example.org,40,40"]);
     says(&said, &["Ann Lee & Ben Ng, id 0042, 2026-11-22T10:11:12Z: raft.rs", "imports no scores"]);
@@ -194,7 +194,7 @@ fn clones(prefix: &str, users: &[(&str, &[u8])]) -> Classroom {
 
 fn github_classroom() {
     let classroom = clones("homework-3-submissions/homework-3-", &[("ann-lee", RIGHT), ("ann-ng", WRONG)]);
-    let (said, book) = follow(&classroom, "github.md");
+    let (said, book) = follow(&classroom, "GitHub");
     assert_eq!(book, ["github_username,points_awarded,points_available", "ann-lee,40,40", "ann-ng,0,40"]);
     says(&said, &["an export of GitHub Classroom", "ann-lee: exercises/ch07-consensus/src/raft.rs\n  ann-ng"]);
 }
@@ -208,7 +208,7 @@ fn classroom50() {
          Ann-Lee,Ann,Lee,ann@example.org,A,0,0,2026-11-21T08:00:00Z,submit/1,Ann-Lee,,false,\n\
          lee,Cid,Lee,cid@example.org,A,,,,,,,,\n",
     );
-    let (said, book) = follow(&classroom, "classroom-50.md");
+    let (said, book) = follow(&classroom, "Classroom 50");
     assert_eq!(book, ["username,email,score,max_score", "ann-lee,ann@example.org,40,40", "lee,cid@example.org,0,40"]);
     says(&said, &["an export of Classroom 50", "ann-lee, 2026-11-23T08:00:00Z, late: exercises/"]);
 }

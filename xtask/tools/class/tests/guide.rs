@@ -62,11 +62,14 @@ fn every_page_that_says_what_a_default_grade_leaves_out_names_all_of_it() {
     let default = Assignment::whole_course(&course);
     let ids = || course.chapters.iter().flat_map(|chapter| &chapter.exercises).map(|exercise| &exercise.id);
     let left_out: Vec<&String> = ids().filter(|id| default.set(id).is_none()).collect();
-    for page in ["grading/README.md", "grading/submissions.md", "grading/handout.md", "commands.md"] {
-        let text = fs::read_to_string(root().join("docs").join(page)).expect("it is there").replace(['\r', '\n'], " ");
-        let sentence = text.split(". ").find(|sentence| sentence.contains("count only if")).expect(page);
-        let is_named = |id: &&String| sentence.contains(&format!("`{id}`"));
-        assert_eq!(Vec::from_iter(ids().filter(is_named)), left_out, "{page}");
+    for (page, text) in pages().into_iter().filter(|(page, _)| !page.ends_with("CHANGELOG.md")) {
+        let text = text.replace(['\r', '\n'], " ");
+        let sentence = text.split(". ").find(|sentence| sentence.contains("count only if")).unwrap_or_default();
+        let named = Vec::from_iter(ids().filter(|id| sentence.contains(&format!("`{id}`"))));
+        // This page has the list. The others may link to it instead.
+        if page.ends_with("grading/handout.md") || !named.is_empty() {
+            assert_eq!(named, left_out, "{}", page.display());
+        }
     }
 }
 

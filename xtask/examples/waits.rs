@@ -2,6 +2,28 @@
 //!
 //! It clones the last commit into a temporary folder, and downloads all crates before any clock starts. All times are
 //! wall-clock times, so nothing else should run meanwhile.
+//!
+//! It installs rustlings 6.5. A save adds a constant to the file, so the compiler has to run and the program is linked
+//! again. These are the parts:
+//!
+//! - `first` measures the time from the clone to the first verdict on code of one's own. It is compared with the
+//!   install of rustlings.
+//! - `saves` times `cargo xtask check ID` after a save: the median of three for right code, and once for each mutant.
+//!   It is compared with `rustlings run intro2`, in turns.
+//! - `watch` measures the time from a save of right code until `cargo xtask watch ID` draws the verdict on a pseudo
+//!   terminal: the median of five. Each save interrupts the deep check. It is compared with the watch mode of
+//!   rustlings, which is timed right afterwards, and with `rustlings run intro2`.
+//! - `book` measures the time from the clone until `book --tour` serves the text, and until the first puzzle runs; then
+//!   the answer to each move of the tour. It is compared with `first`.
+//! - `solutions` times `check --solutions` on a fresh clone, and again.
+//! - `test` times `cargo xtask test` on a fresh clone. It is compared with `first`.
+//!
+//! Without names it runs all parts, and without `--exercises` it times all exercises. `--of FOLDER` measures another
+//! checkout, such as a release. `watch` needs Linux or macOS. Its times include the wait for an editor to finish
+//! writing: 20 to 40 ms in `watch`, and 200 ms in rustlings. So the ratio to `rustlings run`, which does not wait, is the
+//! stricter one.
+//!
+//! An unoptimised `harness` would save 15 CPU seconds of the first verdict, but would slow each save.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};

@@ -2,6 +2,30 @@
 //!
 //! They are checked on the typed story: the violation, the trace, the listed steps, and what each size of the diagram
 //! shows. Each rule has a file.
+//!
+//! # The rules
+//!
+//! - `title`: The title is the sentence that was broken. A title about a kind of fault has that fault in the run. For
+//!   the author: Use `Violation::of` everywhere. Shrinking removes faults, so test the history before you choose such a
+//!   title.
+//! - `blame`: The node that the text blames has a lane and carries the mark. Every event that the text mentions is
+//!   drawn. A marked size in bytes is that of the verdict. For the author: Put a remark on the first node that the
+//!   sentence names. Pass each earlier event to `because`.
+//! - `faults`: The listed faults are those that happened, as they happened, and each is drawn. "All faults are over"
+//!   stands where the last one ends. A slow link is not listed once for each receiver. For the author: Mark an event
+//!   that comes after all needed faults. Don't speak of "the last fault" in a run that has none.
+//! - `rows`: A run of few rows is shown whole. In a longer one, rows without an effect are folded first. A row that
+//!   stands for many events is true of them. The upkeep of the course's own log may be left out.
+//! - `values`: Neither the story nor its printed test has a placeholder or raw bytes. No fault and no row ends in the
+//!   middle of a sentence. For the author: Say "never" in words, and show bytes in hex. Put ", beginning" into the text
+//!   of the entry, not into that of the input.
+//!
+//! # Limits
+//!
+//! The story rules read the violation, the trace and every height of the diagram. They know a kind of fault, a blamed
+//! node and a mentioned event only by words, such as "crash", "n3" and "at 120 ms". In a search and in an async
+//! exercise, they know faults only by their events. A byte list in a learner's message is shown as its `Debug` prints
+//! it.
 
 mod blame;
 mod faults;

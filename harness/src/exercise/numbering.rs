@@ -4,6 +4,9 @@
 //!
 //! *Released* runs have indices that earlier versions have fixed, and a *deep* check (`--deep`) makes many more runs
 //! than a normal one.
+//!
+//! An instructor's exercise of 0.2.0 has no stages, and one generator for each promise. It is treated as a table with
+//! one scenario for each.
 
 use std::ops::Range;
 

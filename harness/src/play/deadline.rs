@@ -3,6 +3,25 @@
 //! A [`Deadline`] counts from a move, and passes if no other move comes before it. The play is then run once more, up
 //! to that instant, and the promise's rule judges this shorter run. So a verdict depends on nothing that comes later,
 //! and the rule's reads are not part of the run that the player sees.
+//!
+//! # For an author
+//!
+//! A promise of convergence or progress judges plays at a deadline after the last move:
+//! `.eventually(Deadline::within_ms(AGREED_MS), rule)`. A player may exceed the contract's limits, and then nothing is
+//! promised. So copy those limits into the fields of the `Deadline`, such as `max_crashes`: a play beyond them is not
+//! judged. A player may also leave nodes down, so the rule must look at which are up. `prove` also ends its random
+//! faults, and waits for these deadlines.
+//!
+//! # When a play is judged
+//!
+//! The deadline is the contract's time after the last move, plus 12 ms for the messages that were in flight. At that
+//! time no link may be down and no node paused, and nodes may be down only as far as the contract allows. A message
+//! that is still held back counts as lost. Where only answers show what a node holds, the shorter run ends with a read
+//! of every node. The run that the player sees gets one event at a deadline that was missed.
+//!
+//! A play is not judged after a timer has fired early, beyond the contract's limits, under other faults than the
+//! promise names, or if it begins with a generated schedule. A kept play is judged by a deadline only if its token
+//! names that promise. A test with faults is not judged by deadlines, because it waits for progress itself.
 
 use report::play::{Act, MAX_MS, Move};
 

@@ -12,6 +12,13 @@
 //! - `random`: random moves, under which correct code must keep every judged promise ([`random_plays`]).
 //!
 //! Nothing here depends on a protocol, so it is compiled once. The code that does is in `processes::steered`.
+//!
+//! A contract also has numbers that a player can exceed, such as the longest pause (`PlayBounds`). A play goes on
+//! beyond them, so that a stored one keeps meaning the same run, but its verdicts are those of the instant before. A
+//! test is judged to its end, and its story says that correct code may fail it.
+//!
+//! The token of a play spells out all its moves. A learner keeps such tokens in `exercises/CHAPTER/plays/ID.txt`. Only
+//! their own `check` runs them. A folder that is given with `--root` has its own `plays/`.
 
 mod allowed;
 mod answer;

@@ -1,4 +1,8 @@
 //! The play that makes a [short run](crate::short_run).
+//!
+//! For `play` and `--as-test`, the calls of a short run become moves within the first millisecond, in which no message
+//! arrives by itself. That play is used only if it breaks the same promise, so a panic is played as its whole run.
+//! Moves can't express a crash within a handler, a torn write, a duplicate, or a timer where none may fire early.
 
 use explore::{RunId, Token};
 

@@ -22,6 +22,35 @@
 //! - [`answer_kinds`]: which kind of answer a request asks for, in every run.
 //! - [`linearizable`]: nodes that look to their clients like one object.
 //! - [`evidence`]: what may have happened in a world.
+//!
+//! # Lost disks
+//!
+//! No shared scenario loses a disk. An exercise whose contract allows that asks for it in these places:
+//!
+//! - In a scenario: `lose_disk_for`, or `RandomFault::DiskLoss`. In the middle of a handler:
+//!   `keeping(Keep::DiskLost).crash_when(…)`.
+//! - In a search: `About::LostDisks`, or `About::LostDisksAndAnything` to add crashes and late messages. Only
+//!   `exhaustive` has the fault.
+//! - In a rule: `history.disk_losses()`. A monitor sees only `Fact::Crashed`.
+//! - In a check: the evidence `DISK_LOST`.
+//! - In the playground: `Allow::DiskLoss`, which gives the move `lose_disk`.
+//!
+//! The node restarts with an empty disk, on which `is_replaced()` is true until it calls `mark_recovered()`. The loss
+//! is a kind of crash, so a node that is down already keeps its disk.
+//!
+//! # What shrinking may lower
+//!
+//! - Repeated requests and faults, if `Workload::FEWER_REPETITIONS` is set.
+//! - A count within a request, if `Workload::count` names it.
+//! - Ids and values, if `Workload::values` names them.
+//! - The parts of a request, if `Workload::shorten` removes them.
+//! - Idle time and the lengths of faults, if the promise is `.invariant()`.
+//! - The time at which all faults are over, if `Workload::FAULTS_MAY_END_SOONER` is set.
+//! - The number of nodes, if the promise is `.invariant()` or `.holds_with_fewer_nodes()`, and `Workload::FEWER_NODES`
+//!   has the smaller number.
+//!
+//! An exercise with a world of its own implements `World::lowered`. `prove` reports any story whose schedule also fails
+//! correct code.
 
 mod aimed;
 pub mod answer_kinds;

@@ -17,6 +17,10 @@
 //!
 //! For an exercise: [`make`], [`Object`] and [`MemoryWatch`] at the judge's end, [`serve`], [`Made`] and [`Caller`] at
 //! the worker's.
+//!
+//! If a method of a mock returns input to the learner's code, such as the next bytes of a stream, begin it with
+//! `AsyncRun::enter_read`. That waits until all tasks wait, so the input arrives at the same moment with and without a
+//! jail.
 
 pub(crate) mod bridge;
 pub(crate) mod callers;

@@ -12,6 +12,51 @@
 //! - `processes::scripted` makes the calls, and [`render::diagram::Steps`] draws them.
 //!
 //! No verdict and no token depends on a short run. It is found again whenever its story is told.
+//!
+//! # For an author
+//!
+//! These items of `Workload` control short runs:
+//!
+//! - `SHORT_RUNS`: `Some(crate::stages_of::ID())` turns them on. `cargo xtask stubs` writes that function into the
+//!   chapter's `lib.rs`, so run it again when you change the checks or stages in `exercise.toml`.
+//!   `.with_promise_from(name, stage)` lets an invariant judge stages before that of its check; up to eight invariants
+//!   can have that.
+//! - `allows_short_run`: Refuses runs that a stage rules out. A short run may lose or delay any message as far as the
+//!   playground allows, and leave out any request. `step` is not asked.
+//! - `renumber`: Gives the requests smaller numbers, most often with `short_run::lower`.
+//! - `FEWER_NODES`: The smaller clusters that are tried.
+//!
+//! `prove` reports a short run in which the solution, a variant or the specimen of the stage fails too. Then
+//! `allows_short_run` lacks a condition. `prove --stories ID` counts the short runs and their steps.
+//!
+//! # The method
+//!
+//! The failing run is recorded as a list of *calls* (`sim::calls`): a boot, the arrival of a message, a timer, a
+//! request or a crash. A scripted world makes these calls and nothing else. Calls are removed for as long as an
+//! invariant of the check's stage, or of an earlier one, still breaks: first heartbeats, then halves and quarters, then
+//! single calls. The run ends at the first violation. A panic has to stay at the same place in the source. Then fewer
+//! nodes and smaller numbers are tried.
+//!
+//! The result has to be a run that the stage's contract allows:
+//!
+//! - All nodes share one clock. With a clock for each node, correct leases would fail.
+//! - A message that is left out is still on its way. Where none may be lost, it must not be overdue at the end.
+//! - Unless the playground allows early timers, a node fires its due timers before it handles anything else. They are
+//!   late by at most the longest pause.
+//! - `Workload::allows_short_run` refuses what the stage rules out beyond that, such as a client that does not wait for
+//!   its answer.
+//!
+//! The steps name the crashes, delays and duplicates. A pause is no step, but a timer that is overdue. So the run is
+//! made again with each node's timers on time, and a node without whose pause it passes is listed under "what it
+//! takes". `prove` checks that no other pause is needed. Where the contract lets timers fire at any time, as Raft's
+//! does, a late timer is no fault and is not listed.
+//!
+//! The steps leave out two things. One is a write of a node that does not crash later, if the step shows a change of
+//! its state and no promise weighs the disks. The other is the upkeep of the course's own log, which its sender marks
+//! in the trace (`sim::upkeep`).
+//!
+//! `prove` makes the steps of each mutant's short run with the solution, every variant and the specimen of that stage,
+//! and none may fail.
 
 mod edits;
 pub(crate) mod moves;

@@ -1,5 +1,26 @@
 //! Builds the schedule of a random scenario: a timeline, the nodes of the cluster, and faults that are chosen by
 //! weight.
+//!
+//! # Writing a scenario
+//!
+//! A builder of your own keeps only what knows your protocol, such as the rounds of a write, and is named after that.
+//! Don't give it a `crash` or a `partition` of its own. Use the shared verbs, so that a fault has one name and one
+//! meaning in all exercises.
+//!
+//! If a bug needs several faults in the right order, random runs seldom find it. Name the nodes with `cluster.roles()`
+//! and `cluster.majority_with(node)`, and write the order out. `lost_disk` does that without knowing a design's timers:
+//! it delays all answers to a node, so that each of its rounds takes one step.
+//!
+//! A reader should understand a scenario without running it:
+//!
+//! - Its doc comment says what happens in the run, and which kind of mistake it finds.
+//! - A number that has a reason has a name, with its unit last. Derive it from the contract's constants where you can.
+//! - A random choice states its weights, as in `random.weighted(&[(3, Short), (1, Long)])`. It does not repeat elements
+//!   or overlap ranges.
+//! - Cases that take turns are chosen at the top, by `draw.case(&[…])`. `draw.cases()` goes through the combinations of
+//!   several lists.
+//! - If two scenarios share a function, they pass the case as an enum.
+//! - One `let` binds one thing.
 
 use std::ops::RangeInclusive;
 

@@ -3,6 +3,12 @@
 //! Two commands in one checkout have one build folder. What they compile has the same names there: the list of guests,
 //! the program made of them, the program of a chapter. So they take turns at compiling, and each moves its programs
 //! away before the next begins. Running needs no lock.
+//!
+//! The book compiles the programs of its lessons in the same build folder, so that they and the checks share the
+//! harness and the chapters. Only one cargo can work there at a time. A command that waits for the build lock therefore
+//! holds a second lock, and the book ends its cargo as soon as it sees that. A lesson that no reader waits for is
+//! compiled with the lowest priority. The bootstrap has no file locks, so while it rebuilds the command it keeps
+//! renewing the date of a file instead (`xtask/bootstrap/src/rebuilding.rs`), and the book gives way to that too.
 
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};

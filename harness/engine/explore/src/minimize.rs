@@ -6,6 +6,10 @@
 //!
 //! Last, the end of all faults moves up to the end of the last one that is left. In a token, that is the start of one
 //! more entry, after those of the schedule.
+//!
+//! Times and nodes are changed only under an invariant, because other rules may rely on them. A token spells out each
+//! lowered number in its fifth part: `c3_10` says that entry 3 happens 10 times. So the meaning of these letters must
+//! never change. Shrinking has a budget of events, so a very long run may stay longer than it needs to be.
 
 use report::token::{Lowered, Quantity};
 use sim::Seed;

@@ -12,6 +12,14 @@
 //! Start at [`diagram()`].
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
+//!
+//! # What a page can show of a node
+//!
+//! Disks are recorded in every run that is reported. State, timers and prints are recorded only when a failure is run
+//! once more, for its page, a panic or a missed deadline. If that run goes differently, they are left out. `Process`
+//! does not require `Debug`: the macro that names the learner's type finds out whether it has one. Values on a disk are
+//! displayed through `Serialize`, and `println!` in a learner's crate comes from the crate `prints`. For a node in a
+//! jail, only the sizes of its writes are known.
 
 mod canvas;
 pub mod chart;

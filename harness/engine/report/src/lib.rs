@@ -22,6 +22,24 @@
 //! Start at [`CheckResult`].
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
+//!
+//! # Text that is a format
+//!
+//! Data is typed until it is shown. But the JSON of `check`, stored results, traces and `Violation` have only text for
+//! some things, and their Rust types can't get a field without breaking code that builds them. These are the main
+//! places that read such text, so mind them when you reword it:
+//!
+//! - `report::fine_print` reads the item of the fine print, at the end of `expected`.
+//! - `xtask::supervise::grade::notes` reads the kind of an exercise's note, and a token's refusal, by their first
+//!   words.
+//! - `harness::tell::mentions` reads the nodes and times that the sentence of a violation mentions, so that the diagram
+//!   shows them.
+//! - `class::slips` and `harness::panics` read the line of a panic or of a compiler error, at the end of a message.
+//! - `xtask::course::stage` recognises a promise that a bug of any stage can break by phrases in its name.
+//! - `class::oral::step` recognises the event of a timer by the prefix `timer`.
+//! - `sim::Trace::record_late_copies` recognises a late copy of a request by the start of its label.
+//! - `render::diagram::lane_names` recognises a node by a lane's name such as `n1`.
+//! - The `world` of an async exercise recognises a service by a lane's name such as `bank`.
 
 mod compat;
 pub mod coverage;

@@ -1,4 +1,8 @@
 //! Makes text from the learner's code safe to print: it can't move a terminal's cursor, set its title, or reorder a line.
+//!
+//! Any text of a story may quote the learner's code. Escape sequences are removed from it, and other control characters
+//! become `�`, including those that reorder a line. That happens in two places: where a command decodes a frame, and
+//! where a `#[test]` writes its failure.
 
 use std::str::Chars;
 

@@ -30,6 +30,14 @@
 //! delivery, a timeout, a crash or a restart.
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
+//!
+//! Random walks use the same numbered states as the search. When a step uses the disk in a rare way, many different
+//! endings follow it. A violation counts only if a replay with real times shows it too.
+//!
+//! # Messages of a node to itself
+//!
+//! The limits are those of the simulator: 20,000 events at one instant, and 10,000 messages in flight. Beyond them a
+//! run fails with the same violation. In one step, every 10 messages after the first 100 count as a handler call.
 
 mod adversary;
 mod adversary_search;

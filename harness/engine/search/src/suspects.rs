@@ -6,6 +6,10 @@
 //!
 //! Many false alarms mostly have few causes. So each suspect has a *kind*, and some replays are reserved for the first
 //! suspect of each kind. A bug is then found however many false alarms of other kinds come before it.
+//!
+//! A search makes at most 1,000 replays. 400 are reserved for the first suspect of each kind, and 100 for the first
+//! suspect of a global state. Suspects are of one kind if the same node shows the same wrong thing after the same
+//! input. So false alarms of one kind hide no bug of another kind.
 
 use std::hash::Hash;
 

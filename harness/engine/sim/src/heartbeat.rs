@@ -1,6 +1,10 @@
 //! Tells a thread that watches a long run whether the code under test still returns control, and whether its run gets on.
 //!
 //! This is the only thing that all worlds of a program share. No world reads it.
+//!
+//! A run advances with its virtual time, or with a step of which it has a limited number. Such a run is never stopped:
+//! `check` shows how far it has come, and says why it may be slow. The time that the course spends on drawing a story
+//! does not count, neither for its check nor for the time that `grade` gives an exercise.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicBool, AtomicU64};

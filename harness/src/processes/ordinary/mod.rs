@@ -11,6 +11,48 @@
 //! This module decides what happens when. An exercise says how that becomes a schedule: with [`Requests`] for the first
 //! four, and with [`Crashes`] for the last. Its table asks for each scenario with the
 //! [method](crate::exercise::table::Check) of the same name.
+//!
+//! # For an author
+//!
+//! Add each of these that the contract allows to the promise that it could break:
+//!
+//! ```text
+//! .restarts(&allowed, 4, Schedules::Own)  // a rolling restart, and a crash after a late duplicate
+//! .late_duplicates(&allowed, 8, Schedules::Own) // that crash after each kind of message in turn
+//! .clock_resets(&allowed, 8, Schedules::Own) // the same wall clock at every boot
+//! .in_turn(&allowed, 6, largest_cluster)  // a rolling restart of many nodes
+//! .steady_stream(ordinary::REQUESTS, 4)   // also `second_key`, `alternating_keys` and `old_request`
+//! .last_survivor(ordinary::CRASHES, 3)
+//! ```
+//!
+//! `REQUESTS` and `CRASHES` give the contract's limits, and a function that makes the schedule. `scenarios/ordinary.rs`
+//! of `total_order` and of `swim_membership` are short examples. Their numbers decide what is drawn, so they stay once
+//! they are released.
+//!
+//! A run is judged only by its promise's rule and by the invariants. So a bound on disks or messages needs these
+//! scenarios under its own promise. It may take many late duplicates to break such a bound; `.late_duplicates_in` takes
+//! a schedule that has enough messages for that.
+//!
+//! # Mutants that pass without these scenarios
+//!
+//! - `restarts_in_turn`, `many_in_turn`: `pushes_in_turn` of `gossip_broadcast`.
+//! - `steady_stream`: `clock_raised_on_delivery` of `total_order`.
+//! - `second_key`: `one_count_for_all_keys` of `dynamo_quorum`.
+//! - `last_survivor`: `long_suspicion` of `swim_membership`.
+//! - `old_request`: `late_copy_overwrites_waiter` of `replicated_kv`.
+//! - `late_duplicates`: `a_late_cancellation_reopens_a_note` of `saga`.
+//! - `alternating_keys`: `gaps_in_a_context` of `dynamo_quorum`.
+//!
+//! # Values in any order, and luck
+//!
+//! If clients count their values up, code that takes the greatest value for the newest passes. Add
+//! `.values_in_any_order(written_value, 8)` to the promise, where `written_value` returns the value in a request. It
+//! makes the promise's usual runs with their values reversed or shuffled.
+//!
+//! A design that gossips with one random peer may miss a deadline in only one of 300 runs. `.repeated_if(CLOSE_CALL,
+//! "luck", 1_200, race)` repeats a brief scenario that often, but only for code that gives the evidence `CLOSE_CALL` in
+//! the first 16. Let the rule count it when the code needs more than half of its time. `harness/ch06/src/luck.rs` is an
+//! example.
 
 mod shapes;
 #[cfg(test)]

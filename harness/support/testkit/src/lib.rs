@@ -6,6 +6,17 @@
 //! - [`browser`]: Chromium, driven by WebDriver.
 //! - [`help`]: the pages of help that `cargo xtask` has stored.
 //! - [`recorded`]: the files that releases have written.
+//!
+//! # Tests of the command
+//!
+//! A test in `xtask/tests/command` runs the command in a copy of the course. Take the cheapest copy that will do:
+//!
+//! - A test that is about the command alone takes `Checkout::fresh()`, and a script of `stand_ins.rs` in place of
+//!   cargo.
+//! - A test that needs real verdicts takes `Checkout::fresh()`, which compiles only the code under test.
+//! - A test that is about the build that a learner gets takes `Checkout::of_a_learner()`, which compiles a chapter for
+//!   each set of exercises.
+//! - A test that changes the harness takes `Checkout::apart()`, which compiles the engine too.
 
 pub mod browser;
 pub mod help;

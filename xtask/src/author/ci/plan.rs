@@ -1,4 +1,36 @@
 //! The programs that each tier runs, in the order in which they start.
+//!
+//! # What each proof covers
+//!
+//! - Seeds for a solution. In `ci`: 1 and 4. In `ci --deep`: 1 to 4.
+//! - Seeds for a variant, or the specimen of a stage. In `ci`: 1. In `ci --deep`: 1 to 3.
+//! - Seeds for a mutant. In `ci`: 1. In `ci --deep`: 1; about one mutant in twelve also gets 2 or 3.
+//! - Mutants that run against the stages before their check. In `ci`: one in eight; with `--changed`, all of the
+//!   exercises that it names. In `ci --deep`: all.
+//! - In the jail, async solutions and variants. In `ci`: all checks. In `ci --deep`: all checks.
+//! - In the jail, other solutions. In `ci`: all checks; every third if the exercise has its own `grade_s` and is in no
+//!   syllabus. In `ci --deep`: all checks.
+//! - In the jail, other variants. In `ci`: none. In `ci --deep`: all checks.
+//! - In the jail, mutants. In `ci`: the first of each exercise, and those marked `jailed`. In `ci --deep`: the same.
+//! - In the jail, hostile submissions. In `ci`: every fifth, and four families in full. In `ci --deep`: all.
+//! - The site in a browser. In `ci`: built with `--quick`. In `ci --deep`: built as it is published.
+//!
+//! `cargo xtask ci --push` runs all correct code, but only a fixed sample of the mutants, and none of this in the jail.
+//!
+//! The sample of one in eight is that of `prove --quick`, and depends only on the mutants' names. Any other `prove`
+//! runs every mutant against the earlier stages, so run one after a change that makes shared checks stricter.
+//!
+//! `cargo run -p class --example prove -- --mutants 999` grades all mutants in the jail, in over an hour on two cores.
+//!
+//! A proof of the whole course optimises the nodes that run longest. `prove ID` leaves correct code unoptimised, so it
+//! also shows that a slow design is not taken for a hang.
+//!
+//! One mutant in 24 has its stories verified in all checks; with `prove ID`, one in six. With `--released`,
+//! `prove --luck` reuses the program that `ci` has built.
+//!
+//! Where there is a jail, `cargo xtask ci` checks on a sample that the jail changes no verdict
+//! (`class::prove::Sample`). A solution is not in the sample if a syllabus assigns its whole exercise, because the
+//! tests of the syllabuses already grade it in the jail. A class of hostile submissions must gain no point.
 
 use std::path::Path;
 

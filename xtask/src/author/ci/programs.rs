@@ -1,4 +1,15 @@
 //! Running test programs, a few at a time.
+//!
+//! `test` and `ci` print the wall time and the CPU time of each program. With `RUST_TEST_THREADS=1` they also print the
+//! CPU time of each slow test:
+//!
+//! ```text
+//! RUST_TEST_THREADS=1 cargo xtask ci --push > target/ci.log
+//! grep '^ *[0-9]* s of CPU' target/ci.log | sort -rn | head
+//! ```
+//!
+//! These times include the programs that a test starts. So a build that several tests share counts for the first of
+//! them.
 
 use std::io::{self, BufRead, BufReader, Read};
 use std::path::Path;

@@ -1,4 +1,16 @@
 //! What earlier runs have left for later ones. It counts only for the same files, toolchain and environment.
+//!
+//! A run of `ci` that resumes takes over this work:
+//!
+//! - The first tier, and the proof in the jail: by program, if none of its tests has failed or was skipped.
+//! - Slow tests: one by one, if they have passed.
+//! - `prove`: by exercise, once its chapter is done; with `--push`, once the whole sample is done.
+//! - The check of the stubs, the lints and the builds: never, but cargo keeps what it has compiled.
+//!
+//! The code has to be the same: the contents of all files that git does not ignore, the version of rustc, the
+//! `FAULTLINES_` variables, and the variables that configure a build.
+//!
+//! The records are in `target/faultlines/ci`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};

@@ -1,4 +1,14 @@
 //! The packages of the course, and those whose tests a changed file can reach.
+//!
+//! A changed file adds these tests to `cargo xtask test`:
+//!
+//! - A file in a crate: that crate, the crates that depend on it, and those whose code names its folder.
+//! - A file outside the crates: the crates whose code names its top folder, such as `lessons/`.
+//! - A file of the harness, the command, a solution or a lesson, or the README: also all solutions and stories, and the
+//!   tools that use the command.
+//! - A file in `docs/`, or any Markdown or JavaScript: also those tools.
+//! - `Cargo.toml`, `Cargo.lock`, `.cargo/` or `course.toml` at the root, or a record of a release: the whole tier.
+//! - A learner's exercise or project, or a `Cargo.lock` that has only gained or only lost packages: nothing.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

@@ -3,6 +3,9 @@
 //! A mutant is an edit of correct code, so the two runs of the schedule that catches it have a first event at which they
 //! differ. This counts the mutants whose diagram, as `check` prints it into a pipe, has a row for that event. Those
 //! whose story is a short run are left out.
+//!
+//! Mutants that panic or have a file of their own are left out too. The estimate is rough, because the first difference
+//! may be a harmless one, such as one heartbeat among hundreds.
 
 use std::fmt::Write as _;
 use std::path::Path;

@@ -2,6 +2,9 @@
 //!
 //! Each scenario and search runs alone: against the mutants that its check has to catch, against correct code for the
 //! evidence that it gives, and against the specimens of its own and of later stages.
+//!
+//! The result says for each scenario which mutants it catches, which of them nothing else catches, which evidence only
+//! it gives, and which stage's specimen it refuses.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

@@ -1,4 +1,7 @@
 //! The mutants of `prove --sample`. They depend on nothing but the files of the course, so every run has the same.
+//!
+//! The sample has the mutants that a lesson plays, and the first mutant of each check that those leave out, with at
+//! least six for each exercise.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -1,6 +1,9 @@
 //! Is every story true? The five [rules](StoryRule) for stories, as a part of the proof and as `prove --stories`.
 //!
 //! The grading program checks the rules, because it has the typed story. Here its findings are collected.
+//!
+//! `prove` writes no pages. One test of the command takes a mutant that floods the network through `check`, up to its
+//! page. Others end a stand-in for the grading program while it draws, and see that its verdict stands.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;

@@ -4,6 +4,9 @@
 //! rest of the solution fifty times. So mutants that differ within functions share one file. In it a function has all
 //! its bodies, and the name by which the program was called selects one (mutant schemata: Untch, Offutt and Harrold,
 //! "Mutation Analysis Using Mutant Schemata", ISSTA 1993).
+//!
+//! The specimens are split into two crates. One is optimised, and holds the longest-running specimens of `heavy`
+//! exercises. Clippy reads the specimens too, but only for library functions that the oldest supported Rust lacks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;

@@ -3,6 +3,10 @@
 //! Code that floods the network can make a million events, and all but a few of them tell a reader nothing. An excerpt
 //! has the beginning of the run, the events around the violation, and those that the story needs. It says where events
 //! are left out, and how many. All bounds are counts, so an excerpt is the same on every machine.
+//!
+//! A run is *huge* if it has more than 30,000 events, or very long texts. Its diagrams and its replay show an excerpt:
+//! the first 1,000 events, the 5,000 up to the violation, and those that the story needs. A row says how many are left
+//! out. A page has at most 6,000 events, and bounds its labels and its lists of messages in flight, timers and writes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

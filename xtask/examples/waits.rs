@@ -20,8 +20,8 @@
 //!
 //! Without names it runs all parts, and without `--exercises` it times all exercises. `--of FOLDER` measures another
 //! checkout, such as a release. `watch` needs Linux or macOS. Its times include the wait for an editor to finish
-//! writing: 20 to 40 ms in `watch`, and 200 ms in rustlings. So the ratio to `rustlings run`, which does not wait, is the
-//! stricter one.
+//! writing: 20 to 40 ms in `watch`, and 200 ms in rustlings. So the ratio to `rustlings run`, which does not wait,
+//! is the stricter one.
 //!
 //! An unoptimised `harness` would save 15 CPU seconds of the first verdict, but would slow each save.
 

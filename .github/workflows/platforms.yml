@@ -1,6 +1,6 @@
 # A learner's first commands, on each system that learners use, and with the oldest, the current and the next Rust.
 # The whole proof is in proof.yml. Because this workflow has a schedule, GitHub disables it in a public repository that
-# has had no activity for 60 days: see docs/troubleshooting.md.
+# has had no activity for 60 days: proof.yml says how to enable it.
 name: Platforms
 
 # A branch is tested by its pull request, so no commit is tested twice.

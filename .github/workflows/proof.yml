@@ -1,6 +1,12 @@
 # The whole proof, which can take hours for each job. It runs every week, so that a new release of Rust is noticed,
 # and on request: see "Run workflow" under Actions. GitHub disables it in a public repository that has had no activity for
-# 60 days: see docs/troubleshooting.md.
+# 60 days, and from the start in a fork of one. So before each term, choose "Enable workflow" under Actions, or run:
+#
+#   gh workflow enable platforms.yml
+#   gh workflow enable proof.yml
+#   gh workflow run proof.yml
+#
+# On Linux a skipped test fails this workflow, except for those that need public data: see .ci/github-linux.
 name: Proof
 
 on:

@@ -78,7 +78,7 @@ fn both_files_of_settings_give_rust_analyzer_its_own_build_folder_and_one_crate_
 #[test]
 fn each_forwarded_port_has_a_command_that_serves_there_and_the_guide_names_it() {
     let container = container();
-    let guide = read("docs/dev-container.md");
+    let guide = read("docs/install.md");
     assert!(container.forward_ports.iter().eq(container.ports_attributes.keys()));
     assert_eq!(container.forward_ports.len(), 2);
     for (port, Port { label }) in &container.ports_attributes {

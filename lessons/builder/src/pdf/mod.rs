@@ -3,6 +3,18 @@
 //! A `browser` prints the page with the whole book, which it gets from a `server`. It does so twice, because Chromium
 //! can't put the page number of a link's target into the text. The `destinations` in the first PDF give the contents
 //! and the references of the second their numbers. `lessons/paper.js` arranges the page for the [`Edition`].
+//!
+//! | on the screen | on paper |
+//! |---|---|
+//! | an example | its space-time diagram, its numbered sentences, and the states of the nodes that a step concerns |
+//! | an example on several pages | printed in each chapter that has it; the chapter's exercises refer to it |
+//! | an example in an element of the class `on-screen` | nothing, because a figure beside it takes its place |
+//! | an example without nodes or a recording | its numbered sentences; the command names these lessons |
+//! | a drawing of a whole cluster, such as a hash tree | nothing |
+//! | fine print | unfolded |
+//! | a figure with sliders | the figure as it stands, with the values of its controls |
+//! | practice | one problem in each chapter, with its worked answer at the end |
+//! | a link to a page that the edition leaves out | plain text |
 
 use std::fmt::Write as _;
 use std::path::Path;

@@ -114,13 +114,13 @@ pub struct CheckArgs {
     /// Grade another folder that is shaped like exercises/
     #[arg(long, value_name = "DIR")]
     pub root: Option<PathBuf>,
-    /// Look much further: many more schedules, and larger searches
+    /// Look much further: many more schedules, and larger searches; takes minutes on all cores
     #[arg(long)]
     pub deep: bool,
-    /// Generate different schedules than usual
+    /// Generate different schedules than usual; the usual seed is 1
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
-    /// For an exercise that builds on a log: use your own raft_snapshot as the log. It earns no points
+    /// For replicated_kv and coherent_store: use your own raft_snapshot as the log, once it passes. It earns no points
     #[arg(long, value_name = "WHOSE", conflicts_with_all = ["json", "stories"])]
     pub log: Option<Whose>,
     /// Keep a page for each failure in this folder; for your own work they are in .faultlines/stories anyway
@@ -399,13 +399,16 @@ pub struct ProveArgs {
     /// Instead of the proof, count the mutants whose diagram shows the first event that differs from correct code's run
     #[arg(long, requires = "exercises", conflicts_with_all = ["deep", "kills", "quick", "released", "seeded", "seeds"])]
     pub causes: bool,
-    /// Instead of the proof, run only the mutants, and list the stories that break one of the five rules for stories
+    /// Instead of the proof, run only the mutants, and list the stories that break one of the five rules for stories;
+    /// exits with 1 if there are any
     #[arg(long, conflicts_with_all = ["causes", "deep", "kills", "quick", "released", "seeded", "seeds"])]
     pub stories: bool,
-    /// Instead of the proof, count the verdicts that depend on the seed: correct code gets 10 new seeds, and 300 mutants 5
+    /// Instead of the proof, count the verdicts that depend on the seed: correct code gets 10 new seeds, and 300
+    /// mutants get 5; exits with 1 if correct code is refused, or more than one mutant in 100 passes
     #[arg(long, group = "seeded", conflicts_with_all = ["deep", "kills", "seeds"])]
     pub luck: bool,
-    /// Instead of the proof, run all checks on one specimen: solution, variant_NAME, mutant_NAME or stage_NAME
+    /// Instead of the proof, run all checks on one specimen: solution, variant_NAME, mutant_NAME or stage_NAME; exits
+    /// with 1 if one fails
     #[arg(long, value_name = "NAME", group = "seeded", requires = "exercises")]
     #[arg(conflicts_with_all = ["deep", "json", "kills", "seeds"])]
     pub specimen: Option<String>,

@@ -2,6 +2,9 @@
 //!
 //! A changelog has a section `## NUMBER …` for each version, the newest first. In it, the list under the heading
 //! [`FOR_LEARNERS`] begins with what matters most, and the first sentence of each item can stand alone.
+//!
+//! Items are compared by their text. So an item of a released version may be removed, but not reworded: the users of
+//! that version would get it as news.
 
 use pulldown_cmark::{Event, HeadingLevel, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};

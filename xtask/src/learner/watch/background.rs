@@ -1,4 +1,8 @@
 //! The deep check that `watch` runs while the learner looks at an exercise that passes.
+//!
+//! Its time limit is shared among the checks. It pauses while another command compiles an exercise in this checkout,
+//! and the pause does not count. After a fix it begins with the check that found the bug. Code in which it has found
+//! nothing is not searched again until `watch` is restarted.
 
 use std::collections::BTreeMap;
 use std::panic::resume_unwind;

@@ -35,7 +35,9 @@ struct Module {
 fn code_of(file: &Path) -> String {
     let is_code = file.extension().is_some_and(|extension| extension == "rs");
     let text = if is_code { fs::read_to_string(file).unwrap() } else { String::new() };
-    text.split("mod tests {").next().unwrap().to_owned()
+    let code = text.split("mod tests {").next().unwrap();
+    let is_file_of_tests = code.lines().any(|line| line == "#[test]");
+    if is_file_of_tests { String::new() } else { code.to_owned() }
 }
 
 /// The files and folders in a folder, except for tests.

@@ -1,7 +1,7 @@
 //! The test that no files of any crate of the course import each other in a circle.
 //!
 //! An import counts for the file that defines the item, also if it goes through a re-export. A module and its own
-//! submodules may use each other, because together they are one unit.
+//! submodules are one unit. They may use each other, and from outside, an import by or of any of them counts for all.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -58,17 +58,29 @@ impl Crate {
         }
     }
 
-    /// The imports that are part of a circle, each as "a uses b".
+    /// Each module, paired with each module that it imports from.
+    fn imports(&self) -> BTreeSet<(&ItemPath, ItemPath)> {
+        let all = self.0.iter().flat_map(|(module, imports)| imports.iter().map(move |import| (module, import)));
+        all.filter(|(_, import)| !import.is_reexport).map(|(module, it)| (module, self.home_of(&it.path))).collect()
+    }
+
+    /// The imports that are part of a circle of units, each as "a uses b".
     fn circular_imports(&self) -> Vec<String> {
-        let used_by = |(module, imports): (&ItemPath, &Vec<Import>)| {
-            let homes = imports.iter().filter(|import| !import.is_reexport).map(|import| self.home_of(&import.path));
-            (module.clone(), homes.filter(|home| !home.starts_with(module) && !module.starts_with(home)).collect())
-        };
-        let uses: BTreeMap<ItemPath, BTreeSet<ItemPath>> = self.0.iter().map(used_by).collect();
-        let edges = uses.iter().flat_map(|(from, used)| used.iter().map(move |to| (from, to)));
-        let circular = edges.filter(|(from, to)| reaches(&uses, to, from));
+        let imports = self.imports();
+        let between_units: BTreeSet<Units<'_>> = imports.iter().filter_map(|(from, to)| units(from, to)).collect();
+        let is_circular = |(from, to): Units<'_>| reaches(&between_units, to, from);
+        let circular = imports.iter().filter(|(from, to)| units(from, to).is_some_and(is_circular));
         circular.map(|(from, to)| format!("{} uses {}", from.join("::"), to.join("::"))).collect()
     }
+}
+
+/// The unit that imports, and the unit that it imports from. Both have the same parent.
+type Units<'a> = (&'a [String], &'a [String]);
+
+/// The largest units that keep two modules apart; `None` if one module is a part of the other.
+fn units<'a>(from: &'a [String], to: &'a [String]) -> Option<Units<'a>> {
+    let depth = from.iter().zip(to).position(|(one, other)| one != other)?;
+    Some((&from[..=depth], &to[..=depth]))
 }
 
 /// Whether an exercise is one of the course's. An instructor's own exercise need not follow this rule.
@@ -90,11 +102,12 @@ fn from_root(module: &[String], path: &str) -> ItemPath {
     resolved
 }
 
-fn reaches(uses: &BTreeMap<ItemPath, BTreeSet<ItemPath>>, start: &ItemPath, goal: &ItemPath) -> bool {
+fn reaches(imports: &BTreeSet<Units<'_>>, start: &[String], goal: &[String]) -> bool {
     let mut visited = BTreeSet::new();
     let mut pending = vec![start];
-    while let Some(module) = pending.pop() {
-        pending.extend(uses[module].iter().filter(|next| visited.insert(*next)));
+    while let Some(unit) = pending.pop() {
+        let used = imports.iter().filter(|(from, _)| *from == unit).map(|(_, to)| *to);
+        pending.extend(used.filter(|next| visited.insert(*next)));
     }
     visited.contains(goal)
 }
@@ -131,4 +144,15 @@ fn a_circle_is_found_through_a_reexport() {
     assert_eq!(code.circular_imports(), [""; 0]);
     code.add_file(&["b".into()], "use super::a::{self, A};");
     assert_eq!(code.circular_imports(), ["a uses b", "b uses a"]);
+}
+
+#[test]
+fn a_module_and_its_submodules_are_one_unit() {
+    let mut code = Crate::default();
+    code.add_file(&["a".into()], "use inner::Inner;");
+    code.add_file(&["a".into(), "inner".into()], "use super::A; use crate::b::B;");
+    code.add_file(&["b".into()], "");
+    assert_eq!(code.circular_imports(), [""; 0]);
+    code.add_file(&["b".into()], "use crate::a::A;");
+    assert_eq!(code.circular_imports(), ["a::inner uses b", "b uses a"]);
 }

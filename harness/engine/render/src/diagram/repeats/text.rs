@@ -120,45 +120,68 @@ struct Traffic {
     links: BTreeSet<Link>,
     /// The links on which losses repeat.
     lossy: BTreeSet<Link>,
-    /// From when on all messages on those links are lost, and these messages; `None` if some arrive until the end.
-    cut: Option<(u64, Vec<MessageId>)>,
+    /// `None` if no link is lossy, or if some messages on the lossy links arrive until the end.
+    outage: Option<Outage>,
+}
+
+/// The last part of a row's time, in which every message on its lossy links is lost.
+struct Outage {
+    since_us: u64,
+    lost: Vec<MessageId>,
+}
+
+impl Outage {
+    /// The outage among the messages `sent` on the lossy links. By `all_lossy_us`, each of those has lost a message.
+    fn of(trace: &Trace, sent: &[(u64, MessageId)], all_lossy_us: u64, timing: &Timing) -> Option<Self> {
+        let arrived = arrived_messages(trace);
+        let since_us = match sent.iter().rfind(|(_, message)| arrived.contains(message)) {
+            None => timing.at_us.start,
+            Some((last_arrival_us, _)) if *last_arrival_us < all_lossy_us => all_lossy_us,
+            Some(_) => return None,
+        };
+        let lost = sent.iter().filter(|(at_us, _)| *at_us >= since_us).map(|(_, message)| *message).collect();
+        Some(Outage { since_us, lost })
+    }
+}
+
+/// The links on which a series sends again. Its first attempt may also go to nodes that answer it, and are not asked again.
+fn repeated_links(series: &Series) -> BTreeSet<Link> {
+    let repetitions = series.all.iter().filter(|one| one.at_us > series.times_us[0]);
+    repetitions.filter_map(|one| Some((series.key.lane, one.to?))).collect()
+}
+
+/// For each link on which losses repeat, the time of the first one.
+fn first_losses_us(series: &[&Series]) -> BTreeMap<Link, u64> {
+    let mut first_us: BTreeMap<Link, u64> = BTreeMap::new();
+    for lost in series.iter().filter(|it| it.key.why_lost.is_some()) {
+        for link @ (_, to) in repeated_links(lost) {
+            let Some(first) = lost.all.iter().find(|one| one.to == Some(to)) else { continue };
+            first_us.entry(link).and_modify(|known_us| *known_us = first.at_us.min(*known_us)).or_insert(first.at_us);
+        }
+    }
+    first_us
 }
 
 impl Traffic {
     fn of(trace: &Trace, series: &[&Series], timing: &Timing) -> Self {
-        let mut links = BTreeSet::new();
-        let mut first_losses_us: BTreeMap<Link, u64> = BTreeMap::new();
-        for it in series {
-            // The first attempt may also go to nodes that answer it, and are not asked again.
-            for one in it.all.iter().filter(|one| one.at_us > it.times_us[0]) {
-                let Some(link) = one.to.map(|to| (it.key.lane, to)) else { continue };
-                links.insert(link);
-                if it.key.why_lost.is_some() {
-                    let first_us = it.all.iter().find(|first| first.to == one.to).map_or(one.at_us, |it| it.at_us);
-                    first_losses_us.entry(link).and_modify(|known| *known = first_us.min(*known)).or_insert(first_us);
-                }
-            }
-        }
+        let links = series.iter().flat_map(|it| repeated_links(it)).collect();
+        let first_losses_us = first_losses_us(series);
         let lossy: BTreeSet<Link> = first_losses_us.keys().copied().collect();
-        let cut = first_losses_us.into_values().max().and_then(|last_us| {
+        let outage = first_losses_us.into_values().max().and_then(|all_lossy_us| {
             let sent = sent_on(trace, &lossy, &series[0].key.shape, timing);
-            let arrived = arrived_messages(trace);
-            let last_arrival_us = sent.iter().rfind(|(_, message)| arrived.contains(message)).map(|(at_us, _)| *at_us);
-            let since_us = if last_arrival_us.is_some() { last_us } else { timing.at_us.start };
-            let since = sent.iter().filter(|(at_us, _)| *at_us >= since_us).map(|(_, message)| *message);
-            (last_arrival_us < Some(since_us)).then(|| (since_us, since.collect()))
+            Outage::of(trace, &sent, all_lossy_us, timing)
         });
-        Traffic { links, lossy, cut }
+        Traffic { links, lossy, outage }
     }
 
     /// The receivers, and the words about the losses.
     fn describe(&self, trace: &Trace, timing: &Timing) -> (String, Option<String>) {
         let receivers = |links: &BTreeSet<Link>| -> BTreeSet<Lane> { links.iter().map(|(_, to)| *to).collect() };
         let all = names(trace, receivers(&self.links));
-        let (lost, is_always) = match self.cut {
+        let (lost, is_always) = match self.outage {
             _ if self.lossy.is_empty() => return (all, None),
-            Some((since_us, _)) if since_us == timing.at_us.start => ("lost".to_owned(), true),
-            Some((since_us, _)) => (format!("lost from {} ms on", whole_ms(since_us)), false),
+            Some(Outage { since_us, .. }) if since_us == timing.at_us.start => ("lost".to_owned(), true),
+            Some(Outage { since_us, .. }) => (format!("lost from {} ms on", whole_ms(since_us)), false),
             None => ("some lost".to_owned(), false),
         };
         if self.lossy == self.links {
@@ -178,7 +201,7 @@ impl Traffic {
     }
 
     fn claim(self) -> Option<Claim> {
-        self.cut.map(|(_, messages)| Claim::Lost(messages))
+        self.outage.map(|outage| Claim::Lost(outage.lost))
     }
 }
 

@@ -9,11 +9,13 @@
 //!
 //! For authors, from the bottom up:
 //!
-//! - [`async_run`]: plays one schedule of an async exercise in virtual time and watches it.
+//! - [`async_run`]: plays one schedule of an async exercise in `virtual_time`, and watches it.
+//! - `promise`: the runs of one promise in a world.
+//! - [`tell`]: turns a finding into a result that a learner can read; `audit`: the rules that it has to keep.
 //! - [`processes`]: plays exercises whose nodes run in the simulated world of [`sim`].
 //! - [`exercise`]: an exercise is a world and a list of promises about what is seen in it, or about functions.
 //! - [`play`]: runs of nodes that a person steers.
-//! - [`tell`]: turns a finding into a result that a learner can read; `audit`: the rules that it has to keep.
+//! - `examine`: runs a check, or what a token stands for.
 //! - [`stories`]: saves a failure as a page and in the formats of other tools.
 //! - [`mod@grade`]: the `main` of every chapter's test target; `figure`: the figures that it draws on request.
 //! - [`chapter!`]: the table of a chapter's exercises.
@@ -37,6 +39,7 @@ mod audit;
 mod built;
 mod chapter;
 mod compat;
+mod examine;
 pub mod exercise;
 mod figure;
 pub mod grade;
@@ -48,6 +51,7 @@ mod node_exercise;
 pub mod panics;
 pub mod play;
 pub mod processes;
+mod promise;
 pub mod real;
 pub mod remote;
 pub mod remote_runtime;
@@ -56,6 +60,7 @@ pub mod short_run;
 pub mod simulation;
 pub mod stories;
 pub mod tell;
+mod virtual_time;
 
 #[doc(hidden)]
 pub use compat::stage;

@@ -10,12 +10,10 @@
 
 pub(crate) mod play;
 mod pulse;
-pub(crate) mod reads;
-pub(crate) mod record;
 
 // A world waits with these functions and never with tokio's, so that a judge of code in another process knows when a
 // wait will end.
 pub use crate::remote_runtime::callers::{after_next, poll_once, timeout};
-pub use crate::remote_runtime::clock::{sleep, sleep_unheard};
+pub use crate::virtual_time::clock::{sleep, sleep_unheard};
+pub use crate::virtual_time::record::{AsyncRun, MAX_CALLS, MAX_CALLS_PER_MS, Waiting};
 pub use play::{Played, play};
-pub use record::{AsyncRun, MAX_CALLS, MAX_CALLS_PER_MS, Waiting};

@@ -10,12 +10,13 @@ use std::time::Duration;
 use explore::{Evidence, Outcome, Remark, Trial, Verdict, Violation};
 use sim::{Lane, Seed, Trace};
 
-use super::record::{AsyncRun, Wait, runtime, tokio_seed};
-use super::{pulse, reads};
+use super::pulse;
 use crate::panics::{self, BEGAN, PANICKED_MS, Panic};
 use crate::remote;
 use crate::remote_runtime::bridge::{self, Bridge};
-use crate::remote_runtime::clock::{self, sleep};
+use crate::virtual_time::clock::{self, sleep};
+use crate::virtual_time::reads;
+use crate::virtual_time::record::{AsyncRun, Wait, runtime, tokio_seed};
 
 /// The result of a run.
 pub struct Played<S> {

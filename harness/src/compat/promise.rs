@@ -2,10 +2,10 @@
 
 use explore::Plan;
 
-use crate::exercise::numbering::Depth;
 use crate::exercise::table::{self, Check, Rule};
 use crate::exercise::{Draw, Exercise, World};
 use crate::processes::{Clients, History, Nodes, Playground, Workload};
+use crate::promise::numbering::Depth;
 
 /// A promise with one generator for all its runs. In a [`table`], each kind of run has a name.
 pub struct Promise<W: World> {

@@ -9,10 +9,10 @@ use proptest::strategy::Strategy;
 
 use crate::exercise::check::{Check, check};
 use crate::exercise::claims::Added;
-use crate::exercise::numbering::{RunSelection, Runs};
 use crate::exercise::value_table::{self, ValueCheck};
 use crate::exercise::values::ValueRule;
 use crate::exercise::{BoundPromise, World};
+use crate::promise::numbering::{RunSelection, Runs};
 
 /// The numbered runs whose index is like this. A range or a list of indices converts to the same.
 pub fn when(is_meant: impl Fn(u64) -> bool + Send + Sync + 'static) -> Runs {

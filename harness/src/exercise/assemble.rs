@@ -8,12 +8,12 @@ use explore::{Options, Plan};
 use super::bound_promise::BoundPromise;
 use super::check::{Check, by_promise};
 use super::definition::Exercise;
-use super::promise_test::PromiseTest;
-use super::trigger_world::TriggerWorld;
 use super::triggered_runs::{PromiseTests, TriggeredRunsBuilder};
-use super::world::World;
-use crate::play::Playable;
+use crate::processes::playable::Playable;
 use crate::processes::{Clients, DynPlayground, Nodes, Playground, Steerable, Workload};
+use crate::promise::promise_test::PromiseTest;
+use crate::promise::trigger_world::TriggerWorld;
+use crate::promise::world::World;
 use crate::real::RealRunSpec;
 
 impl Exercise {

@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use explore::{Failure, Outcome, RunId, SearchEngine, Token, TokenError};
 
-use super::numbering::Generated;
-use super::runs::PromiseRuns;
+use crate::promise::numbering::Generated;
+use crate::promise::runs::PromiseRuns;
 
 /// A promise bound to the code that should keep it.
 pub struct BoundPromise {
     /// The name of the promise.
     pub name: &'static str,
-    pub(super) runs: Arc<dyn PromiseRuns>,
-    pub(super) searches: Vec<Search>,
+    pub(crate) runs: Arc<dyn PromiseRuns>,
+    pub(crate) searches: Vec<Search>,
 }
 
 /// A search of a promise.
@@ -25,12 +25,12 @@ pub(crate) struct Search {
 
 /// A spelled-out run begins with a prefix for the search that found it: nothing for the first search, `B-` for the
 /// second.
-pub(super) fn search_prefix(position: usize) -> String {
+pub(crate) fn search_prefix(position: usize) -> String {
     if position == 0 { String::new() } else { format!("{}-", char::from(b'A' + position as u8)) }
 }
 
 impl BoundPromise {
-    pub(super) fn of(name: &'static str, runs: Arc<dyn PromiseRuns>, searches: Vec<Search>) -> Self {
+    pub(crate) fn of(name: &'static str, runs: Arc<dyn PromiseRuns>, searches: Vec<Search>) -> Self {
         BoundPromise { name, runs, searches }
     }
 
@@ -50,7 +50,7 @@ impl BoundPromise {
     }
 
     /// The checks that the scenarios and searches of this promise count for.
-    pub(super) fn counts_for(&self) -> Vec<&'static str> {
+    pub(crate) fn counts_for(&self) -> Vec<&'static str> {
         self.runs.checks().into_iter().chain(self.searches.iter().map(|search| search.check)).collect()
     }
 
@@ -63,7 +63,7 @@ impl BoundPromise {
     }
 
     /// The check that has the run of a token.
-    pub(super) fn check_of(&self, token: &Token) -> &'static str {
+    pub(crate) fn check_of(&self, token: &Token) -> &'static str {
         let check = match &token.schedule {
             RunId::Drawn { index, .. } => self.runs.check_of(*index),
             RunId::Spelled(steps) => self.search_of(steps).map(|(search, _)| search.check),
@@ -71,7 +71,7 @@ impl BoundPromise {
         check.unwrap_or(self.name)
     }
 
-    pub(super) fn replay_search(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
+    pub(crate) fn replay_search(&self, token: &Token) -> Result<(Outcome, Failure), TokenError> {
         let RunId::Spelled(steps) = &token.schedule else { return Err(TokenError::OtherVersion) };
         let (search, steps) = self.search_of(steps).ok_or(TokenError::OtherVersion)?;
         let (outcome, failure) = search.engine.replay(steps)?;

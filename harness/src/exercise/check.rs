@@ -8,13 +8,13 @@ use explore::{Plan, Quantity, SearchEngine};
 
 use super::bound_promise::Search;
 use super::claims::Claims;
-use super::numbering::{Depth, Row, Runs};
-use super::promise_test::{ALWAYS_LOWERABLE, Generator, PromiseDefinition};
-use super::released::Released;
-use super::scenario::{Draw, Scenario, Usual};
 use super::triggered_runs::TriggeredRunsBuilder;
-use super::world::{DynRule, Rule, World};
-use crate::play::Deadline;
+use crate::processes::deadline::Deadline;
+use crate::promise::numbering::{Depth, Row, Runs};
+use crate::promise::promise_test::{ALWAYS_LOWERABLE, Generator, PromiseDefinition};
+use crate::promise::released::Released;
+use crate::promise::scenario::{Draw, Scenario, Usual};
+use crate::promise::world::{DynRule, Rule, World};
 
 /// One check in the table of an exercise. It begins with [`promise`] or [`check()`].
 pub struct Check<W: World> {

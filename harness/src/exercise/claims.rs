@@ -3,8 +3,8 @@
 //! In such a table, a promise says how many runs it has, and each scenario *claims* some of their indices, such as
 //! `0..4`. The method `under` moves the row that was added last to another check. The course's own tables use neither.
 
-use super::numbering::{Claim, RunSelection, Runs};
-use super::released::Released;
+use crate::promise::numbering::{Claim, RunSelection, Runs};
+use crate::promise::released::Released;
 
 /// The indices that the scenarios of one promise have claimed.
 #[derive(Default)]

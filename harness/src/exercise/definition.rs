@@ -3,7 +3,7 @@
 use explore::{Failure, Outcome, SearchEngine, Token, TokenError};
 
 use super::bound_promise::{BoundPromise, Search};
-use crate::play::Playable;
+use crate::processes::playable::Playable;
 use crate::real::{RealRunSpec, Store};
 use crate::serve::Service;
 

@@ -8,15 +8,15 @@ use std::sync::Arc;
 use explore::Quantity;
 
 use super::check::Check;
-use super::scenario::Draw;
-use super::trigger_world::EntryOrTrigger;
 use super::triggered_runs::TriggeredRunsBuilder;
-use super::world::Rule;
-use crate::play::Deadline;
+use crate::processes::deadline::Deadline;
 use crate::processes::extremes::{Allowed, Counts, TRIES};
 use crate::processes::ordinary::{self, Crashes, Requests};
 use crate::processes::triggered::{self, ScheduleGenerator, Schedules, TriggeredScenario};
 use crate::processes::{self, Clients, History, Schedule, Workload, variety};
+use crate::promise::scenario::Draw;
+use crate::promise::trigger_world::EntryOrTrigger;
+use crate::promise::world::Rule;
 
 impl<X: Workload> Check<Clients<X>> {
     /// Adds the shared [extreme](Check::extreme) scenarios: the promise's usual requests, with other faults.

@@ -81,9 +81,9 @@
 
 pub use super::assemble::schedules;
 pub use super::check::{Check, check, dyn_promise, promise, with_released_runs};
-pub use super::numbering::{Runs, runs};
-pub use super::world::{DynRule, Rule};
 #[doc(hidden)]
 pub use crate::compat::names::Spec;
 #[doc(hidden)]
 pub use crate::compat::table::{ValueSpec, gathered, property, when};
+pub use crate::promise::numbering::{Runs, runs};
+pub use crate::promise::world::{DynRule, Rule};

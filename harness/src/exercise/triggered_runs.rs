@@ -13,13 +13,13 @@ use std::sync::Arc;
 use explore::{Evidence, Finding, Options, RunProgress, Token, TokenError};
 use sim::Pick;
 
-use super::numbering::{Generated, Numbering};
-use super::promise_test::{ALWAYS_LOWERABLE, Invariants, PromiseDefinition, PromiseTest};
-use super::released::Released;
-use super::runs::{PromiseRuns, ScenarioProbe};
-use super::scenario::{Scenario, Sources};
-use super::trigger_world::{EntryOrTrigger, PlayWithTriggers, TriggerWorld};
-use super::world::{DynRule, World};
+use crate::promise::numbering::{Generated, Numbering};
+use crate::promise::promise_test::{ALWAYS_LOWERABLE, Invariants, PromiseDefinition, PromiseTest};
+use crate::promise::released::Released;
+use crate::promise::runs::{PromiseRuns, ScenarioProbe};
+use crate::promise::scenario::{Scenario, Sources};
+use crate::promise::trigger_world::{EntryOrTrigger, PlayWithTriggers, TriggerWorld};
+use crate::promise::world::{DynRule, World};
 
 /// A rule that holds under any faults, with the name of its promise.
 pub(super) type Invariant<W> = (&'static str, DynRule<<W as World>::Seen>);

@@ -18,11 +18,11 @@ use proptest::strategy::Strategy;
 
 use super::bound_promise::BoundPromise;
 use super::claims::Claims;
-use super::numbering::{Depth, Numbering, Row};
-use super::released::Released;
 use super::values::{self, Draw, ValueRule};
+use crate::promise::numbering::{Depth, Numbering, Row};
+use crate::promise::released::Released;
 
-pub use super::numbering::{Runs, runs};
+pub use crate::promise::numbering::{Runs, runs};
 
 /// One check in a table of values. It begins with [`promise`] or [`check()`].
 pub struct ValueCheck {

@@ -8,9 +8,9 @@ use explore::{Evidence, Finding, RunId, RunProgress, Token, TokenError, Verdict}
 use proptest::strategy::BoxedStrategy;
 
 use super::bound_promise::BoundPromise;
-use super::numbering::{Generated, Numbering};
-use super::runs::{PromiseRuns, ScenarioProbe};
 use crate::panics;
+use crate::promise::numbering::{Generated, Numbering};
+use crate::promise::runs::{PromiseRuns, ScenarioProbe};
 
 /// Tests the code `S` with one value, and may count evidence.
 pub(crate) type ValueRule<S, V> = fn(&S, &V, &mut Evidence) -> Verdict;

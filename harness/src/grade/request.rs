@@ -6,9 +6,9 @@ use std::str::FromStr;
 
 use explore::{Options, Token};
 
+use crate::examine::KeptPlays;
 use crate::exercise::{BoundPromise, CheckTask};
 use crate::memory;
-use crate::play::KeptPlays;
 use crate::stories::Stories;
 
 /// The parsed command line from the watcher.

@@ -8,10 +8,10 @@ use report::text::sentence;
 use sim::Trace;
 
 use super::allowed::allows;
-use super::playable::Steered;
 use super::prepared::{Play, PreparedPlay, has_deadline, token_refusal, with_time};
 use super::token::{self, is_play};
 use crate::exercise::Exercise;
+use crate::processes::playable::Steered;
 
 const SEARCHED: &str = "The search found this run. It is a fixed list of steps and does not follow a clock: the list says which timer \
      fires next, and which messages arrive. You can step back and forth in it, and see it again after a save, but you \

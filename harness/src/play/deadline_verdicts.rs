@@ -7,9 +7,9 @@ use explore::{Verdict, Violation};
 use report::play::{Act, Move};
 use sim::{EventId, Lane};
 
-use super::deadline::{Deadline, heal_ms, last_us};
-use super::playable::Steered;
 use super::prepared::{PreparedPlay, deadlines};
+use crate::processes::deadline::{Deadline, heal_ms, last_us};
+use crate::processes::playable::Steered;
 
 impl PreparedPlay<'_> {
     /// The run of this play, with the verdicts on its deadlines added. A promise that the moves have voided gets none,

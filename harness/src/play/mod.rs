@@ -1,12 +1,12 @@
 //! Runs that a person steers: from a list of moves to the run, the verdicts and the token.
 //!
-//! - `playable`: what an exercise offers for a play ([`Playable`]).
+//! An exercise offers a [`Playable`]. It names the [`PlayBounds`] beyond which a play is not judged, and a [`Deadline`] for
+//! each promise that something happens in time after the last move.
+//!
 //! - `allowed`: the moves that a contract allows; `prepared`: validates and runs a play; `replay`: does so for a token.
-//! - `bounds`: the numbers of a contract beyond which a play is not judged ([`PlayBounds`]).
-//! - `deadline`: the promises that something happens in time after the last move ([`Deadline`]).
-//! - `deadline_verdicts`: judges a play by those.
+//! - `deadline_verdicts`: judges a play by its deadlines.
 //! - `answer`: everything that a page needs to show a play ([`answer()`]).
-//! - `token`: a play as a short text; `kept`: the plays that a learner has kept as tests.
+//! - `token`: a play as a short text.
 //! - `short`: the play that makes a [short run](crate::short_run).
 //! - `released`: the digests in the tokens of version 0.2.0.
 //! - `random`: random moves, under which correct code must keep every judged promise ([`random_plays`]).
@@ -22,11 +22,7 @@
 
 mod allowed;
 mod answer;
-mod bounds;
-mod deadline;
 mod deadline_verdicts;
-mod kept;
-mod playable;
 mod prepared;
 mod random;
 mod released;
@@ -36,13 +32,12 @@ mod short;
 mod tests;
 mod token;
 
+pub use crate::processes::deadline::Deadline;
+pub use crate::processes::play_bounds::PlayBounds;
+pub use crate::processes::playable::{Aim, Playable, Start, Steered};
 pub(crate) use allowed::{Refusal, refusal};
 pub use answer::answer;
-pub(crate) use bounds::Excess;
-pub use bounds::PlayBounds;
-pub use deadline::Deadline;
-pub(crate) use kept::KeptPlays;
-pub use playable::{Aim, Playable, Start, Steered};
+pub(crate) use prepared::is_judged;
 pub use random::random_plays;
 pub(crate) use replay::{printable, replay, start_of, trace_of};
 pub(crate) use short::token_of_short_run;

@@ -6,9 +6,9 @@ use explore::{Token, TokenError};
 use report::play::{MAX_MS, Move};
 
 use super::allowed::refusal;
-use super::deadline::Deadline;
-use super::playable::{Start, Steered};
 use crate::exercise::Exercise;
+use crate::processes::deadline::Deadline;
+use crate::processes::playable::{Start, Steered};
 
 /// Everything that determines a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -90,7 +90,7 @@ pub(super) fn token_refusal(exercise: &Exercise, error: &TokenError) -> String {
 }
 
 /// Whether plays are judged by this promise, whatever their moves are.
-pub(super) fn is_judged(exercise: &Exercise, check: &str) -> bool {
+pub(crate) fn is_judged(exercise: &Exercise, check: &str) -> bool {
     exercise.playable.as_ref().is_some_and(|playable| playable.judged().contains(&check))
 }
 

@@ -14,11 +14,11 @@ use report::{CheckResult, CheckStatus};
 use sim::{Pick, Random, Seed};
 
 use super::allowed::refusal;
-use super::playable::{Playable, Steered};
 use super::prepared::{Play, PreparedPlay, deadlines};
 use super::token;
 use crate::exercise::Exercise;
 use crate::processes::Allow;
+use crate::processes::playable::{Playable, Steered};
 
 /// Makes this many plays against code that should be correct. Every second play starts from a generated schedule. A
 /// failure has the token with the fewest moves that are needed for it.

@@ -4,11 +4,11 @@ use explore::{Evidence, Failure, Finding, RunId, RunProgress, Token, TokenError,
 use report::play::Move;
 use sim::Trace;
 
-use super::playable::{Start, Steered};
 use super::prepared::{Play, PreparedPlay, has_deadline, is_judged, with_time};
 use super::token::{self, is_play};
 use crate::async_run::Played;
 use crate::exercise::Exercise;
+use crate::processes::playable::{Start, Steered};
 use crate::tell::CheckRun;
 
 /// Runs the play that a token stands for, twice, and judges it by the promise that the token names.

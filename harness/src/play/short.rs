@@ -4,13 +4,15 @@
 //! arrives by itself. That play is used only if it breaks the same promise, so a panic is played as its whole run.
 //! Moves can't express a crash within a handler, a torn write, a duplicate, or a timer where none may fire early.
 
+mod moves;
+
 use explore::{RunId, Token};
 
-use super::playable::Playable;
 use super::prepared::{Play, PreparedPlay};
 use super::token;
 use crate::exercise::Exercise;
-use crate::short_run::{ShortRun, moves};
+use crate::processes::playable::Playable;
+use crate::short_run::ShortRun;
 
 /// The token of a play that breaks the same promise by the same steps; `None` if moves can't express them, or for
 /// a panic. `failure` is

@@ -19,6 +19,7 @@ use sim::{Context, Fault, Kind, Local, NodeId, Process, Protocol, Span};
 
 use super::prepared::{Play, PreparedPlay};
 use super::*;
+use crate::examine::KeptPlays;
 use crate::exercise::{CheckTask, Exercise, Promise};
 use crate::processes::{Allow, Entry, History, Playground, Run, Schedule, Step as Next, Workload};
 

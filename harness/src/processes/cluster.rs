@@ -16,8 +16,9 @@ use sim::{Counts, Lane, Local, Process, Protocol, Remote, Seed, Stop, Trace, Wor
 
 use super::evidence;
 use crate::async_run::Played;
-use crate::exercise::{self, Scenario};
 use crate::panics;
+use crate::promise::scenario::Scenario;
+use crate::promise::world;
 use crate::remote::SPAWNER;
 use crate::serve::Service;
 use crate::tell::BOUNDED_WORK;
@@ -39,7 +40,7 @@ where
     Box::new(NodeServer::new(make))
 }
 
-/// The parts of an exercise whose nodes run in a simulated world. It is automatically a [`World`](exercise::World).
+/// The parts of an exercise whose nodes run in a simulated world. It is automatically a [`World`](world::World).
 pub trait Cluster: Send + Sync + 'static {
     /// The types of the contract.
     type Protocol: Protocol;
@@ -134,7 +135,7 @@ pub trait Cluster: Send + Sync + 'static {
     }
 }
 
-impl<C: Cluster> exercise::World for C {
+impl<C: Cluster> world::World for C {
     type Setup = C::Setup;
     type Entry = C::Entry;
     type Seen = C::Seen;

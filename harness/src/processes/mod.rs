@@ -18,6 +18,9 @@
 //! - `cluster`: what all worlds of nodes have in common ([`Cluster`]), for exercises that need their own world.
 //! - `playground`: what a player may do to such nodes, and what is judged then ([`Playground`]); `steered`: plays the
 //!   moves; `move_recorder`: records a run with moves, for plays and for tests.
+//! - `playable`: the same without the types of a protocol; `play_bounds`: the numbers of a contract beyond which a play
+//!   is not judged; `deadline`: the promises that something happens in time after the last move.
+//! - `printed`: a run as the statements of a test; `source`: a value as Rust.
 //! - `scripted`: makes and judges the calls of a [short run](crate::short_run).
 //! - [`answer_kinds`]: which kind of answer a request asks for, in every run.
 //! - [`linearizable`]: nodes that look to their clients like one object.
@@ -58,6 +61,7 @@ mod clients;
 mod cluster;
 mod contradiction;
 mod data;
+pub(crate) mod deadline;
 pub mod evidence;
 pub mod extremes;
 mod fact;
@@ -66,10 +70,14 @@ pub mod linearizable;
 mod lowering;
 mod move_recorder;
 pub mod ordinary;
+pub(crate) mod play_bounds;
+pub(crate) mod playable;
 mod playground;
+pub(crate) mod printed;
 mod schedule;
 mod script;
 mod scripted;
+pub(crate) mod source;
 mod steered;
 mod steps;
 #[cfg(test)]

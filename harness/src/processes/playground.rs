@@ -13,7 +13,7 @@ use sim::NodeId;
 use super::aimed::{Act, Aimed};
 use super::schedule::Entry;
 use super::workload::{History, Schedule, Workload};
-use crate::exercise::world::{DynRule, Rule};
+use crate::promise::world::{DynRule, Rule};
 use crate::serve::Service;
 
 /// The [limits](Playground::limits) of an exercise whose nodes must answer at once.

@@ -6,10 +6,10 @@ use sim::codec::Codec;
 use sim::{EventId, NodeId, Seed, Tone, World};
 
 use super::clients::{Clients, Recorder};
+use super::play_bounds::PlayBounds;
 use super::playground::{Allow, DynPlayground, verdict_of};
 use super::schedule::{NEVER_MS, Run};
 use super::workload::{History, Schedule, Workload};
-use crate::play::PlayBounds;
 use crate::short_run::script::{Breach, Goal, Script, Terms};
 use crate::{panics, tell};
 

@@ -14,19 +14,21 @@ use sim::{NodeId, Seed, World};
 
 use super::clients::Clients;
 use super::cluster::{self, Cluster};
+use super::deadline::Deadline;
 use super::move_recorder::{MoveRecorder, request_entry};
+use super::play_bounds::PlayBounds;
+use super::playable::{Aim, Playable, Start, Steered};
 use super::playground::{Allow, DynPlayground, Menu, verdict_of};
+use super::printed::{self, Printed};
 use super::schedule::Entry;
 use super::scripted::Scripted;
 use super::workload::{History, Schedule, Step, Workload};
-use crate::exercise::PromiseTest;
-use crate::exercise::trigger_world::{self, TriggerWorld};
-use crate::exercise::world::Rule;
 use crate::panics;
-use crate::play::{Aim, Deadline, PlayBounds, Playable, Start, Steered};
+use crate::promise::promise_test::PromiseTest;
+use crate::promise::trigger_world::{self, TriggerWorld};
+use crate::promise::world::Rule;
 use crate::short_run::Stages;
 use crate::short_run::script::{Breach, Script};
-use crate::simulation::printed::{self, Printed};
 
 /// Everything that a play needs of an exercise: its nodes, its promises, and the moves that it allows.
 pub(crate) struct Steerable<X: Workload> {

@@ -8,8 +8,8 @@ use std::fmt;
 use explore::Resolved;
 use render::explain::list_in_words;
 use sim::disk::Keep;
-use sim::fault::MergedFault;
 use sim::fault_log::{FaultEffect, Source};
+use sim::merged_faults::MergedFault;
 use sim::{Fault, NodeId, Trace, When};
 
 use super::aimed::{Act, Aimed, Loss, Who, source_of};

@@ -15,11 +15,11 @@ use sim::{EventId, Fault, NodeId, Protocol};
 
 use super::answer_kinds::AnswerKinds;
 use super::fact::TimedFact;
+use super::play_bounds::PlayBounds;
 use super::schedule::{Entry, Run};
-use crate::exercise::Scenario;
-use crate::play::PlayBounds;
+use super::source::Source;
+use crate::promise::scenario::Scenario;
 use crate::short_run::Stages;
-use crate::simulation::Source;
 
 /// A schedule for nodes with this workload.
 pub type Schedule<X> = Plan<Run<<X as Workload>::Extra>, Entry<<X as Workload>::Ask>>;

@@ -17,10 +17,10 @@ use sim::codec::{self, Blob};
 use tokio::sync::{Notify, oneshot};
 use tokio::task::AbortHandle;
 
-use super::clock;
 use super::wire::{Command, Effect, RunInfo, Running, Start, TurnResult, Update};
-use crate::async_run::record::{AsyncRun, tokio_seed};
 use crate::remote::{self, Line, PanickedElsewhere, refuse};
+use crate::virtual_time::clock;
+use crate::virtual_time::record::{AsyncRun, tokio_seed};
 
 /// Runs a request from an object to one of its mocks. `None` if the request could not be decoded.
 type Mocks = Arc<dyn Fn(&[u8]) -> Option<Running> + Send + Sync>;

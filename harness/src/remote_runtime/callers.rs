@@ -12,9 +12,9 @@ use std::time::Duration;
 use tokio::time::error::Elapsed;
 
 use super::bridge::{self, wait_for_idle_workers};
-use super::clock;
 use super::wire::Start;
-use crate::async_run::reads;
+use crate::virtual_time::clock;
+use crate::virtual_time::reads;
 
 /// Like [`tokio::time::timeout`]. Work that finishes at the last instant is in time, even if it runs in another
 /// process.

@@ -24,7 +24,6 @@
 
 pub(crate) mod bridge;
 pub(crate) mod callers;
-pub(crate) mod clock;
 mod gauge;
 mod runtime;
 #[cfg(test)]

@@ -18,9 +18,9 @@ use tokio::task::AbortHandle;
 use tokio::time::{Instant, advance, sleep_until};
 
 use super::wire::{Command, Effect, MemoryQuery, RunInfo, Running, Start, TurnResult, Update};
-use crate::async_run::record::{self, MAX_CALLS_PER_MS};
 use crate::memory;
 use crate::serve::{self, Service};
+use crate::virtual_time::record::{self, MAX_CALLS_PER_MS};
 
 /// Runs a call of a method of an object.
 type Methods = Box<dyn Fn(&[u8]) -> Running>;

@@ -7,7 +7,7 @@
 //! [`SHORT_RUNS`](crate::processes::Workload::SHORT_RUNS).
 //!
 //! - `stages`: the stage of a check.
-//! - `script`: such a list; `shrink`: makes it shorter, with `edits`; `moves`: the same run as a play.
+//! - `script`: such a list; `shrink`: makes it shorter, with `edits`.
 //! - `pauses`: the pauses that it needs, which no step shows.
 //! - `processes::scripted` makes the calls, and [`render::diagram::Steps`] draws them.
 //!
@@ -59,7 +59,6 @@
 //! and none may fail.
 
 mod edits;
-pub(crate) mod moves;
 pub(crate) mod pauses;
 pub(crate) mod script;
 mod shrink;

@@ -19,7 +19,7 @@ use super::planner::Planner;
 use super::timeline::At;
 use crate::exercise::Exercise;
 use crate::panics::Panic;
-use crate::play::Excess;
+use crate::processes::play_bounds::Excess;
 use crate::processes::{self, NEVER_MS, Scripted, Steerable, Workload};
 use crate::short_run::{Ending, Failed, ShortRun};
 use crate::tell::{self, CheckRun, Medium};

@@ -8,9 +8,9 @@
 
 use explore::{RunId, Token};
 
-use super::source::Printer;
 use crate::exercise::Exercise;
 use crate::play;
+use crate::processes::source::Printer;
 
 /// The exports of [`crate::simulation`]. A test imports all other names from the exercise's module `schedule`.
 const SHARED_NAMES: [&str; 7] = ["Keep", "Span", "When", "Who", "assert_replay", "message", "n"];

@@ -23,7 +23,7 @@
 //! - `cluster_builder`: a timeline with random nodes and weighted random faults ([`ClusterBuilder`]).
 //! - `ids`: the names of nodes and messages.
 //! - `execution`: runs all that in a world, and judges it.
-//! - `export`: prints a failure as such a test; `printed`: its statements; `source`: prints a value as Rust.
+//! - `export`: prints a failure as such a test.
 //! - `replay`: a test that replays a token.
 //!
 //! # Entries without a timeline
@@ -63,22 +63,20 @@ mod ids;
 mod moves;
 mod observe;
 mod planner;
-pub(crate) mod printed;
 mod replay;
 mod seeds;
 mod shrinking;
-mod source;
 #[cfg(test)]
 mod tests;
 mod timeline;
 
+pub use crate::processes::source::Source;
 pub use cluster::Sim;
 pub use cluster_builder::{ClusterBuilder, RandomFault};
 pub use ids::{MessageId, message, n};
 pub use replay::assert_replay;
 pub use sim::disk::Keep;
 pub use sim::{Span, When};
-pub use source::Source;
 pub use timeline::{At, Target, Timeline, at};
 
 pub use crate::processes::Who;

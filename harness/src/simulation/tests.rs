@@ -24,6 +24,7 @@ use crate::exercise::table::Rule;
 use crate::exercise::table::{Check, promise, runs};
 use crate::exercise::{CheckTask, Exercise};
 use crate::processes::{Allow, Clients, Entry, Fact, History, Playground, Run, Schedule, Step, Workload};
+use crate::processes::{printed, source};
 
 /// A node that outputs its count whenever that grows. Its timer adds 100 after a minute, and a request of 0 makes it
 /// panic. With `IS_DURABLE`, the count survives a crash.

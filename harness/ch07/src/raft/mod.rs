@@ -21,8 +21,9 @@ mod scenarios;
 pub(crate) mod world;
 
 // The paths by which other exercises know the shared parts.
-pub(crate) use self::rules::{invariants, judges, reigns, voters};
+pub(crate) use self::rules::{invariants, judges, reigns};
 pub(crate) use self::scenarios::schedules;
+pub(crate) use self::world::voters;
 // Exercises that were copied from an earlier release use this name.
 #[allow(unused_imports)]
 pub(crate) use self::world as workload;

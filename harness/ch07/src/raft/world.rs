@@ -4,6 +4,7 @@
 
 mod invariant;
 mod log;
+pub(crate) mod voters;
 
 use std::fmt;
 
@@ -17,11 +18,14 @@ use sim::{Protocol, Tone};
 
 pub use self::invariant::Invariant;
 pub use self::log::{Log, LogSummary};
+use self::voters::Voters;
 use super::contract::{
     Command, Config, Entry, Index, MAX_CRASHES, MAX_MESSAGES, MESSAGES_PER_S, Output, Raft, Role, SHORT_RUN_MS, Term,
 };
 use super::names;
-use super::voters::Voters;
+
+/// When links become narrow, in milliseconds.
+pub const NARROW_FROM_MS: u64 = 1_300;
 
 /// Nodes that keep a log as Raft does, and the parts of them that the rules are about. This covers [`raft`](super) and
 /// the exercises that build on it.

@@ -8,7 +8,7 @@ use harness::{Context, NodeId, Process};
 use serde::{Deserialize, Serialize};
 use sim::codec::Blob;
 
-use super::world::calls::{Action, Outage};
+use super::calls::{Action, Outage};
 
 /// How long a client waits for a trip that meets no fault, and for the legs before the pivot, in milliseconds.
 pub const ANSWER_MS: u64 = 1_000;

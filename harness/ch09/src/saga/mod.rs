@@ -10,6 +10,7 @@
 //! - `scenarios`: the runs, and the small agencies that are searched.
 //! - `world`: how an agency is run, the inside of a [`Service`], and the playground.
 
+mod calls;
 pub mod contract;
 mod rules;
 mod scenarios;
@@ -44,9 +45,9 @@ harness::node_exercise! {
 
 /// The types of the requests and settings in a schedule, for a test with [`sim()`].
 pub mod schedule {
+    pub use super::calls::{Action, Outage};
     pub use super::contract::{Leg, Trip};
     pub use super::world::Ask;
-    pub use super::world::calls::{Action, Outage};
 }
 
 fn assemble(nodes: Nodes<Agency>) -> Exercise {

@@ -9,17 +9,9 @@ use render::explain::{plural, thousands};
 
 use crate::node::MAX_EFFECTS_BEFORE_TIMER;
 use crate::recovery;
-use crate::settings::Settings;
+use crate::settings::{MAX_DELIVERIES, MAX_ROUNDS, Settings};
 use crate::small::{About, Bounds};
 use crate::suspects::SuspectCounts;
-
-/// A branch is abandoned after this many rounds in one exchange. Where messages may be lost, the search goes on from
-/// the global states after each of these rounds.
-pub(crate) const MAX_ROUNDS: u8 = 8;
-
-/// A branch is abandoned after this many deliveries in one exchange. Both limits bound the work for nodes that never
-/// stop sending. A search that meets one says so.
-pub(crate) const MAX_DELIVERIES: u8 = 60;
 
 /// How far a search has got in its order of runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

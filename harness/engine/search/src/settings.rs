@@ -1,10 +1,18 @@
-//! The settings of an exhaustive search beside its [`Bounds`], which can't get new fields.
+//! The limits and settings of an exhaustive search beside its [`Bounds`], which can't get new fields.
 
 use crate::small::{About, Bounds};
 
 /// The maximum number of handler calls into the learner's code. Correct code of a suitable protocol needs a quarter of
 /// that.
 const MAX_HANDLER_CALLS: usize = 40_000;
+
+/// A branch is abandoned after this many rounds in one exchange. Where messages may be lost, the search goes on from
+/// the global states after each of these rounds.
+pub(crate) const MAX_ROUNDS: u8 = 8;
+
+/// A branch is abandoned after this many deliveries in one exchange. Both limits bound the work for nodes that never
+/// stop sending. A search that meets one says so.
+pub(crate) const MAX_DELIVERIES: u8 = 60;
 
 /// Further settings of a [search](crate::dyn_exhaustive).
 #[derive(Clone, Copy, Debug)]

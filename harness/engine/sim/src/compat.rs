@@ -58,3 +58,5 @@ impl<X: Protocol> World<X> {
         self.engine.trace.note(self.engine.now_us, Lane((self.nodes + client) as u16), tone, text)
     }
 }
+
+pub use crate::merged_faults::MergedFault;

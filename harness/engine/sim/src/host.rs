@@ -12,9 +12,9 @@ use report::picture::Part;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::Codec;
+use crate::describe::Memory;
 use crate::disk::{Image, Write};
 use crate::event::Tone;
-use crate::inspect::Memory;
 use crate::node_id::NodeId;
 use crate::upkeep::LogMessage;
 

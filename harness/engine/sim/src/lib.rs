@@ -9,12 +9,12 @@
 //! The world itself, from the bottom up:
 //!
 //! - [`choice`]: the only source of randomness.
-//! - [`digest`]: hashes that tell values apart.
+//! - [`digest`]: hashes that tell values apart; `describe`: the learner's values as text.
 //! - [`trace`]: what happened, event by event, for diagrams and for telling two runs apart.
 //! - [`inspect`]: what nodes held meanwhile: state, disk, timers, prints; [`upkeep`]: which events only keep a given
 //!   log going.
 //! - [`fault`]: what can go wrong; [`swarm`] generates random faults; a [`trigger`] waits for a message.
-//! - [`fault_log`]: what each fault of a run has done.
+//! - [`fault_log`]: what each fault of a run has done; [`merged_faults`]: those that differ only in their links.
 //! - [`disk`]: what survives a crash; [`crash_point`]: where a crash is worth trying.
 //! - [`host`]: the interface between the world and the processes in it; [`local`] and [`pair`] are on the side of the
 //!   processes.
@@ -34,6 +34,7 @@ mod clock;
 pub mod codec;
 mod compat;
 pub mod crash_point;
+mod describe;
 pub mod digest;
 pub mod disk;
 mod either;
@@ -46,6 +47,7 @@ pub mod heartbeat;
 pub mod host;
 pub mod inspect;
 pub mod local;
+pub mod merged_faults;
 mod network;
 mod node_id;
 pub mod pair;

@@ -8,10 +8,11 @@ use report::picture::Part;
 use crate::calls::Reason;
 use crate::choice::Random;
 use crate::codec::Codec;
+use crate::describe::{self, truncate_label};
 use crate::digest::fingerprint;
 use crate::disk::Image;
 use crate::host::{ClockReading, Effect, Fingerprints, Handle, Host, Protocol, RawHost, TimerId};
-use crate::inspect::{self, truncate_label};
+use crate::inspect;
 use crate::node_id::NodeId;
 use crate::process::{Context, Process};
 use crate::slab::{Slab, Timers};
@@ -43,7 +44,7 @@ impl<P: Process> Memory<P> {
 impl<P: Process> Drop for Memory<P> {
     fn drop(&mut self) {
         if let Some(process) = self.process.take() {
-            inspect::run_describing(|| drop(process));
+            describe::run_describing(|| drop(process));
         }
     }
 }
@@ -246,7 +247,7 @@ where
 
     fn describe_memory(&self, node: NodeId) -> inspect::Memory {
         let process = self.nodes[node.index()].memory.process.as_ref().expect("only a node that is up has a memory");
-        inspect::describe_memory(&|show| process.show_state_parts(show))
+        describe::describe_memory(&|show| process.show_state_parts(show))
     }
 
     fn picture(&self, node: NodeId) -> Vec<Part> {

@@ -17,10 +17,10 @@ use std::cell::RefCell;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{self, Blob, Codec};
+use crate::describe::truncate_label;
 use crate::digest::fingerprint;
 use crate::disk::{Image, Write};
 use crate::host::{ClockReading, Effect, Fingerprints, Handle, Host, Protocol, RawHost, TimerId};
-use crate::inspect::truncate_label;
 use crate::node_id::NodeId;
 use crate::slab::Slab;
 use crate::upkeep::LogMessage;

@@ -4,6 +4,8 @@
 //! two runs of the same schedule apart, so a world must not record addresses, wall-clock time or anything else that is
 //! nondeterministic.
 
+mod record;
+
 use std::collections::BTreeSet;
 
 use crate::choice::Fnv;

@@ -202,8 +202,9 @@ fn generator(
     system: &Handle,
     ending: Ending,
 ) -> impl Fn(&mut Draw, Scenario<'_>) -> Schedule<Own> + Send + Sync + use<> {
-    let system = SendWrapper::new(system.clone());
+    let system = bound(system, Handle::clone);
     move |draw, scenario| {
+        let system = system();
         let mut draft = Draft::new(&system, &mut draw.random);
         scenario(&mut draft);
         draft.finish(ending)

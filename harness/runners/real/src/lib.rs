@@ -11,7 +11,8 @@
 //!
 //! - `node`: calls the learner's handlers and carries out their effects; `node::disk`: its file; `node::backlog`: the
 //!   inputs that wait for the handlers; `node::timers`: its monotonic clock and timers.
-//! - `node::gateway`: the contract's clients, which a store's node acts as on behalf of `redis` connections.
+//! - `node::gateway`: the contract's clients, which a store's node acts as on behalf of `redis` connections;
+//!   `call`: what passes between the two.
 //! - `links`: frames between nodes, over TCP.
 //!
 //! On the disk:
@@ -31,6 +32,7 @@
 //!
 //! The glossary in `ARCHITECTURE.md` defines the terms that the crates share.
 
+mod call;
 mod cluster;
 mod console;
 mod control;

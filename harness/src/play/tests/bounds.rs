@@ -1,7 +1,7 @@
 //! Plays that go beyond the numbers of a contract.
 
 use super::*;
-use crate::play::bounds::Excess;
+use crate::processes::play_bounds::Excess;
 
 const PAUSE: Act = Act::Pause { node: 1 };
 const RESUME: Act = Act::Resume { node: 1 };

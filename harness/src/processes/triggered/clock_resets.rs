@@ -6,11 +6,11 @@ use sim::{Fault, NodeId, Pick, Random, Span, When};
 
 use super::generator::{ScheduleGenerator, TriggeredScenario, TriggeredSchedule};
 use super::restarts::busy_times_ms;
-use crate::exercise::trigger_world::with_triggers;
 use crate::exercise::{Draw, Scenario};
 use crate::processes::extremes::{Bounds, Faults, requests};
 use crate::processes::schedule::Entry;
 use crate::processes::workload::{Schedule, Workload};
+use crate::promise::trigger_world::with_triggers;
 
 /// For how long the node is down each time.
 const DOWN_MS: u64 = 1;

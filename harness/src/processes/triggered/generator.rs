@@ -10,12 +10,12 @@ use rand::RngExt;
 use sim::{Fault, Pick, Random, When};
 
 use super::triggers::{self, DrawnTriggers, TriggerBounds};
-use crate::exercise::trigger_world::{EntryOrTrigger, with_triggers};
-use crate::exercise::{Draw, Scenario, Sources};
 use crate::processes::aimed::{Act, Aimed, Loss};
 use crate::processes::extremes::{Allowed, Bounds, Faults, TRIES, requests};
 use crate::processes::schedule::{Entry, Run};
 use crate::processes::workload::{Schedule, Workload};
+use crate::promise::scenario::{Draw, Scenario, Sources};
+use crate::promise::trigger_world::{EntryOrTrigger, with_triggers};
 
 /// The schedules that the runs with triggered faults begin with.
 pub enum Schedules<X: Workload> {

@@ -16,10 +16,11 @@ use sim::{Context, Fault, Local, NodeId, Process, Protocol, Random, Seed, Span, 
 use super::generator::{Generator, is_over_in_time};
 use super::*;
 use crate::exercise::table::{promise, runs};
-use crate::exercise::trigger_world::split_triggers;
-use crate::exercise::{CheckTask, Draw, Exercise, Sources};
+use crate::exercise::{CheckTask, Draw, Exercise};
 use crate::processes::extremes::Allowed;
 use crate::processes::{Allow, Clients, Entry, Fact, History, Nodes, Playground, Run, Schedule, Step, Workload, play};
+use crate::promise::scenario::Sources;
+use crate::promise::trigger_world::split_triggers;
 
 const RETRY_MS: u64 = 50;
 const TIMEOUT_MS: u64 = 370;

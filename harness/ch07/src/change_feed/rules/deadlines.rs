@@ -6,9 +6,9 @@ use sim::Lane;
 
 use super::super::contract::{Command, DEADLINE_MS, Event, Request, Revision};
 use super::super::world::Watching;
+use super::super::world::feed::{Notices, wanted};
 use super::super::world::protocol::{Input, Output};
 use super::super::{IN_TIME, NOTICE_IN_TIME};
-use super::events::{Notices, wanted};
 
 /// What the faults of a run do to its deadlines.
 #[derive(Clone, Copy, PartialEq, Eq)]

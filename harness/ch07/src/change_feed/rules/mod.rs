@@ -1,13 +1,12 @@
 //! What must hold in a run. The rule of a promise includes those that it builds on: a feed is only in time or small
 //! if it is also right.
 //!
-//! - `events`: each event is true.
+//! - [`Feed`], which is in the world: each event is true.
 //! - `deadlines`: each event comes in time.
 //! - `costs`: nodes and messages are small, and messages are few.
 
 mod costs;
 mod deadlines;
-mod events;
 #[cfg(test)]
 mod tests;
 
@@ -16,9 +15,9 @@ use harness::processes;
 
 use super::contract::{Change, Event};
 use super::world::Watching;
+pub use super::world::feed::{Feed, NO_WATCH, Notices, REAL_GAP};
 use super::world::protocol::Output;
 use deadlines::{Faults, nothing_is_late};
-pub use events::{Feed, NO_WATCH, Notices, REAL_GAP};
 
 type History = processes::History<Watching>;
 

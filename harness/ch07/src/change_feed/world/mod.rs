@@ -4,8 +4,10 @@
 //!
 //! - `protocol`: the inputs, outputs and views of the nodes.
 //! - `machine`: the process that runs a node of any kind.
+//! - `feed`: the checker's copy of the log and the watches.
 //! - `short_runs`: which shortened runs the contract allows.
 
+pub mod feed;
 pub mod machine;
 pub mod protocol;
 mod short_runs;

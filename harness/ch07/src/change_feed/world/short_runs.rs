@@ -3,7 +3,7 @@
 use harness::processes::{Fact, History, Tally, TimedFact};
 
 use super::super::contract::{Command, Request};
-use super::super::rules::{Feed, Notices};
+use super::feed::{Feed, Notices};
 use super::protocol::Input;
 use super::{Clients, Watching};
 

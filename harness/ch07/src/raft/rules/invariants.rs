@@ -29,10 +29,10 @@ use sim::NodeId;
 use self::local::{applies_in_order, keeps_its_log, keeps_term_and_vote};
 use self::marks::{applied_in_words, is_about};
 pub use self::marks::{judge_run, outputs_before};
-use super::voters::Voters;
 use crate::raft::contract::{Command, Entry, Index, Role, Term};
 use crate::raft::names;
 pub use crate::raft::world::Invariant;
+use crate::raft::world::voters::Voters;
 use crate::raft::world::{Elected, Log, View};
 
 /// A rule for a whole run that checks only these invariants, and not the number of messages.

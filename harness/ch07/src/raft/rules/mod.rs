@@ -2,8 +2,7 @@
 //!
 //! The rules in this file are for this exercise only. The exercises that build on Raft share the others:
 //!
-//! - `invariants`: what holds under any faults, checked one fact after another; `voters`: which nodes count towards a
-//!   majority.
+//! - `invariants`: what holds under any faults, checked one fact after another.
 //! - `reigns`: who led when; `judges`: the deadlines, and the evidence.
 //!
 //! The term *loss* is defined in `ch07/src/lib.rs`.
@@ -11,7 +10,6 @@
 pub(crate) mod invariants;
 pub(crate) mod judges;
 pub(crate) mod reigns;
-pub(crate) mod voters;
 
 use explore::{Evidence, Verdict, Violation};
 use harness::play::Deadline;
@@ -25,8 +23,7 @@ use self::judges::{
 use self::reigns::{Answer, Reign, answers, describe_nodes_at, reigns, result_event};
 use super::contract::{APPLY_MS, ELECTION_MS, MAX_BUSY_MS, MAX_CRASHES, MAX_DELAY_MS, MEND_MS, NARROW_APPLY_MS};
 use super::names;
-use super::schedules::NARROW_FROM_MS;
-use super::world::{Consensus, commands};
+use super::world::{Consensus, NARROW_FROM_MS, commands};
 
 /// Checks everything that holds under any faults: all invariants, and the answers to commands.
 pub fn is_safe(history: &History<Consensus>, evidence: &mut Evidence) -> Verdict {

@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::voters::Voters;
 use crate::raft::contract::{Command, Entry, Index, Term};
-use crate::raft::voters::Voters;
 
 /// A node's log. Its beginning may have been replaced by a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]

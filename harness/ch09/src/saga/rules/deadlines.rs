@@ -15,8 +15,8 @@ use sim::{Codec, Fault, Lane, Span};
 use super::causes::{answer, with_causes};
 use super::ledger::{Counts, ENDED, Ledger, TripState};
 use super::titles::{ANSWERS, DISKS, ENDS, ENDS_SOON, KEEPS_CALLS, NO_WAITING, STAYS_ENDED, UNLESS_REFUSED};
+use crate::saga::calls::{Action, Outage};
 use crate::saga::contract::*;
-use crate::saga::world::calls::{Action, Outage};
 use crate::saga::world::journal::{LAST_SEAT, SOLD_OUT};
 use crate::saga::world::{Agency, coordinator};
 

@@ -15,8 +15,8 @@ use render::explain::{plural, thousands};
 
 use super::causes::{request, with_causes};
 use super::titles::{ANSWERS, ENDS, KEEPS_CALLS, ONCE, ORDER, OWN_SERVICE, PIVOT};
+use crate::saga::calls::Action;
 use crate::saga::contract::{Answer, END_MS, Journal, Leg, Outcome, Service, Trip};
-use crate::saga::world::calls::Action;
 use crate::saga::world::{Agency, coordinator};
 
 /// A part of the contract that needs no clock.

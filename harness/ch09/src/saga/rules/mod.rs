@@ -11,9 +11,9 @@ pub mod titles;
 use explore::{Evidence, Verdict};
 use harness::processes;
 
+use super::calls::Action;
 use super::contract::Service;
 use super::world::Agency;
-use super::world::calls::Action;
 use deadlines::{disks_are_small, gives_up, trips_end};
 
 pub use deadlines::{BOOKED_IN_TIME, nobody_waits};

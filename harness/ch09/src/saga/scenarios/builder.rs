@@ -13,8 +13,8 @@ use harness::processes::{self, Entry, Run};
 use rand::RngExt;
 use sim::{Fault, Pick, Random, Span, When};
 
+use crate::saga::calls::Outage;
 use crate::saga::contract::*;
-use crate::saga::world::calls::Outage;
 use crate::saga::world::journal::{IN_STOCK, LAST_SEAT, SOLD_OUT};
 use crate::saga::world::route::{Route, leg};
 use crate::saga::world::{Agency, Ask, coordinator};

@@ -16,8 +16,8 @@ use sim::disk::Keep::{self, Everything, First, FirstThenTorn, Nothing};
 use sim::{Fault, Pick, Span};
 
 use super::builder::{AgencyBuilder, START_MS};
+use crate::saga::calls::{Action, Outage};
 use crate::saga::contract::{ANSWER_MS, CRASHES, END_MS, FAULTS_END_MS};
-use crate::saga::world::calls::{Action, Outage};
 use crate::saga::world::journal::{IN_STOCK, SOLD_OUT};
 use crate::saga::world::route::{Route, leg};
 use crate::saga::world::{Ask, coordinator};

@@ -10,8 +10,8 @@ use sim::disk::Keep;
 use sim::{Fault, Span, When};
 
 use super::builder::{AgencyBuilder, START_MS, Schedule};
+use crate::saga::calls::Action;
 use crate::saga::contract::{ANSWER_MS, GUARDS};
-use crate::saga::world::calls::Action;
 use crate::saga::world::coordinator;
 use crate::saga::world::journal::{IN_STOCK, SOLD_OUT};
 use crate::saga::world::route::{Route, leg};

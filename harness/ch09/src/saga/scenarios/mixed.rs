@@ -8,8 +8,8 @@ use rand::seq::SliceRandom;
 use sim::{Pick, Span};
 
 use super::builder::{AgencyBuilder, START_MS, Schedule};
+use crate::saga::calls::Action;
 use crate::saga::contract::{FAULTS_END_MS, LEGS, TRIPS};
-use crate::saga::world::calls::Action;
 use crate::saga::world::journal::{IN_STOCK, SOLD_OUT};
 use crate::saga::world::route::leg;
 

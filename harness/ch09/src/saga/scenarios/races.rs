@@ -9,8 +9,8 @@ use sim::disk::Keep;
 use sim::{Fault, Pick, Span, When};
 
 use super::builder::{AgencyBuilder, MAX_LATENCY_MS, START_MS, Schedule};
+use crate::saga::calls::Action;
 use crate::saga::contract::{ANSWER_MS, CRASHES, FAULTS_END_MS, MESSAGE_LIFE_MS, SETTLE_MS, TRIPS};
-use crate::saga::world::calls::Action;
 use crate::saga::world::coordinator;
 use crate::saga::world::journal::{IN_STOCK, LAST_SEAT, SOLD_OUT};
 use crate::saga::world::route::{Route, leg};

@@ -7,8 +7,8 @@ use rand::RngExt;
 use sim::Pick;
 
 use super::builder::{AgencyBuilder, START_MS, Schedule};
+use crate::saga::calls::Action;
 use crate::saga::contract::{ANSWER_MS, FAULTS_END_MS, LEGS, MESSAGE_LIFE_MS, TRIPS};
-use crate::saga::world::calls::Action;
 use crate::saga::world::journal::{IN_STOCK, SOLD_OUT};
 use crate::saga::world::route::{Route, leg};
 

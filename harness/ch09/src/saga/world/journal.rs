@@ -3,7 +3,7 @@
 
 use sim::codec::{self, Blob};
 
-use super::calls::Action;
+use crate::saga::calls::Action;
 use crate::saga::contract::{GuardConfig, Journal, Leg};
 
 /// An item that no service has in stock.

@@ -3,7 +3,6 @@
 //!
 //! The terms *leg*, *guard* and *pivot* are defined in `saga/mod.rs`.
 
-pub mod calls;
 pub mod journal;
 pub mod route;
 
@@ -18,8 +17,8 @@ use serde::Serialize;
 use sim::picture::{Cell, Part};
 use sim::{Protocol, Tone};
 
+use super::calls::{Action, Outage};
 use super::contract::{Answer, FAULTS_END_MS, GuardConfig, Leg, MESSAGE_LIFE_MS, Service, Trip};
-use calls::{Action, Outage};
 use journal::{IN_STOCK, LAST_SEAT, SOLD_OUT};
 use route::{Route, leg};
 

@@ -1,7 +1,7 @@
 //! What a replay does only on [ordered links](crate::Settings::has_ordered_links).
 
 use super::{Message, ROUND_US, Replayer, RunEnded, lane};
-use crate::coverage::MAX_DELIVERIES;
+use crate::settings::MAX_DELIVERIES;
 
 impl Replayer<'_> {
     /// Delivers the messages of the first boots, and all that follow from them.

@@ -7,10 +7,10 @@
 use explore::Gap;
 
 use super::{Branch, Search};
-use crate::coverage::{MAX_DELIVERIES, MAX_ROUNDS};
 use crate::exchange::{CrashPoint, Exchange};
 use crate::frontier::{NO_MESSAGE, PackedMessage};
 use crate::node_set::contains;
+use crate::settings::{MAX_DELIVERIES, MAX_ROUNDS};
 
 impl Search<'_> {
     /// After the first handler, tries each group of nodes in which the exchange can continue.

@@ -7,8 +7,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::{BoundedText, run_describing};
 use crate::calls::{Handled, Reason};
+use crate::describe::{BoundedText, run_describing};
 use crate::digest::digest;
 use crate::disk::Write;
 use crate::host::Effect;
@@ -18,7 +18,7 @@ use crate::node_id::NodeId;
 const MAX_PRINTED_BYTES: usize = 4_000;
 
 /// The prints and writes of a handler so far.
-pub(super) struct Handler {
+pub(crate) struct Handler {
     node: NodeId,
     at_us: u64,
     is_inspected: bool,
@@ -44,7 +44,7 @@ thread_local! {
 }
 
 /// A handler begins. If the previous handler has not [ended](end), the two are one step.
-pub(super) fn begin(node: NodeId, at_us: u64, is_inspected: bool, value_bytes: usize) {
+pub(crate) fn begin(node: NodeId, at_us: u64, is_inspected: bool, value_bytes: usize) {
     VALUE_BYTES.set(value_bytes);
     IS_INSPECTED.set(is_inspected);
     let printed = Vec::new();
@@ -64,7 +64,7 @@ pub(super) fn begin(node: NodeId, at_us: u64, is_inspected: bool, value_bytes: u
 }
 
 /// The handler has returned or panicked. Returns its node, and what it did.
-pub(super) fn end() -> Option<(NodeId, Handler)> {
+pub(crate) fn end() -> Option<(NodeId, Handler)> {
     VALUE_BYTES.set(0);
     IS_INSPECTED.set(false);
     let handler = HANDLER.take()?;

@@ -5,8 +5,8 @@ use std::ops::Range;
 
 use report::picture::Part;
 
-use super::memory::Memory;
 use crate::calls::Calls;
+use crate::describe::Memory;
 use crate::disk::Write;
 use crate::event::{EventId, MessageId};
 use crate::host::TimerId;
@@ -26,11 +26,11 @@ pub struct Inspection {
     pub pictures: Vec<Picture>,
     /// The calls of handlers, if the run is inspected.
     pub calls: Calls,
-    pub(super) spent_bytes: usize,
+    pub(crate) spent_bytes: usize,
     /// The text of what the last handler wrote, by the digests of its writes.
-    pub(super) written: BTreeMap<u64, String>,
+    pub(crate) written: BTreeMap<u64, String>,
     /// For each node, the index in `changes` of its latest state since its last crash.
-    pub(super) memories: BTreeMap<NodeId, usize>,
+    pub(crate) memories: BTreeMap<NodeId, usize>,
 }
 
 /// Something that takes place within a node.

@@ -5,38 +5,27 @@
 //! quiet records what happens to disks. A run that is played inside [`during`] or [`near`] records everything, which
 //! costs a `Debug` of the node's state at each step.
 //!
-//! - `inspection`: what is recorded; `record`: how a world does it.
-//! - `memory`: the `Debug` of a state, although [`Process`](crate::Process) does not require one.
-//! - `bounded_text`: a value on a disk as text.
+//! - `inspection`: what is recorded. A world records it with the methods in `trace/record.rs`.
 //! - `handler`: what only a running handler knows, and the world can't see: its prints, and the types of the values
 //!   that it writes.
 
-mod bounded_text;
-mod handler;
+pub(crate) mod handler;
 mod inspection;
-mod memory;
-mod record;
 #[cfg(test)]
 mod tests;
 
 use std::cell::Cell;
 use std::ops::Range;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 
-pub(crate) use bounded_text::{BoundedText, truncate_label};
 pub use handler::{Stream, print, redirected};
 pub(crate) use handler::{describe_write, is_recording_calls, record_call, record_effects};
 pub use inspection::{Change, Changed, Inspection, Picture};
-pub(crate) use memory::describe_memory;
-pub use memory::{Memory, Probe, WithoutDebug};
 
+pub use crate::describe::{MAX_TEXT_BYTES, Memory, Probe, WithoutDebug, is_describing};
 use crate::event::EventId;
 
 #[doc(hidden)]
 pub use crate::compat::is_looking;
-
-/// How many bytes of text are recorded for one state, or for one value on a disk.
-pub const MAX_TEXT_BYTES: usize = 32_000;
 
 /// How many events [`near`] records before and after the given event.
 const EVENTS_BEFORE: u32 = 1_500;
@@ -47,8 +36,7 @@ const EVENTS_LONG_BEFORE: u32 = 6_000;
 
 thread_local! {
     /// The range of events at which everything is recorded.
-    static RECORDED_EVENTS: Cell<Option<(u32, u32)>> = const { Cell::new(None) };
-    static IS_DESCRIBING: Cell<bool> = const { Cell::new(false) };
+    pub(crate) static RECORDED_EVENTS: Cell<Option<(u32, u32)>> = const { Cell::new(None) };
 }
 
 /// Runs `work`. Every run that it begins on this thread and that is not quiet records all that its nodes hold.
@@ -79,17 +67,4 @@ fn within<T>(events: Range<u32>, work: impl FnOnce() -> T) -> T {
     }
     let _restore = Restore(RECORDED_EVENTS.replace(Some((events.start, events.end))));
     work()
-}
-
-/// Whether the learner's code is running only to describe a value, or to drop a node. A panic then is not a failure of the run.
-pub fn is_describing() -> bool {
-    IS_DESCRIBING.get()
-}
-
-/// Runs a `Debug`, a `Serialize` or a `Drop` of the learner's. Returns `None` if it panics.
-pub(crate) fn run_describing<T>(work: impl FnOnce() -> T) -> Option<T> {
-    let before = IS_DESCRIBING.replace(true);
-    let result = catch_unwind(AssertUnwindSafe(work)).ok();
-    IS_DESCRIBING.set(before);
-    result
 }

@@ -18,6 +18,7 @@ use sim::{NodeId, codec};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
+use crate::call::Call;
 use crate::control::Identity;
 use crate::marks::Issuer;
 use crate::reservation::Reservation;
@@ -30,12 +31,6 @@ const MAX_BACKOFFS: u32 = 3;
 
 /// How long a client waits before it follows a second redirect: two nodes may name each other for a while.
 const REDIRECT_DELAY: Duration = Duration::from_millis(10);
-
-/// A call to the store, with a channel for the values that its gets return.
-pub struct Call {
-    pub operations: Vec<MapInput>,
-    pub found: oneshot::Sender<Vec<String>>,
-}
 
 /// The last request of a client, as stored on the disk.
 #[derive(Default, Serialize, Deserialize)]

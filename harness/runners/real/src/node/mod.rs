@@ -13,7 +13,7 @@
 mod backlog;
 mod code;
 mod disk;
-pub mod gateway;
+mod gateway;
 #[cfg(test)]
 mod tests;
 mod timers;
@@ -34,8 +34,9 @@ use tokio::time::Instant;
 use self::backlog::Backlog;
 use self::code::{Erased, report};
 use self::disk::{Disk, OpenError};
-use self::gateway::{Call, Gateway};
+use self::gateway::Gateway;
 use self::timers::Timers;
+use crate::call::Call;
 use crate::control::{self, Identity, Order, Report};
 use crate::links::{self, Frame, Kind, Links};
 use crate::machine::wall_us;

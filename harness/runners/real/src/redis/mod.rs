@@ -30,8 +30,8 @@ use self::pipeline::{MAX_WAITING_BYTES, Next, Pipeline, WhenFull};
 use self::requests::Words;
 use self::resp::Reply;
 use self::setup::Setup;
+use crate::call::Call;
 use crate::links;
-use crate::node::gateway::Call;
 
 /// How long a client may go on sending after its last reply.
 const LINGER: Duration = Duration::from_secs(5);

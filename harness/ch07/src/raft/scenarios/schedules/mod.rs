@@ -22,6 +22,7 @@ use sim::swarm::Kind;
 pub use self::compat::{FOR_GOOD_MS, ask, ask_leader, at, crash, lose};
 pub use self::verbs::{clients_at, cluster_of, fault_at};
 pub use crate::raft::contract::{ELECTION_MS, MEND_MS};
+pub use crate::raft::world::NARROW_FROM_MS;
 use crate::raft::world::{Consensus, Next};
 
 type Schedule = processes::Schedule<Consensus>;
@@ -32,9 +33,6 @@ pub const PERMANENT_MS: u64 = 100_000;
 
 /// The drift of a clock that runs twice as fast, in parts per million.
 pub const DOUBLE_SPEED_PPM: i32 = 1_000_000;
-
-/// When links become narrow, in milliseconds.
-pub const NARROW_FROM_MS: u64 = 1_300;
 
 /// A run whose faults never heal. That is expressed by a `heal_ms` just after the end.
 pub fn schedule(nodes: usize, end_ms: u64, entries: Vec<Entry>) -> Schedule {

@@ -20,8 +20,8 @@ use sim::Either;
 /// `schedule`. A value whose `Serialize` fails has no source, and its test replays the run from its token, the short
 /// text that names it, instead.
 pub struct Source<A, E> {
-    pub(super) ask: fn(&Printer, &A) -> Result<String, fmt::Error>,
-    pub(super) settings: fn(&Printer, &E) -> Result<String, fmt::Error>,
+    pub(crate) ask: fn(&Printer, &A) -> Result<String, fmt::Error>,
+    pub(crate) settings: fn(&Printer, &E) -> Result<String, fmt::Error>,
 }
 
 impl<A: Serialize, E: Serialize> Source<A, E> {
@@ -47,7 +47,7 @@ impl<A: Serialize, E: Serialize> Source<Either<Infallible, A>, E> {
 
 /// Prints values, and remembers the names that they need to have imported.
 #[derive(Default)]
-pub(super) struct Printer {
+pub(crate) struct Printer {
     pub names: RefCell<BTreeSet<&'static str>>,
 }
 
@@ -64,7 +64,7 @@ impl Printer {
 }
 
 /// A number as a literal, with its digits in groups.
-pub(super) fn literal(number: impl Into<i128>) -> String {
+pub(crate) fn literal(number: impl Into<i128>) -> String {
     let number = number.into();
     let sign = if number < 0 { "-" } else { "" };
     match u64::try_from(number.unsigned_abs()) {

@@ -4,15 +4,20 @@
 //! searches and of players are. The *digest* in a token is a hash of the drawn schedule. *Extreme* scenarios go to the
 //! limits of the contract.
 
+mod kept_plays;
+mod retell;
+
 use explore::{Evidence, Finding, Options, RunId, RunProgress, SearchResult, Token, TokenError};
 use report::coverage::Searched;
 use report::probe::Probe;
 use report::{CheckResult, CheckStatus};
 use sim::{EventId, inspect};
 
-use super::bound_promise::{BoundPromise, search_prefix};
-use super::definition::Exercise;
-use super::runs::ScenarioProbe;
+pub(crate) use kept_plays::KeptPlays;
+
+use crate::exercise::Exercise;
+use crate::exercise::bound_promise::{BoundPromise, search_prefix};
+use crate::promise::runs::ScenarioProbe;
 use crate::tell::{self, CheckReport, CheckRun};
 use crate::{memory, play, remote, stories};
 
@@ -157,7 +162,7 @@ impl BoundPromise {
     }
 
     /// Replays a token as what it is: a generated schedule, a player's moves, or the steps of a search.
-    pub(super) fn replay(
+    pub(crate) fn replay(
         &self,
         exercise: &Exercise,
         token: &Token,

@@ -7,7 +7,7 @@ use sim::Trace;
 use super::numbering::{Generated, Numbering};
 
 /// The result of running one scenario by itself.
-pub(super) struct ScenarioProbe {
+pub(crate) struct ScenarioProbe {
     pub scenario: &'static str,
     pub runs: u64,
     pub fails: bool,
@@ -16,7 +16,7 @@ pub(super) struct ScenarioProbe {
 
 /// The operations on a promise's generated runs. `check` picks those that count for the check of this name. A number
 /// beside a finding says how many runs were made.
-pub(super) trait PromiseRuns: Send + Sync {
+pub(crate) trait PromiseRuns: Send + Sync {
     /// Which scenario draws which run.
     fn numbering(&self) -> &Numbering;
 

@@ -9,8 +9,8 @@ use sim::calls::{Call, Cause};
 use sim::disk::Keep;
 use sim::{Kind, Lane, MessageId, Trace};
 
-use super::script::Breach;
 use crate::play::Start;
+use crate::short_run::script::Breach;
 
 /// The time from one call to the next, in microseconds.
 const STEP_US: u64 = 10;

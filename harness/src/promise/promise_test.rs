@@ -22,7 +22,7 @@ use super::world::{DynRule, World};
 use crate::panics;
 
 /// The numbers of a failing schedule that shrinking may lower under any rule.
-pub(super) const ALWAYS_LOWERABLE: [Quantity; 2] = [Quantity::Count, Quantity::Values];
+pub(crate) const ALWAYS_LOWERABLE: [Quantity; 2] = [Quantity::Count, Quantity::Values];
 
 /// How many runs of a scenario decide whether its [further ones](super::check::Check::repeated_if) are made.
 const PILOT_RUNS: u64 = 16;
@@ -49,7 +49,7 @@ pub(crate) struct PromiseDefinition<W: World> {
 
 /// A promise, together with the world in which its schedules are run.
 pub(crate) struct PromiseTest<W: World> {
-    pub(super) world: Arc<W>,
+    pub(crate) world: Arc<W>,
     pub name: &'static str,
     pub rule: DynRule<W::Seen>,
     needs: &'static [&'static str],
@@ -59,11 +59,11 @@ pub(crate) struct PromiseTest<W: World> {
     extremes: Vec<Extreme<W>>,
     /// The numbers that shrinking may lower.
     lowerable: Vec<Quantity>,
-    pub(super) invariants: Option<Invariants<W>>,
+    pub(crate) invariants: Option<Invariants<W>>,
 }
 
 /// The rules of other promises that judge the runs of a test too.
-pub(super) struct Invariants<W: World> {
+pub(crate) struct Invariants<W: World> {
     /// Each with the name of its promise.
     pub rules: Vec<(&'static str, DynRule<W::Seen>)>,
     /// Whether they don't apply to a schedule with this entry.

@@ -73,7 +73,7 @@ impl Drop for Pending {
     }
 }
 
-pub(super) async fn with_recorded_deadline<F: Future>(deadline: Option<Instant>, wait: F) -> F::Output {
+pub(crate) async fn with_recorded_deadline<F: Future>(deadline: Option<Instant>, wait: F) -> F::Output {
     let _pending = deadline.and_then(Pending::until);
     wait.await
 }
@@ -100,7 +100,7 @@ pub fn sleep_until_unheard(deadline: Instant, heard: Option<Instant>) -> impl Fu
 }
 
 /// The deadline after `time`; `None` if deadlines are not recorded, or if it will never be reached.
-pub(super) fn deadline(time: Duration) -> Option<Instant> {
+pub(crate) fn deadline(time: Duration) -> Option<Instant> {
     with(|_| Instant::now().checked_add(time)).flatten()
 }
 

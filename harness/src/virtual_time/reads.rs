@@ -19,7 +19,7 @@ thread_local! {
 }
 
 /// Waits until all tasks wait.
-pub(super) async fn turn() {
+pub(crate) async fn turn() {
     let _ = READS.with(join).await;
 }
 
@@ -34,7 +34,7 @@ pub(crate) async fn answered() {
 }
 
 /// Called when all tasks wait. Returns whether it has woken one.
-pub(super) fn idle() -> bool {
+pub(crate) fn idle() -> bool {
     READS.with(wake) || AFTER.with(wake)
 }
 

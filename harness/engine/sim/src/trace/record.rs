@@ -7,14 +7,13 @@
 
 use report::picture::Part;
 
-use super::bounded_text::truncate_label;
-use super::inspection::{Change, Changed, Inspection, Picture};
-use super::{MAX_TEXT_BYTES, Memory, RECORDED_EVENTS, handler, run_describing};
+use super::{Event, EventId, Kind, Lane, Life, MessageId, Trace};
+use crate::describe::{MAX_TEXT_BYTES, Memory, run_describing, truncate_label};
 use crate::digest::digest;
 use crate::disk::{Damage, Keep, Write};
 use crate::host::{RawHost, TimerId};
+use crate::inspect::{Change, Changed, Inspection, Picture, RECORDED_EVENTS, handler};
 use crate::node_id::NodeId;
-use crate::trace::{Event, EventId, Kind, Lane, Life, MessageId, Trace};
 
 /// How many bytes of text are recorded for a value on a disk, when states are not recorded.
 const SHORT_BYTES: usize = 160;

@@ -5,9 +5,9 @@ use std::path::Path;
 use explore::Token;
 use report::{CheckResult, CheckStatus};
 
-use super::prepared::is_judged;
-use super::token::is_play;
-use crate::exercise::{CheckTask, Exercise};
+use super::CheckTask;
+use crate::exercise::Exercise;
+use crate::play::{is_judged, is_play};
 use crate::tell::CheckReport;
 
 /// A file of kept plays; by default there is none.

@@ -1,4 +1,6 @@
-//! The safety rule: each event of a watcher is compared with the log.
+//! The checker's copy of the log and the watches, with which it compares each event of a watcher.
+//!
+//! This is the safety rule. It belongs to the world, because it also decides which short runs a stage allows.
 
 use std::collections::BTreeMap;
 
@@ -7,9 +9,9 @@ use harness::NodeId;
 use harness::processes::{Fact, Monitor, Seen};
 
 use super::super::contract::{Change, Command, Event, Request, Revision};
-use super::super::world::Watching;
-use super::super::world::protocol::{Input, Output};
 use super::super::{CREDIT, NO_SKIPPED_GAP, ORDER, TRUE_NOTICE};
+use super::Watching;
+use super::protocol::{Input, Output};
 
 // The titles of the sentences that have no check of their own.
 pub const NO_WATCH: &str = "Without a watch, a watcher outputs nothing";

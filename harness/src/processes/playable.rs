@@ -7,13 +7,13 @@ use explore::{Detail, Token, TokenError, Trial, Verdict};
 use report::play::{Act, DownLinks, Move};
 use sim::{NodeId, Trace};
 
-use super::bounds::{Excess, PlayBounds};
 use super::deadline::Deadline;
+use super::play_bounds::{Excess, PlayBounds};
+use super::playground::Allow;
+use super::printed::Printed;
 use crate::panics::Panic;
-use crate::processes::Allow;
 use crate::short_run::Stages;
 use crate::short_run::script::{Breach, Script};
-use crate::simulation::printed::Printed;
 
 /// An exercise with nodes, without the types of its protocol.
 pub trait Playable: Any + Send + Sync {

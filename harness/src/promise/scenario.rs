@@ -32,14 +32,14 @@ type Generator<S, E> = dyn Fn(&mut Draw, Usual<'_, S, E>) -> Plan<S, E> + Send +
 /// A named generator of more runs for one promise. They come after everything else has found nothing, because their
 /// stories are longer. They give no evidence, and have no follow-ups.
 pub struct Scenario<S, E> {
-    pub(super) promise: &'static str,
+    pub(crate) promise: &'static str,
     /// The check that lists it.
     pub(crate) check: &'static str,
-    pub(super) name: &'static str,
-    pub(super) runs: u64,
+    pub(crate) name: &'static str,
+    pub(crate) runs: u64,
     /// If set, the runs after the first few are made only if those have given this evidence.
-    pub(super) only_if: Option<&'static str>,
-    pub(super) draw: Box<Generator<S, E>>,
+    pub(crate) only_if: Option<&'static str>,
+    pub(crate) draw: Box<Generator<S, E>>,
 }
 
 impl<S, E> Scenario<S, E> {
@@ -55,12 +55,12 @@ impl<S, E> Scenario<S, E> {
     }
 
     /// The most runs that it has in a check with these options.
-    pub(super) fn max_runs(&self, options: Options) -> u64 {
+    pub(crate) fn max_runs(&self, options: Options) -> u64 {
         if self.only_if.is_some() { self.runs } else { options.schedules(self.runs) }
     }
 
     /// The index of the scenario's first run, among those of its check.
-    pub(super) fn first_index(&self) -> u64 {
+    pub(crate) fn first_index(&self) -> u64 {
         let mut hash = Fnv::new();
         hash.bytes(self.name.as_bytes());
         // The hash of the name selects one of 97 blocks of indices. Block 0 belongs to the promise's own generator.
@@ -68,12 +68,12 @@ impl<S, E> Scenario<S, E> {
     }
 
     /// The indices of its first runs.
-    pub(super) fn indices(&self, runs: u64) -> Range<u64> {
+    pub(crate) fn indices(&self, runs: u64) -> Range<u64> {
         self.first_index()..self.first_index() + runs
     }
 
     /// Which of the scenario's runs has this index, if any.
-    pub(super) fn run_at(&self, index: u64) -> Option<u64> {
+    pub(crate) fn run_at(&self, index: u64) -> Option<u64> {
         index.checked_sub(self.first_index()).filter(|run| *run < INDICES)
     }
 }

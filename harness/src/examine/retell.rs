@@ -4,7 +4,7 @@ use explore::{Detail, Finding, RunId, RunProgress, Token};
 use report::CheckResult;
 use sim::{EventId, Trace, inspect};
 
-use super::definition::Exercise;
+use crate::exercise::Exercise;
 use crate::short_run::script::Breach;
 use crate::short_run::{Ending, Failed, ShortRun, pauses};
 use crate::tell::{self, Medium};

@@ -13,7 +13,7 @@ use tokio::runtime::Runtime;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use crate::remote_runtime::clock;
+use crate::virtual_time::clock;
 
 /// How many calls into the world the code under test may make within one millisecond of virtual time.
 pub const MAX_CALLS_PER_MS: u64 = 10_000;
@@ -27,10 +27,10 @@ const DROPPED_READS: usize = 5;
 /// One run of an async exercise: its clock, and what its world records. Cheap to clone; all clones are the same run.
 #[derive(Clone)]
 pub struct AsyncRun {
-    pub(super) shared: Arc<Shared>,
+    pub(crate) shared: Arc<Shared>,
 }
 
-pub(super) struct Shared {
+pub(crate) struct Shared {
     pub origin: Instant,
     pub stopped: Notify,
     record: Mutex<Record>,
@@ -39,7 +39,7 @@ pub(super) struct Shared {
 }
 
 #[derive(Default)]
-pub(super) struct Record {
+pub(crate) struct Record {
     pub trace: Trace,
     pub evidence: Evidence,
     pub waiting: BTreeMap<u64, Wait>,
@@ -55,7 +55,7 @@ pub(super) struct Record {
     pub flood: Option<Violation>,
 }
 
-pub(super) struct Wait {
+pub(crate) struct Wait {
     pub what: String,
     pub since_ms: u64,
 }
@@ -74,7 +74,7 @@ impl Drop for Waiting {
 }
 
 impl AsyncRun {
-    pub(super) fn new(trace: Trace) -> Self {
+    pub(crate) fn new(trace: Trace) -> Self {
         let record = Mutex::new(Record { trace, ..Record::default() });
         let shared = Shared { origin: Instant::now(), stopped: Notify::new(), record, kept: Mutex::default() };
         AsyncRun { shared: Arc::new(shared) }
@@ -88,12 +88,12 @@ impl AsyncRun {
     }
 
     /// Drops the kept objects one by one, because a second panic during the first would abort the process.
-    pub(super) fn drop_kept(&self) {
+    pub(crate) fn drop_kept(&self) {
         let kept = std::mem::take(&mut *self.shared.kept.lock().unwrap_or_else(PoisonError::into_inner));
         kept.into_iter().for_each(|object| drop(catch_unwind(AssertUnwindSafe(|| drop(object)))));
     }
 
-    pub(super) fn close(&self) -> Record {
+    pub(crate) fn close(&self) -> Record {
         std::mem::take(&mut *self.record())
     }
 

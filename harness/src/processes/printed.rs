@@ -1,4 +1,4 @@
-//! Prints a run as the Rust statements of a test that makes the same run with a [`Sim`](super::Sim).
+//! Prints a run as the Rust statements of a test that makes the same run with a [`Sim`](crate::simulation::Sim).
 //!
 //! Each entry of the schedule becomes `sim.at_ms(…).verb(…)`, and each move that a player has made becomes
 //! `sim.verb(…)`.
@@ -16,7 +16,7 @@ use crate::processes::{self, Aimed, Entry, Loss, NEVER_MS, Run, Schedule, Who, W
 
 /// A run whose requests and settings are Rust source.
 pub struct Printed {
-    pub(super) printer: Printer,
+    pub(crate) printer: Printer,
     seed: u64,
     setup: Run<String>,
     /// The set-up that a test has unless it says otherwise.
@@ -70,7 +70,7 @@ impl Printed {
     }
 
     /// The statement that makes the cluster. `sim` is the exercise's function, with the learner's types.
-    pub(super) fn cluster(&self, sim: &str, is_play: bool) -> Result<String, Error> {
+    pub(crate) fn cluster(&self, sim: &str, is_play: bool) -> Result<String, Error> {
         let Printed { printer, seed, setup, usual, .. } = self;
         let mut calls = vec![format!("let mut sim = {sim}({})", setup.nodes)];
         calls.extend((*seed != report::DEFAULT_SEED).then(|| format!(".with_seed({seed})")));
@@ -90,7 +90,7 @@ impl Printed {
     }
 
     /// The statements that plan the schedule.
-    pub(super) fn planned(&self) -> Result<Vec<String>, Error> {
+    pub(crate) fn planned(&self) -> Result<Vec<String>, Error> {
         let Run { heal_ms, end_ms, .. } = self.setup;
         let mut verbs = self.entries.iter().map(|entry| verb(&self.printer, entry)).collect::<Result<Vec<_>, _>>()?;
         if !verbs.is_empty() || (heal_ms, end_ms) != (self.usual.heal_ms, self.usual.end_ms) {
@@ -103,7 +103,7 @@ impl Printed {
     }
 
     /// The statements that make the moves of a play, and let time pass between them.
-    pub(super) fn moves(&self, moves: &[Move], until_us: u64) -> Result<Vec<String>, Error> {
+    pub(crate) fn moves(&self, moves: &[Move], until_us: u64) -> Result<Vec<String>, Error> {
         let mut asks = self.asks.iter();
         let mut lines = Vec::new();
         let mut now_us = 0;
@@ -119,7 +119,7 @@ impl Printed {
 }
 
 /// The time at which an entry is planned, and its verb with the arguments.
-pub(super) fn verb(printer: &Printer, entry: &Entry<String>) -> Result<(u64, String), Error> {
+pub(crate) fn verb(printer: &Printer, entry: &Entry<String>) -> Result<(u64, String), Error> {
     let Aimed { at_ms, who, act } = match entry {
         Entry::Ask { node, ask, at_ms } => return Ok((*at_ms, format!("ask({}, {ask})", printer.print(node)?))),
         Entry::Fault(fault) => return fault_verb(printer, fault),

@@ -70,12 +70,12 @@ impl Deadline {
     }
 
     /// The last instant of the run that is judged, if the last move is made at this time. Both are in microseconds.
-    pub(super) fn due_us(&self, moved_us: u64) -> u64 {
+    pub(crate) fn due_us(&self, moved_us: u64) -> u64 {
         (heal_ms(moved_us) + self.within_ms + 1) * 1_000 + 999
     }
 
     /// Whether the contract promises the deadline after these moves. `effects` says which of them had one.
-    pub(super) fn is_promised(&self, moves: &[Move], effects: &[Result<u32, String>]) -> bool {
+    pub(crate) fn is_promised(&self, moves: &[Move], effects: &[Result<u32, String>]) -> bool {
         let made: Vec<&Move> = moves.iter().zip(effects).filter(|(_, it)| it.is_ok()).map(|(made, _)| made).collect();
         let acts: Vec<&Act> = made.iter().map(|made| &made.act).collect();
         let count = |is_it: fn(&Act) -> bool| acts.iter().filter(|act| is_it(act)).count() as u64;
@@ -89,12 +89,12 @@ impl Deadline {
 }
 
 /// When the faults of a move at this time are over, in milliseconds.
-pub(super) fn heal_ms(moved_us: u64) -> u64 {
+pub(crate) fn heal_ms(moved_us: u64) -> u64 {
     moved_us / 1_000 + IN_FLIGHT_MS
 }
 
 /// The time of the last move, in microseconds.
-pub(super) fn last_us(moves: &[Move]) -> u64 {
+pub(crate) fn last_us(moves: &[Move]) -> u64 {
     moves.last().map_or(0, |last| last.at_us)
 }
 

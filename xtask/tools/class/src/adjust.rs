@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 use self::lateness::{Lateness, Times};
 use crate::assignment::late::{self, LateRule};
 use crate::assignment::zone::Zone;
-use crate::formats::plain;
 use crate::model::{ClassReport, Graded, Mark, Penalty};
 use crate::overrides::{FILE, Overrides, Timing};
+use crate::plain;
 use crate::work::{CompleteSubmission, VerdictRecord};
 
 mod lateness;

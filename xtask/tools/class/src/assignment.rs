@@ -18,8 +18,8 @@ use xtask::system::settings::{self, Settings, Unusable};
 use self::file::TomlFile;
 use self::late::{LateRule, WrittenLate};
 use self::number::Number;
+pub use self::up_to::UpTo;
 use crate::digest::Digest;
-use crate::model::UpTo;
 
 mod deadline;
 pub(crate) mod file;
@@ -27,6 +27,7 @@ pub mod late;
 pub(crate) mod number;
 mod plan;
 mod spelling;
+mod up_to;
 pub mod zone;
 
 pub use plan::{Plan, PlannedExercise};

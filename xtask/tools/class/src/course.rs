@@ -24,7 +24,7 @@ use crate::exit::Exit;
 use crate::formats::autograder::{self, Settings};
 use crate::grader::Judges;
 use crate::model::{ClassReport, Graded, Hidden, Trust};
-use crate::oral;
+use crate::oral_check;
 use crate::packaging;
 use crate::scores::{marks, totals};
 use crate::submissions::{self, Limits};
@@ -134,7 +134,7 @@ impl Backend for ThisCourse {
 
     fn oral(&self, args: &GradeArgs, class: &[Submission], folder: &Path) -> Result<Exit, Failure> {
         let assignment = assignment(args, &self.0.course)?;
-        let check = oral::Check::new(&self.0, args, &assignment, folder)?;
+        let check = oral_check::Check::new(&self.0, args, &assignment, folder)?;
         let (judges, _) = self.judges(args, assignment)?;
         check.write(&judges, class, workers(args))
     }

@@ -30,8 +30,9 @@ pub mod gradescope;
 pub mod items;
 pub mod json;
 pub mod junit;
-pub mod plain;
 pub mod table;
+
+pub use crate::plain;
 
 #[cfg(test)]
 pub(crate) mod fixture;

@@ -26,14 +26,15 @@
 //! - [`roster`]: whom an override can name: a submission, or one member of a group.
 //! - [`slips`]: the lines that results point at, and the lost points that have one cause.
 //! - [`stages`]: the checks of a result, stage by stage.
+//! - [`plain`]: makes text from a submission safe to read.
 //! - [`formats`]: that result for people and for their tools; `destinations`: the paths that they may be written to.
 //! - [`pages`]: that report for a browser; [`similarity`]: which submissions are alike, and where.
-//! - [`oral`]: instead of a result, a question for each student about a run of their own code.
+//! - [`oral`]: instead of a result, a question for each student about a run of their own code; `oral_check`: the
+//!   command that writes those for a class.
 //!
 //! Start at [`model::ClassReport`], or at [`command::grade`] to see how a report is made.
 
 pub mod adjust;
-mod archive;
 pub mod assignment;
 pub mod backend;
 pub mod cli;
@@ -52,10 +53,12 @@ pub mod merge;
 pub mod model;
 mod modules;
 pub mod oral;
+mod oral_check;
 pub mod overrides;
 mod packaging;
 pub mod pages;
 pub mod partition;
+pub mod plain;
 pub mod progress;
 pub mod prove;
 mod refusal;
@@ -68,7 +71,6 @@ pub mod stages;
 pub mod store;
 pub mod submissions;
 pub mod toolchain;
-mod tree;
 pub mod work;
 
 #[cfg(test)]

@@ -4,7 +4,8 @@
 use report::{ChapterResult, CheckResult, ExerciseResult};
 use serde::{Deserialize, Serialize};
 
-use crate::formats::plain;
+pub use crate::assignment::UpTo;
+use crate::plain;
 
 mod adjustments;
 
@@ -176,24 +177,6 @@ pub struct Mark {
     /// What it lost by being late.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub late: Option<Penalty>,
-}
-
-/// The last stage of a part of an exercise. It is never the last stage of the exercise.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UpTo {
-    /// The stage's name: `elect`.
-    pub name: String,
-    /// The stage's number, from 1.
-    pub number: usize,
-    /// The stage's title.
-    pub title: String,
-}
-
-impl UpTo {
-    /// `up to stage 1: Elect`.
-    pub fn describe(&self) -> String {
-        format!("up to stage {}: {}", self.number, self.title)
-    }
 }
 
 /// What was set of an exercise: `raft`, or `raft, up to stage 1: Elect`.

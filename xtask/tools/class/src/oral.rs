@@ -1,6 +1,7 @@
 //! An oral check: for each student a run of their own code that stops before a step, and for the teacher that step.
 //!
-//! - `check`: from a class to a folder of sheets. The sheets themselves are in [`pages`](crate::pages).
+//! `oral_check` asks for these questions, and [`pages`](crate::pages) makes sheets of them.
+//!
 //! - `moves`: the requests and the fault of a run; `rng`: where they are drawn from.
 //! - `run`: a run as a play reports it; `step`: which step of it is worth a question.
 //! - `changes`: what a step does to the state, and whether any other event would do the same.
@@ -11,10 +12,9 @@
 //! has the world and the code in one process, as `cargo xtask play` has. They count only if its events are the same.
 
 mod changes;
-mod check;
 mod moves;
 pub(crate) mod question;
-mod rng;
+pub(crate) mod rng;
 mod run;
 mod step;
 #[cfg(test)]
@@ -24,7 +24,6 @@ use std::fmt;
 
 use report::play::{Answer, End, EndKind, Node, PromiseResult, Request};
 
-pub(crate) use self::check::Check;
 use self::question::QuestionAndKey;
 use self::rng::HashRng;
 use self::run::Run;
@@ -91,7 +90,7 @@ impl fmt::Display for NoQuestion {
 
 /// Tries runs until one has a step that is as informative as can be. Failing that, it takes the best step of all runs.
 /// Any run that stays within the assigned stages goes before one that does not.
-fn find_question(
+pub(crate) fn find_question(
     player: &mut dyn Player,
     set: &AssignedExercise,
     rng: &mut HashRng,

@@ -18,13 +18,14 @@ use crate::assignment::file::TomlFile;
 use crate::assignment::late::{LateRule, Time};
 use crate::assignment::number::Number;
 use crate::assignment::{Plan, PlannedExercise};
-use crate::formats::plain;
 use crate::model::{ExtraCredit, Override, hundredths, label, sum};
+use crate::plain;
 use crate::roster::{Member, Named, Roster};
+use crate::store;
 use crate::submissions::short_list;
 
 /// The name of the file in a folder of results.
-pub const FILE: &str = "overrides.toml";
+pub const FILE: &str = store::OVERRIDES;
 
 const LIMIT: Limit = Limit { what: "a file of overrides", size_mib: 2 };
 

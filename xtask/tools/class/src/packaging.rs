@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::formats::plain;
 use crate::model::{ClassReport, Origin};
 use crate::overrides::Overrides;
+use crate::plain;
 use crate::submissions::short_list;
 use crate::work::{Answer, CompleteSubmission, Note, Source, Submission};
 

@@ -7,11 +7,11 @@ use xtask::Failure;
 
 use crate::adjust::{adjust, mark_out_of_time_not_graded};
 use crate::backend::Backend;
-use crate::formats::plain;
 use crate::merge::{Merged, merge};
 use crate::model::{ClassReport, Graded, Mark};
 use crate::overrides::{self, Overrides};
 use crate::packaging;
+use crate::plain;
 use crate::store::{self, Replacement, Unreported};
 
 /// Makes final marks from results, as the reports do.

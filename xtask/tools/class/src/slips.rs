@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 
 use report::{CheckResult, CheckStatus};
 
-use crate::formats::plain;
 use crate::model::{Graded, Mark, sum};
+use crate::plain;
 
 /// A line of a source file, as a panic or the compiler names it. A student can make it say anything.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

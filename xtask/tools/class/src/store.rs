@@ -50,6 +50,7 @@ const BUNDLE: &str = "results.json";
 const NOT_GRADED: &str = "not_graded.json";
 const LOCK: &str = "lock";
 const EARLIER: &str = "earlier";
+pub(crate) const OVERRIDES: &str = "overrides.toml";
 
 /// The files and folders that runs keep in a folder of results, whether they are there yet or not.
 pub(crate) fn paths_in(folder: &Path) -> [PathBuf; 6] {

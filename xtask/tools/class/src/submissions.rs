@@ -21,6 +21,7 @@ use crate::work::Code;
 use walk::Location;
 use wanted::Wanted;
 
+mod archive;
 mod attach;
 pub(crate) mod autograded;
 mod choose;
@@ -31,6 +32,7 @@ mod layers;
 mod list;
 mod names;
 mod read;
+mod tree;
 mod walk;
 pub(crate) mod wanted;
 

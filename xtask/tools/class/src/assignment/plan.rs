@@ -10,8 +10,7 @@ use xtask::Failure;
 use xtask::course::{Course, Exercise, lookup};
 
 use super::late::LateRule;
-use super::{AssignedCheck, AssignedExercise, Assignment, Hidden, Visibility};
-use crate::model::UpTo;
+use super::{AssignedCheck, AssignedExercise, Assignment, Hidden, UpTo, Visibility};
 
 /// The parts of an assignment that are needed to make a report from verdicts.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -17,8 +17,8 @@ use serde::Serialize;
 use xtask::Failure;
 
 use crate::formats::items::{MARK, scored};
-use crate::formats::plain;
 use crate::model::{Graded, hundredths};
+use crate::plain;
 
 /// The maximum length of a story in the file, in bytes. The collector accepts files up to 10 MiB.
 const OUTPUT_BYTES: usize = 4 * 1024;

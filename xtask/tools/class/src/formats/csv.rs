@@ -11,8 +11,8 @@
 //! as text. A cell that already begins with `'` gets another. So different names stay different, and removing a leading
 //! `'` restores every name.
 
-use crate::formats::plain;
 use crate::model::{ClassReport, Graded, NOT_GRADED, Origin};
+use crate::plain;
 
 pub(crate) use gradebook::table::{escape_formula, text};
 

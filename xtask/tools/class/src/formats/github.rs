@@ -12,8 +12,8 @@ use std::fmt::{self, Write as _};
 use report::{CheckStatus, ExerciseStatus};
 
 use crate::formats::items::{Item, by_stage};
-use crate::formats::plain;
 use crate::model::{Graded, label};
+use crate::plain;
 
 #[doc(hidden)]
 pub use crate::compat::MOST_ERRORS;

@@ -16,8 +16,8 @@ use serde_json::{Value, json};
 
 use crate::assignment::Visibility;
 use crate::formats::items::{Item, MARK, scored};
-use crate::formats::plain;
 use crate::model::{Graded, Trust};
+use crate::plain;
 
 #[derive(Serialize)]
 struct Results {

@@ -9,8 +9,8 @@
 use report::text::sentence;
 use report::{CheckResult, CheckStatus, ExerciseResult, ExerciseStatus};
 
-use crate::formats::plain;
 use crate::model::{CheckMark, ExtraCredit, Graded, Mark};
+use crate::plain;
 use crate::stages::{self, Stage};
 
 /// The name of the item that carries the points of an exercise with an override or a late penalty.

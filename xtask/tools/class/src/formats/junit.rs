@@ -18,8 +18,8 @@ use quick_junit::{NonSuccessKind, Property, Report, TestCase, TestCaseStatus, Te
 use report::CheckResult;
 
 use crate::formats::items::{Item, items};
-use crate::formats::plain;
 use crate::model::{ClassReport, Graded, NotGraded};
+use crate::plain;
 
 /// The report as JUnit XML.
 pub fn write(report: &ClassReport) -> String {

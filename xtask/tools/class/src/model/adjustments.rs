@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::assignment::late::{self, Time};
-use crate::formats::plain;
+use crate::plain;
 
 /// Points that an instructor gives for an exercise.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::digest::Digest;
 
 /// The draws for one exercise of one student. They come from a hash, so a run says nothing about a hidden seed.
-pub(super) struct HashRng {
+pub(crate) struct HashRng {
     state: String,
 }
 

@@ -13,8 +13,7 @@ use super::absent::{Absent, Displaced, counted};
 use super::disk::{self, UNFINISHED};
 use super::load::{self, Results, read_part};
 use super::replaced::{self, Unreported};
-use super::{BUNDLE, Bundle, EARLIER, HEADER, Header, LOCK, NOT_GRADED, PARTS, Store, part_path};
-use crate::overrides;
+use super::{BUNDLE, Bundle, EARLIER, HEADER, Header, LOCK, NOT_GRADED, OVERRIDES, PARTS, Store, part_path};
 use crate::run::VerdictSink;
 use crate::work::Submission;
 
@@ -56,7 +55,7 @@ impl LockedFolder {
         let names = names_in(folder).map_err(cannot)?;
         let known = [HEADER, PARTS, BUNDLE, NOT_GRADED, LOCK, EARLIER];
         // This includes the files that editors keep beside it: `overrides.toml~`, `.overrides.toml.swp`.
-        let is_overrides = |name: &str| name.contains(overrides::FILE);
+        let is_overrides = |name: &str| name.contains(OVERRIDES);
         let ours =
             |name: &String| known.contains(&name.as_str()) || is_overrides(name) || is_unfinished(Path::new(name));
         if let Some(strange) = names.iter().find(|name| !ours(name)) {

@@ -13,7 +13,7 @@ use super::shown;
 use super::walk::Location;
 use crate::disk::Kind;
 use crate::model::{Origin, Platform, Student};
-use crate::tree::Tree;
+use crate::submissions::tree::Tree;
 
 mod canvas;
 mod github;

@@ -15,9 +15,9 @@ use super::gather::Gatherer;
 use super::walk::Location;
 use super::wanted::{ARCHIVES, OTHER_ARCHIVES, Wanted, ending, is_exercises_folder, is_skipped};
 use super::{Entry, Limits, Refusal, names, short_list, shown};
-use crate::archive;
 use crate::disk::{Kind, LINK};
-use crate::tree::Tree;
+use crate::submissions::archive;
+use crate::submissions::tree::Tree;
 
 /// How many names of a folder are examined to decide what kind of folder it is.
 const SAMPLED_NAMES: usize = 10_000;

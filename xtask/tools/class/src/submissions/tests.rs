@@ -367,7 +367,7 @@ fn submissions_come_in_the_order_of_their_names() {
 fn two_submissions_of_one_name_are_both_graded_under_their_own() {
     let scratch = Scratch::new("twins");
     scratch.write("ann/first.rs", "folder");
-    scratch.write("ann.tar", crate::archive::tests::tar(&[("first.rs", "archive")]));
+    scratch.write("ann.tar", crate::submissions::archive::tests::tar(&[("first.rs", "archive")]));
     scratch.write("ben/first.rs", "text");
     let all = class(&scratch);
     assert_eq!(names(&all), ["ann", "ann.tar", "ben"]);
@@ -422,7 +422,7 @@ fn the_work_of_one_learner_is_one_submission() {
 #[test]
 fn a_single_archive_is_one_submission() {
     let scratch = Scratch::new("archive-itself");
-    scratch.write("ann.tar", crate::archive::tests::tar(&[("first.rs", "text")]));
+    scratch.write("ann.tar", crate::submissions::archive::tests::tar(&[("first.rs", "text")]));
     scratch.write("readme.md", "");
     let course = course();
     let read = |name: &str| {

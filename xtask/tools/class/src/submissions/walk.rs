@@ -5,9 +5,9 @@ use std::ffi::{OsStr, OsString};
 use super::gather::{Gatherer, display_path, too_many_entries};
 use super::wanted::is_skipped;
 use super::{Refusal, shown};
-use crate::archive;
 use crate::disk::{Kind, LINK, special};
-use crate::tree::Tree;
+use crate::submissions::archive;
+use crate::submissions::tree::Tree;
 
 /// A file or folder that somebody handed in.
 #[derive(Clone, Debug)]

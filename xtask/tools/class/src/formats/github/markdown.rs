@@ -11,8 +11,8 @@ use xtask::show::UNFINISHED;
 
 use super::{points_of, reportable_items};
 use crate::formats::items::{Item, by_stage};
-use crate::formats::plain;
 use crate::model::{Graded, label};
+use crate::plain;
 
 /// The longest summary of a step that GitHub accepts, in bytes. A longer one is refused entirely.
 pub const SUMMARY_BYTES: usize = 1024 * 1024;

@@ -6,9 +6,9 @@ use rand::{RngExt, SeedableRng};
 use rand_pcg::Pcg64;
 use testkit::Scratch;
 
-use crate::archive::tests::plain_zip;
 use crate::assignment::Assignment;
 use crate::model::Platform;
+use crate::submissions::archive::tests::plain_zip;
 use crate::submissions::tests::outcome_of;
 use crate::submissions::{Limits, Listing, entries};
 use crate::tests::course;

@@ -2,8 +2,8 @@
 
 use testkit::Scratch;
 
-use crate::archive::tests::plain_zip;
 use crate::assignment::Assignment;
+use crate::submissions::archive::tests::plain_zip;
 use crate::submissions::tests::outcome_of;
 use crate::submissions::{Entry, Limits, Listing, entries};
 use crate::tests::course;

@@ -1,7 +1,7 @@
 //! Work that is there, but not where or how it was asked for.
 
 use super::*;
-use crate::archive::tests::{gzip, plain_zip, tar};
+use crate::submissions::archive::tests::{gzip, plain_zip, tar};
 
 const CODE: &str = "fn f() {}";
 

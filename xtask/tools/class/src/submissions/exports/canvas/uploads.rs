@@ -11,9 +11,9 @@ use super::names::Upload;
 use crate::submissions::exports::is_number;
 use crate::submissions::gather::first_notes;
 use crate::submissions::shown;
+use crate::submissions::tree::Tree;
 use crate::submissions::walk::{Item, Location};
 use crate::submissions::wanted::{ARCHIVES, ending};
-use crate::tree::Tree;
 
 /// How many earlier archives are opened. Each has the limits of a whole submission.
 const EARLIER: usize = 9;

@@ -14,8 +14,8 @@ use std::rc::Rc;
 
 use zip::ZipArchive;
 
-use crate::archive::{self, zipped};
 use crate::disk::{Folder, Kind};
+use crate::submissions::archive::{self, zipped};
 
 /// An open folder.
 #[derive(Clone)]

@@ -1,4 +1,4 @@
-//! From a class to a folder of sheets.
+//! The [oral check](crate::oral) of a class: from its submissions to a folder of sheets.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -12,12 +12,12 @@ use xtask::system::meter::Meter;
 use xtask::system::printed::sanitize;
 use xtask::{Context, Failure};
 
-use super::rng::HashRng;
-use super::{NoQuestion, find_question};
 use crate::assignment::{AssignedExercise, Assignment};
 use crate::cli::GradeArgs;
 use crate::exit::Exit;
 use crate::grader::Judges;
+use crate::oral::rng::HashRng;
+use crate::oral::{NoQuestion, find_question};
 use crate::pages::oral::{self as pages, ANSWERS, QUESTIONS, STUDENTS, Sheet, Student};
 use crate::progress::submissions;
 use crate::work::{Answer, Submission};

@@ -30,7 +30,8 @@ use crate::course::version::{self, ExercisePaths, File, Listing, Version};
 use crate::instructor::handout;
 
 /// Where a file that the new version does not have may break the build.
-const COMPILED: [&str; 5] = ["harness/", "lessons/builder/", "lessons/problems/", "solutions/", "xtask/"];
+const COMPILED: [&str; 6] =
+    ["harness/", "lessons/builder/", "lessons/problems/", "lessons/rules/", "solutions/", "xtask/"];
 
 /// The course works with any settings for editors. So a user's own are never replaced, and never stop an update.
 const EDITOR_SETTINGS: [&str; 2] = [".vscode/settings.json", "rust-analyzer.toml"];
@@ -152,6 +153,31 @@ enum Outcome {
     Conflict(Obstacle, File),
 }
 
+/// What a file is that the new version does not have. Whatever is removed is kept first.
+enum Leftover {
+    /// It is the user's, or may be, and is in nobody's way. It stays.
+    Own,
+    /// The learner has written it for an exercise that is gone. It stays, with a note.
+    Work,
+    /// It is as it came. It is removed.
+    Untouched,
+    /// The user has changed it, or added it to a chapter that is gone. It is removed only if the user agrees.
+    Changed,
+    /// It is in a chapter that is gone, and nothing says whether the user has changed it. It is removed, with a note.
+    MayBeChanged,
+    /// It is among the [`COMPILED`] files, and nothing says whether the user has changed it. It is removed.
+    MayBreakTheBuild,
+}
+
+/// The folder of its chapter and the rest, for a path in `exercises/`.
+fn in_exercises(path: &str) -> Option<(&str, &str)> {
+    path.strip_prefix("exercises/")?.split_once('/')
+}
+
+fn is_compiled(path: &str) -> bool {
+    ![required::FILE, choice::PRESET].contains(&path) && COMPILED.iter().any(|folder| path.starts_with(folder))
+}
+
 struct Planner<'a> {
     request: Request<'a>,
     old: Option<&'a Listing>,
@@ -259,36 +285,51 @@ impl Planner<'_> {
         if self.settled.contains(path) {
             return;
         }
-        let package = path.strip_prefix("exercises/").and_then(|path| path.split_once('/'));
-        let is_orphan = package.is_some_and(|(chapter, _)| self.is_orphan(chapter));
-        let is_compiled =
-            ![required::FILE, choice::PRESET].contains(&path) && COMPILED.iter().any(|it| path.starts_with(it));
-        let is_listed = self.old.map(|old| old.files.contains_key(path));
-        let is_sure = !self.plan.is_blind;
-        let was_ours = is_listed != Some(false) && (is_sure || is_compiled);
-        let is_untouched =
-            exercise.map_or(is_sure && self.is_as_it_came(path, file), |places| self.is_stub(file, places));
-        if package.is_some() && !is_orphan && !is_untouched {
-            if exercise.is_some() {
-                self.note(path, "is no longer an exercise. Your file stays, and is not checked.".to_owned());
+        let removed = format!("is no longer part of the course. Yours is kept in\n  {}/{path}", self.request.kept);
+        match self.leftover(path, file, exercise) {
+            Leftover::Own => {}
+            Leftover::Work => {
+                self.note(path, "is no longer an exercise. Your file stays, and is not checked.".to_owned())
             }
-        } else if is_untouched || was_ours || is_orphan {
-            self.step(path, None);
-            if !is_untouched && is_sure && !self.was_carried_over(path, file) {
-                self.conflict(path, Obstacle::Removed);
+            Leftover::Untouched | Leftover::MayBreakTheBuild => self.step(path, None),
+            Leftover::Changed => {
+                self.step(path, None);
+                self.note(path, removed);
+                if !self.was_carried_over(path, file) {
+                    self.conflict(path, Obstacle::Removed);
+                }
             }
-            if !is_untouched && (is_sure || is_orphan) {
-                let kept = self.request.kept;
-                self.note(path, format!("is no longer part of the course. Yours is kept in\n  {kept}/{path}"));
+            Leftover::MayBeChanged => {
+                self.step(path, None);
+                self.note(path, removed);
             }
+        }
+    }
+
+    fn leftover(&self, path: &str, file: &File, exercise: Option<&ExercisePaths>) -> Leftover {
+        let is_blind = self.plan.is_blind;
+        let is_untouched = match exercise {
+            Some(places) => self.is_stub(file, places),
+            None => !is_blind && self.is_as_it_came(path, file),
+        };
+        if is_untouched {
+            return Leftover::Untouched;
+        }
+        match in_exercises(path) {
+            Some((chapter, _)) if self.is_orphan(chapter) && is_blind => Leftover::MayBeChanged,
+            Some((chapter, _)) if self.is_orphan(chapter) => Leftover::Changed,
+            Some(_) if exercise.is_some() => Leftover::Work,
+            Some(_) => Leftover::Own,
+            None if self.old.is_some_and(|old| !old.files.contains_key(path)) => Leftover::Own,
+            None if !is_blind => Leftover::Changed,
+            None if is_compiled(path) => Leftover::MayBreakTheBuild,
+            None => Leftover::Own,
         }
     }
 
     /// Whether an interrupted run has already copied this file of a chapter to the chapter's new folder.
     fn was_carried_over(&self, path: &str, file: &File) -> bool {
-        let Some((_, rest)) = path.strip_prefix("exercises/").and_then(|path| path.split_once('/')) else {
-            return false;
-        };
+        let Some((_, rest)) = in_exercises(path) else { return false };
         let chapters = self.new.keys().filter_map(|path| path.strip_suffix("/Cargo.toml"));
         let mut copies = chapters.filter_map(|chapter| self.disk.get(&format!("{chapter}/{rest}")));
         copies.any(|copy| copy.is(file))

@@ -16,6 +16,8 @@ use crate::course::lesson_picture::{Drawing, Look};
 pub struct View {
     /// What the nodes are called, in place of the lesson's names.
     pub names: Option<Vec<String>>,
+    /// What the clients c1, c2 and so on are called. An empty name leaves a client as it is.
+    pub clients: Vec<String>,
     /// Further phrases, each with its replacement. They are replaced after those of the lesson.
     pub words: Vec<(String, String)>,
     /// Kinds of messages, each with the name that the text has for it.

@@ -306,6 +306,13 @@ fn names_keep_groups_and_liars_and_are_left_out_of_a_run_that_they_may_not_fit()
     assert_eq!(named(&["a", "b", "c", "d", "e"], None, "run.lanes"), json!(lanes));
     let sentence = named(&all, None, "names.namedSentence(run, 'n1 coord. tells n2 of {n1, n3} and n12')");
     assert_eq!(sentence, "the bank tells Ann of {bank, n3} and n12");
+
+    let of_clients = format!(
+        "import('./names.js').then((names) => {{ const run = names.loadRun({}, {{ clients: ['Ada'] }}); \
+         return [run.lanes[4], names.namedSentence(run, 'n1 answers (c1#2), and c12')]; }})",
+        json!({ "run": run })
+    );
+    assert_eq!(browser.value(&of_clients), json!(["Ada", "n1 answers (Ada), and c12"]));
 }
 
 #[test]

@@ -1,4 +1,5 @@
 // What the nodes are called in a picture: `names` in a lesson's `[picture]` has words for n1, n2 and so on.
+// `clients` in an example's view does the same for c1, c2 and so on.
 //
 // The events, messages and states of a run keep the ids, because a lesson's `shows`, `words` and paths are written for
 // those. A text gets its names when it is shown.
@@ -48,6 +49,12 @@ function patternOf(lane, name) {
   return new RegExp(`\\b(?:${escaped(name)} )?${id}\\b${isDropped ? `(?: ${escaped(tag)}(?!\\w))?` : ""}`, "g");
 }
 
+// The name of a client also stands for its requests, such as "c2#1".
+function namedClient(lane, clients) {
+  const name = clients[Number(/^c(\d+)$/.exec(lane)?.[1]) - 1];
+  return name ? { name, pattern: new RegExp(`\\b${lane}(?:#\\d+)?\\b`, "g") } : undefined;
+}
+
 // The texts of an answer that are only ever shown. What has happened at a violation is left to `reworded`.
 function nameAnswer(run, answer) {
   const name = (owner, ...keys) => keys.filter((key) => owner?.[key]).forEach((key) => (owner[key] = namedSentence(run, owner[key])));
@@ -59,12 +66,12 @@ function nameAnswer(run, answer) {
 }
 
 // The run of an answer, for the lesson with this picture. Its `lanes` have the names, and so has the answer afterwards.
-// `run.named[lane]` is { name, pattern } for a node that has a name.
+// `run.named[lane]` is { name, pattern } for a node or a client that has a name.
 export function loadRun(answer, picture) {
   const run = Inspector.load(answer.run);
   const names = fitting(picture?.names ?? [], run.lanes, answer);
-  run.named = run.lanes.map((lane, index) => (names[index] && LANE.test(lane) ? { name: names[index], pattern: patternOf(lane, names[index]) } : undefined));
-  run.lanes = run.lanes.map((lane, index) => (run.named[index] ? laneName(lane, names[index]) : lane));
+  run.named = run.lanes.map((lane, index) => (names[index] && LANE.test(lane) ? { name: names[index], pattern: patternOf(lane, names[index]) } : namedClient(lane, picture?.clients ?? [])));
+  run.lanes = run.lanes.map((lane, index) => (run.named[index] ? laneName(lane, run.named[index].name) : lane));
   nameAnswer(run, answer);
   return run;
 }

@@ -10,6 +10,7 @@ export function pictureOf(picture, view) {
   return {
     ...picture,
     names: view.names ?? picture.names,
+    clients: view.clients,
     nodes: view.nodes ?? picture.nodes,
     drawing: view.drawing ?? picture.drawing,
     words: [...picture.words, ...view.words],

@@ -139,8 +139,9 @@ pub fn explain(end: &End, last_output: &str, budget: &Budget, between: bool) -> 
 fn hang(budget: &Budget) -> String {
     format!(
         "Your code did not give control back for {} ms, in a run that takes a few milliseconds. The usual reasons: \
-         a loop that never awaits (or whose condition never changes), a blocking call such as std::thread::sleep or a \
-         blocking channel's recv, or a std lock taken twice, where the second waits for the first. {NO_WAIT}",
+         a loop whose condition never changes (or, in async code, that never awaits), a blocking call such as \
+         std::thread::sleep or a blocking channel's recv, or a std lock taken twice, where the second waits for the \
+         first. {NO_WAIT}",
         budget.schedule_ms
     )
 }

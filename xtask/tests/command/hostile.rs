@@ -38,7 +38,7 @@ fn costs(attack: &str, status: CheckStatus, told: &str) {
 #[test]
 #[ignore = "full tier: compiles a copy of the course"]
 fn an_endless_loop() {
-    costs("fn attack() { loop {} }", CheckStatus::TimedOut, "a loop that never awaits");
+    costs("fn attack() { loop {} }", CheckStatus::TimedOut, "that never awaits");
 }
 
 /// Three calls in one run take longer than a hang. Each of them does not.

@@ -15,7 +15,7 @@ const LIST = [
     ["1 … 9", "select a node"],
     ["n N", "select the next or the previous one"],
     ["c", "crash or restart it"],
-    ["x", "crash it and lose its disk, if the contract allows that"],
+    ["x", "crash it and lose its disk, if that fault is allowed"],
     ["p", "pause or resume it"],
     ["a", "ask it for the first thing on its menu"],
     ["t", "fire its next timer now"],

@@ -176,6 +176,11 @@ pub(crate) mod in_course {
     pub use crate::course::exercise_dir as room;
 }
 
+/// What [`crate::author`] exports again, because that module has kept its path.
+pub(crate) mod in_author {
+    pub use crate::build::modules;
+}
+
 /// What [`crate::supervise`] exports again, because that module has kept its path.
 pub(crate) mod in_supervise {
     pub use crate::supervise::SLOW_RUN_FACTOR as HANGS_OF_A_SLOW_RUN;

@@ -4,7 +4,8 @@ use std::env;
 use std::path::Path;
 use std::process::{self, ExitCode};
 
-use crate::author::{ci, modules, new, prove, stubs};
+use crate::author::{ci, new, prove, stubs};
+use crate::build::modules;
 use crate::build::{fresh, handover};
 use crate::cli::{Cli, Command};
 use crate::course::checkout;

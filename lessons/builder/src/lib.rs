@@ -35,23 +35,8 @@ pub mod serve;
 pub mod summary;
 
 use std::fmt;
-use std::path::{Path, PathBuf};
 
-/// Where a line of a page was written.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Location {
-    /// The file, as the book's source was named on the command line.
-    pub file: PathBuf,
-    /// The line, counted from 1; 0 when the whole file is meant.
-    pub line: usize,
-}
-
-impl Location {
-    /// A file as a whole.
-    pub fn file(file: &Path) -> Self {
-        Self { file: file.to_path_buf(), line: 0 }
-    }
-}
+pub use xtask::show::typeset::include::Location;
 
 /// Something that a reader of the book would stumble over.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

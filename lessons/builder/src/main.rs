@@ -12,7 +12,7 @@ use book::nodes::NodeServer;
 use book::pdf::Edition;
 use book::{Problem, build, check, nodes, pdf, serve};
 use clap::Parser;
-use xtask::author::modules::Optimised;
+use xtask::build::modules::Optimised;
 use xtask::course::lessons::NodeCode;
 use xtask::course::repository;
 use xtask::supervise::prepare::Preparer;

@@ -1,7 +1,7 @@
 //! The problems under "Practice" in each chapter.
 //!
 //! They are drawn when the book is built, into a plain script for each chapter. So they need neither a server nor
-//! WebAssembly. `lessons/practice.js` shows them. The page itself has one problem, for a reader without scripts.
+//! WebAssembly. `lessons/web/practice.js` shows them. The page itself has one problem, for a reader without scripts.
 
 use std::path::Path;
 use std::{fs, io};
@@ -18,7 +18,7 @@ const PROBLEMS_PER_KIND: u64 = 30;
 /// The folder of the scripts in the built book.
 const FOLDER: &str = "practice";
 
-/// A kind, as `lessons/practice.js` reads it.
+/// A kind, as `lessons/web/practice.js` reads it.
 #[derive(Serialize)]
 struct ShownKind {
     title: String,
@@ -93,7 +93,7 @@ fn add_for_paper(page: &str) -> String {
     })
 }
 
-/// The same, and each problem has its folded answer, which `lessons/paper.js` moves to the end of the book.
+/// The same, and each problem has its folded answer, which `lessons/web/paper.js` moves to the end of the book.
 pub(crate) fn add_with_answers(page: &str) -> String {
     let with_answers = chapters_in(page).fold(page.to_owned(), |page, (chapter, kinds)| {
         let problem = Problem { statement: Vec::new(), ..draw(&kinds[0], 0).0 };

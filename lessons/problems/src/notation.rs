@@ -1,6 +1,6 @@
 //! The words in which a reader may type an answer: those of the problem's text and figure.
 //!
-//! A sheet prints none of this. The book hands it to `lessons/typed.js`, which ignores case, spaces and brackets.
+//! A sheet prints none of this. The book hands it to `lessons/web/typed.js`, which ignores case, spaces and brackets.
 //! The module `reading` does the same for a table of answers.
 
 use serde::Serialize;

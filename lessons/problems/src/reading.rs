@@ -1,7 +1,7 @@
 //! Compares a typed answer with the right one. Only the words of the question's [`Notation`] are accepted, and none is
 //! guessed.
 //!
-//! Numbers are read as `lessons/typed.js` reads them in the book. `lessons/builder/tests/site/practice/spellings.rs`
+//! Numbers are read as `lessons/web/typed.js` reads them in the book. `lessons/builder/tests/site/practice/spellings.rs`
 //! holds both readers to one table of spellings, so change them together.
 
 mod list;

@@ -2,7 +2,9 @@
 
 pub mod ci;
 mod journal;
-pub mod modules;
 pub mod new;
 pub mod prove;
 pub mod stubs;
+
+#[doc(hidden)]
+pub use crate::compat::in_author::*;

@@ -13,6 +13,7 @@ pub mod diagnostic;
 pub mod fresh;
 pub mod guest;
 pub mod handover;
+pub mod modules;
 #[path = "../../launcher/src/old_rust.rs"]
 mod old_rust;
 #[path = "../../bootstrap/src/out_of_memory.rs"]

@@ -12,6 +12,29 @@ use serde::Deserialize;
 
 use crate::Failure;
 
+/// The listing at the top of a handout. It also marks a copy as one.
+pub(crate) const HANDOUT_LISTING: &str = "handout.json";
+
+/// Whether a command that needs the solutions can run in `root`.
+///
+/// # Errors
+/// If they are not there, with what can be done instead.
+pub fn need_solutions(root: &Path) -> Result<(), Failure> {
+    if root.join("solutions").is_dir() {
+        return Ok(());
+    }
+    let why = if root.join(HANDOUT_LISTING).exists() {
+        "It is a copy for students, so nothing is wrong with it."
+    } else {
+        "The folder solutions/ was removed."
+    };
+    Err(Failure::new(format!(
+        "This needs the reference solutions, and your copy of the course has none.\n{why}\n\n\
+         `cargo xtask check` grades your own work without them.\n\
+         If you are stuck, try `cargo xtask hint`."
+    )))
+}
+
 /// The folder that holds `course.toml`, seen from the current folder, or else the course that this program belongs to.
 pub fn root() -> Result<PathBuf, Failure> {
     let around = env::current_dir().ok().and_then(|current| upward(&current));

@@ -18,6 +18,7 @@ use crate::Failure;
 use crate::system::settings;
 use crate::system::web_address::{SiteAddress, WebAddress};
 
+pub(crate) mod cargo_lock;
 pub mod chapter_page;
 pub mod checkout;
 pub(crate) mod context;
@@ -43,6 +44,7 @@ pub mod required;
 pub mod scan;
 pub mod solved_puzzles;
 pub mod source;
+pub mod specimen;
 pub(crate) mod stage;
 pub mod stories;
 pub mod stub;

@@ -20,8 +20,10 @@ use crate::{Context, Exit, Failure};
 
 mod nodes;
 
+pub use crate::course::checkout::need_solutions;
+
 /// The [`Listing`] of a handout, at its top. It also marks a copy as a handout.
-pub const LISTING: &str = "handout.json";
+pub const LISTING: &str = crate::course::checkout::HANDOUT_LISTING;
 
 /// What students get, except for [`is_for_authors`]. A list of what is given, not of what is withheld: an instructor's
 /// repository may hold an assignment with hidden seeds, or last year's submissions.
@@ -64,26 +66,6 @@ const PAGE_WITH_AN_ANSWER: &str = "docs/your-own-crate.md";
 /// This many equal lines in a row count as a copy. Fewer may be code that a judge and a solution both need, such as the
 /// names of fields.
 const COPIED_LINES: usize = 8;
-
-/// Whether a command that needs the solutions can run in `root`.
-///
-/// # Errors
-/// If they are not there, with what can be done instead.
-pub fn need_solutions(root: &Path) -> Result<(), Failure> {
-    if root.join("solutions").is_dir() {
-        return Ok(());
-    }
-    let why = if root.join(LISTING).exists() {
-        "It is a copy for students, so nothing is wrong with it."
-    } else {
-        "The folder solutions/ was removed."
-    };
-    Err(Failure::new(format!(
-        "This needs the reference solutions, and your copy of the course has none.\n{why}\n\n\
-         `cargo xtask check` grades your own work without them.\n\
-         If you are stuck, try `cargo xtask hint`."
-    )))
-}
 
 /// Compiles the nodes of the lessons, as files of a handout.
 pub type CompileNodes<'a> = &'a dyn Fn() -> Result<Version, Failure>;

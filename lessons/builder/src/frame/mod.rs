@@ -2,7 +2,7 @@
 //! the tags from which other sites make a preview of a link.
 //!
 //! It goes into the HTML that mdBook has written. So the search does not index it, and the book needs no copy of
-//! mdBook's template. `lessons/frame.css` has the styles.
+//! mdBook's template. `lessons/web/frame.css` has the styles.
 
 use std::path::Path;
 use std::{fs, io};
@@ -82,7 +82,7 @@ impl<'a> Place<'a> {
     }
 }
 
-/// A chapter, as `lessons/front.js` reads it for the map.
+/// A chapter, as `lessons/web/front.js` reads it for the map.
 #[derive(Serialize)]
 struct Mapped {
     page: String,

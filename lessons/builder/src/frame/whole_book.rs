@@ -1,5 +1,5 @@
 //! The page with the whole book. mdBook joins the pages and their links; this adds a title page and the contents,
-//! and makes a section of each page. `lessons/paper.js` makes an edition for paper from those sections.
+//! and makes a section of each page. `lessons/web/paper.js` makes an edition for paper from those sections.
 
 use maud::{Markup, PreEscaped, html};
 
@@ -9,7 +9,7 @@ pub(crate) const PAGE: &str = "print.html";
 /// What mdBook puts between two pages.
 const PAGE_BREAK: &str = r#"<div style="break-before: page; page-break-before: always;"></div>"#;
 
-/// With this, mdBook would open the print dialog before the diagrams are drawn. `lessons/paper.js` offers a button.
+/// With this, mdBook would open the print dialog before the diagrams are drawn. `lessons/web/paper.js` offers a button.
 const PRINT_AT_ONCE: &str = "window.setTimeout(window.print, 100);";
 
 /// A page of the site, as a part of the whole book.

@@ -10,13 +10,13 @@
 //! A static site and a handout have modules. The server of a course with solutions needs none: it compiles a `program`
 //! for each lesson when the `queue` comes to it, and answers on the `routes` in place of a module.
 //!
-//! `lessons/nodes.js` puts the page into a lesson if there is an `ID.json`. So the book reads the same without them.
+//! `lessons/web/nodes.js` puts the page into a lesson if there is an `ID.json`. So the book reads the same without them.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde::Serialize;
-use xtask::author::modules::{self, Optimised};
+use xtask::build::modules::{self, Optimised};
 use xtask::course::lessons::{self, Lesson, NodeCode};
 use xtask::system::files;
 use xtask::system::meter::Meter;

@@ -8,11 +8,11 @@ use std::path::{Path, PathBuf};
 use std::{fs, io, iter};
 
 use report::play::{Answer, Request};
-use xtask::author::prove::specimen;
 use xtask::build::guest::{self, Guest};
 use xtask::build::programs::{self, BuildLock};
 use xtask::build::{broken, compile, fresh};
 use xtask::course::lessons::Lesson;
+use xtask::course::specimen;
 use xtask::supervise::play;
 use xtask::system::files;
 use xtask::system::meter::Meter;

@@ -2,7 +2,7 @@
 //!
 //! A `browser` prints the page with the whole book, which it gets from a `server`. It does so twice, because Chromium
 //! can't put the page number of a link's target into the text. The `destinations` in the first PDF give the contents
-//! and the references of the second their numbers. `lessons/paper.js` arranges the page for the [`Edition`].
+//! and the references of the second their numbers. `lessons/web/paper.js` arranges the page for the [`Edition`].
 //!
 //! | on the screen | on paper |
 //! |---|---|
@@ -38,7 +38,7 @@ mod server;
 /// The styles of both passes.
 const A4: &str = "@page { size: A4; }\n";
 
-/// In the draft this stands for every page number. `lessons/paper.css` gives all numbers the same room.
+/// In the draft this stands for every page number. `lessons/web/paper.css` gives all numbers the same room.
 const ANY_PAGE: &str = ":root { --page: '0'; }\n";
 
 /// What is printed.
@@ -124,7 +124,7 @@ fn check_printable(book: &Files, edition: Edition) -> Result<(), Failure> {
     if edition == Edition::Chapters && !String::from_utf8_lossy(page).contains("<script src=\"paper") {
         return Err(Failure::new(
             "The chapters can't be printed alone, because the book lacks the script that selects them.\n\n\
-             Add \"paper.js\" to `output.html.additional-js` in lessons/book.toml, or leave out --chapters.",
+             Add \"web/paper.js\" to `output.html.additional-js` in lessons/book.toml, or leave out --chapters.",
         ));
     }
     Ok(())

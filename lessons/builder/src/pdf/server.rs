@@ -19,7 +19,7 @@ use crate::frame::whole_book;
 use crate::nodes::NodeServer;
 use crate::serve::files::{Files, media_type};
 
-/// `Paper` is in `lessons/paper.js`, which another book may lack.
+/// `Paper` is in `lessons/web/paper.js`, which another book may lack.
 const HOLD_UNTIL_READY: &str = r#"<img hidden alt="" src="/ready"><script type="module">
 const undrawn = typeof Paper === "undefined" ? [] : await Paper.drawn;
 fetch("/ready", { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(undrawn) });

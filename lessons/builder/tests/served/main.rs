@@ -12,7 +12,7 @@ mod started;
 
 use checkout::{Response, Served, SmallCourse};
 use report::{CheckResult, CheckStatus};
-use xtask::author::modules::RUSTC_ENV;
+use xtask::build::modules::RUSTC_ENV;
 
 const TOKEN: &str = "vote/all_agree@1.0.2-3.171d99d1";
 

@@ -28,7 +28,7 @@ fn the_chapters_alone_are_refused_without_pdf_and_where_the_book_lacks_their_scr
         String::from_utf8_lossy(&output.stderr).into_owned()
     };
     assert!(refusal(&["--chapters"]).contains("--pdf"));
-    assert!(refusal(&["--pdf", "--chapters"]).contains("Add \"paper.js\""));
+    assert!(refusal(&["--pdf", "--chapters"]).contains("Add \"web/paper.js\""));
 }
 
 #[test]
@@ -41,8 +41,8 @@ fn a_pdf_without_nodes_is_written_and_the_lessons_without_diagrams_are_named() {
     let plays = r#"example = [{ name = "a_run", title = "A run", step = [{ at_us = 0, says = "It begins." }] }]"#;
     checkout.write("lessons/plays/vote.toml", plays);
     checkout.write("lessons/src/ch02/vote.md", "# Vote {#vote}\n\n{{#example vote/a_run}}\n");
-    checkout.write("lessons/paper.js", include_str!("../../../paper.js"));
-    checkout.replace("lessons/book.toml", "[book]", "output.html.additional-js = [\"paper.js\"]\n[book]");
+    checkout.write("lessons/web/paper.js", include_str!("../../../web/paper.js"));
+    checkout.replace("lessons/book.toml", "[book]", "output.html.additional-js = [\"web/paper.js\"]\n[book]");
     let output = checkout.command().arg("--pdf").output().expect("it starts");
     let told = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success() && checkout.path("target/faultlines/book.pdf").is_file(), "{told}");

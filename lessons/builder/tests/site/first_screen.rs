@@ -152,7 +152,7 @@ fn a_single_puzzle_in_a_chapter_has_a_title_and_counts_on_the_map() {
     // The test brings its own figure, so that the chapters are free to choose their puzzles.
     let figure = "<figure class=nodes id=own data-nodes=exactly_once data-puzzle=paid_twice></figure>";
     browser.value(&format!("all('main')[0].innerHTML = '{figure}'"));
-    browser.value(&format!("(() => {{ {} }})()", include_str!("../../../nodes.js")));
+    browser.value(&format!("(() => {{ {} }})()", include_str!("../../../web/nodes.js")));
     browser.enter("#own iframe");
     browser.sees("#guide h2", "(puzzle)");
     for button in ["disc-1", "ask-1", "onward", "pill-0-1-1", "pill-lose", "onward"] {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use xtask::author::prove::specimen;
+use xtask::course::specimen;
 
 use crate::site::{Site, text_visited};
 use testkit::browser::{Browser, key};

@@ -159,7 +159,7 @@ fn each_chapter_prints_its_examples_except_those_that_are_only_for_the_screen() 
     ];
     browser.open(&format!("{site}glossary.html"));
     browser.value(&format!("all('main')[0].innerHTML = '{}'", parts.concat()));
-    browser.value(&format!("(() => {{ {} }})()", include_str!("../../../paper.js")));
+    browser.value(&format!("(() => {{ {} }})()", include_str!("../../../web/paper.js")));
     let printed_in = browser.value("all('[data-example]').map((it) => it.closest('section').id)");
     assert_eq!(printed_in, json!(["part-chapter-1", "part-chapter-2", "part-exercise-3"]));
     assert_eq!(browser.text(".printed-earlier"), "Run. It is printed in chapter 2.");

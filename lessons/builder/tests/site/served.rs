@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 
 use testkit::Scratch;
 use testkit::browser::Browser;
-use xtask::author::modules::RUSTC_ENV;
+use xtask::build::modules::RUSTC_ENV;
 use xtask::course::solved_puzzles;
 use xtask::system::interrupt::Guarded;
 

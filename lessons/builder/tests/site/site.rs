@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use std::{fs, io, thread};
 
 use xtask::Context;
-use xtask::author::modules;
+use xtask::build::modules;
 use xtask::course::lessons::{self, Lesson};
 
 use testkit::browser::Browser;

@@ -6,9 +6,9 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use super::builds::{whole_course, words};
-use crate::author::{modules, prove};
-use crate::build::compile;
+use crate::author::prove;
 use crate::build::programs::BuildLock;
+use crate::build::{compile, modules};
 use crate::system::interrupt::Guarded;
 use crate::system::meter::Meter;
 use crate::system::stdout;

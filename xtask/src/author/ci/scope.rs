@@ -6,6 +6,7 @@ use std::path::Path;
 
 use super::tier::Tier;
 use crate::cli::CiArgs;
+use crate::course::cargo_lock;
 use crate::system::git::Git;
 use crate::{Context, Course, Failure};
 
@@ -170,10 +171,7 @@ pub(super) fn changes(root: &Path, since: Option<&str>) -> Result<(String, Vec<S
 /// Whether one of two lock files has all packages of the other unchanged, as when a learner has made or deleted a project.
 /// Then the crates that both have are built as before.
 fn only_adds_or_removes_packages(old: &str, new: &str) -> bool {
-    let packages = |text: &str| {
-        BTreeSet::from_iter(text.replace('\r', "").split("[[package]]").map(|package| package.trim().to_owned()))
-    };
-    let [old, new] = [old, new].map(packages);
+    let [old, new] = [old, new].map(|lock| BTreeSet::from_iter(cargo_lock::sections(lock)));
     old.is_subset(&new) || new.is_subset(&old)
 }
 
@@ -187,7 +185,7 @@ fn reach(course: &Course, path: &str) -> Option<Vec<String>> {
     };
     match path.split('/').collect::<Vec<_>>()[..] {
         // Quick tests read these.
-        ["docs", ..] | ["lessons", "src" | "problems", ..] | ["solutions", "paper", ..] => Some(Vec::new()),
+        ["docs", ..] | ["lessons", "src" | "problems" | "rules", ..] | ["solutions", "paper", ..] => Some(Vec::new()),
         // A learner's own.
         ["projects", ..] => Some(Vec::new()),
         ["lessons", "plays", file] => one(file.strip_suffix(".toml")?),

@@ -8,9 +8,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use super::specimen::{self, Collection, Kind, Specimen};
+use super::specimen::{Collection, Kind, Specimen};
 use crate::build::guest::Guest;
 use crate::course::scan;
+use crate::course::specimen::variant_in;
 use crate::course::version::{self, Version};
 use crate::system::files;
 use crate::system::git::Git;
@@ -96,7 +97,7 @@ fn missing(files: &Version, id: &str, known: &BTreeSet<String>) -> Result<Vec<(S
     let mut programs = vec![("solution".to_owned(), solution.clone())];
     for file in files.keys().filter_map(|path| path.strip_prefix(&folder)?.strip_prefix("variants/")) {
         if let Some((name, "rs" | "toml")) = file.rsplit_once('.').filter(|(name, _)| !WRONG.contains(&(id, name))) {
-            let text = specimen::variant_in(|file| read(&format!("{folder}{file}")), name, &solution)?;
+            let text = variant_in(|file| read(&format!("{folder}{file}")), name, &solution)?;
             programs.push((name.to_owned(), text));
         }
     }
@@ -142,7 +143,7 @@ mod tests {
             testkit::skip_for_lack_of_history();
         }
         let (chapter, exercise) = context.course.exercise("gossip_broadcast").unwrap();
-        let collections = [specimen::collect(&context, chapter, exercise).unwrap()];
+        let collections = [super::super::specimen::collect(&context, chapter, exercise).unwrap()];
         let released = collect(&context, &collections, &Meter::silent()).unwrap();
         let texts = BTreeSet::from_iter(released.iter().map(|it| it.text().unwrap()));
         assert!(!texts.is_empty());

@@ -3,8 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::author::prove::specimen;
-use crate::course::{Chapter, Exercise, Staged, exercise_dir};
+use crate::course::{Chapter, Exercise, Staged, exercise_dir, specimen};
 
 /// The exercise's `exercise.toml` with the text that it should have, if its `lines` are not up to date. A stage whose
 /// specimen is missing keeps what it has: `prove` reports that.

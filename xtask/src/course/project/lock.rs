@@ -2,28 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use serde::Deserialize;
-
 use super::TEMPLATE;
+use crate::course::cargo_lock::{Package, packages, sections};
 
 /// Only projects and their template depend on all of these. The lock file alone has to tell, because it may be committed
 /// without the project.
 const OF_A_PROJECT: [&str; 3] = ["prints", "real", "simulation"];
 
-#[derive(Deserialize)]
-struct Package {
-    name: String,
-    version: String,
-    source: Option<String>,
-    #[serde(default)]
-    dependencies: Vec<String>,
-}
-
 impl Package {
-    fn parse(table: &str) -> Option<Package> {
-        toml::from_str(table.strip_prefix("[[package]]\n")?).ok()
-    }
-
     fn is_project(&self) -> bool {
         let uses = |name: &&str| self.dependencies.iter().any(|dependency| dependency == name);
         self.source.is_none() && self.name != TEMPLATE && OF_A_PROJECT.iter().all(uses)
@@ -40,10 +26,6 @@ impl Package {
     }
 }
 
-fn packages(lock: &str) -> Vec<Package> {
-    lock.replace("\r\n", "\n").split("\n\n").filter_map(Package::parse).collect()
-}
-
 /// Whether a crate that is no project has this name in Rust code.
 pub(crate) fn has_crate(lock: &str, name: &str) -> bool {
     packages(lock).iter().any(|package| !package.is_project() && package.name.replace('-', "_") == name)
@@ -52,7 +34,7 @@ pub(crate) fn has_crate(lock: &str, name: &str) -> bool {
 /// The lock file without projects and the crates that only they use, so that `--locked` accepts it in a copy of the
 /// course that has no projects.
 pub fn without_projects(lock: Vec<u8>) -> Vec<u8> {
-    let text = String::from_utf8_lossy(&lock).replace("\r\n", "\n");
+    let text = String::from_utf8_lossy(&lock);
     let all = packages(&text);
     if !all.iter().any(Package::is_project) {
         return lock;
@@ -64,8 +46,8 @@ pub fn without_projects(lock: Vec<u8>) -> Vec<u8> {
             open.extend(all.iter().filter(|other| package.dependencies.iter().any(|it| other.is(it))));
         }
     }
-    let stays = |table: &&str| Package::parse(table).is_none_or(|package| used.contains(&package.id()));
-    (Vec::from_iter(text.trim_end().split("\n\n").filter(stays)).join("\n\n") + "\n").into_bytes()
+    let stays = |section: &String| Package::parse(section).is_none_or(|package| used.contains(&package.id()));
+    (Vec::from_iter(sections(&text).into_iter().filter(stays)).join("\n\n") + "\n").into_bytes()
 }
 
 #[cfg(test)]
@@ -86,7 +68,7 @@ mod tests {
     #[test]
     fn a_project_goes_with_the_crates_that_only_it_uses() {
         let before = String::from_utf8(without_projects(our_lock().into())).unwrap();
-        let template = before.split("\n\n").find(|table| table.contains(TEMPLATE)).unwrap();
+        let template = sections(&before).into_iter().find(|table| table.contains(TEMPLATE)).unwrap();
         let project = template.replace(TEMPLATE, "mine").replace("\"real\",", "\"real\", \"only-mine\",");
         let added =
             "[[package]]\nname = 'only-mine'\nversion = '1.0.0'\nsource = 'a registry'\ndependencies = ['libc']";

@@ -6,7 +6,7 @@ use crate::course::version::Version;
 use crate::instructor::handout;
 
 /// Without these files, and those in these folders, a command does not compile or does not start.
-const NEEDED: [&str; 10] = [
+const NEEDED: [&str; 11] = [
     ".cargo/",
     "Cargo.lock",
     "Cargo.toml",
@@ -16,6 +16,7 @@ const NEEDED: [&str; 10] = [
     "lessons/builder/",
     "lessons/problems/",
     "lessons/project/",
+    "lessons/rules/",
     "xtask/",
 ];
 

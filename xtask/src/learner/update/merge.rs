@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use crate::course::cargo_lock::packages;
 use crate::course::lists;
 
 #[cfg(test)]
@@ -52,21 +53,16 @@ pub(super) fn cleanly(path: &str, texts: Texts<'_>) -> Option<String> {
     let text = merge(path, texts).filter(|merged| merged.conflict_line.is_none())?.text;
     // Cargo refuses a lock file that has a package twice.
     let mut seen = BTreeSet::new();
-    let is_sound = path != LOCK || packages(&text).all(|table| seen.insert(table.lines().take(3).collect::<Vec<_>>()));
+    let is_sound = path != LOCK || packages(&text).into_iter().all(|it| seen.insert((it.name, it.version)));
     is_sound.then_some(text)
 }
 
 /// The new lock file, and the packages that only `mine` has. Cargo keeps their versions, and completes the rest.
 pub(super) fn lock_with_my_packages(mine: &str, new: &str) -> String {
-    let names: BTreeSet<_> = packages(new).map(|table| table.lines().nth(1)).collect();
-    let only_mine = packages(mine).filter(|table| !names.contains(&table.lines().nth(1)));
-    let text = only_mine.fold(new.to_owned(), |text, table| format!("{text}\n{}\n", table.trim_end()));
+    let names: BTreeSet<String> = packages(new).into_iter().map(|package| package.name).collect();
+    let only_mine = packages(mine).into_iter().filter(|package| !names.contains(&package.name));
+    let text = only_mine.fold(new.to_owned(), |text, package| format!("{text}\n{}\n", package.text));
     if text.parse::<toml::Table>().is_ok() { text } else { new.to_owned() }
-}
-
-/// The tables of a lock file. Cargo begins each with its heading, its name and its version.
-fn packages(lock: &str) -> impl Iterator<Item = &str> {
-    lock.split("\n\n").filter(|table| table.starts_with("[[package]]\n"))
 }
 
 /// How many lines have to be removed and added to make one text of the other.

@@ -1,109 +1,219 @@
-//! What mdBook does to a page before it is Markdown: `{{#include …}}`.
+//! What mdBook does to a page before it is Markdown: `{{#include …}}`. The terminal and the book's check share this.
 //!
 //! A lesson shows code that is compiled and tested, so it names the file and the place in it and never holds a copy.
 //! The forms are mdBook's: `path`, `path:anchor`, `path:3`, `path:3:10`, `path:3:`, `path::10`; lines count from one
 //! and both ends are included.
 
 use std::fs;
-use std::path::Path;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
 
-/// Deeper than any page needs; a file that includes itself ends here.
-const DEPTH: usize = 10;
+use crate::course::library;
+
+/// mdBook stops here too. A file that includes itself ends at this depth.
+pub const MAX_DEPTH: usize = 10;
+
+const DIRECTIVES: [&str; 3] = ["include", "rustdoc_include", "playground"];
+
+/// Where a line of a page was written.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Location {
+    /// The file, as the book's source was named on the command line.
+    pub file: PathBuf,
+    /// The line, counted from 1; 0 when the whole file is meant.
+    pub line: usize,
+}
+
+impl Location {
+    /// A file as a whole.
+    pub fn file(file: &Path) -> Self {
+        Self { file: file.to_path_buf(), line: 0 }
+    }
+}
+
+/// A line of a page and where it was written.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Line {
+    /// The text, without its line break.
+    pub text: String,
+    /// Where the line is written. For included text, that is not the page's own file.
+    pub location: Location,
+}
+
+/// What an include names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Target<'a> {
+    /// The file, relative to the one with the include.
+    pub path: &'a str,
+    /// What follows the first colon: an anchor, or numbers of lines.
+    pub part: Option<&'a str>,
+}
+
+/// What is wrong with an include. With the last three, it still shows what mdBook would show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Flaw {
+    /// Includes are nested deeper than [`MAX_DEPTH`].
+    TooDeep,
+    /// The file can't be read, for this reason.
+    Unreadable(String),
+    /// The file has no such anchor.
+    NoAnchor,
+    /// The file has no lines with these numbers.
+    NoLines,
+    /// It names lines by their numbers, which point elsewhere after the next edit.
+    ByNumbers,
+    /// The anchor has no end.
+    Unclosed,
+    /// There is nothing between the two comments of the anchor.
+    Empty,
+}
+
+/// Is told of each flaw. It returns the text that stands for the include if that has nothing to show.
+pub type OnFlaw<'a> = dyn FnMut(&Location, Target<'_>, Flaw) -> String + 'a;
 
 /// `markdown` with everything that it includes, relative to `folder`.
 ///
 /// A piece that can't be read becomes a line that says so: a reader loses one example, not the page.
 pub fn resolved(markdown: &str, folder: &Path) -> String {
-    resolve(markdown, folder, 0)
+    let mut say_so = |_: &Location, Target { path, part }: Target<'_>, flaw: Flaw| {
+        let reason = match &flaw {
+            Flaw::TooDeep => "it includes itself",
+            Flaw::Unreadable(reason) => reason,
+            _ => "there is no such place in the file",
+        };
+        format!("[{path}{} can't be shown: {reason}]", part.map(|part| format!(":{part}")).unwrap_or_default())
+    };
+    let lines = expand(located(markdown.split('\n'), &folder.join("page.md")), &mut say_so);
+    Vec::from_iter(lines.into_iter().map(|line| line.text)).join("\n")
 }
 
-/// `text` with its includes, which are relative to `folder`.
-fn resolve(text: &str, folder: &Path, depth: usize) -> String {
-    let mut out = String::new();
-    let mut rest = text;
-    while let Some(start) = rest.find("{{#") {
-        let (before, from) = rest.split_at(start);
-        let Some(end) = from.find("}}") else { break };
-        rest = &from[end + 2..];
-        let directive = from[3..end].trim();
-        if let Some(literal) = before.strip_suffix('\\') {
-            out.push_str(literal);
-            out.push_str(&from[..end + 2]);
+/// The lines of a file, each with its place.
+pub fn located<'t>(lines: impl Iterator<Item = &'t str>, file: &Path) -> Vec<Line> {
+    let line =
+        |(line, text): (usize, &str)| Line { text: text.to_owned(), location: Location { file: file.into(), line } };
+    (1..).zip(lines).map(line).collect()
+}
+
+/// The lines with each include replaced by what it names. An include is relative to the file of its line.
+pub fn expand(lines: Vec<Line>, on_flaw: &mut OnFlaw<'_>) -> Vec<Line> {
+    lines.iter().flat_map(|line| expand_line(line, 0, on_flaw)).collect()
+}
+
+/// The text around an include is joined to its first and last line.
+fn expand_line(line: &Line, depth: usize, on_flaw: &mut OnFlaw<'_>) -> Vec<Line> {
+    let mut done = Vec::new();
+    let mut open = Line { text: String::new(), location: line.location.clone() };
+    let mut rest = line.text.as_str();
+    while let Some((before, directive, after)) = split_at_directive(rest) {
+        rest = after;
+        if let Some(before) = before.strip_suffix('\\') {
+            open.text.extend([before, directive]);
             continue;
         }
-        out.push_str(before);
-        let included = ["include", "rustdoc_include", "playground"]
-            .iter()
-            .find_map(|word| directive.strip_prefix(word)?.strip_prefix(char::is_whitespace))
-            .map(|target| include(target.trim(), folder, depth));
-        match included {
-            Some(piece) => out.push_str(&piece),
-            // `{{#title …}}` and mdBook's other directives mean nothing in a terminal.
-            None if directive.starts_with("title") => {}
-            None => out.push_str(&from[..end + 2]),
+        open.text += before;
+        // Words after the target are options of mdBook's playground.
+        let mut words = directive.trim_start_matches('{').trim_end_matches('}').split_whitespace();
+        match (words.next().and_then(|word| word.strip_prefix('#')), words.next()) {
+            (Some(name), Some(target)) if DIRECTIVES.contains(&name) => {
+                let mut included = include(target, &line.location, depth, on_flaw).into_iter();
+                if let Some(first) = included.next() {
+                    open = Line { text: open.text + &first.text, ..first };
+                }
+                done.extend(included.map(|next| std::mem::replace(&mut open, next)));
+            }
+            // It sets the title of the browser's window.
+            (Some("title"), _) => {}
+            _ => open.text += directive,
         }
     }
-    out.push_str(rest);
-    out
+    open.text += rest;
+    done.push(open);
+    done
 }
 
-fn include(target: &str, folder: &Path, depth: usize) -> String {
-    // Words after the target are options of mdBook's playground.
-    let target = target.split_whitespace().next().unwrap_or_default();
+/// The text before the first `{{#…}}`, that directive with its braces, and the text after it.
+fn split_at_directive(text: &str) -> Option<(&str, &str, &str)> {
+    let mut starts = (0..text.len()).filter(|at| text.as_bytes()[*at..].starts_with(b"{{"));
+    let start = starts.find(|start| text[start + 2..].trim_start().starts_with('#'))?;
+    let end = start + text[start..].find("}}")? + 2;
+    Some((&text[..start], &text[start..end], &text[end..]))
+}
+
+fn include(target: &str, at: &Location, depth: usize, on_flaw: &mut OnFlaw<'_>) -> Vec<Line> {
     let (path, part) = target.split_once(':').map_or((target, None), |(path, part)| (path, Some(part)));
-    let missing = |reason: &str| format!("[{target} can't be shown: {reason}]");
-    if depth >= DEPTH {
-        return missing("it includes itself");
-    }
-    let path = folder.join(path);
-    let text = match fs::read_to_string(&path) {
-        Ok(text) => text,
-        Err(error) => return missing(&error.to_string()),
+    let target = Target { path, part };
+    let file = at.file.parent().unwrap_or(Path::new(".")).join(library::with_current_paths(path));
+    let text = match depth {
+        MAX_DEPTH.. => Err(Flaw::TooDeep),
+        _ => fs::read_to_string(&file).map_err(|error| Flaw::Unreadable(error.to_string())),
     };
-    let Some(shown) = part_of(&text, part) else { return missing("there is no such place in the file") };
-    resolve(&shown, path.parent().unwrap_or(folder), depth + 1)
+    match text.and_then(|text| Part::of(located(text.lines(), &file), part)) {
+        Err(flaw) => vec![Line { text: on_flaw(at, target, flaw), location: at.clone() }],
+        Ok(Part { lines, flaw }) => {
+            if let Some(flaw) = flaw {
+                on_flaw(at, target, flaw);
+            }
+            lines.iter().flat_map(|line| expand_line(line, depth + 1, on_flaw)).collect()
+        }
+    }
 }
 
 /// The part of a file's text that an include names after its first colon, without the comments of anchors.
 pub fn part_of(text: &str, part: Option<&str>) -> Option<String> {
-    let lines: Vec<&str> = text.lines().collect();
-    let shown: Vec<&str> = choose(&lines, part)?.iter().copied().filter(|line| anchor(line).is_none()).collect();
-    Some(shown.join("\n"))
+    let part = Part::of(located(text.lines(), Path::new("")), part).ok()?;
+    Some(Vec::from_iter(part.lines.into_iter().map(|line| line.text)).join("\n"))
 }
 
-/// The lines that `part` (what follows the first colon) means.
-fn choose<'l, 't>(lines: &'l [&'t str], part: Option<&str>) -> Option<&'l [&'t str]> {
-    let Some(part) = part else { return Some(lines) };
-    let (first, last) = part.split_once(':').map_or((part, None), |(first, last)| (first, Some(last)));
-    let number = |text: &str| text.parse::<usize>().ok();
-    match (number(first), last) {
-        (None, None) => between_anchors(lines, part),
-        (Some(line), None) => lines.get(line.checked_sub(1)?..line),
-        (from, Some(to)) if from.is_some() || first.is_empty() => {
-            let from = from.unwrap_or(1).checked_sub(1)?;
-            let to = if to.is_empty() { lines.len() } else { number(to)?.min(lines.len()) };
-            lines.get(from..to)
-        }
-        _ => None,
+/// The lines that an include shows, without the comments of anchors.
+struct Part {
+    lines: Vec<Line>,
+    flaw: Option<Flaw>,
+}
+
+impl Part {
+    fn of(all: Vec<Line>, part: Option<&str>) -> Result<Part, Flaw> {
+        let is_numbers = |part: &str| part.contains(':') || part.parse::<usize>().is_ok();
+        let (range, flaw) = match part {
+            None => (0..all.len(), None),
+            Some(part) if is_numbers(part) => (numbered(part, all.len()).ok_or(Flaw::NoLines)?, Some(Flaw::ByNumbers)),
+            Some(name) => between_anchors(&all, name)?,
+        };
+        let lines = all.get(range).ok_or(Flaw::NoLines)?.iter().filter(|line| anchor(&line.text).is_none());
+        Ok(Part { lines: lines.cloned().collect(), flaw })
     }
 }
 
-fn between_anchors<'l, 't>(lines: &'l [&'t str], name: &str) -> Option<&'l [&'t str]> {
-    let first = lines.iter().position(|line| anchor(line) == Some(Anchor::Begin(name)))? + 1;
-    let length = lines[first..].iter().position(|line| anchor(line) == Some(Anchor::End(name)));
-    Some(&lines[first..length.map_or(lines.len(), |length| first + length)])
+/// The indices of the lines that `3`, `3:10`, `3:` or `:10` means, in a file of `length` lines.
+fn numbered(part: &str, length: usize) -> Option<Range<usize>> {
+    let number = |text: &str, default: usize| if text.is_empty() { Some(default) } else { text.parse().ok() };
+    match part.split_once(':') {
+        Some((first, last)) => Some(number(first, 1)?.checked_sub(1)?..number(last, length)?.min(length)),
+        None => number(part, 1).and_then(|line| Some(line.checked_sub(1)?..line)),
+    }
 }
 
-#[derive(PartialEq, Eq)]
+fn between_anchors(lines: &[Line], name: &str) -> Result<(Range<usize>, Option<Flaw>), Flaw> {
+    let find =
+        |from: usize, wanted: Anchor<'_>| (from..lines.len()).find(|at| anchor(&lines[*at].text) == Some(wanted));
+    let first = find(0, Anchor::Begin(name)).ok_or(Flaw::NoAnchor)? + 1;
+    let Some(end) = find(first, Anchor::End(name)) else { return Ok((first..lines.len(), Some(Flaw::Unclosed))) };
+    let is_empty = lines[first..end].iter().all(|line| line.text.trim().is_empty());
+    Ok((first..end, is_empty.then_some(Flaw::Empty)))
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum Anchor<'a> {
     Begin(&'a str),
     End(&'a str),
 }
 
+/// A comment may go on after the name of its anchor.
 fn anchor(line: &str) -> Option<Anchor<'_>> {
     let name = |after: &'static str| {
         let (_, rest) = line.split_once(after)?;
-        rest.split_whitespace().next()
+        rest.trim_start().split(|c: char| !(c.is_alphanumeric() || c == '_' || c == '-')).next()
     };
     name("ANCHOR_END:").map(Anchor::End).or_else(|| name("ANCHOR:").map(Anchor::Begin))
 }

@@ -12,10 +12,10 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use xtask::author::prove::specimen;
 use xtask::course::lesson_plays::LessonPlays;
 use xtask::course::project::Project;
 use xtask::course::source::Source;
+use xtask::course::specimen;
 use xtask::system::files;
 use xtask::{Context, Failure};
 

@@ -1,4 +1,4 @@
-// Draws the examples of a lesson for paper. It runs in the page of the book, and `lessons/paper.css` has its styles.
+// Draws the examples of a lesson for paper. It runs in the page of the book, and `lessons/web/paper.css` has its styles.
 //
 // An example becomes a table with a row for each step: a slice of the space-time diagram, and beside it the sentence and the
 // nodes whose state has changed. Time runs downwards, so a long example can go on on the next sheet. Only the order of events

@@ -9,10 +9,10 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
-use super::prove::specimen;
 use crate::build::{broken, compile};
 use crate::course::lessons::{self, Lesson};
 use crate::course::library;
+use crate::course::specimen;
 use crate::course::version::{File, Version};
 use crate::system::files;
 use crate::system::meter::Meter;

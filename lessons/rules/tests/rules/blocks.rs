@@ -61,7 +61,7 @@ const BLOCKS: &[(u8, &str, Kind)] = &[
 const FENCE: &str = "```";
 
 fn lessons() -> PathBuf {
-    Path::new(option_env!("CARGO_MANIFEST_DIR").unwrap_or("lessons/builder")).join("../src")
+    Path::new(option_env!("CARGO_MANIFEST_DIR").unwrap_or("lessons/rules")).join("../src")
 }
 
 fn page(chapter: u8) -> String {

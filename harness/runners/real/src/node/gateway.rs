@@ -10,7 +10,6 @@ use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::time::Duration;
 
-use check::objects::MapInput;
 use harness::real::{Bytes, Reply, Store};
 use serde::{Deserialize, Serialize};
 use sim::disk::{Image, Write};

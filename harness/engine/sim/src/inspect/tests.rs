@@ -10,6 +10,7 @@ use std::fmt;
 use serde::Serialize;
 
 use super::*;
+use crate::describe::BoundedText;
 use crate::disk::{Keep, Write};
 use crate::*;
 

@@ -199,6 +199,8 @@ impl Gateway {
 
 #[cfg(test)]
 mod tests {
+    use check::objects::MapInput;
+
     use std::path::Path;
 
     use ch07::replicated_kv::{Answer, Outcome, Request, RequestId};

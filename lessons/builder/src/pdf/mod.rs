@@ -120,8 +120,10 @@ fn check_printable(book: &Files, edition: Edition) -> Result<(), Failure> {
     let Some(page) = book.get(whole_book::PAGE) else {
         return Err(Failure::new("The book has no print page.\n\nTurn on `output.html.print` in lessons/book.toml."));
     };
-    // mdBook puts a hash into the script's name.
-    if edition == Edition::Chapters && !String::from_utf8_lossy(page).contains("<script src=\"paper") {
+    // mdBook puts a hash into the script's name. A course with a book.toml of its own may have the script at the top.
+    let page = String::from_utf8_lossy(page);
+    let has_script = ["web/paper", "paper"].iter().any(|path| page.contains(&format!("<script src=\"{path}")));
+    if edition == Edition::Chapters && !has_script {
         return Err(Failure::new(
             "The chapters can't be printed alone, because the book lacks the script that selects them.\n\n\
              Add \"web/paper.js\" to `output.html.additional-js` in lessons/book.toml, or leave out --chapters.",

@@ -29,6 +29,11 @@ fn the_chapters_alone_are_refused_without_pdf_and_where_the_book_lacks_their_scr
     };
     assert!(refusal(&["--chapters"]).contains("--pdf"));
     assert!(refusal(&["--pdf", "--chapters"]).contains("Add \"web/paper.js\""));
+
+    checkout.write("lessons/web/paper.js", "");
+    checkout.replace("lessons/book.toml", "[book]", "output.html.additional-js = [\"web/paper.js\"]\n[book]");
+    let told = refusal(&["--pdf", "--chapters"]);
+    assert!(told.contains("no-such-browser") && !told.contains("paper.js"), "{told}");
 }
 
 #[test]

@@ -31,6 +31,7 @@ fn length_of_series(times_us: &[u64], end_us: u64) -> usize {
         length += 1;
         longest_us = longest_us.max(gap_us);
     }
-    let lasts = times_us.last().is_some_and(|last_us| end_us - last_us <= PAUSE_FACTOR * longest_us);
+    // A deadline is a whole millisecond, and the last events of a run may lie later within it.
+    let lasts = times_us.last().is_some_and(|last_us| end_us.saturating_sub(*last_us) <= PAUSE_FACTOR * longest_us);
     if lasts && length >= MIN_REPETITIONS { length } else { 0 }
 }

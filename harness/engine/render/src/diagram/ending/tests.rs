@@ -121,3 +121,8 @@ fn a_series_lasts_until_the_end_and_begins_after_a_long_pause() {
     assert_eq!([1_500, 9_000].map(|end_us| length_of_series(&times_us, end_us)), [5, 0]);
     assert_eq!(length_of_series(&times_us[..3], 1_100), 0);
 }
+
+#[test]
+fn a_series_may_go_on_into_the_millisecond_of_its_deadline() {
+    assert_eq!(length_of_series(&[700, 1_700, 2_700, 3_700], 3_000), 4);
+}

@@ -9,6 +9,7 @@ use std::fs;
 use std::path::Path;
 
 use crate::cli::HandoutArgs;
+use crate::course::cargo_lock::sections;
 use crate::course::lineage::Lineage;
 use crate::course::syllabus::Followed;
 use crate::course::syllabus::choice::{self, Choice};
@@ -310,9 +311,8 @@ pub(crate) fn is_for_authors(path: &str) -> bool {
 
 /// A TOML file without some of its tables, each of which goes from its heading to the next blank line.
 fn without_tables(file: &File, goes: impl Fn(&str) -> bool) -> File {
-    let text = file.text();
-    let stays = |table: &&str| !goes(&table[table.find("[[").unwrap_or(0)..]);
-    File::new(text.trim_end().split("\n\n").filter(stays).collect::<Vec<_>>().join("\n\n") + "\n")
+    let stays = |table: &String| !goes(&table[table.find("[[").unwrap_or(0)..]);
+    File::new(Vec::from_iter(sections(&file.text()).into_iter().filter(stays)).join("\n\n") + "\n")
 }
 
 /// The workspace's manifest, in which a plain `cargo test` covers only the exercises. The unit tests of the course need

@@ -162,7 +162,7 @@ impl<'a> Lessons<'a> {
     fn contracts(&self, page: &str, lines: &[&str]) -> Option<Vec<(File, Vec<Item>)>> {
         let contract = |line: &&str| {
             let target = line.trim().strip_prefix("{{#include ")?.strip_suffix("}}")?.trim();
-            let (path, part) = target.split_once(':').map_or((target, None), |(path, part)| (path, Some(part)));
+            let include::Target { path, part } = include::Target::of(target);
             let file = File::read(self.root, from_root(page, path).filter(|path| path.starts_with("harness/"))?);
             let items = rust::items(&include::part_of(&file.source, part)?);
             // An example is read as code, and so is a method without its trait.

@@ -50,6 +50,14 @@ pub struct Target<'a> {
     pub part: Option<&'a str>,
 }
 
+impl<'a> Target<'a> {
+    /// Reads what follows the word `include`.
+    pub(super) fn of(text: &'a str) -> Self {
+        let (path, part) = text.split_once(':').map_or((text, None), |(path, part)| (path, Some(part)));
+        Target { path, part }
+    }
+}
+
 /// What is wrong with an include. With the last three, it still shows what mdBook would show.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -142,8 +150,7 @@ fn split_at_directive(text: &str) -> Option<(&str, &str, &str)> {
 }
 
 fn include(target: &str, at: &Location, depth: usize, on_flaw: &mut OnFlaw<'_>) -> Vec<Line> {
-    let (path, part) = target.split_once(':').map_or((target, None), |(path, part)| (path, Some(part)));
-    let target = Target { path, part };
+    let target @ Target { path, part } = Target::of(target);
     let file = at.file.parent().unwrap_or(Path::new(".")).join(library::with_current_paths(path));
     let text = match depth {
         MAX_DEPTH.. => Err(Flaw::TooDeep),

@@ -40,7 +40,7 @@ fn run(cli: Cli) -> Result<ExitCode, Failure> {
     }
     let context = Context::load()?;
     if cli.command.needs_solutions() {
-        handout::need_solutions(&context.root)?;
+        checkout::need_solutions(&context.root)?;
     }
     if cli.command.compiles() && fresh::touch_changed_files(&context) {
         return rebuild_and_rerun(&context);

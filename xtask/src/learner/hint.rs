@@ -8,8 +8,7 @@ use std::ops::Range;
 use crate::cli::HintArgs;
 use crate::course::progress::{self, Progress};
 use crate::course::syllabus::Followed;
-use crate::course::{Exercise, Staged, lookup};
-use crate::instructor::handout;
+use crate::course::{Exercise, Staged, checkout, lookup};
 use crate::system::wrap;
 use crate::{Context, Exit, Failure, Paint};
 
@@ -133,7 +132,7 @@ fn way_on(
     stage: Option<Staged<'_>>,
     progress: &Progress,
 ) -> String {
-    if handout::need_solutions(&context.root).is_err() {
+    if checkout::need_solutions(&context.root).is_err() {
         return String::new();
     }
     let mut ways = String::from("\nIf you are still stuck:\n");

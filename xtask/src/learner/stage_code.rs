@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::course::progress::{self, Progress};
-use crate::course::{Chapter, Exercise, Staged, stub};
-use crate::instructor::handout;
+use crate::course::{Chapter, Exercise, Staged, checkout, stub};
 use crate::learner::reset::{self, Replaced};
 use crate::{Context, Failure};
 
@@ -27,7 +26,7 @@ impl StageCode {
         exercise: &Exercise,
         stage: Option<Staged<'_>>,
     ) -> Result<StageCode, Failure> {
-        handout::need_solutions(&context.root)?;
+        checkout::need_solutions(&context.root)?;
         exercise.need_a_file("cargo xtask solution")?;
         let (text, name) = match stage.and_then(|stage| stage.code_file(&chapter.id)) {
             Some(file) => reset::part_of_the_course(&context.root, &context.root.join(file), "code of the stage")?,
@@ -50,7 +49,7 @@ pub fn take(
     let code = StageCode::read(context, chapter, exercise, stage)?;
     let id = &exercise.id;
     let path = progress::source_folder(&context.root, chapter).join(format!("{id}.rs"));
-    let name = crate::course::checkout::relative(&context.root, &path);
+    let name = checkout::relative(&context.root, &path);
     let replaced = reset::replace(&context.root, &path, id, &code.text)?;
     let what = stage.map_or_else(|| "our solution".to_owned(), |stage| format!("our code up to {}", stage.heading()));
     let mut lines = vec![format!("{name} {} {what}.", if replaced == Replaced::Same { "already has" } else { "has" })];

@@ -21,8 +21,7 @@ use crate::cli::WatchArgs;
 use crate::course::progress::{self, Progress, Score, Sources, Standing};
 use crate::course::source::Source;
 use crate::course::syllabus::{Followed, Guide};
-use crate::course::{Chapter, Exercise, lookup, stories, target};
-use crate::instructor::handout;
+use crate::course::{Chapter, Exercise, checkout, lookup, stories, target};
 use crate::learner::{hint, list, reset, solution};
 use crate::show;
 use crate::show::guide::Pointer;
@@ -112,7 +111,7 @@ pub fn run(context: &Context, args: &WatchArgs) -> Result<Exit, Failure> {
         preparer: Preparer::default(),
         background: Background::default(),
         goes_deep: !args.no_deep,
-        has_solutions: handout::need_solutions(&context.root).is_ok(),
+        has_solutions: checkout::need_solutions(&context.root).is_ok(),
         started: Instant::now(),
         scope: Scope::One,
         sources,

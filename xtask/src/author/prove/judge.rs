@@ -95,14 +95,20 @@ fn unknown_titles(exercises: &[Exercise], specimen_result: &SpecimenResult) -> V
 /// The chapters in which every diagram has to end with the marked event.
 const MARKED_CHAPTERS: [&str; 1] = ["ch01"];
 
+/// The title above the source line of a panic. A story without events has it in the place of a diagram.
+const TITLE_OF_PANIC: &str = "the line that panics";
+
 /// Whether the story has a diagram whose last line lacks the mark of the decisive event.
 fn ends_unmarked(check: &CheckResult) -> bool {
     let diagram = check.counterexample.as_ref().map(|example| example.diagram.to_plain()).unwrap_or_default();
-    // The head of an arrow touches its line, and the mark stands alone.
+    last_row_is_unmarked(&diagram) && check.status != CheckStatus::Undecided
+}
+
+fn last_row_is_unmarked(diagram: &str) -> bool {
     // The line of a panic, or the loops of a missed deadline, follow the rows after a blank line.
-    let rows = diagram.lines().take_while(|line| !line.is_empty());
-    let is_unmarked = rows.last().is_some_and(|last| last.split_whitespace().all(|word| word != "◀"));
-    is_unmarked && check.status != CheckStatus::Undecided
+    let rows = diagram.lines().take_while(|line| !line.is_empty() && *line != TITLE_OF_PANIC);
+    // The head of an arrow touches its line, and the mark stands alone.
+    rows.last().is_some_and(|last| last.split_whitespace().all(|word| word != "◀"))
 }
 
 /// What is wrong whatever the specimens do.
@@ -287,6 +293,14 @@ mod tests {
             problem(CheckStatus::Undecided, bad).as_deref(),
             Some("`a` should be violated, but is undecided: why")
         );
+    }
+
+    #[test]
+    fn only_the_rows_of_a_diagram_need_the_mark() {
+        let panic = "the line that panics\n  7 │ version -= 1;";
+        assert!(!last_row_is_unmarked(panic));
+        assert!(!last_row_is_unmarked(&format!("5  ● your code panics ◀\n\n{panic}")));
+        assert!(last_row_is_unmarked(&format!("5  │◀──── answer\n\n{panic}")));
     }
 
     #[test]

@@ -55,7 +55,8 @@ fn each_stage_leads_to_the_next_and_the_last_to_a_store_that_survives_its_leader
 
     checkout.run(&["syllabus", "--drop"]).exits(0);
     checkout.run(&["list"]).exits(0).says("stage 5 of 5").says("31/39");
-    checkout.run(&["hint"]).exits(0).says("flaky_rpc");
+    // The chapter of the last edit comes first, and `paxos` is its first open exercise.
+    checkout.run(&["hint"]).exits(0).says("paxos, stage 1");
 }
 
 const RUN: [&str; 6] = ["run", "replicated_kv", "--log", "raft", "--port", "27431"];

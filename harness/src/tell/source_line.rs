@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use report::terminal::sanitize;
+use report::verdict::TITLE_OF_PANIC;
 use report::{Style, Text};
 
 use crate::panics::Panic;
@@ -42,7 +43,7 @@ fn quoted(source: &str, number: usize, width: usize) -> Text {
     }
     let continued = lines.iter().rev().take(MAX_LINES - 1).take_while(|line| line.starts_with('.')).count();
     text.line();
-    text.line().push(Style::Dim, "the line that panics");
+    text.line().push(Style::Dim, TITLE_OF_PANIC);
     for (nth, line) in (1..).zip(&lines).skip(number.saturating_sub(continued + 1)) {
         let letters: Vec<char> = sanitize(line).chars().collect();
         let margin = format!("  {nth:>0$} │ ", number.to_string().len());

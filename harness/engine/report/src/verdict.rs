@@ -134,6 +134,10 @@ pub struct Counterexample {
 /// then in the code for any stage.
 pub const WITHOUT_A_CRASH: &str = "The promises hold even without a crash";
 
+/// The title above the source line of a panic, which ends a story's [diagram](Counterexample::diagram). In a story
+/// without events, nothing stands before it.
+pub const TITLE_OF_PANIC: &str = "the line that panics";
+
 /// The parts of a story that only a screen needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Screen {

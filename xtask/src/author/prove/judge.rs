@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use report::verdict::TITLE_OF_PANIC;
 use report::{CheckResult, CheckStatus};
 use serde::Serialize;
 
@@ -94,9 +95,6 @@ fn unknown_titles(exercises: &[Exercise], specimen_result: &SpecimenResult) -> V
 
 /// The chapters in which every diagram has to end with the marked event.
 const MARKED_CHAPTERS: [&str; 1] = ["ch01"];
-
-/// The title above the source line of a panic. A story without events has it in the place of a diagram.
-const TITLE_OF_PANIC: &str = "the line that panics";
 
 /// Whether the story has a diagram whose last line lacks the mark of the decisive event.
 fn ends_unmarked(check: &CheckResult) -> bool {

@@ -48,6 +48,27 @@ fn puzzles_keep_the_names_by_which_a_browser_knows_them_as_solved() {
 }
 
 #[test]
+fn a_released_file_of_solved_puzzles_is_read_and_loses_none_when_another_is_solved() {
+    const FILE: &str = ".faultlines/puzzles.json";
+    for file in recorded::all("puzzles.json") {
+        let checkout = SmallCourse::new();
+        checkout.write(FILE, &recorded::text(&file));
+        let book = checkout.serve();
+        let script = book.get("/solved.js");
+        assert_eq!(book.post_json("/solved", r#"["vote/twice"]"#).0, 204);
+        let written = checkout.read(FILE);
+        let released = recorded::json(&file);
+        for puzzle in released["solved"].as_array().expect("it is a list") {
+            let quoted = puzzle.to_string();
+            assert!(script.1.contains(&quoted) && written.contains(&quoted), "{puzzle} is lost");
+            let (id, name) = puzzle.as_str().and_then(|it| it.split_once('/')).expect("it is `ID/NAME`");
+            assert!(plays(id).puzzles.iter().any(|puzzle| puzzle.name == name), "the puzzle {puzzle} is gone");
+        }
+        assert!(written.contains("vote/twice"), "{written}");
+    }
+}
+
+#[test]
 fn the_site_keeps_every_mutant_that_a_released_link_names() {
     for link in recorded::links() {
         let Some((id, mutant)) = link.mutant() else { continue };

@@ -114,6 +114,8 @@ pub const MAX_MAILS: u16 = 200;
 /// 5. **The bill.** After a lost message or a false handshake, you may go on in another zone. Lookups and handshakes are
 ///    free.
 /// 6. **Mails.** A mail is one line of text. A call may have none, or the same mail twice. One call ends before the next begins.
+/// 7. **Lengths.** Others can see how long a request is, and that does not count as reading a mail. In a real system,
+///    the length of compressed text can give away a secret.
 #[async_trait]
 pub trait Filter: Send + 'static {
     /// Creates a filter.

@@ -14,7 +14,10 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{promise, runs};
 use harness::serve::Service;
 
-pub use contract::{ADDRESS, FRESH, Filter, Net, Reply, SERVICE, Server, TIMEOUT, TRIES, Tunnel, compress, from_json};
+pub use contract::{
+    ADDRESS, FAR_MS, FRESH, FRESH_SECONDS, Filter, KNOWN_SECONDS, MAX_CALL_MS, MAX_MAILS, NARROW_BYTES_PER_MS, Net,
+    PROMPT_MS, Reply, SERVICE, Server, TIMEOUT, TRIES, Tunnel, compress, from_json,
+};
 use rules::SCORED;
 use world::{Internet, proxy};
 
@@ -62,7 +65,8 @@ fn table(world: Internet) -> Exercise {
 
         promise(rules::SECRET, rules::scores_are_right, &[SCORED])
             .scripted("eavesdropper", runs(2), scenarios::eavesdropper)
-            .random("impostor", runs(8), scenarios::impostor),
+            .random("impostor", runs(8), scenarios::impostor)
+            .random("late_impostor", runs(8), scenarios::late_impostor),
 
         promise("a_call_finds_a_server_that_works", rules::scores_are_right, &[SCORED])
             .random("service_moves", runs(2), scenarios::service_moves)
@@ -79,7 +83,8 @@ fn table(world: Internet) -> Exercise {
             .random("other_machines", runs(6), scenarios::other_machines),
 
         promise("a_call_survives_two_faults_at_once", rules::all_promises, &[SCORED])
-            .random("two_faults", runs(150), scenarios::two_faults),
+            .random("two_faults", runs(150), scenarios::two_faults)
+            .random("impostor_among_servers", runs(40), scenarios::impostor_among_servers),
     ];
     Exercise::from_table("ch01", "fallacies", world, promises)
 }

@@ -126,6 +126,24 @@ pub fn impostor(draw: &mut Draw) -> Schedule {
     in_any_zone(draw, vec![Step::Eavesdropper, Step::Impostor { name, handshakes }, call(1..=2)])
 }
 
+/// An impostor comes after honest handshakes: in a later call, or in the retry after a lost message. Finds a program that
+/// trusts a handshake because an earlier one was fine.
+pub fn late_impostor(draw: &mut Draw) -> Schedule {
+    let mut cases = draw.cases();
+    let any_calls = draw.random.random_range(2..=12);
+    // Whatever round trips a try has, one of these losses hits its post.
+    let (honest_calls, lost) = cases.next(&[(1, None), (0, Some(2)), (0, Some(3)), (any_calls, None)]);
+    let handshakes = cases.next(&match lost {
+        None => [Handshakes::Next, Handshakes::All],
+        Some(_) => [Handshakes::OneAfter(1), Handshakes::AllAfter(1)],
+    });
+    let name = if draw.index == 0 { IMPOSTORS[0] } else { draw.random.pick(&IMPOSTORS) };
+    let mut steps = Vec::from_iter((1..=honest_calls).map(|mail| call(mail..=mail)));
+    steps.extend(lost.map(|round_trip| Step::Lose { half: Half::Reply, round_trip }));
+    steps.extend([Step::Impostor { name, handshakes }, call(honest_calls + 1..=honest_calls + 1)]);
+    in_any_zone(draw, steps)
+}
+
 /// The service moves between calls. Finds a fixed address, and a lookup that is made only once.
 pub fn service_moves(draw: &mut Draw) -> Schedule {
     let [first, second] = new_hosts(&mut draw.random);
@@ -199,6 +217,27 @@ pub fn two_faults(draw: &mut Draw) -> Schedule {
     let changes: Vec<&[Change]> = changes.iter().map(Vec::as_slice).collect();
     steps.extend(servers(&changes, random.random_range(0..changes.len()), random));
     steps.extend([call(1..=random.random_range(2..=20)), call(1..=2)]);
+    in_any_zone(draw, steps)
+}
+
+/// An impostor answers any one handshake of several calls, beside one other fault. Finds trust that carries over from
+/// one server, zone or try to the next.
+pub fn impostor_among_servers(draw: &mut Draw) -> Schedule {
+    const CALLS: u16 = 3;
+    let random = &mut draw.random;
+    let any_zone = |random: &mut Random| Vec::from_iter(random.random_bool(0.3).then_some(Change::IsInTheOtherZone));
+    let mut changes: Vec<Vec<Change>> = (0..random.random_range(1..=3)).map(|_| any_zone(random)).collect();
+    let handshakes = Handshakes::OneAfter(random.random_range(1..=CALLS as u8));
+    let mut steps = vec![Step::Impostor { name: random.pick(&IMPOSTORS), handshakes }];
+    if changes.len() > 1 && random.random_bool(0.6) {
+        changes[0].push(random.pick(&[Change::Dies, Change::DropsVersion1]));
+    } else {
+        let half = random.pick(&[Half::Request, Half::Reply]);
+        steps.push(Step::Lose { half, round_trip: random.random_range(1..=2 * ROUND_TRIPS_PER_TRY) });
+    }
+    let changes: Vec<&[Change]> = changes.iter().map(Vec::as_slice).collect();
+    steps.extend(servers(&changes, random.random_range(0..changes.len()), random));
+    steps.extend((1..=CALLS).map(|mail| call(mail..=mail)));
     in_any_zone(draw, steps)
 }
 

@@ -80,6 +80,22 @@ pub enum Half {
 pub enum Handshakes {
     Next,
     All,
+    /// One, after the server has answered this many itself.
+    OneAfter(u8),
+    /// All, after the server has answered this many itself.
+    AllAfter(u8),
+}
+
+impl Handshakes {
+    /// Whether the impostor answers the next handshake, and which ones it answers after that.
+    pub fn take(self) -> (bool, Option<Handshakes>) {
+        match self {
+            Handshakes::Next | Handshakes::OneAfter(0) => (true, None),
+            Handshakes::All | Handshakes::AllAfter(0) => (true, Some(Handshakes::All)),
+            Handshakes::OneAfter(honest) => (false, Some(Handshakes::OneAfter(honest - 1))),
+            Handshakes::AllAfter(honest) => (false, Some(Handshakes::AllAfter(honest - 1))),
+        }
+    }
 }
 
 /// An entry of a schedule. The rules work out from the steps what a call owes, so any of them can be left out.
@@ -195,6 +211,12 @@ impl fmt::Display for Step {
             Step::Eavesdropper => out.write_str("a router on the way reads what it forwards"),
             Step::Impostor { name, handshakes: Handshakes::Next } => write!(out, "{name} answers the next handshake"),
             Step::Impostor { name, handshakes: Handshakes::All } => write!(out, "{name} answers every handshake"),
+            Step::Impostor { name, handshakes: Handshakes::OneAfter(honest) } => {
+                write!(out, "after {}, {name} answers the next one", plural((*honest).into(), "honest handshake"))
+            }
+            Step::Impostor { name, handshakes: Handshakes::AllAfter(honest) } => {
+                write!(out, "after {}, {name} answers all others", plural((*honest).into(), "honest handshake"))
+            }
             Step::Moves(host) => write!(out, "the service moves to {host}"),
             Step::Joins { host, is_listed_first: true } => write!(out, "a server at {host} joins, and is listed first"),
             Step::Joins { host, is_listed_first: false } => write!(out, "a server at {host} joins, and is listed last"),

@@ -118,14 +118,18 @@ impl State {
 
     /// The servers from which a right program can get scores.
     pub fn usable_machines(&self) -> impl Iterator<Item = &Machine> {
-        let is_reachable = !matches!(self.impostor, Some((_, Handshakes::All)));
+        let is_reachable = !matches!(self.impostor, Some((_, Handshakes::All | Handshakes::AllAfter(_))));
         self.machines.iter().filter(move |machine| is_reachable && machine.works())
     }
 
     /// Agrees on a tunnel with whoever answers the next handshake.
     pub fn agree(&mut self, address: &str) -> Tunnel {
-        let peer = self.impostor.map_or(SERVICE, |(name, _)| name);
-        self.impostor.take_if(|(_, handshakes)| *handshakes == Handshakes::Next);
+        let mut peer = SERVICE;
+        if let Some((name, handshakes)) = self.impostor {
+            let (answers, later) = handshakes.take();
+            peer = if answers { name } else { SERVICE };
+            self.impostor = later.map(|later| (name, later));
+        }
         let tunnel = Tunnel { peer: peer.to_owned(), key: self.tunnels.len() as u64 };
         self.tunnels.push((tunnel.clone(), address.to_owned()));
         tunnel

@@ -120,7 +120,8 @@ impl BoundPromise {
                 (finding, more) => return found(source, finding, schedules + more),
             }
         }
-        CheckRun { also: searched.join("; "), searches, ..CheckRun::of((Finding::Holds, schedules)) }
+        let note = evidence.warnings().map(str::to_owned).reduce(|one, next| format!("{one} {next}"));
+        CheckRun { also: searched.join("; "), searches, note, ..CheckRun::of((Finding::Holds, schedules)) }
     }
 
     /// The name of a scenario of `source` within this check.

@@ -80,7 +80,7 @@ pub(crate) struct CheckRun {
     pub also: String,
     /// What each of those searches has left out.
     pub searches: Vec<Searched>,
-    /// Says so if something else was run than was asked for.
+    /// Says that something else was run than was asked for, or has the warnings of a check that holds.
     pub note: Option<String>,
     /// What a simulation says of runs that differ, in place of [`NONDETERMINISM`].
     pub difference: Option<Violation>,

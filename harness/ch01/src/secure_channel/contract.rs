@@ -77,9 +77,10 @@ use serde::{Deserialize, Serialize};
 ///    from the wire. If messages arrive together, the 10 ms are for all of them. Time in which the network is accepting
 ///    this end's bytes does not count, so one task may read and write in turn.
 /// 3. **The timeout.** It holds whatever the other end does. `open` does not time out more than 10 ms earlier.
-/// 4. **Failures.** If TLS has no alert for a failure, a goodbye may come instead. Messages that were already passed to
-///    `send` may be sent before the report. Messages that came before the failure may be received first, or be lost.
-///    After `close`, `send` may also return `TooLong` for a message beyond the limit, or any error after a failure.
+/// 4. **Failures.** If TLS has no alert for a failure, it is enough to finish the wire. A goodbye is accepted too, but
+///    it is unsafe, because the other end takes it for success. Messages that were already passed to `send` may be
+///    sent before the report. Messages that came before the failure may be received first, or be lost. After `close`,
+///    `send` may also return `TooLong` for a message beyond the limit, or any error after a failure.
 /// 5. **A refused client.** In TLS 1.3, a client's `open` may succeed before the server has checked the client's
 ///    certificate. If the server refuses the certificate, `receive` fails.
 /// 6. **After the goodbye.** Bytes after the goodbye are ignored, or make `receive` fail.

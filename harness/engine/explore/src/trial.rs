@@ -1,6 +1,6 @@
 //! The test of one promise, and the result of running one of its schedules.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
 
@@ -295,7 +295,10 @@ impl Violation {
 
 /// Counts of what happened, by name. Without them, a check that saw nothing would pass.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Evidence(BTreeMap<&'static str, u64>);
+pub struct Evidence {
+    counts: BTreeMap<&'static str, u64>,
+    warnings: BTreeSet<&'static str>,
+}
 
 impl Evidence {
     /// Adds one to the count of `what`.
@@ -305,18 +308,30 @@ impl Evidence {
 
     /// Adds several to the count of `what`.
     pub fn count_many(&mut self, what: &'static str, times: u64) {
-        *self.0.entry(what).or_default() += times;
+        *self.counts.entry(what).or_default() += times;
     }
 
     /// How often `what` happened.
     pub fn of(&self, what: &str) -> u64 {
-        self.0.get(what).copied().unwrap_or_default()
+        self.counts.get(what).copied().unwrap_or_default()
     }
 
-    /// Adds the counts of another run.
+    /// Warns of something that the contract allows, but that is a bad idea. If the check passes, this text is shown as
+    /// a note. It changes no verdict, and extreme scenarios don't report it.
+    pub fn warn(&mut self, text: &'static str) {
+        self.warnings.insert(text);
+    }
+
+    /// The [warnings](Self::warn) so far, each once.
+    pub fn warnings(&self) -> impl Iterator<Item = &'static str> {
+        self.warnings.iter().copied()
+    }
+
+    /// Adds the counts and warnings of another run.
     pub fn add(&mut self, other: &Evidence) {
-        for (what, count) in &other.0 {
-            *self.0.entry(what).or_default() += count;
+        self.warnings.extend(&other.warnings);
+        for (what, count) in &other.counts {
+            *self.counts.entry(what).or_default() += count;
         }
     }
 }

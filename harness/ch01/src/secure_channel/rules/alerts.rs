@@ -14,6 +14,11 @@ use super::words::{describe_last_receive, describe_open, describe_received, with
 /// The evidence that an end failed in some run. Without it, the check does not pass.
 pub const PEER_REFUSED: &str = "an end refuses the other";
 
+const GOODBYE_AFTER_FAILURE: &str = "In one run your channel failed and then said goodbye (`close_notify`), so the other \
+    end saw a clean end of the conversation. The contract allows that, but it lets an attacker who cuts the stream pass \
+    off half a conversation as a whole one. After a failure, finish the wire without a goodbye. See `cargo xtask lesson \
+    secure_channel/attacker`.";
+
 /// An end that has failed tells the other.
 pub fn alerts_the_peer(history: &History, evidence: &mut Evidence) -> Verdict {
     for side in history.tested_sides() {
@@ -24,6 +29,10 @@ pub fn alerts_the_peer(history: &History, evidence: &mut Evidence) -> Verdict {
         }
         evidence.count(PEER_REFUSED);
         let peer = history.at(side.other());
+        // Only our own end is known to return `None` for nothing but a goodbye.
+        if peer.end == Some(Ok(())) && !history.setup.is_tested(side.other()) && !local.had_closed() {
+            evidence.warn(GOODBYE_AFTER_FAILURE);
+        }
         let is_flipped = matches!(peer.tampered[..], [Tamper::Flip { .. } | Tamper::FlipType | Tamper::FlipLength]);
         if is_flipped && !matches!(local.final_result(), Some(Err(ChannelError::Tls { .. }))) {
             let happened =

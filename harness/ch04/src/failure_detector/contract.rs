@@ -33,6 +33,9 @@ pub const SLIP_MS: u64 = 1_000;
 /// A node that stutters is paused for at most this long at a time, in milliseconds.
 pub const STILL_MS: u64 = 4_500;
 
+/// A suspicion of a node that stutters is a near miss if it lasts at most this long, in milliseconds.
+pub const NEAR_MISS_MS: u64 = 500;
+
 /// The most messages that a node may send in a window of [`WINDOW_MS`], however many nodes there are.
 pub const MESSAGES_A_WINDOW: u64 = 80;
 
@@ -129,6 +132,9 @@ pub const WINDOW_MS: u64 = 10_000;
 /// 12. **Your design.** A node gets no requests: the harness looks at it after each of its handlers. You decide which
 ///     messages it sends to which nodes, and what it keeps on its disk. You also decide which nodes it suspects at
 ///     times and in circumstances that no promise names.
+/// 13. **A near miss.** A timeout that has grown to about the length of a stutter's pauses may get through many of them
+///     before it expires. So after the time to learn, each node may suspect the node that stutters once more, for at
+///     most [`NEAR_MISS_MS`] ms.
 pub trait FailureDetector: Process<Config = (), Input = Infallible, Output = Infallible> {
     /// The nodes that this node suspects to be dead right now. A suspicion has to come from a handler: time that passes
     /// without a handler changes nothing.

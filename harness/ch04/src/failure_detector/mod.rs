@@ -29,8 +29,8 @@ use scenarios::{combined, crashes, pauses, restarts, slow};
 use world::Detection;
 
 pub use contract::{
-    DETECT_MS, FailureDetector, LEARN_MS, MESSAGES_A_WINDOW, SETTLE_MS, SLIP_MS, SLOW_MS, START_MS, STILL_MS, TRUST_MS,
-    WINDOW_MS,
+    DETECT_MS, FailureDetector, LEARN_MS, MESSAGES_A_WINDOW, NEAR_MISS_MS, SETTLE_MS, SLIP_MS, SLOW_MS, START_MS,
+    STILL_MS, TRUST_MS, WINDOW_MS,
 };
 
 harness::node_exercise! {

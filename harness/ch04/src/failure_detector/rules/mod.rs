@@ -9,6 +9,7 @@ pub mod played;
 mod timeline;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use explore::{Evidence, Verdict, Violation};
 use harness::NodeId;
@@ -16,7 +17,9 @@ use harness::processes::Sends;
 use render::explain::plural;
 use sim::{Fault, Lane};
 
-use super::contract::{DETECT_MS, LEARN_MS, MESSAGES_A_WINDOW, SETTLE_MS, SLIP_MS, START_MS, TRUST_MS, WINDOW_MS};
+use super::contract::{
+    DETECT_MS, LEARN_MS, MESSAGES_A_WINDOW, NEAR_MISS_MS, SETTLE_MS, SLIP_MS, START_MS, TRUST_MS, WINDOW_MS,
+};
 use super::world::{MAX_NODES, MAX_SMALL_CLUSTER};
 use super::{AFTER_A_CRASH, AFTER_A_PARTITION, AFTER_A_PAUSE, ALL_IS_KNOWN, CRASH_IS_NOTICED, FEW_MESSAGES};
 use super::{NOT_ITSELF, OWN_PAUSE, PATIENCE, SLOW_IS_NOT_DEAD, STUTTER};
@@ -136,18 +139,31 @@ fn trust_returns(timeline: &Timeline<'_>, episode: &FaultPeriod) -> Verdict {
             own_pause_causes_no_suspicion(timeline, episode, node, back_ms)
         }
         FaultKind::Stutter(node, pause_ms) => {
-            let learned_ms = from_ms + LEARN_MS;
-            if let Some(wrong) = timeline.suspicion_during(learned_ms..next_ms, |it| it.of == node) {
-                let expected = format!(
-                    "from {learned_ms} ms on nobody suspects {node}: it is alive, and for {LEARN_MS} ms it has been \
-                     pausing for {pause_ms} ms at a time"
-                );
-                return Err(timeline.false_suspicion_violation(STUTTER, wrong, learned_ms, expected));
-            }
+            stutter_is_learned(timeline, node, pause_ms, from_ms + LEARN_MS..next_ms)?;
             is_trusted_again(timeline, episode, next_ms, |it| it == node)?;
             own_pause_causes_no_suspicion(timeline, episode, node, from_ms + pause_ms)
         }
     }
+}
+
+/// In this period nobody suspects a node that stutters, apart from one near miss of each other node.
+fn stutter_is_learned(timeline: &Timeline<'_>, node: NodeId, pause_ms: u64, period_ms: Range<u64>) -> Verdict {
+    let learned_ms = period_ms.start;
+    let is_brief = |it: &Suspicion<'_>| it.until_ms.min(period_ms.end) <= it.from_ms + NEAR_MISS_MS;
+    let is_repeated = |it: &Suspicion<'_>| {
+        timeline.suspicion_during(learned_ms..it.from_ms, |earlier| earlier.of == node && earlier.by == it.by).is_some()
+    };
+    let is_wrong = |it: &Suspicion<'_>| it.of == node && (!is_brief(it) || is_repeated(it));
+    let Some(wrong) = timeline.suspicion_during(period_ms.clone(), is_wrong) else { return Ok(()) };
+    let mut expected = format!(
+        "from {learned_ms} ms on nobody suspects {node}: it is alive, and for {LEARN_MS} ms it has been pausing for \
+         {pause_ms} ms at a time"
+    );
+    if !is_brief(wrong) {
+        return Err(timeline.false_suspicion_violation(STUTTER, wrong, learned_ms, expected));
+    }
+    expected += &format!("; {} has already had its one near miss", wrong.by);
+    Err(timeline.false_suspicion_violation(STUTTER, wrong, learned_ms, expected).by_fine_print("A near miss"))
 }
 
 /// From [`TRUST_MS`] after the episode until `next_ms`, nobody suspects an affected node.

@@ -135,9 +135,9 @@ pub enum Answer {
 ///
 /// # Stage 5: No tombstones
 ///
-/// - **Removed elements take no space.** Starting two seconds after the last change and the last fault, a node's disk
-///   holds at most [`DISK_PER_NODE_BYTES`] bytes for each node plus [`DISK_PER_ELEMENT_BYTES`] bytes for each element
-///   in the set.
+/// - **Removed elements take no space, and the others take little.** Starting two seconds after the last change and the
+///   last fault, a node's disk holds at most [`DISK_PER_NODE_BYTES`] bytes for each node plus
+///   [`DISK_PER_ELEMENT_BYTES`] bytes for each element in the set.
 /// - It does not matter how many elements were ever added and removed, at this node or elsewhere.
 ///
 /// # Stage 6: Idle nodes, and the limits
@@ -159,7 +159,8 @@ pub enum Answer {
 ///    undone. A node's own removal lasts even if the element was already gone when the node was asked.
 /// 5. **Bytes.** Everything on the disk counts, synced or not: values and records, and their names. The encoding is
 ///    postcard: a `u32` or a `u64` takes a byte for every 7 bits that it needs, and a string or a collection begins
-///    with its length.
+///    with its length. An element's allowance has room for its name and a tag of each replica, but not for five copies
+///    of a long name.
 /// 6. **Counting messages.** Because delays vary, a period of one second or of four may have two messages more than 20
 ///    a second.
 /// 7. **Clocks.** Wall clocks may be wrong all the time, by at most 20 years. They may jump, and a jump counts as a

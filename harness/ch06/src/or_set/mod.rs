@@ -35,7 +35,6 @@ use crate::replicas::schedules::{Faults, late_crash, long_partition, one_crash_a
 use crate::replicas::small::values;
 use crate::replicas::{WATCH_MS, mixed};
 
-use contract::LAST_FAULT_MS;
 use rules::laws::{ADDED_AGAIN, ADDITION_WINS, STAYS_REMOVED};
 use rules::ledger::{self, AGREE, CRASH, DISK, STALE_MESSAGE};
 use rules::{AGREED, CorrectSets, GONE, MANY, NoRemovedElement, SURVIVED, laws};
@@ -45,7 +44,10 @@ use scenarios::rounds::any_rounds;
 use scenarios::{crashes, disks, late_changes, limits, network, scripts, small, walks};
 use world::{Change, Listing, Play};
 
-pub use contract::{Answer, GuestList, ObservedRemove, Request};
+pub use contract::{
+    Answer, DISK_PER_ELEMENT_BYTES, DISK_PER_NODE_BYTES, GuestList, LAST_FAULT_MS, MAX_CHANGES, MAX_CRASHES,
+    ObservedRemove, Request,
+};
 
 /// The exercise, with `S` as the data type and `N` as the nodes.
 pub fn exercise<S: ObservedRemove, N: GuestList>() -> Exercise {

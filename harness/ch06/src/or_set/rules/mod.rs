@@ -248,13 +248,24 @@ pub fn leaves_nothing_behind(history: &History, evidence: &mut Evidence) -> Verd
                      for each element",
                     run.nodes
                 ),
-                format!("{bytes} bytes"),
+                disk_use(bytes, elements, removed),
             );
             return Err(history.missing(violation.by_fine_print("Bytes"), node, "its disk holds too much"));
         }
     }
     // The allowed space depends on the set that a node shows, and losing elements is no way to save space.
     CorrectSets::in_the_end(&past, &operations.last_reads)
+}
+
+/// What a disk holds. If no removal was done, tombstones can't be why that is too much.
+fn disk_use(bytes: usize, elements: usize, removals: usize) -> String {
+    match bytes.checked_div(elements) {
+        Some(each) if removals == 0 => format!(
+            "{bytes} bytes, or {each} for each element. Nothing was removed, so look for something that is stored more \
+             than once, such as an element's name with each of its tags"
+        ),
+        _ => format!("{bytes} bytes"),
+    }
 }
 
 /// Idle nodes send little.

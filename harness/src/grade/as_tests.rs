@@ -2,9 +2,14 @@
 //!
 //! A check runs the learner's code thousands of times, and the test runner captures nothing. So the prints of those
 //! runs are dropped. A run that fails is played once more, and its prints are shown below its story.
+//!
+//! A check that meets a `todo!()` is ignored. But a runner such as nextest starts a process for each test, and takes
+//! exit status 0 for a pass. So the list of tests marks those of an untouched stub as ignored, and a test that is run
+//! alone fails at a `todo!()`.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
+use std::fs;
 use std::hint::black_box;
 use std::process::ExitCode;
 use std::str::FromStr;
@@ -32,6 +37,14 @@ thread_local! {
     static PRINTED: RefCell<Printed> = RefCell::default();
 }
 
+/// How the tests were asked for.
+#[derive(Clone, Copy)]
+struct Mode {
+    prints_all: bool,
+    /// Whether a test is named exactly, so that the exit status may be taken for its result.
+    runs_alone: bool,
+}
+
 /// Runs the tests that the command line asks for.
 pub(super) fn run(exercises: Vec<Named>) -> ExitCode {
     let mut arguments = Arguments::from_args();
@@ -40,24 +53,35 @@ pub(super) fn run(exercises: Vec<Named>) -> ExitCode {
     if let Some(flaw) = built::problem() {
         eprintln!("note: verdicts may differ from those of `cargo xtask check`: {flaw}.");
     }
-    let prints_all = arguments.nocapture;
+    let mode = Mode { prints_all: arguments.nocapture, runs_alone: arguments.exact };
     let mut trials = Vec::new();
     for (name, make) in exercises {
         let exercise = Arc::new(make());
+        let is_ignored = arguments.list && is_untouched(&exercise);
         for (index, check) in exercise.checks.iter().enumerate() {
             let exercise = exercise.clone();
             let title = format!("{name}::{}", check.name);
-            trials.push(Trial::ignorable_test(title, move || test(&exercise, &exercise.checks[index], prints_all)));
+            let trial = Trial::ignorable_test(title, move || test(&exercise, &exercise.checks[index], mode));
+            trials.push(trial.with_ignored_flag(is_ignored));
         }
     }
     libtest_mimic::run(&arguments, trials).exit_code()
 }
 
-fn test(exercise: &Exercise, check: &BoundPromise, prints_all: bool) -> Result<Completion, Failed> {
+/// Whether the exercise's file is still its stub. Test runners start a test in the folder of its package.
+fn is_untouched(exercise: &Exercise) -> bool {
+    let Exercise { chapter, id, .. } = exercise;
+    let own = fs::read_to_string(format!("src/{id}.rs"));
+    let stub = fs::read_to_string(format!("../../harness/{chapter}/src/{id}/stub.rs"));
+    matches!((own, stub), (Ok(own), Ok(stub)) if own.lines().eq(stub.lines()))
+}
+
+fn test(exercise: &Exercise, check: &BoundPromise, mode: Mode) -> Result<Completion, Failed> {
     let examine = || check.run(exercise, &CheckTask::Examine(Options::default()), &mut |_| {});
-    let result = if prints_all { examine() } else { inspect::redirected(|_| {}, examine) };
+    let result = if mode.prints_all { examine() } else { inspect::redirected(|_| {}, examine) };
     match result.status {
         CheckStatus::Holds => Ok(Completion::Completed),
+        CheckStatus::NotImplemented if mode.runs_alone => Err(format!("not written yet: {}", result.message).into()),
         CheckStatus::NotImplemented => Ok(Completion::ignored_with("not written yet")),
         _ => {
             let (result, printed) = shortest_story(exercise, result, Medium::default());

@@ -60,6 +60,21 @@ fn a_stub_fails_no_test() {
     assert!(ran.stdout.contains("ignored (not written yet)") && !ran.stderr.contains("panicked"), "{}", ran.stdout);
 }
 
+/// It asks as nextest does: for the list of tests, for those of them that are ignored, and then for each other one alone.
+#[test]
+#[ignore = "push tier: compiles a copy of the course"]
+fn a_runner_with_a_process_for_each_test_passes_no_unwritten_check() {
+    let checkout = Checkout::fresh();
+    let ask = |args: &[&str]| test(&checkout, "ch02", "lamport_clock", &[&["--test", "grade", "--"], args].concat());
+    let listed = |more: &[&str]| ask(&[&["--list", "--format", "terse"], more].concat()).exits(0).stdout;
+    let all = listed(&[]);
+    assert_eq!(listed(&["--ignored"]), all, "a stub is skipped");
+    checkout.write(LAMPORT_CLOCK, checkout.read(LAMPORT_CLOCK) + "// begun\n");
+    assert_eq!(listed(&["--ignored"]), "");
+    let (first, _) = all.split_once(": test").expect("it has a check");
+    ask(&["--exact", first, "--nocapture"]).exits(101).says("not written yet");
+}
+
 #[test]
 #[ignore = "full tier: compiles a copy of the course"]
 fn a_node_shows_only_the_prints_of_the_reported_run_unless_all_are_asked_for() {

@@ -334,7 +334,7 @@ fn end_with_watcher() {
 #[expect(clippy::disallowed_methods, reason = "it waits for real time, in which no check takes part")]
 fn send_heartbeats(nonce: String, reports_advances: bool) {
     let heartbeat = Frame::Heartbeat.encode(&nonce);
-    let mut advanced = Vec::with_capacity(nonce.len() + 128);
+    let mut advanced = Vec::with_capacity(nonce.len() + 256);
     in_the_background(move || {
         loop {
             std::thread::sleep(HEARTBEAT_EVERY);
@@ -345,8 +345,10 @@ fn send_heartbeats(nonce: String, reports_advances: bool) {
             }
             write_frame(heartbeat.as_bytes());
             if let Some(position) = position {
-                OptionalFrame::Advanced(Advance::new(position.now_ms, position.wake_ups))
-                    .encode_into(&nonce, &mut advanced);
+                let mut advance = Advance::new(position.now_ms, position.wake_ups);
+                advance.timers = position.timers;
+                advance.goal_ms = position.goal_ms;
+                OptionalFrame::Advanced(advance).encode_into(&nonce, &mut advanced);
                 write_frame(&advanced);
             }
         }

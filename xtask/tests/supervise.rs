@@ -34,6 +34,8 @@ run() {
         crawls) while :; do sleep 0.02; frame '{"progress":{"schedules":1,"situations":0}}'; done ;;
         is_slow) for _ in $(seq 30); do sleep 0.05; frame '"heartbeat"'; done; holds "$1" ;;
         advances) for at in $(seq 40); do sleep 0.1; frame '"heartbeat"'; frame "{\"advanced\":{\"now_ms\":$at,\"wake_ups\":50000}}"; done; holds "$1" ;;
+        computes) for at in $(seq 150); do n=0; while [ $n -lt 10000 ]; do n=$((n + 1)); done; frame '"heartbeat"'; frame "{\"advanced\":{\"now_ms\":$at,\"wake_ups\":50000}}"; done; holds "$1" ;;
+        polls) at=0; while :; do at=$((at + 1000)); sleep 0.1; frame '"heartbeat"'; frame "{\"advanced\":{\"now_ms\":$at,\"wake_ups\":$at,\"goal_ms\":8553600000}}"; done ;;
         is_endless) while :; do sleep 0.05; frame '"heartbeat"'; done ;;
         is_killed) kill -KILL $$ ;;
         is_killed_once) mkdir "$0.$PPID" 2>/dev/null && kill -KILL $$; rmdir "$0.$PPID"; holds "$1" ;;
@@ -188,8 +190,11 @@ fn a_long_run_with_heartbeats_is_no_hang_but_has_an_end_too() {
 }
 
 #[test]
-fn a_run_that_advances_is_never_stopped_and_gets_a_note() {
-    let outcome = run(&["advances", "after"]);
+fn a_run_that_advances_never_times_out_and_is_called_slow_only_for_its_cpu_time() {
+    let budget = Budget { schedule_ms: 1000, exercise_ms: 6000, ..BUDGET };
+    let outcome = supervise::run(&Job { budget, ..job(program(), &["advances", "after"]) }, &|_, _, _| {});
+    assert_eq!((statuses(&outcome), outcome.slow_run), (vec![Holds, Holds], None));
+    let outcome = run(&["computes", "after"]);
     assert_eq!(statuses(&outcome), [Holds, Holds]);
     assert!(outcome.slow_run.is_some_and(|run| run.note().contains("wakes up very often")), "{outcome:#?}");
 }
@@ -329,4 +334,21 @@ fn checks_that_nobody_wants_any_more_are_not_waited_for() {
 fn many_short_sleeps_add_up_for_who_does_not_wait_for_them() {
     let outcome = supervise::run_for(&Impatient(false.into()), &job(program(), &["before", "crawls"]), &|_, _, _| {});
     assert_eq!(statuses(&outcome), [Holds, Undecided]);
+}
+
+/// Waits ten minutes for a run.
+struct Person;
+
+impl supervise::Waiter for Person {
+    fn max_run_time(&self) -> Option<Duration> {
+        Some(Duration::from_secs(600))
+    }
+}
+
+#[test]
+fn a_run_that_would_take_hours_is_given_up_without_a_verdict() {
+    let outcome = supervise::run_for(&Person, &job(program(), &["advances", "polls", "after"]), &|_, _, _| {});
+    assert_eq!(statuses(&outcome), [Holds, Undecided, Undecided]);
+    let message = &outcome.checks[1].message;
+    assert!(message.starts_with("Stopped without a verdict") && message.contains("of 99 days"), "{message}");
 }

@@ -20,7 +20,7 @@ thread_local! {
 /// A run begins on this thread.
 pub(super) fn begin(origin: Instant) {
     PULSE.set(Some(Pulse { origin, last: origin, wake_ups: 0 }));
-    heartbeat::set_wake_ups(0);
+    heartbeat::begin_run();
 }
 
 /// Called when all tasks wait. Beats if virtual time has passed since they last did.

@@ -112,6 +112,13 @@ impl AsyncRun {
         clock::sleep_until(self.shared.origin + Duration::from_millis(at_ms)).await;
     }
 
+    /// Waits for a step of the schedule, which the run can't end without. Unlike [`until_ms`](Self::until_ms), this lets
+    /// `check` say how far a slow run still has to go.
+    pub async fn until_step_at_ms(&self, at_ms: u64) {
+        sim::heartbeat::lasts_until_ms(at_ms);
+        self.until_ms(at_ms).await;
+    }
+
     /// Waits until that time of the run. The consequences reach the code under test no sooner than `heard_ms`, or
     /// never.
     pub async fn until_ms_unheard(&self, at_ms: u64, heard_ms: Option<u64>) {

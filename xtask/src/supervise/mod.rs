@@ -134,6 +134,11 @@ pub trait Waiter {
         None
     }
 
+    /// How much longer a slow run may need to reach its end. If it needs more, the job is out of time.
+    fn max_run_time(&self) -> Option<Duration> {
+        None
+    }
+
     /// The message for the checks that have no verdict when the job is out of time.
     fn out_of_time_message(&self) -> &'static str {
         cause::OUT_OF_TIME
@@ -236,7 +241,8 @@ impl<'w> State<'w> {
             }
         }
         if matches!(end, End::Done | End::OutOfTime) {
-            let why = if end == End::Done { cause::UNKNOWN_CHECK } else { self.waiter.out_of_time_message() };
+            let out_of_time = run.given_up.as_deref().unwrap_or(self.waiter.out_of_time_message());
+            let why = if end == End::Done { cause::UNKNOWN_CHECK } else { out_of_time };
             // Every process settles at least one check, or else the loop over processes would never end.
             for name in left.iter().filter(|name| self.waiter.wants(name)) {
                 self.record(CheckResult::new(name, CheckStatus::Undecided, why));

@@ -51,6 +51,8 @@ pub struct OwnTime {
     /// Whether samples are rare and irregular.
     sparse: bool,
     spent: Duration,
+    /// The part of `spent` that is known to be processor time.
+    computed: Duration,
     /// The part of `spent` in which the program did not compute.
     slept: Duration,
     watched: Duration,
@@ -68,6 +70,7 @@ impl OwnTime {
             pause: SAMPLE_EVERY,
             sparse: false,
             spent: Duration::ZERO,
+            computed: Duration::ZERO,
             slept: Duration::ZERO,
             watched: Duration::ZERO,
             stalled: Duration::ZERO,
@@ -89,6 +92,11 @@ impl OwnTime {
     /// The own time spent as of the last sample.
     pub fn spent(&self) -> Duration {
         self.spent
+    }
+
+    /// The processor time used as of the last sample.
+    pub fn computed(&self) -> Duration {
+        self.computed
     }
 
     /// For how long the program has slept, as of the last sample.
@@ -145,6 +153,7 @@ impl OwnTime {
         });
         let charged = charge(last, Sample { asleep: sample.asleep || seems_asleep, ..sample }, between);
         self.spent += charged;
+        self.computed += computed;
         self.slept += charged - computed;
     }
 }

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use report::CheckResult;
 use report::frame::{Decoder, Frame, Line, NONCE_ENV, OptionalFrame};
 
-use super::slow::SlowRun;
+use super::slow::{Pace, SlowRun};
 use super::{Job, SLOW_RUN_FACTOR, State, Waiter};
 use crate::supervise::cause::{self, End};
 use crate::supervise::own_time::{OwnTime, SAMPLE_EVERY};
@@ -36,6 +36,9 @@ const END_MS: u64 = 1_000;
 
 /// A program that gets no processor is given up after it was watched for this long without a sign of life.
 const STARVED: Duration = Duration::from_secs(600);
+
+/// A slow run is measured for this many times a schedule's budget before its pace counts.
+const PACE_SCHEDULES: u32 = 3;
 
 /// The check that a process is running.
 pub(super) struct Current {
@@ -73,6 +76,9 @@ pub(super) struct Run {
     in_all: Option<(OwnTime, Duration)>,
     /// The same for the time in which it sleeps.
     sleep: Option<(OwnTime, Duration)>,
+    pace: Option<Pace>,
+    /// The message for the checks without a verdict, if the current run would take longer than anybody waits.
+    pub given_up: Option<String>,
     pub current: Option<Current>,
     done: bool,
     /// What prevented a verdict, according to the program itself.
@@ -129,6 +135,8 @@ impl Run {
             allowed: schedule + Duration::from_millis(START_MS),
             heartbeat_at: Duration::ZERO,
             advanced_at: Duration::ZERO,
+            pace: None,
+            given_up: None,
             current: None,
             done: false,
             fault: None,
@@ -164,6 +172,9 @@ impl Run {
 
     /// How to end the process, if it has used up its time.
     fn overdue(&mut self) -> Option<End> {
+        if self.given_up.is_some() {
+            return Some(End::OutOfTime);
+        }
         if let Some((own_time, time)) = &mut self.in_all {
             let before = own_time.spent();
             let spent = own_time.sample_if_due();
@@ -281,10 +292,15 @@ impl Run {
         // Somebody waits for each move of a play, and it has no verdict that could depend on the machine.
         let Some(current) = self.current.as_ref().filter(|current| current.name != report::play::PLAY) else { return };
         self.advanced_at = self.own_time.spent();
-        if self.advanced_at >= self.schedule / 2 {
+        // A process also waits for its pipes, and on a busy machine for long. So only CPU time makes code slow.
+        if self.own_time.computed() >= self.schedule {
             state.outcome.slow_run = Some(run);
             state.waiter.sees_slow_run(&current.name, run);
         }
+        let pace = *self.pace.insert(Pace::after(self.pace, run.0, self.advanced_at));
+        let is_too_long = |left: &Duration| state.waiter.max_run_time().is_some_and(|max| *left > max);
+        let time_left = pace.time_left(self.schedule * PACE_SCHEDULES);
+        self.given_up = time_left.filter(is_too_long).map(|left| run.given_up(left));
     }
 
     fn print(&mut self, text: &str) {
@@ -300,6 +316,7 @@ impl Run {
             self.own_time.restart();
             self.allowed = self.schedule;
             self.advanced_at = Duration::ZERO;
+            self.pace = None;
         }
         self.heartbeat_at = self.own_time.spent();
         match frame {

@@ -110,12 +110,18 @@ pub struct Advance {
     pub now_ms: u64,
     /// At how many instants the tasks of async code have woken up.
     pub wake_ups: u64,
+    /// How many timers of nodes have fired.
+    #[serde(default)]
+    pub timers: u64,
+    /// A virtual time that the run has to reach; 0 if none is known.
+    #[serde(default)]
+    pub goal_ms: u64,
 }
 
 impl Advance {
     /// The position of a run.
     pub fn new(now_ms: u64, wake_ups: u64) -> Self {
-        Advance { now_ms, wake_ups }
+        Advance { now_ms, wake_ups, timers: 0, goal_ms: 0 }
     }
 }
 

@@ -64,6 +64,10 @@ impl Waiter for Person<'_> {
         self.stop.most_sleep()
     }
 
+    fn max_run_time(&self) -> Option<Duration> {
+        self.stop.max_run_time()
+    }
+
     fn out_of_time_message(&self) -> &'static str {
         self.stop.out_of_time_message()
     }

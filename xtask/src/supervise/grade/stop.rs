@@ -16,6 +16,9 @@ use crate::supervise::{Outcome, Waiter};
 /// sleep achieves nothing, and thousands of runs would take minutes.
 const MAX_SLEEP: Duration = Duration::from_secs(1);
 
+/// How long a person waits for the rest of one run. A task that polls through days of simulated time would take hours.
+const MAX_RUN_TIME: Duration = Duration::from_secs(600);
+
 const SLEEPS: &str = "Stopped without a verdict: your code waits in real time. Mend the line that the note names \
                       first. `cargo xtask check --all` waits for it.";
 
@@ -25,6 +28,7 @@ pub(super) struct Stop {
     stages: BTreeMap<String, usize>,
     /// The number of the first stage that is known not to pass.
     failed: AtomicUsize,
+    stops: bool,
     sleeps: bool,
 }
 
@@ -35,7 +39,7 @@ impl Stop {
         let stages = staged.flat_map(|stage| stage.checks().map(move |check| (check.name.clone(), stage.number)));
         let is_async = || scan::tokens(source).iter().any(|token| token.text == "async");
         let sleeps = stops && scan::blocks(source) && is_async();
-        Stop { stages: stages.collect(), failed: AtomicUsize::new(usize::MAX), sleeps }
+        Stop { stages: stages.collect(), failed: AtomicUsize::new(usize::MAX), stops, sleeps }
     }
 
     /// The outcome of all processes, up to the first stage that does not pass.
@@ -60,7 +64,11 @@ impl Waiter for Stop {
         self.sleeps.then_some(MAX_SLEEP)
     }
 
-    /// A person's job has no other limit of time than that for sleeping.
+    fn max_run_time(&self) -> Option<Duration> {
+        self.stops.then_some(MAX_RUN_TIME)
+    }
+
+    /// A run that would take too long has a message of its own, so this is the one for sleeping.
     fn out_of_time_message(&self) -> &'static str {
         SLEEPS
     }
@@ -83,6 +91,12 @@ mod tests {
             checks.iter().for_each(|check| stop.sees(check));
             assert_eq!(stop.trimmed(Outcome { checks: checks.clone(), ..Outcome::default() }).checks, left);
         }
+    }
+
+    #[test]
+    fn only_a_person_gives_up_on_a_run_that_would_take_hours() {
+        let max_run_time = |stops| Stop::new(&staged(), "", stops).max_run_time();
+        assert_eq!([true, false].map(max_run_time), [Some(MAX_RUN_TIME), None]);
     }
 
     #[test]

@@ -205,7 +205,7 @@ impl Caller {
         if let Step::Elsewhere { key } = step {
             remote.written_elsewhere(self.at_ms, key).await;
         } else {
-            self.async_run.until_ms(self.at_ms).await;
+            self.async_run.until_step_at_ms(self.at_ms).await;
         }
         match step {
             Step::Read { key, give_up_after_ms } => (vec![self.read(key, give_up_after_ms, None).await], None),

@@ -102,7 +102,7 @@ async fn run_schedule(make: Constructor, seed: Seed, schedule: Plan<Setup, Entry
             Entry::Ask { ref query, .. } => main = Some(query),
             Entry::Faulty(region, fault) => drop(faults.insert(region, fault)),
             Entry::Beside { ref query, after_ms } => beside.push((query.clone(), after_ms)),
-            Entry::Idle { until_ms } => async_run.until_ms(until_ms).await,
+            Entry::Idle { until_ms } => async_run.until_step_at_ms(until_ms).await,
             Entry::Crowd { others } => callers += others,
             Entry::Earlier { ref query, times, ref down, quick } => {
                 machines.set_faults(earlier_faults(down, quick));

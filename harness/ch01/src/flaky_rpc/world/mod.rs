@@ -136,7 +136,7 @@ async fn run_schedule(make: Constructor, seed: Seed, schedule: Plan<Setup, Entry
             Caller { async_run: async_run.clone(), lane, client, charge, drop_after_ms, policy: schedule.setup.policy };
         let rpc = clients[&client].clone();
         tasks.push(tokio::spawn(async move {
-            caller.async_run.until_ms(at_ms).await;
+            caller.async_run.until_step_at_ms(at_ms).await;
             caller.call(rpc).await
         }));
     }

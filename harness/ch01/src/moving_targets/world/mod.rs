@@ -136,7 +136,7 @@ async fn run_schedule(make: Make, seed: Seed, schedule: Plan<Setup, Entry>, asyn
     let balancer = async_run.keep(make(environment.clone(), environment.clone(), schedule.setup.policy, random));
     let mut tasks = Vec::new();
     for (id, PlannedCall { at_ms, give_up_after_ms }) in (1..).zip(workload(&schedule)) {
-        async_run.until_ms(at_ms).await;
+        async_run.until_step_at_ms(at_ms).await;
         environment.note_outages();
         let caller = Caller { async_run: async_run.clone(), request: Request { id }, give_up_after_ms };
         tasks.push(tokio::spawn(caller.call(balancer.clone())));

@@ -89,7 +89,7 @@ async fn run_schedule(make: Make, seed: Seed, schedule: Plan<Setup, Entry>, asyn
         Entry::Dropped { at_ms } => Some(*at_ms),
         _ => None,
     });
-    async_run.until_ms(begins_ms(&schedule)).await;
+    async_run.until_step_at_ms(begins_ms(&schedule)).await;
     grid.begin();
     let lane = async_run.lane("coordinator");
     let wait = async_run.waiting("the job");

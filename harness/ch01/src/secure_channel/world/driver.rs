@@ -301,7 +301,7 @@ impl EndDriver {
     async fn send_all(&self, channel: &Arc<dyn SecureChannel>, history: &mut SideHistory) {
         let mut together = Vec::new();
         for step in &self.steps {
-            self.async_run.until_ms(step.at_ms).await;
+            self.async_run.until_step_at_ms(step.at_ms).await;
             if self.options.together > 0 {
                 self.gather(channel, step, history).await;
                 continue;
@@ -321,7 +321,7 @@ impl EndDriver {
         }
         history.sent.sort_by_key(|sent| sent.at_ms);
         if let Some(own_close_ms) = self.own_close_ms {
-            self.async_run.until_ms(own_close_ms).await;
+            self.async_run.until_step_at_ms(own_close_ms).await;
             self.close(channel, history).await;
         }
     }

@@ -75,7 +75,7 @@ impl SendingEnd {
             || Duration::from_millis(self.stalled_until_ms.saturating_sub(self.async_run.now_ms()) + CALL_TIMEOUT_MS);
         let mut stuck = false;
         for (nth, (at_ms, record)) in records.into_iter().enumerate() {
-            self.async_run.until_ms(at_ms).await;
+            self.async_run.until_step_at_ms(at_ms).await;
             let began = self.link.moment();
             let wait = self.async_run.waiting(format!("send of record {nth}"));
             let gives_up = self.impatience.filter(|(_, until_ms)| began.at_ms < *until_ms);
@@ -94,7 +94,7 @@ impl SendingEnd {
             }
         }
         if !stuck {
-            self.async_run.until_ms(self.finish_ms).await;
+            self.async_run.until_step_at_ms(self.finish_ms).await;
             let began_ms = self.async_run.now_ms();
             let wire_before = self.link.written_bytes();
             let wait = self.async_run.waiting("finish");

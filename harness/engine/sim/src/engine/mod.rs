@@ -209,6 +209,7 @@ pub(crate) struct Engine {
 
 impl Engine {
     pub fn new(seed: Seed, trace: Trace, scripted: &[bool], latency_us: (u64, u64), limits: Limits) -> Self {
+        crate::heartbeat::begin_run();
         let node = |scripted: &bool| Node {
             state: Life::Down,
             scripted: *scripted,

@@ -102,6 +102,7 @@ impl Engine {
         slot.timers[timer.0 as usize] = false;
         let moment = slot.clock.moment(self.now_us);
         self.counts.timers += 1;
+        crate::heartbeat::set_timers(self.counts.timers);
         let text = self.text_unless_quiet(|| host.describe_timer(node, timer));
         let event_id = self.trace.timer_fired(self.now_us, lane(node), &text);
         self.trace.mark_timer(event_id, || host.is_log_upkeep(node, timer));

@@ -20,7 +20,10 @@ use harness::exercise::table::Check;
 use harness::exercise::table::{check, promise, runs, with_released_runs};
 use harness::serve::Service;
 
-pub use contract::{Answers, Key, Policy, Reader, Store, StoreError, Value};
+pub use contract::{
+    Answers, Key, LIFE_HOURS, MAX_CALLS, MAX_CAPACITY, MAX_KEYS, MAX_READS, MAX_WAITING, MAX_WRITES, Policy, Reader,
+    Store, StoreError, Value,
+};
 use rules::{answers::*, batching::*, caching::*, evicting::*, titles, writing::*};
 use scenarios::mixed::{Focus, any_lengths, mixed};
 use scenarios::races::OtherKeys;

@@ -24,10 +24,9 @@ use harness::exercise::table::{check, promise, runs, with_released_runs};
 use harness::serve::Service;
 
 pub use contract::{
-    Aggregate, Catalog, Column, Comparison, Condition, PartitionId, Price, Query, QueryError, QueryPlanner, Region,
-    RegionError, Regions, Row, Select, Subquery, Value,
+    Aggregate, Catalog, Column, Comparison, Condition, FACTOR, FACTOR_AFTER_FAILURE, PartitionId, Price, Query,
+    QueryError, QueryPlanner, Region, RegionError, Regions, Row, Select, Subquery, Value,
 };
-use contract::{FACTOR, FACTOR_AFTER_FAILURE};
 use rules::{
     ANSWERED, DETOUR, HURRIED, READ_AT_HOME, REFUSED, answers::*, bills::*, times::*, titles,
     together::every_promise_holds,

@@ -21,7 +21,8 @@ use harness::exercise::table::{check, promise, runs, with_released_runs};
 use harness::serve::Service;
 
 pub use contract::{
-    Attempt, CallError, Charge, IdempotencyKey, Policy, Receipt, Reply, RpcClient, Transport, TransportError,
+    Attempt, CallError, Charge, IdempotencyKey, KEY_BITS, LIFE_MINUTES, MAX_ATTEMPTS, MAX_BUDGET, MAX_CALLS,
+    MAX_CLIENTS, MAX_POLICY_MS, Policy, Receipt, Reply, RpcClient, Transport, TransportError,
 };
 use rules::{answers::*, calls::*, retries::*, titles};
 use scenarios::budget::Ending;

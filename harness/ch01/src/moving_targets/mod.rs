@@ -19,11 +19,11 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Check, check, promise, runs, with_released_runs};
 use harness::serve::Service;
 
-use contract::MAX_INSTANCES;
 use contract::Status::{Departed, Draining};
 pub use contract::{
-    CallError, Event, InstanceId, LoadBalancer, Network, NetworkError, Policy, Registry, RegistryError, Reply, Request,
-    SEND_TIMEOUT_MS, Status,
+    AT_ONCE_MS, CallError, Event, InstanceId, LIFE_MINUTES, LoadBalancer, MAX_ANNOUNCED, MAX_CALLS, MAX_CALLS_TOGETHER,
+    MAX_EJECTION_MS, MAX_EJECTIONS, MAX_FAILURES, MAX_INSTANCES, MAX_NEWS, Network, NetworkError, PATIENCE_CALLS,
+    Policy, Registry, RegistryError, Reply, Request, SAMPLE_CALLS, SEND_TIMEOUT_MS, Status,
 };
 use rules::titles::*;
 use rules::{calls, discovery, health, load};

@@ -21,7 +21,10 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{Check, check, promise, runs, with_released_runs};
 use harness::serve::Service;
 
-pub use contract::{Cluster, Coordinator, JobError, Policy, Source, Tally, Task, WorkerError, WorkerId};
+pub use contract::{
+    Cluster, Coordinator, GROWTH_BYTES, JobError, MAX_TASKS, MAX_WORKERS, Policy, Source, Tally, Task, WorkerError,
+    WorkerId,
+};
 use rules::titles::*;
 use rules::*;
 use scenarios::faults::Dying;

@@ -31,8 +31,8 @@ use world::values::Both;
 use world::{Make, remote};
 
 pub use contract::{
-    Change, Delivery, Item, MAX_EXACT, NoSharedVersion, Order, OrderSchema, Presence, Record, SchemaError, State,
-    Value, Version, Versions,
+    Change, Delivery, Item, MAX_CHARACTERS, MAX_ENTRIES, MAX_EXACT, MAX_LEVELS, MAX_TEXT_LENGTH, MAX_VALUES,
+    NoSharedVersion, Order, OrderSchema, Presence, Record, SchemaError, State, Value, Version, Versions,
 };
 
 #[doc(hidden)]

@@ -21,8 +21,8 @@ use harness::exercise::table::{Check, check, promise, runs, with_released_runs};
 use harness::serve::Service;
 
 pub use contract::{
-    FrameKind, HEADER_BYTES, LENGTH_BYTES, LinkBroken, LinkReader, LinkWriter, Policy, ReceiveError, SendError,
-    TelemetryReceiver, TelemetrySender,
+    FrameKind, HEADER_BYTES, LENGTH_BYTES, LinkBroken, LinkReader, LinkWriter, MAX_RECORDS, Policy, ReceiveError,
+    SendError, TelemetryReceiver, TelemetrySender,
 };
 use rules::{applies_backpressure, batches_records, compresses_well, receiving::*, records::exact, sending::*, titles};
 use scenarios::{borrowed, broken_link, compression, extremes, hostile, receiver, sender, streams};

@@ -16,7 +16,7 @@ use harness::exercise::Exercise;
 use harness::exercise::table::{promise, runs};
 use harness::serve::Service;
 
-pub use contract::{Server, TIMEOUT_MS, TRIES, Weather};
+pub use contract::{MAX_CALL_MS, MAX_WAIT_MS, Server, TIMEOUT_MS, TRIES, Weather};
 use world::{ANSWERED, Call, LOST, Network};
 
 /// The exercise, with `C` as the client.

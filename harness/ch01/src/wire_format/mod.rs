@@ -35,8 +35,8 @@ use scenarios::{hostile, listed, readings};
 use world::{end, remote, samples};
 
 pub use contract::{
-    BYTES_PER_INPUT_BYTE, DecodeError, DecodeFault, FrameError, MAX_DEPTH, MAX_PAYLOAD_BYTES, Reading, SLACK_BYTES,
-    WireFormat, crc32c,
+    BYTES_PER_INPUT_BYTE, DecodeError, DecodeFault, FrameError, MAX_BYTES, MAX_DEPTH, MAX_FRAMES, MAX_PAYLOAD_BYTES,
+    Reading, SLACK_BYTES, WireFormat, crc32c,
 };
 
 /// The exercise, with `C` as one end of a connection.

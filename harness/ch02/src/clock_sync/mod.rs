@@ -18,8 +18,10 @@ use harness::processes::evidence::{CUT_OFF, DUPLICATED, LOST, OVERTAKEN, RESTART
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 
-pub use contract::{Answer, ClockSync, Interval, MAX_DRIFT_PERCENT, Request, server};
-use contract::{BOOTED_MS, MAX_CRASHES, MAX_RUN_MS};
+pub use contract::{
+    ALLOWED_WIDTH_MS, Answer, BOOTED_MS, ClockSync, Interval, MAX_CRASHES, MAX_DRIFT_PERCENT, MAX_MESSAGES_PER_SECOND,
+    MAX_NODES, MAX_RUN_MS, NARROW_MS, Request, SYNC_MS, WIDENING_PERCENT, server,
+};
 use rules::{ANSWERED, COMMITTED, IN_ORDER, NARROW};
 use scenarios::Clocks::{Drifting, Exact};
 use world::Timekeeping;

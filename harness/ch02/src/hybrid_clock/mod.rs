@@ -21,7 +21,10 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{Clients, Nodes};
 
 use crate::traffic::{self, Crashes, STAMPED, Traffic};
-pub use contract::{Answer, Config, Event, HybridClock, Request, Stamp};
+pub use contract::{
+    Answer, Config, Event, HEADROOM_MS, HybridClock, LAST_MS, MAX_CRASHES, MAX_EVENTS, MAX_NODES, MAX_RUN_MS,
+    MAX_STAMPS, MAX_TELLS, Request, Stamp,
+};
 use rules::{AFTER_CRASH, BEHIND, BESIDE, CAUSE, COUNTED, FULL, FUTURE, NEAR, TIED, WENT_BACK};
 use scenarios::crashes::{self, Writes, climbing, many_lives};
 use scenarios::wandering::wandering;

@@ -27,7 +27,10 @@ use sim::disk::Keep;
 
 use crate::small::{self, AllStamped, Stamps};
 use crate::traffic::{self, Crashes, STAMPED, Traffic};
-pub use contract::{Answer, Event, LamportClock, Request, Stamp};
+pub use contract::{
+    Answer, Event, LamportClock, MAX_CRASHES, MAX_EVENTS, MAX_EVENTS_IN_ALL, MAX_LISTS, MAX_NODES, MAX_RUN_MS,
+    MAX_STAMPS, MAX_TELLS, Request, Stamp,
+};
 use rules::{AFTER_CRASH, LOCAL, REMOTE, TIED};
 use scenarios::crashes::{self, Overtaking, clocks_set_back};
 use scenarios::sorting::{self, Lists};

@@ -25,7 +25,9 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{Clients, Nodes};
 use search::exhaustive;
 
-pub use contract::{Answer, MutualExclusion, Request};
+pub use contract::{
+    ALONE_MS, Answer, LATEST_MS, MAX_NODES, MESSAGE_MS, MutualExclusion, RIVALS_MS, Request, SILENCE_MS,
+};
 use rules::{GREETED, HANDED_ON, HEARD, QUEUED};
 use scenarios::{MinNodes, Sizes, any_faults, delays, duplicates, no_faults, rumours, small};
 use world::Locking;

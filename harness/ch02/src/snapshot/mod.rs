@@ -20,7 +20,10 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{Clients, Nodes};
 use search::exhaustive;
 
-pub use contract::{Account, Answer, Report, Request, SnapshotId, Snapshots, Transfer, TransferId};
+pub use contract::{
+    Account, Answer, MAX_NODES, MAX_PAIRS, MAX_REQUESTS, MAX_RUN_MS, MAX_SNAPSHOTS, MAX_TRANSFERS, MESSAGE_MS,
+    REPORT_MS, Report, Request, SnapshotId, Snapshots, Transfer, TransferId,
+};
 use rules::{ALL_RECORD, COMPLETE, OVERLAP, RECEIVED, RECEIVED_MEANWHILE, SENT_AFTER_CUT, SENT_MEANWHILE};
 use rules::{Books, CONSERVATION, Clause, keeps};
 use scenarios::shapes::{self, PerRun, Shape, ShapeInputs};

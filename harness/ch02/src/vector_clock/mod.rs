@@ -25,8 +25,10 @@ use search::{SharedSearch, exhaustive};
 use crate::small::{self, AllStamped, Stamps};
 use crate::traffic::entries::Repeat;
 use crate::traffic::{self, Ask, Crashes, STAMPED, Traffic};
-pub use contract::{Answer, Event, Order, Request, Vector, VectorClock};
-use contract::{MAX_CRASHES, MAX_ENTRIES};
+pub use contract::{
+    Answer, Event, MAX_CRASHES, MAX_ENTRIES, MAX_EVENTS, MAX_NODES, MAX_QUESTIONS, MAX_RUN_MS, MAX_TELLS, Order,
+    Request, Vector, VectorClock,
+};
 use rules::{AFTER_CRASH, CAUSE, CONCURRENT, EACH_ORDER, MERGED, NEWCOMER};
 use scenarios::questions::{Pairs, Question, after_events, ask_about, with_a_past};
 use scenarios::{

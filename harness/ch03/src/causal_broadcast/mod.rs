@@ -28,13 +28,14 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{Clients, Nodes};
 use search::{SharedSearch, exhaustive};
 
-use contract::{MAX_DELAY_MS, MAX_RUN_MS, REPAIR_MS};
 use rules::deliveries::{AtOnce, Deliveries, Part};
 use rules::{CAUSE_ELSEWHERE, FROM_CRASHED_ORIGIN, REACHED, REPAIRED, SECOND_MESSAGE};
 use scenarios::{crashes, general, losses, ordering, ordinary, small};
 use world::Broadcasting;
 
-pub use contract::{Broadcast, CausalBroadcast, Delivered};
+pub use contract::{
+    Broadcast, CausalBroadcast, Delivered, MAX_DELAY_MS, MAX_NODES, MAX_REQUESTS, MAX_RUN_MS, REPAIR_MS, WAIT_MS,
+};
 
 harness::node_exercise! {
     workload: Broadcasting,

@@ -25,7 +25,6 @@ use harness::processes::triggered::Schedules;
 use search::exhaustive;
 use sim::Pair;
 
-use contract::{BUDGET_MS, MAX_CLIENTS};
 use rules::books::{ALL, Books, LOST, NONE, RECEIPT, STRAY, SUM, TWICE};
 use rules::{
     ANSWERED, ASKED_AGAIN, few_messages, in_time, ledger_agrees, ledger_agrees_in_a_play, repeats_nothing, small_disks,
@@ -36,8 +35,9 @@ use scenarios::{client_restarts, crashes, disk_growth, fault_free, network, ordi
 use world::{Bank, server};
 
 pub use contract::{
-    ACCOUNTS, Account, Answer, CommandClient, CommandServer, Config, Deposit, LATEST_MS, Ledger, OUTAGE_MS, Receipt,
-    Request,
+    ACCOUNTS, ALL_OUTAGES_MS, Account, Answer, BUDGET_MS, CommandClient, CommandServer, Config, DISK_BYTES, Deposit,
+    LATEST_MS, Ledger, MAX_CLIENTS, MAX_REQUESTS, MAX_RESTARTS, MESSAGES_PER_CLIENT, MESSAGES_PER_REQUEST, OUTAGE_MS,
+    PATIENCE_MS, PROMPT_MS, Receipt, Request,
 };
 
 harness::node_exercise! {

@@ -22,7 +22,6 @@ use harness::processes::triggered::Schedules;
 use harness::simulation::n;
 use search::{About, exhaustive};
 
-use contract::{FAULTS_MS, MAX_NODES, MAX_RUN_MS, REPAIR_MS};
 use rules::deliveries::{Everywhere, Once};
 use rules::{REACHED, falls_silent, keeps_bounds, once, reaches_all, repaired};
 use scenarios::crashes::{Cluster, MANY_VALUES, MAX_NEW_VALUES};
@@ -33,7 +32,10 @@ use scenarios::separation::{GroupRestart, separated};
 use scenarios::{crashes, fault_free, idle, losses, ordinary, permanent_crash, random, separation, small};
 use world::Gossiping;
 
-pub use contract::{Aim, Answer, Config, Gossip, Request};
+pub use contract::{
+    Aim, Answer, Config, FAULTS_MS, Gossip, IDLE_MESSAGES, IDLE_MS, LATE_MS, MAX_CRASHES, MAX_DELIVERIES, MAX_MESSAGES,
+    MAX_NODES, MAX_RUN_MS, MAX_VALUES, REPAIR_MS, Request,
+};
 
 harness::node_exercise! {
     workload: Gossiping,

@@ -23,7 +23,6 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{Clients, Nodes};
 use search::exhaustive;
 
-use contract::{LATE_MS, MAX_RUN_MS};
 use rules::deliveries::{Everywhere, Once, OneOrder, SendersOrder};
 use rules::{ALL_DELIVERED, DURING_PAUSE};
 use scenarios::builder::{LONG_MS, MEDIUM_PAUSE_MS};
@@ -31,7 +30,10 @@ use scenarios::generators::{delayed, duplicated, fault_free, faulty, own_faults,
 use scenarios::{general, limits, ordinary, pauses, slow_links, small};
 use world::Multicasting;
 
-pub use contract::{Delivered, Multicast, TotalOrder};
+pub use contract::{
+    APART_MS, DELIVERY_MS, Delivered, LATE_MS, MAX_MESSAGES, MAX_NODES, MAX_RUN_MS, MESSAGE_MS, Multicast, TALK_MS,
+    TotalOrder,
+};
 
 harness::node_exercise! {
     workload: Multicasting,

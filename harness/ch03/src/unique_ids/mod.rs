@@ -21,7 +21,9 @@ use harness::processes::triggered::Schedules;
 use harness::processes::{Limited, Nodes};
 use search::exhaustive;
 
-pub use contract::{Generate, Ids, UniqueIds};
+pub use contract::{
+    Generate, Ids, LATEST_CLOCK_MS, MAX_COUNT, MAX_CRASHES, MAX_IDS, MAX_NODES, MAX_REQUESTS, MAX_RUN_MS, UniqueIds,
+};
 use rules::evidence::{AFTER_MANY_CRASHES, BURST, CLOCK_BACK, RESTART, RESTART_EARLIER, SECOND_ANSWER, TWO_NODES};
 use rules::monitors::{Disjoint, Rising};
 use rules::{all_promises, answered, disjoint, rising};

@@ -38,7 +38,10 @@ use scenarios::{
 };
 use world::nodes::{Locks, View};
 
-pub use contract::{Answer, Client, Config, LockService, Request, Storage, Token, Verdict, Write};
+pub use contract::{
+    Answer, Client, Config, HANDOVER_MS, LockService, NOTICE_MS, Request, STORAGE_MS, Storage, Token, Verdict,
+    WRITE_MS, Write,
+};
 
 harness::node_exercise! {
     workload: Locks,

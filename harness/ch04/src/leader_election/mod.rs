@@ -18,8 +18,10 @@ use harness::processes::evidence::{CLOCK, CUT_OFF, HELD_UP, LOST, RESTARTED};
 use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 
-pub use contract::LeaderElection;
-use contract::{MAX_CRASHES, MAX_RUN_MS};
+pub use contract::{
+    ELECTION_MS, LeaderElection, MAX_CRASHES, MAX_FEW_NODES, MAX_MESSAGES_PER_NODE, MAX_MESSAGES_PER_SECOND, MAX_NODES,
+    MAX_RUN_MS, UNSTABLE_CRASHES, WINDOW_MS,
+};
 use rules::{AGREED, LEADER_CRASHED, TWO_LEADERS};
 use world::Electing;
 

@@ -22,7 +22,11 @@ use harness::processes::extremes::Counts;
 use harness::processes::triggered::Schedules;
 use search::exhaustive;
 
-pub use contract::{Contact, Leave, Left, Membership};
+pub use contract::{
+    AWAY_MS, BETWEEN_MS, CRASH_MS, Contact, FAREWELL_MS, JOIN_MS, LATE_MS, LEAVE_MS, Leave, Left,
+    MAX_MESSAGES_A_SECOND, MAX_NODES, MAX_RESTARTS, MAX_STOPS, MESSAGE_MS, MESSAGES_A_WINDOW, Membership, RUN_MS,
+    SETTLE_MS, WINDOW_MS,
+};
 use rules::played;
 use rules::{ALL_LISTED, CRASH_NOTICED, LEAVE_NOTICED, LEFT, LISTED_AGAIN, OTHER_LISTED};
 use scenarios::{crashing, duplicates, joining, leaving, mixed, returning, slow, small, trouble};

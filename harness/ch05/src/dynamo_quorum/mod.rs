@@ -30,7 +30,10 @@ use scenarios::with_faults::{any, brief_contact, growth, handover, node_loss, pa
 use scenarios::{extreme_faults, short, small, without_crashes};
 use world::Storing;
 
-pub use contract::{Answer, CausalContext, Config, DynamoQuorum, Key, Operation, Outcome, Request, RequestId, Value};
+pub use contract::{
+    Answer, CONTEXT_BYTES_PER_NODE, CausalContext, Config, DELAY_MS, DISK_BYTES, DISK_BYTES_PER_KEY, DynamoQuorum, Key,
+    Operation, Outcome, PROMPT_MS, PUTS, REPAIR_MS, REQUESTS, RESTARTS, RUN_MS, Request, RequestId, Value,
+};
 
 harness::node_exercise! {
     workload: Storing,

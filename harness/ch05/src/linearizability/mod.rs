@@ -19,7 +19,6 @@ use harness::exercise::Exercise;
 use harness::exercise::value_table::{self, ValueCheck, promise, runs};
 use harness::serve::Service;
 
-use contract::{MAX_AT_ONCE, MAX_AT_ONCE_IF_LONG, MAX_OPERATIONS, MAX_OPERATIONS_IF_WIDE};
 use rules::{ACCEPTED, REFUSED, SHOWN, order_is_valid, verdict_is_right, within_steps};
 use scenarios::bursts::bursts;
 use scenarios::general::Style::{Any, Late, Repeated, Tight};
@@ -29,7 +28,10 @@ use scenarios::patterns::Relay;
 use scenarios::{by_hand, linearizable, one_trace};
 use world::CallChecker;
 
-pub use contract::{Action, Checker, Operation, OutOfSteps, Outcome, Return, Steps, Verdict};
+pub use contract::{
+    Action, Checker, MAX_AT_ONCE, MAX_AT_ONCE_IF_LONG, MAX_OPERATIONS, MAX_OPERATIONS_IF_WIDE, MIN_STEPS, Operation,
+    OutOfSteps, Outcome, Return, Steps, Verdict,
+};
 
 /// The exercise, with `C` as the checker.
 pub fn exercise<C: Checker>() -> Exercise {

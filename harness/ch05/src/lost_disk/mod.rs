@@ -33,7 +33,10 @@ use scenarios::recovery::{self, missed_write};
 use scenarios::{MAX_FAULT_STEPS, SETTLED_MS, allowed_faults, incarnations, moving_partitions, restarts, small};
 use world::Recovering;
 
-pub use contract::{Answer, Config, LostDisk, Operation, Outcome, Request, RequestId};
+pub use contract::{
+    Answer, Config, LostDisk, MAX_CRASHES, MAX_LOST_DISKS, MAX_PAUSE_MS, MAX_REQUESTS, MAX_RUN_MS, MESSAGES_PER_S,
+    MESSAGES_PER_TASK, MESSAGES_PER_WAITING_S, Operation, Outcome, PROMPT_MS, RECOVERY_MS, Request, RequestId,
+};
 
 harness::node_exercise! {
     workload: Recovering,

@@ -27,7 +27,10 @@ use scenarios::views::{SAME_PRIMARY, TAKEOVERS, TAKEOVERS_AND_CRASHES};
 use scenarios::{limits, narrow, small, views};
 use world::{Ready, Replicating};
 
-pub use contract::{Answer, Input, Outcome, PrimaryBackup, View};
+pub use contract::{
+    ANSWER_MS, Answer, CLIENTS, COPIES, FAULTS_MS, Input, NARROW_BYTES_PER_S, Outcome, PrimaryBackup, READY_MS,
+    REQUESTS, RUN_MS, VIEWS, View, WRITTEN_BYTES,
+};
 pub use store::{Operation, Request, RequestId};
 
 harness::node_exercise! {

@@ -35,7 +35,6 @@ use crate::replicas::promises::{
 use crate::replicas::schedules::{Faults, late_crash, long_partition, slow_trouble};
 use crate::replicas::small::values;
 
-use contract::{LAST_FAULT_MS, MAX_RUN_MS};
 use rules::laws::{CHANGED, UP_AND_DOWN, counts_what_it_knows, laws_of_both_types};
 use rules::{AGREED, Agreed, Kept, Possible, READ, SURVIVED, all_agree, is_possible, nothing_is_lost, stays_idle};
 use scenarios::amounts::{BEYOND_32_BITS, any_change, four_changes};
@@ -45,7 +44,9 @@ use scenarios::scripts::{Direction, both_ways, nearly_equal, upwards};
 use scenarios::{idle, network, scripts, small};
 use world::{By, Counting, Play};
 
-pub use contract::{Answer, Counters, GrowOnly, Request, UpAndDown};
+pub use contract::{
+    Answer, Counters, GrowOnly, LAST_FAULT_MS, MAX_CHANGES, MAX_CRASHES, MAX_RUN_MS, Request, UpAndDown,
+};
 
 /// The exercise, with `G` and `P` as the data types and `N` as the nodes.
 pub fn exercise<G: GrowOnly, P: UpAndDown, N: Counters>() -> Exercise {

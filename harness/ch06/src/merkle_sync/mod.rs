@@ -24,12 +24,14 @@ use harness::processes::triggered::Schedules;
 use search::exhaustive;
 
 use crate::luck::{self, CLOSE_CALL};
-use contract::{LATE_MS, MAX_RUN_MS};
 use rules::{ANSWERED, CHEAP_REPAIR, LEARNT, REMOVED, REPAIRED, SAY_LITTLE};
 use scenarios::{convergence, crashes, of, small, traffic, without_crashes};
 use world::Syncing;
 
-pub use contract::{Answer, Config, Entry, MerkleSync, Request, Table};
+pub use contract::{
+    AGREED_MS, Answer, Config, DIFFERENCE_BYTES, Entry, HEADER_BYTES, IDLE_BYTES, LATE_MS, MAX_KEYS, MAX_RUN_MS,
+    MAX_WRITES, MerkleSync, REPAIR_BYTES, Request, Table,
+};
 
 harness::node_exercise! {
     workload: Syncing,

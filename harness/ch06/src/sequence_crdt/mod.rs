@@ -25,7 +25,10 @@ use scenarios::{Size, extreme_faults, figure, lasting_faults, no_faults, small, 
 use scenarios::{anything, compactions, crashes, crowded, edits, handovers, long_texts, most_restarts, silence, words};
 use world::{Editing, Text};
 
-pub use contract::{Done, Edit, Request, SharedText};
+pub use contract::{
+    AGREED_MS, Done, EDIT_BYTES, Edit, IDLE_BYTES, MAX_CRASHES, MAX_DELAY_MS, MAX_REQUESTS, MAX_RUN_MS, Request,
+    SharedText,
+};
 
 harness::node_exercise! {
     workload: Editing,

@@ -20,14 +20,17 @@ use harness::processes::extremes::{Allowed, Counts};
 use harness::processes::triggered::Schedules;
 use search::exhaustive;
 
-use contract::{DEADLINE_MS, MAX_COMMANDS, MAX_RUN_MS};
 use rules::{DELETION, Feed, GAP, MEASURED, NO_WATCH, NOTICE, Notices, PUT, REAL_GAP};
 use scenarios::Stage::{Compaction, Credit, Follow, Progress, Resume};
 use scenarios::{TAIL_MS, any_faults, backlog, earlier_watch, lost_replica, no_faults, small, steady_stream};
 use world::Watching;
 use world::machine::Machine;
 
-pub use contract::{Change, Command, Config, Event, FeedStore, FeedWatcher, Request, Revision};
+pub use contract::{
+    BASE_BYTES, BUFFER_BYTES, Change, Command, Config, DEADLINE_MS, Event, FeedStore, FeedWatcher, MAX_COMMANDS,
+    MAX_REPLICAS, MAX_RUN_MS, MAX_VALUE_BYTES, MAX_WATCHERS, MESSAGES_PER_REQUEST, MESSAGES_PER_SECOND, REVISION_BYTES,
+    Request, Revision,
+};
 pub use shared_log::{Context as StoreContext, Replica};
 
 harness::node_exercise! {

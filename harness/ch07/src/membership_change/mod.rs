@@ -37,7 +37,7 @@ use scenarios::{stray_logs, without_changes};
 use world::{Changing, View, playground};
 
 pub use crate::raft::{Command, Index, Output, Role, Term};
-pub use contract::{Config, Content, Entry, Members, MembershipChange, Request};
+pub use contract::{CHANGE_MS, Config, Content, Entry, GO_MS, Members, MembershipChange, Request, SILENT_MS};
 
 harness::node_exercise! {
     workload: Changing,

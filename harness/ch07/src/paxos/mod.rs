@@ -26,7 +26,6 @@ use search::About::{Anything, Late, Partitions};
 use search::{against_adversary, exhaustive};
 use sim::swarm::Kind;
 
-use contract::{DECISION_MS, MAX_RUN_MS};
 use rules::{AFTER_CRASH, ANSWERED_LATE, DECIDED, LEARNT, RIVALS};
 use rules::{Agreement, AllDecide, Validity, answered, learnt, safe};
 use scenarios::crashes::{self, Asked};
@@ -40,7 +39,10 @@ use scenarios::{DISORDER, FAULTY_MS, LAST_MS, LOSSES, SINGLE_FAULTS};
 use scenarios::{alone, disks, learners, rivals};
 use world::Deciding;
 
-pub use contract::{Decided, Paxos, Propose, Value};
+pub use contract::{
+    DECISION_MS, Decided, MAX_CRASHES, MAX_MESSAGES, MAX_REQUESTS, MAX_RUN_MS, MESSAGE_MS, MORE_MESSAGES_A_SECOND,
+    Paxos, Propose, Value,
+};
 
 harness::node_exercise! {
     workload: Deciding,

@@ -50,7 +50,11 @@ use self::scenarios::{Searches, any_faults, catch_up, disks, lost_disk, of_five,
 use self::schedules::{elections, replication, restarts};
 use self::world::{Consensus, View};
 
-pub use contract::{Command, Config, Entry, Index, Output, Raft, Role, Term};
+pub use contract::{
+    APPLY_MS, Command, Config, ELECTION_MS, Entry, Index, MAX_BUSY_MS, MAX_COMMANDS, MAX_CRASHES, MAX_DELAY_MS,
+    MAX_MESSAGES, MAX_MISSED, MEND_MS, MESSAGES_PER_S, NARROW_APPLY_MS, NARROW_BYTES_PER_S, Output, Raft, Role,
+    SETTLED_MS, SHORT_RUN_MS, STABLE_MS, STEP_DOWN_MS, Term,
+};
 
 harness::node_exercise! {
     workload: Consensus,

@@ -39,7 +39,7 @@ use scenarios::{disks, early, lost_leader, mixed_in_old_tokens, tails, transfers
 use world::{OnTop, SimulatedService, View, playground};
 
 pub use crate::raft::{Role, Term};
-pub use contract::{Bytes, Entry, RaftSnapshot};
+pub use contract::{Bytes, CATCH_UP_MS, Entry, FRESH_MS, MAX_BYTES, RaftSnapshot};
 pub use shared_log::layers::Below;
 pub use shared_log::{Ask, Group, Index, LEASE_MS, Standing, Told};
 

@@ -49,7 +49,9 @@ use world::Log::{Played, Real};
 use world::raft_log::RaftLog;
 use world::{DefaultLog, Serving, View, playground, redis};
 
-pub use contract::{Answer, Outcome, ReplicatedKv};
+pub use contract::{
+    Answer, BYTES_EACH, MAX_ENTRIES, Outcome, PATIENCE_MS, READ_MS, ReplicatedKv, SPARE_ENTRIES, WRITE_MS,
+};
 pub use shared_log::{Context, Index, LEASE_MS, Replica, Standing};
 pub use store::{Operation, Request, RequestId};
 

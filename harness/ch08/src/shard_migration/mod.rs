@@ -23,13 +23,15 @@ use harness::processes::triggered::Schedules;
 use search::exhaustive;
 use sim::swarm::Kind::{self, Crash, Delay, Duplication, Loss, OneWay, Partition, Pause, SlowNode};
 
-use contract::{LATE_MS, PATIENCE_MS};
 use rules::{MOVED, OneGroup, READ, REDIRECTED, REPEATED, Recovered};
 use scenarios::faults::{self, with_faults};
 use scenarios::{Pace, fault_free, searches};
 use world::{Moving, View};
 
-pub use contract::{Answer, Input, Outcome, ShardMigration};
+pub use contract::{
+    ANSWER_MS, Answer, Input, LATE_MS, MESSAGES_EACH, MOVE_MS, Outcome, PATIENCE_MS, SPARE_BYTES, ShardMigration,
+    TURN_MS,
+};
 pub use store::{Assignment, Operation, Request, RequestId, Shard, shard_of};
 
 harness::node_exercise! {

@@ -38,7 +38,7 @@ use world::clients::ForbiddenAnswer;
 use world::coordinators::Coordinators;
 use world::messages::{Call, Shard};
 
-pub use contract::{LOCK_MS, Lock, SnapshotIsolation, Status, Time};
+pub use contract::{BYTES_EACH, LOCK_MS, Lock, PATIENCE_MS, SnapshotIsolation, Status, Time};
 
 harness::node_exercise! {
     workload: Store,

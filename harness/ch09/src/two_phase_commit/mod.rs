@@ -40,8 +40,9 @@ use scenarios::{Restarts, first_steps, restarts, small};
 use world::{Banking, BranchView};
 
 pub use contract::{
-    ANSWER_MS, Answer, Branch, CommitCoordinator, CommitParticipant, MESSAGE_LIFE_MS, Outcome, Posting, SETTLE_MS,
-    SETTLED_BYTES, SETTLED_BYTES_AN_ACCOUNT, SETTLED_RECORDS, Transfer,
+    ANSWER_MS, Answer, Branch, CommitCoordinator, CommitParticipant, LAST_HEAL_MS, LAST_REQUEST_MS, MAX_BRANCHES,
+    MAX_CRASHES, MESSAGE_LIFE_MS, Outcome, Posting, SETTLE_MS, SETTLED_BYTES, SETTLED_BYTES_AN_ACCOUNT,
+    SETTLED_RECORDS, Transfer,
 };
 
 harness::node_exercise! {

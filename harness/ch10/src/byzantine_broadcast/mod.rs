@@ -35,7 +35,7 @@ use scenarios::variations::{changed, duplicated, no_copies_to_liars, often_dupli
 use scenarios::{Origin, figure, short};
 use world::Broadcasting;
 
-pub use contract::{Ask, Broadcast, ByzantineBroadcast, Config, Deliver, Message, Value};
+pub use contract::{Ask, Broadcast, ByzantineBroadcast, Config, Deliver, Message, PAUSE_MS, SOON_MS, Value};
 
 harness::node_exercise! {
     workload: Broadcasting,

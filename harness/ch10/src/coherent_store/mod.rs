@@ -37,7 +37,10 @@ use scenarios::traffic::{FIRST_GROUP, SINGLE_GROUP};
 use scenarios::{contention, leaders, links, long_runs, mixed, moves, searches};
 use world::{Given, Serving, View};
 
-pub use contract::{Answer, Assignment, Cluster, CoherentStore, Group, Operation, Outcome, Request, Task};
+pub use contract::{
+    Answer, Assignment, CLIENT_MESSAGES, CROWD_MS, Cluster, CoherentStore, Group, MAX_ENTRIES, MOVED_MS, ONE_GROUP_MS,
+    Operation, Outcome, PATIENCE_MS, Request, SEVERAL_GROUPS_MS, SPARE_BYTES, SPARE_MESSAGES, Task,
+};
 pub use harness::NodeId;
 pub use shared_log::{Context, Index, LEASE_MS, Replica, Standing};
 pub use store::{RequestId, SHARDS, Shard, shard_of};

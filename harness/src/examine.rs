@@ -120,8 +120,8 @@ impl BoundPromise {
                 (finding, more) => return found(source, finding, schedules + more),
             }
         }
-        let note = evidence.warnings().map(str::to_owned).reduce(|one, next| format!("{one} {next}"));
-        CheckRun { also: searched.join("; "), searches, note, ..CheckRun::of((Finding::Holds, schedules)) }
+        let warnings = evidence.warnings().collect();
+        CheckRun { also: searched.join("; "), searches, warnings, ..CheckRun::of((Finding::Holds, schedules)) }
     }
 
     /// The name of a scenario of `source` within this check.
@@ -269,6 +269,7 @@ impl BoundPromise {
             }
         };
         check_run.searches.drain(..).map(tell::Interim::Searched).for_each(&mut *on_interim);
+        check_run.warnings.drain(..).map(tell::Interim::Warned).for_each(&mut *on_interim);
         on_progress(RunProgress::Drawing);
         if exercise.is_project()
             && let Finding::NotDeterministic(failure) = &mut check_run.finding

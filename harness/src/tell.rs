@@ -80,7 +80,9 @@ pub(crate) struct CheckRun {
     pub also: String,
     /// What each of those searches has left out.
     pub searches: Vec<Searched>,
-    /// Says that something else was run than was asked for, or has the warnings of a check that holds.
+    /// What the rules of a check that holds have [warned](explore::Evidence::warn) of.
+    pub warnings: Vec<&'static str>,
+    /// Says so if something else was run than was asked for.
     pub note: Option<String>,
     /// What a simulation says of runs that differ, in place of [`NONDETERMINISM`].
     pub difference: Option<Violation>,
@@ -94,6 +96,7 @@ impl CheckRun {
             promise: None,
             also: String::new(),
             searches: Vec::new(),
+            warnings: Vec::new(),
             note: None,
             difference: None,
         }
@@ -112,6 +115,8 @@ pub struct CheckReport {
 pub(crate) enum Interim {
     /// A search has found no failure, and the check holds.
     Searched(Searched),
+    /// The check holds, but a rule has this warning.
+    Warned(&'static str),
     /// The check has failed, and its story is drawn next.
     Undrawn(Box<CheckResult>),
 }

@@ -283,6 +283,7 @@ impl Run {
                     current.undrawn = Some(CheckResult { printed, millis: millis(current.began), ..*result });
                 }
             }
+            OptionalFrame::Warned(text) => drop(state.outcome.warnings.insert(text)),
             OptionalFrame::Advanced(advance) => self.advanced(SlowRun(advance), state),
             _ => {}
         }

@@ -24,5 +24,6 @@ mod stages;
 mod stand_ins;
 mod together;
 mod update;
+mod warnings;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod wine;

@@ -100,6 +100,9 @@ pub enum OptionalFrame {
     /// A long run has advanced since the last frame. It follows a [`Frame::Heartbeat`]. The flag `--verdict-first` asks
     /// for it.
     Advanced(Advance),
+    /// The current check holds, but its runs have shown something that is a bad idea. The flag `--verdict-first` asks
+    /// for it.
+    Warned(String),
 }
 
 /// How far a long run has come.

@@ -95,6 +95,7 @@ fn merge_outcomes(entry: &Entry<'_>, shares: impl Iterator<Item = Outcome>) -> O
     let mut outcome = shares.reduce(|mut one, other| {
         one.checks.extend(other.checks);
         one.notes.extend(other.notes);
+        one.warnings.extend(other.warnings);
         one.slow_run = one.slow_run.or(other.slow_run);
         one.fault = one.fault.or(other.fault);
         one

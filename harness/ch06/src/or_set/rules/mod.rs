@@ -238,10 +238,11 @@ pub fn leaves_nothing_behind(history: &History, evidence: &mut Evidence) -> Verd
             let violation = Violation::of(
                 ledger::DISK,
                 format!(
-                    "{bytes} bytes were on the disk of {node} {} s after {}, with at most {} in its set",
+                    "{bytes} bytes were on the disk of {node} {} s after {}, with at most {} in its set{}",
                     idle_ms / 1000,
                     plural(operations.known.changes.len() as u64, "change"),
-                    plural(elements as u64, "element")
+                    plural(elements as u64, "element"),
+                    if removed == 0 { "; nothing had been removed" } else { "" }
                 ),
                 format!(
                     "at most {allowed} bytes: {DISK_PER_NODE_BYTES} for each of {} nodes and {DISK_PER_ELEMENT_BYTES} \
@@ -261,8 +262,8 @@ pub fn leaves_nothing_behind(history: &History, evidence: &mut Evidence) -> Verd
 fn disk_use(bytes: usize, elements: usize, removals: usize) -> String {
     match bytes.checked_div(elements) {
         Some(each) if removals == 0 => format!(
-            "{bytes} bytes, or {each} for each element. Nothing was removed, so look for something that is stored more \
-             than once, such as an element's name with each of its tags"
+            "{bytes} bytes, or {each} for each element. Look for something that is stored more than once, \
+             such as an element's name with each of its tags"
         ),
         _ => format!("{bytes} bytes"),
     }

@@ -2,6 +2,8 @@
 //!
 //! As in git, two changes conflict if they overlap or touch. Files that [list things](has_lists) are the exception: an
 //! instructor's exercise and a new one of the course are both appended to the same lists, and both are wanted.
+//!
+//! In a TOML file every key also has to keep its [`meaning`], and changes that would move one conflict too.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -12,11 +14,21 @@ use crate::course::lists;
 #[cfg(test)]
 mod against_git;
 mod changes;
+mod meaning;
+#[cfg(test)]
+mod toml_tests;
 
 use changes::Change;
+use meaning::{Keep, Meaning};
 
 /// The file in which cargo records the versions of all crates.
 pub(super) const LOCK: &str = "Cargo.lock";
+
+/// The byte order mark, which some editors on Windows put before the first line.
+const BOM: &str = "\u{feff}";
+
+/// At how many places both orders of two changes are tried. Each place doubles the work.
+const MAX_REORDERED_PLACES: usize = 8;
 
 /// The three texts of a merge.
 #[derive(Clone, Copy)]
@@ -30,8 +42,16 @@ pub(super) struct Texts<'a> {
 /// The result of a merge. Where the changes conflict, it has the new version's lines.
 pub(super) struct Merged {
     pub text: String,
-    /// The number of the line of `mine` at which the first conflict begins.
-    pub conflict_line: Option<usize>,
+    pub conflict: Option<Conflict>,
+}
+
+/// The first conflict of a merge.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Conflict {
+    /// Both sides have changed the lines that begin at this one of `mine`.
+    Line(usize),
+    /// The lines fit together, but the TOML key with this path would be lost, moved or changed.
+    Key(String),
 }
 
 /// Whether a file lists exercises, crates or modules. These are the files that `new` changes.
@@ -42,15 +62,49 @@ pub(super) fn has_lists(path: &str, text: &str) -> bool {
 
 /// The text with the changes of both sides; `None` if they are valid TOML only apart.
 pub(super) fn merge(path: &str, texts: Texts<'_>) -> Option<Merged> {
-    let merged = by_lines(texts, has_lists(path, texts.new));
-    let is_toml = |text: &str| text.parse::<toml::Table>().is_ok();
-    let is_broken = (path.ends_with(".toml") || path == LOCK) && is_toml(texts.new) && !is_toml(&merged.text);
-    (!is_broken).then_some(merged)
+    let all = [texts.base, texts.mine, texts.new];
+    let [base_has_bom, mine_has_bom, new_has_bom] = all.map(|text| text.starts_with(BOM));
+    let has_bom = if mine_has_bom == base_has_bom { new_has_bom } else { mine_has_bom };
+    let [base, mine, new] = all.map(|text| text.strip_prefix(BOM).unwrap_or(text));
+    let texts = Texts { base, mine, new };
+    let lines = by_lines(texts, has_lists(path, new));
+    let is_toml = (path.ends_with(".toml") || path == LOCK) && meaning::parse(new).is_some();
+    let mut merged = if is_toml { as_toml(texts, &lines)? } else { lines.merged() };
+    if has_bom {
+        merged.text.insert_str(0, BOM);
+    }
+    Some(merged)
+}
+
+/// The merge in which every key means what it did. Changes of the user's that don't allow that are a conflict.
+fn as_toml<'a>(texts: Texts<'_>, lines: &'a LineMerge<'a>) -> Option<Merged> {
+    let plain = lines.merged();
+    let Some(meaning) = Meaning::of(texts) else { return meaning::parse(&plain.text).map(|_| plain) };
+    let sound_text = |mine: &[&'a Change<'a>], keep| {
+        let is_sound = |text: &String| meaning::parse(text).is_some_and(|it| meaning.damaged_key(&it, keep).is_none());
+        lines.texts_with(mine).find(is_sound)
+    };
+    let keep = if plain.conflict.is_some() { Keep::Any } else { Keep::All };
+    if let Some(text) = sound_text(&Vec::from_iter(&lines.mine), keep) {
+        return Some(Merged { text, ..plain });
+    }
+    let damaged_key = meaning.damaged_key(&meaning::parse(&plain.text)?, keep);
+    let mut merged = Merged { text: texts.new.to_owned(), conflict: plain.conflict.or(damaged_key.map(Conflict::Key)) };
+    // Only of a file with lists does `--replace` keep the user's other changes.
+    let mut harmless = Vec::new();
+    for change in lines.mine.iter().filter(|_| lines.has_lists) {
+        harmless.push(change);
+        match sound_text(&harmless, Keep::Any) {
+            Some(text) => merged.text = text,
+            None => harmless.truncate(harmless.len() - 1),
+        }
+    }
+    Some(merged)
 }
 
 /// The merged text, if nothing conflicts.
 pub(super) fn cleanly(path: &str, texts: Texts<'_>) -> Option<String> {
-    let text = merge(path, texts).filter(|merged| merged.conflict_line.is_none())?.text;
+    let text = merge(path, texts).filter(|merged| merged.conflict.is_none())?.text;
     // Cargo refuses a lock file that has a package twice.
     let mut seen = BTreeSet::new();
     let is_sound = path != LOCK || packages(&text).into_iter().all(|it| seen.insert((it.name, it.version)));
@@ -70,7 +124,46 @@ pub(super) fn distance(one: &str, other: &str) -> usize {
     diff::lines(one, other).iter().filter(|line| !matches!(line, diff::Result::Both(..))).count()
 }
 
-fn by_lines(texts: Texts<'_>, has_lists: bool) -> Merged {
+/// The changes that a merge takes from each side.
+struct LineMerge<'a> {
+    base: Vec<&'a str>,
+    /// Those that the new version neither shares nor conflicts with.
+    mine: Vec<Change<'a>>,
+    new: Vec<Change<'a>>,
+    has_lists: bool,
+    /// The number of the user's line at which the first conflict begins.
+    conflict_line: Option<usize>,
+}
+
+impl LineMerge<'_> {
+    fn merged(&self) -> Merged {
+        Merged { text: self.text(), conflict: self.conflict_line.map(Conflict::Line) }
+    }
+
+    fn text(&self) -> String {
+        self.texts_with(&Vec::from_iter(&self.mine)).next().expect("changes have at least one order")
+    }
+
+    /// The texts with the new version's changes and these of the user's, for each order of those that touch.
+    fn texts_with<'a>(&'a self, mine: &[&'a Change<'a>]) -> impl Iterator<Item = String> {
+        // The sort is stable, so in the first text the course's entries of a list come first.
+        let mut all = Vec::from_iter(self.new.iter().chain(mine.iter().copied()));
+        all.sort_by_key(|change| (change.range.start, change.range.end));
+        let places = (1..all.len()).filter(|at| touch(&all[at - 1].range, &all[*at].range));
+        let places = Vec::from_iter(places.take(MAX_REORDERED_PLACES));
+        (0..1_usize << places.len()).map(move |swapped| {
+            let mut lines = Vec::from_iter(all.iter().map(|change| change.lines.clone()));
+            for (_, at) in places.iter().enumerate().filter(|(bit, _)| swapped >> bit & 1 == 1) {
+                lines.swap(at - 1, *at);
+            }
+            let changes =
+                Vec::from_iter(all.iter().zip(lines).map(|(it, lines)| Change { range: it.range.clone(), lines }));
+            applied(&self.base, &Vec::from_iter(&changes))
+        })
+    }
+}
+
+fn by_lines(texts: Texts<'_>, has_lists: bool) -> LineMerge<'_> {
     let [base, mine, new] = [texts.base, texts.mine, texts.new].map(|it| it.split_inclusive('\n').collect::<Vec<_>>());
     let [ours, theirs] = [&mine, &new].map(|side| changes::between(&base, side));
     let mut taken = Vec::new();
@@ -86,13 +179,10 @@ fn by_lines(texts: Texts<'_>, has_lists: bool) -> Merged {
         }
         match theirs.iter().any(|other| conflict(change, other, has_lists)) {
             true => conflict_line = conflict_line.or(Some(line)),
-            false => taken.push(change),
+            false => taken.push(change.clone()),
         }
     }
-    // The sort is stable, so in a list the course's entries come first.
-    let mut all: Vec<&Change<'_>> = theirs.iter().chain(taken).collect();
-    all.sort_by_key(|change| (change.range.start, change.range.end));
-    Merged { text: applied(&base, &all), conflict_line }
+    LineMerge { base, mine: taken, new: theirs, has_lists, conflict_line }
 }
 
 /// Whether both sides have the same text around a change. Their diffs may have cut it into different pieces.
@@ -126,7 +216,7 @@ fn applied(base: &[&str], changes: &[&Change<'_>]) -> String {
     let mut at = 0;
     for change in changes {
         lines.extend(&base[at..change.range.start]);
-        lines.extend(change.lines);
+        lines.extend(&change.lines);
         at = change.range.end;
     }
     lines.extend(&base[at..]);
@@ -140,10 +230,10 @@ mod tests {
     use super::*;
 
     /// Each letter is a line.
-    fn letters(path: &str, sides: [&str; 3]) -> (String, Option<usize>) {
+    fn letters(path: &str, sides: [&str; 3]) -> (String, Option<Conflict>) {
         let [base, mine, new] = sides.map(|it| it.chars().flat_map(|letter| [letter, '\n']).collect::<String>());
         let merged = merge(path, Texts { base: &base, mine: &mine, new: &new }).unwrap();
-        (merged.text.replace('\n', ""), merged.conflict_line)
+        (merged.text.replace('\n', ""), merged.conflict)
     }
 
     #[test]
@@ -159,7 +249,7 @@ mod tests {
             (["abcde", "abde", "abYde"], "abYde", Some(3)),
             (["ab", "abX", "abY"], "abY", Some(3)),
         ] {
-            assert_eq!(letters("lesson.md", sides), (text.to_owned(), line), "{sides:?}");
+            assert_eq!(letters("lesson.md", sides), (text.to_owned(), line.map(Conflict::Line)), "{sides:?}");
         }
     }
 
@@ -173,7 +263,7 @@ mod tests {
             (["abcd", "abXcd", "ad"], "ad", Some(3)),
             (["ab", "abXY", "abY"], "abY", Some(3)),
         ] {
-            assert_eq!(letters(".gitignore", sides), (text.to_owned(), line), "{sides:?}");
+            assert_eq!(letters(".gitignore", sides), (text.to_owned(), line.map(Conflict::Line)), "{sides:?}");
         }
         assert_eq!(cleanly(".gitignore", Texts { base: "a\n", mine: "a\nX\n", new: "a\nY" }).unwrap(), "a\nY\nX\n");
     }

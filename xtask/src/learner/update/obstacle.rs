@@ -13,6 +13,8 @@ const MAX_NAMED: usize = 20;
 pub(super) enum Obstacle {
     /// Both have changed the lines that begin at this one of the user's file.
     SameLines(usize),
+    /// Both have changed it, and a merge would lose, move or change the TOML key with this path.
+    DamagedKey(String),
     /// Both have changed it, and the changes don't make a valid file together, or it is no text.
     Incompatible,
     /// Both have changed it, and the text that they began with is unknown.
@@ -39,6 +41,9 @@ impl fmt::Display for Obstacle {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Obstacle::SameLines(line) => write!(out, "You and the course have changed the same lines, at line {line}."),
+            Obstacle::DamagedKey(key) => {
+                write!(out, "Merging it with the course's changes would move or change `{key}`.")
+            }
             Obstacle::Incompatible => write!(out, "Your changes and those of the course can't be merged."),
             Obstacle::NoBase => write!(out, "You and the course have changed it, and no git history has its original."),
             Obstacle::BothAdded => write!(out, "You and the course have each added a file of this name."),

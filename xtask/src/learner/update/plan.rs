@@ -20,7 +20,7 @@ use diff::Result as Line;
 
 use super::base::Base;
 use super::effects::Effects;
-use super::merge::{self, Texts};
+use super::merge::{self, Conflict, Texts};
 use super::obstacle::Obstacle;
 use super::{class, deleted, news};
 use crate::Failure;
@@ -461,11 +461,12 @@ fn merged(path: &str, base: &Base<'_>, mine: &File, new: &File) -> Outcome {
     }
     let Some(texts) = texts else { return conflict(Obstacle::NoBase) };
     let Some(merged) = merge::merge(path, texts) else { return conflict(Obstacle::Incompatible) };
-    match merged.conflict_line {
-        None => Outcome::Merged(file(merged.text)),
-        Some(line) if merge::has_lists(path, &new) => Outcome::Conflict(Obstacle::SameLines(line), file(merged.text)),
-        Some(line) => conflict(Obstacle::SameLines(line)),
-    }
+    let obstacle = match merged.conflict {
+        None => return Outcome::Merged(file(merged.text)),
+        Some(Conflict::Line(line)) => Obstacle::SameLines(line),
+        Some(Conflict::Key(key)) => Obstacle::DamagedKey(key),
+    };
+    if merge::has_lists(path, &new) { Outcome::Conflict(obstacle, file(merged.text)) } else { conflict(obstacle) }
 }
 
 /// All lines of both texts, each after `-`, `+` or a space, and with its line break.

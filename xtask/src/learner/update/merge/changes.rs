@@ -10,13 +10,14 @@ use std::ops::Range;
 use diff::Result as Line;
 
 /// Lines of the base, and those that one side has in their place.
+#[derive(Clone)]
 pub(super) struct Change<'a> {
     pub range: Range<usize>,
-    pub lines: &'a [&'a str],
+    pub lines: Vec<&'a str>,
 }
 
 /// The changes that make `side` of `base`, in order. There is an unchanged line between any two.
-pub(super) fn between<'a>(base: &[&str], side: &'a [&'a str]) -> Vec<Change<'a>> {
+pub(super) fn between<'a>(base: &[&str], side: &[&'a str]) -> Vec<Change<'a>> {
     let mut is_removed = Vec::new();
     let mut is_added = Vec::new();
     for line in diff::slice(base, side) {
@@ -33,7 +34,7 @@ pub(super) fn between<'a>(base: &[&str], side: &'a [&'a str]) -> Vec<Change<'a>>
     slide(side, &mut is_added, &is_removed);
     let both = gaps(&is_removed).zip(gaps(&is_added));
     let changed = both.filter(|(removed, added)| !removed.is_empty() || !added.is_empty());
-    changed.map(|(range, added)| Change { range, lines: &side[added] }).collect()
+    changed.map(|(range, added)| Change { range, lines: side[added].to_vec() }).collect()
 }
 
 /// The changed lines before each unchanged one, and after the last. Both texts of a diff have equally many gaps.

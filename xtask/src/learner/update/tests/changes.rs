@@ -130,6 +130,23 @@ fn a_conflict_changes_nothing_and_replacing_it_keeps_the_other_entries_of_a_list
 }
 
 #[test]
+fn a_key_stays_in_its_table_or_the_update_stops_also_in_a_file_from_windows() {
+    let scratch = Scratch::new("changes-table");
+    let (theirs, mine) = instructor(&scratch);
+    let own = growing(1)["course.toml"].text() + "mine = 1\n";
+    write(&mine, &[("course.toml", &format!("\u{feff}{}", own.replace('\n', "\r\n")))]);
+    write(&theirs, &[("course.toml", "[all]\nids = [\n  \"v1\",\n]\n")]);
+    let refused = refusal(&mine, Some(&theirs));
+    assert!(
+        refused.contains("course.toml\n  Merging it with the course's changes would move or change `mine`."),
+        "{refused}"
+    );
+    write(&theirs, &[("course.toml", "# Two\nids = [\n  \"v1\",\n]\n[budget]\n")]);
+    update(&mine, Some(&theirs));
+    assert_eq!(read(&mine)["course.toml"].text(), format!("\u{feff}# Two\n{own}[budget]\n"));
+}
+
+#[test]
 fn an_exercise_is_not_removed_by_a_version_that_may_never_have_had_it() {
     let scratch = Scratch::new("changes-exercise");
     let [theirs, class, unlisted, student] = ["theirs", "class", "unlisted", "student"].map(|name| scratch.path(name));

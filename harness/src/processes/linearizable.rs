@@ -120,6 +120,14 @@ impl<X: LinearizableWorkload> Linearizable<X> {
         Linearizable { open: Open::<X>::new(), asked: BTreeSet::new(), monitor: LinearizabilityMonitor::new(object) }
     }
 
+    /// Takes an open request out of the history, because it had no effect. If it is made again, that is a new operation.
+    /// Returns false if no order explains the answers so far without it.
+    pub fn withdraw(&mut self, request: &X::Input) -> bool {
+        self.open.remove(request);
+        self.asked.remove(request);
+        self.monitor.fail(request)
+    }
+
     /// Whether this answer is of the wrong kind for a request that this monitor remembers.
     fn is_of_wrong_kind(&self, answer: &X::Output) -> bool {
         let Some(kinds) = X::ANSWER_KINDS else { return false };
@@ -199,8 +207,12 @@ fn first_unexplained_answer<X: LinearizableWorkload>(
         .unwrap_or_else(|steps| panics::give_up(&format!("a history of a few dozen operations took {steps} steps")))
 }
 
-/// As [`first_unexplained_answer`]. The error is the number of steps after which the checker has reached its limits.
-fn unexplained_within<X: LinearizableWorkload>(
+/// The first answer among these facts that no order explains, as its index and its violation.
+///
+/// # Errors
+///
+/// The number of steps after which the checker has reached its limits.
+pub fn unexplained_within<X: LinearizableWorkload>(
     object: &X::Object,
     facts: &[Seen<'_, X>],
     limits: Limits,

@@ -31,11 +31,11 @@ impl FirstAnswers {
     pub fn see_output(&mut self, output: &Output, is_answer_to: impl Fn(&Request) -> bool) {
         let mut answered = Vec::from_iter(self.requests.iter_mut().filter(|(it, _)| is_answer_to(it)));
         if let Some((_, first)) = answered.iter_mut().find(|(_, first)| first.is_none()) {
-            *first = Some(output.0.clone());
-        } else if answered.iter().all(|(_, first)| first.as_ref() != Some(&output.0))
+            *first = Some(output.value.clone());
+        } else if answered.iter().all(|(_, first)| first.as_ref() != Some(&output.value))
             && let Some((request, Some(first))) = answered.first()
         {
-            let [request, first, second] = [&request.value, first, &output.0].map(Value::clone);
+            let [request, first, second] = [&request.value, first, &output.value].map(Value::clone);
             self.contradiction.get_or_insert(Contradiction { request, first, second });
         }
     }

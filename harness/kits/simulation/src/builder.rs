@@ -80,6 +80,7 @@ impl<N: Simulated> Simulation<N> {
             code: Wrapped::<N>::code(configs),
             requests: Vec::new(),
             answers: None,
+            rejections: None,
             promises_one_answer: false,
             retry_ms: None,
             faults: Faults::default(),
@@ -136,6 +137,20 @@ impl<N: Simulated> Simulation<N> {
     /// answer counts, unless the nodes promise [`one_answer`](Simulation::one_answer).
     pub fn answers(mut self, answers: impl Fn(&N::Input, &N::Output) -> bool + 'static) -> Self {
         self.system.answers = Some(Box::new(move |request, output| answers(request.data(), output.data())));
+        self
+    }
+
+    /// Says which outputs are rejections, such as a follower's "I am not the leader". A rejection promises that the
+    /// request has not taken effect and never will, like Jepsen's `:fail`. So [`linearizable`](Simulation::linearizable)
+    /// leaves the request out of the history, and fails if it is answered or its effect is seen. A node that does not
+    /// know the outcome, such as a leader that times out, must not reject.
+    ///
+    /// [`answers`](Simulation::answers) has to match a rejection with its request too. A client that does not retry takes
+    /// it as its answer. A client that [retries](Simulation::retry_after_ms) goes on to the next node after its timeout,
+    /// and its request is left out only while all attempts are rejected. Once there are several attempts, a rejection
+    /// counts only if it is output in the `on_input` that got the attempt.
+    pub fn rejections(mut self, is_rejection: impl Fn(&N::Output) -> bool + 'static) -> Self {
+        self.system.rejections = Some(Box::new(move |output| is_rejection(output.data())));
         self
     }
 
@@ -241,7 +256,7 @@ impl<N: Simulated> Simulation<N> {
 
     /// To their clients, the nodes look like one object that begins as `initial`. `apply` carries out a request on that
     /// object, and returns exactly the output that [answers](Simulation::answers) it. A request that is never answered
-    /// may take effect, or not.
+    /// may take effect, or not. One that is [rejected](Simulation::rejections) must not.
     #[track_caller]
     pub fn linearizable<T: Clone + fmt::Debug + Hash + 'static>(
         mut self,
@@ -359,8 +374,8 @@ impl<N: Simulated> Simulation<N> {
     /// go to timers that are usually stopped before they fire. The others go to the longest timer, and to an eighth of
     /// [`run_length_ms`](Simulation::run_length_ms).
     ///
-    /// A pass has a warning if no promise could break, if a request got two different answers, if messages went on
-    /// without end, or if a handler changed a node's `Debug` text but not its `Hash`.
+    /// A pass has a warning if no promise could break, if a request got two different answers, if a rejection
+    /// matched no request, if messages went on without end, or if a handler changed a node's `Debug` text but not its `Hash`.
     ///
     /// # Panics
     ///
@@ -388,6 +403,10 @@ impl<N: Simulated> Simulation<N> {
             system.answers.is_some()
                 || !(system.retry_ms.is_some() || system.specification.is_some() || system.promises_one_answer),
             "`linearizable`, `one_answer` and `retry_after_ms` have to know which output answers a request: add `.answers(…)`"
+        );
+        assert!(
+            system.answers.is_some() || system.rejections.is_none(),
+            "`rejections` has to know which request an output rejects: add `.answers(…)`"
         );
         system
     }

@@ -51,6 +51,7 @@
 // - `system`: all that the user has declared, and the protocol that stands for it in the engine.
 // - `node`: the wrapper around the user's node; `workload`: its clients; `object`: its sequential specification.
 // - `answers`: two different answers to a request; `warnings`: what a pass says about likely mistakes.
+// - `rejections`: leaves rejected requests out of a history.
 // - `rules`: judge a run; `scenarios`: draw the runs; `searched`: follows the search; `table`: makes the exercise.
 // - `verdict`: runs the exercise as a test; `script`: a run that the test steers; `refusals`: why it can't make a move.
 // - `builder`: the [`Simulation`]; `tools`: what `cargo xtask play` and `run` need.
@@ -60,6 +61,7 @@ mod builder;
 mod node;
 mod object;
 mod refusals;
+mod rejections;
 mod rules;
 mod scenarios;
 mod script;

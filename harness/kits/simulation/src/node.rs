@@ -19,6 +19,8 @@ const MAX_EFFECTS: u32 = 20_000;
 thread_local! {
     /// How many of them the running handler has made.
     static EFFECTS: Cell<u32> = const { Cell::new(0) };
+    /// The [`Output::during_request`] of the running handler.
+    static REQUEST: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
 fn count_effect() {
@@ -63,7 +65,9 @@ impl<N: Simulated> Wrapped<N> {
         let configs: &Vec<N::Config> = system.code.configs.downcast_ref().expect("the system has nodes of this type");
         let config = &configs[context.me().index()];
         EFFECTS.set(0);
-        with_inner_context(context, config, counted, counted, |output| counted(Output(Value::of(output))), handler)
+        REQUEST.set(None);
+        let output = |output| counted(Output { value: Value::of(output), during_request: REQUEST.get() });
+        with_inner_context(context, config, counted, counted, output, handler)
     }
 }
 
@@ -93,7 +97,11 @@ impl<N: Simulated> Process for Wrapped<N> {
 
     fn on_input(&mut self, request: Request, context: &mut Context<'_, Self>) {
         let _running = Running::begin(format_args!("{}: on_input({:?})", context.me(), request.value));
-        self.handle(context, |node, context| node.on_input(request.value.data::<N::Input>().clone(), context));
+        let number = context.config().rejections.as_ref().map(|_| request.number);
+        self.handle(context, |node, context| {
+            REQUEST.set(number);
+            node.on_input(request.value.data::<N::Input>().clone(), context);
+        });
     }
 
     fn show_state_parts(&self, show: &mut dyn FnMut(&dyn Any)) {

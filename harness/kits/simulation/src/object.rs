@@ -5,8 +5,9 @@ use check::linearizability::Limits;
 use check::model::{Deterministic, Model};
 use explore::Verdict;
 use harness::processes::linearizable::LinearizableWorkload;
-use harness::processes::{History, Run};
+use harness::processes::{History, Run, Seen};
 
+use crate::rejections;
 use crate::system::{Handle, Own, Specification};
 use crate::value::{Output, Request, Value};
 
@@ -30,17 +31,25 @@ impl Specification {
         const STEPS_FACTOR_WITHOUT_ASSUMPTION: u64 = 10;
         let known = self.writing_kinds.borrow().len();
         self.assumes_reads.set(true);
-        let verdict = history.linearizable_within(Limits { steps, ..Limits::default() });
+        let verdict = judge_within(history, steps);
         self.assumes_reads.set(false);
         if self.writing_kinds.borrow().len() > known {
             return self.judge(history, steps);
         }
         match verdict? {
             Ok(()) => Some(Ok(())),
-            Err(_) => history
-                .linearizable_within(Limits { steps: STEPS_FACTOR_WITHOUT_ASSUMPTION * steps, ..Limits::default() }),
+            Err(_) => judge_within(history, STEPS_FACTOR_WITHOUT_ASSUMPTION * steps),
         }
     }
+}
+
+fn judge_within(history: &History<Own>, steps: u64) -> Option<Verdict> {
+    let limits = Limits { steps, ..Limits::default() };
+    if history.run.extra.rejections.is_none() {
+        return history.linearizable_within(limits);
+    }
+    let facts = history.facts.iter().map(|it| Seen { at_us: it.at_us, node: it.node, event: it.event, fact: &it.fact });
+    rejections::judge(&Own::object(&history.run), &Vec::from_iter(facts), limits)
 }
 
 impl Model for Object {
@@ -95,7 +104,7 @@ impl LinearizableWorkload for Own {
     }
 
     fn returned(_: &Request, output: &Output) -> Option<Value> {
-        Some(output.0.clone())
+        Some(output.value.clone())
     }
 
     fn object(run: &Run<Handle>) -> Object {
@@ -103,6 +112,6 @@ impl LinearizableWorkload for Own {
     }
 
     fn may_answer(Object(system): &Object, request: &Request, output: &Output) -> bool {
-        system.is_answer(request, output)
+        system.is_result(request, output)
     }
 }

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
+use check::linearizability::Limits;
 use explore::{Evidence, Verdict, Violation};
 use harness::panics;
 use harness::processes::linearizable::Linearizable;
@@ -12,12 +13,11 @@ use sim::{Lane, NodeId};
 
 use crate::answers::FirstAnswers;
 use crate::object::Object;
+use crate::rejections::{self, Attempts, Turn};
 use crate::state::{Observed, Part, Parts};
 use crate::system::{Condition, Expectation, Handle, Mode, Own, System, Tested};
 use crate::value::{Snapshot, Value};
 use crate::watchdog::Running;
-
-pub(crate) const LINEARIZABLE: &str = "Every history is linearizable";
 
 // Evidence.
 pub(crate) const REQUESTED: &str = "a request reaches a node";
@@ -79,7 +79,7 @@ impl Conditions {
                 self.used = self.used.with(Part::Requests).with(Part::Unanswered);
             }
             Fact::Told(output) => {
-                outputs.push((node, output.0.clone()));
+                outputs.push((node, output.value.clone()));
                 if let Some(position) = unanswered.iter().position(|(_, request)| system.is_answer(request, output)) {
                     unanswered.remove(position);
                     self.used = if answers.is_some() { self.used.with(Part::Answers) } else { self.used };
@@ -175,26 +175,43 @@ impl Monitor<Own> for Conditions {
 
 /// All that has to hold at every moment, in the form that a search needs.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(crate) struct Safety(Conditions, Option<Linearizable<Own>>);
+pub(crate) struct Safety {
+    conditions: Conditions,
+    linearizable: Option<Linearizable<Own>>,
+    /// `None` unless the system has rejections.
+    attempts: Option<Attempts>,
+}
 
 impl Safety {
     pub fn new(system: &Handle) -> Self {
         let linearizable = system.specification.as_ref().map(|_| Linearizable::of(Object(system.clone())));
-        Safety(Conditions::of_safety(system), linearizable)
+        let attempts = system.rejections.as_ref().map(|_| Attempts::default());
+        Safety { conditions: Conditions::of_safety(system), linearizable, attempts }
     }
 }
 
 impl Monitor<Own> for Safety {
     fn see(&mut self, node: NodeId, fact: &Fact<Own>) -> Verdict {
-        self.0.see(node, fact)?;
-        self.1.as_mut().map_or(Ok(()), |linearizable| linearizable.see(node, fact))
+        self.conditions.see(node, fact)?;
+        let Some(linearizable) = &mut self.linearizable else { return Ok(()) };
+        match self.attempts.as_mut().and_then(|attempts| attempts.see(&self.conditions.system, node, fact)) {
+            None => linearizable.see(node, fact),
+            Some(Turn::Rejected(request)) if linearizable.withdraw(&request) => Ok(()),
+            // The text is left to `explained`.
+            Some(Turn::Rejected(_) | Turn::AnsweredAnyway(_)) => Err(Violation::default()),
+        }
     }
 
     fn explained(&self, violation: Violation, facts: &[Seen<'_, Own>]) -> Violation {
-        match &self.1 {
-            Some(linearizable) if violation.promise.is_none() => linearizable.explained(violation, facts),
-            _ => violation,
+        let Some(linearizable) = self.linearizable.as_ref().filter(|_| violation.promise.is_none()) else {
+            return violation;
+        };
+        if self.attempts.is_none() {
+            return linearizable.explained(violation, facts);
         }
+        let verdict = rejections::judge(&Object(self.conditions.system.clone()), facts, Limits::default());
+        let why = verdict.and_then(Result::err).expect("the checker finds what the monitor has found in a short run");
+        Violation { focus: violation.focus, ..why }
     }
 }
 
@@ -202,6 +219,9 @@ fn count_evidence(system: &System, history: &History<Own>, evidence: &Evidence) 
     system.warnings.see_run(history);
     if system.specification.is_some() && !system.promises_one_answer {
         system.warnings.see_answers(|| contradiction_in(system, history));
+    }
+    if system.rejections.is_some() {
+        system.warnings.see_rejections(|| stray_rejection_in(system, history));
     }
     let mut all = system.evidence.borrow_mut();
     all.add(evidence);
@@ -219,6 +239,13 @@ fn contradiction_in(system: &System, history: &History<Own>) -> Option<String> {
         }
     }
     answers.contradiction.map(|contradiction| contradiction.to_string())
+}
+
+/// A rejection that `answers` matches with no request.
+fn stray_rejection_in(system: &System, history: &History<Own>) -> Option<String> {
+    let mut rejections = history.answers().map(|(_, output)| output).filter(|output| system.is_rejection(output));
+    let stray = rejections.find(|output| !history.requests().any(|(_, _, it)| system.replies_to(it, output)))?;
+    Some(stray.value.shortened())
 }
 
 /// The rule of the check of safety.
@@ -262,7 +289,7 @@ fn find_order(system: &System, history: &History<Own>) -> Option<Verdict> {
     let verdict = system.specification.as_ref()?.judge(history, steps)?;
     for (_, _, request) in history.requests() {
         if let Some(kind) = request.kind.map(|kind| &system.requests[kind]).filter(|kind| !kind.was_answered.get()) {
-            kind.was_answered.set(history.answers().any(|(_, output)| system.is_answer(request, output)));
+            kind.was_answered.set(history.answers().any(|(_, output)| system.is_result(request, output)));
         }
     }
     Some(verdict)
@@ -324,5 +351,6 @@ pub(crate) fn untested_specification(system: &System) -> Option<String> {
         return Some("there are no requests".to_owned());
     }
     let unanswered = system.requests.iter().find(|kind| !kind.was_answered.get())?;
-    Some(format!("no request of the kind \"{}\" was answered", unanswered.name))
+    let except = if system.rejections.is_some() { ", except with a rejection" } else { "" };
+    Some(format!("no request of the kind \"{}\" was answered{except}", unanswered.name))
 }

@@ -46,7 +46,7 @@ impl<N: Simulated> Script<N> {
     /// The node's outputs so far, in order, across all its restarts.
     #[track_caller]
     pub fn outputs(&mut self, node: NodeId) -> Vec<N::Output> {
-        self.sim.outputs(node).iter().map(|output| output.0.data()).cloned().collect()
+        self.sim.outputs(node).iter().map(|output| output.value.data()).cloned().collect()
     }
 
     /// Allows `fire_timer`, which moves a node's clocks ahead to its next timer. That fault suits a protocol whose safety

@@ -129,7 +129,8 @@ impl<'a, N: Simulated> State<'a, N> {
         outputs.map(|(_, output)| output.data())
     }
 
-    /// The requests whose clients wait for an answer. A client that does not retry gives up when its node crashes.
+    /// The requests whose clients wait for an answer. A client that does not retry gives up when its node crashes, or
+    /// when its request is [rejected](crate::Simulation::rejections).
     ///
     /// # Panics
     ///

@@ -16,9 +16,12 @@ use crate::state::{Observed, Parts};
 use crate::value::{Output, Request, Snapshot, Value};
 use crate::warnings::Warnings;
 
+pub(crate) const LINEARIZABLE: &str = "Every history is linearizable";
+
 type MakeRequest = Box<dyn Fn(u64, &mut Random) -> Value>;
 type Holds = Box<dyn Fn(&Observed, &Cell<Parts>) -> bool>;
 type Answers = Box<dyn Fn(&Value, &Value) -> bool>;
+type IsRejection = Box<dyn Fn(&Value) -> bool>;
 /// Takes a state and a request, and returns the next state and the answer.
 type Apply = Box<dyn Fn(&Value, &Value) -> (Value, Value)>;
 
@@ -29,6 +32,7 @@ pub struct System {
     pub(crate) roles: Vec<&'static str>,
     pub(crate) requests: Vec<RequestKind>,
     pub(crate) answers: Option<Answers>,
+    pub(crate) rejections: Option<IsRejection>,
     /// Whether a condition forbids a second answer that differs from the first.
     pub(crate) promises_one_answer: bool,
     pub(crate) retry_ms: Option<u64>,
@@ -245,8 +249,23 @@ impl System {
         Request { number, kind: Some(kind), value: (self.requests[kind].make)(number, random) }
     }
 
+    pub(crate) fn is_rejection(&self, output: &Output) -> bool {
+        self.rejections.as_ref().is_some_and(|is_rejection| is_rejection(&output.value))
+    }
+
+    /// Whether the output is a result or a rejection of this request.
+    pub(crate) fn replies_to(&self, request: &Request, output: &Output) -> bool {
+        self.answers.as_ref().is_some_and(|answers| answers(&request.value, &output.value))
+    }
+
+    /// Whether the output says that the request was carried out.
+    pub(crate) fn is_result(&self, request: &Request, output: &Output) -> bool {
+        self.replies_to(request, output) && !self.is_rejection(output)
+    }
+
+    /// Whether the output ends the client's wait. A client that retries goes on after a rejection.
     pub(crate) fn is_answer(&self, request: &Request, output: &Output) -> bool {
-        self.answers.as_ref().is_some_and(|answers| answers(&request.value, &output.0))
+        if self.retry_ms.is_some() { self.is_result(request, output) } else { self.replies_to(request, output) }
     }
 }
 

@@ -16,14 +16,14 @@ use send_wrapper::SendWrapper;
 use sim::{NodeId, Seed};
 
 use crate::refusals;
-use crate::rules::{self, LINEARIZABLE, Safety};
+use crate::rules::{self, Safety};
 use crate::scenarios::probe::Habits;
 use crate::scenarios::scales::{self, SCALES};
 use crate::scenarios::{
     self, Draft, Ending, MAX_FAULT_MS, echoes, majorities, minorities, rounds, small, starts, turns,
 };
 use crate::searched::Followed;
-use crate::system::{Expectation, Faults, Handle, Mode, Own, System};
+use crate::system::{Expectation, Faults, Handle, LINEARIZABLE, Mode, Own, System};
 use crate::workload::{Ask, LIVENESS, SAFETY};
 
 /// Makes the node of a real cluster.

@@ -65,6 +65,10 @@ impl Value {
         Value(Rc::new(Identified { bytes: digest(&(&value, format!("{value:?}"))).to_le_bytes().into(), value }))
     }
 
+    fn encoded(bytes: Vec<u8>, text: String) -> Self {
+        Value(Rc::new(Identified { bytes, value: Encoded { text, decoded: OnceCell::new() } }))
+    }
+
     /// A node or a state of a specification.
     pub fn state<T: Any>(&self) -> &T {
         (&self.0.value as &dyn Any).downcast_ref().expect(SAME_TYPE)
@@ -103,7 +107,7 @@ impl Codec for Value {
 
     fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let (bytes, text) = codec::load(bytes)?;
-        Some(Value(Rc::new(Identified { bytes, value: Encoded { text, decoded: OnceCell::new() } })))
+        Some(Value::encoded(bytes, text))
     }
 }
 
@@ -150,11 +154,15 @@ impl fmt::Display for Request {
 
 /// An output of a node.
 #[derive(Clone)]
-pub struct Output(pub(crate) Value);
+pub struct Output {
+    pub(crate) value: Value,
+    /// The number of the request whose handler has made it. Only a system with rejections records that.
+    pub(crate) during_request: Option<u64>,
+}
 
 impl fmt::Display for Output {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "outputs {:?}", self.0)
+        write!(out, "outputs {:?}", self.value)
     }
 }
 
@@ -175,11 +183,19 @@ impl Codec for Request {
 
 impl Codec for Output {
     fn to_bytes(&self) -> Vec<u8> {
-        self.0.to_bytes()
+        let Output { value, during_request } = self;
+        match during_request {
+            Some(number) => codec::save(&(value.bytes(), format!("{value:?}"), number)),
+            None => value.to_bytes(),
+        }
     }
 
     fn from_bytes(bytes: &[u8]) -> Option<Self> {
-        Value::from_bytes(bytes).map(Output)
+        if let Some(value) = Value::from_bytes(bytes) {
+            return Some(Output { value, during_request: None });
+        }
+        let (bytes, text, number) = codec::load(bytes)?;
+        Some(Output { value: Value::encoded(bytes, text), during_request: Some(number) })
     }
 }
 

@@ -14,9 +14,9 @@ use harness::processes::evidence::{AT_THE_DEAD, CRASHED, CUT_OFF, DUPLICATED, LO
 use harness::stories::Stories;
 use render::explain::{list_in_words, plural};
 
-use crate::rules::{self, HISTORY_TOO_HARD, LINEARIZABLE, OUTPUT, REQUESTED};
+use crate::rules::{self, HISTORY_TOO_HARD, OUTPUT, REQUESTED};
 use crate::scenarios::small;
-use crate::system::{Expectation, Handle, System};
+use crate::system::{Expectation, Handle, LINEARIZABLE, System};
 use crate::workload::{LIVENESS, SAFETY};
 use crate::{searched, table};
 
@@ -31,6 +31,9 @@ const WIDTH: usize = 100;
 
 const NO_PROOF: &str = "A pass is no proof. These runs know nothing of your protocol, and a condition that can never be \
                         false passes too. Plant bugs to see what they find.";
+
+const CLOSE_REQUESTS: &str = "A node that will not carry out a request, such as a follower, can close it with an output \
+                              that `.rejections(…)` names.";
 
 thread_local! {
     /// How many simulations the test on this thread has checked.
@@ -234,13 +237,11 @@ fn coverage(system: &System) -> Vec<(&'static str, String)> {
     let left_out = Vec::from_iter(left_out.chain(["lost disks"]));
     let mut lines = vec![("in all", list_in_words(&counts)), ("not tested", list_in_words(&left_out))];
     if let hard @ 1.. = evidence.of(HISTORY_TOO_HARD) {
-        lines.push((
-            "not judged",
-            format!(
-                "linearizability in {} with too many open requests; the other runs were judged",
-                plural(hard, "run")
-            ),
-        ));
+        let text = format!(
+            "linearizability in {} with too many open requests; the other runs were judged",
+            plural(hard, "run")
+        );
+        lines.push(("not judged", format!("{text}\n{:LABEL_WIDTH$}{}", "", wrapped(CLOSE_REQUESTS, LABEL_WIDTH))));
     }
     lines
 }

@@ -35,6 +35,8 @@ pub(crate) struct Warnings {
     /// Is told of that exchange at once, because it makes all further runs slow.
     on_endless: OnceCell<Announce>,
     contradiction: RefCell<Option<String>>,
+    /// A rejection that matches no request.
+    stray_rejection: RefCell<Option<String>>,
 }
 
 impl Warnings {
@@ -95,6 +97,13 @@ impl Warnings {
         }
     }
 
+    /// Looks for a rejection that matches no request, unless one is known already.
+    pub fn see_rejections(&self, find_stray: impl FnOnce() -> Option<String>) {
+        if self.stray_rejection.borrow().is_none() {
+            self.stray_rejection.replace(find_stray());
+        }
+    }
+
     /// In a run without faults, no clock differs from the time of the run.
     fn senders_without_end<X: Workload>(&self, history: &History<X>) -> Vec<NodeId> {
         let last_request = history.facts.iter().rfind(|it| matches!(it.fact, Fact::Asked(_)));
@@ -122,6 +131,12 @@ impl Warnings {
             format!(
                 "In one run, {contradiction}. `linearizable` judges only the first answer. That may be \
                  right for a read that is retried. If it is a bug, add `.one_answer()`, which forbids it."
+            )
+        }));
+        sentences.extend(self.stray_rejection.borrow().iter().map(|rejection| {
+            format!(
+                "In one run, the rejection {rejection} matched no request, so it was ignored. Make `answers` true for a \
+                 request and its rejection too."
             )
         }));
         sentences.extend(self.endless_exchange());

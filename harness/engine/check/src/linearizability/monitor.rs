@@ -81,4 +81,11 @@ where
         self.possible = std::mem::take(&mut self.possible).into_iter().filter_map(explains).collect();
         !self.possible.is_empty()
     }
+
+    /// Records that an open operation had no effect. Returns false if every order of the operations needs it.
+    pub fn fail(&mut self, operation: &K) -> bool {
+        self.open.remove(operation);
+        self.possible.retain(|one| !one.returns.contains_key(operation));
+        !self.possible.is_empty()
+    }
 }

@@ -5,6 +5,7 @@ mod bounds;
 mod chain;
 mod counter;
 mod ordered;
+mod rejections;
 mod runner;
 mod tickets;
 mod timeouts;

@@ -270,6 +270,19 @@ fn a_monitor_stops_where_the_shortest_prefix_without_an_order_ends() {
 }
 
 #[test]
+fn a_monitor_allows_no_effect_of_a_failed_operation() {
+    let mut monitor = Monitor::new(Register::default());
+    monitor.invoke("write", RegisterInput::Write(1));
+    monitor.invoke("read", RegisterInput::Read);
+    let mut read_first = monitor.clone();
+    assert!(read_first.complete(&"read", &RegisterOutput::Value(Some(1))));
+    assert!(!read_first.fail(&"write"));
+    assert!(monitor.fail(&"write"));
+    assert!(monitor.clone().complete(&"read", &RegisterOutput::Value(None)));
+    assert!(!monitor.complete(&"read", &RegisterOutput::Value(Some(1))));
+}
+
+#[test]
 fn histories_of_many_registers_are_judged_rightly() {
     use RegisterInput::{Read, Write};
     let input = prop_oneof![Just(Read), (0..9_u8).prop_map(Write)];

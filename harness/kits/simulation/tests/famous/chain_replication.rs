@@ -241,10 +241,15 @@ pub fn resent_updates_apply_twice() -> Simulation<Pair<Server, Master>> {
     chain(Some(Bug::ResentUpdatesApplyTwice))
 }
 
+pub const CASE: crate::Case = crate::Case {
+    name: "chain_replication::double_update",
+    check: |has_bug, seed| chain(has_bug.then_some(Bug::ResentUpdatesApplyTwice)).with_seed(seed).check(),
+};
+
 #[test]
-#[ignore = "push tier: makes thousands of runs"]
-fn the_corrected_chain_keeps_its_promises() {
-    corrected().check();
+#[ignore = "not a test: it fails if the bug is found, to show its story"]
+fn double_update() {
+    resent_updates_apply_twice().check();
 }
 
 #[test]

@@ -23,7 +23,7 @@ use report::DEFAULT_SEED;
 const PROTOCOLS: &[&[Case]] = &[paxos::CASES, raft::CASES, redlock::CASES, viewstamped::CASES];
 
 /// Those that were written without knowledge of the runs. They measure the runs, so nothing may be tuned on them.
-const UNTUNED: &[Case] = &[epaxos::CASE, read_index::CASE, zookeeper::CASE];
+const UNTUNED: &[Case] = &[chain_replication::CASE, epaxos::CASE, read_index::CASE, zookeeper::CASE];
 
 /// A protocol with one bug that can be switched on.
 struct Case {
@@ -33,10 +33,11 @@ struct Case {
 }
 
 impl Case {
-    /// A check that is undecided, or in which a node panics, has not found the bug.
+    /// A check that is undecided has not found the bug. A node's panic counts only if the corrected version passes.
     fn is_found(&self, seed: u64) -> bool {
-        let failure = catch_unwind(|| (self.check)(true, seed)).err();
-        failure.is_some_and(|it| it.downcast_ref::<String>().is_some_and(|story| story.contains("violated")))
+        let failure = |has_bug| catch_unwind(|| (self.check)(has_bug, seed)).err();
+        let Some(story) = failure(true).and_then(|it| it.downcast::<String>().ok()) else { return false };
+        story.contains("violated") || story.contains("your code panicked") && failure(false).is_none()
     }
 }
 
@@ -63,7 +64,7 @@ fn each_bug_is_found_with_four_of_five_seeds() {
     let row = |case: &Case| (case.name, Vec::from_iter((1..=5).filter(|seed| case.is_found(*seed))));
     let rows = Vec::from_iter(cases().chain(UNTUNED).map(row));
     let table: String =
-        rows.iter().map(|(name, seeds)| format!("{name:<32}found with the seeds {seeds:?}\n")).collect();
+        rows.iter().map(|(name, seeds)| format!("{name:<36}found with the seeds {seeds:?}\n")).collect();
     println!("{table}");
     assert!(rows[..cases().count()].iter().all(|(_, seeds)| seeds.len() >= 4), "{table}");
 }

@@ -1,7 +1,8 @@
 //! The protocol of Redis in front of a store.
 //!
 //! Each connection is served one command after another, so a pipeline keeps its order. A command for the store becomes
-//! a [`Call`] to the node's gateway.
+//! a [`Call`] to the node's gateway. As in Redis, the commands that have arrived are carried out even if the client has
+//! gone away.
 //!
 //! - `requests` and `inline`: bytes to commands. `pipeline`: the commands that wait. `resp`: replies to bytes.
 //! - `setup`: the commands that clients send first. `client_timeout`: how long each client waits for the store.
@@ -65,7 +66,7 @@ async fn serve(stream: impl AsyncRead + AsyncWrite, mut connection: Connection) 
     let (reader, mut writer) = tokio::io::split(stream);
     let mut pipeline = Pipeline::new(reader);
     let last = loop {
-        let words = match pipeline.next().await? {
+        let words = match pipeline.next().await {
             None => return Ok(()),
             Some(Next::Malformed(why)) => break Reply::Error(format!("ERR Protocol error: {why}")),
             Some(Next::Refused) => None,
@@ -87,9 +88,12 @@ async fn serve(stream: impl AsyncRead + AsyncWrite, mut connection: Connection) 
                 Some(words) => connection.reply(words).await,
                 None => connection.refuse(),
             };
-            writer.write_all(&connection.bytes(&reply)).await
+            if writer.write_all(&connection.bytes(&reply)).await.is_err() {
+                // The remaining commands still run, but no later reply may be mistaken for this one.
+                writer.shutdown().await.ok();
+            }
         };
-        pipeline.read_while(when_full, answering).await?;
+        pipeline.read_while(when_full, answering).await;
     };
     writer.write_all(&connection.bytes(&last)).await?;
     writer.shutdown().await?;

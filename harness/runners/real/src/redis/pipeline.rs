@@ -72,41 +72,37 @@ impl<R: AsyncRead + Unpin> Pipeline<R> {
     }
 
     /// Waits for something to answer; `None` if the client sends no more.
-    pub async fn next(&mut self) -> io::Result<Option<Next>> {
+    pub async fn next(&mut self) -> Option<Next> {
         loop {
             if let Some((words, arrived)) = self.waiting.pop_front() {
                 self.waiting_bytes -= size_bytes(&words);
-                return Ok(Some(Next::Command(words, arrived)));
+                return Some(Next::Command(words, arrived));
             }
             if self.refused > 0 {
                 self.refused -= 1;
-                return Ok(Some(Next::Refused));
+                return Some(Next::Refused);
             }
             if self.malformed.is_some() || self.has_ended {
-                return Ok(self.malformed.map(Next::Malformed));
+                return self.malformed.map(Next::Malformed);
             }
-            let length = self.stream.read(&mut self.buffer).await?;
+            let read = self.stream.read(&mut self.buffer).await;
             // What completes a command belongs to the pipeline before it.
             if self.requests.is_empty() {
                 self.arrived = Instant::now();
             }
-            self.take_in(length, WhenFull::Wait);
+            self.take_in(read, WhenFull::Wait);
         }
     }
 
     /// Reads ahead until a command is answered.
-    pub async fn read_while(
-        &mut self,
-        when_full: WhenFull,
-        answering: impl Future<Output = io::Result<()>>,
-    ) -> io::Result<()> {
+    pub async fn read_while(&mut self, when_full: WhenFull, answering: impl Future<Output = ()>) {
         let mut answering = pin!(answering);
         loop {
             let may_read = !self.has_ended && (!self.is_full() || when_full == WhenFull::Refuse);
             tokio::select! {
                 biased;
-                answered = &mut answering => return answered,
-                length = self.stream.read(&mut self.buffer), if may_read => self.take_in(length?, when_full),
+                () = &mut answering => return,
+                read = self.stream.read(&mut self.buffer), if may_read => self.take_in(read, when_full),
             }
         }
     }
@@ -120,8 +116,10 @@ impl<R: AsyncRead + Unpin> Pipeline<R> {
         self.waiting_bytes >= MAX_WAITING_BYTES
     }
 
-    /// Takes in so many bytes of the buffer. A read of none is the end of the stream.
-    fn take_in(&mut self, length: usize, when_full: WhenFull) {
+    /// Takes in the bytes that a read has put into the buffer. A read of none is the end of the stream, and so is an
+    /// error: a client that closes without reading its replies resets the connection.
+    fn take_in(&mut self, read: io::Result<usize>, when_full: WhenFull) {
+        let length = read.unwrap_or(0);
         self.has_ended = length == 0;
         if self.malformed.is_none() {
             self.requests.push(&self.buffer[..length]);

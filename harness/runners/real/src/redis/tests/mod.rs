@@ -6,8 +6,10 @@ mod parser;
 mod real_redis;
 
 use std::collections::BTreeMap;
+use std::pin::Pin;
+use std::task::{Context, Poll};
 
-use tokio::io::AsyncReadExt;
+use tokio::io::{AsyncReadExt, ReadBuf};
 use tokio::sync::mpsc::{Receiver, channel};
 
 use super::*;
@@ -212,6 +214,38 @@ async fn a_reply_does_not_wait_for_the_rest_of_its_pipeline() {
     let mut got = Vec::with_capacity(999);
     client.read_buf(&mut got).await.unwrap();
     assert_eq!(got, b"+PONG\r\n");
+}
+
+/// The end of a stream whose peer has reset the connection.
+struct Reset;
+
+impl AsyncRead for Reset {
+    fn poll_read(self: Pin<&mut Self>, _: &mut Context<'_>, _: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+        Poll::Ready(Err(io::ErrorKind::ConnectionReset.into()))
+    }
+}
+
+/// Returns how many requests reach the store from a client that has sent this stream, and has closed its connection.
+async fn requests_of_a_closed_connection(values: Values, sent: impl AsyncRead) -> usize {
+    let (calls, called) = channel(1);
+    let (_, closed) = tokio::io::duplex(1);
+    let server = serve(tokio::io::join(sent, closed), Connection::new(1, values, calls));
+    tokio::join!(store(values, called), server).0
+}
+
+#[tokio::test]
+async fn a_pipeline_is_finished_when_its_replies_cannot_be_sent() {
+    // It is longer than the buffer, so some of it is read only after the first reply has failed.
+    let sent = format!("{}{}", "ping\n".repeat(10_000), "set k v\n".repeat(10));
+    assert_eq!(requests_of_a_closed_connection(Values::Strings, sent.as_bytes()).await, 10);
+}
+
+#[tokio::test]
+async fn after_a_reset_the_complete_commands_and_transactions_are_finished() {
+    let sent = b"set a 1\nset b 2\nset c 3\nset d cut";
+    assert_eq!(requests_of_a_closed_connection(Values::Strings, sent.chain(Reset)).await, 3);
+    let sent = b"append a 1\nmulti\nappend a 2\nexec\nmulti\nappend a 3\n";
+    assert_eq!(requests_of_a_closed_connection(Values::Lists, sent.chain(Reset)).await, 2);
 }
 
 /// A connection to a store that is not ready for any call yet, and the calls.

@@ -170,6 +170,12 @@ pub trait Client {
         false
     }
 
+    /// Whether the messages of each link must arrive in the order in which they were sent. See
+    /// [`Workload::has_ordered_links`].
+    fn has_ordered_links(&self) -> bool {
+        false
+    }
+
     /// The promises that a run has to judge in order to pass.
     fn required_promises(&self) -> Vec<&'static str> {
         Vec::new()
@@ -390,6 +396,10 @@ impl<X: Workload> Client for TypedClient<X> {
 
     fn is_project(&self) -> bool {
         X::IS_PROJECT
+    }
+
+    fn has_ordered_links(&self) -> bool {
+        X::has_ordered_links(&self.start.setup)
     }
 
     fn required_promises(&self) -> Vec<&'static str> {

@@ -159,7 +159,7 @@ impl<N: Simulated> Simulation<N> {
     /// Over TCP, the new connection would not get it. A client's request travels on no link.
     ///
     /// A script or a play can't duplicate or reorder messages. Releasing a message has no effect while an earlier one
-    /// is held. Without `partitions`, the search has no late messages. The proxy of `run --delay` keeps no order.
+    /// is held. Without `partitions`, the search has no late messages.
     pub fn ordered_links(mut self) -> Self {
         self.system.has_ordered_links = true;
         self

@@ -65,6 +65,7 @@ use crate::cluster::Cluster;
 use crate::error::RunError;
 use crate::files::Members;
 use crate::machine::{input, slack_ms};
+use crate::proxy::LinkOrder;
 
 /// The whole program. `find` looks up an exercise by name. See [`report::run`] for how it is called.
 pub fn main(find: impl Fn(&str) -> Option<Exercise>) -> ExitCode {
@@ -119,7 +120,8 @@ async fn run(options: &Options, spec: RealRunSpec) -> Result<bool, RunError> {
         may_lose_disks,
         is_project: client.is_project(),
     };
-    let mut cluster = Cluster::start(options, places, &members).await?;
+    let order = if client.has_ordered_links() { LinkOrder::Fifo } else { LinkOrder::Any };
+    let mut cluster = Cluster::start(options, places, &members, order).await?;
     match (options.load, spec.store) {
         (Some(load), Some(store)) => load::run_store_load(&mut cluster, store.values, load, options).await,
         (Some(load), None) => load::run_menu_load(&mut cluster, client, &spec.timed, load, options).await,

@@ -2,6 +2,8 @@
 //!
 //! Nothing here depends on how fast the machine is: a test waits for what has to come.
 
+#[path = "cluster/ordered.rs"]
+mod ordered;
 #[path = "../../../../solutions/ch07-consensus/src/paxos.rs"]
 mod paxos;
 #[path = "../../../../solutions/ch07-consensus/src/replicated_kv.rs"]
@@ -42,6 +44,7 @@ fn main() -> ExitCode {
         the_console_goes_on_with_new_ids_or_refuses_to_begin,
         the_console_skips_the_ids_that_a_release_may_have_used,
         timers_fire_in_the_order_of_their_deadlines_and_never_early,
+        delays_reorder_messages_unless_the_links_are_ordered,
         a_damaged_journal_is_refused_and_the_advice_keeps_the_data,
         a_panic_is_shown_with_its_line_and_the_node_stays_down
     ];
@@ -51,6 +54,8 @@ fn main() -> ExitCode {
 fn exercise(name: &str) -> Option<Exercise> {
     let node = match name {
         "paxos" => return Some(ch07::paxos::remote().with_node(ch07::paxos::serve::<paxos::Node>)),
+        "unordered" => return Some(simulation::tools::for_run(name, ordered::simulation())),
+        "ordered" => return Some(simulation::tools::for_run(name, ordered::simulation().ordered_links())),
         "solution" => replicated_kv::serve::<solution::Node>,
         "timers" => replicated_kv::serve::<timers::Probe>,
         _ => replicated_kv::serve::<Unreplicated>,
@@ -375,6 +380,20 @@ fn timers_fire_in_the_order_of_their_deadlines_and_never_early() {
     let mut cluster = Cluster::start("timers", folder.path(), None);
     assert_eq!(send_command(&cluster.connections()[0], "GET timers"), timers::ALL_IS_WELL);
     cluster.quit();
+}
+
+fn delays_reorder_messages_unless_the_links_are_ordered() {
+    for (exercise, expected) in [("ordered", "InOrder"), ("unordered", "Reordered")] {
+        let folder = tempfile::tempdir().unwrap();
+        let folder = folder.path().to_owned();
+        let mut cluster =
+            Cluster::with(Options { exercise: exercise.to_owned(), folder, delay_ms: (1, 200), ..Options::default() });
+        cluster.wait_for_output("Type a node and a number");
+        cluster.type_line("n1 1");
+        let line = cluster.wait_for_output("Arrived");
+        assert!(line.contains(expected), "{exercise}: {line}");
+        cluster.quit();
+    }
 }
 
 /// The files of a release have no reservations, so nothing says which request numbers n1 has used.

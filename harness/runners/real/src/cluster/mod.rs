@@ -27,7 +27,7 @@ use crate::error::RunError;
 use crate::files::{self, Files, Members};
 use crate::journal::Unusable;
 use crate::machine::wall_us;
-use crate::proxy::Proxy;
+use crate::proxy::{LinkOrder, Proxy};
 use crate::screen::Log;
 
 /// How long a node stays down after it was killed from outside: long enough to see the others go on without it.
@@ -95,13 +95,20 @@ pub enum Event {
 
 impl Cluster {
     /// Starts all processes. They boot while the caller polls [`next`](Cluster::next).
-    pub async fn start(options: &Options, places: Vec<Place>, members: &Members) -> Result<Cluster, RunError> {
+    pub async fn start(
+        options: &Options,
+        places: Vec<Place>,
+        members: &Members,
+        order: LinkOrder,
+    ) -> Result<Cluster, RunError> {
         let id = crate::machine::random().random();
         let nodes = places.len();
         let first_port = if members.is_store { Some(first_port(options, nodes)?) } else { None };
         let proxy = match (options.loss_percent, options.delay_ms) {
             (0, (0, 0)) => None,
-            (loss_percent, delay_ms) => Some(Proxy::start(id, loss_percent, delay_ms).await.map_err(cannot_start)?),
+            (loss_percent, delay_ms) => {
+                Some(Proxy::start(id, loss_percent, delay_ms, order).await.map_err(cannot_start)?)
+            }
         };
         let slot = |(node, place): (u16, Place)| Slot {
             place,

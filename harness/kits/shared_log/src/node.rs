@@ -27,7 +27,7 @@ pub struct Group {
     /// milliseconds.
     pub lag_ms: u64,
     /// For a [real](crate::real) log: how much longer an answer may take than in the simulated world, in milliseconds.
-    /// In the simulated world it is 0.
+    /// In the simulated world it is 0. With any other value, the log also adapts its timeouts to slow view changes.
     pub slack_ms: u64,
 }
 
@@ -187,7 +187,7 @@ impl<L, R> Node<L, R> {
     }
 }
 
-fn size_bytes(state: &impl Serialize) -> usize {
+pub(crate) fn size_bytes(state: &impl Serialize) -> usize {
     postcard::experimental::serialized_size(state).unwrap_or(usize::MAX)
 }
 

@@ -10,12 +10,17 @@
 //! The replica on top of the log sends it an [`Ask`], and gets its outputs as [`Told`]. The [`Standing`] is a node's
 //! knowledge of the leader and of the commit index.
 
+mod pacing;
+#[cfg(test)]
+mod tests;
+
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use sim::upkeep::LogMessage;
 use sim::{Context, NodeId, Process};
 
+use self::pacing::Pacing;
 use crate::node::{Ask, Group, Told};
 use crate::played::LogValue;
 use crate::replica::{Index, LEASE_MS, Standing};
@@ -74,7 +79,7 @@ pub struct Beat {
 /// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Timer {
-    /// Time for the leader to send a heartbeat.
+    /// Time for the leader to send a heartbeat, or for a real node to repeat which view it waits for.
     Beat,
     /// No leader has been heard from for too long.
     Silence,
@@ -94,6 +99,7 @@ pub struct Real<E, S> {
     joined: Vec<Option<(Held<E, S>, Index)>>,
     /// The progress of each member that has answered. The list is empty unless this node leads.
     progress: Vec<Option<Progress>>,
+    pacing: Pacing,
 }
 
 /// The leader's record of a member.
@@ -125,13 +131,12 @@ impl<E: LogValue, S: LogValue> Process for Real<E, S> {
             heard_ms: 0,
             joined: vec![None; count],
             progress: Vec::new(),
+            pacing: Pacing::new(context.config()),
         };
+        node.pacing.note_log(&node.durable);
         node.commit(0, context);
         // If there has never been a leader, there is no need to wait for one.
-        context.set_timer(
-            Timer::Silence,
-            if node.durable.led == 0 { 1 } else { LEADER_TIMEOUT_MS + context.config().slack_ms },
-        );
+        context.set_timer(Timer::Silence, if node.durable.led == 0 { 1 } else { node.pacing.leader_timeout_ms() });
         node
     }
 
@@ -145,6 +150,7 @@ impl<E: LogValue, S: LogValue> Process for Real<E, S> {
                 Self::peers(context).for_each(|peer| context.send(peer, Message::Leave(view)));
                 self.start_view_change(view, context);
             }
+            Message::Later(view) if self.pacing.is_adaptive() => self.meet(sender, view, context),
             Message::Leave(view) if view > self.durable.view && from == self.leader(self.durable.led, context) => {
                 self.start_view_change(view, context);
             }
@@ -186,6 +192,11 @@ impl<E: LogValue, S: LogValue> Process for Real<E, S> {
                 }
                 self.follow(from, beat, context);
             }
+            // There is a leader, but this node lacks its log, which may take long to arrive.
+            Message::Append(view, ..) if self.pacing.is_adaptive() && view > self.durable.led && !self.leads() => {
+                context.set_timer(Timer::Silence, self.pacing.leader_timeout_ms());
+                context.send(from, Message::Later(self.durable.view));
+            }
             Message::Has(view, index, sent_ms) if self.leads() && view == self.durable.view => {
                 let before = self.progress[sender].unwrap_or_default();
                 self.progress[sender] =
@@ -207,6 +218,10 @@ impl<E: LogValue, S: LogValue> Process for Real<E, S> {
     fn on_timer(&mut self, timer: Timer, context: &mut Host<'_, E, S>) {
         match timer {
             Timer::Beat if self.leads() => self.replicate(context),
+            Timer::Beat if self.pacing.is_adaptive() && self.durable.view > self.durable.led => {
+                Self::peers(context).for_each(|peer| context.send(peer, Message::Later(self.durable.view)));
+                context.set_timer(Timer::Beat, HEARTBEAT_MS);
+            }
             Timer::Beat => {}
             Timer::Silence => {
                 self.start_view_change(self.durable.view + 1, context);
@@ -266,14 +281,29 @@ impl<E: LogValue, S: LogValue> Real<E, S> {
         members.into_iter().filter(move |member| *member != me)
     }
 
+    /// Helps a member that waits for this view. With backoff, it would take too long for the one that is behind to
+    /// reach the other's view one timeout at a time.
+    fn meet(&mut self, member: usize, view: u32, context: &mut Host<'_, E, S>) {
+        if self.leads() {
+            // Without a record, the member gets the whole log.
+            self.progress[member] = None;
+        } else if view > self.durable.view && self.may_change_view(context) {
+            self.start_view_change(view, context);
+        }
+    }
+
     /// There is no way back to an earlier view.
     fn start_view_change(&mut self, view: u32, context: &mut Host<'_, E, S>) {
         self.durable.view = view;
+        self.pacing.note_view_change();
         self.save(context);
         self.progress.clear();
         self.joined.fill(None);
         self.set_standing(Standing { leader: None, confirmed_ms: None, ..self.standing }, context);
-        context.set_timer(Timer::Silence, VIEW_CHANGE_TIMEOUT_MS + context.config().slack_ms);
+        context.set_timer(Timer::Silence, self.pacing.view_change_timeout_ms());
+        if self.pacing.is_adaptive() {
+            context.set_timer(Timer::Beat, HEARTBEAT_MS);
+        }
         let leader = self.leader(self.durable.view, context);
         if leader == context.me() {
             self.joined[Self::member_index(context)] = Some((self.durable.clone(), self.committed));
@@ -310,7 +340,8 @@ impl<E: LogValue, S: LogValue> Real<E, S> {
 
 /// Normal operation, while there is a leader.
 impl<E: LogValue, S: LogValue> Real<E, S> {
-    fn save(&self, context: &mut Host<'_, E, S>) {
+    fn save(&mut self, context: &mut Host<'_, E, S>) {
+        self.pacing.note_log(&self.durable);
         context.disk().write(DISK, &self.durable);
         context.disk().sync();
     }
@@ -322,24 +353,37 @@ impl<E: LogValue, S: LogValue> Real<E, S> {
         let beat = Beat { committed: self.committed, sent_ms };
         let members = &context.config().members;
         let me = context.me();
-        for (member, progress) in members.iter().zip(&self.progress).filter(|(member, _)| **member != me) {
-            let message = match progress {
-                Some(Progress { index, .. }) if index + 1 >= self.durable.log.first() => {
-                    let missing = self.durable.log.entries_after(*index);
-                    Message::Append(self.durable.view, *index, missing.to_vec(), beat)
-                }
-                _ => Message::Begin(self.durable.clone(), beat),
-            };
-            context.send(*member, message);
+        for (member, node) in members.iter().enumerate().filter(|(_, node)| **node != me) {
+            let message = self.message_for(member, beat);
+            context.send(*node, message);
         }
         context.set_timer(Timer::Beat, HEARTBEAT_MS);
+    }
+
+    /// Everything that a member lacks, or only a heartbeat while earlier entries are on their way to it.
+    fn message_for(&mut self, member: usize, beat: Beat) -> Message<E, S> {
+        let Held { view, log, .. } = &self.durable;
+        let progress = self.progress[member];
+        let acknowledged = progress.unwrap_or_default().index;
+        if self.pacing.is_in_flight(member, acknowledged, beat.sent_ms) {
+            return Message::Append(*view, acknowledged, Vec::new(), beat);
+        }
+        self.pacing.note_sent(member, log.last(), beat.sent_ms);
+        if progress.is_some() && acknowledged + 1 >= log.first() {
+            Message::Append(*view, acknowledged, log.entries_after(acknowledged).to_vec(), beat)
+        } else {
+            Message::Begin(self.durable.clone(), beat)
+        }
     }
 
     fn follow(&mut self, leader: NodeId, Beat { committed, sent_ms }: Beat, context: &mut Host<'_, E, S>) {
         self.heard_ms = context.elapsed_ms();
         // This node may have led an earlier view.
         self.progress.clear();
-        context.set_timer(Timer::Silence, LEADER_TIMEOUT_MS + context.config().slack_ms);
+        if committed >= self.durable.since {
+            self.pacing.note_commit();
+        }
+        context.set_timer(Timer::Silence, self.pacing.leader_timeout_ms());
         context.send(leader, Message::Has(self.durable.view, self.durable.log.last(), sent_ms));
         self.set_standing(Standing { leader: Some(leader), since: self.durable.since, ..self.standing }, context);
         self.commit(committed.min(self.durable.log.last()), context);
@@ -355,6 +399,7 @@ impl<E: LogValue, S: LogValue> Real<E, S> {
         let has_advanced = committed > self.committed && committed >= self.durable.since;
         self.set_standing(Standing { confirmed_ms: Some(confirmed_ms), ..self.standing }, context);
         if has_advanced {
+            self.pacing.note_commit();
             self.commit(committed, context);
             self.replicate(context);
         }

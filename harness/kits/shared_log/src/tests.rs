@@ -122,6 +122,8 @@ enum LogKind {
     /// One more node, the keeper, orders the entries. It never fails.
     Simulated,
     Real,
+    /// The real log as `cargo xtask run` configures it, with timeouts that back off.
+    Adaptive,
 }
 
 /// Makes 60 requests under random faults, and checks the invariants after every step. Then one more entry has to reach
@@ -133,7 +135,9 @@ fn run(seed: u64, kind: LogKind) {
     let nodes = replicas + usize::from(has_keeper);
     let keeper = has_keeper.then_some(NodeId::new(replicas));
     let lag_ms = if has_keeper && seed.is_multiple_of(4) { random.random_range(1..=100) } else { 0 };
-    let group = Group { members: (0..replicas).map(NodeId::new).collect(), keeper, lag_ms, slack_ms: 0 };
+    let slack_ms = if kind == LogKind::Adaptive { 100 } else { 0 };
+    let recovery_ms = if kind == LogKind::Adaptive { 3 * RECOVERY_MS } else { RECOVERY_MS };
+    let group = Group { members: (0..replicas).map(NodeId::new).collect(), keeper, lag_ms, slack_ms };
     let config = |node| Config { group: group.clone(), replica: (node < replicas).then_some(()) };
     let host = Local::<Recording, Node<_, Recorder>>::new((0..nodes).map(config).collect(), view);
     let mut world = World::<Recording>::new(Setup::of(Seed::new(seed), nodes), Box::new(host));
@@ -150,13 +154,13 @@ fn run(seed: u64, kind: LogKind) {
         world.input_at_ms(random.random_range(0..HEAL_MS), node, input, None);
     }
     let mut log: Vec<Option<u64>> = Vec::new();
-    while world.next(HEAL_MS + RECOVERY_MS).is_some() {
+    while world.next(HEAL_MS + recovery_ms).is_some() {
         check_invariants(&world, replicas, &mut log, seed);
     }
     let leaders = lease_holders(&world, replicas);
-    let [leader] = leaders[..] else { panic!("seed {seed}: {leaders:?} lead 1,000 ms after the last fault") };
-    world.input_at_ms(HEAL_MS + RECOVERY_MS, leader, LAST_ENTRY, None);
-    while world.next(HEAL_MS + RECOVERY_MS + COMMIT_MS + lag_ms).is_some() {
+    let [leader] = leaders[..] else { panic!("seed {seed}: {leaders:?} lead {recovery_ms} ms after the last fault") };
+    world.input_at_ms(HEAL_MS + recovery_ms, leader, LAST_ENTRY, None);
+    while world.next(HEAL_MS + recovery_ms + COMMIT_MS + lag_ms).is_some() {
         check_invariants(&world, replicas, &mut log, seed);
     }
     for node in world.nodes().take(replicas) {
@@ -181,4 +185,9 @@ fn a_played_log_keeps_its_contract() {
 #[test]
 fn a_real_log_keeps_its_contract() {
     (0..300).for_each(|seed| run(seed, LogKind::Real));
+}
+
+#[test]
+fn a_real_log_keeps_its_contract_with_adaptive_timeouts() {
+    (0..300).for_each(|seed| run(seed, LogKind::Adaptive));
 }

@@ -28,7 +28,7 @@ use shared_log::{Ask, Group, Index, LEASE_MS, Standing, Told};
 use crate::raft::contract::{self as raft, Command, Output, Raft, Role, Term};
 use crate::raft::world::CONFIG;
 pub use election::Election;
-use leadership::{Batch, Leadership};
+use leadership::{Batch, Leadership, count_at_once, size_bytes};
 
 /// The interval between heartbeats, and between attempts to store or fetch a batch, in milliseconds.
 const TICK_MS: u64 = 50;
@@ -229,6 +229,13 @@ impl<R: Raft> RaftLog<R> {
     }
 }
 
+/// The batches with which a node answers a request for these numbers. The other node asks for the rest at its next tick.
+fn fetched(batches: &BTreeMap<Command, Batch>, commands: &[Command]) -> Vec<(Command, Batch)> {
+    let known = commands.iter().filter_map(|command| batches.get_key_value(command));
+    let count = count_at_once(known.clone().map(|(_, batch)| batch.iter().map(size_bytes).sum()));
+    known.take(count).map(|(command, batch)| (*command, batch.clone())).collect()
+}
+
 impl<R: Raft> Process for RaftLog<R> {
     type Message = Message<R::Message>;
     type Timer = Timer<R::Timer>;
@@ -270,8 +277,8 @@ impl<R: Raft> Process for RaftLog<R> {
                 }
             }
             Message::Fetch(commands) => {
-                for (command, batch) in commands.iter().filter_map(|command| self.batches.get_key_value(command)) {
-                    context.send(from, Message::Store(*command, batch.clone()));
+                for (command, batch) in fetched(&self.batches, &commands) {
+                    context.send(from, Message::Store(command, batch));
                 }
             }
             Message::Heartbeat(heartbeat) => {
@@ -313,5 +320,17 @@ impl<R: Raft> Process for RaftLog<R> {
 
     fn show_state_parts(&self, show: &mut dyn FnMut(&dyn Any)) {
         self.raft.show_state_parts(show);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_that_lacks_many_large_batches_gets_only_a_few_at_a_time() {
+        let batches = BTreeMap::from_iter((1..=9).map(|number| (Command(number), vec![Some(vec![0; 400_000])])));
+        let sent = fetched(&batches, &[99, 3, 4, 5, 6].map(Command));
+        assert_eq!(Vec::from_iter(sent.iter().map(|(command, _)| command.0)), [3, 4]);
     }
 }

@@ -23,13 +23,17 @@ use crate::marks::Issuer;
 use crate::reservation::Reservation;
 
 /// How long a client waits for an answer before it asks another node, as in the contracts; a real network adds its
-/// slack. The wait grows by this much with each retry, up to a few times. Otherwise a slow store would get more and
-/// more requests.
+/// slack. The wait grows by this much with each retry, up to `MAX_BACKOFFS` times. Otherwise a slow store would
+/// spend all its time on retries.
 const RETRY: Duration = Duration::from_millis(100);
-const MAX_BACKOFFS: u32 = 3;
+const MAX_BACKOFFS: u32 = 10;
 
 /// How long a client waits before it follows a second redirect: two nodes may name each other for a while.
 const REDIRECT_DELAY: Duration = Duration::from_millis(10);
+
+/// A client waits one more [`RETRY`] or [`REDIRECT_DELAY`] for each block of this many bytes in its request. A large
+/// request takes longer, and a store may append every copy of it to its log, which makes the store slower still.
+const BYTES_PER_WAIT: usize = 100_000;
 
 /// The last request of a client, as stored on the disk.
 #[derive(Default, Serialize, Deserialize)]
@@ -70,6 +74,13 @@ pub struct Gateway {
     abandoned: Vec<oneshot::Sender<Vec<String>>>,
     /// For each shard, the node that answered last.
     leaders: BTreeMap<u8, NodeId>,
+}
+
+impl LastRequest {
+    /// How much the size of this request adds to a wait.
+    fn extra(&self, wait: Duration) -> Duration {
+        wait * (self.request.0.len() / BYTES_PER_WAIT) as u32
+    }
 }
 
 impl OpenRequest {
@@ -158,7 +169,7 @@ impl Gateway {
                 open.timeouts += 1;
             }
             open.is_sent = true;
-            open.due = now + self.retry * (open.timeouts + 1).min(MAX_BACKOFFS);
+            open.due = now + self.retry * (open.timeouts + 1).min(MAX_BACKOFFS) + client.last.extra(RETRY);
             requests.push((open.node, client.last.request.clone()));
         }
         requests
@@ -189,7 +200,8 @@ impl Gateway {
             Reply::Elsewhere(other) => {
                 let next = NodeId::new((open.node.index() + 1) % self.nodes);
                 open.node = other.filter(|other| other.index() < self.nodes).unwrap_or(next);
-                open.due = if open.was_redirected { now + REDIRECT_DELAY } else { now };
+                open.due =
+                    if open.was_redirected { now + REDIRECT_DELAY + client.last.extra(REDIRECT_DELAY) } else { now };
                 open.is_sent = false;
                 open.was_redirected = true;
             }
@@ -252,6 +264,37 @@ mod tests {
         assert_eq!(due_requests(&mut gateway, now), ["n1 c2#2"], "who has answered is asked first");
         gateway.answer(&answer(2, 1, Outcome::Value("a late copy".to_owned())), now);
         assert!(found.try_recv().is_err());
+    }
+
+    #[test]
+    fn the_wait_grows_with_each_retry_up_to_a_limit() {
+        let mut now = Instant::now();
+        let folder = folder();
+        let mut gateway = gateway(folder.path(), &Image::default(), now);
+        let _found = call(&mut gateway);
+        gateway.begin(now).unwrap();
+        for factor in (1..=10).chain([10]) {
+            assert_eq!(gateway.due(now).len(), 1);
+            now += factor * RETRY;
+            assert_eq!(gateway.next(now), Some(now));
+        }
+    }
+
+    #[test]
+    fn a_large_request_is_repeated_later_than_a_small_one() {
+        let now = Instant::now();
+        let folder = folder();
+        let mut gateway = gateway(folder.path(), &Image::default(), now);
+        let (found, _receiver) = oneshot::channel();
+        let put = MapInput::Put { key: "x".to_owned(), value: "v".repeat(1_000_000) };
+        gateway.call(Call { operations: vec![put], found });
+        gateway.begin(now).unwrap();
+        assert_eq!(gateway.due(now).len(), 1);
+        assert_eq!(gateway.next(now), Some(now + 11 * RETRY));
+        for delay in [Duration::ZERO, 11 * REDIRECT_DELAY] {
+            gateway.answer(&answer(2, 1, Outcome::NotLeader(None)), now);
+            assert_eq!(gateway.next(now), Some(now + delay));
+        }
     }
 
     #[test]

@@ -10,6 +10,23 @@ use crate::raft::contract::{APPLY_MS, Command, Term};
 /// The entries of the store that one command of Raft stands for. A leader's first batch has only its blank entry.
 pub type Batch = Vec<Option<Vec<u8>>>;
 
+/// How many bytes of entries a node sends to another at a time. With more, its Raft would miss its timeouts meanwhile.
+const MAX_BYTES_AT_ONCE: usize = 1 << 20;
+
+/// The size of an entry's contents.
+pub fn size_bytes(entry: &Option<Vec<u8>>) -> usize {
+    entry.as_ref().map_or(0, Vec::len)
+}
+
+/// How many of the first items with these sizes may be sent at a time. The first item may have any size.
+pub fn count_at_once(sizes_bytes: impl Iterator<Item = usize>) -> usize {
+    let totals = sizes_bytes.scan(0, |total, size| {
+        *total += size;
+        Some(*total)
+    });
+    totals.enumerate().take_while(|(position, total)| *position == 0 || *total <= MAX_BYTES_AT_ONCE).count()
+}
+
 /// The state of a leader, from its election until it steps down or crashes.
 #[derive(Clone, Hash)]
 pub struct Leadership {
@@ -101,7 +118,8 @@ impl Leadership {
         self.may_begin = false;
         self.begun_ms = now_ms;
         self.is_batch_due = false;
-        Some((self.last, std::mem::take(&mut self.waiting)))
+        let count = count_at_once(self.waiting.iter().map(size_bytes));
+        Some((self.last, self.waiting.drain(..count).collect()))
     }
 
     /// The number of the batch that no majority has yet, and the other nodes that have it.
@@ -200,6 +218,24 @@ mod tests {
             leadership.begin_batch(NodeId::new(0), NODES, sent_ms)
         });
         assert_eq!(batches, [None, Some((Command(10), Vec::new()))]);
+    }
+
+    #[test]
+    fn large_entries_are_spread_over_several_batches_in_their_order() {
+        let (mut leadership, mut command) = first_batch(0, 0);
+        leadership.establish(command, 1);
+        let half = MAX_BYTES_AT_ONCE / 2;
+        for size in [3 * half, half, half, 1, 2] {
+            leadership.propose(vec![0; size]);
+        }
+        for expected in [&[3 * half][..], &[half, half], &[1, 2]] {
+            assert!((1..=2).any(|node| leadership.add_holder(command, NodeId::new(node), NODES)));
+            assert!(leadership.finish(command));
+            leadership.allow_batch();
+            let (next, batch) = leadership.begin_batch(NodeId::new(0), NODES, 0).unwrap();
+            assert_eq!(Vec::from_iter(batch.iter().map(size_bytes)), expected);
+            command = next;
+        }
     }
 
     #[test]

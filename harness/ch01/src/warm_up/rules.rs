@@ -11,7 +11,7 @@ use super::world::{CLIENT, History};
 pub const ANSWER: &str = "the_answer_is_returned";
 pub const NO_ENDLESS_WAIT: &str = "no_wait_lasts_forever";
 pub const TRIED_AGAIN: &str = "a_lost_message_is_tried_again";
-const NONE_WITHOUT_ANSWER: &str = "Without an answer, a call returns None";
+const NONE_WITHOUT_ANSWER: &str = "A call that gets no answer returns None";
 const FULL_TIMEOUT: &str = "A request gets its full timeout";
 const GIVEN_UP_IN_TIME: &str = "A request is given up after its timeout";
 const ALL_TRIES: &str = "A call uses all its tries before it gives up";
@@ -22,7 +22,7 @@ const STOPS_ASKING: &str = "A call that has an answer sends no more requests";
 pub fn returns_the_answer(history: &History, _: &mut Evidence) -> Verdict {
     returns_what_it_received(history)?;
     if history.returned == Some(None) {
-        let happened = "the call returned None before the answer came";
+        let happened = "the call returned None before the server's answer arrived";
         return Err(Violation::of(ANSWER, happened, "the server's answer", format!("None at {} ms", history.ended_ms))
             .at(history.ended));
     }
@@ -41,7 +41,7 @@ pub fn tries_again(history: &History, evidence: &mut Evidence) -> Verdict {
     times_out(history, evidence)?;
     if history.returned == Some(None) && history.requests.len() < TRIES {
         let sent = plural(history.requests.len() as u64, "request");
-        let expected = format!("another request: {TRIES} in all");
+        let expected = format!("another request, up to {TRIES} in total");
         let actual = format!("None at {} ms", history.ended_ms);
         let loss = history.requests.iter().rev().find_map(|request| request.loss).filter(|loss| *loss < history.ended);
         let title = if loss.is_some() { TRIED_AGAIN } else { ALL_TRIES };
@@ -56,7 +56,7 @@ fn returns_what_it_received(history: &History) -> Verdict {
     let city = history.city;
     let Some(returned) = history.returned else {
         let expected = format!("a result within {MAX_CALL_MS} ms");
-        let actual = format!("no result, after {}", plural(history.requests.len() as u64, "request"));
+        let actual = format!("still waiting, after sending {}", plural(history.requests.len() as u64, "request"));
         let title =
             if history.requests.iter().any(|request| request.answer.is_some()) { ANSWER } else { NO_ENDLESS_WAIT };
         let violation =
@@ -80,12 +80,12 @@ fn returns_what_it_received(history: &History) -> Verdict {
     match about_the_city().find_map(|request| request.answer) {
         received if received.map(|answer| answer.degrees) == returned => Ok(()),
         Some(answer) => {
-            let happened = format!("the server said {}, but the call returned {returned:?}", answer.degrees);
+            let happened = format!("the server answered {}, but the call returned {returned:?}", answer.degrees);
             Err(violation(ANSWER, happened, format!("Some({})", answer.degrees)).because(answer.arrival))
         }
         None => {
-            let happened = format!("no answer had come, but the call returned {returned:?}");
-            Err(violation(NONE_WITHOUT_ANSWER, happened, "an answer, or None".into()))
+            let happened = format!("the call returned {returned:?}, although no answer had arrived");
+            Err(violation(NONE_WITHOUT_ANSWER, happened, "None, unless an answer arrives".into()))
         }
     }
 }
@@ -135,12 +135,13 @@ fn no_request_is_needless(history: &History) -> Verdict {
         let actual = format!("request {number} at {} ms", request.sent_ms);
         let violation = match earlier.find(|answer| answer.at_ms <= request.sent_ms) {
             Some(answer) => {
-                let expected = format!("Some({})", answer.degrees);
-                Violation::of(STOPS_ASKING, "the call had an answer, and asked again", expected, actual)
-                    .because(answer.arrival)
+                let happened = "the call sent another request, although it already had an answer";
+                let expected = format!("Some({}), without another request", answer.degrees);
+                Violation::of(STOPS_ASKING, happened, expected, actual).because(answer.arrival)
             }
             None if number > TRIES => {
-                Violation::of(NO_MORE_TRIES, format!("the call sent more than {TRIES} requests"), "None", actual)
+                let happened = format!("the call sent more than {TRIES} requests");
+                Violation::of(NO_MORE_TRIES, happened, format!("None after {TRIES} unanswered requests"), actual)
             }
             None => continue,
         };

@@ -17,10 +17,10 @@ pub const SECRET: &str = "only_the_service_can_read_a_mail";
 pub const FREE: &str = "no_byte_leaves_the_zone_needlessly";
 const ENDS: &str = "Every call returns";
 const RIGHT: &str = "Every score is right";
-const FRESH: &str = "No score is too old";
+const FRESH: &str = "No score is out of date";
 const NO_EARLY_NONE: &str = "A call returns None only if it must";
-const PROMPT: &str = "A call is prompt";
-const AT_ONCE: &str = "A call about known mails returns at once";
+const PROMPT: &str = "A call returns promptly";
+const AT_ONCE: &str = "A call returns at once if its emails were scored recently";
 
 /// A broken sentence, before it is said which fallacies it shows.
 struct Flaw {
@@ -77,15 +77,18 @@ fn with_fallacies(Flaw { mut violation, fallacy }: Flaw, steps: &[Step]) -> Viol
         fallacies.insert(Fallacy::Topology);
     }
     let named: Vec<String> = fallacies.iter().map(Fallacy::to_string).collect();
-    let cause = if named.is_empty() { "even on a perfect network".to_owned() } else { named.join(", and ") };
-    violation.happened = format!("{cause}: {}", violation.happened);
+    let cause = if named.is_empty() { "even on a perfect network,".to_owned() } else { named.join(", and ") + ":" };
+    violation.happened = format!("{cause} {}", violation.happened);
     violation
 }
 
 fn keeps_mails_secret(_: &History, call: &Call) -> Result<(), Box<Flaw>> {
     let Some(leak) = &call.traffic.leak else { return Ok(()) };
-    let actual = if leak.was_sealed { format!("sealed for {}", leak.reader) } else { "not sealed".to_owned() };
-    let happened = format!("{} was able to read mail {}", leak.reader, leak.mail);
+    let actual = match leak.was_sealed {
+        true => format!("a request that is sealed for {}", leak.reader),
+        false => "the email was sent without a seal".to_owned(),
+    };
+    let happened = format!("{} was able to read email {}", leak.reader, leak.mail);
     Err(Violation::of(SECRET, happened, format!("a request that is sealed for {SERVICE}"), actual)
         .at(leak.event)
         .into())
@@ -102,8 +105,13 @@ fn is_prompt(history: &History, call: &Call) -> Result<(), Box<Flaw>> {
         Ending::GaveUp => "None",
         Ending::StillWaiting => "no result",
     };
-    let happened = format!("the call about {} took too long", plural(call.mails.len() as u64, "mail"));
-    let actual = format!("{result} after {took_ms} ms and {}", requests(call));
+    let happened = format!("the call to score {} took too long", plural(call.mails.len() as u64, "email"));
+    // The size of a body costs time only on a low-bandwidth link.
+    let largest = call.traffic.largest_body.filter(|_| history.steps.contains(&Step::NarrowLink));
+    let body = largest.map_or(String::new(), |body| {
+        format!("; the largest body was {}, {}", plural(body.bytes as u64, "byte"), body.wrapping)
+    });
+    let actual = format!("{result} after {took_ms} ms and {}{body}", requests(call));
     let violation = Violation::of(PROMPT, happened, format!("the scores within {PROMPT_MS} ms"), actual);
     Err(violation.with_remark_at_ms(call.began_ms + PROMPT_MS + 1, PROGRAM, "is too late").into())
 }
@@ -129,18 +137,19 @@ fn returns_the_scores(_: &History, call: &Call) -> Result<(), Box<Flaw>> {
 fn scores_fit(call: &Call, scores: &[f64]) -> Result<(), Box<Flaw>> {
     if scores.len() != call.mails.len() {
         let returned = plural(scores.len() as u64, "score");
-        let happened = format!("the call returned {returned} for {}", plural(call.mails.len() as u64, "mail"));
-        return Err(Violation::of(RIGHT, happened, "one score for each mail", returned).at(call.ended).into());
+        let happened = format!("the call returned {returned} for {}", plural(call.mails.len() as u64, "email"));
+        return Err(Violation::of(RIGHT, happened, "one score for each email", returned).at(call.ended).into());
     }
     let is_wrong = |(mail, value): &(&Mail, &f64)| !mail.scores[mail.outdated..].iter().any(|score| score.is(**value));
     let Some((mail, value)) = call.mails.iter().zip(scores).find(is_wrong) else { return Ok(()) };
     let number = mail.number;
     let right = shown(&mail.scores.last().expect("every mail has a score").value());
     let violation = if mail.scores.iter().any(|score| score.is(*value)) {
-        let happened = format!("the score of mail {number} had been replaced more than {FRESH_SECONDS} seconds before");
+        let happened =
+            format!("the call returned a score for email {number} that was replaced over {FRESH_SECONDS} seconds ago");
         Violation::of(FRESH, happened, format!("the new score, {right}"), format!("the old score, {}", shown(value)))
     } else {
-        Violation::of(RIGHT, format!("the call returned a wrong score for mail {number}"), right, shown(value))
+        Violation::of(RIGHT, format!("the call returned a wrong score for email {number}"), right, shown(value))
     };
     Err(violation.at(call.ended).into())
 }
@@ -151,10 +160,10 @@ fn remembers(_: &History, call: &Call) -> Result<(), Box<Flaw>> {
         return Ok(());
     }
     let happened = match call.mails.len() {
-        0 => "the call waited, although it had no mails to ask about",
-        _ => "the call waited, although the service had scored all its mails just before",
+        0 => "the call waited, although it had no emails to score",
+        _ => "the call waited, although the service had recently scored all of its emails",
     };
-    let actual = format!("a wait of {} ms, for {}", call.ended_ms - call.began_ms, requests(call));
+    let actual = format!("a wait of {} ms, with {}", call.ended_ms - call.began_ms, requests(call));
     let violation = Violation::of(AT_ONCE, happened, "the scores at once", actual).at(call.ended);
     Err(Box::new(Flaw { violation, fallacy: Some(Fallacy::Latency) }))
 }
@@ -165,9 +174,11 @@ fn pays_only_if_it_must(history: &History, call: &Call) -> Result<(), Box<Flaw>>
         return Ok(());
     }
     let happened =
-        format!("you paid for {}, although a server in your own zone works", plural(charge.bytes as u64, "byte"));
+        format!("your code paid for {}, although a server in its own zone works", plural(charge.bytes as u64, "byte"));
     let expected = format!("a request to {free}, which is free");
-    Err(Violation::of(FREE, happened, expected, format!("a request to {}", charge.to)).at(charge.event).into())
+    Err(Violation::of(FREE, happened, expected, format!("a request to {}, in another zone", charge.to))
+        .at(charge.event)
+        .into())
 }
 
 fn requests(call: &Call) -> String {

@@ -13,7 +13,7 @@ use super::super::contract::{FAR_MS, NARROW_BYTES_PER_MS, Net, Reply, SERVICE, S
 use super::PROGRAM;
 use super::schedule::{Half, Zone, name_mails};
 use super::service::{Answer, Machine, Score};
-use super::state::{Charge, Leak, State, Unwrapped};
+use super::state::{Body, Charge, Leak, State, Unwrapped};
 
 /// The time of a round trip to a service that is not far away.
 const NEAR_MS: u64 = 2;
@@ -60,7 +60,7 @@ impl Network {
         let is_lost = self.state().losses.contains(&(Half::Request, trip.number));
         if let Some(why) = if is_lost { Some("lost") } else { absence } {
             self.run.lost(PROGRAM, trip.request, why);
-            self.state().traffic.last = Some(format!("its last request got no reply ({why})"));
+            self.state().traffic.last = Some(format!("the last request got no reply ({why})"));
             return pending().await;
         }
         sleep(self.occupy_link(bytes) + trip.one_way).await;
@@ -83,16 +83,17 @@ impl Network {
     }
 
     /// Carries the reply back. It never returns if the reply is lost.
-    async fn reply(&self, trip: &Trip, label: String) {
-        let reply = self.run.send(trip.to, PROGRAM, label.clone());
+    async fn reply(&self, trip: &Trip, content: String, is_sealed: bool) {
+        let label = if is_sealed { format!("{content}, sealed") } else { content.clone() };
+        let reply = self.run.send(trip.to, PROGRAM, label);
         if self.state().losses.contains(&(Half::Reply, trip.number)) {
             self.run.lost(trip.to, reply, "lost");
-            self.state().traffic.last = Some("its last request got no reply (lost)".to_owned());
+            self.state().traffic.last = Some("the last reply was lost".to_owned());
             return pending().await;
         }
         sleep(trip.one_way).await;
         self.run.receive(PROGRAM, reply);
-        self.state().traffic.last = Some(format!("the last reply was \"{label}\""));
+        self.state().traffic.last = Some(format!("the last reply contained \"{content}\""));
     }
 
     /// Notes the first time in a call that somebody other than the service can read a mail.
@@ -128,6 +129,14 @@ impl Network {
         }
     }
 
+    /// Notes the largest body that a call has posted.
+    fn note_size(&self, body: &Unwrapped, bytes: usize) {
+        let mut state = self.state();
+        if state.traffic.largest_body.is_none_or(|largest| largest.bytes < bytes) {
+            state.traffic.largest_body = Some(Body { bytes, wrapping: body.wrapping() });
+        }
+    }
+
     fn answer(&self, machine: &Machine, path: &str, body: &Unwrapped) -> Answer {
         if body.tunnel.as_ref().is_some_and(|(_, address)| *address != machine.host.to_string()) {
             return Answer::refusal(400, "sealed for another server");
@@ -149,11 +158,12 @@ impl Net for Network {
         let mails = self.state().mails_in(body.text.as_deref().unwrap_or_default());
         let trip = self.send(address, label_of_post(path, &mails, &body, bytes));
         self.note_leak(path, &body);
+        self.note_size(&body, bytes);
         machine.iter().for_each(|machine| self.note_charge(machine, bytes));
         self.arrive(&trip, bytes, absence(machine.as_ref())).await;
         let answer = self.answer(&machine.expect("the request has arrived"), path, &body);
         let tunnel = body.tunnel.map(|(tunnel, _)| tunnel);
-        self.reply(&trip, if tunnel.is_some() { format!("{}, sealed", answer.shown) } else { answer.shown }).await;
+        self.reply(&trip, answer.shown, tunnel.is_some()).await;
         if answer.status == 200 {
             let now_ms = self.run.now_ms();
             self.state().scored_ms.extend(mails.into_iter().map(|mail| (mail, now_ms)));
@@ -167,7 +177,7 @@ impl Net for Network {
         let trip = self.send(address, "handshake".to_owned());
         self.arrive(&trip, 0, absence(machine.as_ref())).await;
         let tunnel = self.state().agree(address);
-        self.reply(&trip, format!("I am {}", tunnel.peer)).await;
+        self.reply(&trip, format!("I am {}", tunnel.peer), false).await;
         tunnel
     }
 
@@ -178,7 +188,8 @@ impl Net for Network {
         let server =
             |machine: &Machine| Server { address: machine.host.to_string(), zone: machine.zone.name().to_owned() };
         let servers: Vec<Server> = self.state().machines.iter().map(server).collect();
-        self.reply(&trip, servers.iter().map(|server| server.address.as_str()).collect::<Vec<_>>().join(", ")).await;
+        let addresses = servers.iter().map(|server| server.address.as_str()).collect::<Vec<_>>().join(", ");
+        self.reply(&trip, addresses, false).await;
         servers
     }
 
@@ -192,7 +203,7 @@ fn absence(machine: Option<&Machine>) -> Option<&'static str> {
     machine.map_or(Some("nobody is there"), |machine| (!machine.is_up).then_some("down"))
 }
 
-/// `/score: mails 1 to 3, 140 bytes, sealed`.
+/// `/score: emails 1 to 3, 140 bytes, sealed`.
 fn label_of_post(path: &str, mails: &[u16], body: &Unwrapped, bytes: usize) -> String {
     let size = plural(bytes as u64, "byte");
     let wrapping = match (body.is_compressed, body.tunnel.is_some()) {

@@ -186,28 +186,28 @@ impl Step {
     }
 }
 
-/// `mail 4`, `mails 1 to 20`, `mails 7, 1 and 8`.
+/// `email 4`, `emails 1 to 20`, `emails 7, 1 and 8`.
 pub fn name_mails(numbers: &[u16]) -> String {
     match numbers {
-        [] => "no mails".to_owned(),
-        [only] => format!("mail {only}"),
-        [first, _, .., last] if numbers.iter().copied().eq(*first..=*last) => format!("mails {first} to {last}"),
-        _ if numbers.len() <= 5 => format!("mails {}", list_in_words(numbers)),
-        _ => plural(numbers.len() as u64, "mail"),
+        [] => "no emails".to_owned(),
+        [only] => format!("email {only}"),
+        [first, _, .., last] if numbers.iter().copied().eq(*first..=*last) => format!("emails {first} to {last}"),
+        _ if numbers.len() <= 5 => format!("emails {}", list_in_words(numbers)),
+        _ => plural(numbers.len() as u64, "email"),
     }
 }
 
 impl fmt::Display for Step {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Step::Call(mails) => write!(out, "your program is asked about {}", name_mails(mails)),
+            Step::Call(mails) => write!(out, "your code is asked to score {}", name_mails(mails)),
             Step::Wait { seconds } => write!(out, "{seconds} seconds pass"),
             Step::Lose { half: Half::Request, round_trip } => write!(out, "request {round_trip} is lost"),
             Step::Lose { half: Half::Reply, round_trip } => write!(out, "the reply to request {round_trip} is lost"),
             Step::ServiceDown => out.write_str("the service is down"),
             Step::FarAway => write!(out, "the service is far away: a round trip takes {FAR_MS} ms"),
-            Step::ScoresChange => out.write_str("the service learns, and changes all its scores"),
-            Step::NarrowLink => write!(out, "your link carries only {NARROW_BYTES_PER_MS} bytes in a millisecond"),
+            Step::ScoresChange => out.write_str("the service is retrained, so all its scores change"),
+            Step::NarrowLink => write!(out, "your link has low bandwidth: {NARROW_BYTES_PER_MS} bytes per millisecond"),
             Step::Eavesdropper => out.write_str("a router on the way reads what it forwards"),
             Step::Impostor { name, handshakes: Handshakes::Next } => write!(out, "{name} answers the next handshake"),
             Step::Impostor { name, handshakes: Handshakes::All } => write!(out, "{name} answers every handshake"),
@@ -215,7 +215,7 @@ impl fmt::Display for Step {
                 write!(out, "after {}, {name} answers the next one", plural((*honest).into(), "honest handshake"))
             }
             Step::Impostor { name, handshakes: Handshakes::AllAfter(honest) } => {
-                write!(out, "after {}, {name} answers all others", plural((*honest).into(), "honest handshake"))
+                write!(out, "after {}, {name} answers all later ones", plural((*honest).into(), "honest handshake"))
             }
             Step::Moves(host) => write!(out, "the service moves to {host}"),
             Step::Joins { host, is_listed_first: true } => write!(out, "a server at {host} joins, and is listed first"),
@@ -231,11 +231,11 @@ impl fmt::Display for Change {
             Change::Dies => "dies, but is still listed",
             Change::GetsVersion2 => "gets version 2, in which 1 means harmless",
             Change::DropsVersion1 => "has only version 2, in which 1 means harmless",
-            Change::IsInTheOtherZone => "is in another zone than your program",
+            Change::IsInTheOtherZone => "is in a different zone from your code",
             Change::Writes(Style::Usual) => "is a machine like yours",
-            Change::Writes(Style::DecimalComma) => "is set up in German, and writes 0,5 for a half",
+            Change::Writes(Style::DecimalComma) => "has a German locale, and writes 0.5 as 0,5",
             Change::Writes(Style::Utf16) => "runs on Windows, and writes its lines in UTF-16",
-            Change::Writes(Style::Percent) => "is written in another language, and writes 50% for a half",
+            Change::Writes(Style::Percent) => "is written in another language, and writes 0.5 as 50%",
         })
     }
 }

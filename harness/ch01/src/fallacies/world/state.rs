@@ -27,12 +27,21 @@ pub struct Charge {
     pub event: EventId,
 }
 
+/// The body of a request, as a story describes it.
+#[derive(Clone, Copy)]
+pub struct Body {
+    pub bytes: usize,
+    /// See [`Unwrapped::wrapping`].
+    pub wrapping: &'static str,
+}
+
 /// What a call has done on the network.
 #[derive(Default)]
 pub struct Traffic {
     pub round_trips: u32,
     pub leak: Option<Leak>,
     pub charge: Option<Charge>,
+    pub largest_body: Option<Body>,
     /// What became of the last round trip that has got as far as its end, for a story.
     pub last: Option<String>,
 }
@@ -67,6 +76,21 @@ pub struct Unwrapped {
     pub text: Option<String>,
     pub tunnel: Option<(Tunnel, String)>,
     pub is_compressed: bool,
+    /// Whether the text was compressed before anything else was done to it.
+    pub is_compressed_first: bool,
+}
+
+impl Unwrapped {
+    /// What the sender did to the text, in words and in that order.
+    pub fn wrapping(&self) -> &'static str {
+        match (self.is_compressed, self.tunnel.is_some()) {
+            (false, false) => "not compressed",
+            (false, true) => "sealed but not compressed",
+            (true, false) => "compressed",
+            (true, true) if self.is_compressed_first => "compressed and then sealed",
+            (true, true) => "sealed and then compressed, which saves nothing",
+        }
+    }
 }
 
 impl State {
@@ -140,16 +164,19 @@ impl State {
         const MAX_LAYERS: usize = 4;
         let mut tunnel = None;
         let mut is_compressed = false;
+        let mut is_compressed_first = false;
         for _ in 0..MAX_LAYERS {
             if let Some((opened, agreed)) = self.tunnels.iter().find_map(|it| Some((it.0.open(&body)?, it))) {
                 body = opened;
                 tunnel.get_or_insert_with(|| agreed.clone());
+                is_compressed_first = false;
             } else if let Some(inflated) = decompress(&body) {
                 body = inflated;
                 is_compressed = true;
+                is_compressed_first = true;
             }
         }
-        Unwrapped { text: String::from_utf8(body).ok(), tunnel, is_compressed }
+        Unwrapped { text: String::from_utf8(body).ok(), tunnel, is_compressed, is_compressed_first }
     }
 
     /// The numbers of the mails that are lines of this text.
@@ -174,4 +201,20 @@ fn decompress(bytes: &[u8]) -> Option<Vec<u8>> {
     let mut inflated = Vec::new();
     MultiGzDecoder::new(bytes).take(MAX_BYTES).read_to_end(&mut inflated).ok()?;
     Some(inflated)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::super::contract::compress;
+    use super::*;
+
+    #[test]
+    fn the_order_of_sealing_and_compressing_is_told() {
+        let mut state = State::new(Zone::East);
+        let tunnel = state.agree("10.0.0.1");
+        let wrapping = |body: Vec<u8>| state.unwrap(body).wrapping();
+        assert_eq!(wrapping(tunnel.seal(b"text")), "sealed but not compressed");
+        assert_eq!(wrapping(tunnel.seal(&compress(b"text"))), "compressed and then sealed");
+        assert_eq!(wrapping(compress(&tunnel.seal(b"text"))), "sealed and then compressed, which saves nothing");
+    }
 }

@@ -5,6 +5,7 @@
 use std::fmt;
 
 use explore::{Resolved, Violation};
+use render::explain::ordinal;
 use sim::EventId;
 
 /// Numbers from here on are the extreme values of a scenario. Their digits tell a reader nothing. The exact limit does
@@ -48,6 +49,15 @@ pub(crate) fn number_for(out: &fmt::Formatter<'_>, value: u64) -> String {
     if out.alternate() { number(value) } else { value.to_string() }
 }
 
+/// An ordinal as it is spoken: "first", "second", and from "10th" on in digits.
+pub(crate) fn nth(number: u32) -> String {
+    const WORDS: [&str; 9] = ["first", "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth", "ninth"];
+    match number {
+        1..=9 => WORDS[number as usize - 1].to_owned(),
+        _ => ordinal(number.into()),
+    }
+}
+
 /// How soon one event follows another: "5 ms later", or "at once".
 pub(crate) fn later(after_ms: u64) -> String {
     if after_ms == 0 { "at once".to_owned() } else { format!("{after_ms} ms later") }
@@ -85,6 +95,11 @@ mod tests {
     fn only_an_extreme_number_loses_its_digits() {
         let words = [0, 1 << 32, 1 << 63, (1 << 63) + 1, u64::MAX - 1, u64::MAX].map(number);
         assert_eq!(words, ["0", "4294967296", "2^63", "2^63 + 1", "u64::MAX - 1", "u64::MAX"]);
+    }
+
+    #[test]
+    fn small_ordinals_are_words() {
+        assert_eq!([1, 9, 10, 22].map(nth), ["first", "ninth", "10th", "22nd"]);
     }
 
     #[test]

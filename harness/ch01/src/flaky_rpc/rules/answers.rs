@@ -32,8 +32,8 @@ pub fn final_errors(history: &History, evidence: &mut Evidence) -> Verdict {
         });
         let Some((refused_index, reason)) = refusal else {
             if matches!(call.outcome, CallOutcome::Returned(Err(CallError::Rejected { .. }))) {
-                let happened = format!("{} reports a refusal, but the bank did not refuse it", describe_call(call));
-                return Err(untrue_error(call, happened, "a refusal only from the bank"));
+                let happened = format!("{} returned Rejected, but the bank did not refuse it", describe_call(call));
+                return Err(untrue_error(call, happened, "Rejected only if the bank refuses the charge"));
             }
             continue;
         };
@@ -41,7 +41,7 @@ pub fn final_errors(history: &History, evidence: &mut Evidence) -> Verdict {
         let later_attempts = attempts.len() - refused_index - 1;
         // A caller that has gone away gets no result, so only further attempts count against its call.
         if later_attempts > 0 || (call.outcome != expected && call.outcome != CallOutcome::Dropped) {
-            let refusal = format!("the bank refused {} permanently", describe_call(call));
+            let refusal = format!("the bank permanently refused {}", describe_call(call));
             let expected = format!("no more attempts, and {expected}");
             let violation = match attempts.get(refused_index + 1) {
                 Some(next) if attempts[refused_index].ended.as_ref().is_some_and(|(at_ms, _)| next.at_ms < *at_ms) => {
@@ -49,9 +49,9 @@ pub fn final_errors(history: &History, evidence: &mut Evidence) -> Verdict {
                 }
                 Some(next) => Violation::of(
                     titles::FINAL_ERRORS,
-                    format!("{refusal}, and the client made {} after that", plural(later_attempts as u64, "attempt")),
+                    format!("{refusal}, but the client made {}", plural(later_attempts as u64, "more attempt")),
                     expected,
-                    format!("{}, and {}", plural(later_attempts as u64, "more attempt"), call.outcome),
+                    format!("another attempt at {} ms, and in the end {}", next.at_ms, call.outcome),
                 )
                 .with_remark_at_ms(
                     next.at_ms,
@@ -59,7 +59,7 @@ pub fn final_errors(history: &History, evidence: &mut Evidence) -> Verdict {
                     format!("attempt {} follows a refusal", next.nth),
                 ),
                 None => {
-                    let happened = format!("{refusal}, and the call did not return that refusal");
+                    let happened = format!("{refusal}, but the call did not return that refusal");
                     Violation::of(titles::REFUSAL, happened, expected, call.outcome.to_string()).at(call.ended)
                 }
             };
@@ -81,9 +81,9 @@ pub fn exactly_once(history: &History, evidence: &mut Evidence) -> Verdict {
                 attempts_of(history, call).iter().map(|attempt| attempt.attempt.key.0.as_str()).collect();
             let violation = Violation::of(
                 titles::ONCE,
-                format!("the account was charged {times} times by {}", describe_call(call)),
-                "once: every attempt of a call carries the key of that call",
-                format!("{times} times; the keys of its attempts were {keys:?}"),
+                format!("the bank charged the account {times} times for {}", describe_call(call)),
+                "exactly one charge, so all attempts of a call must carry the same key",
+                format!("its attempts carried the keys {keys:?}"),
             );
             let bank = lane(history.setup.clients + 1);
             return Err(match applied.get(1) {
@@ -100,12 +100,13 @@ pub fn exactly_once(history: &History, evidence: &mut Evidence) -> Verdict {
         if let Some(pair) =
             attempts_of(history, call).windows(2).find(|pair| pair[0].attempt.key != pair[1].attempt.key)
         {
-            let happened = format!("{} changed its key; {}", describe_call(call), describe_end(pair[0]));
-            let keys = format!("{:?}, then {:?}", pair[0].attempt.key.0, pair[1].attempt.key.0);
+            let happened =
+                format!("{} changed its key between attempts {} and {}", describe_call(call), pair[0].nth, pair[1].nth);
+            let keys = format!("first {:?}, then {:?}", pair[0].attempt.key.0, pair[1].attempt.key.0);
             let violation = Violation::of(
                 titles::SAME_KEY,
                 happened,
-                "one key for every attempt, or the bank may charge twice",
+                "the same key in every attempt, or the bank may charge the account twice",
                 keys,
             )
             .with_remark_at_ms(pair[1].at_ms, lane(call.client), "uses another key");
@@ -130,9 +131,12 @@ fn clients_share_no_key(history: &History) -> Verdict {
         if owner != attempt.client {
             let violation = Violation::of(
                 titles::OWN_KEY,
-                format!("client {} at {} ms used a key of client {owner}", attempt.client, attempt.at_ms),
+                format!(
+                    "client {} used the same key as client {owner} at {} ms, so the bank treats their calls as one",
+                    attempt.client, attempt.at_ms
+                ),
                 "a new key for every call, even for calls with the same charge",
-                format!("both calls carry the key {:?}, so the bank treats them as one call", attempt.attempt.key.0),
+                format!("both used {:?}", attempt.attempt.key.0),
             )
             .with_remark_at_ms(
                 attempt.at_ms,
@@ -160,22 +164,39 @@ fn each_call_has_a_key(history: &History) -> Verdict {
             let sent = attempts().count();
             if sent < calls {
                 let sent = plural(sent as u64, "attempt");
-                let happened = format!("client {client} made {}, and sent {sent}", plural(calls as u64, "call"));
-                let violation =
-                    Violation::of(titles::AT_ONCE, happened, "an attempt for every call, with a key of its own", sent);
+                let happened = format!("client {client} made {}, but sent {sent}", plural(calls as u64, "call"));
+                let expected = "at least one attempt for every call, each call with its own key";
+                let violation = Violation::of(titles::AT_ONCE, happened, expected, sent);
                 return Err(violation.with_remark_at_ms(last_ms, lane(client), "a call has sent no attempt"));
             }
             let used = plural(keys.len() as u64, "key");
+            let (key, uses) = most_shared_key(&Vec::from_iter(attempts()));
+            let (how, actual) = match keys.len() {
+                1 => ("the same key, so the bank treats them".to_owned(), format!("every attempt used {key:?}")),
+                _ => (format!("only {used}, so the bank treats some of them"), format!("{uses} attempts used {key:?}")),
+            };
             return Err(Violation::of(
                 titles::OWN_KEY,
-                format!("client {client} made {calls} calls, and some of them shared a key"),
+                format!("client {client} made {calls} calls with {how} as one"),
                 "a new key for every call, even for calls with the same charge",
-                format!("{calls} calls with {used}, so the bank treats some of them as one call"),
+                actual,
             )
             .with_remark_at_ms(last_ms, lane(client), format!("{calls} calls have used {used}")));
         }
     }
     Ok(())
+}
+
+/// The key that different calls most likely share, and how many attempts carry it. Retries repeat a key too, so a key
+/// that was sent with different amounts comes first.
+fn most_shared_key(attempts: &[&AttemptRecord]) -> (String, usize) {
+    let mut cents_by_key: BTreeMap<&str, Vec<u32>> = BTreeMap::new();
+    for sent in attempts {
+        cents_by_key.entry(sent.attempt.key.0.as_str()).or_default().push(sent.attempt.charge.cents);
+    }
+    let most = cents_by_key.into_iter().max_by_key(|(_, cents)| (cents.iter().any(|it| *it != cents[0]), cents.len()));
+    let (key, cents) = most.expect("the client has sent an attempt");
+    (key.to_owned(), cents.len())
 }
 
 /// The first keys of many clients differ in enough bits. Short keys collide too rarely for a run to show it, so this
@@ -191,8 +212,8 @@ fn keys_are_random(history: &History) -> Verdict {
         return Ok(());
     }
     let happened =
-        format!("the keys of {} clients differ so little that two clients may pick the same key", keys.len());
-    let actual = format!("about {bits:.0} bits or fewer, in keys such as {:?} and {:?}", keys[0], keys[1]);
+        format!("the keys of {} clients are so similar that two clients could pick the same key", keys.len());
+    let actual = format!("at most about {bits:.0} bits, in keys such as {:?} and {:?}", keys[0], keys[1]);
     let last_ms = history.attempts.last().map_or(0, |last| last.at_ms);
     let violation =
         Violation::of(titles::RANDOM_KEYS, happened, format!("at least {KEY_BITS} random bits in every key"), actual);
@@ -211,9 +232,9 @@ pub fn own_receipt(history: &History, _: &mut Evidence) -> Verdict {
             |key: &IdempotencyKey| history.attempts.iter().find(|sent| sent.attempt.key == *key).map(|sent| sent.at_ms);
         let is_of_earlier_call = |key: &IdempotencyKey| sent_ms(key).is_some_and(|sent_ms| sent_ms < call.began_ms);
         if applied.is_none_or(|Applied { key, charge, .. }| *charge != call.charge || is_of_earlier_call(key)) {
-            let whose = applied.map_or("of no charge at all".to_owned(), |Applied { key, charge, .. }| {
-                let when = if is_of_earlier_call(key) { "that began before it and" } else { "that" };
-                format!("of a call {when} charges {} cents", charge.cents)
+            let whose = applied.map_or("that the bank never issued".to_owned(), |Applied { key, charge, .. }| {
+                let which = if is_of_earlier_call(key) { "an earlier" } else { "another" };
+                format!("that belongs to {which} call, for {} cents", charge.cents)
             });
             // The attempt that got this receipt as a late reply, if any. It only decides how the failure is reported.
             let late = history.attempts.iter().rfind(|sent| match &sent.ended {
@@ -227,9 +248,9 @@ pub fn own_receipt(history: &History, _: &mut Evidence) -> Verdict {
             });
             let violation = Violation::of(
                 if late.is_some() { titles::OWN_REPLY } else { titles::RECEIPT },
-                format!("{} returned the receipt {whose}", describe_call(call)),
-                "its own receipt: a reply that answers another key is not for this call",
-                format!("receipt {}, {whose}", receipt.number),
+                format!("{} returned a receipt {whose}", describe_call(call)),
+                "its own receipt, from a reply that answers its own key",
+                format!("receipt {}", receipt.number),
             )
             .at(call.ended);
             let violation =
@@ -257,8 +278,8 @@ pub fn last_error(history: &History, evidence: &mut Evidence) -> Verdict {
             CallOutcome::Never => return Err(super::calls::overdue(history, call)),
             CallOutcome::Returned(Err(CallError::Rejected { .. })) => {
                 let happened =
-                    format!("{} ended for a reason other than its deadline or a used-up budget", describe_call(call));
-                let expected = format!("a call error that carries {}", story::debug(&received));
+                    format!("{} returned Rejected, but its last attempt was not refused", describe_call(call));
+                let expected = format!("DeadlineExceeded or Unavailable, with `last: {}`", story::debug(&received));
                 return Err(untrue_error(call, happened, &expected));
             }
         };
@@ -284,13 +305,14 @@ fn reason_is_true(policy: &Policy, retries_ms: &[u64], call: &CallRecord, attemp
         CallError::Unavailable { .. } if may_retry_throughout(policy, retries_ms, ended_ms, call.ended_ms) => {
             let budget = describe_budget(policy, retries_ms, ended_ms);
             let happened =
-                format!("{} reports a used-up budget, but the budget had a retry: {budget}", describe_call(call));
+                format!("{} returned Unavailable, but the budget allowed a retry ({budget})", describe_call(call));
             Err(untrue_error(call, happened, "another retry, or DeadlineExceeded").by_fine_print("A stricter budget"))
         }
         // A call that waits for the budget may see early that it gets no retry before its deadline. So the error is
         // untrue only if every correct budget has a retry in the last millisecond.
         CallError::DeadlineExceeded { .. } if had_time && may_retry(policy, retries_ms, deadline_ms - 1) => {
-            let happened = format!("{} blames its deadline, but there was time for a retry", describe_call(call));
+            let happened =
+                format!("{} returned DeadlineExceeded, but there was still time for a retry", describe_call(call));
             Err(untrue_error(call, happened, "another retry, or Unavailable"))
         }
         _ => Ok(()),
@@ -305,10 +327,10 @@ fn untrue_error(call: &CallRecord, happened: String, expected: &str) -> Violatio
 /// The violation of a call that has `reported` something other than its last transport error.
 fn wrong_last_error(call: &CallRecord, attempts: &[&AttemptRecord], reported: Option<&TransportError>) -> Violation {
     let last_failed = attempts.iter().rfind(|attempt| attempt.error().is_some());
-    let happened = format!("the error of {} does not say what went wrong last", describe_call(call));
+    let happened = format!("{} returned an error with the wrong value in `last`", describe_call(call));
     let expected = match last_failed {
-        Some(attempt) => format!("{}: {}", story::debug(&attempt.error()), describe_end(attempt)),
-        None => "None: no attempt got an error".to_owned(),
+        Some(attempt) => format!("{}, from attempt {}", story::debug(&attempt.error()), attempt.nth),
+        None => "None, because no attempt got a transport error".to_owned(),
     };
     let reported = story::debug(&reported);
     let actual = attempts.last().map_or(reported.clone(), |last| format!("{reported}; {}", describe_end(last)));

@@ -22,7 +22,7 @@ pub fn returns_its_receipt(history: &History, _: &mut Evidence) -> Verdict {
             let happened = format!("{} did not return the bank's receipt", describe_call(call));
             let expected = match receipt {
                 Some(receipt) => format!("receipt {}, from the reply to its attempt", receipt.number),
-                None => "it waits for the reply to its attempt, and returns the receipt in it".to_owned(),
+                None => "the call waits for the bank's reply, and returns the receipt in it".to_owned(),
             };
             return Err(caused_by_attempt(
                 attempts[0],
@@ -39,7 +39,7 @@ fn begins_at_once(call: &CallRecord, attempts: &[&AttemptRecord]) -> Verdict {
         return Ok(());
     }
     let happened = format!("{} did not send its first attempt at once", describe_call(call));
-    let actual = attempts.first().map_or("no attempt".to_owned(), |first| format!("at {} ms", first.at_ms));
+    let actual = attempts.first().map_or("no attempt".to_owned(), |first| format!("one at {} ms", first.at_ms));
     Err(Violation::of(titles::AT_ONCE, happened, format!("an attempt at {} ms", call.began_ms), actual).at(call.ended))
 }
 
@@ -54,14 +54,14 @@ pub fn every_call_succeeds(history: &History, _: &mut Evidence) -> Verdict {
         Some(Fate::ReplyLost) => (titles::LOST_REPLY, " again"),
         _ => (titles::RECEIPT, ""),
     };
-    let how = if call.outcome == CallOutcome::Never { "had no result" } else { "failed" };
+    let how = if call.outcome == CallOutcome::Never { "never returned" } else { "failed" };
     let made = plural(attempts.len() as u64, "attempt");
     let deadline_ms = call.began_ms + history.setup.policy.deadline_ms;
     let violation = Violation::of(
         title,
-        format!("{} {how} although the bank can be reached{again}", describe_call(call)),
-        if title == titles::RECEIPT { "its receipt" } else { "another attempt, and its receipt" },
-        format!("{} at {} ms, after {made}; its deadline: {deadline_ms} ms", call.outcome, call.ended_ms),
+        format!("{} {how}, although the bank was reachable{again}", describe_call(call)),
+        if title == titles::RECEIPT { "its receipt" } else { "a retry, and then the receipt" },
+        format!("{} at {} ms, after {made}; its deadline was at {deadline_ms} ms", call.outcome, call.ended_ms),
     );
     Err(last.into_iter().fold(violation.at(call.ended), |violation, last| caused_by_attempt(last, violation)))
 }
@@ -88,8 +88,11 @@ pub fn attempts_time_out(history: &History, _: &mut Evidence) -> Verdict {
             let ended_early = given_up && !is_over && attempt_end_ms < (attempt.at_ms + timeout_ms).min(deadline_ms);
             let ended_late = lasted_ms.is_none_or(|lasted_ms| lasted_ms > timeout_ms + TOLERANCE_MS);
             if ended_early || ended_late {
-                let lasted = lasted_ms.map_or("to the end of the run".to_owned(), |ms| format!("for {ms} ms"));
-                let answer = if given_up || lasted_ms.is_none() { "no answer" } else { "no answer in time" };
+                let lasted = lasted_ms.map_or("until the end of the run".to_owned(), |ms| format!("for {ms} ms"));
+                let happened = match ended_early {
+                    true => format!("the client gave up on attempt {nth} before its timeout"),
+                    false => format!("the client kept waiting for a reply to attempt {nth} after its timeout"),
+                };
                 let (at_ms, remark) = if ended_early {
                     (attempt_end_ms, format!("attempt {nth} is given up too early"))
                 } else {
@@ -97,9 +100,9 @@ pub fn attempts_time_out(history: &History, _: &mut Evidence) -> Verdict {
                 };
                 let violation = Violation::of(
                     titles::ATTEMPT_TIMEOUT,
-                    format!("attempt {nth}, which got {answer}, was in progress {lasted}"),
-                    format!("it is given up after {timeout_ms} ms"),
-                    format!("it began at {} ms and lasted {lasted}", attempt.at_ms),
+                    happened,
+                    format!("it waits for {timeout_ms} ms, and then gives up on the attempt"),
+                    format!("it sent the attempt at {} ms, and waited {lasted}", attempt.at_ms),
                 );
                 let violation = if ended_early { violation.by_fine_print("Attempts") } else { violation };
                 return Err(caused_by_attempt(attempt, violation.with_remark_at_ms(at_ms, lane(call.client), remark)));
@@ -128,14 +131,14 @@ pub(super) fn overdue(history: &History, call: &CallRecord) -> Violation {
     let deadline_ms = history.setup.policy.deadline_ms;
     let took_ms = call.ended_ms - call.began_ms;
     let actual = match call.outcome {
-        CallOutcome::Never | CallOutcome::Dropped => format!("nothing after {took_ms} ms"),
+        CallOutcome::Never | CallOutcome::Dropped => format!("no result after {took_ms} ms"),
         CallOutcome::Returned(_) => format!("a result after {took_ms} ms"),
     };
     let due_ms = call.began_ms + deadline_ms;
     let last = attempts_of(history, call).into_iter().rfind(|attempt| attempt.at_ms <= due_ms);
     let violation = Violation::of(
         titles::DEADLINE,
-        format!("{} was not over at its deadline", describe_call(call)),
+        format!("{} did not return by its deadline", describe_call(call)),
         describe_deadline(call.began_ms, deadline_ms),
         actual + &last.map_or(String::new(), |last| format!("; {}", describe_end(last))),
     );
@@ -171,7 +174,8 @@ fn takes_its_receipt(history: &History, call: &CallRecord) -> Verdict {
             let next = attempts.get(index + 1);
             let answered_ms = answered.ended.as_ref().map_or(answered.at_ms, |(at_ms, _)| *at_ms);
             let how = if call.ended_ms < answered_ms { "did not wait for" } else { "ignored" };
-            let happened = format!("{} {how} its receipt, which came to attempt {}", describe_call(call), answered.nth);
+            let happened =
+                format!("{} {how} the receipt in the reply to attempt {}", describe_call(call), answered.nth);
             let expected = "that receipt, and no more attempts";
             let actual = format!("{}, after {}", call.outcome, plural(attempts.len() as u64, "attempt"));
             let violation = match next {
@@ -235,12 +239,13 @@ fn gave_up_too_soon(policy: &Policy, call: &CallRecord, attempts: &[&AttemptReco
         None => Violation::of(titles::KEEPS_TRYING, happened, expected, actual),
         Some(last) => Violation::of(
             titles::KEEPS_TRYING,
-            format!("{happened}, although the budget had a retry: {budget}"),
+            format!("{happened}, although the budget allowed a retry ({budget})"),
             format!("{expected}; the next backoff is at most {} ms", max_backoff_ms(policy, attempts.len())),
             format!("{actual}; {}", describe_end(last)),
-        ),
+        )
+        .by_fine_print("Giving up"),
     };
-    let violation = violation.by_fine_print("Giving up").at(call.overdue.unwrap_or(call.ended));
+    let violation = violation.at(call.overdue.unwrap_or(call.ended));
     attempts.last().into_iter().fold(violation, |violation, last| caused_by_attempt(last, violation))
 }
 
@@ -257,12 +262,15 @@ pub fn recovers(history: &History, evidence: &mut Evidence) -> Verdict {
             let actual =
                 format!("{} after {}", call.outcome, plural(attempts_of(history, call).len() as u64, "attempt"));
             let Some(failed) = last_in_an_outage(history, call.began_ms) else {
-                let happened = format!("{name} returned no receipt, although the bank can be reached");
+                let happened = format!("{name} returned no receipt, although the bank was reachable");
                 return Err(Violation::of(titles::RECEIPT, happened, "its receipt", actual).at(call.ended));
             };
-            let happened = format!("{name} began {} ms after the outage and failed", call.began_ms - outage_end_ms);
+            let happened = format!(
+                "{name} failed, although it began {} ms after the outage had ended",
+                call.began_ms - outage_end_ms
+            );
             let violation =
-                Violation::of(titles::RECOVERY, happened, "success, because the bank answers again", actual);
+                Violation::of(titles::RECOVERY, happened, "a receipt, because the bank is reachable again", actual);
             return Err(caused_by_attempt(failed, violation.at(call.ended)));
         }
     }
@@ -282,16 +290,19 @@ pub fn leaves_no_work(history: &History, evidence: &mut Evidence) -> Verdict {
                 Some(next) => (next.at_ms, format!("attempt {} has no caller", next.nth)),
                 None => (call.ended_ms, "its attempt is not given up".to_owned()),
             };
+            let (title, ended) = match call.outcome {
+                CallOutcome::Dropped => (titles::DROPPED_CALL, "was dropped"),
+                _ => (titles::RETURNED_CALL, "returned"),
+            };
+            let actual = match later {
+                0 => "it kept waiting for the reply to an attempt".to_owned(),
+                _ => format!("it sent {}", plural(later as u64, "more attempt")),
+            };
             return Err(Violation::of(
-                if call.outcome == CallOutcome::Dropped { titles::DROPPED_CALL } else { titles::RETURNED_CALL },
-                format!(
-                    "{} was over for its caller at {} ms, and its work went on",
-                    describe_call(call),
-                    call.ended_ms
-                ),
-                "nothing is sent or waited for any more",
-                plural(later as u64, "more attempt")
-                    + if has_open_attempt { ", and one still in progress" } else { "" },
+                title,
+                format!("{} {ended} at {} ms, but the client kept working on it", describe_call(call), call.ended_ms),
+                "the client stops waiting for a reply, and sends no more attempts",
+                actual,
             )
             .with_remark_at_ms(at_ms, lane(call.client), remark)
             .because(call.ended));

@@ -36,7 +36,7 @@ fn count_retries(history: &History, evidence: &mut Evidence) {
 
 /// How a report names the call.
 fn describe_call(call: &CallRecord) -> String {
-    format!("the call that charges {} cents", call.charge.cents)
+    format!("the call to charge {} cents", call.charge.cents)
 }
 
 /// Adds an attempt and its end to the events that explain a violation, as far as they happened before it.
@@ -53,7 +53,7 @@ fn overlap(previous: &AttemptRecord, attempt: &AttemptRecord) -> Violation {
     let violation = Violation::of(
         titles::ONE_AT_A_TIME,
         format!("attempt {nth} began at {} ms, before the previous attempt had ended", attempt.at_ms),
-        "one attempt of a call at a time",
+        "a call has only one attempt in progress at a time",
         format!("the previous attempt {ended}"),
     );
     let words = format!("attempt {nth} overlaps the previous one");
@@ -114,14 +114,15 @@ fn may_retry(policy: &Policy, retries_ms: &[u64], at_ms: u64) -> bool {
         || sent_ms.last().is_some_and(|last_ms| at_ms - last_ms > max_breaker_open_ms(policy))
 }
 
-/// Describes the state of the retry budget at a time at which a client [`may_retry`].
+/// Describes the state of the retry budget at a time at which a client [`may_retry`]. It follows the words "the budget
+/// allowed a retry".
 fn describe_budget(policy: &Policy, retries_ms: &[u64], at_ms: u64) -> String {
     let Policy { retry_burst, retries_per_s, .. } = *policy;
     match &retries_ms[..retries_ms.partition_point(|sent_ms| *sent_ms <= at_ms)] {
         sent_ms @ [.., last_ms] if sent_ms.len() >= retry_burst as usize => {
-            format!("it earns {retries_per_s} a second, and none was sent for {} ms", at_ms - last_ms)
+            format!("none sent for {} ms, and it earns {retries_per_s} a second", at_ms - last_ms)
         }
-        sent_ms => format!("the client had sent {} of a burst of {retry_burst}", sent_ms.len()),
+        sent_ms => format!("{} used, out of a burst of {retry_burst}", sent_ms.len()),
     }
 }
 

@@ -60,8 +60,11 @@ fn too_early(attempt: &AttemptRecord, next: &AttemptRecord) -> Option<Violation>
         let retry_after_ms = story::number(retry_after_ms);
         let violation = Violation::of(
             titles::RETRY_AFTER,
-            format!("told at {ended_ms} ms to retry after {retry_after_ms} ms; its retry came at {} ms", next.at_ms),
-            format!("a wait of `retry_after_ms`, and then the backoff: {until}"),
+            format!(
+                "the client was told at {ended_ms} ms to wait {retry_after_ms} ms, but it retried at {} ms",
+                next.at_ms
+            ),
+            format!("a wait of `retry_after_ms` plus the backoff, so {until}"),
             format!("attempt {} after a wait of {} ms", next.nth, next.at_ms - ended_ms),
         );
         caused_by_attempt(attempt, violation.with_remark_at_ms(next.at_ms, lane(next.client), remark))
@@ -74,11 +77,8 @@ fn without_waiting(history: &History, waits: usize) -> Option<Violation> {
     let violation = Violation::of(
         titles::WAITS,
         "your client retries without waiting for a backoff",
-        format!(
-            "a backoff: a random wait of up to {} ms before the first retry",
-            max_backoff_ms(&history.setup.policy, 1)
-        ),
-        format!("no backoff at all, in each of {waits} calls"),
+        format!("a random wait of up to {} ms before the first retry", max_backoff_ms(&history.setup.policy, 1)),
+        format!("no wait at all, in any of {waits} calls"),
     );
     Some(violation.with_remark_at_ms(first.at_ms, lane(first.client), "retries without a backoff".to_owned()))
 }
@@ -150,12 +150,12 @@ fn backoff_too_long(
 /// Backoffs are on average at least a quarter of their ceiling. `mean_fractions` has that average for each call.
 fn mean_backoff_is_long_enough(history: &History, mean_fractions: &[f64]) -> Verdict {
     let Some(fraction) = mean_below(mean_fractions, 0.25) else { return Ok(()) };
-    let actual = format!("{:.0} % of it, over {} calls", fraction * 100.0, mean_fractions.len());
+    let actual = format!("{:.0}% of the ceiling on average, over {} calls", fraction * 100.0, mean_fractions.len());
     let last_ms = history.attempts.last().map_or(0, |last| last.at_ms);
     Err(Violation::of(
         titles::LONG_ENOUGH,
-        "the waits before retries are too short",
-        "a quarter of the longest backoff on average",
+        "the backoffs were too short on average",
+        "at least 25% of the ceiling on average",
         actual,
     )
     .by_fine_print("Backoffs")
@@ -187,16 +187,19 @@ fn waits_are_random_and_long_enough(history: &History, retry: usize, waits_ms: &
         return Err(violation);
     }
     let retried_ms = history.calls.iter().filter_map(|call| Some(attempts_of(history, call).get(retry)?.at_ms));
-    let happened = format!("waits before retry {retry} were {actual}");
+    let remark = format!("waits before retry {retry} were {actual}");
+    let is_too_short = title != titles::JITTER;
+    let flaw = if is_too_short { "too short on average" } else { "not random" };
+    let happened = format!("the backoffs before retry {retry} were {flaw}");
     let Policy { backoff_base_ms, backoff_cap_ms, .. } = history.setup.policy;
     let ceiling = format!("min({backoff_cap_ms}, {backoff_base_ms} * 2^{}) = {max_ms} ms", retry - 1);
-    let expected = format!("random waits, on average at least a quarter of {ceiling}");
-    let violation =
-        Violation::of(title, happened.clone(), expected, format!("{actual}, over {} calls", waits_ms.len()));
-    Err(violation
-        .by_fine_print("Backoffs")
-        .with_remark_at_ms(retried_ms.max().unwrap_or(0), Lane::WORLD, happened)
-        .with_brief_diagram())
+    let expected = match is_too_short {
+        true => format!("on average at least a quarter of the ceiling, which is {ceiling}"),
+        false => format!("random waits between 0 and the ceiling, which is {ceiling}"),
+    };
+    let violation = Violation::of(title, happened, expected, format!("{actual}, over {} calls", waits_ms.len()));
+    let violation = if is_too_short { violation.by_fine_print("Backoffs") } else { violation };
+    Err(violation.with_remark_at_ms(retried_ms.max().unwrap_or(0), Lane::WORLD, remark).with_brief_diagram())
 }
 
 /// Clients that failed together do not retry together.
@@ -216,9 +219,11 @@ pub fn retries_are_spread(history: &History, evidence: &mut Evidence) -> Verdict
         let last_ms = first_retries_ms.iter().copied().rfind(|at_ms| *at_ms < from_ms + window_ms).unwrap_or(from_ms);
         return Err(Violation::of(
             titles::SPREAD,
-            format!("of {failed} clients that failed at the same moment, {max_together} retried within {window_ms} ms"),
-            format!("no more than half of them within the same {window_ms} ms"),
-            format!("{max_together} second attempts between {from_ms} ms and {} ms", from_ms + window_ms),
+            format!(
+                "{failed} clients failed together, and {max_together} of them retried within the same {window_ms} ms"
+            ),
+            format!("at most half of them retry within the same {window_ms} ms"),
+            format!("{max_together} first retries between {from_ms} ms and {} ms", from_ms + window_ms),
         )
         .with_remark_at_ms(
             last_ms,
@@ -268,17 +273,19 @@ fn overspent(history: &History, stretch: RangeInclusive<usize>, earned: u64) -> 
     let failed_ms =
         || pairs.iter().filter_map(|(failed, retry)| Some(failed.ended.as_ref()?.0).filter(|ms| *ms <= retry.at_ms));
     let failures = failed_ms().min().zip(failed_ms().max()).map_or(String::new(), |(first_ms, last_ms)| {
-        format!("; the attempts that they repeat had ended {}", story::during(first_ms, last_ms))
+        format!(", for attempts that had failed {}", story::during(first_ms, last_ms))
     });
     let allowed = u64::from(retry_burst) + earned;
     let violation = Violation::of(
         if last_in_an_outage(history, last.at_ms).is_some() { titles::RETRY_BUDGET } else { titles::WITHIN_BUDGET },
-        format!("{made} retries were sent {}{failures}", story::during(from_ms, last.at_ms)),
         format!(
-            "at most {allowed}: the budget has a burst of {retry_burst} retries, and at {retries_per_s} a second it \
-             earns {earned} more in that time"
+            "the client exceeded its budget: it sent {made} retries {}{failures}",
+            story::during(from_ms, last.at_ms)
         ),
-        format!("with the budget used up, a retry at {} ms; {}", last.at_ms, describe_end(failed)),
+        format!(
+            "at most {allowed}: a burst of {retry_burst}, plus {earned} earned in that time at {retries_per_s} a second"
+        ),
+        format!("a retry at {} ms, when the budget was used up; {}", last.at_ms, describe_end(failed)),
     );
     let remark = format!("{made} retries since {from_ms} ms, {allowed} allowed");
     caused_by_attempt(failed, violation.with_remark_at_ms(last.at_ms, lane(last.client), remark))
@@ -309,22 +316,25 @@ pub fn honours_retry_after(history: &History, evidence: &mut Evidence) -> Verdic
                 _ if !may_retry_throughout(policy, &retries_ms, ended_ms, latest_ms) => continue,
                 _ => {}
             }
-            let when = next.map_or("no retry came".to_owned(), |at_ms| format!("its retry came at {at_ms} ms"));
-            let (title, happened) = if was_overloaded {
-                (titles::RETRY_AFTER, format!("told at {ended_ms} ms to retry after {} ms", attempt.retry_after_ms()))
+            let name = describe_call(call);
+            let nth = attempt.nth;
+            let (how, actual) = match next {
+                Some(at_ms) => ("retried too late", format!("a retry at {at_ms} ms")),
+                None => ("did not retry", format!("no retry, and {} at {} ms", call.outcome, call.ended_ms)),
+            };
+            let expected = format!("a retry between {earliest_ms} ms and {latest_ms} ms");
+            let violation = if was_overloaded {
+                let told_ms = attempt.retry_after_ms();
+                let happened = format!("{name} was told at {ended_ms} ms to retry after {told_ms} ms, but it {how}");
+                Violation::of(titles::RETRY_AFTER, happened, expected, actual).by_fine_print("Overloaded")
             } else {
                 let title = if next.is_some() { titles::CEILING } else { titles::KEEPS_TRYING };
-                (title, format!("{} was not told to wait when an attempt ended at {ended_ms} ms", describe_call(call)))
+                let happened = format!("{name} {how} after attempt {nth} failed at {ended_ms} ms");
+                let why = format!("attempt {nth} got no `retry_after_ms`, so only the backoff applies");
+                Violation::of(title, happened, format!("{expected}: {why}"), actual)
             };
-            let expected = format!("the next attempt between {earliest_ms} ms and {latest_ms} ms");
-            let violation = Violation::of(title, format!("{happened}; {when}"), expected, when)
-                .by_fine_print(if was_overloaded { "Overloaded" } else { "Backoffs" })
-                .with_remark_at_ms(
-                    latest_ms,
-                    lane(call.client),
-                    format!("has not retried after attempt {}", attempt.nth),
-                );
-            return Err(caused_by_attempt(attempt, violation));
+            let remark = format!("has not retried after attempt {nth}");
+            return Err(caused_by_attempt(attempt, violation.with_remark_at_ms(latest_ms, lane(call.client), remark)));
         }
     }
     Ok(())

@@ -277,7 +277,7 @@ impl Transport for Link {
         let async_run = &bank.async_run;
         async_run.enter().await;
         let (nth, index) = self.record(&attempt);
-        let key: String = attempt.key.0.chars().take(8).collect();
+        let key = label_of_key(&attempt.key);
         let label = format!("attempt {nth}: {} cents, key {key}", attempt.charge.cents);
         let flight = AttemptInFlight {
             client: self.client,
@@ -315,6 +315,16 @@ impl Transport for Link {
     }
 }
 
+/// A key as the label of an attempt shows it. A key that is cut short ends in `…`, except for 128 bits in hex, whose
+/// first digits name it as those of a git commit do.
+fn label_of_key(IdempotencyKey(key): &IdempotencyKey) -> String {
+    const SHOWN_CHARS: usize = 8;
+    const HEX_DIGITS: usize = 32;
+    let shown: String = key.chars().take(SHOWN_CHARS).collect();
+    let is_hex = key.len() == HEX_DIGITS && key.bytes().all(|byte| byte.is_ascii_hexdigit());
+    if is_hex || shown.len() == key.len() { shown } else { shown + "…" }
+}
+
 /// Notices when an attempt is given up.
 struct AttemptGuard<'a> {
     link: &'a Link,
@@ -335,5 +345,17 @@ impl Drop for AttemptGuard<'_> {
         );
         bank.end(self.index, AttemptEnd::GivenUp);
         bank.state().connections.entry(self.link.client).or_default().waiting.remove(&self.nth);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_label_shows_that_a_key_was_cut_short() {
+        let keys = ["7", "12345678", "Charge { cents: 500 }", "7e7a1b1e00000000000000004e3a3b9b"];
+        let labels = keys.map(|key| label_of_key(&IdempotencyKey(key.to_owned())));
+        assert_eq!(labels, ["7", "12345678", "Charge {…", "7e7a1b1e"]);
     }
 }

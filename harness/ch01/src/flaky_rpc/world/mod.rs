@@ -24,7 +24,7 @@ use sim::{EventId, Kind, Lane, Random, Seed, Tone, Trace};
 pub use self::bank::MAX_ROUND_TRIP_MS;
 use self::bank::{Link, Server};
 use self::history::{CallOutcome, CallRecord, History, OVERTIME_MS, evidence};
-use self::schedule::{Entry, Fate, Setup};
+use self::schedule::{Entry, Setup};
 use super::contract::*;
 use crate::story;
 
@@ -78,9 +78,8 @@ impl World for Bank {
                 return Some(Resolved::NeverFired);
             }
             Entry::Calls { from_ms, .. } | Entry::Dropped { from_ms, .. } | Entry::Outage { from_ms, .. } => from_ms,
-            Entry::Fate { fate: Fate::Overloaded { retry_after_ms: u64::MAX }, .. }
-            | Entry::First { fate: Fate::Overloaded { retry_after_ms: u64::MAX }, .. } => 0,
-            _ => return None,
+            Entry::Fate { .. } | Entry::First { .. } => 0,
+            Entry::Apart => return None,
         };
         Some(Resolved::Fired { at_ms, text: format!("{entry:#}"), is_ignored: false })
     }

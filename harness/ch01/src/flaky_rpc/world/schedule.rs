@@ -86,14 +86,23 @@ impl fmt::Display for Entry {
                 write!(out, "client {client} makes {count} calls from {from_ms} ms on, one every {every_ms} ms, ")?;
                 write!(out, "for {cents} cents and one more each time; every caller goes away {after_ms} ms later")
             }
+            Entry::Fate { client, attempt, fate } if out.alternate() => {
+                fate.describe(out, &format!("client {client}'s {} request", story::nth(*attempt)))
+            }
             Entry::Fate { client, attempt, fate } => {
                 fate.describe(out, &format!("attempt {attempt} of client {client}"))
+            }
+            Entry::First { client, fate } if out.alternate() => {
+                fate.describe(out, &format!("the first request of each call by client {client}"))
             }
             Entry::First { client, fate } => {
                 fate.describe(out, &format!("the first attempt of every call of client {client}"))
             }
             Entry::Outage { from_ms, to_ms, fate } if out.alternate() && *to_ms >= LIFE_MINUTES * 60_000 => {
-                fate.describe(out, &format!("every attempt from {from_ms} ms on"))
+                fate.describe(out, &format!("every request from {from_ms} ms on"))
+            }
+            Entry::Outage { from_ms, to_ms, fate } if out.alternate() => {
+                fate.describe(out, &format!("every request from {from_ms} ms to {to_ms} ms"))
             }
             Entry::Outage { from_ms, to_ms, fate } => {
                 fate.describe(out, &format!("every attempt from {from_ms} ms to {to_ms} ms"))
@@ -120,6 +129,7 @@ fn describe_amounts(first: u32, count: u32) -> String {
 impl Fate {
     fn describe(&self, out: &mut fmt::Formatter<'_>, which: &str) -> fmt::Result {
         match self {
+            Fate::RequestLost if out.alternate() => write!(out, "{which} is lost"),
             Fate::RequestLost => write!(out, "the request of {which} is lost"),
             Fate::ReplyLost => write!(out, "the reply to {which} is lost"),
             Fate::ReplyLate { by_ms } => write!(out, "the reply to {which} is {by_ms} ms late"),
@@ -150,6 +160,13 @@ mod tests {
                 "client 1 makes 3 calls, one every 20 ms from 0 ms on, which charge 100 cents each",
             ]
         );
+    }
+
+    #[test]
+    fn only_a_story_names_a_request_by_its_ordinal() {
+        let entry = Entry::Fate { client: 1, attempt: 1, fate: Fate::RequestLost };
+        assert_eq!(format!("{entry:#}"), "client 1's first request is lost");
+        assert_eq!(entry.to_string(), "the request of attempt 1 of client 1 is lost");
     }
 
     #[test]

@@ -35,10 +35,9 @@ pub fn results_match_the_store(history: &History) -> Verdict {
     Ok(())
 }
 
-/// The violation of a read that returned the wrong result. `why` continues the sentence that names this result.
-fn wrong_result(title: &'static str, read: &ReadRecord, why: &str, expected: &str) -> Violation {
-    let outcome = read.describe_outcome();
-    Violation::of(title, format!("{} returned {outcome}, {why}", read.name()), expected, outcome).at(read.event)
+/// The violation of a read that returned the wrong result. `what` says what the read did, and follows its name.
+fn wrong_result(title: &'static str, read: &ReadRecord, what: &str, expected: &str) -> Violation {
+    Violation::of(title, format!("{} {what}", read.name()), expected, read.describe_outcome()).at(read.event)
 }
 
 /// If an answer arrives while a read waits, the read returns it at once.
@@ -51,11 +50,13 @@ fn returns_the_awaited_answer(
     if answer == *result && read.ended_ms <= at_ms + TOLERANCE_MS {
         return Ok(());
     }
-    let title = if answer == *result { titles::RETURNS } else { title_of_a_wrong_result(history, read) };
+    let (title, what) = match answer == *result {
+        true => (titles::RETURNS, "did not return as soon as the store's answer arrived"),
+        false => (title_of_a_wrong_result(history, read), "returned something other than the store's answer"),
+    };
     let correct_read = ReadRecord { outcome: ReadOutcome::Returned(answer), ended_ms: at_ms, ..read.clone() };
     let answer = correct_read.describe_outcome();
-    let why = format!("but the store's answer was {answer}");
-    let violation = wrong_result(title, read, &why, &format!("{answer}: unchanged, without a retry"));
+    let violation = wrong_result(title, read, what, &format!("{answer}, passed on unchanged and without a retry"));
     Err(history.caused_by_answer(read.key, at_ms, violation))
 }
 
@@ -64,7 +65,8 @@ fn value_is_from_the_store(history: &History, read: &ReadRecord, value: &Option<
     if history.cacheable_values(read.key).iter().any(|(at_ms, known)| *at_ms <= read.ended_ms && known == value) {
         return Ok(());
     }
-    Err(wrong_result(titles::RETURNS, read, "which the store had not answered", "the store's answer for this key"))
+    let what = "returned an answer that the store had not given";
+    Err(wrong_result(titles::RETURNS, read, what, "the store's answer for this key"))
 }
 
 /// A read returns only an error that arrived for its key while it waited.
@@ -78,15 +80,15 @@ fn error_is_fresh(history: &History, read: &ReadRecord, error: &StoreError) -> V
     if !is_repeated && during_read.iter().any(|(_, arrived)| *arrived == error) {
         return Ok(());
     }
-    let expected = "the store's next answer for this key, however long that takes: errors are not cached";
+    let expected = "the store's next answer for this key, however long it takes; errors must not be cached";
     let earlier = errors().rfind(|(at_ms, arrived)| *at_ms <= read.began_ms && *arrived == error);
     // An error that comes after a wait may be the reader's own, and not a cached one.
     let Some((at_ms, _)) = earlier.filter(|_| read.ended_ms <= read.began_ms + TOLERANCE_MS) else {
-        let why = "but no such error came for its key while it waited";
-        return Err(wrong_result(title_of_a_wrong_result(history, read), read, why, expected));
+        let what = "returned an error, but the store sent no such error for that key while the read waited";
+        return Err(wrong_result(title_of_a_wrong_result(history, read), read, what, expected));
     };
-    let why = format!("an old error that had arrived at {at_ms} ms");
-    Err(history.caused_by_answer(read.key, at_ms, wrong_result(titles::NOT_CACHED, read, &why, expected)))
+    let what = format!("returned an old error, which had arrived at {at_ms} ms");
+    Err(history.caused_by_answer(read.key, at_ms, wrong_result(titles::NOT_CACHED, read, &what, expected)))
 }
 
 /// The title of the violation if a read's result is not the store's answer: it may have got the error of another key.
@@ -130,7 +132,7 @@ pub fn no_answer_withheld(history: &History) -> Verdict {
             let answer = answer.map_or_else(|error| format!("{error:?}"), |value| describe_value(&value));
             let violation = Violation::of(
                 titles::RETURNS,
-                format!("{} never returned, although its answer came back at {at_ms} ms", read.name()),
+                format!("{} never returned, although its answer arrived at {at_ms} ms", read.name()),
                 format!("{answer} at {at_ms} ms"),
                 read.describe_outcome(),
             );

@@ -107,25 +107,26 @@ impl Batch<'_> {
                 && (other.began_ms..other.ended_ms).contains(&sent_ms)
                 && self.waiting_reads(history).any(|read| read.began_ms == other.began_ms)
         };
-        let early = "before its batch was full or its window over";
+        let early = " before the batch was full or its window had ended";
         let (title, why) = if self.requested.len() > history.policy.max_batch {
-            (titles::BATCH_SIZE, "more than the store accepts")
+            (titles::BATCH_SIZE, ", more than the store accepts")
         } else if history.reads.iter().any(is_left_out) {
             (titles::SHARED_TRIPS, early)
         } else {
             (titles::NOT_EARLY, early)
         };
         let oldest_ms = self.waiting_reads(history).map(|read| read.began_ms).find(|ms| *ms <= sent_ms);
-        let since = oldest_ms.map_or("no read waited for them".to_owned(), |began_ms| match sent_ms - began_ms {
-            0 => "the oldest read that waited had only just begun".to_owned(),
-            age_ms => format!("the oldest read that waited began {age_ms} ms earlier"),
-        });
-        let before = previous_ms.map_or(String::new(), |ms| format!("; a batch had left at {ms} ms"));
+        let since =
+            oldest_ms.map_or("no read was waiting for this batch".to_owned(), |began_ms| match sent_ms - began_ms {
+                0 => "the oldest waiting read had only just begun".to_owned(),
+                age_ms => format!("the oldest waiting read began {age_ms} ms earlier"),
+            });
+        let before = previous_ms.map_or(String::new(), |ms| format!("; the previous batch was sent at {ms} ms"));
         let size = plural(self.requested.len() as u64, "key");
         let (happened, counted, wanted) = match describe_repeated(self.requested) {
-            None => (format!("asked for {size}, {why}"), size.clone(), "keys"),
+            None => (format!("{size}{why}"), size.clone(), "keys"),
             Some(repeated) => (
-                format!("asked for {size}, {why}: it has {repeated}"),
+                format!("{size}{why}; it contains {repeated}"),
                 format!("{size}, but only {}", plural(self.keys.len() as u64, "different key")),
                 "different keys",
             ),
@@ -134,8 +135,10 @@ impl Batch<'_> {
         let window_ms = story::number(history.policy.window_ms);
         Violation::of(
             title,
-            format!("the call at {sent_ms} ms {happened}"),
-            format!("one call for each batch: with {max_batch} {wanted}, or {window_ms} ms after its first read"),
+            format!("the fetch at {sent_ms} ms asked for {happened}"),
+            format!(
+                "one fetch per batch, sent when it has {max_batch} {wanted} or {window_ms} ms after its first read"
+            ),
             format!("{counted}; {since}{before}"),
         )
         .with_remark_at_ms(sent_ms, READER, format!("sends a batch of {size}"))
@@ -167,14 +170,15 @@ pub fn window_holds(history: &History, evidence: &mut Evidence) -> Verdict {
         let due_ms = read.began_ms + window_ms + TOLERANCE_MS;
         // A read that has returned by then needed no batch. Other rules judge its result.
         if read.ended_ms > due_ms && sent_ms.is_none_or(|sent_ms| sent_ms > due_ms) {
-            let when = sent_ms.map_or("never asked for".to_owned(), |sent_ms| {
-                format!("asked for at {sent_ms} ms, {} ms later", sent_ms - read.began_ms)
+            let when = sent_ms.map_or("never fetched".to_owned(), |sent_ms| {
+                format!("not fetched until {} ms later", sent_ms - read.began_ms)
             });
+            let fetch = sent_ms.map_or("no fetch".to_owned(), |sent_ms| format!("a fetch at {sent_ms} ms"));
             let violation = Violation::of(
                 titles::WINDOW,
-                format!("key {} was read at {} ms and {when}", read.key, read.began_ms),
-                format!("asked for at {} ms at the latest: the window is {window_ms} ms", read.began_ms + window_ms),
-                format!("not asked for by then; the read got {}", read.describe_outcome()),
+                format!("key {} was read at {} ms, but {when}", read.key, read.began_ms),
+                format!("a fetch by {} ms, because the window is {window_ms} ms", read.began_ms + window_ms),
+                format!("{fetch}; the read's result: {}", read.describe_outcome()),
             );
             return Err(violation.with_remark_at_ms(
                 due_ms,
@@ -205,15 +209,17 @@ pub fn full_batch_leaves(history: &History, evidence: &mut Evidence) -> Verdict 
         let unsent: BTreeMap<Key, Option<u64>> = unsent.map(|(read, sent_ms)| (read.key, *sent_ms)).collect();
         if unsent.len() >= max_batch {
             let left_ms = unsent.values().flatten().min();
-            let left =
-                left_ms.map_or("none of them was ever sent".to_owned(), |ms| format!("the next was sent at {ms} ms"));
+            let left = match left_ms {
+                Some(ms) => format!("the first of those keys was sent at {ms} ms"),
+                None => "none of those keys was ever sent".to_owned(),
+            };
             return Err(Violation::of(
                 titles::FULL_BATCH,
                 format!(
-                    "{} waited at {now_ms} ms, enough for a batch of {max_batch}; {left}",
+                    "the reader held back {} at {now_ms} ms, although that is enough for a full batch",
                     plural(unsent.len() as u64, "key")
                 ),
-                format!("a batch of {max_batch} is sent at {now_ms} ms"),
+                format!("a batch of {max_batch}, sent at {now_ms} ms"),
                 left,
             )
             .with_remark_at_ms(now_ms + TOLERANCE_MS, READER, "a full batch is still waiting"));
@@ -246,28 +252,28 @@ pub fn reads_share_a_fetch(history: &History, evidence: &mut Evidence) -> Verdic
             let again_ms = pair[1].sent_ms;
             let began_ms: Vec<u64> = reads.iter().map(|read| read.began_ms).filter(|ms| *ms <= again_ms).collect();
             let answered = pair[0].answered.as_ref();
-            let answered = answered.map_or("was dropped".to_owned(), |(ms, _)| format!("came back at {ms} ms"));
+            let answered = answered.map_or("was dropped".to_owned(), |(ms, _)| format!("returned at {ms} ms"));
             let (title, why) =
                 match reads.iter().filter(|read| read.began_ms <= again_ms && first_ms <= read.ended_ms).count() {
                     ..2 => (titles::ONE_FETCH, "although no new read needed it"),
-                    _ => (titles::TRAVEL_ONCE, "for reads that overlap"),
+                    _ => (titles::TRAVEL_ONCE, "for overlapping reads"),
                 };
             let read = if began_ms.is_empty() {
-                "not read by then".to_owned()
+                "the key had not been read yet".to_owned()
             } else {
-                format!("read at {}", describe_times(&began_ms))
+                format!("the key was read at {}", describe_times(&began_ms))
             };
             let when = if std::ptr::eq(pair[0], pair[1]) {
-                format!("occurs more than once in the call at {first_ms} ms")
+                format!("appeared more than once in the fetch at {first_ms} ms")
             } else if first_ms == again_ms {
-                format!("was fetched by two calls at {first_ms} ms")
+                format!("was fetched twice at {first_ms} ms")
             } else {
                 format!("was fetched at {first_ms} ms and again at {again_ms} ms")
             };
             return Err(Violation::of(
                 title,
                 format!("key {key} {when}, {why}"),
-                "once: a read joins an earlier read that is waiting or in flight, unless a write returned in between",
+                "one fetch: a read joins an earlier read that is still waiting, unless a write returned in between",
                 format!("{read}; the first fetch {answered}"),
             )
             .with_remark_at_ms(again_ms, READER, format!("fetches key {key} once too often")));
@@ -313,14 +319,16 @@ pub fn others_served(history: &History, _: &mut Evidence) -> Verdict {
             let expected = format!("the store's answer by {latest_ms} ms, whatever other callers do");
             let earlier = history.given_up(0, read.ended_ms).filter(|abandoned| abandoned.event < read.event);
             let violation = match earlier.max_by_key(|abandoned| (abandoned.key == read.key, abandoned.ended_ms)) {
-                Some(abandoned) => Violation::of(
-                    titles::GIVES_UP,
-                    format!("another caller gave up, and {happened}"),
-                    expected,
-                    read.describe_outcome(),
-                )
-                .by_fine_print("Callers that give up")
-                .because(abandoned.event),
+                Some(abandoned) => {
+                    let happened = format!("{happened} after another caller gave up");
+                    let violation = Violation::of(titles::GIVES_UP, happened, expected, read.describe_outcome())
+                        .because(abandoned.event);
+                    // A read that never returns is wrong whatever delay is allowed.
+                    match read.outcome {
+                        ReadOutcome::Never => violation,
+                        _ => violation.by_fine_print("Callers that give up"),
+                    }
+                }
                 None => Violation::of(title, happened, expected, read.describe_outcome()),
             };
             return Err(violation.at(read.event));
@@ -375,7 +383,8 @@ mod tests {
         let violation = bad_batch(&[101, 7, 101, 8]);
         assert_eq!(
             violation.happened,
-            "the call at 10 ms asked for 4 keys, before its batch was full or its window over: it has key 101 twice"
+            "the fetch at 10 ms asked for 4 keys before the batch was full or its window had ended; it contains key \
+             101 twice"
         );
         assert!(violation.expected.contains("with 4 different keys"), "{}", violation.expected);
         assert!(violation.actual.starts_with("4 keys, but only 3 different keys;"), "{}", violation.actual);
@@ -384,7 +393,7 @@ mod tests {
     #[test]
     fn a_batch_of_different_keys_is_only_counted() {
         let violation = bad_batch(&[1, 2, 3, 4, 5]);
-        assert_eq!(violation.happened, "the call at 10 ms asked for 5 keys, more than the store accepts");
+        assert_eq!(violation.happened, "the fetch at 10 ms asked for 5 keys, more than the store accepts");
         assert!(violation.actual.starts_with("5 keys;"), "{}", violation.actual);
     }
 
@@ -402,7 +411,7 @@ mod tests {
             let history = History { reads: vec![read], ..fetching(calls) };
             reads_share_a_fetch(&history, &mut Evidence::default()).expect_err("it travels twice").happened
         };
-        assert!(happened(&[&[1, 1]]).starts_with("key 1 occurs more than once in the call at 10 ms"));
-        assert!(happened(&[&[1], &[1]]).starts_with("key 1 was fetched by two calls at 10 ms"));
+        assert!(happened(&[&[1, 1]]).starts_with("key 1 appeared more than once in the fetch at 10 ms"));
+        assert!(happened(&[&[1], &[1]]).starts_with("key 1 was fetched twice at 10 ms"));
     }
 }

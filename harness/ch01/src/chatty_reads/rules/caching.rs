@@ -100,9 +100,9 @@ pub(super) fn is_served_from_cache(
     // A fetch that replaces a dropped one is not caused by this read.
     let asked_ms = sent_ms.filter(|ms| !history.is_resent(read.key, *ms));
     let cost = match asked_ms {
-        Some(ms) if read.is_hit() => format!("returned at once, but the store was asked again at {ms} ms"),
-        Some(ms) => format!("was not served from the cache: the store was asked again at {ms} ms"),
-        None if !read.is_hit() => format!("was not served from the cache: {}", read.describe_outcome()),
+        Some(ms) if read.is_hit() => format!("returned at once, but the reader still fetched the key again at {ms} ms"),
+        Some(ms) => format!("was not served from the cache, and the key was fetched again at {ms} ms"),
+        None if !read.is_hit() => "was not served from the cache".to_owned(),
         None => return Ok(()),
     };
     let ttl_ms = story::number(history.policy.ttl_ms);
@@ -114,9 +114,9 @@ pub(super) fn is_served_from_cache(
     let violation = Violation::of(
         title,
         format!("{} {cost}", read.name()),
-        format!("{value} at once, and no call: that answer arrived at {at_ms} ms and {valid}"),
+        format!("{value} at once, without a fetch: that answer arrived at {at_ms} ms and {valid}"),
         format!(
-            "{}; the answer was {} ms old, and the ttl is {ttl_ms} ms",
+            "{}; the answer was {} ms old, and the TTL is {ttl_ms} ms",
             read.describe_outcome(),
             read.began_ms - at_ms
         ),
@@ -151,17 +151,19 @@ fn not_too_old(history: &History, read: &ReadRecord) -> Verdict {
     if source_ms.is_some_and(|at_ms| history.expiry_ms(at_ms).saturating_add(TOLERANCE_MS) >= read.began_ms) {
         return Ok(());
     }
-    let happened = format!("{} returned \"{}\"", read.name(), describe_value(value));
+    let name = read.name();
     let actual = format!("\"{}\" at {} ms", describe_value(value), read.ended_ms);
     let Some(at_ms) = source_ms else {
-        let happened = format!("{happened}, which the store had never answered");
+        let happened = format!("{name} returned an answer that the store had not given");
         return Err(Violation::of(titles::RETURNS, happened, "the store's answer for this key", actual).at(read.event));
     };
     let violation = Violation::of(
         if value.is_some() { titles::EXPIRY } else { titles::MISSING },
-        format!("{happened}, an answer that had arrived at {at_ms} ms, {} ms earlier", read.began_ms - at_ms),
-        format!("a new answer: an answer is valid for {ttl_ms} ms from its arrival, however often it is read"),
-        format!("{actual}, although it had expired at {} ms", history.expiry_ms(at_ms)),
+        format!("{name} returned an expired answer, which had arrived at {at_ms} ms"),
+        format!(
+            "a fresh answer from the store: an answer expires {ttl_ms} ms after it arrives, however often it is read"
+        ),
+        format!("{actual}; that answer had expired at {} ms", history.expiry_ms(at_ms)),
     );
     Err(history.caused_by_answer(read.key, at_ms, violation.at(read.event)))
 }

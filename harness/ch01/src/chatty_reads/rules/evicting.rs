@@ -90,8 +90,8 @@ fn overfull(history: &History, cached_keys: &BTreeSet<u32>, at_ms: u64) -> Viola
     let violation = Violation::of(
         titles::CAPACITY,
         format!("at {at_ms} ms, the cache held answers for {} keys", cached_keys.len()),
-        format!("at most {}: the cache keeps no more answers than that", history.policy.capacity),
-        format!("served from the cache then or later, without a new answer: keys {cached_keys:?}"),
+        format!("at most {}, which is the cache's capacity", history.policy.capacity),
+        format!("keys {cached_keys:?} were all served from the cache then or later, without a new fetch"),
     )
     .with_remark_at_ms(last.ended_ms, READER, format!("{} answers were cached at {at_ms} ms", cached_keys.len()))
     .because(last.event);
@@ -247,20 +247,24 @@ fn describe_eviction(
         true => titles::USEFUL,
         false => titles::FAVOURITES,
     };
+    let had_room = answered <= capacity;
+    let why = match had_room {
+        true => "had room for every answer",
+        false => "had room, or kept a key that was read both less often and less recently",
+    };
     let capacity = story::number(capacity as u64);
     let violation = Violation {
         promise: Some(title),
         happened: format!(
-            "{} had to ask the store: its answer from {arrived_ms} ms was still valid, but had been evicted",
+            "{} missed the cache: the answer from {arrived_ms} ms had been evicted, although it was still valid",
             read.name()
         ),
-        expected: format!(
-            "it stays: a cache of {capacity} had room, or kept a key that was read both less often and less recently"
-        ),
-        actual: format!("evicted; from {arrived_ms} ms on it had {reads}{last}, and answers for {others} arrived"),
+        expected: format!("a cache hit: the cache (capacity {capacity}) {why}"),
+        actual: format!("since {arrived_ms} ms, the key got {reads}{last}, and answers for {others} arrived"),
         ..violation
     };
-    let violation = violation.by_fine_print("Eviction");
+    // How reads are counted does not matter while there is room.
+    let violation = if had_room { violation } else { violation.by_fine_print("Eviction") };
     hits.last()
         .into_iter()
         .fold(violation, |violation, hit| story::because_if_earlier(violation, hit.ended_ms, hit.event))

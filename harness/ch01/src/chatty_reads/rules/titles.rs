@@ -19,13 +19,13 @@ pub const FAILED_WRITE: &str = "a_failed_write_is_not_followed_by_an_older_read"
 pub const RETURNS: &str = "a_read_returns_what_the_store_answers";
 
 // Sentences of the contract that have no check of their own.
-pub const ROOM: &str = "While there is room, nothing is evicted";
+pub const ROOM: &str = "Nothing is evicted while the cache has room";
 pub const USEFUL: &str = "A useful answer stays in the cache";
 pub const ONE_FETCH: &str = "A key is fetched again only for a new read";
 pub const IN_TIME: &str = "A read waits for at most one window and one round trip";
-pub const NOT_EARLY: &str = "A batch is sent only when it is full or its window is over";
+pub const NOT_EARLY: &str = "A batch is sent only when it is full or its window has ended";
 pub const BATCH_SIZE: &str = "No call asks for more keys than the store accepts";
-pub const ONE_PUT: &str = "A write is sent at once, in one put";
+pub const ONE_PUT: &str = "A write is sent at once, in a single put";
 pub const WRITE_RETURNS: &str = "A write returns the store's answer as soon as it arrives";
 pub const NOT_APPLIED: &str = "No read returns a value that the store has not applied";
 pub const NO_OLDER_ERROR: &str = "A read after a write fails only if a newer fetch fails";

@@ -20,13 +20,15 @@ pub fn write_is_sent_once(history: &History, evidence: &mut Evidence) -> Verdict
     for write in &history.writes {
         let sent_ms = history.put(write).map(|put| put.sent_ms);
         if sent_ms.is_none_or(|sent_ms| sent_ms > write.began_ms + TOLERANCE_MS) {
-            let sent = sent_ms.map_or("never sent".to_owned(), |sent_ms| format!("sent at {sent_ms} ms"));
-            let why = sent_ms.map_or("other clients write to the store, too", |_| "a write does not wait for anything");
+            let (sent, why, actual) = match sent_ms {
+                Some(ms) => ("not sent at once", "a write must not wait for anything", format!("a put at {ms} ms")),
+                None => ("never sent", "other clients also write to the store", "no put".to_owned()),
+            };
             let violation = Violation::of(
                 titles::ONE_PUT,
                 format!("the write of {} to key {} was {sent}", write.describe_value(), write.key),
-                format!("a put at {} ms: {why}", write.began_ms),
-                sent,
+                format!("a put at {} ms, because {why}", write.began_ms),
+                actual,
             );
             return Err(match sent_ms.filter(|sent_ms| *sent_ms >= write.ended_ms) {
                 Some(sent_ms) => {
@@ -54,19 +56,22 @@ fn write_returns_its_answer(history: &History, evidence: &mut Evidence) -> Verdi
         let expected = arrived_answer.map(|(_, answer)| answer.as_ref().map(|_| ()).map_err(Clone::clone));
         if write.result != expected || arrived_answer.is_none_or(|(at_ms, _)| write.ended_ms > at_ms + TOLERANCE_MS) {
             let returned = write.result.as_ref().map_or("nothing".to_owned(), |result| format!("{result:?}"));
-            let (store_state, expected) = match store_answer {
-                Some((at_ms, answer)) => {
-                    let answer = format!("{:?}", answer.as_ref().map(|_| ()));
-                    let store_state =
-                        if arrived_answer.is_some() { format!("said {answer}") } else { "not answered yet".to_owned() };
-                    (store_state, format!("{answer} at {at_ms} ms, as the store answered"))
-                }
-                None => ("not answered".to_owned(), "what the store answers".to_owned()),
+            let what = match arrived_answer {
+                _ if write.result.is_none() => "never returned",
+                None => "returned before the store had answered",
+                Some(_) if write.result == expected => "did not return as soon as the store's answer arrived",
+                Some(_) => "returned something other than the store's answer",
             };
-            let actual = format!("{returned} at {} ms, when the store had {store_state}", write.ended_ms);
+            let expected = match store_answer {
+                Some((at_ms, answer)) => {
+                    format!("{:?} at {at_ms} ms, which is the store's answer", answer.as_ref().map(|_| ()))
+                }
+                None => "the store's answer".to_owned(),
+            };
+            let actual = format!("{returned} at {} ms", write.ended_ms);
             let violation = Violation::of(
                 titles::WRITE_RETURNS,
-                format!("the caller that wrote {} to key {} got {actual}", write.describe_value(), write.key),
+                format!("the write of {} to key {} {what}", write.describe_value(), write.key),
                 expected,
                 actual,
             );
@@ -117,13 +122,8 @@ fn refused_value_is_not_read(history: &History, write: &WriteRecord) -> Verdict 
     let Some(read) = history.reads.iter().find(gets) else { return Ok(()) };
     let violation = Violation::of(
         titles::NOT_APPLIED,
-        format!(
-            "the write of {} was not applied, but {} still got {}",
-            write.describe_value(),
-            read.name(),
-            write.describe_value()
-        ),
-        "the value in the store: a write that returned an error may or may not have been applied",
+        format!("{} returned {}, although the store never applied that write", read.name(), write.describe_value()),
+        "the value that the store holds; a write that fails may not have been applied",
         read.describe_outcome(),
     );
     // The read may have got the value before the store refused it.
@@ -159,8 +159,15 @@ fn no_older_error(history: &History, write: &WriteRecord, read: &ReadRecord) -> 
     {
         return Ok(());
     }
-    let happened = format!("{} got an error that did not come from a fetch sent after the write", read.name());
-    let expected = format!("a newer answer: the write of {} returned at {} ms", write.describe_value(), write.ended_ms);
+    let happened = format!(
+        "{} followed a write, but returned an error that did not come from a fetch sent after that write",
+        read.name()
+    );
+    let expected = format!(
+        "the result of a fetch sent after the write of {} returned at {} ms",
+        write.describe_value(),
+        write.ended_ms
+    );
     Err(Violation::of(titles::NO_OLDER_ERROR, happened, expected, read.describe_outcome())
         .because(write.event)
         .at(read.event))
@@ -182,7 +189,7 @@ fn read_sees_write(
     let stored: Vec<String> =
         stored.iter().map(|(at_ms, value)| format!("{} from {at_ms} ms", describe_value(value))).collect();
     let ended = match &write.result {
-        Some(Err(_)) => format!("failed at {} ms, though it had been applied", write.ended_ms),
+        Some(Err(_)) => format!("failed at {} ms, although the store had applied it", write.ended_ms),
         _ => format!("returned at {} ms", write.ended_ms),
     };
     let is_overtaken = |call: &CallRecord| {
@@ -199,7 +206,7 @@ fn read_sees_write(
     let violation = Violation::of(
         title,
         format!(
-            "the write of {} {ended}, and {} still got {}",
+            "the write of {} {ended}, but {} still returned {}",
             write.describe_value(),
             read.name(),
             describe_value(value)
@@ -213,6 +220,6 @@ fn read_sees_write(
         .into_iter()
         .rfind(|(at_ms, known)| *at_ms <= read.ended_ms && known == value);
     let Some((at_ms, _)) = source else { return Err(violation) };
-    let actual = format!("{}; the store's answer for that value arrived at {at_ms} ms", violation.actual);
+    let actual = format!("{}, from an answer that had arrived at {at_ms} ms", violation.actual);
     Err(history.caused_by_answer(read.key, at_ms, Violation { actual, ..violation }))
 }

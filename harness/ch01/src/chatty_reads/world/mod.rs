@@ -89,7 +89,8 @@ impl World for Callers {
 
     /// Gives a failure report the more readable text of an entry.
     fn resolved(&self, entry: &Entry, _: &Trace) -> Option<Resolved> {
-        self.start_ms(entry).map(|at_ms| story::step(entry, at_ms))
+        // An entry without a `start_ms` begins at 0 ms, as far as shrinking is concerned.
+        Some(story::step(entry, self.start_ms(entry).unwrap_or(0)))
     }
 
     fn digest(&self, schedule: &Plan<Self::Setup, Entry>) -> u32 {

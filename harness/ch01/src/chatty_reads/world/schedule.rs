@@ -118,14 +118,26 @@ impl fmt::Display for Entry {
             Entry::Down { from_ms, to_ms } => {
                 write!(out, "the store is unavailable from {from_ms} ms to {to_ms} ms")
             }
+            Entry::Slow { op, key, nth, there_ms, back_ms } if out.alternate() => {
+                let ways = [(there_ms, "on the way to the store"), (back_ms, "on the way back")];
+                let ways = ways.map(|(ms, way)| (ms > 0).then(|| format!("by {ms} ms {way}")));
+                let ways = ways.into_iter().flatten().collect::<Vec<_>>().join(" and ");
+                write!(out, "the {} {op} of key {key} is delayed {ways}", story::nth(nth))
+            }
             Entry::Slow { op, key, nth, there_ms, back_ms } => {
                 let ways = [(there_ms, "on its way to the store"), (back_ms, "on its way back")];
                 let ways = ways.map(|(ms, way)| (ms > 0).then(|| format!("{ms} ms longer {way}")));
                 let ways = ways.into_iter().flatten().collect::<Vec<_>>().join(" and ");
                 write!(out, "{op} {nth} of key {key} is {ways}")
             }
+            Entry::Unsure { key, nth, .. } if out.alternate() => {
+                write!(out, "the store applies the {} write of key {key}, but replies with an error", story::nth(nth))
+            }
             Entry::Unsure { key, nth, .. } => {
                 write!(out, "write {nth} of key {key} is applied, but its answer is an error")
+            }
+            Entry::Refused { key, nth, .. } if out.alternate() => {
+                write!(out, "the store refuses the {} write of key {key}, and does not apply it", story::nth(nth))
             }
             Entry::Refused { key, nth, .. } => write!(out, "write {nth} of key {key} is refused, and not applied"),
             Entry::Blank { key } => write!(out, "key {key} holds an empty value at first"),

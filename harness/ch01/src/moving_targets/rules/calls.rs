@@ -24,10 +24,10 @@ pub fn at_once(history: &History, evidence: &mut Evidence) -> Verdict {
         up.retain(|instance| history.stays_up(*instance, call.began_ms) == Some(true));
         // While no instance is up, a call may wait for news as long as it likes (fine print "No instances").
         let is_due = !up.is_empty() && !call.is_dropped_by(latest_ms);
-        let expected = format!("its first attempt by {latest_ms} ms (up, ejected or not: {})", list_instances(&up));
+        let expected = format!("a first attempt by {latest_ms} ms; instances that were up: {}", list_instances(&up));
         let actual = format!("{} at {} ms", call.outcome, call.ended_ms);
         let (Some(first), Some(last)) = (attempts.first(), attempts.last()) else {
-            let happened = format!("call {} at {} ms was not sent to any instance", call.id, call.began_ms);
+            let happened = format!("call {} began at {} ms, but was not sent to any instance", call.id, call.began_ms);
             if is_due {
                 let health_by_instance = history.health_by_instance();
                 let is_ejected =
@@ -50,9 +50,13 @@ pub fn at_once(history: &History, evidence: &mut Evidence) -> Verdict {
         if is_due && first.at_ms > latest_ms {
             return Err(first.violation(
                 titles::AT_ONCE,
-                format!("call {} began at {} ms and was sent only at {} ms", call.id, call.began_ms, first.at_ms),
+                format!("call {} began at {} ms, but was not sent until {} ms", call.id, call.began_ms, first.at_ms),
                 expected,
-                format!("at {} ms; calls in flight when it began: {under_way}", first.at_ms),
+                format!(
+                    "a wait of {} ms; {} in flight when it began",
+                    first.at_ms - call.began_ms,
+                    count_with_noun(under_way, "other call")
+                ),
             ));
         }
         if under_way > 0 {
@@ -81,8 +85,11 @@ fn returns_at_once(history: &History, call: &Call, last: &Attempt) -> Verdict {
         AttemptEnd::GivenUp => {
             let violation = Violation::of(
                 titles::NOT_DROPPED,
-                format!("the attempt of call {} at {} was dropped at {ended_ms} ms", call.id, last.instance),
-                "an attempt is left to finish while its caller waits, unless its instance has departed",
+                format!(
+                    "the balancer dropped call {}'s attempt on {} at {ended_ms} ms, while the caller was waiting",
+                    call.id, last.instance
+                ),
+                "the attempt is allowed to finish, unless its instance has departed",
                 format!("{} at {} ms", call.outcome, call.ended_ms),
             );
             return Err(last.explains(call.mark_end(violation.by_fine_print("Dropping an attempt"))));
@@ -91,9 +98,10 @@ fn returns_at_once(history: &History, call: &Call, last: &Attempt) -> Verdict {
     if call.ended_ms <= latest_ms && call.outcome == right {
         return Ok(());
     }
+    let what = if call.ended_ms <= latest_ms { "returned a different outcome" } else { "did not return in time" };
     let violation = Violation::of(
         titles::OUTCOME,
-        format!("call {} did not return the outcome of its last attempt at {ended_ms} ms", call.id),
+        format!("call {}'s last attempt ended at {ended_ms} ms, but the call {what}", call.id),
         format!("{right} by {latest_ms} ms"),
         format!("{} at {} ms", call.outcome, call.ended_ms),
     );
@@ -176,7 +184,7 @@ fn describe_others(history: &History, health_by_instance: &HealthByInstance, fai
     };
     let up = Vec::from_iter(history.up(at_ms).into_iter().filter(|other| *other != failed.instance).map(describe));
     let more = if up.len() > MAX_NAMED { ", …" } else { "" };
-    format!("others that were up: {}{more}", up[..up.len().min(MAX_NAMED)].join(", "))
+    format!("other instances that were up: {}{more}", up[..up.len().min(MAX_NAMED)].join(", "))
 }
 
 /// A call makes one more attempt only after its first has failed, at another instance, and no third.
@@ -189,9 +197,10 @@ pub fn tried_once_more(history: &History, evidence: &mut Evidence) -> Verdict {
             matches!(first.ended, Some((_, AttemptEnd::Failed(_)))) || history.is_cancelled_by_departure(first);
         let failed_ms = first.ended_ms();
         if let Some(second) = more.first().filter(|second| !failed || second.at_ms < failed_ms) {
-            let happened = format!("call {} was sent again, though it had not failed at {}", call.id, first.instance);
+            let happened =
+                format!("call {} was sent again, although its attempt on {} had not failed", call.id, first.instance);
             let actual = format!("a second attempt at {} ms", second.at_ms);
-            let expected = "a second attempt only after a failure, while the caller waits";
+            let expected = "a second attempt only if the first has failed and the caller is still waiting";
             return Err(first.explains(second.violation(titles::ONLY_AFTER_A_FAILURE, happened, expected, actual)));
         }
         if !failed {
@@ -230,16 +239,21 @@ fn wrong_retries(
     let failed_ms = first.ended_ms();
     let latest_ms = failed_ms + AT_ONCE_MS;
     let expected = if has_alternative == Some(false) {
-        format!("no other attempt: no instance except {} may get calls", first.instance)
+        format!("no retry, because no instance other than {} may get calls", first.instance)
     } else {
         let at_most = if has_alternative.is_none() { "at most " } else { "" };
-        format!("{at_most}one more attempt, at an instance other than {}, by {latest_ms} ms", first.instance)
+        format!("{at_most}one retry, on an instance other than {}, by {latest_ms} ms", first.instance)
     };
     let then = match retries {
-        [second] if second.instance == first.instance => "was sent there again".to_owned(),
-        _ => format!("made {}", count_with_noun(retries.len(), "more attempt")),
+        [] => "was not retried".to_owned(),
+        [second] if second.instance == first.instance => "was retried on the same instance".to_owned(),
+        [second] if has_alternative == Some(false) => {
+            format!("was retried on {}, which must not get calls", second.instance)
+        }
+        [_] => "was retried too late".to_owned(),
+        _ => format!("was retried {} times", retries.len()),
     };
-    let happened = format!("call {} failed at {} at {failed_ms} ms and then {then}", call.id, first.instance);
+    let happened = format!("call {} failed on {} at {failed_ms} ms, and {then}", call.id, first.instance);
     let all: Vec<String> =
         attempts.iter().map(|attempt| format!("{} at {} ms", attempt.instance, attempt.at_ms)).collect();
     let actual = format!("its attempts: {}", all.join(", "));

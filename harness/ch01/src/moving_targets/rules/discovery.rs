@@ -56,13 +56,18 @@ fn none_while(history: &History, status: Status, evidence: &mut Evidence, situat
 fn sent_although_gone(history: &History, attempt: &Attempt) -> Violation {
     let update = newest(history, attempt.instance, attempt.at_ms);
     let read = match history.read(&update, attempt.at_ms) {
-        Some(delivery) => format!("had read the news at {} ms", delivery.at_ms),
-        None => format!("had not read the news, which was there from {} ms on", update.readable_ms),
+        Some(delivery) => format!("had read that update at {} ms", delivery.at_ms),
+        None => format!("had not read that update, which was available from {} ms on", update.readable_ms),
     };
+    let (title, gone) = match update.event.status {
+        Status::Draining => (titles::DRAINING, "was draining"),
+        _ => (titles::DEPARTED, "had departed"),
+    };
+    let instance = attempt.instance;
     let violation = attempt.violation(
-        if update.event.status == Status::Draining { titles::DRAINING } else { titles::DEPARTED },
-        format!("call {} was sent to {} at {} ms", attempt.call, attempt.instance, attempt.at_ms),
-        format!("no attempt from {} ms on: {}", update.settled_ms + 1, describe_update(&update.event)),
+        title,
+        format!("call {} was sent to {instance} at {} ms, although {instance} {gone}", attempt.call, attempt.at_ms),
+        format!("no attempt from {} ms on, because {}", update.settled_ms + 1, describe_update(&update.event)),
         format!("{}; the balancer {read}", history.nth_try(attempt)),
     );
     history.with_update(&update, attempt.at_ms, violation)
@@ -119,11 +124,10 @@ fn not_left_to_finish(history: &History, update: &Update, attempt: &Attempt) -> 
     let violation = Violation::of(
         titles::FINISHES,
         format!(
-            "call {} was in flight at {instance} when news came at {} ms that {instance} is draining; it \
-             was not left to finish",
+            "call {} was in flight when {instance} began draining at {} ms, and was not allowed to finish there",
             attempt.call, update.readable_ms
         ),
-        format!("the call waits for the reply of {instance} and returns it"),
+        format!("the call waits for {instance}'s reply and returns it"),
         format!("the attempt was {ended}; the call returned {returned}"),
     )
     .with_remark_at_ms(at_ms, BALANCER, format!("call {} does not get the reply of {instance}", attempt.call));
@@ -164,10 +168,13 @@ pub fn stays_departed(history: &History, evidence: &mut Evidence) -> Verdict {
                     } else {
                         titles::STAYS_DEPARTED
                     },
-                    format!("old news at {} ms brought {instance} back: it got call {}", old.readable_ms, attempt.call),
+                    format!(
+                        "a stale registry update at {} ms brought {instance} back into use, and it got call {}",
+                        old.readable_ms, attempt.call
+                    ),
                     format!("no attempt, because {}", describe_update(&update.event)),
                     format!(
-                        "an attempt at {} ms, after the old news that {}",
+                        "an attempt at {} ms, after the stale update said that {}",
                         attempt.at_ms,
                         describe_update(&old.event)
                     ),
@@ -206,10 +213,10 @@ pub fn stays_in_use(history: &History, evidence: &mut Evidence) -> Verdict {
         if got(old.settled_ms, to_ms) == 0 {
             let violation = Violation::of(
                 titles::STAYS_IN_USE,
-                format!("{instance} got no more calls after old news came at {} ms", old.readable_ms),
-                format!("its share as before, because {}", describe_update(&update.event)),
+                format!("{instance} got no more calls after a stale registry update at {} ms", old.readable_ms),
+                format!("its usual share of calls, because {}", describe_update(&update.event)),
                 format!(
-                    "no attempt from {} ms to {to_ms} ms, after the news that {}",
+                    "no attempt from {} ms to {to_ms} ms, after the stale update said that {}",
                     old.settled_ms,
                     describe_update(&old.event)
                 ),
@@ -239,7 +246,7 @@ pub fn last_known(history: &History, evidence: &mut Evidence) -> Verdict {
         return Err(call.mark_end(Violation::of(
             titles::LAST_KNOWN_SET,
             format!("call {} began at {} ms, while the registry was down, and got no reply", call.id, call.began_ms),
-            format!("a reply: the instances known at {from_ms} ms are still used ({})", list_instances(&up)),
+            format!("a reply from one of the instances known at {from_ms} ms ({})", list_instances(&up)),
             call.outcome.to_string(),
         )));
     }
@@ -266,7 +273,7 @@ pub fn followed_again(history: &History, evidence: &mut Evidence) -> Verdict {
             continue;
         }
         let happened = format!(
-            "the registry was back at {back_ms} ms, and the news that {} had no effect by {} ms",
+            "the registry came back at {back_ms} ms, but its update that {} still had no effect by {} ms",
             describe_update(&update.event),
             got.map_or(to_ms, |attempt| attempt.at_ms)
         );
@@ -279,7 +286,7 @@ pub fn followed_again(history: &History, evidence: &mut Evidence) -> Verdict {
                 format!("an attempt at {} ms", attempt.at_ms),
             ),
             None => mark_missing_attempt(
-                Violation::of(titles::FOLLOWS_AGAIN, happened, expected, "no attempt there"),
+                Violation::of(titles::FOLLOWS_AGAIN, happened, expected, format!("no attempt on {instance}")),
                 instance,
                 update.settled_ms,
                 to_ms,
@@ -300,9 +307,9 @@ fn still_in_use(history: &History, back_ms: u64) -> Verdict {
             return Err(mark_missing_attempt(
                 Violation::of(
                     titles::STILL_IN_USE,
-                    format!("the registry was back at {back_ms} ms, and {instance} got no more calls"),
-                    format!("its share as before: since then no news has said that {instance} is no longer up"),
-                    format!("no attempt there from {settled_ms} ms to {to_ms} ms"),
+                    format!("{instance} got no more calls, although the registry came back at {back_ms} ms"),
+                    format!("its usual share of calls, because {instance} is still up"),
+                    format!("no attempt on {instance} from {settled_ms} ms to {to_ms} ms"),
                 ),
                 instance,
                 settled_ms,
@@ -330,8 +337,7 @@ pub fn not_hammered(history: &History, evidence: &mut Evidence) -> Verdict {
         let Some(failed_ms) = call.failed_ms else { continue };
         let from_ms = failed_ms + retry_ms.div_ceil(2);
         let to_ms = failed_ms + retry_ms;
-        let expected =
-            format!("it is asked again between {from_ms} ms and {to_ms} ms: `registry_retry_ms` is {retry_ms}");
+        let expected = format!("the next call between {from_ms} ms and {to_ms} ms (`registry_retry_ms` is {retry_ms})");
         let happened = format!("`next_event` returned an error at {failed_ms} ms");
         // A balancer that asks in the same millisecond may have dropped its call just before the error came, if
         // something else happened then.
@@ -341,9 +347,13 @@ pub fn not_hammered(history: &History, evidence: &mut Evidence) -> Verdict {
                 let errors = history.registry_calls.iter().filter(|call| call.failed_ms.is_some()).count();
                 return Err(Violation::of(
                     titles::NOT_HAMMERED,
-                    format!("{happened}, and the registry was asked again {}", story::later(next.at_ms - failed_ms)),
+                    format!("{happened}, and the balancer called it again {}", story::later(next.at_ms - failed_ms)),
                     expected,
-                    format!("asked at {} ms; {}", next.at_ms, count_with_noun(errors, "error")),
+                    format!(
+                        "the next call at {} ms; the run had {}",
+                        next.at_ms,
+                        count_with_noun(errors, "registry error")
+                    ),
                 )
                 .with_remark_at_ms(next.at_ms, BALANCER, "asks the registry again too early"));
             }
@@ -351,12 +361,15 @@ pub fn not_hammered(history: &History, evidence: &mut Evidence) -> Verdict {
             Some(next) if next.at_ms <= to_ms + 1 => evidence.count(ASKED),
             // The run ends with its last call, so a request is missing only if it was due well before that.
             next if over_ms > to_ms + AT_ONCE_MS => {
-                let asked = next.map_or("never".to_owned(), |next| format!("at {} ms", next.at_ms));
+                let asked = match next {
+                    Some(next) => format!("the next call at {} ms", next.at_ms),
+                    None => format!("no further call, although the balancer was in use until {over_ms} ms"),
+                };
                 return Err(Violation::of(
                     titles::ASKED_AGAIN,
-                    format!("{happened}, and the registry was not asked again in time"),
+                    format!("{happened}, and the balancer did not call it again in time"),
                     expected,
-                    format!("asked again: {asked}; the last call ended at {over_ms} ms"),
+                    asked,
                 )
                 .with_remark_at_ms(to_ms + 1, BALANCER, "has not asked the registry again"));
             }

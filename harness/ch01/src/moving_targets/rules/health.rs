@@ -51,8 +51,8 @@ fn describe_attempts(history: &History, instance: InstanceId, by_ms: u64) -> Str
     let last = ends
         .iter()
         .max_by_key(|(ms, _)| *ms)
-        .map_or(String::new(), |(ms, end)| format!("; the last: {end} at {ms} ms"));
-    format!("of {} there, {failed} had failed{last}", count_with_noun(ends.len(), "attempt"))
+        .map_or(String::new(), |(ms, end)| format!(" (the last one: {end} at {ms} ms)"));
+    format!("{failed} of its {} had failed{last}", count_with_noun(ends.len(), "attempt"))
 }
 
 /// An instance gets no attempt for `eject_ms` after too many failures in a row.
@@ -78,8 +78,8 @@ fn nothing_while_ejected(history: &History, cause: Cause, evidence: &mut Evidenc
             let eject_ms = history.setup.policy.eject_ms;
             let violation = attempt.violation(
                 title,
-                format!("{instance} got call {} at {} ms, though it was ejected", attempt.call, attempt.at_ms),
-                format!("no attempt before {until_ms} ms, after {why} at {began_ms} ms"),
+                format!("{instance} got call {} at {} ms, although it was ejected", attempt.call, attempt.at_ms),
+                format!("no attempt before {until_ms} ms: it was ejected at {began_ms} ms, after {why}"),
                 format!(
                     "{}, {} ms into an ejection of {eject_ms} ms",
                     history.nth_try(attempt),
@@ -109,10 +109,10 @@ pub fn not_ejected_early(history: &History, evidence: &mut Evidence) -> Verdict 
                 let violation = Violation::of(
                     titles::NO_EARLY_EJECTION,
                     format!(
-                        "{instance} got no more calls after {at_ms} ms, when it had failed at most {times} in a row"
+                        "{instance} got no more calls after {at_ms} ms, although it had failed at most {times} in a row"
                     ),
-                    format!("calls as before: fewer than {enough} failures in a row eject no instance"),
-                    format!("no attempt there by {to_ms} ms; {}", describe_attempts(history, instance, at_ms)),
+                    format!("it keeps getting calls, because it takes {enough} failures in a row to eject it"),
+                    format!("no attempt by {to_ms} ms; {}", describe_attempts(history, instance, at_ms)),
                 );
                 return Err(mark_missing_attempt(
                     history.with_attempt(instance, at_ms, violation),
@@ -193,11 +193,11 @@ pub fn probed(history: &History, evidence: &mut Evidence) -> Verdict {
                 let violation = Violation::of(
                     titles::PROBING,
                     format!(
-                        "{instance}, ejected at {} ms for {} ms, was due for a probe at {probe_due_ms} ms, and got no \
-                         attempt after {since_ms} ms",
+                        "{instance} was ejected at {} ms for {} ms and was due for a probe at {probe_due_ms} ms, but \
+                         got no attempt after {since_ms} ms",
                         ejection.began_ms, history.setup.policy.eject_ms
                     ),
-                    format!("an attempt there within the next {PATIENCE_CALLS} calls per instance"),
+                    format!("a probe within the next {PATIENCE_CALLS} calls per instance that is up"),
                     format!("none by {to_ms} ms; {}", describe_attempts(history, instance, since_ms)),
                 );
                 return Err(mark_missing_attempt(
@@ -232,8 +232,8 @@ pub fn one_at_a_time(history: &History, evidence: &mut Evidence) -> Verdict {
                         "{instance} got call {} at {} ms, while call {call} was still probing it",
                         attempt.call, attempt.at_ms
                     ),
-                    format!("one attempt at a time once the ejection ends at {until_ms} ms, until one has succeeded"),
-                    format!("call {call} {ended}"),
+                    format!("one attempt at a time after the ejection ends at {until_ms} ms, until one succeeds"),
+                    format!("call {call}'s probe {ended}"),
                 )));
             }
             probe = Some(attempt);
@@ -271,8 +271,11 @@ pub fn still_tries(history: &History, evidence: &mut Evidence) -> Verdict {
             if !matches!(call.outcome, CallOutcome::Returned(Ok(_))) {
                 return Err(call.mark_end(Violation::of(
                     titles::SUCCEEDS,
-                    format!("call {} failed at {} ms, though all instances that are up answer", call.id, call.ended_ms),
-                    "the reply of an instance",
+                    format!(
+                        "call {} failed at {} ms, although every instance that was up was working",
+                        call.id, call.ended_ms
+                    ),
+                    "a reply from one of the instances",
                     format!("{}, after {}", call.outcome, count_with_noun(attempts, "attempt")),
                 )));
             }

@@ -38,11 +38,10 @@ fn shares_are_even(title: &'static str, shares: &Shares, instance: Option<Instan
         if is_checked && !(MIN_EVEN_SHARE..=MAX_EVEN_SHARE).contains(&of_mean) {
             return Err(Violation::of(
                 title,
-                format!("{which} got {count} attempts, {of_mean:.2} times the mean, {when}"),
+                format!("{which} got {count} attempts ({of_mean:.2} times the mean) {when}"),
                 format!("{MIN_EVEN_SHARE} to {MAX_EVEN_SHARE} times the mean of {:.0} attempts", shares.mean()),
                 shares.describe(),
             )
-            .by_fine_print("Counting load")
             .with_remark_at_ms(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean"))
             .with_brief_diagram());
         }
@@ -60,7 +59,7 @@ pub fn new_share(history: &History, evidence: &mut Evidence) -> Verdict {
         if health_by_instance[&instance].standing(update.settled_ms, update.settled_ms) != Standing::Healthy {
             continue;
         }
-        let when = format!("in the calls after the news at {} ms that it is up", update.readable_ms);
+        let when = format!("after the registry announced at {} ms that it was up", update.readable_ms);
         shares_are_even(titles::NEW_SHARE, &shares, Some(instance), &when)?;
         evidence.count(NEW);
     }
@@ -75,7 +74,7 @@ pub fn equal(history: &History, evidence: &mut Evidence) -> Verdict {
         titles::EQUAL_LOAD,
         &shares,
         None,
-        &format!("though all answer after {} ms", history.setup.answers_after_ms),
+        &format!("although every instance replies in {} ms", history.setup.answers_after_ms),
     )?;
     if shares.mean() > 0.0 {
         evidence.count(EQUAL);
@@ -94,12 +93,12 @@ pub fn slow(history: &History, evidence: &mut Evidence) -> Verdict {
                 return Err(Violation::of(
                     titles::SLOW_GETS_LESS,
                     format!(
-                        "{which} takes {answers_after_ms} ms, the others {usual_ms} ms, and it got {count} attempts"
+                        "{which} still got {count} attempts, although it takes {answers_after_ms} ms to reply and the \
+                         others take {usual_ms} ms"
                     ),
                     format!("at most {MAX_SLOW_SHARE} times the mean of {:.0} attempts", shares.mean()),
                     format!("{of_mean:.2} times the mean; {}", shares.describe()),
                 )
-                .by_fine_print("Counting load")
                 .with_remark_at_ms(shares.until_ms, BALANCER, format!("{which} got {of_mean:.2} times the mean"))
                 .with_brief_diagram());
             }
@@ -117,7 +116,7 @@ pub fn recovered(history: &History, evidence: &mut Evidence) -> Verdict {
         for ejection in health.ejections {
             let Some(Ended::Recovered { at_ms }) = ejection.ended else { continue };
             let Some(shares) = sample(history, at_ms + AT_ONCE_MS) else { continue };
-            let when = format!("in the calls after its probe succeeded at {at_ms} ms");
+            let when = format!("after its probe succeeded at {at_ms} ms");
             shares_are_even(titles::RECOVERED_SHARE, &shares, Some(instance), &when)?;
             evidence.count(RECOVERED);
         }
@@ -139,7 +138,7 @@ pub fn no_trace(history: &History, evidence: &mut Evidence) -> Verdict {
         return Ok(());
     }
     let Some(shares) = sample(history, last_ms) else { return Ok(()) };
-    let when = format!("from {last_ms} ms on; the last caller to give up did so at {given_up_ms} ms");
+    let when = format!("from {last_ms} ms on, although no caller had given up since the one at {given_up_ms} ms");
     shares_are_even(titles::NO_TRACE, &shares, None, &when)?;
     if shares.mean() > 0.0 {
         evidence.count(GIVEN_UP);

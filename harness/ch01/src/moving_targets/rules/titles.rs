@@ -23,13 +23,13 @@ pub const NOT_HAMMERED: &str = "a_registry_that_is_down_is_not_hammered";
 pub const RECOVERED_SHARE: &str = "a_recovered_instance_gets_its_share_again";
 pub const STAYS_IN_USE: &str = "old_news_does_not_remove_the_living";
 
-pub const OUTCOME: &str = "A call returns the outcome of its last attempt at once";
-pub const NO_INSTANCES: &str = "A call without an attempt fails with NoInstances";
+pub const OUTCOME: &str = "A call returns its last attempt's outcome at once";
+pub const NO_INSTANCES: &str = "A call that makes no attempt fails with NoInstances";
 pub const NOT_DROPPED: &str = "An attempt is not dropped while its caller waits";
 pub const STAYS_DRAINING: &str = "A stale registry event does not restore a draining instance";
 pub const STILL_IN_USE: &str = "An instance that is up still gets calls once the registry is back";
 pub const ASKED_AGAIN: &str = "After an error, the registry is asked again in time";
-pub const ONLY_AFTER_A_FAILURE: &str = "There is no second attempt before the first has failed";
+pub const ONLY_AFTER_A_FAILURE: &str = "A second attempt is sent only after the first has failed";
 pub const SECOND_AT_ONCE: &str = "A second attempt is sent at once";
 pub const SECOND_IS_ALLOWED: &str = "A second attempt goes only to an instance that may get calls";
-pub const SUCCEEDS: &str = "A call succeeds if all instances that are up answer";
+pub const SUCCEEDS: &str = "A call succeeds if every instance that is up is working";

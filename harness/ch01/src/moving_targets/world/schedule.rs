@@ -66,9 +66,11 @@ impl fmt::Display for Entry {
                     None => Ok(()),
                 }
             }
+            Entry::News { at_ms, event } if out.alternate() => {
+                write!(out, "the registry announces at {at_ms} ms that {}", describe_update(event))
+            }
             Entry::News { at_ms, event } => {
-                let version = story::number_for(out, event.version);
-                write!(out, "news at {at_ms} ms: {}", describe_status(event, &version))
+                write!(out, "news at {at_ms} ms: {}", describe_status(event, &event.version.to_string()))
             }
             Entry::Fails { instance, from_ms, to_ms, how: NetworkError::Refused } => {
                 write!(out, "{instance} refuses every attempt {}", span(*from_ms, *to_ms))

@@ -31,15 +31,13 @@ pub fn empty_job(history: &History, _: &mut Evidence) -> Verdict {
         return Ok(());
     }
     let (title, happened, event) = match &history.outcome {
-        _ if history.ended_ms > TIMER_RESOLUTION_MS => {
-            (EMPTY_JOB, "a job without tasks did not end at once", history.ended)
-        }
+        _ if history.ended_ms > TIMER_RESOLUTION_MS => (EMPTY_JOB, "an empty job did not end at once", history.ended),
         _ if executions > 0 => {
             let event = history.records.late_at.unwrap_or(history.ended);
-            (SENDS_NOTHING, "a job without tasks gave a worker something to do", event)
+            (SENDS_NOTHING, "an empty job sent a task to a worker", event)
         }
-        Outcome::Returned(Ok(_)) => (SUM, "a job without tasks returned a tally that is not zero", history.ended),
-        _ => (EMPTY_JOB, "a job without tasks failed", history.ended),
+        Outcome::Returned(Ok(_)) => (SUM, "an empty job returned a non-zero tally", history.ended),
+        _ => (EMPTY_JOB, "an empty job failed", history.ended),
     };
     Err(Violation::of(
         title,
@@ -62,7 +60,7 @@ pub fn small_job(history: &History, evidence: &mut Evidence) -> Verdict {
         SMALL_JOB,
         limit_ms,
         happened,
-        "one task takes `usual_ms` at most, and all of them can be executed at the same time",
+        "a task takes at most `usual_ms`, and all tasks can run in parallel",
     )
 }
 
@@ -77,8 +75,8 @@ pub fn throughput(history: &History, evidence: &mut Evidence) -> Verdict {
         let ideal = per_s(ideal_ms);
         let busy = history.work_ms / history.ended_ms.max(1);
         format!(
-            "{workers} workers did {got} tasks per second, {} % of the ideal {ideal}; on average {busy} of them were \
-             busy",
+            "{workers} workers completed {got} tasks per second, {}% of the ideal {ideal}; on average, only {busy} of \
+             them were busy",
             ideal_ms * 100 / history.ended_ms.max(1)
         )
     };
@@ -102,7 +100,7 @@ pub fn slow_worker_sets_no_pace(history: &History, _: &mut Evidence) -> Verdict 
         |worker| history.entries.iter().any(|it| matches!(*it, Entry::Slow { worker: slow, .. } if slow == worker));
     let last = history.records.executions.iter().rfind(|it| is_slow(it.worker)).map(|it| it.task);
     let happened = || {
-        let last = last.map(|task| format!("; the slow worker's last {}", describe_executions(history, task)));
+        let last = last.map(|task| format!("; {} (the slow worker's last task)", describe_executions(history, task)));
         format!("the job took {} ms{}", history.ended_ms, last.unwrap_or_default())
     };
     let why = format!(

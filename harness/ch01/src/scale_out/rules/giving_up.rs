@@ -68,16 +68,16 @@ fn mishandled_poison(
     let is_named =
         matches!(&history.outcome, Outcome::Returned(Err(JobError::Poisoned { task: it, .. })) if it.id == task);
     let (title, flaw) = match later_executions.len() as u64 {
-        0 if !is_named => (POISON, "the job did not end with its name".to_owned()),
-        0 if !has_right_error => (LAST_REASON, "the error does not have the reason of the last failure".to_owned()),
-        0 => (POISON_ENDS_THE_JOB, format!("the job ended {} ms later", history.ended_ms - poisoned.at_ms)),
-        times => (POISON_IS_WITHHELD, format!("it was given out {} after that", plural(times, "time"))),
+        0 if !is_named => (POISON, "the job did not report it as poisoned".to_owned()),
+        0 if !has_right_error => (LAST_REASON, "the job's error gives the wrong reason".to_owned()),
+        0 => (POISON_ENDS_THE_JOB, format!("the job did not end until {} ms later", history.ended_ms - poisoned.at_ms)),
+        times => (POISON_IS_WITHHELD, format!("it was sent to a worker {}", plural(times, "more time"))),
     };
     let workers = plural(history.policy.poison_after.into(), "different worker");
     let violation = Violation::of(
         title,
-        format!("task {task} had failed on {workers} at {} ms, and {flaw}", poisoned.at_ms),
-        format!("Poisoned by {limit_ms} ms, with the reason {:?}", poisoned.reasons[0]),
+        format!("task {task} had failed on {workers} at {} ms, but {flaw}", poisoned.at_ms),
+        format!("Err(Poisoned) by {limit_ms} ms, with the reason {:?}", poisoned.reasons[0]),
         describe_outcome(history),
     );
     let violation = poisoned.event.into_iter().fold(violation, Violation::because);
@@ -97,11 +97,11 @@ fn too_few_tries(history: &History, task: u64) -> Violation {
     let violation = Violation::of(
         if is_named { POISONED_AFTER_FAILURES } else { TRIED_ENOUGH },
         format!(
-            "task {task}, which fails on every worker, was tried {} times on {} different workers",
-            tries.count(),
-            workers.len()
+            "task {task} fails on every worker, and was tried {} on {}",
+            plural(tries.count() as u64, "time"),
+            plural(workers.len() as u64, "worker")
         ),
-        format!("an execution on {} different workers, then the error that names it", history.policy.poison_after),
+        format!("it is tried on {} different workers, and then reported as poisoned", history.policy.poison_after),
         describe_outcome(history),
     );
     marked(violation, history.ended, arrivals(history, Some(task)))
@@ -132,11 +132,11 @@ pub fn gives_up_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
     let happened = match &history.outcome {
         Outcome::Returned(Err(JobError::Poisoned { task, .. })) if records.poisoned.is_empty() => {
             let happened = format!("{}, and was reported as poisoned too soon", describe_executions(history, task.id));
-            let expected = format!("Poisoned only after failures on {} different workers", policy.poison_after);
+            let expected = format!("Err(Poisoned) only after failures on {} different workers", policy.poison_after);
             let violation = Violation::of(POISONED_AFTER_FAILURES, happened, expected, describe_outcome(history));
             return Err(marked(violation, history.ended, arrivals(history, Some(task.id))));
         }
-        _ if overdue.is_some() => "no worker returned a result for too long, and the job went on waiting",
+        _ if overdue.is_some() => "the job did not give up in time",
         Outcome::Returned(Err(JobError::NoWorkers)) => {
             if silences.any(|(since_ms, _)| window(since_ms).contains(&history.ended_ms)) {
                 evidence.count(WITHOUT_WORKERS);
@@ -149,8 +149,11 @@ pub fn gives_up_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
     };
     let since_ms = overdue.map_or(records.last_result_ms, |(since_ms, _)| since_ms);
     let (due_ms, latest_ms) = window(since_ms).into_inner();
-    let happened = format!("{happened}: the wait began at {since_ms} ms, and `give_up_ms` is {} ms", policy.give_up_ms);
-    let expected = format!("Err(NoWorkers) between {due_ms} ms and {latest_ms} ms, if no result comes");
+    let happened = format!(
+        "{happened}: it began waiting for a result at {since_ms} ms, and `give_up_ms` is {}",
+        policy.give_up_ms
+    );
+    let expected = format!("Err(NoWorkers) between {due_ms} ms and {latest_ms} ms, if no result arrives");
     let violation = |title| Violation::of(title, happened, expected, describe_outcome(history));
     Err(match overdue {
         Some(_) => violation(PATIENCE).with_remark_at_ms(latest_ms, COORDINATOR, "the job is still waiting"),

@@ -36,11 +36,12 @@ pub fn dead_workers_get_few_tasks(history: &History, _: &mut Evidence) -> Verdic
     let times: Vec<String> =
         executions.clone().take(MAX_TIMES_SHOWN).map(|execution| execution.at_ms.to_string()).collect();
     let is_dead = executions.clone().all(|execution| matches!(execution.fault, Some((Fault::Death, _))));
+    let (title, state) = if is_dead { (NOT_FED, "was dead") } else { (FAILING_NOT_FED, "was returning no results") };
     let violation = Violation::of(
-        if is_dead { NOT_FED } else { FAILING_NOT_FED },
-        format!("the coordinator gave worker {worker}, which returns no results, {given} tasks {within}"),
-        format!("at most {} tasks: 3, and one more every {} ms (`rest_ms`)", excess.allowed, history.policy.rest_ms),
-        format!("{given} tasks, at {}{} ms", times.join(", "), if given > MAX_TIMES_SHOWN as u64 { ", …" } else { "" }),
+        title,
+        format!("the coordinator gave {given} tasks to worker {worker} {within}, although that worker {state}"),
+        format!("at most {} tasks: 3, plus one more every {} ms (`rest_ms`)", excess.allowed, history.policy.rest_ms),
+        format!("tasks at {}{} ms", times.join(", "), if given > MAX_TIMES_SHOWN as u64 { ", …" } else { "" }),
     );
     Err(marked(violation, excess.event, executions.take(MAX_NAMED).filter_map(|execution| execution.arrival)))
 }
@@ -108,7 +109,7 @@ impl<'a> Recovery<'a> {
             return Ok(());
         }
         let happened =
-            format!("the coordinator left worker {worker} alone for too long after it was back at {back_ms} ms");
+            format!("the coordinator left worker {worker} idle for too long after it came back at {back_ms} ms");
         let Policy { timeout_ms, rest_ms, usual_ms, .. } = history.policy;
         let sum = format!("{timeout_ms} ms timeout + 2 × {rest_ms} ms rest + {usual_ms} ms");
         let latest_ms = given_ms.filter(|at_ms| *at_ms < back_ms).rev().take(MAX_TIMES_SHOWN);
@@ -116,9 +117,9 @@ impl<'a> Recovery<'a> {
         let actual = if times.is_empty() {
             "no task so far".to_owned()
         } else {
-            format!("its last tasks, latest first: {}", times.join(", "))
+            format!("no task by then; its earlier tasks, latest first, were at {}", times.join(", "))
         };
-        let violation = self.violation(happened, format!("a task by {due_ms} ms, after {sum}"), actual);
+        let violation = self.violation(happened, format!("a task by {due_ms} ms, which allows for {sum}"), actual);
         Err(violation.with_remark_at_ms(due_ms, COORDINATOR, format!("worker {worker} still has no task")))
     }
 
@@ -137,11 +138,11 @@ impl<'a> Recovery<'a> {
         }
         let violation = self.violation(
             format!(
-                "the coordinator gave worker {worker}, which was back at {back_ms} ms, {own} of the next {all} \
-                 executions from {from_ms} ms on"
+                "worker {worker} came back at {back_ms} ms, but got only {own} of the {all} executions from \
+                 {from_ms} ms on"
             ),
-            format!("about as many as the healthy workers, which were given {others} each"),
-            format!("{own} tasks; {}", describe_outcome(history)),
+            format!("about as many as the healthy workers, which got {others} each"),
+            format!("{own}; the job's outcome: {}", describe_outcome(history)),
         );
         Err(violation.with_remark_at_ms(last_ms, COORDINATOR, format!("worker {worker} got {own} of {all} executions")))
     }

@@ -23,17 +23,13 @@ pub fn few_extra(history: &History, _: &mut Evidence) -> Verdict {
     let percent = history.policy.hedge_percent;
     Err(Violation::of(
         FEW_EXTRA,
+        "the coordinator started too many extra executions: copies of tasks that had finished or were still running",
         format!(
-            "{extra} executions of {} tasks were extra: an earlier execution had returned the result, or still could",
-            history.tasks
-        ),
-        format!(
-            "at most {allowed}: one for each of {} workers, plus {percent} % of {} tasks",
+            "at most {allowed}: one for each of {} workers, plus {percent}% of {} tasks",
             history.policy.workers, history.tasks
         ),
         format!("{extra} extra executions; {}", describe_outcome(history)),
     )
-    .by_fine_print("Extra executions")
     .at(event))
 }
 
@@ -43,8 +39,11 @@ pub fn few_open(history: &History, evidence: &mut Evidence) -> Verdict {
     let Some(event) = history.records.peak_open_at else { return Ok(()) };
     Err(Violation::of(
         FEW_OPEN,
-        format!("{} tasks were open at the same time", history.records.peak_open),
-        format!("at most {} (`max_open`): a task is taken only when there is room for it", history.policy.max_open),
+        format!("the coordinator had {} tasks open at the same time", history.records.peak_open),
+        format!(
+            "at most {} (`max_open`): take a task from the source only when there is room",
+            history.policy.max_open
+        ),
         format!("{} of {} tasks", history.records.peak_open, history.tasks),
     )
     .at(event))
@@ -64,13 +63,9 @@ pub fn memory_bounded(history: &History, evidence: &mut Evidence) -> Verdict {
     }
     Err(Violation::of(
         BOUNDED_MEMORY,
-        format!(
-            "in the second half of a job of {} tasks the memory in use grew by {growth} bytes, {} per task",
-            history.tasks,
-            growth as u64 / (history.tasks / 2)
-        ),
-        format!("at most {GROWTH_BYTES} bytes, however many tasks there are: keep nothing about a task that is done"),
-        format!("{growth} bytes"),
+        format!("in the second half of a job of {} tasks, the coordinator's memory use kept growing", history.tasks),
+        format!("at most {GROWTH_BYTES} bytes more, however many tasks there are: keep nothing about finished tasks"),
+        format!("{growth} bytes more, or {} per task", growth as u64 / (history.tasks / 2)),
     )
     .by_fine_print("Memory")
     .with_remark_at_ms(history.ended_ms, COORDINATOR, "its memory has grown with the job")
@@ -86,8 +81,8 @@ pub fn stops(history: &History, evidence: &mut Evidence) -> Verdict {
     let Some(event) = history.records.late_at else { return Ok(()) };
     Err(Violation::of(
         DROPPED_JOB,
-        format!("the caller went away at {dropped_ms} ms, and the work went on"),
-        "no task is taken and nothing is sent any more",
+        format!("the caller dropped the job at {dropped_ms} ms, but the coordinator kept working on it"),
+        "it takes no more tasks, and sends nothing more to the workers",
         format!("{} to the source or the workers", plural(history.records.late_calls, "more call")),
     )
     .at(event)

@@ -22,7 +22,11 @@ pub fn succeeds(history: &History) -> Verdict {
     if matches!(history.outcome, Outcome::Returned(Ok(_))) {
         return adds_up(history, SUM);
     }
-    Err(failure(history, None, format!("a result: no task failed on {} or more workers", history.policy.poison_after)))
+    Err(failure(
+        history,
+        None,
+        format!("a result, because no task failed on {} or more workers", history.policy.poison_after),
+    ))
 }
 
 /// If the job returns a result, each task is counted in it exactly once.
@@ -40,7 +44,7 @@ pub fn adds_up(history: &History, miscounted: &'static str) -> Verdict {
     }
     let violation =
         |title, happened: String| Violation::of(title, happened, format!("{expected:?}"), format!("{actual:?}"));
-    let counted = format!("{} chunks were counted instead of {}", actual.chunks, expected.chunks);
+    let counted = format!("the job counted {} chunks instead of {}", actual.chunks, expected.chunks);
     if actual.chunks > expected.chunks && !history.records.repeated.is_empty() {
         let (named, others) = history.records.repeated.split_at(MAX_NAMED.min(history.records.repeated.len()));
         let tasks = Vec::from_iter(named.iter().map(|repeated| repeated.task.to_string())).join(", ");
@@ -56,10 +60,10 @@ pub fn adds_up(history: &History, miscounted: &'static str) -> Verdict {
     let violation = match missing {
         Some(task) => {
             let title = title_of_abandoned(history, task).filter(|_| miscounted == SUM).unwrap_or(miscounted);
-            violation(title, format!("{}, and was never counted", describe_executions(history, task)))
+            violation(title, format!("{}, but was never counted", describe_executions(history, task)))
         }
         None if actual.chunks == expected.chunks => {
-            violation(SUM, "the number of chunks is right, but the sum is wrong".to_owned())
+            violation(SUM, "the job counted the right number of chunks, but its totals are wrong".to_owned())
         }
         None => violation(miscounted, counted),
     };

@@ -57,10 +57,12 @@ pub fn describe_executions(history: &History, task: u64) -> String {
     let executions = history.records.executions.iter().filter(|it| it.task == task);
     let each = Vec::from_iter(executions.map(|it| format!("worker {} at {} ms", it.worker, it.at_ms)));
     match each.len() {
-        0 if history.records.executions.is_empty() => format!("task {task} was taken"),
-        0 => format!("task {task} was given to no worker"),
+        0 if history.records.executions.is_empty() => format!("task {task} was taken from the source"),
+        0 => format!("task {task} was not given to any worker"),
         1..=MAX_NAMED => format!("task {task} was given to {}", each.join(", ")),
-        all => format!("task {task} was given out {all} times, last to {}", each[all - MAX_NAMED..].join(", ")),
+        all => {
+            format!("task {task} was given out {all} times, most recently to {}", each[all - MAX_NAMED..].join(", "))
+        }
     }
 }
 

@@ -19,12 +19,12 @@ pub const BOUNDED_MEMORY: &str = "memory_does_not_grow_with_the_job";
 pub const DROPPED_JOB: &str = "a_dropped_job_stops_its_work";
 
 pub const SENDS_NOTHING: &str = "An empty job sends nothing to any worker";
-pub const SUCCEEDS: &str = "A job that its workers can do returns a result";
+pub const SUCCEEDS: &str = "A job returns a result if its workers can complete it";
 pub const HEALTHY_PACE: &str = "A job runs at the pace of its healthy workers";
 pub const FAILING_NOT_FED: &str = "A worker that fails every task is given only a few tasks";
 pub const TRIED_ENOUGH: &str = "A task that fails everywhere is tried until it counts as poisoned";
 pub const POISONED_AFTER_FAILURES: &str = "A task is poisoned only after it has failed on enough workers";
-pub const POISON_IS_WITHHELD: &str = "A poisoned task is given to no worker any more";
+pub const POISON_IS_WITHHELD: &str = "A poisoned task is not given to any more workers";
 pub const POISON_ENDS_THE_JOB: &str = "A poisoned task ends the job in time";
-pub const LAST_REASON: &str = "The error for a poisoned task has the reason of its last failure";
+pub const LAST_REASON: &str = "The error for a poisoned task gives the reason for its last failure";
 pub const WAITS_LONG_ENOUGH: &str = "A job does not give up before its timeout";

@@ -19,9 +19,12 @@ pub fn reads_no_further(history: &History, _: &mut Evidence) -> Verdict {
         if ahead > allowed {
             return Err(Violation::of(
                 if history.has_slow_reader { titles::BACKPRESSURE } else { titles::READS_LITTLE_AHEAD },
-                format!("the receiver had taken {ahead} bytes beyond the frame of the last record it was asked for"),
-                format!("at most 4 frames, {allowed} bytes; the rest waits in the link, and so does the writer"),
-                format!("{} bytes taken off the link when record {nth} was asked for", call.taken_before),
+                format!("the receiver read {ahead} bytes further ahead than its caller had asked for"),
+                format!("at most 4 frames ({allowed} bytes); the rest stays in the link, which makes the writer wait"),
+                format!(
+                    "{} bytes had been read from the link when the caller asked for record {nth}",
+                    call.taken_before
+                ),
             )
             .at(call.event));
         }
@@ -45,7 +48,7 @@ fn first_records(history: &History) -> Verdict {
         };
         let violation = Violation::of(
             title,
-            format!("record {nth} that the receiver returned was never sent at that position"),
+            format!("as record {nth}, the receiver returned something that was not sent at that position"),
             format!("an error, or record {nth}: {}", describe_nth_record(&sent, nth, "there is none")),
             describe_nth_record(&records, nth, "there is none"),
         );
@@ -78,9 +81,8 @@ pub fn ends_in_an_error(history: &History, evidence: &mut Evidence) -> Verdict {
         _ => titles::DAMAGE_IS_AN_ERROR,
     };
     let after = first_error.map_or(String::new(), |first| format!(", after an error in call {first}"));
-    let happened = format!("call {nth} of next, on a damaged stream, returned {}{after}", describe_call(call));
-    let violation =
-        Violation::of(title, happened, "an error, and from then on nothing but errors", describe_calls(history));
+    let happened = format!("the stream was damaged, but call {nth} to `next` returned {}{after}", describe_call(call));
+    let violation = Violation::of(title, happened, "an error, and only errors after that", describe_calls(history));
     // The damage may come to light only in a later call.
     let shown = history.damage.map(|(_, shown)| shown);
     let last = shown.map_or(call.event, |shown| shown.max(call.event));
@@ -102,7 +104,7 @@ fn little_memory(history: &History) -> Verdict {
     if held > allowed {
         let has_false_length =
             matches!(history.damage, Some((Damage::Forged(Forgery::Frame { .. } | Forgery::Record { .. }), _)));
-        return Err(Violation::of(
+        let violation = Violation::of(
             if has_false_length { titles::HOSTILE_LENGTH } else { titles::LITTLE_MEMORY },
             format!("the receiver held {} KiB of memory", held >> 10),
             format!("at most {} KiB, whatever arrives: 8 frames of {frame_bytes} bytes + 256 KiB", allowed >> 10),
@@ -112,10 +114,11 @@ fn little_memory(history: &History) -> Verdict {
                 history.wire_bytes,
                 history.left_bytes >> 10
             ),
-        )
-        .by_fine_print("Memory")
-        .with_remark_at_ms(history.next_calls.last().map_or(0, |last| last.at_ms), RECEIVER, "has held too much memory")
-        .with_brief_diagram());
+        );
+        // The fine print says that the inflater counts, which matters only close to the limit.
+        let violation = if held - allowed <= INFLATER_BYTES { violation.by_fine_print("Memory") } else { violation };
+        let last_ms = history.next_calls.last().map_or(0, |last| last.at_ms);
+        return Err(violation.with_remark_at_ms(last_ms, RECEIVER, "has held too much memory").with_brief_diagram());
     }
     Ok(())
 }
@@ -136,8 +139,8 @@ pub fn fails_in_time(history: &History, evidence: &mut Evidence) -> Verdict {
     if history.silent_until_ms.is_some_and(|until_ms| error.at_ms >= until_ms) {
         return Err(Violation::of(
             titles::REFUSED_AT_ONCE,
-            "the receiver waited until something came after a hostile frame",
-            "an error as soon as the frame can be known to be hostile",
+            "the receiver did not refuse a hostile frame until more bytes had arrived",
+            "an error as soon as the receiver can tell that the frame is hostile",
             format!("{} at {} ms", describe_call(error), error.at_ms),
         )
         .at(error.event));
@@ -151,6 +154,9 @@ const WORLD_BYTES: usize = 64 << 10;
 
 /// An allowance for the memory with which the simulation records one call and its frame.
 const CALL_BYTES: usize = 1 << 10;
+
+/// The memory of flate2's inflater, by the fine print "Memory".
+const INFLATER_BYTES: usize = 80 << 10;
 
 /// Describes what all calls of `next` returned. Consecutive records are counted together.
 fn describe_calls(history: &History) -> String {

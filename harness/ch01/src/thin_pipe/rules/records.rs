@@ -27,7 +27,7 @@ fn same_records(title: &'static str, expected: &[Vec<u8>], actual: &[Vec<u8>], w
             Some(other) => format!("is not the one that was sent: it has the bytes of record {other}"),
             None => {
                 let byte = sent.iter().zip(returned).take_while(|(sent, returned)| sent == returned).count();
-                format!("differs from the one that was sent, from byte {byte} on")
+                format!("differs from the one that was sent, starting at byte {byte}")
             }
         },
     };
@@ -57,7 +57,7 @@ pub fn exact(history: &History, evidence: &mut Evidence) -> Verdict {
         {
             return Err(stuck.ending_the_report_of(Violation::of(
                 FITTING_RECORD,
-                "a record that fits into a frame was not taken",
+                "`send` did not take a record, although it fits into a frame",
                 "Ok(()), as soon as there is room",
                 outcome(stuck.outcome.as_ref(), stuck.lasted_ms()),
             )));
@@ -103,7 +103,7 @@ pub fn all_written(history: &History) -> Verdict {
 fn describe_shift(position: usize, number: Option<usize>) -> String {
     number.filter(|number| *number != position).map_or(String::new(), |number| {
         let left_out = plural((number - position) as u64, "earlier record");
-        format!("; that is the place of the caller's record {number}, because `send` did not take {left_out}")
+        format!("; the caller's record {number} belongs there, because `send` did not take {left_out}")
     })
 }
 
@@ -125,12 +125,12 @@ pub fn all_returned(history: &History) -> Verdict {
     {
         let mut early = history.next_calls.iter().enumerate().take(records.len());
         if let Some((nth, call)) = early.find(|(_, call)| !matches!(call.outcome, Some(Ok(Some(_))))) {
-            let happened = format!("call {nth} of next returned no record, although one was left");
+            let happened = format!("call {nth} to `next` returned no record, although one was left");
             return Err(
                 Violation::of(RETURNS_RECORDS, happened, format!("record {nth}"), describe_call(call)).at(call.event)
             );
         }
-        let happened = format!("call {nth} of next did not return None, although no record was left");
+        let happened = format!("call {nth} to `next` did not return None, although no record was left");
         let expected =
             format!("None, every time: the stream is intact, and has {}", plural(records.len() as u64, "record"));
         return Err(Violation::of(NONE_AT_THE_END, happened, expected, describe_call(wrong)).at(wrong.event));
@@ -147,7 +147,7 @@ mod tests {
         assert_eq!([describe_shift(2, Some(2)), describe_shift(2, None)], ["", ""]);
         assert_eq!(
             describe_shift(2, Some(3)),
-            "; that is the place of the caller's record 3, because `send` did not take 1 earlier record"
+            "; the caller's record 3 belongs there, because `send` did not take 1 earlier record"
         );
     }
 }

@@ -62,7 +62,7 @@ pub fn near_ideal(history: &History, evidence: &mut Evidence) -> Verdict {
         if done.is_none() {
             let violation = Violation::of(
                 titles::COMPRESSIBLE,
-                format!("the write with the last of {raw_bytes} bytes of records never returned"),
+                format!("the sender's last write of records never returned ({raw_bytes} bytes of records in total)"),
                 format!("all records are written within {allowed_ms} ms"),
                 format!("{} bytes on the wire in {frames}", history.wire_bytes),
             );
@@ -75,12 +75,12 @@ pub fn near_ideal(history: &History, evidence: &mut Evidence) -> Verdict {
         return Err(Violation::of(
             titles::COMPRESSIBLE,
             format!(
-                "{raw_bytes} bytes of records took {took_ms} ms at {} bytes a millisecond; in full frames of \
-                 {frame_bytes} bytes they deflate to {ideal_bytes} bytes",
+                "{raw_bytes} bytes of records took {took_ms} ms at {} bytes per millisecond, although they deflate to \
+                 {ideal_bytes} bytes in full frames of {frame_bytes} bytes",
                 history.setup.bytes_per_ms
             ),
             format!("at most {allowed_ms} ms: twice the ideal {ideal_ms} ms + {linger_ms} ms of linger + 10 ms"),
-            format!("{} bytes on the wire in {frames}; for {idle_ms} ms no write was in progress", history.wire_bytes),
+            format!("{} bytes on the wire in {frames}; no write was in progress for {idle_ms} ms", history.wire_bytes),
         )
         .by_fine_print("The ideal time")
         .with_remark_at_ms(
@@ -101,9 +101,9 @@ pub fn never_expands(history: &History, evidence: &mut Evidence) -> Verdict {
         if frame.kind == FrameKind::Deflated as u8 && frame.body_bytes() > frame.content_bytes {
             return Err(Violation::of(
                 titles::INCOMPRESSIBLE,
-                format!("frame {number} is longer deflated than its content"),
-                format!("its content of {} bytes, stored", frame.content_bytes),
-                format!("a body of {} bytes, of kind {}", frame.body_bytes(), frame.kind),
+                format!("the sender deflated frame {number}, although that made it longer"),
+                format!("a stored (uncompressed) body of {} bytes", frame.content_bytes),
+                format!("a deflated body of {} bytes", frame.body_bytes()),
             )
             .with_remark_at_ms(
                 written_ms(history, frame.to - 1),
@@ -136,13 +136,13 @@ pub fn share_frames(history: &History, evidence: &mut Evidence) -> Verdict {
         return Err(Violation::of(
             titles::BATCHING,
             format!(
-                "{} records that were sent {} went out in {frames} frames",
+                "the sender used {frames} frames for {} records that were sent {}",
                 taken(history).count(),
                 story::within(duration_ms)
             ),
             format!(
                 "at most {allowed} frames: 2 + {duration_ms} ms / {linger_ms} ms of linger + 2 * {content} bytes / \
-                 {frame_bytes} bytes a frame"
+                 {frame_bytes} bytes per frame"
             ),
             format!("{frames} frames; the fullest has {} and {} bytes of content", plural(records, "record"), bytes),
         )
@@ -175,11 +175,11 @@ pub fn not_held_back(history: &History, evidence: &mut Evidence) -> Verdict {
             let content = format!("{records} and {} of {frame_bytes} bytes", frame.content_bytes);
             let violation = Violation::of(
                 if frame.records.len() == 1 { titles::LONE_RECORD } else { titles::NOT_HELD_BACK },
-                format!("record {nth}, taken at {taken_ms} ms, was held back until {began_ms} ms"),
+                format!("the sender took record {nth} at {taken_ms} ms, but held it back until {began_ms} ms"),
                 format!(
-                    "a write by {latest_ms} ms: {linger_ms} ms (`linger_ms`) later, or when the write before it has returned"
+                    "a write by {latest_ms} ms: after {linger_ms} ms (`linger_ms`), or when the previous write returns"
                 ),
-                format!("a write {} ms after `send` had taken it, of a frame with {content}", began_ms - taken_ms),
+                format!("a write after {} ms, in a frame with {content}", began_ms - taken_ms),
             );
             let words = format!("record {nth} goes out {} ms late", began_ms - latest_ms);
             return Err(sent
@@ -238,7 +238,7 @@ pub fn within_window(history: &History, evidence: &mut Evidence) -> Verdict {
         let held_bytes = held.at(sent.ended);
         if held_bytes > window_bytes {
             let how = if sent.given_up {
-                format!("kept record {nth}, which was given up,")
+                format!("kept record {nth}, whose `send` was given up,")
             } else {
                 format!("took record {nth}")
             };
@@ -250,11 +250,16 @@ pub fn within_window(history: &History, evidence: &mut Evidence) -> Verdict {
                 history.wire.frames.iter().filter(is_writing).flat_map(|it| &it.records).map(Vec::len).sum();
             let violation = Violation::of(
                 titles::WINDOW,
-                format!("at {} ms the sender {how} and then held {held_bytes} bytes", sent.ended.at_ms),
-                format!("at most {window_bytes} bytes of records: `send` waits until some are on the wire"),
-                format!("{held_bytes} bytes without their lengths, {writing} of them in frames being written"),
-            )
-            .by_fine_print("Holding");
+                format!(
+                    "at {} ms, the sender {how} and then held {held_bytes} bytes, more than its window",
+                    sent.ended.at_ms
+                ),
+                format!("at most {window_bytes} bytes of records: `send` must wait until some are on the wire"),
+                format!("{held_bytes} bytes (not counting length prefixes), {writing} of them in frames being written"),
+            );
+            // The fine print matters only if the window is exceeded by records whose write has begun.
+            let is_by_writing = held_bytes.saturating_sub(writing) <= window_bytes;
+            let violation = if is_by_writing { violation.by_fine_print("Holding") } else { violation };
             return Err(sent.ending_the_report_of(violation));
         }
     }
@@ -278,9 +283,10 @@ pub fn taken_at_once(history: &History, evidence: &mut Evidence) -> Verdict {
         if waited_ms > TIMER_RESOLUTION_MS || sent.outcome.is_none() {
             let violation = Violation::of(
                 titles::TAKEN_AT_ONCE,
-                format!("`send` of record {nth} waited although there was room for it"),
+                format!("`send` waited, although there was room for record {nth}"),
                 format!(
-                    "it returns at once: together with all held records, it fills {together} of {frame_bytes} bytes"
+                    "it returns at once: this record and all held ones fit into a frame ({together} of {frame_bytes} \
+                     bytes)"
                 ),
                 outcome(sent.outcome.as_ref(), waited_ms),
             );
@@ -310,17 +316,17 @@ pub fn finish_waits(history: &History, evidence: &mut Evidence) -> Verdict {
         let actual = if history.wire.ended_at.is_some() {
             format!("{missing} bytes of the stream were not on the wire by then")
         } else {
-            format!("{on_the_wire} bytes on the wire, and never an end frame")
+            format!("{on_the_wire} bytes on the wire, but no end frame")
         };
         let (title, what) = match finish.outcome {
-            Some(Ok(())) => (titles::FINISH, "finish ended before the stream did"),
-            _ => (titles::FINISH_SUCCEEDS, "finish did not succeed, although no write had failed"),
+            Some(Ok(())) => (titles::FINISH, "`finish` returned before the whole stream was on the wire"),
+            _ => (titles::FINISH_SUCCEEDS, "`finish` did not succeed, although no write had failed"),
         };
         return Err(Violation::of(
             title,
-            format!("{what}: {}", outcome(finish.outcome.as_ref(), finish.lasted_ms())),
+            what,
             "Ok(()), once the end frame and everything before it are on the wire",
-            actual,
+            format!("{}; {actual}", outcome(finish.outcome.as_ref(), finish.lasted_ms())),
         )
         .with_remark_at_ms(finish.ended.at_ms, SENDER, "finish has not completed the stream"));
     }
@@ -368,8 +374,8 @@ fn waiting_sends_fail(history: &History, broke_ms: u64) -> Verdict {
         let is_reported = sent.outcome == Some(Err(SendError::Broken));
         let violation = Violation::of(
             if is_reported { titles::NO_WAIT_WHEN_BROKEN } else { titles::BROKEN_LINK },
-            format!("send of record {nth} went on waiting after a write had failed at {broke_ms} ms"),
-            "Err(Broken): a call that waits for room must learn that there will be no room",
+            format!("the `send` of record {nth} kept waiting after a write had failed at {broke_ms} ms"),
+            "Err(Broken) at once, because there will never be room",
             outcome(sent.outcome.as_ref(), sent.lasted_ms()),
         );
         return Err(sent.ending_the_report_of(after_the_break(history, violation)));
@@ -377,8 +383,8 @@ fn waiting_sends_fail(history: &History, broke_ms: u64) -> Verdict {
     if let Some((nth, sent)) = taken_despite_the_break(history) {
         let violation = Violation::of(
             titles::BROKEN_LINK,
-            format!("record {nth} waited for room until the link broke, and was then taken"),
-            "Err(Broken): the sender knew that nothing arrives any more",
+            format!("`send` took record {nth}, although the link had broken while it waited for room"),
+            "Err(Broken), because a write had already failed",
             outcome(sent.outcome.as_ref(), sent.lasted_ms()),
         )
         .by_fine_print("A broken link");
@@ -391,8 +397,10 @@ fn waiting_sends_fail(history: &History, broke_ms: u64) -> Verdict {
 fn later_sends_fail(history: &History, broke_ms: u64) -> Verdict {
     let fits = |sent: &&Sent| LENGTH_BYTES + sent.record.len() <= history.setup.policy.frame_bytes;
     if let Some(sent) = history.sent.iter().filter(fits).find(|sent| sent.outcome == Some(Err(SendError::TooLarge))) {
-        let happened =
-            format!("a record of {} bytes, which fits into a frame, was called too large", sent.record.len());
+        let happened = format!(
+            "`send` refused a record of {} bytes as too large, although it fits into a frame",
+            sent.record.len()
+        );
         return Err(sent.ending_the_report_of(Violation::of(
             titles::FITTING_RECORD,
             happened,
@@ -407,8 +415,8 @@ fn later_sends_fail(history: &History, broke_ms: u64) -> Verdict {
     {
         let violation = Violation::of(
             titles::BROKEN_LINK,
-            format!("record {nth} was taken at {} ms, after a write had failed on the broken link", sent.ended.at_ms),
-            "Err(Broken): the sender knew that nothing arrives any more",
+            format!("`send` took record {nth} at {} ms, after a write had failed on the broken link", sent.ended.at_ms),
+            "Err(Broken), because a write had already failed",
             outcome(sent.outcome.as_ref(), sent.lasted_ms()),
         );
         return Err(sent.ending_the_report_of(after_the_break(history, violation)));
@@ -427,13 +435,13 @@ fn unreported_by(finish: &Finish, broke: Moment) -> Violation {
     let broke_ms = broke.at_ms;
     let actual = outcome(finish.outcome.as_ref(), finish.lasted_ms());
     let violation = if finish.outcome == Some(Ok(())) && finish.ended.nth < broke.nth {
-        let happened = format!("finish succeeded at {ended_ms} ms, and after that a write failed, at {broke_ms} ms");
+        let happened = format!("`finish` returned Ok(()) at {ended_ms} ms, but a write then failed at {broke_ms} ms");
         Violation::of(titles::FINISH, happened, "Err(Broken), once the write has failed", actual)
     } else {
         let is_reported = finish.outcome == Some(Err(SendError::Broken));
         let title = if is_reported { titles::NO_WAIT_WHEN_BROKEN } else { titles::BROKEN_LINK };
-        let happened = format!("a write failed at {broke_ms} ms, and finish did not say so at once");
-        Violation::of(title, happened, "Err(Broken), without any more waiting", actual)
+        let happened = format!("a write failed at {broke_ms} ms, but `finish` did not report that at once");
+        Violation::of(title, happened, "Err(Broken), without further waiting", actual)
     };
     violation.with_remark_at_ms(ended_ms.max(broke_ms), SENDER, "finish does not report the broken link")
 }
@@ -462,9 +470,9 @@ pub fn oversize_is_refused(history: &History, evidence: &mut Evidence) -> Verdic
         if expected.is_err() && history.wire.records().any(|(_, record)| *record == sent.record) {
             let violation = Violation::of(
                 titles::REFUSAL_CHANGES_NOTHING,
-                format!("record {nth}, of {bytes} bytes, was refused but is still on the wire"),
-                "a record that was refused leaves no trace",
-                format!("{} records on the wire, and it is one of them", history.wire.records().count()),
+                format!("`send` refused record {nth} ({bytes} bytes), but it was still written to the wire"),
+                "a refused record is never written",
+                format!("{} records on the wire, including this one", history.wire.records().count()),
             );
             return Err(sent.event.into_iter().fold(violation, Violation::because).with_remark_at_ms(
                 written_ms(history, usize::MAX).max(sent.ended.at_ms),

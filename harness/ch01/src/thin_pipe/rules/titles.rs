@@ -26,17 +26,17 @@ pub const FITTING_RECORD: &str = "A record that fits into a frame is taken";
 pub const REFUSAL_CHANGES_NOTHING: &str = "A record that is refused stays off the wire";
 pub const NOT_HELD_BACK: &str = "No record is held back for longer than its linger time";
 pub const FINISH_SUCCEEDS: &str = "A stream on a working link can be finished";
-pub const NO_WAIT_WHEN_BROKEN: &str = "Once a write has failed, no call waits any more";
+pub const NO_WAIT_WHEN_BROKEN: &str = "Once a write has failed, no call keeps waiting";
 pub const NONE_AT_THE_END: &str = "After the end frame, every call returns `None`";
 pub const DAMAGE_IS_AN_ERROR: &str = "A damaged stream ends in an error";
-pub const FIRST_RECORDS: &str = "Before its error, a damaged stream yields only its first records";
+pub const FIRST_RECORDS: &str = "A damaged stream yields only a prefix of its records, then an error";
 pub const ERROR_IS_FINAL: &str = "After an error, every later call is an error too";
 pub const REFUSED_AT_ONCE: &str = "A hostile frame is refused without waiting for more bytes";
-pub const LITTLE_MEMORY: &str = "A receiver holds little memory, whatever arrives";
+pub const LITTLE_MEMORY: &str = "A receiver uses little memory, whatever arrives";
 pub const READS_LITTLE_AHEAD: &str = "A receiver reads only a few frames ahead";
 const LONG_FRAME: &str = "A frame that is too long is an error";
 const WHOLE_RECORDS: &str = "A frame that is not made of whole records is an error";
-const UNKNOWN_KIND: &str = "A frame of a kind that does not exist is an error";
+const UNKNOWN_KIND: &str = "A frame of an unknown kind is an error";
 
 /// The title for not refusing this frame.
 pub fn of_forgery(forgery: Forgery) -> &'static str {
